@@ -35,9 +35,12 @@ static enum sql_yield after_lock(struct sql_session *session) {
     ticket->state = SQL_TICKET_GRANTED;
     ticket->lasts = session->part.advisory == PART_LOCKS_FOR_SESSION;
     if (session->part.answer == 0) {
-        sql_metadata_release(metadata_of(session), session, ticket->serial, ticket->serial, true);
+        sql_metadata_release(metadata_of(session), session, ticket->serial, ticket->serial, /*all=*/true);
     }
-    return says(session, "try") ? sql_answer(session, session->part.answer) : answer_void(session);
+    if (says(session, "try")) {
+        return sql_answer(session, session->part.answer);
+    }
+    return answer_void(session);
 }
 
 static enum sql_yield after_unlock(struct sql_session *session) { return sql_answer(session, 1); }
@@ -47,12 +50,17 @@ static enum sql_yield after_unlock(struct sql_session *session) { return sql_ans
 static enum sql_yield unlock(struct sql_session *session, const struct sql_ticket *like, sql_stage *then) {
     for (size_t i = metadata_of(session)->tickets.count; i-- > 0;) {
         struct sql_ticket own = metadata_of(session)->tickets.items[i];
-        if (own.session == session && own.lasts &&
-            (like == NULL || (own.name == like->name && own.mode == like->mode))) {
-            sql_metadata_release(metadata_of(session), session, own.serial, own.serial, true);
+        if (own.session != session || !own.lasts) {
+            continue;
+        }
+
+        bool matches = like == NULL || (own.name == like->name && own.mode == like->mode);
+        if (matches) {
+            sql_metadata_release(metadata_of(session), session, own.serial, own.serial, /*all=*/true);
             return send(session, own, PART_UNLOCKS, then);
         }
     }
+
     if (like == NULL) {
         return answer_void(session);
     }
@@ -72,22 +80,36 @@ static enum sql_yield advise(struct sql_session *session) {
     for (size_t i = 0; i < count; i++) {
         keys[i] = sql_convert(values, session->machine.arguments[i], (struct sql_type){.kind = SQL_INTEGER});
     }
+
     struct sql_failure failure = values->failure;
     values->failure = (struct sql_failure){0};
     if (keys[0] == SQL_NULL || keys[1] == SQL_NULL) {
-        return failure.kind != SQL_NO_FAILURE ? sql_raise_with(session, failure) : sql_answer(session, SQL_NULL);
+        if (failure.kind != SQL_NO_FAILURE) {
+            return sql_raise_with(session, failure);
+        }
+        return sql_answer(session, SQL_NULL);
     }
+
     char pair[48];
     int length = snprintf(pair, sizeof pair, "%" PRId64 ", %" PRId64, keys[0], keys[1]);
+    int64_t name = keys[0];
+    if (count != 1) {
+        name = sql_text(values, pair, (size_t)length);
+    }
     struct sql_ticket request = {.session = session,
                                  .statement = session->statement,
-                                 .name = count == 1 ? keys[0] : sql_text(values, pair, (size_t)length),
+                                 .name = name,
                                  .mode = says(session, "shared") ? SQL_METADATA_READ : SQL_METADATA_EXCLUSIVE,
                                  .is_advisory = true,
                                  .serial = ++metadata_of(session)->serial};
+
     if (says(session, "unlock")) {
-        return count == 0 ? unlock_all(session) : unlock(session, &request, after_unlock);
+        if (count == 0) {
+            return unlock_all(session);
+        }
+        return unlock(session, &request, after_unlock);
     }
+
     vector_push(&metadata_of(session)->tickets, request);
     return send(session, request, says(session, "xact") ? PART_LOCKS : PART_LOCKS_FOR_SESSION, after_lock);
 }
@@ -106,6 +128,7 @@ enum sql_yield sql_advisory_lock_queue(struct sql_session *session, sql_stage *t
                                  .is_advisory = true,
                                  .serial = ++metadata_of(session)->serial};
     vector_push(&metadata_of(session)->tickets, request);
+
     session->after_deferred = then;
     struct step step = {.kind = STEP_LOCK_TABLE, .table = session->server->blank, .operand = TABLE_X};
     struct part part = {.advisory = PART_LOCKS, .name = request.name, .session = session->number};
@@ -146,7 +169,7 @@ bool sql_advisory_have(const char *name, size_t count, struct sql_type *type) {
 
 enum sql_yield sql_advisory_call(struct sql_session *session) {
     const struct sql_expr *call = session->machine.question;
-    if (sql_dialect_of(session) != SQL_POSTGRES || session->number < 0 || session->statement->command != SQL_QUERY) {
+    if (sql_dialect_of(session) != SQL_POSTGRES || !sql_has_host(session) || session->statement->command != SQL_QUERY) {
         sql_refuse_unmodelled(session->server->mistake, call->place,
                               "ccsim models %s() only in the queries of PostgreSQL's sessions", call->name);
         return sql_done(session);

@@ -152,28 +152,37 @@ static const struct error *find_error(enum sql_dialect dialect, const struct sql
                                                                         [SQL_FAILS_OVERFLOW] = SQL_FAILS_OUT_OF_RANGE,
                                                                         [SQL_FAILS_TRUNCATED] = SQL_FAILS_BAD_VALUE,
                                                                         [SQL_FAILS_TIME_FIELD] = SQL_FAILS_BAD_TIME};
+
     if (dialect == SQL_SQLITE && failure->kind == SQL_FAILS_DUPLICATE && failure->index->primary) {
         return &sqlite_primary;
     }
     if (sql_is_innodb(dialect) && failure->kind == SQL_FAILS_OVERFLOW && sql_is_integer(failure->row)) {
         return &mysql_unsigned; /* the result would fit a signed type */
     }
-    enum sql_failure_kind similar = similars[failure->kind];
-    const struct error *order[] = {lists[dialect], sql_is_innodb(dialect) ? mysql : lists[dialect], postgres};
-    const struct error *found = NULL;
-    for (size_t i = 0; i < 6 && found == NULL; i++) {
-        found = find_in(order[i / 2], i % 2 == 0 ? failure->kind : similar);
+
+    const struct error *family = sql_is_innodb(dialect) ? mysql : lists[dialect];
+    const struct error *order[] = {lists[dialect], family, postgres};
+    for (size_t i = 0; i < sizeof order / sizeof order[0]; i++) {
+        const struct error *found = find_in(order[i], failure->kind);
+        if (found == NULL) {
+            found = find_in(order[i], similars[failure->kind]);
+        }
+        if (found != NULL) {
+            return found;
+        }
     }
-    return found;
+    return NULL;
 }
 
 /* Whether the latest step has tried to update or delete a row that is now deleted. */
 static bool meets_deletion(const struct sql_session *session) {
     const struct step *step = &session->step;
     struct store *store = session->server->store;
-    if ((step->kind != STEP_UPDATE && step->kind != STEP_DELETE) || step->scan || step->table == NULL) {
+    bool changes_row = step->kind == STEP_UPDATE || step->kind == STEP_DELETE;
+    if (!changes_row || step->scan || step->table == NULL) {
         return false;
     }
+
     struct record *record = store_record(store, step->table, step->first);
     bool is_absent = store_committed(store, step->table, step->first, record)->absent;
     store_release(store, step->table, step->first, record);
@@ -187,11 +196,12 @@ static bool asks_for_numbers(const struct step *step) {
 /* The error for SQL_FAILS_IN_ENGINE, or NULL. A product without an error for the reason gets PostgreSQL's. */
 static const struct engine_error *find_engine_error(const struct sql_session *session, enum reason reason) {
     static const struct engine_error counter = {.code = "1467",
-                                                .text = "Failed to read auto-increment value from storage engine"},
-                                     statement = {.code = "57014",
-                                                  .text = "canceling statement due to statement timeout"},
-                                     table = {.code = "55P03", .text = "could not obtain lock on relation \"{table}\""};
+                                                .text = "Failed to read auto-increment value from storage engine"};
+    static const struct engine_error statement = {.code = "57014",
+                                                  .text = "canceling statement due to statement timeout"};
+    static const struct engine_error table = {.code = "55P03", .text = "could not obtain lock on relation \"{table}\""};
     const struct sql_settings *settings = &session->settings;
+
     if (sql_dialect_of(session) == SQL_MARIADB && reason == REASON_DEADLOCK && asks_for_numbers(&session->step)) {
         return &counter;
     }
@@ -207,27 +217,38 @@ static const struct engine_error *find_engine_error(const struct sql_session *se
             return &dialect_postgres_deleted;
         }
     }
-    const struct engine_error *own = dialect_error(sql_dialect_of(session), reason);
+
     /* The error for a duplicate key belongs to SQL_FAILS_DUPLICATE, which names the index. */
-    return reason == REASON_DUPLICATE ? NULL : own != NULL ? own : dialect_error(SQL_POSTGRES, reason);
+    if (reason == REASON_DUPLICATE) {
+        return NULL;
+    }
+    const struct engine_error *own = dialect_error(sql_dialect_of(session), reason);
+    return own != NULL ? own : dialect_error(SQL_POSTGRES, reason);
 }
 
 /* ---- The fields ---- */
 
 static const struct sql_numbers *key_columns(const struct sql_failure *failure, size_t *count) {
     const struct sql_reference *reference = failure->reference;
-    const struct sql_numbers *columns = reference == NULL                      ? &failure->index->columns
-                                        : failure->kind == SQL_FAILS_NO_PARENT ? &reference->columns
-                                                                               : &reference->parent_columns;
-    *count = reference == NULL ? failure->index->declared : columns->count;
+    if (reference == NULL) {
+        *count = failure->index->declared;
+        return &failure->index->columns;
+    }
+
+    bool is_child = failure->kind == SQL_FAILS_NO_PARENT;
+    const struct sql_numbers *columns = is_child ? &reference->columns : &reference->parent_columns;
+    *count = columns->count;
     return columns;
 }
 
 static void add_columns(const struct sql_relation *relation, const struct sql_numbers *columns, size_t count,
                         const char *quote, bool is_qualified, struct text *out) {
     for (size_t i = 0; i < count; i++) {
-        text_add(out, "%s%s%s%s%s%s", i > 0 ? ", " : "", is_qualified ? relation->name : "", is_qualified ? "." : "",
-                 quote, relation->columns.items[columns->items[i]].name, quote);
+        text_add(out, "%s", text_separator(i, count, ", "));
+        if (is_qualified) {
+            text_add(out, "%s.", relation->name);
+        }
+        text_add(out, "%s%s%s", quote, relation->columns.items[columns->items[i]].name, quote);
     }
 }
 
@@ -235,11 +256,20 @@ static void add_values(const struct sql_session *session, const struct sql_relat
                        const struct sql_numbers *columns, size_t count, const char *separator, struct text *out) {
     const struct sql_values *values = sql_values_of(session);
     int64_t tuple = session->result.failure.row;
+    if (sql_kind_of(values, tuple) != SQL_TUPLE) {
+        return;
+    }
+
     size_t width = 0;
-    const int64_t *row = sql_kind_of(values, tuple) == SQL_TUPLE ? sql_tuple_of(values, tuple, &width) : NULL;
-    for (size_t i = 0; row != NULL && i < count && (size_t)columns->items[i] < width; i++) {
+    const int64_t *row = sql_tuple_of(values, tuple, &width);
+    for (size_t i = 0; i < count && (size_t)columns->items[i] < width; i++) {
         int64_t value = row[columns->items[i]];
-        text_add(out, "%s%s", i > 0 ? separator : "", value == SQL_NULL ? "null" : "");
+        if (i > 0) {
+            text_add(out, "%s", separator);
+        }
+        if (value == SQL_NULL) {
+            text_add(out, "null");
+        }
         sql_value_add(values, value, relation->columns.items[columns->items[i]].type.kind, out);
     }
 }
@@ -247,10 +277,12 @@ static void add_values(const struct sql_session *session, const struct sql_relat
 static void add_definition(const struct sql_reference *reference, struct text *out) {
     static const char *const actions[] = {[SQL_CASCADE] = "CASCADE", [SQL_SET_NULL] = "SET NULL"};
     text_add(out, "`%s`, CONSTRAINT `%s` FOREIGN KEY (", reference->child->name, reference->name);
-    add_columns(reference->child, &reference->columns, reference->columns.count, "`", false, out);
+    add_columns(reference->child, &reference->columns, reference->columns.count, "`", /*is_qualified=*/false, out);
     text_add(out, ") REFERENCES `%s` (", reference->parent->name);
-    add_columns(reference->parent, &reference->parent_columns, reference->parent_columns.count, "`", false, out);
+    add_columns(reference->parent, &reference->parent_columns, reference->parent_columns.count, "`",
+                /*is_qualified=*/false, out);
     text_add(out, ")");
+
     if (actions[reference->on_delete] != NULL) {
         text_add(out, " ON DELETE %s", actions[reference->on_delete]);
     }
@@ -269,10 +301,13 @@ static const char *verb_of(const struct sql_session *session) {
     if (query == NULL) {
         return session->statement->command == SQL_TRUNCATE ? "TRUNCATE TABLE" : "this statement";
     }
-    return query->verb == SQL_INSERT   ? "INSERT"
-           : query->verb == SQL_UPDATE ? "UPDATE"
-           : query->verb == SQL_DELETE ? "DELETE"
-                                       : locks[query->locking.strength];
+
+    switch (query->verb) {
+    case SQL_INSERT: return "INSERT";
+    case SQL_UPDATE: return "UPDATE";
+    case SQL_DELETE: return "DELETE";
+    default: return locks[query->locking.strength];
+    }
 }
 
 static const struct sql_relation *relation_of(const struct sql_session *session) {
@@ -306,19 +341,23 @@ static void add_field(const struct sql_session *session, const char *at, struct 
     const struct sql_failure *failure = &session->result.failure;
     const struct sql_reference *reference = failure->reference;
     const struct sql_relation *relation = relation_of(session);
-    const char *const names[][2] = {{"{table}", name_of(relation)},
-                                    {"{name}", failure->name},
-                                    {"{index}", failure->index != NULL ? failure->index->name : NULL},
-                                    {"{key}", reference != NULL ? reference->name : NULL},
-                                    {"{child}", reference != NULL ? name_of(reference->child) : NULL},
-                                    {"{parent}", reference != NULL ? name_of(reference->parent) : NULL},
-                                    {"{verb}", verb_of(session)}};
+    const struct {
+        const char *field, *name;
+    } names[] = {{"{table}", name_of(relation)},
+                 {"{name}", failure->name},
+                 {"{index}", failure->index != NULL ? failure->index->name : NULL},
+                 {"{key}", reference != NULL ? reference->name : NULL},
+                 {"{child}", reference != NULL ? name_of(reference->child) : NULL},
+                 {"{parent}", reference != NULL ? name_of(reference->parent) : NULL},
+                 {"{verb}", verb_of(session)}};
+
     for (size_t i = 0; i < sizeof names / sizeof names[0]; i++) {
-        if (is_field(at, names[i][0])) {
-            text_add(out, "%s", names[i][1] != NULL ? names[i][1] : "?");
+        if (is_field(at, names[i].field)) {
+            text_add(out, "%s", names[i].name != NULL ? names[i].name : "?");
             return;
         }
     }
+
     if (is_field(at, "{value}")) {
         sql_value_add(sql_values_of(session), failure->row, SQL_UNKNOWN, out);
     } else if (is_field(at, "{target}")) {
@@ -352,16 +391,25 @@ void sql_errors_describe(struct sql_session *session) {
     struct sql_result *result = &session->result;
     enum reason reason = (enum reason)result->failure.reason;
     CHECK(result->failure.kind != SQL_FAILS_LIMIT); /* a limit of ccsim is a mistake, and has no error code */
+
     const struct error *error = find_error(sql_dialect_of(session), &result->failure);
-    const struct engine_error *refusal =
-        result->failure.kind == SQL_FAILS_IN_ENGINE ? find_engine_error(session, reason) : NULL;
-    result->code = error != NULL ? error->code : refusal != NULL ? refusal->code : "40001";
     if (error != NULL) {
+        result->code = error->code;
         expand(session, error->text, &result->message);
         expand(session, error->detail, &result->detail);
-    } else if (refusal != NULL && (sql_dialect_of(session) != SQL_STANDARD || (int)reason >= REASON_COUNT)) {
+        return;
+    }
+
+    const struct engine_error *refusal = NULL;
+    if (result->failure.kind == SQL_FAILS_IN_ENGINE) {
+        refusal = find_engine_error(session, reason);
+    }
+    result->code = refusal != NULL ? refusal->code : "40001";
+
+    bool is_textbook_abort = sql_dialect_of(session) == SQL_STANDARD && (int)reason < REASON_COUNT;
+    if (refusal != NULL && !is_textbook_abort) {
         expand(session, refusal->sql_text != NULL ? refusal->sql_text : refusal->text, &result->message);
-    } else { /* no product has a text for it, or a textbook algorithm has aborted the transaction */
+    } else {
         text_add(&result->message, "the transaction %s", reason_texts[reason].sentence);
     }
 }

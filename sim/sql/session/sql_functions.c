@@ -2,6 +2,7 @@
  * sleeps. The random functions with arguments are those of pgbench. Each session has its own stream. */
 #include <stdio.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "sim/core/base/random/zipf.h"
 #include "sim/core/store/key_order.h"
@@ -38,9 +39,11 @@ int64_t sql_functions_duration_ns(struct sql_session *session, int64_t value, in
 bool sql_functions_is_true(struct sql_session *session, int64_t value) {
     struct sql_values *values = sql_values_of(session);
     if (value != SQL_NULL && !sql_is_integer(value)) {
-        value = sql_kind_of(values, value) == SQL_TEXT
-                    ? sql_convert(values, value, (struct sql_type){.kind = SQL_BOOLEAN})
-                    : sql_compare(values, value, 0) != 0;
+        if (sql_kind_of(values, value) == SQL_TEXT) {
+            value = sql_convert(values, value, (struct sql_type){.kind = SQL_BOOLEAN});
+        } else {
+            value = sql_compare(values, value, 0) != 0;
+        }
         values->failure = (struct sql_failure){0};
     }
     return sql_is_true(value);
@@ -75,51 +78,71 @@ static uint64_t draw_zipfian(struct sql_session *session, uint64_t count, double
     struct sql_server *server = session->server;
     int64_t key = (intptr_t)session->machine.question;
     struct key_node *node = key_order_find(server->programs, key);
-    struct zipf **zipf = key_node_record(node != NULL ? node : key_order_insert(server->programs, key));
     if (node == NULL) {
-        *zipf = sql_arena_new(&server->schema->arena, 1, sizeof **zipf);
+        node = key_order_insert(server->programs, key);
+        struct zipf **slot = key_node_record(node);
+        *slot = sql_arena_new(&server->schema->arena, 1, sizeof **slot);
     }
+
+    struct zipf **zipf = key_node_record(node);
     if ((*zipf)->n != count || (*zipf)->theta != parameter) {
         zipf_init(*zipf, count, parameter);
     }
     return zipf_draw(*zipf, &session->stream);
 }
 
-static enum sql_yield draw_between(struct sql_session *session) {
+/* Draws one of the `count` numbers from `low` on. The third argument is the parameter of the distribution. */
+static inline enum sql_yield draw_skewed(struct sql_session *session, int64_t low, uint64_t count) {
     const char *name = session->machine.question->name;
-    const int64_t *arguments = session->machine.arguments;
-    int64_t low = scaled(session, arguments[0], 1), high = scaled(session, arguments[1], 1);
-    uint64_t count = (uint64_t)high - (uint64_t)low + 1, rank;
-    bool is_uniform = session->machine.question->args.count == 2 && session->draws == NULL;
-    if (low == SQL_NULL || high < low || (count > UINT64_C(1) << 52 && !is_uniform)) {
-        return refuse(session, is_uniform ? "two integers, the lower one first"
-                                          : "two integers, the lower one first, that are less than 2^52 apart");
-    }
-    if (session->draws != NULL) {
-        return sql_answer(session, session->draws(session, low, high));
-    }
-    if (session->machine.question->args.count == 2) {
-        return sql_answer(session, (int64_t)((uint64_t)low + stream_below(&session->stream, count)));
-    }
-    double parameter = (double)scaled(session, arguments[2], 1000000) / 1e6;
-    bool is_gaussian = strcmp(name, "random_gaussian") == 0;
+    double parameter = (double)scaled(session, session->machine.arguments[2], 1000000) / 1e6;
+
+    uint64_t rank;
     if (strcmp(name, "random_zipfian") == 0) {
         if (parameter <= 0 || parameter > ZIPF_THETA_MAX) {
             return refuse(session, "a parameter above 0 and at most 10");
         }
         rank = draw_zipfian(session, count, parameter);
-    } else if (is_gaussian ? parameter < 2 : parameter <= 0) {
-        return refuse(session, is_gaussian ? "a parameter of at least 2" : "a parameter above 0");
+    } else if (strcmp(name, "random_gaussian") == 0) {
+        if (parameter < 2) {
+            return refuse(session, "a parameter of at least 2");
+        }
+        rank = (uint64_t)((double)count * draw_gaussian(&session->stream, parameter));
     } else {
-        rank =
-            (uint64_t)((double)count * (is_gaussian ? draw_gaussian : draw_exponential)(&session->stream, parameter));
+        if (parameter <= 0) {
+            return refuse(session, "a parameter above 0");
+        }
+        rank = (uint64_t)((double)count * draw_exponential(&session->stream, parameter));
     }
-    return sql_answer(session, low + (int64_t)(rank < count ? rank : count - 1));
+    return sql_answer(session, low + (int64_t)MIN(rank, count - 1));
+}
+
+static enum sql_yield draw_between(struct sql_session *session) {
+    int64_t low = scaled(session, session->machine.arguments[0], 1);
+    int64_t high = scaled(session, session->machine.arguments[1], 1);
+    uint64_t count = (uint64_t)high - (uint64_t)low + 1;
+    bool is_range = low != SQL_NULL && low <= high;
+
+    bool is_uniform = session->machine.question->args.count == 2 && session->draws == NULL;
+    if (is_uniform) {
+        if (!is_range) {
+            return refuse(session, "two integers, the lower one first");
+        }
+        return sql_answer(session, (int64_t)((uint64_t)low + stream_below(&session->stream, count)));
+    }
+
+    if (!is_range || count > (UINT64_C(1) << 52)) {
+        return refuse(session, "two integers, the lower one first, that are less than 2^52 apart");
+    }
+    if (session->draws != NULL) {
+        return sql_answer(session, session->draws(session, low, high));
+    }
+    return draw_skewed(session, low, count);
 }
 
 /* Version 4. MySQL's uuid() returns a text. */
 static enum sql_yield draw_uuid(struct sql_session *session) {
-    uint64_t high = stream_bits(&session->stream), low = stream_bits(&session->stream);
+    uint64_t high = stream_bits(&session->stream);
+    uint64_t low = stream_bits(&session->stream);
     char digits[40];
     int length = snprintf(digits, sizeof digits, "%08x-%04x-4%03x-%04x-%04x%08x", (unsigned)(high >> 32),
                           (unsigned)(high >> 16 & 0xffff), (unsigned)(high & 0xfff), (unsigned)(low >> 50 | 0x8000),
@@ -161,7 +184,7 @@ void sql_functions_note_start(struct sql_session *session) {
 
     struct sql_sequence *sequence = session->result.program->query->target->relation->columns.items[column].sequence;
     session->first_free_id = sequence->next;
-    if (sql_dialect_of(session) == SQL_SQLITE && !sequence->reuses && session->number >= 0) {
+    if (sql_dialect_of(session) == SQL_SQLITE && !sequence->reuses && sql_has_host(session)) {
         vector_push(&session->counters, ((struct sql_counter){sequence, sequence->next}));
     }
 }
@@ -177,9 +200,12 @@ void sql_functions_restore_counters(struct sql_session *session, size_t kept) {
  * the sequence's value at the start of the statement and its present value. An explicit id raises the sequence only
  * after this step. */
 void sql_functions_note_step(struct sql_session *session, const struct step *step) {
+    if (step->kind != STEP_INSERT) {
+        return;
+    }
+
     const int64_t *registers;
-    const struct sql_access *access =
-        step->kind == STEP_INSERT ? sql_machine_access(&session->machine, &registers) : NULL;
+    const struct sql_access *access = sql_machine_access(&session->machine, &registers);
     if (access == NULL || !sql_holds_rows(access->index)) {
         return;
     }
@@ -187,10 +213,12 @@ void sql_functions_note_step(struct sql_session *session, const struct step *ste
         session->last_insert_id = step->first;
         return;
     }
+
     int column = serial_column(session);
     if (column < 0 || access->index->relation != session->result.program->query->target->relation) {
         return;
     }
+
     const struct sql_sequence *sequence = access->index->relation->columns.items[column].sequence;
     int64_t value = registers[access->row + column];
     if (session->first_free_id <= value && value < sequence->next) {
@@ -205,8 +233,10 @@ void sql_functions_note_step(struct sql_session *session, const struct step *ste
 static struct sql_sequence *named_sequence(struct sql_session *session) {
     const struct sql_values *values = sql_values_of(session);
     int64_t name = session->machine.arguments[0];
-    return sql_kind_of(values, name) == SQL_TEXT ? sql_sequence_find(session->server->schema, sql_text_of(values, name))
-                                                 : NULL;
+    if (sql_kind_of(values, name) == SQL_TEXT) {
+        return sql_sequence_find(session->server->schema, sql_text_of(values, name));
+    }
+    return NULL;
 }
 
 static enum sql_yield use_sequence(struct sql_session *session) {
@@ -214,6 +244,7 @@ static enum sql_yield use_sequence(struct sql_session *session) {
     if (sequence == NULL) {
         return refuse(session, "the name of a sequence of the set-up");
     }
+
     if (strcmp(session->machine.question->name, "nextval") == 0) {
         int64_t value = sequence->next;
         if (__builtin_add_overflow(value, sequence->step, &sequence->next) || !sql_is_integer(value)) {
@@ -223,15 +254,17 @@ static enum sql_yield use_sequence(struct sql_session *session) {
         note_drawn(session, sequence, value);
     }
     size_t at = find_drawn(session, sequence);
-    return at < session->drawn.count
-               ? sql_answer(session, session->drawn.items[at].value)
-               : sql_raise(session, "55000", "currval of sequence \"%s\" is not yet defined in this session",
-                           sequence->name);
+    if (at < session->drawn.count) {
+        return sql_answer(session, session->drawn.items[at].value);
+    }
+    return sql_raise(session, "55000", "currval of sequence \"%s\" is not yet defined in this session", sequence->name);
 }
 
 static enum sql_yield last_value(struct sql_session *session) {
-    return session->drawn.count > 0 ? sql_answer(session, session->drawn.items[session->drawn.count - 1].value)
-                                    : sql_raise(session, "55000", "lastval is not yet defined in this session");
+    if (session->drawn.count > 0) {
+        return sql_answer(session, session->drawn.items[session->drawn.count - 1].value);
+    }
+    return sql_raise(session, "55000", "lastval is not yet defined in this session");
 }
 
 static enum sql_yield last_id(struct sql_session *session) {
@@ -244,8 +277,10 @@ static enum sql_yield last_id(struct sql_session *session) {
 /* ---- Sleeps ---- */
 
 static enum sql_yield wake_up(struct sql_session *session) {
-    return sql_answer(
-        session, session->machine.question->type.kind == SQL_INTEGER ? 0 : sql_text(sql_values_of(session), "", 0));
+    if (session->machine.question->type.kind == SQL_INTEGER) {
+        return sql_answer(session, 0);
+    }
+    return sql_answer(session, sql_text(sql_values_of(session), "", 0));
 }
 
 static enum sql_yield time_out(struct sql_session *session) {
@@ -255,8 +290,10 @@ static enum sql_yield time_out(struct sql_session *session) {
 static enum sql_yield go_to_sleep(struct sql_session *session) {
     int64_t duration_ns = sql_functions_duration_ns(session, session->machine.arguments[0], 1000000000);
     int64_t timeout_ns = session->settings.statement_timeout_ns;
-    return timeout_ns > 0 && timeout_ns < duration_ns ? sql_sleep(session, timeout_ns, time_out)
-                                                      : sql_sleep(session, duration_ns, wake_up);
+    if (timeout_ns > 0 && timeout_ns < duration_ns) {
+        return sql_sleep(session, timeout_ns, time_out);
+    }
+    return sql_sleep(session, duration_ns, wake_up);
 }
 
 static enum sql_yield notify(struct sql_session *session) {
@@ -317,5 +354,8 @@ bool sql_functions_have(struct sql_expr *call) {
 
 enum sql_yield sql_functions_call(struct sql_session *session) {
     int64_t number = session->machine.question->value;
-    return number >= 0 ? functions[number].answer(session) : sql_advisory_call(session);
+    if (number >= 0) {
+        return functions[number].answer(session);
+    }
+    return sql_advisory_call(session);
 }

@@ -46,10 +46,21 @@ static bool has_same_target(const struct sql_ticket *a, const struct sql_ticket 
 }
 
 bool sql_metadata_blocks(const struct sql_ticket *other, const struct sql_ticket *request) {
-    unsigned blocking = other->state == SQL_TICKET_GRANTED ? modes[request->mode].granted
-                        : other->state == SQL_TICKET_WAITS ? modes[request->mode].waiting
-                                                           : 0;
-    return other->session != request->session && has_same_target(other, request) && (blocking >> other->mode & 1) != 0;
+    if (other->session == request->session || !has_same_target(other, request)) {
+        return false;
+    }
+
+    unsigned other_mode = 1u << other->mode;
+    switch (other->state) {
+    case SQL_TICKET_GRANTED: return (modes[request->mode].granted & other_mode) != 0;
+    case SQL_TICKET_WAITS: return (modes[request->mode].waiting & other_mode) != 0;
+    default: return false;
+    }
+}
+
+/* Whether the lock conflicts with every mode that the request conflicts with. */
+static inline bool covers(const struct sql_ticket *lock, const struct sql_ticket *request) {
+    return has_same_target(lock, request) && (modes[request->mode].granted & ~modes[lock->mode].granted) == 0;
 }
 
 /* A request never waits if a lock of its own session covers it. */
@@ -57,8 +68,7 @@ static bool must_wait(const struct sql_metadata *metadata, const struct sql_tick
     bool is_blocked = false;
     for (size_t i = 0; i < metadata->tickets.count; i++) {
         const struct sql_ticket *other = &metadata->tickets.items[i];
-        if (other != request && other->session == request->session && has_same_target(other, request) &&
-            (modes[request->mode].granted & ~modes[other->mode].granted) == 0) {
+        if (other != request && other->session == request->session && covers(other, request)) {
             return false;
         }
         is_blocked |= sql_metadata_blocks(other, request);
@@ -79,7 +89,9 @@ size_t sql_metadata_count_lasting(const struct sql_metadata *metadata, const str
     size_t count = 0;
     for (size_t i = 0; i < metadata->tickets.count; i++) {
         const struct sql_ticket *ticket = &metadata->tickets.items[i];
-        count += ticket->session == session && ticket->lasts && ticket->state == SQL_TICKET_GRANTED;
+        if (ticket->session == session && ticket->lasts && ticket->state == SQL_TICKET_GRANTED) {
+            count++;
+        }
     }
     return count;
 }
@@ -91,28 +103,50 @@ struct sql_metadata_search {
     size_t length;
 };
 
+static bool find_cycle(const struct sql_metadata *metadata, struct sql_metadata_search *search);
+
+/* Continues the search at each unvisited session whose ticket has this state and blocks the path's last request. */
+static inline bool follow_blockers(const struct sql_metadata *metadata, struct sql_metadata_search *search,
+                                   enum sql_ticket_state state) {
+    const struct sql_ticket *last = search->path[search->length - 1];
+    for (size_t i = 0; i < metadata->tickets.count; i++) {
+        const struct sql_ticket *blocker = &metadata->tickets.items[i];
+        if (blocker->state != state || !sql_metadata_blocks(blocker, last)) {
+            continue;
+        }
+        bool is_visited = blocker->session->mysql_locks.search == metadata->searches;
+        if (is_visited) {
+            continue;
+        }
+
+        struct sql_ticket *newest = sql_metadata_newest(metadata, blocker->session);
+        search->path[search->length++] = newest;
+        if (newest->state == SQL_TICKET_WAITS && find_cycle(metadata, search)) {
+            return true;
+        }
+        search->length--;
+    }
+    return false;
+}
+
 /* Extends the path until its last request waits for the session of its first. */
 static bool find_cycle(const struct sql_metadata *metadata, struct sql_metadata_search *search) {
-    const struct sql_ticket *last = search->path[search->length - 1], *all = metadata->tickets.items;
+    const struct sql_ticket *last = search->path[search->length - 1];
+    const struct sql_ticket *all = metadata->tickets.items;
     last->session->mysql_locks.search = metadata->searches;
     for (size_t i = 0; i < metadata->tickets.count; i++) {
         if (all[i].session == search->path[0]->session && sql_metadata_blocks(&all[i], last)) {
             return true;
         }
     }
-    for (size_t i = 0; i < 2 * metadata->tickets.count && search->length < SQL_SESSIONS_MAX; i++) { /* holders first */
-        const struct sql_ticket *blocker = &all[i < metadata->tickets.count ? i : i - metadata->tickets.count];
-        if ((blocker->state == SQL_TICKET_GRANTED) != (i < metadata->tickets.count) ||
-            !sql_metadata_blocks(blocker, last) || blocker->session->mysql_locks.search == metadata->searches) {
-            continue;
-        }
-        search->path[search->length++] = sql_metadata_newest(metadata, blocker->session);
-        if (search->path[search->length - 1]->state == SQL_TICKET_WAITS && find_cycle(metadata, search)) {
-            return true;
-        }
-        search->length--;
+
+    if (search->length >= SQL_SESSIONS_MAX) {
+        return false;
     }
-    return false;
+    if (follow_blockers(metadata, search, SQL_TICKET_GRANTED)) {
+        return true;
+    }
+    return follow_blockers(metadata, search, SQL_TICKET_WAITS);
 }
 
 /* The request with the lowest weight in a cycle becomes the victim. */
@@ -122,7 +156,11 @@ static int weight_of(const struct sql_ticket *ticket) {
     if (ticket->session->server->script->values.dialect == SQL_MARIADB) {
         return (is_weak ? 0 : DDL_WEIGHT) + ticket->session->mysql_locks.losses;
     }
-    return is_weak || ticket->mode == SQL_METADATA_LOCK_READ ? 0 : ticket->relation == NULL ? NAME_WEIGHT : DDL_WEIGHT;
+
+    if (is_weak || ticket->mode == SQL_METADATA_LOCK_READ) {
+        return 0;
+    }
+    return ticket->relation == NULL ? NAME_WEIGHT : DDL_WEIGHT;
 }
 
 static void break_deadlocks(struct sql_metadata *metadata, struct sql_ticket *request) {
@@ -132,11 +170,15 @@ static void break_deadlocks(struct sql_metadata *metadata, struct sql_ticket *re
         if (!find_cycle(metadata, &search)) {
             return;
         }
+
         struct sql_ticket *victim = request;
         for (size_t i = 1; i < search.length; i++) {
-            victim = weight_of(search.path[i]) < weight_of(victim) ? search.path[i] : victim;
+            if (weight_of(search.path[i]) < weight_of(victim)) {
+                victim = search.path[i];
+            }
         }
         CHECK(search.length >= 2 && victim->state == SQL_TICKET_WAITS); /* no session waits for itself */
+
         if (metadata->on_deadlock != NULL) {
             metadata->on_deadlock(metadata->host, (const struct sql_ticket *const *)search.path, search.length);
         }
@@ -155,6 +197,7 @@ enum sql_ticket_state sql_metadata_request(struct sql_metadata *metadata, struct
     if (request.state == SQL_TICKET_WAITS && !may_wait) {
         return SQL_TICKET_EXPIRED;
     }
+
     request.serial = ++metadata->serial;
     struct sql_ticket *added = vector_add(&metadata->tickets);
     *added = request;
@@ -167,11 +210,14 @@ void sql_metadata_release(struct sql_metadata *metadata, const struct sql_sessio
     size_t kept = 0;
     for (size_t i = 0; i < metadata->tickets.count; i++) {
         const struct sql_ticket *ticket = &metadata->tickets.items[i];
-        if (ticket->session != session || ticket->serial < first || ticket->serial > last || (ticket->lasts && !all)) {
+        bool is_selected = ticket->session == session && first <= ticket->serial && ticket->serial <= last;
+        bool is_released = is_selected && (all || !ticket->lasts);
+        if (!is_released) {
             metadata->tickets.items[kept++] = *ticket;
         }
     }
     metadata->tickets.count = kept;
+
     for (size_t i = 0; i < kept; i++) {
         struct sql_ticket *ticket = &metadata->tickets.items[i];
         if (ticket->state == SQL_TICKET_WAITS && !ticket->is_advisory && !must_wait(metadata, ticket)) {

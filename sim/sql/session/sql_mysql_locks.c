@@ -31,7 +31,7 @@ static void want(struct sql_session *session, const struct sql_relation *relatio
 }
 
 static void release_new(struct sql_session *session) {
-    sql_metadata_release(metadata_of(session), session, session->mysql_locks.first_serial, SIZE_MAX, true);
+    sql_metadata_release(metadata_of(session), session, session->mysql_locks.first_serial, SIZE_MAX, /*all=*/true);
 }
 
 static enum sql_yield acquire_next(struct sql_session *session);
@@ -41,24 +41,28 @@ static enum sql_yield acquire_next(struct sql_session *session);
 static enum sql_yield lose(struct sql_session *session, struct sql_ticket request) {
     release_new(session);
     if (request.relation == NULL) {
-        return is_mysql(session) ? sql_raise(session, "3058",
-                                             "Deadlock found when trying to get user-level lock; try "
-                                             "rolling back transaction/releasing locks and restarting "
-                                             "lock acquisition.")
-                                 : sql_raise_for(session, REASON_DEADLOCK);
+        if (is_mysql(session)) {
+            return sql_raise(session, "3058",
+                             "Deadlock found when trying to get user-level lock; try "
+                             "rolling back transaction/releasing locks and restarting "
+                             "lock acquisition.");
+        }
+        return sql_raise_for(session, REASON_DEADLOCK);
     }
+
     bool is_weak = sql_metadata_is_for_query(request.mode) || request.mode == SQL_METADATA_LOCK_READ;
     /* Three sessions can back off in lockstep forever, which only chance ends on a server. That counts as a deadlock. */
     enum { LOSSES_MAX = 300 };
-    if (is_weak && session->mysql_locks.losses < LOSSES_MAX &&
-        sql_metadata_newest(metadata_of(session), session) == NULL) {
+    bool holds_nothing = sql_metadata_newest(metadata_of(session), session) == NULL;
+    if (is_weak && holds_nothing && session->mysql_locks.losses < LOSSES_MAX) {
         session->mysql_locks.next = 0;
         return sql_then(session, acquire_next);
     }
+
     session->result.failure = (struct sql_failure){.kind = SQL_FAILS_IN_ENGINE, .reason = REASON_DEADLOCK};
     session->result.rolls_back = session->transaction.in_block;
     sql_errors_describe(session);
-    return sql_end(session, false, sql_done);
+    return sql_end_by_rollback(session, sql_done);
 }
 
 static enum sql_yield take_state(struct sql_session *session, enum sql_ticket_state state) {
@@ -69,9 +73,10 @@ static enum sql_yield take_state(struct sql_session *session, enum sql_ticket_st
     }
     if (state == SQL_TICKET_EXPIRED) {
         release_new(session);
-        return request.relation == NULL
-                   ? sql_answer(session, 0)
-                   : sql_raise_for(session, session->mysql_locks.may_wait ? REASON_TIMEOUT : REASON_NOWAIT);
+        if (request.relation == NULL) {
+            return sql_answer(session, 0);
+        }
+        return sql_raise_for(session, session->mysql_locks.may_wait ? REASON_TIMEOUT : REASON_NOWAIT);
     }
     return sql_then(session, acquire_next);
 }
@@ -90,11 +95,15 @@ static enum sql_yield acquire_next(struct sql_session *session) {
         mysql_locks->wanted.count = 0;
         return sql_then(session, mysql_locks->then);
     }
+
     enum sql_ticket_state state =
         sql_metadata_request(metadata_of(session), mysql_locks->wanted.items[mysql_locks->next], mysql_locks->may_wait);
     session->stage = after_wait;
     mysql_locks->waits_since = session->server->store->stamp;
-    return state == SQL_TICKET_WAITS ? SQL_YIELD_WAIT : take_state(session, state);
+    if (state == SQL_TICKET_WAITS) {
+        return SQL_YIELD_WAIT;
+    }
+    return take_state(session, state);
 }
 
 /* Starts a new list. */
@@ -126,11 +135,16 @@ static bool cascades(const struct sql_reference *reference, struct sql_effects e
 /* Adds to the list the parents and children that a change reads or writes because of foreign keys. */
 static void want_neighbours(struct sql_session *session, const struct sql_relation *relation,
                             struct sql_effects effects, enum sql_metadata_mode read, enum sql_metadata_mode write) {
-    for (size_t i = 0; i < relation->parents.count && is_mysql(session) && (effects.inserts || effects.updates); i++) {
-        want(session, relation->parents.items[i]->parent, read);
+    if (is_mysql(session) && (effects.inserts || effects.updates)) {
+        for (size_t i = 0; i < relation->parents.count; i++) {
+            want(session, relation->parents.items[i]->parent, read);
+        }
     }
-    for (size_t i = 0; i < relation->children.count && (effects.updates || effects.deletes || !is_mysql(session));
-         i++) {
+
+    if (is_mysql(session) && !effects.updates && !effects.deletes) {
+        return;
+    }
+    for (size_t i = 0; i < relation->children.count; i++) {
         const struct sql_reference *reference = relation->children.items[i];
         want(session, reference->child, cascades(reference, effects) ? write : read);
     }
@@ -152,10 +166,16 @@ static const struct sql_ticket *locked(const struct sql_session *session, const 
     return NULL;
 }
 
+static inline bool has_locked_tables(const struct sql_session *session) { return locked(session, NULL) != NULL; }
+
 /* The strongest mode in which LOCK TABLES names the table, or TABLE_MODES. */
 static enum table_mode named_mode(const struct sql_session *session, const struct sql_ticket *lock) {
+    if (lock == NULL) {
+        return TABLE_MODES;
+    }
+
     enum table_mode mode = TABLE_MODES;
-    for (size_t i = 0; lock != NULL && i < lock->statement->tables.count; i++) {
+    for (size_t i = 0; i < lock->statement->tables.count; i++) {
         const struct sql_table_lock *named = &lock->statement->tables.items[i];
         if (sql_tables_find(session, named) == lock->relation && mode != TABLE_AX) {
             mode = named->mode;
@@ -178,7 +198,8 @@ static enum table_mode alias_mode(const struct sql_session *session, struct sql_
     const struct sql_statement *locker = sql_mysql_locks_locker(session);
     for (size_t i = 0; i < locker->tables.count; i++) {
         const struct sql_table_lock *named = &locker->tables.items[i];
-        if (sql_same_name(named->alias != NULL ? named->alias : named->name, use->source->alias) &&
+        const char *alias = named->alias != NULL ? named->alias : named->name;
+        if (sql_same_name(alias, use->source->alias) &&
             sql_tables_find(session, named) == sql_use_relation(session, use)) {
             return named->mode;
         }
@@ -190,29 +211,45 @@ static enum sql_yield fail_read_locked(struct sql_session *session, const char *
     return sql_raise(session, "1099", "Table '%s' was locked with a READ lock and can't be updated", name);
 }
 
+static inline bool needs_write_lock(const struct sql_table_use *use) {
+    return use->mode == TABLE_RX || use->strength == SQL_FOR_UPDATE;
+}
+
+static bool repeats_alias(const struct sql_uses *uses, size_t position) {
+    for (size_t i = 0; i < position; i++) {
+        if (sql_same_name(uses->items[i].source->alias, uses->items[position].source->alias)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* Under LOCK TABLES a session takes no further lock. The statement itself names the first `named` wanted tables. */
 static enum sql_yield use_locked(struct sql_session *session, size_t named, sql_stage *then) {
     const struct sql_ticket *wanted = session->mysql_locks.wanted.items;
     for (size_t i = 0; i < session->mysql_locks.wanted.count; i++) {
         const struct sql_ticket *lock = locked(session, wanted[i].relation);
-        bool is_missing = i < named ? named_mode(session, lock) == TABLE_MODES : lock == NULL;
-        if (is_missing && wanted[i].mode != SQL_METADATA_SOME_ROWS && wanted[i].mode != SQL_METADATA_ALL_ROWS) {
+        bool is_missing = lock == NULL;
+        if (i < named) {
+            is_missing = named_mode(session, lock) == TABLE_MODES;
+        }
+        bool is_engine_lock = wanted[i].mode == SQL_METADATA_SOME_ROWS || wanted[i].mode == SQL_METADATA_ALL_ROWS;
+        if (is_missing && !is_engine_lock) {
             return sql_raise(session, "1100", "Table '%s' was not locked with LOCK TABLES", wanted[i].relation->name);
         }
     }
+
     for (size_t i = 0; i < session->uses.count; i++) { /* a lock covers one use of its table, under its alias */
         struct sql_table_use *use = &session->uses.items[i];
         enum table_mode mode = alias_mode(session, use);
-        for (size_t k = 0; k < i; k++) {
-            mode = sql_same_name(session->uses.items[k].source->alias, use->source->alias) ? TABLE_MODES : mode;
-        }
-        if (mode == TABLE_MODES) {
+        if (mode == TABLE_MODES || repeats_alias(&session->uses, i)) {
             return sql_raise(session, "1100", "Table '%s' was not locked with LOCK TABLES", use->source->alias);
         }
-        if (mode == TABLE_S && (use->mode == TABLE_RX || use->strength == SQL_FOR_UPDATE)) {
+        if (mode == TABLE_S && needs_write_lock(use)) {
             return fail_read_locked(session, use->source->alias);
         }
     }
+
     for (size_t i = 0; i < named; i++) {
         if (wanted[i].mode != SQL_METADATA_READ &&
             named_mode(session, locked(session, wanted[i].relation)) == TABLE_S) {
@@ -224,65 +261,87 @@ static enum sql_yield use_locked(struct sql_session *session, size_t named, sql_
 
 static bool locks_rows(const struct sql_session *session, const struct sql_table_use *use) {
     const struct sql_transaction *transaction = &session->transaction;
-    return use->mode != TABLE_AS || sql_query_changes(session->statement->query) ||
-           session->statement->query->is_of_command ||
-           (transaction->in_block && transaction->traits.level == LEVEL_SER);
+    const struct sql_query *query = session->statement->query;
+    if (use->mode != TABLE_AS || sql_query_changes(query) || query->is_of_command) {
+        return true;
+    }
+    return transaction->in_block && transaction->traits.level == LEVEL_SER;
 }
 
-enum sql_yield sql_mysql_locks_query(struct sql_session *session, sql_stage *then) {
-    const struct sql_query *query = session->statement->query;
+/* Adds the tables that the query names to the list. Returns the table that it changes, or NULL. */
+static inline const struct sql_relation *want_uses(struct sql_session *session) {
     const struct sql_relation *target = NULL;
-    open_list(session);
     for (size_t i = 0; i < session->uses.count; i++) {
         struct sql_table_use *use = &session->uses.items[i];
         const struct sql_relation *relation = sql_use_relation(session, use);
-        target = use->mode == TABLE_RX ? relation : target;
-        session->mysql_locks.may_wait &= is_mysql(session) || use->patience != SQL_NOWAIT;
-        session->mysql_locks.has_row_locks |= locks_rows(session, use);
         if (relation != NULL) {
-            want(session, relation,
-                 use->mode == TABLE_RX || use->strength == SQL_FOR_UPDATE ? SQL_METADATA_WRITE : SQL_METADATA_READ);
+            want(session, relation, needs_write_lock(use) ? SQL_METADATA_WRITE : SQL_METADATA_READ);
         }
+
+        if (use->mode == TABLE_RX) {
+            target = relation;
+        }
+        if (!is_mysql(session) && use->patience == SQL_NOWAIT) {
+            session->mysql_locks.may_wait = false;
+        }
+        session->mysql_locks.has_row_locks |= locks_rows(session, use);
     }
+    return target;
+}
+
+enum sql_yield sql_mysql_locks_query(struct sql_session *session, sql_stage *then) {
+    open_list(session);
+    const struct sql_relation *target = want_uses(session);
     size_t named = session->mysql_locks.wanted.count;
-    struct sql_effects effects = {query->verb == SQL_INSERT,
-                                  query->verb == SQL_UPDATE || query->conflict == SQL_CONFLICT_UPDATES,
-                                  query->verb == SQL_DELETE || query->conflict == SQL_CONFLICT_REPLACES};
+
+    const struct sql_query *query = session->statement->query;
+    struct sql_effects effects = {.inserts = query->verb == SQL_INSERT,
+                                  .updates = query->verb == SQL_UPDATE || query->conflict == SQL_CONFLICT_UPDATES,
+                                  .deletes = query->verb == SQL_DELETE || query->conflict == SQL_CONFLICT_REPLACES};
     if (target != NULL) {
         want_neighbours(session, target, effects, SQL_METADATA_READ, SQL_METADATA_WRITE);
     }
-    for (size_t i = 0; i < named && !is_mysql(session); i++) {
-        if (locks_rows(session, &session->uses.items[i])) {
-            want(session, session->mysql_locks.wanted.items[i].relation, SQL_METADATA_SOME_ROWS);
+
+    /* Only MariaDB's ALTER waits for InnoDB's table locks. */
+    if (!is_mysql(session)) {
+        for (size_t i = 0; i < named; i++) {
+            if (locks_rows(session, &session->uses.items[i])) {
+                want(session, session->mysql_locks.wanted.items[i].relation, SQL_METADATA_SOME_ROWS);
+            }
+        }
+        if (effects.deletes && target != NULL) {
+            want_neighbours(session, target, effects, SQL_METADATA_SOME_ROWS, SQL_METADATA_SOME_ROWS);
         }
     }
-    if (effects.deletes && target != NULL && !is_mysql(session)) {
-        want_neighbours(session, target, effects, SQL_METADATA_SOME_ROWS, SQL_METADATA_SOME_ROWS);
+
+    if (has_locked_tables(session)) {
+        return use_locked(session, named, then);
     }
-    return locked(session, NULL) != NULL ? use_locked(session, named, then) : acquire(session, then);
+    return acquire(session, then);
 }
 
 void sql_mysql_locks_return(struct sql_session *session, size_t mark) {
     session->mysql_locks.has_row_locks &= session->is_open;
     if (!session->mysql_locks.has_row_locks) {
-        sql_metadata_release(metadata_of(session), session, mark + 1, SIZE_MAX, false);
+        sql_metadata_release(metadata_of(session), session, mark + 1, SIZE_MAX, /*all=*/false);
     }
 }
 
 void sql_mysql_locks_end(struct sql_session *session) {
     session->mysql_locks.has_row_locks = false;
-    sql_metadata_release(metadata_of(session), session, 0, SIZE_MAX, false);
+    sql_metadata_release(metadata_of(session), session, 0, SIZE_MAX, /*all=*/false);
 }
 
 /* ---- LOCK TABLES ---- */
 
 void sql_mysql_locks_unlock(struct sql_session *session) {
-    const struct sql_ticket *lock = locked(session, NULL);
-    const struct sql_statement *statement = lock != NULL ? lock->statement : NULL;
+    const struct sql_statement *statement = sql_mysql_locks_locker(session);
     struct sql_metadata *metadata = metadata_of(session);
     for (size_t i = 0; i < metadata->tickets.count; i++) {
         struct sql_ticket *ticket = &metadata->tickets.items[i];
-        ticket->lasts &= ticket->session != session || ticket->statement != statement;
+        if (ticket->session == session && ticket->statement == statement) {
+            ticket->lasts = false;
+        }
     }
     sql_mysql_locks_end(session);
 }
@@ -295,8 +354,10 @@ static enum sql_yield unlock_tables(struct sql_session *session) {
 /* Tables for writing come first, and then the order of the names decides. */
 static int by_mode_and_name(const void *left, const void *right) {
     const struct sql_ticket *a = left, *b = right;
-    return a->mode != b->mode ? (b->mode == SQL_METADATA_LOCK_WRITE ? 1 : -1)
-                              : strcmp(a->relation->name, b->relation->name);
+    if (a->mode != b->mode) {
+        return b->mode == SQL_METADATA_LOCK_WRITE ? 1 : -1;
+    }
+    return strcmp(a->relation->name, b->relation->name);
 }
 
 /* MariaDB first takes a plain lock for READ, and upgrades it last. */
@@ -304,23 +365,23 @@ static enum sql_yield lock_tables(struct sql_session *session) {
     const struct sql_statement *statement = session->statement;
     struct sql_mysql_locks *mysql_locks = &session->mysql_locks;
     bool mysql = is_mysql(session);
+    enum sql_metadata_mode read_mode = mysql ? SQL_METADATA_LOCK_READ : SQL_METADATA_READ;
+    enum sql_metadata_mode cascade_mode = mysql ? SQL_METADATA_LOCK_WRITE : SQL_METADATA_WRITE;
     sql_mysql_locks_unlock(session);
     open_list(session);
+
     for (size_t i = 0; i < statement->tables.count; i++) {
         const struct sql_table_lock *named = &statement->tables.items[i];
-        want(session, sql_tables_find(session, named),
-             named->mode != TABLE_S ? SQL_METADATA_LOCK_WRITE
-             : mysql                ? SQL_METADATA_LOCK_READ
-                                    : SQL_METADATA_READ);
+        want(session, sql_tables_find(session, named), named->mode == TABLE_S ? read_mode : SQL_METADATA_LOCK_WRITE);
     }
     sort_stable(mysql_locks->wanted.items, mysql_locks->wanted.count, sizeof *mysql_locks->wanted.items,
                 by_mode_and_name);
+
     for (size_t i = 0; i < statement->tables.count; i++) {
         struct sql_ticket named = mysql_locks->wanted.items[i];
         if (named.mode == SQL_METADATA_LOCK_WRITE) {
-            want_neighbours(session, named.relation, (struct sql_effects){true, true, true},
-                            mysql ? SQL_METADATA_LOCK_READ : SQL_METADATA_READ,
-                            mysql ? SQL_METADATA_LOCK_WRITE : SQL_METADATA_WRITE);
+            struct sql_effects any_change = {.inserts = true, .updates = true, .deletes = true};
+            want_neighbours(session, named.relation, any_change, read_mode, cascade_mode);
         } else if (!mysql) {
             want(session, named.relation, SQL_METADATA_LOCK_READ);
         }
@@ -333,8 +394,10 @@ static enum sql_yield lock_tables(struct sql_session *session) {
 static struct sql_relation *target_of(const struct sql_session *session) {
     const struct sql_statement *statement = session->statement;
     const struct sql_table_lock *named = statement->tables.items;
-    return statement->command == SQL_TRUNCATE ? sql_tables_find(session, named)
-                                              : sql_define_target(session->server->schema, statement);
+    if (statement->command == SQL_TRUNCATE) {
+        return sql_tables_find(session, named);
+    }
+    return sql_define_target(session->server->schema, statement);
 }
 
 /* Marks all indexes of the table as built now, so that older snapshots can no longer use the table. */
@@ -352,7 +415,7 @@ static enum sql_yield define(struct sql_session *session) {
     if (relation != NULL && relation->shown.count > columns && is_mysql(session)) {
         rebuild(session, relation);
     }
-    return sql_end(session, true, sql_done);
+    return sql_end_by_commit(session, sql_done);
 }
 
 /* A session can use MODIFY only to change the default or the position of a column. */
@@ -360,7 +423,8 @@ static bool changes_only_defaults(const struct sql_definition *definition) {
     for (size_t i = 0; i < definition->alterations.count; i++) {
         const struct sql_alteration *alteration = &definition->alterations.items[i];
         bool stays = !alteration->column.first && alteration->column.after == NULL;
-        if (alteration->kind != SQL_SET_DEFAULT && !(alteration->kind == SQL_MODIFY_COLUMN && stays)) {
+        bool sets_default = alteration->kind == SQL_SET_DEFAULT || (alteration->kind == SQL_MODIFY_COLUMN && stays);
+        if (!sets_default) {
             return false;
         }
     }
@@ -377,8 +441,10 @@ static enum sql_yield finish_alter(struct sql_session *session) {
 
     for (size_t i = 0; i < relation->children.count; i++) {
         const struct sql_relation *child = relation->children.items[i]->child;
-        want(session, child, is_mysql(session) ? SQL_METADATA_EXCLUSIVE : SQL_METADATA_DEFINITION);
-        if (!is_mysql(session)) {
+        if (is_mysql(session)) {
+            want(session, child, SQL_METADATA_EXCLUSIVE);
+        } else {
+            want(session, child, SQL_METADATA_DEFINITION);
             want(session, child, SQL_METADATA_ALL_ROWS);
         }
     }
@@ -389,7 +455,7 @@ static enum sql_yield finish_alter(struct sql_session *session) {
 static enum sql_yield build_index(struct sql_session *session) {
     CHECK(sql_metadata_newest(metadata_of(session), session)->mode == SQL_METADATA_EXCLUSIVE);
     size_t serial = sql_metadata_newest(metadata_of(session), session)->serial;
-    sql_metadata_release(metadata_of(session), session, serial, serial, false);
+    sql_metadata_release(metadata_of(session), session, serial, serial, /*all=*/false);
     return finish_alter(session);
 }
 
@@ -403,6 +469,7 @@ static enum sql_yield after_truncate(struct sql_session *session) {
                               STORE_TABLES_MAX);
         return sql_done(session);
     }
+
     for (size_t i = 0; i < relation->indexes.count; i++) {
         struct sql_index *index = relation->indexes.items[i];
         const struct table *old = index->table;
@@ -410,6 +477,7 @@ static enum sql_yield after_truncate(struct sql_session *session) {
         index->table->has_labels = old->has_labels;
         index->table->owner = i == 0 ? NULL : relation->indexes.items[0]->table;
     }
+
     store->stamp++;
     rebuild(session, relation);
     if (sql_serial_of(relation) >= 0) {
@@ -418,7 +486,9 @@ static enum sql_yield after_truncate(struct sql_session *session) {
     return sql_done(session);
 }
 
-static enum sql_yield commit_truncate(struct sql_session *session) { return sql_end(session, true, after_truncate); }
+static enum sql_yield commit_truncate(struct sql_session *session) {
+    return sql_end_by_commit(session, after_truncate);
+}
 
 static enum sql_yield fail_truncate(struct sql_session *session) {
     return sql_raise(session, "1701", "Cannot truncate a table referenced in a foreign key constraint");
@@ -426,9 +496,9 @@ static enum sql_yield fail_truncate(struct sql_session *session) {
 
 static enum sql_yield empty_table(struct sql_session *session) {
     struct sql_relation *relation = target_of(session);
-    for (size_t i = 0; i < relation->children.count && session->settings.checks_references; i++) {
-        if (relation->children.items[i]->child != relation) {
-            return sql_end(session, false, fail_truncate);
+    for (size_t i = 0; i < relation->children.count; i++) {
+        if (session->settings.checks_references && relation->children.items[i]->child != relation) {
+            return sql_end_by_rollback(session, fail_truncate);
         }
     }
     return sql_query_delete_all(session, relation, commit_truncate);
@@ -442,36 +512,52 @@ static bool adds_index(const struct sql_definition *definition) {
     return found;
 }
 
+static void want_new_parents(struct sql_session *session) {
+    for (size_t i = 0; i < session->statement->definition->alterations.count; i++) {
+        const struct sql_relation *parent = sql_tables_parent(session, i);
+        if (parent != NULL) {
+            want(session, parent, SQL_METADATA_EXCLUSIVE);
+        }
+    }
+}
+
 static enum sql_yield change_table(struct sql_session *session) {
     const struct sql_relation *relation = target_of(session);
     const struct sql_definition *definition = session->statement->definition;
     open_list(session);
     if (relation == NULL) { /* in MySQL, a new table changes the definitions of its parents */
-        for (size_t i = 0; is_mysql(session) && definition != NULL && i < definition->alterations.count; i++) {
-            if (sql_tables_parent(session, i) != NULL) {
-                want(session, sql_tables_parent(session, i), SQL_METADATA_EXCLUSIVE);
-            }
+        if (is_mysql(session) && definition != NULL) {
+            want_new_parents(session);
         }
         return acquire(session, define);
     }
-    want(session, relation, definition != NULL ? SQL_METADATA_ALTER : SQL_METADATA_EXCLUSIVE);
-    if (locked(session, NULL) != NULL) {
-        return use_locked(session, 1, definition != NULL ? define : empty_table);
+
+    bool truncates = definition == NULL;
+    want(session, relation, truncates ? SQL_METADATA_EXCLUSIVE : SQL_METADATA_ALTER);
+    if (has_locked_tables(session)) {
+        return use_locked(session, 1, truncates ? empty_table : define);
     }
-    if (definition != NULL && adds_index(definition)) {
+
+    if (truncates) {
+        return acquire(session, empty_table);
+    }
+    if (adds_index(definition)) {
         want(session, relation, SQL_METADATA_EXCLUSIVE);
         return acquire(session, build_index);
     }
-    return acquire(session, definition != NULL ? finish_alter : empty_table);
+    return acquire(session, finish_alter);
 }
 
 /* All these statements commit first. */
 enum sql_yield sql_mysql_locks_command(struct sql_session *session) {
     const struct sql_statement *statement = session->statement;
     if (statement->command == SQL_UNLOCK_TABLES) {
-        return locked(session, NULL) != NULL ? sql_end(session, true, unlock_tables) : sql_done(session);
+        if (has_locked_tables(session)) {
+            return sql_end_by_commit(session, unlock_tables);
+        }
+        return sql_done(session);
     }
-    return sql_end(session, true, statement->command == SQL_LOCK_TABLES ? lock_tables : change_table);
+    return sql_end_by_commit(session, statement->command == SQL_LOCK_TABLES ? lock_tables : change_table);
 }
 
 /* ---- Named locks ---- */
@@ -483,7 +569,11 @@ static int64_t name_of(const struct sql_session *session) {
     const struct sql_metadata *metadata = metadata_of(session);
     struct sql_values *values = sql_values_of(session);
     int64_t name = sql_convert(values, session->machine.arguments[0], (struct sql_type){.kind = SQL_TEXT});
-    for (size_t i = 0; i < metadata->tickets.count && is_mysql(session) && name != SQL_NULL; i++) {
+    if (!is_mysql(session) || name == SQL_NULL) {
+        return name;
+    }
+
+    for (size_t i = 0; i < metadata->tickets.count; i++) {
         const struct sql_ticket *ticket = &metadata->tickets.items[i];
         if (ticket->relation == NULL && sql_same_name(sql_text_of(values, ticket->name), sql_text_of(values, name))) {
             return ticket->name;
@@ -494,8 +584,8 @@ static int64_t name_of(const struct sql_session *session) {
 
 enum sql_yield sql_mysql_locks_get_lock(struct sql_session *session) {
     const int64_t *arguments = session->machine.arguments;
-    int timeout = sql_compare(sql_values_of(session), arguments[1], 0);
-    if (!sql_is_innodb(sql_dialect_of(session)) || session->number < 0) {
+    int timeout_sign = sql_compare(sql_values_of(session), arguments[1], 0);
+    if (!sql_is_innodb(sql_dialect_of(session)) || !sql_has_host(session)) {
         sql_refuse_unmodelled(session->server->mistake, session->machine.question->place,
                               "GET_LOCK is modelled only in the sessions of MySQL and MariaDB");
         return sql_done(session);
@@ -505,14 +595,19 @@ enum sql_yield sql_mysql_locks_get_lock(struct sql_session *session) {
                    "GET_LOCK needs a name that is not NULL");
         return sql_done(session);
     }
+
     open_list(session);
     want(session, NULL, SQL_METADATA_EXCLUSIVE);
     struct sql_ticket *ticket = session->mysql_locks.wanted.items;
     ticket->name = name_of(session);
     ticket->lasts = true;
-    session->mysql_locks.timeout_ns =
-        timeout > 0 ? sql_functions_duration_ns(session, arguments[1], 1000000000) : INT64_MAX;
-    session->mysql_locks.may_wait = timeout != 0;
+
+    /* A negative timeout means no limit. */
+    session->mysql_locks.may_wait = timeout_sign != 0;
+    session->mysql_locks.timeout_ns = INT64_MAX;
+    if (timeout_sign > 0) {
+        session->mysql_locks.timeout_ns = sql_functions_duration_ns(session, arguments[1], 1000000000);
+    }
     return acquire(session, answer_granted);
 }
 
@@ -522,7 +617,7 @@ enum sql_yield sql_mysql_locks_release_lock(struct sql_session *session) {
     for (size_t i = 0; i < metadata->tickets.count; i++) {
         struct sql_ticket ticket = metadata->tickets.items[i];
         if (ticket.relation == NULL && ticket.name == name && ticket.state == SQL_TICKET_GRANTED) {
-            sql_metadata_release(metadata, session, ticket.serial, ticket.serial, true);
+            sql_metadata_release(metadata, session, ticket.serial, ticket.serial, /*all=*/true);
             return sql_answer(session, ticket.session == session);
         }
     }

@@ -33,7 +33,7 @@ static inline struct sql_context context_of(struct sql_session *session) {
                                     transaction->has_traits ? transaction->traits.level : (int)session->server->level,
                                 .in_transaction = transaction->in_block,
                                 .checks_references = session->settings.checks_references,
-                                .is_direct = session->number < 0 && !session->is_checking,
+                                .is_direct = !sql_has_host(session) && !session->is_checking,
                                 .database = session->settings.database,
                                 .answers = sql_functions_have,
                                 .is_write_locked = sql_mysql_locks_is_write_locked,
@@ -98,21 +98,29 @@ bool sql_audit_has_distant_columns(const struct sql_server *server) {
     return has_pair(server, sql_assigned_shares_bit);
 }
 
+static struct sql_prepared *prepared_new(struct sql_arena *arena, const struct sql_query *query) {
+    struct sql_prepared *prepared = sql_arena_new(arena, 1, sizeof *prepared);
+    struct sql_uses uses = {0};
+    if (query != NULL) {
+        sql_uses_list(query, &uses);
+    }
+    sql_push_all(arena, &prepared->uses, &uses);
+    vector_free(&uses);
+    return prepared;
+}
+
 static void prepare(struct sql_session *session) {
     struct sql_server *server = session->server;
     const struct sql_query *query = session->statement->query;
     int64_t key = query != NULL ? (intptr_t)query : (intptr_t)session->statement;
     struct key_node *node = key_order_find(server->programs, key);
-    struct sql_prepared **known = key_node_record(node != NULL ? node : key_order_insert(server->programs, key));
     if (node == NULL) {
-        struct sql_uses uses = {0};
-        *known = sql_arena_new(&server->schema->arena, 1, sizeof **known);
-        if (query != NULL) {
-            sql_uses_list(query, &uses);
-        }
-        sql_push_all(&server->schema->arena, &(*known)->uses, &uses);
-        vector_free(&uses);
+        node = key_order_insert(server->programs, key);
+        struct sql_prepared **slot = key_node_record(node);
+        *slot = prepared_new(&server->schema->arena, query);
     }
+
+    struct sql_prepared **known = key_node_record(node);
     session->prepared = *known;
     session->uses = session->prepared->uses;
 }
@@ -132,7 +140,9 @@ static const struct sql_program *program_of(struct sql_session *session, const s
             return form->program;
         }
     }
-    struct sql_form form = {session->prepared->forms, context, server->shape, locker, NULL};
+
+    struct sql_form form = {
+        .next = session->prepared->forms, .context = context, .shape = server->shape, .locker = locker};
     form.program = sql_compile(&server->schema->arena, &form.context, query, server->mistake);
     if (form.program != NULL) {
         session->prepared->forms = sql_arena_copy(&server->schema->arena, &form, sizeof form);
@@ -148,7 +158,10 @@ static bool is_of_client(const struct sql_session *session) {
 }
 
 static enum sql_yield conclude(struct sql_session *session) {
-    return is_of_client(session) ? sql_done(session) : sql_succeed(session);
+    if (is_of_client(session)) {
+        return sql_done(session);
+    }
+    return sql_succeed(session);
 }
 
 /* ---- The machine ---- */
@@ -163,20 +176,29 @@ static enum sql_yield start_again(struct sql_session *session) {
 
 static enum sql_yield run_machine(struct sql_session *session) {
     struct sql_machine *machine = &session->machine;
-    if (++session->step_count > STEPS_MAX && session->number >= 0) {
+    session->step_count++;
+    if (session->step_count > STEPS_MAX && sql_has_host(session)) {
         sql_refuse_unmodelled(session->server->mistake, session->statement->place,
                               "this statement needs more than 5 million accesses");
         return sql_done(session);
     }
+
     if (!session->keeps_clock) {
         session->clock.present_ns = sql_server_now_ns(session->server);
     }
     machine->values->clock = session->clock;
-    enum sql_status status = session->number < 0 ? sql_machine_run(machine, session->server->store)
-                                                 : sql_machine_next(machine, &session->reply, &session->step);
-    if ((status == SQL_DONE || status == SQL_FAILED) && machine->first_id != 0) {
+
+    enum sql_status status;
+    if (sql_has_host(session)) {
+        status = sql_machine_next(machine, &session->reply, &session->step);
+    } else {
+        status = sql_machine_run(machine, session->server->store);
+    }
+    bool has_ended = status == SQL_DONE || status == SQL_FAILED;
+    if (has_ended && machine->first_id != 0) {
         session->last_insert_id = machine->first_id;
     }
+
     switch (status) {
     case SQL_STEPS: sql_functions_note_step(session, &session->step); return sql_try(session, run_machine);
     case SQL_ASKS: return sql_functions_call(session);
@@ -196,8 +218,10 @@ enum sql_yield sql_answer(struct sql_session *session, int64_t value) {
 
 static enum sql_yield finish_deferred(struct sql_session *session) {
     session->machine.deferred.count = 0;
-    return session->has_parts ? sql_send(session, (struct step){.kind = STEP_FINISH}, session->after_deferred)
-                              : sql_then(session, session->after_deferred);
+    if (session->has_parts) {
+        return sql_send(session, (struct step){.kind = STEP_FINISH}, session->after_deferred);
+    }
+    return sql_then(session, session->after_deferred);
 }
 
 enum sql_yield sql_query_run_deferred(struct sql_session *session, sql_stage *then) {
@@ -211,15 +235,20 @@ enum sql_yield sql_query_run_deferred(struct sql_session *session, sql_stage *th
 enum sql_yield sql_query_delete_all(struct sql_session *session, struct sql_relation *relation, sql_stage *then) {
     struct sql_source all = {.place = session->statement->place, .alias = relation->name, .relation = relation};
     struct sql_source *source = &all;
-    struct sql_query query = {.verb = SQL_DELETE, .place = all.place, .sources = {&source, 1, 1}, .target = source};
-    bool checks = session->settings.checks_references;
+    struct sql_query query = {.verb = SQL_DELETE,
+                              .place = all.place,
+                              .sources = {.items = &source, .count = 1, .capacity = 1},
+                              .target = source};
     prepare(session);
+
+    bool checks = session->settings.checks_references;
     session->settings.checks_references = false;
     const struct sql_program *program = program_of(session, &query);
     session->settings.checks_references = checks;
     if (program == NULL) {
         return sql_done(session);
     }
+
     session->after_deferred = then;
     session->after_machine = finish_deferred;
     session->deferred = session->machine.deferred.count;
@@ -247,38 +276,57 @@ static void fail_in_client(struct sql_session *session, const char *message) {
     text_add(&session->result.message, "%s", message);
 }
 
+/* \aset takes the last row, if there is one. */
+static inline void store_last_row(struct sql_session *session, size_t width) {
+    const struct sql_statement *statement = session->statement;
+    const struct sql_buffer *rows = &session->result.rows;
+    if (rows->count == 0) {
+        return;
+    }
+
+    const int64_t *last_row = &rows->items[rows->count - width];
+    for (size_t i = 0; i < statement->stores.count; i++) {
+        session->variables[statement->stores.items[i]] = last_row[i];
+    }
+}
+
 static enum sql_yield store_variables(struct sql_session *session) {
     const struct sql_statement *statement = session->statement;
     const struct sql_buffer *rows = &session->result.rows;
     size_t width = session->result.program->query->items.count;
     enum sql_dialect dialect = sql_dialect_of(session);
-    if (statement->is_aset) { /* \aset takes the last row, if there is one */
-        for (size_t i = 0; rows->count > 0 && i < statement->stores.count; i++) {
-            session->variables[statement->stores.items[i]] = rows->items[rows->count - width + i];
-        }
+    if (statement->is_aset) {
+        store_last_row(session, width);
         return conclude(session);
     }
     if (rows->count > width && sql_is_innodb(dialect)) {
         return sql_raise(session, "1172", "Result consisted of more than one row");
     }
-    if (rows->count == 0 && (sql_is_innodb(dialect) || dialect == SQL_SQLSERVER)) {
+
+    bool tolerates_no_row = sql_is_innodb(dialect) || dialect == SQL_SQLSERVER;
+    if (rows->count == 0 && tolerates_no_row) {
         session->result.warning = "no row was found, so the variables keep their values";
-    } else if (rows->count != width) {
-        fail_in_client(session,
-                       rows->count == 0 ? "no rows returned for \\gset" : "more than one row returned for \\gset");
-    }
-    for (size_t i = 0; rows->count == width && i < statement->stores.count && i < width; i++) {
-        session->variables[statement->stores.items[i]] = rows->items[i];
+    } else if (rows->count == width) { /* exactly one row */
+        for (size_t i = 0; i < statement->stores.count && i < width; i++) {
+            session->variables[statement->stores.items[i]] = rows->items[i];
+        }
+    } else if (rows->count == 0) {
+        fail_in_client(session, "no rows returned for \\gset");
+    } else {
+        fail_in_client(session, "more than one row returned for \\gset");
     }
     return conclude(session);
 }
 
 static enum sql_yield take_result(struct sql_session *session) {
     struct sql_result *result = &session->result;
+
+    /* The two buffers swap places, so that no row is copied. */
     struct sql_buffer spare = result->rows;
     result->rows = session->machine.result;
     result->count = session->machine.count;
     session->machine.result = spare;
+
     int64_t value = result->rows.count > 0 ? result->rows.items[0] : SQL_NULL;
     switch (session->statement->command) {
     case SQL_SLEEP: return sql_sleep(session, sql_functions_duration_ns(session, value, 1000), conclude);
@@ -288,7 +336,11 @@ static enum sql_yield take_result(struct sql_session *session) {
             sql_session_take_branch(session);
         }
         return conclude(session);
-    default: return session->statement->stores.count > 0 ? store_variables(session) : conclude(session);
+    default:
+        if (session->statement->stores.count > 0) {
+            return store_variables(session);
+        }
+        return conclude(session);
     }
 }
 
@@ -315,13 +367,17 @@ static enum sql_yield reject_value(struct sql_session *session, const char *colu
         return sql_raise(session, "SQLITE_ERROR", "cannot %s generated column \"%s\"",
                          inserts ? "INSERT into" : "UPDATE", column);
     }
-    return sql_raise(session,
-                     dialect == SQL_SQLSERVER ? "271"
-                     : dialect == SQL_ORACLE  ? (inserts ? "ORA-54013" : "ORA-54017")
-                                              : "428C9",
-                     inserts ? "cannot insert a non-DEFAULT value into column \"%s\""
-                             : "column \"%s\" can only be updated to DEFAULT",
-                     column);
+
+    const char *code = "428C9";
+    if (dialect == SQL_SQLSERVER) {
+        code = "271";
+    } else if (dialect == SQL_ORACLE) {
+        code = inserts ? "ORA-54013" : "ORA-54017";
+    }
+    if (inserts) {
+        return sql_raise(session, code, "cannot insert a non-DEFAULT value into column \"%s\"", column);
+    }
+    return sql_raise(session, code, "column \"%s\" can only be updated to DEFAULT", column);
 }
 
 enum sql_yield sql_query_run(struct sql_session *session) {
@@ -332,9 +388,11 @@ enum sql_yield sql_query_run(struct sql_session *session) {
     if (result->program == NULL) {
         return sql_done(session);
     }
-    if (result->program->computed != NULL && session->number >= 0) { /* the set-up may be a dump of all columns */
+
+    if (result->program->computed != NULL && sql_has_host(session)) { /* the set-up may be a dump of all columns */
         return reject_value(session, result->program->computed->name);
     }
+
     const char *unset = find_unset(session, result->program);
     if (unset != NULL && is_of_client(session)) {
         fail_in_client(session, "a variable has no value: ");
@@ -347,6 +405,7 @@ enum sql_yield sql_query_run(struct sql_session *session) {
     if (unset != NULL) { /* psql sends the name as it is */
         return sql_raise(session, "42601", "syntax error at or near \":\": the variable %s has no value", unset);
     }
+
     session->deferred = session->machine.deferred.count;
     session->after_machine = take_result;
     sql_functions_note_start(session);
@@ -367,25 +426,31 @@ enum sql_yield sql_query_start(struct sql_session *session) {
     struct sql_transaction *transaction = &session->transaction;
     prepare(session);
     session->next_use = 0;
-    if (is_of_client(session) || session->number < 0) {
+    if (is_of_client(session) || !sql_has_host(session)) {
         return sql_query_run(session);
     }
     if (transaction->has_failed) {
         return sql_raise_for(session, REASON_EARLIER_ERROR);
     }
+
     sql_transaction_enter(session);
     if (sql_dialect_of(session) == SQL_SQLITE && lacks_variable(session)) { /* this error comes before any lock */
         return sql_query_run(session);
     }
-    if (transaction->traits.level == LEVEL_SI && session->server->modes.allows_snapshot == SQL_OFF &&
-        sql_dialect_of(session) == SQL_SQLSERVER && session->uses.count > 0) {
+    bool forbids_snapshot =
+        sql_dialect_of(session) == SQL_SQLSERVER && session->server->modes.allows_snapshot == SQL_OFF;
+    if (forbids_snapshot && transaction->traits.level == LEVEL_SI && session->uses.count > 0) {
         return sql_raise(session, "3952",
                          "Snapshot isolation transaction failed accessing the database because snapshot isolation is "
                          "not allowed in this database. Use ALTER DATABASE to allow snapshot isolation.");
     }
+
     /* PostgreSQL takes a transaction's snapshot before the table locks of its first query, even of SELECT 1. */
     bool takes_snapshot =
         sql_dialect_of(session) == SQL_POSTGRES && !transaction->has_queried && transaction->traits.level > LEVEL_RC;
     transaction->has_queried |= sql_is_like_postgres(session);
-    return takes_snapshot ? sql_touch(session, LOCKING_NONE, sql_tables_lock) : sql_tables_lock(session);
+    if (takes_snapshot) {
+        return sql_touch(session, LOCKING_NONE, sql_tables_lock);
+    }
+    return sql_tables_lock(session);
 }

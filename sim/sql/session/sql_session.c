@@ -25,6 +25,7 @@ void sql_session_init(struct sql_session *session, struct sql_server *server, in
                                     .variables = mem_new(count + 1, sizeof *session->variables),
                                     .machine = {.values = &server->script->values}};
     memcpy(session->variables, server->variables, count * sizeof *session->variables);
+
     size_t client_id = number >= 0 ? sql_script_client_id(server->script) : SIZE_MAX;
     if (client_id != SIZE_MAX) {
         session->variables[client_id] = number;
@@ -35,7 +36,7 @@ void sql_session_init(struct sql_session *session, struct sql_server *server, in
 
 void sql_session_free(struct sql_session *session) {
     sql_metadata_release(&session->server->metadata, session, 0, SIZE_MAX, !session->keeps_locks);
-    sql_tables_end(session, false);
+    sql_tables_end(session, /*committed=*/false);
     sql_machine_free(&session->machine);
     mem_free(session->variables);
     text_free(&session->result.message);
@@ -67,17 +68,21 @@ static enum declaration declaration_of(struct sql_traits traits) {
 static enum level level_to_ask(const struct sql_session *session) {
     const struct sql_query *query = session->statement->query;
     enum level level = (enum level)session->transaction.traits.level;
+    if (!sql_is_innodb(sql_dialect_of(session)) || level != LEVEL_SER) {
+        return level;
+    }
+
     bool reads_alone = !session->transaction.in_block && query != NULL && !sql_query_changes(query);
-    bool is_lowered = sql_is_innodb(sql_dialect_of(session)) && level == LEVEL_SER && reads_alone &&
-                      (session->server->levels & 1u << LEVEL_RR) != 0;
-    return is_lowered ? LEVEL_RR : level;
+    bool has_repeatable_read = (session->server->levels & (1u << LEVEL_RR)) != 0;
+    return reads_alone && has_repeatable_read ? LEVEL_RR : level;
 }
 
 enum sql_yield sql_begin(struct sql_session *session, sql_stage *then) {
     sql_transaction_enter(session);
-    if (session->is_open || session->number < 0) {
+    if (session->is_open || !sql_has_host(session)) {
         return sql_then(session, then);
     }
+
     session->is_open = true;
     session->declares = declaration_of(session->transaction.traits);
     session->asks = level_to_ask(session);
@@ -94,8 +99,13 @@ static enum sql_yield take_reply(struct sql_session *session) {
 
 static enum sql_yield issue(struct sql_session *session) {
     const struct step *step = &session->step;
-    session->has_parts =
-        (session->has_parts || (step->flags & STEP_PART) != 0) && (step->kind != STEP_FINISH || step->operand != 0);
+    bool ends_statement = step->kind == STEP_FINISH && step->operand == 0;
+    if (ends_statement) {
+        session->has_parts = false;
+    } else if ((step->flags & STEP_PART) != 0) {
+        session->has_parts = true;
+    }
+
     session->transaction.has_locked |= step->kind == STEP_LOCK_TABLE;
     session->stage = take_reply;
     return SQL_YIELD_STEP;
@@ -104,19 +114,27 @@ static enum sql_yield issue(struct sql_session *session) {
 static enum sql_yield send(struct sql_session *session, bool tolerates_error, sql_stage *then) {
     session->after_step = then;
     session->tolerates_error = tolerates_error;
-    return session->is_open ? issue(session) : sql_begin(session, issue);
+    if (session->is_open) {
+        return issue(session);
+    }
+    return sql_begin(session, issue);
 }
 
 enum sql_yield sql_send(struct sql_session *session, struct step step, sql_stage *then) {
     session->step = step;
-    return send(session, false, then);
+    return send(session, /*tolerates_error=*/false, then);
 }
 
-enum sql_yield sql_try(struct sql_session *session, sql_stage *then) { return send(session, true, then); }
+enum sql_yield sql_try(struct sql_session *session, sql_stage *then) {
+    return send(session, /*tolerates_error=*/true, then);
+}
 
 enum sql_yield sql_touch(struct sql_session *session, enum step_locking locking, sql_stage *then) {
     struct step step = {.kind = STEP_SELECT, .locking = locking, .table = session->server->blank};
-    return session->number < 0 ? sql_then(session, then) : sql_send(session, step, then);
+    if (!sql_has_host(session)) {
+        return sql_then(session, then);
+    }
+    return sql_send(session, step, then);
 }
 
 enum sql_yield sql_send_part(struct sql_session *session, struct step step, struct part part, sql_stage *then) {
@@ -135,7 +153,7 @@ enum sql_yield sql_lock_database(struct sql_session *session, struct part part, 
 enum sql_yield sql_sleep(struct sql_session *session, int64_t duration_ns, sql_stage *then) {
     session->sleep_ns = duration_ns;
     session->stage = then;
-    return duration_ns > 0 && session->number >= 0 ? SQL_YIELD_SLEEP : SQL_YIELD_STAGE;
+    return duration_ns > 0 && sql_has_host(session) ? SQL_YIELD_SLEEP : SQL_YIELD_STAGE;
 }
 
 /* ---- The end of a statement ---- */
@@ -146,8 +164,10 @@ static int64_t row_count_of(const struct sql_session *session) {
         return 0;
     }
     const struct sql_query *query = result->program->query;
-    return sql_query_changes(query) || query->items.count == 0 ? result->count
-                                                               : (int64_t)(result->rows.count / query->items.count);
+    if (sql_query_changes(query) || query->items.count == 0) {
+        return result->count;
+    }
+    return (int64_t)(result->rows.count / query->items.count);
 }
 
 enum sql_yield sql_done(struct sql_session *session) {
@@ -164,7 +184,10 @@ enum sql_yield sql_succeed(struct sql_session *session) {
         return sql_send(session, (struct step){.kind = STEP_FINISH}, sql_succeed);
     }
     bool is_grouped = session->has_sequel && sql_is_like_postgres(session);
-    return session->transaction.in_block || is_grouped ? sql_done(session) : sql_end(session, true, sql_done);
+    if (session->transaction.in_block || is_grouped) {
+        return sql_done(session);
+    }
+    return sql_end_by_commit(session, sql_done);
 }
 
 static enum sql_yield finish_failed(struct sql_session *session) {
@@ -222,13 +245,15 @@ static void take_abort(struct sql_session *session, enum reason reason) {
     note_failure(session, (struct sql_failure){.kind = SQL_FAILS_IN_ENGINE, .reason = (int)reason});
     session->result.rolls_back = true;
     session->stays_read_only = sql_is_innodb(sql_dialect_of(session)) && session->transaction.traits.read_only;
-    sql_transaction_forget(session, false);
-    session->transaction.in_block = session->transaction.has_failed = stays;
+    sql_transaction_forget(session, /*committed=*/false);
+    session->transaction.in_block = stays;
+    session->transaction.has_failed = stays;
     session->stage = sql_done;
 }
 
 void sql_session_ended(struct sql_session *session, enum reason reason) {
-    session->is_open = session->has_parts = false;
+    session->is_open = false;
+    session->has_parts = false;
     if (reason != REASON_NONE) {
         sql_functions_restore_counters(session, 0);
     }
@@ -269,12 +294,17 @@ static enum sql_yield branch(struct sql_session *session) {
     if (command == SQL_IF) {
         bool skips = sql_session_skips(session);
         vector_push(&session->branches, skips ? BRANCH_IS_OVER : BRANCH_SEEKS);
-        return skips ? skip(session) : sql_query_start(session);
+        if (skips) {
+            return skip(session);
+        }
+        return sql_query_start(session);
     }
+
     if (session->branches.count == 0) {
         sql_refuse(session->server->mistake, session->statement->place, "this session has no open \\if");
         return sql_done(session);
     }
+
     uint8_t *state = &session->branches.items[session->branches.count - 1];
     if (command == SQL_ENDIF) {
         session->branches.count--;
@@ -285,7 +315,10 @@ static enum sql_yield branch(struct sql_session *session) {
     } else {
         *state = BRANCH_RUNS;
     }
-    return sql_session_skips(session) ? skip(session) : sql_done(session);
+    if (sql_session_skips(session)) {
+        return skip(session);
+    }
+    return sql_done(session);
 }
 
 /* PostgreSQL undoes a SET at a rollback, and SET LOCAL also at a commit. */
@@ -294,6 +327,7 @@ static void keep_settings(struct sql_session *session) {
     if (!sql_is_like_postgres(session) || sql_same_name(session->statement->name, "autocommit")) {
         return;
     }
+
     if (!transaction->has_settings) {
         transaction->has_settings = true;
         transaction->after_commit = transaction->after_rollback = session->settings;
@@ -304,25 +338,30 @@ static void keep_settings(struct sql_session *session) {
 }
 
 static enum sql_yield change_setting(struct sql_session *session) {
-    bool had_autocommit = session->settings.autocommit, checked = session->settings.checks_references;
+    bool had_autocommit = session->settings.autocommit;
+    bool checked = session->settings.checks_references;
     if (session->statement->command == SQL_USE) {
         session->settings.database = session->statement->name;
     } else {
         keep_settings(session);
         sql_settings_apply(&session->settings, session->server, session->statement);
     }
+
     if (sql_dialect_of(session) == SQL_SQLITE && session->transaction.in_block) {
         session->settings.checks_references = checked; /* the PRAGMA has no effect in a transaction */
     }
     bool commits = session->settings.autocommit && !had_autocommit && sql_is_innodb(sql_dialect_of(session));
-    return commits ? sql_end(session, true, sql_done) : sql_succeed(session);
+    if (commits) {
+        return sql_end_by_commit(session, sql_done);
+    }
+    return sql_succeed(session);
 }
 
 static enum sql_yield retry(struct sql_session *session) {
     session->has_retried = true;
     session->result.rolls_back = session->transaction.in_block;
     session->result.warning = "under load, the client would start again. Here it skips its further statements";
-    return sql_end(session, false, sql_done);
+    return sql_end_by_rollback(session, sql_done);
 }
 
 static enum sql_yield reject(struct sql_session *session) {
@@ -343,23 +382,29 @@ static enum sql_yield dispatch(struct sql_session *session) {
         return skip(session);
     }
     if (sql_command_is_client(command)) {
-        return command == SQL_RETRY ? retry(session) : sql_query_start(session);
+        if (command == SQL_RETRY) {
+            return retry(session);
+        }
+        return sql_query_start(session);
     }
+
     enum reason killed = session->killed;
     session->killed = REASON_NONE;
     if (killed != REASON_NONE && command != SQL_ROLLBACK) {
         take_abort(session, killed);
         return SQL_YIELD_STAGE;
     }
-    if (session->transaction.has_failed && command != SQL_COMMIT && command != SQL_ROLLBACK &&
-        command != SQL_ROLLBACK_TO) {
+    bool may_recover = command == SQL_COMMIT || command == SQL_ROLLBACK || command == SQL_ROLLBACK_TO;
+    if (session->transaction.has_failed && !may_recover) {
         note_failure(session, (struct sql_failure){.kind = SQL_FAILS_IN_ENGINE, .reason = REASON_EARLIER_ERROR});
         return sql_done(session);
     }
+
     /* A timed run compares products, so it takes a locking clause for its nearest match in each. */
-    if (session->statement->rejected != NULL && session->number >= 0 && !session->server->is_timed) {
+    if (session->statement->rejected != NULL && sql_has_host(session) && !session->server->is_timed) {
         return reject(session);
     }
+
     switch (command) {
     case SQL_NOTHING: session->transaction.notifies |= session->statement->notifies; return sql_succeed(session);
     case SQL_QUERY: return sql_query_start(session);
@@ -377,7 +422,8 @@ static void read_clock(struct sql_session *session) {
     struct sql_server *server = session->server;
     if (!session->transaction.has_traits) {
         server->latest_ns += SQL_TICK_NS;
-        session->clock.transaction_ns = server->latest_ns = sql_server_now_ns(server);
+        server->latest_ns = sql_server_now_ns(server);
+        session->clock.transaction_ns = server->latest_ns;
     }
     session->clock.statement_ns = sql_server_now_ns(server);
 }
@@ -390,14 +436,21 @@ void sql_session_start(struct sql_session *session, const struct sql_statement *
     session->has_sequel = has_sequel;
     session->stage = dispatch;
     session->step_count = 0;
+
     if (!session->keeps_clock && !statement->is_meta) {
         read_clock(session);
     }
-    session->uses.count = result->rows.count = 0;
+
+    session->uses.count = 0;
+    result->rows.count = 0;
     text_clear(&result->message);
     text_clear(&result->detail);
-    result->skipped = result->rolls_back = false; /* member by member, because the compiler clears a struct slowly */
-    result->code = result->warning = NULL;
+
+    /* Member by member, because the compiler clears a struct slowly. */
+    result->skipped = false;
+    result->rolls_back = false;
+    result->code = NULL;
+    result->warning = NULL;
     result->failure = (struct sql_failure){0};
     result->program = NULL;
     result->count = 0;

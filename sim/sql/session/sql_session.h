@@ -234,7 +234,7 @@ struct sql_session {
     /* ---- sql_transaction.c ---- */
     struct sql_transaction transaction;
     VECTOR(struct sql_savepoint) savepoints; /* the oldest first */
-    sql_stage *after_end;                    /* the stage that runs when sql_end has committed or rolled back */
+    sql_stage *after_end;                    /* the stage that runs after the commit or the rollback */
     bool stays_read_only; /* MySQL: a READ ONLY transaction was aborted, so the next one is READ ONLY too */
 
     /* ---- sql_query.c: the running query ---- */

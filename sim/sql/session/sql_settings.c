@@ -9,38 +9,111 @@
 #include "sim/sql/session/sql_stage.h"
 
 /* These change neither locks nor results. A name that ends with `*` is a prefix. */
-static const char harmless[] =
-    " application_name client_encoding client_min_messages check_function_bodies datestyle intervalstyle timezone"
-    " extra_float_digits search_path standard_conforming_strings xmloption row_security default_tablespace"
-    " default_table_access_method default_with_oids escape_string_warning synchronous_commit work_mem"
-    " maintenance_work_mem jit log_* lc_* deadlock_timeout max_parallel_* debug_parallel_query"
-    " names character_set_* collation_connection time_zone sql_notes sql_log_bin"
-    " unique_checks profiling net_* gtid_purged innodb_status_output* innodb_print_all_deadlocks"
-    " synchronous cache_size temp_store mmap_size page_size encoding wal_autocheckpoint journal_size_limit"
-    " nocount ansi_* quoted_identifier arithabort concat_null_yields_null recovery compatibility_level"
-    " join_collapse_limit max_seeks_for_key optimizer_switch automatic_index"
-    " echo on_error_stop quiet verbosity serveroutput ";
+static const char *const harmless[] = {"application_name",
+                                       "client_encoding",
+                                       "client_min_messages",
+                                       "check_function_bodies",
+                                       "datestyle",
+                                       "intervalstyle",
+                                       "timezone",
+                                       "extra_float_digits",
+                                       "search_path",
+                                       "standard_conforming_strings",
+                                       "xmloption",
+                                       "row_security",
+                                       "default_tablespace",
+                                       "default_table_access_method",
+                                       "default_with_oids",
+                                       "escape_string_warning",
+                                       "synchronous_commit",
+                                       "work_mem",
+                                       "maintenance_work_mem",
+                                       "jit",
+                                       "log_*",
+                                       "lc_*",
+                                       "deadlock_timeout",
+                                       "max_parallel_*",
+                                       "debug_parallel_query",
+                                       "names",
+                                       "character_set_*",
+                                       "collation_connection",
+                                       "time_zone",
+                                       "sql_notes",
+                                       "sql_log_bin",
+                                       "unique_checks",
+                                       "profiling",
+                                       "net_*",
+                                       "gtid_purged",
+                                       "innodb_status_output*",
+                                       "innodb_print_all_deadlocks",
+                                       "synchronous",
+                                       "cache_size",
+                                       "temp_store",
+                                       "mmap_size",
+                                       "page_size",
+                                       "encoding",
+                                       "wal_autocheckpoint",
+                                       "journal_size_limit",
+                                       "nocount",
+                                       "ansi_*",
+                                       "quoted_identifier",
+                                       "arithabort",
+                                       "concat_null_yields_null",
+                                       "recovery",
+                                       "compatibility_level",
+                                       "join_collapse_limit",
+                                       "max_seeks_for_key",
+                                       "optimizer_switch",
+                                       "automatic_index",
+                                       "echo",
+                                       "on_error_stop",
+                                       "quiet",
+                                       "verbosity",
+                                       "serveroutput",
+                                       NULL};
 
 /* These are harmless only with the value 0. */
-static const char unused[] = " idle_in_transaction_session_timeout transaction_timeout idle_session_timeout"
-                             " max_execution_time max_statement_time read_uncommitted defer_foreign_keys"
-                             " innodb_rollback_on_timeout sql_safe_updates ";
+static const char *const unused[] = {"idle_in_transaction_session_timeout",
+                                     "transaction_timeout",
+                                     "idle_session_timeout",
+                                     "max_execution_time",
+                                     "max_statement_time",
+                                     "read_uncommitted",
+                                     "defer_foreign_keys",
+                                     "innodb_rollback_on_timeout",
+                                     "sql_safe_updates",
+                                     NULL};
 
 /* The planner's switches ask for index scans and nested loops, which ccsim uses anyway. */
-static const char switched_off[] = " enable_seqscan enable_bitmapscan enable_indexonlyscan enable_hashjoin"
-                                   " enable_mergejoin enable_hashagg enable_material enable_memoize enable_sort ";
+static const char *const switched_off[] = {
+    "enable_seqscan", "enable_bitmapscan", "enable_indexonlyscan", "enable_hashjoin", "enable_mergejoin",
+    "enable_hashagg", "enable_material",   "enable_memoize",       "enable_sort",     NULL};
 
-static bool is_listed(const char *list, const char *name) {
-    for (const char *at = list + 1; *at != '\0'; at += strcspn(at, " ") + 1) {
-        size_t length = strcspn(at, " *");
-        if (strncmp(at, name, length) == 0 && (at[length] == '*' || name[length] == '\0')) {
+/* sql_modes_of applies these. */
+static const char *const database_modes[] = {"journal_mode", "read_committed_snapshot", "allow_snapshot_isolation",
+                                             NULL};
+
+/* The list ends with NULL. */
+static bool is_listed(const char *const *list, const char *name) {
+    for (size_t i = 0; list[i] != NULL; i++) {
+        size_t length = strcspn(list[i], "*");
+        if (strncmp(list[i], name, length) != 0) {
+            continue;
+        }
+
+        bool is_prefix = list[i][length] == '*';
+        if (is_prefix || name[length] == '\0') {
             return true;
         }
     }
     return false;
 }
 
-static bool is_named(const struct sql_statement *statement, const char *names) {
+static bool is_named(const struct sql_statement *statement, const char *name) {
+    return statement->command == SQL_SETTING && strcmp(statement->name, name) == 0;
+}
+
+static bool is_among(const struct sql_statement *statement, const char *const *names) {
     return statement->command == SQL_SETTING && is_listed(names, statement->name);
 }
 
@@ -48,11 +121,15 @@ static const char *value_of(const struct sql_statement *statement) {
     return statement->setting != NULL ? statement->setting : "";
 }
 
-static bool is_off(const struct sql_statement *statement) { return is_listed(" 0 off false no ", value_of(statement)); }
+static bool is_off(const struct sql_statement *statement) {
+    static const char *const off_words[] = {"0", "off", "false", "no", NULL};
+    return is_listed(off_words, value_of(statement));
+}
 
 static bool read_switch(const struct sql_statement *statement, struct sql_mistake *mistake) {
     /* A dump restores a setting from a variable. The settings in question are on by default. */
-    bool is_on = is_listed(" 1 on true yes default @* old_* ", value_of(statement));
+    static const char *const on_words[] = {"1", "on", "true", "yes", "default", "@*", "old_*", NULL};
+    bool is_on = is_listed(on_words, value_of(statement));
     if (!is_on && !is_off(statement)) {
         sql_refuse(mistake, statement->place, "%s takes ON or OFF", statement->name);
     }
@@ -66,7 +143,8 @@ static int64_t read_duration_ns(const struct sql_statement *statement, int64_t u
         return -1;
     }
     if (text_parse_integer(value_of(statement), &number)) {
-        return number < 0 || number > INT64_MAX / 4 / unit_ns ? INT64_MAX : number * unit_ns;
+        bool is_unlimited = number < 0 || number > INT64_MAX / 4 / unit_ns;
+        return is_unlimited ? INT64_MAX : number * unit_ns;
     }
     if (!text_parse_duration(value_of(statement), &number)) {
         sql_refuse(mistake, statement->place, "%s takes a number or a duration such as '2s'", statement->name);
@@ -83,23 +161,27 @@ struct sql_settings sql_settings_default(enum sql_dialect dialect) {
                                  .metadata_timeout_ns = INT64_MAX};
 }
 
+/* Returns false if the statement sets no timeout. */
 static bool apply_timeout(struct sql_settings *settings, const struct sql_server *server,
                           const struct sql_statement *statement) {
     enum { MS = 1000000, S = 1000 * MS };
-    if (is_named(statement, " lock_timeout busy_timeout ")) {
+    if (is_named(statement, "lock_timeout") || is_named(statement, "busy_timeout")) {
         int64_t timeout_ns = read_duration_ns(statement, MS, server->mistake);
         enum sql_dialect dialect = server->script->values.dialect;
         bool is_unlimited = timeout_ns == 0 && dialect != SQL_SQLITE && dialect != SQL_SQLSERVER;
         settings->lock_timeout_ns = is_unlimited ? INT64_MAX : timeout_ns;
-    } else if (is_named(statement, " innodb_lock_wait_timeout ")) {
+    } else if (is_named(statement, "innodb_lock_wait_timeout")) {
         settings->lock_timeout_ns = read_duration_ns(statement, S, server->mistake);
-    } else if (is_named(statement, " lock_wait_timeout ") && sql_is_innodb(server->script->values.dialect)) {
+    } else if (is_named(statement, "lock_wait_timeout") && sql_is_innodb(server->script->values.dialect)) {
         int64_t timeout_ns = read_duration_ns(statement, S, server->mistake);
-        bool is_raised = timeout_ns == 0 && server->script->values.dialect == SQL_MYSQL; /* MySQL's minimum is 1 s */
-        settings->metadata_timeout_ns = timeout_ns < 0 ? INT64_MAX : is_raised ? S : timeout_ns;
-    } else if (is_named(statement, " statement_timeout ")) {
+        if (timeout_ns == 0 && server->script->values.dialect == SQL_MYSQL) {
+            timeout_ns = S; /* MySQL's minimum */
+        }
+        settings->metadata_timeout_ns = timeout_ns < 0 ? INT64_MAX : timeout_ns;
+    } else if (is_named(statement, "statement_timeout")) {
         int64_t timeout_ns = read_duration_ns(statement, MS, server->mistake);
-        settings->statement_timeout_ns = timeout_ns > 0 && timeout_ns < INT64_MAX ? timeout_ns : 0;
+        bool is_limited = timeout_ns > 0 && timeout_ns < INT64_MAX;
+        settings->statement_timeout_ns = is_limited ? timeout_ns : 0;
     } else {
         return false;
     }
@@ -124,29 +206,32 @@ static void check_snapshot_isolation(const struct sql_server *server, const stru
 
 void sql_settings_apply(struct sql_settings *settings, const struct sql_server *server,
                         const struct sql_statement *statement) {
+    if (apply_timeout(settings, server, statement)) {
+        return;
+    }
+
     struct sql_mistake *mistake = server->mistake;
-    if (is_named(statement, " autocommit ")) {
+    if (is_named(statement, "autocommit")) {
         settings->autocommit = read_switch(statement, mistake);
-    } else if (is_named(statement, " implicit_transactions ")) {
+    } else if (is_named(statement, "implicit_transactions")) {
         settings->autocommit = !read_switch(statement, mistake);
-    } else if (is_named(statement, " foreign_keys foreign_key_checks ")) {
+    } else if (is_named(statement, "foreign_keys") || is_named(statement, "foreign_key_checks")) {
         settings->checks_references = read_switch(statement, mistake);
-    } else if (is_named(statement, " xact_abort ")) {
+    } else if (is_named(statement, "xact_abort")) {
         settings->errors_roll_back = read_switch(statement, mistake);
-    } else if (is_named(statement, " user_version application_id ")) {
+    } else if (is_named(statement, "user_version") || is_named(statement, "application_id")) {
         if (statement->session >= 0) {
             sql_refuse_unmodelled(mistake, statement->place, "ccsim models a change of %s only in the set-up",
                                   statement->name);
         }
-    } else if (is_named(statement, " innodb_snapshot_isolation ")) {
+    } else if (is_named(statement, "innodb_snapshot_isolation")) {
         check_snapshot_isolation(server, statement);
-    } else if (is_named(statement, unused) || is_named(statement, switched_off)) {
-        if (!is_off(statement) && !is_listed(" default ", value_of(statement))) {
+    } else if (is_among(statement, unused) || is_among(statement, switched_off)) {
+        if (!is_off(statement) && strcmp(value_of(statement), "default") != 0) {
             sql_refuse_unmodelled(mistake, statement->place, "ccsim models the setting %s only when it is off",
                                   statement->name);
         }
-    } else if (!apply_timeout(settings, server, statement) && !is_named(statement, harmless) &&
-               !is_named(statement, " journal_mode read_committed_snapshot allow_snapshot_isolation ")) {
+    } else if (!is_among(statement, harmless) && !is_among(statement, database_modes)) {
         sql_refuse_unmodelled(mistake, statement->place, "ccsim does not model the setting %s", statement->name);
     }
 }
@@ -160,56 +245,79 @@ static bool is_in_database(const char *qualifier, const char *database) {
            (qualifier[length] == '\0' || qualifier[length] == '.');
 }
 
-/* Whether a step names a table of the database. */
-static bool is_used(const struct sql_script *script, const char *database) {
+/* `current` is the database of the names that do not have their own. */
+static bool names_database(const struct sql_query *query, const char *current, const char *database) {
     struct sql_uses uses = {0};
-    const char *current = database; /* without USE, a plain name may be in any database */
+    sql_uses_list(query, &uses);
+
     bool found = false;
-    for (size_t i = 0; i < script->setup.count + script->steps.count && !found; i++) {
-        bool is_step = i >= script->setup.count;
-        const struct sql_statement *statement =
-            is_step ? script->steps.items[i - script->setup.count] : script->setup.items[i];
-        current = statement->command == SQL_USE ? statement->name : current;
-        uses.count = 0;
-        if (is_step && statement->query != NULL) {
-            sql_uses_list(statement->query, &uses);
-        }
-        for (size_t k = 0; k < uses.count; k++) {
-            const char *qualifier = uses.items[k].source->schema;
-            found |=
-                is_in_database(qualifier != NULL && strchr(qualifier, '.') != NULL ? qualifier : current, database);
-        }
+    for (size_t i = 0; i < uses.count; i++) {
+        const char *qualifier = uses.items[i].source->schema;
+        bool has_database = qualifier != NULL && strchr(qualifier, '.') != NULL;
+        found |= is_in_database(has_database ? qualifier : current, database);
     }
     vector_free(&uses);
     return found;
 }
 
+/* Whether a step names a table of the database. */
+static bool is_used(const struct sql_script *script, const char *database) {
+    const char *current = database; /* without USE, a plain name may be in any database */
+    for (size_t i = 0; i < script->setup.count; i++) {
+        if (script->setup.items[i]->command == SQL_USE) {
+            current = script->setup.items[i]->name;
+        }
+    }
+
+    for (size_t i = 0; i < script->steps.count; i++) {
+        const struct sql_statement *step = script->steps.items[i];
+        if (step->command == SQL_USE) {
+            current = step->name;
+        }
+        if (step->query != NULL && names_database(step->query, current, database)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Sets a mode of SQL Server. *set_for is the database for which the mode was set last, or NULL. */
+static void note_database_mode(const struct sql_script *script, const struct sql_statement *statement,
+                               enum sql_switch *mode, const char **set_for, struct sql_mistake *mistake) {
+    const char *database = statement->scope != NULL ? statement->scope : "current";
+    if (!sql_same_name(database, "current") && !is_used(script, database)) {
+        return;
+    }
+
+    enum sql_switch value = read_switch(statement, mistake) ? SQL_ON : SQL_OFF;
+    bool is_other_database = *set_for != NULL && !sql_same_name(*set_for, database);
+    if (is_other_database && *mode != value) {
+        sql_refuse_unmodelled(mistake, statement->place,
+                              "the steps use two databases that differ in %s. ccsim models only one", statement->name);
+    }
+    *mode = value;
+    *set_for = database;
+}
+
 static void note_modes(const struct sql_script *script, const struct sql_statements *statements,
                        struct sql_modes *modes, struct sql_mistake *mistake) {
-    const char *databases[2] = {NULL, NULL}; /* for each of SQL Server's two modes, the database that has set it */
+    const char *snapshot_database = NULL;
+    const char *read_committed_database = NULL;
     for (size_t i = 0; i < statements->count; i++) {
         const struct sql_statement *statement = statements->items[i];
-        if (is_named(statement, " journal_mode ") && *value_of(statement) != '\0') {
+        if (is_named(statement, "journal_mode") && *value_of(statement) != '\0') {
             modes->wal = strcmp(statement->setting, "wal") == 0 ? SQL_ON : SQL_OFF;
         }
-        if (is_named(statement, " innodb_snapshot_isolation ") && statement->session < 0) {
+        if (is_named(statement, "innodb_snapshot_isolation") && statement->session < 0) {
             modes->snapshot_isolation = read_switch(statement, mistake) ? SQL_ON : SQL_OFF;
         }
-        const char *database = statement->scope != NULL ? statement->scope : "current";
-        if (!is_named(statement, " read_committed_snapshot allow_snapshot_isolation ") ||
-            (!sql_same_name(database, "current") && !is_used(script, database))) {
-            continue;
+
+        if (is_named(statement, "allow_snapshot_isolation")) {
+            note_database_mode(script, statement, &modes->allows_snapshot, &snapshot_database, mistake);
         }
-        bool allows = is_named(statement, " allow_snapshot_isolation ");
-        enum sql_switch *mode = allows ? &modes->allows_snapshot : &modes->read_committed_snapshot;
-        enum sql_switch value = read_switch(statement, mistake) ? SQL_ON : SQL_OFF;
-        if (databases[allows] != NULL && !sql_same_name(databases[allows], database) && *mode != value) {
-            sql_refuse_unmodelled(mistake, statement->place,
-                                  "the steps use two databases that differ in %s. ccsim models only one",
-                                  statement->name);
+        if (is_named(statement, "read_committed_snapshot")) {
+            note_database_mode(script, statement, &modes->read_committed_snapshot, &read_committed_database, mistake);
         }
-        *mode = value;
-        databases[allows] = database;
     }
 }
 

@@ -20,6 +20,10 @@ static inline struct sql_values *sql_values_of(const struct sql_session *session
 static inline enum sql_dialect sql_dialect_of(const struct sql_session *session) {
     return sql_values_of(session)->dialect;
 }
+
+/* False in the set-up and in an invariant, which work directly on the committed rows. */
+static inline bool sql_has_host(const struct sql_session *session) { return session->number >= 0; }
+
 /* Whether errors abort, and the other rules of PostgreSQL's transactions hold. */
 static inline bool sql_is_like_postgres(const struct sql_session *session) {
     return sql_has_postgres_values(sql_dialect_of(session));
@@ -71,8 +75,9 @@ void sql_server_hide(struct sql_server *server, const struct sql_statement *stat
 
 /* ---- sql_transaction.c ---- */
 
-/* Commits or rolls back, and leaves the transaction block. It does nothing if there is no transaction. */
-enum sql_yield sql_end(struct sql_session *session, bool commits, sql_stage *then);
+/* These end the transaction, and leave its block. They do nothing if there is no transaction. */
+enum sql_yield sql_end_by_commit(struct sql_session *session, sql_stage *then);
+enum sql_yield sql_end_by_rollback(struct sql_session *session, sql_stage *then);
 /* Chooses the level and the access mode of the transaction, unless they are chosen already. Without autocommit, it
  * also opens a transaction block. */
 void sql_transaction_enter(struct sql_session *session);

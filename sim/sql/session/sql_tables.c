@@ -12,23 +12,34 @@
 
 static enum sql_yield lock(struct sql_session *session, const struct sql_relation *relation, enum table_mode mode,
                            sql_stage *then) {
-    struct step step = {
-        .kind = STEP_LOCK_TABLE, .table = relation != NULL ? relation->indexes.items[0]->table : NULL, .operand = mode};
-    return step.table != NULL
-               ? sql_send_part(session, step, (struct part){.impatient = session->statement->nowait}, then)
-               : sql_then(session, then);
+    struct table *table = relation != NULL ? relation->indexes.items[0]->table : NULL;
+    if (table == NULL) {
+        return sql_then(session, then);
+    }
+
+    struct step step = {.kind = STEP_LOCK_TABLE, .table = table, .operand = mode};
+    return sql_send_part(session, step, (struct part){.impatient = session->statement->nowait}, then);
 }
 
 /* ---- Queries ---- */
 
 static bool breaks_read_only(const struct sql_session *session) {
-    bool may_share = sql_is_innodb(sql_dialect_of(session)), writes = false;
+    if (!session->transaction.traits.read_only) {
+        return false;
+    }
+
+    bool may_share = sql_is_innodb(sql_dialect_of(session));
     for (size_t i = 0; i < session->uses.count; i++) {
         const struct sql_table_use *use = &session->uses.items[i];
-        writes |= use->mode == TABLE_RX ||
-                  (use->mode == TABLE_RS && (!may_share || sql_strength_is_exclusive(use->strength)));
+        if (use->mode == TABLE_RX) {
+            return true;
+        }
+        bool is_allowed_lock = may_share && !sql_strength_is_exclusive(use->strength);
+        if (use->mode == TABLE_RS && !is_allowed_lock) {
+            return true;
+        }
     }
-    return writes && session->transaction.traits.read_only;
+    return false;
 }
 
 static enum sql_yield begin_query(struct sql_session *session) { return sql_begin(session, sql_query_run); }
@@ -39,21 +50,26 @@ enum sql_yield sql_tables_lock(struct sql_session *session) {
         struct sql_table_use *use = &session->uses.items[session->next_use++];
         return lock(session, sql_use_relation(session, use), use->mode, sql_tables_lock);
     }
+
     if (breaks_read_only(session)) {
         return sql_raise_for(session, REASON_READ_ONLY);
     }
     if (session->uses.count == 0 && !session->statement->reads_header) {
         return sql_query_run(session);
     }
+
     session->transaction.has_queried = true;
     if (dialect == SQL_SQLITE) { /* a change takes the write lock even if it finds no row */
         return sql_touch(session, sql_query_changes(session->statement->query) ? LOCKING_UPDATE : LOCKING_NONE,
                          sql_query_run);
     }
+
     /* The metadata locks of two queries never conflict. So they are needed only if the file has DDL, TRUNCATE or
      * LOCK TABLES. */
-    return sql_is_innodb(dialect) && session->server->has_table_commands ? sql_mysql_locks_query(session, begin_query)
-                                                                         : begin_query(session);
+    if (sql_is_innodb(dialect) && session->server->has_table_commands) {
+        return sql_mysql_locks_query(session, begin_query);
+    }
+    return begin_query(session);
 }
 
 /* ---- LOCK TABLE and DDL ---- */
@@ -79,10 +95,16 @@ static const char *unmodelled_in_postgres(const struct sql_statement *statement)
 /* The first of the statements that creates the table of `creation`, or NULL. */
 static const struct sql_statement *find_creation(const struct sql_statements *statements,
                                                  const struct sql_definition *creation) {
-    for (size_t i = 0; i < statements->count && creation->kind == SQL_CREATE_TABLE; i++) {
+    if (creation->kind != SQL_CREATE_TABLE) {
+        return NULL;
+    }
+
+    for (size_t i = 0; i < statements->count; i++) {
         const struct sql_definition *other = statements->items[i]->definition;
-        if (other != NULL && other->kind == SQL_CREATE_TABLE && sql_same_name(other->name, creation->name) &&
-            (other->schema == NULL || creation->schema == NULL || sql_same_name(other->schema, creation->schema))) {
+        if (other == NULL || other->kind != SQL_CREATE_TABLE || !sql_same_name(other->name, creation->name)) {
+            continue;
+        }
+        if (other->schema == NULL || creation->schema == NULL || sql_same_name(other->schema, creation->schema)) {
             return statements->items[i];
         }
     }
@@ -92,11 +114,12 @@ static const struct sql_statement *find_creation(const struct sql_statements *st
 struct sql_relation *sql_tables_parent(const struct sql_session *session, size_t number) {
     const struct sql_definition *definition = session->statement->definition;
     const struct sql_constraint *key = &definition->alterations.items[number].constraint;
-    bool is_ignored = (key->is_inline && sql_dialect_of(session) == SQL_MYSQL) ||
-                      (definition->is_optional && find_creation(&session->server->script->setup, definition) != NULL);
-    return key->kind == SQL_FOREIGN_KEY && !is_ignored
-               ? sql_relation_find(session->server->schema, key->parent_schema, key->parent)
-               : NULL;
+    bool is_ignored = key->is_inline && sql_dialect_of(session) == SQL_MYSQL;
+    bool table_exists = definition->is_optional && find_creation(&session->server->script->setup, definition) != NULL;
+    if (key->kind != SQL_FOREIGN_KEY || is_ignored || table_exists) {
+        return NULL;
+    }
+    return sql_relation_find(session->server->schema, key->parent_schema, key->parent);
 }
 
 /* In PostgreSQL, the second CREATE TABLE waits for the first at an index of the catalog, which ccsim does not have. */
@@ -112,24 +135,37 @@ static void refuse_race(struct sql_server *server, const struct sql_statement *s
     }
 }
 
+/* Like unmodelled_in_postgres, for any product. */
+static const char *unmodelled_in(enum sql_dialect dialect, const struct sql_statement *statement) {
+    if (dialect == SQL_POSTGRES) {
+        return unmodelled_in_postgres(statement);
+    }
+    if (sql_is_innodb(dialect)) {
+        return NULL;
+    }
+
+    if (statement->command == SQL_DEFINE) {
+        return dialect == SQL_SQLITE ? NULL : "DDL";
+    }
+    return statement->command == SQL_TRUNCATE ? "TRUNCATE" : "LOCK TABLE";
+}
+
 void sql_tables_check(struct sql_server *server, const struct sql_statement *statement) {
     enum sql_dialect dialect = server->script->values.dialect;
-    const char *refused = statement->command == SQL_DEFINE     ? "DDL"
-                          : statement->command == SQL_TRUNCATE ? "TRUNCATE"
-                                                               : "LOCK TABLE";
-    if (dialect == SQL_POSTGRES) {
-        refused = unmodelled_in_postgres(statement);
-    } else if (sql_is_innodb(dialect) || (statement->command == SQL_DEFINE && dialect == SQL_SQLITE)) {
-        refused = NULL;
-    }
     if (dialect == SQL_POSTGRES && statement->command == SQL_DEFINE) {
         refuse_race(server, statement);
     }
+
+    const char *refused = unmodelled_in(dialect, statement);
     if (refused != NULL) {
         sql_refuse_unmodelled(server->mistake, statement->place,
                               "ccsim does not model %s among the steps for this algorithm", refused);
     }
-    for (size_t i = 0; i < statement->tables.count && statement->command != SQL_DEFINE; i++) {
+
+    if (statement->command == SQL_DEFINE) {
+        return;
+    }
+    for (size_t i = 0; i < statement->tables.count; i++) {
         const struct sql_table_lock *named = &statement->tables.items[i];
         if (sql_relation_find(server->schema, named->schema, named->name) == NULL) {
             sql_refuse(server->mistake, named->place, "the file creates no table %s", named->name);
@@ -141,7 +177,10 @@ static enum sql_yield lock_named(struct sql_session *session) {
     const struct sql_statement *statement = session->statement;
     bool truncates = statement->command == SQL_TRUNCATE;
     if (session->next_use == statement->tables.count) {
-        return truncates ? sql_truncate(session) : sql_succeed(session);
+        if (truncates) {
+            return sql_truncate(session);
+        }
+        return sql_succeed(session);
     }
     const struct sql_table_lock *named = &statement->tables.items[session->next_use++];
     return lock(session, sql_tables_find(session, named), truncates ? TABLE_AX : named->mode, lock_named);
@@ -152,7 +191,10 @@ static enum sql_yield define(struct sql_session *session) {
     sql_server_reveal(session->server, session->statement, session->server->store->stamp);
     vector_push(&session->defined, undo);
     session->next_use = 0;
-    return session->statement->definition->kind == SQL_ALTER_TABLE ? sql_validate(session) : sql_succeed(session);
+    if (session->statement->definition->kind == SQL_ALTER_TABLE) {
+        return sql_validate(session);
+    }
+    return sql_succeed(session);
 }
 
 /* New foreign keys lock their parents. */
@@ -169,15 +211,22 @@ static enum sql_yield lock_parents(struct sql_session *session) {
 
 /* PostgreSQL takes the strongest mode that any alteration needs. */
 static enum table_mode mode_of(const struct sql_definition *definition) {
+    if (definition->kind == SQL_CREATE_INDEX) {
+        return TABLE_S;
+    }
+
     enum table_mode strongest = TABLE_SUX;
     for (size_t i = 0; i < definition->alterations.count; i++) {
         const struct sql_alteration *alteration = &definition->alterations.items[i];
-        enum table_mode mode = alteration->kind == SQL_VALIDATE_CONSTRAINT      ? TABLE_SUX
-                               : alteration->constraint.kind == SQL_FOREIGN_KEY ? TABLE_SRX
-                                                                                : TABLE_AX;
-        strongest = strongest == TABLE_SUX || mode == TABLE_AX ? mode : strongest;
+        if (alteration->kind == SQL_VALIDATE_CONSTRAINT) {
+            continue;
+        }
+        if (alteration->constraint.kind != SQL_FOREIGN_KEY) {
+            return TABLE_AX;
+        }
+        strongest = TABLE_SRX;
     }
-    return definition->kind == SQL_CREATE_INDEX ? TABLE_S : strongest;
+    return strongest;
 }
 
 static enum sql_yield change_table(struct sql_session *session) {
@@ -190,6 +239,7 @@ static enum sql_yield change_table(struct sql_session *session) {
         return sql_raise(session, "25006", "cannot execute %s in a read-only transaction",
                          definition == NULL ? "TRUNCATE TABLE" : names[definition->kind]);
     }
+
     if (definition == NULL) {
         return lock_named(session);
     }
@@ -202,6 +252,7 @@ enum sql_yield sql_tables_command(struct sql_session *session) {
     if (sql_is_innodb(sql_dialect_of(session))) {
         return sql_mysql_locks_command(session);
     }
+
     session->next_use = 0;
     sql_transaction_enter(session);
     if (sql_dialect_of(session) == SQL_SQLITE) {
@@ -210,8 +261,12 @@ enum sql_yield sql_tables_command(struct sql_session *session) {
     if (session->statement->command != SQL_LOCK_TABLES) { /* it takes the transaction's snapshot, as a query does */
         bool takes_snapshot = !transaction->has_queried && transaction->traits.level > LEVEL_RC;
         transaction->has_queried = true;
-        return takes_snapshot ? sql_touch(session, LOCKING_NONE, change_table) : change_table(session);
+        if (takes_snapshot) {
+            return sql_touch(session, LOCKING_NONE, change_table);
+        }
+        return change_table(session);
     }
+
     if (!transaction->in_block && !session->has_sequel) {
         return sql_raise(session, "25P01", "LOCK TABLE can only be used in transaction blocks");
     }

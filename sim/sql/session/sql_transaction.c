@@ -40,8 +40,11 @@ static void merge(struct sql_session *session, struct sql_traits *traits, struct
     } else if (said.level != LEVEL_OWN) {
         traits->level = said.level;
     }
-    traits->read_only = said.read_only || (traits->read_only && !said.read_write);
-    traits->read_write = said.read_write || (traits->read_write && !said.read_only);
+
+    if (said.read_only || said.read_write) {
+        traits->read_only = said.read_only;
+        traits->read_write = said.read_write;
+    }
     traits->deferrable |= said.deferrable;
     traits->snapshot = said.snapshot;
     traits->immediate = said.immediate;
@@ -72,7 +75,10 @@ void sql_transaction_forget(struct sql_session *session, bool committed) {
         session->settings = committed ? session->transaction.after_commit : session->transaction.after_rollback;
         session->settings.traits.level = traits.level;
     }
-    session->has_next_traits &= !session->transaction.has_queried && !session->transaction.in_block;
+
+    if (session->transaction.has_queried || session->transaction.in_block) {
+        session->has_next_traits = false;
+    }
     session->transaction = (struct sql_transaction){0};
     session->savepoints.count = 0;
     session->counters.count = 0;
@@ -82,7 +88,9 @@ void sql_transaction_forget(struct sql_session *session, bool committed) {
 /* ---- The end ---- */
 
 static enum sql_yield leave(struct sql_session *session, bool committed) {
-    session->stays_read_only &= !session->transaction.has_queried && !session->transaction.in_block;
+    if (session->transaction.has_queried || session->transaction.in_block) {
+        session->stays_read_only = false;
+    }
     sql_transaction_forget(session, committed);
     return sql_then(session, session->after_end);
 }
@@ -92,52 +100,71 @@ static enum sql_yield after_rollback(struct sql_session *session) { return leave
 
 static enum sql_yield commit(struct sql_session *session) {
     CHECK(session->machine.deferred.count == 0); /* all deferred checks have run */
-    if (session->transaction.notifies && sql_dialect_of(session) == SQL_POSTGRES && session->number >= 0) {
+    if (session->transaction.notifies && sql_dialect_of(session) == SQL_POSTGRES && sql_has_host(session)) {
         session->transaction.notifies = false;
         return sql_advisory_lock_queue(session, commit);
     }
-    return session->is_open ? sql_send(session, (struct step){.kind = STEP_COMMIT}, after_commit)
-                            : after_commit(session);
+    if (session->is_open) {
+        return sql_send(session, (struct step){.kind = STEP_COMMIT}, after_commit);
+    }
+    return after_commit(session);
 }
 
 static enum sql_yield roll_back(struct sql_session *session, sql_stage *then) {
     sql_functions_restore_counters(session, 0);
-    return session->is_open ? sql_send(session, (struct step){.kind = STEP_ROLLBACK}, then) : sql_then(session, then);
+    if (session->is_open) {
+        return sql_send(session, (struct step){.kind = STEP_ROLLBACK}, then);
+    }
+    return sql_then(session, then);
 }
 
-enum sql_yield sql_end(struct sql_session *session, bool commits, sql_stage *then) {
+enum sql_yield sql_end_by_rollback(struct sql_session *session, sql_stage *then) {
     session->after_end = then;
-    if (!commits) {
-        return roll_back(session, after_rollback);
+    return roll_back(session, after_rollback);
+}
+
+enum sql_yield sql_end_by_commit(struct sql_session *session, sql_stage *then) {
+    session->after_end = then;
+    if (session->machine.deferred.count == 0) {
+        return commit(session);
     }
+
     /* Only in SQLite does a transaction survive the failure of its COMMIT. */
-    session->transaction.in_block &= sql_dialect_of(session) == SQL_SQLITE || session->machine.deferred.count == 0;
-    return session->machine.deferred.count > 0 ? sql_query_run_deferred(session, commit) : commit(session);
+    if (sql_dialect_of(session) != SQL_SQLITE) {
+        session->transaction.in_block = false;
+    }
+    return sql_query_run_deferred(session, commit);
 }
 
 static enum sql_yield end_block(struct sql_session *session) {
     struct sql_transaction *transaction = &session->transaction;
     bool commits = session->statement->command == SQL_COMMIT;
     enum sql_dialect dialect = sql_dialect_of(session);
-    session->stays_read_only = session->has_next_traits = false;
+    session->stays_read_only = false;
+    session->has_next_traits = false;
+
     if (!transaction->in_block && dialect == SQL_SQLITE) {
         return sql_raise(session, "SQLITE_ERROR", "cannot %s - no transaction is active",
                          commits ? "commit" : "rollback");
     }
     if (!transaction->in_block && dialect == SQL_SQLSERVER) {
-        return sql_raise(session, commits ? "3902" : "3903",
-                         "The %s TRANSACTION request has no corresponding BEGIN TRANSACTION.",
+        const char *code = commits ? "3902" : "3903";
+        return sql_raise(session, code, "The %s TRANSACTION request has no corresponding BEGIN TRANSACTION.",
                          commits ? "COMMIT" : "ROLLBACK");
     }
     if (!transaction->in_block && sql_is_like_postgres(session)) {
         session->result.warning = "there is no transaction in progress";
     }
+
     if (commits && transaction->depth > 0) {
         transaction->depth--;
         return sql_done(session);
     }
     session->result.rolls_back = commits && transaction->has_failed;
-    return sql_end(session, commits && !transaction->has_failed, sql_done);
+    if (commits && !transaction->has_failed) {
+        return sql_end_by_commit(session, sql_done);
+    }
+    return sql_end_by_rollback(session, sql_done);
 }
 
 /* ---- Savepoints ---- */
@@ -166,7 +193,8 @@ static int take_slot(struct sql_session *session) {
             used |= 1u << oldest->slot;
         }
     }
-    int slot = __builtin_ctz(~used);
+
+    int slot = __builtin_ctz(~used); /* the lowest free number */
     if (slot == STEP_SAVEPOINTS_MAX && oldest != NULL) {
         slot = oldest->slot;
         oldest->slot = -1;
@@ -176,11 +204,25 @@ static int take_slot(struct sql_session *session) {
 }
 
 static enum sql_yield fail_outside_block(struct sql_session *session) {
-    enum sql_command command = session->statement->command;
-    return sql_raise(session, "25P01", "%s can only be used in transaction blocks",
-                     command == SQL_SAVEPOINT ? "SAVEPOINT"
-                     : command == SQL_RELEASE ? "RELEASE SAVEPOINT"
-                                              : "ROLLBACK TO SAVEPOINT");
+    const char *words = "ROLLBACK TO SAVEPOINT";
+    if (session->statement->command == SQL_SAVEPOINT) {
+        words = "SAVEPOINT";
+    } else if (session->statement->command == SQL_RELEASE) {
+        words = "RELEASE SAVEPOINT";
+    }
+    return sql_raise(session, "25P01", "%s can only be used in transaction blocks", words);
+}
+
+static void remove_savepoint_of_same_name(struct sql_session *session) {
+    size_t count = find_savepoint(session);
+    if (count == 0) {
+        return;
+    }
+
+    for (size_t i = count; i < session->savepoints.count; i++) {
+        session->savepoints.items[i - 1] = session->savepoints.items[i];
+    }
+    session->savepoints.count--;
 }
 
 static enum sql_yield set_savepoint(struct sql_session *session) {
@@ -195,13 +237,13 @@ static enum sql_yield set_savepoint(struct sql_session *session) {
     if (begins && sql_is_innodb(dialect)) {
         return sql_done(session);
     }
+
     session->transaction.in_block = true;
     sql_transaction_enter(session);
-    size_t twin = sql_is_innodb(dialect) || dialect == SQL_ORACLE ? find_savepoint(session) : 0;
-    for (size_t i = twin; twin > 0 && i < session->savepoints.count; i++) {
-        session->savepoints.items[i - 1] = session->savepoints.items[i];
+    if (sql_is_innodb(dialect) || dialect == SQL_ORACLE) {
+        remove_savepoint_of_same_name(session);
     }
-    session->savepoints.count -= twin > 0;
+
     struct sql_savepoint savepoint = {.name = session->statement->name,
                                       .slot = take_slot(session),
                                       .is_early = sql_is_innodb(dialect) && !session->is_open,
@@ -211,7 +253,10 @@ static enum sql_yield set_savepoint(struct sql_session *session) {
                                       .mark = session->server->metadata.serial};
     vector_push(&session->savepoints, savepoint);
     struct step step = {.kind = STEP_SAVEPOINT, .savepoint = (uint8_t)savepoint.slot};
-    return savepoint.is_early ? sql_done(session) : sql_send(session, step, sql_done);
+    if (savepoint.is_early) {
+        return sql_done(session);
+    }
+    return sql_send(session, step, sql_done);
 }
 
 static enum sql_yield after_return(struct sql_session *session) {
@@ -228,6 +273,7 @@ static enum sql_yield return_to_savepoint(struct sql_session *session) {
         session->transaction.traits.snapshot = false;
         return roll_back(session, after_return);
     }
+
     if (savepoint->slot < 0) {
         sql_refuse_unmodelled(session->server->mistake, session->statement->place,
                               "ccsim can roll back only to the %d innermost savepoints", STEP_SAVEPOINTS_MAX);
@@ -250,8 +296,10 @@ static enum sql_yield fail_for_savepoint(struct sql_session *session) {
         return sql_raise(session, "ORA-01086", "savepoint '%s' never established in this session or is invalid", name);
     default: break;
     }
-    return session->transaction.in_block ? sql_raise(session, "3B001", "savepoint \"%s\" does not exist", name)
-                                         : fail_outside_block(session);
+    if (session->transaction.in_block) {
+        return sql_raise(session, "3B001", "savepoint \"%s\" does not exist", name);
+    }
+    return fail_outside_block(session);
 }
 
 static enum sql_yield leave_savepoint(struct sql_session *session) {
@@ -259,13 +307,15 @@ static enum sql_yield leave_savepoint(struct sql_session *session) {
     if (count == 0) {
         return fail_for_savepoint(session);
     }
+
     if (session->statement->command == SQL_ROLLBACK_TO) {
         session->savepoints.count = count;
         session->transaction.has_failed = false;
         return return_to_savepoint(session);
     }
+
     if (session->savepoints.items[count - 1].begins) {
-        return sql_end(session, true, sql_done);
+        return sql_end_by_commit(session, sql_done);
     }
     session->savepoints.count = count - 1;
     return sql_done(session);
@@ -274,24 +324,26 @@ static enum sql_yield leave_savepoint(struct sql_session *session) {
 /* ---- After a failure ---- */
 
 static enum sql_yield stay_failed(struct sql_session *session) {
-    session->transaction.in_block = session->transaction.has_failed = true;
+    session->transaction.in_block = true;
+    session->transaction.has_failed = true;
     return sql_done(session);
 }
 
 enum sql_yield sql_transaction_recover(struct sql_session *session) {
     if (!session->transaction.in_block || session->settings.errors_roll_back) {
         session->result.rolls_back = session->transaction.in_block || session->statement->command == SQL_COMMIT;
-        return sql_end(session, false, sql_done);
+        return sql_end_by_rollback(session, sql_done);
     }
     if (!sql_is_like_postgres(session)) {
         return sql_done(session);
     }
+
     session->transaction.has_failed = true;
     if (session->savepoints.count > 0) {
         return return_to_savepoint(session);
     }
     session->result.rolls_back = true;
-    return sql_end(session, false, stay_failed);
+    return sql_end_by_rollback(session, stay_failed);
 }
 
 /* ---- The beginning ---- */
@@ -325,14 +377,19 @@ static enum sql_yield open_block(struct sql_session *session) {
     sql_transaction_enter(session);
     merge(session, traits, traits_of_begin(session));
     session->result.level = (enum level)traits->level;
+
     if (dialect == SQL_SQLITE && (traits->immediate || traits->exclusive)) {
         return sql_begin(session, traits->exclusive ? exclude_readers : enter_block);
     }
+
     session->transaction.in_block = true;
     if (dialect == SQL_ORACLE && (traits->level == LEVEL_SER || traits->read_only)) {
         return sql_touch(session, LOCKING_NONE, sql_done);
     }
-    return traits->snapshot || dialect == SQL_STANDARD ? sql_begin(session, sql_done) : sql_done(session);
+    if (traits->snapshot || dialect == SQL_STANDARD) {
+        return sql_begin(session, sql_done);
+    }
+    return sql_done(session);
 }
 
 static enum sql_yield unlock_and_open(struct sql_session *session) {
@@ -347,18 +404,23 @@ static enum sql_yield fail_nested(struct sql_session *session) {
 static enum sql_yield begin_block(struct sql_session *session) {
     enum sql_dialect dialect = sql_dialect_of(session);
     if (sql_is_innodb(dialect)) {
-        return sql_end(session, true, unlock_and_open);
+        return sql_end_by_commit(session, unlock_and_open);
     }
     if (!session->transaction.in_block) {
         return open_block(session);
     }
+
     if (dialect == SQL_SQLITE) { /* SQLite takes the lock before it notices the open transaction */
         struct sql_traits said = traits_of_begin(session);
-        return said.immediate || said.exclusive
-                   ? sql_lock_database(session, (struct part){.excludes = said.exclusive}, fail_nested)
-                   : fail_nested(session);
+        if (said.immediate || said.exclusive) {
+            return sql_lock_database(session, (struct part){.excludes = said.exclusive}, fail_nested);
+        }
+        return fail_nested(session);
     }
-    session->transaction.depth += dialect == SQL_SQLSERVER;
+
+    if (dialect == SQL_SQLSERVER) {
+        session->transaction.depth++;
+    }
     session->result.warning = sql_is_like_postgres(session) ? "there is already a transaction in progress" : NULL;
     return sql_done(session);
 }
@@ -367,26 +429,33 @@ static enum sql_yield begin_block(struct sql_session *session) {
  * transaction has done nothing yet, it is rolled back, and the next step begins a new one. */
 static enum sql_yield change_traits(struct sql_session *session) {
     struct sql_transaction *transaction = &session->transaction;
-    struct sql_traits before = transaction->traits, traits = before;
+    struct sql_traits before = transaction->traits;
+    struct sql_traits traits = before;
     merge(session, &traits, session->statement->traits);
+
     bool is_late = transaction->has_queried || session->savepoints.count > 0;
     if (is_late && traits.level != before.level && sql_is_like_postgres(session)) {
-        return sql_raise(session, "25001",
-                         transaction->has_queried
-                             ? "SET TRANSACTION ISOLATION LEVEL must be called before any query"
-                             : "SET TRANSACTION ISOLATION LEVEL must not be called in a subtransaction");
+        if (transaction->has_queried) {
+            return sql_raise(session, "25001", "SET TRANSACTION ISOLATION LEVEL must be called before any query");
+        }
+        return sql_raise(session, "25001", "SET TRANSACTION ISOLATION LEVEL must not be called in a subtransaction");
     }
     if (is_late && before.read_only && !traits.read_only) {
         return sql_raise(session, "25001", "transaction read-write mode must be set before any query");
     }
-    if (traits.level != before.level && (is_late || transaction->has_locked)) {
+    bool can_restart = !is_late && !transaction->has_locked;
+    if (traits.level != before.level && !can_restart) {
         sql_refuse_unmodelled(
             session->server->mistake, session->statement->place,
             "ccsim does not model a change of the isolation level after a transaction has taken locks");
     }
+
     transaction->traits = traits;
     session->result.level = (enum level)traits.level;
-    return is_late || transaction->has_locked ? sql_done(session) : roll_back(session, sql_done);
+    if (can_restart) {
+        return roll_back(session, sql_done);
+    }
+    return sql_done(session);
 }
 
 static enum sql_yield set_transaction(struct sql_session *session) {
@@ -398,15 +467,17 @@ static enum sql_yield set_transaction(struct sql_session *session) {
             return sql_raise(session, "1568",
                              "Transaction characteristics can't be changed while a transaction is in progress");
         }
-        session->next_traits =
-            session->has_next_traits ? session->next_traits : (struct sql_traits){.level = LEVEL_OWN};
+        if (!session->has_next_traits) {
+            session->next_traits = (struct sql_traits){.level = LEVEL_OWN};
+        }
         session->has_next_traits = true;
         merge(session, &session->next_traits, session->statement->traits);
         return sql_done(session);
     case SQL_ORACLE:
-        return session->is_open
-                   ? sql_raise(session, "ORA-01453", "SET TRANSACTION must be first statement of transaction")
-                   : open_block(session);
+        if (session->is_open) {
+            return sql_raise(session, "ORA-01453", "SET TRANSACTION must be first statement of transaction");
+        }
+        return open_block(session);
     case SQL_SQLITE:
     case SQL_SQLSERVER: merge(session, &session->settings.traits, session->statement->traits); break;
     case SQL_POSTGRES:
@@ -418,7 +489,10 @@ static enum sql_yield set_transaction(struct sql_session *session) {
         }
         break;
     }
-    return in_block ? change_traits(session) : sql_done(session);
+    if (in_block) {
+        return change_traits(session);
+    }
+    return sql_done(session);
 }
 
 enum sql_yield sql_transaction_command(struct sql_session *session) {

@@ -9,17 +9,22 @@ static struct sql_relation *named(const struct sql_session *session, size_t numb
     return sql_tables_find(session, &session->statement->tables.items[number]);
 }
 
+static bool is_named(const struct sql_session *session, const struct sql_relation *relation) {
+    for (size_t i = 0; i < session->statement->tables.count; i++) {
+        if (named(session, i) == relation) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* A foreign key from a table that the statement does not name, or NULL. */
 static const struct sql_reference *find_obstacle(const struct sql_session *session) {
     size_t count = session->statement->tables.count;
     for (size_t i = 0; i < count; i++) {
         const struct sql_references *children = &named(session, i)->children;
         for (size_t k = 0; k < children->count; k++) {
-            size_t at = 0;
-            while (at < count && named(session, at) != children->items[k]->child) {
-                at++;
-            }
-            if (at == count) {
+            if (!is_named(session, children->items[k]->child)) {
                 return children->items[k];
             }
         }
@@ -29,13 +34,15 @@ static const struct sql_reference *find_obstacle(const struct sql_session *sessi
 
 /* Finds the first key from *key on whose newest version exists. */
 static bool find_live(struct store *store, struct table *table, int64_t *key) {
-    for (store_next(store, table, *key, NULL, key); *key != INT64_MAX; store_next(store, table, *key + 1, NULL, key)) {
+    store_next(store, table, *key, NULL, key);
+    while (*key != INT64_MAX) {
         struct record *record = store_record(store, table, *key);
         bool is_live = !store_newest(store, table, *key, record)->absent;
         store_release(store, table, *key, record);
         if (is_live) {
             return true;
         }
+        store_next(store, table, *key + 1, NULL, key);
     }
     return false;
 }
@@ -46,7 +53,10 @@ static sql_stage delete_next;
  * if there was no row to delete. */
 static enum sql_yield finish_table(struct sql_session *session) {
     struct sql_index *rows = named(session, session->next_use++)->indexes.items[0];
-    struct sql_defined undo = {session->statement, ++session->server->metadata.serial, rows, rows->emptied_at};
+    struct sql_defined undo = {.statement = session->statement,
+                               .serial = ++session->server->metadata.serial,
+                               .rows = rows,
+                               .emptied_before = rows->emptied_at};
     vector_push(&session->defined, undo);
     rows->emptied_at = session->server->store->stamp;
     session->next_index = 0;
@@ -58,6 +68,7 @@ static enum sql_yield delete_next(struct sql_session *session) {
     if (session->next_use == session->statement->tables.count) {
         return sql_succeed(session);
     }
+
     const struct sql_relation *relation = named(session, session->next_use);
     for (; session->next_index < relation->indexes.count; session->next_index++) {
         struct table *table = relation->indexes.items[session->next_index]->table;
@@ -78,7 +89,8 @@ enum sql_yield sql_truncate(struct sql_session *session) {
                  obstacle->parent->name);
         return sql_raise(session, "0A000", "cannot truncate a table referenced in a foreign key constraint");
     }
-    session->next_use = session->next_index = 0;
+    session->next_use = 0;
+    session->next_index = 0;
     session->next_key = INT64_MIN + 1;
     return delete_next(session);
 }

@@ -15,7 +15,11 @@ static void list_query(const struct sql_query *query, const struct scope *outer,
                        struct sql_uses *out);
 
 static bool is_with(const struct scope *scope, const struct sql_source *source) {
-    for (; scope != NULL && source->schema == NULL; scope = scope->outer) {
+    if (source->schema != NULL) {
+        return false;
+    }
+
+    for (; scope != NULL; scope = scope->outer) {
         for (size_t i = 0; i < scope->count; i++) {
             if (sql_same_name(scope->query->with.items[i].name, source->name)) {
                 return true;
@@ -26,10 +30,14 @@ static bool is_with(const struct scope *scope, const struct sql_source *source) 
 }
 
 static void list_expr(const struct sql_expr *expr, const struct scope *scope, struct sql_uses *out) {
-    for (size_t i = 0; expr != NULL && i < expr->args.count; i++) {
+    if (expr == NULL) {
+        return;
+    }
+
+    for (size_t i = 0; i < expr->args.count; i++) {
         list_expr(expr->args.items[i], scope, out);
     }
-    if (expr != NULL && expr->query != NULL) {
+    if (expr->query != NULL) {
         list_query(expr->query, scope, (struct sql_locking){0}, out);
     }
 }
@@ -43,6 +51,7 @@ static void list_subqueries(const struct sql_query *query, const struct scope *s
             list_expr(query->rows.items[i].items[k], scope, out);
         }
     }
+
     for (size_t i = 0; i < query->items.count; i++) {
         list_expr(query->items.items[i].expr, scope, out);
     }
@@ -50,6 +59,7 @@ static void list_subqueries(const struct sql_query *query, const struct scope *s
     for (size_t i = 0; i < query->assignments.count; i++) {
         list_expr(query->assignments.items[i].expr, scope, out);
     }
+
     for (size_t i = 0; i < query->group.count; i++) {
         list_expr(query->group.items[i], scope, out);
     }
@@ -67,8 +77,8 @@ static const struct sql_source *target_of(const struct sql_query *query) {
         return query->target;
     }
     const char *named = query->assignments.items[0].table;
-    for (size_t i = 0; named != NULL && i < query->sources.count; i++) {
-        if (sql_same_name(query->sources.items[i]->alias, named)) {
+    for (size_t i = 0; i < query->sources.count; i++) {
+        if (named != NULL && sql_same_name(query->sources.items[i]->alias, named)) {
             return query->sources.items[i];
         }
     }
@@ -76,25 +86,29 @@ static const struct sql_source *target_of(const struct sql_query *query) {
 }
 
 static struct sql_locking locking_of(const struct sql_source *source, struct sql_locking clause) {
-    bool applies = sql_locking_covers(&clause, source);
-    return (struct sql_locking){.strength = applies ? clause.strength : source->strength,
-                                .patience = applies ? clause.patience : source->patience};
+    if (sql_locking_covers(&clause, source)) {
+        return (struct sql_locking){.strength = clause.strength, .patience = clause.patience};
+    }
+    return (struct sql_locking){.strength = source->strength, .patience = source->patience};
 }
 
 static void list_query(const struct sql_query *query, const struct scope *outer, struct sql_locking inherited,
                        struct sql_uses *out) {
-    struct scope scope = {query, 0, outer};
+    /* Each query of WITH sees only the earlier ones. */
+    struct scope scope = {.query = query, .count = 0, .outer = outer};
     for (; scope.count < query->with.count; scope.count++) {
         list_query(query->with.items[scope.count].query, &scope, (struct sql_locking){0}, out);
     }
+
     const struct sql_source *target = target_of(query);
     if (sql_query_changes(query)) {
         vector_push(out, ((struct sql_table_use){.source = target, .mode = TABLE_RX}));
     }
+
+    struct sql_locking clause = query->locking.strength != SQL_UNLOCKED ? query->locking : inherited;
     for (size_t i = 0; i < query->sources.count; i++) {
         const struct sql_source *source = query->sources.items[i];
-        struct sql_locking locking =
-            locking_of(source, query->locking.strength != SQL_UNLOCKED ? query->locking : inherited);
+        struct sql_locking locking = locking_of(source, clause);
         if (source->query != NULL) {
             list_query(source->query, &scope, locking, out);
         } else if (source != target && !is_with(&scope, source)) {
@@ -105,6 +119,7 @@ static void list_query(const struct sql_query *query, const struct scope *outer,
             vector_push(out, use);
         }
     }
+
     if (query->input != NULL) {
         list_query(query->input, &scope, (struct sql_locking){0}, out);
     }

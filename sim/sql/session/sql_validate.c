@@ -36,6 +36,7 @@ static struct sql_query *select_orphans(struct sql_arena *arena, const struct sq
     struct sql_query *children = select_from(arena, reference->child, "child");
     struct sql_expr *exists = node(arena, SQL_EXISTS, NULL);
     exists->query = select_from(arena, reference->parent, "parent");
+
     for (size_t i = 0; i < reference->columns.count; i++) {
         struct sql_expr *own = column_of(arena, children, reference->columns.items[i]);
         struct sql_expr *equal =
@@ -53,18 +54,31 @@ static const struct sql_reference *tested_reference(const struct sql_session *se
     const struct sql_definition *definition = session->statement->definition;
     const struct sql_alteration *alteration = &definition->alterations.items[session->next_use];
     const struct sql_relation *child = sql_define_target(session->server->schema, session->statement);
-    size_t later = 0; /* the new keys are the last ones of the table */
-    for (size_t i = session->next_use; i < definition->alterations.count; i++) {
-        later += definition->alterations.items[i].constraint.kind == SQL_FOREIGN_KEY;
+    if (child == NULL) {
+        return NULL;
     }
-    bool adds = alteration->constraint.kind == SQL_FOREIGN_KEY && !alteration->constraint.skips_rows;
-    for (size_t i = 0; child != NULL && i < child->parents.count; i++) {
-        if (alteration->kind == SQL_VALIDATE_CONSTRAINT ? sql_same_name(child->parents.items[i]->name, alteration->name)
-                                                        : adds && i + later == child->parents.count) {
-            return child->parents.items[i];
+
+    const struct sql_references *keys = &child->parents;
+    if (alteration->kind == SQL_VALIDATE_CONSTRAINT) {
+        for (size_t i = 0; i < keys->count; i++) {
+            if (sql_same_name(keys->items[i]->name, alteration->name)) {
+                return keys->items[i];
+            }
+        }
+        return NULL;
+    }
+    if (alteration->constraint.kind != SQL_FOREIGN_KEY || alteration->constraint.skips_rows) {
+        return NULL;
+    }
+
+    /* The new keys are the last ones of the table. */
+    size_t remaining = 0;
+    for (size_t i = session->next_use; i < definition->alterations.count; i++) {
+        if (definition->alterations.items[i].constraint.kind == SQL_FOREIGN_KEY) {
+            remaining++;
         }
     }
-    return NULL;
+    return remaining <= keys->count ? keys->items[keys->count - remaining] : NULL;
 }
 
 static enum sql_yield take_orphans(struct sql_session *session) {
@@ -83,6 +97,7 @@ enum sql_yield sql_validate(struct sql_session *session) {
         if (reference == NULL) {
             continue;
         }
+
         if (session->transaction.traits.level > LEVEL_RC) { /* the server reads the newest rows at each level */
             sql_refuse_unmodelled(session->server->mistake, session->statement->place,
                                   "ccsim does not model the test of a new foreign key above READ COMMITTED");
