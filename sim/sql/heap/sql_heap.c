@@ -38,7 +38,9 @@ struct sql_access *sql_heap_access(struct sql_unit *unit, enum step_kind kind, s
     if (cause != NULL) {
         access->reference = cause->reference;
         access->part.recent = cause->recent;
-        access->purpose = purpose == SQL_TO_SEARCH || purpose == SQL_TO_LOCK ? cause->purpose : purpose;
+        if (purpose == SQL_TO_SEARCH || purpose == SQL_TO_LOCK) {
+            access->purpose = cause->purpose;
+        }
     }
     return access;
 }
@@ -49,9 +51,13 @@ struct sql_access *sql_heap_row_access(struct sql_unit *unit, enum step_kind kin
 }
 
 void sql_heap_set_strength(struct sql_access *access, enum sql_strength strength) {
-    access->form.locking = strength == SQL_UNLOCKED              ? LOCKING_NONE
-                           : sql_strength_is_exclusive(strength) ? LOCKING_UPDATE
-                                                                 : LOCKING_SHARE;
+    if (strength == SQL_UNLOCKED) {
+        access->form.locking = LOCKING_NONE;
+    } else if (sql_strength_is_exclusive(strength)) {
+        access->form.locking = LOCKING_UPDATE;
+    } else {
+        access->form.locking = LOCKING_SHARE;
+    }
     access->weak = strength == SQL_FOR_KEY_SHARE || strength == SQL_FOR_NO_KEY_UPDATE;
 }
 
@@ -59,7 +65,8 @@ struct sql_access *sql_heap_latest_lock(struct sql_unit *unit, const struct sql_
                                         enum sql_strength strength) {
     struct sql_access *access = sql_heap_row_access(unit, STEP_SELECT, relation, row, SQL_TO_CHANGE);
     sql_heap_set_strength(access, strength);
-    access->part.latest = access->part.updates = true;
+    access->part.latest = true;
+    access->part.updates = true;
     access->answer = sql_registers(unit, 1);
     return access;
 }

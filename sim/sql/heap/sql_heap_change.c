@@ -19,7 +19,11 @@ static bool assigns_unique(const struct sql_query *query) {
     const struct sql_relation *relation = query->target->relation;
     for (size_t i = 0; i < relation->indexes.count; i++) {
         const struct sql_index *index = relation->indexes.items[i];
-        for (size_t c = 0; index->unique && c < index->declared; c++) {
+        if (!index->unique) {
+            continue;
+        }
+
+        for (size_t c = 0; c < index->declared; c++) {
             if (sql_query_assigns(query, index->columns.items[c])) {
                 return true;
             }
@@ -34,17 +38,24 @@ static bool assigns_unique(const struct sql_query *query) {
 static void follow_row(struct sql_unit *unit, const struct sql_plan *plan, int insists, int skip) {
     const struct sql_source *target = plan->query->target;
     bool locks_late = sql_heap_facts_of(unit)->locks_late;
-    int value = sql_row_value(target->relation, target->row), tried = sql_fresh(unit, sql_register(unit, value));
+    int value = sql_row_value(target->relation, target->row);
+    int tried = sql_fresh(unit, sql_register(unit, value));
     if (!locks_late) {
         sql_if(unit, sql_register(unit, insists), skip);
     }
+
     struct sql_access *lock = sql_heap_latest_lock(unit, target->relation, target->row, SQL_FOR_NO_KEY_UPDATE);
     lock->part.located = true;
     lock->part.displaces = sql_heap_displacement(unit, plan, target);
     sql_step(unit, lock, skip);
+
     sql_if(unit, sql_heap_answer_has(unit, lock->answer, PART_IS_NEW), skip);
     sql_heap_recheck(unit, plan, skip);
-    sql_set(unit, insists, locks_late ? sql_constant(unit, 1) : sql_not(unit, sql_differ(unit, tried, value)));
+    if (locks_late) {
+        sql_set(unit, insists, sql_constant(unit, 1));
+    } else {
+        sql_set(unit, insists, sql_not(unit, sql_differ(unit, tried, value)));
+    }
 }
 
 /* Runs the loop that goes on at `next` to its end at `ended`. Then it loops over the same rows again, each with its new
@@ -52,16 +63,19 @@ static void follow_row(struct sql_unit *unit, const struct sql_plan *plan, int i
 static int each_again(struct sql_unit *unit, const struct sql_plan *plan, int after, int buffer, int next, int ended,
                       int done) {
     CHECK(after != 0 && ended != done); /* only an UPDATE has two passes */
-    int width = sql_row_width(plan->query->target->relation), total = width + sql_move_sources(unit, plan, 0, false);
+    int width = sql_row_width(plan->query->target->relation);
+    int total = width + sql_move_sources(unit, plan, /*saved=*/0, /*restores=*/false);
     int saved = sql_registers(unit, total);
+
     sql_copy(unit, saved, after, width);
-    sql_move_sources(unit, plan, saved + width, false);
+    sql_move_sources(unit, plan, saved + width, /*restores=*/false);
     sql_append(unit, buffer, saved, total);
     sql_jump(unit, next);
+
     sql_place(unit, ended);
     next = sql_each(unit, buffer, saved, total, done);
     sql_copy(unit, after, saved, width);
-    sql_move_sources(unit, plan, saved + width, true);
+    sql_move_sources(unit, plan, saved + width, /*restores=*/true);
     return next;
 }
 
@@ -84,31 +98,56 @@ static bool may_find_twice(const struct sql_plan *plan) {
 /* A loop over the rows to change. An UPDATE has each new row in write->after. */
 static int each_computed(struct sql_unit *unit, struct sql_plan *plan, struct sql_heap_write *write, int done) {
     /* Unless the engine skips a row that the statement has changed, the statement remembers the keys. */
-    int known = may_find_twice(plan) && sql_heap_sees_own_writes(unit) ? sql_buffer_fresh(unit) : 0;
-    int buffer = computes_first(unit, plan->query) ? sql_buffer_fresh(unit) : 0;
-    int ended = buffer != 0 ? sql_label(unit) : done, next = sql_find(unit, plan, ended);
+    int known = 0;
+    if (may_find_twice(plan) && sql_heap_sees_own_writes(unit)) {
+        known = sql_buffer_fresh(unit);
+    }
+
+    bool has_two_passes = computes_first(unit, plan->query);
+    int buffer = 0;
+    int ended = done;
+    if (has_two_passes) {
+        buffer = sql_buffer_fresh(unit);
+        ended = sql_label(unit);
+    }
+
+    int next = sql_find(unit, plan, ended);
     if (known != 0) {
         sql_remember(unit, known, sql_row_key(write->relation, write->before), 1, next);
     }
-    write->after = plan->query->verb == SQL_UPDATE ? sql_row_assign(unit, plan->query, false) : 0;
-    return buffer != 0 ? each_again(unit, plan, write->after, buffer, next, ended, done) : next;
+
+    write->after = 0;
+    if (plan->query->verb == SQL_UPDATE) {
+        write->after = sql_row_assign(unit, plan->query, /*in_sequence=*/false);
+    }
+    if (has_two_passes) {
+        return each_again(unit, plan, write->after, buffer, next, ended, done);
+    }
+    return next;
 }
 
 /* A loop over the rows whose change has begun (sql_heap_write_begin). */
 static int each_begun(struct sql_unit *unit, struct sql_plan *plan, struct sql_heap_write *write, int done) {
-    int next = each_computed(unit, plan, write, done), insists = sql_fresh(unit, sql_constant(unit, 0));
-    int attempt = sql_place(unit, sql_label(unit)), missed = sql_label(unit), begun = sql_label(unit);
+    int next = each_computed(unit, plan, write, done);
+    int insists = sql_fresh(unit, sql_constant(unit, 0));
+    int attempt = sql_place(unit, sql_label(unit));
+    int missed = sql_label(unit);
+    int begun = sql_label(unit);
+
     if (write->after != 0) {
-        sql_row_validate(unit, write->relation, write->after, false);
+        sql_row_validate(unit, write->relation, write->after, /*spares_serial=*/false);
     }
     sql_heap_write_begin(unit, write, insists, missed);
     sql_jump(unit, begun);
+
     sql_place(unit, missed);
     follow_row(unit, plan, insists, next);
     if (write->after != 0) {
-        sql_copy(unit, write->after, sql_row_assign(unit, plan->query, false), sql_row_width(write->relation));
+        int recomputed = sql_row_assign(unit, plan->query, /*in_sequence=*/false);
+        sql_copy(unit, write->after, recomputed, sql_row_width(write->relation));
     }
     sql_jump(unit, attempt);
+
     sql_place(unit, begun);
     return next;
 }
@@ -117,11 +156,18 @@ int sql_heap_change(struct sql_unit *unit, struct sql_query *query, int done) {
     struct sql_heap_write write = {.relation = query->target->relation, .before = query->target->row, .update = query};
     struct sql_plan *plan = sql_plan_of(unit, query);
     write.displaces = sql_heap_displacement(unit, plan, query->target);
-    int buffer = sql_heap_facts_of(unit)->checks_unique_at_end && assigns_unique(query) ? sql_buffer_fresh(unit) : 0;
-    int ended = buffer != 0 ? sql_label(unit) : done, next = each_begun(unit, plan, &write, ended);
-    if (buffer != 0) {
+
+    int next;
+    if (sql_heap_facts_of(unit)->checks_unique_at_end && assigns_unique(query)) {
+        /* The first pass removes all old entries, so that no new key conflicts with one of them. */
+        int buffer = sql_buffer_fresh(unit);
+        int ended = sql_label(unit);
+        next = each_begun(unit, plan, &write, ended);
         next = each_again(unit, plan, write.after, buffer, next, ended, done);
+    } else {
+        next = each_begun(unit, plan, &write, done);
     }
+
     sql_heap_write_end(unit, &write);
     if (write.after != 0) {
         sql_copy(unit, write.before, write.after, sql_row_width(write.relation));

@@ -38,7 +38,9 @@ static void ignore_existing(const struct upsert *upsert) {
     if (sql_heap_facts_of(unit)->locks_late) {
         struct sql_access *access =
             sql_heap_row_access(unit, STEP_SELECT, upsert->relation, upsert->existing, SQL_TO_CHECK_UNIQUE);
-        access->part.latest = access->part.arbitrates = access->part.probes = true;
+        access->part.latest = true;
+        access->part.arbitrates = true;
+        access->part.probes = true;
         sql_step(unit, access, upsert->again);
     }
     sql_jump(unit, upsert->skip);
@@ -51,6 +53,7 @@ static void lock_existing(const struct upsert *upsert, struct sql_index *index, 
         sql_heap_latest_lock(unit, upsert->relation, upsert->existing, strength_of(upsert->query));
     lock->part.arbitrates = true;
     sql_step(unit, lock, upsert->again);
+
     sql_unless(unit, sql_row_is_in(unit, index, upsert->existing), upsert->again);
     sql_if(unit, sql_differ(unit, key, sql_row_key_in(unit, index, upsert->existing)), upsert->again);
     sql_fail_if(unit, sql_heap_answer_has(unit, lock->answer, PART_IS_NEW),
@@ -64,7 +67,7 @@ static void replace_existing(const struct upsert *upsert, int after) {
     if (after != 0) {
         write.update = upsert->query;
     }
-    sql_heap_write_begin(upsert->unit, &write, 0, upsert->again);
+    sql_heap_write_begin(upsert->unit, &write, /*insists=*/0, upsert->again);
     sql_heap_write_end(upsert->unit, &write);
 }
 
@@ -74,11 +77,14 @@ static void search_arbiter(const struct upsert *upsert, struct sql_index *index)
     int vacant = sql_label(unit);
     sql_unless(unit, sql_row_has_all(unit, index->columns.items, index->declared, upsert->proposed), vacant);
     sql_unless(unit, sql_row_is_in(unit, index, upsert->proposed), vacant);
+
     int key = sql_row_key_in(unit, index, upsert->proposed);
     struct sql_access *probe = sql_heap_access(unit, STEP_SELECT, index, key, upsert->existing, SQL_TO_CHECK_UNIQUE);
-    probe->part.probes = probe->part.latest = true;
+    probe->part.probes = true;
+    probe->part.latest = true;
     probe->part.located = true; /* an earlier attempt may have found no row */
     sql_step(unit, probe, vacant);
+
     if (upsert->query->conflict == SQL_CONFLICT_IGNORES) {
         ignore_existing(upsert);
     } else if (upsert->query->conflict == SQL_CONFLICT_UPDATES) {
@@ -86,7 +92,7 @@ static void search_arbiter(const struct upsert *upsert, struct sql_index *index)
         sql_jump(unit, upsert->update);
     } else {
         lock_existing(upsert, index, key);
-        replace_existing(upsert, 0);
+        replace_existing(upsert, /*after=*/0);
     }
     sql_place(unit, vacant);
 }
@@ -98,6 +104,7 @@ static void begin_attempt(const struct upsert *upsert, const struct sql_index *a
         sql_place(unit, upsert->again);
         return;
     }
+
     int attempts = sql_fresh(unit, sql_constant(unit, 0));
     sql_place(unit, upsert->again);
     sql_fail_if(unit, sql_expr_of(unit->arena, SQL_EQ, sql_register(unit, attempts), sql_constant(unit, ATTEMPTS_MAX)),
@@ -110,14 +117,17 @@ static void search_arbiters(const struct upsert *upsert) {
     bool has_begun = false;
     for (size_t i = 0; i < upsert->relation->indexes.count; i++) {
         struct sql_index *index = upsert->relation->indexes.items[i];
-        if (sql_is_arbiter(upsert->query, index)) {
-            if (!has_begun) {
-                begin_attempt(upsert, index);
-            }
-            has_begun = true;
-            search_arbiter(upsert, index);
+        if (!sql_is_arbiter(upsert->query, index)) {
+            continue;
         }
+
+        if (!has_begun) {
+            begin_attempt(upsert, index);
+            has_begun = true;
+        }
+        search_arbiter(upsert, index);
     }
+
     if (!has_begun) {
         sql_place(upsert->unit, upsert->again);
     }
@@ -128,8 +138,8 @@ static void update_existing(const struct upsert *upsert) {
     struct sql_unit *unit = upsert->unit;
     sql_place(unit, upsert->update);
     sql_unless(unit, upsert->query->where, upsert->skip);
-    int after = sql_row_assign(unit, upsert->query, false);
-    sql_row_validate(unit, upsert->relation, after, false);
+    int after = sql_row_assign(unit, upsert->query, /*in_sequence=*/false);
+    sql_row_validate(unit, upsert->relation, after, /*spares_serial=*/false);
     replace_existing(upsert, after);
     sql_copy(unit, upsert->existing, after, sql_row_width(upsert->relation));
 }
@@ -138,23 +148,27 @@ int sql_heap_insert(struct sql_unit *unit, struct sql_query *query, int done) {
     struct sql_relation *relation = query->target->relation;
     bool updates = query->conflict == SQL_CONFLICT_UPDATES;
     CHECK(query->sources.count == (updates ? 2 : 1)); /* the second source is `excluded`, the proposed row */
-    struct upsert upsert = {.unit = unit,
-                            .query = query,
-                            .relation = relation,
-                            .proposed = updates ? query->sources.items[1]->row : sql_row_new(unit, relation),
-                            .existing = query->target->row};
+    struct upsert upsert = {.unit = unit, .query = query, .relation = relation, .existing = query->target->row};
+    if (updates) {
+        upsert.proposed = query->sources.items[1]->row;
+    } else {
+        upsert.proposed = sql_row_new(unit, relation);
+    }
     upsert.again = sql_label(unit);
     upsert.update = sql_label(unit);
-    upsert.skip = sql_each_proposal(unit, query, upsert.proposed, true, sql_heap_sees_own_writes(unit), done);
-    sql_row_validate(unit, relation, upsert.proposed, false);
+
+    upsert.skip = sql_each_proposal(unit, query, upsert.proposed, /*draws=*/true, sql_heap_sees_own_writes(unit), done);
+    sql_row_validate(unit, relation, upsert.proposed, /*spares_serial=*/false);
     if (query->conflict != SQL_CONFLICT_FAILS) {
         search_arbiters(&upsert);
     }
+
     /* In PostgreSQL, the other inserter of the key may still roll back, so DO NOTHING must search again. Other
      * algorithms have already waited for that transaction, or will never show its row. */
     bool gives_up = query->conflict == SQL_CONFLICT_IGNORES && !sql_heap_facts_of(unit)->locks_late;
     sql_heap_write_new(unit, query, upsert.proposed, gives_up ? upsert.skip : upsert.again);
     sql_copy(unit, upsert.existing, upsert.proposed, sql_row_width(relation));
+
     if (updates) {
         int written = sql_label(unit);
         sql_jump(unit, written);

@@ -16,12 +16,13 @@ static bool has_cost(const struct sql_expr *expr) {
             return false;
         }
     }
-    return (sql_operator_is_predicate(expr->op) && expr->op != SQL_IS_NULL) || sql_operator_is_arithmetic(expr->op) ||
-           expr->op == SQL_CONCAT;
+
+    bool is_comparison = sql_operator_is_predicate(expr->op) && expr->op != SQL_IS_NULL;
+    return is_comparison || sql_operator_is_arithmetic(expr->op) || expr->op == SQL_CONCAT;
 }
 
 static int cost_of(const struct sql_expr *expr) {
-    int cost = has_cost(expr);
+    int cost = has_cost(expr) ? 1 : 0;
     for (size_t i = 0; i < expr->args.count; i++) {
         cost += cost_of(expr->args.items[i]);
     }
@@ -30,7 +31,11 @@ static int cost_of(const struct sql_expr *expr) {
 
 /* Conditions with fewer operators come first. Among equally cheap ones, equalities come last. */
 static int rank_of(const struct sql_expr *condition) {
-    return 2 * cost_of(condition) + (condition->op == SQL_EQ && has_cost(condition));
+    int rank = 2 * cost_of(condition);
+    if (condition->op == SQL_EQ && has_cost(condition)) {
+        rank++;
+    }
+    return rank;
 }
 
 static int by_rank(const void *a, const void *b) {
@@ -41,9 +46,15 @@ static int by_rank(const void *a, const void *b) {
 
 /* Whether the query only searches one table. */
 static bool is_simple(const struct sql_query *query) {
-    return query->verb == SQL_SELECT && query->sources.count == 1 && query->sources.items[0]->relation != NULL &&
-           query->sources.items[0]->strength == SQL_UNLOCKED && query->limit == NULL && query->offset == NULL &&
-           query->aggregates.count == 0 && query->group.count == 0 && query->having == NULL;
+    if (query->verb != SQL_SELECT || query->sources.count != 1) {
+        return false;
+    }
+
+    const struct sql_source *source = query->sources.items[0];
+    bool is_plain_read = source->relation != NULL && source->strength == SQL_UNLOCKED;
+    bool is_limited = query->limit != NULL || query->offset != NULL;
+    bool is_grouped = query->aggregates.count > 0 || query->group.count > 0 || query->having != NULL;
+    return is_plain_read && !is_limited && !is_grouped;
 }
 
 static bool is_fixed(struct sql_unit *unit, const struct sql_query *query, int column) {
@@ -57,20 +68,31 @@ static bool is_fixed(struct sql_unit *unit, const struct sql_query *query, int c
     return false;
 }
 
+/* Whether equalities fix all columns of the index other than `free_column`. */
+static bool fixes_other_columns(struct sql_unit *unit, const struct sql_query *query, const struct sql_index *index,
+                                int free_column) {
+    for (size_t i = 0; i < index->declared; i++) {
+        int column = index->columns.items[i];
+        if (column != free_column && !is_fixed(unit, query, column)) {
+            return false;
+        }
+    }
+    return true;
+}
+
 /* Whether a unique index proves that an IN subquery has no duplicates. */
 static bool has_distinct_values(struct sql_unit *unit, const struct sql_query *query) {
     const struct sql_expr *item = query->items.items[0].expr;
-    if (!is_simple(query) || query->order.count > 0 || item->op != SQL_REGISTER || item->source == NULL) {
+    bool is_column = item->op == SQL_REGISTER && item->source != NULL;
+    if (!is_simple(query) || query->order.count > 0 || !is_column) {
         return false;
     }
+
     const struct sql_relation *relation = query->sources.items[0]->relation;
     for (size_t i = 0; i < relation->indexes.count; i++) {
         const struct sql_index *index = relation->indexes.items[i];
-        bool proves = index->unique && !index->is_pending && index->where == NULL;
-        for (size_t c = 0; proves && c < index->declared; c++) {
-            proves = index->columns.items[c] == item->column || is_fixed(unit, query, index->columns.items[c]);
-        }
-        if (proves) {
+        bool is_key = index->unique && !index->is_pending && index->where == NULL;
+        if (is_key && fixes_other_columns(unit, query, index, item->column)) {
             return true;
         }
     }
@@ -103,7 +125,8 @@ static void rewrite(struct sql_unit *unit, struct sql_query *query, struct sql_e
 }
 
 static struct sql_loop *partner_loop(struct sql_unit *unit, const struct sql_expr *condition) {
-    struct sql_query *query = (condition->op == SQL_NOT ? condition->args.items[0] : condition)->query;
+    const struct sql_expr *exists = condition->op == SQL_NOT ? condition->args.items[0] : condition;
+    struct sql_query *query = exists->query;
     CHECK(is_simple(query)); /* so its plan has exactly one loop */
     struct sql_loop *loop = sql_plan_new(unit, query, &query->sources, &query->conditions)->loops.items[0];
     loop->join = condition->op == SQL_NOT ? SQL_ANTI : SQL_SEMI;
@@ -116,25 +139,32 @@ static struct sql_plan *plan_with_joins(struct sql_unit *unit, struct sql_query 
     for (size_t i = 0; i < query->conditions.count; i++) {
         rewrite(unit, query, query->conditions.items[i], &new);
     }
+
     struct sql_plan *plan = sql_plan_new(unit, query, &new.sources, &new.conditions);
     for (size_t i = 0; i < new.partners.count; i++) {
         struct sql_loop *loop = partner_loop(unit, new.partners.items[i]);
         sql_push(unit->arena, &plan->loops, loop);
     }
+
     for (size_t i = 0; i < plan->loops.count; i++) {
         struct sql_loop *loop = plan->loops.items[i];
         sort_stable(loop->filters.items, loop->filters.count, sizeof(struct sql_expr *), by_rank);
         for (size_t d = 0; d < new.distinct.count; d++) {
-            loop->own = new.distinct.items[d] == loop->source ? loop->source : loop->own;
+            if (new.distinct.items[d] == loop->source) {
+                loop->own = loop->source; /* see sql_heap_is_distinct */
+            }
         }
     }
     return plan;
 }
 
 struct sql_plan *sql_heap_plan(struct sql_unit *unit, struct sql_query *query) {
-    struct sql_plan *plan = sql_heap_facts_of(unit)->joins_subqueries && query->sources.count > 0
-                                ? plan_with_joins(unit, query)
-                                : sql_plan_new(unit, query, &query->sources, &query->conditions);
+    struct sql_plan *plan;
+    if (sql_heap_facts_of(unit)->joins_subqueries && query->sources.count > 0) {
+        plan = plan_with_joins(unit, query);
+    } else {
+        plan = sql_plan_new(unit, query, &query->sources, &query->conditions);
+    }
     plan->buffers = query->verb != SQL_SELECT && sql_heap_sees_own_writes(unit);
     return plan;
 }

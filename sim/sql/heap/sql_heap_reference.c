@@ -31,6 +31,7 @@ static struct sql_query *query_new(struct sql_unit *unit, enum sql_verb verb, co
     sql_push(unit->arena, &query->sources, source);
     query->verb = verb;
     query->target = verb != SQL_SELECT ? source : NULL;
+
     for (size_t i = 0; i < match->columns->count; i++) {
         struct sql_expr *column = sql_expr_new(unit->arena, SQL_COLUMN, query->place);
         column->name = match->relation->columns.items[match->columns->items[i]].name;
@@ -48,7 +49,7 @@ static void lock_table(struct sql_unit *unit, const struct sql_relation *relatio
 
 /* A loop over the result of a query. The caller has locked its table. */
 static int each_result(struct sql_unit *unit, const struct sql_query *query, int done) {
-    sql_control(unit, STEP_FINISH, 1, NULL);
+    sql_control(unit, STEP_FINISH, 1, NULL); /* the statement goes on */
     return sql_select(unit, sql_bind(unit, query), done);
 }
 
@@ -58,6 +59,7 @@ static void find(struct sql_unit *unit, const struct key_match *match, int found
     struct sql_item one = {.expr = sql_constant(unit, 1)};
     sql_push(unit->arena, &query->items, one);
     query->locking.strength = SQL_FOR_KEY_SHARE;
+
     int none = sql_label(unit);
     each_result(unit, query, none);
     sql_jump(unit, found);
@@ -78,20 +80,28 @@ static void check_child(struct sql_unit *unit, const void *subject, int variant)
     const struct sql_relation *child = reference->child;
     const struct sql_numbers *columns = &reference->columns;
     set_cause(unit, (struct sql_heap_cause){.reference = reference, .purpose = SQL_TO_CHECK_PARENT});
-    int row = ARGUMENTS + sql_row_width(child), now = sql_row_new(unit, child);
-    int end = sql_label(unit), has_key = sql_label(unit);
+    int row = ARGUMENTS + sql_row_width(child);
+    int now = sql_row_new(unit, child);
+    int end = sql_label(unit);
+    int has_key = sql_label(unit);
+
+    /* The check ends if the child has been deleted since, or now has another foreign key. */
     sql_copy(unit, now, row, sql_row_width(child));
     struct sql_access *access = sql_heap_row_access(unit, STEP_SELECT, child, now, SQL_TO_SEARCH);
     access->part.latest = true;
     access->form.flags |= STEP_MARK;
     sql_step(unit, access, end);
     sql_if(unit, sql_rows_differ(unit, columns->items, columns->count, row, now), end);
+
     lock_table(unit, reference->parent, TABLE_RS);
     sql_if(unit, sql_row_has_all(unit, columns->items, columns->count, row), has_key);
-    sql_control(unit, STEP_UNDO, 1, NULL);
+    sql_control(unit, STEP_UNDO, 1, NULL); /* back to the latest STEP_MARK */
     sql_jump(unit, end);
+
     sql_place(unit, has_key);
-    find(unit, &(struct key_match){reference->parent, &reference->parent_columns, row, columns}, end);
+    struct key_match parent = {
+        .relation = reference->parent, .columns = &reference->parent_columns, .row = row, .row_columns = columns};
+    find(unit, &parent, end);
     sql_fail(unit, (struct sql_failure){.kind = SQL_FAILS_NO_PARENT, .relation = child, .reference = reference}, row);
     sql_place(unit, end);
 }
@@ -99,13 +109,18 @@ static void check_child(struct sql_unit *unit, const void *subject, int variant)
 /* NO ACTION passes if another parent has the key by now. RESTRICT does not look for one. */
 static void refuse_children(struct sql_unit *unit, const struct sql_reference *reference,
                             const struct key_match *children, enum sql_action action) {
-    int end = sql_label(unit), found = sql_label(unit);
+    int end = sql_label(unit);
+    int found = sql_label(unit);
     lock_table(unit, reference->child, TABLE_RS);
     if (action == SQL_NO_ACTION) {
         lock_table(unit, reference->parent, TABLE_RS);
-        find(unit, &(struct key_match){reference->parent, children->row_columns, children->row, children->row_columns},
-             end);
+        struct key_match other_parent = {.relation = reference->parent,
+                                         .columns = children->row_columns,
+                                         .row = children->row,
+                                         .row_columns = children->row_columns};
+        find(unit, &other_parent, end);
     }
+
     find(unit, children, found);
     sql_jump(unit, end);
     sql_place(unit, found);
@@ -117,24 +132,41 @@ static void refuse_children(struct sql_unit *unit, const struct sql_reference *r
     sql_place(unit, end);
 }
 
+/* Adds the SET of a cascade: the child's foreign key becomes the parent's new key, or NULL. */
+static void assign_foreign_key(struct sql_unit *unit, struct sql_query *update, const struct sql_reference *reference,
+                               enum sql_action action) {
+    int new_parent = ARGUMENTS + sql_row_width(reference->parent);
+    for (size_t i = 0; i < reference->columns.count; i++) {
+        struct sql_assignment assignment = {.name = reference->child->columns.items[reference->columns.items[i]].name};
+        if (action == SQL_CASCADE) {
+            assignment.expr = sql_register(unit, new_parent + reference->parent_columns.items[i]);
+        } else {
+            assignment.expr = sql_constant(unit, SQL_NULL);
+        }
+        sql_push(unit->arena, &update->assignments, assignment);
+    }
+}
+
 /* A parent has lost its key. `verb` is SQL_UPDATE or SQL_DELETE. */
 static void act_on_children(struct sql_unit *unit, const void *subject, int verb) {
     const struct sql_reference *reference = subject;
     enum sql_action action = verb == SQL_DELETE ? reference->on_delete : reference->on_update;
-    struct key_match children = {reference->child, &reference->columns, ARGUMENTS, &reference->parent_columns};
+    struct key_match children = {.relation = reference->child,
+                                 .columns = &reference->columns,
+                                 .row = ARGUMENTS,
+                                 .row_columns = &reference->parent_columns};
     set_cause(unit, (struct sql_heap_cause){.reference = reference, .purpose = SQL_TO_CHECK_CHILDREN, .recent = true});
     if (!sql_action_cascades(action)) {
         refuse_children(unit, reference, &children, action);
         return;
     }
+
     struct sql_query *query = query_new(unit, action == SQL_CASCADE ? (enum sql_verb)verb : SQL_UPDATE, &children);
-    int after = ARGUMENTS + sql_row_width(reference->parent), done = sql_label(unit);
-    for (size_t i = 0; query->verb == SQL_UPDATE && i < reference->columns.count; i++) {
-        struct sql_assignment assignment = {.name = reference->child->columns.items[reference->columns.items[i]].name};
-        assignment.expr = action == SQL_CASCADE ? sql_register(unit, after + reference->parent_columns.items[i])
-                                                : sql_constant(unit, SQL_NULL);
-        sql_push(unit->arena, &query->assignments, assignment);
+    int done = sql_label(unit);
+    if (query->verb == SQL_UPDATE) {
+        assign_foreign_key(unit, query, reference, action);
     }
+
     lock_table(unit, reference->child, TABLE_RX);
     sql_jump(unit, each_result(unit, query, done));
     sql_place(unit, done);
@@ -144,7 +176,8 @@ static void act_on_children(struct sql_unit *unit, const void *subject, int verb
 
 static void call(struct sql_unit *unit, const struct sql_heap_write *write, enum sql_moment moment,
                  sql_routine *routine, const struct sql_reference *reference, int variant) {
-    int width = sql_row_width(write->relation), arguments = sql_registers(unit, 2 * width);
+    int width = sql_row_width(write->relation);
+    int arguments = sql_registers(unit, 2 * width);
     if (write->before != 0) {
         sql_copy(unit, arguments, write->before, width);
     }
@@ -171,6 +204,7 @@ static void schedule_as_parent(struct sql_unit *unit, const struct sql_heap_writ
     if (write->after != 0) {
         sql_unless(unit, sql_heap_write_changes(unit, write, columns), end);
     }
+
     call(unit, write, moment_of(unit, reference, action), act_on_children, reference,
          write->after != 0 ? SQL_UPDATE : SQL_DELETE);
     sql_place(unit, end);
@@ -182,16 +216,22 @@ static void schedule_as_parent(struct sql_unit *unit, const struct sql_heap_writ
 static void schedule_as_child(struct sql_unit *unit, const struct sql_heap_write *write,
                               const struct sql_reference *reference) {
     const struct sql_numbers *columns = &reference->columns;
-    int end = sql_label(unit), due = sql_label(unit);
-    if (write->before != 0 || !sql_heap_facts_of(unit)->locks_tables || unit->context->is_direct) {
+    int end = sql_label(unit);
+    int due = sql_label(unit);
+
+    /* PostgreSQL checks even an inserted key with NULL: see check_child. */
+    bool checks_nulls = write->before == 0 && sql_heap_facts_of(unit)->locks_tables && !unit->context->is_direct;
+    if (!checks_nulls) {
         sql_unless(unit, sql_row_has_all(unit, columns->items, columns->count, write->after), end);
     }
+
     if (write->before != 0) {
         const struct sql_relation *child = write->relation;
         sql_if(unit, sql_heap_answer_has(unit, write->answer, PART_IS_OWN), due);
         sql_if(unit, sql_differ(unit, sql_row_key(child, write->before), sql_row_key(child, write->after)), due);
         sql_unless(unit, sql_heap_write_changes(unit, write, columns), end);
     }
+
     sql_place(unit, due);
     call(unit, write, moment_of(unit, reference, SQL_NO_ACTION), check_child, reference, 0);
     sql_place(unit, end);
@@ -203,10 +243,15 @@ void sql_heap_reference_schedule(struct sql_unit *unit, const struct sql_heap_wr
     if (!unit->context->checks_references) {
         return;
     }
-    for (size_t i = 0; write->before != 0 && i < relation->children.count; i++) {
-        schedule_as_parent(unit, write, relation->children.items[i]);
+
+    if (write->before != 0) {
+        for (size_t i = 0; i < relation->children.count; i++) {
+            schedule_as_parent(unit, write, relation->children.items[i]);
+        }
     }
-    for (size_t i = 0; write->after != 0 && i < relation->parents.count; i++) {
-        schedule_as_child(unit, write, relation->parents.items[i]);
+    if (write->after != 0) {
+        for (size_t i = 0; i < relation->parents.count; i++) {
+            schedule_as_child(unit, write, relation->parents.items[i]);
+        }
     }
 }

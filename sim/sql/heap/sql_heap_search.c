@@ -6,6 +6,8 @@
  * joined row are locked before the recheck, so that it sees the newest version of each.
  *
  * The other algorithms lock each row in the step that reads it. */
+#include <sys/param.h>
+
 #include "sim/core/base/assertion.h"
 #include "sim/sql/heap/sql_heap_shared.h"
 #include "sim/sql/key/sql_key.h"
@@ -35,10 +37,15 @@ static struct sql_access *access_new(const struct source_read *search, struct sq
     access->loop = search->loop;
     access->holds_range = source->holds_range;
     access->part.updates = search->changes;
-    access->filter = is_rows ? sql_filter_new(unit, search->tests, source->relation, source->row) : NULL;
+
+    enum sql_strength strength = SQL_UNLOCKED;
+    if (is_rows) {
+        access->filter = sql_filter_new(unit, search->tests, source->relation, source->row);
+        strength = search->changes ? SQL_FOR_UPDATE : source->strength;
+    }
     if (!sql_heap_facts_of(unit)->locks_late) {
         access->form.patience = (enum step_patience)source->patience;
-        sql_heap_set_strength(access, !is_rows ? SQL_UNLOCKED : search->changes ? SQL_FOR_UPDATE : source->strength);
+        sql_heap_set_strength(access, strength);
     }
     return access;
 }
@@ -58,16 +65,23 @@ static int each_by_place(const struct source_read *search, int cursor, int done)
     struct sql_unit *unit = search->unit;
     struct sql_relation *relation = search->source->relation;
     struct sql_access *access = access_new(search, relation->indexes.items[0], cursor);
-    access->form.scan = access->part.physical = true;
+    access->form.scan = true;
+    access->part.physical = true;
     access->form.limit = search->most;
-    int again = search->resumes ? sql_place(unit, sql_label(unit)) : done;
+
+    int again = done;
+    if (search->resumes) {
+        again = sql_place(unit, sql_label(unit));
+    }
     access->batch = sql_buffer_fresh(unit);
     sql_step(unit, access, done);
     if (search->resumes) {
         access->part.scan = access;
         sql_fill(unit, cursor + SQL_CONTINUES, 1, 1);
     }
-    int next = sql_each(unit, access->batch, sql_row_key(relation, access->row), 2, again);
+
+    enum { BATCH_WIDTH = 2 }; /* the key and the value of each row */
+    int next = sql_each(unit, access->batch, sql_row_key(relation, access->row), BATCH_WIDTH, again);
     sql_emit(unit, (struct sql_op){.code = SQL_OP_FUNCTION, .run = run_unpack, .a = access->row, .subject = relation});
     return next;
 }
@@ -82,6 +96,7 @@ static int each_key(const struct source_read *search, const struct sql_interval 
         sql_step(unit, access, done);
         return done;
     }
+
     access->form.scan = true;
     access->form.limit = 1;
     access->part.equal = interval->is_exact;
@@ -95,12 +110,16 @@ static int each_key(const struct source_read *search, const struct sql_interval 
 static int each_row_of_entry(const struct source_read *search, int answer, int next_entry) {
     struct sql_unit *unit = search->unit;
     const struct sql_relation *relation = search->source->relation;
-    int key = sql_row_key(relation, search->source->row), next = sql_label(unit), fetch = sql_label(unit);
+    int key = sql_row_key(relation, search->source->row);
+    int next = sql_label(unit);
+    int fetch = sql_label(unit);
     sql_jump(unit, fetch);
+
     sql_place(unit, next);
     sql_unless(unit, sql_register(unit, answer), next_entry);
     sql_copy(unit, key, answer, 1);
     sql_fill(unit, answer, 1, 0);
+
     sql_place(unit, fetch);
     sql_step(unit, access_new(search, relation->indexes.items[0], key), next);
     return next;
@@ -111,18 +130,26 @@ static int each_stored(const struct source_read *search, int done) {
     struct sql_index *rows = search->source->relation->indexes.items[0];
     struct sql_index *index = search->loop->index != NULL ? search->loop->index : rows;
     struct sql_interval interval;
-    int next_interval = sql_each_interval(unit, search->loop, false, &interval, done);
+    int next_interval = sql_each_interval(unit, search->loop, /*as_found=*/false, &interval, done);
     if (search->loop->index == NULL && sql_heap_facts_of(unit)->scans_by_place) {
         return each_by_place(search, interval.cursor, next_interval);
     }
+
     struct sql_access *access = access_new(search, index, interval.cursor);
     if (index == rows) {
         return each_key(search, &interval, access, next_interval);
     }
+
     access->part.finds = search->finds;
     access->part.finds_alone = search->finds_alone;
     access->answer = sql_registers(unit, 1);
-    return each_row_of_entry(search, access->answer, each_key(search, &interval, access, next_interval));
+    int next_entry = each_key(search, &interval, access, next_interval);
+    return each_row_of_entry(search, access->answer, next_entry);
+}
+
+static void sort_by_first_value(struct sql_unit *unit, int buffer, int width) {
+    struct sql_order ascending = {0};
+    sql_sort(unit, buffer, width, &(struct sql_orders){.items = &ascending, .count = 1, .capacity = 1});
 }
 
 /* PostgreSQL searches the keys of an OR with a bitmap scan, which returns the rows in the order of their places. */
@@ -131,14 +158,21 @@ static int each_of_bitmap(const struct source_read *search, int done) {
     const struct sql_source *source = search->source;
     int place = source->relation->place != 0 ? source->row + source->relation->place
                                              : sql_row_key(source->relation, source->row);
-    int width = source->width + 1, row = sql_registers(unit, width), buffer = sql_buffer_fresh(unit);
-    int found = sql_label(unit), next = each_stored(search, found);
+
+    /* The buffer has the place of each row, and then the row. */
+    int width = source->width + 1;
+    int row = sql_registers(unit, width);
+    int buffer = sql_buffer_fresh(unit);
+    int found = sql_label(unit);
+    int next = each_stored(search, found);
+
     sql_copy(unit, row, place, 1);
     sql_copy(unit, row + 1, source->row, source->width);
     sql_append(unit, buffer, row, width);
     sql_jump(unit, next);
+
     sql_place(unit, found);
-    sql_sort(unit, buffer, width, &(struct sql_orders){&(struct sql_order){0}, 1, 1});
+    sort_by_first_value(unit, buffer, width);
     next = sql_each(unit, buffer, row, width, done);
     sql_copy(unit, source->row, row + 1, source->width);
     return next;
@@ -147,8 +181,9 @@ static int each_of_bitmap(const struct source_read *search, int done) {
 /* ---- Queries ---- */
 
 static int each_distinct(struct sql_unit *unit, const struct sql_source *source, int done) {
-    int values = sql_materialize(unit, source->query, 0), known = sql_buffer_fresh(unit);
-    sql_sort(unit, values, 1, &(struct sql_orders){&(struct sql_order){0}, 1, 1});
+    int values = sql_materialize(unit, source->query, 0);
+    int known = sql_buffer_fresh(unit);
+    sort_by_first_value(unit, values, 1);
     int next = sql_each(unit, values, source->row, 1, done);
     sql_remember(unit, known, source->row, 1, next);
     return next;
@@ -172,28 +207,39 @@ static bool replaces_rows(const struct sql_plan *plan) {
 
 /* Whether a LIMIT can end the loops before they have found all rows. */
 static bool ends_early(const struct sql_query *query) {
-    return query->limit != NULL && query->order.count + query->group.count + query->aggregates.count == 0 &&
-           !query->distinct && query->having == NULL;
+    bool is_grouped = query->group.count > 0 || query->aggregates.count > 0 || query->having != NULL;
+    bool needs_all_rows = is_grouped || query->order.count > 0 || query->distinct;
+    return query->limit != NULL && !needs_all_rows;
 }
 
 /* The LIMIT if it is a constant, or 0. */
 static int32_t constant_limit(const struct sql_query *query) {
-    const struct sql_expr *limit = query->limit->op == SQL_CAST ? query->limit->args.items[0] : NULL;
-    return limit != NULL && limit->op == SQL_VALUE && limit->value > 0 && limit->value <= INT32_MAX
-               ? (int32_t)limit->value
-               : 0;
+    if (query->limit->op != SQL_CAST) {
+        return 0;
+    }
+
+    const struct sql_expr *limit = query->limit->args.items[0];
+    bool fits = limit->op == SQL_VALUE && limit->value > 0 && limit->value <= INT32_MAX;
+    return fits ? (int32_t)limit->value : 0;
 }
 
 /* The constant LIMIT of a query that returns each matching row of its only table, or 0. A lock may drop a row. */
 static int32_t sure_limit(const struct sql_plan *plan) {
     const struct sql_query *query = plan->query;
     const struct sql_loop *loop = plan->loops.items[0];
-    bool is_sure = ends_early(query) && query->offset == NULL && plan->loops.count == 1 && !replaces_rows(plan) &&
-                   loop->after.count == 0;
-    for (size_t i = 0; i < loop->conditions.count; i++) {
-        is_sure &= !loop->conditions.items[i]->waits;
+    if (!ends_early(query) || query->offset != NULL) {
+        return 0;
     }
-    return is_sure ? constant_limit(query) : 0;
+    if (plan->loops.count != 1 || replaces_rows(plan) || loop->after.count > 0) {
+        return 0;
+    }
+
+    for (size_t i = 0; i < loop->conditions.count; i++) {
+        if (loop->conditions.items[i]->waits) {
+            return 0;
+        }
+    }
+    return constant_limit(query);
 }
 
 static int each_match(struct sql_unit *unit, const struct sql_plan *plan, size_t depth, int done) {
@@ -204,18 +250,29 @@ static int each_match(struct sql_unit *unit, const struct sql_plan *plan, size_t
                                  .tests = sql_heap_facts_of(unit)->locks_late ? &loop->filters : &loop->conditions,
                                  .changes = plan->query->verb != SQL_SELECT && plan->query->target == loop->source,
                                  .most = sure_limit(plan)};
-    if (search.most == 0 && depth == 0 && unit->context->is_timed && !unit->context->is_direct &&
-        plan->query->verb == SQL_SELECT && ends_early(plan->query)) {
+
+    bool is_under_load = unit->context->is_timed && !unit->context->is_direct;
+    bool may_end_early = depth == 0 && plan->query->verb == SQL_SELECT && ends_early(plan->query);
+    if (search.most == 0 && is_under_load && may_end_early) {
+        int32_t limit = plan->loops.count == 1 ? constant_limit(plan->query) : 0;
         search.resumes = true;
-        search.most = plan->loops.count == 1 && constant_limit(plan->query) > 0 ? constant_limit(plan->query) : 1;
+        search.most = MAX(limit, 1);
     }
+
     search.finds = sql_heap_facts_of(unit)->locks_late && (search.changes || is_locked(loop->source));
     search.finds_alone = search.finds && plan->query == unit->top && depth == 0;
-    bool is_bitmap = sql_heap_facts_of(unit)->scans_by_place && sql_loop_has_keys(loop);
-    int next = is_bitmap                        ? each_of_bitmap(&search, done)
-               : loop->source->relation != NULL ? each_stored(&search, done)
-               : sql_heap_is_distinct(loop)     ? each_distinct(unit, loop->source, done)
-                                                : sql_each_derived(unit, loop->source, depth == 0, done);
+
+    int next;
+    if (sql_heap_facts_of(unit)->scans_by_place && sql_loop_has_keys(loop)) {
+        next = each_of_bitmap(&search, done);
+    } else if (loop->source->relation != NULL) {
+        next = each_stored(&search, done);
+    } else if (sql_heap_is_distinct(loop)) {
+        next = each_distinct(unit, loop->source, done);
+    } else {
+        bool streams = depth == 0;
+        next = sql_each_derived(unit, loop->source, streams, done);
+    }
     sql_unless_all(unit, search.tests, next);
     return next;
 }
@@ -226,14 +283,19 @@ int sql_heap_read(struct sql_unit *unit, struct sql_plan *plan, size_t depth, in
     if (depth == 0 || !replaces_rows(plan)) {
         return each_match(unit, plan, depth, done);
     }
+
     struct sql_plan outer = *plan;
     outer.loops.count = depth;
-    int saved = sql_registers(unit, sql_move_sources(unit, &outer, 0, false));
-    sql_move_sources(unit, &outer, saved, false);
-    int next = each_match(unit, plan, depth, done), restore = sql_label(unit), body = sql_label(unit);
+    int width = sql_move_sources(unit, &outer, /*saved=*/0, /*restores=*/false);
+    int saved = sql_registers(unit, width);
+    sql_move_sources(unit, &outer, saved, /*restores=*/false);
+    int next = each_match(unit, plan, depth, done);
+    int restore = sql_label(unit);
+    int body = sql_label(unit);
     sql_jump(unit, body);
+
     sql_place(unit, restore);
-    sql_move_sources(unit, &outer, saved, true);
+    sql_move_sources(unit, &outer, saved, /*restores=*/true);
     sql_jump(unit, next);
     sql_place(unit, body);
     return restore;
@@ -246,7 +308,8 @@ void sql_heap_recheck(struct sql_unit *unit, const struct sql_plan *plan, int sk
     for (size_t i = 0; i < plan->loops.count; i++) {
         const struct sql_loop *loop = plan->loops.items[i];
         if (loop->join == SQL_LEFT) {
-            int missing = sql_label(unit), tested = sql_label(unit);
+            int missing = sql_label(unit);
+            int tested = sql_label(unit);
             sql_unless_all(unit, &loop->conditions, missing);
             sql_jump(unit, tested);
             sql_place(unit, missing);
@@ -271,7 +334,8 @@ struct displacement {
 static bool is_displaced(const struct row_test *test, int64_t other, int64_t key, int64_t value) {
     const struct displacement *own = (const struct displacement *)test;
     const struct sql_relation *relation = own->source->relation;
-    int64_t *a = own->rows, *b = a + relation->columns.count;
+    int64_t *a = own->rows;
+    int64_t *b = a + relation->columns.count;
     sql_row_unpack(own->values, relation, key, other, a);
     sql_row_unpack(own->values, relation, key, value, b);
     for (size_t i = 0; i < own->columns.count; i++) {
@@ -287,7 +351,9 @@ static void add_used(struct sql_unit *unit, struct displacement *test, const str
     const struct sql_source *source = test->source;
     bool is_correlated = expr->query != NULL && (expr->uses & source->bit) != 0;
     for (int column = 0; column < (int)source->relation->columns.count; column++) {
-        if (is_correlated ? source->is_read[column] : expr->source == source && expr->column == column) {
+        bool is_named = expr->source == source && expr->column == column;
+        bool is_used = is_correlated ? source->is_read[column] : is_named;
+        if (is_used) {
             sql_push(unit->arena, &test->columns, column);
         }
     }
@@ -302,8 +368,13 @@ const struct row_test *sql_heap_displacement(struct sql_unit *unit, const struct
     for (size_t i = 0; i < plan->order.count; i++) {
         add_used(unit, &test, plan->order.items[i].expr);
     }
-    for (size_t i = plan->loops.count; i > 0 && plan->loops.items[i - 1]->source != source; i--) {
-        const struct sql_loop *loop = plan->loops.items[i - 1];
+
+    /* The loops inside the source's own loop have chosen their rows by its old version. */
+    for (size_t i = plan->loops.count; i-- > 0;) {
+        const struct sql_loop *loop = plan->loops.items[i];
+        if (loop->source == source) {
+            break;
+        }
         for (size_t c = 0; c < loop->conditions.count; c++) {
             add_used(unit, &test, loop->conditions.items[c]);
         }
@@ -311,6 +382,7 @@ const struct row_test *sql_heap_displacement(struct sql_unit *unit, const struct
             add_used(unit, &test, loop->after.items[c]);
         }
     }
+
     if (test.columns.count == 0 || !sql_heap_facts_of(unit)->locks_late) {
         return NULL;
     }
@@ -323,17 +395,22 @@ static void lock_source(struct sql_unit *unit, const struct sql_plan *plan, cons
                         int skip) {
     CHECK(is_locked(source) && sql_heap_facts_of(unit)->locks_late);
     const struct sql_relation *relation = source->relation;
-    int value = sql_row_value(relation, source->row), locked = sql_label(unit);
+    int value = sql_row_value(relation, source->row);
+    int locked = sql_label(unit);
     sql_unless(unit, sql_present(unit, sql_register(unit, sql_row_key(relation, source->row))), locked);
     int found = sql_fresh(unit, sql_register(unit, value));
+
     struct sql_access *access = sql_heap_row_access(unit, STEP_SELECT, relation, source->row, SQL_TO_LOCK);
     sql_heap_set_strength(access, source->strength);
     access->form.patience = (enum step_patience)source->patience;
     access->part.located = true;
     access->part.displaces = sql_heap_displacement(unit, plan, source);
     for (size_t i = 0; i < plan->loops.count; i++) {
-        access->loop = plan->loops.items[i]->source == source ? plan->loops.items[i] : access->loop;
+        if (plan->loops.items[i]->source == source) {
+            access->loop = plan->loops.items[i];
+        }
     }
+
     sql_step(unit, access, skip);
     sql_unless(unit, sql_differ(unit, found, value), locked);
     sql_fill(unit, moved, 1, 1);
@@ -346,7 +423,10 @@ void sql_heap_lock(struct sql_unit *unit, struct sql_plan *plan, int skip) {
     if (!sql_heap_facts_of(unit)->locks_late || query->verb != SQL_SELECT || !replaces_rows(plan)) {
         return;
     }
-    int moved = sql_fresh(unit, sql_constant(unit, 0)), locked = sql_label(unit);
+    int moved = sql_fresh(unit, sql_constant(unit, 0));
+    int locked = sql_label(unit);
+
+    /* A source that OF does not name has the position of.count. */
     for (size_t position = 0; position <= query->locking.of.count; position++) {
         for (size_t i = 0; i < query->sources.count; i++) {
             const struct sql_source *source = query->sources.items[i];
@@ -355,6 +435,7 @@ void sql_heap_lock(struct sql_unit *unit, struct sql_plan *plan, int skip) {
             }
         }
     }
+
     sql_unless(unit, sql_register(unit, moved), locked);
     sql_heap_recheck(unit, plan, skip);
     sql_place(unit, locked);

@@ -30,6 +30,7 @@ static void refuse_duplicates(struct sql_unit *unit, struct sql_relation *relati
         if (!index->unique || index->is_internal || index->is_pending) {
             continue;
         }
+
         int vacant = sql_label(unit);
         probe(unit, index, row, found, vacant);
         if (before != 0) {
@@ -53,7 +54,7 @@ static void write_row(struct sql_unit *unit, struct sql_relation *relation, int 
     if (after != 0) {
         sql_unless(unit, sql_rows_differ(unit, relation->shown.items, relation->shown.count, before, after), written);
     }
-    sql_heap_write_begin(unit, &write, 0, written);
+    sql_heap_write_begin(unit, &write, /*insists=*/0, written);
     sql_heap_write_end(unit, &write);
     sql_place(unit, written);
 }
@@ -65,8 +66,10 @@ static void update_target(struct sql_unit *unit, struct sql_query *query) {
         sql_refuse_unmodelled(unit->mistake, query->place,
                               "ccsim does not model an UPDATE of a rowid that is no declared column");
     }
-    int before = query->target->row, after = sql_row_assign(unit, query, false);
-    sql_row_validate(unit, relation, after, false);
+
+    int before = query->target->row;
+    int after = sql_row_assign(unit, query, /*in_sequence=*/false);
+    sql_row_validate(unit, relation, after, /*spares_serial=*/false);
     refuse_duplicates(unit, relation, after, before);
     write_row(unit, relation, before, after);
     sql_copy(unit, before, after, sql_row_width(relation));
@@ -76,9 +79,13 @@ static void update_target(struct sql_unit *unit, struct sql_query *query) {
  * then the rows of all sources. */
 static int each_found(struct sql_unit *unit, struct sql_query *query, int done) {
     const struct sql_index *rows = query->target->relation->indexes.items[0];
-    int buffer = sql_buffer_fresh(unit), known = sql_buffer_fresh(unit), all_found = sql_label(unit);
-    int next = sql_find(unit, sql_plan_of(unit, query), all_found), width = (int)rows->declared;
+    int buffer = sql_buffer_fresh(unit);
+    int known = sql_buffer_fresh(unit);
+    int all_found = sql_label(unit);
+    int next = sql_find(unit, sql_plan_of(unit, query), all_found);
+    int width = (int)rows->declared;
     sql_remember(unit, known, sql_row_key(rows->relation, query->target->row), 1, next);
+
     struct sql_orders order = {0};
     for (size_t i = 0; i < rows->declared; i++) {
         sql_push(unit->arena, &order, (struct sql_order){0});
@@ -89,9 +96,11 @@ static int each_found(struct sql_unit *unit, struct sql_query *query, int done) 
         width += query->sources.items[i]->width;
     }
     sql_jump(unit, next);
+
     sql_place(unit, all_found);
     sql_sort(unit, buffer, width, &order);
-    int entry = sql_registers(unit, width), at = entry + (int)rows->declared;
+    int entry = sql_registers(unit, width);
+    int at = entry + (int)rows->declared;
     next = sql_each(unit, buffer, entry, width, done);
     for (size_t i = 0; i < query->sources.count; i++) {
         sql_copy(unit, query->sources.items[i]->row, at, query->sources.items[i]->width);
@@ -106,7 +115,7 @@ static int change(struct sql_unit *unit, struct sql_query *query, int done) {
     if (query->verb == SQL_UPDATE) {
         update_target(unit, query);
     } else {
-        write_row(unit, query->target->relation, query->target->row, 0);
+        write_row(unit, query->target->relation, query->target->row, /*after=*/0);
     }
     sql_count(unit, query, 1);
     return next;
@@ -130,16 +139,22 @@ static bool run_number(struct sql_frame *frame, const struct sql_op *op) {
 
 static void number_row(struct sql_unit *unit, struct sql_relation *relation, int row) {
     struct sql_index *rows = relation->indexes.items[0];
-    int column = rows->columns.items[0], last = sql_row_new(unit, relation);
-    int numbered = sql_label(unit), searched = sql_label(unit);
+    int column = rows->columns.items[0];
+    int last = sql_row_new(unit, relation);
+    int numbered = sql_label(unit);
+    int searched = sql_label(unit);
     sql_if(unit, sql_present(unit, sql_register(unit, row + column)), numbered);
     sql_fill(unit, last + column, 1, 0);
-    struct sql_access *access =
-        sql_heap_access(unit, STEP_SELECT, rows, sql_cursor_new(unit, rows, 0, 0, false), last, SQL_TO_INSERT);
-    access->form.scan = access->part.backwards = access->part.checks = true;
+
+    int cursor = sql_cursor_new(unit, rows, /*prefix=*/0, /*width=*/0, /*skips_null=*/false);
+    struct sql_access *access = sql_heap_access(unit, STEP_SELECT, rows, cursor, last, SQL_TO_INSERT);
+    access->form.scan = true;
+    access->part.backwards = true;
+    access->part.checks = true;
     access->form.limit = 1;
     sql_step(unit, access, searched);
     sql_place(unit, searched);
+
     sql_emit(unit, (struct sql_op){.code = SQL_OP_FUNCTION,
                                    .run = run_number,
                                    .a = row + column,
@@ -173,7 +188,7 @@ static void search_arbiters(struct sql_unit *unit, const struct sql_query *query
         probe(unit, relation->indexes.items[i], proposed, query->target->row, vacant);
         fetch(unit, relation, query->target->row, vacant);
         if (query->conflict == SQL_CONFLICT_REPLACES) {
-            write_row(unit, relation, query->target->row, 0);
+            write_row(unit, relation, query->target->row, /*after=*/0);
         } else {
             sql_jump(unit, met);
         }
@@ -185,9 +200,17 @@ static int insert(struct sql_unit *unit, struct sql_query *query, int done) {
     struct sql_relation *relation = query->target->relation;
     struct sql_sequence *sequence = key_sequence(relation);
     bool updates = query->conflict == SQL_CONFLICT_UPDATES;
-    int proposed = updates ? query->sources.items[1]->row : sql_row_new(unit, relation);
-    int next = sql_each_proposal(unit, query, proposed, sequence == NULL, true, done);
-    int met = sql_label(unit), written = sql_label(unit);
+    int proposed;
+    if (updates) {
+        proposed = query->sources.items[1]->row; /* `excluded` */
+    } else {
+        proposed = sql_row_new(unit, relation);
+    }
+    bool draws = sequence == NULL;
+    int next = sql_each_proposal(unit, query, proposed, draws, /*buffers=*/true, done);
+    int met = sql_label(unit);
+    int written = sql_label(unit);
+
     if (sequence != NULL) {
         number_row(unit, relation, proposed);
         sql_row_raise(unit, sequence, proposed + sql_rows_of(relation)->columns.items[0]);
@@ -195,14 +218,17 @@ static int insert(struct sql_unit *unit, struct sql_query *query, int done) {
     if (query->conflict == SQL_CONFLICT_REPLACES) {
         replace_nulls(unit, relation, proposed);
     }
+
     unit->ignore = query->is_lenient ? next : 0;
-    sql_row_validate(unit, relation, proposed, false);
+    sql_row_validate(unit, relation, proposed, /*spares_serial=*/false);
     unit->ignore = 0;
     search_arbiters(unit, query, proposed, updates ? met : next);
-    refuse_duplicates(unit, relation, proposed, 0);
+    refuse_duplicates(unit, relation, proposed, /*before=*/0);
+
     sql_heap_write_new(unit, &(struct sql_query){.target = query->target}, proposed, next);
     sql_copy(unit, query->target->row, proposed, sql_row_width(relation));
     sql_jump(unit, written);
+
     sql_place(unit, met);
     if (updates) {
         sql_unless(unit, query->where, next);

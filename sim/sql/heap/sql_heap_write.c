@@ -16,11 +16,15 @@
 /* Adds the columns that an expression of the schema names. `expr` may be NULL. */
 static void add_named(struct sql_unit *unit, const struct sql_relation *relation, const struct sql_expr *expr,
                       struct sql_numbers *columns) {
-    int column = expr != NULL && expr->op == SQL_COLUMN ? sql_column_find(relation, expr->name) : -1;
+    if (expr == NULL) {
+        return;
+    }
+
+    int column = expr->op == SQL_COLUMN ? sql_column_find(relation, expr->name) : -1;
     if (column >= 0) {
         sql_push(unit->arena, columns, column);
     }
-    for (size_t i = 0; expr != NULL && i < expr->args.count; i++) {
+    for (size_t i = 0; i < expr->args.count; i++) {
         add_named(unit, relation, expr->args.items[i], columns);
     }
 }
@@ -31,7 +35,9 @@ static void add_indexed(struct sql_unit *unit, const struct sql_index *index, si
     for (size_t i = 0; i < count; i++) {
         const struct sql_column *column = &index->relation->columns.items[index->columns.items[i]];
         sql_push(unit->arena, columns, index->columns.items[i]);
-        add_named(unit, index->relation, column->is_internal ? column->generated : NULL, columns);
+        if (column->is_internal) {
+            add_named(unit, index->relation, column->generated, columns);
+        }
     }
     add_named(unit, index->relation, index->where, columns);
 }
@@ -40,12 +46,16 @@ static void add_indexed(struct sql_unit *unit, const struct sql_index *index, si
 bool sql_heap_is_key(const struct sql_relation *relation, int column) {
     for (size_t i = 0; i < relation->indexes.count; i++) {
         const struct sql_index *index = relation->indexes.items[i];
-        bool has_column = false, counts = index->unique && !index->is_pending && index->where == NULL;
+        if (!index->unique || index->is_pending || index->where != NULL) {
+            continue;
+        }
+
+        bool has_column = false, has_internal = false;
         for (size_t c = 0; c < index->declared; c++) {
             has_column |= index->columns.items[c] == column;
-            counts &= !relation->columns.items[index->columns.items[c]].is_internal;
+            has_internal |= relation->columns.items[index->columns.items[c]].is_internal;
         }
-        if (has_column && counts) {
+        if (has_column && !has_internal) {
             return true;
         }
     }
@@ -125,8 +135,10 @@ static struct sql_access *insertion(struct sql_unit *unit, struct sql_index *ind
 static void insert_or_fail(struct sql_unit *unit, struct sql_access *access) {
     const struct sql_index *index = access->index;
     struct sql_failure failure = {.kind = SQL_FAILS_DUPLICATE, .relation = index->relation, .index = index};
-    int duplicate = sql_label(unit), inserted = sql_label(unit);
-    sql_step(unit, access, index->unique || sql_holds_rows(index) ? duplicate : inserted);
+    int duplicate = sql_label(unit);
+    int inserted = sql_label(unit);
+    bool may_fail = index->unique || sql_holds_rows(index);
+    sql_step(unit, access, may_fail ? duplicate : inserted);
     sql_jump(unit, inserted);
     sql_place(unit, duplicate);
     sql_fail(unit, failure, access->row);
@@ -139,6 +151,7 @@ static void remove_entries(struct sql_unit *unit, const struct sql_heap_write *w
         int removed = sql_label(unit);
         sql_unless(unit, sql_both(unit, moves_in(unit, write, index), sql_row_is_in(unit, index, write->before)),
                    removed);
+
         int key = sql_row_key_in(unit, index, write->before);
         struct sql_access *access = sql_heap_access(unit, STEP_DELETE, index, key, write->before, SQL_TO_CHANGE);
         access->part.latest = true;
@@ -159,25 +172,29 @@ static void draw_place(struct sql_unit *unit, const struct sql_relation *relatio
  * newest version, and the second no longer tests the row's value. */
 static void write_row(struct sql_unit *unit, struct sql_access *access, int insists, int missed) {
     bool locks_late = sql_heap_facts_of(unit)->locks_late;
-    int written = sql_label(unit), again = sql_label(unit);
+    int written = sql_label(unit);
+    int again = sql_label(unit);
     struct sql_access *insisting = sql_arena_copy(unit->arena, access, sizeof *access);
     access->part.latest = !locks_late;
     insisting->part.latest = true;
     insisting->unchanged = locks_late;
+
     if (insists != 0) {
         sql_if(unit, sql_register(unit, insists), again);
         sql_step(unit, access, missed);
         sql_jump(unit, written);
     }
     sql_place(unit, again);
-    sql_step(unit, insists != 0 || locks_late ? insisting : access, missed);
+    bool uses_insisting = insists != 0 || locks_late;
+    sql_step(unit, uses_insisting ? insisting : access, missed);
     sql_place(unit, written);
 }
 
 static struct sql_access *row_write(struct sql_unit *unit, const struct sql_heap_write *write, enum step_kind kind) {
     int row = kind == STEP_UPDATE ? write->after : write->before;
     struct sql_access *access = sql_heap_row_access(unit, kind, write->relation, row, SQL_TO_CHANGE);
-    access->unchanged = access->part.located = true;
+    access->unchanged = true;
+    access->part.located = true;
     access->part.displaces = write->displaces;
     sql_assigned_describe(write->update, &access->part);
     access->answer = write->answer;
@@ -188,8 +205,10 @@ static struct sql_access *row_write(struct sql_unit *unit, const struct sql_heap
 static void renew_place(struct sql_unit *unit, const struct sql_heap_write *write) {
     const struct sql_relation *relation = write->relation;
     int placed = sql_label(unit);
-    sql_unless(unit, sql_heap_write_changes(unit, write, &(struct sql_numbers){&write->relation->place, 1, 1}), placed);
+    struct sql_numbers place = {.items = &write->relation->place, .count = 1, .capacity = 1};
+    sql_unless(unit, sql_heap_write_changes(unit, write, &place), placed);
     sql_unless(unit, sql_heap_answer_has(unit, write->answer, PART_WAITED), placed);
+
     draw_place(unit, relation, write->after);
     struct sql_access *access = sql_heap_row_access(unit, STEP_UPDATE, relation, write->after, SQL_TO_CHANGE);
     access->part.latest = true;
@@ -200,26 +219,36 @@ static void renew_place(struct sql_unit *unit, const struct sql_heap_write *writ
 
 static void update_row(struct sql_unit *unit, const struct sql_heap_write *write, int insists, int missed) {
     const struct sql_relation *relation = write->relation;
-    int placed = sql_label(unit), keeps_key = sql_label(unit), in_place = sql_label(unit), written = sql_label(unit);
+    int placed = sql_label(unit);
+    int keeps_key = sql_label(unit);
+    int in_place = sql_label(unit);
+    int written = sql_label(unit);
+
     if (relation->place != 0) {
         struct sql_numbers indexed = indexed_columns(unit, relation);
         sql_unless(unit, sql_heap_write_changes(unit, write, &indexed), placed);
         draw_place(unit, relation, write->after);
     }
+
     sql_place(unit, placed);
     sql_unless(unit, sets_key(unit, write), keeps_key);
+
+    /* A new primary key deletes the row here. sql_heap_write_end inserts it again. */
     if (relation->row_id < 0) {
         sql_unless(unit, moves_in(unit, write, relation->indexes.items[0]), in_place);
         write_row(unit, row_write(unit, write, STEP_DELETE), insists, missed);
         sql_jump(unit, written);
     }
+
     sql_place(unit, in_place);
     struct sql_access *of_key = row_write(unit, write, STEP_UPDATE);
     of_key->part.sets_key = true;
     write_row(unit, of_key, insists, missed);
     sql_jump(unit, written);
+
     sql_place(unit, keeps_key);
     write_row(unit, row_write(unit, write, STEP_UPDATE), insists, missed);
+
     sql_place(unit, written);
     if (relation->place != 0) {
         renew_place(unit, write);
@@ -237,15 +266,22 @@ void sql_heap_write_begin(struct sql_unit *unit, struct sql_heap_write *write, i
     remove_entries(unit, write);
 }
 
-void sql_heap_write_end(struct sql_unit *unit, const struct sql_heap_write *write) {
-    CHECK(write->answer != 0); /* sql_heap_write_begin has been emitted */
+static void add_entries(struct sql_unit *unit, const struct sql_heap_write *write) {
     const struct sql_relation *relation = write->relation;
-    for (size_t i = relation->row_id < 0 ? 0 : 1; write->after != 0 && i < relation->indexes.count; i++) {
+    size_t first = relation->row_id < 0 ? 0 : 1; /* a row with a row id keeps its record in index 0 */
+    for (size_t i = first; i < relation->indexes.count; i++) {
         struct sql_index *index = relation->indexes.items[i];
         int added = sql_label(unit);
         sql_unless(unit, sql_both(unit, moves_in(unit, write, index), sql_row_is_in(unit, index, write->after)), added);
         insert_or_fail(unit, insertion(unit, index, write->after));
         sql_place(unit, added);
+    }
+}
+
+void sql_heap_write_end(struct sql_unit *unit, const struct sql_heap_write *write) {
+    CHECK(write->answer != 0); /* sql_heap_write_begin has been emitted */
+    if (write->after != 0) {
+        add_entries(unit, write);
     }
     sql_heap_reference_schedule(unit, write);
 }
@@ -257,19 +293,27 @@ void sql_heap_write_end(struct sql_unit *unit, const struct sql_heap_write *writ
 void sql_heap_write_new(struct sql_unit *unit, const struct sql_query *insert, int row, int withdrawn) {
     struct sql_relation *relation = insert->target->relation;
     bool speculates = insert->conflict != SQL_CONFLICT_FAILS;
-    int alone = sql_fresh(unit, sql_constant(unit, 1)), withdraw = sql_label(unit), stored = sql_label(unit);
+    int alone = sql_fresh(unit, sql_constant(unit, 1)); /* true until an arbiter meets a rival */
+    int withdraw = sql_label(unit);
+    int stored = sql_label(unit);
+
     if (relation->row_id >= 0 && !relation->has_named_row_id) {
         sql_row_draw(unit, relation->columns.items[relation->row_id].sequence, row + relation->row_id);
     }
     if (relation->place != 0) {
         sql_copy(unit, row + relation->place, row + relation->row_id, 1);
     }
+
     for (size_t i = 0; i < relation->indexes.count; i++) {
         struct sql_index *index = relation->indexes.items[i];
-        int added = sql_label(unit), rival = sql_label(unit);
+        int added = sql_label(unit);
+        int rival = sql_label(unit);
         sql_unless(unit, sql_row_is_in(unit, index, row), added);
+
         struct sql_access *access = insertion(unit, index, row);
-        access->form.flags |= speculates && i == 0 ? STEP_MARK : 0;
+        if (speculates && i == 0) {
+            access->form.flags |= STEP_MARK;
+        }
         access->part.speculates = speculates && sql_is_arbiter(insert, index);
         if (access->part.speculates) {
             sql_step(unit, access, i == 0 ? withdraw : rival);
@@ -281,10 +325,11 @@ void sql_heap_write_new(struct sql_unit *unit, const struct sql_query *insert, i
         }
         sql_place(unit, added);
     }
+
     if (speculates) {
         sql_if(unit, sql_register(unit, alone), stored);
         sql_place(unit, withdraw);
-        sql_control(unit, STEP_UNDO, 1, NULL);
+        sql_control(unit, STEP_UNDO, 1, NULL); /* back to the latest STEP_MARK */
         sql_jump(unit, withdrawn);
         sql_place(unit, stored);
     }
