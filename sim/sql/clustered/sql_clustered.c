@@ -11,6 +11,15 @@
 #include "sim/sql/compile/sql_bind.h"
 #include "sim/sql/compile/sql_row.h"
 
+/* How many rows decide the value of a subquery. 0 means all. */
+static int rows_needed(const struct sql_expr *subquery) {
+    switch (subquery->op) {
+    case SQL_EXISTS: return 1;
+    case SQL_SCALAR: return 2; /* a second row is an error */
+    default: return 0;
+    }
+}
+
 /* MariaDB first runs a subquery that finds its row by a constant key, or at the end of an index. */
 static void start(struct sql_unit *unit) {
     CHECK(sql_is_innodb(unit->dialect));
@@ -18,22 +27,25 @@ static void start(struct sql_unit *unit) {
     if (unit->dialect != SQL_MARIADB) {
         return;
     }
+
     sql_query_subqueries(unit->arena, unit->top, &subqueries);
     if (unit->top->verb == SQL_INSERT && unit->top->input->verb == SQL_ROWS) {
         sql_query_subqueries(unit->arena, unit->top->input, &subqueries);
     }
+
     for (size_t i = 0; i < subqueries.count; i++) {
         const struct sql_expr *subquery = subqueries.items[i];
         if (subquery->query->outer != 0 || subquery->query->verb != SQL_SELECT) {
             continue;
         }
+
         const struct sql_plan *plan = sql_plan_of(unit, subquery->query);
         bool is_constant = plan->loops.count > 0;
         for (size_t j = 0; j < plan->loops.count; j++) {
             is_constant &= sql_search_is_constant(plan->loops.items[j]) || plan->loops.items[j]->extreme;
         }
         if (is_constant) {
-            sql_materialize(unit, subquery->query, subquery->op == SQL_EXISTS ? 1 : subquery->op == SQL_SCALAR ? 2 : 0);
+            sql_materialize(unit, subquery->query, rows_needed(subquery));
         }
     }
 }
@@ -49,7 +61,9 @@ static void refresh_target(struct sql_unit *unit, const struct sql_plan *plan, i
     if (plan->loops.count > 1) {
         sql_remember(unit, sql_buffer_new(unit), key, 1, skip);
     }
-    if (target->relation->children.count > 0 && (plan->loops.count > 1 || plan->buffers || plan->sorts)) {
+
+    bool may_be_stale = plan->loops.count > 1 || plan->buffers || plan->sorts;
+    if (target->relation->children.count > 0 && may_be_stale) {
         sql_step(unit, sql_search_fetch(unit, target->relation, target->row, LOCKING_UPDATE, SQL_TO_CHANGE), skip);
     }
 }
@@ -60,16 +74,25 @@ static int each_assigned(struct sql_unit *unit, struct sql_plan *plan, int *afte
     const struct sql_source *target = plan->query->target;
     bool computes_first =
         sql_search_reads_target(unit, &(struct sql_query){.assignments = plan->query->assignments}, target->relation);
-    int found = computes_first ? sql_label(unit) : done, next = sql_find(unit, plan, found);
+    int found = done;
+    if (computes_first) {
+        found = sql_label(unit);
+    }
+
+    int next = sql_find(unit, plan, found);
     refresh_target(unit, plan, next);
-    *after = sql_row_assign(unit, plan->query, true);
+    *after = sql_row_assign(unit, plan->query, /*in_sequence=*/true);
     if (!computes_first) {
         return next;
     }
-    int width = sql_row_width(target->relation), buffer = sql_buffer_new(unit), pair = sql_registers(unit, 2 * width);
+
+    int width = sql_row_width(target->relation);
+    int buffer = sql_buffer_new(unit);
+    int pair = sql_registers(unit, 2 * width);
     sql_append(unit, buffer, target->row, width);
     sql_append(unit, buffer, *after, width);
     sql_jump(unit, next);
+
     sql_place(unit, found);
     next = sql_each(unit, buffer, pair, 2 * width, done);
     sql_copy(unit, target->row, pair, width);
@@ -83,17 +106,23 @@ static int change(struct sql_unit *unit, struct sql_query *query, int done) {
     if (query->conflict != SQL_CONFLICT_FAILS) {
         sql_refuse_unmodelled(unit->mistake, query->place, "UPDATE IGNORE and DELETE IGNORE are not modelled");
     }
-    int after = 0, written = sql_label(unit);
-    int next = query->verb == SQL_DELETE ? sql_find(unit, plan, done) : each_assigned(unit, plan, &after, done);
+
+    int written = sql_label(unit);
+    int next;
     if (query->verb == SQL_DELETE) {
+        next = sql_find(unit, plan, done);
         refresh_target(unit, plan, next);
         sql_entry_delete_row(unit, target->relation, target->row);
     } else {
+        int after = 0;
+        next = each_assigned(unit, plan, &after, done);
         sql_entry_update_row(unit, target->relation, target->row, after, query, written);
         if (query->items.count > 0) {
             sql_copy(unit, target->row, after, sql_row_width(target->relation));
         }
     }
+
+    /* A row that stays the same counts as matched, but not as changed. */
     sql_count(unit, query, 1);
     sql_place(unit, written);
     if (!unit->context->is_timed) {

@@ -15,6 +15,7 @@
  * the number of rows that InnoDB still expects. */
 enum { RESERVED_NEXT, RESERVED_END, RESERVED_BATCHES, RESERVED_ROWS, RESERVED_WIDTH };
 enum { BATCH_MAX = 65535 }; /* MySQL's AUTO_INC_DEFAULT_NB_MAX */
+enum { DOUBLINGS_MAX = 16 };
 
 struct inserter {
     struct sql_unit *unit;
@@ -45,27 +46,42 @@ static bool has_reserved(struct sql_frame *frame, const struct sql_op *op) {
 static bool reserve(struct sql_frame *frame, const struct sql_op *op) {
     struct sql_sequence *counter = op->subject;
     int64_t *reserved = &frame->registers[op->a];
-    int64_t batch = reserved[RESERVED_BATCHES] < 16 ? INT64_C(1) << reserved[RESERVED_BATCHES] : BATCH_MAX;
+    int64_t batches = reserved[RESERVED_BATCHES];
     if (reserved[RESERVED_ROWS] == 0) {
-        reserved[RESERVED_ROWS] = op->b != 0 && reserved[RESERVED_BATCHES] == 0 ? op->b : batch;
+        if (op->b != 0 && batches == 0) {
+            reserved[RESERVED_ROWS] = op->b;
+        } else if (batches < DOUBLINGS_MAX) {
+            reserved[RESERVED_ROWS] = INT64_C(1) << batches;
+        } else {
+            reserved[RESERVED_ROWS] = BATCH_MAX;
+        }
     }
+
     int64_t amount = reserved[RESERVED_ROWS];
     reserved[RESERVED_NEXT] = counter->next;
-    reserved[RESERVED_END] = counter->next = counter->next < INT64_MAX - amount ? counter->next + amount : INT64_MAX;
+    if (counter->next < INT64_MAX - amount) {
+        counter->next += amount;
+    } else {
+        counter->next = INT64_MAX;
+    }
+    reserved[RESERVED_END] = counter->next;
     reserved[RESERVED_BATCHES]++;
     return true;
 }
 
 static bool count_attempt(struct sql_frame *frame, const struct sql_op *op) {
     int64_t *rows = &frame->registers[op->a + RESERVED_ROWS];
-    *rows -= *rows > 0;
+    if (*rows > 0) {
+        (*rows)--;
+    }
     return true;
 }
 
 static bool use_reserved(struct sql_frame *frame, const struct sql_op *op) {
-    int64_t *next = &frame->registers[op->a + RESERVED_NEXT], value = frame->registers[op->b];
+    int64_t *next = &frame->registers[op->a + RESERVED_NEXT];
+    int64_t value = frame->registers[op->b];
     if (sql_is_integer(value) && value >= *next) {
-        *next = value + (value < INT64_MAX);
+        *next = value < INT64_MAX ? value + 1 : INT64_MAX;
     }
     return true;
 }
@@ -90,10 +106,14 @@ static void draw_serial(const struct inserter *inserter) {
     struct sql_unit *unit = inserter->unit;
     const struct sql_column *column = &inserter->relation->columns.items[inserter->serial];
     int value = inserter->row + inserter->serial;
-    int is_empty = sql_label(unit), is_reserved = sql_label(unit), done = sql_label(unit);
+    int is_empty = sql_label(unit);
+    int is_reserved = sql_label(unit);
+    int done = sql_label(unit);
+
     sql_fill(unit, inserter->generated, 1, 0);
     sql_if(unit, sql_expr_of(unit->arena, SQL_NE, sql_register(unit, value), sql_constant(unit, 0)), done);
     sql_fill(unit, inserter->generated, 1, 1);
+
     sql_emit(unit, (struct sql_op){
                        .code = SQL_OP_FUNCTION, .run = has_reserved, .a = inserter->reserved, .target = is_empty});
     sql_jump(unit, is_reserved);
@@ -104,6 +124,7 @@ static void draw_serial(const struct inserter *inserter) {
                                    .a = inserter->reserved,
                                    .b = has_query(inserter) ? 0 : (int)inserter->query->input->rows.count,
                                    .subject = column->sequence});
+
     sql_place(unit, is_reserved);
     sql_row_check_drawn(unit, column->type, inserter->reserved + RESERVED_NEXT);
     sql_set(unit, value, sql_cast(unit, sql_register(unit, inserter->reserved + RESERVED_NEXT), column->type));
@@ -122,6 +143,7 @@ static void use_serial(const struct inserter *inserter) {
                                    .run = use_reserved,
                                    .a = inserter->reserved,
                                    .b = inserter->row + inserter->serial});
+
     sql_if(unit, sql_register(unit, inserter->generated), done);
     lock_counter(inserter);
     sql_row_raise(unit, inserter->relation->columns.items[inserter->serial].sequence, inserter->row + inserter->serial);
@@ -159,7 +181,8 @@ static void fetch_duplicate(const struct inserter *inserter, struct sql_index *i
 /* Replaces the conflicting row with `after`. If that changes the row, it adds `amount` to the count of changed rows. */
 static void overwrite(const struct inserter *inserter, int after, const struct sql_query *assigner, int amount) {
     struct sql_unit *unit = inserter->unit;
-    int old = inserter->query->target->row, same = sql_label(unit);
+    int old = inserter->query->target->row;
+    int same = sql_label(unit);
     sql_entry_update_row(unit, inserter->relation, old, after, assigner, same);
     count(inserter, amount);
     sql_copy(unit, old, after, sql_row_width(inserter->relation));
@@ -176,17 +199,19 @@ static void replace(const struct inserter *inserter, size_t position) {
     for (size_t i = position + 1; i < relation->indexes.count; i++) {
         deletes |= relation->indexes.items[i]->unique && !relation->indexes.items[i]->is_pending;
     }
+
     count(inserter, 1);
     if (deletes) {
         sql_entry_delete_row(unit, relation, old);
         sql_jump(unit, inserter->retry);
         return;
     }
+
     if (relation->row_id >= 0) {
         sql_copy(unit, inserter->row + relation->row_id, old + relation->row_id, 1);
     }
     report_serial(inserter);
-    overwrite(inserter, inserter->row, NULL, 1);
+    overwrite(inserter, inserter->row, /*assigner=*/NULL, 1);
 }
 
 /* `update` is the label of the upsert's UPDATE. */
@@ -195,11 +220,12 @@ static void handle_duplicate(const struct inserter *inserter, size_t position, i
     struct sql_index *index = inserter->relation->indexes.items[position];
     enum sql_conflict conflict = inserter->query->conflict;
     if (position > 0) {
-        sql_control(unit, STEP_UNDO, 1, NULL);
+        sql_control(unit, STEP_UNDO, 1, NULL); /* back to the latest STEP_MARK */
     }
     if (has_query(inserter) || conflict == SQL_CONFLICT_REPLACES) {
         use_serial(inserter);
     }
+
     if (conflict == SQL_CONFLICT_IGNORES) {
         sql_jump(unit, inserter->next);
     } else if (conflict == SQL_CONFLICT_FAILS || !index->unique) {
@@ -215,27 +241,67 @@ static void handle_duplicate(const struct inserter *inserter, size_t position, i
 
 /* ---- One row ---- */
 
-/* INSERT IGNORE stores 0 or the empty text instead of a forbidden NULL, and skips a row that fails a CHECK. */
-static void validate(const struct inserter *inserter) {
+/* The first label of an ENUM, the empty text, or 0. */
+static int64_t zero_of(struct sql_values *values, struct sql_type type) {
+    if (type.labels != 0) {
+        return sql_enum_find(values, 1, type);
+    }
+    if (type.kind == SQL_TEXT) {
+        return sql_text(values, "", 0);
+    }
+    return sql_convert(values, 0, type);
+}
+
+static void replace_nulls(const struct inserter *inserter) {
     struct sql_unit *unit = inserter->unit;
     const struct sql_relation *relation = inserter->relation;
-    bool ignores = inserter->query->conflict == SQL_CONFLICT_IGNORES;
-    for (size_t i = 0; ignores && i < relation->columns.count; i++) {
+    for (size_t i = 0; i < relation->columns.count; i++) {
         const struct sql_column *column = &relation->columns.items[i];
         enum sql_kind kind = column->type.kind;
         bool has_zero = kind == SQL_TEXT || sql_kind_is_number(kind);
         if (column->not_null && column->sequence == NULL && has_zero) {
-            int64_t zero = column->type.labels != 0 ? sql_enum_find(unit->values, 1, column->type)
-                           : kind == SQL_TEXT       ? sql_text(unit->values, "", 0)
-                                                    : sql_convert(unit->values, 0, column->type);
+            int64_t zero = zero_of(unit->values, column->type);
             int value = inserter->row + (int)i;
             sql_set(unit, value,
                     sql_expr_of(unit->arena, SQL_COALESCE, sql_register(unit, value), sql_constant(unit, zero)));
         }
     }
+}
+
+/* INSERT IGNORE stores 0 or the empty text instead of a forbidden NULL, and skips a row that fails a CHECK. */
+static void validate(const struct inserter *inserter) {
+    struct sql_unit *unit = inserter->unit;
+    bool ignores = inserter->query->conflict == SQL_CONFLICT_IGNORES;
+    if (ignores) {
+        replace_nulls(inserter);
+    }
+
     unit->ignore = ignores ? inserter->next : 0;
-    sql_row_validate(unit, inserter->relation, inserter->row, true);
+
+    sql_row_validate(unit, inserter->relation, inserter->row, /*spares_serial=*/true);
     unit->ignore = 0;
+}
+
+/* Inserts the row into one index. Returns a new label, to which it jumps at a duplicate. If INSERT IGNORE finds no
+ * parent, it skips the row, and jumps to `undo` if an earlier index has got the row. */
+static int insert_entry(const struct inserter *inserter, size_t position, int undo) {
+    struct sql_unit *unit = inserter->unit;
+    struct sql_index *index = inserter->relation->indexes.items[position];
+    enum sql_conflict conflict = inserter->query->conflict;
+
+    int skip = position > 0 ? undo : inserter->next;
+    unit->ignore = conflict == SQL_CONFLICT_IGNORES ? skip : 0;
+    sql_entry_check_parents(unit, index, inserter->row, /*cause=*/NULL);
+    unit->ignore = 0;
+
+    struct sql_access *access = sql_entry_insertion(unit, index, inserter->row);
+    if (position == 0) {
+        access->form.flags |= STEP_MARK;
+    }
+    access->part.replaces = conflict == SQL_CONFLICT_UPDATES || conflict == SQL_CONFLICT_REPLACES;
+    int duplicate = sql_label(unit);
+    sql_step(unit, access, duplicate);
+    return duplicate;
 }
 
 static void insert_row(const struct inserter *inserter) {
@@ -243,52 +309,65 @@ static void insert_row(const struct inserter *inserter) {
     struct sql_query *query = inserter->query;
     struct sql_relation *relation = inserter->relation;
     int *duplicates = sql_arena_new(unit->arena, relation->indexes.count, sizeof *duplicates);
-    int undo = sql_label(unit), update = sql_label(unit);
+    int undo = sql_label(unit);
+    int update = sql_label(unit);
+
     sql_place(unit, inserter->retry);
     sql_emit(unit, (struct sql_op){.code = SQL_OP_FUNCTION, .run = count_attempt, .a = inserter->reserved});
     for (size_t i = 0; i < relation->indexes.count; i++) {
-        unit->ignore = query->conflict != SQL_CONFLICT_IGNORES ? 0 : i > 0 ? undo : inserter->next;
-        sql_entry_check_parents(unit, relation->indexes.items[i], inserter->row, NULL);
-        unit->ignore = 0;
-        struct sql_access *access = sql_entry_insertion(unit, relation->indexes.items[i], inserter->row);
-        access->form.flags |= i == 0 ? STEP_MARK : 0;
-        access->part.replaces = query->conflict == SQL_CONFLICT_UPDATES || query->conflict == SQL_CONFLICT_REPLACES;
-        sql_step(unit, access, duplicates[i] = sql_label(unit));
+        duplicates[i] = insert_entry(inserter, i, undo);
     }
+
     use_serial(inserter);
     report_serial(inserter);
     count(inserter, 1);
     sql_copy(unit, query->target->row, inserter->row, sql_row_width(relation));
     sql_jump(unit, inserter->stored);
+
     sql_place(unit, undo);
-    sql_control(unit, STEP_UNDO, 1, NULL);
+    sql_control(unit, STEP_UNDO, 1, NULL); /* back to the latest STEP_MARK */
     sql_jump(unit, inserter->next);
+
     for (size_t i = 0; i < relation->indexes.count; i++) {
         sql_place(unit, duplicates[i]);
         handle_duplicate(inserter, i, update);
     }
+
     sql_place(unit, update);
     if (query->conflict == SQL_CONFLICT_UPDATES) {
-        overwrite(inserter, sql_row_assign(unit, query, true), query, 2);
+        int after = sql_row_assign(unit, query, /*in_sequence=*/true);
+        overwrite(inserter, after, query, 2); /* the server counts an updated row twice */
     }
 }
 
 int sql_clustered_insert(struct sql_unit *unit, struct sql_query *query, int done) {
     CHECK(query->sources.count == (query->conflict == SQL_CONFLICT_UPDATES ? 2 : 1)); /* the second is the new row */
     struct sql_relation *relation = query->target->relation;
+
+    int row;
+    if (query->conflict == SQL_CONFLICT_UPDATES) {
+        row = query->sources.items[1]->row;
+    } else {
+        row = sql_row_new(unit, relation);
+    }
     struct inserter inserter = {.unit = unit,
                                 .query = query,
                                 .relation = relation,
                                 .serial = sql_serial_of(relation),
-                                .row = query->conflict == SQL_CONFLICT_UPDATES ? query->sources.items[1]->row
-                                                                               : sql_row_new(unit, relation),
+                                .row = row,
                                 .reserved = sql_registers(unit, RESERVED_WIDTH),
                                 .generated = sql_registers(unit, 1),
                                 .retry = sql_label(unit),
                                 .stored = sql_label(unit)};
-    bool buffers = has_query(&inserter) ? sql_search_reads(unit, query->input, relation, true)
-                                        : sql_search_reads_target(unit, query->input, relation);
-    inserter.next = sql_each_proposal(unit, query, inserter.row, false, buffers, done);
+
+    bool buffers;
+    if (has_query(&inserter)) {
+        buffers = sql_search_reads(unit, query->input, relation, /*with_derived=*/true);
+    } else {
+        buffers = sql_search_reads_target(unit, query->input, relation);
+    }
+    inserter.next = sql_each_proposal(unit, query, inserter.row, /*draws=*/false, buffers, done);
+
     validate(&inserter);
     if (inserter.serial >= 0) {
         draw_serial(&inserter);
@@ -296,6 +375,7 @@ int sql_clustered_insert(struct sql_unit *unit, struct sql_query *query, int don
     if (relation->row_id >= 0) {
         sql_row_draw(unit, relation->columns.items[relation->row_id].sequence, inserter.row + relation->row_id);
     }
+
     insert_row(&inserter);
     sql_place(unit, inserter.stored);
     if (query->items.count > 0) {

@@ -56,19 +56,26 @@ static struct sql_access *related(struct sql_unit *unit, const struct sql_refere
 
 void sql_entry_check_parents(struct sql_unit *unit, struct sql_index *index, int row,
                              const struct sql_reference *cause) {
+    if (!unit->context->checks_references) {
+        return;
+    }
+
     struct sql_relation *relation = index->relation;
-    for (size_t i = 0; unit->context->checks_references && i < relation->parents.count; i++) {
+    for (size_t i = 0; i < relation->parents.count; i++) {
         const struct sql_reference *reference = relation->parents.items[i];
         const struct sql_numbers *columns = &reference->columns;
         struct sql_index *parent = index_on(unit, reference->parent, &reference->parent_columns);
         if (reference == cause || parent == NULL || index_on(unit, relation, columns) != index) {
             continue;
         }
-        int done = sql_label(unit), missing = sql_label(unit);
+
+        int done = sql_label(unit);
+        int missing = sql_label(unit);
         sql_unless(unit, sql_row_has_all(unit, columns->items, columns->count, row), done);
         int cursor = sql_search_cursor(unit, parent, columns->items, columns->count, row);
         sql_step(unit, related(unit, reference, parent, cursor, SQL_TO_CHECK_PARENT), missing);
         sql_jump(unit, done);
+
         sql_place(unit, missing);
         sql_fail(unit, (struct sql_failure){.kind = SQL_FAILS_NO_PARENT, .relation = relation, .reference = reference},
                  row);
@@ -84,18 +91,25 @@ static void cascade(struct sql_unit *unit, const struct sql_reference *reference
     struct sql_access *lock = sql_search_fetch(unit, relation, child, LOCKING_UPDATE, SQL_TO_CHANGE);
     lock->reference = reference;
     sql_step(unit, lock, next);
+
     bool *may_differ = sql_arena_new(unit->arena, relation->columns.count, sizeof *may_differ);
     struct row_change change = {.relation = relation, .before = child, .may_differ = may_differ, .cause = reference};
-    if (parent != 0 || action == SQL_SET_NULL) {
-        change.after = sql_row_new(unit, relation);
-        sql_copy(unit, change.after, child, sql_row_width(relation));
+    bool deletes_child = parent == 0 && action != SQL_SET_NULL;
+    if (deletes_child) {
+        change_row(unit, &change);
+        return;
     }
-    for (size_t i = 0; change.after != 0 && i < reference->columns.count; i++) {
+
+    change.after = sql_row_new(unit, relation);
+    sql_copy(unit, change.after, child, sql_row_width(relation));
+    for (size_t i = 0; i < reference->columns.count; i++) {
         int column = reference->columns.items[i];
         may_differ[column] = true;
-        sql_set(unit, change.after + column,
-                action == SQL_CASCADE ? sql_register(unit, parent + reference->parent_columns.items[i])
-                                      : sql_constant(unit, SQL_NULL));
+        if (action == SQL_CASCADE) {
+            sql_set(unit, change.after + column, sql_register(unit, parent + reference->parent_columns.items[i]));
+        } else {
+            sql_set(unit, change.after + column, sql_constant(unit, SQL_NULL));
+        }
     }
     change_row(unit, &change);
 }
@@ -106,28 +120,34 @@ static void visit_children(struct sql_unit *unit, const void *subject, int updat
     const struct sql_reference *reference = subject;
     const struct sql_numbers *columns = &reference->parent_columns;
     enum sql_action action = updates ? reference->on_update : reference->on_delete;
-    int before = 1, after = updates ? before + sql_row_width(reference->parent) : 0;
+    int before = 1; /* the first register of a routine */
+    int after = updates ? before + sql_row_width(reference->parent) : 0;
     struct sql_index *index = index_on(unit, reference->child, &reference->columns);
     if (index == NULL) {
         return;
     }
-    int start = sql_place(unit, sql_label(unit)), none = sql_label(unit), done = sql_label(unit);
+
+    int start = sql_place(unit, sql_label(unit));
+    int none = sql_label(unit);
+    int done = sql_label(unit);
     int cursor = sql_search_cursor(unit, index, columns->items, columns->count, before);
     struct sql_access *access = related(unit, reference, index, cursor, SQL_TO_CHECK_CHILDREN);
     access->form.scan = true; /* it also locks the gap behind the only child */
     access->form.limit = 1;
     access->answer = sql_registers(unit, 1);
+
     int next = sql_place(unit, sql_label(unit));
     sql_step(unit, access, none);
-    if (sql_action_cascades(action) && !(updates && reference->child == reference->parent)) {
+    bool updates_own_table = updates && reference->child == reference->parent;
+    if (sql_action_cascades(action) && !updates_own_table) {
         cascade(unit, reference, access->row, after, next);
         sql_jump(unit, next);
     } else {
-        sql_fail(
-            unit,
-            (struct sql_failure){.kind = SQL_FAILS_HAS_CHILD, .relation = reference->parent, .reference = reference},
-            before);
+        struct sql_failure failure = {
+            .kind = SQL_FAILS_HAS_CHILD, .relation = reference->parent, .reference = reference};
+        sql_fail(unit, failure, before);
     }
+
     sql_place(unit, none);
     sql_unless_answer(unit, access->answer, PART_AGAIN, done);
     sql_jump(unit, start);
@@ -135,15 +155,22 @@ static void visit_children(struct sql_unit *unit, const void *subject, int updat
 }
 
 static void follow_children(struct sql_unit *unit, const struct row_change *change, const struct sql_index *index) {
+    if (!unit->context->checks_references) {
+        return;
+    }
+
     const struct sql_relation *relation = change->relation;
-    int width = sql_row_width(relation), count = change->after != 0 ? 2 * width : width;
-    for (size_t i = 0; unit->context->checks_references && i < relation->children.count; i++) {
+    int width = sql_row_width(relation);
+    int count = change->after != 0 ? 2 * width : width;
+    for (size_t i = 0; i < relation->children.count; i++) {
         const struct sql_reference *reference = relation->children.items[i];
         const struct sql_numbers *columns = &reference->parent_columns;
         if (index_on(unit, relation, columns) != index) {
             continue;
         }
-        int done = sql_label(unit), arguments = sql_registers(unit, count);
+
+        int done = sql_label(unit);
+        int arguments = sql_registers(unit, count);
         sql_unless(unit, sql_row_has_all(unit, columns->items, columns->count, change->before), done);
         sql_copy(unit, arguments, change->before, width);
         if (change->after != 0) {
@@ -176,7 +203,8 @@ static size_t size_of(const struct sql_values *values, int64_t value) {
 static bool sizes_differ(const struct row_test *test, int64_t other, int64_t key, int64_t value) {
     const struct size_test *own = (const struct size_test *)(const void *)test;
     size_t count = own->relation->columns.count;
-    int64_t *a = own->rows, *b = a + count;
+    int64_t *a = own->rows;
+    int64_t *b = a + count;
     sql_row_unpack(own->values, own->relation, key, other, a);
     sql_row_unpack(own->values, own->relation, key, value, b);
     for (size_t i = 0; i < count; i++) {
@@ -222,19 +250,26 @@ static void write_record(struct sql_unit *unit, const struct row_change *change,
 
 /* Marks the old entry as deleted, and inserts the new one. */
 static void move_entry(struct sql_unit *unit, const struct row_change *change, struct sql_index *index) {
-    int key = sql_holds_rows(index) ? sql_row_key(change->relation, change->before)
-                                    : sql_row_key_in(unit, index, change->before);
+    int key;
+    if (sql_holds_rows(index)) {
+        key = sql_row_key(change->relation, change->before);
+    } else {
+        key = sql_row_key_in(unit, index, change->before);
+    }
     write_record(unit, change, sql_access_new(unit, STEP_DELETE, index, key, change->before, SQL_TO_CHANGE));
     follow_children(unit, change, index);
     if (change->after == 0) {
         return;
     }
-    int duplicate = sql_label(unit), done = sql_label(unit);
+
+    int duplicate = sql_label(unit);
+    int done = sql_label(unit);
     sql_entry_check_parents(unit, index, change->after, change->cause);
     struct sql_access *insertion = sql_entry_insertion(unit, index, change->after);
     insertion->reference = change->cause;
     sql_step(unit, insertion, duplicate);
     sql_jump(unit, done);
+
     sql_place(unit, duplicate);
     sql_entry_fail_duplicate(unit, index, change->after);
     sql_place(unit, done);
@@ -268,7 +303,9 @@ static void change_row(struct sql_unit *unit, const struct row_change *change) {
             move_entry(unit, change, index);
             continue;
         }
-        int stays = sql_label(unit), done = sql_label(unit);
+
+        int stays = sql_label(unit);
+        int done = sql_label(unit);
         if (may_move(change, index)) {
             sql_unless(unit,
                        sql_rows_differ(unit, index->columns.items, index->columns.count, change->before, change->after),
@@ -276,6 +313,7 @@ static void change_row(struct sql_unit *unit, const struct row_change *change) {
             move_entry(unit, change, index);
             sql_jump(unit, done);
         }
+
         sql_place(unit, stays);
         if (i == 0) {
             update_in_place(unit, change);
@@ -298,12 +336,15 @@ void sql_entry_update_row(struct sql_unit *unit, struct sql_relation *relation, 
             sql_push(unit->arena, &columns, (int)i);
         }
     }
-    sql_row_validate(unit, relation, after, false);
+
+    sql_row_validate(unit, relation, after, /*spares_serial=*/false);
     sql_unless(unit, sql_rows_differ(unit, columns.items, columns.count, before, after), same);
     change_row(unit,
                &(struct row_change){
                    .relation = relation, .before = before, .after = after, .may_differ = may_differ, .update = query});
-    int serial = sql_serial_of(relation), done = sql_label(unit);
+
+    int serial = sql_serial_of(relation);
+    int done = sql_label(unit);
     if (serial >= 0 && may_differ[serial]) {
         sql_unless(unit, sql_differ(unit, before + serial, after + serial), done);
         sql_row_raise(unit, relation->columns.items[serial].sequence, after + serial);

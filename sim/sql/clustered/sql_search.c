@@ -59,7 +59,7 @@ struct sql_access *sql_search_step(struct sql_unit *unit, struct sql_index *inde
     access->part.equal = width > 0;
     access->part.unique = is_whole_key(index, width);
     access->form.scan = !access->part.unique || !sql_holds_rows(index);
-    access->form.limit = access->form.scan;
+    access->form.limit = access->form.scan ? 1 : 0;
     return access;
 }
 
@@ -68,7 +68,7 @@ int sql_search_cursor(struct sql_unit *unit, struct sql_index *index, const int 
     for (size_t i = 0; i < count; i++) {
         sql_copy(unit, prefix + (int)i, row + columns[i], 1);
     }
-    return sql_cursor_new(unit, index, prefix, (int)count, false);
+    return sql_cursor_new(unit, index, prefix, (int)count, /*skips_null=*/false);
 }
 
 struct sql_access *sql_search_fetch(struct sql_unit *unit, struct sql_relation *relation, int row,
@@ -94,36 +94,55 @@ static bool releases(const struct searcher *searcher) {
  * of equal texts such as 'a' and 'A'. So a text is read from the row, except in a dirty read. */
 static bool uses_entry_alone(const struct searcher *searcher) {
     const struct sql_source *source = searcher->loop->source;
-    bool is_enough = searcher->search->covering && !sql_holds_rows(searcher->search->index);
-    for (size_t i = 0; is_enough && !reads_dirty(searcher) && i < source->relation->columns.count; i++) {
-        is_enough = !source->is_read[i] || source->relation->columns.items[i].type.kind != SQL_TEXT;
+    if (!searcher->search->covering || sql_holds_rows(searcher->search->index)) {
+        return false;
     }
-    return is_enough;
+    if (reads_dirty(searcher)) {
+        return true;
+    }
+
+    for (size_t i = 0; i < source->relation->columns.count; i++) {
+        if (source->is_read[i] && source->relation->columns.items[i].type.kind == SQL_TEXT) {
+            return false;
+        }
+    }
+    return true;
 }
 
 /* The filter for the step that reads the row. A lookup that may run again has none, because it remembers its row
  * even if the row does not match. */
 static struct sql_filter *filter_of(const struct searcher *searcher) {
     const struct sql_source *source = searcher->loop->source;
-    return searcher->search->lookup != 0
-               ? NULL
-               : sql_filter_new(searcher->unit, &searcher->loop->filters, source->relation, source->row);
+    if (searcher->search->lookup != 0) {
+        return NULL;
+    }
+    return sql_filter_new(searcher->unit, &searcher->loop->filters, source->relation, source->row);
 }
 
 /* Whether an entry is enough to test a condition. An entry may spell a text in another case than its row. */
 static bool fits_entry(const struct searcher *searcher, const struct sql_expr *expr, bool is_compared) {
     const struct sql_numbers *columns = &searcher->search->index->columns;
     if (expr->op == SQL_REGISTER && expr->source == searcher->loop->source) {
-        return sql_numbers_have(columns, columns->count, expr->column) && (is_compared || expr->type.kind != SQL_TEXT);
+        bool needs_spelling = expr->type.kind == SQL_TEXT && !is_compared;
+        return sql_numbers_have(columns, columns->count, expr->column) && !needs_spelling;
     }
-    bool fits = !expr->waits, compares = sql_operator_is_predicate(expr->op) && expr->op != SQL_ILIKE;
+    if (expr->waits) {
+        return false;
+    }
+
+    bool compares = sql_operator_is_predicate(expr->op) && expr->op != SQL_ILIKE;
     for (size_t i = 1; i < expr->args.count; i++) {
-        compares &= !expr->args.items[i]->type.keeps_case || expr->args.items[0]->type.keeps_case;
+        if (expr->args.items[i]->type.keeps_case && !expr->args.items[0]->type.keeps_case) {
+            compares = false;
+        }
     }
-    for (size_t i = 0; i < expr->args.count && fits; i++) {
-        fits = fits_entry(searcher, expr->args.items[i], compares);
+
+    for (size_t i = 0; i < expr->args.count; i++) {
+        if (!fits_entry(searcher, expr->args.items[i], compares)) {
+            return false;
+        }
     }
-    return fits;
+    return true;
 }
 
 /* Index condition pushdown: the engine tests these conditions on the entry, and locks the row only if they hold. */
@@ -132,11 +151,12 @@ static struct sql_filter *entry_filter_of(const struct searcher *searcher) {
     const struct sql_search *search = searcher->search;
     struct sql_exprs pushed = {0};
     bool pushes = search->part.tests_entry && search->locking != LOCKING_NONE && loop->way == SQL_BY_RANGE;
-    for (size_t i = 0; pushes && i < loop->filters.count; i++) {
-        if (fits_entry(searcher, loop->filters.items[i], false)) {
+    for (size_t i = 0; i < loop->filters.count; i++) {
+        if (pushes && fits_entry(searcher, loop->filters.items[i], /*is_compared=*/false)) {
             sql_push(searcher->unit->arena, &pushed, loop->filters.items[i]);
         }
     }
+
     struct sql_filter *filter = sql_filter_new(searcher->unit, &pushed, loop->source->relation, loop->source->row);
     if (filter != NULL) {
         filter->index = search->index;
@@ -151,8 +171,11 @@ static bool takes_old(const struct searcher *searcher) {
     for (size_t i = 0; i < loop->filters.count; i++) {
         waits |= loop->filters.items[i]->waits;
     }
-    return waits && searcher->search->part.tests_first && releases(searcher) &&
-           sql_holds_rows(searcher->search->index) && !is_whole_key(searcher->search->index, searcher->width);
+
+    const struct sql_search *search = searcher->search;
+    bool is_semi_consistent = search->part.tests_first && releases(searcher);
+    bool scans_rows = sql_holds_rows(search->index) && !is_whole_key(search->index, searcher->width);
+    return waits && is_semi_consistent && scans_rows;
 }
 
 /* An UPDATE that leaves its row as it is sends no write. So its search names the columns. */
@@ -168,16 +191,21 @@ static struct sql_access *next_record(const struct searcher *searcher) {
     const struct sql_loop *loop = searcher->loop;
     struct sql_access *access = sql_search_step(searcher->unit, search->index, searcher->cursor, searcher->width,
                                                 loop->source->row, SQL_TO_SEARCH);
-    bool equal = access->part.equal, unique = access->part.unique;
+    bool equal = access->part.equal;
+    bool unique = access->part.unique;
     for (size_t i = 0; i < loop->equal.count; i++) {
-        unique &= loop->equal.items[i].op != SQL_IS_NULL;
+        if (loop->equal.items[i].op == SQL_IS_NULL) { /* a unique index may have many NULLs */
+            unique = false;
+        }
     }
+
     access->part = search->part;
     bool takes_first = loop->extreme && !loop->backwards && !unique; /* see plan_search */
     access->part.equal = equal && !takes_first;
     access->part.unique = unique;
-    access->part.backwards &= !unique;
+    access->part.backwards = search->part.backwards && !unique;
     access->part.takes_old = takes_old(searcher);
+
     access->form.locking = search->locking;
     access->form.patience = search->patience;
     access->answer = search->answer;
@@ -190,12 +218,21 @@ static struct sql_access *next_record(const struct searcher *searcher) {
 
 /* Sets the register search->key to the key of the record that the step has returned. */
 static void note_key(const struct searcher *searcher, const struct sql_access *access) {
-    bool backwards = access->part.backwards;
+    /* A scan has already moved its cursor past that key. */
+    int bound = SQL_FIRST;
+    int offset = 0;
+    if (access->part.backwards) {
+        bound = SQL_LAST;
+        offset = 1;
+    } else if (access->form.scan) {
+        offset = -1;
+    }
+
     sql_emit(searcher->unit, (struct sql_op){.code = SQL_OP_FUNCTION,
                                              .run = add_to_key,
                                              .a = searcher->search->key,
-                                             .b = searcher->cursor + (backwards ? SQL_LAST : SQL_FIRST),
-                                             .c = backwards ? 1 : -(int)access->form.scan});
+                                             .b = searcher->cursor + bound,
+                                             .c = offset});
 }
 
 /* Goes from an entry to its row. A dirty read skips a row that its writer has changed before the entry. */
@@ -206,13 +243,17 @@ static void fetch_row(const struct searcher *searcher, int unmatched, int moved)
     if (sql_holds_rows(search->index) || uses_entry_alone(searcher)) {
         return;
     }
+
     enum step_locking locking = search->part.needs_row ? search->locking : LOCKING_NONE;
     struct sql_access *access = sql_search_fetch(unit, source->relation, source->row, locking, SQL_TO_SEARCH);
-    access->part.latest &= search->locking != LOCKING_NONE;
+    if (search->locking == LOCKING_NONE) {
+        access->part.latest = false;
+    }
     access->part.consistent = locking == LOCKING_NONE;
     access->filter = filter_of(searcher);
     access->loop = searcher->loop;
     name_assigned(searcher, access);
+
     sql_step(unit, access, unmatched);
     if (reads_dirty(searcher)) {
         unless_same(unit, sql_row_key_in(unit, search->index, source->row), search->key, moved);
@@ -227,14 +268,17 @@ static void release_row(const struct searcher *searcher) {
     if (!releases(searcher)) {
         return;
     }
+
+    /* The fields of a step are fixed at compile time, so each possible answer gets its own step. */
     int done = sql_label(unit);
-    for (size_t i = 0; i < 3; i++) {
+    for (size_t i = 0; i < sizeof choices / sizeof choices[0]; i++) {
         int other = sql_label(unit);
         struct sql_access *access =
             sql_access_new(unit, STEP_SELECT, search->index, search->key, searcher->loop->source->row, SQL_TO_SEARCH);
         access->form.locking = search->locking;
         access->part.releases = (uint8_t)choices[i];
         access->loop = searcher->loop;
+
         sql_unless(unit,
                    sql_expr_of(unit->arena, SQL_EQ, sql_register(unit, search->answer), sql_constant(unit, choices[i])),
                    other);
@@ -245,10 +289,15 @@ static void release_row(const struct searcher *searcher) {
 }
 
 void sql_search_skip(struct sql_unit *unit, struct sql_plan *plan) {
-    struct sql_loop *loop = plan->loops.count == 1 ? plan->loops.items[0] : NULL;
+    if (unit->dialect != SQL_MYSQL || plan->loops.count != 1) {
+        return;
+    }
+
+    struct sql_loop *loop = plan->loops.items[0];
     const struct sql_query *query = plan->query;
-    if (unit->dialect == SQL_MYSQL && loop != NULL && loop->source->relation != NULL && loop->way != SQL_BY_KEY &&
-        !plan->sorts && !query->distinct && query->group.count + query->aggregates.count == 0) {
+    bool is_grouped = query->group.count > 0 || query->aggregates.count > 0;
+    bool needs_all_rows = plan->sorts || query->distinct || is_grouped;
+    if (loop->source->relation != NULL && loop->way != SQL_BY_KEY && !needs_all_rows) {
         release_row(&(struct searcher){.unit = unit, .plan = plan, .loop = loop, .search = loop->own});
     }
 }
@@ -258,10 +307,12 @@ void sql_search_skip(struct sql_unit *unit, struct sql_plan *plan) {
 static void insist(const struct searcher *searcher, int found, int none) {
     CHECK(sql_holds_rows(searcher->search->index) && !sql_locks_gaps(searcher->unit));
     struct sql_unit *unit = searcher->unit;
-    int is_new = sql_label(unit), joined = sql_label(unit);
+    int is_new = sql_label(unit);
+    int joined = sql_label(unit);
     sql_unless_answer(unit, searcher->search->answer, PART_OLD, is_new);
     sql_unless_all(unit, &searcher->loop->after, joined);
     sql_jump(unit, sql_join(unit, searcher->plan, searcher->depth + 1, joined));
+
     sql_place(unit, joined);
     struct sql_access *access = next_record(searcher);
     access->part.insists = true;
@@ -276,12 +327,18 @@ static int each_row(const struct searcher *searcher, int done) {
     struct sql_unit *unit = searcher->unit;
     const struct sql_search *search = searcher->search;
     struct sql_access *access = next_record(searcher);
-    int found = sql_label(unit), unmatched = sql_label(unit), none = sql_label(unit), matched = sql_label(unit);
+    int found = sql_label(unit);
+    int unmatched = sql_label(unit);
+    int none = sql_label(unit);
+    int matched = sql_label(unit);
     if (!access->form.scan) { /* the value may not fit the key's type */
         unless_same(unit, searcher->cursor + SQL_FIRST, searcher->cursor + SQL_LAST, done);
     }
-    int step = sql_place(unit, sql_label(unit)), next = access->part.unique ? done : step;
+
+    int step = sql_place(unit, sql_label(unit));
+    int next = access->part.unique ? done : step;
     sql_step(unit, access, none);
+
     sql_place(unit, found);
     if (releases(searcher) || reads_dirty(searcher)) {
         note_key(searcher, access);
@@ -294,15 +351,18 @@ static int each_row(const struct searcher *searcher, int done) {
         insist(searcher, found, none);
     }
     sql_jump(unit, matched);
+
     sql_place(unit, unmatched);
     release_row(searcher);
     sql_jump(unit, next);
+
     sql_place(unit, none);
     sql_unless_answer(unit, search->answer, PART_TOO_NEW, done);
     sql_fail(unit,
              (struct sql_failure){
                  .kind = SQL_FAILS_TABLE_CHANGED, .relation = search->index->relation, .index = search->index},
              0);
+
     sql_place(unit, matched);
     return next;
 }
@@ -312,16 +372,23 @@ static void look_up(const struct searcher *searcher, int done) {
     CHECK(searcher->loop->way == SQL_BY_KEY); /* so one saved row is enough */
     struct sql_unit *unit = searcher->unit;
     const struct sql_source *source = searcher->loop->source;
-    int state = searcher->search->lookup, width = sql_row_width(source->relation);
-    int is_other = sql_label(unit), is_released = sql_label(unit), is_known = sql_label(unit);
+    int state = searcher->search->lookup;
+    int width = sql_row_width(source->relation);
+    int is_other = sql_label(unit);
+    int is_released = sql_label(unit);
+    int is_known = sql_label(unit);
+
+    /* The same key as in the last search has the same result. */
     sql_unless(unit, sql_register(unit, state + SQL_LOOKUP_SEARCHED), is_released);
     unless_same(unit, state + SQL_LOOKUP_KEY, searcher->cursor + SQL_FIRST, is_other);
     sql_unless(unit, sql_register(unit, state + SQL_LOOKUP_FOUND), done);
     sql_copy(unit, source->row, searcher->search->saved, width);
     sql_jump(unit, is_known);
+
     sql_place(unit, is_other);
     sql_if(unit, sql_register(unit, state + SQL_LOOKUP_USED), is_released);
     release_row(searcher);
+
     sql_place(unit, is_released);
     sql_fill(unit, state, SQL_LOOKUP_WIDTH, 0);
     sql_fill(unit, state + SQL_LOOKUP_SEARCHED, 1, 1);
@@ -329,6 +396,7 @@ static void look_up(const struct searcher *searcher, int done) {
     each_row(searcher, done);
     sql_fill(unit, state + SQL_LOOKUP_FOUND, 1, 1);
     sql_copy(unit, searcher->search->saved, source->row, width);
+
     sql_place(unit, is_known);
     sql_unless_all(unit, &searcher->loop->filters, done);
     sql_fill(unit, state + SQL_LOOKUP_USED, 1, 1);
@@ -339,11 +407,13 @@ static void look_up(const struct searcher *searcher, int done) {
 /* Searches the entries that have the values of the prefix and then NULL. Only the locks matter. */
 static void search_nulls(struct searcher searcher, int prefix, int width) {
     struct sql_unit *unit = searcher.unit;
-    int values = sql_registers(unit, width + 1), done = sql_label(unit);
+    int values = sql_registers(unit, width + 1);
+    int done = sql_label(unit);
     sql_copy(unit, values, prefix, width);
     sql_fill(unit, values + width, 1, SQL_NULL);
-    searcher.cursor = sql_cursor_new(unit, searcher.search->index, values, width + 1, false);
+    searcher.cursor = sql_cursor_new(unit, searcher.search->index, values, width + 1, /*skips_null=*/false);
     searcher.width = 0;
+
     struct sql_access *access = next_record(&searcher);
     access->part.equal = true;
     access->filter = NULL;
@@ -355,13 +425,16 @@ static void search_nulls(struct searcher searcher, int prefix, int width) {
 static int each_interval(const struct searcher *searcher, struct sql_interval *interval, int done) {
     struct sql_unit *unit = searcher->unit;
     if (unit->dialect != SQL_MARIADB || !searcher->search->is_constant || searcher->loop->source->left) {
-        return sql_each_interval(unit, searcher->loop, true, interval, done);
+        return sql_each_interval(unit, searcher->loop, /*as_found=*/true, interval, done);
     }
-    int none = sql_label(unit), found = sql_label(unit);
-    sql_each_interval(unit, searcher->loop, true, interval, none);
+
+    int none = sql_label(unit);
+    int found = sql_label(unit);
+    sql_each_interval(unit, searcher->loop, /*as_found=*/true, interval, none);
     sql_jump(unit, found);
+
     sql_place(unit, none);
-    search_nulls(*searcher, 0, 0);
+    search_nulls(*searcher, /*prefix=*/0, /*width=*/0);
     sql_jump(unit, done);
     sql_place(unit, found);
     return done;
@@ -371,25 +444,46 @@ static int each_interval(const struct searcher *searcher, struct sql_interval *i
  * numbers and texts that stand for themselves are compared, because the column may convert other values. */
 static bool leaves_room(struct sql_frame *frame, const struct sql_op *op) {
     const struct sql_column *column = op->subject;
-    int64_t low = frame->registers[op->a], high = frame->registers[op->b];
-    bool are_texts = column->type.kind == SQL_TEXT && !column->type.keeps_case &&
-                     sql_kind_of(frame->values, low) == SQL_TEXT && sql_kind_of(frame->values, high) == SQL_TEXT;
+    int64_t low = frame->registers[op->a];
+    int64_t high = frame->registers[op->b];
+    bool ignores_case = column->type.kind == SQL_TEXT && !column->type.keeps_case;
+    bool are_texts =
+        ignores_case && sql_kind_of(frame->values, low) == SQL_TEXT && sql_kind_of(frame->values, high) == SQL_TEXT;
     bool are_numbers = column->type.kind == SQL_INTEGER && sql_is_integer(low) && sql_is_integer(high);
-    return !(are_texts || are_numbers) || sql_compare(frame->values, low, high) < (op->c == SQL_LE ? 1 : 0);
+    if (!are_texts && !are_numbers) {
+        return true;
+    }
+
+    int order = sql_compare(frame->values, low, high);
+    if (op->c == SQL_LE) {
+        return order <= 0;
+    }
+    return order < 0;
 }
 
 /* The optimizer drops a range whose bounds contradict each other. */
 static void skip_empty_range(struct sql_unit *unit, const struct sql_loop *loop, int next) {
     const struct sql_bounds *range = &loop->range;
-    for (size_t i = 0; i < range->count * range->count; i++) {
-        const struct sql_bound *low = &range->items[i / range->count], *high = &range->items[i % range->count];
-        if ((low->op == SQL_GT || low->op == SQL_GE) && (high->op == SQL_LT || high->op == SQL_LE)) {
-            int a = sql_fresh(unit, low->args.items[0]), b = sql_fresh(unit, high->args.items[0]);
+    for (size_t i = 0; i < range->count; i++) {
+        const struct sql_bound *low = &range->items[i];
+        if (low->op != SQL_GT && low->op != SQL_GE) {
+            continue;
+        }
+
+        for (size_t k = 0; k < range->count; k++) {
+            const struct sql_bound *high = &range->items[k];
+            if (high->op != SQL_LT && high->op != SQL_LE) {
+                continue;
+            }
+
+            bool is_closed = low->op == SQL_GE && high->op == SQL_LE;
+            int a = sql_fresh(unit, low->args.items[0]);
+            int b = sql_fresh(unit, high->args.items[0]);
             sql_emit(unit, (struct sql_op){.code = SQL_OP_FUNCTION,
                                            .run = leaves_room,
                                            .a = a,
                                            .b = b,
-                                           .c = low->op == SQL_GE && high->op == SQL_LE ? SQL_LE : SQL_LT,
+                                           .c = is_closed ? SQL_LE : SQL_LT,
                                            .subject = &loop->source->relation->columns.items[low->column],
                                            .target = next});
         }
@@ -404,22 +498,31 @@ static int read_table(struct searcher *searcher, int done) {
     if (search->is_empty) {
         sql_jump(unit, done);
     }
-    int next = loop->index != NULL ? each_interval(searcher, &interval, done) : done;
+
+    int next = done;
+    if (loop->index != NULL) {
+        next = each_interval(searcher, &interval, done);
+    }
     skip_empty_range(unit, loop, next);
-    if (loop->index == NULL || (search->skips_nulls && loop->range.count == 0)) {
+    bool starts_behind_nulls = search->skips_nulls && loop->range.count == 0;
+    if (loop->index == NULL || starts_behind_nulls) {
         interval.cursor = sql_cursor_new(unit, search->index, interval.prefix, interval.width, search->skips_nulls);
         interval.is_exact = false;
     }
+
     searcher->cursor = interval.cursor;
     searcher->width = interval.is_exact ? interval.width : 0;
     if (search->lookup != 0) {
         look_up(searcher, next);
         return next;
     }
-    if (!search->skips_nulls || loop->range.count > 0) {
+    if (!starts_behind_nulls) {
         return each_row(searcher, next);
     }
-    int none = sql_label(unit), found = sql_label(unit), next_row = each_row(searcher, none);
+
+    int none = sql_label(unit);
+    int found = sql_label(unit);
+    int next_row = each_row(searcher, none);
     sql_jump(unit, found);
     sql_place(unit, none); /* there is no other value, so min() looks for a NULL after all */
     search_nulls(*searcher, interval.prefix, interval.width);
@@ -434,7 +537,7 @@ int sql_search_read(struct sql_unit *unit, struct sql_plan *plan, size_t depth, 
         return read_table(
             &(struct searcher){.unit = unit, .plan = plan, .depth = depth, .loop = loop, .search = loop->own}, done);
     }
-    int next = sql_each_derived(unit, loop->source, false, done);
+    int next = sql_each_derived(unit, loop->source, /*streams=*/false, done);
     sql_unless_all(unit, &loop->filters, next);
     return next;
 }

@@ -44,12 +44,15 @@ bool sql_search_reads(struct sql_unit *unit, const struct sql_query *query, cons
     bool found = false;
     for (size_t i = 0; i < query->sources.count; i++) {
         const struct sql_source *source = query->sources.items[i];
-        found |= source->relation == relation ||
-                 (with_derived && source->query != NULL && sql_search_reads(unit, source->query, relation, true));
+        found |= source->relation == relation;
+        if (with_derived && source->query != NULL) {
+            found |= sql_search_reads(unit, source->query, relation, with_derived);
+        }
     }
     for (size_t i = 0; i < query->arms.count; i++) {
         found |= sql_search_reads(unit, query->arms.items[i], relation, with_derived);
     }
+
     struct sql_exprs subqueries = {0};
     sql_query_subqueries(unit->arena, query, &subqueries);
     for (size_t i = 0; i < subqueries.count; i++) {
@@ -62,7 +65,7 @@ bool sql_search_reads_target(struct sql_unit *unit, const struct sql_query *quer
     struct sql_exprs subqueries = {0};
     sql_query_subqueries(unit->arena, query, &subqueries);
     for (size_t i = 0; i < subqueries.count; i++) {
-        if (!sql_search_reads(unit, subqueries.items[i]->query, target, false)) {
+        if (!sql_search_reads(unit, subqueries.items[i]->query, target, /*with_derived=*/false)) {
             continue;
         }
         if (unit->dialect == SQL_MYSQL) {
@@ -81,10 +84,25 @@ bool sql_search_reads_target(struct sql_unit *unit, const struct sql_query *quer
 
 static bool can_join(const struct sql_expr *subquery) {
     const struct sql_query *query = subquery->query;
-    return (subquery->op == SQL_IN_QUERY || (subquery->op == SQL_EXISTS && query->outer != 0)) &&
-           query->verb == SQL_SELECT && query->sources.count == 1 && query->sources.items[0]->relation != NULL &&
-           query->limit == NULL && query->offset == NULL && query->aggregates.count == 0 && query->group.count == 0 &&
-           query->having == NULL;
+    bool is_correlated_exists = subquery->op == SQL_EXISTS && query->outer != 0;
+    if (subquery->op != SQL_IN_QUERY && !is_correlated_exists) {
+        return false;
+    }
+
+    bool reads_one_table =
+        query->verb == SQL_SELECT && query->sources.count == 1 && query->sources.items[0]->relation != NULL;
+    bool is_limited = query->limit != NULL || query->offset != NULL;
+    bool is_grouped = query->aggregates.count > 0 || query->group.count > 0 || query->having != NULL;
+    return reads_one_table && !is_limited && !is_grouped;
+}
+
+static bool binds_all_columns(const struct sql_index *index, const bool *is_bound) {
+    for (size_t i = 0; i < index->declared; i++) {
+        if (!is_bound[index->columns.items[i]]) {
+            return false;
+        }
+    }
+    return true;
 }
 
 /* Whether the conditions bind all columns of a unique index. */
@@ -93,22 +111,27 @@ static bool finds_one_row(struct sql_unit *unit, const struct sql_source *source
     bool *is_bound = sql_arena_new(unit->arena, relation->columns.count, sizeof *is_bound);
     for (size_t i = 0; i < conditions->count; i++) {
         struct sql_bound bound;
-        if (sql_bound_of(unit, conditions->items[i], source, &bound) &&
-            (bound.op == SQL_EQ || bound.op == SQL_IN_QUERY)) {
+        if (!sql_bound_of(unit, conditions->items[i], source, &bound)) {
+            continue;
+        }
+        if (bound.op == SQL_EQ || bound.op == SQL_IN_QUERY) {
             is_bound[bound.column] = true;
         }
     }
+
     for (size_t i = 0; i < relation->indexes.count; i++) {
         const struct sql_index *index = relation->indexes.items[i];
-        bool is_key = index->unique && !index->is_pending;
-        for (size_t j = 0; is_key && j < index->declared; j++) {
-            is_key = is_bound[index->columns.items[j]];
-        }
-        if (is_key) {
+        if (index->unique && !index->is_pending && binds_all_columns(index, is_bound)) {
             return true;
         }
     }
     return false;
+}
+
+static void move_to_front(struct sql_sources *sources, size_t position) {
+    struct sql_source *source = sources->items[position];
+    memmove(sources->items + 1, sources->items, position * sizeof(struct sql_source *));
+    sources->items[0] = source;
 }
 
 /* The subquery becomes a source if it has at most one row for each outer row. That of IN becomes the outer loop. */
@@ -123,15 +146,16 @@ static bool merge_subquery(struct search_planner *planner, struct sql_expr *subq
             sql_expr_of(unit->arena, SQL_EQ, query->items.items[0].expr, subquery->args.items[0]);
         sql_push(unit->arena, &conditions, equality);
     }
+
     if (!finds_one_row(unit, source, &conditions)) {
         return false;
     }
+
     sql_push_all(unit->arena, &planner->conditions, &conditions);
     struct sql_sources *sources = &planner->sources;
     sql_push(unit->arena, sources, source);
-    for (size_t i = sources->count - 1; subquery->op == SQL_IN_QUERY && i > 0; i--) {
-        sources->items[i] = sources->items[i - 1];
-        sources->items[i - 1] = source;
+    if (subquery->op == SQL_IN_QUERY) {
+        move_to_front(sources, sources->count - 1);
     }
     return true;
 }
@@ -142,15 +166,21 @@ static void flatten(struct search_planner *planner) {
     const struct sql_query *query = planner->query;
     bool is_mysql = unit->dialect == SQL_MYSQL;
     sql_push_all(unit->arena, &planner->sources, &query->sources);
+
     for (size_t i = 0; i < query->conditions.count; i++) {
         struct sql_expr *condition = query->conditions.items[i];
         struct sql_expr *subquery = condition->op == SQL_NOT ? condition->args.items[0] : condition;
-        bool joins = query->sources.count > 0 && can_join(subquery) &&
-                     (is_mysql || (query->verb == SQL_SELECT && subquery->op == SQL_IN_QUERY));
-        if (joins) {
+        bool is_select_in = query->verb == SQL_SELECT && subquery->op == SQL_IN_QUERY;
+        bool product_joins = is_mysql || is_select_in;
+
+        bool is_merged = false;
+        if (product_joins && query->sources.count > 0 && can_join(subquery)) {
             sql_push(unit->arena, &planner->joined, condition);
+            if (condition->op != SQL_NOT) {
+                is_merged = merge_subquery(planner, subquery);
+            }
         }
-        if (!joins || subquery != condition || !merge_subquery(planner, subquery)) {
+        if (!is_merged) {
             sql_push(unit->arena, &planner->conditions, condition);
         }
     }
@@ -160,19 +190,24 @@ static void flatten(struct search_planner *planner) {
 /* The server first reads a table whose unique key is given by constants, wherever an inner join names it. */
 static void put_constant_first(struct search_planner *planner) {
     struct sql_sources *sources = &planner->sources;
-    for (size_t i = 0; i < sources->count && sources->items[i]->relation != NULL && !sources->items[i]->left; i++) {
+    for (size_t i = 0; i < sources->count; i++) {
         struct sql_source *source = sources->items[i];
+        if (source->relation == NULL || source->left) {
+            return;
+        }
+
         struct sql_exprs all = {0}, own = {0};
         sql_push_all(planner->unit->arena, &all, &planner->conditions);
         sql_expr_split(planner->unit->arena, source->on, &all);
         for (size_t k = 0; k < all.count; k++) {
-            if (all.items[k]->uses == source->bit && (i == 0 || !all.items[k]->waits)) {
+            bool is_usable = i == 0 || !all.items[k]->waits;
+            if (all.items[k]->uses == source->bit && is_usable) {
                 sql_push(planner->unit->arena, &own, all.items[k]);
             }
         }
+
         if (finds_one_row(planner->unit, source, &own)) {
-            memmove(sources->items + 1, sources->items, i * sizeof(struct sql_source *));
-            sources->items[0] = source;
+            move_to_front(sources, i);
             return;
         }
     }
@@ -180,23 +215,32 @@ static void put_constant_first(struct search_planner *planner) {
 
 /* ---- Locks ---- */
 
-static enum step_locking locking_of(const struct sql_unit *unit, const struct sql_source *source) {
-    const struct sql_context *context = unit->context;
+/* Whether the statement locks the rows of a table that has no locking clause. */
+static bool locks_plain_reads(const struct sql_unit *unit) {
     const struct sql_query *top = unit->top;
-    bool locks = true;
-    if ((is_change(source->home) && source == source->home->target) || sql_strength_is_exclusive(source->strength)) {
+    if (!sql_query_changes(top)) {
+        bool is_serializable = unit->context->level == LEVEL_SER && unit->context->in_transaction;
+        return is_serializable || top->is_of_command;
+    }
+    if (sql_locks_gaps(unit)) {
+        return true;
+    }
+
+    bool is_insert_select = top->verb == SQL_INSERT && top->input->verb != SQL_ROWS;
+    bool updates_one_table = top->verb == SQL_UPDATE && !changes_join(top);
+    return !is_insert_select && !updates_one_table;
+}
+
+static enum step_locking locking_of(const struct sql_unit *unit, const struct sql_source *source) {
+    bool is_target = is_change(source->home) && source == source->home->target;
+    if (is_target || sql_strength_is_exclusive(source->strength)) {
         return LOCKING_UPDATE;
     }
-    if (source->strength == SQL_UNLOCKED && !sql_query_changes(top)) {
-        locks = (context->level == LEVEL_SER && context->in_transaction) || top->is_of_command;
-    } else if (source->strength == SQL_UNLOCKED) {
-        bool is_lenient =
-            top->verb == SQL_INSERT ? top->input->verb != SQL_ROWS : top->verb == SQL_UPDATE && !changes_join(top);
-        locks = sql_locks_gaps(unit) || !is_lenient;
-    }
-    if (!locks) {
+    if (source->strength == SQL_UNLOCKED && !locks_plain_reads(unit)) {
         return LOCKING_NONE;
     }
+
+    const struct sql_context *context = unit->context;
     bool is_exclusive =
         context->is_write_locked != NULL && context->is_write_locked(context->session, source->relation);
     return is_exclusive ? LOCKING_UPDATE : LOCKING_SHARE;
@@ -206,8 +250,10 @@ static bool has_nowait(struct sql_unit *unit, const struct sql_query *query) {
     bool found = query->input != NULL && has_nowait(unit, query->input);
     for (size_t i = 0; i < query->sources.count; i++) {
         const struct sql_source *source = query->sources.items[i];
-        found |= source->patience == SQL_NOWAIT || (source->query != NULL && has_nowait(unit, source->query));
+        found |= source->patience == SQL_NOWAIT;
+        found |= source->query != NULL && has_nowait(unit, source->query);
     }
+
     struct sql_exprs subqueries = {0};
     sql_query_subqueries(unit->arena, query, &subqueries);
     for (size_t i = 0; i < subqueries.count; i++) {
@@ -242,26 +288,72 @@ static bool has_bound(const struct sql_bounds *bounds, enum sql_operator op) {
 /* A list of values for the last declared column is taken backwards, but the entries of each value are read forwards,
  * unless their order matters too. */
 static bool reads_backwards(const struct sql_plan *plan, const struct sql_loop *loop, const struct sql_index *index) {
-    bool is_listed = has_bound(&loop->range, SQL_IN) && loop->equal.count + 1 + loop->listed.count == index->declared;
-    for (size_t i = 0; is_listed && i < plan->order.count; i++) {
-        is_listed = sql_numbers_have(&index->columns, index->declared, plan->order.items[i].expr->column);
+    if (!loop->backwards) {
+        return false;
     }
-    return loop->backwards && !is_listed;
+
+    size_t bound_columns = loop->equal.count + 1 + loop->listed.count;
+    bool ends_with_list = has_bound(&loop->range, SQL_IN) && bound_columns == index->declared;
+    if (!ends_with_list) {
+        return true;
+    }
+
+    for (size_t i = 0; i < plan->order.count; i++) {
+        if (!sql_numbers_have(&index->columns, index->declared, plan->order.items[i].expr->column)) {
+            return true;
+        }
+    }
+    return false;
 }
 
 /* Whether a unique search finds its row from constants and constant tables. */
 static bool is_constant(const struct search_planner *planner, const struct sql_plan *plan, size_t depth) {
     const struct sql_loop *loop = plan->loops.items[depth];
-    bool found = loop->way == SQL_BY_KEY && !planner->is_simple && !has_bound(&loop->equal, SQL_IN_QUERY);
+    if (loop->way != SQL_BY_KEY || planner->is_simple || has_bound(&loop->equal, SQL_IN_QUERY)) {
+        return false;
+    }
+
     uint64_t outer = 0;
     for (size_t i = 0; i < depth; i++) {
-        found &= sql_search_is_constant(plan->loops.items[i]);
+        if (!sql_search_is_constant(plan->loops.items[i])) {
+            return false;
+        }
         outer |= plan->loops.items[i]->source->bit;
     }
-    for (size_t i = 0; found && i < loop->equal.count; i++) {
-        found = (loop->equal.items[i].args.items[0]->uses & ~outer) == 0;
+
+    for (size_t i = 0; i < loop->equal.count; i++) {
+        const struct sql_expr *value = loop->equal.items[i].args.items[0];
+        if ((value->uses & ~outer) != 0) {
+            return false;
+        }
     }
-    return found;
+    return true;
+}
+
+/* The facts that the engine gets with each step of the loop's search. */
+static struct part part_of(const struct search_planner *planner, const struct sql_plan *plan, size_t depth) {
+    const struct sql_loop *loop = plan->loops.items[depth];
+    const struct sql_search *search = loop->own;
+    bool is_mysql = planner->unit->dialect == SQL_MYSQL;
+    struct part part = {.backwards = reads_backwards(plan, loop, search->index),
+                        .consistent = search->locking == LOCKING_NONE,
+                        .looks_up = !planner->is_simple && loop->range.count == 0 && !has_bound(&loop->equal, SQL_IN),
+                        .built_at = &search->index->built_at};
+
+    if (!sql_holds_rows(search->index)) {
+        bool is_target = is_change(plan->query) && loop->source == plan->query->target;
+        bool is_changed = is_target || changes_join(planner->unit->top);
+        bool direction_allows_test = !loop->backwards || (is_mysql && loop->range.count > 0);
+        part.needs_row = !search->covering || search->locking == LOCKING_UPDATE;
+        part.tests_entry = !search->covering && !is_changed && direction_allows_test;
+    }
+
+    if (plan->query->verb == SQL_UPDATE && search->patience == PATIENCE_BLOCK) {
+        bool is_sorted = depth == 0 && plan->sorts;
+        bool may_be_semi_consistent = planner->is_simple || (is_mysql && depth == 0);
+        part.tests_first = may_be_semi_consistent && !is_sorted;
+    }
+    return part;
 }
 
 static void plan_search(const struct search_planner *planner, struct sql_plan *plan, size_t depth) {
@@ -269,34 +361,32 @@ static void plan_search(const struct search_planner *planner, struct sql_plan *p
     struct sql_loop *loop = plan->loops.items[depth];
     const struct sql_source *source = loop->source;
     const struct sql_column *columns = source->relation->columns.items;
-    struct sql_search *search = loop->own = sql_arena_new(unit->arena, 1, sizeof *search);
-    struct sql_index *index = search->index = index_of(loop);
+    struct sql_search *search = sql_arena_new(unit->arena, 1, sizeof *search);
+    struct sql_index *index = index_of(loop);
+    search->index = index;
+    loop->own = search;
+
     search->locking = locking_of(unit, source);
     search->patience = patience_of(unit, source);
     search->covering = source != source->home->target && sql_plan_covers(index, source);
     search->is_constant = is_constant(planner, plan, depth);
-    search->skips_nulls = loop->extreme && !loop->backwards && loop->equal.count < index->declared &&
-                          !columns[index->columns.items[loop->equal.count]].not_null;
+
+    bool is_min = loop->extreme && !loop->backwards;
+    if (is_min && loop->equal.count < index->declared) {
+        int min_column = index->columns.items[loop->equal.count];
+        search->skips_nulls = !columns[min_column].not_null;
+    }
     for (size_t i = 0; i < loop->equal.count; i++) {
         search->is_empty |= loop->equal.items[i].op == SQL_IS_NULL && columns[loop->equal.items[i].column].not_null;
     }
-    bool is_mysql = unit->dialect == SQL_MYSQL, is_entry = !sql_holds_rows(index);
-    bool is_changed = changes_join(unit->top) || (is_change(plan->query) && source == plan->query->target);
-    search->part = (struct part){
-        .backwards = reads_backwards(plan, loop, index),
-        .consistent = search->locking == LOCKING_NONE,
-        .looks_up = !planner->is_simple && loop->range.count == 0 && !has_bound(&loop->equal, SQL_IN),
-        .needs_row = is_entry && (!search->covering || search->locking == LOCKING_UPDATE),
-        .tests_entry =
-            is_entry && !search->covering && !is_changed && (!loop->backwards || (is_mysql && loop->range.count > 0)),
-        .tests_first = plan->query->verb == SQL_UPDATE && (depth > 0 || !plan->sorts) &&
-                       search->patience == PATIENCE_BLOCK && (planner->is_simple || (is_mysql && depth == 0)),
-        .built_at = &index->built_at};
+
+    search->part = part_of(planner, plan, depth);
     if (loop->extreme && loop->way != SQL_BY_KEY) {
         /* min() and max() lock the first entry that they meet, even if it does not match. A forward range and a backward
          * lookup would lock only its gap. */
         search->part.looks_up = !loop->backwards;
     }
+
     search->answer = sql_registers(unit, 1);
     search->key = sql_registers(unit, 1);
     bool needs_memory = !search->is_constant || source->left || plan->query != unit->top;
@@ -311,13 +401,35 @@ static void plan_search(const struct search_planner *planner, struct sql_plan *p
 /* Adds IS NOT NULL to the filters of an outer table for each of its columns that this loop uses as a key. */
 static void reject_nulls(struct sql_unit *unit, struct sql_plan *plan, size_t depth) {
     const struct sql_loop *loop = plan->loops.items[depth];
-    for (size_t i = 0; !loop->source->left && i < loop->equal.count; i++) {
+    if (loop->source->left) {
+        return;
+    }
+
+    for (size_t i = 0; i < loop->equal.count; i++) {
         const struct sql_bound *bound = &loop->equal.items[i];
-        struct sql_expr *key = bound->op == SQL_EQ ? bound->args.items[0] : NULL;
-        for (size_t j = 0; key != NULL && key->op == SQL_REGISTER && j < depth; j++) {
+        if (bound->op != SQL_EQ || bound->args.items[0]->op != SQL_REGISTER) {
+            continue;
+        }
+
+        struct sql_expr *key = bound->args.items[0];
+        for (size_t j = 0; j < depth; j++) {
             if (plan->loops.items[j]->source == key->source && !key->source->left) {
                 sql_push(unit->arena, &plan->loops.items[j]->filters, sql_present(unit, key));
             }
+        }
+    }
+}
+
+static void add_with_joins_last(const struct search_planner *planner, const struct sql_exprs *conditions,
+                                struct sql_exprs *out) {
+    for (size_t i = 0; i < conditions->count; i++) {
+        if (!is_joined(planner, conditions->items[i])) {
+            sql_push(planner->unit->arena, out, conditions->items[i]);
+        }
+    }
+    for (size_t i = 0; i < conditions->count; i++) {
+        if (is_joined(planner, conditions->items[i])) {
+            sql_push(planner->unit->arena, out, conditions->items[i]);
         }
     }
 }
@@ -330,25 +442,24 @@ static void postpone_conditions(const struct search_planner *planner, struct sql
     struct sql_exprs pending = {0};
     for (size_t depth = 0; depth < plan->loops.count; depth++) {
         struct sql_loop *loop = plan->loops.items[depth];
+        bool is_constant_table = sql_search_is_constant(loop) && !loop->source->left;
         struct sql_exprs early = {0};
         for (size_t i = 0; i < loop->filters.count; i++) {
             struct sql_expr *filter = loop->filters.items[i];
-            bool waits = is_joined(planner, filter) || (sql_search_is_constant(loop) && !loop->source->left);
-            sql_push(arena, waits ? &pending : &early, filter);
+            if (is_constant_table || is_joined(planner, filter)) {
+                sql_push(arena, &pending, filter);
+            } else {
+                sql_push(arena, &early, filter);
+            }
         }
         sql_push_all(arena, &pending, &loop->after);
         loop->filters = early;
         loop->after = (struct sql_exprs){0};
+
         if (depth + 1 < plan->loops.count && sql_search_is_constant(plan->loops.items[depth + 1])) {
             continue;
         }
-        for (int joined = 0; joined < 2; joined++) {
-            for (size_t i = 0; i < pending.count; i++) {
-                if (is_joined(planner, pending.items[i]) == joined) {
-                    sql_push(arena, &loop->after, pending.items[i]);
-                }
-            }
-        }
+        add_with_joins_last(planner, &pending, &loop->after);
         pending.count = 0;
     }
 }
@@ -370,11 +481,13 @@ static void plan_change(struct sql_unit *unit, struct sql_plan *plan) {
     for (; plan->loops.items[depth]->source != query->target; depth++) {
         plan->buffers |= query->verb == SQL_UPDATE || !sql_search_is_constant(plan->loops.items[depth]);
     }
+
     const struct sql_loop *loop = plan->loops.items[depth];
     const struct sql_search *search = loop->own;
     plan->buffers |= has_bound(&loop->equal, SQL_IN_QUERY);
     if (query->verb == SQL_UPDATE) {
-        plan->buffers |= query->order.count > 0 || (loop->way != SQL_BY_KEY && moves_entries(query, search->index));
+        bool may_meet_row_again = loop->way != SQL_BY_KEY && moves_entries(query, search->index);
+        plan->buffers |= query->order.count > 0 || may_meet_row_again;
     } else if (plan->buffers && query->order.count == 0) {
         /* The rows of a join are deleted in the order of their keys. */
         const struct sql_index *rows = sql_rows_of(query->target->relation);
@@ -396,9 +509,11 @@ struct sql_plan *sql_search_plan(struct sql_unit *unit, struct sql_query *query)
         put_constant_first(&planner);
     }
     sql_search_simplify(unit, &planner.conditions, &constants);
+
     struct sql_plan *plan = sql_plan_new(unit, query, &planner.sources, &planner.conditions);
     sql_push_all(unit->arena, &constants, &plan->before);
     plan->before = constants;
+
     for (size_t depth = 0; depth < plan->loops.count; depth++) {
         if (plan->loops.items[depth]->source->relation != NULL) {
             sql_search_extend(unit, plan->loops.items[depth]);
@@ -406,6 +521,7 @@ struct sql_plan *sql_search_plan(struct sql_unit *unit, struct sql_query *query)
             plan_search(&planner, plan, depth);
         }
     }
+
     postpone_conditions(&planner, plan);
     if (is_change(query)) {
         plan_change(unit, plan);

@@ -9,9 +9,10 @@ static bool is_one_value(const struct sql_expr *low, const struct sql_expr *high
     if (low->op != SQL_GE || high->op != SQL_LE || low->waits) {
         return false;
     }
-    const struct sql_expr *a = low->args.items[0], *b = high->args.items[0];
-    return a->op == SQL_REGISTER && b->op == SQL_REGISTER && a->value == b->value && low->args.items[1]->uses == 0 &&
-           sql_expr_equal(low->args.items[1], high->args.items[1]);
+    const struct sql_expr *a = low->args.items[0];
+    const struct sql_expr *b = high->args.items[0];
+    bool is_same_column = a->op == SQL_REGISTER && b->op == SQL_REGISTER && a->value == b->value;
+    return is_same_column && low->args.items[1]->uses == 0 && sql_expr_equal(low->args.items[1], high->args.items[1]);
 }
 
 /* Turns `x = a OR x = b` into `x IN (a, b)`. Returns any other condition as it is. */
@@ -19,14 +20,23 @@ static struct sql_expr *as_list(struct sql_unit *unit, struct sql_expr *conditio
     if (condition->op != SQL_OR || condition->waits) {
         return condition;
     }
+
     struct sql_expr *list = NULL;
     for (size_t i = 0; i < condition->args.count; i++) {
         const struct sql_expr *choice = as_list(unit, condition->args.items[i]);
-        struct sql_expr *column = choice->op == SQL_EQ || choice->op == SQL_IN ? choice->args.items[0] : NULL;
-        if (column == NULL || column->op != SQL_REGISTER || (i > 0 && column->value != list->args.items[0]->value)) {
+        if (choice->op != SQL_EQ && choice->op != SQL_IN) {
             return condition;
         }
-        list = i > 0 ? list : sql_expr_of(unit->arena, SQL_IN, column, NULL);
+        struct sql_expr *column = choice->args.items[0];
+        if (column->op != SQL_REGISTER) {
+            return condition;
+        }
+
+        if (list == NULL) {
+            list = sql_expr_of(unit->arena, SQL_IN, column, NULL);
+        } else if (column->value != list->args.items[0]->value) {
+            return condition;
+        }
         for (size_t j = 1; j < choice->args.count; j++) {
             sql_expr_add(unit->arena, list, choice->args.items[j]);
         }
@@ -35,7 +45,6 @@ static struct sql_expr *as_list(struct sql_unit *unit, struct sql_expr *conditio
 }
 
 void sql_search_simplify(struct sql_unit *unit, struct sql_exprs *conditions, struct sql_exprs *constants) {
-    size_t kept = 0;
     for (size_t i = 0; i < conditions->count; i++) {
         for (size_t j = 0; j < conditions->count; j++) {
             struct sql_expr *low = conditions->items[i];
@@ -45,6 +54,8 @@ void sql_search_simplify(struct sql_unit *unit, struct sql_exprs *conditions, st
             }
         }
     }
+
+    size_t kept = 0;
     for (size_t i = 0; i < conditions->count; i++) {
         struct sql_expr *condition = as_list(unit, conditions->items[i]);
         if (condition->uses == 0 && !condition->waits) {
@@ -61,30 +72,43 @@ static struct sql_bounds bounds_on(struct sql_unit *unit, const struct sql_loop 
     struct sql_bounds found = {0};
     for (size_t i = 0; i < loop->filters.count; i++) {
         struct sql_bound bound;
-        if (!sql_bound_of(unit, loop->filters.items[i], loop->source, &bound) || bound.column != column ||
-            bound.op == SQL_IS_NULL || bound.op == SQL_IN_QUERY) {
+        if (!sql_bound_of(unit, loop->filters.items[i], loop->source, &bound)) {
             continue;
         }
-        found.count = bound.op == SQL_EQ ? 0 : found.count;
-        sql_push(unit->arena, &found, bound);
+        if (bound.column != column || bound.op == SQL_IS_NULL || bound.op == SQL_IN_QUERY) {
+            continue;
+        }
+
         if (bound.op == SQL_EQ) {
+            found.count = 0;
+            sql_push(unit->arena, &found, bound);
             break;
         }
+        sql_push(unit->arena, &found, bound);
     }
     return found;
 }
 
 void sql_search_extend(struct sql_unit *unit, struct sql_loop *loop) {
-    while (!loop->extreme && loop->listed.count == 0 && loop->range.count == 1 &&
-           (loop->range.items[0].op == SQL_IN || loop->range.items[0].op == SQL_EQ)) {
+    if (loop->extreme || loop->listed.count > 0) {
+        return;
+    }
+
+    while (loop->range.count == 1) {
+        enum sql_operator op = loop->range.items[0].op;
+        if (op != SQL_IN && op != SQL_EQ) {
+            return;
+        }
+
         size_t position = loop->equal.count + 1;
         struct sql_bounds next = {0};
         if (position < sql_searched_width(loop->index, unit->dialect)) {
             next = bounds_on(unit, loop, loop->index->columns.items[position]);
         }
-        if (next.count == 0 && loop->range.items[0].op == SQL_IN) {
+        if (next.count == 0 && op == SQL_IN) {
             return;
         }
+
         sql_push(unit->arena, &loop->equal, loop->range.items[0]);
         loop->range = next;
     }
