@@ -50,6 +50,7 @@ void sql_fixture_load(struct sql_fixture *fixture, struct sql_server *server, st
         sql_undo_lend(&fixture->undo, store);
         return;
     }
+
     sql_server_load(server, store);
     sql_server_check(server);
     pass_on(server->mistake, &fixture->mistake);
@@ -77,6 +78,7 @@ static uint64_t digest_of_state(struct sql_fixture *fixture, const struct sql_se
         if (shelf->table.owner != NULL) {
             continue;
         }
+
         sql_undo_compare(shelf, server->store, &fixture->differences);
         for (size_t k = 0; k < fixture->differences.count; k++) {
             const struct sql_difference *row = &fixture->differences.items[k];
@@ -93,12 +95,13 @@ bool sql_fixture_holds(struct sql_fixture *fixture, struct sql_server *server, s
     if (fixture->findings == NULL) {
         fixture->findings = mem_new(SQL_FINDINGS, sizeof *fixture->findings);
     }
+
     struct sql_finding *finding = &fixture->findings[digest % SQL_FINDINGS];
     if (!finding->is_known || finding->digest != digest) {
         const struct sql_invariant *invariant = &fixture->script->invariants.items[number];
         bool holds = sql_server_holds(server, invariant);
         bool lasts = !server->mistake->found && !sql_time_is_read(invariant->statement->text);
-        *finding = (struct sql_finding){digest, lasts, holds};
+        *finding = (struct sql_finding){.digest = digest, .is_known = lasts, .holds = holds};
     }
     return finding->holds;
 }

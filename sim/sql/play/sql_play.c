@@ -3,6 +3,8 @@
  * Invariant: outside sql_player_advance, a client with a current statement waits, is woken, sleeps or is paused. */
 #include "sim/sql/play/sql_play.h"
 
+#include <sys/param.h>
+
 #include "sim/core/base/assertion.h"
 #include "sim/core/exec/walker/walker.h"
 #include "sim/sql/play/sql_fixture.h"
@@ -28,11 +30,14 @@ static void test_invariants(struct sql_player *player, const struct sql_client *
     if (player->tested_stamp == player->driver.world.store.stamp) {
         return;
     }
+
     player->tested_stamp = player->driver.world.store.stamp;
     for (uint32_t i = 0; i < script->invariants.count; i++) {
         bool holds = sql_fixture_holds(player->play->fixture, &player->server, i);
         if (sql_truth_record(player->play, i, holds)) {
-            sql_player_note(player, SQL_PLAY_BROKEN, client->session.number, client->latest)->first = i;
+            struct sql_play_event *event =
+                sql_player_note(player, SQL_PLAY_BROKEN, client->session.number, client->latest);
+            event->first = i;
         }
     }
 }
@@ -45,10 +50,16 @@ static bool has_sequel(const struct sql_player *player, uint32_t statement) {
 /* Whether an application would give its transaction up after this statement, although the server lets it go on. */
 static bool gives_up_after(const struct sql_client *client, const struct sql_play_statement *record) {
     const struct sql_session *session = &client->session;
-    int reason = record->failure.kind == SQL_FAILS_IN_ENGINE ? record->failure.reason : REASON_NONE;
-    return record->outcome == SQL_PLAY_FAILED && reason != REASON_NONE && reason != REASON_DUPLICATE &&
-           reason < REASON_COUNT && client->was_in_block && !session->transaction.has_failed &&
-           record->statement->command != SQL_COMMIT && (record->rolls_back || session->savepoints.count == 0);
+    if (record->outcome != SQL_PLAY_FAILED || record->failure.kind != SQL_FAILS_IN_ENGINE) {
+        return false;
+    }
+
+    int reason = record->failure.reason;
+    bool is_conflict = reason != REASON_NONE && reason != REASON_DUPLICATE && reason < REASON_COUNT;
+    bool could_go_on =
+        client->was_in_block && !session->transaction.has_failed && record->statement->command != SQL_COMMIT;
+    bool has_savepoint = !record->rolls_back && session->savepoints.count > 0;
+    return is_conflict && could_go_on && !has_savepoint;
 }
 
 static void finish(struct sql_player *player, struct sql_client *client) {
@@ -60,16 +71,19 @@ static void finish(struct sql_player *player, struct sql_client *client) {
         record->resumed_after = player->now;
     }
     sql_player_note(player, is_late ? SQL_PLAY_RESUMED : SQL_PLAY_DONE, client->session.number, client->current);
+
     client->has_given_up |= player->request->gives_up && gives_up_after(client, record);
     if (player->request->gives_up && record->statement->command == SQL_DEFINE) {
         client->lacks_ddl |= record->failure.reason == REASON_TIMEOUT || record->failure.reason == REASON_NOWAIT;
     }
+
     if (player->is_paced) {
         driver_wake_pollers(&player->driver);
     }
     if (client->locks.count < SQL_LISTED_LOCKS_MAX) {
         sql_player_list_locks(player, client, client->current);
     }
+
     client->skips_step = record->outcome == SQL_PLAY_FAILED && has_sequel(player, client->current);
     client->current = SQL_PLAY_NONE;
     test_invariants(player, client);
@@ -84,8 +98,10 @@ static bool walk(struct sql_player *player, struct sql_client *client) {
     if (actor->live) {
         return client->yield != SQL_YIELD_STEP;
     }
+
     client->actor = NULL;
-    client->awaits_reply = client->holds_step = false;
+    client->awaits_reply = false;
+    client->holds_step = false;
     client->locks.count = 0;
     client->yield = SQL_YIELD_STEP;
     sql_session_ended(&client->session, actor->gave_up ? (enum reason)actor->txn.reason : REASON_NONE);
@@ -95,10 +111,21 @@ static bool walk(struct sql_player *player, struct sql_client *client) {
     return client->current != SQL_PLAY_NONE;
 }
 
+static void begin_transaction(struct sql_player *player, struct sql_client *client) {
+    struct world *world = &player->driver.world;
+    client->actor = driver_new_actor(&player->driver);
+    client->cause = SQL_PLAY_NONE;
+    player->beginning = client;
+    if (world->engine.join_session != NULL) {
+        world->engine.join_session(&world->cc, &client->actor->txn, client->session.number, SIZE_MAX);
+    }
+}
+
 static void proceed(struct sql_player *player, struct sql_client *client) {
     client->has_moved = true;
     client->moved_at = ++player->moves;
     client->sleeps = false;
+
     do {
         struct step unused;
         if (client->actor == NULL) {
@@ -107,26 +134,22 @@ static void proceed(struct sql_player *player, struct sql_client *client) {
             return;
         }
         if (client->yield == SQL_YIELD_BEGIN) {
-            client->actor = driver_new_actor(&player->driver);
-            client->cause = SQL_PLAY_NONE;
-            player->beginning = client;
-            if (player->driver.world.engine.join_session != NULL) {
-                player->driver.world.engine.join_session(&player->driver.world.cc, &client->actor->txn,
-                                                         client->session.number, SIZE_MAX);
-            }
+            begin_transaction(player, client);
         }
     } while (client->yield == SQL_YIELD_STEP || client->yield == SQL_YIELD_BEGIN);
+
     if (client->yield == SQL_YIELD_DONE) {
         finish(player, client);
         return;
     }
+
+    /* The client sleeps, or waits for a metadata lock. */
     client->sleeps = client->yield == SQL_YIELD_SLEEP;
     int64_t duration_ns = client->sleeps ? client->session.sleep_ns : client->session.mysql_locks.timeout_ns;
     if (client->sleeps && duration_ns > DRIVER_PATIENCE_NS) {
         sql_values_note(&player->server.script->values, "ccsim shortens a sleep to one hour");
     }
-    client->wakes_ns =
-        player->driver.world.agenda.now_ns + (duration_ns < DRIVER_PATIENCE_NS ? duration_ns : DRIVER_PATIENCE_NS);
+    client->wakes_ns = player->driver.world.agenda.now_ns + MIN(duration_ns, DRIVER_PATIENCE_NS);
 }
 
 static void proceed_watched(struct sql_player *player, struct sql_client *client) {
@@ -145,11 +168,18 @@ static void proceed_watched(struct sql_player *player, struct sql_client *client
 void sql_player_advance(struct sql_player *player, struct sql_client *client) {
     do {
         proceed_watched(player, client);
-        for (struct actor *actor; client->holds_step && (actor = driver_next_doomed(&player->driver)) != NULL;) {
-            proceed_watched(player, sql_client_of(&actor->txn));
+        while (client->holds_step) {
+            struct actor *doomed = driver_next_doomed(&player->driver);
+            if (doomed == NULL) {
+                break;
+            }
+            proceed_watched(player, sql_client_of(&doomed->txn));
         }
     } while (client->holds_step && player->pausing != client);
-    player->pausing = player->pausing != NULL && player->pausing->holds_step ? player->pausing : NULL;
+
+    if (player->pausing != NULL && !player->pausing->holds_step) {
+        player->pausing = NULL;
+    }
 }
 
 bool sql_play_drops(struct sql_play *play, struct sql_play_statement *record, bool in_block, bool *has_given_up) {
@@ -158,6 +188,7 @@ bool sql_play_drops(struct sql_play *play, struct sql_play_statement *record, bo
     if (!*has_given_up || sql_command_is_client(command)) {
         return false;
     }
+
     *has_given_up = !ends && command != SQL_BEGIN;
     if (ends && in_block) {
         struct sql_statement *rollback = sql_arena_copy(&play->arena, record->statement, sizeof *rollback);
@@ -180,23 +211,34 @@ static void start(struct sql_player *player, struct sql_client *client) {
     uint32_t index = client->next;
     struct sql_play_statement *record = record_of(player, index);
     client->next = player->sequels.items[index];
-    record->is_dropped =
-        !client->skips_step &&
-        sql_play_drops(player->play, record, client->session.transaction.in_block, &client->has_given_up);
+
+    record->is_dropped = false;
+    if (!client->skips_step) {
+        record->is_dropped =
+            sql_play_drops(player->play, record, client->session.transaction.in_block, &client->has_given_up);
+    }
     record->is_dropped |= client->lacks_ddl && changes_tables(record->statement);
-    record->ran_after = record->step < player->now ? player->now : record->ran_after;
+    if (record->step < player->now) {
+        record->ran_after = player->now;
+    }
+
     if (client->skips_step || record->is_dropped) {
-        client->skips_step &= has_sequel(player, index);
+        if (!has_sequel(player, index)) {
+            client->skips_step = false;
+        }
         record->outcome = SQL_PLAY_SKIPPED;
         sql_player_note(player, SQL_PLAY_DONE, client->session.number, index);
         return;
     }
-    client->current = client->latest = index;
+
+    client->current = index;
+    client->latest = index;
     client->wait = SQL_PLAY_NONE;
     client->was_in_block = client->session.transaction.in_block || !client->session.settings.autocommit ||
                            record->statement->command == SQL_BEGIN;
     client->has_paused = false;
     record->outcome = SQL_PLAY_HANGS;
+
     sql_player_begin_move(player, client);
     player->server.added_ns += STATEMENT_NS;
     sql_session_start(&client->session, record->statement, has_sequel(player, index));
@@ -209,9 +251,13 @@ static bool resume(void *context) {
     size_t events = player->play->events.count;
     for (;;) {
         struct actor *actor = driver_next(&player->driver);
-        struct sql_client *client = actor != NULL      ? sql_client_of(&actor->txn)
-                                    : player->is_paced ? NULL
-                                                       : sql_player_next_ready(player);
+        struct sql_client *client = NULL;
+        if (actor != NULL) {
+            client = sql_client_of(&actor->txn);
+        } else if (!player->is_paced) {
+            client = sql_player_next_ready(player);
+        }
+
         if (client == NULL) {
             return player->play->events.count > events;
         }
@@ -228,8 +274,14 @@ void sql_player_run_issued(struct sql_player *player) {
         struct sql_client *first = NULL;
         for (struct sql_client *client = player->clients; client < player->clients + player->client_count; client++) {
             bool is_ready = client->current == SQL_PLAY_NONE && client->next != SQL_PLAY_NONE;
-            first = is_ready && (first == NULL || client->next < first->next) ? client : first;
+            if (!is_ready) {
+                continue;
+            }
+            if (first == NULL || client->next < first->next) {
+                first = client;
+            }
         }
+
         if (first == NULL) {
             return;
         }
@@ -252,8 +304,14 @@ static void add_statement(struct sql_player *player, const struct sql_statement 
                                         .cause = SQL_PLAY_NONE};
     sql_push(&play->arena, &play->statements, record);
     vector_push(&player->sequels, SQL_PLAY_NONE);
-    *(client->next == SQL_PLAY_NONE ? &client->next : &player->sequels.items[client->last]) = index;
+
+    if (client->next == SQL_PLAY_NONE) {
+        client->next = index;
+    } else {
+        player->sequels.items[client->last] = index;
+    }
     client->last = index;
+
     if (is_postponed) {
         sql_player_note(player, SQL_PLAY_POSTPONED, client->session.number, index);
     }
@@ -261,19 +319,22 @@ static void add_statement(struct sql_player *player, const struct sql_statement 
 
 void sql_player_send(struct sql_player *player, struct sql_play_step step) {
     const struct sql_play_request *request = player->request;
-    struct sql_client *client = step.count > 0 ? &player->clients[step.statements[0]->session] : NULL;
     sql_player_note_pause(player);
-    if (client != NULL && request->as_tester && player->play->step_count == request->teardown) {
-        sql_player_let_time_pass(player, NULL);
-    } else if (client != NULL && (request->as_tester || sql_player_times_out(player, client))) {
-        sql_player_let_time_pass(player, client);
+    if (step.count > 0) {
+        struct sql_client *client = &player->clients[step.statements[0]->session];
+        if (request->as_tester && player->play->step_count == request->teardown) {
+            sql_player_let_time_pass(player, NULL);
+        } else if (request->as_tester || sql_player_times_out(player, client)) {
+            sql_player_let_time_pass(player, client);
+        }
     }
+
     player->now = (uint32_t)player->play->step_count++;
     for (size_t i = 0; i < step.count; i++) {
         add_statement(player, step.statements[i]);
     }
     sql_player_run_issued(player);
-    driver_check_wakes(&player->driver, false);
+    driver_check_wakes(&player->driver, /*is_last=*/false);
 }
 
 /* ---- The whole play ---- */
@@ -286,6 +347,7 @@ static void set_up_sessions(struct sql_player *player) {
         sql_player_send(player, (struct sql_play_step){setup->items, setup->count});
     }
     sql_player_let_time_pass(player, NULL);
+
     for (size_t i = 0; i < play->statements.count; i++) {
         const struct sql_play_statement *record = &play->statements.items[i];
         if (record->outcome == SQL_PLAY_FAILED || record->outcome == SQL_PLAY_HANGS) {
@@ -293,16 +355,23 @@ static void set_up_sessions(struct sql_player *player) {
                        record->outcome == SQL_PLAY_FAILED ? "fails" : "waits");
         }
     }
+
     for (size_t i = 0; i < player->attempts.count; i++) {
         player->attempts.items[i].spans.count = 0;
     }
     for (struct sql_client *client = player->clients; client < player->clients + player->client_count; client++) {
-        client->latest = client->cause = SQL_PLAY_NONE;
+        client->latest = SQL_PLAY_NONE;
+        client->cause = SQL_PLAY_NONE;
         for (size_t i = 0; i < client->locks.count; i++) {
             client->locks.items[i].statement = SQL_PLAY_NONE;
         }
     }
-    play->step_count = play->statements.count = play->events.count = play->waits.count = play->causes.count = 0;
+
+    play->step_count = 0;
+    play->statements.count = 0;
+    play->events.count = 0;
+    play->waits.count = 0;
+    play->causes.count = 0;
     player->sequels.count = 0;
 }
 
@@ -321,16 +390,20 @@ bool sql_player_begin(struct sql_player *player, struct sql_play *play, const st
     if (!sql_fixture_enter(play->fixture, play->script, mistake)) {
         return false;
     }
+
     sql_player_open(player);
     if (!mistake->found && !request->as_tester && play->script->is_spec) {
         set_up_sessions(player);
     }
+
     if (request->watcher != NULL) {
         player->watcher = *request->watcher;
     }
-    for (size_t i = 0; i < player->client_count && player->watcher.draws != NULL; i++) {
-        player->clients[i].session.draws = draw_between;
-        player->clients[i].session.host = &player->watcher;
+    if (player->watcher.draws != NULL) {
+        for (size_t i = 0; i < player->client_count; i++) {
+            player->clients[i].session.draws = draw_between;
+            player->clients[i].session.host = &player->watcher;
+        }
     }
     return !mistake->found;
 }
@@ -340,13 +413,16 @@ void sql_player_end(struct sql_player *player, bool concludes) {
         return;
     }
     if (concludes && !player->mistake->found) {
-        driver_check_wakes(&player->driver, true);
+        driver_check_wakes(&player->driver, /*is_last=*/true);
         sql_player_finish_paces(player);
         sql_truth_end(player->play);
     }
+
     for (size_t i = 0; i < player->play->statements.count; i++) {
         struct sql_play_statement *record = &player->play->statements.items[i];
-        record->ran_after = record->outcome == SQL_PLAY_NOT_RUN ? SQL_PLAY_NONE : record->ran_after;
+        if (record->outcome == SQL_PLAY_NOT_RUN) {
+            record->ran_after = SQL_PLAY_NONE;
+        }
     }
     sql_player_conclude(player);
     sql_player_close(player);
@@ -359,9 +435,11 @@ bool sql_play_run(struct sql_play *play, const struct sql_play_request *request,
     struct sql_player player;
     size_t count = request->steps != NULL ? request->step_count : script->steps.count;
     whole.purges |= script->purges;
-    if (sql_player_begin(&player, play, &whole, mistake) && request->records_locks) {
+    bool has_begun = sql_player_begin(&player, play, &whole, mistake);
+    if (has_begun && request->records_locks) {
         play->moments = sql_arena_new(&play->arena, count + 1, sizeof *play->moments);
     }
+
     if (request->steps == NULL && script->paces.count > 0) {
         sql_player_become_paced(&player);
         player.written = script->paces;
@@ -377,7 +455,8 @@ bool sql_play_run(struct sql_play *play, const struct sql_play_request *request,
             sql_player_note_moment(&player);
         }
     }
-    sql_player_end(&player, true);
+
+    sql_player_end(&player, /*concludes=*/true);
     return !mistake->found;
 }
 

@@ -23,11 +23,16 @@ static int session_of(const struct sql_player *player, uint64_t id) {
 /* The statement of the play that contains the attempt's statement or part `number`. */
 static uint32_t statement_of(const struct sql_player *player, uint64_t id, uint32_t number) {
     const struct sql_attempt *attempt = attempt_of(player, id);
-    size_t count = attempt != NULL && number > 0 ? attempt->spans.count : 0;
-    while (count > 0 && attempt->spans.items[count - 1].first > number) {
-        count--;
+    if (attempt == NULL || number == 0) {
+        return SQL_PLAY_NONE;
     }
-    return count > 0 ? attempt->spans.items[count - 1].statement : SQL_PLAY_NONE;
+
+    for (size_t i = attempt->spans.count; i-- > 0;) {
+        if (attempt->spans.items[i].first <= number) {
+            return attempt->spans.items[i].statement;
+        }
+    }
+    return SQL_PLAY_NONE;
 }
 
 static const struct row *row_at(const struct sql_client *client, const struct sql_held *place) {
@@ -38,18 +43,33 @@ static const struct row *row_at(const struct sql_client *client, const struct sq
 /* ---- The locks of a client ---- */
 
 static int by_place(const struct sql_held *a, const struct sql_held *b) {
-    int left = a->table != NULL ? a->table->index : -1, right = b->table != NULL ? b->table->index : -1;
-    if (left != right || a->scope != b->scope) {
-        return left != right ? left - right : (int)b->scope - (int)a->scope;
+    int left = a->table != NULL ? a->table->index : -1;
+    int right = b->table != NULL ? b->table->index : -1;
+    if (left != right) {
+        return left - right;
     }
-    return (a->key > b->key) - (a->key < b->key);
+    if (a->scope != b->scope) {
+        return (int)b->scope - (int)a->scope;
+    }
+    if (a->key != b->key) {
+        return a->key < b->key ? -1 : 1;
+    }
+    return 0;
 }
 
 static int by_lock(const void *left, const void *right) {
     const struct sql_held *a = left, *b = right;
     int order = by_place(a, b);
-    order = order != 0 ? order : a->waits != b->waits ? a->waits - b->waits : a->gap - b->gap;
-    return order != 0 ? order : strcmp(a->mode, b->mode);
+    if (order != 0) {
+        return order;
+    }
+    if (a->waits != b->waits) {
+        return a->waits ? 1 : -1;
+    }
+    if (a->gap != b->gap) {
+        return a->gap ? 1 : -1;
+    }
+    return strcmp(a->mode, b->mode);
 }
 
 struct listing {
@@ -62,8 +82,15 @@ struct listing {
 static void take_engine_lock(void *context, const struct engine_lock *lock) {
     struct listing *listing = context;
     struct sql_held held = {.table = lock->table, .mode = lock->mode, .gap = lock->gap, .waits = lock->waits};
-    held.scope = lock->table == NULL ? SQL_PLAY_ON_DATABASE : lock->whole_table ? SQL_PLAY_ON_TABLE : SQL_PLAY_ON_KEY;
-    held.key = held.scope == SQL_PLAY_ON_KEY ? lock->key : 0;
+    if (lock->table == NULL) {
+        held.scope = SQL_PLAY_ON_DATABASE;
+    } else if (lock->whole_table) {
+        held.scope = SQL_PLAY_ON_TABLE;
+    } else {
+        held.scope = SQL_PLAY_ON_KEY;
+        held.key = lock->key;
+    }
+
     if (lock->table == NULL || sql_index_of(listing->player->play->schema, lock->table) != NULL) {
         vector_push(&listing->locks, held);
     }
@@ -87,13 +114,17 @@ static struct sql_helds collect(struct sql_player *player, const struct txn *txn
     if (world->engine.each_lock != NULL) {
         world->engine.each_lock(&world->cc, txn, take_engine_lock, &listing);
     }
-    for (size_t i = 0; world->cc.locks.size > 0 && i < txn->rows.count; i++) {
-        const struct row *row = &txn->rows.items[i];
-        if (row->table != NULL && sql_index_of(player->play->schema, row->table) != NULL) {
-            listing.row = row;
-            lock_each(&world->cc, row->record, take_lock, &listing);
+
+    if (world->cc.locks.size > 0) {
+        for (size_t i = 0; i < txn->rows.count; i++) {
+            const struct row *row = &txn->rows.items[i];
+            if (row->table != NULL && sql_index_of(player->play->schema, row->table) != NULL) {
+                listing.row = row;
+                lock_each(&world->cc, row->record, take_lock, &listing);
+            }
         }
     }
+
     if (listing.locks.count > 1) {
         qsort(listing.locks.items, listing.locks.count, sizeof *listing.locks.items, by_lock);
     }
@@ -102,18 +133,28 @@ static struct sql_helds collect(struct sql_player *player, const struct txn *txn
 
 /* The statement with which a running transaction has written the row, or else read it. */
 static uint32_t user_of(const struct sql_player *player, const struct txn *txn, const struct row *row) {
-    return row == NULL
-               ? SQL_PLAY_NONE
-               : statement_of(player, txn->id, row->own != NULL ? (uint32_t)row->own->statement : row->read_statement);
+    if (row == NULL) {
+        return SQL_PLAY_NONE;
+    }
+    uint32_t number = row->own != NULL ? (uint32_t)row->own->statement : row->read_statement;
+    return statement_of(player, txn->id, number);
 }
 
 /* A new lock may be older than `statement`: InnoDB's lock on a written row appears only when another transaction meets
  * the row, and a client with many locks is listed only on demand. */
 static uint32_t taker_of(const struct sql_player *player, const struct sql_client *client, const struct sql_held *lock,
                          uint32_t statement) {
-    const struct row *row = lock->gap || lock->waits ? NULL : row_at(client, lock);
-    bool may_be_older = !lock->waits && client->locks.count >= SQL_LISTED_LOCKS_MAX && !player->request->records_locks;
-    return may_be_older || (row != NULL && row->own != NULL) ? user_of(player, &client->actor->txn, row) : statement;
+    if (lock->waits) {
+        return statement;
+    }
+
+    const struct row *row = lock->gap ? NULL : row_at(client, lock);
+    bool is_written = row != NULL && row->own != NULL;
+    bool is_listed_late = client->locks.count >= SQL_LISTED_LOCKS_MAX && !player->request->records_locks;
+    if (is_written || is_listed_late) {
+        return user_of(player, &client->actor->txn, row);
+    }
+    return statement;
 }
 
 static bool omits_locks(const struct sql_player *player) {
@@ -121,10 +162,14 @@ static bool omits_locks(const struct sql_player *player) {
 }
 
 static void list_locks(struct sql_player *player, struct sql_client *client, uint32_t statement) {
-    if (client->actor == NULL || (player->client_count == 1 && !player->request->records_locks)) {
+    bool needs_locks = player->client_count != 1 || player->request->records_locks;
+    if (client->actor == NULL || !needs_locks) {
         return;
     }
-    struct sql_helds before = client->locks, now = collect(player, &client->actor->txn);
+
+    /* Both lists are sorted, so one pass finds the locks that were listed before. */
+    struct sql_helds before = client->locks;
+    struct sql_helds now = collect(player, &client->actor->txn);
     size_t old = 0, kept = 0;
     for (size_t i = 0; i < now.count; i++) {
         struct sql_held lock = now.items[i];
@@ -133,10 +178,13 @@ static void list_locks(struct sql_player *player, struct sql_client *client, uin
         }
         bool is_known = old < before.count && by_lock(&before.items[old], &lock) == 0;
         lock.statement = is_known ? before.items[old].statement : taker_of(player, client, &lock, statement);
-        if (kept == 0 || by_lock(&now.items[kept - 1], &lock) != 0) {
+
+        bool is_duplicate = kept > 0 && by_lock(&now.items[kept - 1], &lock) == 0;
+        if (!is_duplicate) {
             now.items[kept++] = lock;
         }
     }
+
     now.count = kept;
     client->locks = now;
     vector_free(&before);
@@ -199,6 +247,7 @@ void sql_player_note_moment(struct sql_player *player) {
             sql_push(&play->arena, &play->locks, lock);
         }
     }
+
     if (player->driver.world.engine.each_kept_lock != NULL) {
         player->driver.world.engine.each_kept_lock(&player->driver.world.cc, take_kept_lock, player);
     }
@@ -216,26 +265,40 @@ static bool find_request(const struct sql_client *client, struct sql_held *reque
             return true;
         }
     }
+
+    *request = (struct sql_held){.waits = true, .statement = client->current};
     const struct row *row = actor_awaited_row(client->actor);
-    *request = (struct sql_held){.table = row != NULL ? row->table : NULL,
-                                 .key = row != NULL ? row->key : 0,
-                                 .waits = true,
-                                 .statement = client->current};
-    return row != NULL;
+    if (row == NULL) {
+        return false;
+    }
+    request->table = row->table;
+    request->key = row->key;
+    return true;
+}
+
+static bool explains_better(const struct sql_held *lock, const struct sql_held *other, const struct sql_held *request) {
+    if (lock->gap != other->gap) {
+        return lock->gap == request->gap;
+    }
+    if (lock->waits != other->waits) {
+        return !lock->waits;
+    }
+    return lock->statement > other->statement;
 }
 
 /* The client's lock that explains best why it blocks the request, or NULL: of the same kind, granted, and the latest. */
 static const struct sql_held *find_obstacle(const struct sql_client *client, const struct sql_held *request) {
     const struct sql_held *best = NULL;
-    int best_rank = 0;
     for (size_t i = 0; i < client->locks.count; i++) {
         const struct sql_held *lock = &client->locks.items[i];
         /* PostgreSQL's SIREAD locks only record a read, and block nothing. */
         bool is_mark = lock->mode != NULL && strncmp(lock->mode, "SIREAD", strlen("SIREAD")) == 0;
-        int rank = is_mark || by_place(lock, request) != 0 ? 0 : 1 + 2 * (lock->gap == request->gap) + !lock->waits;
-        if (rank > best_rank || (rank == best_rank && best != NULL && lock->statement > best->statement)) {
+        if (is_mark || by_place(lock, request) != 0) {
+            continue;
+        }
+
+        if (best == NULL || explains_better(lock, best, request)) {
             best = lock;
-            best_rank = rank;
         }
     }
     return best;
@@ -248,14 +311,19 @@ static void add_blocker(struct sql_player *player, struct sql_play_wait *wait, c
             return;
         }
     }
+
     sql_player_list_locks(player, client, client->current);
     const struct sql_held *held = wait->has_target ? find_obstacle(client, request) : NULL;
     const struct row *row = row_at(client, request);
     struct sql_play_blocker blocker = {.session = client->session.number};
-    blocker.lock = held != NULL ? lock_of(player, client, held)
-                                : (struct sql_play_lock){.target = wait->lock.target,
-                                                         .session = blocker.session,
-                                                         .statement = user_of(player, &client->actor->txn, row)};
+    if (held != NULL) {
+        blocker.lock = lock_of(player, client, held);
+    } else {
+        blocker.lock = (struct sql_play_lock){.target = wait->lock.target,
+                                              .session = blocker.session,
+                                              .statement = user_of(player, &client->actor->txn, row)};
+    }
+
     if (row != NULL && row->own != NULL) {
         blocker.wrote = true;
         blocker.writer = user_of(player, &client->actor->txn, row);
@@ -274,6 +342,7 @@ static struct sql_play_wait wait_of(struct sql_player *player, const struct sql_
                                  .row = SQL_NULL,
                                  .lock = lock_of(player, client, request),
                                  .has_target = has_target};
+
     const struct step *step = client->holds_step ? &client->session.step : &client->actor->step;
     wait.kind = step->kind;
     if (step_accesses_rows(step) && (step->flags & STEP_PART) != 0) {
@@ -294,14 +363,18 @@ struct sql_play_wait sql_player_describe_wait(struct sql_player *player, struct 
         return sql_player_describe_ticket(player, sql_client_advisory(client),
                                           only != NULL ? &sql_client_of(only)->session : NULL);
     }
+
     list_locks(player, client, client->current); /* even a brief play must tell a new wait from the one before */
     bool has_target = find_request(client, &request);
-    client->locks.count = omits_locks(player) ? 0 : client->locks.count;
+    if (omits_locks(player)) {
+        client->locks.count = 0;
+    }
     struct sql_play_wait wait = wait_of(player, client, &request, has_target);
     if (only != NULL) {
         add_blocker(player, &wait, &request, sql_client_of(only));
         return wait;
     }
+
     struct txn_list list = {0};
     cc_blockers(world->ops, &world->cc, &client->actor->txn, &list, SIZE_MAX);
     for (struct sql_client *other = player->clients; other < player->clients + player->client_count; other++) {
@@ -322,9 +395,10 @@ static uint32_t add_wait(struct sql_player *player, struct sql_play_wait wait) {
 
 bool sql_player_note_wait(struct sql_player *player, struct sql_client *client) {
     CHECK(client->actor != NULL);
-    struct sql_play_wait wait = sql_player_describe_wait(player, client, NULL);
+    struct sql_play_wait wait = sql_player_describe_wait(player, client, /*only=*/NULL);
     if (client->wait != SQL_PLAY_NONE && player->play->statements.items[client->current].waited) {
-        const struct sql_play_target *a = &player->play->waits.items[client->wait].lock.target, *b = &wait.lock.target;
+        const struct sql_play_target *a = &player->play->waits.items[client->wait].lock.target;
+        const struct sql_play_target *b = &wait.lock.target;
         if (a->scope == b->scope && a->index == b->index && a->key == b->key) {
             return false;
         }
@@ -335,11 +409,14 @@ bool sql_player_note_wait(struct sql_player *player, struct sql_client *client) 
 
 uint32_t sql_player_describe_pause(struct sql_player *player, const struct sql_client *client) {
     const struct step *step = &client->session.step;
-    bool has_key = step_accesses_rows(step) && !step->scan;
-    struct sql_held next = {.table = step_accesses_rows(step) || step->kind == STEP_LOCK_TABLE ? step->table : NULL,
-                            .key = has_key ? step->first : 0,
-                            .scope = has_key ? SQL_PLAY_ON_KEY : SQL_PLAY_ON_TABLE,
-                            .statement = client->current};
+    struct sql_held next = {.scope = SQL_PLAY_ON_TABLE, .statement = client->current};
+    if (step_accesses_rows(step) || step->kind == STEP_LOCK_TABLE) {
+        next.table = step->table;
+    }
+    if (step_accesses_rows(step) && !step->scan) {
+        next.scope = SQL_PLAY_ON_KEY;
+        next.key = step->first;
+    }
     return add_wait(player, wait_of(player, client, &next, next.table != NULL));
 }
 
@@ -359,14 +436,18 @@ void sql_player_on_deadlock(void *context, struct txn *const *cycle, size_t coun
     struct sql_player *player = context;
     size_t closing = 0;
     for (size_t i = 0; i < count; i++) {
-        const struct sql_client *client = sql_client_of(cycle[i]), *best = sql_client_of(cycle[closing]);
-        closing = client->moved_at > best->moved_at ? i : closing;
+        if (sql_client_of(cycle[i])->moved_at > sql_client_of(cycle[closing])->moved_at) {
+            closing = i;
+        }
     }
+
     uint32_t first = (uint32_t)player->play->waits.count;
+    size_t waiter = closing;
     for (size_t i = 0; i < count; i++) {
-        struct sql_client *client = sql_client_of(cycle[(closing + count - i) % count]);
-        client->wait =
-            add_wait(player, sql_player_describe_wait(player, client, cycle[(closing + 2 * count - i - 1) % count]));
+        size_t blocker = (waiter + count - 1) % count;
+        struct sql_client *client = sql_client_of(cycle[waiter]);
+        client->wait = add_wait(player, sql_player_describe_wait(player, client, cycle[blocker]));
+        waiter = blocker;
     }
     sql_player_note_deadlock(player, first);
 }
@@ -379,14 +460,22 @@ static void note_refused_request(struct sql_player *player, struct sql_client *c
     request.waits = true;
     request.statement = client->current;
     request.gap = cause->kind == CAUSE_REQUEST && cause->mode == MODE_NONE;
-    request.mode = cause->kind == CAUSE_REQUEST && !request.gap ? lock_mode_names[cause->mode] : NULL;
-    struct sql_play_wait wait = wait_of(player, client, &request, true);
+    bool has_mode = cause->kind == CAUSE_REQUEST && !request.gap;
+    request.mode = has_mode ? lock_mode_names[cause->mode] : NULL;
+
+    struct sql_play_wait wait = wait_of(player, client, &request, /*has_target=*/true);
     for (struct sql_client *other = player->clients; other < player->clients + player->client_count; other++) {
-        if (other != client && other->actor != NULL) {
-            sql_player_list_locks(player, other, other->current);
-            if (cause->other >= 0 ? other->session.number == cause->other : find_obstacle(other, &request) != NULL) {
-                add_blocker(player, &wait, &request, other);
-            }
+        if (other == client || other->actor == NULL) {
+            continue;
+        }
+
+        sql_player_list_locks(player, other, other->current);
+        bool blocks = other->session.number == cause->other;
+        if (cause->other < 0) {
+            blocks = find_obstacle(other, &request) != NULL;
+        }
+        if (blocks) {
+            add_blocker(player, &wait, &request, other);
         }
     }
     client->wait = add_wait(player, wait);
@@ -401,16 +490,23 @@ static void find_other(struct sql_player *player, uint64_t other, const struct s
     struct record *record = store_record(store, table, place->key);
     for (const struct version *version = store_newest(store, table, place->key, record); version != NULL;
          version = version->older) {
-        if (is_unnamed ? version->stamp != 0 : version->writer == other) {
+        bool is_committed = version->stamp != 0;
+        bool is_by_other = version->writer == other;
+        bool is_sought = is_unnamed ? is_committed : is_by_other;
+        if (is_sought) {
             cause->other = session_of(player, version->writer);
             cause->other_statement = statement_of(player, version->writer, version->statement);
             break;
         }
     }
     store_release(store, table, place->key, record);
-    const struct sql_client *client = cause->other >= 0 ? &player->clients[cause->other] : NULL;
-    if (cause->other_statement == SQL_PLAY_NONE && client != NULL && client->actor != NULL &&
-        client->actor->txn.id == other) {
+    if (cause->other_statement != SQL_PLAY_NONE || cause->other < 0) {
+        return;
+    }
+
+    /* No version names the statement, but the other transaction may still be running. */
+    const struct sql_client *client = &player->clients[cause->other];
+    if (client->actor != NULL && client->actor->txn.id == other) {
         bool is_writing = cause->kind == CAUSE_EDGE && client->current != SQL_PLAY_NONE;
         cause->other_statement =
             is_writing ? client->current : user_of(player, &client->actor->txn, row_at(client, place));
@@ -418,14 +514,20 @@ static void find_other(struct sql_player *player, uint64_t other, const struct s
 }
 
 static struct sql_held place_of(const struct sql_player *player, const struct cause *cause) {
-    struct sql_held place = {.table = cause->row != NULL ? cause->row->table : cause->table,
-                             .key = cause->row != NULL ? cause->row->key : cause->key};
+    struct sql_held place = {.table = cause->table, .key = cause->key};
+    if (cause->row != NULL) {
+        place = (struct sql_held){.table = cause->row->table, .key = cause->row->key};
+    }
+
     int other = session_of(player, cause->other);
-    if (cause->kind == CAUSE_EDGE && place.table == NULL && other >= 0 && player->clients[other].actor != NULL) {
+    bool other_runs = other >= 0 && player->clients[other].actor != NULL;
+    bool is_whole = place.table == NULL || cause->scope == SCOPE_TABLE;
+    if (cause->kind == CAUSE_EDGE && place.table == NULL && other_runs) {
         const struct row *row = actor_awaited_row(player->clients[other].actor); /* the row that it is writing */
-        place = row != NULL ? (struct sql_held){.table = row->table, .key = row->key} : place;
-    } else if (cause->kind == CAUSE_LOCKED && cause->row == NULL &&
-               (place.table == NULL || cause->scope == SCOPE_TABLE)) {
+        if (row != NULL) {
+            place = (struct sql_held){.table = row->table, .key = row->key};
+        }
+    } else if (cause->kind == CAUSE_LOCKED && cause->row == NULL && is_whole) {
         place.scope = place.table != NULL ? SQL_PLAY_ON_TABLE : SQL_PLAY_ON_DATABASE;
         place.key = 0;
     }
@@ -446,6 +548,7 @@ static void add_cause(struct sql_player *player, struct sql_client *client, cons
                                    .statement = client->latest,
                                    .other_statement = SQL_PLAY_NONE};
     noted.has_target = noted.target.index != NULL || place.scope == SQL_PLAY_ON_DATABASE;
+
     if (noted.target.index != NULL && place.scope == SQL_PLAY_ON_KEY && place.key != INT64_MAX) {
         find_other(player, cause->other, &place, &noted);
     }
@@ -453,11 +556,12 @@ static void add_cause(struct sql_player *player, struct sql_client *client, cons
     if (cause->kind != CAUSE_EDGE) {
         client->cause = (uint32_t)play->causes.count - 1;
     }
+
     if (client->actor == NULL || client->current == SQL_PLAY_NONE) {
         return;
     }
     if (cause->kind == CAUSE_QUEUED) {
-        client->wait = add_wait(player, sql_player_describe_wait(player, client, NULL));
+        client->wait = add_wait(player, sql_player_describe_wait(player, client, /*only=*/NULL));
     } else if (cause->kind == CAUSE_REQUEST || cause->kind == CAUSE_LOCKED) {
         note_refused_request(player, client, place, &noted);
     }
@@ -472,8 +576,9 @@ void sql_player_on_cause(void *context, const struct cause *cause) {
 
 void sql_player_explain(struct sql_player *player, struct sql_client *client) {
     const struct step *step = &client->session.step;
-    if (client->cause == SQL_PLAY_NONE && client->session.result.failure.reason == REASON_WRITE_CONFLICT &&
-        step_accesses_rows(step) && !step->scan) {
+    bool is_unexplained =
+        client->cause == SQL_PLAY_NONE && client->session.result.failure.reason == REASON_WRITE_CONFLICT;
+    if (is_unexplained && step_accesses_rows(step) && !step->scan) {
         add_cause(player, client, &(struct cause){.kind = CAUSE_CHANGED, .table = step->table, .key = step->first});
     }
 }

@@ -10,7 +10,8 @@ struct sql_client *sql_player_next_ready(struct sql_player *player) {
         return NULL;
     }
     int number = metadata->ready.items[0]->number;
-    memmove(metadata->ready.items, metadata->ready.items + 1, --metadata->ready.count * sizeof(struct sql_session *));
+    metadata->ready.count--;
+    memmove(metadata->ready.items, metadata->ready.items + 1, metadata->ready.count * sizeof(struct sql_session *));
     return &player->clients[number];
 }
 
@@ -20,6 +21,7 @@ static struct sql_play_lock lock_of(const struct sql_player *player, const struc
                                  .waits = ticket->state != SQL_TICKET_GRANTED,
                                  .session = ticket->session->number,
                                  .statement = SQL_PLAY_NONE};
+
     if (ticket->is_advisory) {
         lock.mode = ticket->mode == SQL_METADATA_READ ? "S" : "X";
         lock.target.key = ticket->name;
@@ -27,8 +29,12 @@ static struct sql_play_lock lock_of(const struct sql_player *player, const struc
     if (ticket->relation != NULL) {
         lock.target = (struct sql_play_target){.scope = SQL_PLAY_ON_TABLE, .index = ticket->relation->indexes.items[0]};
     }
-    for (uint32_t i = (uint32_t)player->play->statements.count; i-- > 0 && lock.statement == SQL_PLAY_NONE;) {
-        lock.statement = player->play->statements.items[i].statement == ticket->statement ? i : SQL_PLAY_NONE;
+
+    for (uint32_t i = (uint32_t)player->play->statements.count; i-- > 0;) {
+        if (player->play->statements.items[i].statement == ticket->statement) {
+            lock.statement = i;
+            break;
+        }
     }
     return lock;
 }
@@ -43,11 +49,14 @@ struct sql_play_wait sql_player_describe_ticket(struct sql_player *player, const
                                  .row = SQL_NULL,
                                  .lock = lock_of(player, request),
                                  .has_target = true};
+
     uint64_t listed = 0;
     for (size_t i = 0; i < metadata->tickets.count; i++) {
         const struct sql_ticket *other = &metadata->tickets.items[i];
         uint64_t bit = UINT64_C(1) << other->session->number;
-        if (sql_metadata_blocks(other, request) && (only == NULL || other->session == only) && (listed & bit) == 0) {
+        bool is_wanted = only == NULL || other->session == only;
+        bool is_listed = (listed & bit) != 0;
+        if (is_wanted && !is_listed && sql_metadata_blocks(other, request)) {
             struct sql_play_blocker blocker = {.session = other->session->number, .lock = lock_of(player, other)};
             sql_push(&play->arena, &wait.blockers, blocker);
             listed |= bit;
@@ -68,17 +77,23 @@ void sql_player_note_metadata_wait(struct sql_player *player, const struct sql_c
     note_request(player, sql_metadata_newest(&player->server.metadata, &client->session), NULL);
 }
 
+static bool is_contested(const struct sql_metadata *metadata, const struct sql_ticket *ticket) {
+    for (size_t i = 0; i < metadata->tickets.count; i++) {
+        const struct sql_ticket *other = &metadata->tickets.items[i];
+        if (sql_metadata_blocks(other, ticket) || sql_metadata_blocks(ticket, other)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 void sql_player_list_metadata(struct sql_player *player) {
     const struct sql_metadata *metadata = &player->server.metadata;
     for (size_t i = 0; i < metadata->tickets.count; i++) {
         const struct sql_ticket *ticket = &metadata->tickets.items[i];
-        bool is_contested =
-            ticket->is_advisory || (!sql_metadata_is_for_query(ticket->mode) && ticket->mode != SQL_METADATA_SOME_ROWS);
-        for (size_t k = 0; k < metadata->tickets.count && !is_contested; k++) {
-            is_contested = sql_metadata_blocks(&metadata->tickets.items[k], ticket) ||
-                           sql_metadata_blocks(ticket, &metadata->tickets.items[k]);
-        }
-        if (is_contested) { /* the usual lock of each statement would only add noise */
+        /* The usual lock of each statement would only add noise. */
+        bool is_usual = sql_metadata_is_for_query(ticket->mode) || ticket->mode == SQL_METADATA_SOME_ROWS;
+        if (ticket->is_advisory || !is_usual || is_contested(metadata, ticket)) {
             sql_push(&player->play->arena, &player->play->locks, lock_of(player, ticket));
         }
     }

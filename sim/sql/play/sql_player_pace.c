@@ -7,7 +7,10 @@
 #include "sim/core/base/assertion.h"
 #include "sim/core/kit/version/snapshot.h"
 
-void sql_player_become_paced(struct sql_player *player) { player->is_paced = player->driver.holds_woken = true; }
+void sql_player_become_paced(struct sql_player *player) {
+    player->is_paced = true;
+    player->driver.holds_woken = true;
+}
 
 /* ---- The steps of a client ---- */
 
@@ -20,16 +23,28 @@ void sql_player_next_step(struct sql_player *player, struct sql_client *client, 
                           struct step *step) {
     const struct sql_watcher *watcher = &player->watcher;
     bool has_reply = client->awaits_reply;
-    client->steps += has_reply;
-    if (has_reply && watcher->replies != NULL) {
-        watcher->replies(watcher->context, client, reply);
+    if (has_reply) {
+        client->steps++;
+        if (watcher->replies != NULL) {
+            watcher->replies(watcher->context, client, reply);
+        }
     }
-    client->yield = client->holds_step ? SQL_YIELD_STEP : sql_session_next(&client->session, reply, step);
+
+    if (client->holds_step) {
+        client->yield = SQL_YIELD_STEP;
+    } else {
+        client->yield = sql_session_next(&client->session, reply, step);
+    }
+
     client->holds_step = false;
     if (player->is_paced && has_reply && client->yield == SQL_YIELD_STEP) {
-        player->pausing = wants_pause(player, client) ? client : player->pausing;
-        client->holds_step = player->pausing == client || player->driver.doomed.count > player->driver.next_doomed;
+        if (wants_pause(player, client)) {
+            player->pausing = client;
+        }
+        bool has_doomed = player->driver.doomed.count > player->driver.next_doomed;
+        client->holds_step = player->pausing == client || has_doomed;
     }
+
     client->awaits_reply = client->yield == SQL_YIELD_STEP && !client->holds_step;
     *step = client->session.step;
     if (!client->awaits_reply) {
@@ -57,20 +72,24 @@ void sql_player_note_pause(struct sql_player *player) {
     if (client == NULL) {
         return;
     }
+
     player->pausing = NULL;
     client->has_paused = true;
-    sql_player_note(player, SQL_PLAY_PAUSES, client->session.number, client->current)->first =
-        sql_player_describe_pause(player, client);
+    struct sql_play_event *event = sql_player_note(player, SQL_PLAY_PAUSES, client->session.number, client->current);
+    event->first = sql_player_describe_pause(player, client);
+
     if (client->has_gone_on) {
         play->paces.items[play->paces.count - 1].steps = client->steps;
     } else {
-        add_pace(play, (struct sql_pace){client->current, client->session.number, .steps = client->steps});
+        add_pace(play, (struct sql_pace){
+                           .position = client->current, .session = client->session.number, .steps = client->steps});
     }
 }
 
 void sql_player_begin_move(struct sql_player *player, struct sql_client *client) {
     sql_player_note_pause(player);
-    client->steps = client->steps_max = 0;
+    client->steps = 0;
+    client->steps_max = 0;
     client->has_gone_on = false;
     for (size_t i = 0; i < player->written.count; i++) {
         const struct sql_pace *pace = &player->written.items[i];
@@ -83,14 +102,21 @@ void sql_player_begin_move(struct sql_player *player, struct sql_client *client)
 }
 
 uint64_t sql_player_movable(const struct sql_player *player) {
-    const struct sql_metadata *metadata = &player->server.metadata;
-    uint64_t movable = 0;
-    for (size_t i = 0; i < player->client_count && player->is_paced; i++) {
-        const struct sql_client *client = &player->clients[i];
-        movable |= (uint64_t)(client->holds_step || (client->actor != NULL && driver_is_woken(&client->actor->txn)))
-                   << i;
+    if (!player->is_paced) {
+        return 0;
     }
-    for (size_t i = 0; i < metadata->ready.count && player->is_paced; i++) {
+
+    uint64_t movable = 0;
+    for (size_t i = 0; i < player->client_count; i++) {
+        const struct sql_client *client = &player->clients[i];
+        bool is_woken = client->actor != NULL && driver_is_woken(&client->actor->txn);
+        if (client->holds_step || is_woken) {
+            movable |= UINT64_C(1) << i;
+        }
+    }
+
+    const struct sql_metadata *metadata = &player->server.metadata;
+    for (size_t i = 0; i < metadata->ready.count; i++) {
         movable |= UINT64_C(1) << metadata->ready.items[i]->number;
     }
     return movable;
@@ -99,8 +125,9 @@ uint64_t sql_player_movable(const struct sql_player *player) {
 static void take_off_ready(struct sql_metadata *metadata, const struct sql_session *session) {
     size_t kept = 0;
     for (size_t i = 0; i < metadata->ready.count; i++) {
-        metadata->ready.items[kept] = metadata->ready.items[i];
-        kept += metadata->ready.items[i] != session;
+        if (metadata->ready.items[i] != session) {
+            metadata->ready.items[kept++] = metadata->ready.items[i];
+        }
     }
     metadata->ready.count = kept;
 }
@@ -110,10 +137,12 @@ void sql_player_move(struct sql_player *player, int session, uint32_t steps) {
     struct sql_client *client = &player->clients[session];
     if (player->pausing != client) {
         sql_player_note_pause(player);
-        add_pace(player->play, (struct sql_pace){player->play->statements.count, session, .goes_on = true});
+        add_pace(player->play,
+                 (struct sql_pace){.position = player->play->statements.count, .session = session, .goes_on = true});
         client->has_gone_on = true;
         client->steps = 0;
     }
+
     player->pausing = NULL;
     client->steps_max = steps > 0 ? client->steps + steps : 0;
     take_off_ready(&player->server.metadata, &client->session);
@@ -124,7 +153,8 @@ void sql_player_move(struct sql_player *player, int session, uint32_t steps) {
 
 void sql_player_purge(struct sql_player *player) {
     sql_player_note_pause(player);
-    add_pace(player->play, (struct sql_pace){player->play->statements.count, SQL_PACE_PURGE, .goes_on = true});
+    add_pace(player->play,
+             (struct sql_pace){.position = player->play->statements.count, .session = SQL_PACE_PURGE, .goes_on = true});
     if (player->keeper.snapshot.stamp != 0) {
         snapshot_close(&player->driver.world.cc, &player->keeper);
         snapshot_open(&player->driver.world.cc, &player->keeper);
@@ -136,7 +166,10 @@ void sql_player_purge(struct sql_player *player) {
 
 /* Fires timers while the client waits and no session can run. `explore` follows the same rule, so its files replay. */
 static void let_time_pass_for(struct sql_player *player, const struct sql_client *client) {
-    while (sql_player_let_time_pass(player, client)) {}
+    bool has_fired = true;
+    while (has_fired) {
+        has_fired = sql_player_let_time_pass(player, client);
+    }
 }
 
 void sql_player_obey_paces(struct sql_player *player, size_t position) {
@@ -150,11 +183,14 @@ void sql_player_obey_paces(struct sql_player *player, size_t position) {
             sql_player_purge(player);
             continue;
         }
+
         let_time_pass_for(player, &player->clients[pace->session]);
-        if ((sql_player_movable(player) >> pace->session & 1) != 0) {
+        bool is_movable = (sql_player_movable(player) & (UINT64_C(1) << pace->session)) != 0;
+        if (is_movable) {
             sql_player_move(player, pace->session, pace->steps);
         }
     }
+
     if (player->written.count > 0 && position < steps->count) {
         let_time_pass_for(player, &player->clients[steps->items[position]->session]);
     }

@@ -24,7 +24,14 @@ static void take_values(struct sql_play *play, struct sql_play_rows *rows, const
 
 void sql_play_take_result(struct sql_play *play, struct sql_play_statement *record, const struct sql_session *session) {
     const struct sql_result *result = &session->result;
-    record->outcome = result->skipped ? SQL_PLAY_SKIPPED : result->code != NULL ? SQL_PLAY_FAILED : SQL_PLAY_OK;
+    if (result->skipped) {
+        record->outcome = SQL_PLAY_SKIPPED;
+    } else if (result->code != NULL) {
+        record->outcome = SQL_PLAY_FAILED;
+    } else {
+        record->outcome = SQL_PLAY_OK;
+    }
+
     record->code = result->code;
     record->message = copy_text(play, &result->message);
     record->detail = copy_text(play, &result->detail);
@@ -38,6 +45,7 @@ void sql_play_take_result(struct sql_play *play, struct sql_play_statement *reco
     if (record->outcome != SQL_PLAY_OK || result->program == NULL) {
         return;
     }
+
     const struct sql_query *query = result->program->query;
     record->has_count = sql_query_changes(query);
     record->count = result->count;
@@ -46,8 +54,10 @@ void sql_play_take_result(struct sql_play *play, struct sql_play_statement *reco
         struct sql_play_column column = {query->items.items[i].name, query->items.items[i].expr->type};
         if (record->statement->command == SQL_ASSIGN && i < record->statement->stores.count) {
             column.name = play->script->variables.items[record->statement->stores.items[i]];
-        } else if (record->statement->command == SQL_SLEEP || sql_command_branches(record->statement->command)) {
-            column.name = record->statement->command == SQL_SLEEP ? "microseconds" : "condition";
+        } else if (record->statement->command == SQL_SLEEP) {
+            column.name = "microseconds";
+        } else if (sql_command_branches(record->statement->command)) {
+            column.name = "condition";
         }
         sql_push(&play->arena, &record->rows.columns, column);
     }
@@ -81,13 +91,21 @@ static void add_row(const struct sql_play *play, const struct sql_relation *rela
 
 static int by_key(const void *left, const void *right) {
     const struct sql_difference *a = left, *b = right;
-    return (a->key > b->key) - (a->key < b->key);
+    if (a->key != b->key) {
+        return a->key < b->key ? -1 : 1;
+    }
+    return 0;
 }
 
 static int by_digest(const void *left, const void *right) {
     const struct sql_difference *a = left, *b = right;
-    int order = (a->digest > b->digest) - (a->digest < b->digest);
-    return order != 0 ? order : a->is_new != b->is_new ? a->is_new - b->is_new : by_key(a, b);
+    if (a->digest != b->digest) {
+        return a->digest < b->digest ? -1 : 1;
+    }
+    if (a->is_new != b->is_new) {
+        return a->is_new ? 1 : -1;
+    }
+    return by_key(a, b);
 }
 
 static void sort(struct sql_differences *rows, size_t count, int (*compare)(const void *, const void *)) {
@@ -96,30 +114,44 @@ static void sort(struct sql_differences *rows, size_t count, int (*compare)(cons
     }
 }
 
+/* Moves the new rows to the front, and returns their number. A removed row cancels one new row with the same digest. */
+static size_t keep_new_rows(struct sql_differences *rows) {
+    sort(rows, rows->count, by_digest); /* of equal rows, the removed ones come first */
+
+    size_t removed = 0, kept = 0;
+    for (size_t i = 0; i < rows->count; i++) {
+        struct sql_difference row = rows->items[i];
+        if (i > 0 && rows->items[i - 1].digest != row.digest) {
+            removed = 0;
+        }
+
+        if (!row.is_new) {
+            removed++;
+        } else if (removed > 0) {
+            removed--;
+        } else {
+            rows->items[kept++] = row;
+        }
+    }
+    return kept;
+}
+
 /* Appends the rows that the set-up lacks, by their shown columns. Returns the digest of all differences. */
 static uint64_t add_differences(struct sql_player *player, const struct sql_shelf *shelf, struct sql_buffer *out) {
     struct sql_differences *rows = &player->play->fixture->differences;
     uint64_t sum = 0;
     sql_undo_compare(shelf, player->server.store, rows);
-    for (size_t i = 0; i < rows->count; i++, out->count = 0) {
+    for (size_t i = 0; i < rows->count; i++) {
         struct sql_difference *row = &rows->items[i];
         add_row(player->play, shelf->index->relation, row->key, row->value, out);
         for (size_t k = 0; k < out->count; k++) {
             row->digest = digest_add(digest_add(row->digest, (uint64_t)out->items[k]), 0);
         }
         sum += row->is_new ? row->digest : -row->digest;
+        out->count = 0; /* this loop uses `out` only as scratch space */
     }
-    sort(rows, rows->count, by_digest);
-    size_t removed = 0, kept = 0; /* a new row cancels an equal one that was removed */
-    for (size_t i = 0; i < rows->count; i++) {
-        struct sql_difference row = rows->items[i];
-        removed = i > 0 && rows->items[i - 1].digest == row.digest ? removed : 0;
-        if (row.is_new && removed == 0) {
-            rows->items[kept++] = row;
-        } else {
-            removed = row.is_new ? removed - 1 : removed + 1;
-        }
-    }
+
+    size_t kept = keep_new_rows(rows);
     sort(rows, kept, by_key);
     for (size_t i = 0; i < kept; i++) {
         add_row(player->play, shelf->index->relation, rows->items[i].key, rows->items[i].value, out);
@@ -137,19 +169,22 @@ static void take_table(struct sql_player *player, const struct sql_relation *rel
         const struct sql_column *column = &relation->columns.items[relation->shown.items[i]];
         sql_push(&play->arena, &final.rows.columns, ((struct sql_play_column){column->name, column->type}));
     }
+
     if (shelf != NULL && player->request->is_brief && shelf->table.committed_rows > LISTED_ROWS_MAX) {
         final.is_cut = true;
         final.size = (size_t)shelf->table.committed_rows;
         final.digest = add_differences(player, shelf, &values);
     } else if (shelf != NULL) {
         struct store *store = player->server.store;
-        for (int64_t key = INT64_MIN + 1, value; sql_audit_next(store, shelf->index->table, &key, &value); key++) {
+        int64_t value;
+        for (int64_t key = INT64_MIN + 1; sql_audit_next(store, shelf->index->table, &key, &value); key++) {
             add_row(play, relation, key, value, &values);
         }
         if (play->audit.length == 0 && (play->algorithm->flags & CC_NO_CERTIFICATE) == 0) {
             (void)sql_audit_indexes(play->schema, relation, &play->audit);
         }
     }
+
     take_values(play, &final.rows, &values);
     if (!final.is_cut) {
         final.size = final.rows.count;
@@ -163,15 +198,20 @@ static void take_witness(struct sql_player *player, const char *start) {
     struct sql_play *play = player->play;
     uint64_t listed = 0;
     for (const char *at = start; *at != '\0';) {
-        char *rest;
-        bool is_name = at[0] == 'T' && at[1] >= '1' && at[1] <= '9' && (at == start || at[-1] == ' ');
-        uint64_t serial = is_name ? strtoull(at + 1, &rest, 10) : 0;
+        bool starts_word = at == start || at[-1] == ' ';
+        bool is_name = at[0] == 'T' && at[1] >= '1' && at[1] <= '9';
+        char *rest = NULL;
+        uint64_t serial = 0;
+        if (starts_word && is_name) {
+            serial = strtoull(at + 1, &rest, 10);
+        }
         if (serial == 0 || serial > player->attempts.count) {
             size_t length = 1 + strcspn(at + 1, "T");
             text_add_bytes(&play->witness, at, length);
             at += length;
             continue;
         }
+
         int session = player->attempts.items[serial - 1].session;
         const char *name = play->script->sessions.items[session].name;
         text_add_bytes(&play->witness, name, strlen(name));
@@ -189,47 +229,72 @@ static void take_verdict(struct sql_player *player) {
     play->judged = certifier_counts(player->driver.world.certifier)->commits > 0;
     play->has_undone_reads = certifier_counts(player->driver.world.certifier)->undone_reads > 0;
     certify_close(&player->driver.world);
-    play->promise_broken = (result->promise_broken || (result->levels_broken > 0 && !result->promise_waived)) &&
-                           (play->algorithm->flags & CC_NO_CERTIFICATE) == 0;
+
+    bool is_certified = (play->algorithm->flags & CC_NO_CERTIFICATE) == 0;
+    bool breaks_level = result->levels_broken > 0 && !result->promise_waived;
+    play->promise_broken = is_certified && (result->promise_broken || breaks_level);
+
     for (unsigned flaw = 0; flaw < FLAW_COUNT; flaw++) {
-        play->flaws |= result->anomalies_by_name[flaw] > 0 ? 1u << flaw : 0;
+        if (result->anomalies_by_name[flaw] > 0) {
+            play->flaws |= 1u << flaw;
+        }
     }
     if (result->stale_updates > 0) { /* sql_anomaly.c tells the two apart by the statements */
         play->flaws |= 1u << FLAW_LOST_UPDATE;
     }
+
     play->serializable = result->anomalies == 0;
     play->waivers = result->waivers;
     play->differences = result->differences;
     take_witness(player, play->serializable ? "" : text_string(&result->witness));
 }
 
-/* The heading has the default level. Replaces it with the levels at which the statements used tables. */
-static void name_levels(struct sql_play *play) {
+static void add_levels(unsigned levels, struct text *out) {
+    const char *separator = "";
+    for (int level = 0; level < LEVEL_COUNT; level++) {
+        if ((levels & (1u << level)) != 0) {
+            text_add(out, "%s%s", separator, level_sql_names[level]);
+            separator = " and ";
+        }
+    }
+}
+
+static unsigned find_used_levels(const struct sql_play *play) {
     unsigned levels = 0;
     for (size_t i = 0; i < play->statements.count; i++) {
         const struct sql_play_statement *statement = &play->statements.items[i];
         const struct sql_program *program = statement->program;
-        if (program != NULL && statement->outcome != SQL_PLAY_SKIPPED &&
-            (program->loops.count > 0 || program->query->target != NULL)) {
+        if (program == NULL || statement->outcome == SQL_PLAY_SKIPPED) {
+            continue;
+        }
+        if (program->loops.count > 0 || program->query->target != NULL) {
             levels |= 1u << statement->level;
         }
     }
+    return levels;
+}
+
+/* The heading has the default level. Replaces it with the levels at which the statements used tables. */
+static void name_levels(struct sql_play *play) {
+    unsigned levels = find_used_levels(play);
     play->used_levels = levels;
     if (levels == 0 || levels == 1u << play->level) {
         return;
     }
+
     struct text heading = {0};
-    const char *old = text_string(&play->heading), *name = level_sql_names[play->level];
-    const char *at = play->algorithm->product != NULL ? strstr(old, name) : NULL, *separator = "";
-    text_add(&heading, "%.*s%s", (int)(at != NULL ? (size_t)(at - old) : strlen(old)), old,
-             at != NULL ? "" : ". This file runs at ");
-    for (int level = 0; level < LEVEL_COUNT; level++) {
-        if ((levels >> level & 1) != 0) {
-            text_add(&heading, "%s%s", separator, level_sql_names[level]);
-            separator = " and ";
-        }
+    const char *old = text_string(&play->heading);
+    const char *name = level_sql_names[play->level];
+    const char *at = play->algorithm->product != NULL ? strstr(old, name) : NULL;
+    if (at != NULL) {
+        text_add(&heading, "%.*s", (int)(at - old), old);
+        add_levels(levels, &heading);
+        text_add(&heading, "%s", at + strlen(name));
+    } else {
+        text_add(&heading, "%s. This file runs at ", old);
+        add_levels(levels, &heading);
     }
-    text_add(&heading, "%s", at != NULL ? at + strlen(name) : "");
+
     text_free(&play->heading);
     play->heading = heading;
 }
@@ -247,6 +312,7 @@ void sql_player_conclude(struct sql_player *player) {
         sql_session_free(&client->session); /* undoes the DDL of an open transaction */
         vector_free(&client->locks);
     }
+
     for (size_t i = 0; i < play->schema->relations.count && !player->mistake->found; i++) {
         take_table(player, play->schema->relations.items[i]);
     }

@@ -1,4 +1,6 @@
 /* sql_player_time.c - notes the waits of a play, and lets time pass for sleeps, timeouts and delayed deadlock searches. */
+#include <sys/param.h>
+
 #include "sim/sql/play/sql_player.h"
 
 static int64_t table_timeout_ns(const struct sql_client *client) {
@@ -24,6 +26,7 @@ static void note_waits(struct sql_player *player) {
             client->has_moved = false;
         }
     }
+
     for (struct txn *txn = player->driver.world.cc.waiting_first; txn != NULL; txn = txn->wait_next) {
         struct sql_client *client = sql_client_of(txn);
         if (client->has_moved && sql_player_note_wait(player, client)) {
@@ -37,7 +40,8 @@ static void note_waits(struct sql_player *player) {
 static bool has_deadlock(struct sql_player *player) {
     _Static_assert(SQL_SESSIONS_MAX <= 64, "a set of sessions is one word");
     struct world *world = &player->driver.world;
-    uint64_t blockers[SQL_SESSIONS_MAX] = {0}, left = 0;
+    uint64_t blockers[SQL_SESSIONS_MAX] = {0};
+    uint64_t left = 0;
     struct txn_list list = {0};
     for (struct txn *txn = world->cc.waiting_first; txn != NULL; txn = txn->wait_next) {
         int number = sql_client_of(txn)->session.number;
@@ -49,10 +53,14 @@ static bool has_deadlock(struct sql_player *player) {
         left |= UINT64_C(1) << number;
     }
     vector_free(&list);
-    for (uint64_t before = 0; before != left;) {
+
+    uint64_t before = 0;
+    while (before != left) {
         before = left;
         for (size_t i = 0; i < player->client_count; i++) {
-            left &= (blockers[i] & left) != 0 ? UINT64_MAX : ~(UINT64_C(1) << i);
+            if ((blockers[i] & left) == 0) {
+                left &= ~(UINT64_C(1) << i);
+            }
         }
     }
     return left != 0;
@@ -71,8 +79,12 @@ static bool can_expire(const struct sql_client *client) {
 static struct sql_client *first_expiring(const struct sql_player *player, int64_t until_ns) {
     struct sql_client *first = NULL;
     for (struct sql_client *client = player->clients; client < player->clients + player->client_count; client++) {
-        bool is_due = can_expire(client) && client->wakes_ns <= until_ns;
-        first = is_due && (first == NULL || client->wakes_ns < first->wakes_ns) ? client : first;
+        if (!can_expire(client) || client->wakes_ns > until_ns) {
+            continue;
+        }
+        if (first == NULL || client->wakes_ns < first->wakes_ns) {
+            first = client;
+        }
     }
     return first;
 }
@@ -80,7 +92,7 @@ static struct sql_client *first_expiring(const struct sql_player *player, int64_
 static void move_clock(struct sql_player *player, int64_t to_ns) {
     struct agenda *agenda = &player->driver.world.agenda;
     int64_t timer_ns = agenda_first_ns(agenda);
-    agenda->now_ns = timer_ns < to_ns ? timer_ns : to_ns; /* no timer may lie in the past */
+    agenda->now_ns = MIN(timer_ns, to_ns); /* no timer may lie in the past */
 }
 
 /* Lets time pass until the next timer. Returns false if none is left. */
@@ -88,6 +100,7 @@ static bool fire_timer(struct sql_player *player, int64_t until_ns) {
     struct sql_play *play = player->play;
     size_t events = play->events.count;
     sql_player_note(player, SQL_PLAY_TIMER, -1, SQL_PLAY_NONE);
+
     struct sql_client *expiring = first_expiring(player, until_ns);
     bool fired = driver_fire_timer(&player->driver, expiring != NULL ? expiring->wakes_ns : until_ns);
     if (!fired && expiring != NULL) {
@@ -95,6 +108,7 @@ static bool fire_timer(struct sql_player *player, int64_t until_ns) {
         sql_metadata_expire(&player->server.metadata, &expiring->session);
         fired = true;
     }
+
     if (fired && player->watcher.fires != NULL) {
         player->watcher.fires(player->watcher.context);
     }
@@ -102,6 +116,7 @@ static bool fire_timer(struct sql_player *player, int64_t until_ns) {
         driver_settle(&player->driver);
         note_waits(player);
     }
+
     if (play->events.count == events + 1 && sql_player_movable(player) == 0) { /* the timer changed nothing */
         play->events.count = events;
     }
@@ -117,11 +132,17 @@ static bool end_first_sleep(struct sql_player *player) {
     struct agenda *agenda = &player->driver.world.agenda;
     struct sql_client *first = NULL;
     for (struct sql_client *client = player->clients; client < player->clients + player->client_count; client++) {
-        first = client->sleeps && (first == NULL || client->wakes_ns < first->wakes_ns) ? client : first;
+        if (!client->sleeps) {
+            continue;
+        }
+        if (first == NULL || client->wakes_ns < first->wakes_ns) {
+            first = client;
+        }
     }
     if (first == NULL) {
         return false;
     }
+
     bool has_timer = agenda_first_ns(agenda) <= first->wakes_ns && player->driver.world.cc.waiting_first != NULL;
     if (has_timer || first_expiring(player, first->wakes_ns) != NULL) {
         (void)fire_timer(player, first->wakes_ns);
@@ -139,9 +160,14 @@ void sql_player_settle(struct sql_player *player) {
     while (player->pausing == NULL) {
         driver_settle(&player->driver);
         note_waits(player);
+
         int64_t until_ns = end_of_patience_ns(player);
-        while (searches_late && !driver_has_next(&player->driver) && has_deadlock(player) &&
-               fire_timer(player, until_ns)) {}
+        while (searches_late && !driver_has_next(&player->driver) && has_deadlock(player)) {
+            if (!fire_timer(player, until_ns)) {
+                break;
+            }
+        }
+
         if (!end_first_sleep(player)) {
             return;
         }
@@ -156,8 +182,12 @@ static bool gives_up_table(const struct sql_player *player, const struct sql_cli
 
 bool sql_player_let_time_pass(struct sql_player *player, const struct sql_client *client) {
     int64_t until_ns = end_of_patience_ns(player);
-    while ((client == NULL || sql_client_waits(client) || gives_up_table(player, client)) && !player->mistake->found &&
-           sql_player_movable(player) == 0) {
+    while (!player->mistake->found && sql_player_movable(player) == 0) {
+        bool needs_timer = client == NULL || sql_client_waits(client) || gives_up_table(player, client);
+        if (!needs_timer) {
+            break;
+        }
+
         size_t events = player->play->events.count;
         bool fired = fire_timer(player, until_ns);
         if (player->play->events.count > events) {
@@ -176,9 +206,11 @@ bool sql_player_let_time_pass(struct sql_player *player, const struct sql_client
 
 bool sql_player_times_out(const struct sql_player *player, const struct sql_client *client) {
     bool is_table = gives_up_table(player, client);
-    if (!is_table && !(sql_client_waits(client) && sql_player_has_timeout(player, client))) {
+    bool has_lock_timeout = sql_client_waits(client) && sql_player_has_timeout(player, client);
+    if (!is_table && !has_lock_timeout) {
         return false;
     }
+
     int64_t timeout_ns = is_table ? client->session.mysql_locks.timeout_ns : client->timeout_ns;
     bool waits_on = player->request->is_patient && timeout_ns >= INT64_C(1000000000);
     player->play->was_patient |= waits_on && !player->is_paced;

@@ -25,7 +25,7 @@ static void draw(void *state, const struct draw *draw, void *arguments) {
     (void)draw;
     struct sql_player *player = player_of(state);
     struct sql_attempt attempt = {.session = player->beginning->session.number};
-    vector_push(&attempt.spans, ((struct sql_stretch){0, player->beginning->current}));
+    vector_push(&attempt.spans, ((struct sql_stretch){.first = 0, .statement = player->beginning->current}));
     vector_push(&player->attempts, attempt);
     *(struct sql_client **)arguments = player->beginning;
 }
@@ -33,7 +33,7 @@ static void draw(void *state, const struct draw *draw, void *arguments) {
 void sql_player_note_span(struct sql_player *player, const struct sql_client *client) {
     if (client->actor != NULL) {
         const struct txn *txn = &client->actor->txn;
-        struct sql_stretch span = {txn->statement + 1, client->current};
+        struct sql_stretch span = {.first = txn->statement + 1, .statement = client->current};
         vector_push(&player->attempts.items[attempt_serial(txn->id) - 1].spans, span);
     }
 }
@@ -74,8 +74,10 @@ static const struct workload_ops workload = {
 static int64_t own_timeout_ns(const struct sql_client *client) {
     const struct sql_settings *settings = &client->session.settings;
     bool is_shorter = settings->lock_timeout_ns < 0 || settings->statement_timeout_ns < settings->lock_timeout_ns;
-    return settings->statement_timeout_ns > 0 && is_shorter ? settings->statement_timeout_ns
-                                                            : settings->lock_timeout_ns;
+    if (settings->statement_timeout_ns > 0 && is_shorter) {
+        return settings->statement_timeout_ns;
+    }
+    return settings->lock_timeout_ns;
 }
 
 void sql_client_use_timeout(struct sql_client *client) {
@@ -85,8 +87,9 @@ void sql_client_use_timeout(struct sql_client *client) {
 
 /* SQLite's busy_timeout does not count: a script sets it so that a statement waits instead of failing at once. */
 bool sql_player_has_timeout(const struct sql_player *player, const struct sql_client *client) {
-    return own_timeout_ns(client) >= 0 && own_timeout_ns(client) <= SQL_SHORT_TIMEOUT_NS &&
-           !player->driver.world.engine.polls && spec_has_lock_timeout(player->request->algorithm);
+    int64_t timeout_ns = own_timeout_ns(client);
+    bool is_short = timeout_ns >= 0 && timeout_ns <= SQL_SHORT_TIMEOUT_NS;
+    return is_short && !player->driver.world.engine.polls && spec_has_lock_timeout(player->request->algorithm);
 }
 
 /* Parsing the options takes as long as a short play, so the fixture keeps them. By default, PostgreSQL searches for a
@@ -99,11 +102,13 @@ static void choose_options(struct sql_player *player, struct sql_fixture *fixtur
     if (table != NULL && player->request->options != NULL) {
         memcpy(options, player->request->options, table->size);
     }
+
     const struct option *detect = fixture->script->values.dialect == SQL_POSTGRES ? option_find(table, "detect") : NULL;
     if (detect != NULL && option_is(table, options, "detect", detect->fallback)) {
         bool good = option_parse(detect, "wait", options, &(struct text){0});
         CHECK(good);
     }
+
     sql_host_take_modes(algorithm, options, fixture->script, player->mistake);
     driver_add_heading(cc_variant(algorithm, options), options, &fixture->heading);
 }
@@ -126,7 +131,11 @@ static void open_clients(struct sql_player *player) {
     for (size_t i = 0; i < player->client_count; i++) {
         struct sql_client *client = &player->clients[i];
         sql_session_init(&client->session, &player->server, (int)i);
-        client->current = client->latest = client->next = client->wait = client->cause = SQL_PLAY_NONE;
+        client->current = SQL_PLAY_NONE;
+        client->latest = SQL_PLAY_NONE;
+        client->next = SQL_PLAY_NONE;
+        client->wait = SQL_PLAY_NONE;
+        client->cause = SQL_PLAY_NONE;
     }
 }
 
@@ -139,6 +148,7 @@ void sql_player_open(struct sql_player *player) {
     }
     player->options = play->fixture->spec.algorithm_options;
     text_add_bytes(&play->heading, play->fixture->heading.bytes, play->fixture->heading.length);
+
     player->server = sql_host_server(play->script, play->schema, player->mistake, play->algorithm, player->options);
     player->server.metadata = (struct sql_metadata){.on_deadlock = sql_player_on_metadata_deadlock, .host = player};
     play->algorithm = cc_variant(play->algorithm, player->options);
@@ -146,6 +156,7 @@ void sql_player_open(struct sql_player *player) {
     player->ops.variant = NULL;
     play->level = (int)player->server.level;
     play->product = product_name(play->algorithm, player->options);
+
     run->algorithm = &player->ops;
     run->workload = &workload;
     run->workload_options = &player;
@@ -155,6 +166,7 @@ void sql_player_open(struct sql_player *player) {
     world->waits.on_lost_wake = on_lost_wake;
     world->harness.deadlock = sql_player_on_deadlock;
     world->harness.cause = sql_player_on_cause;
+
     if ((play->algorithm->flags & CC_NEEDS_FOOTPRINT) != 0) {
         sql_refuse(player->mistake, (struct sql_place){1, 1},
                    "%s cannot run SQL: it must know all rows of a transaction in advance", play->algorithm->name);
@@ -162,6 +174,7 @@ void sql_player_open(struct sql_player *player) {
     if (world->cc.keeps_programs) {
         sql_refuse(player->mistake, (struct sql_place){1, 1}, "ccsim cannot roll SQL back partially after a deadlock");
     }
+
     if (sql_is_innodb(play->script->values.dialect) && !player->request->purges) {
         snapshot_open(&world->cc, &player->keeper);
     }

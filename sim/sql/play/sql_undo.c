@@ -45,7 +45,10 @@ static void restore(const struct store *store, struct key_order *order, int64_t 
         }
         return;
     }
-    node = node != NULL ? node : key_order_insert(order, key);
+
+    if (node == NULL) {
+        node = key_order_insert(order, key);
+    }
     struct record *record = key_node_record(node);
     *note.version = (struct version){.value = note.value, .word = version_word(STORE_STAMP_LOADER, 0, false)};
     memset(version_tail(note.version), 0, store->version_tail);
@@ -54,6 +57,7 @@ static void restore(const struct store *store, struct key_order *order, int64_t 
     if (store->is_heap) {
         *store_places(store, record) = 1;
     }
+
     node->pins = 0;
     node->is_reported = false;
     key_order_show(order, node);
@@ -64,10 +68,14 @@ void sql_undo_lend(struct sql_undo *undo, struct store *store) {
         const struct table *kept = &shelf->table;
         struct table *table = store_add_table(store, kept->name, 0, 0, 0, true);
         CHECK(table->index == kept->index && table->stride == kept->stride && table->reach == kept->reach);
-        for (struct key_node *noted; (noted = key_order_from(shelf->notes, INT64_MIN)) != NULL;) {
+
+        struct key_node *noted = key_order_from(shelf->notes, INT64_MIN);
+        while (noted != NULL) {
             restore(store, kept->sparse, noted->key, *(struct sql_note *)key_node_record(noted));
             key_order_remove(shelf->notes, noted);
+            noted = key_order_from(shelf->notes, INT64_MIN);
         }
+
         key_order_free(table->sparse);
         table->sparse = kept->sparse;
         table->owner = kept->owner != NULL ? shelf->index->relation->indexes.items[0]->table : NULL;
@@ -99,23 +107,28 @@ const struct sql_shelf *sql_undo_shelf(const struct sql_undo *undo, const struct
 }
 
 void sql_undo_compare(const struct sql_shelf *shelf, struct store *store, struct sql_differences *out) {
-    struct table *lent = &store->tables[shelf->table.index], *current = shelf->index->table;
+    struct table *lent = &store->tables[shelf->table.index];
+    struct table *current = shelf->index->table;
     int64_t value = 0;
     out->count = 0;
+
     for (struct key_node *noted = key_order_from(shelf->notes, INT64_MIN); noted != NULL; noted = noted->links.next) {
         const struct sql_note *note = key_node_record(noted);
         struct key_node *node = key_order_find(lent->sparse, noted->key);
         bool exists = node != NULL && store_committed_value(lent, key_node_record(node), node->key, &value);
         bool is_same = exists && note->version != NULL && value == note->value;
         if (note->version != NULL && !is_same) {
-            vector_push(out, ((struct sql_difference){noted->key, note->value, false, 0}));
+            vector_push(out, ((struct sql_difference){.key = noted->key, .value = note->value, .is_new = false}));
         }
         if (exists && !is_same) {
-            vector_push(out, ((struct sql_difference){noted->key, value, true, 0}));
+            vector_push(out, ((struct sql_difference){.key = noted->key, .value = value, .is_new = true}));
         }
     }
+
     /* InnoDB's TRUNCATE deletes the rows, and goes on with a new table. */
-    for (int64_t key = INT64_MIN + 1; current != lent && sql_audit_next(store, current, &key, &value); key++) {
-        vector_push(out, ((struct sql_difference){key, value, true, 0}));
+    if (current != lent) {
+        for (int64_t key = INT64_MIN + 1; sql_audit_next(store, current, &key, &value); key++) {
+            vector_push(out, ((struct sql_difference){.key = key, .value = value, .is_new = true}));
+        }
     }
 }
