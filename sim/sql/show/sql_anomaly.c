@@ -13,14 +13,21 @@
 /* The statement that the event ends, if it is a query of a session in the cycle and has succeeded. Otherwise NULL. */
 static const struct sql_play_statement *ended_by(const struct sql_play *play, size_t number) {
     const struct sql_play_event *event = &play->events.items[number];
-    for (size_t i = 0; i < play->cycle.count && (event->kind == SQL_PLAY_DONE || event->kind == SQL_PLAY_RESUMED);
-         i++) {
+    if (event->kind != SQL_PLAY_DONE && event->kind != SQL_PLAY_RESUMED) {
+        return NULL;
+    }
+
+    for (size_t i = 0; i < play->cycle.count; i++) {
         const struct sql_play_statement *statement = sql_words_statement(play, event->statement);
         if (event->session == play->cycle.items[i] && statement->outcome == SQL_PLAY_OK && statement->program != NULL) {
             return statement;
         }
     }
     return NULL;
+}
+
+static bool is_plain_insert(const struct sql_query *query) {
+    return query->verb == SQL_INSERT && query->conflict == SQL_CONFLICT_FAILS;
 }
 
 /* Whether `later` may discard a value that `earlier` has written. */
@@ -32,9 +39,9 @@ static bool overwrites(const struct sql_query *later, const struct sql_query *ea
         return false;
     }
     if (later->assignments.count == 0 || earlier->assignments.count == 0) { /* a change of whole rows */
-        return (later->verb != SQL_INSERT || later->conflict != SQL_CONFLICT_FAILS) &&
-               (earlier->verb != SQL_INSERT || earlier->conflict != SQL_CONFLICT_FAILS);
+        return !is_plain_insert(later) && !is_plain_insert(earlier);
     }
+
     for (size_t i = 0; i < later->assignments.count; i++) {
         const struct sql_assignment *own = &later->assignments.items[i];
         for (size_t k = 0; k < earlier->assignments.count; k++) {
@@ -50,7 +57,11 @@ static bool overwrites(const struct sql_query *later, const struct sql_query *ea
 static bool loses_update(const struct sql_play *play) {
     for (size_t i = 0; i < play->events.count; i++) {
         const struct sql_play_statement *later = ended_by(play, i);
-        for (size_t k = 0; later != NULL && k < i; k++) {
+        if (later == NULL) {
+            continue;
+        }
+
+        for (size_t k = 0; k < i; k++) {
             const struct sql_play_statement *earlier = ended_by(play, k);
             if (earlier != NULL && earlier->statement->session != later->statement->session &&
                 overwrites(later->program->query, earlier->program->query)) {
@@ -61,20 +72,31 @@ static bool loses_update(const struct sql_play *play) {
     return false;
 }
 
+static bool differ_only_in_values(const struct sql_play_rows *first, const struct sql_play_rows *second) {
+    if (first->count != second->count || first->columns.count != second->columns.count) {
+        return false;
+    }
+    size_t size = second->count * second->columns.count * sizeof *second->values;
+    return memcmp(first->values, second->values, size) != 0;
+}
+
 /* Whether a transaction repeats a query without a change in between, and gets as many rows with other values. */
 static bool rereads(const struct sql_play *play) {
     for (size_t i = 0; i < play->events.count; i++) {
         const struct sql_play_statement *second = ended_by(play, i);
-        if (second == NULL || second->has_count || second->rows.count == 0 || second->program->loops.count == 0) {
+        bool is_read = second != NULL && !second->has_count && second->program->loops.count > 0;
+        if (!is_read || second->rows.count == 0) {
             continue;
         }
-        size_t size = second->rows.count * second->rows.columns.count * sizeof *second->rows.values;
-        for (uint32_t k = play->events.items[i].statement;
-             (k = sql_words_before(play, k)) != SQL_PLAY_NONE && !sql_words_statement(play, k)->has_count;) {
+
+        uint32_t number = play->events.items[i].statement;
+        for (uint32_t k = sql_words_before(play, number); k != SQL_PLAY_NONE; k = sql_words_before(play, k)) {
             const struct sql_play_statement *first = sql_words_statement(play, k);
-            if (strcmp(first->statement->text, second->statement->text) == 0 &&
-                first->rows.count == second->rows.count && first->rows.columns.count == second->rows.columns.count &&
-                memcmp(first->rows.values, second->rows.values, size) != 0) {
+            if (first->has_count) {
+                break;
+            }
+            bool is_same_query = strcmp(first->statement->text, second->statement->text) == 0;
+            if (is_same_query && differ_only_in_values(&first->rows, &second->rows)) {
                 return true;
             }
         }
@@ -95,11 +117,17 @@ const char *sql_anomaly_name(const struct sql_play *play) {
                                            FLAW_G1B,         FLAW_G1C,     FLAW_G_SINGLE,   FLAW_G2_ITEM, FLAW_G2};
     for (size_t i = 0; i < sizeof best_known / sizeof best_known[0]; i++) {
         enum flaw flaw = best_known[i];
-        if ((play->flaws >> flaw & 1) != 0) {
-            return flaw == FLAW_LOST_UPDATE && !loses_update(play) ? "update after a stale read"
-                   : flaw == FLAW_G_SINGLE && rereads(play)        ? "non-repeatable read"
-                                                                   : flaw_texts[flaw].title;
+        if ((play->flaws & (1u << flaw)) == 0) {
+            continue;
         }
+
+        if (flaw == FLAW_LOST_UPDATE && !loses_update(play)) {
+            return "update after a stale read";
+        }
+        if (flaw == FLAW_G_SINGLE && rereads(play)) {
+            return "non-repeatable read";
+        }
+        return flaw_texts[flaw].title;
     }
     return NULL;
 }
@@ -109,7 +137,11 @@ const char *sql_anomaly_name(const struct sql_play *play) {
 static bool has_separate_columns(const struct sql_play *play) {
     for (size_t i = 0; i < play->events.count; i++) {
         const struct sql_play_statement *update = ended_by(play, i);
-        for (size_t k = 0; update != NULL && k < play->events.count; k++) {
+        if (update == NULL) {
+            continue;
+        }
+
+        for (size_t k = 0; k < play->events.count; k++) {
             const struct sql_play_statement *other = ended_by(play, k);
             if (other != NULL && other->statement->session != update->statement->session &&
                 sql_assigned_is_separate(other->program, update->program->query)) {
@@ -122,7 +154,11 @@ static bool has_separate_columns(const struct sql_play *play) {
 
 /* Whether a sorted or joined search of PostgreSQL has waited. It then counts as a read of two versions of the row. */
 static bool has_double_read(const struct sql_play *play) {
-    for (size_t i = 0; i < play->statements.count && play->script->values.dialect == SQL_POSTGRES; i++) {
+    if (play->script->values.dialect != SQL_POSTGRES) {
+        return false;
+    }
+
+    for (size_t i = 0; i < play->statements.count; i++) {
         const struct sql_play_statement *record = &play->statements.items[i];
         if (!record->waited || record->program == NULL || record->level > LEVEL_RC) {
             continue;

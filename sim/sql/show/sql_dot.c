@@ -8,14 +8,21 @@
 static void add_edge(const struct sql_play *play, const struct sql_play_wait *wait, int to, bool is_deadlock,
                      struct text *out) {
     SCOPED_TEXT(label);
-    text_add(&label, "%sstep %" PRIu32, is_deadlock ? "deadlock, " : "", wait->statement + 1);
+    if (is_deadlock) {
+        text_add(&label, "deadlock, ");
+    }
+    text_add(&label, "step %" PRIu32, wait->statement + 1);
     if (wait->has_target || wait->lock.mode != NULL) {
         text_add(&label, ": ");
         sql_words_add_target(play, &wait->lock.target, wait->lock.gap, &label);
     }
+
     text_add(out, "  s%d -> s%d [label=", wait->session, to);
     encoding_add_label(text_string(&label), out);
-    text_add(out, "%s];\n", is_deadlock ? ", style=bold" : "");
+    if (is_deadlock) {
+        text_add(out, ", style=bold");
+    }
+    text_add(out, "];\n");
 }
 
 void sql_show_dot(const struct sql_play *play, struct text *out) {
@@ -25,17 +32,19 @@ void sql_show_dot(const struct sql_play *play, struct text *out) {
         encoding_add_label(sql_words_session(play, (int)i), out);
         text_add(out, "];\n");
     }
+
     for (size_t i = 0; i < play->events.count; i++) {
         const struct sql_play_event *event = &play->events.items[i];
         if (event->kind == SQL_PLAY_WAITS) {
             const struct sql_play_wait *wait = &play->waits.items[event->first];
             for (size_t k = 0; k < wait->blockers.count; k++) {
-                add_edge(play, wait, wait->blockers.items[k].session, false, out);
+                add_edge(play, wait, wait->blockers.items[k].session, /*is_deadlock=*/false, out);
             }
-        }
-        for (uint32_t k = 0; event->kind == SQL_PLAY_DEADLOCK && k < event->count; k++) {
+        } else if (event->kind == SQL_PLAY_DEADLOCK) {
             const struct sql_play_wait *cycle = &play->waits.items[event->first];
-            add_edge(play, &cycle[k], cycle[(k + 1) % event->count].session, true, out);
+            for (uint32_t k = 0; k < event->count; k++) {
+                add_edge(play, &cycle[k], cycle[(k + 1) % event->count].session, /*is_deadlock=*/true, out);
+            }
         }
     }
     text_add(out, "}\n");

@@ -19,11 +19,11 @@ struct export {
 };
 
 static void add_sql(const struct export *export, const struct sql_statement *statement) {
+    bool reads_row_count = export->play->script->row_count != SIZE_MAX && statement->contains.row_count;
     if (strchr(statement->text, '}') != NULL) {
         sql_refuse(export->mistake, statement->place,
                    "a spec cannot contain the character }. Write another value, such as NULL");
-    } else if (sql_command_is_client(statement->command) || statement->stores.count > 0 ||
-               (export->play->script->row_count != SIZE_MAX && statement->contains.row_count)) {
+    } else if (sql_command_is_client(statement->command) || statement->stores.count > 0 || reads_row_count) {
         sql_refuse(export->mistake, statement->place,
                    "a spec has no variables, and no commands such as \\if or \\gset");
     } else if (statement->is_copy) {
@@ -36,7 +36,10 @@ static void add_sql(const struct export *export, const struct sql_statement *sta
 static void add_name(const char *name, uint32_t step, struct text *out) {
     text_add(out, "\"");
     for (const char *at = name; *at != '\0'; at++) {
-        text_add(out, "%c%s", *at, *at == '"' ? "\"" : "");
+        if (*at == '"') { /* a quote inside the name is doubled */
+            text_add(out, "\"");
+        }
+        text_add(out, "%c", *at);
     }
     if (step > 0) {
         text_add(out, "_%" PRIu32, step);
@@ -78,16 +81,26 @@ static void add_setup(const struct export *export) {
         }
     }
     text_add(export->out, "}\n");
-    for (size_t i = 0; i < play->schema->relations.count; i++) {
+}
+
+static void add_teardown(const struct export *export) {
+    const struct sql_play *play = export->play;
+    size_t count = play->schema->relations.count;
+    if (count == 0) {
+        return;
+    }
+
+    text_add(export->out, "\nteardown { DROP TABLE IF EXISTS ");
+    for (size_t i = 0; i < count; i++) {
         const struct sql_relation *relation = play->schema->relations.items[i];
-        text_add(export->out, i == 0 ? "\nteardown { DROP TABLE IF EXISTS " : ", ");
+        text_add(export->out, "%s", text_separator(i, count, ", "));
         if (relation->schema != NULL) {
             add_table_name(export, relation->schema);
             text_add(export->out, ".");
         }
         add_table_name(export, relation->name);
-        text_add(export->out, "%s", i + 1 == play->schema->relations.count ? " CASCADE; }\n" : "");
     }
+    text_add(export->out, " CASCADE; }\n");
 }
 
 static void add_session(const struct export *export, int session, bool has_deadlock) {
@@ -95,8 +108,12 @@ static void add_session(const struct export *export, int session, bool has_deadl
     struct text *out = export->out;
     text_add(out, "\nsession ");
     add_session_name(export, session, 0);
-    text_add(out, "\nsetup\n{\n  SET default_transaction_isolation = '%s';%s\n  %s\n}\n", level_sql_names[play->level],
-             has_deadlock ? " SET deadlock_timeout = '1ms';" : "", plan_settings);
+    text_add(out, "\nsetup\n{\n  SET default_transaction_isolation = '%s';", level_sql_names[play->level]);
+    if (has_deadlock) {
+        text_add(out, " SET deadlock_timeout = '1ms';");
+    }
+    text_add(out, "\n  %s\n}\n", plan_settings);
+
     for (uint32_t i = 0; i < play->statements.count; i++) {
         const struct sql_play_statement *statement = sql_words_statement(play, i);
         if (statement->statement->session != session) {
@@ -107,13 +124,16 @@ static void add_session(const struct export *export, int session, bool has_deadl
                        "this statement still waits at the end, so the tester would hang. End the transaction that "
                        "blocks it");
         }
+
         text_add(out, "step ");
         add_step_name(export, i);
         text_add(out, " { ");
         add_sql(export, statement->statement);
         text_add(out, " }\n");
     }
-    text_add(out, "%s", play->is_open[session] ? "teardown { ROLLBACK; }\n" : "");
+    if (play->is_open[session]) {
+        text_add(out, "teardown { ROLLBACK; }\n");
+    }
 }
 
 bool sql_show_export(const struct sql_play *play, struct text *out, struct sql_mistake *mistake) {
@@ -123,22 +143,29 @@ bool sql_show_export(const struct sql_play *play, struct text *out, struct sql_m
         sql_refuse(mistake, play->script->paces.items[0].place,
                    "a spec cannot follow `-- pace:`, because the tester sends whole statements");
     }
+
     for (size_t i = 0; i < play->events.count; i++) {
-        has_deadlock = has_deadlock || play->events.items[i].kind == SQL_PLAY_DEADLOCK;
+        has_deadlock |= play->events.items[i].kind == SQL_PLAY_DEADLOCK;
     }
-    text_add(out, "# Run it on a scratch database: isolationtester 'dbname=scratch' < FILE\n%s\n",
-             has_deadlock ? "# Only a superuser may set deadlock_timeout. It makes the session that closes a cycle the "
-                            "victim.\n"
-                          : "");
+    text_add(out, "# Run it on a scratch database: isolationtester 'dbname=scratch' < FILE\n");
+    if (has_deadlock) {
+        text_add(out,
+                 "# Only a superuser may set deadlock_timeout. It makes the session that closes a cycle the victim.\n");
+    }
+    text_add(out, "\n");
+
     add_setup(&export);
+    add_teardown(&export);
     for (size_t i = 0; i < play->script->sessions.count; i++) {
         add_session(&export, (int)i, has_deadlock);
     }
+
     bool *has_begun = mem_new(play->statements.count + 1, sizeof *has_begun);
     text_add(out, "\npermutation");
     for (size_t i = 0; i < play->events.count; i++) {
         const struct sql_play_event *event = &play->events.items[i];
-        if ((event->kind == SQL_PLAY_DONE || event->kind == SQL_PLAY_WAITS) && !has_begun[event->statement]) {
+        bool runs = event->kind == SQL_PLAY_DONE || event->kind == SQL_PLAY_WAITS;
+        if (runs && !has_begun[event->statement]) {
             has_begun[event->statement] = true;
             text_add(out, " ");
             add_step_name(&export, event->statement);

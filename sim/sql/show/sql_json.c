@@ -30,13 +30,13 @@ static json_t *value_json(const struct sql_values *values, int64_t value, enum s
     if (sql_is_integer(value)) {
         return kind == SQL_BOOLEAN ? json_boolean(value != 0) : json_integer(value);
     }
+
     SCOPED_TEXT(words);
     int64_t whole;
     sql_value_add(values, value, kind, &words);
     bool is_whole = sql_kind_of(values, value) == SQL_DECIMAL && strchr(text_string(&words), '.') == NULL &&
                     text_parse_integer(text_string(&words), &whole);
-    json_t *json = is_whole ? json_integer(whole) : sql_show_string(text_string(&words));
-    return json;
+    return is_whole ? json_integer(whole) : sql_show_string(text_string(&words));
 }
 
 static json_t *rows_json(const struct sql_play *play, const struct sql_play_rows *rows) {
@@ -58,9 +58,23 @@ static json_t *locks_json(const struct sql_play *play, const struct sql_play_mom
         const struct sql_play_lock *lock = &play->locks.items[moment->first + i];
         struct text target = {0};
         sql_words_add_target(play, &lock->target, lock->gap, &target);
-        json_array_append_new(list, json_pack("{so so so sb sb so}", "session", session_json(play, lock->session), "on",
-                                              take(&target), "mode", string_or_null(lock->mode), "gap", lock->gap,
-                                              "waits", lock->waits, "step", number_or_null(lock->statement)));
+
+        json_t *object = json_object();
+        json_object_set_new(object, "session", session_json(play, lock->session));
+        json_object_set_new(object, "on", take(&target));
+        json_object_set_new(object, "mode", string_or_null(lock->mode));
+        json_object_set_new(object, "gap", json_boolean(lock->gap));
+        json_object_set_new(object, "waits", json_boolean(lock->waits));
+        json_object_set_new(object, "step", number_or_null(lock->statement));
+        json_array_append_new(list, object);
+    }
+    return list;
+}
+
+static json_t *columns_json(const struct sql_play_rows *rows) {
+    json_t *list = json_array();
+    for (size_t i = 0; i < rows->columns.count; i++) {
+        json_array_append_new(list, sql_show_string(rows->columns.items[i].name));
     }
     return list;
 }
@@ -72,23 +86,29 @@ static json_t *step_json(const struct sql_play *play, uint32_t number) {
                                            [SQL_PLAY_HANGS] = "waits",
                                            [SQL_PLAY_SKIPPED] = "skipped"};
     const struct sql_play_statement *step = sql_words_statement(play, number);
-    bool has_rows = step->outcome == SQL_PLAY_OK && step->rows.columns.count > 0;
     struct text plan = {0}, why = {0};
     sql_notes_add_plan(play, step, &plan);
     if (step->outcome == SQL_PLAY_FAILED) {
         sql_why_add_failure(play, number, &why);
     }
-    json_t *columns = has_rows ? json_array() : json_null();
-    for (size_t i = 0; has_rows && i < step->rows.columns.count; i++) {
-        json_array_append_new(columns, sql_show_string(step->rows.columns.items[i].name));
-    }
-    json_t *object = json_pack(
-        "{so so sI ss so so so sb so so so so so}", "session", session_json(play, step->statement->session), "sql",
-        sql_show_string(step->statement->text), "line", (json_int_t)step->statement->place.line, "outcome",
-        outcomes[step->outcome], "code", string_or_null(step->code), "message", string_or_null(step->message), "why",
-        take(&why), "waited", step->waited, "resumed_after", number_or_null(step->resumed_after), "count",
-        step->has_count && step->outcome == SQL_PLAY_OK ? json_integer(step->count) : json_null(), "columns", columns,
-        "rows", has_rows ? rows_json(play, &step->rows) : json_null(), "plan", take(&plan));
+
+    json_t *object = json_object();
+    json_object_set_new(object, "session", session_json(play, step->statement->session));
+    json_object_set_new(object, "sql", sql_show_string(step->statement->text));
+    json_object_set_new(object, "line", json_integer(step->statement->place.line));
+    json_object_set_new(object, "outcome", json_string(outcomes[step->outcome]));
+    json_object_set_new(object, "code", string_or_null(step->code));
+    json_object_set_new(object, "message", string_or_null(step->message));
+    json_object_set_new(object, "why", take(&why));
+    json_object_set_new(object, "waited", json_boolean(step->waited));
+    json_object_set_new(object, "resumed_after", number_or_null(step->resumed_after));
+
+    bool has_count = step->outcome == SQL_PLAY_OK && step->has_count;
+    bool has_rows = step->outcome == SQL_PLAY_OK && step->rows.columns.count > 0;
+    json_object_set_new(object, "count", has_count ? json_integer(step->count) : json_null());
+    json_object_set_new(object, "columns", has_rows ? columns_json(&step->rows) : json_null());
+    json_object_set_new(object, "rows", has_rows ? rows_json(play, &step->rows) : json_null());
+    json_object_set_new(object, "plan", take(&plan));
     if (play->moments != NULL) {
         json_object_set_new(object, "locks", locks_json(play, &play->moments[step->step]));
     }
@@ -102,8 +122,12 @@ static json_t *event_json(const struct sql_play *play, const struct sql_play_eve
         [SQL_PLAY_KILLED] = "killed",     [SQL_PLAY_BROKEN] = "broken",     [SQL_PLAY_PAUSES] = "pauses"};
     struct text words = {0};
     sql_why_add_event(play, event, &words);
-    json_t *object = json_pack("{ss so so so}", "kind", kinds[event->kind], "step", number_or_null(event->statement),
-                               "session", session_json(play, event->session), "sentence", take(&words));
+    json_t *object = json_object();
+    json_object_set_new(object, "kind", json_string(kinds[event->kind]));
+    json_object_set_new(object, "step", number_or_null(event->statement));
+    json_object_set_new(object, "session", session_json(play, event->session));
+    json_object_set_new(object, "sentence", take(&words));
+
     if (event->kind == SQL_PLAY_WAITS) {
         const struct sql_play_wait *wait = &play->waits.items[event->first];
         json_t *blockers = json_array();
@@ -139,32 +163,48 @@ json_t *sql_show_final(const struct sql_play *play) {
 }
 
 json_t *sql_show_json(const struct sql_play *play) {
-    json_t *steps = json_array(), *events = json_array(), *broken = json_array(), *anomalies = json_array();
+    json_t *steps = json_array();
     for (uint32_t i = 0; i < play->statements.count; i++) {
         json_array_append_new(steps, step_json(play, i));
     }
+
+    json_t *events = json_array();
     for (size_t i = 0; i < play->events.count; i++) {
         json_array_append_new(events, event_json(play, &play->events.items[i]));
     }
+
+    json_t *broken = json_array();
     for (size_t i = 0; i < play->script->invariants.count; i++) {
         if (sql_words_breaker(play, i) != SQL_PLAY_NONE) {
             json_array_append_new(broken, sql_show_string(play->script->invariants.items[i].name));
         }
     }
+
+    json_t *anomalies = json_array();
     unsigned flaws = sql_anomaly_flaws(play);
     for (size_t i = 0; i < FLAW_COUNT; i++) {
         if ((flaws >> i & 1) != 0) {
             json_array_append_new(anomalies, json_string(flaw_texts[i].name));
         }
     }
+
     struct text note = {0};
     if (play->server == NULL) {
         sql_notes_add_unmeasured(play, &note);
     }
-    return json_pack("{ss so ss so so so so so so so}", "algorithm", play->algorithm->name, "product",
-                     string_or_null(play->product), "level", level_sql_names[play->level], "steps", steps, "events",
-                     events, "final", sql_show_final(play), "broken", broken, "note", take(&note), "anomalies",
-                     anomalies, "serializable", play->judged ? json_boolean(play->serializable) : json_null());
+
+    json_t *object = json_object();
+    json_object_set_new(object, "algorithm", json_string(play->algorithm->name));
+    json_object_set_new(object, "product", string_or_null(play->product));
+    json_object_set_new(object, "level", json_string(level_sql_names[play->level]));
+    json_object_set_new(object, "steps", steps);
+    json_object_set_new(object, "events", events);
+    json_object_set_new(object, "final", sql_show_final(play));
+    json_object_set_new(object, "broken", broken);
+    json_object_set_new(object, "note", take(&note));
+    json_object_set_new(object, "anomalies", anomalies);
+    json_object_set_new(object, "serializable", play->judged ? json_boolean(play->serializable) : json_null());
+    return object;
 }
 
 void sql_show_json_remarks(const struct sql_play *play, const struct sql_remarks *remarks, json_t *object) {
@@ -179,6 +219,7 @@ void sql_show_json_remarks(const struct sql_play *play, const struct sql_remarks
             json_array_append_new(differences, json_pack("{so so}", "step", number_or_null(step), "predicted", words));
         }
     }
+
     json_object_set_new(object, "note", string_or_null(remarks->note));
     json_object_set_new(object, "server", sql_show_string(play->server));
     json_object_set_new(object, "differences", differences);

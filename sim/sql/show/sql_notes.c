@@ -26,40 +26,48 @@ bool sql_notes_plan_matters(const struct sql_play *play, const struct sql_play_s
     if (program == NULL) {
         return false;
     }
-    bool locks = statement->waited || program->query->verb != SQL_SELECT ||
-                 (play->product != NULL && statement->level == LEVEL_SER);
+
+    bool is_serializable = play->product != NULL && statement->level == LEVEL_SER;
+    bool locks = statement->waited || program->query->verb != SQL_SELECT || is_serializable;
     bool is_plain = true;
     for (size_t i = 0; i < program->loops.count; i++) {
         const struct sql_loop *loop = program->loops.items[i];
-        locks = locks || locks_rows(loop);
-        is_plain = is_plain && (loop->source->relation == NULL || (loop->way == SQL_BY_KEY && loop->index->primary));
+        locks |= locks_rows(loop);
+        if (loop->source->relation != NULL) {
+            is_plain &= loop->way == SQL_BY_KEY && loop->index->primary;
+        }
     }
     return locks && !is_plain;
 }
 
 static void add_missing_index(const struct sql_loop *loop, struct text *out) {
     const struct sql_relation *relation = loop->source->relation;
-    bool *is_used = mem_new(relation->columns.count + 1, sizeof *is_used), has_index = false;
+    bool *is_used = mem_new(relation->columns.count + 1, sizeof *is_used);
     for (size_t i = 0; i < loop->conditions.count; i++) {
         for (int k = 0; k < (int)relation->columns.count; k++) {
             is_used[k] |= sql_expr_uses_column(loop->conditions.items[i], loop->source, k);
         }
     }
+
+    bool has_index = false;
     for (size_t i = 0; i < relation->indexes.count; i++) {
         const struct sql_index *index = relation->indexes.items[i];
-        has_index = has_index || (!index->is_pending && is_used[index->columns.items[0]]);
+        if (!index->is_pending && is_used[index->columns.items[0]]) {
+            has_index = true;
+        }
     }
+
+    const char *prefix = has_index ? "no index is used for " : "no index on ";
     size_t start = out->length;
     for (size_t i = 0; i < relation->columns.count; i++) {
         if (is_used[i]) {
-            text_add(out, "%s%s",
-                     out->length > start ? ", "
-                     : has_index         ? "no index is used for "
-                                         : "no index on ",
-                     relation->columns.items[i].name);
+            text_add(out, "%s%s", prefix, relation->columns.items[i].name);
+            prefix = ", ";
         }
     }
-    text_add(out, "%s", out->length > start ? ": " : "");
+    if (out->length > start) {
+        text_add(out, ": ");
+    }
     mem_free(is_used);
 }
 
@@ -68,23 +76,37 @@ static void add_loop(const struct sql_play *play, const struct sql_play_statemen
     if (loop->index != NULL && loop->way != SQL_BY_ALL) {
         text_add(out, "uses ");
         sql_words_add_index(loop->index, out);
-        text_add(out, "%s%s", loop->way == SQL_BY_ORDER ? " for the order" : "", loop->backwards ? ", backwards" : "");
+        if (loop->way == SQL_BY_ORDER) {
+            text_add(out, " for the order");
+        }
+        if (loop->backwards) {
+            text_add(out, ", backwards");
+        }
         return;
     }
+
     bool keeps_all = sql_is_innodb(play->script->values.dialect) && statement->level >= LEVEL_RR;
     bool is_locking = locks_rows(loop) || statement->program->query->verb != SQL_SELECT;
     add_missing_index(loop, out);
-    text_add(out, "it %s every row%s", keeps_all && is_locking ? "locks" : "reads",
-             statement->program->query->limit != NULL ? " that it passes" : "");
+    text_add(out, "it %s every row", keeps_all && is_locking ? "locks" : "reads");
+    if (statement->program->query->limit != NULL) {
+        text_add(out, " that it passes");
+    }
 }
 
 void sql_notes_add_plan(const struct sql_play *play, const struct sql_play_statement *statement, struct text *out) {
     const struct sql_program *program = statement->program;
+    if (program == NULL) {
+        return;
+    }
+
     size_t start = out->length;
-    for (size_t i = 0; program != NULL && i < program->loops.count; i++) {
+    for (size_t i = 0; i < program->loops.count; i++) {
         const struct sql_loop *loop = program->loops.items[i];
         if (loop->source->relation != NULL) {
-            text_add(out, "%s", out->length > start ? "; " : "");
+            if (out->length > start) {
+                text_add(out, "; ");
+            }
             if (program->loops.count > 1 || program->query->verb == SQL_INSERT) {
                 text_add(out, "%s: ", loop->source->relation->name);
             }
@@ -113,15 +135,25 @@ static unsigned constructs_of_relation(const struct sql_relation *relation) {
     unsigned found = 0;
     for (size_t i = 1; i < relation->indexes.count; i++) {
         const struct sql_index *index = relation->indexes.items[i];
-        found |= index->primary ? 0 : 1u << SECONDARY_INDEXES;
+        if (!index->primary) {
+            found |= 1u << SECONDARY_INDEXES;
+        }
         for (size_t k = 0; k < index->declared; k++) {
-            found |= relation->columns.items[index->columns.items[k]].is_internal ? 1u << SPECIAL_INDEXES : 0;
+            if (relation->columns.items[index->columns.items[k]].is_internal) {
+                found |= 1u << SPECIAL_INDEXES;
+            }
         }
     }
+
     for (size_t i = 0; i < relation->parents.count; i++) {
         const struct sql_reference *reference = relation->parents.items[i];
-        found |= 1u << FOREIGN_KEYS | (reference->columns.count > 1 ? 1u << WIDE_REFERENCES : 0) |
-                 (reference->deferred ? 1u << DEFERRED_REFERENCES : 0);
+        found |= 1u << FOREIGN_KEYS;
+        if (reference->columns.count > 1) {
+            found |= 1u << WIDE_REFERENCES;
+        }
+        if (reference->deferred) {
+            found |= 1u << DEFERRED_REFERENCES;
+        }
     }
     return found;
 }
@@ -131,13 +163,23 @@ static unsigned constructs_of(const struct sql_play *play) {
     for (size_t i = 0; i < play->statements.count; i++) {
         const struct sql_program *program = play->statements.items[i].program;
         enum sql_command command = play->statements.items[i].statement->command;
-        found |= command == SQL_LOCK_TABLES || command == SQL_TRUNCATE || command == SQL_DEFINE ? 1u << TABLE_LOCKS : 0;
+        if (command == SQL_LOCK_TABLES || command == SQL_TRUNCATE || command == SQL_DEFINE) {
+            found |= 1u << TABLE_LOCKS;
+        }
         if (program == NULL) {
             continue;
         }
+
         const struct sql_query *query = program->query;
-        found |= (query->conflict != SQL_CONFLICT_FAILS ? 1u << UPSERTS : 0) |
-                 (program->loops.count > 1 ? 1u << JOINS : 0) | (query->group.count > 0 ? 1u << GROUPS : 0);
+        if (query->conflict != SQL_CONFLICT_FAILS) {
+            found |= 1u << UPSERTS;
+        }
+        if (program->loops.count > 1) {
+            found |= 1u << JOINS;
+        }
+        if (query->group.count > 0) {
+            found |= 1u << GROUPS;
+        }
         if (query->target != NULL && query->target->relation != NULL) {
             found |= constructs_of_relation(query->target->relation);
         }
@@ -160,15 +202,26 @@ static void add_constructs(const struct sql_play *play, struct text *out) {
     }
 
     bool was_measured = !product_add_caveat(play->product, out);
-    unsigned found = constructs_of(play) & (was_measured ? ~0u << GROUPS : ~0u);
-    if (!was_measured && found != 0) {
-        text_add(out, ". It uses general rules for ");
-    } else if (found != 0) {
-        text_add(out, "the model of %s was not measured for ", play->product);
+    unsigned found = constructs_of(play);
+    if (was_measured) {
+        unsigned never_measured = ~0u << GROUPS; /* GROUPS and all later constructs */
+        found &= never_measured;
     }
+    if (found == 0) {
+        return;
+    }
+
+    if (was_measured) {
+        text_add(out, "the model of %s was not measured for ", play->product);
+    } else {
+        text_add(out, ". It uses general rules for ");
+    }
+
+    const char *separator = "";
     for (size_t i = 0; i < CONSTRUCTS; i++) {
         if ((found >> i & 1) != 0) {
-            text_add(out, "%s%s", names[i], found >> i > 1 ? ", " : "");
+            text_add(out, "%s%s", separator, names[i]);
+            separator = ", ";
         }
     }
 }
@@ -184,21 +237,31 @@ static bool sets_variable(const struct sql_statements *statements, size_t variab
     return false;
 }
 
+static bool reads_variable(const struct sql_play *play, size_t variable) {
+    for (size_t i = 0; i < play->statements.count; i++) {
+        const struct sql_play_statement *statement = &play->statements.items[i];
+        if (statement->outcome != SQL_PLAY_OK || statement->program == NULL) {
+            continue;
+        }
+
+        for (size_t k = 0; k < statement->program->inputs.count; k++) {
+            if (statement->program->inputs.items[k].variable == variable) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
 /* The name of a variable that a statement has read as NULL because the file never sets it, or NULL. A placeholder such
  * as :id looks like a variable. */
 static const char *find_unset_variable(const struct sql_play *play) {
     const struct sql_script *script = play->script;
     for (size_t variable = 0; variable < script->variables.count; variable++) {
-        bool is_set = variable == script->row_count || variable == sql_script_client_id(script) ||
-                      sets_variable(&script->setup, variable) || sets_variable(&script->steps, variable);
-        for (size_t i = 0; i < play->statements.count && !is_set; i++) {
-            const struct sql_play_statement *statement = &play->statements.items[i];
-            const struct sql_program *program = statement->outcome == SQL_PLAY_OK ? statement->program : NULL;
-            for (size_t k = 0; program != NULL && k < program->inputs.count; k++) {
-                if (program->inputs.items[k].variable == variable) {
-                    return script->variables.items[variable];
-                }
-            }
+        bool is_built_in = variable == script->row_count || variable == sql_script_client_id(script);
+        bool is_set = is_built_in || sets_variable(&script->setup, variable) || sets_variable(&script->steps, variable);
+        if (!is_set && reads_variable(play, variable)) {
+            return script->variables.items[variable];
         }
     }
     return NULL;
@@ -208,7 +271,11 @@ static const char *find_unset_variable(const struct sql_play *play) {
 static void add_start(const struct sql_play *play, const char *separator, struct text *out) {
     bool has_later =
         play->script->start == NULL && (sql_values_guesses(&play->script->values) & SQL_GUESSES_START) != 0;
-    for (size_t i = 0; has_later && i < play->statements.count; i++) {
+    if (!has_later) {
+        return;
+    }
+
+    for (size_t i = 0; i < play->statements.count; i++) {
         if (sql_time_is_read(play->statements.items[i].statement->text)) {
             text_add(out,
                      "%sin step %zu, now() is about " SQL_TIME_START
@@ -225,10 +292,11 @@ static void add_caveats(const struct sql_play *play, struct text *out) {
                                     .has_product = play->product != NULL};
     for (size_t i = 0; i < play->statements.count; i++) {
         const struct sql_play_statement *record = &play->statements.items[i];
+        size_t rows = record->has_count ? (size_t)record->count : record->rows.count;
         struct sql_sample sample = {.statement = record->statement,
                                     .program = record->program,
                                     .level = record->level,
-                                    .rows = record->has_count ? (size_t)record->count : record->rows.count,
+                                    .rows = rows,
                                     .waited = record->waited,
                                     .is_victim = record->failure.reason == REASON_DEADLOCK,
                                     .number = play->is_rehearsal ? record->statement->place.line : i + 1};
@@ -251,6 +319,7 @@ void sql_notes_add_unmeasured(const struct sql_play *play, struct text *out) {
     add_caveats(play, out);
     sql_race_add_note(play, out);
     add_start(play, out->length > start ? "; " : "", out);
+
     const char *unset = find_unset_variable(play);
     if (unset != NULL) {
         text_add(out, "%sthe variable %s is never set, so it is NULL. Write its value instead",
@@ -270,12 +339,16 @@ static bool is_change(const struct sql_play_statement *statement) {
 /* Whether an UPDATE, a DELETE or a locking read of a table has met no row. */
 static bool misses(const struct sql_play_statement *statement) {
     const struct sql_program *program = statement->program;
-    if (statement->outcome != SQL_PLAY_OK || program == NULL || program->query->verb == SQL_INSERT ||
-        program->query->locking.patience == SQL_SKIP_LOCKED) {
+    if (statement->outcome != SQL_PLAY_OK || program == NULL) {
         return false;
     }
-    return is_change(statement) ? statement->count == 0
-                                : program->query->locking.strength != SQL_UNLOCKED && statement->rows.count == 0;
+    if (program->query->verb == SQL_INSERT || program->query->locking.patience == SQL_SKIP_LOCKED) {
+        return false;
+    }
+    if (is_change(statement)) {
+        return statement->count == 0;
+    }
+    return program->query->locking.strength != SQL_UNLOCKED && statement->rows.count == 0;
 }
 
 /* Whether another session has changed a table that the statement searches. */
@@ -285,7 +358,11 @@ static bool follows_change(const struct sql_play *play, const struct sql_play_st
             continue;
         }
         const struct sql_source *target = other->program->query->target;
-        for (size_t i = 0; target != NULL && i < statement->program->loops.count; i++) {
+        if (target == NULL) {
+            continue;
+        }
+
+        for (size_t i = 0; i < statement->program->loops.count; i++) {
             if (statement->program->loops.items[i]->source->relation == target->relation) {
                 return true;
             }
@@ -301,9 +378,15 @@ void sql_notes_add_omission(const struct sql_play *play, struct text *out) {
     for (size_t i = 0; i < play->statements.count; i++) {
         const struct sql_play_statement *statement = &play->statements.items[i];
         has_transaction |= statement->stays_open;
-        has_pair |= is_change(statement) && ++changes[statement->statement->session] > 1;
-        miss = miss == NULL && misses(statement) && !follows_change(play, statement) ? statement : miss;
+        if (is_change(statement)) {
+            changes[statement->statement->session]++;
+            has_pair |= changes[statement->statement->session] > 1;
+        }
+        if (miss == NULL && misses(statement) && !follows_change(play, statement)) {
+            miss = statement;
+        }
     }
+
     if (play->script->sessions.count == 1) {
         text_add(out, "the file has only one session, so nothing competes with it. Add a second one");
     } else if (miss != NULL) {

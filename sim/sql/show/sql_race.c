@@ -50,7 +50,10 @@ static bool loses_place(const struct sql_play *play, const struct sql_waiters *w
                         const struct sql_play_wait *wait) {
     for (size_t i = 0; i < play->script->sessions.count; i++) {
         const struct sql_play_wait *first = woken->of[i];
-        if (first != NULL && is_behind(wait, first) && first->blockers.count > 0 && first->blockers.items[0].wrote) {
+        if (first == NULL || !is_behind(wait, first)) {
+            continue;
+        }
+        if (first->blockers.count > 0 && first->blockers.items[0].wrote) {
             return !first->blockers.items[0].deleted;
         }
     }
@@ -69,8 +72,9 @@ static bool compete(const struct sql_play *play, const struct sql_waiters *woken
     if (dialect == SQL_SQLITE) { /* it has no queue */
         return one->rows.columns.count == 0 || other->rows.columns.count == 0;
     }
-    if (one->program == NULL || other->program == NULL || a->lock.target.index == NULL ||
-        b->lock.target.index == NULL) {
+    bool both_are_queries = one->program != NULL && other->program != NULL;
+    bool both_wait_in_tables = a->lock.target.index != NULL && b->lock.target.index != NULL;
+    if (!both_are_queries || !both_wait_in_tables) {
         return false;
     }
 
@@ -78,11 +82,13 @@ static bool compete(const struct sql_play *play, const struct sql_waiters *woken
     if (!locks_exclusively(one->program, relation) && !locks_exclusively(other->program, relation)) {
         return false;
     }
+
     bool is_on_key = a->lock.target.scope == SQL_PLAY_ON_KEY;
     if (is_behind(a, b) || is_behind(b, a)) {
         bool has_change = changes(one->program, relation) || changes(other->program, relation);
-        return dialect == SQL_POSTGRES && is_on_key && has_change && loses_place(play, woken, a) &&
-               loses_place(play, woken, b);
+        bool is_row_queue = dialect == SQL_POSTGRES && is_on_key;
+        bool both_lose_place = loses_place(play, woken, a) && loses_place(play, woken, b);
+        return is_row_queue && has_change && both_lose_place;
     }
     if (!is_on_key) {
         return b->lock.target.index->relation == relation;
@@ -92,13 +98,18 @@ static bool compete(const struct sql_play *play, const struct sql_waiters *woken
     }
 
     bool both_insert = one->program->query->verb == SQL_INSERT && other->program->query->verb == SQL_INSERT;
-    return dialect == SQL_POSTGRES || (both_insert && one->outcome != other->outcome);
+    bool one_insert_wins = both_insert && one->outcome != other->outcome;
+    return dialect == SQL_POSTGRES || one_insert_wins;
 }
 
 static bool add_pair(const struct sql_play *play, const struct sql_waiters *woken, struct text *out) {
     for (size_t i = 0; i < play->script->sessions.count; i++) {
         const struct sql_play_wait *a = woken->of[i];
-        for (size_t k = i + 1; a != NULL && k < play->script->sessions.count; k++) {
+        if (a == NULL) {
+            continue;
+        }
+
+        for (size_t k = i + 1; k < play->script->sessions.count; k++) {
             const struct sql_play_wait *b = woken->of[k];
             if (b != NULL && compete(play, woken, a, b)) {
                 sql_caveat_add_sentence("steps", out);
@@ -124,7 +135,8 @@ static void mark_woken(const struct sql_play *play, const struct sql_waiters *wa
         if (wait == NULL || woken->of[i] != NULL) {
             continue;
         }
-        if (wait == ended || (wakes_queue && is_behind(wait, ended) && is_same_key(wait, ended))) {
+        bool wakes_too = wakes_queue && is_behind(wait, ended) && is_same_key(wait, ended);
+        if (wait == ended || wakes_too) {
             woken->of[i] = wait;
         }
     }

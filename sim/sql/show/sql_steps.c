@@ -33,13 +33,20 @@ static void add_note(const struct sql_show_view *view, const char *label, struct
 }
 
 static void add_remarks(const struct sql_show_view *view, uint32_t event, struct text *out) {
-    for (size_t i = 0; view->remarks != NULL && i < view->remarks->count; i++) {
+    if (view->remarks == NULL) {
+        return;
+    }
+
+    for (size_t i = 0; i < view->remarks->count; i++) {
         const struct sql_remark *remark = &view->remarks->items[i];
         if (remark->event == event) {
             struct text words = {0};
             text_add(&words, "%s", remark->words);
-            add_line(remark->is_plan ? STEP_WIDTH + GUTTER + GUTTER : STEP_WIDTH + 1,
-                     remark->is_plan ? "plan: " : "!  predicted: ", &words, view->width, out);
+            if (remark->is_plan) {
+                add_note(view, "plan: ", &words, out);
+            } else {
+                add_line(STEP_WIDTH + 1, "!  predicted: ", &words, view->width, out);
+            }
         }
     }
 }
@@ -50,32 +57,46 @@ static void add_remarks(const struct sql_show_view *view, uint32_t event, struct
 static void split_words(struct text *cell, size_t width) {
     struct text split = {0};
     for (const char *at = text_string(cell); *at != '\0';) {
-        size_t length = strcspn(at, " "), piece = length;
+        size_t length = strcspn(at, " ");
+        size_t piece = length;
         if (length > width) {
             piece = encoding_prefix_length(at, length, width - 1);
             const char *comma = memrchr(at, ',', piece);
-            piece = comma != NULL ? (size_t)(comma - at) + 1 : piece;
+            if (comma != NULL) {
+                piece = (size_t)(comma - at) + 1;
+            }
         }
-        text_add(&split, "%.*s%s", (int)piece, at, piece < length ? "\n " : at[piece] == ' ' ? " " : "");
-        at += piece + (at[piece] == ' ');
+
+        text_add(&split, "%.*s", (int)piece, at);
+        at += piece;
+        if (piece < length) {
+            text_add(&split, "\n ");
+        } else if (*at == ' ') {
+            text_add(&split, " ");
+            at++;
+        }
     }
+
     text_free(cell);
     *cell = split;
 }
 
-static void add_cells(const struct sql_show_view *view, const char *const words[4], struct text *out) {
+enum { CELL_STEP, CELL_SESSION, CELL_STATEMENT, CELL_RESULT, CELL_COUNT };
+
+static void add_cells(const struct sql_show_view *view, const char *const words[CELL_COUNT], struct text *out) {
     const struct play_column columns[] = {{.width = STEP_WIDTH},
                                           {.width = view->session_width},
                                           {.width = view->statement_width},
                                           {.width = RESULT_WIDTH}};
-    struct text cells[4] = {{0}};
-    text_add(&cells[0], "%*s", STEP_WIDTH, words[0]);
-    for (size_t i = 1; i < 4; i++) {
+    struct text cells[CELL_COUNT] = {{0}};
+    text_add(&cells[CELL_STEP], "%*s", STEP_WIDTH, words[CELL_STEP]);
+    for (size_t i = CELL_SESSION; i < CELL_COUNT; i++) {
         encoding_add_plain(words[i], &cells[i]);
     }
-    split_words(&cells[2], view->statement_width);
-    play_columns_add_row(columns, cells, 4, out);
-    for (size_t i = 0; i < 4; i++) {
+    split_words(&cells[CELL_STATEMENT], view->statement_width);
+
+    play_columns_add_row(columns, cells, CELL_COUNT, out);
+    for (size_t i = 0; i < CELL_COUNT; i++) {
         text_free(&cells[i]);
     }
 }
@@ -83,8 +104,7 @@ static void add_cells(const struct sql_show_view *view, const char *const words[
 static size_t plain_width(const char *words) {
     SCOPED_TEXT(plain);
     encoding_add_plain(words, &plain);
-    size_t width = terminal_text_width(text_string(&plain));
-    return width;
+    return terminal_text_width(text_string(&plain));
 }
 
 void sql_show_start(struct sql_show_view *view, struct text *out) {
@@ -97,28 +117,37 @@ void sql_show_start(struct sql_show_view *view, struct text *out) {
         add_line(0, "no prediction: ", &heading, SIZE_MAX, out);
     }
     text_add(out, "\n");
+
     size_t longest = STATEMENT_NARROWEST;
     for (size_t i = 0; i < play->statements.count; i++) {
         const struct sql_statement *statement = play->statements.items[i].statement;
         view->session_width = MAX(view->session_width, plain_width(sql_words_session(play, statement->session)));
         longest = MAX(longest, plain_width(statement->text));
     }
-    size_t others = STEP_WIDTH + view->session_width + RESULT_WIDTH + (size_t)3 * GUTTER;
-    view->statement_width = MIN(longest, MAX(MIN(view->width, TABLE_WIDEST), others + STATEMENT_NARROWEST) - others);
+
+    size_t others = STEP_WIDTH + view->session_width + RESULT_WIDTH + (size_t)(CELL_COUNT - 1) * GUTTER;
+    size_t available = MIN(view->width, TABLE_WIDEST);
+    size_t table_width = MAX(available, others + STATEMENT_NARROWEST);
+    view->statement_width = MIN(longest, table_width - others);
     if (!view->as_story) {
         add_cells(view, (const char *[]){"step", "", "statement", "result"}, out);
     }
+}
+
+static bool delays_statement(const struct sql_play_event *event) {
+    return event->kind == SQL_PLAY_WAITS || event->kind == SQL_PLAY_POSTPONED || event->kind == SQL_PLAY_PAUSES;
 }
 
 /* The kind of the statement's event before this one, or -1. */
 static int earlier_kind(const struct sql_play *play, size_t number) {
     const struct sql_play_event *event = &play->events.items[number];
     uint32_t issued = sql_words_statement(play, event->statement)->step;
-    while (number-- > 0 && play->events.items[number].during >= issued) {
-        const struct sql_play_event *earlier = &play->events.items[number];
-        if (earlier->statement == event->statement &&
-            (earlier->kind == SQL_PLAY_WAITS || earlier->kind == SQL_PLAY_POSTPONED ||
-             earlier->kind == SQL_PLAY_PAUSES)) {
+    for (size_t i = number; i-- > 0;) {
+        const struct sql_play_event *earlier = &play->events.items[i];
+        if (earlier->during < issued) {
+            break;
+        }
+        if (earlier->statement == event->statement && delays_statement(earlier)) {
             return (int)earlier->kind;
         }
     }
@@ -137,6 +166,7 @@ static bool add_result(const struct sql_play *play, const struct sql_play_event 
         text_add(out, event->kind == SQL_PLAY_PAUSES ? "pauses" : "put off");
         return false;
     }
+
     if (statement->outcome == SQL_PLAY_OK && statement->rows.count == 1 && !statement->has_count) {
         sql_words_add_row(play, &statement->rows, 0, out);
         if (out->length > 0 && out->length <= RESULT_WIDTH) {
@@ -162,6 +192,7 @@ static bool add_table_line(const struct sql_show_view *view, const struct sql_pl
         text_add(&words, "step %" PRIu32 " %s", event->statement + 1,
                  earlier == SQL_PLAY_POSTPONED ? "runs" : "resumes");
     }
+
     bool has_rows = add_result(view->play, event, &result);
     add_cells(view,
               (const char *[]){text_string(&step), sql_words_session(view->play, statement->session),
@@ -204,6 +235,7 @@ static void add_outcome(const struct sql_show_view *view, uint32_t number, bool 
         text_add(&words, "%s", statement->warning);
         add_note(view, "warning: ", &words, out);
     }
+
     if (statement->outcome == SQL_PLAY_FAILED) {
         text_add(&words, "%s", statement->message);
         if (statement->detail != NULL) {
@@ -228,13 +260,17 @@ static void add_statement(const struct sql_show_view *view, size_t number, struc
     } else {
         has_rows = add_table_line(view, event, earlier, out);
     }
+
     struct text words = {0};
-    if (earlier != SQL_PLAY_WAITS && earlier != SQL_PLAY_PAUSES && event->kind != SQL_PLAY_POSTPONED &&
-        (view->as_story || sql_notes_plan_matters(play, statement))) {
+    bool begins_now = earlier != SQL_PLAY_WAITS && earlier != SQL_PLAY_PAUSES && event->kind != SQL_PLAY_POSTPONED;
+    bool wants_plan = view->as_story || sql_notes_plan_matters(play, statement);
+    if (begins_now && wants_plan) {
         sql_notes_add_plan(play, statement, &words);
         add_note(view, "plan: ", &words, out);
     }
-    if ((event->kind == SQL_PLAY_WAITS || event->kind == SQL_PLAY_PAUSES) && !view->as_story && play->server == NULL) {
+
+    bool stops = event->kind == SQL_PLAY_WAITS || event->kind == SQL_PLAY_PAUSES;
+    if (stops && !view->as_story && play->server == NULL) {
         sql_why_add_event(play, event, &words);
         add_note(view, event->kind == SQL_PLAY_WAITS ? "why: " : "", &words, out);
     } else if (event->kind == SQL_PLAY_WAITS && play->waits.items[event->first].hidden_table != NULL) {
@@ -246,8 +282,13 @@ static void add_statement(const struct sql_show_view *view, size_t number, struc
 }
 
 static bool is_same_place(const struct sql_play_lock *a, const struct sql_play_lock *b) {
-    return a->target.scope == b->target.scope && a->target.index == b->target.index && a->gap == b->gap &&
-           a->target.key == b->target.key && (a->target.scope != SQL_PLAY_ON_NAME || a->target.row == b->target.row);
+    if (a->target.scope != b->target.scope || a->gap != b->gap) {
+        return false;
+    }
+    if (a->target.scope == SQL_PLAY_ON_NAME && a->target.row != b->target.row) {
+        return false;
+    }
+    return a->target.index == b->target.index && a->target.key == b->target.key;
 }
 
 /* One line for each locked thing. */
@@ -256,25 +297,29 @@ static void add_locks(const struct sql_show_view *view, const struct sql_play_mo
     const struct sql_play *play = view->play;
     bool *is_shown = mem_new(moment->count + 1, sizeof *is_shown);
     struct text words = {0};
-    size_t places = 0, left = moment->count;
+    size_t places = 0;
+    size_t left = moment->count;
     for (size_t i = 0; i < moment->count && places < PLACES_SHOWN; i++) {
         const struct sql_play_lock *first = &play->locks.items[moment->first + i];
         if (is_shown[i]) {
             continue;
         }
+
         sql_words_add_target(play, &first->target, first->gap, &words);
         for (size_t k = i; k < moment->count; k++) {
             const struct sql_play_lock *lock = &play->locks.items[moment->first + k];
             if (is_same_place(first, lock)) {
-                text_add(&words, "%s %s %s ", k == i ? ":" : ",", sql_words_session(play, lock->session),
-                         lock->waits ? "waits for" : "holds");
+                const char *verb = lock->waits ? "waits for" : "holds";
+                text_add(&words, "%s %s %s ", k == i ? ":" : ",", sql_words_session(play, lock->session), verb);
                 sql_words_add_mode(play, lock, &words);
                 is_shown[k] = true;
                 left--;
             }
         }
-        add_note(view, places++ == 0 ? "locks: " : "       ", &words, out);
+        add_note(view, places == 0 ? "locks: " : "       ", &words, out);
+        places++;
     }
+
     if (left > 0) {
         text_add(&words, "and %zu more, which --json prints", left);
         add_note(view, "       ", &words, out);
@@ -288,22 +333,31 @@ static bool shows_closer(const struct sql_play *play, size_t number) {
         return false;
     }
     const struct sql_play_event *next = &play->events.items[number + 1];
-    return next->session == play->events.items[number].session &&
-           (next->kind == SQL_PLAY_DONE || next->kind == SQL_PLAY_WAITS ||
-            (next->kind == SQL_PLAY_RESUMED && !sql_words_statement(play, next->statement)->waited));
+    if (next->session != play->events.items[number].session) {
+        return false;
+    }
+
+    if (next->kind == SQL_PLAY_RESUMED) {
+        return !sql_words_statement(play, next->statement)->waited;
+    }
+    return next->kind == SQL_PLAY_DONE || next->kind == SQL_PLAY_WAITS;
 }
 
 static void add_event(const struct sql_show_view *view, size_t number, struct text *out) {
     const struct sql_play_event *event = &view->play->events.items[number];
     struct text words = {0};
-    if (event->kind == SQL_PLAY_DONE || event->kind == SQL_PLAY_WAITS || event->kind == SQL_PLAY_RESUMED ||
-        event->kind == SQL_PLAY_POSTPONED || event->kind == SQL_PLAY_PAUSES) {
+    if (event->kind == SQL_PLAY_DONE || event->kind == SQL_PLAY_RESUMED || delays_statement(event)) {
         add_statement(view, number, out);
         return;
     }
+
     sql_why_add_event(view->play, event, &words);
     add_note(view, "", &words, out);
-    for (uint32_t i = 0; event->kind == SQL_PLAY_DEADLOCK && i < event->count; i++) {
+    if (event->kind != SQL_PLAY_DEADLOCK) {
+        return;
+    }
+
+    for (uint32_t i = 0; i < event->count; i++) {
         uint32_t taker = sql_why_add_edge(view->play, event, i, &words);
         add_note(view, "  - ", &words, out);
         if (taker != SQL_PLAY_NONE) {
@@ -317,15 +371,20 @@ static void add_event(const struct sql_show_view *view, size_t number, struct te
 void sql_show_event(const struct sql_show_view *view, size_t number, struct text *out) {
     CHECK(number < view->play->events.count);
     const struct sql_play *play = view->play;
+
+    /* A deadlock swaps places with the next event if that shows the statement that closed the cycle. */
     if (shows_closer(play, number)) {
         add_event(view, number + 1, out);
+    } else if (number > 0 && shows_closer(play, number - 1)) {
+        add_event(view, number - 1, out);
     } else {
-        add_event(view, number > 0 && shows_closer(play, number - 1) ? number - 1 : number, out);
+        add_event(view, number, out);
     }
     add_remarks(view, (uint32_t)number, out);
+
     uint32_t step = play->events.items[number].during;
-    if (play->moments != NULL && step < play->step_count &&
-        (number + 1 == play->events.count || play->events.items[number + 1].during != step)) {
+    bool ends_step = number + 1 == play->events.count || play->events.items[number + 1].during != step;
+    if (play->moments != NULL && step < play->step_count && ends_step) {
         add_locks(view, &play->moments[step], out);
     }
 }
@@ -338,26 +397,41 @@ static void add_fact(const struct sql_show_view *view, const char *label, struct
     add_line(0, text_string(&padded), words, view->width, out);
 }
 
-static void add_table(const struct sql_play *play, const struct sql_play_table *table, struct text *out) {
-    const struct sql_play_rows *rows = &table->rows;
-    for (size_t i = 0; table->relation->schema != NULL && i < play->tables.count; i++) {
+static bool shares_name(const struct sql_play *play, const struct sql_relation *relation) {
+    for (size_t i = 0; i < play->tables.count; i++) {
         const struct sql_relation *other = play->tables.items[i].relation;
-        if (other != table->relation && sql_same_name(other->name, table->relation->name)) {
-            text_add(out, "%s.", table->relation->schema);
-            break;
+        if (other != relation && sql_same_name(other->name, relation->name)) {
+            return true;
         }
     }
-    text_add(out, "%s", table->relation->name);
-    for (size_t i = 0; i < rows->columns.count && rows->count > 0; i++) {
-        text_add(out, "%s%s%s", i == 0 ? " (" : ", ", rows->columns.items[i].name,
-                 i + 1 == rows->columns.count ? ")" : "");
+    return false;
+}
+
+static void add_table(const struct sql_play *play, const struct sql_play_table *table, struct text *out) {
+    const struct sql_play_rows *rows = &table->rows;
+    if (table->relation->schema != NULL && shares_name(play, table->relation)) {
+        text_add(out, "%s.", table->relation->schema);
     }
-    text_add(out, rows->count == 0 ? ": no rows" : ":");
-    for (size_t i = 0; i < MIN(rows->count, ROWS_SHOWN) * rows->columns.count; i++) {
-        size_t column = i % rows->columns.count;
-        text_add(out, column == 0 ? " (" : ", ");
-        sql_literal_add(&play->script->values, rows->values[i], rows->columns.items[column].type.kind, out);
-        text_add(out, "%s", column + 1 == rows->columns.count ? ")" : "");
+    text_add(out, "%s", table->relation->name);
+    if (rows->count == 0) {
+        text_add(out, ": no rows");
+        return;
+    }
+
+    size_t width = rows->columns.count;
+    for (size_t column = 0; column < width; column++) {
+        text_add(out, "%s%s", column == 0 ? " (" : ", ", rows->columns.items[column].name);
+    }
+    const char *closing = width > 0 ? ")" : "";
+    text_add(out, "%s:", closing);
+
+    for (size_t row = 0; row < MIN(rows->count, ROWS_SHOWN); row++) {
+        for (size_t column = 0; column < width; column++) {
+            int64_t value = rows->values[row * width + column];
+            text_add(out, column == 0 ? " (" : ", ");
+            sql_literal_add(&play->script->values, value, rows->columns.items[column].type.kind, out);
+        }
+        text_add(out, "%s", closing);
     }
     if (rows->count > ROWS_SHOWN) {
         text_add(out, " and %zu more", rows->count - ROWS_SHOWN);
@@ -365,8 +439,10 @@ static void add_table(const struct sql_play *play, const struct sql_play_table *
 }
 
 static bool is_used(const struct sql_play *play, const struct sql_play_table *table) {
-    return (play->server != NULL || table->relation->indexes.items[0]->table != NULL) &&
-           (table->rows.count > 0 || play->tables.count <= 3);
+    enum { FEW_TABLES = 3 };
+    bool exists = play->server != NULL || table->relation->indexes.items[0]->table != NULL;
+    bool is_worth_a_line = table->rows.count > 0 || play->tables.count <= FEW_TABLES;
+    return exists && is_worth_a_line;
 }
 
 static void add_unfinished(const struct sql_play *play, struct text *out) {
@@ -402,6 +478,7 @@ void sql_show_end(const struct sql_show_view *view, struct text *out) {
     text_add(out, "\n");
     add_unfinished(play, &words);
     add_fact(view, "unfinished:", &words, out);
+
     const char *label = "final rows:";
     for (size_t i = 0; i < play->tables.count; i++) {
         if (is_used(play, &play->tables.items[i])) {
@@ -410,10 +487,12 @@ void sql_show_end(const struct sql_show_view *view, struct text *out) {
             label = "";
         }
     }
+
     for (size_t i = 0; i < play->script->invariants.count; i++) {
         sql_words_add_invariant(play, i, &words);
         add_fact(view, "invariant:", &words, out);
     }
+
     if (view->remarks != NULL) {
         add_prediction(view, out);
         return;
@@ -426,31 +505,59 @@ void sql_show_end(const struct sql_show_view *view, struct text *out) {
 
 /* ---- Several algorithms ---- */
 
-static void add_comparison_row(const struct sql_play *play, struct text cells[5]) {
+static void add_failures(const struct sql_play *play, struct text *out) {
     enum { FAILURES_SHOWN = 3 };
-    SCOPED_TEXT(words);
-    size_t waits = 0, failures = 0, broken = 0;
-    for (size_t i = 0; i < play->statements.count; i++) {
+    size_t failures = 0;
+    for (uint32_t i = 0; i < play->statements.count; i++) {
         const struct sql_play_statement *statement = &play->statements.items[i];
-        waits += statement->waited;
-        if (statement->outcome == SQL_PLAY_FAILED && statement->failure.reason != REASON_EARLIER_ERROR &&
-            failures++ < FAILURES_SHOWN) {
-            text_add(&words, "%s%s %s", failures > 1 ? ", " : "",
-                     sql_words_session(play, statement->statement->session), statement->code);
-            sql_words_add_step(play, (uint32_t)i, &words);
+        if (statement->outcome != SQL_PLAY_FAILED || statement->failure.reason == REASON_EARLIER_ERROR) {
+            continue;
+        }
+
+        if (failures > 0) {
+            text_add(out, ", ");
+        }
+        if (failures == FAILURES_SHOWN) {
+            text_add(out, "...");
+            return;
+        }
+        text_add(out, "%s %s", sql_words_session(play, statement->statement->session), statement->code);
+        sql_words_add_step(play, i, out);
+        failures++;
+    }
+
+    if (failures == 0) {
+        text_add(out, "none");
+    }
+}
+
+static const char *state_of_invariants(const struct sql_play *play) {
+    for (size_t i = 0; i < play->script->invariants.count; i++) {
+        if (sql_words_breaker(play, i) != SQL_PLAY_NONE) {
+            return "broken";
         }
     }
-    for (size_t i = 0; i < play->script->invariants.count; i++) {
-        broken += sql_words_breaker(play, i) != SQL_PLAY_NONE;
+    return play->script->invariants.count > 0 ? "hold" : "none";
+}
+
+static void add_comparison_row(const struct sql_play *play, struct text cells[5]) {
+    size_t waits = 0;
+    for (size_t i = 0; i < play->statements.count; i++) {
+        if (play->statements.items[i].waited) {
+            waits++;
+        }
     }
-    text_add(&words, "%s", failures == 0 ? "none" : failures > FAILURES_SHOWN ? ", ..." : "");
+
+    SCOPED_TEXT(failures);
+    SCOPED_TEXT(verdict);
+    add_failures(play, &failures);
+    sql_words_add_verdict(play, &verdict);
+
     text_add(&cells[0], "%s", play->algorithm->name);
     text_add(&cells[1], "%zu", waits);
-    encoding_add_plain(text_string(&words), &cells[2]);
-    text_add(&cells[3], "%s", play->script->invariants.count == 0 ? "none" : broken > 0 ? "broken" : "hold");
-    text_clear(&words);
-    sql_words_add_verdict(play, &words);
-    encoding_add_plain(text_string(&words), &cells[4]);
+    encoding_add_plain(text_string(&failures), &cells[2]);
+    text_add(&cells[3], "%s", state_of_invariants(play));
+    encoding_add_plain(text_string(&verdict), &cells[4]);
 }
 
 void sql_show_comparison(const struct sql_play *const *plays, size_t count, struct text *out) {
@@ -463,6 +570,7 @@ void sql_show_comparison(const struct sql_play *const *plays, size_t count, stru
     for (size_t i = 0; i < count; i++) {
         add_comparison_row(plays[i], &cells[(i + 1) * COLUMNS]);
     }
+
     play_columns_add_grid(cells, count + 1, COLUMNS, out);
     for (size_t i = 0; i < (count + 1) * COLUMNS; i++) {
         text_free(&cells[i]);

@@ -12,7 +12,8 @@
 
 /* ---- All orders ---- */
 
-/* The number of orders, or a number above the limit. */
+/* The number of orders, or a number above the limit. It is the factorial of all steps, divided by the factorial of
+ * each session's steps. */
 static uint64_t count_orders(const struct sql_script *script) {
     uint64_t orders = 1, in_session = 0;
     for (size_t i = 0; i < script->spec_steps.count && orders <= SQL_TESTER_PERMUTATIONS_MAX; i++) {
@@ -31,13 +32,17 @@ static void swap(int *a, int *b) {
 
 /* Makes the next sequence in lexicographic order. Returns false after the last. */
 static bool next_order(int *turns, size_t count) {
-    size_t tail = count - 1, larger = tail;
+    /* The descending tail is already in its last order. */
+    size_t tail = count - 1;
     while (tail > 0 && turns[tail - 1] >= turns[tail]) {
         tail--;
     }
     if (tail == 0) {
         return false;
     }
+
+    /* The item before the tail gets the next larger value, and the tail starts again in ascending order. */
+    size_t larger = count - 1;
     while (turns[larger] <= turns[tail - 1]) {
         larger--;
     }
@@ -59,22 +64,27 @@ bool sql_tester_complete(struct sql_script *script, struct sql_mistake *mistake)
                    SQL_TESTER_PERMUTATIONS_MAX);
         return false;
     }
+
     int *turns = mem_new(count, sizeof *turns);
-    size_t *next = mem_new(script->sessions.count, sizeof *next);
+    size_t *next = mem_new(script->sessions.count, sizeof *next); /* the next step of each session */
     for (size_t i = 0; i < count; i++) {
         turns[i] = script->spec_steps.items[i].session;
         CHECK(i == 0 || turns[i - 1] <= turns[i]); /* the spec's own order is the first one */
     }
+
     do {
         struct sql_permutation permutation = {0};
-        for (size_t i = count; i-- > 0;) {
+        for (size_t i = count; i-- > 0;) { /* backwards, so that each session's first step remains */
             next[script->spec_steps.items[i].session] = i;
         }
         for (size_t i = 0; i < count; i++) {
-            sql_push(&script->arena, &permutation, next[turns[i]]++);
+            int session = turns[i];
+            sql_push(&script->arena, &permutation, next[session]);
+            next[session]++;
         }
         sql_push(&script->arena, &script->permutations, permutation);
     } while (next_order(turns, count));
+
     mem_free(next);
     mem_free(turns);
     return true;
@@ -95,16 +105,19 @@ bool sql_tester_play(struct sql_tester_run *run, struct sql_play_request request
             add_step(steps, &count, &script->sessions.items[i].setup);
         }
     }
+
     run->first = count;
     for (size_t i = 0; i < run->permutation->count; i++) {
         add_step(steps, &count, &script->spec_steps.items[run->permutation->items[i]].statements);
     }
+
     request.teardown = count;
     for (size_t i = 0; i < script->sessions.count; i++) {
         if (script->sessions.items[i].teardown.count > 0) {
             add_step(steps, &count, &script->sessions.items[i].teardown);
         }
     }
+
     request.steps = steps;
     request.step_count = count;
     request.as_tester = true;
@@ -120,8 +133,11 @@ void sql_tester_add_names(const struct sql_tester_run *run, struct text *out) {
 }
 
 static const char *step_name(const struct sql_tester_run *run, size_t step) {
-    if (step < run->first || step >= run->first + run->permutation->count) {
-        return step < run->first ? "a setup" : "a teardown";
+    if (step < run->first) {
+        return "a setup";
+    }
+    if (step >= run->first + run->permutation->count) {
+        return "a teardown";
     }
     return run->play.script->spec_steps.items[run->permutation->items[step - run->first]].name;
 }
@@ -138,6 +154,7 @@ void sql_tester_add_summary(const struct sql_tester_run *run, struct text *out) 
             text_add(out, "%s fails with %s (%s); ", name, statement->code, statement->message);
         }
     }
+
     text_add(out, "serializable: ");
     sql_words_add_verdict(play, out);
 }

@@ -30,9 +30,15 @@ struct tester {
 
 /* The rule by which libpq aligns a column to the right. */
 static bool looks_numeric(const struct text *cell) {
+    if (cell->length == 0) {
+        return true;
+    }
+
     const char *words = text_string(cell);
-    return cell->length == 0 || (strspn(words, "0123456789.Ee -") == cell->length && strchr("Ee", words[0]) == NULL &&
-                                 strchr("0123456789", words[cell->length - 1]) != NULL);
+    bool has_numeric_characters = strspn(words, "0123456789.Ee -") == cell->length;
+    bool starts_with_exponent = strchr("Ee", words[0]) != NULL;
+    bool ends_with_digit = strchr("0123456789", words[cell->length - 1]) != NULL;
+    return has_numeric_characters && !starts_with_exponent && ends_with_digit;
 }
 
 /* PostgreSQL's test suite runs the tester with the DateStyle "Postgres, MDY". */
@@ -42,7 +48,8 @@ static void add_cell(const struct tester *tester, int64_t value, enum sql_kind k
     enum sql_kind actual = sql_kind_of(values, value);
     SCOPED_TEXT(usual);
     sql_value_add(values, value, kind, &usual);
-    const char *words = text_string(&usual), *dash = strchr(words, '-');
+    const char *words = text_string(&usual);
+    const char *dash = strchr(words, '-');
     if (actual == SQL_DATE && dash != NULL && dash > words) {
         text_add(cell, "%s-%.*s", dash + 1, (int)(dash - words), words);
     } else if (actual == SQL_TIMESTAMP || actual == SQL_INTERVAL) {
@@ -52,37 +59,63 @@ static void add_cell(const struct tester *tester, int64_t value, enum sql_kind k
     }
 }
 
+struct tester_column {
+    size_t width;
+    bool is_text;
+};
+
+static void add_line(const struct tester_column *columns, const struct text *cells, size_t count, struct text *out) {
+    for (size_t i = 0; i < count; i++) {
+        if (columns[i].is_text) {
+            text_add(out, "%-*s", (int)columns[i].width, text_string(&cells[i]));
+        } else {
+            text_add(out, "%*s", (int)columns[i].width, text_string(&cells[i]));
+        }
+        text_add(out, i + 1 == count ? "\n" : "|");
+    }
+}
+
+static void add_rule(const struct tester_column *columns, size_t count, struct text *out) {
+    for (size_t i = 0; i < count; i++) {
+        for (size_t dash = 0; dash < columns[i].width; dash++) {
+            text_add_bytes(out, "-", 1);
+        }
+        text_add(out, i + 1 == count ? "\n" : "+");
+    }
+}
+
 static void add_rows(const struct tester *tester, const struct sql_play_statement *statement) {
     const struct sql_play_rows *rows = &statement->rows;
-    size_t width = rows->columns.count, count = (rows->count + 1) * width;
-    struct text *cells = mem_new(count, sizeof *cells), *out = tester->out;
-    struct tester_column {
-        size_t width;
-        bool is_text;
-    } *columns = mem_new(width, sizeof *columns);
-    for (size_t i = 0; i < count; i++) {
-        const struct sql_play_column *column = &rows->columns.items[i % width];
-        if (i < width) {
-            text_add(&cells[i], "%s", column->name);
-        } else {
-            add_cell(tester, rows->values[i - width], column->type.kind, statement->statement->place, &cells[i]);
-            columns[i % width].is_text = columns[i % width].is_text || !looks_numeric(&cells[i]);
-        }
-        columns[i % width].width = MAX(columns[i % width].width, cells[i].length);
+    size_t column_count = rows->columns.count;
+    size_t cell_count = (rows->count + 1) * column_count; /* the first line has the names */
+    struct text *cells = mem_new(cell_count, sizeof *cells);
+    struct tester_column *columns = mem_new(column_count, sizeof *columns);
+    for (size_t i = 0; i < column_count; i++) {
+        text_add(&cells[i], "%s", rows->columns.items[i].name);
+        columns[i].width = cells[i].length;
     }
-    for (size_t i = 0; i < count; i++) {
-        const struct tester_column *column = &columns[i % width];
-        text_add(out, "%*s%c", (column->is_text ? -1 : 1) * (int)column->width, text_string(&cells[i]),
-                 (i + 1) % width == 0 ? '\n' : '|');
-        for (size_t k = 0; i + 1 == width && k < width; k++) {
-            for (size_t dash = 0; dash < columns[k].width; dash++) {
-                text_add_bytes(out, "-", 1);
-            }
-            text_add(out, k + 1 == width ? "\n" : "+");
+
+    struct text *body = cells + column_count;
+    for (size_t row = 0; row < rows->count; row++) {
+        for (size_t i = 0; i < column_count; i++) {
+            size_t at = row * column_count + i;
+            add_cell(tester, rows->values[at], rows->columns.items[i].type.kind, statement->statement->place,
+                     &body[at]);
+            columns[i].is_text |= !looks_numeric(&body[at]);
+            columns[i].width = MAX(columns[i].width, body[at].length);
         }
+    }
+
+    add_line(columns, cells, column_count, tester->out);
+    add_rule(columns, column_count, tester->out);
+    for (size_t row = 0; row < rows->count; row++) {
+        add_line(columns, &body[row * column_count], column_count, tester->out);
+    }
+    text_add(tester->out, "(%zu row%s)\n\n", rows->count, text_plural(rows->count));
+
+    for (size_t i = 0; i < cell_count; i++) {
         text_free(&cells[i]);
     }
-    text_add(out, "(%zu row%s)\n\n", rows->count, text_plural(rows->count));
     mem_free(columns);
     mem_free(cells);
 }
@@ -107,9 +140,13 @@ static void add_block(const struct tester *tester, size_t step) {
     for (size_t i = 0; i < tester->steps[step].count; i++) {
         const struct sql_play_statement *statement = statement_of(tester, step, i);
         if (statement->outcome != SQL_PLAY_OK || statement->waited) {
-            sql_refuse(tester->mistake, statement->statement->place, "this statement of a setup or teardown %s%s",
-                       statement->message != NULL ? "fails: " : "waits",
-                       statement->message != NULL ? statement->message : "");
+            struct sql_place place = statement->statement->place;
+            if (statement->message != NULL) {
+                sql_refuse(tester->mistake, place, "this statement of a setup or teardown fails: %s",
+                           statement->message);
+            } else {
+                sql_refuse(tester->mistake, place, "this statement of a setup or teardown waits");
+            }
         } else if (i + 1 == tester->steps[step].count && statement->rows.columns.count > 0) {
             add_rows(tester, statement);
         }
@@ -127,6 +164,7 @@ static const struct sql_spec_step *spec_of(const struct tester *tester, size_t s
     return &tester->play->script->spec_steps.items[spec_step_of(tester, step)];
 }
 
+/* A marker makes the tester report a step as waiting: (*) at the first look, and (STEP) while that step is active. */
 static bool is_held_back(const struct tester *tester, size_t step, bool is_retry) {
     const struct sql_permutation *permutation = tester->run->permutation;
     for (size_t i = 0; i < permutation->markers.count; i++) {
@@ -134,10 +172,14 @@ static bool is_held_back(const struct tester *tester, size_t step, bool is_retry
         if (marker->position + tester->run->first != step) {
             continue;
         }
-        if (marker->is_star && !is_retry) {
-            return true;
+        if (marker->is_star) {
+            if (!is_retry) {
+                return true;
+            }
+            continue;
         }
-        for (size_t k = 0; !marker->is_star && k < permutation->count; k++) {
+
+        for (size_t k = 0; k < permutation->count; k++) {
             if (permutation->items[k] == marker->step && tester->steps[tester->run->first + k].is_active) {
                 return true;
             }
@@ -155,6 +197,7 @@ static bool try_step(struct tester *tester, size_t step, bool is_retry) {
         }
         return false;
     }
+
     add_warnings(tester, step);
     text_add(tester->out, "step %s: %s\n", spec->name, is_retry ? "<... completed>" : spec->text);
     for (size_t i = 0; i < tester->steps[step].count; i++) {
@@ -170,11 +213,14 @@ static bool try_step(struct tester *tester, size_t step, bool is_retry) {
 }
 
 static void try_waiting(struct tester *tester) {
-    for (bool again = true; again;) {
+    bool again = true;
+    while (again) {
         again = false;
         for (size_t i = 0; i < tester->waiting.count; i++) {
             size_t step = tester->waiting.items[i];
-            again = (tester->steps[step].is_active && try_step(tester, step, true)) || again;
+            if (tester->steps[step].is_active) {
+                again |= try_step(tester, step, /*is_retry=*/true);
+            }
         }
     }
 }
@@ -194,9 +240,10 @@ static void await(struct tester *tester, size_t step, size_t next) {
     if (end != SIZE_MAX && tester->play->events.items[end].during < next) {
         tester->now = MAX(tester->now, end + 1);
         settle(tester, next - 1);
-        (void)try_step(tester, step, true);
+        (void)try_step(tester, step, /*is_retry=*/true);
         try_waiting(tester);
     }
+
     if (tester->steps[step].is_active) {
         sql_refuse(tester->mistake, statement_of(tester, step, 0)->statement->place,
                    "the step %s still waits when the tester needs its session, so the tester would hang",
@@ -211,12 +258,14 @@ static void send(struct tester *tester, size_t step) {
             await(tester, old, step);
         }
     }
+
     if (!tester->steps[step].waited && tester->steps[step].end != SIZE_MAX) { /* it may sleep while timers fire */
         tester->now = MAX(tester->now, tester->steps[step].end + 1);
     }
     settle(tester, step);
+
     tester->steps[step].is_active = true;
-    bool is_complete = try_step(tester, step, false);
+    bool is_complete = try_step(tester, step, /*is_retry=*/false);
     try_waiting(tester);
     if (!is_complete) {
         vector_push(&tester->waiting, step);
@@ -233,8 +282,9 @@ static bool sets_deadlock_timeout(const struct sql_play *play, int session) {
         if (statement->session == session && statement->command == SQL_SETTING &&
             strcmp(statement->name, "deadlock_timeout") == 0) {
             char *unit;
-            is_short = strtol(statement->setting, &unit, 10) <= TESTER_POLL_MS &&
-                       (unit[0] == '\0' || strcmp(unit + strspn(unit, " "), "ms") == 0);
+            long amount = strtol(statement->setting, &unit, 10);
+            bool is_ms = unit[0] == '\0' || strcmp(unit + strspn(unit, " "), "ms") == 0;
+            is_short = is_ms && amount <= TESTER_POLL_MS;
         }
     }
     return is_short;
@@ -245,9 +295,12 @@ static bool sets_deadlock_timeout(const struct sql_play *play, int session) {
 static void check_deadlock(const struct tester *tester, const struct sql_play_event *event) {
     const struct sql_play *play = tester->play;
     const struct sql_play_wait *cycle = &play->waits.items[event->first];
-    const struct sql_play_target *a = &cycle[0].lock.target, *b = &cycle[event->count - 1].lock.target;
-    bool is_same = a->scope == b->scope && a->index == b->index && (a->scope != SQL_PLAY_ON_NAME || a->row == b->row);
-    bool is_immediate = event->count == 2 && sql_target_is_whole(b) && (is_same || !cycle[0].has_target);
+    const struct sql_play_target *a = &cycle[0].lock.target;
+    const struct sql_play_target *b = &cycle[event->count - 1].lock.target;
+    bool names_differ = a->scope == SQL_PLAY_ON_NAME && a->row != b->row;
+    bool is_same = a->scope == b->scope && a->index == b->index && !names_differ;
+    bool has_one_target = is_same || !cycle[0].has_target;
+    bool is_immediate = event->count == 2 && sql_target_is_whole(b) && has_one_target;
     if (!is_immediate && !sets_deadlock_timeout(play, event->session)) {
         sql_refuse(tester->mistake, sql_words_statement(play, cycle[0].statement)->statement->place,
                    "under the tester, timing decides the victim of this deadlock. Add SET deadlock_timeout = '1ms' to "
@@ -266,11 +319,15 @@ static void find_steps(struct tester *tester) {
             check_deadlock(tester, event);
         }
     }
+
     for (size_t i = 0; i < play->statements.count; i++) {
         const struct sql_play_statement *statement = &play->statements.items[i];
         struct tester_step *step = &tester->steps[statement->step];
-        step->first = step->count++ == 0 ? i : step->first;
-        step->waited = step->waited || statement->waited;
+        if (step->count == 0) {
+            step->first = i;
+        }
+        step->count++;
+        step->waited |= statement->waited;
         if (statement->outcome == SQL_PLAY_HANGS || statement->outcome == SQL_PLAY_NOT_RUN) {
             step->end = SIZE_MAX;
         }
@@ -282,6 +339,7 @@ bool sql_tester_add_run(const struct sql_tester_run *run, struct text *out, stru
     size_t teardown = run->first + run->permutation->count;
     tester.steps = mem_new(run->play.step_count + 1, sizeof *tester.steps);
     find_steps(&tester);
+
     text_add(out, "\nstarting permutation:");
     sql_tester_add_names(run, out);
     text_add(out, "\n");
@@ -291,15 +349,18 @@ bool sql_tester_add_run(const struct sql_tester_run *run, struct text *out, stru
     for (size_t step = run->first; step < teardown && !mistake->found; step++) {
         send(&tester, step);
     }
+
     try_waiting(&tester);
     for (size_t i = 0; i < tester.waiting.count; i++) {
         if (tester.steps[tester.waiting.items[i]].is_active) {
             await(&tester, tester.waiting.items[i], teardown);
         }
     }
+
     for (size_t step = teardown; step < run->play.step_count; step++) {
         add_block(&tester, step);
     }
+
     vector_free(&tester.waiting);
     mem_free(tester.steps);
     return !mistake->found;
@@ -326,6 +387,7 @@ bool sql_tester_add_start(const struct sql_script *script, struct text *out, str
             is_used[script->permutations.items[i].items[k]] = true;
         }
     }
+
     for (size_t i = 0; i < script->spec_steps.count; i++) {
         if (!is_used[i]) {
             vector_push(&unused, script->spec_steps.items[i].name);
@@ -334,12 +396,14 @@ bool sql_tester_add_start(const struct sql_script *script, struct text *out, str
     if (unused.count > 0) {
         qsort(unused.items, unused.count, sizeof *unused.items, compare_names);
     }
+
     for (size_t i = 0; i < unused.count; i++) {
         text_add(out, "unused step name: %s\n", unused.items[i]);
     }
     text_add(out, "Parsed test spec with %zu sessions\n", script->sessions.count);
     vector_free(&unused);
     mem_free(is_used);
+
     check_silent(&script->setup, mistake);
     check_silent(&script->teardown, mistake);
     return !mistake->found;

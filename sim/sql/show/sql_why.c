@@ -24,19 +24,32 @@ static void add_contested(const struct sql_play *play, const struct sql_play_wai
 static void add_new_key(const struct sql_play *play, const struct sql_play_wait *wait, struct text *out) {
     const struct sql_access *access = wait->access;
     const struct sql_query *query = sql_words_statement(play, wait->statement)->statement->query;
-    text_add(out, query != NULL && query->verb == SQL_UPDATE ? "its update to " : "its insert of ");
+    bool updates = query != NULL && query->verb == SQL_UPDATE;
+    text_add(out, updates ? "its update to " : "its insert of ");
+
     /* A check has not read a row yet, but its target has the same key. */
-    bool is_twin = !wait->lock.gap && wait->lock.target.scope == SQL_PLAY_ON_KEY && wait->lock.target.row != SQL_NULL &&
-                   wait->lock.target.index == access->index;
-    sql_words_add_key(play, access->index, is_twin ? wait->lock.target.row : wait->row, out);
-    if (wait->lock.gap || !access->index->unique || access->index->is_internal ||
-        wait->lock.target.scope != SQL_PLAY_ON_KEY) {
-        text_add(out, wait->lock.gap && wait->lock.target.scope == SQL_PLAY_ON_KEY ? " goes into " : " needs ");
+    const struct sql_play_target *target = &wait->lock.target;
+    bool is_on_gap = target->scope == SQL_PLAY_ON_KEY && wait->lock.gap;
+    bool is_on_record = target->scope == SQL_PLAY_ON_KEY && !wait->lock.gap;
+    bool has_same_key = is_on_record && target->row != SQL_NULL && target->index == access->index;
+    sql_words_add_key(play, access->index, has_same_key ? target->row : wait->row, out);
+
+    bool checks_unique = is_on_record && access->index->unique && !access->index->is_internal;
+    if (!checks_unique) {
+        text_add(out, is_on_gap ? " goes into " : " needs ");
         add_contested(play, wait, out);
     } else if (access->index->primary) {
         text_add(out, " must check the primary key of %s", access->index->relation->name);
     } else {
         text_add(out, " must check the unique index %s", access->index->name);
+    }
+}
+
+static const char *task_of_foreign_key(enum sql_purpose purpose) {
+    switch (purpose) {
+    case SQL_TO_CHECK_PARENT: return "check";
+    case SQL_TO_CHECK_CHILDREN: return "look for child rows, and reaches";
+    default: return "cascade to";
     }
 }
 
@@ -46,19 +59,19 @@ static void add_access(const struct sql_play *play, const struct sql_play_wait *
         add_new_key(play, wait, out);
         return;
     }
+
     if (access->reference != NULL) {
-        text_add(out, "the foreign key %s must %s ", access->reference->name,
-                 access->purpose == SQL_TO_CHECK_PARENT     ? "check"
-                 : access->purpose == SQL_TO_CHECK_CHILDREN ? "look for child rows, and reaches"
-                                                            : "cascade to");
+        text_add(out, "the foreign key %s must %s ", access->reference->name, task_of_foreign_key(access->purpose));
     } else if (access->purpose == SQL_TO_CHANGE) {
         text_add(out, "it must %s ", access->form.kind == STEP_DELETE ? "delete" : "change");
-    } else if (access->purpose == SQL_TO_SEARCH && access->loop != NULL && access->loop->way == SQL_BY_KEY) {
+    } else if (access->purpose != SQL_TO_SEARCH) {
+        text_add(out, "it must lock ");
+    } else if (access->loop != NULL && access->loop->way == SQL_BY_KEY) {
         text_add(out, "it needs ");
-    } else if (access->purpose == SQL_TO_SEARCH && access->loop != NULL && access->loop->way == SQL_BY_ALL) {
+    } else if (access->loop != NULL && access->loop->way == SQL_BY_ALL) {
         text_add(out, "its scan of the whole table reaches ");
     } else {
-        text_add(out, access->purpose == SQL_TO_SEARCH ? "its search reaches " : "it must lock ");
+        text_add(out, "its search reaches ");
     }
     add_contested(play, wait, out);
 }
@@ -85,11 +98,17 @@ static void add_need(const struct sql_play *play, const struct sql_play_wait *wa
 /* Whether the statement names the table. */
 static bool mentions(const struct sql_program *program, const struct sql_relation *relation) {
     const struct sql_source *target = program->query->target;
-    bool found = (target != NULL && target->relation == relation) || program->query->changes.count > 0;
-    for (size_t i = 0; !found && i < program->loops.count; i++) {
-        found = program->loops.items[i]->source->relation == relation;
+    bool is_target = target != NULL && target->relation == relation;
+    if (is_target || program->query->changes.count > 0) {
+        return true;
     }
-    return found;
+
+    for (size_t i = 0; i < program->loops.count; i++) {
+        if (program->loops.items[i]->source->relation == relation) {
+            return true;
+        }
+    }
+    return false;
 }
 
 /* Counts the foreign keys by which a change reaches a table that it does not mention. Sets *name to the last one. */
@@ -98,6 +117,7 @@ static size_t count_foreign_keys(const struct sql_program *program, const struct
     if (program == NULL || program->query->target == NULL || mentions(program, reached)) {
         return 0;
     }
+
     const struct sql_relation *changed = program->query->target->relation;
     const struct sql_references *sides[] = {&changed->parents, &changed->children};
     size_t count = 0;
@@ -116,42 +136,65 @@ static size_t count_foreign_keys(const struct sql_program *program, const struct
 static void add_foreign_key(const struct sql_play *play, uint32_t statement, const struct sql_relation *reached,
                             struct text *out) {
     const struct sql_program *program = sql_words_statement(play, statement)->program;
-    const char *name = NULL;
-    size_t count = count_foreign_keys(program, reached, &name);
-    if (program != NULL && program->query->target != NULL && !mentions(program, reached)) {
-        text_add(out, " for %s%s", count == 1 ? "the foreign key " : "a foreign key", count == 1 ? name : "");
+    if (program == NULL || program->query->target == NULL || mentions(program, reached)) {
+        return;
     }
+
+    const char *name = NULL;
+    if (count_foreign_keys(program, reached, &name) == 1) {
+        text_add(out, " for the foreign key %s", name);
+    } else {
+        text_add(out, " for a foreign key");
+    }
+}
+
+static void add_uncommitted_change(const struct sql_play *play, const struct sql_play_blocker *blocker,
+                                   struct text *out) {
+    const char *change = "update";
+    if (blocker->deleted) {
+        change = "delete";
+    } else if (blocker->inserted) {
+        change = "insert";
+    }
+    text_add(out, "%s's %s of ", NAME(blocker->session), change);
+
+    const struct sql_play_lock *lock = &blocker->lock;
+    if (lock->target.index != NULL && lock->target.row != SQL_NULL) {
+        sql_words_add_key(play, lock->target.index, lock->target.row, out);
+    } else {
+        text_add(out, "that row");
+    }
+    sql_words_add_step(play, blocker->writer, out);
+    text_add(out, " is not committed");
+}
+
+static void add_blocking_lock(const struct sql_play *play, const struct sql_play_wait *wait,
+                              const struct sql_play_blocker *blocker, struct text *out) {
+    const struct sql_play_lock *lock = &blocker->lock;
+    text_add(out, "%s %s ", NAME(blocker->session), lock->waits ? "is ahead in the queue for" : "holds");
+    sql_words_add_mode(play, lock, out);
+    if (lock->target.scope == wait->lock.target.scope) {
+        text_add(out, " on %s", wait->lock.gap ? "that gap" : "it");
+    } else {
+        text_add(out, " on ");
+        sql_words_add_target(play, &lock->target, lock->gap, out);
+    }
+
+    if (lock->statement != SQL_PLAY_NONE && lock->target.scope == SQL_PLAY_ON_KEY && lock->target.index != NULL) {
+        add_foreign_key(play, lock->statement, lock->target.index->relation, out);
+    }
+    sql_words_add_step(play, lock->statement, out);
 }
 
 static void add_blocker(const struct sql_play *play, const struct sql_play_wait *wait,
                         const struct sql_play_blocker *blocker, struct text *out) {
     const struct sql_play_lock *lock = &blocker->lock;
     bool on_key = lock->target.scope == SQL_PLAY_ON_KEY && !wait->lock.gap;
-    if (on_key && !lock->waits && (blocker->wrote || blocker->inserted || blocker->deleted)) {
-        text_add(out, "%s's %s of ", NAME(blocker->session),
-                 blocker->deleted    ? "delete"
-                 : blocker->inserted ? "insert"
-                                     : "update");
-        if (lock->target.index != NULL && lock->target.row != SQL_NULL) {
-            sql_words_add_key(play, lock->target.index, lock->target.row, out);
-        } else {
-            text_add(out, "that row");
-        }
-        sql_words_add_step(play, blocker->writer, out);
-        text_add(out, " is not committed");
+    bool has_changed = blocker->wrote || blocker->inserted || blocker->deleted;
+    if (on_key && !lock->waits && has_changed) {
+        add_uncommitted_change(play, blocker, out);
     } else if (lock->mode != NULL) {
-        text_add(out, "%s %s ", NAME(blocker->session), lock->waits ? "is ahead in the queue for" : "holds");
-        sql_words_add_mode(play, lock, out);
-        if (lock->target.scope == wait->lock.target.scope) {
-            text_add(out, " on %s", wait->lock.gap ? "that gap" : "it");
-        } else {
-            text_add(out, " on ");
-            sql_words_add_target(play, &lock->target, lock->gap, out);
-        }
-        if (lock->statement != SQL_PLAY_NONE && lock->target.scope == SQL_PLAY_ON_KEY && lock->target.index != NULL) {
-            add_foreign_key(play, lock->statement, lock->target.index->relation, out);
-        }
-        sql_words_add_step(play, lock->statement, out);
+        add_blocking_lock(play, wait, blocker, out);
     } else if (lock->statement != SQL_PLAY_NONE) {
         text_add(out, "%s has used it", NAME(blocker->session));
         sql_words_add_step(play, lock->statement, out);
@@ -186,13 +229,15 @@ uint32_t sql_why_add_edge(const struct sql_play *play, const struct sql_play_eve
     text_add(out, "%s", NAME(wait->session));
     sql_words_add_step(play, wait->statement, out);
     text_add(out, " waits for %s: ", NAME(next->session));
+
     /* PostgreSQL refuses a request before it is queued, if the waiter for the same table already holds a lock on it. */
     if (!wait->has_target && deadlock->count == 2 && sql_target_is_whole(&next->lock.target)) {
         text_add(out, "it needs a stronger lock on ");
-        sql_words_add_target(play, &next->lock.target, false, out);
+        sql_words_add_target(play, &next->lock.target, /*gap=*/false, out);
         text_add(out, ", and %s holds a lock on it too", NAME(next->session));
         return SQL_PLAY_NONE;
     }
+
     add_need(play, wait, out);
     for (size_t i = 0; i < wait->blockers.count; i++) {
         const struct sql_play_blocker *blocker = &wait->blockers.items[i];
@@ -209,7 +254,7 @@ uint32_t sql_why_add_edge(const struct sql_play *play, const struct sql_play_eve
 
 static void add_subject(const struct sql_play *play, const struct sql_play_cause *cause, struct text *out) {
     if (cause->has_target) {
-        sql_words_add_target(play, &cause->target, false, out);
+        sql_words_add_target(play, &cause->target, /*gap=*/false, out);
     } else {
         text_add(out, "data");
     }
@@ -218,18 +263,28 @@ static void add_subject(const struct sql_play *play, const struct sql_play_cause
 /* The statement with which the reader of an edge checked a foreign key in the edge's table. Returns SQL_PLAY_NONE if
  * its transaction may have searched that table itself. */
 static uint32_t find_key_check(const struct sql_play *play, const struct sql_play_cause *edge) {
+    if (edge->target.index == NULL) {
+        return SQL_PLAY_NONE;
+    }
+
+    const struct sql_relation *relation = edge->target.index->relation;
     uint32_t found = SQL_PLAY_NONE;
-    for (uint32_t i = edge->target.index != NULL ? edge->statement : SQL_PLAY_NONE; i != SQL_PLAY_NONE;) {
-        const struct sql_play_statement *statement = sql_words_statement(play, i);
-        const struct sql_program *program = statement->program;
-        const char *name;
-        if (program != NULL && mentions(program, edge->target.index->relation) &&
-            (program->query->verb != SQL_INSERT || program->loops.count > 0 ||
-             program->query->conflict != SQL_CONFLICT_FAILS)) {
+    for (uint32_t i = edge->statement; i != SQL_PLAY_NONE; i = sql_words_before(play, i)) {
+        const struct sql_program *program = sql_words_statement(play, i)->program;
+        if (program == NULL) {
+            continue;
+        }
+
+        const struct sql_query *query = program->query;
+        bool only_inserts =
+            query->verb == SQL_INSERT && program->loops.count == 0 && query->conflict == SQL_CONFLICT_FAILS;
+        if (!only_inserts && mentions(program, relation)) {
             return SQL_PLAY_NONE;
         }
-        found = count_foreign_keys(program, edge->target.index->relation, &name) > 0 ? i : found;
-        i = sql_words_before(play, i);
+        const char *name;
+        if (count_foreign_keys(program, relation, &name) > 0) {
+            found = i;
+        }
     }
     return found;
 }
@@ -244,21 +299,25 @@ static bool add_missed_write(const struct sql_play *play, uint32_t before, int r
                                           [SCOPE_INDEX] = "searched an index"};
     for (uint32_t i = before; i-- > 0;) {
         const struct sql_play_cause *edge = &play->causes.items[i];
-        if (edge->kind == CAUSE_EDGE && (reader < 0 || edge->session == reader) &&
-            (writer < 0 || edge->other == writer)) {
-            uint32_t check = find_key_check(play, edge);
-            text_add(out, "%s %s", NAME(edge->session), extents[edge->scope]);
-            if (check != SQL_PLAY_NONE) {
-                text_add(out, " of %s", edge->target.index->relation->name);
-                add_foreign_key(play, check, edge->target.index->relation, out);
-                sql_words_add_step(play, check, out);
-            }
-            text_add(out, ", and did not see %s's write of ", NAME(edge->other));
-            add_subject(play, edge, out);
-            sql_words_add_step(play, edge->other_statement, out);
-            text_add(out, "; ");
-            return true;
+        bool has_reader = reader < 0 || edge->session == reader;
+        bool has_writer = writer < 0 || edge->other == writer;
+        if (edge->kind != CAUSE_EDGE || !has_reader || !has_writer) {
+            continue;
         }
+
+        uint32_t check = find_key_check(play, edge);
+        text_add(out, "%s %s", NAME(edge->session), extents[edge->scope]);
+        if (check != SQL_PLAY_NONE) {
+            text_add(out, " of %s", edge->target.index->relation->name);
+            add_foreign_key(play, check, edge->target.index->relation, out);
+            sql_words_add_step(play, check, out);
+        }
+
+        text_add(out, ", and did not see %s's write of ", NAME(edge->other));
+        add_subject(play, edge, out);
+        sql_words_add_step(play, edge->other_statement, out);
+        text_add(out, "; ");
+        return true;
     }
     return false;
 }
@@ -307,6 +366,7 @@ static void add_outdated(const struct sql_play *play, const struct sql_play_wait
     text_add(out, ", but ");
     sql_words_add_blockers(play, wait, out);
     text_add(out, " changed it");
+
     if (blocker != NULL && blocker->wrote) {
         sql_words_add_step(play, blocker->writer, out);
     } else if (blocker != NULL && cause != NULL && cause->other == blocker->session) { /* it had only locked the row */
@@ -318,14 +378,16 @@ static void add_outdated(const struct sql_play *play, const struct sql_play_wait
 /* SQLite does not wait for the write lock in a transaction that has only read, because that could deadlock. */
 static void add_earlier_read(const struct sql_play *play, const struct sql_play_wait *wait, struct text *out) {
     uint32_t read = SQL_PLAY_NONE;
-    for (uint32_t i = wait->statement; (i = sql_words_before(play, i)) != SQL_PLAY_NONE;) {
+    for (uint32_t i = sql_words_before(play, wait->statement); i != SQL_PLAY_NONE; i = sql_words_before(play, i)) {
         const struct sql_play_statement *earlier = sql_words_statement(play, i);
         if (earlier->has_count) {
             return;
         }
-        read =
-            earlier->outcome == SQL_PLAY_OK && earlier->program != NULL && earlier->program->loops.count > 0 ? i : read;
+        if (earlier->outcome == SQL_PLAY_OK && earlier->program != NULL && earlier->program->loops.count > 0) {
+            read = i;
+        }
     }
+
     if (read != SQL_PLAY_NONE && sql_words_statement(play, wait->statement)->statement->command != SQL_COMMIT) {
         text_add(out, ". %s has already read in this transaction", NAME(wait->session));
         sql_words_add_step(play, read, out);
@@ -337,8 +399,11 @@ static void add_earlier_read(const struct sql_play *play, const struct sql_play_
 static void add_early_snapshot(const struct sql_play *play, uint32_t failed, struct text *out) {
     uint32_t first = failed;
     for (uint32_t at = failed; at != SQL_PLAY_NONE; at = sql_words_before(play, at)) {
-        first = sql_words_statement(play, at)->statement->command == SQL_QUERY ? at : first;
+        if (sql_words_statement(play, at)->statement->command == SQL_QUERY) {
+            first = at;
+        }
     }
+
     if (first != failed && sql_words_statement(play, first)->waited) {
         text_add(out, ". The snapshot began with the first query");
         sql_words_add_step(play, first, out);
@@ -351,17 +416,19 @@ static void add_refusal(const struct sql_play *play, const struct sql_play_state
     const struct sql_play_cause *cause =
         statement->cause != SQL_PLAY_NONE ? &play->causes.items[statement->cause] : NULL;
     const char *name = NAME(statement->statement->session);
+
+    const struct sql_play_wait *wait = statement->wait != SQL_PLAY_NONE ? &play->waits.items[statement->wait] : NULL;
     if (reason == REASON_DEADLOCK) {
         text_add(out, "%s is the victim of the deadlock", name);
     } else if (cause != NULL && cause->kind == CAUSE_PIVOT && reason == REASON_SSI_PIVOT) {
         add_pivot(play, statement->cause, out);
-    } else if (statement->wait != SQL_PLAY_NONE && reason == REASON_WRITE_CONFLICT && statement->waited) {
-        add_outdated(play, &play->waits.items[statement->wait], cause, out);
-    } else if (statement->wait != SQL_PLAY_NONE) {
+    } else if (wait != NULL && reason == REASON_WRITE_CONFLICT && statement->waited) {
+        add_outdated(play, wait, cause, out);
+    } else if (wait != NULL) {
         text_add(out, "%s %s: ", name, reason == REASON_TIMEOUT ? "has waited too long" : "may not wait");
-        add_conflict(play, &play->waits.items[statement->wait], out);
+        add_conflict(play, wait, out);
         if (reason == REASON_BUSY && !statement->waited) {
-            add_earlier_read(play, &play->waits.items[statement->wait], out);
+            add_earlier_read(play, wait, out);
         }
     } else if (cause != NULL && cause->kind == CAUSE_OUTDATED) {
         text_add(out, "%s has an outdated snapshot, so it may not write: %s has committed since", name,
@@ -385,8 +452,13 @@ static void add_reference(const struct sql_play *play, const struct sql_failure 
     bool is_orphan = failure->kind == SQL_FAILS_NO_PARENT;
     const struct sql_relation *relation = is_orphan ? reference->child : reference->parent;
     const struct sql_numbers *columns = is_orphan ? &reference->columns : &reference->parent_columns;
-    text_add(out, "the foreign key %s finds %s row of %s %s ", reference->name, is_orphan ? "no" : "a",
-             is_orphan ? reference->parent->name : reference->child->name, is_orphan ? "for" : "that still refers to");
+    if (is_orphan) {
+        text_add(out, "the foreign key %s finds no row of %s for ", reference->name, reference->parent->name);
+    } else {
+        text_add(out, "the foreign key %s finds a row of %s that still refers to ", reference->name,
+                 reference->child->name);
+    }
+
     sql_words_add_columns(play, relation, columns->items, columns->count,
                           failure->relation == relation ? failure->row : SQL_NULL, out);
     text_add(out, " of %s", relation->name);
@@ -416,6 +488,7 @@ void sql_why_add_failure(const struct sql_play *play, uint32_t number, struct te
         add_earlier_error(play, number, out);
         return;
     }
+
     if (failure->kind == SQL_FAILS_IN_ENGINE) {
         add_refusal(play, statement, out);
         if (failure->reason == REASON_WRITE_CONFLICT && play->script->values.dialect == SQL_POSTGRES) {
@@ -436,41 +509,61 @@ void sql_why_add_failure(const struct sql_play *play, uint32_t number, struct te
                  NAME(statement->statement->session));
     } else {
         size_t length = strlen(statement->message);
-        length -= length > 0 && statement->message[length - 1] == '.';
+        if (length > 0 && statement->message[length - 1] == '.') {
+            length--;
+        }
         text_add(out, "the server rejects the statement: %.*s", (int)length, statement->message);
     }
-    text_add(out, "%s",
-             statement->rolls_back && failure->kind != SQL_NO_FAILURE ? ". The transaction is rolled back" : "");
+
+    if (statement->rolls_back && failure->kind != SQL_NO_FAILURE) {
+        text_add(out, ". The transaction is rolled back");
+    }
 }
 
 /* ---- Pauses ---- */
+
+static const char *verb_of_access(const struct sql_play_wait *pause) {
+    if (pause->kind == STEP_UPDATE) {
+        return "changes";
+    }
+    if (pause->kind == STEP_DELETE) {
+        return "deletes";
+    }
+    return pause->access->form.locking != LOCKING_NONE ? "locks" : "reads";
+}
 
 static void add_next_access(const struct sql_play *play, const struct sql_play_wait *pause, struct text *out) {
     const struct sql_access *access = pause->access;
     const struct sql_index *index = access->index;
     const struct sql_play_target *target = &pause->lock.target;
     bool is_row = index == index->relation->indexes.items[0] || index->primary;
-    bool inserts = pause->kind == STEP_INSERT;
+    const char *noun = is_row ? "row" : "entry";
     if (access->reference != NULL && pause->kind == STEP_SELECT) {
         text_add(out, "checks the foreign key %s in %s", access->reference->name, index->relation->name);
         return;
     }
-    if (inserts || (pause->kind == STEP_SELECT && access->purpose == SQL_TO_CHECK_UNIQUE && !index->is_internal)) {
-        text_add(out, !inserts ? "looks for " : is_row ? "inserts the row " : "inserts the entry ");
-        sql_words_add_key(play, index, inserts || target->row == SQL_NULL ? pause->row : target->row, out);
-        text_add(out, inserts ? " into " : " in ");
+
+    if (pause->kind == STEP_INSERT) {
+        text_add(out, "inserts the %s ", noun);
+        sql_words_add_key(play, index, pause->row, out);
+        text_add(out, " into ");
+    } else if (pause->kind == STEP_SELECT && access->purpose == SQL_TO_CHECK_UNIQUE && !index->is_internal) {
+        text_add(out, "looks for ");
+        sql_words_add_key(play, index, target->row == SQL_NULL ? pause->row : target->row, out);
+        text_add(out, " in ");
+    } else if (target->scope == SQL_PLAY_ON_KEY) {
+        text_add(out, "%s ", verb_of_access(pause));
+        sql_words_add_target(play, target, /*gap=*/false, out);
+        return;
     } else {
-        text_add(out, pause->kind == STEP_UPDATE             ? "changes "
-                      : pause->kind == STEP_DELETE           ? "deletes "
-                      : access->form.locking != LOCKING_NONE ? "locks "
-                                                             : "reads ");
-        if (target->scope == SQL_PLAY_ON_KEY) {
-            sql_words_add_target(play, target, false, out);
-            return;
-        }
-        text_add(out, "the next %s of ", is_row ? "row" : "entry");
+        text_add(out, "%s the next %s of ", verb_of_access(pause), noun);
     }
-    text_add(out, "%s%s", is_row ? "" : "the index ", is_row ? index->relation->name : index->name);
+
+    if (is_row) {
+        text_add(out, "%s", index->relation->name);
+    } else {
+        text_add(out, "the index %s", index->name);
+    }
 }
 
 static void add_next_step(const struct sql_play *play, const struct sql_play_wait *pause, struct text *out) {
@@ -478,12 +571,15 @@ static void add_next_step(const struct sql_play *play, const struct sql_play_wai
         add_next_access(play, pause, out);
     } else if (pause->kind == STEP_LOCK_TABLE) {
         text_add(out, "locks ");
-        sql_words_add_target(play, &pause->lock.target, false, out);
+        sql_words_add_target(play, &pause->lock.target, /*gap=*/false, out);
+    } else if (pause->kind == STEP_COMMIT) {
+        text_add(out, "commits");
+    } else if (pause->kind == STEP_ROLLBACK || pause->kind == STEP_ROLLBACK_TO) {
+        text_add(out, "rolls back");
+    } else if (pause->kind == STEP_UNDO) {
+        text_add(out, "undoes its changes");
     } else {
-        text_add(out, pause->kind == STEP_COMMIT                                        ? "commits"
-                      : pause->kind == STEP_ROLLBACK || pause->kind == STEP_ROLLBACK_TO ? "rolls back"
-                      : pause->kind == STEP_UNDO                                        ? "undoes its changes"
-                                                                                        : "completes the statement");
+        text_add(out, "completes the statement");
     }
 }
 
@@ -504,9 +600,11 @@ void sql_why_add_event(const struct sql_play *play, const struct sql_play_event 
         break;
     case SQL_PLAY_DEADLOCK:
         text_add(out, "deadlock: ");
-        for (uint32_t i = 0; i <= event->count && event->count > 0; i++) {
-            text_add(out, "%s%s", i > 0 ? " -> " : "",
-                     NAME(play->waits.items[event->first + i % event->count].session));
+        for (uint32_t i = 0; i < event->count; i++) {
+            text_add(out, "%s -> ", NAME(play->waits.items[event->first + i].session));
+        }
+        if (event->count > 0) {
+            text_add(out, "%s", NAME(play->waits.items[event->first].session));
         }
         break;
     case SQL_PLAY_TIMER: text_add(out, "time passes until a timer ends a wait"); break;

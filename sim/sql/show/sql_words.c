@@ -3,9 +3,10 @@
  * The table, the story, the JSON and the graph all use these phrases, so a row or a lock has the same name in each. */
 #include "sim/sql/show/sql_words.h"
 
-#include "sim/sql/key/sql_key_name.h"
 #include <inttypes.h>
 #include <string.h>
+
+#include "sim/sql/key/sql_key_name.h"
 
 /* ---- The user's text ---- */
 
@@ -20,8 +21,7 @@ json_t *sql_show_string(const char *words) {
             at += length;
         }
     }
-    json_t *string = json_string(text_string(&valid));
-    return string;
+    return json_string(text_string(&valid));
 }
 
 /* ---- Rows and keys ---- */
@@ -35,7 +35,9 @@ void sql_words_add_step(const struct sql_play *play, uint32_t statement, struct 
 void sql_words_add_row(const struct sql_play *play, const struct sql_play_rows *rows, size_t row, struct text *out) {
     for (size_t i = 0; i < rows->columns.count; i++) {
         const struct sql_play_column *column = &rows->columns.items[i];
-        text_add(out, "%s", i > 0 ? ", " : "");
+        if (i > 0) {
+            text_add(out, ", ");
+        }
         sql_key_name_add_value(&play->script->values, column->name, rows->values[row * rows->columns.count + i],
                                column->type.kind, out);
     }
@@ -75,7 +77,9 @@ void sql_words_add_target(const struct sql_play *play, const struct sql_play_tar
     case SQL_PLAY_ON_KEY: sql_key_name_add_place(index, target->key, cells_of(play, target->row), gap, out); break;
     case SQL_PLAY_ON_PAGE:
     case SQL_PLAY_ON_TABLE:
-        text_add(out, "%s", target->scope == SQL_PLAY_ON_PAGE ? "a page of " : "");
+        if (target->scope == SQL_PLAY_ON_PAGE) {
+            text_add(out, "a page of ");
+        }
         if (index == index->relation->indexes.items[0]) {
             text_add(out, "the table %s", index->relation->name);
         } else {
@@ -92,25 +96,37 @@ void sql_words_add_target(const struct sql_play *play, const struct sql_play_tar
 
 /* ---- Locks ---- */
 
+/* PostgreSQL's name for the mode of a table lock. Returns any other mode as it is. */
+static const char *sql_name_of_mode(const char *mode) {
+    for (size_t i = 0; i < TABLE_MODES; i++) {
+        if (strcmp(mode, table_mode_names[i]) == 0) {
+            return table_mode_sql[i];
+        }
+    }
+    return mode;
+}
+
 void sql_words_add_mode(const struct sql_play *play, const struct sql_play_lock *lock, struct text *out) {
-    static const char *const words[][2] = {{"S", "a shared"},
-                                           {"X", "an exclusive"},
-                                           {"U", "an update"},
-                                           {"IS", "an intention shared"},
-                                           {"IX", "an intention exclusive"},
-                                           {"insert", "an insert intention"}};
+    static const struct {
+        const char *mode, *phrase;
+    } words[] = {{"S", "a shared"},
+                 {"X", "an exclusive"},
+                 {"U", "an update"},
+                 {"IS", "an intention shared"},
+                 {"IX", "an intention exclusive"},
+                 {"insert", "an insert intention"}};
     const char *mode = lock->mode;
     if (mode == NULL) {
         text_add(out, "a lock");
         return;
     }
-    bool has_sql_name = lock->target.scope == SQL_PLAY_ON_TABLE && play->script->values.dialect == SQL_POSTGRES;
-    for (size_t i = 0; has_sql_name && i < TABLE_MODES; i++) {
-        mode = strcmp(lock->mode, table_mode_names[i]) == 0 ? table_mode_sql[i] : mode;
+    if (lock->target.scope == SQL_PLAY_ON_TABLE && play->script->values.dialect == SQL_POSTGRES) {
+        mode = sql_name_of_mode(mode);
     }
+
     for (size_t i = 0; i < sizeof words / sizeof words[0]; i++) {
-        if (strcmp(mode, words[i][0]) == 0) {
-            text_add(out, "%s lock", words[i][1]);
+        if (strcmp(mode, words[i].mode) == 0) {
+            text_add(out, "%s lock", words[i].phrase);
             return;
         }
     }
@@ -119,13 +135,17 @@ void sql_words_add_mode(const struct sql_play *play, const struct sql_play_lock 
 
 void sql_words_add_blockers(const struct sql_play *play, const struct sql_play_wait *wait, struct text *out) {
     enum { BLOCKERS_SHOWN = 8 };
+    if (wait->blockers.count == 0) {
+        text_add(out, play->server != NULL ? "a lock" : "its turn");
+        return;
+    }
+
     for (size_t i = 0; i < wait->blockers.count && i < BLOCKERS_SHOWN; i++) {
         text_add(out, "%s%s", i > 0 ? ", " : "", sql_words_session(play, wait->blockers.items[i].session));
     }
     if (wait->blockers.count > BLOCKERS_SHOWN) {
         text_add(out, " and %zu more", wait->blockers.count - BLOCKERS_SHOWN);
     }
-    text_add(out, "%s", wait->blockers.count > 0 ? "" : play->server != NULL ? "a lock" : "its turn");
 }
 
 /* ---- Results ---- */
@@ -147,17 +167,25 @@ void sql_words_add_result(const struct sql_play_statement *statement, struct tex
 }
 
 void sql_words_add_verdict(const struct sql_play *play, struct text *out) {
-    text_add(out, "%s", !play->judged ? "not judged" : play->serializable ? "yes" : "no");
-    if (!play->judged || play->serializable) {
+    if (!play->judged) {
+        text_add(out, "not judged");
         return;
     }
+    if (play->serializable) {
+        text_add(out, "yes");
+        return;
+    }
+
+    text_add(out, "no");
     if (sql_anomaly_name(play) != NULL) {
         text_add(out, ": %s", sql_anomaly_name(play));
     }
     for (size_t i = 0; i < play->cycle.count; i++) {
         text_add(out, "%s%s", i == 0 ? " (" : ", ", sql_words_session(play, play->cycle.items[i]));
     }
-    text_add(out, "%s", play->cycle.count > 0 ? ")" : "");
+    if (play->cycle.count > 0) {
+        text_add(out, ")");
+    }
 }
 
 uint32_t sql_words_breaker(const struct sql_play *play, size_t invariant) {
