@@ -305,7 +305,7 @@ static void play_briefly(struct fixture *f, const char *order, struct sql_play *
 static size_t used_records(const struct sql_fixture *fixture) {
     size_t count = 0;
     for (size_t i = 0; i < fixture->undo.count; i++) {
-        const struct key_node *noted = key_order_from(fixture->undo.shelves[i].notes, INT64_MIN);
+        const struct key_node *noted = key_order_from(fixture->undo.tables[i].notes, INT64_MIN);
         for (; noted != NULL; noted = noted->links.next) {
             count++;
         }

@@ -22,7 +22,7 @@ struct source_read {
     const struct sql_exprs *tests;
     bool changes;            /* the source is the target of an UPDATE or a DELETE */
     bool finds, finds_alone; /* as in struct part */
-    int32_t most;            /* a scan of the table may stop after this many matching rows; 0: it may not */
+    int32_t rows_max;        /* a scan of the table may stop after this many matching rows; 0: it may not */
     bool resumes;            /* the query may need further rows, which the scan then reads one by one */
 };
 
@@ -67,7 +67,7 @@ static int each_by_place(const struct source_read *search, int cursor, int done)
     struct sql_access *access = access_new(search, relation->indexes.items[0], cursor);
     access->form.scan = true;
     access->part.physical = true;
-    access->form.limit = search->most;
+    access->form.limit = search->rows_max;
 
     int again = done;
     if (search->resumes) {
@@ -249,14 +249,14 @@ static int each_match(struct sql_unit *unit, const struct sql_plan *plan, size_t
                                  .source = loop->source,
                                  .tests = sql_heap_facts_of(unit)->locks_late ? &loop->filters : &loop->conditions,
                                  .changes = plan->query->verb != SQL_SELECT && plan->query->target == loop->source,
-                                 .most = sure_limit(plan)};
+                                 .rows_max = sure_limit(plan)};
 
     bool is_under_load = unit->context->is_timed && !unit->context->is_direct;
     bool may_end_early = depth == 0 && plan->query->verb == SQL_SELECT && ends_early(plan->query);
-    if (search.most == 0 && is_under_load && may_end_early) {
+    if (search.rows_max == 0 && is_under_load && may_end_early) {
         int32_t limit = plan->loops.count == 1 ? constant_limit(plan->query) : 0;
         search.resumes = true;
-        search.most = MAX(limit, 1);
+        search.rows_max = MAX(limit, 1);
     }
 
     search.finds = sql_heap_facts_of(unit)->locks_late && (search.changes || is_locked(loop->source));

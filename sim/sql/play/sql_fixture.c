@@ -74,15 +74,15 @@ void sql_fixture_load(struct sql_fixture *fixture, struct sql_server *server, st
 static uint64_t digest_of_state(struct sql_fixture *fixture, const struct sql_server *server) {
     uint64_t sum = server->shape;
     for (size_t i = 0; i < fixture->undo.count; i++) {
-        const struct sql_shelf *shelf = &fixture->undo.shelves[i];
-        if (shelf->table.owner != NULL) {
+        const struct sql_saved_table *saved = &fixture->undo.tables[i];
+        if (saved->table.owner != NULL) {
             continue;
         }
 
-        sql_undo_compare(shelf, server->store, &fixture->differences);
+        sql_undo_compare(saved, server->store, &fixture->differences);
         for (size_t k = 0; k < fixture->differences.count; k++) {
             const struct sql_difference *row = &fixture->differences.items[k];
-            uint64_t digest = digest_add(digest_add(0, i), shelf->table.has_labels ? 0 : (uint64_t)row->key);
+            uint64_t digest = digest_add(digest_add(0, i), saved->table.has_labels ? 0 : (uint64_t)row->key);
             digest = digest_add(digest_add(digest, (uint64_t)row->value), 0);
             sum += row->is_new ? digest : -digest;
         }

@@ -57,12 +57,12 @@ struct sql_client {
 };
 
 /* Maps the walker's statement numbers to the play: the numbers from `first` on belong to the play's `statement`. */
-struct sql_stretch {
+struct sql_attempt_span {
     uint32_t first, statement;
 };
 struct sql_attempt {
     int session;
-    VECTOR(struct sql_stretch) spans;
+    VECTOR(struct sql_attempt_span) spans;
 };
 
 /* Lets a search see each step of a play. Each function may be NULL. */

@@ -137,13 +137,14 @@ static size_t keep_new_rows(struct sql_differences *rows) {
 }
 
 /* Appends the rows that the set-up lacks, by their shown columns. Returns the digest of all differences. */
-static uint64_t add_differences(struct sql_player *player, const struct sql_shelf *shelf, struct sql_buffer *out) {
+static uint64_t add_differences(struct sql_player *player, const struct sql_saved_table *saved,
+                                struct sql_buffer *out) {
     struct sql_differences *rows = &player->play->fixture->differences;
     uint64_t sum = 0;
-    sql_undo_compare(shelf, player->server.store, rows);
+    sql_undo_compare(saved, player->server.store, rows);
     for (size_t i = 0; i < rows->count; i++) {
         struct sql_difference *row = &rows->items[i];
-        add_row(player->play, shelf->index->relation, row->key, row->value, out);
+        add_row(player->play, saved->index->relation, row->key, row->value, out);
         for (size_t k = 0; k < out->count; k++) {
             row->digest = digest_add(digest_add(row->digest, (uint64_t)out->items[k]), 0);
         }
@@ -154,7 +155,7 @@ static uint64_t add_differences(struct sql_player *player, const struct sql_shel
     size_t kept = keep_new_rows(rows);
     sort(rows, kept, by_key);
     for (size_t i = 0; i < kept; i++) {
-        add_row(player->play, shelf->index->relation, rows->items[i].key, rows->items[i].value, out);
+        add_row(player->play, saved->index->relation, rows->items[i].key, rows->items[i].value, out);
     }
     return sum;
 }
@@ -162,7 +163,7 @@ static uint64_t add_differences(struct sql_player *player, const struct sql_shel
 static void take_table(struct sql_player *player, const struct sql_relation *relation) {
     enum { LISTED_ROWS_MAX = 200 };
     struct sql_play *play = player->play;
-    const struct sql_shelf *shelf = sql_undo_shelf(&play->fixture->undo, relation);
+    const struct sql_saved_table *saved = sql_undo_find(&play->fixture->undo, relation);
     struct sql_play_table final = {.relation = relation};
     struct sql_buffer values = {0};
     for (size_t i = 0; i < relation->shown.count; i++) {
@@ -170,14 +171,14 @@ static void take_table(struct sql_player *player, const struct sql_relation *rel
         sql_push(&play->arena, &final.rows.columns, ((struct sql_play_column){column->name, column->type}));
     }
 
-    if (shelf != NULL && player->request->is_brief && shelf->table.committed_rows > LISTED_ROWS_MAX) {
+    if (saved != NULL && player->request->is_brief && saved->table.committed_rows > LISTED_ROWS_MAX) {
         final.is_cut = true;
-        final.size = (size_t)shelf->table.committed_rows;
-        final.digest = add_differences(player, shelf, &values);
-    } else if (shelf != NULL) {
+        final.size = (size_t)saved->table.committed_rows;
+        final.digest = add_differences(player, saved, &values);
+    } else if (saved != NULL) {
         struct store *store = player->server.store;
         int64_t value;
-        for (int64_t key = INT64_MIN + 1; sql_audit_next(store, shelf->index->table, &key, &value); key++) {
+        for (int64_t key = INT64_MIN + 1; sql_audit_next(store, saved->index->table, &key, &value); key++) {
             add_row(play, relation, key, value, &values);
         }
         if (play->audit.length == 0 && (play->algorithm->flags & CC_NO_CERTIFICATE) == 0) {

@@ -25,7 +25,7 @@ static void draw(void *state, const struct draw *draw, void *arguments) {
     (void)draw;
     struct sql_player *player = player_of(state);
     struct sql_attempt attempt = {.session = player->beginning->session.number};
-    vector_push(&attempt.spans, ((struct sql_stretch){.first = 0, .statement = player->beginning->current}));
+    vector_push(&attempt.spans, ((struct sql_attempt_span){.first = 0, .statement = player->beginning->current}));
     vector_push(&player->attempts, attempt);
     *(struct sql_client **)arguments = player->beginning;
 }
@@ -33,7 +33,7 @@ static void draw(void *state, const struct draw *draw, void *arguments) {
 void sql_player_note_span(struct sql_player *player, const struct sql_client *client) {
     if (client->actor != NULL) {
         const struct txn *txn = &client->actor->txn;
-        struct sql_stretch span = {.first = txn->statement + 1, .statement = client->current};
+        struct sql_attempt_span span = {.first = txn->statement + 1, .statement = client->current};
         vector_push(&player->attempts.items[attempt_serial(txn->id) - 1].spans, span);
     }
 }

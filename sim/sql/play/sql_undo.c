@@ -13,23 +13,23 @@ struct sql_note {
 /* Saves a record before the play first uses it. The store reports a key again if it has freed the record in between,
  * and then the first note stays. */
 static void take_note(void *watcher, struct key_node *node) {
-    struct sql_shelf *shelf = watcher;
+    struct sql_saved_table *saved = watcher;
     struct version *version = ((struct record *)key_node_record(node))->newest;
     CHECK(version == NULL || (version->older == NULL && version->writer == 0 && !version->absent));
-    if (key_order_find(shelf->notes, node->key) == NULL) {
-        struct sql_note *note = key_node_record(key_order_insert(shelf->notes, node->key));
+    if (key_order_find(saved->notes, node->key) == NULL) {
+        struct sql_note *note = key_node_record(key_order_insert(saved->notes, node->key));
         *note = (struct sql_note){version, version != NULL ? version->value : 0};
     }
 }
 
 void sql_undo_open(struct sql_undo *undo, const struct sql_schema *schema, struct store *store) {
-    undo->shelves = mem_new((size_t)store->table_count, sizeof *undo->shelves);
+    undo->tables = mem_new((size_t)store->table_count, sizeof *undo->tables);
     for (int i = 0; i < store->table_count; i++) {
         struct sql_index *index = sql_index_of(schema, &store->tables[i]);
         if (index != NULL) {
-            struct sql_shelf *shelf = &undo->shelves[undo->count++];
-            *shelf = (struct sql_shelf){index, store->tables[i], key_order_new(sizeof(struct sql_note))};
-            key_order_watch(shelf->table.sparse, take_note, shelf);
+            struct sql_saved_table *saved = &undo->tables[undo->count++];
+            *saved = (struct sql_saved_table){index, store->tables[i], key_order_new(sizeof(struct sql_note))};
+            key_order_watch(saved->table.sparse, take_note, saved);
         }
     }
     undo->versions = store->versions;
@@ -64,55 +64,55 @@ static void restore(const struct store *store, struct key_order *order, int64_t 
 }
 
 void sql_undo_lend(struct sql_undo *undo, struct store *store) {
-    for (struct sql_shelf *shelf = undo->shelves; shelf < undo->shelves + undo->count; shelf++) {
-        const struct table *kept = &shelf->table;
+    for (struct sql_saved_table *saved = undo->tables; saved < undo->tables + undo->count; saved++) {
+        const struct table *kept = &saved->table;
         struct table *table = store_add_table(store, kept->name, 0, 0, 0, true);
         CHECK(table->index == kept->index && table->stride == kept->stride && table->reach == kept->reach);
 
-        struct key_node *noted = key_order_from(shelf->notes, INT64_MIN);
+        struct key_node *noted = key_order_from(saved->notes, INT64_MIN);
         while (noted != NULL) {
             restore(store, kept->sparse, noted->key, *(struct sql_note *)key_node_record(noted));
-            key_order_remove(shelf->notes, noted);
-            noted = key_order_from(shelf->notes, INT64_MIN);
+            key_order_remove(saved->notes, noted);
+            noted = key_order_from(saved->notes, INT64_MIN);
         }
 
         key_order_free(table->sparse);
         table->sparse = kept->sparse;
-        table->owner = kept->owner != NULL ? shelf->index->relation->indexes.items[0]->table : NULL;
+        table->owner = kept->owner != NULL ? saved->index->relation->indexes.items[0]->table : NULL;
         table->has_labels = kept->has_labels;
         table->committed_sum = kept->committed_sum;
         table->committed_rows = kept->committed_rows;
-        shelf->index->table = table;
+        saved->index->table = table;
     }
 }
 
 void sql_undo_free(struct sql_undo *undo) {
     for (size_t i = 0; i < undo->count; i++) {
-        key_order_free(undo->shelves[i].table.sparse);
-        key_order_free(undo->shelves[i].notes);
+        key_order_free(undo->tables[i].table.sparse);
+        key_order_free(undo->tables[i].notes);
     }
-    mem_free(undo->shelves);
+    mem_free(undo->tables);
     pool_free(&undo->versions);
 }
 
 /* ---- Differences ---- */
 
-const struct sql_shelf *sql_undo_shelf(const struct sql_undo *undo, const struct sql_relation *relation) {
+const struct sql_saved_table *sql_undo_find(const struct sql_undo *undo, const struct sql_relation *relation) {
     for (size_t i = 0; i < undo->count; i++) {
-        if (undo->shelves[i].index == relation->indexes.items[0]) {
-            return &undo->shelves[i];
+        if (undo->tables[i].index == relation->indexes.items[0]) {
+            return &undo->tables[i];
         }
     }
     return NULL;
 }
 
-void sql_undo_compare(const struct sql_shelf *shelf, struct store *store, struct sql_differences *out) {
-    struct table *lent = &store->tables[shelf->table.index];
-    struct table *current = shelf->index->table;
+void sql_undo_compare(const struct sql_saved_table *saved, struct store *store, struct sql_differences *out) {
+    struct table *lent = &store->tables[saved->table.index];
+    struct table *current = saved->index->table;
     int64_t value = 0;
     out->count = 0;
 
-    for (struct key_node *noted = key_order_from(shelf->notes, INT64_MIN); noted != NULL; noted = noted->links.next) {
+    for (struct key_node *noted = key_order_from(saved->notes, INT64_MIN); noted != NULL; noted = noted->links.next) {
         const struct sql_note *note = key_node_record(noted);
         struct key_node *node = key_order_find(lent->sparse, noted->key);
         bool exists = node != NULL && store_committed_value(lent, key_node_record(node), node->key, &value);

@@ -10,14 +10,14 @@
 #include "sim/sql/data/sql_schema.h"
 
 /* The records of one index. */
-struct sql_shelf {
+struct sql_saved_table {
     struct sql_index *index;
     struct table table;      /* the table as the set-up left it */
     struct key_order *notes; /* the original state of each key that the play has used */
 };
 
 struct sql_undo {
-    struct sql_shelf *shelves; /* in the order of the store's tables */
+    struct sql_saved_table *tables; /* in the order of the store's tables */
     size_t count;
     struct pool versions;
 };
@@ -39,9 +39,9 @@ void sql_undo_open(struct sql_undo *undo, const struct sql_schema *schema, struc
 void sql_undo_lend(struct sql_undo *undo, struct store *store);
 void sql_undo_free(struct sql_undo *undo);
 
-/* The shelf with the rows of a relation, or NULL. */
-const struct sql_shelf *sql_undo_shelf(const struct sql_undo *undo, const struct sql_relation *relation);
-/* Fills `out` with the committed rows of the shelf that differ from the set-up. */
-void sql_undo_compare(const struct sql_shelf *shelf, struct store *store, struct sql_differences *out);
+/* The saved table with the rows of a relation, or NULL. */
+const struct sql_saved_table *sql_undo_find(const struct sql_undo *undo, const struct sql_relation *relation);
+/* Fills `out` with the committed rows of the saved table that differ from the set-up. */
+void sql_undo_compare(const struct sql_saved_table *saved, struct store *store, struct sql_differences *out);
 
 #endif

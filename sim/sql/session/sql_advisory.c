@@ -137,7 +137,7 @@ enum sql_yield sql_advisory_lock_queue(struct sql_session *session, sql_stage *t
 
 static const struct {
     const char *name;
-    size_t least, most; /* arguments */
+    size_t arguments_min, arguments_max;
     enum sql_kind kind;
 } functions[] = {{"pg_advisory_lock", 1, 2, SQL_TEXT},
                  {"pg_advisory_lock_shared", 1, 2, SQL_TEXT},
@@ -159,7 +159,8 @@ void sql_advisory_add_names(struct text *out) {
 
 bool sql_advisory_have(const char *name, size_t count, struct sql_type *type) {
     for (size_t i = 0; i < sizeof functions / sizeof functions[0]; i++) {
-        if (strcmp(functions[i].name, name) == 0 && functions[i].least <= count && count <= functions[i].most) {
+        if (strcmp(functions[i].name, name) == 0 && functions[i].arguments_min <= count &&
+            count <= functions[i].arguments_max) {
             *type = (struct sql_type){.kind = functions[i].kind};
             return true;
         }

@@ -13,7 +13,7 @@
 #include "sim/schedules/show/play_columns.h"
 #include "sim/sql/show/sql_words.h"
 
-enum { STEP_WIDTH = 4, GUTTER = 2, RESULT_WIDTH = 20, TABLE_WIDEST = 120, STATEMENT_NARROWEST = 16 };
+enum { STEP_WIDTH = 4, GUTTER = 2, RESULT_WIDTH = 20, TABLE_WIDTH_MAX = 120, STATEMENT_WIDTH_MIN = 16 };
 enum { ROWS_SHOWN = 10, STATEMENT_SHOWN = 160, LABEL_WIDTH = 15 };
 
 /* Adds a wrapped line, and empties `words`. An empty text adds nothing. */
@@ -118,7 +118,7 @@ void sql_show_start(struct sql_show_view *view, struct text *out) {
     }
     text_add(out, "\n");
 
-    size_t longest = STATEMENT_NARROWEST;
+    size_t longest = STATEMENT_WIDTH_MIN;
     for (size_t i = 0; i < play->statements.count; i++) {
         const struct sql_statement *statement = play->statements.items[i].statement;
         view->session_width = MAX(view->session_width, plain_width(sql_words_session(play, statement->session)));
@@ -126,8 +126,8 @@ void sql_show_start(struct sql_show_view *view, struct text *out) {
     }
 
     size_t others = STEP_WIDTH + view->session_width + RESULT_WIDTH + (size_t)(CELL_COUNT - 1) * GUTTER;
-    size_t available = MIN(view->width, TABLE_WIDEST);
-    size_t table_width = MAX(available, others + STATEMENT_NARROWEST);
+    size_t available = MIN(view->width, TABLE_WIDTH_MAX);
+    size_t table_width = MAX(available, others + STATEMENT_WIDTH_MIN);
     view->statement_width = MIN(longest, table_width - others);
     if (!view->as_story) {
         add_cells(view, (const char *[]){"step", "", "statement", "result"}, out);
