@@ -26,7 +26,8 @@
 #include "sim/core/store/reason.h"
 
 enum { UNDELIVERED_TENTHS = 3, ITEMS_MIN = 100, CUSTOMERS_MIN = 10 };
-enum { LINE_AMOUNT_MAX = 9999, THINK_MEANS_MAX = 10 };
+#define LINE_AMOUNT_MAX 9999
+#define THINK_MEANS_MAX 10
 
 static const char *const access_names[] = {"for_update", "read_write", "returning", NULL};
 static const char *const order_names[] = {"random", "by_key", NULL};

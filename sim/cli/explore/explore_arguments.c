@@ -17,7 +17,8 @@ enum {
     KEY_COSTS,
     KEY_JSON
 };
-enum { VALUES_MAX = 64, LIMIT_SECONDS = 60 };
+#define VALUES_MAX    64
+#define LIMIT_SECONDS 60
 
 static const struct argp_option options[] = {
     {.doc = "Algorithms:"},

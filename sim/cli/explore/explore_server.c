@@ -10,7 +10,10 @@
 #include "sim/explore/cure/explore_level.h"
 
 enum { ORDERS_ALONE = 300, ORDERS_AFTER_MODEL = 100 };
-enum { ROUNDS_ALONE = 200, ROUNDS_AFTER_MODEL = 100, ROUNDS_OF_CURE = 30, ROUND_FACTOR_MAX = 100 };
+#define ROUNDS_ALONE       200
+#define ROUNDS_AFTER_MODEL 100
+#define ROUNDS_OF_CURE     30
+#define ROUND_FACTOR_MAX   100
 /* Connections beside those of the sessions: two copies of a session, the backup, and the snapshot that holds purge
  * back. */
 enum { FURTHER_CONNECTIONS = 4 };

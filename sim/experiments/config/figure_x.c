@@ -6,7 +6,7 @@
 #include "sim/core/base/memory.h"
 #include "sim/experiments/csv/rows.h"
 
-enum { WIDE_RATIO = 16 /* the highest value, divided by the lowest */ };
+#define WIDE_RATIO 16 /* the highest value, divided by the lowest */
 
 enum x_rank { RANK_FIXED, RANK_ALGORITHM, RANK_WORDS, RANK_NUMBERS, RANK_LOAD };
 

@@ -8,7 +8,8 @@
 #include "sim/experiments/config/axis.h"
 #include "sim/experiments/config/short_key.h"
 
-enum { RANGE_PARTS = 3, SINGLE_STEPS_MAX = 10 };
+#define RANGE_PARTS      3
+#define SINGLE_STEPS_MAX 10
 
 /* --- units --- */
 

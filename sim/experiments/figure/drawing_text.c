@@ -85,7 +85,7 @@ struct block {
 
 /* Shrinks the block's font a little if that avoids a second line, and then as far as `height` demands. */
 static double block_font(const struct canvas *canvas, const struct block *block, double width, double height) {
-    enum { FONT_MIN = 6 };
+    const int FONT_MIN = 6;
     double readable_font = note_font_min(canvas);
     double font = fmax(round(block->font * canvas->font), readable_font);
 

@@ -17,16 +17,17 @@
 #include "sim/experiments/stats/limit.h"
 #include "sim/experiments/stats/symptom.h"
 
-#define SATURATED_FROM .9  /* a station is saturated if it is busy for this share of the time */
-#define IDLE_BELOW     .75 /* a station that is less busy than this is ruled out as the limit */
-#define LARGE_FROM     .25 /* one loss is large if it takes this share of the time */
-#define SMALL_BELOW    .2  /* the losses are small if together they take less than this share of the time */
-#define MAJORITY       .5
-#define HOT_FROM       .1  /* a row is hot if it causes this share of the waits for rows */
-#define ALONE_FROM     .75 /* one row is named alone if it causes this share of the waits for hot rows */
-#define FLAT_BELOW     .25 /* a curve is flat if limit_evidence.growth is below this value */
-#define BACKLOG_BELOW  .01 /* the share of the arrivals that may remain unserved */
-enum { COMMITS_MIN = 20, COLLAPSE_ABORTS_MIN = 100 * COMMITS_MIN };
+#define SATURATED_FROM      .9  /* a station is saturated if it is busy for this share of the time */
+#define IDLE_BELOW          .75 /* a station that is less busy than this is ruled out as the limit */
+#define LARGE_FROM          .25 /* one loss is large if it takes this share of the time */
+#define SMALL_BELOW         .2  /* the losses are small if together they take less than this share of the time */
+#define MAJORITY            .5
+#define HOT_FROM            .1  /* a row is hot if it causes this share of the waits for rows */
+#define ALONE_FROM          .75 /* one row is named alone if it causes this share of the waits for hot rows */
+#define FLAT_BELOW          .25 /* a curve is flat if limit_evidence.growth is below this value */
+#define BACKLOG_BELOW       .01 /* the share of the arrivals that may remain unserved */
+#define COMMITS_MIN         20
+#define COLLAPSE_ABORTS_MIN (100 * COMMITS_MIN)
 
 #define OF_THE_TIME " of the time"
 const struct limit_words limit_words[LIMIT_CAUSES] = {

@@ -9,12 +9,10 @@
 
 #define FALL_SHARE 0.2 /* the throughput of a busy machine varies by less than this */
 
-enum {
-    VALUES_MIN = 8,   /* each quarter needs two values */
-    RISE_STEPS = 2,   /* a rise counts if it is this many times the usual step from one value to the next */
-    FALL_ERRORS = 4,  /* a fall counts if it is this many times the error of random counts */
-    FALL_SECONDS = 3, /* in a shorter run, one stall looks like a fall */
-};
+#define VALUES_MIN   8 /* each quarter needs two values */
+#define RISE_STEPS   2 /* a rise counts if it is this many times the usual step from one value to the next */
+#define FALL_ERRORS  4 /* a fall counts if it is this many times the error of random counts */
+#define FALL_SECONDS 3 /* in a shorter run, one stall looks like a fall */
 
 /* ---- Watches ---- */
 

@@ -13,18 +13,16 @@
 #include "sim/experiments/sweep/sweep.h"
 #include "sim/experiments/sweep/sweep_sql.h"
 
-enum {
-    LONG_WORK = 4000000, /* of the average run. It takes about a second */
-    SHORT_WORK = 1200000,
-    DEFAULT_RUNS = 21,     /* a smaller experiment may use the work of this many runs */
-    PROBE_WORK = 100000,   /* a probe stops after this work, unless it has seen too little of the transactions */
-    PROBE_GROWTH = 4,      /* a probe that was too short is repeated with this many times the work */
-    PROBE_DIVISOR = 3,     /* a probe is long enough if it covers a third of the shortest duration that it suggests */
-    PROBES_MAX = 21,       /* a larger grid is sampled */
-    WINDOW_RESPONSES = 10, /* the duration stays above this many mean response times of each point */
-    WARMUP_DIVISOR = 5,    /* the default warm-up keeps its share of the duration */
-    MS = 1000000
-};
+#define LONG_WORK        4000000 /* of the average run. It takes about a second */
+#define SHORT_WORK       1200000
+#define DEFAULT_RUNS     21     /* a smaller experiment may use the work of this many runs */
+#define PROBE_WORK       100000 /* a probe stops after this work, unless it has seen too little of the transactions */
+#define PROBE_GROWTH     4      /* a probe that was too short is repeated with this many times the work */
+#define PROBE_DIVISOR    3  /* a probe is long enough if it covers a third of the shortest duration that it suggests */
+#define PROBES_MAX       21 /* a larger grid is sampled */
+#define WINDOW_RESPONSES 10 /* the duration stays above this many mean response times of each point */
+#define WARMUP_DIVISOR   5  /* the default warm-up keeps its share of the duration */
+#define MS               1000000
 
 static const int64_t durations_ms[] = {3000, 2000, 1000, 500, 300, 200, 100, 50, 30, 20};
 

@@ -4,7 +4,10 @@
 
 #include "sim/schedules/homework/exercise_figure.h"
 
-enum { NODE_RADIUS = 12, MARGIN = 20, LABEL_DISTANCE = 8, PAIR_DISTANCE = 4 };
+#define NODE_RADIUS    12
+#define MARGIN         20
+#define LABEL_DISTANCE 8
+#define PAIR_DISTANCE  4
 
 struct graph_point {
     double x, y;

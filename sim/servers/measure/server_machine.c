@@ -15,7 +15,7 @@ enum { CPU_NUMBER, CPU_IDLE = 4, CPU_IO_WAIT = 5, CPU_STOLEN = 8, CPU_FIELDS };
 /* The numbers that follow the state of a process. The last four are its own times and those of its ended children. */
 enum { PROCESS_PARENT, PROCESS_FLAGS = 5, PROCESS_TIMES = 10, PROCESS_FIELDS = 14 };
 enum { KERNEL_THREAD_FLAG = 0x200000 };
-enum { TICKS_MIN = 50 }; /* in a shorter run, a few ticks of rounding would look like a disturbance */
+#define TICKS_MIN 50 /* in a shorter run, a few ticks of rounding would look like a disturbance */
 
 static void parse_numbers(const char *text, unsigned long long *numbers, size_t count) {
     for (size_t i = 0; i < count; i++) {

@@ -5,7 +5,9 @@
 #include <stdio.h>
 #include <sys/param.h>
 
-enum { VALUES_MIN = 20, PERIOD_MIN_NS = 50000000, MILLISECOND_NS = 1000000 };
+#define VALUES_MIN     20
+#define PERIOD_MIN_NS  50000000
+#define MILLISECOND_NS 1000000
 
 enum { SLOW_DIVISOR = 10 }; /* a query that takes a tenth of the run can hide a trend */
 

@@ -11,11 +11,9 @@
 #include "sim/servers/target/server_scratch.h"
 #include "sim/system/shared_memory.h"
 
-enum {
-    TEMPLATES_MAX = 8,
-    SLOW_SECONDS = 2, /* a shorter set-up is repeated, because replacing a database forces a checkpoint */
-    NAME_SIZE = 64
-};
+#define TEMPLATES_MAX 8
+#define SLOW_SECONDS  2 /* a shorter set-up is repeated, because replacing a database forces a checkpoint */
+#define NAME_SIZE     64
 
 struct server_template {
     uint64_t key;

@@ -6,8 +6,13 @@
 
 #include "sim/core/base/memory.h"
 
-enum { PIXELS_PER_INCH = 96, PRINT_DOTS_PER_INCH = 300, PIXELS_MIN = 150, PIXELS_MAX = 4000 };
-enum { UNITS_WIDE_MIN = 600, UNITS_HIGH_MIN = 400, PRINT_FONT = 21 };
+#define PIXELS_PER_INCH     96
+#define PRINT_DOTS_PER_INCH 300
+#define PIXELS_MIN          150
+#define PIXELS_MAX          4000
+#define UNITS_WIDE_MIN      600
+#define UNITS_HIGH_MIN      400
+#define PRINT_FONT          21
 
 const struct canvas canvas_default = {.width = 1280,
                                       .height = 800,

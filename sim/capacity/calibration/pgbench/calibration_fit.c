@@ -8,7 +8,10 @@
 #include "sim/experiments/preload/preload.h"
 #include "sim/experiments/sweep/sweep_sql.h"
 
-enum { BISECTIONS = 10, MARGIN_UNTESTED_PERCENT = 10, MARGIN_UNTESTED_CPU_PERCENT = 15, MARGIN_MAX_PERCENT = 50 };
+#define BISECTIONS                  10
+#define MARGIN_UNTESTED_PERCENT     10
+#define MARGIN_UNTESTED_CPU_PERCENT 15
+#define MARGIN_MAX_PERCENT          50
 static const double waiter_typical_ms = .025, waiter_max_ms = 1;
 
 static struct experiment *load(struct calibration *calibration, const char *config) {

@@ -20,7 +20,8 @@
 #include "sim/system/workers.h"
 #include "workloads/sql/sql_load.h"
 
-enum { MARGIN_MIN_PERCENT = 30, MARGIN_FAILED_PERCENT = 50 };
+#define MARGIN_MIN_PERCENT    30
+#define MARGIN_FAILED_PERCENT 50
 
 struct probe_fitting {
     struct probe_calibration_order order;

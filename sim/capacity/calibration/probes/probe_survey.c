@@ -10,14 +10,12 @@
 #include "sim/servers/measure/server_measure.h"
 #include "sim/system/workers.h"
 
-enum {
-    ROUNDS = 6,
-    OWN_ROUNDS = 3,          /* the user's SQL gets half as many rounds, because its runs are twice as long */
-    WINDOWS = 180,           /* the total time for measuring, divided by the length of one run of a probe */
-    WARMUP_TRANSACTIONS = 3, /* for each client */
-    WARMUP_WINDOWS_MAX = 2,
-    WINDOW_MIN_NS = 50000000
-};
+#define ROUNDS              6
+#define OWN_ROUNDS          3   /* the user's SQL gets half as many rounds, because its runs are twice as long */
+#define WINDOWS             180 /* the total time for measuring, divided by the length of one run of a probe */
+#define WARMUP_TRANSACTIONS 3   /* for each client */
+#define WARMUP_WINDOWS_MAX  2
+#define WINDOW_MIN_NS       50000000
 
 struct probe_survey_state {
     const struct server_target *target;

@@ -13,7 +13,7 @@
 
 /* The curves of a calibration: the probes, then the user's SQL. */
 enum rate_kind { RATE_PING, RATE_COLD, RATE_UNDO, RATE_HOT, RATE_NAP, RATE_CLASH, RATE_BURN, RATE_OWN, RATE_KINDS };
-enum { RATE_NAP_US = 1000 };
+#define RATE_NAP_US 1000
 
 struct rate_point {
     int64_t clients;

@@ -12,7 +12,11 @@
 
 enum { ITERATIONS = 4, VALUE_BYTES = 64 };
 /* The simulations of a fit are short, because it needs hundreds of them. */
-enum { FIT_COMMITS = 400, FIT_COMMITS_PER_CLIENT = 4, SLOW_COMMITS = 100, RUN_MIN_MS = 30, RUN_MS = 600 };
+#define FIT_COMMITS            400
+#define FIT_COMMITS_PER_CLIENT 4
+#define SLOW_COMMITS           100
+#define RUN_MIN_MS             30
+#define RUN_MS                 600
 enum { PREDICTED_COMMITS = 150, PREDICTED_MAX_MS = 10000 };
 
 static const char *const names[RATE_COSTS] = {"round_trip", "statement", "cpu_client", "cpu_message", "cpu_statement",
@@ -282,7 +286,7 @@ static double gap_us(struct rate_fit *fit, const struct rate_curve *curve, int c
     return 1e6 / fmax(1, rate);
 }
 
-enum { PROBE_MESSAGES = 3 }; /* BEGIN, the update, and COMMIT or ROLLBACK */
+#define PROBE_MESSAGES 3 /* BEGIN, the update, and COMMIT or ROLLBACK */
 
 /* The CPU time of one message is at most its latency, and at most what all CPUs had for it in any run. */
 static double guess_message_us(struct rate_fit *fit) {

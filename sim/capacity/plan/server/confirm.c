@@ -37,7 +37,11 @@
 #define CHECKS_RESERVED 3 /* the short runs leave time for this many of the shortest checks */
 #define POOL_RUNS_MIN   2 /* a pool gets this many runs before it can be dropped */
 
-enum { ROUNDS = 5, SIZES_MAX = 32, FIRST_RATE = 200, FIRST_COUNT = 8, ENOUGH_ARRIVALS = 400 };
+#define ROUNDS          5
+#define SIZES_MAX       32
+#define FIRST_RATE      200
+#define FIRST_COUNT     8
+#define ENOUGH_ARRIVALS 400
 
 /* ---- Runs and their lengths ---- */
 

@@ -4,7 +4,8 @@
 
 #include "sim/experiments/stats/statistics.h"
 
-enum { ANSWER_DIGITS = 3, DETAIL_DIGITS = 4 };
+#define ANSWER_DIGITS 3
+#define DETAIL_DIGITS 4
 
 void plan_add_number(double value, struct text *out) {
     char number[32];

@@ -14,8 +14,13 @@
 #include "sim/experiments/report/markup.h"
 #include "sim/experiments/stats/metrics.h"
 
-enum { LEFT = 70, RIGHT = 780, TOP = 30, BOTTOM = 290, TICKS = 6, DETAILS_WIDTH = 120 };
-#define ABOVE_LIMIT 2.5 /* the y axis ends at this multiple of an upper limit */
+#define LEFT          70
+#define RIGHT         780
+#define TOP           30
+#define BOTTOM        290
+#define TICKS         6
+#define DETAILS_WIDTH 120
+#define ABOVE_LIMIT   2.5 /* the y axis ends at this multiple of an upper limit */
 
 static const char style[] =
     "body { font: 1rem/1.45 system-ui, sans-serif; color: #111; background: #fff; max-width: 58rem;\n"

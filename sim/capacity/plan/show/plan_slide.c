@@ -12,7 +12,7 @@
 #include "sim/experiments/stats/metrics.h"
 #include "sim/system/picture/picture.h"
 
-enum { LINEAR_RANGE = 8 }; /* values that differ by a larger factor need a logarithmic axis */
+#define LINEAR_RANGE 8 /* values that differ by a larger factor need a logarithmic axis */
 
 /* Returns NULL for the best pool, which the throughput decides. */
 static const struct objective *deciding_objective(const struct plan *plan) {

@@ -8,10 +8,13 @@
 #include "sim/core/base/assertion.h"
 #include "sim/core/base/memory.h"
 
-#define DURATION_UNITS "ns, us, ms, s, min, h"
-#define RATE_UNITS     "/s, /ms, /min"
-#define LETTERS        "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ"
-enum { ROOM = 8, STAGES_MAX = 1000, CV_MAX = 1000, SUGGESTION_SIZE = 192 };
+#define DURATION_UNITS  "ns, us, ms, s, min, h"
+#define RATE_UNITS      "/s, /ms, /min"
+#define LETTERS         "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ"
+#define ROOM            8
+#define STAGES_MAX      1000
+#define CV_MAX          1000
+#define SUGGESTION_SIZE 192
 
 /* Adds the message and returns false. */
 static bool mistake(struct text *error, const char *text, const char *what) {

@@ -10,7 +10,8 @@
 
 /* A polynomial that approximates the rank in one part of the range (zipf.c). Its result is used if it is within
  * `certain` of a whole number. */
-enum { ZIPF_SEGMENT_BITS = 7, ZIPF_SEGMENTS = 1 << ZIPF_SEGMENT_BITS };
+#define ZIPF_SEGMENT_BITS 7
+#define ZIPF_SEGMENTS     (1 << ZIPF_SEGMENT_BITS)
 struct zipf_segment {
     double term[4];
     double certain;
@@ -25,7 +26,7 @@ struct zipf {
 };
 
 /* zipf_init needs 0 < n <= 2^52 and 0 <= theta <= ZIPF_THETA_MAX. */
-enum { ZIPF_THETA_MAX = 10 };
+#define ZIPF_THETA_MAX 10
 void zipf_init(struct zipf *zipf, uint64_t n, double theta);
 
 uint64_t zipf_draw(const struct zipf *zipf, struct stream *stream);

@@ -12,7 +12,9 @@
 #include "sim/core/base/text/encoding.h"
 #include "sim/core/base/text/spelling.h"
 
-enum { LINE_BYTES = 16384, CLIENTS_MAX = 10000, NUMBER_MAX = 1000000000 };
+#define LINE_BYTES  16384
+#define CLIENTS_MAX 10000
+#define NUMBER_MAX  1000000000
 
 struct pgbench_report_reader {
     struct pgbench_report *report;
