@@ -136,7 +136,7 @@ void explore_dry_run_play(struct explore_participants *participants, const struc
 
     if (!mistake->found) {
         text_add(&subject->heading, "%s", text_string(&play.heading));
-        play.is_rehearsal = true;
+        play.is_dry_run = true;
         sql_notes_add_unmeasured(&play, &subject->note);
         note_missing_commit(&play, &subject->note);
         note_false_invariants(&play, &subject->note);

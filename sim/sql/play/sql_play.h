@@ -215,7 +215,7 @@ struct sql_play {
     bool owns_fixture;
     bool hides_step_numbers; /* explanations omit "(step 3)" */
     bool was_patient;        /* `is_patient` has kept a timeout from firing */
-    bool is_rehearsal;       /* the notes on this play must hold for every order of the statements, as in `explore` */
+    bool is_dry_run;         /* the notes on this play must hold for every order of the statements, as in `explore` */
     /* The members `table` of its indexes are no longer valid. The next play on the fixture undoes its DDL. */
     struct sql_schema *schema;
     const struct cc_ops *algorithm;

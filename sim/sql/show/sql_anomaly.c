@@ -177,7 +177,7 @@ static void begin_note(size_t start, struct text *out) {
 }
 
 void sql_anomaly_add_notes(const struct sql_play *play, size_t start, struct text *out) {
-    if (play->is_rehearsal) {
+    if (play->is_dry_run) {
         return;
     }
 

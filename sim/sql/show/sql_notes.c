@@ -288,7 +288,7 @@ static void add_start(const struct sql_play *play, const char *separator, struct
 
 static void add_caveats(const struct sql_play *play, struct text *out) {
     struct sql_evidence evidence = {.server = &play->fixture->loaded,
-                                    .coverage = play->is_rehearsal ? SQL_COVERS_ALL_ORDERS : SQL_COVERS_ONE_ORDER,
+                                    .coverage = play->is_dry_run ? SQL_COVERS_ALL_ORDERS : SQL_COVERS_ONE_ORDER,
                                     .has_product = play->product != NULL};
     for (size_t i = 0; i < play->statements.count; i++) {
         const struct sql_play_statement *record = &play->statements.items[i];
@@ -299,7 +299,7 @@ static void add_caveats(const struct sql_play *play, struct text *out) {
                                     .rows = rows,
                                     .waited = record->waited,
                                     .is_victim = record->failure.reason == REASON_DEADLOCK,
-                                    .number = play->is_rehearsal ? record->statement->place.line : i + 1};
+                                    .number = play->is_dry_run ? record->statement->place.line : i + 1};
         vector_push(&evidence.samples, sample);
         evidence.has_deadlock |= sample.is_victim;
         evidence.has_failure |= record->failure.kind == SQL_FAILS_IN_ENGINE;

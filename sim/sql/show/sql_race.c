@@ -143,7 +143,7 @@ static void mark_woken(const struct sql_play *play, const struct sql_waiters *wa
 }
 
 void sql_race_add_note(const struct sql_play *play, struct text *out) {
-    if (play->product == NULL || play->is_rehearsal || play->paces.count > 0) {
+    if (play->product == NULL || play->is_dry_run || play->paces.count > 0) {
         return;
     }
 

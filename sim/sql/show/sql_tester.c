@@ -161,7 +161,7 @@ void sql_tester_add_summary(const struct sql_tester_run *run, struct text *out) 
 
 void sql_tester_add_note(const struct sql_tester_run *run, struct text *out) {
     struct sql_play any_order = run->play;
-    any_order.is_rehearsal = true;
+    any_order.is_dry_run = true;
 
     SCOPED_TEXT(note);
     sql_notes_add_unmeasured(&any_order, &note);
