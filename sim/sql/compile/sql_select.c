@@ -92,22 +92,20 @@ int sql_sources_width(const struct sql_plan *plan) {
     return width;
 }
 
-int sql_move_sources(struct sql_unit *unit, const struct sql_plan *plan, int saved, bool restores) {
-    if (saved == 0) {
-        return sql_sources_width(plan);
-    }
-
-    int count = 0;
+void sql_sources_save(struct sql_unit *unit, const struct sql_plan *plan, int saved) {
     for (size_t i = 0; i < plan->loops.count; i++) {
         const struct sql_source *source = plan->loops.items[i]->source;
-        if (restores) {
-            sql_copy(unit, source->row, saved + count, source->width);
-        } else {
-            sql_copy(unit, saved + count, source->row, source->width);
-        }
-        count += source->width;
+        sql_copy(unit, saved, source->row, source->width);
+        saved += source->width;
     }
-    return count;
+}
+
+void sql_sources_restore(struct sql_unit *unit, const struct sql_plan *plan, int saved) {
+    for (size_t i = 0; i < plan->loops.count; i++) {
+        const struct sql_source *source = plan->loops.items[i]->source;
+        sql_copy(unit, source->row, saved, source->width);
+        saved += source->width;
+    }
 }
 
 /* The results of the aggregates follow the sources. */

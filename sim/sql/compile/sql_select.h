@@ -57,16 +57,9 @@ struct sql_emitted {
 int sql_each_group(struct sql_unit *unit, struct sql_plan *plan, int done);
 /* Whether a function is an aggregate. If so, sets the type of the call. */
 bool sql_group_knows(enum sql_dialect dialect, struct sql_expr *call);
-/* Copies the registers of the plan's sources to the registers from `saved` on, or back. Returns their number. With 0
- * for `saved`, it only counts. */
-int sql_move_sources(struct sql_unit *unit, const struct sql_plan *plan, int saved, bool restores);
+/* Copy the current rows of all the plan's sources to the registers from `saved` on, and back. */
+void sql_sources_save(struct sql_unit *unit, const struct sql_plan *plan, int saved);
+void sql_sources_restore(struct sql_unit *unit, const struct sql_plan *plan, int saved);
 int sql_sources_width(const struct sql_plan *plan); /* the number of these registers */
-
-static inline void sql_sources_save(struct sql_unit *unit, const struct sql_plan *plan, int saved) {
-    sql_move_sources(unit, plan, saved, false);
-}
-static inline void sql_sources_restore(struct sql_unit *unit, const struct sql_plan *plan, int saved) {
-    sql_move_sources(unit, plan, saved, true);
-}
 
 #endif

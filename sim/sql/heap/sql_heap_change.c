@@ -64,18 +64,18 @@ static int each_again(struct sql_unit *unit, const struct sql_plan *plan, int af
                       int done) {
     CHECK(after != 0 && ended != done); /* only an UPDATE has two passes */
     int width = sql_row_width(plan->query->target->relation);
-    int total = width + sql_move_sources(unit, plan, /*saved=*/0, /*restores=*/false);
+    int total = width + sql_sources_width(plan);
     int saved = sql_registers(unit, total);
 
     sql_copy(unit, saved, after, width);
-    sql_move_sources(unit, plan, saved + width, /*restores=*/false);
+    sql_sources_save(unit, plan, saved + width);
     sql_append(unit, buffer, saved, total);
     sql_jump(unit, next);
 
     sql_place(unit, ended);
     next = sql_each(unit, buffer, saved, total, done);
     sql_copy(unit, after, saved, width);
-    sql_move_sources(unit, plan, saved + width, /*restores=*/true);
+    sql_sources_restore(unit, plan, saved + width);
     return next;
 }
 

@@ -286,16 +286,16 @@ int sql_heap_read(struct sql_unit *unit, struct sql_plan *plan, size_t depth, in
 
     struct sql_plan outer = *plan;
     outer.loops.count = depth;
-    int width = sql_move_sources(unit, &outer, /*saved=*/0, /*restores=*/false);
+    int width = sql_sources_width(&outer);
     int saved = sql_registers(unit, width);
-    sql_move_sources(unit, &outer, saved, /*restores=*/false);
+    sql_sources_save(unit, &outer, saved);
     int next = each_match(unit, plan, depth, done);
     int restore = sql_label(unit);
     int body = sql_label(unit);
     sql_jump(unit, body);
 
     sql_place(unit, restore);
-    sql_move_sources(unit, &outer, saved, /*restores=*/true);
+    sql_sources_restore(unit, &outer, saved);
     sql_jump(unit, next);
     sql_place(unit, body);
     return restore;
