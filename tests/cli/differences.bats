@@ -149,3 +149,13 @@ mix() {
     says 'lower bounds' "$ccsim" run in.sql -c 1000 --duration 1s --replications 1 --no-plot -o many
     omits 'lower bounds' simulate in.sql
 }
+
+@test "PostgreSQL does not isolate an insert that a savepoint undoes" {
+    says 'duplicate key is not isolated' "$ccsim" play -a postgres-ser 'p1(s) i1(x,1) f1(s) r2(y) d2(x) c2 w1(y,1) c1'
+    "$ccsim" storm --seed 67003 --world 558 --algorithm postgres-ser
+
+    local try='T1: INSERT INTO t VALUES (1); ROLLBACK TO a;'
+    printf '%s\n' 'CREATE TABLE t (id int PRIMARY KEY);' 'INSERT INTO t VALUES (1);' 'T1: BEGIN; SAVEPOINT a;' "$try" \
+        'T2: DELETE FROM t WHERE id = 1;' "$try" 'T1: COMMIT;' >in.sql
+    says 'may miss an anomaly' "$ccsim" play -a postgres-ser in.sql
+}

@@ -19,6 +19,8 @@ static const struct {
     {DIFFERENCE_DISTANT_COLUMNS, "lost updates may be too many, because columns 32 places apart count as one"},
     {DIFFERENCE_SLOW_SKIPS,
      "above READ COMMITTED, a real MariaDB can run a queue with SKIP LOCKED ten times more slowly"},
+    {DIFFERENCE_UNDONE_CHECK,
+     "a constraint saw data newer than the snapshot. If ROLLBACK TO undid that statement, the verdict may miss an anomaly"},
     {DIFFERENCE_MANY_ROWS, "transactions waited for over 1,024 rows, so the waits for single rows are lower bounds"},
 };
 

@@ -24,7 +24,9 @@ enum difference {
     DIFFERENCE_DOUBLE_READ = 1 << 10,
     DIFFERENCE_DISTANT_COLUMNS = 1 << 11,
 
-    DIFFERENCE_MANY_ROWS = 1 << 12 /* see blames.has_lower_bounds */
+    /* Counts may be too low. */
+    DIFFERENCE_UNDONE_CHECK = 1 << 12,
+    DIFFERENCE_MANY_ROWS = 1 << 13 /* see blames.has_lower_bounds */
 };
 
 /* Describes each case in the bit set, without a final full stop. */

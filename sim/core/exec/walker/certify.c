@@ -456,6 +456,9 @@ static __attribute__((noinline)) bool read_in_part(struct world *world, struct a
     bool is_check = checks_existence(step, part);
     bool reads_newest = is_check || part->latest;
     if (reads_newest && is_beyond_snapshot(world, &actor->txn, seen) && !is_duplicate(step, seen)) {
+        if (is_check && actor_has_savepoint(actor)) {
+            world->cc.differences |= DIFFERENCE_UNDONE_CHECK;
+        }
         certifier_pass(world->certifier, actor->reported, actor->txn.statement, (uint16_t)row->table->index, row->key);
         return true;
     }
