@@ -87,6 +87,15 @@ static bool steps_agree(const json_t *wanted, const json_t *got, size_t index, b
            end_of(wanted, index) == end_of(got, index) && (!names_blockers || agree(wanted, got, "waits_for"));
 }
 
+static bool has_partial_verdict(const struct play *play) {
+    for (size_t i = 0; i < play->verdict.caveats.count; i++) {
+        if (play->verdict.caveats.items[i].kind != CAVEAT_MODEL_DIFFERENCE) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* Returns the name of the first part that is wrong, or NULL. */
 static const char *difference(const json_t *wanted, const json_t *got, const struct play *play) {
     const json_t *steps = json_object_get(wanted, "steps"), *played = json_object_get(got, "steps");
@@ -105,7 +114,7 @@ static const char *difference(const json_t *wanted, const json_t *got, const str
         return "a wake-up";
     }
     /* The case is judged by values. A verdict by conflicts may be stricter, but never laxer. */
-    if (json_is_false(json_object_get(wanted, "serializable")) && play->verdict.caveats.count == 0 &&
+    if (json_is_false(json_object_get(wanted, "serializable")) && !has_partial_verdict(play) &&
         json_is_true(json_object_get(json_object_get(got, "verdict"), "serializable"))) {
         return "the verdict";
     }
