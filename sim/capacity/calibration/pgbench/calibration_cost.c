@@ -114,8 +114,6 @@ static double own_cost_ms(const struct calibration *calibration, const struct pg
     return cost_ms;
 }
 
-/* If the config has CPU times, a statement gets its costs from [cost] and needs no comment. The cost of a sleep is
- * the time by which it lasted longer than requested. */
 void calibration_add_cost(const struct calibration *calibration, size_t script, size_t index, struct text *out) {
     const struct pgbench_script *source = &calibration->sources.items[script];
     const struct pgbench_command *command = &source->commands.items[index];

@@ -173,7 +173,7 @@ static void lost(void *context, size_t job, int wait_status) {
     (void)wait_status;
 }
 
-/* Fills visit->reading. If the result is not EXIT_CODE_DONE, a message has been printed. */
+/* Fills measurement->reading. If the result is not EXIT_CODE_DONE, a message has been printed. */
 static enum exit_code run_worker(struct plan_measurement *measurement) {
     const struct probe_outcome *outcome = &measurement->reading.outcome;
     measurement->reading =
