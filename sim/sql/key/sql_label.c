@@ -473,7 +473,7 @@ static struct sql_label *search(const struct sql_values *values, const struct sq
     size_t low = 0;
     while (page != NULL) {
         /* A binary search moves `low` to the first entry above the items. It tries the last entry first, because keys
- * often ascend. */
+         * often ascend. */
         size_t high = page->count;
         for (size_t middle = high - 1; low < high; middle = (low + high) / 2) {
             int order = compare_hints(hint, page->entries[middle].hint);
