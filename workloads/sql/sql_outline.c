@@ -30,7 +30,7 @@ static void describe(struct sql_outline *outline, const struct sql_script *scrip
     }
 
     /* The outline must hold for other values of the variables too. With them, an \if of the set-up may take another
- * branch, so assume that such a set-up does everything. */
+     * branch, so assume that such a set-up does everything. */
     if (script->setup_branches) {
         outline->set_up_has_level = true;
     }
