@@ -38,6 +38,7 @@ function blocksOf(plot: Plot, width: number, height: number, palette: Palette): 
   const above = paragraph(heading(plot.y), width);
   const below = paragraph(plot.x.label, width, FONT_SIZE, "middle");
   if (plot.kind === "map") return [above, drawMap(plot, width, palette), below];
+
   const legend = drawLegend(plot, width, palette);
   return [above, drawCurves(plot, width, height - above.height - below.height - legend.height, palette), below, legend];
 }
@@ -51,6 +52,7 @@ function stack(chart: Chart, blocks: Block[], width: number, height: number, mar
     top += block.height;
     return shape("g", { transform }, ...block.shapes);
   });
+
   return shape(
     "svg",
     {
@@ -103,12 +105,15 @@ export function drawForFile(chart: Chart): string {
 /** Describes the picture for a screen reader: where each curve starts, peaks and ends. */
 export function describe({ plot }: Chart): string {
   if (plot.kind === "map") return `Map of the best choice by ${plot.x.label} and ${plot.y.label}.`;
+
   const courses = plot.curves.map(({ name, samples }) => {
     const known = samples.filter(({ y }) => Number.isFinite(y));
     if (known.length === 0) return `${name}: no values.`;
+
     const peak = known.reduce((best, sample) => (sample.y > best.y ? sample : best));
     const notable = known.filter((sample, index) => index === 0 || sample === peak || index === known.length - 1);
-    return `${name}: ${notable.map(({ x, y }) => `${positionWords(plot.y, y)} at ${positionWords(plot.x, x)}`).join(", ")}.`;
+    const points = notable.map(({ x, y }) => `${positionWords(plot.y, y)} at ${positionWords(plot.x, x)}`);
+    return `${name}: ${points.join(", ")}.`;
   });
   return [`Chart of ${plot.y.label} by ${plot.x.label}.`, ...courses].join(" ");
 }
@@ -122,12 +127,14 @@ export function tabulate({ plot }: Chart): string[][] {
     ]);
     return [[`${plot.y.label} (down), ${plot.x.label} (across)`, ...plot.x.names], ...rows];
   }
+
   const columns = plot.curves.map(
     ({ samples }) => new Map(samples.map((sample) => [sample.x, sampleWords(plot.y, sample)])),
   );
   const positions = [...new Set(columns.flatMap((column) => [...column.keys()]))]
     .filter(Number.isFinite)
     .sort((a, b) => a - b);
+
   const rows = positions.map((x) => [positionWords(plot.x, x), ...columns.map((column) => column.get(x) ?? "")]);
   return [[plot.x.label, ...plot.curves.map(({ name }) => name)], ...rows];
 }

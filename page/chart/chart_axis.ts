@@ -44,10 +44,13 @@ function fittedRange(axis: Axis, data: number[]): Range {
   const values = (axis.values ?? data).filter((value) => canShow(axis, value)).sort((a, b) => a - b);
   const [low, high] = [values[0] ?? 1, values.at(-1) ?? 1];
   if (axis.log) {
-    const margin = low === high ? 2 : axis.values ? 1.1 : 1.3;
+    if (low === high) return [low / 2, high * 2];
+    const margin = axis.values ? 1.1 : 1.3;
     return [low / margin, high * margin];
   }
-  const range: Range = [Math.min(low, 0), low === 0 && high === 0 ? 1 : Math.max(high, 0)];
+
+  const isAllZero = low === 0 && high === 0;
+  const range: Range = [Math.min(low, 0), isAllZero ? 1 : Math.max(high, 0)];
   if (axis.values) return range;
   // An interval that barely passes a round number, such as a fairness of 1, adds no further tick.
   return scaleLinear([range[0], range[1] * SLACK], [0, 1])
@@ -58,11 +61,14 @@ function fittedRange(axis: Axis, data: number[]): Range {
 /** Gives the axis the range of `earlier`, and moves an end only if the data pass it. */
 export function keepAxis(axis: Axis, earlier: Axis | undefined, data: number[]): Axis {
   if (axis.names) return axis;
+
   const kept = { ...axis };
   if (axis.values && earlier?.values) kept.values = [...new Set([...axis.values, ...earlier.values])];
+
   const shown = data.filter((value) => canShow(axis, value));
   const fitted = fittedRange(kept, shown);
   if (!earlier?.range) return shown.some((value) => value !== 0) ? { ...kept, range: fitted } : kept;
+
   const [low, high] = earlier.range;
   kept.range = [
     shown.some((value) => value < low) ? fitted[0] : low,
@@ -71,18 +77,26 @@ export function keepAxis(axis: Axis, earlier: Axis | undefined, data: number[]):
   return kept;
 }
 
+/** Whether a logarithmic axis keeps this tick. `ratio` is the axis's high end divided by its low end. */
+function isRoundTick(tick: number, ratio: number): boolean {
+  if (ratio > 500) return tick.toExponential().startsWith("1e");
+  if (ratio > 8) return /^[125]e/.test(tick.toExponential());
+  return true;
+}
+
 export function scaleOf(axis: Axis, data: number[]): Scale {
   const { names } = axis;
   if (names)
     return { place: (index) => (index + 0.5) / names.length, ticks: names.map((words, value) => ({ value, words })) };
+
   const [low, high] = axis.range ?? fittedRange(axis, data);
   if (!axis.log) {
     const scale = scaleLinear([low, high], [0, 1]).clamp(true);
     return { place: scale, ticks: ticksAt(axis, scale.ticks(5)) };
   }
+
   const scale = scaleLog([low, high], [0, 1]).clamp(true);
-  const leadingDigits = high / low > 500 ? /^1e/ : high / low > 8 ? /^[125]e/ : /./;
-  const even = scale.ticks().filter((tick) => leadingDigits.test(tick.toExponential()));
+  const even = scale.ticks().filter((tick) => isRoundTick(tick, high / low));
   const swept = axis.values?.filter((value) => value > 0).sort((a, b) => a - b);
   return { place: (value) => (value > 0 ? scale(value) : 0), ticks: ticksAt(axis, swept ?? even) };
 }

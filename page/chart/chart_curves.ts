@@ -71,19 +71,9 @@ function extentOf({ isShare }: Axis, y: number, halfWidth: number): number[] {
 /** Draws `plot` on the axes of `earlier`. Intervals do not move an axis, because those of the first runs are very wide. */
 export function keepAxes(plot: Curves, earlier?: Curves): Curves {
   const samples = samplesOf(plot);
-  return {
-    ...plot,
-    x: keepAxis(
-      plot.x,
-      earlier?.x,
-      samples.map(({ x }) => x),
-    ),
-    y: keepAxis(
-      plot.y,
-      earlier?.y,
-      samples.flatMap(({ y, halfWidth }) => (earlier ? y : extentOf(plot.y, y, halfWidth))),
-    ),
-  };
+  const xs = samples.map(({ x }) => x);
+  const ys = samples.flatMap(({ y, halfWidth }) => (earlier ? y : extentOf(plot.y, y, halfWidth)));
+  return { ...plot, x: keepAxis(plot.x, earlier?.x, xs), y: keepAxis(plot.y, earlier?.y, ys) };
 }
 
 function line(d: string, stroke: string, dashes = 0): Shape {
@@ -129,9 +119,10 @@ function cross(x: number, y: number, colour: string): Shape {
 }
 
 export function sampleWords(axis: Axis, { y, halfWidth, starvation }: Sample): string {
-  const mean = Number.isFinite(y) ? positionWords(axis, y) : "no value";
-  const interval = Number.isFinite(halfWidth) ? ` ± ${positionWords(axis, Number(halfWidth.toPrecision(2)))}` : "";
-  return mean + interval + (starvation ? ` (${starvation})` : "");
+  let words = Number.isFinite(y) ? positionWords(axis, y) : "no value";
+  if (Number.isFinite(halfWidth)) words += ` ± ${positionWords(axis, Number(halfWidth.toPrecision(2)))}`;
+  if (starvation) words += ` (${starvation})`;
+  return words;
 }
 
 const isVisible = (plot: Curves, { x, y }: Sample) => canShow(plot.x, x) && canShow(plot.y, y);
@@ -141,9 +132,11 @@ const heightOf = (y: number, frame: Frame) => (Number.isFinite(y) ? frame.y(y) :
 
 function pathOf(plot: Curves, { samples }: Curve, frame: Frame): string {
   const steps = samples.map((sample, index) => {
+    if (!isVisible(plot, sample)) return "";
+
     const before = samples[index - 1];
     const isJoined = before && isVisible(plot, before) && !plot.x.names;
-    return isVisible(plot, sample) ? `${isJoined ? "L" : "M"}${frame.x(sample.x)} ${frame.y(sample.y)}` : "";
+    return `${isJoined ? "L" : "M"}${frame.x(sample.x)} ${frame.y(sample.y)}`;
   });
   return steps.join("");
 }
@@ -151,8 +144,11 @@ function pathOf(plot: Curves, { samples }: Curve, frame: Frame): string {
 function drawCurve(plot: Curves, curve: Curve, index: number, frame: Frame, palette: Palette): Shape {
   const colour = palette.line(curve.colour);
   const shapes = [line(pathOf(plot, curve, frame), colour, dashesOf(plot, index))];
+
+  const hasMarkers = !plot.dense || curve.samples.length === 1;
   for (const sample of curve.samples) {
-    if (!isVisible(plot, sample) || (plot.dense && curve.samples.length > 1)) continue;
+    if (!hasMarkers || !isVisible(plot, sample)) continue;
+
     const [x, y] = [frame.x(sample.x), frame.y(sample.y)];
     if (sample.halfWidth > 0) {
       const [low, high] = [frame.y(sample.y - sample.halfWidth), frame.y(sample.y + sample.halfWidth)];
@@ -190,7 +186,9 @@ function drawPrevious(plot: Curves, curve: Curve, frame: Frame, palette: Palette
 /** The width of the names at the right of the curves. It is 0 if the chart needs a legend. */
 function namesWidth({ curves, previous = [], x }: Curves, width: number): number {
   // Only the curves of a sweep all end at the right.
-  if (!(x.values ?? x.names) || curves.length > END_NAMES_MAX || width < 560) return 0;
+  const isSweep = x.values !== undefined || x.names !== undefined;
+  if (!isSweep || curves.length > END_NAMES_MAX || width < 560) return 0;
+
   const widest = Math.max(...[...curves, ...previous].map(({ name }) => textWidth(name)));
   const linesEach = curves.length <= 5 ? 2 : 1;
   if (widest > (linesEach * width) / 4) return 0;
@@ -208,13 +206,18 @@ function drawNames(plot: Curves, frame: Frame, left: number, width: number, bott
     };
   });
   names.sort((a, b) => a.top - b.top);
+
+  // Overlapping names move down. That can push the lowest ones out of the plot, so a second pass moves them up.
   let edge = 0;
   for (const name of names) {
     name.top = Math.max(name.top, edge);
     edge = name.top + name.lines.length * LINE_HEIGHT;
   }
   edge = bottom + LINE_HEIGHT / 2;
-  for (const name of names.reverse()) edge = name.top = Math.min(name.top, edge - name.lines.length * LINE_HEIGHT);
+  for (const name of names.reverse()) {
+    name.top = Math.min(name.top, edge - name.lines.length * LINE_HEIGHT);
+    edge = name.top;
+  }
 
   return names.map(({ lines, curve, top }) => {
     const style = { fill: palette.text(curve.colour), "font-weight": 700 };
@@ -229,17 +232,26 @@ function drawNames(plot: Curves, frame: Frame, left: number, width: number, bott
 
 export function drawLegend(plot: Curves, width: number, palette: Palette): Block {
   if (namesWidth(plot, width) > 0) return { shapes: [], height: 0 };
+
   const indent = 46;
   const shapes: Shape[] = [];
   let [x, y] = [0, 12];
+
   plot.curves.forEach((curve, index) => {
     const { name, colour } = curve;
-    if (x > 0 && x + indent + textWidth(name) > width) [x, y] = [0, y + LINE_HEIGHT];
+    const overflows = x + indent + textWidth(name) > width;
+    if (x > 0 && overflows) {
+      x = 0;
+      y += LINE_HEIGHT;
+    }
+
     shapes.push(line(`M${round(x)} ${y}h38`, palette.line(colour), dashesOf(plot, index)));
     if (!plot.dense) shapes.push(marker(x + 19, y, curve, palette));
+
     const lines = wrap(name, width - indent);
     const style = { fill: palette.text(colour), "font-weight": 700 };
     shapes.push(...lines.map((words, row) => label(words, x + indent, y + 5 + row * LINE_HEIGHT, style)));
+
     x += indent + textWidth(name) + 20;
     y += (lines.length - 1) * LINE_HEIGHT;
   });
@@ -269,24 +281,23 @@ export const curvesWidth = ({ x }: Curves) => 80 + 20 * (x.names?.length ?? 0);
 /** The block has the wanted height, unless the curves would become too flat. */
 export function drawCurves(plot: Curves, width: number, wantedHeight: number, palette: Palette): Block {
   const samples = samplesOf(plot);
-  const xScale = scaleOf(
-    plot.x,
-    samples.map(({ x }) => x),
-  );
-  const yScale = scaleOf(
-    plot.y,
-    samples.flatMap(({ y, halfWidth }) => extentOf(plot.y, y, halfWidth)),
-  );
+  const xs = samples.map(({ x }) => x);
+  const ys = samples.flatMap(({ y, halfWidth }) => extentOf(plot.y, y, halfWidth));
+  const xScale = scaleOf(plot.x, xs);
+  const yScale = scaleOf(plot.y, ys);
+
   const left = Math.round(12 + Math.max(30, ...yScale.ticks.map(({ words }) => textWidth(words))));
   const names = namesWidth(plot, width);
   const overhang = plot.x.names ? 0 : textWidth(xScale.ticks.at(-1)?.words ?? "") / 2;
   const length = Math.round(width - left - Math.max(10, overhang, names));
   const x = (value: number) => round(left + length * xScale.place(value));
   const xTicks = drawXTicks(plot.x, xScale, length, x);
+
   const height = Math.floor(Math.max(wantedHeight - TOP - xTicks.height, 180));
   const bottom = TOP + height;
   const frame: Frame = { x, y: (value) => round(bottom - height * yScale.place(value)) };
   const yTicks = fittingTicks(yScale, height, () => LINE_HEIGHT);
+
   const axes = shape(
     "g",
     { class: "axes" },
@@ -298,11 +309,12 @@ export function drawCurves(plot: Curves, width: number, wantedHeight: number, pa
     ...yTicks.map(({ value, words }) => label(words, left - 10, frame.y(value) + 5, { "text-anchor": "end" })),
     shape("g", { transform: `translate(0 ${bottom})` }, ...xTicks.shapes),
   );
+
   const shapes = [
     axes,
     ...(plot.previous ?? []).map((curve) => drawPrevious(plot, curve, frame, palette)),
     ...plot.curves.map((curve, index) => drawCurve(plot, curve, index, frame, palette)),
-    ...(names > 0 ? drawNames(plot, frame, left + length, names, bottom, palette) : []),
   ];
+  if (names > 0) shapes.push(...drawNames(plot, frame, left + length, names, bottom, palette));
   return { shapes, height: bottom + xTicks.height };
 }

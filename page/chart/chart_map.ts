@@ -36,9 +36,11 @@ export function drawMap(map: WinnerMap, width: number, palette: Palette): Block 
   const step = (width - left) / map.x.names.length;
   const bottom = map.y.names.length * CELL_HEIGHT;
   const centre = (column: number) => left + (column + 0.5) * step;
+
   const shapes = map.x.names.map((name, column) =>
     label(name, centre(column), bottom + 20, { "text-anchor": "middle" }),
   );
+
   map.y.names.forEach((name, row) => {
     const top = bottom - (row + 1) * CELL_HEIGHT;
     shapes.push(label(name, left - 10, top + 31, { "text-anchor": "end" }));

@@ -101,9 +101,13 @@ export const isolated = (name: string) => (isRightToLeft(name) ? `\u2067${name}\
 export function wrap(text: string, width: number, size = FONT_SIZE): string[] {
   const fits = (part: string) => textWidth(part.trimEnd(), size) <= width;
   const letters = (word: string) => Array.from(new Intl.Segmenter().segment(word), ({ segment }) => segment);
+
+  const words = text.split(/(?<= )/);
+  const pieces = words.flatMap((word) => (fits(word) ? [word] : letters(word)));
+
   const lines: string[] = [];
   let line = "";
-  for (const piece of text.split(/(?<= )/).flatMap((word) => (fits(word) ? [word] : letters(word)))) {
+  for (const piece of pieces) {
     if (line && !fits(line + piece)) {
       lines.push(line.trimEnd());
       line = "";

@@ -14,6 +14,7 @@ function tableOf(chart: Chart): HTMLElement {
   const body = el("tbody", {});
   for (const [first = "", ...cells] of rows)
     body.append(el("tr", {}, el("th", { scope: "row" }, first), ...cells.map((cell) => el("td", {}, cell))));
+
   return el(
     "table",
     {},
@@ -70,6 +71,7 @@ export class ChartView {
     const drawing = drawForPage(chart, Math.max(WIDTH_MIN, Math.floor(width / zoom)), height / zoom);
     const element = toElement(drawing);
     element.style.width = `${Number(drawing.attributes.width) * zoom}px`;
+
     // A long legend or a large map needs more than the height that is left.
     const needed = Number(drawing.attributes.height) * zoom;
     if (needed > this.picture.clientHeight) this.picture.style.minHeight = `${Math.ceil(needed) + 2}px`;
