@@ -92,6 +92,7 @@ export class ExperimentView implements View {
       this.editor.value = changed;
       this.restart(SLIDER_PAUSE_MS);
     });
+
     this.editor.addEventListener("input", () => {
       this.controls.show(this.editor.value);
       this.restart(TYPING_PAUSE_MS);
@@ -100,6 +101,7 @@ export class ExperimentView implements View {
       if (this.state === "running") this.stop();
       else this.restart(0);
     });
+
     this.element.append(
       hooks.head ?? el("div", { class: "head" }, this.title),
       el(
@@ -113,6 +115,7 @@ export class ExperimentView implements View {
       this.controls.element,
       el("div", { class: "experiment-files" }, this.downloads.element, this.chart.numbers, this.configPanel),
     );
+
     this.editor.value = config;
     this.controls.show(this.editor.value);
     this.restart(0);
@@ -142,11 +145,9 @@ export class ExperimentView implements View {
 
   private open(): void {
     const { experiment, mistakes, warnings } = this.simulator.open(this.editor.value);
-    this.mistakes.replaceChildren(
-      ...[...mistakes, ...warnings]
-        .slice(0, MESSAGES_MAX)
-        .map((mistake) => this.message(mistake, mistakes.includes(mistake))),
-    );
+    const shown = [...mistakes, ...warnings].slice(0, MESSAGES_MAX);
+    this.mistakes.replaceChildren(...shown.map((mistake) => this.message(mistake, mistakes.includes(mistake))));
+
     this.editor.setAttribute("aria-invalid", String(!experiment));
     this.experiment = experiment;
     if (experiment) {
@@ -163,17 +164,14 @@ export class ExperimentView implements View {
 
   private async run(experiment: Experiment): Promise<void> {
     try {
-      if (
-        !(await experiment.run(() => {
-          this.drawSoon();
-        }))
-      )
-        return;
+      const isComplete = await experiment.run(() => this.drawSoon());
+      if (!isComplete) return;
     } catch (error) {
       this.showProblems([messageOf(error)]);
       this.stop();
       return;
     }
+
     const problems = experiment.problems();
     this.showProblems(problems);
     if (experiment.summaries().length === 0) {
@@ -181,16 +179,17 @@ export class ExperimentView implements View {
       this.enter("refused", "The experiment has no results.");
       return;
     }
+
+    let sentence = `Finished ${experiment.done} ${experiment.done === 1 ? "run" : "runs"}`;
+    if (problems.length > 0) sentence += ", with errors";
     this.history.finish(this.runOf(experiment));
-    this.enter(
-      "done",
-      `Finished ${experiment.done} ${experiment.done === 1 ? "run" : "runs"}${problems.length > 0 ? ", with errors" : ""}.`,
-    );
+    this.enter("done", `${sentence}.`);
     this.hooks.onChange?.(experiment);
   }
 
   private enter(state: State, sentence: string): void {
-    this.state = this.element.dataset.state = state;
+    this.state = state;
+    this.element.dataset.state = state;
     if (this.status.textContent !== sentence) this.status.textContent = sentence;
     this.toggle.textContent = state === "running" ? "Stop" : "Run again";
     this.progress.hidden = state !== "running";
@@ -203,10 +202,9 @@ export class ExperimentView implements View {
   }
 
   private showProblems(sentences: string[]): void {
-    const more = sentences.length > 1 ? [`This is the first of ${sentences.length} errors.`] : [];
-    this.problems.replaceChildren(
-      ...[...sentences.slice(0, 1), ...more].map((sentence) => el("p", { class: "problem" }, sentence)),
-    );
+    const shown = sentences.slice(0, 1);
+    if (sentences.length > 1) shown.push(`This is the first of ${sentences.length} errors.`);
+    this.problems.replaceChildren(...shown.map((sentence) => el("p", { class: "problem" }, sentence)));
   }
 
   private message({ line, sentence }: Mistake, isError: boolean): HTMLElement {
@@ -216,11 +214,15 @@ export class ExperimentView implements View {
       editor.setSelectionRange(...lineRange(editor.value, line));
       editor.scrollTop = (editor.scrollHeight * line) / editor.value.split("\n").length - editor.clientHeight / 2;
     });
-    return el("p", { class: isError ? "problem" : "note" }, ...(line > 0 ? [jump, " "] : []), sentence);
+
+    const message = el("p", { class: isError ? "problem" : "note" }, sentence);
+    if (line > 0) message.prepend(jump, " ");
+    return message;
   }
 
   private showFigures(figures: Figure[]): void {
     this.figure = figures.find(({ name }) => name === this.figure?.name) ?? figures[0];
+
     const hadFocus = this.figureButtons.contains(document.activeElement);
     const choices = figures.map((figure) => [figure, figure.name] as const);
     fill(
@@ -243,6 +245,7 @@ export class ExperimentView implements View {
       label: (column: string) => this.simulator.label(column, workloads[0] ?? ""),
       isShare: (column: string) => this.simulator.isShare(column, workloads[0] ?? ""),
     };
+
     return {
       config: experiment.config,
       figures: figuresOf(experiment.facts),
@@ -261,9 +264,11 @@ export class ExperimentView implements View {
   }
 
   private drawSoon(): void {
+    if (this.drawTimer) return;
+
     // A chart takes longer to draw with each result, so large experiments redraw less often.
     const pause = REDRAW_PAUSE_MS + (this.experiment?.done ?? 0) / 2;
-    this.drawTimer ||= window.setTimeout(() => {
+    this.drawTimer = window.setTimeout(() => {
       this.draw();
     }, pause);
   }
@@ -274,12 +279,14 @@ export class ExperimentView implements View {
     this.drawTimer = 0;
     const { experiment, figure } = this;
     const summaries = experiment?.summaries() ?? [];
+
     this.progress.value = experiment ? experiment.done / experiment.total : 0;
     this.element.classList.toggle("outdated", summaries.length === 0);
     this.downloads.offer(undefined);
     this.fit.setAttribute("aria-disabled", String(this.history.isEmpty));
     this.showTitle(figure?.title ?? "");
     if (!experiment || !figure || summaries.length === 0) return;
+
     const run = this.runOf(experiment);
     const chart = this.history.compare(figure, run);
     this.showTitle(chart.title);

@@ -51,8 +51,13 @@ function groupBy<Item, Key>(items: Item[], key: (item: Item) => Key): Map<Key, I
 function curveColumns(figure: Figure, results: Results, along: string[]): string[] {
   const chosen = figure.group && !along.includes(figure.group) ? [figure.group] : [];
   const count = (...more: string[]) => distinct(results, [...along, ...chosen, ...more]).length;
-  for (const column of placeColumns(results)) if (count(column) > count()) chosen.push(column);
-  return chosen.length > 0 ? chosen : [along.includes("algorithm") ? "workload" : "algorithm"];
+  for (const column of placeColumns(results)) {
+    const addsCurves = count(column) > count();
+    if (addsCurves) chosen.push(column);
+  }
+
+  if (chosen.length > 0) return chosen;
+  return along.includes("algorithm") ? ["workload"] : ["algorithm"];
 }
 
 const algorithmOf = (name: string, { algorithms }: Results) => algorithms.find((known) => known.name === name);
@@ -63,9 +68,11 @@ function coloursOf(algorithms: string[], { variants }: Figure, results: Results)
     algorithmOf(variants?.find((variant) => variant.name === name)?.type ?? name, results),
   );
   const free = results.colours.filter(({ colour }) => !own.some((other) => other?.colour === colour));
+
   return own.map((algorithm, index) => {
     const isFirst = own.findIndex((other) => other?.colour === algorithm?.colour) === index;
-    return algorithm && isFirst ? algorithm : (free.shift() ?? results.colours[index % results.colours.length] ?? INK);
+    if (algorithm && isFirst) return algorithm;
+    return free.shift() ?? results.colours[index % results.colours.length] ?? INK;
   });
 }
 
@@ -73,8 +80,12 @@ function coloursOf(algorithms: string[], { variants }: Figure, results: Results)
 function givenName({ names }: Figure, column: string, value: string): string | undefined {
   const written = value === "inf" ? "unlimited" : value;
   const spellings = [written, `${column}=${written}`, `${column.slice(column.lastIndexOf(".") + 1)}=${written}`];
-  const pairs = (names ?? "").split("|").map((pair) => /^([^:]*):(.*)$/s.exec(pair));
-  return pairs.find((pair) => spellings.includes(pair?.[1]?.trim() ?? ""))?.[2]?.trim();
+
+  for (const pair of (names ?? "").split("|")) {
+    const [, spelling = "", name] = /^([^:]*):(.*)$/s.exec(pair) ?? [];
+    if (spellings.includes(spelling.trim())) return name?.trim();
+  }
+  return undefined;
 }
 
 /** A value of a setting, as a reader sees it. */
@@ -97,6 +108,7 @@ function curveName(row: Row, columns: string[], figure: Figure, results: Results
     const needsLabel = results.axes.includes(column) && /^([\d.e+-]+|yes|no|inf|unlimited)$/.test(value);
     return needsLabel ? `${results.label(column)} = ${valueName(figure, column, value, results)}` : value;
   };
+
   return columns
     .map((column) => givenName(figure, column, cell(row, column)) ?? words(column, cell(row, column)))
     .filter(Boolean)
@@ -112,23 +124,25 @@ function positionsOf(figure: Figure, results: Results): string[] {
 function xAxisOf(figure: Figure, results: Results): Axis {
   const axis = axisOf(figure.x, figure.x_label, figure.log_x, results);
   if (!placeColumns(results).includes(figure.x)) return axis;
+
   const names = positionsOf(figure, results);
   const values = names.map(numberOf);
-  return values.every(Number.isFinite)
-    ? { ...axis, values }
-    : { ...axis, log: false, names: names.map((name) => valueName(figure, figure.x, name, results)) };
+  if (values.every(Number.isFinite)) return { ...axis, values };
+  return { ...axis, log: false, names: names.map((name) => valueName(figure, figure.x, name, results)) };
 }
 
 function meanCurves(figure: Figure, results: Results): Curves {
   const x = xAxisOf(figure, results);
   const names = positionsOf(figure, results);
   const isSwept = placeColumns(results).includes(figure.x);
+
   // If x is a metric, each curve follows the innermost axis of the sweep.
   const along = isSwept ? [figure.x] : results.axes.filter((axis) => axis !== figure.group).slice(-1);
   const columns = curveColumns(figure, results, along);
   const groups = groupBy(results.summaries, ({ cells }) => keyOf(cells, columns));
   const algorithms = Array.from(groups.values(), ([first]) => cell(first?.cells ?? {}, "algorithm"));
   const colours = coloursOf(columns.includes("algorithm") ? algorithms : algorithms.map(() => ""), figure, results);
+
   const curves = Array.from(groups.values(), (points, index) => {
     const name = curveName(points[0]?.cells ?? {}, columns, figure, results);
     const position = ({ cells }: { cells: Row }) => orderOf(cell(cells, along[0] ?? null));
@@ -140,13 +154,10 @@ function meanCurves(figure: Figure, results: Results): Curves {
         halfWidth: halfWidthOf(cells, figure.y),
         starvation,
       }));
-    return {
-      name,
-      colour: colours[index] ?? INK,
-      symbol: index,
-      samples: isSwept ? samples.sort((a, b) => a.x - b.x) : samples,
-    };
+    if (isSwept) samples.sort((a, b) => a.x - b.x);
+    return { name, colour: colours[index] ?? INK, symbol: index, samples };
   });
+
   return {
     kind: "curves",
     x,
@@ -173,6 +184,7 @@ function distribution(rows: Row[], figure: Figure): Sample[] {
     "below_ms",
     "count",
   );
+
   const total = sum(buckets.flatMap(([, counts]) => counts));
   let below = 0;
   return buckets.map(([x, counts]) => {
@@ -185,24 +197,24 @@ function denseCurves(figure: Figure, results: Results): Curves {
   const isSeries = figure.source === "series";
   const columns = curveColumns(figure, results, []);
   const rows = groupBy(results.rows(isSeries ? "series.csv" : "histograms.csv"), (row) => keyOf(row, columns));
-  const colours = coloursOf(
-    results.summaries.map(({ cells }) => cell(cells, "algorithm")),
-    figure,
-    results,
-  );
+
+  const algorithms = results.summaries.map(({ cells }) => cell(cells, "algorithm"));
+  const colours = coloursOf(algorithms, figure, results);
+  const samplesOf = isSeries ? timeSeries : distribution;
   const curves = results.summaries.map(({ cells, starvation }, index) => ({
     colour: colours[index] ?? INK,
     symbol: index,
     name: curveName(cells, columns, figure, results) + (starvation ? " *" : ""),
-    samples: (isSeries ? timeSeries : distribution)(rows.get(keyOf(cells, columns)) ?? [], figure),
+    samples: samplesOf(rows.get(keyOf(cells, columns)) ?? [], figure),
   }));
-  const [x, y] = isSeries
-    ? ["simulated time (s)", results.label(figure.y ?? "")]
-    : [`${figure.x} time (ms)`, "share of commits below this time"];
+
+  const xLabel = isSeries ? "simulated time (s)" : `${figure.x} time (ms)`;
+  const yLabel = isSeries ? results.label(figure.y ?? "") : "share of commits below this time";
+
   return {
     kind: "curves",
-    x: { label: figure.x_label ?? x, log: figure.log_x },
-    y: { label: figure.y_label ?? y, log: figure.log_y, isShare: !isSeries || results.isShare(figure.y ?? "") },
+    x: { label: figure.x_label ?? xLabel, log: figure.log_x },
+    y: { label: figure.y_label ?? yLabel, log: figure.log_y, isShare: !isSeries || results.isShare(figure.y ?? "") },
     curves,
     dense: true,
   };
@@ -212,19 +224,17 @@ const reasonsOf = ({ summaries }: Results) =>
   [...new Set(summaries.map(({ starvation }) => starvation))].filter(Boolean);
 
 function starvedNotes(curves: Curve[], axis: Axis): string[] {
-  const notes = curves.flatMap(({ name, samples }) =>
-    Array.from(
-      groupBy(
-        samples.filter(({ starvation }) => starvation),
-        ({ starvation }) => starvation ?? "",
-      ),
-      ([reason, points]) =>
-        `× ${isolated(name)}, ${isolated(axis.label)} = ${points.map(({ x }) => positionWords(axis, x)).join(", ")}: ${reason}.`,
-    ),
-  );
-  return notes.length > STARVED_NOTES_MAX
-    ? [...notes.slice(0, STARVED_NOTES_MAX), "× The other crossed points also omit unfinished transactions."]
-    : notes;
+  const notes = [];
+  for (const { name, samples } of curves) {
+    const starved = samples.filter(({ starvation }) => starvation);
+    for (const [reason, points] of groupBy(starved, ({ starvation }) => starvation ?? "")) {
+      const positions = points.map(({ x }) => positionWords(axis, x)).join(", ");
+      notes.push(`× ${isolated(name)}, ${isolated(axis.label)} = ${positions}: ${reason}.`);
+    }
+  }
+
+  if (notes.length <= STARVED_NOTES_MAX) return notes;
+  return [...notes.slice(0, STARVED_NOTES_MAX), "× The other crossed points also omit unfinished transactions."];
 }
 
 function curvesChart(figure: Figure, results: Results): Chart {
@@ -232,47 +242,58 @@ function curvesChart(figure: Figure, results: Results): Chart {
   const omitted = plot.curves.splice(CURVES_MAX).length;
   const samples = plot.curves.flatMap((curve) => curve.samples);
   const defined = samples.filter(({ x, y }) => Number.isFinite(x) && Number.isFinite(y));
-  const starved = plot.dense
-    ? reasonsOf(results).map((reason) => `* Here ${reason}.`)
-    : starvedNotes(plot.curves, plot.x);
+
+  const notes = [];
+  if (defined.some(({ halfWidth }) => halfWidth >= 0)) notes.push("Bars show 95% confidence intervals.");
+  if (defined.length === 0) {
+    if (figure.y === "fairness_jain") notes.push("Fairness is defined only if there are clients and commits.");
+    else notes.push("This metric has no values in this experiment.");
+  }
+  if (defined.some(({ x, y }) => !canShow(plot.x, x) || !canShow(plot.y, y))) {
+    notes.push("Values of 0 are not drawn on a log scale.");
+  }
+  if (omitted > 0) notes.push(`Only the first ${CURVES_MAX} curves are drawn. The CSV files contain all results.`);
+
   const abortsOften = results.summaries.some(({ cells }) => valueOf(cells, "abort_rate") > 0.5);
-  const notes = [
-    defined.some(({ halfWidth }) => halfWidth >= 0) && "Bars show 95% confidence intervals.",
-    defined.length === 0 &&
-      (figure.y === "fairness_jain"
-        ? "Fairness is defined only if there are clients and commits."
-        : "This metric has no values in this experiment."),
-    defined.some(({ x, y }) => !canShow(plot.x, x) || !canShow(plot.y, y)) &&
-      "Values of 0 are not drawn on a log scale.",
-    omitted > 0 && `Only the first ${CURVES_MAX} curves are drawn. The CSV files contain all results.`,
-    figure.y === "wait_per_commit_ms" && abortsOften && "An algorithm that aborts can be slow without being blocked.",
-    ...starved,
-    samples.some(({ y, starvation }) => starvation && !Number.isFinite(y)) && "A cross at the top edge has no value.",
-    starved.length > 0 &&
-      omitsUnfinished(figure.y) &&
-      "Times cover committed transactions only, so the marked values look better than they are.",
-  ];
-  return { title: figure.title, plot, notes: notes.filter((note) => note !== false) };
+  if (figure.y === "wait_per_commit_ms" && abortsOften) {
+    notes.push("An algorithm that aborts can be slow without being blocked.");
+  }
+
+  const reasons = reasonsOf(results).map((reason) => `* Here ${reason}.`);
+  const starved = plot.dense ? reasons : starvedNotes(plot.curves, plot.x);
+  notes.push(...starved);
+  if (samples.some(({ y, starvation }) => starvation && !Number.isFinite(y))) {
+    notes.push("A cross at the top edge has no value.");
+  }
+  if (starved.length > 0 && omitsUnfinished(figure.y)) {
+    notes.push("Times cover committed transactions only, so the marked values look better than they are.");
+  }
+
+  return { title: figure.title, plot, notes };
 }
 
 /** Two means tie if they differ by less than the root of the sum of their squared half-widths. */
 function leadOf(best: Row, second: Row, { value, group }: Figure): string {
   const means = [valueOf(best, value), valueOf(second, value)];
   const [low, high] = [Math.min(...means), Math.max(...means)];
-  if (high === low || high - low < Math.hypot(halfWidthOf(best, value), halfWidthOf(second, value)))
-    return `= ${cell(second, group)}`;
+  const uncertainty = Math.hypot(halfWidthOf(best, value), halfWidthOf(second, value));
+  if (high === low || high - low < uncertainty) return `= ${cell(second, group)}`;
+
   const percent = (high / low - 1) * 100;
-  return percent > 900 || low <= 0 ? "> 10 ×" : `+${percent.toFixed(percent < 9.95 ? 1 : 0)}%`;
+  if (percent > 900 || low <= 0) return "> 10 ×";
+  const decimals = percent < 9.95 ? 1 : 0;
+  return `+${percent.toFixed(decimals)}%`;
 }
 
 function rank(points: Summary[], figure: Figure, groups: string[], colours: Colour[]): MapCell | undefined {
   const { value, group, lowest } = figure;
-  const [best, second] = points
-    .filter(
-      ({ cells, starvation }) => Number.isFinite(valueOf(cells, value)) && !(starvation && omitsUnfinished(value)),
-    )
-    .sort((a, b) => (valueOf(a.cells, value) - valueOf(b.cells, value)) * (lowest ? 1 : -1));
+  const isDistorted = ({ starvation }: Summary) => starvation && omitsUnfinished(value);
+  const meanOf = ({ cells }: Summary) => valueOf(cells, value);
+  const candidates = points.filter((point) => Number.isFinite(meanOf(point)) && !isDistorted(point));
+  const direction = lowest ? 1 : -1;
+  const [best, second] = candidates.sort((a, b) => (meanOf(a) - meanOf(b)) * direction);
   if (!best) return undefined;
+
   const winner = cell(best.cells, group);
   return {
     winner: directed(givenName(figure, group ?? "", winner) ?? winner) + (best.starvation ? " *" : ""),
@@ -288,16 +309,20 @@ function mapChart(figure: Figure, results: Results): Chart {
     names: distinct(results, [column]).map((value) => valueName(figure, column, value, results)),
   });
   const [x, y] = [axis(columns[0], figure.x_label), axis(columns[1], figure.y_label)];
-  const groups = distinct(results, [figure.group ?? ""]);
+
+  // A map has no room for further swept keys, so it shows only their first values.
   const others = curveColumns(figure, results, [...columns]).slice(1);
   const first = results.summaries[0]?.cells ?? {};
   const shown = results.summaries.filter(({ cells }) => keyOf(cells, others) === keyOf(first, others));
+
+  const groups = distinct(results, [figure.group ?? ""]);
+  const colours = coloursOf(groups, figure, results);
   const points = groupBy(shown, ({ cells }) => keyOf(cells, [...columns]));
-  const cells = distinct(results, [columns[1]]).map((row) =>
-    distinct(results, [columns[0]]).map((column) =>
-      rank(points.get(`${column}\n${row}`) ?? [], figure, groups, coloursOf(groups, figure, results)),
-    ),
-  );
+  const winnerAt = (x: string, y: string) => rank(points.get(`${x}\n${y}`) ?? [], figure, groups, colours);
+  const xValues = distinct(results, [columns[0]]);
+  const yValues = distinct(results, [columns[1]]);
+  const cells = yValues.map((y) => xValues.map((x) => winnerAt(x, y)));
+
   const notes = [
     `Each cell names the choice with the ${figure.lowest ? "lowest" : "highest"} ${results.label(figure.value ?? "")} and its lead. An equals sign marks a tie.`,
   ];

@@ -24,6 +24,7 @@ export function entriesOf(text: string): Entry[] {
   const entries: Entry[] = [];
   let section = "";
   let open: Entry | undefined;
+
   linesOf(text).forEach((line, index) => {
     if (NO_CONTENT.test(line)) return;
     const header = sectionOf(line);
@@ -68,9 +69,11 @@ export function writeValue(text: string, name: string, value: string): string {
     lines.splice(entry.first, entry.last - entry.first + 1, key + sign + padded);
     return lines.join("\n");
   }
+
   const [section, key] = splitName(name);
   const header = lines.findIndex((line) => sectionOf(line) === section);
   if (header < 0) return `${lines.join("\n").trimEnd()}\n\n[${section}]\n${key} = ${value}\n`;
+
   const previous = entriesOf(text)
     .filter((other) => other.section === section)
     .at(-1);
@@ -89,6 +92,7 @@ export function differencesOf(before: string, after: string): string[] {
   const valuesOf = (text: string) =>
     new Map(entriesOf(text).map(({ section, key, value }) => [`${section}.${key}`, value]));
   const [old, current] = [valuesOf(before), valuesOf(after)];
+
   return [...new Set([...old.keys(), ...current.keys()])]
     .filter((name) => old.get(name) !== current.get(name))
     .map((name) => {

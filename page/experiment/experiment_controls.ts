@@ -35,6 +35,7 @@ export class Controls {
       this.change(changeWorkload(this.config, this.workload.value));
       this.showSliders();
     });
+
     this.element = el(
       "div",
       { class: "experiment-controls card", role: "group", "aria-label": "Settings" },
@@ -54,6 +55,7 @@ export class Controls {
   /** Rebuilds the controls for a config that they did not make themselves. */
   show(config: string): void {
     this.config = config;
+
     const current = workloadOf(config);
     const known = WORKLOADS.some(({ name }) => name === current);
     const workloads = known ? WORKLOADS : [{ name: current, title: "Set by the config" }];
@@ -61,6 +63,7 @@ export class Controls {
     this.workload.value = current;
     this.workload.disabled = !canChangeWorkload(config);
     this.showSliders();
+
     const chosen = algorithmsOf(config);
     const names = new Set([...chosen, ...variantsOf(config), ...USUAL]);
     this.moreBoxes.replaceChildren(
@@ -76,10 +79,14 @@ export class Controls {
   }
 
   private showSliders(): void {
-    const build = (sliders: Slider[]) =>
-      sliders.map((slider) => this[slider.words ? "list" : "slider"](slider, trackOf(this.config, slider)));
-    this.sliders.replaceChildren(...build([...workloadSliders(this.config), ...systemSliders(this.config)]));
-    this.prices.replaceChildren(...build(PRICE_SLIDERS));
+    const controlOf = (slider: Slider) => {
+      const track = trackOf(this.config, slider);
+      return slider.words ? this.list(slider, track) : this.slider(slider, track);
+    };
+
+    const sliders = [...workloadSliders(this.config), ...systemSliders(this.config)];
+    this.sliders.replaceChildren(...sliders.map(controlOf));
+    this.prices.replaceChildren(...PRICE_SLIDERS.map(controlOf));
   }
 
   private list({ label, key }: Slider, { stops, position }: Track): HTMLElement {
@@ -88,6 +95,7 @@ export class Controls {
       { name: key, disabled: stops.length === 1 },
       ...stops.map(({ words }) => el("option", {}, words)),
     );
+
     select.selectedIndex = position;
     select.addEventListener("change", () => {
       const stop = stops[select.selectedIndex];
@@ -104,18 +112,21 @@ export class Controls {
       max: String(stops.length - 1),
       value: String(position),
     });
+
     const reading = el("b", { "aria-hidden": "true" });
     const showValue = () => {
       const words = stops[input.valueAsNumber]?.words ?? "";
       reading.textContent = words;
       input.setAttribute("aria-valuetext", words);
     };
+
     input.disabled = stops.length === 1;
     input.addEventListener("input", () => {
       const stop = stops[input.valueAsNumber];
       showValue();
       if (stop) this.change(writeValue(this.config, stop.key, stop.value));
     });
+
     showValue();
     return el("label", { class: "slider" }, el("span", {}, label), reading, input);
   }

@@ -4,7 +4,9 @@ import { button, download, el } from "../ui/dom";
 import { downloadPicture } from "../ui/picture_file";
 import type { Experiment, Table } from "../runtime/simulator";
 
-const TABLES: Table[] = ["runs.csv", "summary.csv", "types.csv", "series.csv", "histograms.csv", "batches.csv"];
+/** These have a button only if they have rows. */
+const OPTIONAL_TABLES: Table[] = ["types.csv", "series.csv", "histograms.csv", "batches.csv"];
+const TABLES: Table[] = ["runs.csv", "summary.csv", ...OPTIONAL_TABLES];
 
 export interface Finished {
   experiment: Experiment;
@@ -40,7 +42,7 @@ export class Downloads {
   offer(finished: Finished | undefined): void {
     this.finished = finished;
     const experiment = finished?.experiment;
-    const empty: string[] = TABLES.slice(2).filter(
+    const empty: string[] = OPTIONAL_TABLES.filter(
       (table) => experiment?.csv(table) === experiment?.facts.headers[table],
     );
     for (const [words, element] of this.resultButtons) {

@@ -50,15 +50,20 @@ export class History {
     const key = keyOf(figure);
     const { previous } = this;
     if (chart.plot.kind === "map" || !this.finished) return chart;
-    const old = previous?.figures.some((other) => keyOf(other) === key) ? previous.chartOf(figure).plot : undefined;
+
+    const hadFigure = previous?.figures.some((other) => keyOf(other) === key);
+    const old = hadFigure ? previous?.chartOf(figure).plot : undefined;
     const isComparable = old?.kind === "curves" && String(old.x.names) === String(chart.plot.x.names);
-    const earlier = this.plots.get(key) ?? (isComparable ? keepAxes(old) : undefined);
+
+    let earlier = this.plots.get(key);
+    if (!earlier && isComparable) earlier = keepAxes(old);
     const plot = keepAxes({ ...chart.plot, previous: isComparable ? old.curves : [] }, earlier);
     this.plots.set(key, plot);
     if (!previous || !isComparable) return { ...chart, plot };
+
     const differences = differencesOf(previous.config, run.config);
-    const detail =
-      differences.length > 0 && differences.length <= DIFFERENCES_MAX ? `, with ${differences.join(", ")}` : "";
-    return { ...chart, plot, notes: [`Faint curves: the previous run${detail}.`, ...chart.notes] };
+    let note = "Faint curves: the previous run";
+    if (differences.length > 0 && differences.length <= DIFFERENCES_MAX) note += `, with ${differences.join(", ")}`;
+    return { ...chart, plot, notes: [`${note}.`, ...chart.notes] };
   }
 }

@@ -52,32 +52,78 @@ export interface Slider {
   words?: string[];
 }
 
-const slider = (label: string, key: string, fallback: string, stops: string): Slider => ({
+const slider = (label: string, key: string, fallback: string, stops: string[]): Slider => ({
   label,
   key,
   fallback,
-  stops: stops.split(" "),
+  stops,
 });
 
-const COUNTS = "1 2 4 8 16 32 64 128 256";
-const SIZES = "20 50 100 200 500 1000 10000 100000";
-const SHARES = "0% 5% 10% 25% 50% 75% 90% 95% 100%";
-const PRICES = "0 10us 100us 200us 500us 1ms 2ms 5ms 10ms 20ms";
+const COUNTS = ["1", "2", "4", "8", "16", "32", "64", "128", "256"];
+const SIZES = ["20", "50", "100", "200", "500", "1000", "10000", "100000"];
+const SHARES = ["0%", "5%", "10%", "25%", "50%", "75%", "90%", "95%", "100%"];
+const PRICES = ["0", "10us", "100us", "200us", "500us", "1ms", "2ms", "5ms", "10ms", "20ms"];
 
-const CLIENTS = slider("Clients", "system.terminals", "1", `${COUNTS} 512`);
-const THINK_TIME = slider("Think time", "system.think_time", "0", "0 1ms 5ms 10ms 50ms 100ms 200ms 500ms 1s 2s");
-const ARRIVALS = slider("Arrivals", "system.arrival_rate", "10/s", "10/s 20/s 50/s 100/s 200/s 500/s 1000/s");
-const CPUS = slider("CPUs", "system.cpus", "unlimited", `${COUNTS} unlimited`);
-const POOL = slider("Connection pool", "system.mpl", "unlimited", `${COUNTS} unlimited`);
-const SKEW = slider("Skew", "workload.theta", "0", "0 0.2 0.4 0.6 0.7 0.8 0.9 1 1.1 1.2 1.5");
+const CLIENTS = slider("Clients", "system.terminals", "1", [...COUNTS, "512"]);
+const THINK_TIME = slider("Think time", "system.think_time", "0", [
+  "0",
+  "1ms",
+  "5ms",
+  "10ms",
+  "50ms",
+  "100ms",
+  "200ms",
+  "500ms",
+  "1s",
+  "2s",
+]);
+const ARRIVALS = slider("Arrivals", "system.arrival_rate", "10/s", [
+  "10/s",
+  "20/s",
+  "50/s",
+  "100/s",
+  "200/s",
+  "500/s",
+  "1000/s",
+]);
+const CPUS = slider("CPUs", "system.cpus", "unlimited", [...COUNTS, "unlimited"]);
+const POOL = slider("Connection pool", "system.mpl", "unlimited", [...COUNTS, "unlimited"]);
+const SKEW = slider("Skew", "workload.theta", "0", [
+  "0",
+  "0.2",
+  "0.4",
+  "0.6",
+  "0.7",
+  "0.8",
+  "0.9",
+  "1",
+  "1.1",
+  "1.2",
+  "1.5",
+]);
 
 const CLAIM: Slider = {
-  ...slider("Claim a job", "workload.claim", "for_update", "for_update skip_locked nowait update_returning optimistic"),
+  ...slider("Claim a job", "workload.claim", "for_update", [
+    "for_update",
+    "skip_locked",
+    "nowait",
+    "update_returning",
+    "optimistic",
+  ]),
   words: ["Wait (FOR UPDATE)", "Skip (SKIP LOCKED)", "Fail (NOWAIT)", "Mark in one UPDATE", "Read, then mark"],
 };
 
 export const PRICE_SLIDERS = [
-  slider("CPU per row", "cost.cpu_access", "exp(1ms)", "20us 100us 200us 500us 1ms 2ms 5ms 10ms"),
+  slider("CPU per row", "cost.cpu_access", "exp(1ms)", [
+    "20us",
+    "100us",
+    "200us",
+    "500us",
+    "1ms",
+    "2ms",
+    "5ms",
+    "10ms",
+  ]),
   slider("CPU per lock", "cost.cpu_lock", "0", PRICES),
   slider("CPU per abort", "cost.cpu_abort", "0", PRICES),
   slider("Log force", "cost.log_force", "0", PRICES),
@@ -97,7 +143,7 @@ export const WORKLOADS: Workload[] = [
     name: "hot_row",
     title: "Hot row",
     sliders: [
-      slider("Hot rows", "workload.hot_rows", "1", `0 ${COUNTS}`),
+      slider("Hot rows", "workload.hot_rows", "1", ["0", ...COUNTS]),
       SKEW,
       slider("Writes to other rows", "workload.write_fraction", "0%", SHARES),
     ],
@@ -162,12 +208,12 @@ export const WORKLOADS: Workload[] = [
   {
     name: "smallbank",
     title: "SmallBank",
-    sliders: [slider("Hot customers", "workload.hot_customers", "1000", "2 5 10 20 50 100 1000")],
+    sliders: [slider("Hot customers", "workload.hot_customers", "1000", ["2", "5", "10", "20", "50", "100", "1000"])],
   },
   {
     name: "tpcc",
     title: "TPC-C",
-    sliders: [slider("Warehouses", "workload.warehouses", "1", "1 2 4 8")],
+    sliders: [slider("Warehouses", "workload.warehouses", "1", ["1", "2", "4", "8"])],
     settings: { "workload.scale": "5%" },
   },
 ];
@@ -194,17 +240,21 @@ export function canChangeWorkload(config: string): boolean {
 /** Also removes the settings, titles, findings and labels that describe the previous workload. */
 export function changeWorkload(config: string, name: string): string {
   const workload = WORKLOADS.find((known) => known.name === name);
-  let text = removeEntries(config, ({ section, key }) =>
-    section === "workload"
-      ? key !== "name"
-      : section.startsWith("figure ") && /^(title|finding|note|note_at|caption)$|_label$/.test(key),
-  );
+  let text = removeEntries(config, ({ section, key }) => {
+    if (section === "workload") return key !== "name";
+    return section.startsWith("figure ") && /^(title|finding|note|note_at|caption)$|_label$/.test(key);
+  });
   text = writeValue(text, "experiment.title", workload?.title ?? name);
+
+  // A value that the user has changed stays as it is.
   const previous = WORKLOADS.find((known) => known.name === workloadOf(config));
-  for (const [key, value] of Object.entries(previous?.settings ?? {}))
+  for (const [key, value] of Object.entries(previous?.settings ?? {})) {
     if (readValue(text, key) === value) text = writeValue(text, key, readValue(FIRST_CONFIG, key) ?? value);
-  for (const [key, value] of Object.entries(workload?.settings ?? {}))
+  }
+  for (const [key, value] of Object.entries(workload?.settings ?? {})) {
     if (readValue(text, key) === readValue(FIRST_CONFIG, key)) text = writeValue(text, key, value);
+  }
+
   return writeValue(text, "workload.name", name);
 }
 
@@ -244,9 +294,12 @@ const FACTORS: Record<string, number> = {
 
 /** Estimates the size of a value, which only decides its position among the stops of a slider. */
 function magnitude(value: string): number {
-  const [, digits, unit = ""] =
-    /([\d.]+(?:e\d+)?)\s*(\/?(?:min|[nuµm]?s)|[%kmh])?/.exec(value.toLowerCase().replaceAll("_", "")) ?? [];
-  return digits === undefined ? Infinity : Number((Number(digits) * (FACTORS[unit] ?? 1)).toPrecision(12));
+  const plain = value.toLowerCase().replaceAll("_", "");
+  const [, digits, unit = ""] = /([\d.]+(?:e\d+)?)\s*(\/?(?:min|[nuµm]?s)|[%kmh])?/.exec(plain) ?? [];
+  if (digits === undefined) return Infinity;
+
+  const size = Number(digits) * (FACTORS[unit] ?? 1);
+  return Number(size.toPrecision(12));
 }
 
 const complementOf = (share: string) => `${Number((100 - 100 * magnitude(share)).toFixed(6))}%`;
@@ -272,8 +325,11 @@ function trackThrough(values: string[], current: string, stopOf: (value: string)
 /** On an axis that is a range, the slider moves the end of the range. A list of values cannot be moved. */
 function axisTrack({ key, stops, complement }: Slider, axis: string): Track {
   const [, from, to, step] = /^(\S+?)\s*\.\.\s*(\S+?)\s*([*+]\s*\S+)$/.exec(axis) ?? [];
-  if (!from || !to || !step || complement)
+  const isRange = from && to && step;
+  if (!isRange || complement) {
     return { stops: [{ words: "varied by the config", key: `sweep.${key}`, value: axis }], position: 0 };
+  }
+
   const ends = stops.filter((end) => magnitude(end) > magnitude(from) && magnitude(end) < Infinity);
   return trackThrough(ends, to, (end) => ({
     words: `${from} to ${end}`,
@@ -294,11 +350,12 @@ function keyIn(config: string, { key }: Slider): string {
 export function trackOf(config: string, definition: Slider): Track {
   const { stops, fallback, complement, words } = definition;
   const key = keyIn(config, definition);
-  // The key stands with its section in the sweep, and in the section of an algorithm.
-  const axis =
-    readValue(config, `sweep.${definition.key}`) ??
-    (words && entriesOf(config).find((entry) => entry.key === definition.key)?.value);
+
+  // The config can vary the setting in the sweep, or in the section of an algorithm. Both use the key's full name.
+  let axis = readValue(config, `sweep.${definition.key}`);
+  if (axis === undefined && words) axis = entriesOf(config).find((entry) => entry.key === definition.key)?.value;
   if (axis !== undefined && !key.startsWith("sweep.")) return axisTrack(definition, axis);
+
   const current = readValue(config, key) ?? fallback;
   if (words) {
     const position = stops.indexOf(current.toLowerCase().replaceAll("-", "_"));
@@ -306,6 +363,7 @@ export function trackOf(config: string, definition: Slider): Track {
   }
   if (complement)
     return trackThrough(stops, complementOf(current), (share) => ({ words: share, key, value: complementOf(share) }));
+
   const mean = /^exp\((.*)\)$/i.exec(current)?.[1];
   return trackThrough(stops, mean ?? current, (value) => {
     const words = value.replace(/^([\d.]+)(us|ms|s)$/, "$1 $2").replace(" us", " µs");
