@@ -72,18 +72,23 @@ export class LessonView implements View {
 
   private show(stage: Stage): void {
     this.stage = stage;
-    const stages = STAGES.slice(this.lesson.question ? 0 : 1).map((each) => [each, each] as const);
+    const offered = STAGES.filter((each) => each !== "Predict" || this.lesson.question);
+    const stages = offered.map((each) => [each, each] as const);
     fill(
       this.chooser,
       choiceSwitch("Stage of the lesson", stages, stage, (each) => {
         this.enter(each);
       }),
     );
-    if (stage === "Try") this.trial ??= this.lesson.kind === "schedule" ? this.startPlay() : this.startExperiment();
+
+    if (stage === "Try") {
+      this.trial ??= this.startTrial();
+      fill(this.element, this.problems, this.trial.element);
+      return;
+    }
+
     const title = el("div", { class: "head" }, el("h1", { dir: "auto" }, this.lesson.title || this.source.name));
-    const parts =
-      stage === "Try" ? [this.trial?.element] : [title, stage === "Predict" ? this.opening() : this.ending()];
-    fill(this.element, this.problems, ...parts);
+    fill(this.element, this.problems, title, stage === "Predict" ? this.opening() : this.ending());
   }
 
   private enter(stage: Stage): void {
@@ -103,6 +108,7 @@ export class LessonView implements View {
         this.chosen = choice;
         this.enter("Try");
       });
+
     return el(
       "div",
       { class: "columns" },
@@ -124,16 +130,23 @@ export class LessonView implements View {
   /** Without conditions, the lesson is over when its run ends. */
   private judge(isReached: boolean, hasEnded: boolean, advice: string): void {
     const { goal, reached, kind } = this.lesson;
-    const isWon = reached.length > 0 && isReached;
-    const task = goal ? "Your goal" : kind === "schedule" ? "Play it as written, or choose your own order" : "";
-    const words = isWon
-      ? " Goal reached"
-      : hasEnded && reached.length > 0
-        ? `Your goal, not reached yet. ${advice}`
-        : task;
+    const hasConditions = reached.length > 0;
+    const isWon = hasConditions && isReached;
+
+    let words = "";
+    if (isWon) words = " Goal reached";
+    else if (hasEnded && hasConditions) words = `Your goal, not reached yet. ${advice}`;
+    else if (goal) words = "Your goal";
+    else if (kind === "schedule") words = "Play it as written, or choose your own order";
+
     if (this.status.textContent !== words) fill(this.status, isWon && icon("yes"), words);
     this.status.classList.toggle("reached", isWon);
-    this.why.hidden = reached.length > 0 ? !isWon : !hasEnded;
+    this.why.hidden = hasConditions ? !isWon : !hasEnded;
+  }
+
+  private startTrial(): View {
+    if (this.lesson.kind === "schedule") return this.startPlay();
+    return this.startExperiment();
   }
 
   private startPlay(): View {
@@ -149,55 +162,61 @@ export class LessonView implements View {
       const rows = finished?.summaries().map(({ cells }) => cells) ?? [];
       this.judge(resultsReach(reached, rows), rows.length > 0, "Move a slider.");
       if (!finished) return;
+
       const missing = missingColumns(reached, rows).map(
         (column) => `The goal needs the column "${column}", which these results lack.`,
       );
       fill(this.problems, ...paragraphs([...this.lesson.problems, ...missing]));
       fill(this.outcome, question && this.chosen && feedback(question, this.chosen));
     };
+
     const head = el("div", { class: "head" }, this.headline(), this.outcome);
     return new ExperimentView(this.simulator, this.source.text, { head, onChange });
   }
 
   private ending(): HTMLElement {
-    const { question, explanation, kind, live, algorithms } = this.lesson;
+    const { question, explanation, algorithms } = this.lesson;
     const setup = this.setup();
     const [original = "2pl"] = algorithms;
-    const isChanged = (setup.algorithms[0] ?? original) !== original || setup.options.length > 0;
+    const [played = original] = setup.algorithms;
+    const isChanged = played !== original || setup.options.length > 0;
+
+    const text = el("div");
+    if (question) {
+      text.append(
+        el("div", { class: "card" }, el("p", { dir: "auto" }, question.text), feedback(question, this.chosen)),
+      );
+      if (isChanged) {
+        text.append(el("p", { class: "note" }, `The question is about the original lesson, under ${original}.`));
+      }
+    }
+    text.append(el("div", { class: "explanation" }, ...paragraphs(explanation)));
+
+    const run = this.trialPicture();
+    const runCard =
+      run && el("div", { id: "own-run", class: "card" }, el("h2", {}, "Your run"), scroller("Your run", run));
+    return el("div", { class: "columns ending" }, text, runCard, this.onwardLinks());
+  }
+
+  private trialPicture(): Child {
+    if (this.trial instanceof ScheduleView) return this.trial.summary();
+    return this.trial?.element.querySelector(".chart svg")?.cloneNode(true);
+  }
+
+  private onwardLinks(): HTMLElement {
+    const { kind, live } = this.lesson;
     const link = (href: string, words: string) => el("a", { class: "card", href }, words, icon("next"));
-    const run =
-      this.trial instanceof ScheduleView
-        ? this.trial.summary()
-        : this.trial?.element.querySelector(".chart svg")?.cloneNode(true);
-    const save = () => {
-      download(this.source.name, new Blob([this.source.text]));
-    };
-    return el(
-      "div",
-      { class: "columns ending" },
-      el(
-        "div",
-        {},
-        question &&
-          el("div", { class: "card" }, el("p", { dir: "auto" }, question.text), feedback(question, this.chosen)),
-        question &&
-          isChanged &&
-          el("p", { class: "note" }, `The question is about the original lesson, under ${original}.`),
-        el("div", { class: "explanation" }, ...paragraphs(explanation)),
-      ),
-      run && el("div", { id: "own-run", class: "card" }, el("h2", {}, "Your run"), scroller("Your run", run)),
-      el(
-        "div",
-        { class: "onward" },
-        this.next,
-        kind === "schedule" &&
-          link(
-            scheduleAddress(this.played ?? { ...setup, algorithms: setup.algorithms.slice(0, 1) }, "orders"),
-            "Can any order break it?",
-          ),
-        live !== "" && link(`#live=${encodeURIComponent(live)}`, "Watch it run"),
-        button("Download this lesson", save, { id: "download-lesson" }),
-      ),
-    );
+    const links = el("div", { class: "onward" }, this.next);
+
+    if (kind === "schedule") {
+      const setup = this.setup();
+      const searched = this.played ?? { ...setup, algorithms: setup.algorithms.slice(0, 1) };
+      links.append(link(scheduleAddress(searched, "orders"), "Can any order break it?"));
+    }
+    if (live !== "") links.append(link(`#live=${encodeURIComponent(live)}`, "Watch it run"));
+
+    const save = () => download(this.source.name, new Blob([this.source.text]));
+    links.append(button("Download this lesson", save, { id: "download-lesson" }));
+    return links;
   }
 }

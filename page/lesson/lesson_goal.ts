@@ -20,7 +20,8 @@ function holds(condition: Condition, row: Row): boolean {
   const cell = row[column] ?? "";
   const excess = cell === "" ? NaN : Number(cell) - Number(value);
   if (cell === value || excess === 0) return sign.endsWith("=");
-  return sign.startsWith("<") ? excess < 0 : sign.startsWith(">") && excess > 0;
+  if (sign.startsWith("<")) return excess < 0;
+  return sign.startsWith(">") && excess > 0;
 }
 
 /** One row of summary.csv must meet all conditions. */

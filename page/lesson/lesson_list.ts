@@ -32,6 +32,7 @@ function card(file: NamedText, index: number): HTMLElement {
 async function read(file: File): Promise<NamedText | string> {
   const { name, size } = file;
   if (size > MAX_BYTES) return `${name} is larger than 1 MB. Choose a lesson, SQL, a schedule or a config.`;
+
   const bytes = await file.arrayBuffer().catch(() => undefined);
   if (!bytes) return `${name} could not be read. Choose it again.`;
   const text = decodeLesson(new Uint8Array(bytes));
@@ -54,6 +55,7 @@ function opener(onOpen: (file: NamedText) => void): HTMLElement {
       else onOpen(result);
     });
   });
+
   return el(
     "section",
     {},
@@ -86,6 +88,7 @@ export function builtInLesson(simulator: Simulator, name: string): View | undefi
   const index = lessons.findIndex((file) => stem(file) === name);
   const file = lessons[index];
   const next = lessons[index + 1];
+
   const link = el(
     "a",
     { id: "next-lesson", class: "card", href: next ? lessonAddress(stem(next)) : "#schedule" },

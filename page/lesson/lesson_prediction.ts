@@ -33,17 +33,15 @@ export function feedback({ choices }: Question, chosen: Choice | undefined): HTM
   const answer = choices.flatMap(({ text, right }) => (right ? text : [])).join(" ");
   const line = (symbol: Child, lead: string, text: string) =>
     el("p", {}, symbol, el("b", {}, ` ${lead}: `), el("bdi", {}, text));
-  return el(
-    "div",
-    { class: "feedback" },
-    chosen &&
-      line(
-        icon(chosen.right ? "yes" : "no"),
-        chosen.right ? "Your prediction was right" : "You predicted",
-        chosen.text,
-      ),
-    !chosen?.right && line(icon("next"), "The answer", answer),
-  );
+
+  const element = el("div", { class: "feedback" });
+  if (chosen?.right) {
+    element.append(line(icon("yes"), "Your prediction was right", chosen.text));
+  } else {
+    if (chosen) element.append(line(icon("no"), "You predicted", chosen.text));
+    element.append(line(icon("next"), "The answer", answer));
+  }
+  return element;
 }
 
 /** The statements of each session. With `isNumbered`, each has its place in the written order. */
@@ -58,6 +56,7 @@ export function preview({ sessions, written }: Script, isNumbered: boolean): HTM
       el("ol", { class: isNumbered && "numbered" }, ...items),
     );
   });
+
   const sql = sessions.flatMap(({ turns }) => turns.flat().map(({ text }) => text)).join("\n");
   const variable = /[\s(=](:[a-z_]\w*)/is.exec(sql)?.[1];
   const note =
