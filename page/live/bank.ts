@@ -1,6 +1,7 @@
 // bank.ts - the stage of the bank. The accounts form a ring, and a transfer is a line from its first account to its
 // second. A deadlock is then a closed figure.
 import { type Attempt, covers, type Deadlock, type Film, isWork, type Link, linkOf, spanAt } from "./film";
+import { countWithVerb } from "./finding";
 import { clamp, ease, mix, type Pen, type Point } from "./pen";
 import type { Stage } from "./piles";
 import { BANK } from "./scenes";
@@ -15,13 +16,16 @@ function accountAt(pen: Pen, key: number, outside = 0): Point {
   const angle = (2 * Math.PI * key) / BANK.accounts;
   const [x, y] = [(pen.pileX - pen.size * 0.5) / 2, (pen.top + pen.bottom) / 2];
   const margin = pen.size * 0.8;
-  return [x + (x - margin * 1.4 + outside) * Math.sin(angle), y - (y - pen.top - margin + outside) * Math.cos(angle)];
+  const radiusX = x - margin * 1.4 + outside;
+  const radiusY = y - pen.top - margin + outside;
+  return [x + radiusX * Math.sin(angle), y - radiusY * Math.cos(angle)];
 }
 
 /** A dashed arrow that ends `gap` before its goal. */
 function drawRequest(pen: Pen, from: Point, to: Point, width: number, gap: number, stroke: string): void {
   const length = Math.hypot(to[0] - from[0], to[1] - from[1]);
   if (length <= gap) return;
+
   const tip = between(from, to, 1 - gap / length);
   const angle = Math.atan2(to[1] - from[1], to[0] - from[0]);
   pen.line(from, tip, width, stroke, true);
@@ -31,21 +35,40 @@ function drawRequest(pen: Pen, from: Point, to: Point, width: number, gap: numbe
   }
 }
 
+/** The place of each account of a cycle. Neighbours would hide each other, so the later one moves inwards. */
+function cyclePlaces(pen: Pen, cycle: Link[], radius: number): Map<number, Point> {
+  const places = new Map<number, Point>();
+  const isCovered = (at: Point) => [...places.values()].some(([x, y]) => Math.hypot(x - at[0], y - at[1]) < radius * 4);
+
+  for (const { holds } of cycle) {
+    let at = accountAt(pen, holds);
+    for (let inside = radius; inside < radius * 8; inside += radius) {
+      if (!isCovered(at)) break;
+      at = accountAt(pen, holds, -inside);
+    }
+    places.set(holds, at);
+  }
+  return places;
+}
+
+/** Describes a deadlock before its detection. */
+function formingWords(cycle: Link[], holders: Link[], waiters: Link[]): string {
+  if (waiters.length === cycle.length) return "A deadlock, not yet detected";
+  if (waiters.length === 0) return `Watch account ${holders[0]?.holds}`;
+
+  const latest = waiters.reduce((a, b) => (a.asks > b.asks ? a : b));
+  return `One holds ${latest.holds} and waits for ${latest.wants}`;
+}
+
 function drawDeadlock(pen: Pen, { time: closes, cycle, victim }: Deadlock, time: number): void {
   const { colour, size } = pen;
   const isClosed = time >= closes;
   const radius = size * 0.78;
   const holders = cycle.filter(({ from }) => from < time);
   const waiters = holders.filter(({ asks }) => asks <= time);
-  // Neighbouring accounts would hide each other and their arrows, so the later one moves inwards.
-  const places = new Map<number, Point>();
-  for (const { holds } of cycle) {
-    let at = accountAt(pen, holds);
-    const isCovered = () => [...places.values()].some(([x, y]) => Math.hypot(x - at[0], y - at[1]) < radius * 4);
-    for (let inside = radius; isCovered() && inside < radius * 8; inside += radius) at = accountAt(pen, holds, -inside);
-    places.set(holds, at);
-  }
+  const places = cyclePlaces(pen, cycle, radius);
   const placeOf = (key: number) => places.get(key) ?? accountAt(pen, key);
+
   for (const { holds, wants, asks } of waiters) {
     const [from, to] = [placeOf(holds), placeOf(wants)];
     // The two arrows of a cycle of two run side by side.
@@ -54,6 +77,7 @@ function drawDeadlock(pen: Pen, { time: closes, cycle, victim }: Deadlock, time:
     const grown = isClosed || pen.calm ? 1 : ease((time - asks) / 0.4);
     drawRequest(pen, aside(from), aside(between(from, to, grown)), size / 6, radius + 3, colour.ink);
   }
+
   for (const { holds, attempt } of holders) {
     const isVictim = isClosed && attempt === victim;
     pen.dot(placeOf(holds), radius + 2.5, colour.ink);
@@ -63,18 +87,45 @@ function drawDeadlock(pen: Pen, { time: closes, cycle, victim }: Deadlock, time:
       pen.text(String(holds), placeOf(holds), colour.card, "center", 700, 0.85);
     }
   }
-  const latest = waiters.reduce<Link | undefined>((a, b) => (a && a.asks > b.asks ? a : b), undefined);
+
   const at: Point = [0, pen.labelY - 1];
-  if (isClosed)
-    pen.tag(
-      pen.small
-        ? `Deadlock of ${cycle.length}: one is aborted`
-        : `Deadlock! ${cycle.length} wait in a cycle; one is aborted`,
-      at,
-    );
-  else if (waiters.length === cycle.length) pen.text("A deadlock, not yet detected", at, colour.ink, "left", 700);
-  else if (latest) pen.text(`One holds ${latest.holds} and waits for ${latest.wants}`, at, colour.ink, "left", 700);
-  else pen.text(`Watch account ${holders[0]?.holds}`, at, colour.ink, "left", 700);
+  if (!isClosed) pen.text(formingWords(cycle, holders, waiters), at, colour.ink, "left", 700);
+  else if (pen.small) pen.tag(`Deadlock of ${cycle.length}: one is aborted`, at);
+  else pen.tag(`Deadlock! ${cycle.length} wait in a cycle; one is aborted`, at);
+}
+
+const isWaiting = (attempt: Attempt, time: number) => spanAt(attempt, time)?.state === "wait";
+
+/** Draws a transfer that holds its first account. */
+function drawTransfer(pen: Pen, { attempt, holds, wants }: Link, time: number, radius: number): void {
+  const { colour } = pen;
+  const from = accountAt(pen, holds);
+  const to = accountAt(pen, wants);
+  const waits = isWaiting(attempt, time);
+
+  const secondAccess = attempt.spans.find((span) => isWork(span) && span.row === wants && span.from < time);
+  if (secondAccess) {
+    pen.line(from, to, radius * 0.3, colour.own);
+    pen.dot(to, radius, colour.own);
+
+    const progress = clamp((time - secondAccess.from) / (attempt.end - secondAccess.from));
+    const at = between(from, to, progress);
+    if (waits) pen.hollow(at, radius * 1.2, colour.own);
+    else pen.dot(at, radius * 1.2, colour.own);
+  } else if (waits && wants >= 0) {
+    drawRequest(pen, from, to, radius * 0.3, radius + 2, colour.soft);
+  }
+  pen.dot(from, radius, colour.own);
+}
+
+/** "3 work, 1 waits" */
+function activityWords(film: Film, alive: Attempt[], time: number): string {
+  const waiting = alive.filter((attempt) => isWaiting(attempt, time)).length;
+  const pausing = film.delays.filter(({ from, to }) => covers(from, to, time)).length;
+
+  const words = [countWithVerb(alive.length - waiting, "work"), countWithVerb(waiting, "wait")];
+  if (pausing > 0) words.push(countWithVerb(pausing, "pause"));
+  return words.join(", ");
 }
 
 export function bankStage(film: Film, deadlocks: readonly Deadlock[]): Stage {
@@ -87,58 +138,42 @@ export function bankStage(film: Film, deadlocks: readonly Deadlock[]): Stage {
     );
     const alive = film.attempts.filter(({ start, end }) => covers(start, end, time));
     const radius = size * 0.27;
-    const queues = new Map<number, number>();
-    let waiting = 0;
     for (let key = 1; key <= BANK.accounts; key++) pen.dot(accountAt(pen, key), radius * 0.62, colour.line);
-    pen.g.globalAlpha = deadlock ? (time < deadlock.time ? 0.3 : 0.18) : 1;
+
+    // The transfers fade while a deadlock is drawn over them.
+    if (deadlock) pen.g.globalAlpha = time < deadlock.time ? 0.3 : 0.18;
+    const queueLengths = new Map<number, number>();
     for (const attempt of alive) {
-      const [span, link] = [spanAt(attempt, time), links.get(attempt)];
-      const waits = span?.state === "wait";
-      waiting += +waits;
-      if (!link || time <= link.from) {
-        const key = span && span.row >= 0 ? span.row : link?.holds;
-        if (key === undefined) continue;
-        const ahead = queues.get(key) ?? 0;
-        queues.set(key, ahead + 1);
-        pen.hollow(accountAt(pen, key, radius * (2.1 + 1.2 * Math.log2(1 + ahead))), radius * 0.8, colour.own);
+      const link = links.get(attempt);
+      if (link && time > link.from) {
+        drawTransfer(pen, link, time, radius);
         continue;
       }
-      const [from, to] = [accountAt(pen, link.holds), accountAt(pen, link.wants)];
-      const second = attempt.spans.find((span) => isWork(span) && span.row === link.wants && span.from < time);
-      if (second) {
-        pen.line(from, to, radius * 0.3, colour.own);
-        pen.dot(to, radius, colour.own);
-        const at = between(from, to, clamp((time - second.from) / (attempt.end - second.from)));
-        if (waits) pen.hollow(at, radius * 1.2, colour.own);
-        else pen.dot(at, radius * 1.2, colour.own);
-      } else if (waits && link.wants >= 0) drawRequest(pen, from, to, radius * 0.3, radius + 2, colour.soft);
-      pen.dot(from, radius, colour.own);
+
+      // The attempt queues for its first account, outside the ring.
+      const span = spanAt(attempt, time);
+      const key = span && span.row >= 0 ? span.row : link?.holds;
+      if (key === undefined) continue;
+      const ahead = queueLengths.get(key) ?? 0;
+      queueLengths.set(key, ahead + 1);
+      const distance = radius * (2.1 + 1.2 * Math.log2(1 + ahead));
+      pen.hollow(accountAt(pen, key, distance), radius * 0.8, colour.own);
     }
     pen.g.globalAlpha = 1;
+
     if (deadlock) drawDeadlock(pen, deadlock, time);
-    else {
-      const pausing = film.delays.filter(({ from, to }) => covers(from, to, time)).length;
-      const counts = [
-        [alive.length - waiting, "work"],
-        [waiting, "wait"],
-        [pausing, "pause"],
-      ] as const;
-      const words = counts
-        .filter(([number], index) => number > 0 || index < 2)
-        .map(([number, verb]) => `${number} ${verb}${number === 1 ? "s" : ""}`);
-      pen.text(words.join(", "), [4, pen.labelY], colour.ink, "left", 700);
-    }
+    else pen.text(activityWords(film, alive, time), [4, pen.labelY], colour.ink, "left", 700);
+
     pen.legend(
       [(at) => pen.dot(at, radius * 1.2, colour.own), small ? "in use" : "account in use"],
       [([x, y], r) => pen.line([x - r, y], [x + r, y], 2, colour.own), "transfer"],
       [([x, y], r) => drawRequest(pen, [x - r * 1.6, y], [x + r, y], 1.5, 0, colour.soft), "waits for"],
     );
+
     return (attempt: Attempt) => {
       const link = links.get(attempt);
-      return accountAt(
-        pen,
-        (attempt.outcome === "committed" ? link?.wants : link?.holds) ?? attempt.spans.at(-1)?.row ?? 0,
-      );
+      const key = attempt.outcome === "committed" ? link?.wants : link?.holds;
+      return accountAt(pen, key ?? attempt.spans.at(-1)?.row ?? 0);
     };
   };
 }

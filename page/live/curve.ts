@@ -17,6 +17,126 @@ const LAST = CLIENTS.length - 1;
 /** The width of the slider's invisible thumb, as in live.css. */
 const THUMB = 40;
 
+/** The measures of one drawing, in pixels. */
+interface Layout {
+  em: number;
+  small: boolean;
+  left: number;
+  right: number;
+  bottom: number;
+  railY: number;
+  /** The throughput at the top of the axis. */
+  axisMax: number;
+  x: (stop: number) => number;
+  y: (throughput: number) => number;
+}
+
+function axisMaxOf(scene: Scene, lines: readonly Line[]): number {
+  const highest = Math.max(...lines.flatMap(({ values }) => values.map((value) => value ?? 0)));
+  const isComplete = lines.every(({ values }) => !values.includes(undefined));
+  const isLow = isComplete && highest > 0 && highest < scene.top / 2;
+  const isHigh = highest > scene.top * 1.08;
+  return isLow || isHigh ? highest : scene.top;
+}
+
+function layoutOf(element: HTMLElement, axisMax: number): Layout {
+  const em = parseFloat(getComputedStyle(element).fontSize);
+  const small = matchMedia("(max-width: 1000px)").matches;
+
+  const left = em * (small ? 3.4 : 7.5);
+  const right = element.clientWidth - em * (small ? 2.3 : 10.5);
+  const bottom = element.clientHeight - em * 2.9;
+  const railY = element.clientHeight - em * 1.2;
+
+  const x = (stop: number) => mix(left, right, stop / LAST);
+  const y = (throughput: number) => mix(bottom, em * 1.3, throughput / axisMax);
+  return { em, small, left, right, bottom, railY, axisMax, x, y };
+}
+
+function label(words: string, x: number, y: number, kind: string, anchor: string, style?: string): SVGElement {
+  return svg("text", { x, y, class: kind, "text-anchor": anchor, style }, words);
+}
+
+/** The heights at which the two curves end. */
+function endHeights({ bottom, y }: Layout, lines: readonly Line[]): [number, number] {
+  const lastValues = lines.map(({ values }) => values.findLast((value) => value !== undefined) ?? 0);
+  const [first = bottom, second = bottom] = lastValues.map(y);
+  return [first, second];
+}
+
+/** Shades the stops that have more clients than CPUs. */
+function drawCrowdedArea(layout: Layout, lines: readonly Line[]): SVGElement[] {
+  const { em, small, right, bottom } = layout;
+  const x = layout.x(CLIENTS.indexOf(HOT_ROW.cpus));
+  const area = svg("rect", { class: "crowd", x, y: em * 0.4, width: right - x, height: bottom - em * 0.4 });
+
+  const [a, b] = endHeights(layout, lines);
+  const isTopTaken = Math.min(a, b) < em * 2.4;
+  const labelY = isTopTaken ? (a + b) / 2 : em * 1.4;
+  const words = small ? "clients > CPUs" : "more clients than CPUs";
+  return [area, label(words, right - em * 0.6, labelY, "soft", "end")];
+}
+
+function drawGrid({ em, left, right, axisMax, y }: Layout): SVGElement[] {
+  const power = 10 ** Math.floor(Math.log10(axisMax * 0.75));
+  const roundValue = Math.floor((axisMax * 0.75) / power) * power;
+  return [0, roundValue].flatMap((value) => [
+    svg("path", { class: "grid", d: `M${left} ${y(value)}H${right}` }),
+    label(count(value), left - em * 0.8, y(value), "soft", "end"),
+  ]);
+}
+
+function drawLines(layout: Layout, lines: readonly Line[]): SVGElement[] {
+  const { em, small, left, right, bottom, axisMax, x, y } = layout;
+  const startsHigh = lines.some(({ values: [first = 0] }) => first > axisMax / 2);
+
+  // Names that would overlap move apart.
+  const [a, b] = endHeights(layout, lines);
+  const push = Math.max(0, em * 1.3 - Math.abs(a - b)) / 2;
+  const nameYs = a <= b ? [a - push, b + push] : [a + push, b - push];
+
+  return lines.flatMap(({ name, style, isDashed, values }, index) => {
+    const line = (points: number[]) =>
+      svg("polyline", { class: isDashed ? "own dashed" : "own", style, points: points.join(" ") });
+    const curve = line(values.flatMap((value, stop) => (value === undefined ? [] : [x(stop), y(value)])));
+    if (!small) {
+      const kind = name.length > 15 ? "own name long" : "own name";
+      return [curve, label(name, right + em * 1.1, nameYs[index] ?? bottom, kind, "start", style)];
+    }
+
+    // A phone has no room behind the curves. The names stand in the left corner that the curves leave free.
+    const cornerY = startsHigh ? bottom - em * 2.3 : em * 2.6;
+    const nameY = cornerY + index * em * 1.3;
+    const sample = line([left, nameY, left + em * 1.4, nameY]);
+    return [curve, sample, label(name, left + em * 2, nameY, "own name", "start", style)];
+  });
+}
+
+/** The slider's knob, at x = 0. */
+function drawKnob({ em, small, railY }: Layout, stop: number): SVGElement[] {
+  const pill = (kind: string, grow: number) => {
+    const halfWidth = em * (grow + (small ? 2.2 : 3));
+    const radius = em * (1.1 + grow);
+    return svg("rect", {
+      class: kind,
+      x: -halfWidth,
+      y: railY - radius,
+      width: 2 * halfWidth,
+      height: 2 * radius,
+      rx: radius,
+    });
+  };
+  const arrow = (side: number) => {
+    const x = side * em * (small ? 1.45 : 2);
+    const transform = `translate(${x} ${railY}) scale(${(side * em) / 16})`;
+    return svg("path", { class: "arrow", d: "M0-5l5 5-5 5", transform });
+  };
+
+  const needle = svg("path", { class: "needle", d: `M0 ${em * 0.4}V${railY}` });
+  const value = label(String(CLIENTS[stop]), 0, railY, "value", "middle");
+  return [needle, pill("ring", 0.25), pill("knob", 0), arrow(-1), arrow(1), value];
+}
+
 export class Curve {
   readonly input: HTMLInputElement;
   readonly element: HTMLElement;
@@ -45,101 +165,34 @@ export class Curve {
 
   draw(lines: readonly Line[], stop: number): void {
     const { scene } = this;
-    const { clientWidth: width, clientHeight: height } = this.element;
-    const u = parseFloat(getComputedStyle(this.element).fontSize);
-    const small = matchMedia("(max-width: 1000px)").matches;
-    const [x0, x1] = [u * (small ? 3.4 : 7.5), width - u * (small ? 2.3 : 10.5)];
-    const [y0, rail] = [height - u * 2.9, height - u * 1.2];
-    const highest = Math.max(...lines.flatMap(({ values }) => values.map((value) => value ?? 0)));
-    const isLow = highest > 0 && highest < scene.top / 2 && lines.every(({ values }) => !values.includes(undefined));
-    const top = isLow || highest > scene.top * 1.08 ? highest : scene.top;
-    const power = 10 ** Math.floor(Math.log10(top * 0.75));
-    const x = (index: number) => mix(x0, x1, index / LAST);
-    const y = (value: number) => mix(y0, u * 1.3, value / top);
-    const label = (words: string, x: number, y: number, kind: string, anchor: string, style?: string) =>
-      svg("text", { x, y, class: kind, "text-anchor": anchor, style }, words);
+    const width = this.element.clientWidth;
+    const layout = layoutOf(this.element, axisMaxOf(scene, lines));
+    const { em, small, left, right, railY, x, y } = layout;
 
-    const [a = y0, b = y0] = lines.map(({ values }) => y(values.findLast((value) => value !== undefined) ?? 0));
-    const push = Math.max(0, u * 1.3 - Math.abs(a - b)) / 2;
-    const nameYs = a <= b ? [a - push, b + push] : [a + push, b - push];
-    const startsHigh = lines.some(({ values: [first = 0] }) => first > top / 2);
-    const crowdX = x(CLIENTS.indexOf(HOT_ROW.cpus));
-    const isHot = scene.name === "hot_row";
+    const background = scene.name === "hot_row" ? drawCrowdedArea(layout, lines) : [];
     fill(
       this.plot,
-      isHot && svg("rect", { class: "crowd", x: crowdX, y: u * 0.4, width: x1 - crowdX, height: y0 - u * 0.4 }),
-      isHot &&
-        label(
-          small ? "clients > CPUs" : "more clients than CPUs",
-          x1 - u * 0.6,
-          Math.min(a, b) < u * 2.4 ? (a + b) / 2 : u * 1.4,
-          "soft",
-          "end",
-        ),
-      ...[0, Math.floor((top * 0.75) / power) * power].flatMap((value) => [
-        svg("path", { class: "grid", d: `M${x0} ${y(value)}H${x1}` }),
-        label(count(value), x0 - u * 0.8, y(value), "soft", "end"),
-      ]),
-      label(scene.unit, 0, u, "soft", "start"),
-      !small && label("clients", 0, rail, "strong", "start"),
-      ...lines.flatMap(({ name, style, isDashed, values }, index) => {
-        const points = values.flatMap((value, stop) => (value === undefined ? [] : [x(stop), y(value)]));
-        const line = (points: number[]) =>
-          svg("polyline", { class: isDashed ? "own dashed" : "own", style, points: points.join(" ") });
-        if (!small)
-          return [
-            line(points),
-            label(
-              name,
-              x1 + u * 1.1,
-              nameYs[index] ?? y0,
-              name.length > 15 ? "own name long" : "own name",
-              "start",
-              style,
-            ),
-          ];
-        // A phone has no room behind the curves. The names stand in the left corner that the curves leave free.
-        const nameY = (startsHigh ? y0 - u * 2.3 : u * 2.6) + index * u * 1.3;
-        return [
-          line(points),
-          line([x0, nameY, x0 + u * 1.4, nameY]),
-          label(name, x0 + u * 2, nameY, "own name", "start", style),
-        ];
-      }),
-      svg("path", { class: "rail", d: `M${x0 - u * 0.6} ${rail}H${x1 + u * 0.6}` }),
-      ...CLIENTS.map((clients, index) => label(String(clients), x(index), rail, "", "middle")),
+      ...background,
+      ...drawGrid(layout),
+      label(scene.unit, 0, em, "soft", "start"),
+      !small && label("clients", 0, railY, "strong", "start"),
+      ...drawLines(layout, lines),
+      svg("path", { class: "rail", d: `M${left - em * 0.6} ${railY}H${right + em * 0.6}` }),
+      ...CLIENTS.map((clients, index) => label(String(clients), x(index), railY, "", "middle")),
     );
 
-    const pill = (kind: string, grow: number) => {
-      const [w, h] = [u * (grow + (small ? 2.2 : 3)), u * (1.1 + grow)];
-      return svg("rect", { class: kind, x: -w, y: rail - h, width: 2 * w, height: 2 * h, rx: h });
-    };
-    const arrow = (side: number) =>
-      svg("path", {
-        class: "arrow",
-        d: "M0-5l5 5-5 5",
-        transform: `translate(${side * u * (small ? 1.45 : 2)} ${rail}) scale(${(side * u) / 16})`,
-      });
-    const needle = svg("path", { class: "needle", d: `M0 ${u * 0.4}V${rail}` });
-    fill(
-      this.knob,
-      needle,
-      pill("ring", 0.25),
-      pill("knob", 0),
-      arrow(-1),
-      arrow(1),
-      label(String(CLIENTS[stop]), 0, rail, "value", "middle"),
-    );
+    fill(this.knob, ...drawKnob(layout, stop));
     this.marker.classList.toggle("glides", width === this.width);
     this.width = width;
     this.marker.style.transform = `translateX(${x(stop)}px)`;
     for (const [index, rider] of this.riders.entries()) {
       const value = lines[index]?.values[stop];
       rider.setAttribute("class", "own rider");
-      rider.setAttribute("r", String(value === undefined ? 0 : u * 0.55));
+      rider.setAttribute("r", String(value === undefined ? 0 : em * 0.55));
       rider.setAttribute("style", `${lines[index]?.style};transform:translateY(${y(value ?? 0)}px)`);
     }
+
     this.input.value = String(stop);
-    this.input.style.cssText = `left:${x0 - THUMB / 2}px;width:${x1 - x0 + THUMB}px`;
+    this.input.style.cssText = `left:${left - THUMB / 2}px;width:${right - left + THUMB}px`;
   }
 }

@@ -28,6 +28,7 @@ export function filmOf(trace: Trace): Film {
   const film: Film = { attempts: [], commits: [], failures: [], delays: [], length: 0 };
   const open = new Map<number, Attempt>();
   const hasFailed = new Set<number>();
+
   for (const span of spansOf(trace)) {
     const { client, state } = span;
     film.length = Math.max(film.length, span.to);
@@ -35,6 +36,7 @@ export function filmOf(trace: Trace): Film {
       if (state === "delay" || hasFailed.has(client)) film.delays.push(span);
       continue;
     }
+
     let attempt = open.get(client);
     if (!attempt) {
       attempt = { client, start: span.from, end: Infinity, outcome: "open", spans: [] };
@@ -42,15 +44,22 @@ export function filmOf(trace: Trace): Film {
       film.attempts.push(attempt);
     }
     attempt.spans.push(span);
+
     if (state === "commit" || state === "abort" || state === "rollback") {
-      const isCommit = state === "commit";
       attempt.end = span.to;
-      attempt.outcome = isCommit ? "committed" : "failed";
-      (isCommit ? film.commits : film.failures).push(attempt);
-      hasFailed[isCommit ? "delete" : "add"](client);
       open.delete(client);
+      if (state === "commit") {
+        attempt.outcome = "committed";
+        film.commits.push(attempt);
+        hasFailed.delete(client);
+      } else {
+        attempt.outcome = "failed";
+        film.failures.push(attempt);
+        hasFailed.add(client);
+      }
     }
   }
+
   film.attempts.sort((a, b) => a.start - b.start);
   return film;
 }
@@ -93,6 +102,7 @@ export function linkOf(attempt: Attempt): Link | undefined {
   // The trace may begin after the first account.
   if (cut?.from === 0 && cut.row !== cut.firstRow)
     return { attempt, holds: cut.firstRow, wants: cut.row, from: 0, asks: 0 };
+
   const first = attempt.spans.find((span) => isWork(span) && span.row >= 0);
   if (!first) return undefined;
   const second = attempt.spans.find(({ row, from }) => row >= 0 && row !== first.row && from >= first.to);
@@ -105,13 +115,17 @@ export function deadlocksOf({ attempts, failures }: Film): Deadlock[] {
   return failures.flatMap((victim) => {
     const mark = victim.spans.at(-1);
     if (!mark?.isVictim) return [];
+
     const time = victim.end;
     const alive = attempts.filter(({ start, end }) => covers(start, end, time));
     const stuck = alive.flatMap((attempt) => linkOf(attempt) ?? []).filter(({ asks }) => asks <= time);
+
     const path: Link[] = [];
-    let link = stuck.find(({ holds }) => holds === mark.row);
-    for (; link && !path.includes(link); link = stuck.find(({ holds }) => holds === path.at(-1)?.wants))
+    const holderOf = (account: number) => stuck.find(({ holds }) => holds === account);
+    for (let link = holderOf(mark.row); link; link = holderOf(link.wants)) {
+      if (path.includes(link)) return [{ time, victim, cycle: path.slice(path.indexOf(link)) }];
       path.push(link);
-    return link ? [{ time, victim, cycle: path.slice(path.indexOf(link)) }] : [];
+    }
+    return [];
   });
 }

@@ -15,24 +15,37 @@ export const wastedShare = ({ busyCpus, usefulCpus, failures }: Rates) =>
   failures ? Math.max(0, 1 - usefulCpus / busyCpus) : 0;
 export const count = (value: number) => value.toLocaleString("en", { maximumFractionDigits: value < 1 ? 1 : 0 });
 
+/** "1 waits", "2 wait" */
+export const countWithVerb = (number: number, verb: string) => (number === 1 ? `1 ${verb}s` : `${number} ${verb}`);
+
 /** A share between none and all never reads 0% or 100%. */
 export function percent(share: number): string {
-  if (share <= 0 || share >= 1) return share > 0 ? "100%" : "0%";
-  return `${Math.min(99.9, Math.max(0.1, 100 * share)).toFixed(share < 0.01 || share > 0.99 ? 1 : 0)}%`;
+  if (share <= 0) return "0%";
+  if (share >= 1) return "100%";
+
+  const decimals = share < 0.01 || share > 0.99 ? 1 : 0;
+  const clamped = Math.min(99.9, Math.max(0.1, 100 * share));
+  return `${clamped.toFixed(decimals)}%`;
 }
 
 /** Why the loser is slower, as a predicate. Undefined if the winner loses as much in the same ways. */
 function lossOf(scene: Scene, loser: Rates, winner: Rates, clients: number): string | undefined {
   if (loser.isLogSerial) return "commits one transaction for each log flush";
+
   const isWorse = (share: (rates: Rates) => number) => share(loser) > share(winner) + 0.03;
   const waitingShare = ({ blocked }: Rates) => blocked / clients;
   // On the hot row, an attempt that fails before its work costs nothing.
   const [lostShare, lost] = scene.name === "hot_row" ? [wastedShare, "work"] : [failedShare, "attempts"];
-  const [waiting, failed] = [waitingShare(loser), lostShare(loser)];
-  const deadlocks = loser.victims > 0 && winner.victims === 0 ? ", and deadlocks" : "";
-  const waits = isWorse(waitingShare) ? `waits ${percent(waiting)} of the time${deadlocks}` : undefined;
-  const fails = isWorse(lostShare) ? `throws away ${percent(failed)} of its ${lost}` : undefined;
-  return waiting < Math.min(failed, 0.5) ? (fails ?? waits) : (waits ?? fails);
+  const waitsMore = isWorse(waitingShare);
+  const mainlyFails = waitingShare(loser) < Math.min(lostShare(loser), 0.5);
+  const blamesWaits = waitsMore && !mainlyFails;
+
+  if (isWorse(lostShare) && !blamesWaits) return `throws away ${percent(lostShare(loser))} of its ${lost}`;
+  if (!waitsMore) return undefined;
+
+  let words = `waits ${percent(waitingShare(loser))} of the time`;
+  if (loser.victims > 0 && winner.victims === 0) words += ", and deadlocks";
+  return words;
 }
 
 /** Each throughput comes from one short run. A gap within 5%, or within two standard errors of the counts, is a draw. */
@@ -55,8 +68,10 @@ function raceReason(clients: number, winner: Rates, loser: Rates): string | unde
   const races = ({ busyCpus, blocked, failures }: Rates) =>
     busyCpus > 0.85 * Math.min(clients, cpus) && blocked < 0.1 * clients && failures > 0;
   if (clients <= cpus) return races(winner) && !races(loser) ? "Work times vary, and the luckiest commits." : undefined;
+
   const losers = Math.round((loser.active - loser.blocked) / cpus) - 1;
-  if (!races(loser) || races(winner) || losers < 1 || loser.commits === 0) return undefined;
+  const onlyLoserRaces = races(loser) && !races(winner);
+  if (!onlyLoserRaces || losers < 1 || loser.commits === 0) return undefined;
   return `The winner shares its CPU with ${losers > 1 ? `${losers} losers` : "a loser"}.`;
 }
 
@@ -76,19 +91,26 @@ const HARMS = {
 export function findingOf(scene: Scene, clients: number, left: Side, right: Side): [string, string] {
   const lead = `${clients} client${clients > 1 ? "s" : ""}:`;
   const [broken, alsoBroken] = [left, right].filter(({ rates }) => rates.isBroken);
-  if (broken) return [`${lead} ${alsoBroken ? "both are" : `${subjectOf(broken)} is`} wrong.`, HARMS[scene.name]];
+  if (alsoBroken) return [`${lead} both are wrong.`, HARMS[scene.name]];
+  if (broken) return [`${lead} ${subjectOf(broken)} is wrong.`, HARMS[scene.name]];
   if (isDraw(left.rates, right.rates)) return [`${lead} a draw.`, drawReason(clients, [left.rates, right.rates])];
 
   const [winner, loser] = throughput(left.rates) > throughput(right.rates) ? [left, right] : [right, left];
   const slow = throughput(loser.rates);
   const falls = slow < 0.7 * loser.peak;
   const fall = slow < 0.25 * loser.peak ? "collapses" : "falls behind";
-  const verdict = `${lead} ${falls ? `${subjectOf(loser)} ${fall}` : `${subjectOf(winner)} wins`}.`;
-  const race =
-    scene.name === "hot_row" && falls === clients > HOT_ROW.cpus && raceReason(clients, winner.rates, loser.rates);
-  if (race) return [verdict, race];
+  const verdict = falls ? `${lead} ${subjectOf(loser)} ${fall}.` : `${lead} ${subjectOf(winner)} wins.`;
+
+  // A race explains a fall if the clients share CPUs, and a win if they do not.
+  const mayBeRace = clients > HOT_ROW.cpus ? falls : !falls;
+  if (scene.name === "hot_row" && mayBeRace) {
+    const race = raceReason(clients, winner.rates, loser.rates);
+    if (race) return [verdict, race];
+  }
+
   const loss = slow === 0 ? "commits nothing" : lossOf(scene, loser.rates, winner.rates, clients);
   if (loss) return [verdict, `${falls ? "It" : subjectOf(loser, true)} ${loss}.`];
+
   const factor = throughput(winner.rates) / slow;
   const gain = factor < 2 ? `${percent(factor - 1)} more` : `${count(factor)} times as much`;
   return [verdict, `${falls ? subjectOf(winner, true) : "It"} commits ${gain}.`];

@@ -1,9 +1,10 @@
 // job_queue.ts - the stage of the job queue. Each groove is a job, and a runner's distance is the share of its work.
 import type { Span } from "../runtime/live";
 import { type Attempt, covers, type Film, placesOf, spanAt } from "./film";
+import { countWithVerb } from "./finding";
 import { clamp, mix, type Pen, type Point } from "./pen";
 import type { Stage } from "./piles";
-import { type Entry, flashOf, type Gates, GROOVES, type Runner, Track } from "./track";
+import { type Entry, flashOf, type Gates, GROOVES, type Runner, runnerState, Track } from "./track";
 
 const workOf = ({ spans }: Attempt) => spans.find(({ state }) => state === "client");
 export const claimTime: Entry = (attempt) => workOf(attempt)?.from ?? attempt.end;
@@ -21,6 +22,19 @@ export interface Job {
   workers: { attempt: Attempt; work: Span; skipped: () => Job[] }[];
 }
 
+function skippedJobs(jobs: Map<number, Job>, attempt: Attempt, work: Span): Job[] {
+  const skipped = new Set<Job>();
+  for (const { state, row, from } of attempt.spans) {
+    const isPartOfClaim = state === "run" && from < work.from;
+    if (!isPartOfClaim || row === work.row) continue;
+
+    const job = jobs.get(row);
+    const wasTaken = job && job.from <= from && from < Math.min(job.to, job.done);
+    if (wasTaken) skipped.add(job);
+  }
+  return [...skipped];
+}
+
 /** The jobs that get a worker, in order of their starts. */
 export function jobsOf({ attempts }: Film): Job[] {
   const jobs = new Map<number, Job>();
@@ -28,14 +42,10 @@ export function jobsOf({ attempts }: Film): Job[] {
     const work = workOf(attempt);
     return work ? [{ attempt, work }] : [];
   });
+
   for (const { attempt, work } of claims.sort((a, b) => a.work.from - b.work.from)) {
     const job = jobs.get(work.row) ?? { key: work.row, from: work.from, to: 0, done: Infinity, workers: [] };
-    const skipped = () =>
-      attempt.spans.flatMap(({ state, row, from }) => {
-        const other = state === "run" && from < work.from && row !== work.row ? jobs.get(row) : undefined;
-        return other && other.from <= from && from < Math.min(other.to, other.done) ? [other] : [];
-      });
-    job.workers.push({ attempt, work, skipped: () => [...new Set(skipped())] });
+    job.workers.push({ attempt, work, skipped: () => skippedJobs(jobs, attempt, work) });
     job.to = Math.max(job.to, attempt.end);
     if (attempt.outcome === "committed") job.done = Math.min(job.done, attempt.end);
     jobs.set(job.key, job);
@@ -48,6 +58,7 @@ function drawHops(pen: Pen, points: readonly Point[], reach: number): void {
   const { g } = pen;
   g.strokeStyle = pen.colour.ink;
   g.lineWidth = points.length > 16 ? 1.2 : 2.2;
+
   g.beginPath();
   for (const [index, [x, y]] of points.entries()) {
     const [fromX, fromY] = points[index - 1] ?? [NaN, NaN];
@@ -57,6 +68,20 @@ function drawHops(pen: Pen, points: readonly Point[], reach: number): void {
   g.stroke();
 }
 
+function drawLegend(pen: Pen, film: Film, gates: Gates): void {
+  const { colour, small } = pen;
+  const own = (at: Point, size: number) => pen.dot(at, size, colour.own);
+
+  if (film.delays.length > 0) {
+    pen.legend([own, "a client"], [(at, size) => pen.hollow(at, size, colour.waste), "pauses after a failure"]);
+  } else if (gates.after) {
+    const lost = small ? "lost: job is done" : "lost: the job is already done";
+    pen.legend([own, "a client"], [(at, size) => pen.loser(at, size), lost]);
+  } else {
+    pen.legend([own, "a client; each bar is a job"]);
+  }
+}
+
 export function jobQueueStage(film: Film, clients: number, gates: Gates): Stage {
   const jobs = jobsOf(film);
   const places = new Map(placesOf(jobs).map((place, index) => [jobs[index], place]));
@@ -64,10 +89,12 @@ export function jobQueueStage(film: Film, clients: number, gates: Gates): Stage 
   const used = Math.max(0, ...places.values()) + 1;
   const rows = used <= 16 ? GROOVES : 2 * GROOVES;
   const columns = Math.ceil(used / rows);
+
   const isShared = jobs.some(({ workers }) =>
     workers.some(({ work }, index) => work.from < (workers[index - 1]?.attempt.end ?? 0)),
   );
   const hasSkips = jobs.some(({ workers }) => workers.some(({ skipped }) => skipped().length > 0));
+
   // A waiter looks at the next job whenever one is done. It keeps its place in the room meanwhile.
   const waiters = film.attempts
     .filter(({ spans }) => spans.some(({ state }) => state === "wait"))
@@ -75,29 +102,33 @@ export function jobQueueStage(film: Film, clients: number, gates: Gates): Stage 
     .sort((a, b) => a.from - b.from || a.to - b.to);
 
   return (pen, time) => {
-    const { colour, small } = pen;
+    const { colour } = pen;
     const track = new Track(pen, gates, film.delays.length > 0);
     const left = Math.max(track.left, hasSkips ? track.pitch * 0.6 : 0);
-    const [width, pitch] = [(track.right - left + 3) / columns, (pen.bottom - pen.top) / rows];
+    const width = (track.right - left + 3) / columns;
+    const pitch = (pen.bottom - pen.top) / rows;
     const hasNames = columns === 1;
     const radius = pitch * (isShared && clients > GROOVES ? 0.19 : 0.3);
     const headOf = (place: number): Point => [
       left + width * Math.floor(place / rows),
       pen.top + pitch * ((place % rows) + 0.5),
     ];
+
     const runnerOf = (attempt: Attempt, job: Job): Runner => {
       const [x, y] = headOf(places.get(job) ?? 0);
       const { from = 0, to = 1 } = workOf(attempt) ?? {};
-      const fromX = x + (isShared ? 0 : pitch * 0.8) + (hasNames ? pen.size * 3.7 : 2);
-      const offset = isShared ? (((attempt.client * 0.618) % 1) - 0.5) * (pitch * 0.86 - 2 * radius) : 0;
+      const lockWidth = isShared ? 0 : pitch * 0.8;
+      const nameWidth = hasNames ? pen.size * 3.7 : 2;
+      const fromX = x + lockWidth + nameWidth;
+      const progress = clamp((time - from) / (to - from));
+
+      // Multiples of the golden ratio spread the workers of one job evenly over its groove.
+      const height = ((attempt.client * 0.618) % 1) - 0.5;
+      const offset = isShared ? height * (pitch * 0.86 - 2 * radius) : 0;
+      const at: Point = [mix(fromX + radius, x + width - radius - 6, progress), y + offset];
+
       const isLost = attempt.outcome === "failed" && job.done < time;
-      const state = isLost ? "lost" : spanAt(attempt, time)?.state === "wait" ? "waits" : "works";
-      return {
-        fromX,
-        at: [mix(fromX + radius, x + width - radius - 6, clamp((time - from) / (to - from))), y + offset],
-        radius,
-        state,
-      };
+      return { fromX, at, radius, state: runnerState(isLost, spanAt(attempt, time)?.state) };
     };
 
     const open = jobs.filter(({ from, to }) => covers(from, to, time));
@@ -105,21 +136,22 @@ export function jobQueueStage(film: Film, clients: number, gates: Gates): Stage 
       const [x, y] = headOf(place);
       const job = open.find((job) => places.get(job) === place);
       pen.faint(job ? 1 : 0.55, () => pen.box(x, y - pitch * 0.45, width - 3, pitch * 0.9, pitch / 6, colour.groove));
-      if (job && !isShared) pen.glyph("lock", [x + pitch * 0.45, y], pitch * 0.55, colour.ink);
-      if (job && hasNames)
-        pen.text(
-          `job ${job.key}`,
-          [x + (isShared ? 6 : pitch * 0.85), y + 1],
-          job.done < time ? colour.soft : colour.ink,
-          "left",
-          400,
-          0.88,
-        );
+      if (!job) continue;
+
+      if (!isShared) pen.glyph("lock", [x + pitch * 0.45, y], pitch * 0.55, colour.ink);
+      if (hasNames) {
+        const indent = isShared ? 6 : pitch * 0.85;
+        const fill = job.done < time ? colour.soft : colour.ink;
+        pen.text(`job ${job.key}`, [x + indent, y + 1], fill, "left", 400, 0.88);
+      }
     }
+
     if (used < GROOVES / 2 && used < clients)
       pen.text("other jobs lie idle", [(left + track.right) / 2, track.grooveY(4)], colour.soft, "center", 400, 1.1);
-    track.drawGates("get the first job", "job still there?", flashOf(film, time, 4) * +(used < GROOVES));
+    const flash = used < GROOVES ? flashOf(film, time, 4) : 0;
+    track.drawGates("get the first job", "job still there?", flash);
     track.drawRoom(waiters, film, clients, time, 2.5);
+
     const workers = open.flatMap((job) =>
       job.workers
         .filter(({ attempt, work }) => covers(work.from, attempt.end, time))
@@ -129,14 +161,10 @@ export function jobQueueStage(film: Film, clients: number, gates: Gates): Stage 
       workers.map(({ attempt, job }) => runnerOf(attempt, job)),
       1,
     );
-    const onJobs = left > track.pitch * 2 ? "" : open.length === 1 ? " on 1 job" : ` on ${open.length} jobs`;
-    pen.text(
-      `${workers.length} work${workers.length === 1 ? "s" : ""}${onJobs}`,
-      [left + 4, pen.labelY],
-      colour.ink,
-      "left",
-      700,
-    );
+
+    let words = countWithVerb(workers.length, "work");
+    if (left <= track.pitch * 2) words += open.length === 1 ? " on 1 job" : ` on ${open.length} jobs`;
+    pen.text(words, [left + 4, pen.labelY], colour.ink, "left", 700);
 
     // One claim at a time shows its skips: the first of each period.
     const period = Math.floor(time / SKIPS_SHOWN) * SKIPS_SHOWN;
@@ -151,15 +179,7 @@ export function jobQueueStage(film: Film, clients: number, gates: Gates): Stage 
       track.drawFavourite(runnerOf(claim.attempt, skipper).at, `skipped ${length} locked job${length > 1 ? "s" : ""}`);
     }
 
-    const own = (at: Point, size: number) => pen.dot(at, size, colour.own);
-    if (film.delays.length > 0)
-      pen.legend([own, "a client"], [(at, size) => pen.hollow(at, size, colour.waste), "pauses after a failure"]);
-    else if (gates.after)
-      pen.legend(
-        [own, "a client"],
-        [(at, size) => pen.loser(at, size), small ? "lost: job is done" : "lost: the job is already done"],
-      );
-    else pen.legend([own, "a client; each bar is a job"]);
+    drawLegend(pen, film, gates);
     return (attempt) => {
       const job = jobOf.get(attempt);
       return job ? track.exit(runnerOf(attempt, job).at) : track.door;

@@ -23,10 +23,10 @@ function footOf(scene: Scene, rates: Rates, small: boolean): string {
   // The attempts that are running at the end of a run count as wasted, so a tiny share is not exact.
   if (scene.name === "hot_row" && rates.failures > 0 && wastedShare(rates) < 0.01) return "under 1% of work";
   if (scene.name === "hot_row") return `${percent(wastedShare(rates))} of ${small ? "" : "all "}work`;
+
   const isByDeadlock = scene.name === "bank" && rates.victims === rates.failures;
-  return isByDeadlock
-    ? `${count(rates.victims / rates.seconds)} deadlocks/s`
-    : `${percent(failedShare(rates))} of ${small ? "tries" : "attempts"}`;
+  if (isByDeadlock) return `${count(rates.victims / rates.seconds)} deadlocks/s`;
+  return `${percent(failedShare(rates))} of ${small ? "tries" : "attempts"}`;
 }
 
 export class Lane {
@@ -53,12 +53,17 @@ export class Lane {
       this.shown = undefined;
       onChoice();
     };
+
     const { ways } = scene;
     this.menu = new AlgorithmMenu(`${side} algorithm`, algorithms, (algorithm) => pick({ algorithm }));
     this.algorithmPicker = picker(ways ? "minor" : "major", this.menu.element);
-    const options = Object.entries(ways?.names ?? {}).map(([value, words]) => el("option", { value }, words));
-    this.wayPicker = ways && picker("major", el("select", { "aria-label": `${side}: ${ways.label}` }, ...options));
-    this.wayPicker?.select.addEventListener("change", () => pick({ way: this.wayPicker?.select.value }));
+    if (ways) {
+      const options = Object.entries(ways.names).map(([value, words]) => el("option", { value }, words));
+      const select = el("select", { "aria-label": `${side}: ${ways.label}` }, ...options);
+      select.addEventListener("change", () => pick({ way: select.value }));
+      this.wayPicker = picker("major", select);
+    }
+
     const header = el(
       "div",
       { class: "lane-head" },
@@ -99,6 +104,7 @@ export class Lane {
     this.rates = rates;
     this.element.setAttribute("style", this.style);
     this.menu.show(choice.algorithm);
+
     const { name, title } = this.algorithm;
     const isFirstOfTitle = this.algorithms.find((other) => other.title === title)?.name === name;
     algorithmPicker.words.textContent = isFirstOfTitle ? title : `${title} (${name})`;
@@ -107,6 +113,7 @@ export class Lane {
       wayPicker.select.value = choice.way;
       wayPicker.words.textContent = scene.ways?.names[choice.way] ?? "";
     }
+
     this.problem.textContent = problem;
     if (problem) this.shown = undefined;
     this.rate.className = rates?.isBroken ? "broken" : "";
@@ -120,12 +127,13 @@ export class Lane {
     const { name } = this.scene;
     const gates =
       name === "hot_row" ? gatesOf([film, usual], firstWork, HOT_ROW.accesses) : gatesOf([film, usual], claimTime);
-    this.motto.textContent =
-      gates.before && !gates.after && usual.failures.length > 0 ? "get the row, or try again" : mottoOf(gates);
-    const stage =
-      name === "bank"
-        ? bankStage(film, deadlocks)
-        : (name === "hot_row" ? hotRowStage : jobQueueStage)(film, clients, gates);
+    const failsAtEntry = gates.before && !gates.after && usual.failures.length > 0;
+    this.motto.textContent = failsAtEntry ? "get the row, or try again" : mottoOf(gates);
+
+    let stage: Stage;
+    if (name === "bank") stage = bankStage(film, deadlocks);
+    else if (name === "hot_row") stage = hotRowStage(film, clients, gates);
+    else stage = jobQueueStage(film, clients, gates);
     this.shown = { stage, piles };
   }
 

@@ -28,7 +28,8 @@ function clearest(film: Film, deadlocks: readonly Deadlock[], length: number, lo
   const scored = deadlocks.map((deadlock) => {
     const { cycle, time } = deadlock;
     const commits = film.commits.filter(({ end }) => covers(time - LEAD, time - LEAD + loop, end)).length;
-    const oddity = Math.abs(commits / loop / ((film.commits.length || 1) / length) - 1);
+    const usualRate = (film.commits.length || 1) / length;
+    const oddity = Math.abs(commits / loop / usualRate - 1);
     const unseen = cycle.filter(({ asks }) => asks < time - SPOTLIGHT).length;
     return { deadlock, blur: Math.abs(cycle.length - 3.2) + unseen + 5 * oddity };
   });
@@ -60,8 +61,10 @@ export class LiveView implements View {
   private frameRequest = 0;
 
   constructor(simulator: Simulator, sceneName: string) {
-    const scene = (this.scene = SCENES.find(({ name }) => name === sceneName) ?? SCENES[0]);
+    const scene = SCENES.find(({ name }) => name === sceneName) ?? SCENES[0];
+    this.scene = scene;
     const config = lectures.find(({ name }) => name === `lecture_${scene.name}.ini`)?.text ?? "";
+
     const touched = () => {
       this.tour = undefined;
       this.request();
@@ -72,6 +75,7 @@ export class LiveView implements View {
     this.position = CLIENTS.indexOf(scene.start);
     this.curve = new Curve(scene);
     this.runs = new Runs(scene, config, simulator.startWorkers(2), () => this.update());
+
     this.chooser = choiceSwitch(
       "Example",
       SCENES.map(({ name, label }) => [name, label]),
@@ -88,12 +92,14 @@ export class LiveView implements View {
       lanes,
       this.curve.element,
     );
+
     this.curve.input.addEventListener("input", () => this.slideTo(+this.curve.input.value));
     for (const type of ["pointerdown", "focusin"]) {
       for (const part of [lanes, this.curve.element]) part.addEventListener(type, () => (this.tour = undefined));
     }
     this.resizes.observe(this.curve.element);
     this.themes.observe(document.documentElement, { attributeFilter: ["data-theme"] });
+
     this.setPlaying(this.isPlaying);
     this.request();
     this.headline.textContent = scene.label; // the shell takes the window's title from it
@@ -137,6 +143,7 @@ export class LiveView implements View {
       ...CLIENTS.filter((other) => other > clients),
       ...CLIENTS.filter((other) => other < clients).reverse(),
     ];
+
     this.runs.want([
       ...needs("trace", [clients, this.scene.start]),
       ...needs("rates", [clients, ...nearby]),
@@ -155,49 +162,65 @@ export class LiveView implements View {
       isDashed: lane === left && left.style === right.style,
       values: CLIENTS.map((stop) => runs.rates(lane.choice, stop)).map((rates) => rates && throughput(rates)),
     }));
+
     const [a, b] = lanes.map((lane, index): Side | undefined => {
       const rates = runs.rates(lane.choice, clients);
       const { name = "", values = [] } = lines[index] ?? {};
       lane.showRates(clients, rates, runs.problem(lane.choice, clients));
-      return rates && { name, rates, peak: Math.max(0, ...values.slice(0, this.position).map((value) => value ?? 0)) };
+      if (!rates) return undefined;
+
+      const withFewerClients = values.slice(0, this.position).map((value) => value ?? 0);
+      return { name, rates, peak: Math.max(0, ...withFewerClients) };
     });
-    const hasProblem = lanes.some(({ choice }) => runs.problem(choice, clients));
-    const [verdict, reason] =
-      a && b
-        ? findingOf(this.scene, clients, a, b)
-        : [`${this.scene.label}.`, hasProblem ? "One of the runs is not possible." : "The simulator is running."];
-    fill(
-      this.headline,
-      el("b", { class: (a?.rates.isBroken || b?.rates.isBroken) && "broken" }, verdict),
-      ` ${reason}`,
-    );
-    this.headline.style.setProperty("--letters", String(verdict.length + reason.length));
+    this.showHeadline(a, b);
+
     this.curve.input.ariaValueText = `${clients} clients`;
     if (this.element.isConnected) this.curve.draw(lines, this.position);
     this.loadFilms();
-    this.element.dataset.state = runs.isDone ? "done" : this.films.length > 0 && a && b ? "shown" : "waiting";
+
+    let state = "waiting";
+    if (runs.isDone) state = "done";
+    else if (this.films.length > 0 && a && b) state = "shown";
+    this.element.dataset.state = state;
     this.draw();
+  }
+
+  private showHeadline(left: Side | undefined, right: Side | undefined): void {
+    const { runs, clients, scene, headline } = this;
+    const hasProblem = this.lanes.some(({ choice }) => runs.problem(choice, clients));
+    let verdict = `${scene.label}.`;
+    let reason = hasProblem ? "One of the runs is not possible." : "The simulator is running.";
+    if (left && right) [verdict, reason] = findingOf(scene, clients, left, right);
+
+    const isBroken = left?.rates.isBroken || right?.rates.isBroken;
+    fill(headline, el("b", { class: isBroken && "broken" }, verdict), ` ${reason}`);
+    headline.style.setProperty("--letters", String(verdict.length + reason.length));
   }
 
   private loadFilms(): void {
     const { runs, clients, scene, lanes } = this;
-    const [films = [], usual = []] = [clients, scene.start].map((stop) =>
-      lanes.map(({ choice }) => runs.film(choice, stop)),
-    );
-    const isReady = lanes.every(
-      ({ choice }, index) =>
-        (films[index] && usual[index]) ?? [clients, scene.start].some((stop) => runs.problem(choice, stop)),
-    );
+    const films = lanes.map(({ choice }) => runs.film(choice, clients));
+    const usual = lanes.map(({ choice }) => runs.film(choice, scene.start));
+    const isReady = lanes.every(({ choice }, index) => {
+      const hasFilms = films[index] && usual[index];
+      return hasFilms || runs.problem(choice, clients) || runs.problem(choice, scene.start);
+    });
     if (!isReady || films.every((film, index) => film === this.films[index])) return;
+
     const asked = scene.trace(clients);
     const length = Math.min(asked.length, ...films.flatMap((film) => film?.length ?? []));
-    const [margin, loop] = [(asked.margin * length) / asked.length, (asked.loop * length) / asked.length];
+    const margin = (asked.margin * length) / asked.length;
+    const loop = (asked.loop * length) / asked.length;
+
     const deadlocks = films.map((film) => (film && scene.name === "bank" ? deadlocksOf(film) : []));
     const isInside = ({ time }: Deadlock) => margin < time && time < length - margin;
-    const [first] = films.flatMap(
-      (film, index) => (film && clearest(film, deadlocks[index]?.filter(isInside) ?? [], length, loop)) ?? [],
-    );
+    const [first] = films.flatMap((film, index) => {
+      if (!film) return [];
+      const candidates = deadlocks[index]?.filter(isInside) ?? [];
+      return clearest(film, candidates, length, loop) ?? [];
+    });
     const start = first ? first.time - LEAD : margin;
+
     const isInLoop = ({ end }: Attempt) => start <= end && end < start + loop;
     const piles = films.map((film) => ({
       commits: film?.commits.filter(isInLoop) ?? [],
@@ -210,9 +233,11 @@ export class LiveView implements View {
       if (film && pile)
         lane.showFilm(film, usual[index] ?? film, clients, deadlocks[index] ?? [], { ...pile, ...scale });
     }
+
     // The piles are partly filled at once, except where the loop begins with a deadlock.
     if (first) this.time = this.isPlaying ? start : first.time;
     else if (start !== this.start) this.time = start + loop * (this.isPlaying ? 0.27 : 0.77);
+
     this.holds = deadlocks
       .flat()
       .map(({ time }) => time)
@@ -231,6 +256,7 @@ export class LiveView implements View {
       el("span", { class: "wide" }, ` ${this.scene.slower}× slower`),
     );
     this.pause.ariaLabel = `${isPlaying ? "Pause" : "Play"}, ${this.scene.slower}× slower`;
+
     cancelAnimationFrame(this.frameRequest);
     let before: number | undefined;
     const frame = (now: number) => {
@@ -250,30 +276,41 @@ export class LiveView implements View {
       this.holdLeft -= passed;
       return;
     }
+
     const next = this.time + passed / this.scene.slower;
     const hold = this.holds.find((time) => this.time < time && time <= next);
-    if (hold !== undefined) this.holdLeft = DEADLOCK_HOLD;
-    this.time = hold ?? (next < this.end ? next : this.start);
+    if (hold === undefined) {
+      this.time = next < this.end ? next : this.start;
+    } else {
+      this.time = hold;
+      this.holdLeft = DEADLOCK_HOLD;
+    }
     this.draw();
   }
 
   /** Moves the slider by itself. It waits for results that are missing, and stays longer at each stop of the bank. */
   private travel(passed: number): void {
     if (this.tour === undefined) return;
-    const [home, last] = [CLIENTS.indexOf(this.scene.start), CLIENTS.length - 1];
-    const next = this.position === last ? home : this.position + 1;
-    const rest =
-      this.position === last || this.holds.length > 0 ? TOUR.last : this.position === home ? TOUR.first : TOUR.step;
-    const clients = CLIENTS[next] ?? 1;
+
+    const home = CLIENTS.indexOf(this.scene.start);
+    const isAtEnd = this.position === CLIENTS.length - 1;
+    let rest = TOUR.step;
+    if (isAtEnd || this.holds.length > 0) rest = TOUR.last;
+    else if (this.position === home) rest = TOUR.first;
     this.tour += passed;
     if (this.tour < rest || this.holdLeft > 0) return;
+
+    const next = isAtEnd ? home : this.position + 1;
+    const clients = CLIENTS[next] ?? 1;
     if (!this.lanes.every(({ choice }) => this.runs.film(choice, clients) && this.runs.rates(choice, clients))) return;
+
     this.tour = 0;
     this.position = next;
     this.request();
   }
 
   private draw(): void {
-    if (this.element.isConnected) for (const lane of this.lanes) lane.draw(this.time);
+    if (!this.element.isConnected) return;
+    for (const lane of this.lanes) lane.draw(this.time);
   }
 }

@@ -31,34 +31,40 @@ export class Pen {
   constructor(canvas: HTMLCanvasElement) {
     const style = getComputedStyle(canvas);
     const unit = this.small ? 1 : parseFloat(style.fontSize) / 16;
-    const [width, height] = [canvas.clientWidth, canvas.clientHeight].map((px) =>
-      Math.round(px * devicePixelRatio),
-    ) as Point;
+    const width = Math.round(canvas.clientWidth * devicePixelRatio);
+    const height = Math.round(canvas.clientHeight * devicePixelRatio);
     if (canvas.width !== width || canvas.height !== height) Object.assign(canvas, { width, height });
+
     this.colour = Object.fromEntries(
       TOKENS.map((name) => [name, style.getPropertyValue(`--${name}`)]),
     ) as Pen["colour"];
     this.font = style.fontFamily;
+
     this.width = canvas.clientWidth / unit;
     this.height = canvas.clientHeight / unit;
     this.bottom = this.height - this.size * 1.8;
     this.footY = this.height - this.size * 0.7;
     this.pileX = this.width * 0.71;
+
     this.g = canvas.getContext("2d") as CanvasRenderingContext2D;
     this.g.setTransform(unit * devicePixelRatio, 0, 0, unit * devicePixelRatio, 0, 0);
     this.g.clearRect(0, 0, this.width + 1, this.height + 1);
     this.g.textBaseline = "middle";
-    this.g.lineCap = this.g.lineJoin = "round";
+    this.g.lineCap = "round";
+    this.g.lineJoin = "round";
   }
 
-  /** Returns the width of the text. */
-  text(words: string, [x, y]: Point, fill: string, align: CanvasTextAlign = "left", weight = 400, scale = 1): number {
+  textWidth(words: string, weight: number, scale = 1): number {
+    this.g.font = `${weight} ${this.size * scale}px ${this.font}`;
+    return this.g.measureText(words).width;
+  }
+
+  text(words: string, [x, y]: Point, fill: string, align: CanvasTextAlign = "left", weight = 400, scale = 1): void {
     const { g } = this;
     g.font = `${weight} ${this.size * scale}px ${this.font}`;
     g.fillStyle = fill;
     g.textAlign = align;
     g.fillText(words, x, y);
-    return g.measureText(words).width;
   }
 
   box(x: number, y: number, width: number, height: number, radius: number, fill: string): void {
@@ -91,12 +97,14 @@ export class Pen {
     const { g } = this;
     const path = glyphs.get(name) ?? new Path2D(PATHS[name]);
     glyphs.set(name, path);
+
     g.save();
     g.translate(x - size / 2, y - size / 2);
     g.scale(size / 24, size / 24);
     g.strokeStyle = stroke;
     g.lineWidth = 3;
     g.stroke(path);
+
     // The outline of a small lock is hard to recognize.
     g.fillStyle = stroke;
     if (name === "lock") g.fillRect(5, 11, 14, 10);
@@ -123,7 +131,7 @@ export class Pen {
 
   /** Words on a dark plate, which stays on the stage. */
   tag(words: string, [x, y]: Point, scale = 0.95): void {
-    const width = this.text(words, [x, y], "transparent", "center", 700, scale) + this.size * 0.8;
+    const width = this.textWidth(words, 700, scale) + this.size * 0.8;
     const height = this.size * scale * 1.42;
     const centre = Math.max(width / 2, Math.min(x, this.pileX - this.size * 0.5 - width / 2));
     this.box(centre - width / 2, y - height / 2, width, height, 5, this.colour.ink);
@@ -135,9 +143,12 @@ export class Pen {
     const { size, footY } = this;
     let x = 0;
     for (const [draw, words] of entries) {
-      if (x + size + this.text(words, [0, 0], "transparent", "left", 400, 0.95) > this.pileX) return;
+      const width = this.textWidth(words, 400, 0.95);
+      if (x + size + width > this.pileX) return;
+
       draw([x + size * 0.5, footY], size * 0.42);
-      x += size * 2.1 + this.text(words, [x + size * 1.25, footY], this.colour.soft, "left", 400, 0.95);
+      this.text(words, [x + size * 1.25, footY], this.colour.soft, "left", 400, 0.95);
+      x += size * 2.1 + width;
     }
   }
 }

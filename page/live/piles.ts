@@ -26,14 +26,21 @@ let heap = { key: "", places: [] as Point[], pitch: 0 };
 function heapOf(width: number, height: number, dots: number): typeof heap {
   const key = [width, height, dots].join();
   if (heap.key === key) return heap;
+
   const pitch = Math.sqrt((width * height) / (dots * 1.25) / 0.87);
   const places: { at: Point; rank: number }[] = [];
   for (let row = 0, y = pitch / 2; y < height * 1.2; row++, y += pitch * 0.87) {
     for (let x = (pitch / 2) * (1 + (row % 2)); x < width - pitch / 2; x += pitch) {
-      places.push({ at: [x, y], rank: y + 0.55 * Math.abs(x - width / 2) + Math.sin(x * 7 + row) * pitch * 0.3 });
+      // The heap fills from the middle of its floor, and has a ragged edge.
+      const slope = 0.55 * Math.abs(x - width / 2);
+      const jitter = Math.sin(x * 7 + row) * pitch * 0.3;
+      places.push({ at: [x, y], rank: y + slope + jitter });
     }
   }
-  return (heap = { key, pitch, places: places.sort((a, b) => a.rank - b.rank).map(({ at }) => at) });
+
+  places.sort((a, b) => a.rank - b.rank);
+  heap = { key, pitch, places: places.map(({ at }) => at) };
+  return heap;
 }
 
 export function drawPiles(pen: Pen, piles: Piles, time: number, exitOf: (attempt: Attempt) => Point): void {
@@ -50,28 +57,37 @@ export function drawPiles(pen: Pen, piles: Piles, time: number, exitOf: (attempt
       const flown = pen.calm ? 1 : clamp((time - attempt.end) / piles.flight);
       const place = placeOf(index / each);
       const [x, y] = flown < 1 ? exitOf(attempt) : place;
-      const at: Point = [mix(x, place[0], 1 - (1 - flown) ** 2), mix(y, place[1], 1 - (1 - flown) ** 2.5)];
+
+      // A dot slows down towards its place, on a slightly bent path.
+      const shareX = 1 - (1 - flown) ** 2;
+      const shareY = 1 - (1 - flown) ** 2.5;
+      const at: Point = [mix(x, place[0], shareX), mix(y, place[1], shareY)];
       pen.dot(at, mix(Math.min(size * 0.42, radius * 1.6), radius, flown), fill);
     }
     return count(ended.length);
   }
 
-  const across = Math.max(12, Math.ceil(Math.sqrt((Math.min(piles.commitsMost, DOTS_MOST) * width) / height)));
+  const commitDots = Math.min(piles.commitsMost, DOTS_MOST);
+  const across = Math.max(12, Math.ceil(Math.sqrt((commitDots * width) / height)));
   const cell = width / across;
   const commits = pile(piles.commits, piles.commitsMost, cell * 0.43, colour.own, (dot) => [
     pileX + cell * ((dot % across) + 0.5),
     top + cell * (Math.floor(dot / across) + 0.6),
   ]);
+
   const { places, pitch } = heapOf(width, bottom - heapTop, Math.min(DOTS_MOST, Math.max(100, piles.failuresMost)));
   const failures = pile(piles.failures, piles.failuresMost, pitch * 0.46, colour.waste, (dot) => {
     const [x, y] = places[dot] ?? [width / 2, bottom - heapTop];
     return [pileX + x, bottom - 2 - y];
   });
+
   pen.text("committed", [pileX, labelY], colour.ink);
   pen.text(commits, [pen.width, labelY], colour["own-text"], "right", 700, commits.length > 3 ? 1 : 1.25);
   pen.text(pen.small ? "wasted" : "thrown away", [pileX, heapTop - size * 0.7], colour.ink);
   pen.text(failures, [pen.width, heapTop - size * 0.7], colour.ink, "right", 700, failures.length > 3 ? 1 : 1.25);
+
   pen.box(pileX, bottom - 2, width, 2, 1, colour.line);
-  const weight = piles.foot.startsWith("0") && !piles.foot.startsWith("0.") ? 400 : 700;
+  const isZero = piles.foot.startsWith("0") && !piles.foot.startsWith("0.");
+  const weight = isZero ? 400 : 700;
   pen.text(piles.foot, [pileX + width / 2, pen.footY], colour.ink, "center", weight, piles.foot.length > 17 ? 0.88 : 1);
 }

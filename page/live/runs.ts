@@ -6,6 +6,11 @@ import { type Choice, type Scene, setsOf } from "./scenes";
 
 export type Need = [kind: Kind, choice: Choice, clients: number];
 
+function resultOf(answer: LiveAnswer): Film | Rates | string {
+  if ("problem" in answer) return answer.problem;
+  return "numbers" in answer ? filmOf(answer) : answer;
+}
+
 export class Runs {
   /** By the job's arguments. A running job has no value yet. A string is the reason why a run failed. */
   private readonly results = new Map<string, Film | Rates | string | undefined>();
@@ -26,7 +31,10 @@ export class Runs {
   want(needs: readonly Need[]): void {
     this.needs = needs;
     const keys = new Set(needs.map((need) => this.keyOf(need)));
-    for (const key of this.results.keys()) if (key.startsWith("trace") && !keys.has(key)) this.results.delete(key);
+    for (const key of this.results.keys()) {
+      if (key.startsWith("trace") && !keys.has(key)) this.results.delete(key);
+    }
+
     while (this.idle.length > 0 && this.next()) void this.work(this.idle.pop() as JobWorker);
   }
 
@@ -70,12 +78,11 @@ export class Runs {
       const reply = await worker.call(call);
       const outcome = "answer" in reply ? (reply.answer as LiveAnswer) : reply;
       if (this.isStopped) return;
-      this.results.set(
-        this.keyOf(need),
-        "problem" in outcome ? outcome.problem : "numbers" in outcome ? filmOf(outcome) : outcome,
-      );
+
+      this.results.set(this.keyOf(need), resultOf(outcome));
       if (this.next()) this.onResult();
     }
+
     this.idle.push(worker);
     this.onResult();
   }

@@ -12,7 +12,7 @@ export interface Choice {
 export interface Scene {
   name: "hot_row" | "bank" | "job_queue";
   label: string;
-  /** The singular of what the slider counts, and the unit of the throughput. */
+  /** The unit of the throughput. */
   unit: string;
   choices: [Choice, Choice];
   /** An option of the workload that each lane sets for itself. */

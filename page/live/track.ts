@@ -1,5 +1,6 @@
 // track.ts - what the hot row and the job queue share: a waiting room, gates, and runners in grooves.
 import { type Attempt, covers, type Film, isWork } from "./film";
+import { countWithVerb } from "./finding";
 import { clamp, ease, mix, type Pen, type Point } from "./pen";
 
 export const GROOVES = 8;
@@ -18,10 +19,8 @@ export function gatesOf(films: readonly Film[], entryOf: Entry, accesses = 0): G
   const attempts = films.flatMap((film) => film.attempts).filter(({ start }) => start > 0);
   const isStopped = (attempt: Attempt) => {
     const entry = entryOf(attempt);
-    return (
-      (attempt.outcome === "failed" && entry === attempt.end) ||
-      attempt.spans.some(({ state, to }) => state === "wait" && to <= entry)
-    );
+    const failsAtEntry = attempt.outcome === "failed" && entry === attempt.end;
+    return failsAtEntry || attempt.spans.some(({ state, to }) => state === "wait" && to <= entry);
   };
   const isChecked = (attempt: Attempt) =>
     attempt.outcome === "failed" &&
@@ -45,6 +44,17 @@ export interface Runner {
   state: "works" | "waits" | "lost";
 }
 
+/** `doing` is the state of the runner's current span. */
+export function runnerState(isLost: boolean, doing: string | undefined): Runner["state"] {
+  if (isLost) return "lost";
+  return doing === "wait" ? "waits" : "works";
+}
+
+function roomRows(clients: number): number {
+  if (clients <= 32) return 8;
+  return clients <= 64 ? 12 : 16;
+}
+
 /** The layout of one frame. */
 export class Track {
   readonly pitch: number;
@@ -62,8 +72,13 @@ export class Track {
     this.pitch = (pen.bottom - pen.top) / GROOVES;
     this.gateWidth = this.pitch * 0.72;
     this.roomWidth = hasRoom || gates.before ? this.pitch * 4 : 0;
-    this.left = this.roomWidth + (gates.before ? this.gateWidth + 8 : hasRoom ? 6 : 0);
-    this.right = pen.pileX - pen.size * 0.8 - (gates.after ? this.gateWidth + 4 : 0);
+
+    this.left = this.roomWidth;
+    if (gates.before) this.left += this.gateWidth + 8;
+    else if (hasRoom) this.left += 6;
+
+    this.right = pen.pileX - pen.size * 0.8;
+    if (gates.after) this.right -= this.gateWidth + 4;
   }
 
   grooveY(groove: number): number {
@@ -77,7 +92,8 @@ export class Track {
 
   /** Where an attempt leaves that has worked. It passes the second gate, if it has reached it. */
   exit([x, y]: Point): Point {
-    return [this.gates.after && x > this.right - this.pitch ? this.pen.pileX - this.pen.size * 0.4 : x, y];
+    const isAtGate = this.gates.after && x > this.right - this.pitch;
+    return isAtGate ? [this.pen.pileX - this.pen.size * 0.4, y] : [x, y];
   }
 
   /** `flash` falls from 1 to 0 after a commit. */
@@ -90,14 +106,16 @@ export class Track {
       );
       pen.box(x, top + 1, gateWidth, bottom - top - 2, 7, colour.ink);
       pen.glyph(glyph, [x + gateWidth / 2, this.grooveY(0)], gateWidth * 0.76, colour.card);
+
       const room = bottom - top - this.pitch * 1.3;
-      const scale = Math.min(0.92, room / pen.text(words, [0, 0], "transparent", "center", 700));
+      const scale = Math.min(0.92, room / pen.textWidth(words, 700));
       g.save();
       g.translate(x + gateWidth / 2, top + this.pitch + room / 2);
       g.rotate(-Math.PI / 2);
       pen.text(words, [0, 1], colour.card, "center", 700, scale);
       g.restore();
     };
+
     if (this.gates.before) draw(this.roomWidth + 3, "lock", before);
     if (this.gates.after) draw(this.right + 4, "yes", after);
   }
@@ -113,41 +131,55 @@ export class Track {
   ): void {
     const { pen, roomWidth } = this;
     if (!roomWidth) return;
-    const tall = clients <= 32 ? 8 : clients <= 64 ? 12 : 16;
-    const cell = (pen.bottom - pen.top) / tall;
-    const last = tall * Math.floor(roomWidth / cell + 0.01) - 1;
+
+    // The queue winds down one column and up the next.
+    const rows = roomRows(clients);
+    const cell = (pen.bottom - pen.top) / rows;
+    const last = rows * Math.floor(roomWidth / cell + 0.01) - 1;
     const placeOf = (index: number): Point => {
-      const [column, row] = [Math.floor(index / tall), index % tall];
-      return [roomWidth - cell * (column + 0.5), pen.top + cell * (0.5 + (column % 2 ? tall - 1 - row : row))];
+      const column = Math.floor(index / rows);
+      const inColumn = index % rows;
+      const row = column % 2 === 0 ? inColumn : rows - 1 - inColumn;
+      return [roomWidth - cell * (column + 0.5), pen.top + cell * (0.5 + row)];
     };
-    let [ahead, blocked] = [0, 0];
+
+    let ahead = 0;
+    let blocked = 0;
     for (const { from, to } of waiters) {
       if (from >= time) break;
-      if (to >= time) {
-        const index = Math.min(ahead, last);
-        const [[x0, y0], [x1, y1]] = [placeOf(Math.floor(index)), placeOf(Math.ceil(index))];
-        pen.dot(
-          [mix(x0, x1, index % 1), mix(y0, y1, index % 1)],
-          cell * 0.3 * ease((time - from) / step + 0.3),
-          pen.colour.own,
-        );
-        blocked++;
+      if (to < time) {
+        // The gap of a waiter that has left closes gradually, so `ahead` can be a fraction.
+        const gapSize = clamp((to - from) / step);
+        const closed = ease((time - to) / step);
+        ahead += (1 - closed) * gapSize;
+        continue;
       }
-      ahead += to >= time ? 1 : (1 - ease((time - to) / step)) * clamp((to - from) / step);
+
+      const index = Math.min(ahead, last);
+      const [x0, y0] = placeOf(Math.floor(index));
+      const [x1, y1] = placeOf(Math.ceil(index));
+      const radius = cell * 0.3 * ease((time - from) / step + 0.3);
+      pen.dot([mix(x0, x1, index % 1), mix(y0, y1, index % 1)], radius, pen.colour.own);
+      blocked++;
+      ahead++;
     }
+
     const pausing = film.delays.filter(({ from, to }) => covers(from, to, time)).length;
     for (let index = 0; index < pausing; index++)
       pen.hollow(placeOf(Math.min(last, blocked + index)), cell * 0.3, pen.colour.waste);
-    const [number, verb] =
-      pausing > blocked || (waiters.length === 0 && film.delays.length > 0) ? [pausing, "pause"] : [blocked, "wait"];
-    pen.text(`${number} ${verb}${number === 1 ? "s" : ""}`, [roomWidth - 4, pen.labelY], pen.colour.ink, "right", 700);
+
+    const hasOnlyPauses = waiters.length === 0 && film.delays.length > 0;
+    const words = pausing > blocked || hasOnlyPauses ? countWithVerb(pausing, "pause") : countWithVerb(blocked, "wait");
+    pen.text(words, [roomWidth - 4, pen.labelY], pen.colour.ink, "right", 700);
   }
 
   /** A runner's tail is the work that it has done. */
   drawRunners(runners: readonly Runner[], tailAlpha: number): void {
     const { pen } = this;
     const { g, colour } = pen;
-    const lostFirst = [...runners].sort((a, b) => +(b.state === "lost") - +(a.state === "lost"));
+    const lost = runners.filter(({ state }) => state === "lost");
+    const lostFirst = [...lost, ...runners.filter(({ state }) => state !== "lost")];
+
     for (const { fromX, at, radius, state } of lostFirst) {
       g.globalAlpha = tailAlpha * (state === "lost" ? 0.4 : 0.55);
       g.fillStyle = state === "lost" ? colour.waste : colour.own;
@@ -158,6 +190,7 @@ export class Track {
       g.fill();
     }
     g.globalAlpha = 1;
+
     for (const { at, radius, state } of lostFirst) {
       if (state === "lost") pen.loser(at, radius);
       else if (state === "waits") pen.hollow(at, radius * 1.08, colour.own);
@@ -169,7 +202,10 @@ export class Track {
   drawFavourite([x, y]: Point, words: string): void {
     const { pen, pitch } = this;
     const radius = pitch * 0.3;
-    const tagY = y + (y < pen.top + pitch * 1.2 ? 1 : -1) * (radius + pen.size * 1.3);
+    const isNearTop = y < pen.top + pitch * 1.2;
+    const distance = radius + pen.size * 1.3;
+    const tagY = isNearTop ? y + distance : y - distance;
+
     pen.line([x, y], [x, tagY], 3, pen.colour.ink);
     pen.dot([x, y], radius * 1.3, pen.colour.ink);
     pen.dot([x, y], radius * 0.98, pen.colour.own);
@@ -179,5 +215,7 @@ export class Track {
 
 /** 1 at a commit, and 0 when `fade` has passed. */
 export function flashOf({ commits }: Film, time: number, fade: number): number {
-  return 1 - clamp((time - (commits.findLast(({ end }) => end < time)?.end ?? -Infinity)) / fade);
+  const lastCommit = commits.findLast(({ end }) => end < time);
+  if (!lastCommit) return 0;
+  return 1 - clamp((time - lastCommit.end) / fade);
 }
