@@ -67,6 +67,7 @@ export class OrdersView implements View {
     this.databases = new AlgorithmMenu("Database or algorithm", [], (name) => {
       go({ ...setupOf(this.setup.text), algorithms: [name] });
     });
+
     this.element = el(
       "div",
       { class: "orders" },
@@ -94,16 +95,21 @@ export class OrdersView implements View {
 
   private open(given: ScheduleSetup): void {
     const { simulator } = this;
-    const { text, algorithms } = (this.setup = searchSetup(simulator, given));
+    this.setup = searchSetup(simulator, given);
+    const { text, algorithms } = this.setup;
     const [algorithm = ""] = algorithms;
     const isSql = simulator.sqlAlgorithm(text) !== null;
+
     const example = sqlExamples.find((file) => file.text === text)?.name ?? "";
-    const examples = sqlExamples.map(({ name }) => [name, capital(name.slice(0, -4).replaceAll("_", " "))] as const);
+    const titleOf = (file: string) => capital(file.slice(0, -".sql".length).replaceAll("_", " "));
+    const examples = sqlExamples.map(({ name }) => [name, titleOf(name)] as const);
     offer(this.chooser, example ? examples : [["", "Your own"], ...examples], example);
+
     const offered = simulator.algorithms.filter(
       ({ name, levels }) => !isSql || levels.length > 0 || name === algorithm,
     );
     this.databases.show(algorithm, offered);
+
     this.edit.textContent = isSql ? "Edit the SQL" : "Edit the schedule";
     this.walks = WALKS;
     void this.begin();
@@ -121,6 +127,7 @@ export class OrdersView implements View {
     const values = [text, algorithms.join("\n"), options.join("\n"), this.walks];
     const reply = await worker.call({ entry, values });
     if (this.workers.get(entry) !== worker) return undefined;
+
     this.end(entry);
     return ("problem" in reply ? { error: reply.problem } : reply.answer) as Answer | Refusal;
   }
@@ -131,15 +138,18 @@ export class OrdersView implements View {
     this.element.dataset.cures = "searching";
     fill(this.title, "Searching all orders…");
     for (const part of [this.fixes, this.notes, this.load]) fill(part);
+
     const orders = await this.showMap(0);
     if (!orders) return;
     const main = "levels" in orders ? orders.levels.find(({ main }) => main) : undefined;
-    if (main && !("error" in main) && main.findings.length + main.warnings.length > 0) {
+
+    const isSearched = main !== undefined && !("error" in main);
+    if (isSearched && main.findings.length + main.warnings.length > 0) {
       fill(this.fixes, el("p", {}, "Trying the usual fixes…"));
       const cures = await this.search<Cures>("cures", this.setup);
       if (!cures) return;
       this.showCures(cures, main);
-    } else if (main && !("error" in main)) {
+    } else if (isSearched) {
       fill(this.fixes, el("p", {}, main.safe ? "There is nothing to fix." : "No fault is known, so no fix was tried."));
     }
     this.element.dataset.cures = "done";
@@ -158,12 +168,14 @@ export class OrdersView implements View {
       // On a phone, the map is above the cards.
       this.title.scrollIntoView({ block: "nearest" });
     });
+
     this.fixes.className = `fixes ${faultsOf(main)[0]?.kind ?? ""}`;
     const isHopeless = answer.cures.every(({ unsafe }) => unsafe);
     fill(this.fixes, ...cards, isHopeless && el("p", {}, "None of the usual fixes is safe."));
     this.load.textContent =
       answer.speed && "clients" in answer.speed ? `simulated, ${answer.speed.clients} clients` : "";
     this.load.title = answer.costs?.replace(/ --costs.*/, "") ?? "";
+
     const earlier = (history.state as { card?: number } | null)?.card;
     if (earlier) cards[earlier]?.click();
   }
@@ -177,7 +189,11 @@ export class OrdersView implements View {
     if (!answer) return undefined;
     this.maps[card] = answer;
     this.element.dataset.map = "done";
-    fill(this.change, ...(cure ? changedLines(cure) : [])).hidden = !cure?.change.length;
+
+    const changes = cure ? changedLines(cure) : [];
+    fill(this.change, ...changes);
+    this.change.hidden = changes.length === 0;
+
     const levels = "levels" in answer ? answer.levels : [];
     const main = "error" in answer ? answer : (levels.find(({ main }) => main) ?? { error: "" });
     this.map.show("error" in main ? [] : levels, (level, order) => scheduleAddress(playedSetup(setup, level, order)));
@@ -185,10 +201,8 @@ export class OrdersView implements View {
       fill(this.title, "The orders cannot be searched.");
       fill(this.notes, el("p", { class: "problem" }, problemOf(main)));
     } else {
-      this.showVerdict(
-        main,
-        levels.every((level) => "error" in level || !level.stopped),
-      );
+      const isComplete = levels.every((level) => "error" in level || !level.stopped);
+      this.showVerdict(main, isComplete);
     }
     if (this.element.isConnected) document.title = `${this.title.textContent} · ccsim`;
     return answer;
@@ -199,23 +213,21 @@ export class OrdersView implements View {
     const why = fault && main.why?.[fault.kind];
     const [stressed, rest] = headline(main);
     fill(this.title, el("b", { class: faultsOf(main)[0]?.kind }, stressed), rest);
+
+    const notes = [];
+    if (why) notes.push(`Why: ${why}`);
+    if (main.bounds !== null) notes.push(main.bounds);
+    if (main.note !== null) notes.push(main.note && `${capital(main.note)}.`);
+    fill(this.notes, ...notes.map((words) => el("p", {}, words)));
+    if (isComplete) return;
+
     const further = button("Search further", () => {
       this.walks *= FURTHER;
       this.title.focus();
       void this.begin();
     });
-    fill(
-      this.notes,
-      ...[why ? `Why: ${why}` : null, main.bounds, main.note && `${capital(main.note)}.`].map(
-        (words) => words !== null && el("p", {}, words),
-      ),
-      !isComplete &&
-        el(
-          "p",
-          {},
-          `The search is not complete: it stopped after ${this.walks.toLocaleString("en")} plays. `,
-          this.walks < WALKS_MOST ? further : "The command ccsim explore can search further.",
-        ),
-    );
+    const stopped = `The search is not complete: it stopped after ${this.walks.toLocaleString("en")} plays. `;
+    const advice = this.walks < WALKS_MOST ? further : "The command ccsim explore can search further.";
+    this.notes.append(el("p", {}, stopped, advice));
   }
 }

@@ -6,6 +6,12 @@ import { capital, effectOf } from "./orders_words";
 
 const rateOf = (speed?: Speed) => (speed && "throughput" in speed ? speed.throughput : 0);
 
+/** A search that is not complete can be neither safe nor unsafe. */
+export function verdictIcon({ safe, unsafe }: Pick<Cure, "safe" | "unsafe">): SVGElement {
+  if (unsafe) return icon("no");
+  return icon(safe ? "yes" : "wait");
+}
+
 /** The first card is the unchanged text, whose verdict is `fault`. `choose` gets the number of a card. */
 export function cureCards({ cures, speed }: Cures, fault: string, choose: (card: number) => void): HTMLElement[] {
   const all = [
@@ -13,6 +19,7 @@ export function cureCards({ cures, speed }: Cures, fault: string, choose: (card:
     ...cures.map((cure) => ({ ...cure, effect: effectOf(cure) })),
   ];
   const most = Math.max(...all.map(({ speed }) => rateOf(speed)));
+
   return all.map(({ title, safe, unsafe, effect, advice, speed }, index) => {
     const rate = rateOf(speed);
     const card = button(
@@ -22,13 +29,14 @@ export function cureCards({ cures, speed }: Cures, fault: string, choose: (card:
       },
       { class: `fix card${unsafe ? " unsafe" : ""}`, "aria-pressed": String(index === 0) },
     );
+
     return fill(
       card,
       el("b", {}, capital(title)),
       rate > 0 && el("span", { class: "length", style: `width:${(100 * rate) / most}%` }),
       // Two digits, because the timed rounds are a sample.
       rate > 0 && el("span", { class: "rate" }, rate.toLocaleString("en", { maximumSignificantDigits: 2 })),
-      el("small", {}, icon(unsafe ? "no" : safe ? "yes" : "wait"), " ", effect),
+      el("small", {}, verdictIcon({ safe, unsafe }), " ", effect),
       safe && advice !== "" && el("small", {}, advice),
       speed && "missing" in speed && el("small", {}, `No throughput is known, because ${speed.missing}.`),
     );

@@ -8,12 +8,17 @@ import { parseLesson } from "../ui/lesson_file";
 function onlySchedule(simulator: Simulator, { text, index }: ScheduleSetup): string {
   const starts = simulator.play(text, []).schedules.map(({ line }) => line - 1);
   if (starts.length < 2) return text;
+
   const own = starts[Math.min(index, starts.length - 1)] ?? 0;
   let start: number | undefined;
   const lines = text.split(/\r\n?|\n/).map((line, number) => {
     // An indented line continues its schedule, also behind a comment.
-    start = starts.includes(number) ? number : /^(\s|#|$)/.test(line) ? start : undefined;
-    return start === own || (start === undefined && number < own) ? line : "";
+    const continues = /^(\s|#|$)/.test(line);
+    if (starts.includes(number)) start = number;
+    else if (!continues) start = undefined;
+
+    const isPreamble = start === undefined && number < own;
+    return start === own || isPreamble ? line : "";
   });
   return `${lines.join("\n").trimEnd()}\n`;
 }

@@ -16,6 +16,11 @@ export const OUTCOMES: Record<Outcome, readonly [one: string, many: string]> = {
 };
 export const WORST_FIRST = Object.keys(OUTCOMES) as Outcome[];
 
+export function outcomeWords(outcome: Outcome, orders: number): string {
+  const [one, many] = OUTCOMES[outcome];
+  return orders === 1 ? one : many;
+}
+
 export function outcomeOf({ kinds }: { kinds: readonly Outcome[] }): Outcome {
   return WORST_FIRST.find((outcome) => kinds.includes(outcome)) ?? "safe";
 }
@@ -45,9 +50,9 @@ export function total(tiles: readonly Tile[]): number {
 /** The unsafe findings, the worst first. A broken rule also stands for "no serial order gives the result". */
 export function faultsOf({ findings }: Search): Finding[] {
   const isBroken = findings.some(({ kind }) => kind === "broken");
-  return WORST_FIRST.filter((outcome) => !isSafe(outcome) && !(isBroken && outcome === "unserializable")).flatMap(
-    (outcome) => findings.filter(({ kind }) => kind === outcome),
-  );
+  let outcomes = WORST_FIRST.filter((outcome) => !isSafe(outcome));
+  if (isBroken) outcomes = outcomes.filter((outcome) => outcome !== "unserializable");
+  return outcomes.flatMap((outcome) => findings.filter(({ kind }) => kind === outcome));
 }
 
 /** The headline as its stressed beginning and its rest. */
@@ -59,6 +64,7 @@ export function headline(search: Search): [string, string] {
     const [, start = "", rest = ""] = /^(.*? orders?)(.*)$/s.exec(fault.sentence) ?? [];
     return [capital(start.replace(/\d+/g, (digits) => count(+digits))), rest + end];
   }
+
   if (!search.complete) return ["Nothing found", ` in ${orders}${end}`];
   if (search.warnings.length > 0) return ["Safe as written", ", but not if a session runs twice at once."];
   if (search.queues?.length) return ["Safe", ", but a session can queue behind DDL that has no lock timeout."];
@@ -73,13 +79,17 @@ export function tally(search: Search, tiles: readonly Tile[]): [string, string] 
   const kinds = new Set(faultsOf(search).map(({ kind }) => kind));
   const [first, ...others] = [...kinds]
     .map((kind) => ({ kind, orders: total(tiles.filter((tile) => tile.kinds.includes(kind))) }))
-    .filter(({ orders }) => orders > 0)
-    .map(({ kind, orders }) => [count(orders), OUTCOMES[kind][orders === 1 ? 0 : 1]] as const);
-  if (first) return [first[0], ` of ${all} ${[first[1], ...others.map((words) => words.join(" "))].join(", ")}${end}`];
+    .filter(({ orders }) => orders > 0);
+
+  if (first) {
+    let rest = ` of ${all} ${outcomeWords(first.kind, first.orders)}`;
+    for (const { kind, orders } of others) rest += `, ${count(orders)} ${outcomeWords(kind, orders)}`;
+    return [count(first.orders), rest + end];
+  }
+
   if (kinds.size > 0) return ["not safe", end];
-  return search.complete
-    ? ["all", `${search.all_orders ? ` ${all}` : ""} are safe`]
-    : ["nothing", ` found in ${all}${end}`];
+  if (!search.complete) return ["nothing", ` found in ${all}${end}`];
+  return ["all", search.all_orders ? ` ${all} are safe` : " are safe"];
 }
 
 /** What a cure achieves, in a few words. */
