@@ -97,11 +97,14 @@ export class Game {
 
   get state(): ScheduleState {
     const { marks = [], broken = [], deadlocks = [], serializable = null } = this.scene ?? {};
+    const waits = marks.filter(({ brief }) => brief === "waits");
+    const waitingTurns = new Set(waits.map(({ session, turn }) => `${session} ${turn}`));
+
     return {
       ended: this.scene !== undefined && this.order.length === this.script?.written.length,
       broken,
       deadlocks: deadlocks.length,
-      waits: new Set(marks.flatMap(({ session, turn, brief }) => (brief === "waits" ? `${session} ${turn}` : []))).size,
+      waits: waitingTurns.size,
       aborts: count(marks, ({ ends }) => ends === "abort"),
       commits: count(marks, ({ ends }) => ends === "commit"),
       serializable,
@@ -113,31 +116,45 @@ export class Game {
     const { setup, simulator } = this;
     const product = simulator.sqlAlgorithm(setup.text);
     this.isSql = product !== null;
+
     const book = this.isSql ? undefined : simulator.play(setup.text, []);
     this.lines = book?.schedules.map(({ line }) => line) ?? [];
     this.warnings = book?.warnings ?? [];
     if (this.lines.length > 0) setup.index = Math.min(setup.index, this.lines.length - 1);
+
     const { hasLocks, hasValidation } = book?.schedules[setup.index]?.outline ?? {};
-    const fitting = hasLocks ? LOCK_ALGORITHMS : hasValidation ? VALIDATION_ALGORITHMS : NOTATION_ALGORITHMS;
-    this.defaults = product ? [product, ...SQL_ALGORITHMS] : fitting;
+    if (product) this.defaults = [product, ...SQL_ALGORITHMS];
+    else if (hasLocks) this.defaults = LOCK_ALGORITHMS;
+    else if (hasValidation) this.defaults = VALIDATION_ALGORITHMS;
+    else this.defaults = NOTATION_ALGORITHMS;
     this.algorithm = this.compared[0] ?? "";
+
     const script = this.read(this.algorithm);
     if (Array.isArray(script)) {
-      this.script = this.scene = undefined;
+      this.script = undefined;
+      this.scene = undefined;
       this.isLevelFixed = false;
       this.mistakes = script;
       return;
     }
+
     this.script = script;
-    const order = setup.order?.join() === AS_WRITTEN ? [...script.written] : [];
-    for (const name of setup.order ?? []) {
+    this.replay(script);
+    this.isLevelFixed = this.setsAllLevels(script);
+  }
+
+  private replay(script: Script): void {
+    const clicks = this.setup.order ?? [];
+    const order = clicks.join() === AS_WRITTEN ? [...script.written] : [];
+    for (const name of clicks) {
       const session = script.sessions.findIndex((each) => each.name === name);
       if (remainder(script, order).includes(session)) order.push(session);
     }
-    if (setup.order?.at(-1) === AS_WRITTEN) this.followed = order.length;
-    if (order.slice(0, this.followed).some((session, index) => session !== script.written[index])) this.followed = 0;
+
+    if (clicks.at(-1) === AS_WRITTEN) this.followed = order.length;
+    const stillFollows = order.slice(0, this.followed).every((session, index) => session === script.written[index]);
+    if (!stillFollows) this.followed = 0;
     this.play(order);
-    this.isLevelFixed = this.setsAllLevels(script);
   }
 
   run(session: number): void {
@@ -171,9 +188,9 @@ export class Game {
   /** A level that the new algorithm lacks is dropped. */
   choose(algorithm: string): void {
     const { setup } = this;
-    const levels = this.find(algorithm)?.levels ?? [];
+    const levelOptions = this.find(algorithm)?.levels.map((level) => `level=${level}`) ?? [];
     setup.algorithms = [...new Set([algorithm, ...this.compared])];
-    setup.options = setup.options.filter((option) => !option.startsWith("level=") || levels.includes(option.slice(6)));
+    setup.options = setup.options.filter((option) => !option.startsWith("level=") || levelOptions.includes(option));
     this.load();
   }
 
@@ -186,12 +203,21 @@ export class Game {
   private play(order: number[]): void {
     const { script } = this;
     if (!script) return;
+
     this.order = order;
     this.followed = Math.min(this.followed, order.length);
     this.setup.order = order.length > 0 ? order.map((session) => script.sessions[session]?.name ?? "") : undefined;
-    if (this.isSql && this.followed === order.length) this.setup.order?.push(AS_WRITTEN);
-    const scene = script.play(order, this.followed === order.length);
-    [this.scene, this.mistakes] = Array.isArray(scene) ? [undefined, scene] : [scene, []];
+    const isWritten = this.followed === order.length;
+    if (this.isSql && isWritten) this.setup.order?.push(AS_WRITTEN);
+
+    const result = script.play(order, isWritten);
+    if (Array.isArray(result)) {
+      this.scene = undefined;
+      this.mistakes = result;
+    } else {
+      this.scene = result;
+      this.mistakes = [];
+    }
   }
 
   private setsAllLevels({ levels }: Script): boolean {
@@ -213,13 +239,15 @@ export class Game {
   /** An option that no compared algorithm has is passed on, so that the simulator reports it. */
   private read(algorithm: string, setup = this.setup): Script | Mistake[] {
     const { text, index } = setup;
-    const applies = (option: string, name: string) =>
-      this.find(name)?.options.some((key) => [key, `${name}.${key}`].includes(option.split("=")[0]?.trim() ?? ""));
-    const options = setup.options.filter(
-      (option) =>
-        applies(option, algorithm) === true ||
-        (algorithm === this.algorithm && !this.compared.some((name) => applies(option, name))),
-    );
+    const applies = (option: string, name: string) => {
+      const written = option.split("=")[0]?.trim();
+      return this.find(name)?.options.some((key) => written === key || written === `${name}.${key}`);
+    };
+    const options = setup.options.filter((option) => {
+      if (applies(option, algorithm)) return true;
+      return algorithm === this.algorithm && !this.compared.some((name) => applies(option, name));
+    });
+
     if (this.isSql) return readSql(this.simulator, text, algorithm, options);
     return readNotation(this.simulator, text, algorithm, options, index);
   }

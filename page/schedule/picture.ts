@@ -4,7 +4,10 @@ import { PATHS } from "../ui/icon";
 
 export type Point = [x: number, y: number];
 
-export const [INK, SOFT, RED, ON] = ["var(--ink)", "var(--soft)", "var(--broken)", "var(--on)"];
+export const INK = "var(--ink)";
+export const SOFT = "var(--soft)";
+export const RED = "var(--broken)";
+export const ON = "var(--on)";
 const COLOURS = 6;
 /** The width of a letter in a wide font, relative to its size. */
 export const LETTER = 0.64;
@@ -91,9 +94,13 @@ export function figure(id: string, caption: string, ...content: Child[]): HTMLEl
 
 /** The drawing shows the points with a margin around them. A huge one scrolls, so that it stays readable. */
 export function drawing(spoken: string, points: Point[], margin: number, shapes: Child[]): SVGElement {
-  const [xs, ys] = [points.map(([x]) => x), points.map(([, y]) => y)];
-  const [left, top] = [Math.min(...xs) - margin, Math.min(...ys) - margin];
-  const [width, height] = [Math.max(...xs) + margin - left, Math.max(...ys) + margin - top];
+  const xs = points.map(([x]) => x);
+  const ys = points.map(([, y]) => y);
+  const left = Math.min(...xs) - margin;
+  const top = Math.min(...ys) - margin;
+  const width = Math.max(...xs) + margin - left;
+  const height = Math.max(...ys) + margin - top;
+
   const style = `max-width:${width / 14}rem;min-width:${width / 32}rem;min-height:${height / 32}rem`;
   return svg(
     "svg",

@@ -74,7 +74,8 @@ export function waitForGraph(script: Script, scene: Scene, deadlock: Deadlock): 
       words = endWords(script, scene, wait);
       arrows.push(arrow(from, via, to, "var(--waste)", 2.5, "dashed faint"));
     } else {
-      arrows.push(arrow(from, via, to, colour(wait.session), isOpen && inCycle.includes(wait) ? 5 : 2.5, "dashed"));
+      const isBold = isOpen && inCycle.includes(wait);
+      arrows.push(arrow(from, via, to, colour(wait.session), isBold ? 5 : 2.5, "dashed"));
       if (hasRoom) labels.push(drawLock(wait, label, width));
     }
     spoken.push(words);

@@ -11,54 +11,45 @@ export function precedenceGraph(script: Script, scene: Scene): HTMLElement {
   const undone = [...scene.undoneConflicts, ...abortedReads];
   const count = script.sessions.length;
   const at = (session: number) => onRing(session, count, Math.max(140, 40 * count));
-  const [cycle, fresh] = [findCycle(conflicts), freshConflicts(scene)];
-  const joins =
-    (a: number, b: number) =>
-    ({ first, second }: Arrow) =>
-      first === a && second === b;
-  const pairs = [...new Map([...conflicts, ...undone].map((each) => [`${each.first} ${each.second}`, each])).values()];
-  const edges = pairs.map(({ first, second }) => {
-    const [a, b, isOwn] = [at(first), at(second), joins(first, second)];
+  const cycle = findCycle(conflicts);
+  const fresh = freshConflicts(scene);
+
+  const byPair = new Map([...conflicts, ...undone].map((each) => [`${each.first} ${each.second}`, each]));
+  const edges = Array.from(byPair.values(), ({ first, second }) => {
+    const isOwn = (other: Arrow) => other.first === first && other.second === second;
     const isFaint = !conflicts.some(isOwn);
-    const breaksRule = cycle.some(isOwn) || (scene.serializable === false && abortedReads.some(isOwn));
+    const isInCycle = cycle.some(isOwn);
+    const isDirtyRead = scene.serializable === false && abortedReads.some(isOwn);
     let tone: string | undefined;
-    if (breaksRule) tone = RED;
+    if (isInCycle || isDirtyRead) tone = RED;
     else if (fresh.some(isOwn)) tone = INK;
 
-    const bend = pairs.some(joins(second, first)) ? 44 : 0;
+    const [a, b] = [at(first), at(second)];
+    const hasOpposite = byPair.has(`${second} ${first}`);
+    const bend = hasOpposite ? 44 : 0;
     const via = between(a, b, 0.5, bend);
+    const width = tone ? 5 : 3;
+    const kind = isInCycle ? "cycle" : "";
+    const line = arrow(along(a, via, 52), via, along(b, via, 52), tone ?? "var(--waste)", width, kind);
+
     const own = (isFaint ? undone : conflicts).filter(isOwn);
     const rows = [...new Set(own.map(({ row }) => row))].join(", ");
-    // Diagonals cross in their middles. Among many edges, a label stands on its own.
-    const share = count % 2 === 0 && count > 2 && Math.abs(first - second) === count / 2 ? 0.34 : 0.48;
-    return {
-      spoken: `${nameOf(script, first)} before ${nameOf(script, second)}${isFaint ? " (rolled back)" : ""}`,
-      shape: svg(
-        "g",
-        { class: isFaint && "faint" },
-        arrow(
-          along(a, via, 52),
-          via,
-          along(b, via, 52),
-          tone ?? "var(--waste)",
-          tone ? 5 : 3,
-          cycle.some(isOwn) ? "cycle" : "",
-        ),
-      ),
-      label: text(
-        between(a, b, share, count > 4 ? bend / 2 : 22 + 0.7 * bend),
-        rows,
-        28,
-        tone ?? SOFT,
-        "bold halo",
-        110,
-      ),
-    };
+    // Diagonals cross in their middles, so their labels stand earlier. Among many edges, a label lies on its edge.
+    const isDiagonal = count > 2 && Math.abs(first - second) === count / 2;
+    const share = isDiagonal ? 0.34 : 0.48;
+    const aside = count > 4 ? bend / 2 : 22 + 0.7 * bend;
+    const label = text(between(a, b, share, aside), rows, 28, tone ?? SOFT, "bold halo", 110);
+
+    let spoken = `${nameOf(script, first)} before ${nameOf(script, second)}`;
+    if (isFaint) spoken += " (rolled back)";
+    return { spoken, shape: svg("g", { class: isFaint && "faint" }, line), label };
   });
+
   const nodes = script.sessions.map(({ name }, session) => {
-    const last = marks.map((mark) => mark.kind !== "skipped" && mark.session).lastIndexOf(session);
+    const last = marks.findLastIndex((mark) => mark.session === session && mark.kind !== "skipped");
     return node(at(session), 45, name, session, last >= 0 && isUndone(scene, last));
   });
+
   const spoken = edges.map((edge) => edge.spoken);
   const shapes = [...edges.map(({ shape }) => shape), ...edges.map(({ label }) => label), ...nodes];
   return figure(

@@ -182,14 +182,20 @@ export function isUndone({ marks }: Pick<Scene, "marks">, index: number): boolea
 /** The latest conflict of each pair of transactions that are not rolled back. */
 export function latestConflicts(scene: Pick<Scene, "marks" | "conflicts">): Arrow[] {
   const live = scene.conflicts.filter(({ from, to }) => !isUndone(scene, from) && !isUndone(scene, to));
-  live.sort((a, b) => Math.max(a.from, a.to) - Math.max(b.from, b.to) || a.from + a.to - b.from - b.to);
-  return [...new Map(live.map((arrow) => [`${arrow.first} ${arrow.second}`, arrow])).values()];
+  const laterMark = ({ from, to }: Arrow) => Math.max(from, to);
+  const earlierMark = ({ from, to }: Arrow) => Math.min(from, to);
+  live.sort((a, b) => laterMark(a) - laterMark(b) || earlierMark(a) - earlierMark(b));
+
+  const latestByPair = new Map(live.map((arrow) => [`${arrow.first} ${arrow.second}`, arrow]));
+  return [...latestByPair.values()];
 }
 
 /** A shortest cycle, or no arrows. */
 export function findCycle(arrows: Arrow[]): Arrow[] {
   const paths = arrows.map((arrow) => ({ start: arrow.first, end: arrow.second, arrows: [arrow] }));
   const seen = new Set<string>();
+
+  // A breadth-first search: the loop also visits the paths that it appends.
   for (const path of paths) {
     if (path.start === path.end) return path.arrows;
     for (const arrow of arrows.filter(({ first }) => first === path.end)) {

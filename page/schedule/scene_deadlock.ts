@@ -50,17 +50,23 @@ export function victimOf({ marks }: Scene, { at, cycle }: Deadlock): Mark | unde
 
 export function victimReason(script: Script, scene: Scene, deadlock: Deadlock, algorithm: string): string {
   const victim = victimOf(scene, deadlock);
-  const rule = VICTIMS[scene.victimRule ?? ""];
   if (!victim) return "The cycle ends without an abort.";
+
   if (algorithm.startsWith("postgres")) {
     const others = deadlock.cycle.flatMap(({ session }) => (session === victim.session ? [] : nameOf(script, session)));
     const isCloser = frozenAt(scene, deadlock).marks.at(-1)?.session === victim.session;
-    return `A waiter looks for a cycle only once. ${isCloser ? `When ${listed(others)} looked, there was none yet.` : "The first that finds one is aborted."}`;
+    const lead = "A waiter looks for a cycle only once.";
+    if (isCloser) return `${lead} When ${listed(others)} looked, there was none yet.`;
+    return `${lead} The first that finds one is aborted.`;
   }
+
+  const rule = VICTIMS[scene.victimRule ?? ""];
+  if (rule) return `The victim is ${rule}.`;
+
   // The server itself resolves a deadlock on metadata locks.
   const isOnRows = !deadlock.cycle.some(({ on }) => /^(table|name) (?!=)/.test(on));
   const fixed = isOnRows ? FIXED_RULES.find(([names]) => names.test(algorithm))?.[1] : undefined;
-  return rule ? `The victim is ${rule}.` : (fixed ?? "One victim is enough to break the cycle.");
+  return fixed ?? "One victim is enough to break the cycle.";
 }
 
 /** The subject of "... can go on". It names the cycle's sessions if there are other sessions too. */

@@ -18,12 +18,16 @@ function historiesOf({ states }: Play, marked: Marked[]) {
   const histories = new Map<string, { value: number | null; since: number }[]>();
   for (const [since, { index }] of marked.entries()) {
     const stored = after(states.versions, index).filter(({ state, writer }) => state !== "private" && writer !== null);
+
+    // The newest version comes first. An unknown version goes right below the one that was placed before it.
     const above = new Map<string, number>();
     for (const { row, value } of stored.reverse()) {
       const history = histories.get(row) ?? [];
-      const known = history.findIndex((version) => version.value === value);
-      const place = known >= 0 ? known : (above.get(row) ?? history.length);
-      if (known < 0) history.splice(place, 0, { value, since });
+      let place = history.findIndex((version) => version.value === value);
+      if (place < 0) {
+        place = above.get(row) ?? history.length;
+        history.splice(place, 0, { value, since });
+      }
       histories.set(row, history);
       above.set(row, place);
     }
@@ -51,13 +55,18 @@ function accessesOf(play: Play, marked: Marked[]): Access[] {
   const histories = historiesOf(play, marked);
   const marks = marked.map(({ mark }) => mark);
   const written = new Set(marked.flatMap(({ event }) => event.wrote?.map(String) ?? []));
-  return marked.flatMap(({ mark: { session }, event: { outcome, wrote, step = -1, transaction = 0 } }, mark) => {
+
+  return marked.flatMap(({ mark: { session }, event }, mark) => {
+    const { outcome, wrote, step = -1, transaction = 0 } = event;
     if (outcome !== "ok") return [];
+
     const common = { mark, session, name: `T${transaction}`, writes: !!wrote, isUndone: isUndone({ marks }, mark) };
-    return (wrote ?? play.steps[step]?.rows ?? []).map(([row, value]) => {
+    const rows = wrote ?? play.steps[step]?.rows ?? [];
+    return rows.map(([row, value]) => {
       const access = { ...common, row, value };
       // Without control, the judge goes by the order of the steps.
       if (play.algorithm === "none") return { ...access, since: mark, rank: mark };
+
       const history = histories.get(row) ?? [];
       const place = history.findIndex((version) => version.value === value);
       const isPrivate = place < 0 && written.has(String([row, value]));
@@ -71,10 +80,10 @@ const counts = ({ isPrivate, isUndone }: Access) => !isPrivate && !isUndone;
 
 function reasonOf(a: Access, b: Access): string {
   const { row } = a;
-  if (!b.writes)
-    return a.value === b.value
-      ? `${b.name} reads the ${row} that ${a.name} wrote`
-      : `${b.name} reads ${row} after ${a.name} wrote it`;
+  if (!b.writes) {
+    if (a.value === b.value) return `${b.name} reads the ${row} that ${a.name} wrote`;
+    return `${b.name} reads ${row} after ${a.name} wrote it`;
+  }
   if (a.since > b.since) return `${a.name} ${a.writes ? "writes" : "reads"} an older ${row} than ${b.name} wrote`;
   return `${b.name} overwrites the ${row} that ${a.name} ${a.writes ? "wrote" : "read"}`;
 }
@@ -97,7 +106,9 @@ function conflictsOf(unsorted: Access[]): Arrow[] {
   const arrows = new Map<string, Arrow>();
   for (const [index, later] of accesses.entries()) {
     for (const earlier of accesses.slice(0, index).reverse()) {
-      if (earlier.row !== later.row || earlier.session === later.session || !(earlier.writes || later.writes)) continue;
+      if (earlier.row !== later.row || earlier.session === later.session) continue;
+      if (!earlier.writes && !later.writes) continue;
+
       const [a, b] = earlier.rank < later.rank ? [earlier, later] : [later, earlier];
       const key = [a.session, b.session, a.row].join();
       if (!arrows.has(key)) arrows.set(key, arrowOf(a, b));

@@ -36,7 +36,8 @@ function withoutInventions(words: string, { rows, hasValues }: Outline, invented
   return words.replace(/([^\s,]+) = -?\d+/g, (pair, row: string) => {
     const writer = invented.get(pair);
     if (writer) return `${writer}’s ${row}`;
-    return hasValues || !rows.some(({ name }) => name === row) ? pair : `the initial ${row}`;
+    const isRow = rows.some(({ name }) => name === row);
+    return isRow && !hasValues ? `the initial ${row}` : pair;
   });
 }
 
@@ -49,13 +50,13 @@ function reworded(run: Run, event: PlayEvent, index: number, invented: Map<strin
       result: `writes ${wrote.map(([row]) => row).join(", ")}`,
       sentence: event.sentence.replace(`: ${result}`, ""),
     };
-  if (
-    event.outcome === "wait" &&
-    event.kind !== "put_off" &&
-    outline.hasLocks &&
-    play.events[index + 1]?.reason !== "wounded"
-  )
+
+  const beginsWait = event.outcome === "wait" && event.kind !== "put_off";
+  const wounds = play.events[index + 1]?.reason === "wounded";
+  if (outline.hasLocks && beginsWait && !wounds) {
     return { ...event, sentence: waitSentence(play, index) ?? event.sentence };
+  }
+
   if (event.outcome !== "ok") return event;
   const plain = withoutInventions(result, outline, invented);
   return { ...event, result: plain, sentence: event.sentence.replace(result, () => plain) };
@@ -64,6 +65,7 @@ function reworded(run: Run, event: PlayEvent, index: number, invented: Map<strin
 function markOf(play: Play, event: PlayEvent, sessionOf: SessionOf): Mark | undefined {
   const { kind, step = event.during + 1, transaction, outcome, ends, result = "" } = event;
   if (transaction === undefined || kind === "put_off") return undefined;
+
   const session = sessionOf(transaction);
   const turn = play.program.slice(0, step).filter((each) => each.transaction === transaction).length;
   if (kind === "killed") return { session, turn: -1, kind: "failed", brief: "aborted", ends: "abort" };
@@ -72,6 +74,7 @@ function markOf(play: Play, event: PlayEvent, sessionOf: SessionOf): Mark | unde
   if (outcome === "skip") return { session, turn, kind: "skipped", brief: "skipped" };
   if (outcome !== "ok") return { session, turn, kind: "failed", brief: ends ? "aborted" : "fails", ends };
   if (ends) return { session, turn, kind: "done", brief: ends === "commit" ? "commits" : "rolls back", ends };
+
   const brief = result.replaceAll(" = ", "=");
   if (event.wrote?.length) return { session, turn, kind: "done", brief: brief.includes("=") ? `sets ${brief}` : brief };
   const reads = play.steps[step]?.rows?.length;
@@ -81,17 +84,25 @@ function markOf(play: Play, event: PlayEvent, sessionOf: SessionOf): Mark | unde
 /** The events that the clicks have caused. Timers fire only when no session can run. */
 function shownEvents(play: Play, script: Script, order: number[], sessionOf: SessionOf): PlayEvent[] {
   const marks: Mark[] = [];
-  const end = play.events.findIndex((event) => {
+  const canAnyRun = () => script.sessions.some((_, session) => canRun(script, { marks }, order, session));
+  const firstUnclicked = play.events.find(({ during }) => during >= order.length);
+
+  for (const [index, event] of play.events.entries()) {
     const isLater = event.during >= order.length || event.kind === "timer";
-    const isStuck = () => !script.sessions.some((_, session) => canRun(script, { marks }, order, session));
-    if (isLater && (event.step ?? -1) >= order.length) return event.kind !== "put_off" || !isStuck();
-    if (event.kind === "timer" && !isStuck()) return true;
-    if (event.during >= order.length && play.events.find(({ during }) => during >= order.length) === event) return true;
+    const isOfUnclickedStep = (event.step ?? -1) >= order.length;
+    if (isLater && isOfUnclickedStep) {
+      // If all sessions wait, the scene passes over the steps that are put off, so that it reaches a timer.
+      if (event.kind === "put_off" && !canAnyRun()) continue;
+      return play.events.slice(0, index);
+    }
+
+    const isEarlyTimer = event.kind === "timer" && canAnyRun();
+    if (isEarlyTimer || event === firstUnclicked) return play.events.slice(0, index);
+
     const mark = markOf(play, event, sessionOf);
     if (mark) marks.push(mark);
-    return false;
-  });
-  return end < 0 ? play.events : play.events.slice(0, end);
+  }
+  return play.events;
 }
 
 /** `first` is the first event of the latest click. */
@@ -104,20 +115,26 @@ function stateOf(
   const { play, outline } = run;
   const invented = inventions(run);
   const now = Math.min(events.length, play.states.recorded) - 1;
-  const reads = events.flatMap(({ step = -1, transaction = 0, outcome }) =>
-    outcome === "ok" ? (play.steps[step]?.rows ?? []).map(([row, value]) => ({ row, value, transaction })) : [],
-  );
+  const reads = events.flatMap(({ step = -1, transaction = 0, outcome }) => {
+    if (outcome !== "ok") return [];
+    const rows = play.steps[step]?.rows ?? [];
+    return rows.map(([row, value]) => ({ row, value, transaction }));
+  });
+
   const rows = new Map<string, Table["rows"][0]>();
   for (const { row, value, writer, state } of after(play.states.versions, now)) {
     const readers = reads.filter((read) => read.row === row && read.value === value);
+    const inventor = invented.get(`${row} = ${value}`);
+    const shownValue = inventor ? `${inventor}’s` : String(value);
     if (!rows.has(row)) rows.set(row, { versions: [], locks: [] });
     rows.get(row)?.versions.push({
-      cells: value === null ? null : [row, invented.get(`${row} = ${value}`)?.concat("’s") ?? String(value)],
+      cells: value === null ? null : [row, shownValue],
       writer: writer === null ? undefined : sessionOf(writer),
       state: state === "uncommitted" ? "not committed" : state,
       seenBy: [...new Set(readers.map(({ transaction }) => sessionOf(transaction)))],
     });
   }
+
   const locks: Lock[] = [];
   const key = ({ on, transaction, mode, granted }: Play["states"]["locks"][0]) =>
     [on, transaction, mode, granted].join();
@@ -125,8 +142,11 @@ function stateOf(
   for (const held of after(play.states.locks, now).filter(({ mode }) => !mode.includes("SIREAD"))) {
     const { on, transaction, mode, granted } = held;
     const lock = { session: sessionOf(transaction), mode, on, waits: !granted, isFresh: !older.has(key(held)) };
-    (outline.hasLocks ? locks : (rows.get(on)?.locks ?? locks)).push(lock);
+    const row = rows.get(on);
+    if (row && !outline.hasLocks) row.locks.push(lock);
+    else locks.push(lock);
   }
+
   return {
     tables: [{ name: "", columns: ["row", "value"], rows: [...rows.values()], omitted: 0 }],
     locks: outline.hasLocks ? locks : contested(locks),
@@ -134,16 +154,22 @@ function stateOf(
   };
 }
 
+/** How well an event matches a step that the judge names. */
+const MATCH = { none: 0, transaction: 1, row: 2, step: 3 };
+
 /** The edges of the verdict. The judge may spell a step differently, so its row finds it too. `events` has the event of each mark. */
 function judgedConflicts({ conflicts, program, steps }: Play, events: PlayEvent[]): Arrow[] {
   const markAt = (transaction: number, op: string, row: string, writes: boolean) => {
     const fits = events.map(({ step = -1, wrote, ...event }): number => {
-      if (event.transaction !== transaction || event.outcome !== "ok") return 0;
-      const rows = (writes ? wrote : (steps[step]?.rows ?? wrote)) ?? [];
-      return program[step]?.op === op ? 3 : rows.some(([name]) => name === row) ? 2 : 1;
+      if (event.transaction !== transaction || event.outcome !== "ok") return MATCH.none;
+      if (program[step]?.op === op) return MATCH.step;
+
+      const rows = writes ? wrote : (steps[step]?.rows ?? wrote);
+      return rows?.some(([name]) => name === row) ? MATCH.row : MATCH.transaction;
     });
     return fits.lastIndexOf(Math.max(...fits));
   };
+
   return conflicts.map(({ from, to, ops, row, kind }) => ({
     from: markAt(from, ops[0], row, kind !== "rw"),
     to: markAt(to, ops[1], row, kind !== "wr"),
@@ -153,7 +179,8 @@ function judgedConflicts({ conflicts, program, steps }: Play, events: PlayEvent[
 }
 
 function sqlLine({ transaction, sql = "" }: ProgramStep, step: Step | undefined): string {
-  return `T${transaction}: ${sql}${step?.error_text ? ` -- ${step.error_text}` : ""}`;
+  const line = `T${transaction}: ${sql}`;
+  return step?.error_text ? `${line} -- ${step.error_text}` : line;
 }
 
 function sceneOf(run: Run, script: Script, order: number[], sessionOf: SessionOf): Scene {
@@ -166,6 +193,7 @@ function sceneOf(run: Run, script: Script, order: number[], sessionOf: SessionOf
     return mark ? [{ mark: { ...mark, sentence: event.sentence }, index, event }] : [];
   });
   const marks = marked.map(({ mark }) => mark);
+
   const first = Math.max(
     0,
     events.findIndex(({ during }) => during >= order.length - 1),
@@ -221,7 +249,8 @@ function runOf({ schedules: [schedule], mistakes }: Played): Run | Mistake[] {
 /** A step without the number of its transaction. A lock request has the name of its mode, as in the lock table. */
 function shortOf(op: string, mode?: string | null): string {
   const short = op.replace(/^(\D+)\d+/, mode ?? "$1");
-  return { b: "begin", c: "commit", a: "abort", v: "validate" }[short] ?? short;
+  const words: Record<string, string> = { b: "begin", c: "commit", a: "abort", v: "validate" };
+  return words[short] ?? short;
 }
 
 /** A transaction can ask for a level in its first step. */
@@ -234,6 +263,11 @@ function levelsOf({ play: { program }, outline }: Run): Script["levels"] {
   return [...levels.values()];
 }
 
+function sheetOf({ hasLocks, hasValues }: Outline): Script["sheet"] {
+  if (hasLocks) return "locks";
+  return hasValues ? undefined : "graph";
+}
+
 export function readNotation(
   simulator: Simulator,
   text: string,
@@ -243,22 +277,24 @@ export function readNotation(
 ): Script | Mistake[] {
   const written = runOf(simulator.play(text, [algorithm], options, index));
   if (Array.isArray(written)) return written;
-  const {
-    outline,
-    play: { program },
-  } = written;
+
+  const { outline } = written;
+  const { program } = written.play;
   const numbers = [...new Set(program.map(({ transaction }) => transaction))].sort((a, b) => a - b);
   const sessionOf = (transaction: number) => numbers.indexOf(transaction);
+
   const script: Script = {
     sessions: numbers.map((number) => ({
       name: `T${number}`,
-      turns: program.flatMap(({ op, transaction }, step) =>
-        transaction === number ? [[{ text: op, isMinor: false, short: shortOf(op, outline.steps[step]?.mode) }]] : [],
-      ),
+      turns: program.flatMap(({ op, transaction }, step) => {
+        if (transaction !== number) return [];
+        const turn = [{ text: op, isMinor: false, short: shortOf(op, outline.steps[step]?.mode) }];
+        return [turn];
+      }),
       hasAddedCommit: program.slice(outline.steps.length).some(({ transaction }) => transaction === number),
     })),
     levels: levelsOf(written),
-    sheet: outline.hasLocks ? "locks" : outline.hasValues ? undefined : "graph",
+    sheet: sheetOf(outline),
     tree: outline.hasLocks ? treeOf(outline) : undefined,
     written: program.map(({ transaction }) => sessionOf(transaction)),
     play(order) {

@@ -31,6 +31,11 @@ function mainOf(turn: SqlStatement[]): SqlStatement | undefined {
   return turn.filter(({ verb }) => verb !== "client").at(-1) ?? turn.at(-1);
 }
 
+const CONDITION_WORDS: Record<string, string> = { if: "only if ", elif: "or else, if ", else: "otherwise" };
+
+/** Removes the colon before each variable. Strings and casts keep their colons. */
+const withoutColons = (test: string) => test.replace(/('[^']*'|::)|:(?=\w)/g, "$1");
+
 /** Shows the commands of psql as prose, and indents what a condition guards. */
 function displayed(turns: SqlStatement[][]): Turn[] {
   let depth = 0;
@@ -39,11 +44,13 @@ function displayed(turns: SqlStatement[][]): Turn[] {
       const isMinor = each !== mainOf(turn);
       const [, command, test = ""] = /^\\(if|elif|else|endif)\b\s*(.*)/s.exec(each.text) ?? [];
       if (!command) return [{ text: each.verb === "client" ? each.text : `${each.text};`, isMinor, depth }];
+
       if (command !== "if") depth--;
       if (command === "endif") return [];
-      const lead = command === "if" ? "only if " : command === "elif" ? "or else, if " : "otherwise";
-      const text = `${lead}${test.replace(/('[^']*'|::)|:(?=\w)/g, "$1")}:`;
-      return [{ text, isMinor, isProse: true, depth: depth++ }];
+
+      const line = { text: `${CONDITION_WORDS[command]}${withoutColons(test)}:`, isMinor, isProse: true, depth };
+      depth++;
+      return [line];
     }),
   );
 }
@@ -53,59 +60,86 @@ function placesOf({ sessions, play }: SqlGame) {
   const queues = sessions.map(({ statements }, session) =>
     turnsOf(statements).flatMap((own, turn) => own.map((each) => ({ session, turn, isMain: each === mainOf(own) }))),
   );
-  return play.steps.map((step) => queues[sessions.findIndex(({ name }) => name === step.session)]?.shift());
+  return play.steps.map((step) => {
+    const session = sessions.findIndex(({ name }) => name === step.session);
+    return queues[session]?.shift();
+  });
 }
 
 /** The cells that a step has written, also if it was rolled back later. */
 function changedCells({ tables, undone }: SqlGame, step: number) {
-  return tables.flatMap(({ name, columns, rows }) =>
-    [
-      ...rows.flatMap(({ versions }) => versions.map((version, i) => ({ ...version, before: versions[i - 1]?.cells }))),
-      ...undone.filter(({ table }) => table === name),
-    ].flatMap(({ writer, cells, before }) =>
-      (writer === step ? (cells ?? []) : []).flatMap((value, k) =>
-        value === before?.[k] ? [] : { table: name, column: columns[k] ?? "", value },
-      ),
-    ),
-  );
+  const changed = [];
+  for (const { name, columns, rows } of tables) {
+    const stored = rows.flatMap(({ versions }) =>
+      versions.map((version, i) => ({ ...version, before: versions[i - 1]?.cells })),
+    );
+    const writes = [...stored, ...undone.filter(({ table }) => table === name)];
+
+    for (const { writer, cells, before } of writes) {
+      if (writer !== step || !cells) continue;
+      for (const [index, value] of cells.entries()) {
+        if (value !== before?.[index]) changed.push({ table: name, column: columns[index] ?? "", value });
+      }
+    }
+  }
+  return changed;
 }
 
-const rowCount = (rows: number) => (rows === 1 ? "1 row" : `${rows || "no"} row${rows ? "s" : ""}`);
+function rowCount(rows: number): string {
+  if (rows === 0) return "no row";
+  return rows === 1 ? "1 row" : `${rows} rows`;
+}
+
+function readBrief(rows: number, firstRow: string[]): string {
+  if (rows === 0) return "no row";
+  if (rows === 1 && firstRow.length <= 2) return `sees ${firstRow.join(", ")}`;
+  return `sees ${rowCount(rows)}`;
+}
+
+function writeBrief(verb: string, rows: number, cells: { value: string }[]): string {
+  if (verb === "update" && cells.length === 1) return `sets ${cells[0]?.value}`;
+  if (verb !== "update" && rows === 1) return `${verb}s`;
+  return `${verb}s ${rowCount(rows)}`;
+}
 
 function outcomeOf(game: SqlGame, number: number): Pick<Mark, "kind" | "brief" | "ends"> {
-  const [step, detail] = [game.play.steps[number], game.details[number]];
+  const step = game.play.steps[number];
+  const detail = game.details[number];
   if (!step || !detail || step.outcome === "skipped") return { kind: "skipped", brief: "skipped" };
+
   const { verb, first, ignored, rollsBack, staysOpen } = detail;
   if (ignored) return { kind: "skipped", brief: "ignored" };
   if (step.outcome === "error")
     return rollsBack ? { kind: "failed", brief: "aborted", ends: "abort" } : { kind: "failed", brief: "fails" };
   if (verb === "rollback" || rollsBack) return { kind: "done", brief: "rolls back", ends: "rollback" };
-  const previous = game.play.steps
-    .slice(0, number)
-    .map(({ session, outcome }) => session === step.session && outcome !== "skipped")
-    .lastIndexOf(true);
-  if (verb === "commit" && game.details[previous]?.staysOpen === false) return { kind: "skipped", brief: "no effect" };
-  if (verb === "commit") return { kind: "done", brief: "commits", ends: "commit" };
-  const ends = staysOpen || verb === "client" || verb === "other" ? undefined : "commit";
-  if (step.count === null && step.rows && verb === "select") {
-    const seen = step.rows.length === 1 && first.length <= 2 ? first.join(", ") : rowCount(step.rows.length);
-    return { kind: "reads", brief: step.rows.length > 0 ? `sees ${seen}` : "no row", ends };
+
+  if (verb === "commit") {
+    const earlier = game.play.steps.slice(0, number);
+    const previous = earlier.findLastIndex(({ session, outcome }) => session === step.session && outcome !== "skipped");
+    if (game.details[previous]?.staysOpen === false) return { kind: "skipped", brief: "no effect" };
+    return { kind: "done", brief: "commits", ends: "commit" };
   }
-  if (step.count === null) return { kind: "done", brief: "done", ends };
-  const cells = changedCells(game, number);
-  const value = verb === "update" && cells.length === 1 ? cells[0]?.value : undefined;
-  const rows = step.count === 1 && verb !== "update" ? "" : ` ${rowCount(step.count)}`;
-  return {
-    kind: "done",
-    brief: value === undefined ? `${verb}s${rows}` : `sets ${value}`,
-    ends,
-  };
+
+  const autocommits = !staysOpen && verb !== "client" && verb !== "other";
+  const ends = autocommits ? "commit" : undefined;
+  if (step.count !== null) {
+    return { kind: "done", brief: writeBrief(verb, step.count, changedCells(game, number)), ends };
+  }
+  if (verb === "select" && step.rows) return { kind: "reads", brief: readBrief(step.rows.length, first), ends };
+  return { kind: "done", brief: "done", ends };
 }
 
 /** The view has no numbers of steps. */
 function tidy(sentence: string): string {
   return `${sentence.replace(/ \(step \d+\)/g, "")}.`;
 }
+
+const LONG_FORMS: Record<string, string> = {
+  done: "runs the statement",
+  "no row": "finds no row",
+  inserts: "inserts a row",
+  deletes: "deletes a row",
+};
 
 /** A mark's brief with the names of the columns. */
 function deed(game: SqlGame, number: number, { brief, kind }: Mark): string {
@@ -114,10 +148,8 @@ function deed(game: SqlGame, number: number, { brief, kind }: Mark): string {
   const values = game.details[number]?.first.map((value, column) => `${columns?.[column] ?? ""} = ${value}`) ?? [];
   if (kind === "reads" && rows?.length === 1) return `sees ${values.slice(0, 5).join(", ")}`;
   if (cell && brief.startsWith("sets")) return `sets ${cell.column} to ${cell.value}`;
-  const words =
-    { done: "runs the statement", "no row": "finds no row", inserts: "inserts a row", deletes: "deletes a row" }[
-      brief
-    ] ?? brief;
+
+  const words = LONG_FORMS[brief] ?? brief;
   return cell && brief.startsWith("inserts") ? `${words} into ${cell.table}` : words;
 }
 
@@ -134,14 +166,19 @@ function sentenceOf(game: SqlGame, event: SqlEvent, mark: Mark | undefined): str
   if (event.kind === "broken" || event.kind === "deadlock") return undefined;
   if (!step) return tidy(event.sentence.charAt(0).toUpperCase() + event.sentence.slice(1));
   if (event.kind === "put off") return `${step.session} still waits, so the statement is put off.`;
+
   if (!mark) return undefined;
   if (mark.kind === "waits") return tidy(event.sentence);
   if (step.outcome === "error")
     return tidy(`${briefReason(step.why ?? step.message ?? "")} (error ${step.code ?? ""})`);
   if (mark.brief === "no effect") return `${step.session} has no open transaction to commit.`;
   if (mark.kind === "skipped") return `${step.session} skips the statement.`;
-  const ending = mark.ends === "commit" && step.count ? " No transaction is open, so this commits at once." : "";
-  return `${step.session} ${event.kind === "resumed" ? "goes on and " : ""}${deed(game, event.step ?? -1, mark)}.${ending}`;
+
+  let sentence = `${step.session} `;
+  if (event.kind === "resumed") sentence += "goes on and ";
+  sentence += `${deed(game, event.step ?? -1, mark)}.`;
+  if (mark.ends === "commit" && step.count) sentence += " No transaction is open, so this commits at once.";
+  return sentence;
 }
 
 /** A read mark of SERIALIZABLE is left out, because it blocks nothing. */
@@ -151,14 +188,18 @@ function locksOf(locks: SqlLock[]): Lock[] {
     .map((lock) => ({ ...lock, on: lock.on.replace(/^the /, ""), mode: lock.mode.replace(/^an? | lock$/g, "") }));
 }
 
-/** The names of the locks, without the table or index if all have the same. A text is a name without its column. */
+/** The names of the locks, without the table or index if all have the same. A string key needs no column name. */
 function shortNames(names: string[]): string[] {
-  const parts = names.map((name) => /^the (?:row |entry )?(.* = .*) (?:of|in) (.*)$/s.exec(name));
-  const isShared = parts.every((part) => part?.[2] === parts[0]?.[2]);
-  return parts.map((part, i) => {
-    const key = part?.[1]?.replace(/\w+ = (?=')/g, "").replace(/^(gap before )\w+ = /, "$1");
-    if (key === undefined) return names[i]?.replace(/^the /, "") ?? "";
-    return isShared ? key : `${part?.[2]?.replace("the index ", "") ?? ""}: ${key}`;
+  const locks = names.map((name) => {
+    const [, key, table] = /^the (?:row |entry )?(.* = .*) (?:of|in) (.*)$/s.exec(name) ?? [];
+    return { name, key, table };
+  });
+  const isShared = locks.every(({ table }) => table === locks[0]?.table);
+
+  return locks.map(({ name, key, table = "" }) => {
+    if (key === undefined) return name.replace(/^the /, "");
+    const shortKey = key.replace(/\w+ = (?=')/g, "").replace(/^(gap before )\w+ = /, "$1");
+    return isShared ? shortKey : `${table.replace("the index ", "")}: ${shortKey}`;
   });
 }
 
@@ -174,6 +215,7 @@ function tablesOf(game: SqlGame, sessionOf: (step: number | null) => number | un
   const isQuery = (step: number | null) => game.details[step ?? -1]?.verb === "select";
   const rules = game.invariants.filter(({ name }) => game.play.broken.includes(name));
   const words = rules.flatMap(({ query }) => query.toLowerCase().split(/[^\p{L}\p{N}_$]+/u));
+
   return game.tables.map((table) => ({
     ...table,
     isGuilty: words.includes(table.name.toLowerCase()),
@@ -192,18 +234,18 @@ function tablesOf(game: SqlGame, sessionOf: (step: number | null) => number | un
 function verdictOf({ play, verdict }: SqlGame): string {
   if (play.serializable === null) return "No transaction has committed.";
   if (play.serializable) return "The run is serializable.";
-  return `Not serializable${verdict.slice(2).replace(/( \([^()]*\))+$/, "")}.`;
+
+  // "no: write skew (T1, T2)" becomes ": write skew".
+  const anomaly = verdict.slice("no".length).replace(/( \([^()]*\))+$/, "");
+  return `Not serializable${anomaly}.`;
 }
 
 function finalOf({ tables }: SqlGame): string {
   const rowsOf = ({ rows }: SqlGame["tables"][0]) =>
-    rows.flatMap(
-      ({ versions }) =>
-        versions
-          .filter(({ committed }) => committed)
-          .at(-1)
-          ?.cells?.join(", ") ?? [],
-    );
+    rows.flatMap(({ versions }) => {
+      const newest = versions.findLast(({ committed }) => committed);
+      return newest?.cells?.join(", ") ?? [];
+    });
   return tables.map((table) => `${table.name}: ${rowsOf(table).slice(0, 6).join("; ") || "no rows"}`).join("\n");
 }
 
@@ -215,14 +257,28 @@ function conflictsOf({ play, conflicts, cycle }: SqlGame, marks: Mark[], marksOf
     .filter(({ from, to }) => from >= 0 && to >= 0);
   const onRows = arrows.filter(({ range }) => !range);
   if (cycle.length < 2 || findCycle(latestConflicts({ marks, conflicts: onRows })).length > 0) return onRows;
+
   const commitOf = (session: number) =>
-    marks.map((mark) => mark.ends === "commit" && mark.session).lastIndexOf(session);
+    marks.findLastIndex((mark) => mark.session === session && mark.ends === "commit");
   return cycle.map((first, index) => {
     const second = cycle[(index + 1) % cycle.length] ?? first;
     const joins = ({ from, to }: Arrow) => marks[from]?.session === first && marks[to]?.session === second;
     const { from = commitOf(first), to = commitOf(second) } = [...onRows, ...arrows].find(joins) ?? {};
     return { from, to, first, second };
   });
+}
+
+type Place = ReturnType<typeof placesOf>[number];
+
+function markOf(game: SqlGame, { kind, step }: SqlEvent, place: Place): Mark | undefined {
+  if (!place || step === null) return undefined;
+  if (kind === "waits" || kind === "pauses") return { ...place, kind: "waits", brief: kind };
+  if (kind !== "done" && kind !== "resumed") return undefined;
+
+  const outcome = outcomeOf(game, step);
+  const isNotable = place.isMain || outcome.kind === "failed" || kind === "resumed";
+  if (!isNotable) return undefined;
+  return { ...place, ...outcome, code: game.play.steps[step]?.code ?? undefined };
 }
 
 export function sqlScene(game: SqlGame, order: number[]): Scene {
@@ -232,33 +288,37 @@ export function sqlScene(game: SqlGame, order: number[]): Scene {
   const marks: Mark[] = [];
   const marksOf = play.steps.map((): number[] => []);
   const clicked = places.filter((place) => place?.session === order.at(-1)).at(-1);
-  const sentences = [];
+  const sentences = new Set<string>();
   const deadlocks: Deadlock[] = [];
   let fresh: number | undefined;
+
   for (const event of play.events) {
     const step = event.step ?? -1;
     const place = places[step];
-    let mark: Mark | undefined;
-    if (place && (event.kind === "waits" || event.kind === "pauses")) {
-      mark = { ...place, kind: "waits", brief: event.kind };
-    } else if (place && (event.kind === "done" || event.kind === "resumed")) {
-      mark = { ...place, ...outcomeOf(game, step), code: play.steps[step]?.code ?? undefined };
-      if (!place.isMain && mark.kind !== "failed" && event.kind === "done") mark = undefined;
-    } else if (event.kind === "deadlock") {
+    const mark = markOf(game, event, place);
+    if (event.kind === "deadlock") {
       const { cycle = [], waits = [] } = game.deadlocks[deadlocks.length] ?? {};
       deadlocks.push({ at: marks.length, cycle: cycle.map(waitOf), waits: waits.map(waitOf) });
     }
+
     const isClicked = place && place.session === clicked?.session && place.turn === clicked.turn;
-    if (isClicked && (mark || place.isMain)) fresh ??= marks.length;
+    const isShown = mark || place?.isMain;
+    if (isClicked && isShown) fresh ??= marks.length;
+
     const sentence = sentenceOf(game, event, mark);
-    if (fresh !== undefined) sentences.push(sentence ?? []);
-    if (mark) marksOf[step]?.push(marks.push({ ...mark, sentence }) - 1);
+    if (fresh !== undefined && sentence !== undefined) sentences.add(sentence);
+    if (mark) {
+      marksOf[step]?.push(marks.length);
+      marks.push({ ...mark, sentence });
+    }
   }
-  const since = ({ session, waits }: Lock) => (waits ? marks.map((mark) => mark.session).lastIndexOf(session) : -1);
+
+  // The holders come first, then the waiters in order of arrival.
+  const since = ({ session, waits }: Lock) => (waits ? marks.findLastIndex((mark) => mark.session === session) : -1);
   return {
     marks,
     fresh: fresh ?? marks.length,
-    sentences: [...new Set(sentences.flat())],
+    sentences: [...sentences],
     tables: tablesOf(game, (step) => places[step ?? -1]?.session),
     locks: contested(locksOf(game.locks)).sort((a, b) => since(a) - since(b)),
     index: game.index,
@@ -281,8 +341,11 @@ export function sqlScene(game: SqlGame, order: number[]): Scene {
 
 /** The editor counts the columns of a mistake in bytes, but SQL counts characters. */
 function inBytes(text: string, mistake: Mistake): Mistake[] {
-  const before = Array.from(text.split("\n")[mistake.line - 1] ?? "").slice(0, Math.max(0, mistake.column - 1));
-  return [{ ...mistake, column: mistake.column && new TextEncoder().encode(before.join("")).length + 1 }];
+  if (!mistake.column) return [mistake];
+
+  const line = text.split("\n")[mistake.line - 1] ?? "";
+  const before = Array.from(line).slice(0, mistake.column - 1);
+  return [{ ...mistake, column: new TextEncoder().encode(before.join("")).length + 1 }];
 }
 
 /** A comment `-- broken:` belongs to the nearest invariant above it. */
@@ -297,15 +360,16 @@ function verdictsOf(text: string, { invariants }: SqlGame): Map<string, string> 
 }
 
 export function readSql(simulator: Simulator, text: string, algorithm: string, options: string[]): Script | Mistake[] {
-  const start = simulator.playSql(text, algorithm, options, [], false);
+  const start = simulator.playSql(text, algorithm, options, [], /* isWritten */ false);
   if ("mistake" in start) return inBytes(text, start.mistake);
+
   const ends = start.sessions.flatMap(({ statements }, session) =>
     statements.filter(({ last }) => last).map((statement) => ({ ...statement, session })),
   );
   const written = ends.sort((a, b) => a.line - b.line || a.column - b.column).map(({ session }) => session);
 
   // A statement is compiled when it runs, so only a whole play finds a wrong column.
-  const whole = simulator.playSql(text, algorithm, options, written, true);
+  const whole = simulator.playSql(text, algorithm, options, written, /* isWritten */ true);
   if ("mistake" in whole) return inBytes(text, whole.mistake);
 
   return {

@@ -28,13 +28,22 @@ export interface ScheduleHooks {
   explanation?: () => Child;
 }
 
+/** The guess that every session of a deadlock is aborted. */
+const ALL_SESSIONS = -1;
+
+function lengthClass(letters: number): string {
+  if (letters > 160) return "longest";
+  return letters > 90 ? "long" : "";
+}
+
 const levelName = (level: string) => level.replace("_", " ").toUpperCase();
 
 function pictureOf(script: Script, scene: Scene, deadlock?: Deadlock): HTMLElement {
   if (deadlock) return waitForGraph(script, scene, deadlock);
   if (script.sheet === "graph") return precedenceGraph(script, scene);
   if (scene.index && scene.broken.length === 0) return indexPicture(script, scene.index);
-  return (script.sheet || scene.locks.length > 0 ? lockTable : database)(script, scene);
+  if (script.sheet || scene.locks.length > 0) return lockTable(script, scene);
+  return database(script, scene);
 }
 
 export class ScheduleView {
@@ -42,7 +51,7 @@ export class ScheduleView {
   readonly editor: Editor;
   private readonly game: Game;
   private readonly menu: AlgorithmMenu;
-  /** The answer to "Who is aborted?": a session, or -1 for all. */
+  /** The answer to "Who is aborted?": a session, or ALL_SESSIONS. */
   private guess: number | "skipped" | undefined;
   private readonly number = el("select", { id: "schedule-number", "aria-label": "Schedule" });
   private readonly levels = el("select", { id: "levels", "aria-label": "Isolation level" });
@@ -81,6 +90,7 @@ export class ScheduleView {
     this.editor = new Editor(setup, () => {
       this.reload();
     });
+
     const onChoose = (name: string) => {
       if (name === "compare") this.showEnding();
       else this.choose(name);
@@ -92,6 +102,7 @@ export class ScheduleView {
       el("option", { value: "compare" }, "Compare…"),
     );
     this.menu.element.id = "algorithm";
+
     this.levels.addEventListener("change", () => {
       this.setLevel(this.levels.value);
     });
@@ -99,6 +110,7 @@ export class ScheduleView {
       Object.assign(setup, { index: this.number.selectedIndex, order: undefined });
       this.reload();
     });
+
     fill(
       this.element,
       el("div", { class: "head" }, hooks.headline, this.number, this.menu.element, this.levels),
@@ -119,7 +131,8 @@ export class ScheduleView {
   /** The student's run so far, to stand beside an explanation. */
   summary(): Child {
     const { script, scene, order } = this.game;
-    return script && scene && order.length > 0 && timeline(script, scene);
+    if (!script || !scene || order.length === 0) return undefined;
+    return timeline(script, scene);
   }
 
   /** The deadlock that the latest click has caused. */
@@ -140,10 +153,12 @@ export class ScheduleView {
     const { target } = event;
     const scrolls =
       target instanceof Element && target.matches("[tabindex='0']") && target.scrollWidth > target.clientWidth;
-    if (!this.element.isConnected || (scrolls && key.startsWith("arrow"))) return;
-    const tool = { z: tools.undo, arrowleft: tools.undo, r: tools.restart }[key];
+    if (!this.element.isConnected) return;
+    if (scrolls && key.startsWith("arrow")) return;
+
     const level = game.levels[(game.levels.indexOf(game.level) + 1) % game.levels.length];
-    if (tool) tool.click();
+    if (key === "z" || key === "arrowleft") tools.undo.click();
+    else if (key === "r") tools.restart.click();
     else if (key === "arrowright") this.run();
     else if (key === "l" && level) this.setLevel(level);
     else if (key.length === 1 && SESSION_KEYS.includes(key)) this.run(SESSION_KEYS.indexOf(key));
@@ -177,11 +192,14 @@ export class ScheduleView {
   private run(session?: number): void {
     const { game } = this;
     const clicks = game.order.length;
-    if (!this.deadlock || this.guess !== undefined) {
+    const awaitsGuess = this.deadlock && this.guess === undefined;
+    if (!awaitsGuess) {
       if (session === undefined) game.follow(1);
       else game.run(session);
     }
-    this.draw(game.order.length > clicks ? undefined : (this.guess ?? "skipped"));
+
+    if (game.order.length > clicks) this.draw();
+    else this.draw(this.guess ?? "skipped");
   }
 
   private setLevel(level: string): void {
@@ -198,25 +216,32 @@ export class ScheduleView {
     this.guess = guess;
     const { game, tools, element, deadlock } = this;
     const { script, order, state } = game;
-    const scene = game.scene && deadlock && guess === undefined ? frozenAt(game.scene, deadlock) : game.scene;
+    let { scene } = game;
+    if (scene && deadlock && guess === undefined) scene = frozenAt(scene, deadlock);
+
+    // Drawing replaces elements, which lose their focus and their scroll position.
     const focused = element.contains(document.activeElement) ? document.activeElement : null;
     const { scrollTop = 0 } = this.stage.querySelector("#tables") ?? {};
+
     this.drawControls();
     element.classList.toggle("textbook", script?.sheet !== undefined);
     // A button with the `disabled` attribute would lose the keyboard focus.
     for (const tool of [tools.undo, tools.restart]) tool.ariaDisabled = String(order.length === 0);
     this.ending.hidden = true;
     for (const part of [this.stage, tools.svg, tools.png]) part.hidden = !scene;
-    fill(this.time, script && scene && !script.sheet && timeline(script, scene)).hidden = !scene || !!script?.sheet;
+
+    const hasTimeline = script && scene && !script.sheet;
+    fill(this.time, hasTimeline && timeline(script, scene));
+    this.time.hidden = !hasTimeline;
     this.drawSentence();
     if (script && scene) this.drawStage(script, scene);
     this.hooks.onState?.(state);
-    if (focused && !focused.isConnected)
-      (
-        element.querySelector<HTMLElement>(`[id="${focused.id}"]`) ??
-        this.say.querySelector("button") ??
-        tools.undo
-      ).focus({ preventScroll: true });
+
+    if (focused && !focused.isConnected) {
+      const replacement = element.querySelector<HTMLElement>(`[id="${focused.id}"]`);
+      const target = replacement ?? this.say.querySelector("button") ?? tools.undo;
+      target.focus({ preventScroll: true });
+    }
     this.scrollToLatest(scrollTop);
   }
 
@@ -231,6 +256,7 @@ export class ScheduleView {
       fill(menu, ...levels.map((value) => el("option", { value }, value === level ? used : levelName(value))));
       menu.value = level;
     }
+
     menu.disabled = isLevelFixed;
     menu.title = isLevelFixed ? "Each transaction sets its own level. Change it under “Edit”." : "";
     menu.hidden = levels.length < 2;
@@ -240,29 +266,29 @@ export class ScheduleView {
     const { game, setup } = this;
     this.drawLevels();
     this.menu.show(game.algorithm);
+
     const lines = setup.text.split("\n");
     const label = (line: number, i: number) =>
       `${i + 1} of ${game.lines.length}: ${lines[line - 1]?.slice(0, 80) ?? ""}`;
     fill(this.number, ...game.lines.map((line, i) => el("option", {}, label(line, i))));
     this.number.selectedIndex = setup.index;
     this.number.hidden = game.lines.length < 2;
+
     this.editor.show(game.mistakes);
     fill(this.warnings, ...paragraphs(game.warnings.map(describeMistake)));
   }
 
   private drawStage(script: Script, scene: Scene): void {
+    const cardOf = script.sheet ? runButton : sessionCard;
     const cards = script.sessions.map((_, session) =>
-      (script.sheet ? runButton : sessionCard)(script, scene, this.game.order, session, () => {
-        this.run(session);
-      }),
+      cardOf(script, scene, this.game.order, session, () => this.run(session)),
     );
     this.stage.style.setProperty("--sessions", String(cards.length));
+
     // After the answer, the lock table shows where the victim's locks went.
-    const picture = pictureOf(
-      script,
-      scene,
-      script.sheet === "locks" && this.guess !== undefined ? undefined : this.deadlock,
-    );
+    const showsLocks = script.sheet === "locks" && this.guess !== undefined;
+    const picture = pictureOf(script, scene, showsLocks ? undefined : this.deadlock);
+
     if (script.sheet) {
       const steps = timeline(script, scene, cards, laterTurns(script, scene, this.game.order));
       fill(this.stage, el("div", { id: "sheet", class: "card" }, steps), picture);
@@ -275,9 +301,11 @@ export class ScheduleView {
     this.stage.querySelector("#tables")?.scrollTo(0, tablesTop);
     for (const turn of this.stage.querySelectorAll<HTMLElement>("li.latest"))
       turn.parentElement?.scrollTo(0, turn.offsetTop - 60);
+
     const sheet = this.stage.querySelector("#sheet");
     const step = Array.from(this.stage.querySelectorAll<HTMLElement>(".mark:not(.later)")).at(-1);
     if (step) sheet?.scrollTo(step.offsetLeft - sheet.clientWidth / 2, step.offsetTop - 0.7 * sheet.clientHeight);
+
     const newest = Array.from(this.time.querySelectorAll(".mark")).at(-1);
     if (newest)
       this.time.scrollLeft += newest.getBoundingClientRect().right + 8 - this.time.getBoundingClientRect().right;
@@ -287,89 +315,79 @@ export class ScheduleView {
     const { deadlock, guess, game } = this;
     if (!deadlock) return sayingOf(script, scene, game.state.ended);
     if (guess === undefined) return { words: `${stuckSessions(script, deadlock)} can go on. ` };
+
     const { session, code } = victimOf(scene, deadlock) ?? {};
-    return {
-      lead: guess === "skipped" ? "The victim:" : guess === session ? "Yes:" : "No:",
-      words: `${nameOf(script, session) || "none"}${code ? ` (error ${code})` : ""}. ${victimReason(script, scene, deadlock, game.algorithm)}`,
-    };
+    let victim = nameOf(script, session) || "none";
+    if (code) victim += ` (error ${code})`;
+    const words = `${victim}. ${victimReason(script, scene, deadlock, game.algorithm)}`;
+
+    if (guess === "skipped") return { lead: "The victim:", words };
+    return { lead: guess === session ? "Yes:" : "No:", words };
   }
 
   private drawSentence(): void {
     const { script, scene } = this.game;
     const asked = this.guess === undefined && this.deadlock;
-    const {
-      lead = "",
-      words,
-      isBad = false,
-    }: Saying = script && scene
-      ? this.saying(script, scene)
-      : { words: "The text cannot run. See the message below the editor." };
+    let saying: Saying = { words: "The text cannot run. See the message below the editor." };
+    if (script && scene) saying = this.saying(script, scene);
+    const { lead = "", words, isBad = false } = saying;
+
     fill(
       this.sentence,
       lead && el("b", {}, lead, " "),
       ...(script && !isBad ? withNames(words, script) : [words]),
       asked && el("b", {}, "Who is aborted?"),
     );
-    const letters = lead.length + words.length;
-    this.sentence.className = letters > 160 ? "longest" : letters > 90 ? "long" : "";
+    this.sentence.className = lengthClass(lead.length + words.length);
     this.element.classList.toggle("broken", isBad);
     this.say.className = asked ? "ask" : "";
-    const buttons = script && scene ? (asked ? this.answers(script, asked) : this.onward(script, scene, isBad)) : [];
+
+    let buttons: HTMLElement[] = [];
+    if (script && asked) buttons = this.answers(script, asked);
+    else if (script && scene) buttons = this.onward(script, scene, isBad);
     this.say.lastElementChild?.replaceWith(el("div", {}, ...buttons));
   }
 
   private answers(script: Script, { cycle }: Deadlock): HTMLElement[] {
-    return [...cycle.map(({ session }) => session).sort((a, b) => a - b), -1].map((session) =>
-      button(
-        nameOf(script, session) || (cycle.length > 2 ? "All" : "Both"),
-        () => {
-          this.draw(session);
-        },
-        { id: `answer-${session}`, style: session >= 0 && colourOf(session) },
-      ),
-    );
+    const answer = (guess: number, words: string, style?: string) =>
+      button(words, () => this.draw(guess), { id: `answer-${guess}`, style });
+    const sessions = cycle.map(({ session }) => session).sort((a, b) => a - b);
+    return [
+      ...sessions.map((session) => answer(session, nameOf(script, session), colourOf(session))),
+      answer(ALL_SESSIONS, cycle.length > 2 ? "All" : "Both"),
+    ];
   }
 
   /** The next step, and the next experiment. */
   private onward(script: Script, scene: Scene, isBad: boolean): HTMLElement[] {
-    const { levels, level, algorithm, state, order } = this.game;
-    const stronger = levels[levels.indexOf(level) + 1];
-    const [id, href] = ["onward", scheduleAddress(this.played, "orders")];
+    const { state, order } = this.game;
     const ways: HTMLElement[] = [];
-    if (!state.ended && (!isBad || laterTurns(script, scene, order).length > 0))
-      ways.push(
-        button(
-          "Next step ",
-          () => {
-            this.run();
-          },
-          { id: "next" },
-        ),
-      );
-    if (isBad && stronger && !this.game.isLevelFixed)
-      ways.push(
-        button(
-          `Try ${levelName(stronger)} `,
-          () => {
-            this.setLevel(stronger);
-          },
-          { id },
-        ),
-      );
-    else if (isBad && algorithm === "none")
-      ways.push(
-        button(
-          "Try locking ",
-          () => {
-            this.choose("2pl");
-          },
-          { id },
-        ),
-      );
-    else if ((isBad || state.ended) && script.sheet !== "locks")
-      ways.push(el("a", { id, href }, isBad ? "Which orders break it? " : "Can any order break it? "));
+    const isWorthContinuing = !isBad || laterTurns(script, scene, order).length > 0;
+    if (!state.ended && isWorthContinuing) ways.push(button("Next step ", () => this.run(), { id: "next" }));
+
+    const experiment = this.nextExperiment(script, isBad);
+    if (experiment) ways.push(experiment);
+
     for (const way of ways) way.append(icon("next"));
     return ways;
+  }
+
+  private nextExperiment(script: Script, isBad: boolean): HTMLElement | undefined {
+    const { levels, level, isLevelFixed, algorithm, state } = this.game;
+    if (!isBad && !state.ended) return undefined;
+
+    const id = "onward";
+    if (isBad) {
+      const stronger = levels[levels.indexOf(level) + 1];
+      if (stronger && !isLevelFixed) {
+        return button(`Try ${levelName(stronger)} `, () => this.setLevel(stronger), { id });
+      }
+      if (algorithm === "none") return button("Try locking ", () => this.choose("2pl"), { id });
+    }
+
+    if (script.sheet === "locks") return undefined;
+    const href = scheduleAddress(this.played, "orders");
+    return el("a", { id, href }, isBad ? "Which orders break it? " : "Can any order break it? ");
   }
 
   /** Plays the remaining turns, so that each algorithm has a verdict. */
@@ -379,6 +397,7 @@ export class ScheduleView {
     this.draw("skipped");
     const { script, scene } = game;
     if (!script || !scene) return;
+
     const frame = scroller("Comparison");
     const compare = (...more: string[]) => {
       const scenes = new Map<string, Scene>();
@@ -388,12 +407,14 @@ export class ScheduleView {
         if (Array.isArray(other)) refusals.push(...other.map((mistake) => `${name}: ${describeMistake(mistake)}`));
         else scenes.set(name, other);
       }
+
       const choose = (name: string) => {
         this.choose(name);
         this.menu.element.focus();
       };
       fill(frame, comparisonTable(script, game.order, scenes, choose), ...paragraphs(refusals));
     };
+
     // Arrow keys pass over the menu's entries, so a choice replaces the previous one until it is kept.
     const menu = new AlgorithmMenu("Compare with", this.simulator.algorithms, compare).element;
     menu.id = "compare-with";
@@ -404,6 +425,7 @@ export class ScheduleView {
     });
     menu.selectedIndex = -1;
     compare();
+
     fill(
       this.ending,
       el("h2", {}, `Result under ${game.algorithm}`),
@@ -414,7 +436,8 @@ export class ScheduleView {
       el("h2", {}, "The same order under other algorithms"),
       frame,
       el("div", { class: "bar note" }, el("label", { class: "field" }, "Compare with", menu), keep),
-    ).hidden = false;
+    );
+    this.ending.hidden = false;
     this.ending.focus({ preventScroll: true });
     this.ending.scrollIntoView();
   }

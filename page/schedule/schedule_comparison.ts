@@ -36,13 +36,16 @@ export function comparisonTable(
       }),
     ),
   );
+
   const turns = order.slice(0, TURNS_COMPARED).map((session, index) => {
     const turn = sentTurns(order.slice(0, index), session);
     const text = sessions[session]?.turns[turn]?.find(({ isMinor }) => !isMinor)?.text ?? "";
     return row(`${sessions[session]?.name ?? ""}: ${text}`, (scene) => resultOf(scene, session, turn));
   });
+
   const aborted = ({ marks }: Scene) =>
     marks.flatMap(({ session, ends }) => (ends === "abort" ? (sessions[session]?.name ?? []) : [])).join(", ");
+
   return el(
     "table",
     { id: "comparison" },

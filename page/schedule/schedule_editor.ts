@@ -78,6 +78,7 @@ export class Editor {
         help("Short notation", NOTATION),
       ),
     );
+
     let timer: number | undefined;
     this.element.addEventListener("input", () => {
       setup.text = this.area.value;

@@ -9,11 +9,14 @@ export function rangeOf(
   const lines = text.split("\n");
   const content = lines[line - 1];
   if (content === undefined) return undefined;
+
   const offset = lines.slice(0, line - 1).reduce((sum, earlier) => sum + earlier.length + 1, 0);
   if (column === 0) return [offset, offset + content.length];
+
   const { read } = new TextEncoder().encodeInto(content, new Uint8Array(column - 1));
   const length = content.slice(read).search(/\s|$/);
   if (length > 0) return [offset + read, offset + read + length];
+
   // Something is missing here, so the preceding word is marked.
   return [offset + content.slice(0, read).trimEnd().lastIndexOf(" ") + 1, offset + read];
 }

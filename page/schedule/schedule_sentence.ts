@@ -18,13 +18,14 @@ function sharedRead({ tables }: Scene): string | undefined {
   for (const { columns, rows } of tables) {
     for (const { versions } of rows) {
       const [seen, ...later] = versions.filter(({ state }) => state === "committed");
-      const column = columns.findIndex((_, k) => seen?.cells?.[k] !== later[0]?.cells?.[k]);
-      if (
-        column >= 0 &&
-        seen?.seenBy.length === 2 &&
-        seen.seenBy.every((reader) => later.some(({ writer }) => writer === reader))
-      )
-        return `Both saw ${columns[column] ?? ""}\u00a0=\u00a0${seen.cells?.[column] ?? ""}, and both changed that row.`;
+      if (seen?.seenBy.length !== 2) continue;
+
+      const bothWrote = seen.seenBy.every((reader) => later.some(({ writer }) => writer === reader));
+      const changed = columns.findIndex((_, k) => seen.cells?.[k] !== later[0]?.cells?.[k]);
+      if (!bothWrote || changed < 0) continue;
+
+      const value = seen.cells?.[changed] ?? "";
+      return `Both saw ${columns[changed]}\u00a0=\u00a0${value}, and both changed that row.`;
     }
   }
   return undefined;
@@ -32,13 +33,17 @@ function sharedRead({ tables }: Scene): string | undefined {
 
 function blockedInsert(script: Script, { index, marks, fresh }: Scene): string | undefined {
   const insert = index?.locks.find(({ inserts, session }) => inserts && session === marks[fresh]?.session);
-  const holders = new Set(
-    index?.locks.flatMap(({ gap, waits, place, session }) => (gap && !waits && place === insert?.place ? session : [])),
-  );
-  const isShared = holders.delete(insert?.session ?? -1);
-  if (!insert?.inserts || holders.size === 0) return undefined;
+  if (!index || !insert?.inserts) return undefined;
+
+  const gapLocks = index.locks.filter(({ gap, waits, place }) => gap && !waits && place === insert.place);
+  const holders = new Set(gapLocks.map(({ session }) => session));
+  const isShared = holders.has(insert.session);
+  holders.delete(insert.session);
+  if (holders.size === 0) return undefined;
+
   const owners = listed([...holders].map((session) => `${nameOf(script, session)}’s`));
-  const lead = isShared ? `${holders.size > 1 ? "All" : "Both"} locked the gap.` : "The gap is locked.";
+  let lead = "The gap is locked.";
+  if (isShared) lead = holders.size > 1 ? "All locked the gap." : "Both locked the gap.";
   return `${lead} ${nameOf(script, insert.session)}’s ${insert.inserts.join(", ")} cannot get past ${owners} lock.`;
 }
 
@@ -74,44 +79,55 @@ function lastWords(scene: Scene, isBad: boolean): string {
   return shortened(failure, scene);
 }
 
+export const withFullStop = (sentence: string) => sentence.replace(/[^.!?]$/u, "$&.");
+
+function brokenSentence({ verdicts }: Script, invariant: string): string {
+  const verdict = verdicts?.get(invariant);
+  return verdict ? withFullStop(verdict) : `You broke “${invariant}”.`;
+}
+
 export function sayingOf(script: Script, scene: Scene, hasEnded: boolean): Saying {
   const { marks, broken, invariants, serializable, verdict } = scene;
   const latest = scene.sentences.map((sentence) => shortened(sentence, scene)).join(" ");
   if (marks.length === 0 && !latest)
     return { words: script.sheet ? OPENINGS[script.sheet] : "Who runs next? You decide." };
+
   if (broken.length > 0) {
-    const leads = broken.map(
-      (name) => script.verdicts?.get(name)?.replace(/[^.!?]$/u, "$&.") ?? `You broke “${name}”.`,
-    );
+    const leads = broken.map((name) => brokenSentence(script, name));
     return {
       lead: leads.join(" "),
       words: serializable === false ? (sharedRead(scene) ?? verdict) : latest,
       isBad: true,
     };
   }
+
   const cycle = script.sheet === "graph" ? findCycle(scene.conflicts) : [];
   if (cycle.length > 0) {
-    const order = listed(
-      cycle.map(
-        ({ first, second }, i) =>
-          `${nameOf(script, first)}${i > 0 ? "" : " must come"} before ${nameOf(script, second)}`,
-      ),
-    );
+    const demands = cycle.map(({ first, second }, index) => {
+      const relation = index === 0 ? "must come before" : "before";
+      return `${nameOf(script, first)} ${relation} ${nameOf(script, second)}`;
+    });
     return {
       lead: scene.endsWell ? "Not conflict-serializable if all commit." : "Not conflict-serializable.",
-      words: `${order}.`,
+      words: `${listed(demands)}.`,
       isBad: !scene.endsWell,
     };
   }
+
   const isBad = invariants.length === 0 && serializable === false;
-  if (hasEnded && (script.sheet !== "locks" || serializable !== null)) {
+  const hasVerdict = script.sheet !== "locks" || serializable !== null;
+  if (hasEnded && hasVerdict) {
     const words = script.sheet ? `${latest} ${sheetVerdict(script, scene)}` : lastWords(scene, isBad);
     return { lead: invariants.length > 0 ? "The rule holds." : "", words, isBad };
   }
+
+  const blocked = blockedInsert(script, scene);
+  if (blocked) return { words: blocked, isBad };
+
   const reasons = freshConflicts(scene)
     .slice(0, 2)
     .map(({ sentence }) => sentence)
     .join(" ");
-  const isPlain = reasons && scene.sentences.length === 1 && !marks.at(-1)?.ends;
-  return { words: blockedInsert(script, scene) ?? (isPlain ? reasons : `${latest} ${reasons}`.trim()), isBad };
+  const reasonsSuffice = reasons && scene.sentences.length === 1 && !marks.at(-1)?.ends;
+  return { words: reasonsSuffice ? reasons : `${latest} ${reasons}`.trim(), isBad };
 }

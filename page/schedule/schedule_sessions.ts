@@ -7,6 +7,8 @@ import { canRun, lastMark, sentTurns, type Scene, type Script, type Turn } from 
 /** The keys that run the first sessions. */
 export const SESSION_KEYS = "abcdefgh";
 const TURNS_SHOWN = 30;
+/** A card does not show these results beside a statement. */
+const HIDDEN_RESULTS = ["waits", "commits", "inserts", "deletes", "done"];
 
 /** Sets the variable --c, which colours an element. */
 export function colourOf(session: number | undefined): string {
@@ -52,8 +54,12 @@ export function runButton(script: Script, scene: Scene, order: number[], session
   const key = SESSION_KEYS[session]?.toUpperCase();
   // A button with the `disabled` attribute would lose the keyboard focus.
   const start = button("", run, { id: `run-${session}`, class: "run", "aria-disabled": String(!isReady) });
-  const label = isReady ? [icon("play"), `Run ${name}`, key && el("kbd", {}, key)] : stateOf(name, scene, session);
-  start.append(el("span", {}, ...(script.sheet ? [isReady && icon("play"), name] : label)));
+
+  let label: Child[];
+  if (script.sheet) label = [isReady && icon("play"), name];
+  else if (isReady) label = [icon("play"), `Run ${name}`, key && el("kbd", {}, key)];
+  else label = stateOf(name, scene, session);
+  start.append(el("span", {}, ...label));
   return start;
 }
 
@@ -62,18 +68,24 @@ export function sessionCard(script: Script, scene: Scene, order: number[], sessi
   const isReady = canRun(script, scene, order, session);
   const sent = sentTurns(order, session);
   const start = runButton(script, scene, order, session, run);
+
   const first = Math.max(0, Math.min(sent - TURNS_SHOWN / 2, turns.length - TURNS_SHOWN));
   const items = turns.slice(first, first + TURNS_SHOWN).map((lines, offset) => {
     const turn = first + offset;
     const mark = scene.marks.filter((each) => each.session === session && each.turn === turn).at(-1);
-    const state = mark?.kind ?? (turn < sent ? "waits" : turn === sent && isReady ? "next" : "later");
-    const { brief = "put off" } = mark ?? {};
-    const result =
-      turn < sent && !/^(waits|commits|inserts|deletes|done)$/.test(brief) && el("span", { class: "result" }, brief);
+    let state = "later";
+    if (mark) state = mark.kind;
+    else if (turn < sent) state = "waits";
+    else if (turn === sent && isReady) state = "next";
+
+    const brief = mark?.brief ?? "put off";
+    const showsResult = turn < sent && !HIDDEN_RESULTS.includes(brief);
+    const result = showsResult && el("span", { class: "result" }, brief);
     const item = el("li", { "data-state": state, class: turn === sent - 1 && "latest" }, ...linesOf(lines, result));
     if (state === "next") item.addEventListener("click", run);
     return item;
   });
+
   const list = el("ol", { id: `turns-${session}`, tabindex: 0, "aria-label": `Statements of ${name}` }, ...items);
   return el("div", { class: "session card", style: colourOf(session) }, start, list);
 }

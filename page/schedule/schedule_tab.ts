@@ -6,6 +6,7 @@ import { button, download, el, fill, paragraphs } from "../ui/dom";
 import { parseLesson } from "../ui/lesson_file";
 import type { View } from "../ui/view";
 import { ScheduleView } from "./schedule";
+import { withFullStop } from "./schedule_sentence";
 
 const FIRST = "last_seat.sql";
 
@@ -22,6 +23,7 @@ function examples(): HTMLSelectElement {
         return el("option", { value: shortened(file.text), title: parseLesson(file.text).title }, words);
       }),
     );
+
   return el(
     "select",
     { id: "examples", "aria-label": "Example" },
@@ -53,11 +55,13 @@ export function scheduleTab(
   const headline = el("h1", { dir: "auto" });
   const status = el("span", { role: "status" });
   const chooser = examples();
+
   const onState = () => {
     const { goal, title } = parseLesson(setup.text);
-    if (goal) fill(headline, el("b", {}, "Your goal:"), ` ${goal.replace(/[^.!?]$/u, "$&.")}`);
+    if (goal) fill(headline, el("b", {}, "Your goal:"), ` ${withFullStop(goal)}`);
     else fill(headline, title || "You are the scheduler");
     headline.classList.toggle("long", headline.textContent.length > 48);
+
     status.textContent = "";
     chooser.value = setup.text;
     if (chooser.selectedIndex < 0) chooser.selectedIndex = 0;
@@ -67,11 +71,13 @@ export function scheduleTab(
     const texts = parseLesson(setup.text).explanation;
     return texts.length > 0 && el("div", { class: "explanation" }, el("h2", {}, "Explanation"), ...paragraphs(texts));
   };
+
   const view = new ScheduleView(simulator, setup, { headline, onState, explanation });
   chooser.addEventListener("change", () => {
     Object.assign(setup, setupOf(chooser.value), { order: undefined });
     view.reload();
   });
+
   const save = button(
     "Download",
     () => {
@@ -80,6 +86,7 @@ export function scheduleTab(
     { id: "download-schedule" },
   );
   view.editor.element.append(el("div", { class: "bar" }, save, linkButton(setup, status), status));
+
   return {
     element: view.element,
     chooser,

@@ -11,10 +11,14 @@ const ROWS_SHOWN = 40;
 function history(versions: Version[], column: number): Child[] {
   const valueOf = (version?: Version) => version && (version.cells?.[column] ?? "deleted");
   const changes = versions.filter((version, i) => valueOf(version) !== valueOf(versions[i - 1]));
+
   return changes.flatMap((version, i) => {
     const { state, writer } = version;
     const isOld = changes.slice(i + 1).some((later) => later.state === "committed");
-    const kind = state !== "committed" ? "draft" : isOld ? "old" : i > 0 ? "changed" : "";
+    let kind = "";
+    if (state !== "committed") kind = "draft";
+    else if (isOld) kind = "old";
+    else if (i > 0) kind = "changed";
     return [i > 0 && " → ", el("bdi", { class: kind, style: colourOf(writer), title: state }, valueOf(version))];
   });
 }
@@ -23,6 +27,7 @@ function tableOf({ name, columns, rows, omitted, isGuilty }: Table, script: Scri
   const isUsed = ({ versions, locks }: Table["rows"][0]) =>
     locks.length > 0 || versions.some(({ writer }) => writer !== undefined);
   const shown = rows.filter((row, index) => index < ROWS_SHOWN / 4 || isUsed(row)).slice(0, ROWS_SHOWN);
+
   const sign = ({ session, mode, waits }: Lock) => {
     const title = `${nameOf(script, session)} ${waits ? "waits for" : "holds"} the ${mode} lock`;
     return el("span", { class: "name", style: colourOf(session), role: "img", title }, icon(waits ? "wait" : "lock"));
@@ -35,9 +40,11 @@ function tableOf({ name, columns, rows, omitted, isGuilty }: Table, script: Scri
       el("td", {}, ...locks.map(sign)),
     ),
   );
+
   const more = omitted + rows.length - shown.length;
   if (more > 0 || rows.length === 0)
     lines.push(el("tr", {}, el("td", { colspan: columns.length + 1 }, more > 0 ? `${more} more` : "no rows")));
+
   const heads = [...columns, el("span", { class: "offscreen" }, "locks")].map((column) =>
     el("th", { scope: "col" }, column),
   );
@@ -63,37 +70,30 @@ export function database(script: Script, { tables, bookkeeping, invariants, brok
 /** The holders stand left of the bar, and the queue begins at it. */
 export function lockTable(script: Script, { locks }: Scene): HTMLElement {
   const rows = script.tree ?? [...new Set(locks.map(({ on }) => on))].map((name) => ({ name, depth: 0 }));
-  const pill = ({ session, mode, waits, isFresh }: Lock) =>
-    el(
-      "span",
-      { class: `pill${waits ? " waits" : ""}${isFresh ? " now" : ""}`, style: colourOf(session) },
-      `${nameOf(script, session)} `,
-      el("b", {}, mode),
-    );
+  const pill = ({ session, mode, waits, isFresh }: Lock) => {
+    let kind = "pill";
+    if (waits) kind += " waits";
+    if (isFresh) kind += " now";
+    return el("span", { class: kind, style: colourOf(session) }, `${nameOf(script, session)} `, el("b", {}, mode));
+  };
+
   const lines = rows.map(({ name, depth }) => {
     const own = locks.filter(({ on }) => on === name);
-    return el(
-      "tr",
-      {},
-      el("th", { scope: "row", style: `padding-left:${Math.max(0, depth - 1) * 0.7}em` }, depth > 0 && "└\u00a0", name),
-      el(
-        "td",
-        {},
-        ...own
-          .filter(({ waits }) => !waits)
-          .sort((a, b) => a.session - b.session)
-          .map(pill),
-      ),
-      el("td", {}, ...own.filter(({ waits }) => waits).map(pill)),
-    );
+    const holders = own.filter(({ waits }) => !waits).sort((a, b) => a.session - b.session);
+    const waiters = own.filter(({ waits }) => waits);
+    const indent = Math.max(0, depth - 1) * 0.7;
+    const head = el("th", { scope: "row", style: `padding-left:${indent}em` }, depth > 0 && "└\u00a0", name);
+    return el("tr", {}, head, el("td", {}, ...holders.map(pill)), el("td", {}, ...waiters.map(pill)));
   });
+
   const heads = ["granted", "waiting, in order"].map((words) => el("th", { scope: "col" }, words));
+  const isDense = rows.length > 4 || !script.sheet;
   return figure(
     "locks",
     "Lock table",
     el(
       "table",
-      { class: (rows.length > 4 || !script.sheet) && "dense" },
+      { class: isDense && "dense" },
       el("thead", {}, el("tr", {}, el("td"), ...heads)),
       el("tbody", {}, ...lines),
     ),
