@@ -43,10 +43,12 @@ function themeButton(): HTMLElement {
     { id: "theme", title: "Light or dark (T)" },
   );
   toggle.append(icon("moon"));
+
   function apply(dark: boolean): void {
     dataset.theme = dark ? "dark" : "light";
     toggle.ariaLabel = dark ? "Light theme" : "Dark theme";
   }
+
   system.addEventListener("change", () => {
     apply(system.matches);
   });
@@ -67,6 +69,11 @@ function licencesTab(): View {
       ...works,
     ),
   };
+}
+
+function fileNameOf({ kind, text }: Content, simulator: Simulator): string {
+  if (kind === "experiment") return "lesson.ini";
+  return simulator.sqlAlgorithm(text) ? "lesson.sql" : "lesson.txt";
 }
 
 class Shell {
@@ -98,7 +105,9 @@ class Shell {
   private onKey(event: KeyboardEvent): void {
     const isTyped =
       event.target instanceof Element && event.target.matches("textarea, select, input:not([type=range])");
-    if (isTyped || event.ctrlKey || event.altKey || event.metaKey) return;
+    const hasModifier = event.ctrlKey || event.altKey || event.metaKey;
+    if (isTyped || hasModifier) return;
+
     const control = event.key.toLowerCase() === "t" ? document.getElementById("theme") : this.links[+event.key - 1];
     if (control) control.click();
     else this.current?.onKey?.(event);
@@ -107,6 +116,7 @@ class Shell {
   show(): void {
     this.played = this.current?.played ?? this.played;
     if (this.current !== this.experiment) this.current?.stop?.();
+
     const [tab, view] = this.viewAt(parseAddress(location.hash));
     this.current = view;
     fill(this.chooser, view.chooser);
@@ -123,13 +133,7 @@ class Shell {
       case "start":
         if (!content) return this.viewAt({ view: "live", scene: "" });
         if (!parseLesson(content.text).question) return this.viewAt({ view: content.kind });
-        return [
-          "lessons",
-          new LessonView(simulator, {
-            ...content,
-            name: `lesson.${content.kind === "experiment" ? "ini" : simulator.sqlAlgorithm(content.text) ? "sql" : "txt"}`,
-          }),
-        ];
+        return ["lessons", new LessonView(simulator, { ...content, name: fileNameOf(content, simulator) })];
       case "live":
         return ["live", new LiveView(simulator, address.scene)];
       case "lessons":
@@ -180,6 +184,7 @@ async function start(): Promise<void> {
     main,
   );
   main.after(el("footer", {}, links.at(-1)));
+
   try {
     const content = JSON.parse(document.getElementById("content")?.textContent ?? "null") as Content | null;
     if (content && parseLesson(content.text).question) links[0]?.before(el("a", { href: "#start" }, "Your lesson"));

@@ -51,6 +51,7 @@ function startWorker(script: string, module: WebAssembly.Module): JobWorker {
     fail("The browser could not run the simulator in a worker. Reload the page, or try another browser.");
   };
   worker.postMessage(module);
+
   const send = <Answer>(job: Job | Call) =>
     new Promise<Answer>((resolve, reject) => {
       if (failure) throw failure;
@@ -60,6 +61,7 @@ function startWorker(script: string, module: WebAssembly.Module): JobWorker {
       };
       worker.postMessage(job);
     });
+
   return {
     run: send,
     call: (call) => send<Reply>(call).catch((error: unknown) => ({ problem: messageOf(error) })),

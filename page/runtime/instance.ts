@@ -41,9 +41,11 @@ export class Instance {
   call(entry: Entry, ...values: (string | number | bigint)[]): unknown {
     this.messages = "";
     try {
-      const exports = (this.exports ??= this.start());
+      this.exports ??= this.start();
+      const { exports } = this;
       const passed = values.map((value) => (typeof value === "string" ? putText(exports, value) : value));
       const answer = takeText(exports, exports[`page_${entry}`](...passed));
+
       for (const [index, address] of passed.entries()) {
         if (typeof values[index] === "string") exports.page_free(Number(address));
       }
@@ -75,9 +77,11 @@ export class Instance {
         return 0;
       },
       proc_exit: (code: number) => {
-        throw code === EXIT_USAGE ? new Refusal(this.messages.trim()) : new Error(`exit code ${code}`);
+        if (code === EXIT_USAGE) throw new Refusal(this.messages.trim());
+        throw new Error(`exit code ${code}`);
       },
     };
+
     for (const { name } of WebAssembly.Module.imports(this.module)) wasi[name] ??= () => WASI_BAD_FILE;
     const exports = new WebAssembly.Instance(this.module, { wasi_snapshot_preview1: wasi }).exports as Exports;
     exports._initialize();

@@ -123,10 +123,14 @@ export class Experiment {
   /** Computes all runs and calls `onProgress` after each. Returns false if cancelled. Rejects if a worker fails. */
   async run(onProgress?: () => void): Promise<boolean> {
     try {
-      for (let jobs = this.openJobs(); jobs.length > 0 && !this.cancelled; jobs = this.openJobs()) {
+      while (!this.cancelled) {
+        const jobs = this.openJobs();
+        if (jobs.length === 0) break;
+
         while (this.workers.length < Math.min(this.cores, WORKERS_MAX, jobs.length)) {
           this.workers.push(this.startWorker());
         }
+        // The workers share one iterator, so each job is taken once.
         const queue = jobs.values();
         await Promise.all(this.workers.map((worker) => this.work(worker, queue, onProgress)));
       }
@@ -152,6 +156,7 @@ export class Experiment {
   select({ only, finding }: Pick<Figure, "only" | "finding">): { summaries: Summary[]; finding: string | null } {
     const all = this.summaries();
     if (!all[0] || !(only ?? finding)) return { summaries: all, finding: null };
+
     const header = Object.keys(all[0].cells);
     const lines = [...header, ...all.flatMap(({ cells }) => Object.values(cells))].join("\n");
     const answer = this.instance.call("select", lines, header.length, only ?? "", finding ?? "");
@@ -196,6 +201,7 @@ export class Experiment {
       const replication = Math.floor(job / this.facts.points) + 1;
       const outcome = await worker.run({ config: this.config, point, replication, warmup: state.warmup });
       if (this.cancelled) return;
+
       this.outcomes[job] = outcome;
       this.done++;
       state.finished++;
@@ -210,11 +216,13 @@ export class Experiment {
     const rowsOf = (table: RunTable) => jobs.map((job) => this.outcomes[job]?.rows[table]).join("");
     const runs = rowsOf("runs.csv");
     if (runs === "") return;
+
     const answer = this.instance.call("summary", this.config, point, state.wanted, runs, rowsOf("types.csv"), batches);
     const { row, starvation, wanted } = answer as { row: string; starvation: string; wanted: number };
     const [cells = {}] = readCsv(this.facts.headers["summary.csv"] + row);
     state.row = row;
     state.summary = { point, cells, starvation };
+
     if (state.finished === state.wanted) {
       this.total += wanted - state.wanted;
       state.wanted = wanted;

@@ -102,7 +102,14 @@ export class Simulator {
   /** `order` has the number of a session for each click. With `isWritten`, the clicks follow the file's own order. */
   playSql(text: string, algorithm: string, options: readonly string[], order: number[], isWritten: boolean): SqlAnswer {
     try {
-      return this.instance.call("sql", text, algorithm, options.join("\n"), order.join(" "), +isWritten) as SqlAnswer;
+      return this.instance.call(
+        "sql",
+        text,
+        algorithm,
+        options.join("\n"),
+        order.join(" "),
+        Number(isWritten),
+      ) as SqlAnswer;
     } catch (error) {
       return { mistake: failure(error) };
     }
@@ -117,6 +124,7 @@ export class Simulator {
         notes: string;
         facts?: Facts;
       };
+
       const opened: Opened = { mistakes: readMistakes(errors), warnings: readMistakes(notes) };
       if (facts) opened.experiment = new Experiment(config, facts, instance, () => this.startWorker(module), cores);
       return opened;

@@ -41,6 +41,7 @@ export function parseAddress(hash: string): Address {
   const name = fields.get("lesson");
   if (name) return { view: "lesson", name };
   if (fields.has("live")) return { view: "live", scene: fields.get("live") ?? "" };
+
   const view = fields.has("orders") ? "orders" : "schedule";
   const text = fields.get(view);
   if (text) {
@@ -48,8 +49,11 @@ export function parseAddress(hash: string): Address {
     const number = Number(fields.get("number"));
     const index = Number.isInteger(number) && number > 0 ? number - 1 : 0;
     const order = fields.get("order")?.split(",").filter(Boolean);
-    return { view, setup: { text, algorithms, options: fields.getAll("set"), index, ...(order && { order }) } };
+    const setup: ScheduleSetup = { text, algorithms, options: fields.getAll("set"), index };
+    if (order) setup.order = order;
+    return { view, setup };
   }
+
   const views = ["lessons", "schedule", "orders", "experiment", "licences"] as const;
   return { view: views.find((tab) => fields.has(tab)) ?? "start" };
 }

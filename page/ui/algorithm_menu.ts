@@ -2,7 +2,20 @@
 import type { Algorithm } from "../runtime/simulator";
 import { el, fill } from "./dom";
 
-export const USUAL = "none 2pl wait-die wound-wait to occ si ssi postgres mysql sqlserver oracle".split(" ");
+export const USUAL = [
+  "none",
+  "2pl",
+  "wait-die",
+  "wound-wait",
+  "to",
+  "occ",
+  "si",
+  "ssi",
+  "postgres",
+  "mysql",
+  "sqlserver",
+  "oracle",
+];
 
 export class AlgorithmMenu {
   readonly element: HTMLSelectElement;
@@ -16,12 +29,14 @@ export class AlgorithmMenu {
     onChoose: (name: string) => void,
     private readonly action?: HTMLOptionElement,
   ) {
-    const menu = (this.element = el("select", { "aria-label": label }));
+    const menu = el("select", { "aria-label": label });
+    this.element = menu;
     menu.addEventListener("change", () => {
       if (menu.value !== "more") {
         onChoose(menu.value);
         return;
       }
+
       this.showsAll = true;
       this.list();
       if ("showPicker" in menu && navigator.userActivation.isActive) menu.showPicker();
@@ -32,15 +47,16 @@ export class AlgorithmMenu {
   show(chosen: string, algorithms = this.algorithms): void {
     const isNew = algorithms !== this.algorithms;
     this.algorithms = algorithms;
-    this.element.value = this.chosen = chosen;
+    this.chosen = chosen;
+    this.element.value = chosen;
     if (isNew || this.element.value !== chosen) this.list();
   }
 
   private list(): void {
     const { algorithms, chosen } = this;
-    const shown = algorithms.filter(
-      ({ name }) => this.showsAll || algorithms.length <= USUAL.length || USUAL.includes(name) || name === chosen,
-    );
+    const showsAll = this.showsAll || algorithms.length <= USUAL.length;
+    const shown = algorithms.filter(({ name }) => showsAll || USUAL.includes(name) || name === chosen);
+
     const group = (label: string, isEngine: boolean) => {
       const options = shown
         .filter(({ engine }) => engine === isEngine)
@@ -49,7 +65,11 @@ export class AlgorithmMenu {
         );
       return options.length > 0 && el("optgroup", { label }, ...options);
     };
+
     const more = shown.length < algorithms.length && el("option", { value: "more" }, "More…");
-    fill(this.element, group("Databases", true), group("Textbook algorithms", false), more, this.action).value = chosen;
+    const databases = group("Databases", /* isEngine */ true);
+    const textbook = group("Textbook algorithms", /* isEngine */ false);
+    fill(this.element, databases, textbook, more, this.action);
+    this.element.value = chosen;
   }
 }

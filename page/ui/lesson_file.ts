@@ -45,8 +45,10 @@ function paragraphsOf(comments: string[]): Paragraph[] {
   const all: Paragraph[] = [];
   let open: Paragraph | undefined;
   let key = "";
+
   for (const [index, comment] of comments.entries()) {
     const text = comment.replace(COMMENT, "").trim();
+    // The explanation runs to the end, even if one of its lines looks like a key.
     const match = key === "explanation" ? null : KEY.exec(text);
     if (text === "") {
       open = undefined;
@@ -67,7 +69,10 @@ function headLength(lines: string[]): number {
   for (const [index, line] of lines.entries()) {
     if (line.trim() === "") continue;
     if (!COMMENT.test(line)) break;
-    if (end === 0 || end === index || KEY.test(line.replace(COMMENT, ""))) end = index + 1;
+
+    const followsEmptyLine = end > 0 && end < index;
+    const hasKey = KEY.test(line.replace(COMMENT, ""));
+    if (!followsEmptyLine || hasKey) end = index + 1;
   }
   return end;
 }
@@ -80,19 +85,28 @@ function questionOf(head: Paragraph[]): Pick<Lesson, "question" | "problems"> {
     right: key === "answer",
   }));
   if (predict && choices.some(({ right }) => right)) return { question: { text: predict.text, choices }, problems: [] };
+
   const problems = [];
   if (predict) problems.push(`Line ${predict.line}: the prediction has no right answer. Add an "answer:" line.`);
   else if (offered[0]) problems.push(`Line ${offered[0].line}: the choices have no question. Add a "predict:" line.`);
   return { question: undefined, problems };
 }
 
+/** The groups are the column, the sign and the value. Only "=" allows a value that is no number. */
+const COMPARISON = /^([\w.-]+)\s*([<>]=?(?=\s*[\d.]+$)|=)\s*(\S+)$/;
+
+function parseCondition(text: string, kind: Lesson["kind"]): Condition | undefined {
+  if (kind === "schedule") return EVENTS.find((event) => event === text.toLowerCase());
+
+  const [, column, sign = "", value = ""] = COMPARISON.exec(text) ?? [];
+  return column ? { column, sign, value } : undefined;
+}
+
 function conditionsOf(head: Paragraph[], kind: Lesson["kind"]): Pick<Lesson, "reached" | "problems"> {
   const reached: Condition[] = [];
   for (const { text, line } of head.filter(({ key }) => key === "reached")) {
     for (const part of text.split(/\s*,\s*/)) {
-      const [, column, sign = "", value = ""] = /^([\w.-]+)\s*([<>]=?(?=\s*[\d.]+$)|=)\s*(\S+)$/.exec(part) ?? [];
-      const condition =
-        kind === "schedule" ? EVENTS.find((event) => event === part.toLowerCase()) : column && { column, sign, value };
+      const condition = parseCondition(part, kind);
       const advice = kind === "schedule" ? `Choose from: ${EVENTS.join(", ")}` : "Write it as: throughput_tps >= 100";
       if (!condition) return { reached: [], problems: [`Line ${line}: "${part}" is not a condition. ${advice}.`] };
       reached.push(condition);
@@ -108,9 +122,11 @@ export function parseLesson(text: string): Lesson {
   const texts = (wanted: string) => head.filter(({ key }) => key === wanted).map((paragraph) => paragraph.text);
   const [title = "", ...prose] = texts("");
   const keyed = head.some(({ key }) => ["goal", "predict", "explanation"].includes(key));
+
   // Only the first line behind the comments decides, because a line of SQL may begin with a name in brackets.
   const first = lines.find((line) => line.trim() !== "" && !COMMENT.test(line)) ?? "";
   const kind = /^\s*\[.+\]/.test(first) ? "experiment" : "schedule";
+
   const { question, problems } = questionOf(head);
   const conditions = conditionsOf(head, kind);
   return {
@@ -134,7 +150,10 @@ export function parseLesson(text: string): Lesson {
 
 /** Decodes UTF-8, or UTF-16 with a byte order mark. Returns undefined for any other file. */
 export function decodeLesson(bytes: Uint8Array): string | undefined {
-  const encoding = bytes[0] === 0xff ? "utf-16le" : bytes[0] === 0xfe ? "utf-16be" : "utf-8";
+  let encoding = "utf-8";
+  if (bytes[0] === 0xff) encoding = "utf-16le";
+  else if (bytes[0] === 0xfe) encoding = "utf-16be";
+
   try {
     const text = new TextDecoder(encoding, { fatal: true }).decode(bytes);
     return text.includes("\0") ? undefined : text;
