@@ -5,7 +5,7 @@ import { variantsOf, writeValue } from "./experiment_config";
 import {
   type Slider,
   type Track,
-  PRICE_SLIDERS,
+  COST_SLIDERS,
   WORKLOADS,
   algorithmsOf,
   canChangeWorkload,
@@ -23,7 +23,7 @@ export class Controls {
   private config = "";
   private readonly workload = el("select", { name: "workload" });
   private readonly sliders = el("div", { class: "sliders" });
-  private readonly prices = el("div", { class: "sliders" });
+  private readonly costs = el("div", { class: "sliders" });
   private readonly boxes = el("div", { class: "algorithm-boxes", role: "group", "aria-label": "Algorithms" });
   private readonly moreBoxes = el("div", { class: "algorithm-boxes" });
 
@@ -41,7 +41,7 @@ export class Controls {
       { class: "experiment-controls card", role: "group", "aria-label": "Settings" },
       el("label", { class: "list" }, "Workload", this.workload),
       this.sliders,
-      el("details", {}, el("summary", {}, "Costs"), this.prices),
+      el("details", {}, el("summary", {}, "Costs"), this.costs),
       el(
         "details",
         {},
@@ -86,7 +86,7 @@ export class Controls {
 
     const sliders = [...workloadSliders(this.config), ...systemSliders(this.config)];
     this.sliders.replaceChildren(...sliders.map(controlOf));
-    this.prices.replaceChildren(...PRICE_SLIDERS.map(controlOf));
+    this.costs.replaceChildren(...COST_SLIDERS.map(controlOf));
   }
 
   private list({ label, key }: Slider, { stops, position }: Track): HTMLElement {

@@ -62,7 +62,7 @@ const slider = (label: string, key: string, fallback: string, stops: string[]): 
 const COUNTS = ["1", "2", "4", "8", "16", "32", "64", "128", "256"];
 const SIZES = ["20", "50", "100", "200", "500", "1000", "10000", "100000"];
 const SHARES = ["0%", "5%", "10%", "25%", "50%", "75%", "90%", "95%", "100%"];
-const PRICES = ["0", "10us", "100us", "200us", "500us", "1ms", "2ms", "5ms", "10ms", "20ms"];
+const COSTS = ["0", "10us", "100us", "200us", "500us", "1ms", "2ms", "5ms", "10ms", "20ms"];
 
 const CLIENTS = slider("Clients", "system.terminals", "1", [...COUNTS, "512"]);
 const THINK_TIME = slider("Think time", "system.think_time", "0", [
@@ -113,7 +113,7 @@ const CLAIM: Slider = {
   words: ["Wait (FOR UPDATE)", "Skip (SKIP LOCKED)", "Fail (NOWAIT)", "Mark in one UPDATE", "Read, then mark"],
 };
 
-export const PRICE_SLIDERS = [
+export const COST_SLIDERS = [
   slider("CPU per row", "cost.cpu_access", "exp(1ms)", [
     "20us",
     "100us",
@@ -124,10 +124,10 @@ export const PRICE_SLIDERS = [
     "5ms",
     "10ms",
   ]),
-  slider("CPU per lock", "cost.cpu_lock", "0", PRICES),
-  slider("CPU per abort", "cost.cpu_abort", "0", PRICES),
-  slider("Log force", "cost.log_force", "0", PRICES),
-  slider("Round trip", "cost.round_trip", "0", PRICES),
+  slider("CPU per lock", "cost.cpu_lock", "0", COSTS),
+  slider("CPU per abort", "cost.cpu_abort", "0", COSTS),
+  slider("Log force", "cost.log_force", "0", COSTS),
+  slider("Round trip", "cost.round_trip", "0", COSTS),
 ];
 
 interface Workload {
@@ -170,7 +170,7 @@ export const WORKLOADS: Workload[] = [
   {
     name: "job_queue",
     title: "Job queue",
-    sliders: [CLAIM, slider("Time per job", "workload.work_time", "10ms", PRICES)],
+    sliders: [CLAIM, slider("Time per job", "workload.work_time", "10ms", COSTS)],
     // As in configs/lecture_job_queue.ini. A claim pays the CPU time of a row for each job that it skips.
     settings: {
       "workload.work_time": "20ms",

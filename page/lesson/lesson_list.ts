@@ -8,7 +8,7 @@ import { decodeLesson, parseLesson } from "../ui/lesson_file";
 import type { Simulator } from "../runtime/simulator";
 import type { View } from "../ui/view";
 
-const MAX_BYTES = 1_000_000;
+const BYTES_MAX = 1_000_000;
 
 function stem({ name }: NamedText): string {
   return name.replace(/\.\w+$/, "");
@@ -31,7 +31,7 @@ function card(file: NamedText, index: number): HTMLElement {
 /** Returns the file, or a message that says why it cannot be used. */
 async function read(file: File): Promise<NamedText | string> {
   const { name, size } = file;
-  if (size > MAX_BYTES) return `${name} is larger than 1 MB. Choose a lesson, SQL, a schedule or a config.`;
+  if (size > BYTES_MAX) return `${name} is larger than 1 MB. Choose a lesson, SQL, a schedule or a config.`;
 
   const bytes = await file.arrayBuffer().catch(() => undefined);
   if (!bytes) return `${name} could not be read. Choose it again.`;

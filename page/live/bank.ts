@@ -141,7 +141,7 @@ export function bankStage(film: Film, deadlocks: readonly Deadlock[]): Stage {
     for (let key = 1; key <= BANK.accounts; key++) pen.dot(accountAt(pen, key), radius * 0.62, colour.line);
 
     // The transfers fade while a deadlock is drawn over them.
-    if (deadlock) pen.g.globalAlpha = time < deadlock.time ? 0.3 : 0.18;
+    if (deadlock) pen.context.globalAlpha = time < deadlock.time ? 0.3 : 0.18;
     const queueLengths = new Map<number, number>();
     for (const attempt of alive) {
       const link = links.get(attempt);
@@ -159,7 +159,7 @@ export function bankStage(film: Film, deadlocks: readonly Deadlock[]): Stage {
       const distance = radius * (2.1 + 1.2 * Math.log2(1 + ahead));
       pen.hollow(accountAt(pen, key, distance), radius * 0.8, colour.own);
     }
-    pen.g.globalAlpha = 1;
+    pen.context.globalAlpha = 1;
 
     if (deadlock) drawDeadlock(pen, deadlock, time);
     else pen.text(activityWords(film, alive, time), [4, pen.labelY], colour.ink, "left", 700);

@@ -28,7 +28,7 @@ function drawCpu(pen: Pen, [x, y]: Point, size: number, isUsed: boolean, isBusy:
     pen.line([x + pin, y - size * 0.75], [x + pin, y + size * 0.75], width, stroke);
   }
   pen.box(x - size / 2, y - size / 2, size, size, 2, isBusy ? pen.colour.ink : pen.colour.groove);
-  pen.g.stroke();
+  pen.context.stroke();
 }
 
 function crowdLabel(runners: number, isBrief: boolean): string {

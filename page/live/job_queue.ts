@@ -55,17 +55,17 @@ export function jobsOf({ attempts }: Film): Job[] {
 
 /** Draws an arc from each point to the next in the same column. */
 function drawHops(pen: Pen, points: readonly Point[], reach: number): void {
-  const { g } = pen;
-  g.strokeStyle = pen.colour.ink;
-  g.lineWidth = points.length > 16 ? 1.2 : 2.2;
+  const { context } = pen;
+  context.strokeStyle = pen.colour.ink;
+  context.lineWidth = points.length > 16 ? 1.2 : 2.2;
 
-  g.beginPath();
+  context.beginPath();
   for (const [index, [x, y]] of points.entries()) {
     const [fromX, fromY] = points[index - 1] ?? [NaN, NaN];
-    if (fromX === x) g.bezierCurveTo(x - reach, fromY, x - reach, y, x, y);
-    else g.moveTo(x, y);
+    if (fromX === x) context.bezierCurveTo(x - reach, fromY, x - reach, y, x, y);
+    else context.moveTo(x, y);
   }
-  g.stroke();
+  context.stroke();
 }
 
 function drawLegend(pen: Pen, film: Film, gates: Gates): void {

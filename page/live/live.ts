@@ -226,8 +226,8 @@ export class LiveView implements View {
       commits: film?.commits.filter(isInLoop) ?? [],
       failures: film?.failures.filter(isInLoop) ?? [],
     }));
-    const most = (pile: "commits" | "failures") => Math.max(...piles.map((lane) => lane[pile].length));
-    const scale = { commitsMost: most("commits"), failuresMost: most("failures"), flight: 420 / scene.slower };
+    const maxCount = (pile: "commits" | "failures") => Math.max(...piles.map((lane) => lane[pile].length));
+    const scale = { commitsMax: maxCount("commits"), failuresMax: maxCount("failures"), flight: 420 / scene.slower };
     for (const [index, lane] of lanes.entries()) {
       const [film, pile] = [films[index], piles[index]];
       if (film && pile)

@@ -10,7 +10,7 @@ const TOKENS = ["ink", "soft", "card", "groove", "line", "waste", "own", "own-te
 const glyphs = new Map<string, Path2D>();
 
 export class Pen {
-  readonly g: CanvasRenderingContext2D;
+  readonly context: CanvasRenderingContext2D;
   readonly colour: Record<(typeof TOKENS)[number], string>;
   readonly small = matchMedia("(max-width: 1000px)").matches;
   /** With reduced motion, nothing flies or flashes. */
@@ -46,39 +46,39 @@ export class Pen {
     this.footY = this.height - this.size * 0.7;
     this.pileX = this.width * 0.71;
 
-    this.g = canvas.getContext("2d") as CanvasRenderingContext2D;
-    this.g.setTransform(unit * devicePixelRatio, 0, 0, unit * devicePixelRatio, 0, 0);
-    this.g.clearRect(0, 0, this.width + 1, this.height + 1);
-    this.g.textBaseline = "middle";
-    this.g.lineCap = "round";
-    this.g.lineJoin = "round";
+    this.context = canvas.getContext("2d") as CanvasRenderingContext2D;
+    this.context.setTransform(unit * devicePixelRatio, 0, 0, unit * devicePixelRatio, 0, 0);
+    this.context.clearRect(0, 0, this.width + 1, this.height + 1);
+    this.context.textBaseline = "middle";
+    this.context.lineCap = "round";
+    this.context.lineJoin = "round";
   }
 
   textWidth(words: string, weight: number, scale = 1): number {
-    this.g.font = `${weight} ${this.size * scale}px ${this.font}`;
-    return this.g.measureText(words).width;
+    this.context.font = `${weight} ${this.size * scale}px ${this.font}`;
+    return this.context.measureText(words).width;
   }
 
   text(words: string, [x, y]: Point, fill: string, align: CanvasTextAlign = "left", weight = 400, scale = 1): void {
-    const { g } = this;
-    g.font = `${weight} ${this.size * scale}px ${this.font}`;
-    g.fillStyle = fill;
-    g.textAlign = align;
-    g.fillText(words, x, y);
+    const { context } = this;
+    context.font = `${weight} ${this.size * scale}px ${this.font}`;
+    context.fillStyle = fill;
+    context.textAlign = align;
+    context.fillText(words, x, y);
   }
 
   box(x: number, y: number, width: number, height: number, radius: number, fill: string): void {
-    this.g.fillStyle = fill;
-    this.g.beginPath();
-    this.g.roundRect(x, y, width, height, radius);
-    this.g.fill();
+    this.context.fillStyle = fill;
+    this.context.beginPath();
+    this.context.roundRect(x, y, width, height, radius);
+    this.context.fill();
   }
 
   dot([x, y]: Point, radius: number, fill: string): void {
-    this.g.fillStyle = fill;
-    this.g.beginPath();
-    this.g.arc(x, y, Math.max(0, radius), 0, 7);
-    this.g.fill();
+    this.context.fillStyle = fill;
+    this.context.beginPath();
+    this.context.arc(x, y, Math.max(0, radius), 0, 7);
+    this.context.fill();
   }
 
   /** A transaction that does not work at the moment. */
@@ -94,39 +94,39 @@ export class Pen {
   }
 
   glyph(name: keyof typeof PATHS, [x, y]: Point, size: number, stroke: string): void {
-    const { g } = this;
+    const { context } = this;
     const path = glyphs.get(name) ?? new Path2D(PATHS[name]);
     glyphs.set(name, path);
 
-    g.save();
-    g.translate(x - size / 2, y - size / 2);
-    g.scale(size / 24, size / 24);
-    g.strokeStyle = stroke;
-    g.lineWidth = 3;
-    g.stroke(path);
+    context.save();
+    context.translate(x - size / 2, y - size / 2);
+    context.scale(size / 24, size / 24);
+    context.strokeStyle = stroke;
+    context.lineWidth = 3;
+    context.stroke(path);
 
     // The outline of a small lock is hard to recognize.
-    g.fillStyle = stroke;
-    if (name === "lock") g.fillRect(5, 11, 14, 10);
-    g.restore();
+    context.fillStyle = stroke;
+    if (name === "lock") context.fillRect(5, 11, 14, 10);
+    context.restore();
   }
 
   line(from: Point, to: Point, width: number, stroke: string, isDashed = false): void {
-    const { g } = this;
-    g.strokeStyle = stroke;
-    g.lineWidth = width;
-    g.setLineDash(isDashed ? [width * 1.5, width * 2.5] : []);
-    g.beginPath();
-    g.moveTo(...from);
-    g.lineTo(...to);
-    g.stroke();
-    g.setLineDash([]);
+    const { context } = this;
+    context.strokeStyle = stroke;
+    context.lineWidth = width;
+    context.setLineDash(isDashed ? [width * 1.5, width * 2.5] : []);
+    context.beginPath();
+    context.moveTo(...from);
+    context.lineTo(...to);
+    context.stroke();
+    context.setLineDash([]);
   }
 
   faint(alpha: number, draw: () => void): void {
-    this.g.globalAlpha = alpha;
+    this.context.globalAlpha = alpha;
     draw();
-    this.g.globalAlpha = 1;
+    this.context.globalAlpha = 1;
   }
 
   /** Words on a dark plate, which stays on the stage. */

@@ -11,15 +11,15 @@ export interface Piles {
   commits: Attempt[];
   failures: Attempt[];
   /** The larger counts of the two lanes. They size the dots, so that the lanes can be compared. */
-  commitsMost: number;
-  failuresMost: number;
+  commitsMax: number;
+  failuresMax: number;
   /** How long a flight to a pile lasts, in simulated milliseconds. */
   flight: number;
   foot: string;
 }
 
 /** Above this number, a dot stands for several attempts. */
-const DOTS_MOST = 1600;
+const DOTS_MAX = 1600;
 let heap = { key: "", places: [] as Point[], pitch: 0 };
 
 /** The places of a heap, in the order in which it fills. Heights count from the floor. */
@@ -49,9 +49,9 @@ export function drawPiles(pen: Pen, piles: Piles, time: number, exitOf: (attempt
   const height = width * 0.42;
   const heapTop = top + height + size * 1.6;
 
-  function pile(attempts: Attempt[], most: number, radius: number, fill: string, placeOf: (dot: number) => Point) {
+  function pile(attempts: Attempt[], maxCount: number, radius: number, fill: string, placeOf: (dot: number) => Point) {
     const ended = attempts.filter(({ end }) => end < time);
-    const each = Math.ceil(most / DOTS_MOST) || 1;
+    const each = Math.ceil(maxCount / DOTS_MAX) || 1;
     for (let index = 0; index < ended.length; index += each) {
       const attempt = ended[index] as Attempt;
       const flown = pen.calm ? 1 : clamp((time - attempt.end) / piles.flight);
@@ -67,16 +67,16 @@ export function drawPiles(pen: Pen, piles: Piles, time: number, exitOf: (attempt
     return count(ended.length);
   }
 
-  const commitDots = Math.min(piles.commitsMost, DOTS_MOST);
+  const commitDots = Math.min(piles.commitsMax, DOTS_MAX);
   const across = Math.max(12, Math.ceil(Math.sqrt((commitDots * width) / height)));
   const cell = width / across;
-  const commits = pile(piles.commits, piles.commitsMost, cell * 0.43, colour.own, (dot) => [
+  const commits = pile(piles.commits, piles.commitsMax, cell * 0.43, colour.own, (dot) => [
     pileX + cell * ((dot % across) + 0.5),
     top + cell * (Math.floor(dot / across) + 0.6),
   ]);
 
-  const { places, pitch } = heapOf(width, bottom - heapTop, Math.min(DOTS_MOST, Math.max(100, piles.failuresMost)));
-  const failures = pile(piles.failures, piles.failuresMost, pitch * 0.46, colour.waste, (dot) => {
+  const { places, pitch } = heapOf(width, bottom - heapTop, Math.min(DOTS_MAX, Math.max(100, piles.failuresMax)));
+  const failures = pile(piles.failures, piles.failuresMax, pitch * 0.46, colour.waste, (dot) => {
     const [x, y] = places[dot] ?? [width / 2, bottom - heapTop];
     return [pileX + x, bottom - 2 - y];
   });

@@ -99,7 +99,7 @@ export class Track {
   /** `flash` falls from 1 to 0 after a commit. */
   drawGates(before: string, after: string, flash: number): void {
     const { pen, gateWidth } = this;
-    const { g, colour, top, bottom } = pen;
+    const { context, colour, top, bottom } = pen;
     const draw = (x: number, glyph: "lock" | "yes", words: string) => {
       pen.faint(pen.calm ? 0 : flash * 0.45, () =>
         pen.box(x - 4, top - 3, gateWidth + 8, bottom - top + 6, 10, colour.own),
@@ -109,11 +109,11 @@ export class Track {
 
       const room = bottom - top - this.pitch * 1.3;
       const scale = Math.min(0.92, room / pen.textWidth(words, 700));
-      g.save();
-      g.translate(x + gateWidth / 2, top + this.pitch + room / 2);
-      g.rotate(-Math.PI / 2);
+      context.save();
+      context.translate(x + gateWidth / 2, top + this.pitch + room / 2);
+      context.rotate(-Math.PI / 2);
       pen.text(words, [0, 1], colour.card, "center", 700, scale);
-      g.restore();
+      context.restore();
     };
 
     if (this.gates.before) draw(this.roomWidth + 3, "lock", before);
@@ -176,20 +176,20 @@ export class Track {
   /** A runner's tail is the work that it has done. */
   drawRunners(runners: readonly Runner[], tailAlpha: number): void {
     const { pen } = this;
-    const { g, colour } = pen;
+    const { context, colour } = pen;
     const lost = runners.filter(({ state }) => state === "lost");
     const lostFirst = [...lost, ...runners.filter(({ state }) => state !== "lost")];
 
     for (const { fromX, at, radius, state } of lostFirst) {
-      g.globalAlpha = tailAlpha * (state === "lost" ? 0.4 : 0.55);
-      g.fillStyle = state === "lost" ? colour.waste : colour.own;
-      g.beginPath();
-      g.moveTo(fromX, at[1]);
-      g.lineTo(at[0], at[1] - radius * 0.9);
-      g.lineTo(at[0], at[1] + radius * 0.9);
-      g.fill();
+      context.globalAlpha = tailAlpha * (state === "lost" ? 0.4 : 0.55);
+      context.fillStyle = state === "lost" ? colour.waste : colour.own;
+      context.beginPath();
+      context.moveTo(fromX, at[1]);
+      context.lineTo(at[0], at[1] - radius * 0.9);
+      context.lineTo(at[0], at[1] + radius * 0.9);
+      context.fill();
     }
-    g.globalAlpha = 1;
+    context.globalAlpha = 1;
 
     for (const { at, radius, state } of lostFirst) {
       if (state === "lost") pen.loser(at, radius);

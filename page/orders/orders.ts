@@ -26,7 +26,7 @@ type Entry = "orders" | "cures";
 const FIRST = "doctors.sql";
 /** Each click on "Search further" multiplies the budget, up to a limit that the worker's memory sets. */
 const FURTHER = 5;
-const WALKS_MOST = WALKS * FURTHER ** 3;
+const WALKS_MAX = WALKS * FURTHER ** 3;
 
 function offer(menu: HTMLSelectElement, choices: (readonly [string, string])[], chosen: string): void {
   fill(menu, ...choices.map(([value, text]) => el("option", { value, selected: value === chosen }, text)));
@@ -227,7 +227,7 @@ export class OrdersView implements View {
       void this.begin();
     });
     const stopped = `The search is not complete: it stopped after ${this.walks.toLocaleString("en")} plays. `;
-    const advice = this.walks < WALKS_MOST ? further : "The command ccsim explore can search further.";
+    const advice = this.walks < WALKS_MAX ? further : "The command ccsim explore can search further.";
     this.notes.append(el("p", {}, stopped, advice));
   }
 }

@@ -18,7 +18,7 @@ export function cureCards({ cures, speed }: Cures, fault: string, choose: (card:
     { title: "No fix", safe: false, unsafe: true, effect: fault, advice: "", speed },
     ...cures.map((cure) => ({ ...cure, effect: effectOf(cure) })),
   ];
-  const most = Math.max(...all.map(({ speed }) => rateOf(speed)));
+  const maxRate = Math.max(...all.map(({ speed }) => rateOf(speed)));
 
   return all.map(({ title, safe, unsafe, effect, advice, speed }, index) => {
     const rate = rateOf(speed);
@@ -33,7 +33,7 @@ export function cureCards({ cures, speed }: Cures, fault: string, choose: (card:
     return fill(
       card,
       el("b", {}, capital(title)),
-      rate > 0 && el("span", { class: "length", style: `width:${(100 * rate) / most}%` }),
+      rate > 0 && el("span", { class: "length", style: `width:${(100 * rate) / maxRate}%` }),
       // Two digits, because the timed rounds are a sample.
       rate > 0 && el("span", { class: "rate" }, rate.toLocaleString("en", { maximumSignificantDigits: 2 })),
       el("small", {}, verdictIcon({ safe, unsafe }), " ", effect),

@@ -17,11 +17,11 @@ export const colour = (session?: number) => (session === undefined ? INK : `var(
 /** Shrinks the words to the width, and then cuts them short. */
 export function text([x, y]: Point, words: string, largest: number, fill: string, kind = "", width = Infinity) {
   const size = Math.max(12, Math.min(largest, width / LETTER / words.length));
-  const most = Math.round(width / LETTER / size);
+  const maxLetters = Math.round(width / LETTER / size);
   return svg(
     "text",
     { x, y, fill, "font-size": size, class: kind },
-    words.length > most ? `${words.slice(0, most - 1)}…` : words,
+    words.length > maxLetters ? `${words.slice(0, maxLetters - 1)}…` : words,
   );
 }
 

@@ -142,7 +142,7 @@ const LONG_FORMS: Record<string, string> = {
 };
 
 /** A mark's brief with the names of the columns. */
-function deed(game: SqlGame, number: number, { brief, kind }: Mark): string {
+function actionWords(game: SqlGame, number: number, { brief, kind }: Mark): string {
   const [cell] = changedCells(game, number);
   const { columns, rows } = game.play.steps[number] ?? {};
   const values = game.details[number]?.first.map((value, column) => `${columns?.[column] ?? ""} = ${value}`) ?? [];
@@ -176,7 +176,7 @@ function sentenceOf(game: SqlGame, event: SqlEvent, mark: Mark | undefined): str
 
   let sentence = `${step.session} `;
   if (event.kind === "resumed") sentence += "goes on and ";
-  sentence += `${deed(game, event.step ?? -1, mark)}.`;
+  sentence += `${actionWords(game, event.step ?? -1, mark)}.`;
   if (mark.ends === "commit" && step.count) sentence += " No transaction is open, so this commits at once.";
   return sentence;
 }

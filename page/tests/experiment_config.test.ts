@@ -4,7 +4,7 @@ import { test } from "node:test";
 import { lineRange, readValue, variantsOf, writeValue } from "../experiment/experiment_config";
 import {
   FIRST_CONFIG,
-  PRICE_SLIDERS,
+  COST_SLIDERS,
   algorithmsOf,
   canChangeWorkload,
   changeWorkload,
@@ -15,7 +15,7 @@ import {
 } from "../experiment/experiment_settings";
 
 function track(config: string, label: string) {
-  const slider = [...systemSliders(config), ...workloadSliders(config), ...PRICE_SLIDERS].find(
+  const slider = [...systemSliders(config), ...workloadSliders(config), ...COST_SLIDERS].find(
     (one) => one.label === label,
   );
   assert.ok(slider, label);

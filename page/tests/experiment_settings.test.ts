@@ -5,7 +5,7 @@ import { test } from "node:test";
 import { removeEntries, writeValue } from "../experiment/experiment_config";
 import {
   FIRST_CONFIG,
-  PRICE_SLIDERS,
+  COST_SLIDERS,
   WORKLOADS,
   changeWorkload,
   systemSliders,
@@ -23,7 +23,7 @@ const dryRun = (input: string) =>
   );
 
 const cases = [
-  { name: "system and prices", config: FIRST_CONFIG, sliders: [...systemSliders(FIRST_CONFIG), ...PRICE_SLIDERS] },
+  { name: "system and costs", config: FIRST_CONFIG, sliders: [...systemSliders(FIRST_CONFIG), ...COST_SLIDERS] },
   ...WORKLOADS.map(({ name, sliders }) => ({ name, config: changeWorkload(FIRST_CONFIG, name), sliders })),
 ];
 
