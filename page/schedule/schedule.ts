@@ -216,8 +216,8 @@ export class ScheduleView {
     this.guess = guess;
     const { game, tools, element, deadlock } = this;
     const { script, order, state } = game;
-    let { scene } = game;
-    if (scene && deadlock && guess === undefined) scene = frozenAt(scene, deadlock);
+    const isFrozen = deadlock && guess === undefined;
+    const scene = game.scene && isFrozen ? frozenAt(game.scene, deadlock) : game.scene;
 
     // Drawing replaces elements, which lose their focus and their scroll position.
     const focused = element.contains(document.activeElement) ? document.activeElement : null;
