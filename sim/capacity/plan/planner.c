@@ -40,6 +40,7 @@ static enum exit_code print_answer(const struct plan *plan) {
     }
 
     fputs(text_string(&out), stdout);
+    /* A reader that has closed the pipe, such as `head`, is no error. */
     if (fflush(stdout) != 0 && errno != EPIPE) {
         fprintf(stderr, "ccsim: standard output: %s\n", strerror(errno));
         return EXIT_CODE_INCOMPLETE;
@@ -47,7 +48,7 @@ static enum exit_code print_answer(const struct plan *plan) {
     if (plan->request->folder != NULL && !plan_write_folder(plan)) {
         return EXIT_CODE_INCOMPLETE;
     }
-    if (plan->lost) {
+    if (plan->lost) { /* a worker crashed */
         return EXIT_CODE_INCOMPLETE;
     }
     return exit_code(plan);

@@ -34,6 +34,7 @@ bool calibration_read(struct calibration *calibration) {
         return false;
     }
 
+    /* This sets has_table in each command, which accesses_table reads. */
     script_use_find_without_schema(&calibration->uses, &calibration->sources, &calibration->defines);
     for (size_t s = 0; s < calibration->sources.count; s++) {
         const struct pgbench_script *script = &calibration->sources.items[s];
@@ -90,14 +91,14 @@ static void compare_log(struct calibration *calibration, const struct pgbench_re
 
 static void add_measured_script(struct calibration *calibration, struct pgbench_timing *timing) {
     struct calibration_script script = {.timing = timing, .spread = cpu_spread};
-    if (calibration->cpus == 0) {
+    if (!calibration_models_cpu(calibration)) {
         script.spread = fmax(spread_min, pgbench_timing_spread(timing));
     }
     vector_push(&calibration->scripts, script);
 }
 
 /* Pairs the scripts with the timings of the runs with one client. A report may cover several scripts. */
-static void match_ones(struct calibration *calibration) {
+static void match_one_client_runs(struct calibration *calibration) {
     size_t wanted = calibration->sources.count;
     size_t count = 0;
     for (size_t r = 0; r < calibration->ones.count; r++) {
@@ -105,6 +106,7 @@ static void match_ones(struct calibration *calibration) {
         compare_log(calibration, report, r + 1);
         for (size_t t = 0; t < report->timings.count; t++) {
             if (count < wanted) {
+                /* A mismatch adds an error. */
                 pgbench_report_matches(report, t, &calibration->sources.items[count], &calibration->errors);
                 add_measured_script(calibration, &report->timings.items[t]);
             }
@@ -195,7 +197,7 @@ static void match_loaded(struct calibration *calibration, size_t index) {
         pgbench_report_matches(loaded, 0, &calibration->sources.items[index], errors);
     }
 
-    if (calibration->many.clients > 0 && calibration->many.clients < 2 * loaded->clients) {
+    if (calibration_has_many_run(calibration) && calibration->many.clients < 2 * loaded->clients) {
         text_add(errors, "%s:%zu: --many needs at least twice the clients of --loaded\n", calibration->many.name,
                  calibration->many.clients_line);
     }
@@ -212,6 +214,7 @@ static bool may_be_ping(const struct pgbench_report *report) {
     return has_one_statement && strncasecmp(timing->latencies.items[0].text, "SELECT 1", strlen("SELECT 1")) == 0;
 }
 
+/* Checks the runs that --cpus needs, and takes the latency of SELECT 1 from its run with one client. */
 static void match_cpu_runs(struct calibration *calibration) {
     size_t count = calibration->sources.count;
     if (calibration->ones.count != count || calibration->loaded.count != count) {
@@ -240,8 +243,8 @@ static void match_cpu_runs(struct calibration *calibration) {
 }
 
 bool calibration_match(struct calibration *calibration) {
-    match_ones(calibration);
-    if (calibration->cpus > 0) {
+    match_one_client_runs(calibration);
+    if (calibration_models_cpu(calibration)) {
         match_cpu_runs(calibration);
     }
 
@@ -261,8 +264,9 @@ bool calibration_match(struct calibration *calibration) {
     }
 
     bool has_concurrent_run =
-        calibration->many.clients > 0 || calibration->tests.count > 0 || calibration->loaded.count > 0;
+        calibration_has_many_run(calibration) || calibration->tests.count > 0 || calibration->loaded.count > 0;
     if (has_concurrent_run) {
+        /* This adds an error if a script has NOWAIT. */
         calibration_has_nowait(calibration, "Give only reports of one client.", &calibration->errors);
     }
     return calibration->errors.length == 0;
@@ -288,7 +292,8 @@ void calibration_free(struct calibration *calibration) {
     script_use_free(&calibration->uses);
     pgbench_file_free(&calibration->sources);
     sql_define_free(&calibration->schema);
-    if (calibration->definition.values.objects != NULL) {
+    bool has_parsed_schema = calibration->definition.values.objects != NULL;
+    if (has_parsed_schema) {
         sql_script_free(&calibration->definition);
     }
     sql_arena_free(&calibration->arena);

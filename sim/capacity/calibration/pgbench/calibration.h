@@ -71,6 +71,14 @@ struct calibration {
     struct text sentence, notes, errors; /* `notes` and `errors` hold whole lines */
 };
 
+/* Whether the config gets CPU times (--cpus). */
+static inline bool calibration_models_cpu(const struct calibration *calibration) { return calibration->cpus > 0; }
+
+/* Whether there is a run with many clients (--many). */
+static inline bool calibration_has_many_run(const struct calibration *calibration) {
+    return calibration->many.clients > 0;
+}
+
 /* --- calibration.c: the input --- */
 
 /* Reads the scripts and the file of the schema. */

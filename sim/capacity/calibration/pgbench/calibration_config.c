@@ -50,7 +50,7 @@ static void write_cpu_costs(const struct calibration *calibration, const struct 
     text_add(out, "cpu_statement = %s\n", calibration_format_cost(cost, costs->cpu_statement_ms, group->spread));
 
     text_add(out, "cpu_crowd    = %.3fus%s\n", 1e3 * costs->cpu_crowd_ms,
-             calibration->many.clients > 0 ? " ; fitted" : typical);
+             calibration_has_many_run(calibration) ? " ; fitted" : typical);
     text_add(out, "cpu_hop      = %.3fus%s\n", 1e3 * costs->cpu_hop_ms, typical);
     text_add(out, "cpu_abort    = %s%s\n", calibration_format_cost(cost, costs->cpu_abort_ms, group->spread), typical);
     text_add(out, "cpu_wake     = %s%s\n", calibration_format_cost(cost, costs->cpu_wake_ms, group->spread), typical);
@@ -74,7 +74,7 @@ static void write_log(const struct calibration *calibration, struct text *out) {
     double gain = calibration->commit_gain;
     if (gain > 6) {
         text_add(out, "log_devices  = unlimited ; the commits of 8 clients did not delay each other\n");
-    } else if (calibration->cpus == 0 || calibration->costs.force_ms > 0) {
+    } else if (!calibration_models_cpu(calibration) || calibration->costs.force_ms > 0) {
         bool commits_one_by_one = gain > 0 && gain <= 1.3;
         text_add(out, "log_devices  = 1\nlog_group    = %s\n", commits_one_by_one ? "no" : "yes");
     }
@@ -83,26 +83,27 @@ static void write_log(const struct calibration *calibration, struct text *out) {
 static void write_system(const struct calibration *calibration, const struct calibration_group *group,
                          struct text *out) {
     char cost[CALIBRATION_COST_BYTES];
-    if (calibration->cpus > 0) {
+    if (calibration_models_cpu(calibration)) {
         text_add(out, "measured_cpus = %" PRId64 "\n", calibration->cpus);
         text_add(out, "\n[system]\ncpus         = %" PRId64 "\nkeeps_cpu    = yes\n", calibration->cpus);
     } else {
         text_add(out, "\n[system]\ncpus         = unlimited ; pgbench does not measure CPU time\n");
     }
     text_add(out, "start_within = %.0fms\n", ceil(group->cycle_ms));
-    double think_spread = calibration->cpus > 0 ? CALIBRATION_SLEEP_SPREAD : group->spread;
+    double think_spread = calibration_models_cpu(calibration) ? CALIBRATION_SLEEP_SPREAD : group->spread;
     text_add(out, "think_time   = %s\n", calibration_format_cost(cost, group->think_ms, think_spread));
     write_log(calibration, out);
 
     text_add(out, "\n[cost]\ncpu_access   = 0\n");
-    if (calibration->cpus > 0) {
+    if (calibration_models_cpu(calibration)) {
         write_cpu_costs(calibration, group, out);
     } else {
         write_costs(calibration, group, out);
     }
 
-    int64_t tries = calibration->many.clients > 0 ? calibration->many.tries : calibration->ones.items[0].tries;
-    if (tries > 0) {
+    int64_t tries = calibration_has_many_run(calibration) ? calibration->many.tries : calibration->ones.items[0].tries;
+    bool limits_tries = tries > 0;
+    if (limits_tries) {
         text_add(out,
                  "\n[restart]\nmax_attempts = %" PRId64
                  " ; pgbench's --max-tries. Raise it if your application retries\n",

@@ -54,6 +54,7 @@ static double asleep_ms(const struct pgbench_command *command, double latency_ms
 
 /* Derives the round trip and the log flush from the lowest latencies without and with a flush. */
 static void set_common_costs(struct calibration *calibration) {
+    /* The latency of SELECT 1 counts too, if it was measured. */
     double plain_ms = calibration->ping_ms > 0 ? calibration->ping_ms : INFINITY;
     double forcing_ms = INFINITY;
     for (size_t s = 0; s < calibration->scripts.count; s++) {
@@ -61,7 +62,8 @@ static void set_common_costs(struct calibration *calibration) {
         for (size_t i = 0; i < script->commands.count; i++) {
             double latency_ms = calibration->scripts.items[s].timing->latencies.items[i].mean_ms;
             const struct pgbench_command *command = &script->commands.items[i];
-            if (!was_sent(command, latency_ms) || command->sleep_ms != 0) {
+            bool sleeps = command->sleep_ms != 0;
+            if (!was_sent(command, latency_ms) || sleeps) {
                 continue;
             }
             if (forces_log(script, i)) {
@@ -88,7 +90,7 @@ static bool is_sleep(const struct pgbench_command *command) { return command->st
 
 static bool has_own_cost(const struct calibration *calibration, const struct pgbench_command *command) {
     /* If the config has CPU times, a statement gets its costs from [cost]. */
-    if (calibration->cpus > 0 && is_message(command)) {
+    if (calibration_models_cpu(calibration) && is_message(command)) {
         return false;
     }
     if (command->think_time) {
@@ -107,7 +109,7 @@ static double own_cost_ms(const struct calibration *calibration, const struct pg
         return cost_ms;
     }
 
-    cost_ms -= calibration->cpus > 0 ? calibration->costs.trip_ms : calibration->trip_ms;
+    cost_ms -= calibration_models_cpu(calibration) ? calibration->costs.trip_ms : calibration->trip_ms;
     if (forces_log(script, index)) {
         cost_ms -= calibration->force_ms;
     }
@@ -129,7 +131,7 @@ void calibration_add_cost(const struct calibration *calibration, size_t script, 
     }
 
     double spread = measured->spread;
-    if (calibration->cpus > 0 && is_sleep(command)) {
+    if (calibration_models_cpu(calibration) && is_sleep(command)) {
         spread = CALIBRATION_SLEEP_SPREAD;
     }
 
@@ -157,7 +159,7 @@ static void set_think_time(const struct calibration *calibration, const struct p
     }
 
     /* pgbench's own work counts as think time. With branches, the latencies do not add up to the cycle. */
-    if (calibration->cpus == 0 && !script->branches) {
+    if (!calibration_models_cpu(calibration) && !script->branches) {
         double overhead_ms = fmax(-overhead_max_ms, fmin(unexplained_ms, overhead_max_ms));
         think_ms = fmax(0, think_ms + client_ms + overhead_ms);
     }
@@ -168,6 +170,8 @@ static void set_think_time(const struct calibration *calibration, const struct p
 static void count_command(const struct pgbench_script *script, size_t index, double latency_ms,
                           struct cpu_script *totals) {
     const struct pgbench_command *command = &script->commands.items[index];
+
+    /* A command that is charged no CPU time is a pause as a whole. Any other pauses only in its pg_sleep. */
     bool is_sql_without_cpu = pgbench_is_sql(command) && !is_message(command);
     if (is_sleep(command) || is_sql_without_cpu) {
         totals->pause_ms += latency_ms;

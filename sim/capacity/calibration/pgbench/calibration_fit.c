@@ -138,7 +138,9 @@ static double simulate(struct calibration *calibration, const struct calibration
 
     double transactions = 3000;
     if (clients == 1) {
-        transactions = pow(group->spread / .004, 2); /* this check needs a standard error of 0.4% */
+        /* The standard error of a mean of n times is spread / sqrt(n). */
+        const double standard_error = .004;
+        transactions = pow(group->spread / standard_error, 2);
     }
 
     struct point point;
@@ -152,14 +154,15 @@ static double simulate(struct calibration *calibration, const struct calibration
 
 static enum exit_code check_one_client(struct calibration *calibration) {
     for (size_t i = 0; i < calibration->scripts.count; i++) {
-        struct calibration_group group = calibration_group(calibration, i, 1);
-        double simulated = simulate(calibration, &group, 1);
+        enum { ONE_SCRIPT = 1, ONE_CLIENT = 1 };
+        struct calibration_group group = calibration_group(calibration, i, ONE_SCRIPT);
+        double simulated = simulate(calibration, &group, ONE_CLIENT);
         double measured = 1e3 / group.cycle_ms;
         if (calibration->errors.length > 0) {
             return EXIT_CODE_USAGE;
         }
 
-        /* Allow a larger error, because a short run takes each branch only a few times. */
+        /* A script with \if may have a larger error, because a short run takes each branch only a few times. */
         int max_percent = calibration->sources.items[i].branches ? 10 : 2;
         if (100 * fabs(simulated / measured - 1) > max_percent) {
             text_add(&calibration->errors,
@@ -211,7 +214,8 @@ static double compare_throughput(struct calibration *calibration, const struct p
     return error;
 }
 
-static double try_waiter(struct calibration *calibration, const struct calibration_group *all, double waiter_ms) {
+static double tps_with_waiter_cost(struct calibration *calibration, const struct calibration_group *all,
+                                   double waiter_ms) {
     calibration->waiter_ms = waiter_ms;
     return simulate(calibration, all, calibration->many.clients);
 }
@@ -220,13 +224,13 @@ static double try_waiter(struct calibration *calibration, const struct calibrati
  * kept: a fit would attribute unrelated slowdowns to the few waiters. */
 static double choose_waiter_ms(struct calibration *calibration, const struct calibration_group *all) {
     const struct pgbench_report *many = &calibration->many;
-    double tps_without_cost = try_waiter(calibration, all, 0);
+    double tps_without_cost = tps_with_waiter_cost(calibration, all, 0);
     double tps_without_waits = 1e3 * (double)many->clients / all->cycle_ms;
     bool clients_wait = tps_without_cost < .9 * tps_without_waits;
     if (!clients_wait) {
         return waiter_typical_ms;
     }
-    bool can_explain_loss = try_waiter(calibration, all, waiter_max_ms) < many->tps;
+    bool can_explain_loss = tps_with_waiter_cost(calibration, all, waiter_max_ms) < many->tps;
     if (!can_explain_loss) {
         return waiter_typical_ms;
     }
@@ -239,7 +243,7 @@ static double choose_waiter_ms(struct calibration *calibration, const struct cal
     double low = 0, high = waiter_max_ms;
     for (int i = 0; i < BISECTIONS; i++) {
         double middle = (low + high) / 2;
-        if (try_waiter(calibration, all, middle) > many->tps) {
+        if (tps_with_waiter_cost(calibration, all, middle) > many->tps) {
             low = middle;
         } else {
             high = middle;
@@ -252,7 +256,7 @@ static double choose_waiter_ms(struct calibration *calibration, const struct cal
 static double fit_waiter(struct calibration *calibration, const struct calibration_group *all) {
     const struct pgbench_report *many = &calibration->many;
     double waiter_ms = choose_waiter_ms(calibration, all);
-    double simulated = try_waiter(calibration, all, waiter_ms);
+    double simulated = tps_with_waiter_cost(calibration, all, waiter_ms);
     compare_failures(calibration, many);
 
     const char *hint = "The run with one client may have been disturbed.";
@@ -323,9 +327,10 @@ static double fit_cpu_time(struct calibration *calibration) {
     fit_cpu_costs(calibration);
 
     double error = 0;
-    if (calibration->many.clients > 0) {
+    if (calibration_has_many_run(calibration)) {
         error = compare_run(calibration, &calibration->many);
     }
+    /* compare_run simulates all scripts together, but these two runs measured one script alone. */
     if (calibration->scripts.count == 1) {
         error = fmax(error, compare_run(calibration, &calibration->ones.items[0]));
         error = fmax(error, compare_run(calibration, &calibration->loaded.items[0]));
@@ -392,7 +397,8 @@ static double describe_tests(struct calibration *calibration, const struct calib
     text_add(out, "is off by %.0f%% with %" PRId64 " clients", percent, worst.clients);
     text_add(out, " (predicted %.*f a second, measured %.*f", decimals(worst.tps), worst.tps, decimals(lowest), lowest);
     double last_digit = pow(10, -decimals(lowest));
-    if (highest - lowest >= last_digit) {
+    bool repeats_differ_visibly = highest - lowest >= last_digit;
+    if (repeats_differ_visibly) {
         text_add(out, " to %.*f", decimals(highest), highest);
     }
     text_add(out, ")");
@@ -404,7 +410,7 @@ static double describe_accuracy(struct calibration *calibration, const struct ca
     if (calibration->tests.count > 0) {
         return 2 * describe_tests(calibration, all);
     }
-    if (calibration->cpus > 0) {
+    if (calibration_models_cpu(calibration)) {
         text_add(&calibration->sentence, "is fitted to all runs, and no measurement has tested it (add --test)");
         return MARGIN_UNTESTED_CPU_PERCENT;
     }
@@ -421,7 +427,7 @@ enum exit_code calibration_fit(struct calibration *calibration) {
     if (!check_writes(calibration)) {
         return EXIT_CODE_USAGE;
     }
-    if (calibration->cpus == 0) {
+    if (!calibration_models_cpu(calibration)) {
         enum exit_code end = check_one_client(calibration);
         if (end != EXIT_CODE_DONE) {
             return end;
@@ -430,9 +436,9 @@ enum exit_code calibration_fit(struct calibration *calibration) {
 
     struct calibration_group all = calibration_group(calibration, 0, calibration->scripts.count);
     double misfit = 0;
-    if (calibration->cpus > 0) {
+    if (calibration_models_cpu(calibration)) {
         misfit = fit_cpu_time(calibration);
-    } else if (calibration->many.clients > 0) {
+    } else if (calibration_has_many_run(calibration)) {
         misfit = fit_waiter(calibration, &all);
     }
 

@@ -31,7 +31,8 @@ static bool find_server(struct calibration *calibration, struct pgbench_process 
 /* Also measures the server's CPU use, if the server's process is known. */
 static bool measure(struct calibration *calibration, struct pgbench_process *process, const struct pgbench_job *job,
                     struct pgbench_report *report) {
-    if (calibration->server == 0) {
+    bool knows_server_process = calibration->server != 0;
+    if (!knows_server_process) {
         return pgbench_process_measure(process, job, report, &calibration->errors);
     }
 
@@ -44,7 +45,8 @@ static bool measure(struct calibration *calibration, struct pgbench_process *pro
     /* The run has lasted processed / tps seconds. */
     report->busy = cpu_seconds * report->tps / report->processed / (double)calibration->cpus;
     fprintf(stderr, "  %.2f busy CPUs\n", report->busy * (double)calibration->cpus);
-    if (report->busy > 1.2) {
+    bool clearly_exceeds_cpus = report->busy > 1.2;
+    if (clearly_exceeds_cpus) {
         text_add(&calibration->errors, "ccsim: --cpus: the server used more CPUs than this number\n");
         return false;
     }
@@ -52,7 +54,7 @@ static bool measure(struct calibration *calibration, struct pgbench_process *pro
 }
 
 /* Returns the throughput of a job of one statement, or 0 after a failure. */
-static double probe(struct pgbench_process *process, const struct pgbench_job *job, struct text *errors) {
+static double measure_tps(struct pgbench_process *process, const struct pgbench_job *job, struct text *errors) {
     struct pgbench_report report;
     bool has_run = pgbench_process_measure(process, job, &report, errors);
     double tps = has_run ? report.tps : 0;
@@ -74,12 +76,12 @@ static bool has_begin(const struct pgbench_scripts *scripts) {
 /* Measures the round trip with SELECT 1. The latency of a BEGIN would show it too, but any other statement may take
  * much longer than a round trip. */
 static bool measure_ping(struct calibration *calibration, struct pgbench_process *process) {
-    if (calibration->cpus == 0 && has_begin(&calibration->sources)) {
+    if (!calibration_models_cpu(calibration) && has_begin(&calibration->sources)) {
         return true;
     }
 
     struct pgbench_job job = {.title = "the round trip", .clients = 1, .seconds = 1, .sql = "SELECT 1;\n"};
-    double tps = probe(process, &job, &calibration->errors);
+    double tps = measure_tps(process, &job, &calibration->errors);
     calibration->ping_ms = tps > 0 ? 1e3 / tps : 0;
     return tps > 0;
 }
@@ -178,7 +180,7 @@ static bool measure_concurrency(struct calibration *calibration, struct pgbench_
     test.title = "the test";
     test.clients = TEST_CLIENTS;
     test.seconds = divide_up(seconds, 4);
-    if (calibration->cpus > 0) {
+    if (calibration_models_cpu(calibration)) {
         fit.title = "the CPU time that many clients add";
         fit.clients = 4 * loaded_clients(calibration);
         test.clients = 2 * loaded_clients(calibration);
@@ -212,16 +214,17 @@ static void measure_group_commit(struct calibration *calibration, struct pgbench
         .title = "group commit", .clients = 1, .seconds = divide_up(seconds, 6), .sql = sql.bytes};
 
     SCOPED_TEXT(errors);
-    double alone = probe(process, &job, &errors);
-    double together = 0;
-    if (alone > 0) {
+    double alone_tps = measure_tps(process, &job, &errors);
+    double together_tps = 0;
+    if (alone_tps > 0) {
         job.clients = TEST_CLIENTS;
-        together = probe(process, &job, &errors);
-        calibration->busy_commit_ms = 1e3 / alone;
-        calibration->commit_gain = together / alone;
+        together_tps = measure_tps(process, &job, &errors);
+        calibration->busy_commit_ms = 1e3 / alone_tps;
+        calibration->commit_gain = together_tps / alone_tps;
     }
 
-    if (together == 0) {
+    bool has_failed = together_tps == 0;
+    if (has_failed) {
         fputs(text_string(&errors), stderr);
         text_add(&calibration->notes, "Group commit could not be measured. The config assumes that it works.\n");
     }
@@ -232,7 +235,7 @@ static bool measure_scripts(struct calibration *calibration, struct pgbench_proc
     if (!measure_ping(calibration, process) || !measure_costs(calibration, process, seconds)) {
         return false;
     }
-    if (calibration->cpus > 0 && !measure_load(calibration, process, seconds)) {
+    if (calibration_models_cpu(calibration) && !measure_load(calibration, process, seconds)) {
         return false;
     }
     if (calibration->uses.nowait_script == NULL && !measure_concurrency(calibration, process, seconds)) {
@@ -245,7 +248,7 @@ static enum exit_code measure_all(struct calibration *calibration, struct pgbenc
     if (!pgbench_process_open(process, &calibration->errors) || !calibration_ask_server(calibration, process)) {
         return EXIT_CODE_INCOMPLETE;
     }
-    if (calibration->cpus > 0 && !find_server(calibration, process)) {
+    if (calibration_models_cpu(calibration) && !find_server(calibration, process)) {
         return EXIT_CODE_INCOMPLETE;
     }
     if (!calibration_set_up(calibration, process->scale) || !calibration_try(calibration)) {
@@ -257,10 +260,11 @@ static enum exit_code measure_all(struct calibration *calibration, struct pgbenc
     }
     calibration_set_costs(calibration);
 
-    bool has_slow_commits = calibration->force_ms > 0 && calibration->trip_ms + calibration->force_ms > 1;
+    const double slow_commit_ms = 1;
+    bool has_slow_commits = calibration->force_ms > 0 && calibration->trip_ms + calibration->force_ms > slow_commit_ms;
     if (has_slow_commits) {
         measure_group_commit(calibration, process, seconds);
-        calibration_set_costs(calibration);
+        calibration_set_costs(calibration); /* again, now with busy_commit_ms */
     }
     return EXIT_CODE_DONE;
 }
@@ -268,7 +272,7 @@ static enum exit_code measure_all(struct calibration *calibration, struct pgbenc
 /* Each script has two full runs with one client, and with --cpus half a run under load. The fit and the test together
  * take one more run. */
 static size_t expected_seconds(const struct calibration *calibration, int seconds) {
-    size_t half_runs_per_script = calibration->cpus > 0 ? 5 : 4;
+    size_t half_runs_per_script = calibration_models_cpu(calibration) ? 5 : 4;
     size_t half_runs = half_runs_per_script * calibration->sources.count;
     if (calibration->uses.nowait_script == NULL) {
         half_runs += 2;
@@ -277,7 +281,8 @@ static size_t expected_seconds(const struct calibration *calibration, int second
 }
 
 enum exit_code calibration_measure(struct calibration *calibration, struct pgbench_process *process, int seconds) {
-    if (calibration->cpus > 0 && calibration_has_nowait(calibration, "Omit --cpus.", &calibration->errors)) {
+    if (calibration_models_cpu(calibration) &&
+        calibration_has_nowait(calibration, "Omit --cpus.", &calibration->errors)) {
         return EXIT_CODE_USAGE;
     }
 

@@ -125,7 +125,7 @@ static void report_mistake(struct calibration *calibration, const struct sql_mis
     }
 }
 
-static bool define(struct calibration *calibration) {
+static bool define_schema(struct calibration *calibration) {
     struct sql_mistake mistake = {0};
     if (!read_schema(calibration, &mistake)) {
         report_mistake(calibration, &mistake);
@@ -244,11 +244,11 @@ static bool size_tables(struct calibration *calibration, int64_t scale) {
 static void add_rows(struct calibration *calibration) {
     const struct script_uses *uses = &calibration->uses;
     struct text *out = &calibration->setup;
-    bool folds = false, has_foreign_keys = false;
+    bool has_wrapping_keys = false, has_foreign_keys = false;
     for (size_t i = 0; i < uses->tables.count; i++) {
         const struct table_use *table = &uses->tables.items[i];
         if (table->folded_key != NULL) {
-            folds = true;
+            has_wrapping_keys = true;
         }
         if (table->rows > 0 && table->relation->parents.count > 0) {
             has_foreign_keys = true;
@@ -256,7 +256,7 @@ static void add_rows(struct calibration *calibration) {
     }
 
     text_add(out, "\n-- Generated rows. Check that each statement finds as many rows as on your server.\n");
-    if (folds) {
+    if (has_wrapping_keys) {
         text_add(out,
                  "-- A larger table gets only this many rows, and the scripts' keys wrap around.\n\\set rows_most %d\n",
                  TABLE_FOLDED_ROWS);
@@ -312,12 +312,13 @@ static void add_schema(struct calibration *calibration) {
 bool calibration_set_up(struct calibration *calibration, int64_t scale) {
     struct script_uses *uses = &calibration->uses;
     scale = define_scale(calibration, scale);
+    /* Find the uses again, because the ranges of the keys may depend on :scale. */
     script_use_find_without_schema(uses, &calibration->sources, &calibration->defines);
     if (calibration->schema_path == NULL && !calibration->has_server_schema) {
         assume_schema(calibration);
     }
     note_missing_locks(calibration);
-    if (!define(calibration)) {
+    if (!define_schema(calibration)) {
         return false;
     }
 

@@ -99,6 +99,7 @@ static bool is_folded(const struct pgbench_script *script, const struct table_us
     return false;
 }
 
+/* Adds a \set for each key of the command that must wrap around, because its table got fewer rows. */
 static void add_folds(const struct script_uses *uses, const struct pgbench_script *script,
                       const struct pgbench_command *command, struct text *out) {
     for (size_t t = 0; t < uses->tables.count; t++) {
@@ -191,7 +192,8 @@ void calibration_report_error(struct calibration *calibration, const char *confi
     struct text *errors = &calibration->errors;
     const char *message = NULL;
     size_t line = split_error(&calibration->arena, error, &message);
-    if (line == 0) {
+    bool lacks_place = line == 0;
+    if (lacks_place) {
         text_add(errors, "ccsim: %.*s\n", (int)strcspn(error, "\n"), error);
         return;
     }
@@ -207,6 +209,7 @@ void calibration_report_error(struct calibration *calibration, const char *confi
         return;
     }
 
+    /* The schema's first line is number 1. A negative number wraps around, and so fails the test below. */
     size_t schema_line = line + 1 - calibration->ddl_line;
     bool is_in_schema = schema_line <= count_lines(calibration->ddl.bytes, calibration->ddl.length);
     if (is_in_schema && calibration->schema_path != NULL) {

@@ -65,6 +65,7 @@ static struct cpu_costs costs_of(const struct cpu_fit *fit, size_t first, size_t
                               .cpu_statement_ms = fmax(0, sum.cpu_ms - message_ms * sum.messages) / sum.statements,
                               .cpu_wake_ms = wake_units * fit->unit_ms,
                               .cpu_abort_ms = abort_units * fit->unit_ms};
+    /* The scans of a queue pass dead index entries, which cost far less than hops to old versions. */
     if (!fit->is_queue) {
         costs.cpu_hop_ms = hop_units * fit->unit_ms;
     }
@@ -77,9 +78,10 @@ static struct cpu_costs costs_of(const struct cpu_fit *fit, size_t first, size_t
 /* Simulates one script alone and under load, and corrects its times towards the measurements. */
 static void improve(const struct cpu_fit *fit, size_t index, double crowd) {
     struct cpu_script *script = &fit->scripts[index];
-    struct cpu_costs costs = costs_of(fit, index, 1, crowd);
-    struct cpu_run one = fit->simulate(fit->context, &costs, index, 1, 1);
-    struct cpu_run loaded = fit->simulate(fit->context, &costs, index, 1, script->loaded.clients);
+    enum { ONE_SCRIPT = 1, ONE_CLIENT = 1 };
+    struct cpu_costs costs = costs_of(fit, index, ONE_SCRIPT, crowd);
+    struct cpu_run one = fit->simulate(fit->context, &costs, index, ONE_SCRIPT, ONE_CLIENT);
+    struct cpu_run loaded = fit->simulate(fit->context, &costs, index, ONE_SCRIPT, script->loaded.clients);
     bool has_results = one.tps > 0 && loaded.tps > 0;
     if (!has_results) {
         return;

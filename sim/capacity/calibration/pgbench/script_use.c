@@ -169,13 +169,14 @@ static void visit_expr(struct use_finder *finder, const struct sql_expr *expr, c
     }
 }
 
-static void test(struct use_finder *finder, const struct use_scope *scope, const struct sql_expr *column,
-                 enum sql_operator op, struct script_value value) {
+static void record_test(struct use_finder *finder, const struct use_scope *scope, const struct sql_expr *column,
+                        enum sql_operator op, struct script_value value) {
     use_column(finder, scope, column, (struct column_use){.kind = USE_TEST, .op = op, .value = value});
 }
 
 /* Records each part of a condition that has the form `column op value`, or can be read in this form. */
 static void visit_tests(struct use_finder *finder, const struct sql_expr *expr, const struct use_scope *scope) {
+    /* `a < b` is also a test of b: `b > a`. */
     static const enum sql_operator mirrored[] = {[SQL_EQ] = SQL_EQ, [SQL_NE] = SQL_NE, [SQL_LT] = SQL_GT,
                                                  [SQL_LE] = SQL_GE, [SQL_GT] = SQL_LT, [SQL_GE] = SQL_LE};
     if (expr == NULL) {
@@ -188,21 +189,21 @@ static void visit_tests(struct use_finder *finder, const struct sql_expr *expr, 
         for (size_t i = 0; i < expr->args.count; i++) {
             visit_tests(finder, args[i], scope);
         }
-    } else if (sql_operator_compares(op) && op != SQL_SAME) {
-        test(finder, scope, args[0], op, value_of(finder, args[1]));
-        test(finder, scope, args[1], mirrored[op], value_of(finder, args[0]));
+    } else if (sql_operator_compares(op) && op != SQL_SAME) { /* SQL_SAME is IS NOT DISTINCT FROM */
+        record_test(finder, scope, args[0], op, value_of(finder, args[1]));
+        record_test(finder, scope, args[1], mirrored[op], value_of(finder, args[0]));
     } else if (op == SQL_IN) {
         for (size_t i = 1; i < expr->args.count; i++) {
-            test(finder, scope, args[0], SQL_EQ, value_of(finder, args[i]));
+            record_test(finder, scope, args[0], SQL_EQ, value_of(finder, args[i]));
         }
     } else if (op == SQL_IN_QUERY) {
-        test(finder, scope, args[0], SQL_EQ, (struct script_value){.kind = SQL_UNKNOWN});
+        record_test(finder, scope, args[0], SQL_EQ, (struct script_value){.kind = SQL_UNKNOWN});
     } else if (op == SQL_IS_NULL) {
-        test(finder, scope, args[0], SQL_EQ, (struct script_value){.literal = "NULL"});
+        record_test(finder, scope, args[0], SQL_EQ, (struct script_value){.literal = "NULL"});
     } else if (op == SQL_COLUMN) {
-        test(finder, scope, expr, SQL_EQ, (struct script_value){.kind = SQL_BOOLEAN, .literal = "true"});
+        record_test(finder, scope, expr, SQL_EQ, (struct script_value){.kind = SQL_BOOLEAN, .literal = "true"});
     } else if (op == SQL_NOT) {
-        test(finder, scope, args[0], SQL_EQ, (struct script_value){.kind = SQL_BOOLEAN, .literal = "false"});
+        record_test(finder, scope, args[0], SQL_EQ, (struct script_value){.kind = SQL_BOOLEAN, .literal = "false"});
     }
 }
 
@@ -227,7 +228,7 @@ static void look_up_parent(struct use_finder *finder, const struct sql_relation 
 }
 
 /* Records a value that an INSERT or UPDATE stores. It must exist in the parent of a foreign key. */
-static void store(struct use_finder *finder, const struct use_scope *scope, struct column_use use) {
+static void record_store(struct use_finder *finder, const struct use_scope *scope, struct column_use use) {
     const struct table_use *table = table_of(finder, use.source, scope);
     if (table == NULL || table->relation == NULL) {
         add_use(finder, scope, use);
@@ -276,8 +277,9 @@ static void visit_insert(struct use_finder *finder, const struct sql_query *quer
             const struct sql_expr *expr = has_rows ? input->rows.items[0].items[i] : input->items.items[i].expr;
             use.value = value_of(finder, expr);
         }
+        /* An arbiter is a column that ON CONFLICT names. */
         use.kind = is_arbiter(query, use.column) ? USE_ARBITER : USE_INSERT;
-        store(finder, scope, use);
+        record_store(finder, scope, use);
     }
 
     visit_without_tables(finder, input, scope);
@@ -350,11 +352,11 @@ static void visit_query(struct use_finder *finder, const struct sql_query *query
 
     for (size_t i = 0; i < query->assignments.count; i++) {
         const struct sql_assignment *assignment = &query->assignments.items[i];
-        store(finder, &scope,
-              (struct column_use){.kind = USE_UPDATE,
-                                  .column = assignment->name,
-                                  .value = value_of(finder, assignment->expr),
-                                  .source = query->target});
+        record_store(finder, &scope,
+                     (struct column_use){.kind = USE_UPDATE,
+                                         .column = assignment->name,
+                                         .value = value_of(finder, assignment->expr),
+                                         .source = query->target});
         visit_expr(finder, assignment->expr, &scope);
     }
 
@@ -369,6 +371,7 @@ static void visit_query(struct use_finder *finder, const struct sql_query *query
             visit_expr(finder, query->rows.items[i].items[k], &scope);
         }
     }
+    /* The arms are the operands of a set operation such as UNION. */
     for (size_t i = 0; i < query->arms.count; i++) {
         visit_query(finder, query->arms.items[i], &scope);
     }
@@ -430,7 +433,7 @@ static void visit_command(struct use_finder *finder, struct pgbench_command *com
         value = value_of(finder, statement->query->items.items[0].expr);
     }
     if (statement->command == SQL_SLEEP) {
-        command->sleep_ms = value.is_bounded ? value.mean / 1e3 : NAN;
+        command->sleep_ms = value.is_bounded ? value.mean / 1e3 : NAN; /* the value is in microseconds */
     }
 
     /* After an assignment inside \if, the variable may have its old or its new value. */

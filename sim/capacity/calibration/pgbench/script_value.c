@@ -21,7 +21,7 @@ void script_value_include(struct script_value *all, const struct script_value *m
         return;
     }
 
-    /* `scales` describes the upper bound, so it comes from the value that sets this bound. */
+    /* `scales` says that the upper bound is a multiple of :scale, so it comes from the value that sets this bound. */
     if (more->high > all->high) {
         all->scales = more->scales;
     } else if (more->high == all->high && more->scales) {
@@ -85,12 +85,13 @@ static struct script_value compute(enum sql_operator op, const struct script_val
     } else {
         value.mean = apply(op, left->mean, right->mean);
     }
+    /* A product is proportional to :scale if exactly one factor is. */
     bool exactly_one_scales = left->scales != right->scales;
     value.scales = op == SQL_MULTIPLY && exactly_one_scales;
     return value;
 }
 
-static struct script_value below(const struct script_value *limit) {
+static struct script_value range_below(const struct script_value *limit) {
     struct script_value value = script_value_between(0, limit->high - 1);
     value.is_bounded = limit->is_bounded && limit->low >= 1;
     value.mean = NAN;
@@ -118,12 +119,12 @@ static enum sql_kind result_kind(const char *name) {
     return SQL_UNKNOWN;
 }
 
-static struct script_value call(const char *name, size_t arguments, const struct script_value *first,
-                                const struct script_value *second) {
+static struct script_value value_of_call(const char *name, size_t arguments, const struct script_value *first,
+                                         const struct script_value *second) {
     bool is_random = strncmp(name, "random", strlen("random")) == 0;
     if (is_random && first->is_bounded && second->is_bounded) {
         struct script_value value = script_value_between(first->low, second->high);
-        bool is_uniform = arguments == 2;
+        bool is_uniform = arguments == 2; /* random_gaussian and its like have a third argument */
         if (!is_uniform) {
             value.mean = NAN;
         }
@@ -135,13 +136,13 @@ static struct script_value call(const char *name, size_t arguments, const struct
         return compute(SQL_DIVIDE, first, second);
     }
     if (strcmp(name, "permute") == 0) {
-        return below(second);
+        return range_below(second);
     }
     return (struct script_value){.kind = result_kind(name)};
 }
 
 /* The bounds of a number survive in `number || ''` and in `'prefix' || number`. */
-static struct script_value join(const struct script_value *left, const struct script_value *right) {
+static struct script_value concatenate(const struct script_value *left, const struct script_value *right) {
     struct script_value value = {0};
     if (right->literal != NULL && strcmp(right->literal, "''") == 0) {
         value = *left;
@@ -201,10 +202,10 @@ struct script_value script_value_of(struct sql_script *script, const struct scri
     case SQL_SUBTRACT:
     case SQL_MULTIPLY:
     case SQL_DIVIDE: return compute(expr->op, &first, &second);
-    case SQL_REMAINDER: return below(&second);
-    case SQL_CONCAT: return join(&first, &second);
+    case SQL_REMAINDER: return range_below(&second);
+    case SQL_CONCAT: return concatenate(&first, &second);
     case SQL_CAST: first.kind = expr->type.kind; return first;
-    case SQL_FUNCTION: return call(expr->name, expr->args.count, &first, &second);
+    case SQL_FUNCTION: return value_of_call(expr->name, expr->args.count, &first, &second);
     default: return (struct script_value){0};
     }
 }

@@ -73,7 +73,8 @@ static enum key_rank key_rank(const struct column_use *use) {
         return is_random ? RANK_RANGE : RANK_NONE;
     }
     if (is_constant) {
-        return use->value.is_bounded ? RANK_EQUALS_NUMBER : RANK_NONE;
+        bool is_number = use->value.is_bounded;
+        return is_number ? RANK_EQUALS_NUMBER : RANK_NONE;
     }
     return is_random ? RANK_EQUALS_RANDOM : RANK_EQUALS_UNKNOWN;
 }
@@ -112,7 +113,7 @@ static bool is_key(const struct table_use *table, const struct column_use *key, 
 }
 
 /* Whether this is the first use of a named column. */
-static bool is_first(const struct table_use *table, const struct column_use *use) {
+static bool is_first_use(const struct table_use *table, const struct column_use *use) {
     if (use->column == NULL) {
         return false;
     }
@@ -200,7 +201,7 @@ static void add_secondary_indexes(const struct table_use *table, const struct co
                                   const struct text *key_names, struct text *out) {
     for (size_t i = 0; i < table->uses.count; i++) {
         const struct column_use *use = &table->uses.items[i];
-        if (!is_first(table, use) || !needs_index(table, key, use->column)) {
+        if (!is_first_use(table, use) || !needs_index(table, key, use->column)) {
             continue;
         }
 
@@ -241,7 +242,7 @@ static void add_named(const struct table_use *table, const struct column_use *ke
     bool generates_keys = inserts_of(table, key) == INSERTS_OMIT_KEY;
     for (size_t i = 0; i < table->uses.count; i++) {
         const struct column_use *use = &table->uses.items[i];
-        if (!is_first(table, use)) {
+        if (!is_first_use(table, use)) {
             continue;
         }
 
@@ -267,6 +268,7 @@ void table_assume(const struct table_use *table, struct text *out) {
     SCOPED_TEXT(key_names);
     add_unnamed(table, &columns);
     add_named(table, key, &columns, &key_names);
+    /* The scripts may name no column at all, as in SELECT count(*). */
     if (columns.length == 0) {
         begin_definition(&columns);
         text_add(&columns, "id bigint");

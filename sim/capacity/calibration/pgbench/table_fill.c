@@ -13,7 +13,7 @@ static bool tests(const struct column_use *use, const char *column) {
 }
 
 /* Returns the range of values that the scripts look for in a column. A constant bound, as in n > 0, does not count. */
-static struct script_value sought(const struct table_use *table, const char *column) {
+static struct script_value sought_range(const struct table_use *table, const char *column) {
     struct script_value all = {0};
     for (size_t i = 0; i < table->uses.count; i++) {
         const struct column_use *use = &table->uses.items[i];
@@ -45,7 +45,7 @@ static enum index_fitness fitness_of(const struct table_use *table, const struct
         return FITNESS_UNIQUE;
     }
 
-    struct script_value range = sought(table, column_of(index, 0)->name);
+    struct script_value range = sought_range(table, column_of(index, 0)->name);
     return range.is_bounded && range.literal == NULL ? FITNESS_SEARCHED : FITNESS_NONE;
 }
 
@@ -86,7 +86,7 @@ static double count_keys(const struct table_use *table, const struct sql_index *
 
     double count = 1;
     for (size_t i = 0; i < key->declared; i++) {
-        struct script_value range = sought(table, column_of(key, i)->name);
+        struct script_value range = sought_range(table, column_of(key, i)->name);
         if (!range.is_bounded) {
             return -1;
         }
@@ -156,9 +156,10 @@ static void place_keys(struct table_use *table, const char *column, const struct
 static void add_size(struct table_use *table, const struct sql_index *key, int64_t scale, struct text *size) {
     const char *column = NULL;
     struct script_value range = {0};
-    if (key != NULL && key->declared == 1) {
+    bool has_single_column_key = key != NULL && key->declared == 1;
+    if (has_single_column_key) {
         column = column_of(key, 0)->name;
-        range = sought(table, column);
+        range = sought_range(table, column);
     }
     bool covers_table = range.low == 1 && range.high == (double)table->rows;
     bool scales = range.scales && covers_table && table->rows % scale == 0;
@@ -179,7 +180,9 @@ static void add_size(struct table_use *table, const struct sql_index *key, int64
 
 /* ---- Values ---- */
 
-/* Adds the SQL expression first + (n - 1) / stride % count, for row number n. A count of 0 means no modulo. */
+#define NO_MODULO 0
+
+/* Adds the SQL expression first + (n - 1) / stride % count, for row number n. `count` may be NO_MODULO. */
 static void add_number(double first, double stride, double count, struct text *out) {
     if (stride == 1 && count == 0) {
         text_add(out, "n");
@@ -219,7 +222,7 @@ static void add_named_texts(const struct table_use *table, const struct sql_colu
 /* Turns distinct numbers into distinct values. The first rows get the texts that the scripts name. */
 static void add_distinct(const struct table_use *table, const struct sql_column *column, const char *number,
                          struct text *out) {
-    const char *prefix = sought(table, column->name).prefix;
+    const char *prefix = sought_range(table, column->name).prefix;
     SCOPED_TEXT(value);
     switch (column->type.kind) {
     case SQL_TEXT: text_add(&value, "%s || (%s)", prefix != NULL ? prefix : "''", number); break;
@@ -248,7 +251,7 @@ static void add_cycle(const struct table_use *table, const struct sql_column *co
 
 /* Returns the values of a column of the key. A column whose range is unknown has only the value 1. */
 static struct script_value digit_range(const struct table_use *table, const struct sql_index *key, size_t place) {
-    struct script_value range = sought(table, column_of(key, place)->name);
+    struct script_value range = sought_range(table, column_of(key, place)->name);
     return range.is_bounded ? range : script_value_between(1, 1);
 }
 
@@ -257,7 +260,7 @@ static struct script_value digit_range(const struct table_use *table, const stru
 static void add_key_number(const struct table_use *table, const struct sql_index *key, size_t place, struct text *out) {
     size_t highest = 0;
     for (size_t i = 0; i < key->declared; i++) {
-        if (!sought(table, column_of(key, i)->name).is_bounded) {
+        if (!sought_range(table, column_of(key, i)->name).is_bounded) {
             highest = i;
         }
     }
@@ -277,7 +280,7 @@ static void add_key_number(const struct table_use *table, const struct sql_index
 
     struct script_value range = digit_range(table, key, place);
     double first = key->declared == 1 ? (double)table->first_key : range.low;
-    double count = place == highest ? 0 : count_of(&range);
+    double count = place == highest ? NO_MODULO : count_of(&range);
     add_number(first, stride, count, out);
 }
 
@@ -430,7 +433,8 @@ static void add_value(const struct script_uses *uses, const struct table_use *ta
     const struct sql_column *column = &table->relation->columns.items[position];
     SCOPED_TEXT(number);
     add_unique_number(table, column, &number);
-    if (number.length > 0) {
+    bool must_be_distinct = number.length > 0;
+    if (must_be_distinct) {
         bool sequence_gives_same = column->sequence != NULL && strcmp(number.bytes, "n") == 0;
         if (!sequence_gives_same) {
             add_distinct(table, column, number.bytes, out);
@@ -443,10 +447,12 @@ static void add_value(const struct script_uses *uses, const struct table_use *ta
         return;
     }
 
+    bool has_default = column->sequence != NULL || column->fallback != NULL;
     int64_t parents = count_parents(uses, table->relation, position);
     if (parents > 0) {
+        /* A foreign key cycles through the keys 1 to `parents`. */
         add_cycle(table, column, 1, (double)parents, out);
-    } else if (column->sequence == NULL && column->fallback == NULL) {
+    } else if (!has_default) {
         text_add(out, "%s", plain_value(column));
     }
 }
@@ -500,7 +506,8 @@ void table_fill(const struct script_uses *uses, const struct table_use *table, s
         }
         SCOPED_TEXT(value);
         add_value(uses, table, i, &value);
-        if (value.length == 0) {
+        bool takes_default = value.length == 0;
+        if (takes_default) {
             continue;
         }
 

@@ -45,7 +45,9 @@ static bool load_curves(struct probe_fitting *fitting, bool is_on_server, struct
 
     rate_curve_load_probes(curves, fitting->server, fitting->clients, request.is_on_server);
     rate_curve_plan(&curves[RATE_OWN], RATE_OWN, fitting->clients);
-    if (!sweep_sql_is_alone(&request) && rate_curve_load(&curves[RATE_OWN], &request, curves, errors)) {
+    const struct rate_curve *probe = &curves[RATE_PING];
+    bool has_config = !sweep_sql_is_alone(&request);
+    if (has_config && rate_curve_load(&curves[RATE_OWN], &request, probe, errors)) {
         return true;
     }
 
@@ -60,7 +62,7 @@ static bool load_curves(struct probe_fitting *fitting, bool is_on_server, struct
     request.set_count = sets.count;
 
     text_clear(errors);
-    bool good = rate_curve_load(&curves[RATE_OWN], &request, curves, errors);
+    bool good = rate_curve_load(&curves[RATE_OWN], &request, probe, errors);
     vector_free(&sets);
     return good;
 }
@@ -150,7 +152,7 @@ static uint64_t digest_server(uint64_t key, const struct server_target *target) 
 }
 
 /* Returns a digest of everything that must be unchanged if a stored calibration is to be reused. */
-static uint64_t find_key(const struct probe_fitting *fitting) {
+static uint64_t digest_calibration(const struct probe_fitting *fitting) {
     const struct server_target *target = fitting->order.target;
     const struct run_spec *spec = &fitting->model[RATE_OWN].setting.spec;
     const struct sql_load_options *options = spec->workload_options;
@@ -210,6 +212,7 @@ static bool write_config(const struct probe_fitting *fitting, const struct rate_
     SCOPED_TEXT(config);
     SCOPED_TEXT(points);
     bool has_failed = describe_points(fitting, fit->cpus, &points) > MARGIN_MIN_PERCENT;
+    /* The head ends with "measured for ". Both branches below leave the section [experiment] open. */
     text_add(&config, "%s%" PRId64 " s.\n", fitting->head.bytes, fitting->order.seconds);
     if (sweep_sql_is_alone(&fitting->order.experiment)) {
         text_add(&config, "%salgorithm = %s\n", sweep_sql_default_runs(), fitting->server);
@@ -292,7 +295,8 @@ static bool clear_folder(const char *folder, bool is_quiet) {
         }
     }
 
-    if (place.length > 0 && !is_quiet) {
+    bool has_moved_files = place.length > 0;
+    if (has_moved_files && !is_quiet) {
         fprintf(stderr, "ccsim: the earlier calibration is now in %s\n", place.bytes);
     }
     return true;
@@ -331,7 +335,7 @@ static enum exit_code fit_costs(struct probe_fitting *fitting) {
     rate_fit_workload(&fit, &fitting->model[RATE_OWN]);
 
     if (fit.end == EXIT_CODE_DONE) {
-        int64_t any_seconds = 0;
+        int64_t any_seconds = 0; /* the new config needs no minimum time of measuring */
         if (!write_config(fitting, &fit) || !adopt_config(fitting, any_seconds)) {
             return EXIT_CODE_INCOMPLETE;
         }
@@ -384,7 +388,7 @@ static enum exit_code find_config(struct probe_fitting *fitting) {
     const struct probe_calibration_order *order = &fitting->order;
     add_calibration_folder(order->folder, &fitting->folder);
     text_add(&fitting->head, "; Written by ccsim calibrate. Server and SQL %016" PRIx64 ", measured for ",
-             find_key(fitting));
+             digest_calibration(fitting));
     if (order->fresh || !adopt_config(fitting, order->seconds)) {
         return calibrate_anew(fitting);
     }
@@ -431,8 +435,8 @@ enum exit_code probe_calibrate(const struct probe_calibration_order *order, stru
     } else {
         /* All curves run with the system of the first probe. */
         int64_t drivers = fitting.model[RATE_OWN].setting.spec.system.drivers;
-        fitting.model[0].setting.spec.system.drivers = drivers;
-        fitting.on_server[0].setting.spec.system.drivers = drivers;
+        fitting.model[RATE_PING].setting.spec.system.drivers = drivers;
+        fitting.on_server[RATE_PING].setting.spec.system.drivers = drivers;
         end = find_config(&fitting);
     }
 

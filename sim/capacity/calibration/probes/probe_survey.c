@@ -57,11 +57,12 @@ static void measure_run(void *context, size_t job, struct text *answer) {
                                        .commits = result.commits,
                                        .rollbacks = result.rollbacks,
                                        .disturbances = remarks.disturbances};
+    bool is_first_run = survey->settings->length == 0;
     const char *rest = "";
     if (result.status != RUN_OK) {
         head.end = remarks.is_lost ? EXIT_CODE_INCOMPLETE : EXIT_CODE_USAGE;
         rest = text_string(&result.message);
-    } else if (survey->settings->length == 0) {
+    } else if (is_first_run) {
         rest = remarks.settings;
         print_notes(&remarks);
     }
@@ -72,6 +73,7 @@ static void measure_run(void *context, size_t job, struct text *answer) {
     run_result_free(&result);
 }
 
+/* Adds the answer of measure_run as a row of CSV. A failure goes into survey->end, so the result is always true. */
 static bool take_run(void *context, size_t job, const char *answer, size_t length) {
     (void)job;
     struct probe_survey_state *survey = context;
@@ -170,7 +172,8 @@ enum exit_code probe_survey(const struct server_target *target, const struct rat
                 }
                 survey.spec = rate_curve_spec(curve, curves, curve->points.items[i].clients, duration_ns);
                 survey.spec.replication = round;
-                if (i > 0) {
+                bool has_previous_point = i > 0;
+                if (has_previous_point) {
                     extend_warmup(&survey.spec, survey.latest_rate);
                 }
 

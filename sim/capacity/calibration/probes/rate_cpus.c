@@ -15,13 +15,13 @@ struct rate_cpus rate_cpus_count(const struct rate_curve *probes) {
     /* The measurements of 0.4.0 lack the probe that computes. Updates of many rows come closest to it. */
     bool has_burn = rate_curve_at(&probes[RATE_BURN], 1) > 0;
     const struct rate_curve *curve = &probes[has_burn ? RATE_BURN : RATE_COLD];
-    double alone = fmax(1, rate_curve_at(curve, 1));
+    double one_client_tps = fmax(1, rate_curve_at(curve, 1));
 
     /* A network's round trip is no CPU time. */
-    double cpu_seconds = 1 / alone;
-    double pings = rate_curve_at(&probes[RATE_PING], 1);
-    if (has_burn && pings > alone) {
-        cpu_seconds -= 1 / pings;
+    double cpu_seconds = 1 / one_client_tps;
+    double ping_tps = rate_curve_at(&probes[RATE_PING], 1);
+    if (has_burn && ping_tps > one_client_tps) {
+        cpu_seconds -= 1 / ping_tps;
     }
 
     /* A point that leaves CPUs idle gives a lower bound. Each full point gives an estimate. */
@@ -34,10 +34,11 @@ struct rate_cpus rate_cpus_count(const struct rate_curve *probes) {
         }
 
         double busy = fmin(point->measured * cpu_seconds, (double)point->clients);
-        bool leaves_cpus_idle = point->measured / alone >= QUEUED_SHARE * (double)point->clients;
+        bool leaves_cpus_idle = point->measured / one_client_tps >= QUEUED_SHARE * (double)point->clients;
         if (leaves_cpus_idle) {
             count = fmax(count, busy);
-        } else if (has_burn || estimates.count == 0) { /* updates get slower with more clients */
+        } else if (has_burn || estimates.count == 0) {
+            /* Updates get slower with more clients, so only their first full point counts. */
             vector_push(&estimates, busy);
         }
     }

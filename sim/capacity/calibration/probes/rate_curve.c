@@ -108,6 +108,7 @@ static void share_clients(struct sql_load_options *options) {
     }
 }
 
+/* Takes the first point of the experiment that runs SQL on the same database product as `probe`. */
 bool rate_curve_load(struct rate_curve *curve, const struct experiment_request *request, const struct rate_curve *probe,
                      struct text *errors) {
     struct experiment *experiment = experiment_load(request, errors);

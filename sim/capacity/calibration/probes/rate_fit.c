@@ -304,6 +304,7 @@ static double guess_message_us(struct rate_fit *fit) {
 /* Makes a first guess of the costs, in proportions that are typical of PostgreSQL and MySQL. */
 static void guess_costs(struct rate_fit *fit) {
     const struct rate_curve *probes = fit->probes;
+    /* The times of one client: SELECT 1, an update that commits, and an update that rolls back. */
     double ping = gap_us(fit, &probes[RATE_PING], 1);
     double cold = gap_us(fit, &probes[RATE_COLD], 1);
     double undo = gap_us(fit, &probes[RATE_UNDO], 1);
@@ -326,7 +327,8 @@ static void guess_costs(struct rate_fit *fit) {
     us[RATE_CPU_ACCESS] = .01 * unit;
 
     us[RATE_CPU_STATEMENT] = fmax(unit, undo - PROBE_MESSAGES * ping);
-    us[RATE_DEADLOCK] = probes[RATE_CLASH].points.count > 0 ? 200 : 0;
+    bool has_deadlock_probe = probes[RATE_CLASH].points.count > 0;
+    us[RATE_DEADLOCK] = has_deadlock_probe ? 200 : 0;
     bool commits_wait_for_disk = cold > 1.5 * undo;
     us[RATE_LOG_FORCE] = commits_wait_for_disk ? cold - undo : 0;
     double oversleep = gap_us(fit, &probes[RATE_NAP], 1) - cold - RATE_NAP_US;
@@ -340,21 +342,26 @@ static void add_group(struct rate_problem *problem, enum rate_cost cost, enum ra
     }
 }
 
+/* A cost that is scaled alone is its own partner. */
+static void add_single(struct rate_problem *problem, enum rate_cost cost) { add_group(problem, cost, cost); }
+
 void rate_fit_server(struct rate_fit *fit) {
     static const enum rate_cost single_costs[] = {RATE_CPU_STATEMENT, RATE_CPU_CROWD, RATE_CPU_WAKE, RATE_CPU_WAITER,
                                                   RATE_CPU_RESUME,    RATE_CPU_MOVE,  RATE_DEADLOCK, RATE_LOG_FORCE};
     static const enum rate_kind curves[] = {RATE_PING, RATE_COLD, RATE_HOT, RATE_NAP, RATE_CLASH};
 
-    if (fit->cpus.count == 0) {
+    bool lacks_stated_cpus = fit->cpus.count == 0;
+    if (lacks_stated_cpus) {
         fit->cpus = rate_cpus_count(fit->probes);
     }
     guess_costs(fit);
 
+    /* The pull keeps a cost near its guess if no measurement calls for a change. */
     struct rate_problem problem = {.fit = fit, .pull = .1};
     add_group(&problem, RATE_CPU_MESSAGE, RATE_CPU_CLIENT);
     add_group(&problem, RATE_WAKE, RATE_ROUND_TRIP);
     for (size_t i = 0; i < sizeof single_costs / sizeof *single_costs; i++) {
-        add_group(&problem, single_costs[i], single_costs[i]);
+        add_single(&problem, single_costs[i]);
     }
 
     for (size_t i = 0; i < sizeof curves / sizeof *curves; i++) {
@@ -367,11 +374,11 @@ void rate_fit_workload(struct rate_fit *fit, struct rate_curve *curve) {
     gap_us(fit, curve, 1); /* fails if the SQL never commits */
 
     struct rate_problem problem = {.fit = fit, .pull = .3};
-    add_group(&problem, RATE_CPU_STATEMENT, RATE_CPU_STATEMENT);
-    add_group(&problem, RATE_CPU_CROWD, RATE_CPU_CROWD);
+    add_single(&problem, RATE_CPU_STATEMENT);
+    add_single(&problem, RATE_CPU_CROWD);
     add_group(&problem, RATE_CPU_WAKE, RATE_CPU_WAITER);
     add_group(&problem, RATE_WAKE, RATE_ROUND_TRIP);
-    add_group(&problem, RATE_LOG_FORCE, RATE_LOG_FORCE);
+    add_single(&problem, RATE_LOG_FORCE);
 
     /* No probe shows what the user's rows cost. So latency that nothing else explains becomes CPU time for rows. */
     struct rate_group rows = {.cost = RATE_CPU_ACCESS, .partner = RATE_CPU_ACCESS, .freedom = 3};

@@ -278,7 +278,8 @@ static enum exit_code fit_and_score(struct rate_score *score, struct rate_curve 
     SCOPED_TEXT(cpus);
     rate_cpus_describe(fit.cpus, &cpus);
     fprintf(stderr, "The %s server has %s.\n", score->server, cpus.bytes);
-    if (strcmp(score->server, "postgres") != 0) {
+    bool uses_innodb = strcmp(score->server, "postgres") != 0;
+    if (uses_innodb) {
         fprintf(stderr, "The predictions for hot rows are uncertain: " ADVICE_INNODB_LOCKS_TEXT "\n");
     }
 
@@ -293,13 +294,14 @@ static enum exit_code fit_and_score(struct rate_score *score, struct rate_curve 
 
 /* Skips a server without probes. */
 static enum exit_code score_server(struct rate_score *score) {
-    struct rate_curve probes[RATE_OWN];
+    enum { PROBE_KINDS = RATE_OWN }; /* all kinds before the user's SQL */
+    struct rate_curve probes[PROBE_KINDS];
     int64_t planned_clients = 0; /* the points come from the file */
     bool is_on_server = false;
     rate_curve_load_probes(probes, score->server, planned_clients, is_on_server);
 
     size_t points = 0;
-    for (int kind = 0; kind < RATE_OWN; kind++) {
+    for (int kind = 0; kind < PROBE_KINDS; kind++) {
         rate_curve_read(&probes[kind], &score->probes.cells, score->server);
         points += probes[kind].points.count;
     }
@@ -308,7 +310,7 @@ static enum exit_code score_server(struct rate_score *score) {
     if (points > 0) {
         end = fit_and_score(score, probes);
     }
-    for (int kind = 0; kind < RATE_OWN; kind++) {
+    for (int kind = 0; kind < PROBE_KINDS; kind++) {
         rate_curve_free(&probes[kind]);
     }
     return end;

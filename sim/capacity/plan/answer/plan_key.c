@@ -139,6 +139,7 @@ static double read_at(const struct grid_position *position, const struct axis *k
         size_t axis = (size_t)(swept - position->sweep->axes.items);
         return read_text(option, swept->values.items[position->indexes[axis]], shape, &ignored);
     }
+    /* Most keys have a parsed field. A key of AREA_PROGRAM is read from the text of its setting. */
     if (key->target.area != AREA_PROGRAM) {
         return read_field(option, values_of(position->candidate, key->target.area) + option->offset, shape);
     }
@@ -176,6 +177,7 @@ bool plan_read_key(const struct plan *plan, const struct experiment *experiment,
                    struct text *error) {
     *values = (struct plan_key_values){0};
     struct axis key = {.key = plan->key};
+    /* A larger sweep is refused later, so its further points need not be read. */
     for (size_t i = 0; i < experiment->facts.points && i <= PLAN_POINTS_MAX; i++) {
         struct grid_position position = position_of(experiment, i);
         if (!resolve(&position, &key, error)) {
@@ -190,7 +192,7 @@ bool plan_read_key(const struct plan *plan, const struct experiment *experiment,
         if (i == 0) {
             values->shared = value;
         } else if (value != values->shared) {
-            values->shared = 0;
+            values->shared = 0; /* the points share no value */
         }
     }
 
@@ -240,7 +242,7 @@ void plan_add_setting(const struct plan *plan, size_t point, double value, struc
     struct axis key = {.key = plan->key};
     struct distribution shape = {0};
     if (sweep_key(position.sweep, key.key, &key.target, out)) {
-        read_at(&position, &key, &shape);
+        read_at(&position, &key, &shape); /* only the shape is needed */
     }
     add_duration(&shape, value, out);
     mem_free(position.indexes);
@@ -281,7 +283,8 @@ static bool point_with(const struct grid_position *position, const struct axis *
 }
 
 bool plan_point(const struct plan *plan, size_t number, double value, struct point *point) {
-    if (plan->request->vary != PLANNER_OTHER) {
+    bool is_system_key = plan->request->vary != PLANNER_OTHER;
+    if (is_system_key) {
         experiment_point(plan->experiment, number, point);
         put_value(plan->request->vary, value, &point->spec);
         return true;
@@ -302,6 +305,7 @@ bool plan_point(const struct plan *plan, size_t number, double value, struct poi
     return is_valid;
 }
 
+/* Whether the points differ in exactly one key, which is neither a number nor the algorithm. */
 static bool positions_differ_in_choice(const struct grid_position *first, const struct grid_position *second,
                                        struct plan_choice *choice) {
     const struct experiment *sweep = first->sweep;

@@ -71,7 +71,8 @@ static struct plan_costs costs_of(struct point *point) {
         add_steps(&costs, ((struct mix_options *)point->workload_options)->mix);
     }
 
-    if (geography_count(&point->spec) > 1) {
+    bool has_several_sites = geography_count(&point->spec) > 1;
+    if (has_several_sites) {
         add_cost(&costs, "sites.", "inside", &point->spec.sites.inside);
     }
     return costs;

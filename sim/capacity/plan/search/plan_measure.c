@@ -34,6 +34,7 @@ void plan_find_failures(const struct plan *plan, struct answer *answer) {
         }
     }
 
+    /* One failed run leaves the point without an answer. */
     if (answer->failed != NULL) {
         answer->found = false;
         answer->open_end = false;
@@ -60,6 +61,7 @@ static void find_hidden_delays(const struct plan *plan, struct answer *answer) {
         if (outcome->slow_type.name[0] == '\0') {
             always_has_slow_type = false;
         }
+        /* The margin of a type that misses its limit is negative. */
         if (outcome->slow_type.margin < slowest.margin) {
             slowest = outcome->slow_type;
         }
@@ -158,7 +160,8 @@ static void find_limits(const struct plan *plan, struct answer *answer) {
     }
 
     if (evidence.hotspots_commits > 0) {
-        evidence.sql_row_share = sql_row_ns / (limit_rows_ns(&hotspots) + (double)hotspots.elsewhere_ns);
+        double all_waits_ns = limit_rows_ns(&hotspots) + (double)hotspots.elsewhere_ns;
+        evidence.sql_row_share = sql_row_ns / all_waits_ns;
         answer->limits = limit_rank(&evidence);
     }
 

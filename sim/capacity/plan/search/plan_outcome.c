@@ -143,6 +143,8 @@ void plan_name_hot_row(const struct blames *blames, struct probe_outcome *outcom
     }
 }
 
+/* Returns the type that misses a limit for all types by the most: its margin is the most negative. The name stays
+ * empty if no type misses a limit. */
 static struct slow_type find_slow_type(const struct plan *plan, const struct run_spec *spec,
                                        const struct run_result *result) {
     struct slow_type slow = {0};
@@ -219,10 +221,12 @@ void plan_summarize(const struct plan *plan, const struct run_spec *spec, const 
     }
     describe_mix(spec, result, outcome);
     outcome->slow_type = find_slow_type(plan, spec, result);
-    outcome->piles_up =
-        demand_of(spec).is_open && result->live_change >= PILE_MIN && result->live_change > result->live_before;
+    bool backlog_has_doubled = result->live_change > result->live_before;
+    outcome->piles_up = demand_of(spec).is_open && result->live_change >= PILE_MIN && backlog_has_doubled;
 }
 
+/* Response times cover only commits. If a limit is missed once the unfinished transactions that are older than the
+ * limit count too, that worse value replaces the metric. */
 void plan_count_overdue(const struct plan *plan, const struct run_spec *spec, const struct run_result *result,
                         struct probe_outcome *outcome) {
     for (size_t i = 0; i < plan->request->objective_count; i++) {

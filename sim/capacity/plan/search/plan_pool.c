@@ -16,8 +16,8 @@ bool value_summary_equals_peak(const struct value_summary *summary, const struct
 
 /* Returns the smallest size that meets the objectives with the throughput `enough`. If there is none, returns the
  * size that meets them with the most throughput. */
-static struct value_summary pick(const struct plan *plan, const struct answer *answer, double enough) {
-    struct value_summary best = {.value = answer->value, .throughput = -1};
+static struct value_summary pick_pool(const struct plan *plan, const struct answer *answer, double enough) {
+    struct value_summary best = {.value = answer->value, .throughput = -1}; /* any candidate beats it */
     for (size_t i = 0; i < plan->probes.count; i++) {
         const struct probe *probe = &plan->probes.items[i];
         if (!plan_is_tried(plan, answer->point, probe)) {
@@ -57,8 +57,8 @@ static double halfway(const struct plan *plan, size_t point, double size, enum e
 }
 
 bool plan_size_pool(struct plan *plan, struct answer *answer) {
-    struct value_summary peak = pick(plan, answer, (double)INFINITY);
-    answer->value = pick(plan, answer, EQUAL * peak.throughput).value;
+    struct value_summary peak = pick_pool(plan, answer, (double)INFINITY);
+    answer->value = pick_pool(plan, answer, EQUAL * peak.throughput).value;
 
     /* First locate the peak roughly, and then the smallest equally good size exactly. */
     double next = halfway(plan, answer->point, peak.value, EDGE_UPPER, CLOSE);

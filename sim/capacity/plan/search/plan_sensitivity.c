@@ -87,6 +87,7 @@ enum exit_code plan_measure_effects(struct probe_runner *runner, const struct an
     size_t first_probe = plan->probes.count;
     for (size_t i = 0; i < plan->effects.count; i++) {
         for (uint64_t r = 1; r <= replications; r++) {
+            /* `raised` counts the effects from 1, because 0 means that no cost is raised. */
             struct probe probe = {.point = answer->point, .replication = r, .value = answer->value, .raised = i + 1};
             vector_push(&plan->probes, probe);
         }

@@ -77,6 +77,7 @@ static const struct confirm_run *measure(struct confirmation *search, const stru
     run.duration_s = fmin(run.duration_s, left_s(search));
     run.judged_s = run.duration_s;
     run.longest_s = run.duration_s;
+    /* Consecutive checks of one value get one verdict together. */
     if (run.is_check && search->runs.count > 0) {
         const struct confirm_run *latest = &search->runs.items[search->runs.count - 1];
         run.continues = latest->is_check && latest->value == run.value;
@@ -161,7 +162,7 @@ static const struct confirm_run *check(struct confirmation *search, const struct
 }
 
 /* Rounds the value, and keeps it within the bounds. */
-static double allowed(const struct confirmation *search, double value) {
+static double nearest_allowed(const struct confirmation *search, double value) {
     double rounded = search->is_whole ? round(value) : statistics_round(value, 3);
     return fmin(fmax(rounded, search->min), search->max);
 }
@@ -180,9 +181,9 @@ static double step(const struct confirmation *search, double value, double facto
         factor = 1 / factor;
     }
 
-    double next = allowed(search, value * factor);
+    double next = nearest_allowed(search, value * factor);
     if (next == value && search->is_whole) {
-        return allowed(search, factor > 1 ? value + 1 : value - 1);
+        return nearest_allowed(search, factor > 1 ? value + 1 : value - 1);
     }
     return next;
 }
@@ -195,11 +196,12 @@ static bool is_harder(const struct confirmation *search, double value, double th
  * of three. A lengthened run takes too much of the budget to be repeated. */
 static bool overloads_server(struct confirmation *search, const struct confirm_server *server, double value) {
     const struct confirm_run *run = measure_briefly(search, server, value, SHORT_RUN);
+    /* A warm-up that was too short looks like an overload. Repeat the run if it now gets a longer one. */
     if (run != NULL && run->is_cold && warmup_s(search) > run->warmup_s) {
         run = measure_briefly(search, server, value, SHORT_RUN);
     }
     if (run == NULL) {
-        return true;
+        return true; /* the search has ended, and an unmeasured value must not pass */
     }
 
     bool may_repeat = run->duration_s < CHECK_MIN * search->budget_s && !has_spent(search, BRACKETING);
@@ -240,7 +242,7 @@ static double reserve(const struct confirmation *search, double value) {
 }
 
 /* Returns the value for a check, which keeps a reserve below the edge. */
-static double candidate(const struct confirmation *search, struct bracket edge) {
+static double value_to_check(const struct confirmation *search, struct bracket edge) {
     if (edge.inside == 0) {
         return 0;
     }
@@ -254,7 +256,7 @@ static double candidate(const struct confirmation *search, struct bracket edge) 
         middle = sqrt(edge.inside * edge.outside);
     }
     double factor = reserve(search, edge.inside);
-    double value = allowed(search, search->goal == GOAL_MIN ? middle * factor : middle / factor);
+    double value = nearest_allowed(search, search->goal == GOAL_MIN ? middle * factor : middle / factor);
     return is_harder(search, value, edge.inside) ? edge.inside : value;
 }
 
@@ -268,7 +270,8 @@ static bool is_time_to_check(const struct confirmation *search, struct bracket e
     }
 
     bool is_roughly_known = edge.outside > 0 && width_of(edge) < NEIGHBOUR;
-    return is_roughly_known && left_s(search) < CHECKS_RESERVED * shortest_check_s(search, candidate(search, edge));
+    return is_roughly_known &&
+           left_s(search) < CHECKS_RESERVED * shortest_check_s(search, value_to_check(search, edge));
 }
 
 /* Returns the value for the short run after `latest`. It is the same value if no other is worth a run. */
@@ -281,7 +284,7 @@ static double next_in_bracket(const struct confirmation *search, struct bracket 
         return step(search, latest->value, fmin(1 / factor, served_share(latest)));
     }
     if (width_of(edge) > NARROW) {
-        return allowed(search, sqrt(edge.inside * edge.outside));
+        return nearest_allowed(search, sqrt(edge.inside * edge.outside));
     }
     return latest->value;
 }
@@ -306,7 +309,7 @@ static struct bracket narrow_bracket(struct confirmation *search, const struct c
 
         /* An overloaded server shows how much it can serve. A clearly higher load counts as too high without a run. */
         const struct confirm_run *latest = &search->runs.items[search->runs.count - 1];
-        double too_high = allowed(search, NEIGHBOUR * value * served_share(latest));
+        double too_high = nearest_allowed(search, NEIGHBOUR * value * served_share(latest));
         bool is_between = edge.inside > 0 && edge.inside < too_high && too_high < value;
         if (!latest->keeps_up && is_between) {
             edge.outside = too_high;
@@ -322,7 +325,8 @@ static struct bracket narrow_bracket(struct confirmation *search, const struct c
  * and otherwise 0. */
 static double check_neighbour(struct confirmation *search, const struct confirm_server *server) {
     double next = step(search, search->value, NEIGHBOUR);
-    if (next == search->value || next == search->missed) {
+    bool is_at_bound = next == search->value;
+    if (is_at_bound || next == search->missed) {
         return 0;
     }
     const struct confirm_run *run = measure_check(search, server, next, CHECK_RUN / 2 * search->budget_s);
@@ -330,7 +334,9 @@ static double check_neighbour(struct confirmation *search, const struct confirm_
         return 0;
     }
 
-    if (search->missed > 0 && is_harder(search, next, search->missed)) {
+    bool has_missed_check = search->missed > 0;
+    if (has_missed_check && is_harder(search, next, search->missed)) {
+        /* An easier value has failed, so a steady server would fail here too. */
         search->is_erratic = run->verdict == CONFIRM_MET;
         return 0;
     }
@@ -340,14 +346,14 @@ static double check_neighbour(struct confirmation *search, const struct confirm_
     }
 
     double promising = run->verdict == CONFIRM_MET ? next : 0;
-    if (search->missed > 0) {
+    if (has_missed_check) {
         return promising;
     }
 
     /* No check has failed yet, so the edge lies further out than the short runs showed. */
     struct bracket edge = {.inside = next};
     edge = narrow_bracket(search, server, edge, step(search, next, RESERVE), NEIGHBOUR);
-    double value = candidate(search, edge);
+    double value = value_to_check(search, edge);
     bool is_clear_gain = is_harder(search, value, step(search, search->value, NARROW));
     return is_clear_gain ? value : promising;
 }
@@ -369,9 +375,10 @@ static double easier_value(const struct confirmation *search, const struct confi
 }
 
 static void search_edge(struct confirmation *search, const struct confirm_server *server, double start) {
-    double factor = search->predicted > 0 ? NEIGHBOUR : STEP_MAX;
+    bool has_prediction = search->predicted > 0;
+    double factor = has_prediction ? NEIGHBOUR : STEP_MAX;
     struct bracket edge = narrow_bracket(search, server, (struct bracket){0}, start, factor);
-    double value = candidate(search, edge);
+    double value = value_to_check(search, edge);
     int failures = 0;
 
     while (value > 0) {
@@ -391,7 +398,7 @@ static void search_edge(struct confirmation *search, const struct confirm_server
         } else if (run->verdict == CONFIRM_UNDECIDED) {
             failures++;
             value = easier_value(search, run, failures);
-        } else if (run->is_beyond) {
+        } else if (run->is_beyond) { /* missed with too much load, or too few resources */
             search->missed = value;
             failures++;
             value = easier_value(search, run, failures);
@@ -432,7 +439,7 @@ static bool is_eligible(const struct pool_candidate *pool) {
 }
 
 /* Returns the smallest pool with the throughput `enough`, else the pool with the most, or NULL if none is eligible. */
-static struct pool_candidate *pick(struct pool_candidates *pools, double enough) {
+static struct pool_candidate *pick_pool(struct pool_candidates *pools, double enough) {
     struct pool_candidate *best = NULL;
     for (size_t i = 0; i < pools->count; i++) {
         struct pool_candidate *pool = &pools->items[i];
@@ -454,7 +461,7 @@ static struct pool_candidate *pick(struct pool_candidates *pools, double enough)
     return best;
 }
 
-static struct pool_candidate *fastest(struct pool_candidates *pools) { return pick(pools, (double)INFINITY); }
+static struct pool_candidate *fastest(struct pool_candidates *pools) { return pick_pool(pools, (double)INFINITY); }
 
 static void run_round(struct confirmation *search, const struct confirm_server *server, struct pool_candidates *pools,
                       double enough) {
@@ -482,14 +489,14 @@ static double error_of(const struct pool_candidate *pool) {
 }
 
 /* Finds the range of sizes whose throughput equals the best, within the noise. */
-static void find_same(struct confirmation *search, const struct pool_candidates *pools,
-                      const struct pool_candidate *best) {
+static void find_equal_pools(struct confirmation *search, const struct pool_candidates *pools,
+                             const struct pool_candidate *best) {
     search->same_from = best->size;
     search->same_to = best->size;
     for (size_t i = 0; i < pools->count; i++) {
         const struct pool_candidate *pool = &pools->items[i];
         if (pool->runs < POOL_RUNS_MIN) {
-            search->is_late = true;
+            search->is_late = true; /* the time ran out before this pool had its runs */
         }
 
         double noise_max = (1 - KEEP_SHARE) * best->median;
@@ -513,14 +520,15 @@ static void compare_pools(struct confirmation *search, const struct confirm_serv
     for (int round = 0; round < ROUNDS; round++) {
         const struct pool_candidate *best = fastest(pools);
         if (best == NULL) {
-            run_round(search, server, pools, 0);
+            double any_throughput = 0;
+            run_round(search, server, pools, any_throughput);
             continue;
         }
 
         /* The first sizes differ by a factor of 2. Once the best is roughly known, add the half steps beside it. */
         if (round == POOL_RUNS_MIN && !has_spent(search, BRACKETING)) {
-            add_pool(pools, allowed(search, best->size * M_SQRT2));
-            add_pool(pools, allowed(search, best->size / M_SQRT2));
+            add_pool(pools, nearest_allowed(search, best->size * M_SQRT2));
+            add_pool(pools, nearest_allowed(search, best->size / M_SQRT2));
         }
         if (left_s(search) < CHECKS_RESERVED * shortest_check_s(search, best->size)) {
             return;
@@ -531,9 +539,10 @@ static void compare_pools(struct confirmation *search, const struct confirm_serv
 
 static void search_pool(struct confirmation *search, const struct confirm_server *server, double start) {
     struct pool_candidates pools = {0};
+    /* Double and halve the size up to the bounds. add_pool ignores the repeats there. */
     for (int doublings = 0; doublings < SIZES_MAX; doublings++) {
-        add_pool(&pools, allowed(search, ldexp(start, doublings)));
-        add_pool(&pools, allowed(search, ldexp(start, -doublings)));
+        add_pool(&pools, nearest_allowed(search, ldexp(start, doublings)));
+        add_pool(&pools, nearest_allowed(search, ldexp(start, -doublings)));
     }
     compare_pools(search, server, &pools);
 
@@ -544,11 +553,11 @@ static void search_pool(struct confirmation *search, const struct confirm_server
             return;
         }
 
-        struct pool_candidate *pool = pick(&pools, EQUAL * best->median);
+        struct pool_candidate *pool = pick_pool(&pools, EQUAL * best->median);
         const struct confirm_run *run = check(search, server, pool->size, CHECK_RUN / 2);
         if (run != NULL && run->verdict == CONFIRM_MET) {
             accept_latest(search);
-            find_same(search, &pools, best);
+            find_equal_pools(search, &pools, best);
             return;
         }
         pool->is_rejected = true;
@@ -634,7 +643,7 @@ static double first_value(const struct confirmation *search) {
 }
 
 void confirm_search(struct confirmation *search, const struct confirm_server *server) {
-    double start = allowed(search, first_value(search));
+    double start = nearest_allowed(search, first_value(search));
     if (search->goal == GOAL_BEST) {
         search_pool(search, server, start);
     } else {

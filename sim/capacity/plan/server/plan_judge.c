@@ -17,7 +17,7 @@ struct judgement {
 };
 
 /* Keeps the doubt that needs the longest further run. */
-static void doubt(struct judgement *judgement, enum plan_doubt kind, double more_s) {
+static void note_doubt(struct judgement *judgement, enum plan_doubt kind, double more_s) {
     if (more_s > judgement->run->more_s) {
         judgement->run->more_s = more_s;
         judgement->reading->doubt = kind;
@@ -34,10 +34,10 @@ static double judge_latency(struct judgement *judgement, const struct latency_sa
         judgement->reading->overdue = sample->overdue;
     }
 
-    doubt(judgement, DOUBT_FEW, estimate.least_s - sample->seconds);
-    doubt(judgement, DOUBT_CLOSE, estimate.needed_s - sample->seconds);
+    note_doubt(judgement, DOUBT_FEW, estimate.least_s - sample->seconds);
+    note_doubt(judgement, DOUBT_CLOSE, estimate.needed_s - sample->seconds);
     if (judgement->run->longest_s < estimate.run_s) {
-        doubt(judgement, DOUBT_UNFINISHED, estimate.run_s);
+        note_doubt(judgement, DOUBT_UNFINISHED, estimate.run_s);
     }
     return estimate.value_ms;
 }
@@ -57,7 +57,7 @@ static void judge_objective(struct judgement *judgement, const struct objective 
         }
     } else if (isnan(*metric) && !objective->of.is_watch) {
         /* No transaction of a rare type has occurred, and less load would not help. */
-        doubt(judgement, DOUBT_FEW, judgement->run->judged_s);
+        note_doubt(judgement, DOUBT_FEW, judgement->run->judged_s);
     } else if (!objective_holds(objective, *metric)) {
         judgement->is_overloaded = true;
     }
@@ -114,26 +114,29 @@ void plan_judge(const struct plan *plan, const struct latency_sample *samples, s
     run->response_s = outcome->metrics[metric_number("response_p50_ms")] / 1e3;
 
     struct judgement judgement = {.reading = reading, .run = run};
-    if (run->longest_s < plan->confirm.cycles_s) {
-        doubt(&judgement, DOUBT_THINK_TIME, plan->confirm.cycles_s);
+    bool ends_before_clients_settle = run->longest_s < plan->confirm.cycles_s;
+    if (ends_before_clients_settle) {
+        note_doubt(&judgement, DOUBT_THINK_TIME, plan->confirm.cycles_s);
     }
     for (size_t i = 0; i < plan->request->objective_count; i++) {
         judgement.objective = i;
         judge_objective(&judgement, &plan->request->objectives[i], &samples[i]);
     }
 
+    /* Read this before the test below sets is_overloaded for a load that was not served. */
     bool is_missed = judgement.is_overloaded || judgement.lacks_throughput;
     run->served_share = served_share(plan, reading, run);
     bool has_too_many_clients = plan_is_whole(plan) && run->served_share < 1;
     run->keeps_up = outcome->keeps_up && !has_too_many_clients;
 
     if (!reading->is_served || has_too_many_clients) {
+        /* A run is cold if even its fastest transaction outlasted the warm-up. That can look like an overload. */
         bool gave_up = outcome->metrics[metric_number("gave_up")] > 0;
         run->is_cold = !is_missed && !gave_up && reading->fastest_s > run->warmup_s;
         judgement.is_overloaded = true;
     }
     if (run->is_cold) {
-        doubt(&judgement, DOUBT_UNFINISHED, COLD_FACTOR * reading->fastest_s);
+        note_doubt(&judgement, DOUBT_UNFINISHED, COLD_FACTOR * reading->fastest_s);
     }
     run->is_beyond = is_beyond(plan, &judgement);
 

@@ -47,7 +47,8 @@ bool plan_suits_server(const struct plan *plan) {
 
     for (size_t i = 0; i < sweep->dimensions.count; i++) {
         const struct dimension *dimension = &sweep->dimensions.items[i];
-        if (dimension->kept.count > 1 && dimension->axes.items[0] != sweep->algorithm_axis) {
+        bool has_several_values = dimension->kept.count > 1;
+        if (has_several_values && dimension->axes.items[0] != sweep->algorithm_axis) {
             const char *key = sweep->axes.items[dimension->axes.items[0]].key;
             fprintf(stderr, "ccsim: --on confirms one point, but %s has several values. Add --set %s=VALUE\n",
                     short_key_shown(key), short_key_shown(key));
@@ -96,6 +97,7 @@ static void take_reading(struct plan_measurement *measurement, const struct run_
     reading->replication = spec->replication;
     reading->think_s = (double)spec->system.think_time.mean_ns / 1e9;
     reading->ended_per_second = (double)(result.commits + result.rollbacks) / result.sim_seconds;
+    /* Without a commit, the age of the oldest transaction stands in for the lowest response time. */
     reading->fastest_s = (double)result.unfinished.max_ns / 1e9;
     if (result.commits > 0) {
         reading->fastest_s = (double)histogram_quantile_ns(&result.response, 0) / 1e9;
@@ -196,6 +198,7 @@ static bool measure(void *context, struct confirm_run *run) {
     struct plan_measurement *measurement = context;
     struct plan *plan = measurement->plan;
     const char *key = short_key_shown(plan->key);
+    /* No bar is drawn. progress_start only decides whether progress is shown. */
     struct progress progress = {0};
     progress_start(&progress, 1, plan->request->quiet);
     if (progress.on) {
@@ -252,10 +255,11 @@ enum exit_code plan_confirm(struct plan *plan) {
                                     .cycles_s = cycles_s(plan)};
 
     /* The default range of a rate depends on the length of the simulated runs, so the server gets a wider range. */
-    if (!search->is_whole && request->from_text == NULL) {
+    bool varies_rate = !search->is_whole;
+    if (varies_rate && request->from_text == NULL) {
         search->min = fmin(search->min, 1);
     }
-    if (!search->is_whole && request->to_text == NULL) {
+    if (varies_rate && request->to_text == NULL) {
         search->max = fmax(search->max, RATE_MAX);
     }
 

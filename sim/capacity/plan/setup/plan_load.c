@@ -119,6 +119,7 @@ static struct experiment *load(const struct plan *plan, const char *set, bool is
     request.onlys = onlys.items;
     request.only_count = onlys.count;
     request.is_on_server = is_on_server;
+    /* This stays true while the configs of a plan with --on are loaded for the model. */
     request.has_server = plan->request->experiment->is_on_server;
     struct experiment *experiment = experiment_load(&request, errors);
 

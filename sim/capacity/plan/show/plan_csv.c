@@ -18,6 +18,7 @@ static bool is_other_axis(const struct plan *plan, size_t axis) {
     return strcmp(experiment_axis(plan->experiment, axis), plan->key) != 0;
 }
 
+/* Whether the objective needs a column of its own, because its metric is not among the standard ones. */
 static bool has_type_column(const struct plan *plan, size_t objective) {
     const struct objective *own = &plan->request->objectives[objective];
     size_t columns;
@@ -163,11 +164,13 @@ void plan_add_server_csv(const struct plan *plan, struct text *out) {
         const struct confirm_run *run = &search->runs.items[i];
         const struct plan_reading *reading = &plan->readings.items[i];
 
-        begin_row(plan, 0, run->value, out);
+        size_t only_point = 0;
+        begin_row(plan, only_point, run->value, out);
         add_truth(plan_has_met(plan, i), out);
         rows_cell(out, plan_verdict_of(plan, i));
         add_truth(run->is_check, out);
-        add_truth(search->value > 0 && i == search->check, out);
+        bool confirms_answer = search->value > 0 && i == search->check;
+        add_truth(confirms_answer, out);
         rows_cell_number(out, search->needed_s > 0 ? search->needed_s : (double)NAN);
         add_truth(reading->outcome.fails_audit, out);
         rows_cell_number(out, run->duration_s);

@@ -31,6 +31,7 @@ static double round_down(double value) {
     return statistics_round(nearest - last_digit_of(value), ANSWER_DIGITS);
 }
 
+/* Rounds both ends towards the inside of the range that meets the objectives. */
 struct plan_rounded plan_round(const struct plan *plan, const struct answer *answer) {
     struct plan_rounded exact = {.value = answer->value, .other_end = answer->other_end};
     if (plan_is_whole(plan)) {
@@ -50,7 +51,8 @@ struct plan_rounded plan_round(const struct plan *plan, const struct answer *ans
     }
 
     /* A narrow range may contain no number with three digits. */
-    if (exact.other_end > 0 && ends_cross) {
+    bool has_other_end = exact.other_end > 0;
+    if (has_other_end && ends_cross) {
         return exact;
     }
     return rounded;

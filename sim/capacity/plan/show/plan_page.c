@@ -69,6 +69,7 @@ static int by_x(const void *left, const void *right) {
 static void collect_curve(const struct plan *plan, const struct answer *answer, size_t slot, struct sketch *sketch) {
     for (size_t i = 0; i < plan->probes.count; i++) {
         const struct probe *probe = &plan->probes.items[i];
+        /* Whole numbers get a logarithmic axis, which has room for all values. */
         bool is_in_view = plan_is_whole(plan) || probe->value <= 2 * answer->value;
         if (!is_in_view || !plan_is_tried(plan, answer->point, probe)) {
             continue;
@@ -254,7 +255,7 @@ void plan_add_page(const struct plan *plan, struct text *out) {
     markup_add_html("<p>The load and the settings are those of <code>", plan->request->command, "</code>.</p>\n", out);
 
     if (plan->goal == GOAL_BEST) {
-        add_figure(plan, NULL, out);
+        add_figure(plan, NULL, out); /* the throughput */
     }
     for (size_t i = 0; i < plan->request->objective_count; i++) {
         add_figure(plan, &plan->request->objectives[i], out);

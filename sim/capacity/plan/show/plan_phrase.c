@@ -11,7 +11,7 @@
 static void add_unit(const struct plan *plan, double value, struct text *out) {
     const char *plural = value == 1 ? "" : "s";
     if (plan->varies_type) {
-        const char *type = strchr(plan->key, '.') + 1;
+        const char *type = strchr(plan->key, '.') + 1; /* the key is rates.TYPE or clients.TYPE */
         if (plan_is_rate(plan)) {
             text_add(out, " transaction%s a second of type %s", plural, type);
         } else {

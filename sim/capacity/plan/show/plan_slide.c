@@ -96,7 +96,8 @@ void plan_add_slide(const struct plan *plan, const char *curve_csv, struct text 
     if (objective != NULL) {
         show_objective(objective, &figure, &data, &caption);
         metric = metric_at(objective->of.metric)->name;
-        if (objective->of.type[0] != '\0') {
+        bool is_about_one_type = objective->of.type[0] != '\0';
+        if (is_about_one_type) {
             text_add(&y_label, "%s: ", objective->of.type);
         }
     }
@@ -112,7 +113,8 @@ void plan_add_slide(const struct plan *plan, const char *curve_csv, struct text 
     SCOPED_TEXT(title);
     SCOPED_TEXT(x_label);
     plan_add_finding(plan, &title);
-    label_add(plan->key, cells_named(&data, 1, "workload"), &x_label);
+    const char *workload = cells_named(&data, 1, "workload");
+    label_add(plan->key, workload, &x_label);
     label_add(metric, NULL, &y_label);
     figure.title = title.bytes;
     figure.x_label = x_label.bytes;

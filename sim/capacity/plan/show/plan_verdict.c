@@ -11,6 +11,14 @@
 #define AGREES     1.5 /* the simulation explains the limit only if its answer is within this ratio */
 #define LOCK_BOUND .25 /* the share of the time in lock waits from which they count as the limit */
 
+static bool is_confirmed(const struct confirmation *search) { return search->value > 0; }
+
+static bool has_missed_check(const struct confirmation *search) { return search->missed > 0; }
+
+static bool needs_more_time(const struct confirmation *search) { return search->needed_s > 0; }
+
+static bool has_prediction(const struct confirmation *search) { return search->predicted > 0; }
+
 /* Returns the latest run at this value, or else the latest of all. */
 static size_t run_at(const struct confirmation *search, double value) {
     for (size_t i = search->runs.count; i-- > 0;) {
@@ -24,10 +32,10 @@ static size_t run_at(const struct confirmation *search, double value) {
 /* Returns the run that shows the bottleneck: the nearest run that missed the objectives, or else the run at the
  * answer. */
 static size_t limited_run(const struct confirmation *search) {
-    if (search->missed > 0) {
+    if (has_missed_check(search)) {
         return run_at(search, search->missed);
     }
-    if (search->goal != GOAL_MAX || search->value == 0) {
+    if (search->goal != GOAL_MAX || !is_confirmed(search)) {
         return run_at(search, search->value);
     }
 
@@ -45,7 +53,7 @@ static size_t limited_run(const struct confirmation *search) {
 static bool simulation_agrees(const struct plan *plan) {
     const struct confirmation *search = &plan->confirm;
     const struct answer *best = plan_best(plan);
-    if (best == NULL || search->value == 0) {
+    if (best == NULL || !is_confirmed(search)) {
         return false;
     }
 
@@ -59,7 +67,7 @@ static bool simulation_agrees(const struct plan *plan) {
 }
 
 static const char *verb_of(const struct confirmation *search) {
-    bool has_edge = search->missed > 0;
+    bool has_edge = has_missed_check(search);
     switch (search->goal) {
     case GOAL_MAX: return has_edge ? "carries" : "carries at least";
     case GOAL_MIN: return has_edge ? "needs" : "needs no more than";
@@ -67,10 +75,10 @@ static const char *verb_of(const struct confirmation *search) {
     }
 }
 
-static void add_number(const struct plan *plan, struct text *out) {
+static void add_headline(const struct plan *plan, struct text *out) {
     const struct confirmation *search = &plan->confirm;
     const char *server = plan->request->server->facts.server;
-    if (search->value == 0) {
+    if (!is_confirmed(search)) {
         text_add(out, "On %s, no value passed a check of ", server);
     } else {
         text_add(out, "%s %s ", server, verb_of(search));
@@ -95,7 +103,7 @@ static void add_number(const struct plan *plan, struct text *out) {
 
 static bool is_smallest_pool(const struct plan *plan) {
     const struct confirmation *search = &plan->confirm;
-    bool has_edge = search->value > 0 && search->missed > 0;
+    bool has_edge = is_confirmed(search) && has_missed_check(search);
     return plan->request->vary == PLANNER_MPL && search->goal == GOAL_MIN && has_edge;
 }
 
@@ -120,7 +128,7 @@ static void add_lock_waits(const struct plan *plan, size_t run, struct text *out
 static void add_limit(const struct plan *plan, struct text *out) {
     const struct confirmation *search = &plan->confirm;
     size_t run = limited_run(search);
-    if (search->goal != GOAL_BEST && search->value > 0 && run == search->check) {
+    if (search->goal != GOAL_BEST && is_confirmed(search) && run == search->check) {
         text_add(out, "The search did not reach the limit.");
         return;
     }
@@ -178,25 +186,26 @@ static void add_needed_time(const struct plan *plan, struct text *out) {
 
 static void add_certainty(const struct plan *plan, struct text *out) {
     const struct confirmation *search = &plan->confirm;
-    bool has_check = search->value > 0 || search->needed_s > 0;
-    text_add(out, "%s on the server: ", search->value > 0 ? "Confirmed" : "Not confirmed");
+    bool has_check = is_confirmed(search) || needs_more_time(search);
+    text_add(out, "%s on the server: ", is_confirmed(search) ? "Confirmed" : "Not confirmed");
     add_run(plan, has_check ? search->check : search->runs.count - 1, out);
-    if (search->value > 0 && search->missed > 0) {
+    if (is_confirmed(search) && has_missed_check(search)) {
         text_add(out, ", and ");
         add_run(plan, limited_run(search), out);
     }
     text_add(out, ".");
 
-    if (search->needed_s > 0) {
+    if (needs_more_time(search)) {
         add_needed_time(plan, out);
     }
-    if (search->needed_s > 0 && search->cycles_s > 0) {
+    bool has_think_time = search->cycles_s > 0;
+    if (needs_more_time(search) && has_think_time) {
         text_add(out, " With this think time, a check takes at least %g s.", statistics_round(search->cycles_s, 3));
     }
 
-    if (search->predicted > 0) {
+    if (has_prediction(search)) {
         text_add(out, " The simulation had predicted %g.", search->predicted);
-    } else if (plan->no_prediction.length == 0) {
+    } else if (plan->no_prediction.length == 0) { /* nothing prevented the simulation */
         text_add(out, " The simulation had found no value that meets the objective.");
     }
     text_add(out, " The plan took %.0f s.", plan->took_s);
@@ -224,32 +233,33 @@ static void add_doubts(const struct plan *plan, struct text *out) {
     }
 
     double bound = plan_wants_min(plan) ? search->min : search->max;
-    if (search->value == bound && search->value != 1 && !plan->nothing_beyond) {
+    bool can_extend = search->value != 1 && !plan->nothing_beyond;
+    if (search->value == bound && can_extend) {
         text_add(out, " The range ends there: extend it with %s.", plan_wants_min(plan) ? "--from" : "--to");
     }
 
     plan_add_rollbacks(checked, out);
     plan_add_slow_type(plan, &checked->slow_type, out);
     add_warnings(plan, search->check, out);
-    if (search->predicted > 0 && !simulation_agrees(plan)) {
+    if (has_prediction(search) && !simulation_agrees(plan)) {
         text_add(out, " Warning: the simulation is far from the server here, so trust only the measured figures.");
     }
 }
 
 void plan_word_verdict(const struct plan *plan, struct plan_words *words) {
     const struct confirmation *search = &plan->confirm;
-    add_number(plan, &words->number);
+    add_headline(plan, &words->number);
     add_limit(plan, &words->limit);
     add_certainty(plan, &words->certainty);
     plan_add_broken_invariant(plan, &words->certainty);
 
-    if (search->is_late && search->needed_s == 0) {
+    if (search->is_late && !needs_more_time(search)) {
         text_add(&words->notes, " The search was cut short to fit into %g s. Raise --search-time.", search->budget_s);
     }
-    if (search->value > 0) {
+    if (is_confirmed(search)) {
         add_doubts(plan, &words->certainty);
     }
-    if (search->value == 0 || search->missed > 0) {
+    if (!is_confirmed(search) || has_missed_check(search)) {
         add_warnings(plan, limited_run(search), &words->notes);
     }
 

@@ -134,6 +134,7 @@ bool pgbench_process_open(struct pgbench_process *process, struct text *errors) 
 
     for (size_t i = 0; i < STOP_SIGNALS; i++) {
         sigaction(stop_signals[i], NULL, &saved_actions[i]);
+        /* A signal that is ignored, as under nohup, stays ignored. */
         if (saved_actions[i].sa_handler != SIG_IGN) {
             sigaction(stop_signals[i], &(struct sigaction){.sa_handler = note_signal}, NULL);
         }
@@ -200,7 +201,8 @@ static void build_command(const struct pgbench_process *process, const struct pg
     ADD_WORD(words, "--client=%d", job->clients);
     int processors = workers_default();
     ADD_WORD(words, "--jobs=%d", MIN(processors, job->clients));
-    if (job->seconds > 0) {
+    bool has_duration = job->seconds > 0;
+    if (has_duration) {
         ADD_WORD(words, "--time=%d", job->seconds);
     } else {
         ADD_WORD(words, "--transactions=1");
@@ -210,6 +212,7 @@ static void build_command(const struct pgbench_process *process, const struct pg
     if (job->sql != NULL) {
         ADD_WORD(words, "--file=%s@1", process->probe.bytes);
     } else if (job->clients == 1) {
+        /* The log of one client shows how much the times of its transactions vary. */
         ADD_WORD(words, "-l");
         ADD_WORD(words, "--log-prefix=%s/log", process->folder.bytes);
     }
@@ -227,7 +230,8 @@ static void build_command(const struct pgbench_process *process, const struct pg
     }
     for (size_t i = 0; i < process->flags.count; i++) {
         /* pgbench allows unlimited tries only in a run with a duration. */
-        if (job->seconds > 0 || strcmp(process->flags.items[i], "--max-tries=0") != 0) {
+        bool is_unlimited_tries = strcmp(process->flags.items[i], "--max-tries=0") == 0;
+        if (has_duration || !is_unlimited_tries) {
             ADD_WORD(words, "%s", process->flags.items[i]);
         }
     }
@@ -431,7 +435,7 @@ bool pgbench_process_ask_text(struct pgbench_process *process, const char *decla
     load_messages(process, &messages);
     const char *from = strstr(messages.bytes, start);
     if (from == NULL) {
-        return true;
+        return true; /* a missing answer is no error, and leaves `answer` empty */
     }
     from += strlen(start);
     const char *to = strstr(from, end);

@@ -230,6 +230,7 @@ static const char *take_labelled_line(struct pgbench_report_reader *reader, char
 }
 
 static const char *take_report_line(struct pgbench_report_reader *reader, char *at) {
+    /* A command that ends with a backslash goes on in the next line, which has no latency of its own. */
     bool is_continuation = reader->continued;
     reader->continued = reader->in_table && at[strlen(at) - 1] == '\\';
     if (is_continuation) {
@@ -275,7 +276,7 @@ static const char *take_log_line(struct pgbench_report_reader *reader, char *at)
     if (!take_number(&at, &client) || client > CLIENTS_MAX || !take_number(&at, &number)) {
         return invalid;
     }
-    if (client > 0) {
+    if (client > 0) { /* the clients count from 0 */
         return "the log has several clients; give the log of the run with -c 1";
     }
 
