@@ -36,13 +36,18 @@ static const struct glossary_term *term_named(const char *word) {
     return NULL;
 }
 
+/* If the unknown algorithm is a term of the glossary, adds advice such as ". Try si", and returns true. */
 bool cli_explain_algorithm(const char *word, struct text *out) {
     const struct glossary_term *term = term_named(word);
-    if (term == NULL || cc_find(product_alias(word)) != NULL) {
+    if (term == NULL) {
+        return false;
+    }
+    bool names_product = cc_find(product_alias(word)) != NULL; /* such as mssql */
+    if (names_product) {
         return false;
     }
 
-    /* An algorithm may have the name of the term: si, for `snapshot`. */
+    /* Look for algorithms among the term's synonyms and its "see also" list. For `snapshot`, this finds si. */
     char *names = cli_keep("%s", term->names);
     spelling_lower(names, strlen(names));
     struct cli_algorithms related = {0};
@@ -64,7 +69,7 @@ bool cli_explain_algorithm(const char *word, struct text *out) {
     return true;
 }
 
-static const struct cc_ops *find(const char *command, const char *name) {
+static const struct cc_ops *find_or_exit(const char *command, const char *name) {
     const struct cc_ops *algorithm = cc_find(name);
     if (algorithm != NULL) {
         return algorithm;
@@ -98,7 +103,7 @@ void cli_add_algorithms(const char *command, const char *list, struct cli_algori
                 add(algorithms, cc_registry[i]);
             }
         } else if (word[0] != '\0') {
-            add(algorithms, find(command, word));
+            add(algorithms, find_or_exit(command, word));
         }
     }
 }

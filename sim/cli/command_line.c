@@ -187,6 +187,7 @@ static void imply_value(const struct command_line *line, struct cli_flag *flag) 
     if (has_value(line)) {
         return;
     }
+    /* The value is missing. If there is a hint, the user probably meant another flag, so the hint is printed. */
     if (option != NULL && unknown_flag_hint(line->argp, flag->typed) == NULL) {
         cli_bad_usage(line->command, "%s needs a value. `ccsim help %s' explains the key", flag->typed, option->name);
     }
@@ -259,6 +260,7 @@ static void read_short(struct command_line *line, char *word) {
     }
 
     const char *letter = skip_switches(line->argp, word);
+    /* argp knows no -h. The remaining words are dropped, so that a mistake in them cannot hide the help. */
     if (*letter == 'h') {
         vector_push(&line->words, cli_keep("--help"));
         line->next = line->end;
@@ -271,11 +273,13 @@ static void read_short(struct command_line *line, char *word) {
 
     struct cli_flag flag = {.option = cli_flag_of_key(line->argp, *letter), .typed = word, .name = ""};
     if (flag.option == NULL) {
-        /* The rest of the word may be a password. A letter outside of ASCII has several bytes. */
+        /* Quote only the letter, because the rest of the word may be a password. A letter outside of ASCII has
+         * several bytes. */
         int length = isascii((unsigned char)*letter) ? 1 : (int)strlen(letter);
         unknown_flag_refuse(line->argp, line->command, cli_keep("-%.*s", length, letter));
     }
-    if (letter[1] != '\0') {
+    bool has_attached_value = letter[1] != '\0';
+    if (has_attached_value) { /* -j4 */
         flag.value = letter + 1;
     }
     take_value(line, flag);

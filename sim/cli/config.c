@@ -133,7 +133,8 @@ static void take_key(struct cli_config *config, const char *word) {
         flag->value++;
     }
     bool is_value_a_flag = flag->value[0] == '-' && !isdigit((unsigned char)flag->value[1]);
-    if (flag->meaning != NULL && is_value_a_flag) {
+    bool is_built_in_flag = flag->meaning != NULL; /* such as -c, unlike the general --KEY */
+    if (is_built_in_flag && is_value_a_flag) {
         cli_bad_usage(config->command, "%s: the value is missing", flag->typed);
     }
     if (is_workload) {
@@ -220,7 +221,8 @@ static void complete_preset(struct cli_config *config, const struct preset *pres
     size_t count = config->sets.count;
     memset(&config->sets, 0, sizeof config->sets);
 
-    if (preset->title != NULL) {
+    bool uses_shared_config = preset->title != NULL;
+    if (uses_shared_config) {
         struct experiment_flag flag = {.typed = cli_keep("--workload %s", preset->workloads),
                                        .setting = cli_keep("workload.name=%s", preset->workloads)};
         vector_push(&config->flags, flag);
@@ -247,7 +249,8 @@ static void use_preset(struct cli_config *config, const char *workloads) {
         preset = preset_simulated(config->command, workloads);
         config->workload = workloads;
     }
-    if (strchr(workloads, ',') != NULL) {
+    bool is_list = strchr(workloads, ',') != NULL;
+    if (is_list) {
         fprintf(
             stderr,
             "ccsim: note: these workloads share the settings of %s. A workload that runs alone may have other settings\n",
@@ -255,7 +258,8 @@ static void use_preset(struct cli_config *config, const char *workloads) {
     }
 
     const char *path = shipped_resolve(config->command, SHIPPED_EXPERIMENT, preset.config);
-    if (strchr(path, '/') == NULL) {
+    bool is_in_current_folder = strchr(path, '/') == NULL;
+    if (is_in_current_folder) {
         fprintf(stderr, "ccsim: note: --workload %s reads your %s\n", workloads, path);
     }
     vector_push(&config->files, path);
@@ -317,6 +321,7 @@ struct experiment_request cli_request(const struct cli_config *config) {
                                        .seed = (uint64_t)config->seed};
 }
 
+/* Adds the `ccsim run` command that loads the same experiment. */
 void cli_add_run(const struct cli_config *config, struct text *out) {
     text_add(out, "ccsim run");
     if (config->workload != NULL) {
@@ -331,6 +336,7 @@ void cli_add_run(const struct cli_config *config, struct text *out) {
         text_add_shell_word(out, name);
     }
 
+    /* The first settings are left out, because --workload implies them. */
     for (size_t i = config->preset_sets; i < config->sets.count; i++) {
         text_add(out, " --set ");
         text_add_shell_word(out, config->sets.items[i]);

@@ -101,6 +101,7 @@ static int write_page(const char *path, json_t *content, const char *text) {
         return EXIT_CODE_USAGE;
     }
 
+    /* Copy the page, with the JSON in place of the slot's `null`. */
     const char *slot = strstr(page, SLOT_EMPTY);
     SCOPED_TEXT(copy);
     json_object_set_new(content, "text", json_string(text));
@@ -139,7 +140,8 @@ int html_write_schedule(const char *path, const struct html_schedule *schedule) 
 
     SCOPED_TEXT(text);
     if (schedule->sql != NULL) {
-        text_add(&text, "%s", schedule->sql + encoding_mark_length(schedule->sql, strlen(schedule->sql)));
+        size_t byte_order_mark = encoding_mark_length(schedule->sql, strlen(schedule->sql));
+        text_add(&text, "%s", schedule->sql + byte_order_mark);
     } else {
         schedule_override_text(schedule->book, &schedule->header, &text);
     }
@@ -170,21 +172,23 @@ static char *reread(const char *path) {
 
 int html_write_experiment(const char *path, const struct cli_config *config, const struct experiment *experiment) {
     char *file = reread(config->files.items[0]);
-    const char *first = "";
+    const char *first_config = "";
     if (file != NULL) {
-        first = file + encoding_mark_length(file, strlen(file));
+        first_config = file + encoding_mark_length(file, strlen(file));
     }
-    if (!check_utf8(config->files.items[0], first)) {
+    if (!check_utf8(config->files.items[0], first_config)) {
         mem_free(file);
         return EXIT_CODE_USAGE;
     }
 
     SCOPED_TEXT(text);
     bool has_overrides = config->sets.count > 0 || config->onlys.count > 0 || config->has_seed;
-    if (file != NULL && config->files.count == 1 && !has_overrides) {
-        text_add(&text, "%s", first);
+    bool is_whole_experiment = file != NULL && config->files.count == 1 && !has_overrides;
+    if (is_whole_experiment) {
+        text_add(&text, "%s", first_config);
     } else {
-        text_add(&text, "%.*s\n", (int)comments_length(first), first);
+        /* Keep the file's opening comments, and write the merged settings below them. */
+        text_add(&text, "%.*s\n", (int)comments_length(first_config), first_config);
         experiment_echo(experiment, &text);
     }
 

@@ -13,7 +13,7 @@ bool on_flags_means_only(const char *text) {
 }
 
 static void take_target(struct server_order *order, const char *word) {
-    if (order->word != NULL && strcmp(order->word, word) != 0) {
+    if (on_flags_has_target(order) && strcmp(order->word, word) != 0) {
         order->has_two_targets = true;
     }
     order->word = word;
@@ -40,7 +40,7 @@ void on_flags_check(const struct server_order *order, const char *command) {
     }
 
     struct text error = {0};
-    if (order->word != NULL && !server_order_check(order, &error)) {
+    if (on_flags_has_target(order) && !server_order_check(order, &error)) {
         cli_bad_usage(command, "%s: %s", flag_of(order), text_string(&error));
     }
 
@@ -56,7 +56,7 @@ void on_flags_check(const struct server_order *order, const char *command) {
         {0},
     };
     const char *flag = cli_first_given(need_target);
-    if (order->word == NULL && flag != NULL) {
+    if (!on_flags_has_target(order) && flag != NULL) {
         cli_bad_usage(command, "%s needs --on", flag);
     }
     if (order->prepares && server_order_dialect(order) != SQL_POSTGRES) {

@@ -23,6 +23,9 @@ enum { ON_TARGET = 2304, ON_EXISTING_TABLES, ON_YES, ON_ALLOW_DROP, ON_PREPARED,
     {"drivers", CLI_DRIVERS, "N", 0, "with --on: send the load from N processes (default: 1)", 0}
 /* clang-format on */
 
+/* Whether --on was given. */
+static inline bool on_flags_has_target(const struct server_order *order) { return order->word != NULL; }
+
 /* Whether this value of --on is meant for --only, which --on abbreviates in a command that has both. */
 bool on_flags_means_only(const char *text);
 /* Returns false if the key belongs to another flag. */

@@ -55,6 +55,7 @@ static _Noreturn void refuse_unknown(const char *command, const char *word) {
                   hint != NULL ? hint : "");
 }
 
+/* Returns the exact names: "hot-row, TPC-C" gives "hot_row,tpcc". */
 const char *preset_spell(const char *command, const char *list) {
     const char *spelled = preset_workload(list); /* `hot row` is one name */
     if (spelled != NULL) {
@@ -79,7 +80,7 @@ const char *preset_spell(const char *command, const char *list) {
     return spelled;
 }
 
-static void refuse_if_written(const char *command, const char *workload) {
+static void refuse_if_needs_file(const char *command, const char *workload) {
     if (strcmp(workload, "sql") == 0) {
         cli_bad_usage(command, "the workload sql needs your SQL, as in `ccsim run shop.sql'. For an example, use "
                                "`ccsim copy sql_bank'");
@@ -91,7 +92,7 @@ static void refuse_if_written(const char *command, const char *workload) {
 }
 
 struct preset preset_shared(const char *command, const char *workloads) {
-    refuse_if_written(command, workloads);
+    refuse_if_needs_file(command, workloads);
     char *stem = cli_keep("workload_%s", workloads);
     for (char *comma = strchr(stem, ','); comma != NULL; comma = strchr(comma, ',')) {
         *comma = '_';
@@ -111,8 +112,9 @@ struct preset preset_simulated(const char *command, const char *workloads) {
     return preset;
 }
 
+/* A real server needs SQL, so the workload NAME stands for the experiment sql_NAME. */
 struct preset preset_measured(const char *command, const char *workloads) {
-    refuse_if_written(command, workloads);
+    refuse_if_needs_file(command, workloads);
     struct preset preset = {.workloads = workloads,
                             .stem = cli_keep("workload_%s_sql", workloads),
                             .config = cli_keep("sql_%s", workloads)};
@@ -120,18 +122,18 @@ struct preset preset_measured(const char *command, const char *workloads) {
         return preset;
     }
 
-    struct catalog_names names = {0};
+    struct catalog_names with_sql = {0};
     for (size_t i = 0; i < workload_registry_count; i++) {
         if (shipped_has_experiment(cli_keep("sql_%s", workload_registry[i]->name))) {
-            vector_push(&names, workload_registry[i]->name);
+            vector_push(&with_sql, workload_registry[i]->name);
         }
     }
-    if (names.count == 0) {
+    if (with_sql.count == 0) {
         cli_bad_usage(command, "%s", shipped_missing);
     }
 
     struct text list = {0};
-    add_names(&names, &list);
+    add_names(&with_sql, &list);
     cli_bad_usage(command, "--on needs SQL, and --workload %s has none. Choose one of %s, or name a file of SQL",
                   workloads, list.bytes);
 }

@@ -59,6 +59,7 @@ void schedule_input_add_steps(const struct schedule *schedule, size_t count_max,
     const struct schedule_step *previous = NULL;
     for (const struct schedule_step *step = schedule_next_step(schedule, &cursor); step != NULL;
          step = schedule_next_step(schedule, &cursor)) {
+        /* In a schedule of locks alone, the parser adds an access after a lock step, with the same number. */
         bool is_implied_by_lock =
             previous != NULL && previous->lock != SCHEDULE_NO_LOCK && previous->number == step->number;
         previous = step;
@@ -130,6 +131,7 @@ static void show_names(const struct schedule *schedule) {
 }
 
 static void show_tables(const struct schedule *schedule) {
+    /* Table 0 is the unnamed table. */
     for (size_t table = 1; table < schedule->table_count; table++) {
         printf("# table %s:", schedule->tables[table]);
         for (size_t i = 0; i < schedule->row_count; i++) {

@@ -37,6 +37,7 @@ static bool find_program(char path[PATH_MAX]) {
     return started != NULL && realpath(started, path) != NULL;
 }
 
+/* Returns the environment variable's value, or else the first path that exists relative to the program's folder. */
 char *shipped_locate(const char *variable, const char *first, const char *second) {
     const char *given = getenv(variable);
     if (given != NULL && given[0] != '\0') {
@@ -237,26 +238,28 @@ static bool is_own_file(const char *path) {
 /* Says what to do about a word that was not found. Adds nothing for a file name that resembles no known name. */
 static void explain_unknown(const char *command, enum shipped_kind kind, const char *word, struct text *out) {
     struct shipped_list others = shipped_list(SHIPPED_ANY & ~(unsigned)kind);
-    const struct shipped_file *other = shipped_find(&others, word);
-    if (other == NULL) {
-        other = shipped_find(&others, cli_keep("%s%s", word, kind_words[SHIPPED_SQL].extension));
+    const struct shipped_file *of_other_kind = shipped_find(&others, word);
+    if (of_other_kind == NULL) {
+        of_other_kind = shipped_find(&others, cli_keep("%s%s", word, kind_words[SHIPPED_SQL].extension));
     }
 
     /* The word may also misspell one of the user's files in the current folder. */
     struct shipped_list known = shipped_list(kind);
     bool is_installed = known.count > 0;
-    add_folder(&known, kind, ".", strlen("."), 0);
+    const int depth = 0;
+    add_folder(&known, kind, ".", strlen("."), depth);
     sort_files(&known);
     const char *nearest = shipped_nearest(&known, word);
 
+    bool looks_like_path = strpbrk(word, "./") != NULL;
     const char *noun = kind_words[kind].noun;
-    if (other != NULL) {
-        bool explores = other->kind == SHIPPED_SQL && strcmp(command, "ccsim explore") == 0;
-        text_add(out, "`%s' is one of the %ss. Use: ccsim %s %s", word, kind_words[other->kind].noun,
-                 explores ? "explore" : other->command, other->name);
+    if (of_other_kind != NULL) {
+        bool explores = of_other_kind->kind == SHIPPED_SQL && strcmp(command, "ccsim explore") == 0;
+        text_add(out, "`%s' is one of the %ss. Use: ccsim %s %s", word, kind_words[of_other_kind->kind].noun,
+                 explores ? "explore" : of_other_kind->command, of_other_kind->name);
     } else if (nearest != NULL) {
         text_add(out, "there is no file or %s `%s'; did you mean %s?", noun, word, nearest);
-    } else if (strpbrk(word, "./") == NULL) {
+    } else if (!looks_like_path) {
         text_add(out, "there is no file or %s `%s'", noun, word);
         if (kind == SHIPPED_SCHEDULE) {
             text_add(out, " (a schedule has steps such as r1(x))");
@@ -292,6 +295,7 @@ static const char *find_by_name(enum shipped_kind kind, const char *word) {
     return path;
 }
 
+/* Returns the path for a name such as hot_row. Other words stay as they are, and the caller reports a missing file. */
 const char *shipped_resolve(const char *command, enum shipped_kind kind, const char *word) {
     if (word[0] == '\0' || strcmp(word, "-") == 0 || is_own_file(word)) {
         return word;

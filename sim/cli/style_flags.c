@@ -13,12 +13,12 @@ static unsigned format_bit(const char *command, const char *name) {
         }
     }
 
-    static const struct short_key_words tables[] = {{{"csv"}, "--table csv"},
-                                                    {{"json"}, "--json"},
-                                                    {{"md", "markdown"}, "--table md"},
-                                                    {{"latex", "tex"}, "--table latex"},
-                                                    {{NULL}, NULL}};
-    const char *flag = short_key_look_up(tables, name);
+    static const struct short_key_words table_formats[] = {{{"csv"}, "--table csv"},
+                                                           {{"json"}, "--json"},
+                                                           {{"md", "markdown"}, "--table md"},
+                                                           {{"latex", "tex"}, "--table latex"},
+                                                           {{NULL}, NULL}};
+    const char *flag = short_key_look_up(table_formats, name);
     if (flag != NULL) {
         cli_bad_usage(
             command,

@@ -25,7 +25,7 @@ static const char *metric_named(const char *command, const char *name) {
     const struct metric *metrics = metrics_all(&count);
     struct metric_name parsed;
     SCOPED_TEXT(error);
-    bool has_type = strchr(name, '.') != NULL;
+    bool has_type = strchr(name, '.') != NULL; /* a type of transaction, as in order.p99 */
     if (metric_name_parse(name, &parsed, &error)) {
         return has_type ? name : metrics[parsed.metric].name;
     }

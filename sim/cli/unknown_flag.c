@@ -177,17 +177,19 @@ const char *unknown_flag_hint(const struct argp *argp, const char *flag) {
     if (foreign_advice(argp, flag) != NULL) {
         return cli_keep(". %s", foreign_advice(argp, flag));
     }
-    if (flag[1] != '-') {
+    bool is_short = flag[1] != '-';
+    if (is_short) {
         return NULL;
     }
 
-    const char *name = flag + 2;
-    bool is_key = strlen(name) > 1 && unknown_flag_option(name) != NULL; /* --x and --y are flags of plot */
+    const char *name = flag + strlen("--");
+    /* One letter does not count as a key, because --x and --y are flags of plot. */
+    bool is_key = strlen(name) > 1 && unknown_flag_option(name) != NULL;
     if (is_key && argp == &cli_plot_parser) {
         return cli_keep(". To draw some values of an axis, write --only %s=VALUE", name);
     }
-    bool names_key = is_key || short_key_synonym(name) != NULL;
-    if (takes_keys && names_key) {
+    bool is_key_or_synonym = is_key || short_key_synonym(name) != NULL;
+    if (takes_keys && is_key_or_synonym) {
         return NULL; /* the experiment says which workload or algorithm has the key */
     }
 

@@ -99,7 +99,7 @@ struct report_file {
 };
 
 struct calibrate_arguments {
-    const char *command, *output, *stored;
+    const char *command, *output, *from_folder;
     struct server_order order;
     VECTOR(struct report_file) reports;
     VECTOR(struct log_file) logs;
@@ -184,6 +184,7 @@ static void take_logs(struct calibrate_arguments *arguments, const char *first, 
 static error_t parse(int key, char *text, struct argp_state *state) {
     struct calibrate_arguments *arguments = state->input;
     const char *command = arguments->command;
+    /* --on itself is handled below, because it may stand for --one. */
     if (key != ON_TARGET && on_flags_take(&arguments->order, key, text)) {
         return 0;
     }
@@ -191,7 +192,7 @@ static error_t parse(int key, char *text, struct argp_state *state) {
         arguments->json = true;
         return 0;
     }
-    if (text == NULL) {
+    if (text == NULL) { /* all remaining flags have a value */
         return ARGP_ERR_UNKNOWN;
     }
     if (key == ON_TARGET && !server_is_target(text) && access(text, F_OK) == 0) {
@@ -200,11 +201,11 @@ static error_t parse(int key, char *text, struct argp_state *state) {
 
     switch (key) {
     case ON_TARGET: on_flags_take(&arguments->order, key, text); break;
-    case KEY_FROM: arguments->stored = cli_named(command, "--from: the folder's", text); break;
+    case KEY_FROM: arguments->from_folder = cli_named(command, "--from: the folder's", text); break;
     case 'o':
         arguments->output = cli_named(command, "-o: the file's", text);
         if (strcmp(text, "-") == 0) {
-            arguments->output = NULL;
+            arguments->output = NULL; /* standard output */
         }
         break;
     case 'D': vector_push(&arguments->process.defines, text); break;
@@ -251,7 +252,7 @@ const struct argp cli_calibrate_parser = {
            "weight 3. The scripts really run, so use a copy of your database. See docs/how-to/calibrate.md."};
 
 /* Checks the forms with --on and --from. */
-static void check_without_pgbench(const struct calibrate_arguments *arguments, bool has_pgbench) {
+static void check_on_or_from(const struct calibrate_arguments *arguments, bool has_pgbench) {
     const struct calibration *calibration = &arguments->calibration;
     const char *command = arguments->command;
     bool has_saved_runs = arguments->reports.count > 0 || arguments->logs.count > 0;
@@ -260,8 +261,8 @@ static void check_without_pgbench(const struct calibrate_arguments *arguments, b
         cli_bad_usage(command, "--on and --from use no pgbench; omit it, its reports, --schema and --rows");
     }
 
-    if (arguments->stored != NULL) {
-        bool measures = arguments->order.word != NULL || arguments->seconds > 0;
+    if (arguments->from_folder != NULL) {
+        bool measures = on_flags_has_target(&arguments->order) || arguments->seconds > 0;
         bool chooses_output = arguments->output != NULL || arguments->json;
         bool changes_scripts = arguments->process.defines.count > 0 || calibration->level != LEVEL_OWN;
         bool has_other_flags = measures || chooses_output || changes_scripts;
@@ -301,11 +302,13 @@ static void check_cpu_reports(const struct calibrate_arguments *arguments, bool 
 /* `words` are the words after `--`, and end with NULL. */
 static void parse_pgbench(struct calibrate_arguments *arguments, char **words) {
     const char *command = arguments->command;
-    if (arguments->reports.count > 0 || arguments->logs.count > 0 || arguments->calibration.level != LEVEL_OWN) {
+    bool is_level_given = arguments->calibration.level != LEVEL_OWN;
+    if (arguments->reports.count > 0 || arguments->logs.count > 0 || is_level_given) {
         cli_bad_usage(command,
                       "--one, --log, --many, --test and --isolation describe saved runs; omit them or `-- pgbench'");
     }
-    if (server_url_has_password(words[0]) && access(words[0], F_OK) != 0) {
+    bool starts_with_connection_string = server_url_has_password(words[0]) && access(words[0], F_OK) != 0;
+    if (starts_with_connection_string) {
         cli_bad_usage(command, "write pgbench between `--' and the connection string");
     }
 
@@ -335,16 +338,16 @@ static void parse_arguments(struct calibrate_arguments *arguments, int argc, cha
 
     struct calibration *calibration = &arguments->calibration;
     check_cpu_reports(arguments, has_pgbench);
-    if (calibration->arguments.count == 0 && arguments->stored == NULL) {
+    if (calibration->arguments.count == 0 && arguments->from_folder == NULL) {
         cli_bad_usage(argv[0], "no script given");
     }
     bool shapes_load = arguments->order.prepares || arguments->order.reloads || calibration->drivers > 0;
-    if (shapes_load && arguments->order.word == NULL) {
+    if (shapes_load && !on_flags_has_target(&arguments->order)) {
         cli_bad_usage(argv[0], "--prepared, --reload and --drivers need --on");
     }
 
-    if (arguments->order.word != NULL || arguments->stored != NULL) {
-        check_without_pgbench(arguments, has_pgbench);
+    if (on_flags_has_target(&arguments->order) || arguments->from_folder != NULL) {
+        check_on_or_from(arguments, has_pgbench);
     } else if (has_pgbench) {
         parse_pgbench(arguments, argv + pgbench_start);
     } else if (count_reports(arguments, KEY_ONE) == 0) {
@@ -404,7 +407,8 @@ static void read_reports(struct calibrate_arguments *arguments, int key) {
             continue;
         }
         struct pgbench_report *report = add_report(calibration, key);
-        if (!pgbench_report_read(report, file->path, file->path, &calibration->errors)) {
+        const char *name_in_messages = file->path;
+        if (!pgbench_report_read(report, file->path, name_in_messages, &calibration->errors)) {
             continue;
         }
 
@@ -482,6 +486,7 @@ static bool check_output(struct calibrate_arguments *arguments) {
         text_add(&arguments->calibration.errors, "%s: %s; choose another file with -o\n", path, problem);
         return false;
     }
+    /* Without content, this only tests that the file can be created. */
     return save(path, NULL, &arguments->calibration.errors);
 }
 
@@ -532,6 +537,7 @@ static enum exit_code deliver(struct calibration *calibration, const struct text
         print_json(calibration, config->bytes, saved ? output : NULL, sentence.bytes);
     } else {
         text_add(&sentence, "\n");
+        /* If the config went to standard output, the sentence must stay out of it. */
         terminal_print_wrapped(saved ? stdout : stderr, sentence.bytes, 0);
     }
 
@@ -541,7 +547,7 @@ static enum exit_code deliver(struct calibration *calibration, const struct text
 
 static enum exit_code make_config(struct calibrate_arguments *arguments, struct text *config) {
     struct calibration *calibration = &arguments->calibration;
-    if (arguments->order.word != NULL) {
+    if (on_flags_has_target(&arguments->order)) {
         if (!check_output(arguments)) {
             return EXIT_CODE_USAGE;
         }
@@ -555,17 +561,17 @@ static enum exit_code make_config(struct calibrate_arguments *arguments, struct 
         end = calibration_fit(calibration);
     }
     if (end == EXIT_CODE_DONE) {
-        struct calibration_group all = calibration_group(calibration, 0, calibration->scripts.count);
-        calibration_write(calibration, &all, config);
+        struct calibration_group all_scripts = calibration_group(calibration, 0, calibration->scripts.count);
+        calibration_write(calibration, &all_scripts, config);
     }
     return end;
 }
 
 static enum exit_code calibrate(struct calibrate_arguments *arguments) {
     struct calibration *calibration = &arguments->calibration;
-    if (arguments->stored != NULL) {
+    if (arguments->from_folder != NULL) {
         const char *sql_folder = calibration->arguments.count > 0 ? calibration->arguments.items[0] : NULL;
-        return rate_score(arguments->stored, sql_folder, calibration->cpus);
+        return rate_score(arguments->from_folder, sql_folder, calibration->cpus);
     }
 
     SCOPED_TEXT(config);
@@ -573,7 +579,7 @@ static enum exit_code calibrate(struct calibrate_arguments *arguments) {
     if (end != EXIT_CODE_DONE) {
         return end;
     }
-    seal_add(&config, arguments->order.word != NULL ? "ini" : "sql");
+    seal_add(&config, on_flags_has_target(&arguments->order) ? "ini" : "sql");
     return deliver(calibration, &config, arguments->output, arguments->json);
 }
 

@@ -26,7 +26,8 @@ static void add_workload(const struct calibration *calibration, const char *serv
     text_add(out, "\n[workload]\nname = sql\nfile =");
     for (size_t i = 0; i < calibration->arguments.count; i++) {
         SCOPED_TEXT(path);
-        if (output != NULL && strchr(output, '/') == NULL) {
+        bool writes_to_current_folder = output != NULL && strchr(output, '/') == NULL;
+        if (writes_to_current_folder) {
             text_add(&path, "%s", calibration->arguments.items[i]);
         } else {
             outfile_resolve(calibration->arguments.items[i], &path);
@@ -42,14 +43,17 @@ static void add_workload(const struct calibration *calibration, const char *serv
     for (size_t i = 0; i < calibration->defines.count; i++) {
         text_add(out, "%s\n", calibration->defines.items[i]);
     }
-    if (calibration->level != LEVEL_OWN) {
+    bool is_level_given = calibration->level != LEVEL_OWN;
+    if (is_level_given) {
         text_add(out, "\n[%s]\nlevel = %s\n", server, level_name(calibration->level));
     }
 }
 
+/* Reads the fitted config into `config`, and records its accuracy in the calibration. */
 static enum exit_code take_result(struct calibration *calibration, const struct probe_calibration *result,
                                   struct text *config) {
-    if (result->path.length == 0) {
+    bool has_no_fit = result->path.length == 0;
+    if (has_no_fit) {
         text_add(&calibration->errors, "%s\n", text_string(&result->sentence));
         if (!result->is_refused) {
             return EXIT_CODE_BROKEN;
@@ -86,7 +90,8 @@ enum exit_code calibrate_on(struct calibration *calibration, struct server_order
     if (calibration->cpus > 0) {
         vector_push(&sets, cli_keep("experiment.measured_cpus=%" PRId64, calibration->cpus));
     }
-    if (calibration->level != LEVEL_OWN) {
+    bool is_level_given = calibration->level != LEVEL_OWN;
+    if (is_level_given) {
         vector_push(&sets, cli_keep("level=%s", level_name(calibration->level)));
     }
 

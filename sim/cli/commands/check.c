@@ -37,13 +37,14 @@ enum {
 struct check {
     const char *command, *argument;
     bool as_json, as_dot, is_brief, shows_all, show_input;
-    int required; /* enum judge_level, or -1 */
+    int required; /* enum judge_level, or CHECK_NO_LEVEL */
     VECTOR(const char *) inits;
     VECTOR(const char *) predicates;
 };
 
 static bool satisfied(const struct check *check, const struct verdict *verdict) {
-    return check->required < 0 || check_level_answer(verdict, (enum judge_level)check->required) == JUDGE_YES;
+    return check->required == CHECK_NO_LEVEL ||
+           check_level_answer(verdict, (enum judge_level)check->required) == JUDGE_YES;
 }
 
 /* --- JSON and graphviz --- */
@@ -119,7 +120,7 @@ static void print_json(const struct check *check, const struct schedule_book *bo
 
     json_object_set_new(object, "levels", levels_json(verdict, check_level_answer, JUDGE_YES));
     json_object_set_new(object, "levels_not_judged", levels_json(verdict, check_level_answer, JUDGE_OPEN));
-    if (check->required >= 0) {
+    if (check->required != CHECK_NO_LEVEL) {
         json_object_set_new(object, "required", json_string(judge_level_names[check->required]));
         json_object_set_new(object, "satisfied", json_boolean(satisfied(check, verdict)));
     }
@@ -263,6 +264,7 @@ static int judge_one(const struct check *check, const struct schedule_book *book
             if (number > 0) {
                 putchar('\n');
             }
+            /* A file is named as the user typed it, and not by the path at which it was found. */
             printf("== %s:%" PRIu32 "\n", is_file ? check->argument : source, schedule->line);
         }
 
@@ -322,6 +324,7 @@ static int judge_all(const struct check *check, const char *source, const struct
     schedule_parse(&book, source, text_string(text), text->length, &header);
     if (!check->show_input) {
         for (size_t i = 0; i < book.count && book.mistake_count == 0; i++) {
+            /* Records a mistake unless each transaction begins and ends in a valid order. */
             operations_order(&book, source, &book.schedules[i]);
         }
     }
@@ -335,7 +338,7 @@ static int judge_all(const struct check *check, const char *source, const struct
         result = judge_book(check, &book, source);
     }
 
-    schedule_input_report(&book);
+    schedule_input_report(&book); /* the mistakes or warnings */
     schedule_book_free(&book);
     return result;
 }
@@ -427,14 +430,14 @@ static void check_flags(const struct check *check) {
         cli_bad_usage(check->command, "use --brief or --all, not both");
     }
 
-    bool needs_verdict = check->as_json || check->as_dot || check->required >= 0;
+    bool needs_verdict = check->as_json || check->as_dot || check->required != CHECK_NO_LEVEL;
     if (check->show_input && needs_verdict) {
         cli_bad_usage(check->command, "--show-input judges nothing. Use it without --json, --dot and --require");
     }
 }
 
 int cli_check(int argc, char **argv) {
-    struct check check = {.command = argv[0], .required = -1};
+    struct check check = {.command = argv[0], .required = CHECK_NO_LEVEL};
     cli_parse(&cli_check_parser, argc, argv, &check);
     if (check.argument == NULL) {
         cli_bad_usage(check.command, "no schedule given");

@@ -6,6 +6,7 @@
 
 #include <jansson.h>
 
+#include "sim/cli/commands/check_text.h"
 #include "sim/core/base/assertion.h"
 #include "sim/core/base/memory.h"
 #include "sim/core/base/text/terminal.h"
@@ -28,13 +29,13 @@ bool check_is_history(const struct text *text) {
 
 /* Whether the verdict is undecided because statements skipped rows. Skipped rows can hide only read-write
  * dependencies, which do not matter below REPEATABLE READ. */
-static bool is_open(const struct recording_verdict *verdict) {
+static bool is_undecided(const struct recording_verdict *verdict) {
     return verdict->counts.broken == 0 && verdict->partly_judged > 0 && verdict->level >= CERTIFIER_RR;
 }
 
 static void add_answer(const struct recording_verdict *verdict, struct text *out) {
     const char *level = certifier_level_names[verdict->level];
-    if (is_open(verdict)) {
+    if (is_undecided(verdict)) {
         text_add(
             out,
             "%s not judged: %" PRIu64
@@ -94,7 +95,8 @@ static void print_text(const struct recording_verdict *verdict) {
     if (verdict->distributed) {
         add_real_time(verdict, &out);
     }
-    terminal_print_wrapped(stdout, text_string(&out), 2);
+    const size_t wrap_indent = 2;
+    terminal_print_wrapped(stdout, text_string(&out), wrap_indent);
 }
 
 static json_t *real_time_json(const struct recording_verdict *verdict) {
@@ -114,7 +116,7 @@ static void print_json(const char *source, const struct recording_verdict *verdi
     json_t *root = json_object();
     json_object_set_new(root, "history", jsonout_string(source));
     json_object_set_new(root, "level", json_string(certifier_level_names[verdict->level]));
-    json_object_set_new(root, "holds", is_open(verdict) ? json_null() : json_boolean(verdict->counts.broken == 0));
+    json_object_set_new(root, "holds", is_undecided(verdict) ? json_null() : json_boolean(verdict->counts.broken == 0));
     json_object_set_new(root, "broken", json_integer((json_int_t)verdict->counts.broken));
     json_object_set_new(root, "commits", json_integer((json_int_t)verdict->counts.commits));
     json_object_set_new(root, "aborts", json_integer((json_int_t)verdict->aborts));
@@ -138,8 +140,8 @@ static bool has_failed(const struct recording_verdict *verdict, int required) {
     if (verdict->counts.broken_real_time > 0) {
         return true;
     }
-    if (required >= 0) {
-        return verdict->counts.broken > 0 || is_open(verdict);
+    if (required != CHECK_NO_LEVEL) {
+        return verdict->counts.broken > 0 || is_undecided(verdict);
     }
     return verdict->counts.broken > 0 && !verdict->is_waived;
 }
@@ -149,7 +151,8 @@ int check_history(const char *source, const struct text *text, int required, boo
     CHECK(file != NULL);
     struct recording_verdict verdict;
     SCOPED_TEXT(error);
-    enum certifier_level level = required >= 0 ? (enum certifier_level)required : CERTIFIER_LEVELS;
+    /* CERTIFIER_LEVELS selects the level that the history itself names. */
+    enum certifier_level level = required != CHECK_NO_LEVEL ? (enum certifier_level)required : CERTIFIER_LEVELS;
     bool is_judged = certifier_judge_history(file, source, level, &verdict, &error);
     fclose(file);
     if (!is_judged) {

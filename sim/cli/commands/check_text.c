@@ -58,7 +58,12 @@ static void add_wrapped(struct text *out, size_t column, size_t indent, const ch
     text_add(out, "\n");
 }
 
-static void add_order(struct text *out, const struct verdict *verdict) {
+/* Adds words to a line that is already filled up to `column`. Further lines are indented to that column. */
+static void add_at_column(struct text *out, size_t column, const char *words) {
+    add_wrapped(out, column, column, words);
+}
+
+static void add_order_or_cycle(struct text *out, const struct verdict *verdict) {
     enum { SHOWN_MAX = 20 };
     bool cycle = verdict->properties[JUDGE_CONFLICT_SERIALIZABLE] == JUDGE_NO;
     for (size_t i = 0; i < verdict->order_count && i < SHOWN_MAX; i++) {
@@ -78,7 +83,7 @@ static void add_order(struct text *out, const struct verdict *verdict) {
 static void add_cycle(const struct verdict *verdict, struct text *out) {
     SCOPED_TEXT(name);
     text_add(out, "the cycle ");
-    add_order(out, verdict);
+    add_order_or_cycle(out, verdict);
     if (findings_name_cycle(verdict, &name)) {
         text_add(out, ": %s, see below", text_string(&name));
     } else {
@@ -88,6 +93,8 @@ static void add_cycle(const struct verdict *verdict, struct text *out) {
 
 static void add_reason(const struct verdict *verdict, enum judge_property property, struct text *out) {
     enum judge_answer answer = verdict_answer(verdict, property);
+    /* If the judge added missing commits, this says how others would change the answer: "yes if T1 commits before
+     * T2". */
     const struct text *otherwise = &verdict->otherwise[property];
     bool may_rest_on_assumption = answer == JUDGE_YES || otherwise->length > 0;
     if (may_rest_on_assumption) {
@@ -108,15 +115,15 @@ static void add_reason(const struct verdict *verdict, enum judge_property proper
 
     if (property == JUDGE_CONFLICT_SERIALIZABLE && answer == JUDGE_YES && verdict->order_count > 0) {
         text_add(out, "in the order ");
-        add_order(out, verdict);
+        add_order_or_cycle(out, verdict);
         text_add(out, ": ");
     }
     text_add(out, "%s", check_reason(verdict, property));
 
-    bool is_about_order = property <= JUDGE_VIEW_SERIALIZABLE;
+    bool is_serializability = property == JUDGE_CONFLICT_SERIALIZABLE || property == JUDGE_VIEW_SERIALIZABLE;
     if (otherwise->length > 0) {
         text_add(out, "; %s", text_string(otherwise));
-    } else if (fails_with_added_commits && is_about_order) {
+    } else if (fails_with_added_commits && is_serializability) {
         text_add(out, ", assuming that all transactions commit");
     } else if (fails_with_added_commits) {
         text_add(out, "; no other placing of the commits makes it %s", property_texts[property].name);
@@ -130,7 +137,7 @@ static void add_properties(struct text *out, const struct verdict *verdict, enum
         SCOPED_TEXT(words);
         add_reason(verdict, p, &words);
         text_add(out, "  %-21s  %-6s", property_texts[p].name, answers[verdict_answer(verdict, p)]);
-        add_wrapped(out, REASON_COLUMN, REASON_COLUMN, text_string(&words));
+        add_at_column(out, REASON_COLUMN, text_string(&words));
     }
 }
 
@@ -178,6 +185,8 @@ static void add_all_orders(struct text *out, const struct verdict *verdict) {
     vector_free(&orders.numbers);
 }
 
+static bool rule_holds(const struct lock_verdict *locks, int rule) { return locks->broken_at[rule] == 0; }
+
 static int count_rules(const struct schedule *schedule) {
     return schedule->has_tree ? LOCK_RULES : LOCK_RULE_HIERARCHY;
 }
@@ -200,8 +209,8 @@ static void add_locking(struct text *out, const struct schedule *schedule) {
     text_add(out, "\nDo the lock steps follow the rules of locking?\n");
 
     /* The rules before LOCK_RULE_LEGAL are its two parts. They are shown only if it is broken. */
-    bool is_legal = locks.broken_at[LOCK_RULE_LEGAL] == 0;
-    int first_rule = is_legal ? LOCK_RULE_LEGAL : 0;
+    bool is_legal = rule_holds(&locks, LOCK_RULE_LEGAL);
+    int first_rule = is_legal ? LOCK_RULE_LEGAL : LOCK_RULE_WELL_FORMED;
     for (int rule = first_rule; rule < count_rules(schedule); rule++) {
         SCOPED_TEXT(reason);
         if (rule == LOCK_RULE_LEGAL && !is_legal) {
@@ -213,8 +222,8 @@ static void add_locking(struct text *out, const struct schedule *schedule) {
             add_further_not_two_phase(&reason, &locks);
         }
 
-        text_add(out, "  %-21s  %-6s", lock_rule_names[rule], locks.broken_at[rule] == 0 ? "yes" : "no");
-        add_wrapped(out, REASON_COLUMN, REASON_COLUMN, text_string(&reason));
+        text_add(out, "  %-21s  %-6s", lock_rule_names[rule], rule_holds(&locks, rule) ? "yes" : "no");
+        add_at_column(out, REASON_COLUMN, text_string(&reason));
     }
     lock_verdict_free(&locks);
 }
@@ -302,14 +311,15 @@ static void add_definition(struct text *out, const struct verdict *verdict, cons
 
 /* Names the weakest level whose locks would have stopped the schedule, and the levels that earlier commits would add. */
 static void add_lock_reason(struct text *out, const struct verdict *verdict) {
-    SCOPED_TEXT(early);
+    SCOPED_TEXT(with_early_commits);
     bool is_explained = false;
     for (enum judge_level level = 0; level < JUDGE_LEVELS; level++) {
         if (level == JUDGE_SI) {
             continue; /* it has no definition by locks */
         }
         enum anomaly_name breach = breach_as_written(verdict, level);
-        if (breach == ANOMALY_COUNT) {
+        bool locks_allow_it = breach == ANOMALY_COUNT;
+        if (locks_allow_it) {
             continue;
         }
 
@@ -320,17 +330,17 @@ static void add_lock_reason(struct text *out, const struct verdict *verdict) {
             is_explained = true;
         }
 
-        bool is_open = level >= JUDGE_RR && caveats_leave_open(&verdict->caveats);
-        if (!is_open && is_allowed_with_early_commits(verdict, level)) {
-            text_add(&early, "%s%s", early.length > 0 ? ", " : "", level_titles[level]);
+        bool is_undecided = level >= JUDGE_RR && caveats_leave_open(&verdict->caveats);
+        if (!is_undecided && is_allowed_with_early_commits(verdict, level)) {
+            text_add(&with_early_commits, "%s%s", with_early_commits.length > 0 ? ", " : "", level_titles[level]);
         }
     }
 
-    if (early.length > 0) {
+    if (with_early_commits.length > 0) {
         text_add(out,
                  " This assumes that the commits come last. If each transaction commits right after its last step, "
                  "these allow it: %s.",
-                 text_string(&early));
+                 text_string(&with_early_commits));
     }
 }
 
@@ -347,7 +357,8 @@ static void add_levels(struct text *out, const struct verdict *verdict, int requ
         text_add(&lines, " SNAPSHOT ISOLATION forbids reading or overwriting a concurrent transaction's write.");
     }
 
-    enum judge_answer answer = required < 0 ? JUDGE_YES : check_level_answer(verdict, (enum judge_level)required);
+    enum judge_answer answer =
+        required == CHECK_NO_LEVEL ? JUDGE_YES : check_level_answer(verdict, (enum judge_level)required);
     if (answer == JUDGE_NO) {
         text_add(&lines, "\nBy outcome, %s, as required, does not allow it: %s", level_titles[required],
                  text_string(&verdict->broken[required].witness));
@@ -360,7 +371,7 @@ static void add_levels(struct text *out, const struct verdict *verdict, int requ
 static void add_caveats(struct text *out, const struct caveats *caveats) {
     for (size_t i = 0; i < caveats->count && i < CAVEATS_SHOWN; i++) {
         text_add(out, "Note: ");
-        add_wrapped(out, strlen("Note: "), strlen("Note: "), text_string(&caveats->items[i].sentence));
+        add_at_column(out, strlen("Note: "), text_string(&caveats->items[i].sentence));
     }
     if (caveats->count > CAVEATS_SHOWN) {
         text_add(out, "%zu more notes are listed with --json.\n", caveats->count - CAVEATS_SHOWN);
@@ -377,7 +388,7 @@ static void add_count(struct text *out, size_t count, const char *what, bool *fi
 void check_text(const struct schedule *schedule, const char *written, const struct verdict *verdict, int required,
                 struct text *out) {
     bool first = true;
-    add_wrapped(out, 0, 0, written);
+    add_at_column(out, 0, written);
     add_count(out, verdict->committed, "committed", &first);
     add_count(out, verdict->rolled_back, "rolled back", &first);
     add_count(out, verdict->unfinished, "unfinished (left out like those rolled back)", &first);
@@ -394,7 +405,7 @@ void check_text(const struct schedule *schedule, const char *written, const stru
     add_graph(out, schedule);
     add_all_orders(out, verdict);
 
-    struct text lines = {0};
+    struct text lines = {0}; /* each add_section empties it */
     findings_add_anomalies(verdict, &lines);
     add_section(out, "Anomalies: harm done to committed transactions", &lines);
     findings_add_phenomena(verdict, &lines);
@@ -425,7 +436,7 @@ static void add_brief_order(struct text *out, const struct verdict *verdict) {
     if (check_list_orders(verdict, &orders) && orders.count > 0) {
         add_orders(out, verdict, &orders, BRIEF_ORDERS);
     } else {
-        add_order(out, verdict);
+        add_order_or_cycle(out, verdict);
     }
 
     if (answer == JUDGE_NO && verdict_answer(verdict, JUDGE_VIEW_SERIALIZABLE) == JUDGE_YES) {
@@ -485,8 +496,8 @@ static void add_brief_locks(struct text *out, const struct schedule *schedule, c
     lock_steps_judge(&locks, schedule);
 
     for (int rule = LOCK_RULE_LEGAL; rule < count_rules(schedule); rule++) {
-        bool is_about_end = rule == LOCK_RULE_STRICT || rule == LOCK_RULE_RIGOROUS;
-        if (is_about_end && locks.broken_at[rule - 1] > 0) {
+        bool holds_locks_to_end = rule == LOCK_RULE_STRICT || rule == LOCK_RULE_RIGOROUS;
+        if (holds_locks_to_end && !rule_holds(&locks, rule - 1)) {
             continue; /* the weaker rule before it is broken already */
         }
 
@@ -494,7 +505,7 @@ static void add_brief_locks(struct text *out, const struct schedule *schedule, c
             text_add(out, ", ");
         }
         const char *name = names[rule] != NULL ? names[rule] : lock_rule_names[rule];
-        if (locks.broken_at[rule] == 0) {
+        if (rule_holds(&locks, rule)) {
             text_add(out, "%s", name);
             continue;
         }
@@ -506,7 +517,7 @@ static void add_brief_locks(struct text *out, const struct schedule *schedule, c
         }
         const struct schedule_step *step = step_numbered(schedule, locks.broken_at[rule]);
         text_add(out, " (%.*s, step %" PRIu32 ")", (int)step->length, step->text, step->number);
-        if (is_about_end && caveats_have_added_commits(&verdict->caveats)) {
+        if (holds_locks_to_end && caveats_have_added_commits(&verdict->caveats)) {
             text_add(out, ", assuming that the commits come last");
         }
     }
@@ -588,7 +599,7 @@ static void add_summary_edge(int64_t from, int64_t to, const char *steps, void *
 static void add_summary(struct text *out, const struct schedule *schedule, const struct verdict *verdict, int required,
                         enum detail detail) {
     static const char *const answers[] = {[JUDGE_NO] = "no", [JUDGE_YES] = "yes", [JUDGE_OPEN] = "not judged"};
-    struct text words = {0};
+    struct text words = {0}; /* each add_row empties it */
     add_brief_order(&words, verdict);
     add_row(out, "conflict-serializable", &words);
 
@@ -596,12 +607,13 @@ static void add_summary(struct text *out, const struct schedule *schedule, const
     bool is_only_by_view = by_view == JUDGE_YES && verdict->properties[JUDGE_CONFLICT_SERIALIZABLE] == JUDGE_NO;
     text_add(&words, "%s", answers[by_view]);
     if (is_only_by_view && verdict->view_order.length > 0) {
-        text_add(&words, ", as%s", verdict->view_order.bytes);
+        text_add(&words, ", as%s", verdict->view_order.bytes); /* the order begins with a blank */
     }
     add_row(out, "view-serializable", &words);
 
     enum judge_property broken = add_brief_rollbacks(&words, verdict);
-    if (broken < JUDGE_PROPERTIES && detail >= DETAIL_ROLLBACKS) {
+    bool has_broken_class = broken < JUDGE_PROPERTIES;
+    if (has_broken_class && detail >= DETAIL_ROLLBACKS) {
         text_add(&words, "\n%s", check_reason(verdict, broken));
     }
     add_row(out, "rollbacks", &words);
@@ -626,7 +638,7 @@ static void add_summary(struct text *out, const struct schedule *schedule, const
     }
     add_row(out, "anomalies", &words);
 
-    if (required >= 0) {
+    if (required != CHECK_NO_LEVEL) {
         static const char *const endings[] = {
             [JUDGE_NO] = "does not allow it", [JUDGE_YES] = "allows it", [JUDGE_OPEN] = "was not judged"};
         text_add(&words, "%s %s", level_titles[required],
@@ -652,7 +664,7 @@ void check_summary(const struct schedule *schedule, const char *written, const s
     for (; detail >= DETAIL_ANSWERS; detail--) {
         text_clear(out);
         if (detail >= DETAIL_INPUT) {
-            add_wrapped(out, 0, 0, written);
+            add_at_column(out, 0, written);
         }
         add_summary(out, schedule, verdict, required, (enum detail)detail);
         if (detail >= DETAIL_INPUT) {

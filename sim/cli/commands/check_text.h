@@ -4,6 +4,8 @@
 
 #include "sim/schedules/judge/judge.h"
 
+enum { CHECK_NO_LEVEL = -1 }; /* the required level if --require is not given */
+
 /* Whether the level, defined by outcome, allows the schedule. Rows that a step passed over can hide only read-write dependencies, so they
  * leave the levels from REPEATABLE READ upwards open. */
 enum judge_answer check_level_answer(const struct verdict *verdict, enum judge_level level);

@@ -76,9 +76,11 @@ static _Noreturn void unknown_name(const struct copy_arguments *arguments, const
                                   : shipped_missing);
 }
 
+/* Adds the path of the copy. Exits if the target cannot be used. */
 static void add_target(const struct copy_arguments *arguments, const struct shipped_list *list,
                        const struct shipped_file *file, struct text *out) {
     const char *target = arguments->target != NULL ? arguments->target : file->file_name;
+    /* `ccsim copy A B` with two shipped names would create a file B, which then takes precedence over the shipped B. */
     const struct shipped_file *other = shipped_find(list, target);
     bool hides_other = other != NULL && other != file && strcmp(other->name, target) == 0;
     struct stat status;
@@ -130,7 +132,8 @@ static int copy_file(const struct shipped_file *file, const struct preset *prese
         return EXIT_CODE_INCOMPLETE;
     }
 
-    if (preset->title != NULL) {
+    bool is_shared_config = preset->title != NULL;
+    if (is_shared_config) {
         SCOPED_TEXT(own);
         preset_add_config(preset, content, &own);
         mem_free(content);

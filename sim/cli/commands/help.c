@@ -21,8 +21,8 @@ enum { KEY_OPTIONS = 256, KEY_METRICS, KEY_FUNCTIONS, KEY_JSON, KEY_MAN, KEY_COM
 
 struct help {
     struct text words;
-    void (*page)(struct text *out);
-    const char *line; /* the value of --complete */
+    void (*add_page)(struct text *out);
+    const char *line_to_complete; /* the value of --complete */
     bool as_json, as_man;
 };
 
@@ -42,12 +42,12 @@ static const struct argp_option help_options[] = {
 static error_t take(int key, char *argument, struct argp_state *state) {
     struct help *help = state->input;
     switch (key) {
-    case KEY_OPTIONS: help->page = manual_options_markdown; return 0;
-    case KEY_METRICS: help->page = manual_metrics_markdown; return 0;
-    case KEY_FUNCTIONS: help->page = manual_functions_markdown; return 0;
+    case KEY_OPTIONS: help->add_page = manual_options_markdown; return 0;
+    case KEY_METRICS: help->add_page = manual_metrics_markdown; return 0;
+    case KEY_FUNCTIONS: help->add_page = manual_functions_markdown; return 0;
     case KEY_JSON: help->as_json = true; return 0;
     case KEY_MAN: help->as_man = true; return 0;
-    case KEY_COMPLETE: help->line = argument; return 0;
+    case KEY_COMPLETE: help->line_to_complete = argument; return 0;
     case ARGP_KEY_ARG: text_add(&help->words, "%s%s", help->words.length > 0 ? " " : "", argument); return 0;
     default: return ARGP_ERR_UNKNOWN;
     }
@@ -115,7 +115,8 @@ static int unknown_word(const char *word) {
     for (size_t i = 0; i < shipped.count; i++) {
         vector_push(&names, shipped.items[i].name);
     }
-    text_suggestion(suggestion, sizeof suggestion, word + strspn(word, "-"), names.items, names.count);
+    const char *without_dashes = word + strspn(word, "-");
+    text_suggestion(suggestion, sizeof suggestion, without_dashes, names.items, names.count);
 
     const struct shipped_file *file = shipped_find(&shipped, word);
     if (file != NULL) {
@@ -200,7 +201,8 @@ static int print_entry(const char *word, bool as_json) {
     if (as_json) {
         jsonout_print(json_pack("{so so}", "word", jsonout_string(word), "text", jsonout_string(entry.bytes)));
     } else {
-        terminal_print_wrapped(stdout, entry.bytes, 2);
+        const size_t wrap_indent = 2;
+        terminal_print_wrapped(stdout, entry.bytes, wrap_indent);
     }
     return EXIT_CODE_DONE;
 }
@@ -219,7 +221,7 @@ static bool is_foreign_flag(const char *argument) {
 }
 
 static size_t count_outputs(const struct help *help) {
-    const bool is_asked[] = {help->line != NULL, help->page != NULL, help->as_man, help->as_json};
+    const bool is_asked[] = {help->line_to_complete != NULL, help->add_page != NULL, help->as_man, help->as_json};
     size_t count = 0;
     for (size_t i = 0; i < sizeof is_asked / sizeof is_asked[0]; i++) {
         if (is_asked[i]) {
@@ -245,13 +247,13 @@ int cli_help(int argc, char **argv) {
     }
 
     int code = EXIT_CODE_DONE;
-    if (help.line != NULL) {
-        completion_print(help.line);
+    if (help.line_to_complete != NULL) {
+        completion_print(help.line_to_complete);
     } else if (help.as_man) {
         print_man(text_string(&help.words));
-    } else if (help.page != NULL) {
+    } else if (help.add_page != NULL) {
         SCOPED_TEXT(page);
-        help.page(&page);
+        help.add_page(&page);
         fputs(text_string(&page), stdout);
     } else if (help.words.length > 0) {
         code = print_entry(help.words.bytes, help.as_json);

@@ -42,6 +42,7 @@ static void add_flags(const char *name, struct text *out) {
             }
         }
 
+        /* Only the first of these commands adds the shared entry. */
         bool is_first = commands.count > 0 && commands.items[0] == cli_commands[i].name;
         if (is_first) {
             begin_entry(out);
@@ -149,8 +150,10 @@ bool help_entry_add(const char *word, struct text *out) {
         add_flags(word, out);
     }
 
-    /* The entry `jobs` describes a key of the job queue, and has nothing to do with the flag --jobs. */
-    if (out->length > 0 && short_key_alias(word) == NULL) {
+    /* A flag also gets the entry of a key only if it is an alias of that key. For example, --jobs has nothing to do
+     * with the key `jobs` of the job queue. */
+    bool has_flag_entry = out->length > 0;
+    if (has_flag_entry && short_key_alias(word) == NULL) {
         return true;
     }
 

@@ -108,7 +108,8 @@ static void take_percentile(struct plan_arguments *arguments, int percent, const
 static void resolve_variable(struct plan_arguments *arguments) {
     const char *word = arguments->key;
     arguments->key = setting_key(word);
-    if (strchr(arguments->key, '.') == NULL) {
+    bool lacks_section = strchr(arguments->key, '.') == NULL;
+    if (lacks_section) {
         struct experiment_request request = cli_request(&arguments->config);
         SCOPED_TEXT(key);
         struct text error = {0};
@@ -119,6 +120,7 @@ static void resolve_variable(struct plan_arguments *arguments) {
         arguments->key = cli_keep("%s", key.bytes);
     }
 
+    /* The variables before PLANNER_OTHER each have a fixed key. */
     arguments->vary = PLANNER_OTHER;
     for (int i = 0; i < PLANNER_OTHER; i++) {
         if (strcasecmp(arguments->key, planner_keys[i]) == 0) {
@@ -131,7 +133,7 @@ static error_t parse(int key, char *text, struct argp_state *state) {
     struct plan_arguments *arguments = state->input;
     cli_record_flag(&arguments->config, state);
     if (key == ON_TARGET && on_flags_means_only(text)) {
-        key = CLI_ONLY;
+        key = CLI_ONLY; /* --on also abbreviates --only */
     }
     if (on_flags_take(&arguments->order, key, text)) {
         return 0;
@@ -181,7 +183,7 @@ const struct argp cli_plan_parser = {
 
 /* Parses --from or --to: a rate such as 50/s or 50 if the arrival rate varies, else an integer. Returns 0 if the
  * flag was not given, or if only the config can tell the unit. */
-static double bound(const struct plan_arguments *arguments, const char *option, const char *text) {
+static double parse_bound(const struct plan_arguments *arguments, const char *option, const char *text) {
     double value;
     if (text == NULL || arguments->vary == PLANNER_OTHER) {
         return 0;
@@ -201,7 +203,7 @@ static double bound(const struct plan_arguments *arguments, const char *option, 
 static void check_arguments(const struct plan_arguments *arguments) {
     on_flags_check(&arguments->order, arguments->command);
     bool needs_server = arguments->search_ns > 0 || arguments->skips_simulation || arguments->recalibrates;
-    if (needs_server && arguments->order.word == NULL) {
+    if (needs_server && !on_flags_has_target(&arguments->order)) {
         cli_bad_usage(arguments->command, "--search-time, --skip-simulation and --recalibrate need --on");
     }
     if (arguments->objectives.count == 0) {
@@ -219,29 +221,30 @@ static void check_arguments(const struct plan_arguments *arguments) {
     }
 }
 
-/* Adds algorithm=NAME for the only model of the server among the points, or else for the server's default. */
+/* Adds algorithm=NAME for the only model of the server among the points, or else for the server's default. Returns
+ * false if several points model the server. */
 static bool choose_algorithm(const struct experiment *preview, const struct server_target *target, struct text *set) {
-    size_t count = 0;
+    size_t models = 0;
     for (size_t i = 0; i < experiment_facts(preview)->points; i++) {
         struct point point;
         experiment_point(preview, i, &point);
         if (product_dialect(point.spec.algorithm, point.algorithm_options) == target->driver->dialect) {
-            if (count == 0) {
+            if (models == 0) {
                 text_add(set, "algorithm=%s", point.algorithm);
             }
-            count++;
+            models++;
         }
         point_free(&point);
     }
 
-    if (count == 0) {
+    if (models == 0) {
         text_add(set, "algorithm=%s", server_algorithm(target));
         fprintf(stderr, "ccsim: the server is %s, so this plan has %s\n", text_string(&target->version), set->bytes);
-    } else if (count > 1) {
+    } else if (models > 1) {
         fprintf(stderr, "ccsim: --on confirms one point, but several algorithms model the server. Add --only %s\n",
                 set->bytes);
     }
-    return count <= 1;
+    return models <= 1;
 }
 
 static enum exit_code calibrate_and_plan(struct planner_request request, const struct experiment_facts *facts,
@@ -251,7 +254,9 @@ static enum exit_code calibrate_and_plan(struct planner_request request, const s
     enum exit_code end = EXIT_CODE_DONE;
     text_add(&folder, "results/%s", facts->stem);
 
+    /* The model has no watches, so only the server can test an objective about one. */
     bool simulates = !request.skips_simulation && !planner_watches(&request);
+    /* SQL without a config has only default costs. */
     bool needs_costs = sweep_sql_is_alone(request.experiment) || facts->calibrates;
     if (simulates && needs_costs) {
         struct probe_calibration_order order = {.target = target,
@@ -301,14 +306,15 @@ static enum exit_code plan_with_model(struct planner_request request, const stru
 static enum exit_code open_and_plan(struct planner_request request, const struct experiment *preview,
                                     struct server_order order, bool recalibrates) {
     size_t connections = server_experiment_connections(preview);
-    if (connections == 0) {
+    if (connections == 0) { /* a server cannot measure this experiment, and the reason is printed */
         return EXIT_CODE_USAGE;
     }
 
     /* An existing server limits its connections, so without --to the search ends at that limit. */
     bool varies_connections = request.vary == PLANNER_TERMINALS || request.vary == PLANNER_MPL;
-    bool is_existing_server = strchr(order.word, ':') != NULL;
+    bool is_existing_server = strchr(order.word, ':') != NULL; /* a URL or env:NAME */
     bool ends_at_limit = varies_connections && request.to == 0 && is_existing_server;
+    /* In that case, ask for only one connection, so that a low limit is no error. */
     order.connections = ends_at_limit ? 1 : connections;
 
     struct server_target target;
@@ -318,6 +324,7 @@ static enum exit_code open_and_plan(struct planner_request request, const struct
     }
 
     if (end == EXIT_CODE_DONE) {
+        /* `room` is the number of clients that the server admits. It is 0 for SQLite. */
         bool lacks_room = target.room > 0 && (size_t)target.room < connections;
         if (ends_at_limit && lacks_room) {
             request.to = (double)target.room;
@@ -364,8 +371,8 @@ static int plan(const struct plan_arguments *arguments) {
                                       .to_text = arguments->to,
                                       .objectives = arguments->objectives.items,
                                       .objective_count = arguments->objectives.count,
-                                      .from = bound(arguments, "--from", arguments->from),
-                                      .to = bound(arguments, "--to", arguments->to),
+                                      .from = parse_bound(arguments, "--from", arguments->from),
+                                      .to = parse_bound(arguments, "--to", arguments->to),
                                       .workers = (int)arguments->workers,
                                       .quiet = arguments->quiet,
                                       .json = arguments->json,
@@ -378,9 +385,9 @@ static int plan(const struct plan_arguments *arguments) {
         request.budget_s = (double)arguments->search_ns / 1e9;
     }
 
-    experiment.is_on_server = arguments->order.word != NULL;
+    experiment.is_on_server = on_flags_has_target(&arguments->order);
     experiment.default_server_seed = server_measure_default_seed(&arguments->order);
-    if (arguments->order.word != NULL) {
+    if (on_flags_has_target(&arguments->order)) {
         return (int)plan_on(&request, &arguments->order, arguments->recalibrates);
     }
     return (int)planner_run(&request);
@@ -389,7 +396,7 @@ static int plan(const struct plan_arguments *arguments) {
 int cli_plan(int argc, char **argv) {
     struct plan_arguments arguments = {.config.command = argv[0], .command = argv[0], .vary = PLANNER_ARRIVAL_RATE};
     cli_parse(&cli_plan_parser, argc, argv, &arguments);
-    cli_find_configs(&arguments.config, arguments.order.word != NULL);
+    cli_find_configs(&arguments.config, on_flags_has_target(&arguments.order));
     check_arguments(&arguments);
     if (arguments.key != NULL) {
         resolve_variable(&arguments);

@@ -166,7 +166,8 @@ int cli_plot(int argc, char **argv) {
 
     struct jsonout_files files;
     jsonout_files_open(&files, arguments.json);
-    runner_recover(arguments.folder);
+    runner_recover(arguments.folder); /* writes the result files of a killed measurement */
+    /* At most two: the named folder, and then its subfolder `measured`. */
     struct measured_folders folders = measured_folders(arguments.folder);
     enum exit_code end = EXIT_CODE_DONE;
 
@@ -195,7 +196,7 @@ int cli_plot(int argc, char **argv) {
     vector_free(&arguments.onlys);
 
     for (size_t i = 0; end == EXIT_CODE_DONE && i < folders.count; i++) {
-        end = plot_completeness(folders.items[i]);
+        end = plot_completeness(folders.items[i]); /* reports missing runs */
     }
     text_free(&folders.inner);
     return (int)end;

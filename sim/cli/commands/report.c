@@ -80,7 +80,8 @@ int cli_report(int argc, char **argv) {
                       arguments.table.format == EXPORT_JSON ? "--json" : "--table");
     }
 
-    runner_recover(arguments.folder);
+    runner_recover(arguments.folder); /* writes the result files of a killed measurement */
+    /* At most two: the named folder, and then its subfolder `measured`. */
     struct measured_folders folders = measured_folders(arguments.folder);
     bool has_one_output = is_table || arguments.output != NULL;
     if (folders.count > 1 && has_one_output) {
@@ -97,7 +98,7 @@ int cli_report(int argc, char **argv) {
             end = page_write(&arguments, folders.items[i]);
         }
         if (end == EXIT_CODE_DONE) {
-            end = (int)plot_completeness(folders.items[i]);
+            end = (int)plot_completeness(folders.items[i]); /* reports missing runs */
         }
         if (end != EXIT_CODE_DONE) {
             break;

@@ -143,14 +143,14 @@ static void check_settings(const struct arguments *arguments) {
     size_t fewest_unknown = SIZE_MAX;
     for (size_t i = 0; i < arguments->algorithms.count; i++) {
         const struct option_table *table = arguments->algorithms.items[i]->options;
-        void *values = mem_new(1, table != NULL ? table->size : 1);
+        void *scratch = mem_new(1, table != NULL ? table->size : 1);
         struct text error = {0};
-        size_t unknown = 0;
-        if (!storm_set(table, text_string(&arguments->settings), values, &unknown, &error)) {
+        size_t unknown_options = 0;
+        if (!storm_set(table, text_string(&arguments->settings), scratch, &unknown_options, &error)) {
             cli_bad_usage(arguments->command, "--set: %s", text_string(&error));
         }
-        fewest_unknown = MIN(fewest_unknown, unknown);
-        mem_free(values);
+        fewest_unknown = MIN(fewest_unknown, unknown_options);
+        mem_free(scratch);
     }
 
     if (fewest_unknown > 0) {
@@ -160,11 +160,12 @@ static void check_settings(const struct arguments *arguments) {
 }
 
 /* Removes the algorithms that cannot run at several sites. Exits if none is left. */
-static void keep_admitted(struct arguments *arguments) {
+static void keep_fit_for_sites(struct arguments *arguments) {
     SCOPED_TEXT(error);
     size_t kept = 0;
     for (size_t i = 0; i < arguments->algorithms.count; i++) {
         const struct cc_ops *ops = arguments->algorithms.items[i];
+        /* Check the settings of a sample run: the workload `wild` at two sites. */
         struct spec spec;
         spec_open(&spec, ops->name, "wild");
         spec.run.sites.count = 2;
@@ -233,7 +234,7 @@ static bool load_workload(const char *command, struct storm_workload *workload) 
 }
 
 /* Removes the algorithms that cannot run the workload, and says why. Exits if none is left. */
-static void keep_able(struct arguments *arguments) {
+static void keep_fit_for_workload(struct arguments *arguments) {
     size_t kept = 0;
     for (size_t i = 0; i < arguments->algorithms.count; i++) {
         const struct cc_ops *ops = arguments->algorithms.items[i];
@@ -271,7 +272,8 @@ static double seconds_of(const struct arguments *arguments) {
 int cli_storm(int argc, char **argv) {
     struct arguments arguments = {.command = argv[0], .sites = STORM_SITES_SOME};
     cli_parse(&cli_storm_parser, argc, argv, &arguments);
-    if (arguments.world > 0 && !arguments.has_seed) {
+    bool replays_one_world = arguments.world > 0;
+    if (replays_one_world && !arguments.has_seed) {
         cli_bad_usage(arguments.command, "--world needs --seed. Give the seed that the storm printed");
     }
     bool chooses_worlds = arguments.workload.name != NULL || arguments.sites == STORM_SITES_ONLY;
@@ -286,12 +288,12 @@ int cli_storm(int argc, char **argv) {
     check_settings(&arguments);
     if (arguments.sites == STORM_SITES_ONLY) {
         arguments.workload.needs_sites = true;
-        keep_admitted(&arguments);
+        keep_fit_for_sites(&arguments);
     }
     if (arguments.workload.name != NULL && !load_workload(arguments.command, &arguments.workload)) {
         cli_bad_usage(arguments.command, "--workload: the config cannot be used");
     }
-    keep_able(&arguments);
+    keep_fit_for_workload(&arguments);
 
     uint64_t seed = (uint64_t)arguments.seed;
     if (!arguments.has_seed) {

@@ -40,11 +40,13 @@ static const struct argp_option options[] = {
     STYLE_FLAGS,
     {0}};
 
+enum { NOT_GIVEN = -1 };
+
 struct trace_arguments {
     struct picture_style style;
     struct cli_config config;
     const char *command;
-    int64_t from_ns, for_ns, at_ns; /* negative: not given */
+    int64_t from_ns, for_ns, at_ns; /* or NOT_GIVEN */
     struct text changes;            /* the settings of the command line, for the caption */
     bool no_plot, json;
 };
@@ -202,7 +204,9 @@ static int trace_point(const struct experiment *experiment, const struct trace_a
     point.spec.replay = replay;
     point.spec.certify = false;
     point.spec.series_ns = 0;
-    if (arguments->from_ns >= 0) {
+    /* The trace begins where the warm-up ends. */
+    bool is_from_given = arguments->from_ns >= 0;
+    if (is_from_given) {
         point.spec.warmup_ns = arguments->from_ns;
     } else {
         point.spec.warmup_ns = pilot_warmup_ns(&point.spec);
@@ -232,7 +236,7 @@ static int trace_point(const struct experiment *experiment, const struct trace_a
 }
 
 /* Reports that the config has several points, and shows the flags that select one. */
-static int too_many(const struct experiment *experiment) {
+static int refuse_several_points(const struct experiment *experiment) {
     const struct experiment_facts *facts = experiment_facts(experiment);
     SCOPED_TEXT(select);
     experiment_select(experiment, 0, &select);
@@ -319,22 +323,23 @@ static void note_folder(const char *folder) {
 
 int cli_trace(int argc, char **argv) {
     struct trace_arguments arguments = {
-        .config.command = argv[0], .command = argv[0], .from_ns = -1, .for_ns = -1, .at_ns = -1};
+        .config.command = argv[0], .command = argv[0], .from_ns = NOT_GIVEN, .for_ns = NOT_GIVEN, .at_ns = NOT_GIVEN};
     SCOPED_TEXT(errors);
-    SCOPED_TEXT(again);
+    SCOPED_TEXT(replay_command);
     cli_parse(&cli_trace_parser, argc, argv, &arguments);
     const bool uses_server = false;
     cli_find_configs(&arguments.config, uses_server);
     note_folder(arguments.config.folder);
 
-    if (arguments.for_ns < 0) {
+    if (arguments.for_ns == NOT_GIVEN) {
         arguments.for_ns = default_length_ns(&arguments);
     }
     if (arguments.for_ns == 0) {
         cli_bad_usage(arguments.command, "--for: the length is 0. Give a duration such as 100ms");
     }
 
-    add_command(&arguments, argc, argv, &again);
+    add_command(&arguments, argc, argv, &replay_command);
+    /* The caption lists only the user's settings. So skip those of --workload, and add the default point afterwards. */
     for (size_t i = arguments.config.preset_sets; i < arguments.config.sets.count; i++) {
         caption_add_change(arguments.config.sets.items[i], &arguments.changes);
     }
@@ -346,9 +351,9 @@ int cli_trace(int argc, char **argv) {
     if (experiment == NULL) {
         fputs(text_string(&errors), stderr);
     } else if (experiment_facts(experiment)->points != 1) {
-        end = too_many(experiment);
+        end = refuse_several_points(experiment);
     } else {
-        end = trace_point(experiment, &arguments, text_string(&again));
+        end = trace_point(experiment, &arguments, text_string(&replay_command));
     }
 
     experiment_free(experiment);

@@ -18,8 +18,8 @@ struct exercises_arguments {
     const char *command, *folder, *sheet;
     struct exercise_request request;
     enum exercise_format format;
-    VECTOR(const char *) answers;
-    bool json, has_drawing_flag;
+    VECTOR(const char *) answer_files;
+    bool json, has_sheet_flag;
 };
 
 static const struct argp_option options[] = {
@@ -80,7 +80,7 @@ static error_t parse(int key, char *text, struct argp_state *state) {
     switch (key) {
     case KEY_JSON: arguments->json = true; return 0;
     case KEY_MARK: arguments->sheet = cli_named(command, "--mark: the sheet's", text); return 0;
-    case ARGP_KEY_ARG: vector_push(&arguments->answers, text); return 0;
+    case ARGP_KEY_ARG: vector_push(&arguments->answer_files, text); return 0;
     case KEY_TOPIC:
         while (text != NULL) {
             request->topics |= topic_named(command, text_trim(strsep(&text, ",")));
@@ -94,7 +94,7 @@ static error_t parse(int key, char *text, struct argp_state *state) {
     case 'o': arguments->folder = cli_named(command, "-o: the folder's", text); break;
     default: return ARGP_ERR_UNKNOWN;
     }
-    arguments->has_drawing_flag = true;
+    arguments->has_sheet_flag = true; /* the cases that also suit --mark have returned above */
     return 0;
 }
 
@@ -124,7 +124,8 @@ static void complete_request(const char *command, struct exercise_request *reque
 
     int steps_min = request->txns * EXERCISE_ACCESSES_MIN;
     int steps_max = request->txns * EXERCISE_ACCESSES_MAX;
-    if (request->accesses == 0) {
+    bool uses_default_steps = request->accesses == 0;
+    if (uses_default_steps) {
         request->accesses = steps_min + 2;
     }
     if (request->accesses < steps_min || request->accesses > steps_max) {
@@ -246,24 +247,25 @@ int cli_exercises(int argc, char **argv) {
     struct exercises_arguments arguments = {.command = argv[0], .request = {.seed = 1, .count = 14, .txns = 3}};
     cli_parse(&cli_exercises_parser, argc, argv, &arguments);
 
-    if (arguments.sheet == NULL && arguments.answers.count > 0) {
+    bool marks_answers = arguments.sheet != NULL;
+    if (!marks_answers && arguments.answer_files.count > 0) {
         cli_bad_usage(argv[0],
                       "unexpected argument `%s'. Choose a topic with --topic, or mark answers with --mark SHEET",
-                      arguments.answers.items[0]);
+                      arguments.answer_files.items[0]);
     }
-    if (arguments.sheet == NULL) {
+    if (!marks_answers) {
         complete_request(argv[0], &arguments.request);
         return (int)write_sheets(&arguments);
     }
 
-    if (arguments.answers.count == 0) {
+    if (arguments.answer_files.count == 0) {
         cli_bad_usage(argv[0], "--mark needs the sheet and then the answers: --mark exercises.html answers.txt");
     }
-    if (arguments.has_drawing_flag) {
+    if (arguments.has_sheet_flag) {
         cli_bad_usage(argv[0], "--mark reads the exercises from the sheet, and takes no other flag but --json");
     }
     enum exit_code end =
-        exercises_mark(arguments.sheet, arguments.answers.items, arguments.answers.count, arguments.json);
-    vector_free(&arguments.answers);
+        exercises_mark(arguments.sheet, arguments.answer_files.items, arguments.answer_files.count, arguments.json);
+    vector_free(&arguments.answer_files);
     return (int)end;
 }

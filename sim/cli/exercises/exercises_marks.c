@@ -39,10 +39,11 @@ static bool load(const char *path, const char *name, const char *advice, struct 
         return false;
     }
 
-    struct text narrow = {0};
-    if (encoding_add_utf16(text_string(content), content->length, &narrow)) {
+    struct text as_utf8 = {0};
+    bool was_utf16 = encoding_add_utf16(text_string(content), content->length, &as_utf8);
+    if (was_utf16) {
         text_free(content);
-        *content = narrow;
+        *content = as_utf8;
     }
 
     const char *text = text_string(content);
@@ -117,7 +118,7 @@ static bool mark_file(const struct exercise_sheet *sheet, const struct exercise_
     SCOPED_TEXT(content);
     SCOPED_TEXT(notes);
     struct exercise_answer *answers = mem_new(sheet->count, sizeof *answers);
-    fflush(stdout);
+    fflush(stdout); /* the previous file's marks come before this file's messages */
     char *name = printable(path);
 
     bool is_read =
@@ -137,7 +138,8 @@ static bool mark_file(const struct exercise_sheet *sheet, const struct exercise_
 
 enum exit_code exercises_mark(const char *sheet_path, const char *const *paths, size_t count, bool as_json) {
     SCOPED_TEXT(content);
-    if (!load(sheet_path, sheet_path, "--mark takes the sheet that ccsim wrote: exercises.html, .tex or .md",
+    const char *name_in_messages = sheet_path;
+    if (!load(sheet_path, name_in_messages, "--mark takes the sheet that ccsim wrote: exercises.html, .tex or .md",
               &content)) {
         return EXIT_CODE_USAGE;
     }

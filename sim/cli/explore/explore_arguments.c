@@ -55,7 +55,8 @@ static const struct argp_option options[] = {
     {0},
 };
 
-static void take_word(const char *command, const char *flag, const char *text, const char *word, const char *choices) {
+static void require_word(const char *command, const char *flag, const char *text, const char *word,
+                         const char *choices) {
     if (strcmp(text, word) != 0) {
         cli_bad_usage(command, "%s: `%s' is not %s", flag, text, choices);
     }
@@ -80,14 +81,14 @@ static error_t take(int key, char *text, struct argp_state *state) {
     case KEY_SWITCH:
         arguments->keeps_statements = strcmp(text, "statements") == 0;
         if (!arguments->keeps_statements) {
-            take_word(command, "--switch", text, "steps", "steps or statements");
+            require_word(command, "--switch", text, "steps", "steps or statements");
         }
         return 0;
     case KEY_VALUES: arguments->values = (int)cli_whole(command, "--values", text, 1, VALUES_MAX); return 0;
     case KEY_TIME_LIMIT: arguments->limit_seconds = parse_limit(command, text); return 0;
     case 'j': arguments->workers = (int)cli_whole(command, "-j", text, 1, CLI_WORKERS_MAX); return 0;
     case KEY_REQUIRE:
-        take_word(command, "--require", text, "safe", "`safe', the only requirement");
+        require_word(command, "--require", text, "safe", "`safe', the only requirement");
         arguments->requires_safe = true;
         return 0;
     case KEY_EXAMPLE:

@@ -11,6 +11,7 @@
 #include "sim/cli/explore/explore_examples.h"
 #include "sim/cli/explore/explore_runner.h"
 #include "sim/cli/explore/explore_server.h"
+#include "sim/cli/on_flags.h"
 #include "sim/cli/play/play_sessions.h"
 #include "sim/cli/schedule_input.h"
 #include "sim/cli/shipped.h"
@@ -186,6 +187,7 @@ static void report_problems(struct explore_command *command, const struct explor
     }
 }
 
+/* Reports refusals and bugs, and sets the exit code. */
 static void conclude(struct explore_command *command) {
     const struct explore_result *results = command->results.items;
     size_t refused = 0;
@@ -200,6 +202,7 @@ static void conclude(struct explore_command *command) {
 
     fflush(stdout);
     bool are_all_refused = refused == command->main_count;
+    /* If every main search refuses the input, the further levels are not reported. */
     size_t reported = are_all_refused ? command->main_count : command->results.count;
     for (size_t i = 0; i < reported; i++) {
         report_problems(command, &results[i]);
@@ -239,6 +242,7 @@ static const struct explore_result *focus_of(const struct explore_command *comma
     return focus;
 }
 
+/* `saved` has the commands that play the examples of --save, or is NULL. */
 static void print_json(const struct explore_command *command, const struct explore_result *result, const char *saved) {
     json_t *object = json_pack("{so}", "file", sql_show_string(command->arguments.play.argument));
     json_t *fields;
@@ -369,7 +373,9 @@ static void print_further_notes(const struct explore_command *command, const str
             text_add(&note, "%s", text_string(&result->subject->note));
         }
 
-        if (strstr(text_string(&said), text_string(&note)) == NULL) {
+        /* An empty note is never new. */
+        bool is_new = strstr(text_string(&said), text_string(&note)) == NULL;
+        if (is_new) {
             text_add(&said, "%s", note.bytes);
             text_add(&line, "note on %s: %s", result->label, note.bytes);
             play_sessions_print_line(stderr, &line, "");
@@ -411,7 +417,8 @@ static void print_text(struct explore_command *command, const struct explore_res
     print_lead(arguments, focus);
     raise_status(command, explore_examples_print(arguments, focus));
     print_cures(command, focus);
-    if (command->results.count > command->main_count) {
+    bool has_further_levels = command->results.count > command->main_count;
+    if (has_further_levels) {
         printf("\n");
         print_table(command);
     }
@@ -506,7 +513,7 @@ static void try_cures(const struct explore_arguments *arguments, struct explore_
 
 static void answer(struct explore_command *command) {
     const struct explore_arguments *arguments = &command->arguments;
-    /* With --fix, the remaining time is for the cures. */
+    /* With --fix, the second half of the time is for the cures. */
     double until = arguments->limit_seconds / (arguments->fixes ? 2 : 1);
     explore_runner_run(&command->runner, command->results.items, command->results.count, until);
     const struct explore_result *focus = focus_of(command);
@@ -514,9 +521,10 @@ static void answer(struct explore_command *command) {
         try_cures(arguments, &command->runner, focus, &command->config, &command->cures);
     }
 
-    if (arguments->play.on.word != NULL && !explore_runner_is_interrupted()) {
+    if (on_flags_has_target(&arguments->play.on) && !explore_runner_is_interrupted()) {
         raise_status(command, explore_server_run(&command->server, arguments, command->results.items, &command->cures));
-        bool has_partial_answer = command->status == EXIT_CODE_INTERRUPTED && command->server.version.length > 0;
+        bool has_reached_server = command->server.version.length > 0;
+        bool has_partial_answer = command->status == EXIT_CODE_INTERRUPTED && has_reached_server;
         if (command->status != EXIT_CODE_DONE && !has_partial_answer) {
             return;
         }
@@ -545,7 +553,7 @@ static void answer(struct explore_command *command) {
 /* Sets up the searches. Returns false if they cannot start. */
 static bool prepare(struct explore_command *command) {
     struct explore_arguments *arguments = &command->arguments;
-    if (arguments->play.on.word != NULL) {
+    if (on_flags_has_target(&arguments->play.on)) {
         command->status = explore_server_prepare(arguments, &command->input);
         if (command->status != EXIT_CODE_DONE) {
             return false;

@@ -53,8 +53,9 @@ static int print_example(const struct explore_arguments *arguments, const struct
 }
 
 int explore_examples_print(const struct explore_arguments *arguments, const struct explore_result *result) {
-    size_t chosen = arguments->example;
-    if (chosen == 0) {
+    size_t chosen = arguments->example; /* counts from 1 */
+    bool is_default = chosen == 0;
+    if (is_default) {
         /* Without --example, only an unsafe schedule shows its first finding. */
         if (explore_is_unsafe(&result->answer) && !arguments->fixes && !arguments->is_sql) {
             return print_example(arguments, result, 0);
@@ -166,6 +167,7 @@ static int write_file(const char *path, const struct text *example, const char *
     return (int)ownership_save(path, OWNERSHIP_EXAMPLE, &content);
 }
 
+/* Writes no file unless all may be written. */
 static int write_files(const struct explore_arguments *arguments, const struct explore_result *result,
                        const struct explore_saves *files) {
     fflush(stdout);
@@ -220,6 +222,7 @@ int explore_examples_save(const struct explore_arguments *arguments, const struc
     /* Scripts pair the commands with `findings` and `warnings` of the JSON, so the queues come last. */
     list_examples(arguments, result, EXAMPLES_OF_FAULTS, example_commands, &files);
     list_examples(arguments, result, EXAMPLES_OF_QUEUES, example_commands, &files);
+    /* Only the safe cures are saved. They come first in the list. */
     for (size_t i = 0; i < cures->list.count && explore_is_cured(&cures->list.items[i].answer); i++) {
         const struct explore_cure *cure = &cures->list.items[i];
         struct explore_saved file = {

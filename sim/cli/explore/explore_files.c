@@ -17,7 +17,11 @@ struct explore_piece {
 static void read_piece(struct play_request *request, size_t number, struct explore_piece *piece) {
     const char *argument = request->arguments.items[number];
     bool is_file = access(argument, F_OK) == 0 || play_request_names_sql(argument) || strcmp(argument, "-") == 0;
-    if (!is_file || !play_request_open(request, number, &piece->text)) {
+    bool is_sql = false;
+    if (is_file) {
+        is_sql = play_request_open(request, number, &piece->text);
+    }
+    if (!is_sql) {
         size_t unexpected = MAX(number, 1); /* the first argument alone would be accepted */
         cli_bad_usage(request->command, "unexpected argument `%s'. Give one schedule in quotes, or files of SQL",
                       request->arguments.items[unexpected]);
@@ -81,6 +85,7 @@ static void add_current(struct explore_files *files, const struct play_request *
     text_add(&files->arguments, "%s%s", files->count > 1 ? " " : "", request->argument);
 }
 
+/* Joins all arguments into `input`. Returns whether that is SQL, and not a schedule. */
 bool explore_files_read(struct explore_files *files, struct play_request *request, struct text *input) {
     size_t count = request->arguments.count;
     if (count == 1) {
@@ -112,6 +117,7 @@ bool explore_files_read(struct explore_files *files, struct play_request *reques
                               "%s has a set-up, but follows the sessions of %s. Give the set-up first", file->path,
                               files->items[last_of_setup].path);
             }
+            /* A file without sessions becomes one transaction type. */
             add_heading(file->path, input);
         }
         add_piece(&pieces[i].text, file, input);

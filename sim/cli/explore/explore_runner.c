@@ -137,11 +137,12 @@ static bool play_round(const struct explore_runner *runner, struct explore *sear
     size_t branches = explore_progress(search).branches;
     size_t shares = MIN(branches, (size_t)runner->workers * SHARES_PER_WORKER);
     if (shares < 2 || !explore_progress(search).may_share) {
-        return true;
+        return true; /* nothing can be shared now, but a later round may differ */
     }
 
     size_t workers = MIN(shares, (size_t)runner->workers);
     double playouts_per_share = playouts * (double)workers / (double)shares;
+    /* Round up, so that each share plays at least one order. */
     struct explore_round round = {.search = search, .shares = shares, .playouts = (uint64_t)playouts_per_share + 1};
     struct workers_order order = {.jobs = shares,
                                   .workers = (int)workers,
@@ -168,6 +169,8 @@ static uint64_t next_batch(uint64_t last, double playouts_per_second) {
     return 2 * last;
 }
 
+/* Searches until the time `until`. Short batches in this process measure the speed, which sizes the rounds of
+ * workers. */
 static void advance(struct explore_runner *runner, struct explore_task *task, double until) {
     double began = explore_runner_now(runner);
     double batch_began = began;
@@ -216,6 +219,7 @@ void explore_runner_run(struct explore_runner *runner, struct explore_result *re
         }
     }
 
+    /* The open searches share the remaining time equally. A further pass hands out what a finished search has left. */
     do {
         for (size_t i = 0; i < count; i++) {
             if (tasks[i].status == EXPLORE_GOES_ON) {

@@ -55,7 +55,7 @@ static int check_input(struct explore_arguments *arguments, const struct text *i
 int explore_server_prepare(struct explore_arguments *arguments, const struct text *input) {
     struct play_request *play = &arguments->play;
     enum sql_dialect dialect = server_order_dialect(&play->on);
-    bool is_chosen = play->algorithms.count > 0;
+    bool is_algorithm_given = play->algorithms.count > 0; /* before play_on_check_algorithm adds a default */
     if (!arguments->is_sql) {
         cli_bad_usage(play->command, "--on needs a file of SQL, but %s is in the short notation",
                       play_request_source(play));
@@ -66,8 +66,9 @@ int explore_server_prepare(struct explore_arguments *arguments, const struct tex
     int status = check_input(arguments, input, dialect);
 
     /* Ask the server for its product, because a mysql:// URL may lead to MariaDB. */
-    bool is_product_unknown = sql_is_innodb(dialect) && strchr(play->on.word, ':') != NULL;
-    if (status == EXIT_CODE_DONE && !is_chosen && is_product_unknown) {
+    bool is_existing_server = strchr(play->on.word, ':') != NULL; /* a URL or env:NAME */
+    bool is_product_unknown = sql_is_innodb(dialect) && is_existing_server;
+    if (status == EXIT_CODE_DONE && !is_algorithm_given && is_product_unknown) {
         struct server_target target;
         status = on_flags_open(&target, &play->on);
         if (status == EXIT_CODE_DONE) {
@@ -75,7 +76,7 @@ int explore_server_prepare(struct explore_arguments *arguments, const struct tex
         }
         server_close(&target);
     }
-    if (!is_chosen) {
+    if (!is_algorithm_given) {
         play->algorithms.items[0] = play_on_default_algorithm(play, input, dialect);
     }
     return server_interrupted() ? EXIT_CODE_INTERRUPTED : status;
@@ -84,13 +85,14 @@ int explore_server_prepare(struct explore_arguments *arguments, const struct tex
 /* ---- On the server ---- */
 
 /* Plays the orders of the file or a cure. Returns whether the server's answer has replaced `answer`. */
-static bool overrules(struct explore_server *server, struct server_explorer *explorer,
-                      const struct explore_input *input, const char *cure, struct explore_answer *answer) {
-    bool is_alone = server->refusal.length > 0;
+static bool play_and_overrule(struct explore_server *server, struct server_explorer *explorer,
+                              const struct explore_input *input, const char *cure, struct explore_answer *answer) {
+    bool model_refuses = server->refusal.length > 0;
+    bool is_cure = cure[0] != '\0';
     struct server_effort effort = {.orders = ORDERS_AFTER_MODEL, .rounds = ROUNDS_AFTER_MODEL, .compares = true};
-    if (is_alone) {
+    if (model_refuses) {
         effort = (struct server_effort){.orders = ORDERS_ALONE, .rounds = ROUNDS_ALONE};
-    } else if (cure[0] != '\0') {
+    } else if (is_cure) {
         effort.rounds = ROUNDS_OF_CURE;
     }
     effort.rounds *= server->round_factor;
@@ -99,7 +101,7 @@ static bool overrules(struct explore_server *server, struct server_explorer *exp
     server_explore_orders(explorer, input, effort, &survey);
     vector_push(&server->samples, explore_server_describe(&survey, cure));
 
-    bool replaces = is_alone || explore_is_unsafe(&survey.answer);
+    bool replaces = model_refuses || explore_is_unsafe(&survey.answer);
     if (replaces) {
         explore_answer_free(answer);
         *answer = survey.answer;
@@ -118,7 +120,7 @@ static void play_file(struct explore_server *server, struct server_explorer *exp
         explore_answer_free(&survey.answer);
         text_free(&survey.bounds);
     } else {
-        server->gives_answer = overrules(server, explorer, &result->input, "", &result->answer);
+        server->gives_answer = play_and_overrule(server, explorer, &result->input, "", &result->answer);
     }
 }
 
@@ -144,7 +146,7 @@ static void play_cures(struct explore_server *server, struct server_explorer *ex
         input.bytes = text_string(&cure.source);
         input.length = cure.source.length;
         input.options = options;
-        bool fails = overrules(server, explorer, &input, text_string(&cure.title), &cure.answer);
+        bool fails = play_and_overrule(server, explorer, &input, text_string(&cure.title), &cure.answer);
         mem_free(options);
         if (!fails) {
             return;
@@ -208,7 +210,8 @@ static uint64_t round_factor_of(const struct explore_arguments *arguments, const
 int explore_server_run(struct explore_server *server, const struct explore_arguments *arguments,
                        struct explore_result *result, struct explore_cures *cures) {
     struct explore_subject *subject = result->subject;
-    if (explore_show_is_refused(result)) { /* the server decides whether it is a mistake */
+    if (explore_show_is_refused(result)) {
+        /* The server may accept SQL that the model refuses. So keep the message as a note, and clear the mistake. */
         struct sql_mistake refusal = {.place = {subject->line, subject->column}, .message = subject->mistake};
         struct play_request request = arguments->play;
         request.source = explore_files_locate(&arguments->files, &refusal.place.line);

@@ -14,6 +14,8 @@ static const char *const proofs[] = {[SERVER_NOT_PLAYED] = "not played",
                                      [SERVER_NOT_REPRODUCED] = "not reproduced",
                                      [SERVER_NOT_TESTABLE] = "not testable"};
 
+static bool was_used(const struct explore_server *server) { return server->version.length > 0; }
+
 static const char *limits_of(const struct explore_sample *sample) {
     if (sample->rounds > 0) {
         return "A round meets a race inside a statement only by chance. Not tried: " NEVER_TRIED;
@@ -80,24 +82,27 @@ static void print_line(const char *start, const char *end) {
 }
 
 static void print_limits(const struct explore_server *server, bool lacks_cure) {
+    const struct explore_sample *of_file = &server->samples.items[0];
+    bool model_refuses = server->refusal.length > 0;
+
     printf("\n");
-    if (server->refusal.length > 0) {
+    if (model_refuses) {
         print_line("The server played the orders, because the model refuses ", server->refusal.bytes);
-    } else if (server->samples.items[0].rounds > 0) {
+    } else if (of_file->rounds > 0) {
         print_line("The model finds no fault here. ",
                    "The server may use another query plan: compare it with `ccsim play --on'.");
     } else {
         print_line("The model finds no fault here. ", "Add --save DIR, and play the example to see where they differ.");
     }
 
-    if (server->samples.items[0].bounds.length > 0) {
-        print_line(server->samples.items[0].bounds.bytes, "");
+    if (of_file->bounds.length > 0) {
+        print_line(of_file->bounds.bytes, "");
     }
-    print_line(limits_of(&server->samples.items[0]), "");
+    print_line(limits_of(of_file), "");
 
     if (lacks_cure) {
         const char *advice = "";
-        if (server->refusal.length > 0) {
+        if (model_refuses) {
             advice = " To get cures, use only SQL that the model accepts. For example, delete a CREATE TRIGGER, and "
                      "write the trigger's statements after each statement that fires it.";
         }
@@ -141,7 +146,7 @@ int explore_server_print_answer(const struct explore_server *server, const struc
         return EXIT_CODE_DONE;
     }
 
-    size_t chosen = arguments->example;
+    size_t chosen = arguments->example; /* counts from 1; 0 without --example */
     if (chosen == 0 && sample->is_unsafe) {
         chosen = 1;
     }
@@ -185,7 +190,7 @@ static const char *reason_of(const struct explore_replay *replay) {
 }
 
 void explore_server_print_tests(const struct explore_server *server, bool quiet) {
-    if (server->version.length > 0) {
+    if (was_used(server)) {
         if (!quiet) {
             printf("\n");
         }
@@ -208,6 +213,7 @@ void explore_server_print_tests(const struct explore_server *server, bool quiet)
     for (size_t i = 0; i < server->samples.count; i++) {
         const struct explore_sample *sample = &server->samples.items[i];
         if (sample->is_unsafe) {
+            /* This is a cure. If the file itself fails, explore_server_print_answer prints the answer instead. */
             text_add(&line, "The cure \"%s\" fails, so it is not offered", sample->cure.bytes);
         } else {
             text_add(&line, sample->cure.length > 0 ? "The first cure" : "The file");
@@ -224,11 +230,12 @@ static json_t *string_or_null(const struct text *text) {
 }
 
 void explore_server_add_json(const struct explore_server *server, json_t *object) {
-    if (server->version.length == 0) {
+    if (!was_used(server)) {
         return;
     }
 
-    /* In this order, the three lists match the replays one by one. */
+    /* In this order, the three lists match the replays one by one. The joined array shares their elements, so the
+     * loop changes `object`. */
     json_t *findings = json_array();
     json_array_extend(findings, json_object_get(object, "findings"));
     json_array_extend(findings, json_object_get(object, "queues"));
@@ -260,7 +267,7 @@ void explore_server_add_json(const struct explore_server *server, json_t *object
     json_object_set_new(object, "refusal", string_or_null(&server->refusal));
     json_object_set_new(object, "played", played);
 
-    if (server->gives_answer) {
+    if (server->gives_answer) { /* the first sample is that of the user's file */
         json_object_set_new(object, "switch", json_string("statements"));
         json_object_set_new(object, "sentence", string_or_null(&server->samples.items[0].sentence));
         json_object_set_new(object, "bounds", string_or_null(&server->samples.items[0].bounds));

@@ -49,8 +49,8 @@ const size_t manual_column_count = sizeof manual_columns / sizeof manual_columns
 
 /* --- options --- */
 
-static void each_of(const char *section, const char *owner, const struct option_table *table,
-                    void (*visit)(const struct manual_option *option, void *user), void *user) {
+static void visit_table(const char *section, const char *owner, const struct option_table *table,
+                        void (*visit)(const struct manual_option *option, void *user), void *user) {
     for (size_t i = 0; table != NULL && i < table->count; i++) {
         struct manual_option option = {.section = section, .owner = owner, .option = &table->options[i]};
         visit(&option, user);
@@ -65,23 +65,23 @@ const char *manual_section_title(const struct workload_section *section) {
 
 void manual_each_option(void (*visit)(const struct manual_option *option, void *user), void *user) {
     for (size_t i = 0; i < catalog_section_count; i++) {
-        each_of(catalog_sections[i].name, NULL, catalog_sections[i].options, visit, user);
+        visit_table(catalog_sections[i].name, NULL, catalog_sections[i].options, visit, user);
     }
     for (size_t i = 0; i < workload_standalone_count; i++) {
-        each_of("workload", workload_registry[i]->name, workload_registry[i]->options, visit, user);
+        visit_table("workload", workload_registry[i]->name, workload_registry[i]->options, visit, user);
     }
     for (size_t i = 0; i < cc_registry_count; i++) {
-        each_of(cc_registry[i]->name, NULL, cc_registry[i]->options, visit, user);
+        visit_table(cc_registry[i]->name, NULL, cc_registry[i]->options, visit, user);
     }
     for (size_t i = 0; i < workload_standalone_count; i++) {
         const struct workload_section *section = workload_registry[i]->config.sections;
         for (; section != NULL && section->name != NULL; section++) {
-            each_of(manual_section_title(section), NULL, section->options, visit, user);
+            visit_table(manual_section_title(section), NULL, section->options, visit, user);
         }
     }
 
-    each_of("algorithm NAME", NULL, &variant_head_options, visit, user);
-    each_of("figure NAME", NULL, &figure_options, visit, user);
+    visit_table("algorithm NAME", NULL, &variant_head_options, visit, user);
+    visit_table("figure NAME", NULL, &figure_options, visit, user);
 }
 
 void manual_key(const struct manual_option *option, struct text *out) {
@@ -327,17 +327,18 @@ static void find_reasons(const char *word, struct text *out) {
     }
 }
 
-/* Finds an engine's error by its code or its text. The algorithms of one engine follow each other in the registry. */
+/* Finds an engine's error by its code or its text. The algorithms of one engine follow each other in the registry,
+ * so skipping the last table avoids repeated entries. */
 static void find_errors(const char *word, struct text *out) {
-    const struct engine_error *searched = NULL;
+    const struct engine_error *last_table = NULL;
     for (size_t i = 0; i < cc_registry_count; i++) {
         const struct engine *engine = cc_registry[i]->engine;
-        if (engine == NULL || dialect_table[engine->dialect].errors == searched) {
+        if (engine == NULL || dialect_table[engine->dialect].errors == last_table) {
             continue;
         }
 
-        searched = dialect_table[engine->dialect].errors;
-        for (const struct engine_error *error = searched; error->reason != REASON_NONE; error++) {
+        last_table = dialect_table[engine->dialect].errors;
+        for (const struct engine_error *error = last_table; error->reason != REASON_NONE; error++) {
             if (manual_same_name(word, error->code) || manual_same_name(word, error->text)) {
                 const struct reason_text *reason = &reason_texts[error->reason];
                 SCOPED_TEXT(meaning);
@@ -350,6 +351,8 @@ static void find_errors(const char *word, struct text *out) {
         }
     }
 }
+
+enum { FIRST_NAME_ONLY = 1 };
 
 /* Adds the first `count_max` names of a list that is separated by commas. */
 static void split_names(const char *list, size_t count_max, struct catalog_names *names) {
@@ -412,7 +415,7 @@ static void add_judged(const struct anomaly_text *judged, struct text *out) {
 static void find_anomalies(const char *word, struct text *out) {
     size_t before = out->length;
     for (size_t i = 0; i < ANOMALY_COUNT; i++) {
-        if (manual_same_name(word, anomaly_texts[i].name) || is_among(word, anomaly_texts[i].title, 1)) {
+        if (manual_same_name(word, anomaly_texts[i].name) || is_among(word, anomaly_texts[i].title, FIRST_NAME_ONLY)) {
             add_judged(&anomaly_texts[i], out);
         }
     }
@@ -421,7 +424,8 @@ static void find_anomalies(const char *word, struct text *out) {
             add_judged(&property_texts[i], out);
         }
     }
-    if (out->length > before) {
+    bool has_full_entry = out->length > before;
+    if (has_full_entry) {
         return;
     }
 
@@ -443,7 +447,8 @@ static void find_all(const char *word, struct text *out) {
     for (size_t i = 0; i < sizeof find / sizeof find[0]; i++) {
         SCOPED_TEXT(entry);
         find[i](word, &entry);
-        if (out->length == before) {
+        bool is_first_entry = out->length == before;
+        if (is_first_entry) {
             text_add(out, "%s", text_string(&entry));
             continue;
         }
@@ -496,7 +501,8 @@ static void find_derived_metric(const char *word, struct text *out) {
         }
 
         find_metrics(stem.bytes, out);
-        if (out->length > before) {
+        bool is_metric = out->length > before;
+        if (is_metric) {
             manual_add_paragraph(endings[i].meaning, out);
             return;
         }
@@ -528,7 +534,7 @@ void manual_titles(struct catalog_names *names) {
     const struct metric *metrics = metrics_all(&metrics_count);
     catalog_add_sections(names);
     for (size_t i = 0; i < glossary_term_count; i++) {
-        split_names(glossary_terms[i].names, 1, names);
+        split_names(glossary_terms[i].names, FIRST_NAME_ONLY, names);
     }
     catalog_add_workloads(names);
     manual_each_option(add_full_key, names);

@@ -5,7 +5,7 @@
 #include "sim/cli/manual/manual.h"
 #include "sim/core/base/memory.h"
 
-enum { QUERY_BYTES_MIN = 2 };
+enum { QUERY_BYTES_MIN = 3 }; /* the leading blank and two letters */
 
 /* Lower case, with one blank before each word and no punctuation. */
 static struct text words_of(const char *text) {
@@ -50,7 +50,7 @@ static bool mentions(const char *name, const char *query) {
 
 bool manual_search(const char *word, struct text *out) {
     struct text query = words_of(word);
-    if (query.length <= QUERY_BYTES_MIN) {
+    if (query.length < QUERY_BYTES_MIN) {
         text_free(&query);
         return false;
     }

@@ -103,6 +103,7 @@ static bool play_one(struct play_request *request, const struct lesson *lesson, 
     const struct schedule *schedule = &book->schedules[number];
     struct play_show *show = &request->show;
     if (play_show_is_text(show) && book->count > 1) {
+        /* The pointers differ only if a name such as last_seat was resolved to a path. */
         bool is_found_by_name = request->source != request->argument;
         const char *name = is_found_by_name ? request->argument : play_request_source(request);
         if (number > 0) {
@@ -113,27 +114,28 @@ static bool play_one(struct play_request *request, const struct lesson *lesson, 
     play_show_comment(show, "", &lesson->remarks[number], "\n");
 
     struct play *plays = mem_new(request->algorithms.count, sizeof *plays);
-    size_t count = 0;
-    for (; count < request->algorithms.count && !show->quit; count++) {
-        const struct cc_ops *algorithm = request->algorithms.items[count];
+    size_t played = 0;
+    for (; played < request->algorithms.count && !show->quit; played++) {
+        const struct cc_ops *algorithm = request->algorithms.items[played];
         void *options = play_request_options(request, algorithm);
-        play_record(&plays[count], schedule, algorithm, options, play_show_records(show));
-        if (count > 0 && play_show_is_text(show)) {
+        play_record(&plays[played], schedule, algorithm, options, play_show_records(show));
+        if (played > 0 && play_show_is_text(show)) {
             putchar('\n');
         }
-        play_show(show, book, &plays[count]);
+        play_show(show, book, &plays[played]);
         mem_free(options);
     }
 
-    if (count > 1 && play_show_is_text(show)) {
+    if (played > 1 && play_show_is_text(show)) {
         SCOPED_TEXT(out);
-        play_comparison(plays, count, &out);
+        play_comparison(plays, played, &out);
         printf("\n%s", text_string(&out));
     }
 
     bool sound = true;
-    for (size_t i = 0; i < count; i++) {
-        if (plays[i].lost_wake.length > 0) {
+    for (size_t i = 0; i < played; i++) {
+        bool has_lost_wake = plays[i].lost_wake.length > 0;
+        if (has_lost_wake) {
             fflush(stdout);
             fprintf(stderr, "ccsim play: %s\n", text_string(&plays[i].lost_wake));
             sound = false;
@@ -156,24 +158,24 @@ static int play_all(struct play_request *request, const struct lesson *lesson) {
 
     /* The expectations refer to the file's own rows and predicates. */
     if (!request->show.quit && request->inits.count == 0 && request->predicates.count == 0) {
-        const bool is_alone = false;
-        (void)play_show_expectations(&request->show, lesson, play_request_source(request), is_alone);
+        const bool only_expectations = false;
+        (void)play_show_expectations(&request->show, lesson, play_request_source(request), only_expectations);
     }
     return sound ? EXIT_CODE_DONE : EXIT_CODE_BROKEN;
 }
 
 /* Does what the flags ask for, and returns the exit code. */
 static int serve(struct play_request *request, const struct lesson *lesson) {
-    bool chosen = request->algorithms.count > 0;
+    bool is_algorithm_given = request->algorithms.count > 0;
     if (request->expect) {
         if (lesson->expectations.count == 0) {
             cli_bad_usage(request->command, "%s has no `# expect' line", play_request_source(request));
         }
-        const bool is_alone = true;
-        return play_show_expectations(&request->show, lesson, play_request_source(request), is_alone);
+        const bool only_expectations = true;
+        return play_show_expectations(&request->show, lesson, play_request_source(request), only_expectations);
     }
 
-    if (!chosen) {
+    if (!is_algorithm_given) {
         cli_add_algorithms(request->command, play_request_lesson_algorithms(request, lesson), &request->algorithms);
     }
     if (request->level != NULL) {
@@ -188,7 +190,7 @@ static int serve(struct play_request *request, const struct lesson *lesson) {
         struct html_schedule content = {.source = play_request_source(request),
                                         .book = lesson->book,
                                         .header = header_of(request),
-                                        .algorithms = chosen ? &request->algorithms : NULL,
+                                        .algorithms = is_algorithm_given ? &request->algorithms : NULL,
                                         .settings = request->settings.items,
                                         .setting_count = request->settings.count};
         return html_write_schedule(request->html, &content);
@@ -297,12 +299,12 @@ static void check_flags(const struct play_request *request) {
         cli_bad_usage(request->command, "--show-input plays nothing. Use it without --json and --dot");
     }
 
-    bool has_form = is_for_program || request->show_input;
-    if (show->events && has_form) {
+    bool replaces_table = is_for_program || request->show_input;
+    if (show->events && replaces_table) {
         cli_bad_usage(request->command,
                       "--events and --step print sentences. Use them without --json, --dot and --show-input");
     }
-    bool chooses_output = has_form || show->events;
+    bool chooses_output = replaces_table || show->events;
     if (request->html != NULL && chooses_output) {
         cli_bad_usage(request->command,
                       "--html writes only the page. Use it without --json, --dot, --events, --step and --show-input");
@@ -378,7 +380,7 @@ int cli_play(int argc, char **argv) {
     on_flags_check(&request.on, request.command);
 
     int status;
-    if (request.on.word != NULL) {
+    if (on_flags_has_target(&request.on)) {
         status = play_on(&request);
     } else if (request.arguments.count == 1) {
         status = play_only_argument(&request);

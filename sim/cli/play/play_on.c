@@ -140,15 +140,18 @@ static int play_file(struct play_request *request, const struct play_input *inpu
      * does. MySQL's plans depend on the moment of its background analysis, unless it gets the statistics first. */
     struct server_script on_server = {.target = target, .skips_statistics = !sql_is_innodb(target->driver->dialect)};
     struct server_play play = {0};
+    /* The note says why there is no prediction. It stays only with --existing-tables. */
     struct sql_remarks remarks = {.note = "ccsim does not know the rows of existing tables"};
     int status = EXIT_CODE_INTERRUPTED;
     play_sessions_print_title(request);
 
     struct server_file file = {.path = input->source};
-    bool is_admitted = read_script(&on_server, input, product_dialect(algorithm, options)) &&
-                       server_script_admit(&on_server, target, &file, 1);
-    bool is_loaded = is_admitted && server_script_load(&on_server, algorithm, options);
-    if (is_loaded && server_play_run(&play, &on_server, algorithm)) {
+    /* Each step runs only if the previous one has succeeded. */
+    bool is_played = read_script(&on_server, input, product_dialect(algorithm, options)) &&
+                     server_script_admit(&on_server, target, &file, 1) &&
+                     server_script_load(&on_server, algorithm, options) &&
+                     server_play_run(&play, &on_server, algorithm);
+    if (is_played) {
         server_script_print_notes(&on_server);
         if (!request->on.existing_tables) {
             remarks.note = NULL;
@@ -172,7 +175,8 @@ static int play_file(struct play_request *request, const struct play_input *inpu
 /* Reads an argument, and counts its connections. Returns false if it has a mistake. */
 static bool take_input(struct play_request *request, size_t number, struct play_input *input,
                        enum sql_dialect dialect) {
-    if (!play_request_open(request, number, &input->text)) {
+    bool is_sql = play_request_open(request, number, &input->text);
+    if (!is_sql) {
         cli_bad_usage(request->command,
                       "--on needs a file of SQL, but %s is in the short notation. Without --on, --sql shows its SQL",
                       play_request_source(request));
@@ -187,14 +191,14 @@ static bool take_input(struct play_request *request, size_t number, struct play_
 
     size_t connections = on_server.script.sessions.count;
     if (sql_is_innodb(dialect)) {
-        connections++; /* for the snapshot that holds purge back */
+        connections++; /* one more holds a snapshot open, so that InnoDB does not purge old versions */
     }
     request->on.connections = MAX(request->on.connections, connections);
     server_script_free(&on_server);
     return good;
 }
 
-static int play_inputs(struct play_request *request, const struct play_input *inputs, bool is_chosen) {
+static int play_inputs(struct play_request *request, const struct play_input *inputs, bool is_algorithm_given) {
     struct server_target target;
     int status = on_flags_open(&target, &request->on);
     if (status != EXIT_CODE_DONE) {
@@ -206,7 +210,7 @@ static int play_inputs(struct play_request *request, const struct play_input *in
         request->argument = request->arguments.items[i];
         request->source = inputs[i].source;
         const struct cc_ops *algorithm = request->algorithms.items[0];
-        if (!is_chosen) {
+        if (!is_algorithm_given) {
             algorithm = play_on_default_algorithm(request, &inputs[i].text, target.driver->dialect);
         }
         int end = play_file(request, &inputs[i], &target, algorithm);
@@ -218,7 +222,7 @@ static int play_inputs(struct play_request *request, const struct play_input *in
 
 int play_on(struct play_request *request) {
     enum sql_dialect dialect = server_order_dialect(&request->on);
-    bool is_chosen = request->algorithms.count > 0;
+    bool is_algorithm_given = request->algorithms.count > 0; /* before play_on_check_algorithm adds a default */
     check_flags(request);
     play_on_check_algorithm(request, dialect);
 
@@ -230,7 +234,7 @@ int play_on(struct play_request *request) {
         }
     }
     if (status == EXIT_CODE_DONE) {
-        status = play_inputs(request, inputs, is_chosen);
+        status = play_inputs(request, inputs, is_algorithm_given);
     }
 
     for (size_t i = 0; i < request->arguments.count; i++) {

@@ -32,7 +32,7 @@ static const struct cc_ops *named_in_comments(const struct play_request *request
     sql_plain_add(text_string(input), input->length, &plain);
 
     char *rest = plain.bytes;
-    for (unsigned number = 1; rest != NULL; number++) {
+    for (unsigned line_number = 1; rest != NULL; line_number++) {
         char *line = strsep(&rest, "\n");
         char first = *text_trim(line);
         bool is_before_sql = first == '\0' || first == '-' || first == '`'; /* empty, a comment or a code fence */
@@ -50,7 +50,7 @@ static const struct cc_ops *named_in_comments(const struct play_request *request
         const struct cc_ops *named = cc_find(name);
         if (named == NULL) {
             fprintf(stderr, "%s:%u: warning: there is no algorithm `%s', so the default is used\n",
-                    play_request_source(request), number, name);
+                    play_request_source(request), line_number, name);
         }
         return named;
     }
@@ -136,6 +136,7 @@ void play_request_check_settings(const struct play_request *request) {
     }
 }
 
+/* Turns --level into the setting level=VALUE. With -a all, removes the algorithms that lack this level. */
 void play_request_take_level(struct play_request *request) {
     SCOPED_TEXT(error);
     size_t kept = 0;
@@ -154,6 +155,7 @@ void play_request_take_level(struct play_request *request) {
     if (!level_parse(request->level, &level)) {
         cli_bad_usage(request->command, "--level: `%s' is not an isolation level", request->level);
     }
+    /* This function runs for each file, but the setting is added only once. */
     if (request->level_setting.length == 0) {
         text_add(&request->level_setting, "level=%s", level_names[level]);
         vector_push(&request->settings, text_string(&request->level_setting));

@@ -233,10 +233,11 @@ static void show_run(struct played_file *file, struct sql_tester_run *run, bool 
 static void play_spec(struct played_file *file, const struct sql_play_request *what) {
     const struct play_request *request = file->request;
     struct sql_mistake *mistake = &file->mistake;
-    SCOPED_TEXT(out);
-    bool is_complete = sql_tester_complete(what->script, mistake);
-    if (is_complete && request->as_tester) {
-        (void)sql_tester_add_start(what->script, &out, mistake);
+    SCOPED_TEXT(deferred);
+    /* A spec without permutations gets all orders of its steps. */
+    bool has_permutations = sql_tester_complete(what->script, mistake);
+    if (has_permutations && request->as_tester) {
+        (void)sql_tester_add_start(what->script, &deferred, mistake);
     }
 
     for (size_t i = 0; i < what->script->permutations.count; i++) {
@@ -245,14 +246,15 @@ static void play_spec(struct played_file *file, const struct sql_play_request *w
         }
         struct sql_tester_run run = {.permutation = &what->script->permutations.items[i]};
         if (sql_tester_play(&run, *what, mistake)) {
-            show_run(file, &run, i == 0, &out);
+            bool is_first = i == 0;
+            show_run(file, &run, is_first, &deferred);
             report_bugs(file, &run.play);
         }
         sql_play_free(&run.play);
     }
 
     if (!mistake->found) {
-        fputs(text_string(&out), stdout);
+        fputs(text_string(&deferred), stdout);
     }
 }
 
@@ -325,7 +327,7 @@ static bool is_uneventful(const struct sql_play *play) {
             return false;
         }
     }
-    return blocks > 1 && blocks == play->script->sessions.count;
+    return blocks > 1 && blocks == play->script->sessions.count; /* one block for each session */
 }
 
 static int play_algorithms(struct play_request *request, const struct text *input) {
@@ -385,8 +387,8 @@ static int play_algorithms(struct play_request *request, const struct text *inpu
 }
 
 int play_sessions(struct play_request *request, const struct text *input) {
-    bool is_chosen = request->algorithms.count > 0;
-    if (!is_chosen) {
+    bool is_algorithm_given = request->algorithms.count > 0;
+    if (!is_algorithm_given) {
         cli_add_algorithms(request->command, play_request_sql_algorithm(request, input), &request->algorithms);
     }
     check_flags(request);
@@ -400,13 +402,13 @@ int play_sessions(struct play_request *request, const struct text *input) {
     if (request->html != NULL && status == EXIT_CODE_DONE) {
         struct html_schedule content = {.source = play_request_source(request),
                                         .sql = text_string(input),
-                                        .algorithms = is_chosen ? &request->algorithms : NULL,
+                                        .algorithms = is_algorithm_given ? &request->algorithms : NULL,
                                         .settings = request->settings.items,
                                         .setting_count = request->settings.count};
         status = html_write_schedule(request->html, &content);
     }
 
-    if (!is_chosen) {
+    if (!is_algorithm_given) {
         request->algorithms.count = 0; /* the next file has its own default */
     }
     return status;

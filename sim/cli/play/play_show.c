@@ -61,7 +61,7 @@ static int read_terminal(const struct termios *usual) {
 
     if (key == usual->c_cc[VINTR]) {
         raise(SIGINT);
-        return 'q';
+        return 'q'; /* the signal did not end the program */
     }
     return key == usual->c_cc[VEOF] ? EOF : key;
 }
@@ -140,21 +140,23 @@ void play_show_comment(const struct play_show *show, const char *before, const s
 }
 
 int play_show_expectations(const struct play_show *show, const struct lesson *lesson, const char *source,
-                           bool is_alone) {
+                           bool only_expectations) {
     SCOPED_TEXT(problems);
     struct lesson_score score = lesson_check(lesson, source, &problems);
-    if (show->json && is_alone) {
+    size_t checked = score.held + score.failed;
+    if (show->json && only_expectations) {
         jsonout_print(json_pack("{sI sI sI so}", "held", (json_int_t)score.held, "failed", (json_int_t)score.failed,
                                 "malformed", (json_int_t)score.unusable, "problems",
                                 jsonout_lines(text_string(&problems))));
-    } else if (play_show_is_text(show) && score.held + score.failed > 0) {
-        if (!is_alone) {
+    } else if (play_show_is_text(show) && checked > 0) {
+        if (!only_expectations) {
             putchar('\n');
         }
-        printf("expectations:    %zu of %zu hold\n", score.held, score.held + score.failed);
+        printf("expectations:    %zu of %zu hold\n", score.held, checked);
     }
     fflush(stdout);
-    terminal_print_wrapped(stderr, text_string(&problems), 2);
+    const size_t wrap_indent = 2;
+    terminal_print_wrapped(stderr, text_string(&problems), wrap_indent);
 
     if (score.unusable > 0) {
         return EXIT_CODE_USAGE;

@@ -19,9 +19,9 @@ void play_show(struct play_show *show, const struct schedule_book *book, const s
 void play_show_chunk(struct play_show *show, struct text *text);
 /* Prints a comment between `before` and `after`, unless it is empty or the output is not text. */
 void play_show_comment(const struct play_show *show, const char *before, const struct text *comment, const char *after);
-/* Checks the `# expect` lines, and prints the problems on stderr. Returns the exit code for --expect. `is_alone` means
+/* Checks the `# expect` lines, and prints the problems on stderr. Returns the exit code for --expect. `only_expectations` means
  * that no play was printed before. */
 int play_show_expectations(const struct play_show *show, const struct lesson *lesson, const char *source,
-                           bool is_alone);
+                           bool only_expectations);
 
 #endif

@@ -17,6 +17,7 @@ void completion_offer(struct completion *completion, const char *candidate, cons
         return;
     }
 
+    /* `typed` is the end of `word`. The part before it stays, such as "2pl," in "2pl,oc". */
     SCOPED_TEXT(whole_word);
     int kept_length = (int)(completion->typed - completion->word);
     text_add(&whole_word, "%.*s%s", kept_length, completion->word, candidate);
@@ -64,7 +65,8 @@ static void offer_placeholder(struct completion *completion, const char *placeho
             completion->wants_files = true;
         }
     }
-    if (strchr(placeholder, ',') != NULL) {
+    bool takes_list = strchr(placeholder, ',') != NULL;
+    if (takes_list) {
         completion_skip_items(completion);
     }
 
@@ -171,7 +173,7 @@ static char *split_word(char *line) {
             quote = *at;
         } else if (!is_escape) {
             *out++ = *at;
-        } else if (at[1] != '\0') {
+        } else if (at[1] != '\0') { /* a backslash: take the next character literally */
             at++;
             if (*at != '\n') { /* an escaped newline only continues the line */
                 *out++ = *at;
@@ -221,6 +223,7 @@ static void offer_last_word(struct completion *completion, const struct argp_opt
 
     const struct argp *parser = completion->command->parser;
     bool is_key = pending != NULL && pending->key == CLI_KEY;
+    /* A yes/no key needs no value, so a dash after a key begins the next flag. */
     if (is_key && completion->typed[0] != '-') {
         const char *key = flag + strlen("--");
         completion_offer_key_values(completion, cli_keep("%.*s", (int)strcspn(key, "="), key));
@@ -276,8 +279,8 @@ void completion_print(const char *line) {
     }
 
     struct completion completion = {.word = last, .typed = last};
-    text_add(&completion.lines, "\n");
-    enum { LEADING_WORDS = 2 }; /* ccsim COMMAND */
+    text_add(&completion.lines, "\n"); /* ends the header, and lets completion_offer find each line by its newline */
+    enum { LEADING_WORDS = 2 };        /* ccsim COMMAND */
     if (words.count < LEADING_WORDS) {
         offer_commands(&completion);
         if (*last == '-') {
@@ -290,6 +293,7 @@ void completion_print(const char *line) {
         }
     }
 
+    /* The header tells the shell's script whether to offer files too, and repeats the last word. */
     printf("%s\t%.*s%s", completion.wants_files ? "files" : "words", (int)strcspn(last, "\n"), last,
            completion.lines.bytes);
     text_free(&completion.lines);

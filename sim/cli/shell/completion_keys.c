@@ -18,9 +18,9 @@ enum { VALUES_MAX = 1000 }; /* the largest number of values to offer for one axi
 struct keys {
     struct completion *completion;
     const struct experiment *experiment; /* may be NULL */
-    char *chosen;                        /* the key before =; NULL while the key itself is being typed */
+    char *finished_key;                  /* the key before =; NULL while the key itself is being typed */
     bool is_flag;                        /* the key is written --KEY */
-    bool is_varied;                      /* the flag takes a numeric key without a value */
+    bool is_for_vary;                    /* the flag takes a numeric key without a value */
 };
 
 void completion_offer_algorithms(struct completion *completion) {
@@ -104,20 +104,22 @@ static void offer_option(const struct keys *keys, const char *header, const stru
     if (*header != '\0') {
         text_add(&key, ".");
     }
+    /* The section [figure NAME] is written figure.NAME in a key. */
     for (char *blank = strchr(key.bytes, ' '); blank != NULL; blank = strchr(blank, ' ')) {
         *blank = '.';
     }
 
-    if (keys->chosen != NULL) {
+    bool is_typing_section = strlen(keys->completion->typed) < key.length;
+    if (keys->finished_key != NULL) {
         text_add(&key, "%s", option->name);
-        if (strcmp(key.bytes, keys->chosen) == 0) {
+        if (strcmp(key.bytes, keys->finished_key) == 0) {
             offer_values(keys, option);
         }
-    } else if (strlen(keys->completion->typed) < key.length) {
+    } else if (is_typing_section) {
         completion_offer(keys->completion, key.bytes, "");
     } else {
         text_add(&key, "%s", option->name);
-        if (!keys->is_varied) {
+        if (!keys->is_for_vary) {
             text_add(&key, "=");
         }
         completion_offer(keys->completion, key.bytes, option->help);
@@ -128,7 +130,7 @@ static void offer_section(const struct keys *keys, const char *header, const str
     for (size_t i = 0; table != NULL && i < table->count; i++) {
         const struct option *option = &table->options[i];
         bool is_placeholder = strstr(option->name, "NAME") != NULL;
-        bool suits_flag = !keys->is_varied || is_numeric(option);
+        bool suits_flag = !keys->is_for_vary || is_numeric(option);
         if (suits_flag && !is_placeholder) {
             offer_option(keys, header, option);
         }
@@ -210,7 +212,7 @@ static void offer_short_keys(const struct keys *keys) {
 
         if (keys->is_flag) {
             completion_offer(keys->completion, flag_for(word, keys->completion->typed), option->help);
-        } else if (!keys->is_varied) {
+        } else if (!keys->is_for_vary) {
             completion_offer(keys->completion, cli_keep("%s=", word), option->help);
         } else if (is_numeric(option) && !is_of_experiment_section(option)) {
             completion_offer(keys->completion, word, option->help);
@@ -220,14 +222,14 @@ static void offer_short_keys(const struct keys *keys) {
 }
 
 static void offer_config_keys(const struct keys *keys) {
-    if (keys->chosen == NULL) {
+    if (keys->finished_key == NULL) {
         offer_short_keys(keys);
-    } else if (option_of(keys, keys->chosen) != NULL) {
-        offer_values(keys, option_of(keys, keys->chosen));
+    } else if (option_of(keys, keys->finished_key) != NULL) {
+        offer_values(keys, option_of(keys, keys->finished_key));
     }
 
     for (size_t i = 0; i < catalog_section_count; i++) {
-        if (!keys->is_varied || catalog_sections[i].area != AREA_EXPERIMENT) {
+        if (!keys->is_for_vary || catalog_sections[i].area != AREA_EXPERIMENT) {
             offer_section(keys, catalog_sections[i].name, catalog_sections[i].options);
         }
     }
@@ -253,13 +255,14 @@ static void offer_swept_keys(const struct keys *keys) {
 
     for (size_t i = 0; i < keys->experiment->axes.count; i++) {
         const struct axis *axis = &keys->experiment->axes.items[i];
-        if (keys->chosen == NULL) {
+        if (keys->finished_key == NULL) {
             offer_option(keys, "", &(struct option){.name = axis->key, .help = axis->text});
+            /* Once a letter is typed, also offer the short name, such as `clients`, if it means this axis. */
             const char *word = short_key_usual(axis->key);
             if (keys->completion->typed[0] != '\0' && sweep_find_axis(keys->experiment, word) == axis) {
                 offer_option(keys, "", &(struct option){.name = word, .help = axis->text});
             }
-        } else if (sweep_find_axis(keys->experiment, keys->chosen) == axis) {
+        } else if (sweep_find_axis(keys->experiment, keys->finished_key) == axis) {
             for (size_t k = 0; k < axis->values.count && k < VALUES_MAX; k++) {
                 completion_offer(keys->completion, axis->values.items[k], "");
             }
@@ -277,7 +280,8 @@ static struct experiment *load_configs(const struct completion *completion) {
     }
 
     const char *workload = completion->workload != NULL ? preset_workload(completion->workload) : NULL;
-    if (workload != NULL && workload_find(workload)->config.compile == NULL) {
+    bool runs_without_config = workload != NULL && workload_find(workload)->config.compile == NULL;
+    if (runs_without_config) {
         vector_push(&config.sets, cli_keep("workload.name=%s", workload));
         if (config.names.count == 0) {
             vector_push(&config.names, preset_simulated(config.command, workload).config);
@@ -340,7 +344,7 @@ static char *take_key(struct completion *completion) {
 
 void completion_offer_settings(struct completion *completion) {
     const struct cli_command *command = completion->command;
-    struct keys keys = {.completion = completion, .chosen = take_key(completion)};
+    struct keys keys = {.completion = completion, .finished_key = take_key(completion)};
     if (command->run == cli_play || command->run == cli_explore || command->run == cli_storm) {
         for (size_t i = 0; i < cc_registry_count; i++) {
             offer_section(&keys, "", cc_registry[i]->options);
@@ -353,7 +357,7 @@ void completion_offer_settings(struct completion *completion) {
     } else if (completion->arguments.count > 0) {
         offer_stored_figures(keys, completion->arguments.items[0]);
     }
-    mem_free(keys.chosen);
+    mem_free(keys.finished_key);
 }
 
 void completion_offer_key_flags(struct completion *completion) {
@@ -362,16 +366,16 @@ void completion_offer_key_flags(struct completion *completion) {
 
 void completion_offer_key_values(struct completion *completion, const char *key) {
     completion_skip_items(completion);
-    offer_with_configs((struct keys){.completion = completion, .chosen = cli_keep("%s", setting_key(key))},
+    offer_with_configs((struct keys){.completion = completion, .finished_key = cli_keep("%s", setting_key(key))},
                        offer_config_keys);
 }
 
 void completion_offer_axes(struct completion *completion) {
-    struct keys keys = {.completion = completion, .chosen = take_key(completion)};
+    struct keys keys = {.completion = completion, .finished_key = take_key(completion)};
     offer_with_configs(keys, offer_swept_keys);
-    mem_free(keys.chosen);
+    mem_free(keys.finished_key);
 }
 
 void completion_offer_numeric_keys(struct completion *completion) {
-    offer_with_configs((struct keys){.completion = completion, .is_varied = true}, offer_config_keys);
+    offer_with_configs((struct keys){.completion = completion, .is_for_vary = true}, offer_config_keys);
 }

@@ -15,8 +15,8 @@ static void print_until(const char *text, const char *stops) {
 
     bool is_bold = false;
     for (; *text != '\0' && strchr(stops, *text) == NULL; text++) {
-        char next_quote = is_bold ? '\'' : '`';
-        if (*text == next_quote) {
+        char font_switch = is_bold ? '\'' : '`';
+        if (*text == font_switch) {
             is_bold = !is_bold;
             fputs(is_bold ? "\\fB" : "\\fR", stdout);
             continue;
@@ -67,9 +67,10 @@ static void print_head(const char *command, const char *summary) {
     print_paragraphs(summary);
 }
 
+/* In roff, .SS begins a subsection and .TP a list item. \fB, \fI and \fR select bold, italic and roman type. */
 static void print_options(const struct argp_option *option) {
     for (; !cli_is_table_end(option); option++) {
-        if (option->name == NULL) {
+        if (option->name == NULL) { /* the heading of a group, such as "Output:" */
             fputs(".SS ", stdout);
             print_until(option->doc, ":");
             putchar('\n');

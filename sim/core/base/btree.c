@@ -14,6 +14,8 @@ void btree_init(struct btree *tree) {
 
 void btree_free(struct btree *tree) { pool_free(&tree->pages); }
 
+static inline bool is_inner(const struct btree_page *page) { return page->height > 0; }
+
 /* The number of entries with a key <= `key`. New keys often follow all others, so the last entry is tested first. */
 static size_t count_up_to(const struct btree_page *page, int64_t key) {
     size_t low = 0, high = page->count;
@@ -49,7 +51,7 @@ void btree_visit(const struct btree_page *page, void (*visit)(void *context, con
     }
 
     for (size_t i = 0; i < page->count; i++) {
-        if (page->height > 0) {
+        if (is_inner(page)) {
             btree_visit(page->entries[i].item, visit, context);
         } else {
             visit(context, &page->entries[i]);
@@ -77,17 +79,17 @@ static struct btree_entry entry_of(struct btree_page *child) {
  * leave their pages almost full. */
 static struct btree_page *add(struct btree *tree, struct btree_page *page, struct btree_entry entry) {
     size_t slot = count_up_to(page, entry.key);
-    if (page->height > 0) {
+    if (is_inner(page)) {
         struct btree_page *child = page->entries[slot > 0 ? slot - 1 : 0].item;
         struct btree_page *sibling = add(tree, child, entry);
-        if (slot == 0) { /* the child has a new first key: invariant 2 */
+        if (slot == 0) { /* the key is the new smallest, and an inner entry repeats its child's first key */
             page->entries[0] = entry_of(child);
-            slot = 1;
+            slot = 1; /* a sibling goes behind that child */
         }
         if (sibling == NULL) {
             return NULL;
         }
-        entry = entry_of(sibling);
+        entry = entry_of(sibling); /* the child has split, so this page gets an entry for the new part */
     }
     CHECK(slot == 0 || page->entries[slot - 1].key < entry.key);
 
@@ -125,12 +127,12 @@ static bool drop(struct btree *tree, struct btree_page *page, int64_t key) {
     size_t count = count_up_to(page, key);
     CHECK(count > 0);
     struct btree_entry *entry = &page->entries[count - 1];
-    CHECK(page->height > 0 || entry->key == key);
+    CHECK(is_inner(page) || entry->key == key);
 
-    if (page->height > 0) {
+    if (is_inner(page)) {
         bool child_remains = drop(tree, entry->item, key);
         if (child_remains) {
-            *entry = entry_of(entry->item);
+            *entry = entry_of(entry->item); /* the child's first key may have changed */
             return true;
         }
     }
@@ -139,7 +141,8 @@ static bool drop(struct btree *tree, struct btree_page *page, int64_t key) {
         pool_put(&tree->pages, page);
         return false;
     }
-    memmove(entry, entry + 1, (page->count - count) * sizeof *entry);
+    size_t entries_behind = page->count - count;
+    memmove(entry, entry + 1, entries_behind * sizeof *entry);
     page->count--;
     return true;
 }

@@ -53,6 +53,7 @@ static inline bool condition_holds(const struct condition *condition, int64_t id
 
     int64_t left = condition->of_id ? id : value;
     if (condition->modulus > 0) {
+        /* C's % can be negative. This gives the remainder from 0 to modulus - 1. */
         left = (left % condition->modulus + condition->modulus) % condition->modulus;
     }
 

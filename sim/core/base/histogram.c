@@ -48,12 +48,15 @@ void histogram_record(struct histogram *histogram, int64_t value_ns) {
         return;
     }
 
-    int shift = block > 0 ? block - 1 : 0;
+    int shift = block > 0 ? block - 1 : 0; /* a bin of this block is 2^shift wide */
+
+    /* Count the previous value, whose bin is in the cache by now. The count of this value is owed until the next
+     * call. */
     if (histogram->owed != NULL) {
         ++*histogram->owed;
     }
     histogram->owed = &counts[(value >> shift) % BINS];
-    __builtin_prefetch(histogram->owed, 1);
+    __builtin_prefetch(histogram->owed, 1); /* 1: for writing */
 
     histogram->count++;
     if (value_ns > histogram->max_ns) {
@@ -124,14 +127,14 @@ int64_t histogram_quantile_ns(const struct histogram *histogram, double quantile
     }
 
     uint64_t rank = rank_of(quantile, histogram->count);
-    uint64_t below = 0;
+    uint64_t values_so_far = 0;
     for (int block = 0; block < BLOCKS; block++) {
         if (histogram->counts[block] == NULL) {
             continue;
         }
         for (int bin = 0; bin < BINS; bin++) {
-            below += bin_count(histogram, &histogram->counts[block][bin]);
-            if (below >= rank) {
+            values_so_far += bin_count(histogram, &histogram->counts[block][bin]);
+            if (values_so_far >= rank) {
                 int64_t middle = bin_middle(block, bin);
                 return MIN(middle, histogram->max_ns);
             }

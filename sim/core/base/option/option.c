@@ -227,7 +227,8 @@ static bool parse_profile_periods(char *copy, struct option_profile *profile, st
         if (!parse_profile_period(period, profile, error)) {
             return false;
         }
-        if (next != NULL && profile->period[profile->count - 1].duration_ns == 0) {
+        bool lacks_duration = next != NULL && profile->period[profile->count - 1].duration_ns == 0;
+        if (lacks_duration) {
             text_add(error, "`%s` needs a duration, because another rate follows (500/s 10s, 100/s)",
                      text_trim(period));
             return false;
@@ -414,6 +415,7 @@ static bool is_formula(const char *text) {
     return *text == '=' || *text == '@';
 }
 
+/* Adds a valid value as a cell of a CSV file, as a plain number if possible: 2s gives 2000, and 25% gives 0.25. */
 static void column_trimmed(const struct option *option, const char *text, struct text *out) {
     char buffer[32];
     double share, per_second;
@@ -427,6 +429,7 @@ static void column_trimmed(const struct option *option, const char *text, struct
         if (add_milliseconds(text, out)) {
             return;
         }
+        /* A duration that is no number is its special word. `never` and `unlimited` become inf, and `auto` stays. */
         CHECK(option->type != OPTION_DURATION || option_special_word(option) != NULL);
         if (option->type == OPTION_DURATION && (option->flags & OPTION_MAY_BE_AUTO) == 0) {
             text = "inf";

@@ -40,6 +40,7 @@ static const char *find_synonym(const char *const *choices, const char *word, si
     return NULL;
 }
 
+/* Returns the standard spelling of a keyword, such as "yes" for "TRUE", or NULL if the word is no keyword. */
 static const char *standard_word(const struct option *option, const char *word, size_t length) {
     static const char *const yes_no[] = {"yes", "no", NULL};
     static const char *const special[] = {"unlimited", "never", "auto", NULL};
@@ -111,12 +112,13 @@ char *option_spelling(const struct option *option, const char *text) {
     const char *at = standard;
     do {
         size_t length = strcspn(at, separators);
+        /* An isolation level may have several words, so find_level can extend `length`. */
         const char *word = find_level(option, at, &length);
         if (word == NULL) {
             word = standard_word(option, at, length);
         }
         if (word != NULL) {
-            text_add_bytes(&out, word, strcspn(word, "(")); /* a choice also lists the types of its arguments */
+            text_add_bytes(&out, word, strcspn(word, "(")); /* only the `exp` of `exp(duration)` */
         } else {
             text_add_bytes(&out, at, length);
         }

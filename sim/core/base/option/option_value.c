@@ -112,7 +112,7 @@ bool option_value_duration(const char *text, int64_t *value_ns, struct text *err
     if (strchr(text, ' ') != NULL) {
         return mistake(error, text, "is not one number with a unit (" DURATION_UNITS ")");
     }
-    if (has_duration_unit(text)) {
+    if (has_duration_unit(text)) { /* the unit is valid, so the parser refused the number */
         return mistake(error, text, "is out of bounds (0 or 1ns .. 1000000000s)");
     }
     return mistake(error, text, "has no known unit (" DURATION_UNITS ")");
@@ -172,6 +172,7 @@ void option_value_duration_text(double seconds, struct text *out) {
         return;
     }
 
+    /* Use the largest unit that gives a whole number, apart from rounding errors. */
     int unit = SECOND;
     for (int i = 0; i < UNITS; i++) {
         double number = seconds / units[i].seconds;
@@ -269,15 +270,15 @@ bool option_value_choice(const char *text, const char *const *choices, int *valu
     return false;
 }
 
-static bool read_argument(const char *word, const char *text, int position, struct option_call *call,
+static bool read_argument(const char *type, const char *text, int position, struct option_call *call,
                           struct text *error) {
-    if (strcmp(word, "duration") == 0) {
+    if (strcmp(type, "duration") == 0) {
         return option_value_duration(text, &call->integer[position], error);
     }
-    if (strcmp(word, "count") == 0) {
+    if (strcmp(type, "count") == 0) {
         return option_value_count(text, &call->integer[position], error);
     }
-    if (strcmp(word, "number") == 0) {
+    if (strcmp(type, "number") == 0) {
         if (!option_value_number(text, &call->number[position], error)) {
             return false;
         }
@@ -287,7 +288,7 @@ static bool read_argument(const char *word, const char *text, int position, stru
         return true;
     }
 
-    CHECK_MSG(strcmp(word, "distribution") == 0, "argument type %s", word);
+    CHECK_MSG(strcmp(type, "distribution") == 0, "argument type %s", type);
     return option_value_distribution(text, &call->distribution, error);
 }
 
@@ -363,6 +364,8 @@ bool option_value_distribution(const char *text, struct distribution *value, str
         return false;
     }
 
+    /* The index is the position of the argument: exp(mean), uniform(low, high), erlang(stages, mean),
+     * lognormal(mean, cv). */
     switch ((enum distribution_form)call.choice) {
     case FORM_CONSTANT: *value = distribution_constant(call.integer[0]); break;
     case FORM_EXPONENTIAL: *value = distribution_exponential(call.integer[0]); break;

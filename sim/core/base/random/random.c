@@ -83,6 +83,7 @@ static void sort_uniform(uint64_t *numbers, size_t count, uint64_t bound) {
         shift++;
     }
 
+    /* A counting sort by bucket. One allocation holds both arrays. */
     uint64_t *by_bucket = mem_new(count, 2 * sizeof *by_bucket);
     uint64_t *ends = by_bucket + count; /* first the size of each bucket, then the index behind its free part */
     for (size_t i = 0; i < count; i++) {
@@ -97,6 +98,7 @@ static void sort_uniform(uint64_t *numbers, size_t count, uint64_t bound) {
         by_bucket[ends[bucket]] = numbers[i];
     }
 
+    /* The insertion sort copies the numbers back. */
     for (size_t i = 0; i < count; i++) {
         size_t at = i;
         for (; at > 0 && numbers[at - 1] > by_bucket[i]; at--) {
@@ -182,7 +184,7 @@ double exact_log(double x) {
     /* Subtracting the bit pattern of sqrt(1/2) leaves the exponent of x = 2^e m in the top 12 bits. */
     uint64_t above = bits - UINT64_C(0x3fe6a09e667f3bcd);
     int64_t power = (int64_t)above >> 52;
-    bits -= (uint64_t)power << 52;
+    bits -= (uint64_t)power << 52; /* divides x by 2^power, which leaves m */
     exponent += power;
     double m;
     memcpy(&m, &bits, sizeof m);
@@ -217,7 +219,7 @@ static inline double exp_split(double x, int64_t *k) {
         0x1.ae89f995ad3adp+0, 0x1.c199bdd85529cp+0, 0x1.d5818dcfba487p+0, 0x1.ea4afa2a490dap+0,
     };
 
-    int64_t n = (int64_t)(x * SIXTEEN_BY_LN2 + (x < 0 ? -0.5 : 0.5));
+    int64_t n = (int64_t)(x * SIXTEEN_BY_LN2 + (x < 0 ? -0.5 : 0.5)); /* 16 k + j, rounded to the nearest */
     double r = (x - (double)n * LN2_16TH_HIGH) - (double)n * LN2_16TH_LOW;
     double rr = r * r;
 
@@ -227,7 +229,8 @@ static inline double exp_split(double x, int64_t *k) {
     double seventh = 1.0 / 720 + r * (1.0 / 5040);
     double series = r + rr * (third + rr * (fifth + rr * seventh));
 
-    double base = sixteenths[n & 15];
+    int64_t j = n & 15;
+    double base = sixteenths[j];
     *k = n >> 4;
     return base + base * series;
 }

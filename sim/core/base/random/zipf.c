@@ -100,6 +100,7 @@ static double segment_error(const struct zipf *zipf, double far, double near) {
  * negative, and all draws in the segment use exact_rank. */
 static struct zipf_segment make_segment(const struct zipf *zipf, int number) {
     struct zipf_segment segment = {.certain = -1};
+    /* The exact x at both ends of the segment and at its thirds. The negated tests also reject NaN. */
     double x[4];
     for (int i = 0; i < 4; i++) {
         double u = point_of(zipf, (number + i / 3.0) / ZIPF_SEGMENTS);
@@ -109,6 +110,7 @@ static struct zipf_segment make_segment(const struct zipf *zipf, int number) {
         }
     }
 
+    /* An approximate x within this distance of a rank surely rounds to that rank, and is surely accepted. */
     double certain = smaller(zipf->sure, 0.5) - segment_error(zipf, x[0], x[3]);
     if (!(certain > 0)) {
         return segment;
@@ -120,6 +122,7 @@ static struct zipf_segment make_segment(const struct zipf *zipf, int number) {
     double third = x[3] - x[2] - (x[2] - x[1]) - second;
 
     double scale = 3.0 / (double)PLACES; /* converts a position to thirds of the segment */
+    /* Newton's forward formula, ordered by the powers of the position. */
     segment.term[0] = x[0];
     segment.term[1] = (first - second / 2 + third / 3) * scale;
     segment.term[2] = (second - third) / 2 * scale * scale;
