@@ -7,7 +7,8 @@
 #include "sim/core/cc/cc.h"
 
 enum level product_default_level(const struct cc_ops *ops, const void *options) {
-    if (ops->product == NULL) {
+    bool has_level_option = ops->product != NULL;
+    if (!has_level_option) {
         if (ops->engine != NULL && ops->engine->promise != NULL) {
             return ops->engine->promise(options);
         }

@@ -211,6 +211,8 @@ void certifier_read(struct certifier *certifier, struct node *txn, uint32_t stat
     if (read->dirty) {
         dirty = note_dirty(certifier, txn, writer);
     }
+
+    /* The store no longer knows which transaction deleted the row, so the writer is looked up in the chains. */
     if (read->anew) {
         writer = find_deleter(certifier, read);
     }
@@ -334,20 +336,21 @@ enum discard { DISCARD_ALL, DISCARD_UNLESS_KEPT };
 /* Discards the reads and scans of `statement` and of later statements. */
 static void discard_reads(struct node *txn, uint32_t statement, enum discard discard) {
     size_t from = read_list_since(&txn->accesses, statement);
-    size_t left = from;
+    size_t kept_end = from;
     for (size_t i = from; i < txn->accesses.count; i++) {
         if (discard == DISCARD_UNLESS_KEPT && txn->accesses.items[i].kept) {
-            txn->accesses.items[left++] = txn->accesses.items[i];
+            txn->accesses.items[kept_end++] = txn->accesses.items[i];
         }
     }
-    txn->accesses.count = left;
+    txn->accesses.count = kept_end;
 
     while (txn->scans.count > 0 && txn->scans.items[txn->scans.count - 1].statement >= statement) {
         txn->scans.count--;
     }
 
-    /* A duplicate that was read as a predicate needs its scan. */
-    for (size_t i = from; i < left; i++) {
+    /* A kept read found the duplicate key of a failed insert. A READ_PEEK gives edges only within a scan, so it gets
+     * a scan of its one key. */
+    for (size_t i = from; i < kept_end; i++) {
         const struct read *kept = &txn->accesses.items[i];
         if (kept->kind == READ_PEEK) {
             *vector_add(&txn->scans) = (struct graph_scan){.first = kept->key,
@@ -413,6 +416,7 @@ void certifier_install(struct certifier *certifier, struct node *txn, const stru
         txn = txn->whole;
     }
 
+    /* A node lists its writes either as short updates or as installs, so the earlier updates become installs. */
     txn->accesses.is_noted = false;
     graph_unfold(txn);
     struct install *entry = vector_add(&txn->installs);
@@ -431,7 +435,8 @@ void certifier_install(struct certifier *certifier, struct node *txn, const stru
     entry->after_absent = install->after_absent;
 
     bool has_unknown_predecessor = install->behind == 0 && install->before_absent;
-    if (install->under != 0 || has_unknown_predecessor) {
+    bool is_beneath_another = install->under != 0;
+    if (is_beneath_another || has_unknown_predecessor) {
         txn->asks_chains = true;
     }
 }

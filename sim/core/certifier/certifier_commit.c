@@ -35,13 +35,15 @@ static void count(struct certifier *certifier, struct node *node, enum flaw flaw
 
     bool is_new_name = flaw != FLAW_COUNT && (node->named & (1u << flaw)) == 0;
     if (is_new_name) {
-        if (node->named == 0) {
+        bool is_first_name = node->named == 0;
+        if (is_first_name) {
             counts->named++;
         }
         node->named |= 1u << flaw;
         counts->by_name[flaw]++;
     }
 
+    /* Like `counted`, the flags `owed` and `broke` say that a counter already includes this commit. */
     if (violation >= VIOLATES_LEVEL && !node->owed) {
         node->owed = true;
         counts->broken_levels++;
@@ -123,6 +125,9 @@ static bool has_reached_dropped(const struct graph *graph) {
 /* Counts the cycle through `start` in certifier->cycle, which the commit of `closer` has closed. */
 static void found_cycle(struct certifier *certifier, struct node *closer, struct node *start, enum flaw flaw) {
     enum flaw nickname = certifier_nickname(certifier);
+
+    /* FLAW_COUNT stands for no nickname. A stale update has the cycle of a lost update, but its assignments show
+     * that it is none. */
     if (nickname == FLAW_COUNT && cycle_nickname(&certifier->cycle) == FLAW_LOST_UPDATE) {
         certifier->counts.stale_updates++;
     }
@@ -196,6 +201,7 @@ static struct node *committed_since(const struct certifier *certifier, uint64_t 
     return node != NULL && node->id == id ? node : NULL;
 }
 
+/* Judges each dirty read of a committing node, by whether its writer still runs, has committed or has aborted. */
 static __attribute__((noinline)) void resolve_dirty(struct certifier *certifier, struct node *node) {
     bool unrecoverable = false;
     graph_link_all(&certifier->graph);
@@ -238,12 +244,12 @@ struct neighbours {
     uint64_t last_source;  /* the highest among the writers that it saw, if it wrote nothing */
 };
 
-static void hold(struct neighbours *neighbours, struct node *target) {
+static void note_rw_target(struct neighbours *neighbours, struct node *target) {
     target->held = true;
     neighbours->first_target = MIN(neighbours->first_target, target->seq);
 }
 
-static void hold_target(void *context, const struct edge *edge) { hold(context, edge->to); }
+static void hold_target(void *context, const struct edge *edge) { note_rw_target(context, edge->to); }
 
 static void note_source(struct neighbours *neighbours, uint64_t seq) {
     neighbours->last_source = MAX(neighbours->last_source, seq);
@@ -262,6 +268,8 @@ ALWAYS_INLINE void match_read(struct certifier *certifier, struct node *node, co
                               struct neighbours *neighbours) {
     struct graph *graph = &certifier->graph;
     struct install *seen, *after;
+
+    /* This lookup also takes a note, so it runs even for a read that gives no edge here. */
     if (node->has_notes) {
         after = notes_look_up(graph, node, access, &seen);
     } else {
@@ -272,7 +280,7 @@ ALWAYS_INLINE void match_read(struct certifier *certifier, struct node *node, co
     }
 
     if (after != NULL) {
-        hold(neighbours, after->writer);
+        note_rw_target(neighbours, after->writer);
     }
     if (seen != NULL && node->installs.count == 0) {
         note_source(neighbours, seen->writer->seq);
@@ -291,16 +299,18 @@ static void match_reads(struct certifier *certifier, struct node *node, struct n
     size_t access_count = node->accesses.count;
     size_t install_count = node->installs.count;
 
-    size_t next = 0;
+    size_t next_install = 0;
     for (size_t i = 0; i < access_count; i++) {
         const struct read *access = &accesses[i];
         if (!read_counts(access) && !node->has_notes) {
             continue;
         }
 
-        if (read_counts(access) && next < install_count && install_is_of(&installs[next], access->table, access->key)) {
-            const struct install *own = &installs[next++];
-            if (own->behind == access->writer && own->under == 0) {
+        if (read_counts(access) && next_install < install_count &&
+            install_is_of(&installs[next_install], access->table, access->key)) {
+            const struct install *own = &installs[next_install++];
+            bool replaced_by_own_newest = own->behind == access->writer && own->under == 0;
+            if (replaced_by_own_newest) {
                 continue;
             }
         }
@@ -366,31 +376,34 @@ static void note_cyclic(struct certifier *certifier, struct node *node) {
 /* Resolves the dirty reads that committed transactions made of this node's versions. Returns true if they add an
  * edge. */
 static bool settle_readers(struct certifier *certifier, struct node *node) {
-    bool any = false;
+    bool adds_edge = false;
 
     for (size_t i = 0; i < node->waiting.count; i++) {
         struct waiting_reader *waiting = &node->waiting.items[i];
         struct read *access = &waiting->node->accesses.items[waiting->access];
         settle(certifier, waiting->node, access, node);
-        if (access->gone) {
+        bool was_never_committed = access->gone;
+        if (was_never_committed) {
             continue;
         }
 
         struct install *seen;
         struct install *after = chains_after(&certifier->graph.chains, access, &seen);
         graph_index_late(&certifier->graph, waiting->node, waiting->access);
+
+        /* The targets of the new edges must not be pruned. */
         waiting->node->held = true;
         if (after != NULL) {
             after->writer->held = true;
         }
-        any = true;
+        adds_edge = true;
     }
-    return any;
+    return adds_edge;
 }
 
 /* Searches from the node, and from the older nodes to which its commit has added an edge. Stops at the first cycle. */
 static void search(struct certifier *certifier, struct node *node) {
-    if (search_from(certifier, node, node)) {
+    if (search_from(certifier, /* closer */ node, /* start */ node)) {
         return;
     }
 
@@ -405,7 +418,8 @@ static void search(struct certifier *certifier, struct node *node) {
         return;
     }
     for (struct node *scanner = certifier->graph.scanners.first; scanner != NULL; scanner = scanner->scan_next) {
-        if (scanner->gained_at == node->seq && search_from(certifier, node, scanner)) {
+        bool gained_edge_now = scanner->gained_at == node->seq;
+        if (gained_edge_now && search_from(certifier, node, scanner)) {
             return;
         }
     }
@@ -424,6 +438,7 @@ static void decide(struct certifier *certifier, struct install *install) {
         return;
     }
 
+    /* This search must not see the new edges, so `undecided` is cleared only after it. */
     bool was_cyclic = cycle_find(graph, install->writer, CYCLE_ANY, &certifier->cycle);
     bool gained = false;
     install->undecided = 0;
@@ -431,7 +446,7 @@ static void decide(struct certifier *certifier, struct install *install) {
         gained |= graph_index_again(graph, install, scanner);
     }
     if (gained && !was_cyclic) {
-        search_from(certifier, install->writer, install->writer);
+        search_from(certifier, /* closer */ install->writer, /* start */ install->writer);
     }
 }
 
@@ -464,6 +479,7 @@ void certifier_finish(struct certifier *certifier) {
     }
 }
 
+/* Frees the nodes that are no longer needed. The nodes up to closed_seq overlap no running attempt. */
 ALWAYS_INLINE void prune(struct certifier *certifier) {
     uint64_t closed_seq;
     if (certifier->active.first != NULL) {
@@ -474,7 +490,7 @@ ALWAYS_INLINE void prune(struct certifier *certifier) {
 
     /* A refused attempt counts as running until it is judged. */
     if (certifier->refused.first != NULL) {
-        needless_judge(certifier);
+        needless_judge(certifier); /* may empty the list */
     }
     if (certifier->refused.first != NULL && certifier->refused_begin_seq < closed_seq) {
         closed_seq = certifier->refused_begin_seq;
@@ -492,7 +508,8 @@ ALWAYS_INLINE void prune(struct certifier *certifier) {
 static bool place(struct certifier *certifier, struct node *node, struct neighbours *neighbours) {
     graph_link_all(&certifier->graph);
     graph_unfold(node);
-    if (node->waiting.count > 0) {
+    bool has_dirty_readers = node->waiting.count > 0;
+    if (has_dirty_readers) {
         note_cyclic(certifier, node);
     }
 
@@ -501,14 +518,15 @@ static bool place(struct certifier *certifier, struct node *node, struct neighbo
     bool backward = link_installs(certifier, node);
     bool is_linked = true;
     graph_add(&certifier->graph, node, is_linked);
-    if (node->waiting.count > 0) {
+    if (has_dirty_readers) {
         backward |= settle_readers(certifier, node);
     }
 
     if (node->scans.count > 0) {
         predicate_edges(&certifier->graph, node, hold_target, neighbours);
     }
-    return backward || neighbours->first_target != UINT64_MAX;
+    bool has_rw_edge = neighbours->first_target != UINT64_MAX;
+    return backward || has_rw_edge;
 }
 
 /* Whether a node with a backward edge can be on a cycle. It cannot if all its sources committed before all its
@@ -520,9 +538,13 @@ static bool may_close_cycle(struct graph *graph, const struct node *node, struct
 
     for (size_t i = 0; i < node->scans.count; i++) {
         const struct graph_scan *scan = &node->scans.items[i];
+
+        /* Such a scan can depend on a writer that none of its reads names. */
         if (scan->has_unvisited) {
             return true;
         }
+
+        /* A peek is a visited row that did not match. Its source is the writer that made it stop matching. */
         if (!scan->has_peeks) {
             continue;
         }
@@ -538,6 +560,7 @@ static bool may_close_cycle(struct graph *graph, const struct node *node, struct
     return neighbours.last_source >= neighbours.first_target;
 }
 
+/* Adds a committing node to the graph, and searches for the anomalies that it completes. */
 static __attribute__((noinline)) void judge(struct certifier *certifier, struct node *node) {
     struct neighbours neighbours = {.first_target = UINT64_MAX};
     bool backward = place(certifier, node, &neighbours);
@@ -551,6 +574,8 @@ static __attribute__((noinline)) void judge(struct certifier *certifier, struct 
         if (may_close_cycle(&certifier->graph, node, neighbours)) {
             search(certifier, node);
         }
+
+        /* Set this last, because may_close_cycle needs the previous value. */
         certifier->graph.latest_backward_seq = node->seq;
     }
 
@@ -581,6 +606,7 @@ void certifier_commit(struct certifier *certifier, struct node *txn) {
         match_dead(certifier, txn);
     }
 
+    /* A node without outgoing edges needs no search. A node that no cycle can reach is not even kept. */
     if (shortcut_applies(certifier, txn)) {
         fast_path_take(certifier->fast, FAST_SHORTCUT);
         bool is_linked = false;
@@ -633,6 +659,8 @@ void certifier_refuse(struct certifier *certifier, struct node *txn) {
 
 void certifier_abort(struct certifier *certifier, struct node *txn) {
     leave_active(certifier, txn);
+
+    /* An aborted attempt must have installed nothing. Unfolding turns its updates into installs too. */
     graph_unfold(txn);
     if (txn->installs.count > 0) {
         struct read first = {

@@ -170,13 +170,16 @@ void certifier_scan(struct certifier *certifier, struct node *txn, uint32_t stat
     }
 
     bool may_be_unsorted = scan->unordered || scan->backwards || scan->has_late_reads;
-    if (txn->accesses.count > txn->statement_from + 1 && may_be_unsorted) {
+    bool has_several_reads = txn->accesses.count > txn->statement_from + 1;
+    if (has_several_reads && may_be_unsorted) {
         sort_reads(certifier, txn, scan->table);
     }
 
     size_t from = scan_from(txn, scan->table);
     bool unvisited = has_unvisited(txn, scan, from);
     bool peeks = has_peeks(txn, from);
+
+    /* A covered scan has returned every key of its range, so its reads alone give all its edges. */
     bool is_covered = !unvisited && !peeks;
     if (is_covered && extend_covered(txn, statement, scan)) {
         return;

@@ -142,6 +142,7 @@ static inline struct install *kept_predecessor(const struct install *install) {
     return is_other_version ? NULL : older;
 }
 
+/* Returns the version after the one that `access` read, or NULL. Sets *seen to the version read, if it is kept. */
 struct install *chains_after(struct chains *chains, const struct read *access, struct install **seen) {
     struct install *newest = *place_of_row(chains, access->table, access->key);
     *seen = NULL;
@@ -149,7 +150,8 @@ struct install *chains_after(struct chains *chains, const struct read *access, s
         return NULL;
     }
 
-    /* Above a gap, only `behind` names the version that was read, so the walk has no limit. */
+    /* `behind` is the writer of the previous version. If a chain lacks that version (a gap), the hash table cannot
+     * find it. So while there are gaps, the walk has no limit. */
     struct install *install = newest;
     for (int steps = 0; steps < HOPS_MAX || chains->gaps > 0; steps++) {
         if (install->writer_id == access->writer) {
@@ -235,6 +237,7 @@ static inline void widen(struct install *install, const struct install *older) {
     install->high = MAX(install->high, older->high);
 }
 
+/* Inserts `install` directly beneath `above`, in the chain of `newest`. */
 static void link_beneath(struct chains *chains, struct install *install, struct install *above,
                          struct install *newest) {
     install->is_beneath = true;
@@ -251,6 +254,7 @@ static void link_beneath(struct chains *chains, struct install *install, struct 
         widen(newer, install);
     }
 
+    /* All versions beneath a hashed version must be hashed. */
     if (above->is_hashed) {
         hash(chains, install);
     }
@@ -268,13 +272,14 @@ static inline void init_unlinked(struct install *install) {
     install->high = MAX(install->before, install->after);
 }
 
+/* Inserts a version into its row's chain. Returns whether it is the newest there. */
 bool chains_link(struct chains *chains, struct install *install) {
     struct install **place = place_of_row(chains, install->table, install->key);
     struct install *newest = *place;
     if (chains->linked_seq != NULL) {
         chains->linked_seq[chains_slot(install->table, install->key)] = install->writer->seq;
     }
-    uint64_t under = install->under; /* it shares its memory with `readers` */
+    uint64_t next_writer = install->under; /* it shares its memory with `readers` */
     init_unlinked(install);
 
     if (newest == NULL) {
@@ -283,14 +288,14 @@ bool chains_link(struct chains *chains, struct install *install) {
         return true;
     }
 
-    if (under != 0) {
-        struct install *above = version_of(chains, newest, under);
+    if (next_writer != 0) {
+        struct install *above = version_of(chains, newest, next_writer);
         if (above != NULL) {
             link_beneath(chains, install, above, newest);
             return false;
         }
     } else if (install->behind == 0) {
-        install->behind = newest->writer_id;
+        install->behind = newest->writer_id; /* the previous writer was unknown */
     }
 
     /* The version replaces `newest` in the hash table. */
@@ -318,7 +323,7 @@ void chains_unlink(struct chains *chains, struct install *install) {
     }
 
     /* Older versions that were inserted beneath the newest one may remain, but lookups no longer find them. */
-    table_remove(&chains->newest, install, 0);
+    table_remove(&chains->newest, install, /* writer */ 0);
     for (struct install *older = install->older; older != NULL; older = older->older) {
         unhash(chains, older);
     }

@@ -83,6 +83,7 @@ static int step(const struct search *search, int state, const struct edge *edge)
     return step_apart(search, state, kind);
 }
 
+/* Follows one edge: it closes the cycle, queues its target, or is ignored. */
 static void visit(void *context, const struct edge *edge) {
     struct search *search = context;
     int before = search->graph->visits.items[search->at].state;
@@ -100,16 +101,17 @@ static void visit(void *context, const struct edge *edge) {
     }
 
     if (edge->to == search->start) {
-        bool apart = search->sort == CYCLE_APART || search->sort == CYCLE_APART_OWED;
+        bool forbids_adjacent_rw = search->sort == CYCLE_APART || search->sort == CYCLE_APART_OWED;
         bool joins_two_rw = is_rw(edge->kind) && (state & STATE_FIRST_RW) != 0; /* the last edge and the first */
-        if (!apart || !joins_two_rw) {
+        if (!forbids_adjacent_rw || !joins_two_rw) {
             search->found = true;
             search->last = *edge;
         }
         return;
     }
 
-    if (edge->to->marks[state] != search->graph->search) {
+    bool is_first_visit = edge->to->marks[state] != search->graph->search;
+    if (is_first_visit) {
         edge->to->marks[state] = search->graph->search;
         struct visit next = {.by = *edge, .parent = search->at, .state = state};
         vector_push(&search->graph->visits, next);
@@ -145,7 +147,7 @@ static void follow_parents(const struct search *search, struct cycle *cycle) {
 static bool run(struct search *search, struct cycle *cycle) {
     struct graph *graph = search->graph;
     graph_index(graph);
-    graph->search++;
+    graph->search++; /* a new number unmarks all nodes */
     graph->visits.count = 0;
     struct visit first = {.by = {.to = search->start}};
     vector_push(&graph->visits, first);
@@ -188,7 +190,7 @@ enum flaw cycle_classify(struct graph *graph, struct node *start, struct cycle *
             break; /* the last stage would repeat this one */
         }
     }
-    return FLAW_COUNT;
+    return FLAW_COUNT; /* no cycle */
 }
 
 static size_t count_edges(const struct cycle *cycle, enum edge_kind kind) {

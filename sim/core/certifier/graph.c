@@ -205,7 +205,8 @@ static inline void join_scanners(struct graph *graph, struct node *node) {
 }
 
 void graph_add(struct graph *graph, struct node *node, bool is_linked) {
-    if (graph->kept * 2 > graph->recent.count) {
+    bool recent_is_half_full = graph->kept * 2 > graph->recent.count;
+    if (recent_is_half_full) {
         recent_grow(&graph->recent);
     }
     recent_add(&graph->recent, node->id, node->seq);
@@ -217,6 +218,7 @@ void graph_add(struct graph *graph, struct node *node, bool is_linked) {
         graph->span_max = node->seq - node->begin_seq;
     }
 
+    /* Versions are linked and reads are indexed only on demand, from the nodes `unlinked` and `unindexed` on. */
     if (graph->unlinked == NULL && !is_linked) {
         graph->unlinked = node;
     }
@@ -292,6 +294,7 @@ ALWAYS_INLINE void forget(struct graph *graph, struct node *node) {
 /* ---- Edges ---- */
 
 ALWAYS_INLINE void edges_of_installs(struct graph *graph, struct node *node, edge_visitor *visit, void *context) {
+    /* The lists of readers are incomplete while traversals are paused (readers.c). */
     if (graph->paused_seq > 0 && node->state == NODE_COMMITTED) {
         graph_resume(graph, node);
     }
@@ -325,12 +328,15 @@ ALWAYS_INLINE void edges_of_reads(struct graph *graph, struct node *node, uint64
     size_t count = node->accesses.count;
     size_t next_install = 0;
     for (size_t i = 0; i < count; i++) {
+        /* Skip the reads for which the node's notes rule out such an edge. */
         i = notes_next_overtaken(graph, node, i, count, since);
         if (i == count) {
             break;
         }
 
         const struct read *access = &node->accesses.items[i];
+
+        /* A version that the node has replaced itself gives no rw edge. */
         if (!read_counts(access) || graph_own_after(graph, node, access, &next_install) != NULL) {
             continue;
         }
@@ -435,7 +441,7 @@ static void mark_closed(struct graph *graph, struct node *first_open, uint64_t c
 /* Marks the open nodes and the nodes that they reach. Returns the number of open nodes. An open node reaches a closed
  * node only through a backward edge. */
 static size_t mark_from_open(struct graph *graph, uint64_t closed_seq) {
-    graph->search++;
+    graph->search++; /* a node is marked if marks[0] has this number */
     graph->visits.count = 0;
 
     size_t open = 0;
@@ -448,7 +454,8 @@ static size_t mark_from_open(struct graph *graph, uint64_t closed_seq) {
         open++;
     }
 
-    bool may_reach_closed = leads_back && open < graph->kept;
+    bool has_closed_nodes = open < graph->kept;
+    bool may_reach_closed = leads_back && has_closed_nodes;
     if (may_reach_closed || graph->has_late_edges) {
         graph_index(graph);
         mark_closed(graph, first_open, closed_seq);
@@ -463,7 +470,8 @@ static __attribute__((noinline)) void sweep(struct graph *graph, uint64_t closed
     struct node *next;
     for (struct node *node = graph->committed.first; node != NULL && node->seq <= closed_seq; node = next) {
         next = node->next;
-        if (node->marks[0] != graph->search) {
+        bool is_reachable = node->marks[0] == graph->search;
+        if (!is_reachable) {
             forget(graph, node);
         }
     }

@@ -129,7 +129,7 @@ static int by_begin(const void *left, const void *right) {
 static void find_earliest_begins(struct graph *graph) {
     VECTOR(struct node *) nodes = {0};
     for (struct node *node = graph->committed.first; node != NULL; node = node->next) {
-        node->last_incoming = SIZE_MAX;
+        node->last_incoming = SIZE_MAX; /* ends the list of incoming edges */
         node->earliest_begin_seq = UINT64_MAX;
         vector_push(&nodes, node);
     }
@@ -148,7 +148,8 @@ static void find_earliest_begins(struct graph *graph) {
         vector_push(&stack, nodes.items[i]);
         while (stack.count > 0) {
             struct node *node = stack.items[--stack.count];
-            if (node->earliest_begin_seq != UINT64_MAX) {
+            bool was_visited = node->earliest_begin_seq != UINT64_MAX;
+            if (was_visited) {
                 continue;
             }
 
@@ -190,12 +191,14 @@ static bool is_on_cycle(struct needless_search *search, struct node *refused) {
     struct graph *graph = search->graph;
     search->refused = refused;
     graph_index(graph);
+
+    /* The pass over the whole graph pays off once the searches have visited more nodes than the graph has. */
     if (!search->knows_begins && search->visited > graph->kept) {
         find_earliest_begins(graph);
         search->knows_begins = true;
     }
 
-    graph->search++;
+    graph->search++; /* a new number unmarks all nodes */
     graph->visits.count = 0;
     graph_edges(graph, refused, reach, search);
     for (size_t i = 0; i < graph->visits.count; i++) {

@@ -42,7 +42,7 @@ static bool may_have_held(struct condition condition, const struct install *inst
         return true;
     }
     if (condition.of_id) {
-        return condition_holds(&condition, install->key, 0);
+        return condition_holds(&condition, install->key, /* value */ 0);
     }
 
     /* With a modulus, the condition compares the remainder, so the bounds become those of the remainder. */
@@ -207,6 +207,7 @@ static void edge_of_peek(struct graph *graph, struct node *node, const struct gr
     visit(context, &edge);
 }
 
+/* Groups the node's scans with unvisited keys into spans: runs of scans whose ranges adjoin. */
 void predicate_group(struct node *node) {
     struct scan_span *span = NULL;
     node->spans.count = 0;
@@ -216,7 +217,8 @@ void predicate_group(struct node *node) {
         if (!adjoins_previous) {
             span = NULL;
         }
-        if (!scan->has_unvisited || scan->first > scan->last) {
+        bool is_empty = scan->first > scan->last;
+        if (!scan->has_unvisited || is_empty) {
             continue;
         }
 
@@ -271,8 +273,11 @@ static bool is_fleeting(const struct node *node, const struct graph_scan *scan, 
  * began. */
 static void edges_of_missed(struct graph *graph, struct node *node, const struct graph_scan *scan, edge_visitor *visit,
                             void *context) {
+    /* The caller has filled graph->in_span with list_in_span. */
     for (size_t i = 0; i < graph->in_span.count; i++) {
         const struct install *install = graph->in_span.items[i];
+
+        /* It is unknown when the scan passed such a row, so the counts are reported as incomplete. */
         if (scan->distributed && node->level < CERTIFIER_SI && is_fleeting(node, scan, install)) {
             graph->has_fleeting_rows = true;
         }

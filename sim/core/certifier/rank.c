@@ -67,6 +67,8 @@ static uint64_t rank_of_writers(struct graph *graph, const struct node *reader) 
             rank = MAX(rank, seen->writer->rank);
         }
     }
+
+    /* A scan also depends on the writers that took rows out of its result. */
     if (reader->scans.count == 0) {
         return rank;
     }
@@ -94,7 +96,8 @@ static inline void drop_old_steps(struct graph *graph) {
 
 /* Keeps rank_before true after the node's rank has risen. */
 static void add_step(struct graph *graph, const struct node *node) {
-    if (node->rank <= rank_before(graph, node->seq + 1)) {
+    bool is_already_bounded = node->rank <= rank_before(graph, node->seq + 1);
+    if (is_already_bounded) {
         return;
     }
 

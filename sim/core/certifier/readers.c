@@ -94,6 +94,7 @@ static void index_peek(struct graph *graph, struct node *node, const struct read
     }
 }
 
+/* Enters the node into the lists of readers of the versions on which it depends. */
 static void index_node(struct graph *graph, struct node *node) {
     size_t next_install = 0;
     for (size_t i = 0; i < node->accesses.count; i++) {
@@ -102,6 +103,7 @@ static void index_node(struct graph *graph, struct node *node) {
             continue;
         }
 
+        /* If the node replaced the version that it read, that version lies beneath its own and needs no lookup. */
         struct install *own = graph_own_after(graph, node, access, &next_install);
         if (own == NULL) {
             index_read(graph, node, access);
@@ -110,6 +112,7 @@ static void index_node(struct graph *graph, struct node *node) {
         }
     }
 
+    /* A peek is a row that a scan visited and rejected. */
     for (size_t i = 0; i < node->scans.count; i++) {
         const struct graph_scan *scan = &node->scans.items[i];
         if (!scan->has_peeks) {

@@ -58,7 +58,8 @@ static struct edge find_stale_read(struct graph *graph, struct node *node) {
             const struct graph_scan *no_scan = NULL;
             note_newer(graph, node, access, no_scan, &stale);
         }
-        if (stale.from != NULL) {
+        bool is_found = stale.from != NULL;
+        if (is_found) {
             break;
         }
     }
@@ -163,7 +164,8 @@ static bool find_reverse(struct certifier *certifier, struct node *node, bool on
     }
 
     size_t earliest_at = earliest_answer(graph);
-    if (earliest_at == 0) {
+    bool reaches_earlier_answer = earliest_at != 0;
+    if (!reaches_earlier_answer) {
         return false;
     }
     const struct node *earliest = graph->visits.items[earliest_at].by.to;
@@ -184,11 +186,13 @@ static bool find_reverse(struct certifier *certifier, struct node *node, bool on
     return true;
 }
 
+/* Counts a causal reverse through `node`, and then decides whether it breaks the promise. */
 static void judge_reverse(struct certifier *certifier, struct node *node) {
     bool is_strict = certifier->real_time == CERTIFIER_STRICT;
     const struct witness *witness = &certifier->real_time_witness;
     bool only_serializable = false;
-    bool needs_path = witness_is_wanted(witness, is_strict && !certifier->mixed);
+    bool any_reverse_breaks = is_strict && !certifier->mixed;
+    bool needs_path = witness_is_wanted(witness, any_reverse_breaks);
     if (!find_reverse(certifier, node, only_serializable, needs_path)) {
         return;
     }

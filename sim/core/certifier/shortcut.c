@@ -60,12 +60,14 @@ static bool saw_only_up_to(const struct graph *graph, const struct node *node, u
     return true;
 }
 
+/* Whether the committing node is known to have no outgoing edge and to respect its snapshot. */
 bool shortcut_applies(const struct certifier *certifier, const struct node *node) {
     const struct read_list *list = &node->accesses;
     if (!fast_path_is_on(certifier->fast, FAST_SHORTCUT)) {
         return false;
     }
-    if (node->asks_chains || node->waiting.count > 0 || node->scans.count > 0) {
+    bool needs_lookups = node->asks_chains || node->waiting.count > 0 || node->scans.count > 0;
+    if (needs_lookups) {
         return false;
     }
 
@@ -77,6 +79,8 @@ bool shortcut_applies(const struct certifier *certifier, const struct node *node
     if (!list->is_noted || node->reads_dirty || certifier->distributed) {
         return false;
     }
+
+    /* An empty graph has no node to which an edge could lead. */
     if (certifier->graph.kept == 0) {
         return true;
     }
@@ -110,8 +114,8 @@ bool shortcut_is_unreachable(const struct certifier *certifier, const struct nod
     }
 
     bool has_written = node->installs.count + node->accesses.updates.count + node->overwrites.count > 0;
-    bool has_irregular_reads = node->seen_dirty || node->reads_dirty || node->reads_dead;
-    if (has_written || has_irregular_reads) {
+    bool has_dirty_or_dead_reads = node->seen_dirty || node->reads_dirty || node->reads_dead;
+    if (has_written || has_dirty_or_dead_reads) {
         return false;
     }
     if (graph->has_late_edges || certifier->distributed || !fast_path_is_on(certifier->fast, FAST_SHORTCUT)) {

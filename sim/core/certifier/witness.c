@@ -69,7 +69,8 @@ void witness_cycle(struct certifier *certifier, const struct node *closer, enum 
     struct text *text = &certifier->witness.text;
     const struct cycle *cycle = &certifier->cycle;
     enum flaw nickname = certifier_nickname(certifier);
-    if (nickname != FLAW_COUNT) {
+    bool has_nickname = nickname != FLAW_COUNT;
+    if (has_nickname) {
         text_add(text, "%s: ", flaw_texts[nickname].title);
     }
     text_add(text, "%s; T%" PRIu64 " closed it", flaw_texts[flaw].title, closer->id);

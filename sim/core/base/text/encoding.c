@@ -102,25 +102,28 @@ static uint32_t join_surrogates(uint32_t high, uint32_t low) {
 }
 
 bool encoding_add_utf16(const char *bytes, size_t length, struct text *out) {
-    if (length % 2 != 0 || encoding_problem(bytes, length) == NULL) {
+    bool is_utf16 = length % 2 == 0 && encoding_problem(bytes, length) != NULL; /* it reports only UTF-16 */
+    if (!is_utf16) {
         return false;
     }
 
     const unsigned char *units = (const unsigned char *)bytes;
+
+    /* A big-endian text begins with the mark FE FF, or with the zero byte of an ASCII character. */
     bool is_big_endian = units[0] == 0xfe || units[0] == 0;
     size_t high = is_big_endian ? 0 : 1;
     size_t low = 1 - high;
 
-    uint32_t before = 0;
+    uint32_t previous_unit = 0;
     for (size_t i = 0; i < length; i += 2) {
         uint32_t code = ((uint32_t)units[i + high] << 8) | units[i + low];
         bool is_leading_mark = i == 0 && code == BYTE_ORDER_MARK;
         if (is_low_surrogate(code)) {
-            add_character(join_surrogates(before, code), out);
+            add_character(join_surrogates(previous_unit, code), out);
         } else if (!is_high_surrogate(code) && !is_leading_mark) {
             add_character(code, out);
         }
-        before = code;
+        previous_unit = code;
     }
     return true;
 }
@@ -131,10 +134,12 @@ static bool is_continuation(char byte) { return ((unsigned char)byte & 0xc0) == 
 static size_t length_in(const char *bytes, size_t length, const uint32_t (*ranges)[2], size_t range_count) {
     uint32_t lead = length > 0 ? (unsigned char)bytes[0] : 0;
     size_t size = size_of_lead(lead);
-    if (lead < 0xc0 || size > length) {
+    bool starts_multibyte = lead >= 0xc0;
+    if (!starts_multibyte || size > length) {
         return 0;
     }
 
+    /* The first byte begins with `size` bits that give the length. Each further byte adds six bits to the code. */
     uint32_t code = lead & (0xffU >> size);
     for (size_t i = 1; i < size; i++) {
         if (!is_continuation(bytes[i])) {

@@ -70,8 +70,10 @@ char *spelling_unquoted(const char *text) {
 
 /* Adds the first character of `text`, or its ASCII form. Returns the number of bytes read. */
 static size_t add_ascii(const char *text, struct text *out) {
+    /* The escapes are the micro sign, the Greek mu and the minus sign. */
     static const char *const forms[][2] = {{"\u00b5", "u"}, {"\u03bc", "u"}, {"\u2212", "-"}, {"≤", "<="}, {"≥", ">="}};
-    if ((unsigned char)*text < 0x80) {
+    bool is_ascii = (unsigned char)*text < 0x80;
+    if (is_ascii) {
         text_add_bytes(out, text, 1);
         return 1;
     }
@@ -124,6 +126,7 @@ char *spelling_plain(const char *text) {
 
 /* If a unit starts at *at, advances *at past it and returns its standard name. Otherwise returns NULL. */
 static const char *take_unit(const char **at) {
+    /* Each row begins with the standard name, and has room for a final NULL. */
     enum { NAMES = 6 };
     static const char *const units[][NAMES] = {{"ns", "nsec"},
                                                {"us", "usec"},
@@ -212,6 +215,7 @@ static const char *add_exponent(const char *at, struct text *out) {
     return add_digits(digits, out);
 }
 
+/* For example, `1_500.5k tps` becomes `1500500/s`. */
 static const char *add_number(const char *at, struct text *out) {
     SCOPED_TEXT(digits);
     at = add_digits(at, &digits);
@@ -230,7 +234,7 @@ static const char *add_number(const char *at, struct text *out) {
     size_t first = 0;
     if (zeros > 0) {
         size_t leading_zeros = strspn(all, "0");
-        first = MIN(leading_zeros, whole - 1);
+        first = MIN(leading_zeros, whole - 1); /* one digit stays before the point */
     }
 
     text_add_bytes(out, all + first, whole - first);

@@ -46,7 +46,7 @@ static size_t width_of_utf8(const char *bytes, size_t count) {
         bool is_valid = length >= 1 && length <= count - at;
         if (is_valid) {
             int columns = wcwidth(character);
-            width += columns < 0 ? 1 : (size_t)columns;
+            width += columns < 0 ? 1 : (size_t)columns; /* negative: not printable */
             at += length;
         } else {
             width++;
@@ -85,19 +85,20 @@ void terminal_add_wrapped(struct text *out, const char *words, size_t indent, si
     size_t column = last_line_width(out);
     while (*words != '\0') {
         size_t blanks = strspn(words, " ");
-        size_t length = strcspn(words + blanks, " \n");
-        size_t needed = width_of(words + blanks, length);
-        bool fits = column + blanks + needed <= width;
-        if (!fits && length > 0 && column > indent) {
+        size_t word_bytes = strcspn(words + blanks, " \n");
+        size_t word_width = width_of(words + blanks, word_bytes);
+        bool fits = column + blanks + word_width <= width;
+        bool break_would_help = word_bytes > 0 && column > indent;
+        if (!fits && break_would_help) {
             break_line(out, indent);
             column = indent;
             words += blanks;
             blanks = 0;
         }
 
-        text_add_bytes(out, words, blanks + length);
-        words += blanks + length;
-        column += blanks + needed;
+        text_add_bytes(out, words, blanks + word_bytes);
+        words += blanks + word_bytes;
+        column += blanks + word_width;
         if (*words == '\n') {
             text_add(out, "\n");
             words++;

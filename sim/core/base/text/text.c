@@ -164,6 +164,8 @@ static const char *scan_number(const char *text, double *value) {
 
     char *end;
     *value = strtod_l(text, &end, c_locale);
+
+    /* strtod_l reads beyond `p` if the number is hexadecimal. */
     if (end != p || !isfinite(*value)) {
         return NULL;
     }
@@ -200,10 +202,12 @@ bool text_parse_integer(const char *text, int64_t *value) {
     }
 
     double number;
-    if (strpbrk(start, "eE") == NULL || !text_parse_number(start, &number)) {
+    bool has_exponent = strpbrk(start, "eE") != NULL;
+    if (!has_exponent || !text_parse_number(start, &number)) {
         return false;
     }
-    if (fabs(number) > 0x1p53 || number != trunc(number)) {
+    bool may_be_rounded = fabs(number) > 0x1p53;
+    if (may_be_rounded || number != trunc(number)) {
         return false;
     }
     *value = (int64_t)number;
@@ -322,6 +326,7 @@ static char *argument_end(char *text) {
     return NULL;
 }
 
+/* Splits `f(a, b)` in place. Returns the number of arguments, or -1 if the call is malformed or has too many. */
 int text_split_call(char *text, char **name, char **arguments, int room) {
     *name = text_trim(text);
     char *open = strchr(*name, '(');
@@ -365,11 +370,11 @@ static bool are_swapped(const char *a, const char *b) { return same_letter(a[0],
 static size_t distance(const char *a, const char *b) {
     size_t rows[3][WORD_LENGTH_MAX + 1];
     size_t width = strlen(b);
-    size_t *before = rows[0];
+    size_t *second_last = rows[0];
     size_t *last = rows[1];
     size_t *row = rows[2];
     for (size_t j = 0; j <= width; j++) {
-        last[j] = before[j] = j;
+        last[j] = second_last[j] = j;
     }
 
     /* row[j] is the distance between the first i letters of `a` and the first j letters of `b`. */
@@ -380,12 +385,12 @@ static size_t distance(const char *a, const char *b) {
             size_t by_substitution = same_letter(a[i - 1], b[j - 1]) ? last[j - 1] : last[j - 1] + 1;
             row[j] = MIN(by_gap, by_substitution);
             if (i > 1 && j > 1 && are_swapped(&a[i - 2], &b[j - 2])) {
-                row[j] = MIN(row[j], before[j - 2] + 1);
+                row[j] = MIN(row[j], second_last[j - 2] + 1);
             }
         }
 
-        size_t *oldest = before;
-        before = last;
+        size_t *oldest = second_last;
+        second_last = last;
         last = row;
         row = oldest;
     }

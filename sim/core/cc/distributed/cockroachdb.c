@@ -324,6 +324,8 @@ static enum cc_status cockroachdb_read(struct cc *cc, struct txn *txn, struct ro
     if (intent == SEE_WRITE && !(*seen)->absent) {
         push_writer(cc, txn, row);
     }
+
+    /* The read has done all that a claim would do, so the walker skips that call. */
     row->claimed = CLAIMED;
     return CC_OK;
 }

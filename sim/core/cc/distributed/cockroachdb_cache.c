@@ -84,12 +84,14 @@ static struct scan *current_scan(const struct txn *txn) {
     return last != NULL && last->statement == txn->statement ? last : NULL;
 }
 
+/* Records in the timestamp cache that a scan has read the gap before range->row. */
 enum cc_status cockroachdb_range(struct cc *cc, struct txn *txn, const struct range *range, enum intent intent,
                                  enum patience patience) {
     (void)intent;
     (void)patience;
     struct cockroachdb_txn *tail = txn->tail;
-    if (tail->first_read == 0) {
+    bool is_first_read = tail->first_read == 0;
+    if (is_first_read) {
         tail->first_read = txn->statement;
     }
 
@@ -100,7 +102,8 @@ enum cc_status cockroachdb_range(struct cc *cc, struct txn *txn, const struct ra
         scan->last = covers_to_last ? range->last : range->row->key;
     }
 
-    if (range->row->key > range->first) {
+    bool gap_is_in_range = range->row->key > range->first;
+    if (gap_is_in_range) {
         record_read(cc, txn, range->row, SPAN_GAP);
     }
     return CC_OK;

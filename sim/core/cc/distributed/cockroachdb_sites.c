@@ -25,6 +25,7 @@ static void observe_clock(struct cc *cc, struct txn *branch, int64_t snapshot_ts
     }
 }
 
+/* Takes over the timestamps that a message carries. */
 static void hear(struct cc *cc, struct txn *receiver, const void *message, enum route route) {
     const struct cockroachdb_txn *sender = message;
     struct cockroachdb_txn *tail = receiver->tail;
@@ -38,7 +39,8 @@ static void hear(struct cc *cc, struct txn *receiver, const void *message, enum 
     }
     cockroachdb_push(cc, receiver, sender->write_ts);
 
-    if (!txn_is_branch(receiver)) {
+    bool is_coordinator = !txn_is_branch(receiver);
+    if (is_coordinator) {
         int64_t *record_ts = &receiver->family->record[COCKROACHDB_RECORD_TS];
         *record_ts = cockroachdb_later(*record_ts, tail->write_ts);
     } else if (sender->snapshot_ts > tail->snapshot_ts) {

@@ -98,7 +98,7 @@ static bool may_close_cycle(const struct txn *txn) {
 
 void cockroachdb_timer(struct cc *cc, struct txn *txn, int tag) {
     struct cockroachdb_txn *tail = txn->tail;
-    struct txn *holder = tail->waits.waits_for;
+    struct txn *holder = tail->waits.waits_for; /* NULL unless a plain read waits */
     tail->has_timer = false;
 
     if (holder != NULL && tag == TAG_ASK && record_site(holder) != txn->site) {
@@ -112,6 +112,8 @@ void cockroachdb_timer(struct cc *cc, struct txn *txn, int tag) {
     if (!may_close_cycle(txn)) {
         return;
     }
+
+    /* With several sites, a deadlock is broken only after messages have travelled around its cycle. */
     if (tag != TAG_BREAK && txn->family != NULL) {
         int64_t delay_ns = time_around_cycle(cc, txn);
         if (delay_ns == NO_CYCLE) {
@@ -194,6 +196,7 @@ static bool blocks_read(const struct lock *lock, const struct txn *reader) {
     return ts <= tail->read_ts && (lock_row(lock)->note & COCKROACHDB_LOCK_USED) != 0;
 }
 
+/* Decides whether a read without a lock may pass another transaction's lock on the row. */
 enum cc_status cockroachdb_pass_lock(struct cc *cc, struct txn *txn, const struct row *row, enum patience patience) {
     const struct lock *lock = lock_granted(lock_head_of(row->record));
     bool is_foreign_x = lock != NULL && lock->owner != txn && lock->mode == MODE_X;
@@ -206,6 +209,8 @@ enum cc_status cockroachdb_pass_lock(struct cc *cc, struct txn *txn, const struc
     bool is_answered_at_once = cc->timeless || (asks_now && record_site(holder) == txn->site);
     if (is_answered_at_once) {
         consult_record(cc, txn, holder);
+
+        /* That may have pushed the holder's timestamp above the reader's. */
         if (!blocks_read(lock, txn)) {
             return CC_OK;
         }
@@ -227,7 +232,8 @@ enum cc_status cockroachdb_pass_lock(struct cc *cc, struct txn *txn, const struc
 
 static __attribute__((noinline)) enum cc_status lock_slowly(struct cc *cc, struct txn *txn, struct row *row,
                                                             enum lock_mode mode, enum patience patience) {
-    if (txn->locks.queued == NULL) {
+    bool is_new_request = txn->locks.queued == NULL;
+    if (is_new_request) {
         if (lock_acquire(cc, txn, row, mode)) {
             return CC_OK;
         }
@@ -239,6 +245,7 @@ static __attribute__((noinline)) enum cc_status lock_slowly(struct cc *cc, struc
             return txn_fail(txn, REASON_NOWAIT);
         }
 
+        /* After its grant, the lock blocks no plain read until this transaction has resumed (blocks_read). */
         row->note &= (uint8_t)~COCKROACHDB_LOCK_USED;
         lock_enqueue(cc, txn, row, mode);
     }

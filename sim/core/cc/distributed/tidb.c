@@ -125,6 +125,7 @@ void tidb_timer(struct cc *cc, struct txn *txn, int tag) {
     }
 }
 
+/* Decides whether a read may ignore the lock of `holder`, or must wait for its commit. */
 enum cc_status tidb_resolve(struct cc *cc, struct txn *txn, const struct row *row, struct txn *holder,
                             enum patience patience) {
     const struct tidb_txn *tail = tidb_txn_of(txn);
@@ -144,6 +145,7 @@ enum cc_status tidb_resolve(struct cc *cc, struct txn *txn, const struct row *ro
         return writelock_wait_for(txn, holder);
     }
 
+    /* In a commit with two phases, the primary can still raise the commit timestamp above the reader's. */
     if (tail->asked_about != holder->id) {
         ask_primary(cc, txn, holder);
     }

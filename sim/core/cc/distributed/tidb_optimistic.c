@@ -82,12 +82,13 @@ static bool has_conflict(struct cc *cc, const struct txn *txn, const struct row 
     int64_t start_ts = tidb_txn_of(txn)->start_ts;
     struct version *newest = newest_of(cc, row);
     if (timestamped_of(newest) > start_ts) {
-        txn_explain(cc, txn, 0, CAUSE_CHANGED, row);
+        txn_explain(cc, txn, /* other */ 0, CAUSE_CHANGED, row);
         return true;
     }
 
     const struct optimistic_version *tail = version_tail(newest);
-    if (tail->locker != 0 && tail->locked_ts > start_ts) {
+    bool was_locked_since_start = tail->locker != 0 && tail->locked_ts > start_ts;
+    if (was_locked_since_start) {
         txn_explain(cc, txn, tail->locker, CAUSE_LOCKED, row);
         return true;
     }
@@ -96,6 +97,8 @@ static bool has_conflict(struct cc *cc, const struct txn *txn, const struct row 
     if (holder == NULL) {
         return false;
     }
+
+    /* Waiting only for older transactions prevents deadlocks. */
     bool may_wait = chosen->prewrite_lock == PREWRITE_WAIT && tidb_txn_of(holder)->start_ts < start_ts;
     if (may_wait) {
         return false;
@@ -119,7 +122,8 @@ static enum cc_status optimistic_prepare(struct cc *cc, struct txn *txn) {
     uint32_t keys = 0;
     for (size_t i = 0; i < txn->rows.count; i++) {
         const struct row *row = &txn->rows.items[i];
-        if (!tidb_is_key(row)) {
+        bool is_written_or_locked = tidb_is_key(row);
+        if (!is_written_or_locked) {
             continue;
         }
 
@@ -136,7 +140,7 @@ static enum cc_status optimistic_prepare(struct cc *cc, struct txn *txn) {
         return writelock_wait_for(txn, blocker);
     }
 
-    set_holder(txn, txn);
+    set_holder(txn, /* holder */ txn);
     tidb_prewrite(cc, txn, keys);
     return CC_OK;
 }

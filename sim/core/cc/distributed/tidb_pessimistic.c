@@ -256,7 +256,7 @@ static __attribute__((noinline)) enum cc_status read_newest(struct cc *cc, struc
     bool wait_has_ended = tail_of(txn)->has_queued;
     if (wait_has_ended) {
         tail_of(txn)->has_queued = false;
-        txn->search.condemned = false;
+        txn->search.condemned = false; /* report_wait may have hidden the wait from deadlock searches */
         if (!applies) {
             pessimistic_unmatched(cc, txn, row);
         }
@@ -269,6 +269,8 @@ static __attribute__((noinline)) enum cc_status read_newest(struct cc *cc, struc
     if (applies && row->lock == NULL) {
         return request_lock(cc, txn, row, patience);
     }
+
+    /* With several sites, the row may have a prewritten version that the statement must see. */
     if (!applies && txn->family != NULL) {
         return tidb_resolve(cc, txn, row, holder_of(row), patience);
     }

@@ -16,18 +16,22 @@ void innodb_cursor_open(struct cc *cc, struct txn *txn) {
     const struct part *part = txn->current.part;
     bool is_clustered = txn->current.table->owner == NULL;
     bool backwards = statement->scan && part->backwards;
-    bool equal = part->equal || !statement->scan;
+    bool is_equality_search = part->equal || !statement->scan;
 
     bool is_forward_range = !backwards && !part->looks_up;
+
+    /* In this case, MySQL does not lock the record beyond the range. */
     bool stops_early = innodb_is_mysql(cc) && is_clustered && innodb_locks_gaps(txn) && is_forward_range;
+
+    /* The previous part has ended on the upper bound, so the rest of the range is empty. */
     bool continues_past_bound = part->continues && part->on_last && statement->first > statement->last;
 
     *cursor_of(txn) = (struct innodb_cursor){.from = backwards ? statement->last : statement->first,
                                              .backwards = backwards,
-                                             .equal = equal,
+                                             .equal = is_equality_search,
                                              .unique = part->unique || !statement->scan,
                                              .stops_early = stops_early,
-                                             .at_bound = stops_early && !equal && continues_past_bound,
+                                             .at_bound = stops_early && !is_equality_search && continues_past_bound,
                                              .has_visited = part->continues,
                                              .insists = part->insists};
 }
@@ -159,6 +163,8 @@ static inline bool needs_gap(const struct cc *cc, const struct txn *txn, const s
     if (!innodb_locks_gaps(txn)) {
         return false;
     }
+
+    /* The check of a constraint needs the gap only at a deleted record. */
     if (part->checks) {
         return !is_live;
     }
@@ -166,6 +172,7 @@ static inline bool needs_gap(const struct cc *cc, const struct txn *txn, const s
         return false;
     }
 
+    /* If a search of the clustered index starts exactly on a row, the gap before that row is outside its range. */
     bool is_first_row =
         place->table->owner == NULL && !cursor->backwards && place->key == innodb_txn(txn)->statement.first;
     if (!is_first_row) {
@@ -247,11 +254,15 @@ static enum cc_status visit(struct cc *cc, struct txn *txn, const struct innodb_
     bool is_live = !newest->absent;
     unsigned kind = needs_gap(cc, txn, place, is_live) ? INNODB_NEXT_KEY : INNODB_RECORD;
     unsigned type = mode_of(txn) | kind;
+
+    /* The check of a constraint keeps its lock, whether the record matches or not. */
     if (part->checks) {
         return lock_record(cc, txn, place, type);
     }
 
     enum cc_status status = lock_visited(cc, txn, place, newest, type, is_beyond);
+
+    /* With is_old, a semi-consistent read has passed the record without a lock. */
     if (status != CC_OK || cursor->is_old) {
         return status;
     }
@@ -318,7 +329,8 @@ static bool advance(struct cc *cc, struct txn *txn, struct innodb_place *place, 
     struct innodb_cursor *cursor = cursor_of(txn);
     const struct current_statement *statement = &innodb_txn(txn)->statement;
     find_record(cc, txn, place);
-    if (place->key == INT64_MAX) {
+    bool is_end_of_index = place->key == INT64_MAX;
+    if (is_end_of_index) {
         if (!cursor->backwards) {
             innodb_lock_row_gap(cc, txn, place, mode_of(txn));
         }
@@ -327,6 +339,7 @@ static bool advance(struct cc *cc, struct txn *txn, struct innodb_place *place, 
 
     *is_beyond = place->key < statement->first || place->key > statement->last;
     if (*is_beyond && tests_bounds_first(txn)) {
+        /* After a record on the upper bound, this gap is outside the range. */
         if (!cursor->at_bound) {
             innodb_lock_row_gap(cc, txn, place, mode_of(txn));
         }
@@ -364,6 +377,7 @@ static void start_search(struct cc *cc, struct txn *txn) {
     const struct current_statement *statement = &innodb_txn(txn)->statement;
     innodb_lock_table(txn, txn->current.table, mode_of(txn));
 
+    /* A backward search begins by locking the gap above its range. */
     if (cursor->backwards && !part->continues && !cursor->has_started) {
         int64_t after_last = statement->last < INT64_MAX ? statement->last + 1 : INT64_MAX;
         struct innodb_place above = innodb_row_from(cc, txn->current.table, after_last);
@@ -372,7 +386,7 @@ static void start_search(struct cc *cc, struct txn *txn) {
     cursor->has_started = true;
     part->answer = 0;
 
-    /* After a wait, a check starts again. A continued part cannot do that itself, and tells its sender. */
+    /* After a wait, a check starts again. A continued part cannot do that itself, and asks the statement to do so. */
     if (part->checks && cursor->has_waited) {
         cursor->has_waited = false;
         cursor->from = statement->first;
@@ -402,6 +416,8 @@ enum cc_status innodb_cursor_next(struct cc *cc, struct txn *txn, int64_t *key) 
     struct innodb_place place;
     bool is_beyond = false;
     start_search(cc, txn);
+
+    /* The real engine misses the entry too, so the promised level is waived. */
     if (txn->level > LEVEL_RC && !cursor->is_over && has_missed_entry(cc, txn)) {
         cc->waivers |= WAIVER_MOVED_ENTRY;
     }
@@ -413,6 +429,7 @@ enum cc_status innodb_cursor_next(struct cc *cc, struct txn *txn, int64_t *key) 
             return status;
         }
 
+        /* Take the answer first, because leave_record clears `fresh`. */
         unsigned answer = cursor->is_old ? PART_OLD : cursor->fresh;
         cursor->is_skipped = status == CC_SKIP;
         leave_record(cursor);
@@ -433,6 +450,8 @@ enum cc_status innodb_cursor_next(struct cc *cc, struct txn *txn, int64_t *key) 
 enum cc_status innodb_cursor_read(struct cc *cc, struct txn *txn, const struct innodb_place *place,
                                   struct version **seen) {
     struct innodb_cursor *cursor = cursor_of(txn);
+
+    /* A scan has locked the record already. A lookup by key runs its whole search here. */
     if (!innodb_txn(txn)->statement.scan) {
         int64_t key;
         enum cc_status status = innodb_cursor_next(cc, txn, &key);

@@ -291,7 +291,7 @@ static const struct innodb_lock *initial_conflict(const struct cc *cc, const str
         return oldest;
     }
 
-    const struct innodb_lock *newest = request->place.head->granted->previous;
+    const struct innodb_lock *newest = request->place.head->granted->previous; /* the last of the list */
     while (!conflicts(request, newest)) {
         newest = newest->previous;
     }
@@ -381,7 +381,8 @@ enum innodb_answer innodb_lock_try(struct cc *cc, struct txn *txn, const struct 
                                    uint64_t writer) {
     bool is_own_write = writer == txn->id;
     bool stays_implicit = is_own_write && !innodb_is_mysql(cc);
-    if (writer != 0 && !stays_implicit) {
+    bool has_running_writer = writer != 0;
+    if (has_running_writer && !stays_implicit) {
         innodb_lock_make_explicit(cc, place, writer);
     }
     if (is_own_write && (type & INNODB_GAP) == 0) {
@@ -390,27 +391,29 @@ enum innodb_answer innodb_lock_try(struct cc *cc, struct txn *txn, const struct 
 
     if (place->head->granted == NULL) {
         txn->work.locks++;
-        innodb_owner(txn)->deferred++;
+        innodb_owner(txn)->deferred++; /* assign_structs gives the lock its struct later */
         add_lock(cc, txn, place, type, ++locks_of(cc)->order);
         return INNODB_GRANTED;
     }
 
-    unsigned types = held_types(txn, place->head);
+    unsigned held = held_types(txn, place->head);
     unsigned mode = type & INNODB_X;
-    bool needs_only_gap = type == (mode | INNODB_NEXT_KEY) && covers(types, mode | INNODB_RECORD);
+    bool needs_only_gap = type == (mode | INNODB_NEXT_KEY) && covers(held, mode | INNODB_RECORD);
     if (needs_only_gap) {
         type = mode | INNODB_GAP;
     }
-    if (covers(types, type)) {
+    if (covers(held, type)) {
         return INNODB_HELD;
     }
 
     txn->work.locks++;
+
+    /* A lock on a gap alone never has to wait. */
     if ((type & INNODB_RECORD) != 0) {
-        if (covers(types, INNODB_S | INNODB_RECORD)) {
+        if (covers(held, INNODB_S | INNODB_RECORD)) {
             cc->lock_upgrades++;
         }
-        if (has_conflict(cc, txn, place, type, types)) {
+        if (has_conflict(cc, txn, place, type, held)) {
             return INNODB_BLOCKED;
         }
     }
@@ -420,6 +423,8 @@ enum innodb_answer innodb_lock_try(struct cc *cc, struct txn *txn, const struct 
 
 void innodb_lock_enqueue(struct cc *cc, struct txn *txn, const struct innodb_place *place, unsigned type) {
     struct innodb_locks *locks = locks_of(cc);
+
+    /* The order of the queue and the choice of a deadlock victim depend on the lock structs. */
     assign_structs(cc, txn);
     assign_structs(cc, place->head->granted->owner);
     if (place->head->waiters == NULL) {
@@ -434,8 +439,9 @@ void innodb_lock_enqueue(struct cc *cc, struct txn *txn, const struct innodb_pla
     innodb_owner(txn)->request = request;
     innodb_owner(txn)->wait_number = locks->waits++;
     locks->waiting++;
-    innodb_owner(txn)->struct_count++;
-    if ((type & INNODB_X) == 0) {
+    innodb_owner(txn)->struct_count++; /* a waiting request has a struct of its own */
+    bool is_shared = (type & INNODB_X) == 0;
+    if (is_shared) {
         place->head->waiters->shared++;
     }
 

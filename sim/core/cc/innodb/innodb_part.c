@@ -96,7 +96,8 @@ static enum cc_status lock_for_check(struct cc *cc, struct txn *txn, const struc
 static enum cc_status check_twins(struct cc *cc, struct txn *txn, struct table *index) {
     const struct part *part = txn->current.part;
     struct innodb_place entry = innodb_row_from(cc, index, part->first_twin);
-    if (entry.key > part->last_twin || entry.key == INT64_MAX) {
+    bool value_has_no_entry = entry.key > part->last_twin || entry.key == INT64_MAX;
+    if (value_has_no_entry) {
         return CC_OK;
     }
 
@@ -118,9 +119,10 @@ static enum cc_status check_twins(struct cc *cc, struct txn *txn, struct table *
 /* After CC_OK the walker finds a duplicate or inserts the record, in the same instant. A wait repeats all of this. */
 static enum cc_status lock_for_insert(struct cc *cc, struct txn *txn, const struct innodb_place *place) {
     const struct version *newest = innodb_newest(cc, place);
-    bool exists = innodb_has_record(place->head, newest);
+    bool has_record = innodb_has_record(place->head, newest);
     enum cc_status status = CC_OK;
-    if (place->table->owner == NULL && exists) {
+    bool is_clustered = place->table->owner == NULL;
+    if (is_clustered && has_record) {
         innodb_owner(txn)->checks = true;
         status = innodb_lock_row(cc, txn, place, innodb_owner(txn)->upserts ? INNODB_X : INNODB_S, BLOCK);
     } else if (txn->current.part->has_twins) {
@@ -131,10 +133,11 @@ static enum cc_status lock_for_insert(struct cc *cc, struct txn *txn, const stru
     }
 
     bool is_duplicate = !newest->absent;
-    if (is_duplicate || newest->writer == txn->id) {
+    bool reuses_own_record = newest->writer == txn->id;
+    if (is_duplicate || reuses_own_record) {
         return CC_OK;
     }
-    if (exists) {
+    if (has_record) {
         return innodb_wait_to_change(cc, txn, place, INNODB_RECORD);
     }
     return innodb_enter_gap(cc, txn, place);
@@ -181,13 +184,14 @@ static void note_write(struct cc *cc, struct txn *txn, const struct innodb_place
     }
 }
 
+/* Reverses note_write for the writes from statement `mark` on, before they are committed or undone. */
 void innodb_parts_forget(struct cc *cc, struct txn *txn, uint32_t mark, bool undoes) {
     struct innodb_txn *own = innodb_txn(txn);
     while (own->resizes != NULL && own->resizes->statement >= mark) {
         struct innodb_resize *resize = own->resizes;
         own->resizes = resize->next;
         if (undoes) {
-            move_row(resize->head);
+            move_row(resize->head); /* the row gets its old size back */
         }
         pool_put(&innodb_of(cc)->resizes, resize);
     }
@@ -198,7 +202,8 @@ void innodb_parts_forget(struct cc *cc, struct txn *txn, uint32_t mark, bool und
             break;
         }
         const struct table *table = txn->rows.items[write->row].table;
-        if (table->owner != NULL) {
+        bool is_index = table->owner != NULL;
+        if (is_index) {
             innodb_table_of(cc, table)->changed_entries--;
         }
     }
@@ -308,11 +313,14 @@ static inline bool will_write(const struct current_statement *statement, const s
 
 enum cc_status innodb_part_read(struct cc *cc, struct txn *txn, struct row *row, struct version **seen) {
     struct innodb_place place = innodb_place_of(row->table, row->key, row->record);
+
+    /* If this call repeats one that waited, the wait may still last or have timed out. */
     enum cc_status status = innodb_resume(txn);
     if (status != CC_OK) {
         return status;
     }
-    if (txn->current.part->answer == PART_TOO_NEW) {
+    bool index_is_newer_than_snapshot = txn->current.part->answer == PART_TOO_NEW;
+    if (index_is_newer_than_snapshot) {
         return CC_SKIP;
     }
     if (is_command(txn->current.part)) {

@@ -70,12 +70,14 @@ static enum cc_status lock_in_scan(struct cc *cc, struct txn *txn, const struct 
         return innodb_refuse_changed(cc, txn, row);
     }
 
-    bool gaps = innodb_locks_gaps(txn);
-    bool needs_gap = gaps && !is_on_lower_bound(statement, row->key);
+    bool locks_gaps = innodb_locks_gaps(txn);
+    bool needs_gap = locks_gaps && !is_on_lower_bound(statement, row->key);
     unsigned kind = needs_gap ? INNODB_NEXT_KEY : INNODB_RECORD;
     unsigned type = innodb_mode((enum intent)txn->intent) | kind;
     enum innodb_answer answer = innodb_lock_try(cc, txn, row, type, innodb_running_writer(*seen));
-    if (answer == INNODB_GRANTED && !gaps && !scan_wants(statement, row->key, *seen)) {
+
+    /* RU and RC release a row that does not match. The new lock is the first of `held`. */
+    if (answer == INNODB_GRANTED && !locks_gaps && !scan_wants(statement, row->key, *seen)) {
         innodb_lock_release(cc, own->owner.held);
     }
     if (answer != INNODB_BLOCKED) {
@@ -89,7 +91,7 @@ static enum cc_status lock_in_scan(struct cc *cc, struct txn *txn, const struct 
         return CC_OK;
     }
 
-    own->scan.from = row->key;
+    own->scan.from = row->key; /* the scan continues here after the wait */
     return innodb_wait(cc, txn, row, type, statement->patience);
 }
 
@@ -98,6 +100,8 @@ static enum cc_status lock_beyond(struct cc *cc, struct txn *txn, int64_t key) {
     struct innodb_txn *own = innodb_txn(txn);
     while (!own->scan.is_over) {
         struct innodb_place row = innodb_row_from(cc, txn->current.table, key);
+
+        /* After a row on its upper bound, the scan locks nothing more, except the end of the index. */
         if (own->scan.met_bound && row.key != INT64_MAX) {
             break;
         }
@@ -130,7 +134,8 @@ enum cc_status innodb_scan_next_row(struct cc *cc, struct txn *txn, int64_t *key
     if (status != CC_OK) {
         return status;
     }
-    if (txn->current.part != NULL) {
+    bool is_part_of_sql = txn->current.part != NULL;
+    if (is_part_of_sql) {
         return innodb_part_next_row(cc, txn, key);
     }
 

@@ -164,6 +164,7 @@ static bool narrow_values(const struct condition *condition, int64_t *low, int64
     return condition_narrow(condition, low, high);
 }
 
+/* Decides whether the statement searches the index on the value, and sets the bounds of that search. */
 void innodb_value_open(struct cc *cc, struct txn *txn) {
     struct table *table = txn->current.table;
     struct innodb_table *table_state = innodb_table_of(cc, table);
@@ -185,7 +186,8 @@ void innodb_value_open(struct cc *cc, struct txn *txn) {
     bool answers_second = narrow_values(&statement->also, &low, &high);
     scan->uses_index = answers_first || answers_second;
     scan->first_entry = first_entry(table, low);
-    scan->last_entry = first_entry(table, high) + 2 * key_span(table) - 1;
+    int64_t entries_per_value = 2 * key_span(table); /* with the spare bit */
+    scan->last_entry = first_entry(table, high) + entries_per_value - 1;
     innodb_txn(txn)->cursor = (struct innodb_cursor){.from = scan->first_entry, .equal = low == high};
 }
 
@@ -264,6 +266,7 @@ static void test_entry(struct cc *cc, struct txn *txn, const struct current_stat
         is_wanted = current_statement_accepts(statement, row.key, version_of(cc, txn, &row));
     }
     if (!is_wanted) {
+        /* The answer names the locks that the search has just taken for this entry. */
         txn->current.part->releases = (uint8_t)txn->current.part->answer;
         innodb_cursor_release(cc, txn, entry);
         return;
@@ -367,11 +370,12 @@ static enum cc_status change_entry(struct cc *cc, struct txn *txn, int64_t value
     struct row *entry = txn_row(txn, cc->store, index, entry_key);
     struct version *newest = store_newest(cc->store, index, entry->key, entry->record);
 
+    /* The read takes the locks for the change. */
     enum cc_status status = innodb_part_read(cc, txn, entry, &newest);
     if (status == CC_OK) {
-        txn_write(txn, cc->store, entry, newest, key, deletes);
+        txn_write(txn, cc->store, entry, newest, /* value */ key, deletes);
     }
-    swap_part(cc, txn, NULL, &other);
+    swap_part(cc, txn, NULL, &other); /* back to the user's statement */
     return status;
 }
 

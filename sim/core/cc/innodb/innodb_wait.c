@@ -102,16 +102,16 @@ static struct txn *find_victim(struct cc *cc, struct txn *requester) {
         return NULL;
     }
 
-    struct txn *victim = member;
+    struct txn *mariadb_victim = member;
     struct txn *first_reported = member;
     note_uncertain_weight(cc, member);
     for (struct txn *txn = innodb_first_blocker(member); txn != member; txn = innodb_first_blocker(txn)) {
         note_uncertain_weight(cc, txn);
         uint64_t weight = weight_of(txn);
-        uint64_t victim_weight = weight_of(victim);
+        uint64_t victim_weight = weight_of(mariadb_victim);
         bool loses_tie = txn == requester && weight == victim_weight;
         if (weight < victim_weight || loses_tie) {
-            victim = txn;
+            mariadb_victim = txn;
         }
         if (txn == requester) {
             first_reported = txn;
@@ -121,7 +121,7 @@ static struct txn *find_victim(struct cc *cc, struct txn *requester) {
     if (cc->harness->deadlock != NULL) {
         report_cycle(cc, first_reported);
     }
-    return innodb_is_mysql(cc) ? mysql_victim(member) : victim;
+    return innodb_is_mysql(cc) ? mysql_victim(member) : mariadb_victim;
 }
 
 static void abort_victim(struct cc *cc, struct txn *victim) {
@@ -186,11 +186,12 @@ enum cc_status innodb_wait(struct cc *cc, struct txn *txn, const struct innodb_p
     if (victim != NULL) {
         abort_victim(cc, victim);
     }
-    if (innodb_owner(txn)->request == NULL) {
+    bool was_blocked_only_by_victim = innodb_owner(txn)->request == NULL;
+    if (was_blocked_only_by_victim) {
         return CC_OK;
     }
 
-    txn_timer(cc, txn, txn_lock_timeout_ns(txn, innodb_options(cc)->lock_timeout_ns), 0);
+    txn_timer(cc, txn, txn_lock_timeout_ns(txn, innodb_options(cc)->lock_timeout_ns), /* tag */ 0);
     return CC_WAIT;
 }
 

@@ -133,7 +133,7 @@ static void plor_rollback(struct cc *cc, struct txn *txn, uint32_t mark) {
 
 /* Marks the written rows in key order, up to the first row that has a reader. Returns that row, or NULL. */
 static const struct row *mark_writes(struct txn *txn) {
-    const struct row *first = NULL;
+    const struct row *first_with_reader = NULL;
     for (size_t i = 0; i < txn->writes.count; i++) {
         const struct row *row = txn_written_row(txn, i);
         row->entry->marked = true;
@@ -141,22 +141,22 @@ static const struct row *mark_writes(struct txn *txn) {
         if (!has_reader) {
             continue;
         }
-        if (first == NULL || row_comes_before(row, first)) {
-            first = row;
+        if (first_with_reader == NULL || row_comes_before(row, first_with_reader)) {
+            first_with_reader = row;
         }
     }
-    if (first == NULL) {
+    if (first_with_reader == NULL) {
         return NULL;
     }
 
     /* The rows after that one have not been reached yet. */
     for (size_t i = 0; i < txn->writes.count; i++) {
         const struct row *row = txn_written_row(txn, i);
-        if (row_comes_before(first, row)) {
+        if (row_comes_before(first_with_reader, row)) {
             row->entry->marked = false;
         }
     }
-    return first;
+    return first_with_reader;
 }
 
 static bool has_sealed_writer(const struct txn *txn, struct record *record) {

@@ -148,6 +148,7 @@ static void find_waiting_holders(struct cc *cc, const struct txn *txn) {
 
 static uint32_t count_requests(const struct txn *txn) { return locking_is_queued(txn) ? 1 : 0; }
 
+/* Decides about a blocked request: cuts each chain of two waits that it would create. */
 static enum cc_status conflict(struct cc *cc, struct txn *txn) {
     if (txn->family != NULL) {
         bool waits_at_two_sites = family_sum(txn, count_requests) > 1;
@@ -156,6 +157,7 @@ static enum cc_status conflict(struct cc *cc, struct txn *txn) {
         }
     }
 
+    /* Record a new wait, so that lock_sleeping_holders finds this transaction. */
     if (txn->state != TXN_WAITING) {
         lock_sleep(cc, txn);
     }

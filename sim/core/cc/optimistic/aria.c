@@ -170,6 +170,8 @@ static void aria_timer(struct cc *cc, struct txn *txn, int tag) {
     state->timekeeper = NULL;
     while (state->queue != NULL && (int64_t)state->members.count < options_of(cc)->batch_size) {
         struct txn *member = state->queue;
+
+        /* Remove the root of the heap, which is the oldest transaction. */
         state->queue = merge_queues(tail_of(member)->left, tail_of(member)->right);
         state->queued--;
 
@@ -225,19 +227,21 @@ static void reserve_rows(const struct aria_state *state, struct txn *txn, struct
         bool read = was_read(row);
         bool wrote = row->own != NULL;
 
-        if (first->writer != 0 && wrote) {
+        bool has_earlier_writer = first->writer != 0;
+        bool has_earlier_reader = first->reader != 0;
+        if (has_earlier_writer && wrote) {
             found->waw = row_conflict(state, first->writer, row);
-        } else if (first->writer != 0 && read) {
+        } else if (has_earlier_writer && read) {
             found->raw = row_conflict(state, first->writer, row);
         }
-        if (first->reader != 0 && wrote) {
+        if (has_earlier_reader && wrote) {
             found->war = row_conflict(state, first->reader, row);
         }
 
-        if (first->reader == 0 && read) {
+        if (!has_earlier_reader && read) {
             first->reader = tail_of(txn)->number;
         }
-        if (first->writer == 0 && wrote) {
+        if (!has_earlier_writer && wrote) {
             first->writer = tail_of(txn)->number;
         }
     }
@@ -294,6 +298,7 @@ static void reserve_ranges(struct aria_state *state, struct txn *txn, struct con
     }
 }
 
+/* Returns why the member must abort (rule 4), or REASON_NONE if it commits. */
 static enum reason verdict_of(const struct cc *cc, const struct txn *txn, const struct conflicts *found) {
     if (found->waw.other != NULL) {
         txn_explain(cc, txn, found->waw.other->id, CAUSE_BATCH_WRITE, found->waw.row);
@@ -351,6 +356,7 @@ static void decide_all(struct cc *cc) {
         }
     }
 
+    /* Clear the reservations for the next batch. */
     for (size_t i = 0; i < state->writers.count; i++) {
         const struct txn *writer = state->writers.items[i];
         for (size_t k = 0; k < writer->rows.count; k++) {

@@ -263,7 +263,9 @@ static const struct row *outdated_row(const struct txn *txn, struct txn *reader)
     return NULL;
 }
 
+/* Lists in state->readers the running transactions that rely on a row which `txn` wrote. */
 static void find_readers(struct maat_state *state, const struct txn *txn) {
+    /* The written rows that have dependents, as a filter of bits like txn.row_filter. */
     uint64_t contested = active_contested(txn);
     state->readers.count = 0;
     bool may_have_readers = contested != 0 || state->running.scanners > 0;
@@ -329,6 +331,7 @@ static enum cc_status maat_prepare(struct cc *cc, struct txn *txn) {
         return CC_ABORT;
     }
 
+    /* Withdraw first, so that the transaction does not find itself among the readers. */
     active_withdraw(&state->running, txn);
     find_readers(state, txn);
     if (chosen->commit_time == COMMIT_ROOM) {

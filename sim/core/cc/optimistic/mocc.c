@@ -118,6 +118,7 @@ static inline bool is_hot(struct cc *cc, const struct row *row) {
     return mocc->temperatures[place_of(cc, row)] >= chosen->threshold;
 }
 
+/* Counts a failed validation in the temperature of the row's page. */
 static void heat(struct cc *cc, const struct txn *txn, const struct row *row) {
     struct mocc *mocc = cc->state;
     const struct mocc_options *chosen = cc->options;
@@ -258,7 +259,8 @@ static inline enum cc_status lock_listed_before(struct cc *cc, struct txn *txn, 
  * key. The call may move txn->rows. */
 static enum cc_status lock_in_order(struct cc *cc, struct txn *txn, const struct row *row, enum lock_mode mode,
                                     enum patience patience) {
-    if (txn->locks.queued != NULL) {
+    bool still_waits = txn->locks.queued != NULL;
+    if (still_waits) {
         return CC_WAIT;
     }
     if (lock_covers(lock_held(txn, row), mode)) {

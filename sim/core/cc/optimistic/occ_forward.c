@@ -130,7 +130,8 @@ static void explain(struct cc *cc, const struct txn *txn, struct txn *reader, co
 static bool conflicts_with(struct cc *cc, struct txn *txn, uint64_t contested, struct txn *reader) {
     bool has_scans = reader->scans.count > 0;
     CHECK(!has_scans || active_tail(reader)->scans);
-    if ((reader->row_filter & contested) == 0 && !has_scans) {
+    bool may_share_row = (reader->row_filter & contested) != 0;
+    if (!may_share_row && !has_scans) {
         txn->work.validated += txn->writes.count;
         return false;
     }
@@ -153,6 +154,8 @@ static bool conflicts_with(struct cc *cc, struct txn *txn, uint64_t contested, s
 static bool validate(struct cc *cc, struct txn *txn) {
     const struct forward_options *chosen = cc->options;
     struct active_state *state = cc->state;
+
+    /* The written rows that have dependents, as a filter of bits like txn.row_filter. */
     uint64_t contested = active_contested(txn);
     if (contested == 0 && state->scanners == 0) {
         /* No conflict is possible, but the modelled system still compares each write with each active transaction. */

@@ -36,10 +36,12 @@ static void set_writer(const struct txn *txn, struct txn *writer) {
 
 /* Whether a member of the active set writes a row that `txn` has read, scanned or written. */
 static bool conflicts_with_active_set(const struct cc *cc, struct txn *txn) {
-    const struct roster *state = cc->state;
+    const struct roster *active_set = cc->state;
     for (size_t i = 0; i < txn->rows.count; i++) {
         const struct row *row = &txn->rows.items[i];
-        bool is_accessed = row->read_statement != 0 || row->note != 0 || row->own != NULL;
+        bool was_read = row->read_statement != 0;
+        bool depends_on_presence = row->note != 0;
+        bool is_accessed = was_read || depends_on_presence || row->own != NULL;
         if (is_accessed && head_of(row->record)->writer != NULL) {
             txn_explain(cc, txn, head_of(row->record)->writer->id, CAUSE_VALIDATED, row);
             return true;
@@ -48,7 +50,7 @@ static bool conflicts_with_active_set(const struct cc *cc, struct txn *txn) {
 
     for (size_t i = 0; i < txn->scans.count; i++) {
         const struct scan *scan = &txn->scans.items[i];
-        for (const struct txn *active = state->first; active != NULL; active = roster_next(active)) {
+        for (const struct txn *active = active_set->first; active != NULL; active = roster_next(active)) {
             txn->work.validated++;
             const struct row *written = overlap_write(active, scan->table, scan->first, scan->last);
             if (written != NULL) {

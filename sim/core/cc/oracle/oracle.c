@@ -199,7 +199,8 @@ static enum cc_status lock_or_wait(struct cc *cc, struct txn *txn, struct row *r
     }
 
     lock_enqueue(cc, txn, row, MODE_X);
-    if (txn->state != TXN_WAITING) {
+    bool is_new_wait = txn->state != TXN_WAITING;
+    if (is_new_wait) {
         session->wait_left_ns = txn->intent == SEE_WRITE ? OPTION_UNLIMITED : chosen->for_update_wait_ns;
         set_timer(cc, txn);
     }
@@ -245,6 +246,7 @@ static void release_key_locks(struct cc *cc, struct txn *txn, uint32_t mark) {
     }
 }
 
+/* Takes the key lock for the check of a foreign key. */
 static enum cc_status lock_key(struct cc *cc, struct txn *txn, struct row *row, struct version **base) {
     enum cc_status status = resume_wait(txn);
     if (status != CC_OK) {
@@ -253,6 +255,8 @@ static enum cc_status lock_key(struct cc *cc, struct txn *txn, struct row *row, 
 
     struct current_statement check = current_statement(cc, txn);
     struct version *version = store_newest(cc->store, row->table, row->key, row->record);
+
+    /* If an uncommitted version of another transaction removes the key, wait for the end of that transaction. */
     for (; version->stamp == 0 && version->writer != txn->id; version = version->older) {
         if (!current_statement_accepts(&check, row->key, version)) {
             return await_end(cc, txn, txn_find(cc, version->writer));
@@ -264,6 +268,8 @@ static enum cc_status lock_key(struct cc *cc, struct txn *txn, struct row *row, 
         *base = version;
         return CC_OK;
     }
+
+    /* The key is gone. SERIALIZABLE fails, and RC restarts the statement under the next statement number. */
     if (txn->level == LEVEL_SI) {
         return txn_fail(txn, REASON_WRITE_CONFLICT);
     }
@@ -383,7 +389,8 @@ static inline bool has_write_conflict(struct cc *cc, struct txn *txn, struct row
 static enum cc_status oracle_claim(struct cc *cc, struct txn *txn, struct row *row, enum change change,
                                    enum patience patience, struct version **base) {
     const struct part *part = txn->current.part;
-    if (part != NULL && part->checks && change == LOCK_SHARE) {
+    bool checks_foreign_key = part != NULL && part->checks && change == LOCK_SHARE;
+    if (checks_foreign_key) {
         return lock_key(cc, txn, row, base);
     }
 
@@ -408,7 +415,8 @@ static enum cc_status oracle_claim(struct cc *cc, struct txn *txn, struct row *r
     }
 
     *base = store_newest(cc->store, row->table, row->key, row->record);
-    if ((*base)->stamp > txn->snapshot.stamp) {
+    bool changed_since_snapshot = (*base)->stamp > txn->snapshot.stamp;
+    if (changed_since_snapshot) {
         return recheck(cc, txn, row, *base);
     }
     return CC_OK;

@@ -10,6 +10,8 @@ static struct postgres_queue *queue_of(struct postgres *state, int64_t name) {
     struct postgres_queue **link = &state->names;
     while (*link != NULL) {
         struct postgres_queue *queue = *link;
+
+        /* An advisory queue keeps its name in `stamp`. */
         if (queue->stamp == (uint64_t)name) {
             return queue;
         }
@@ -73,6 +75,7 @@ enum cc_status postgres_advisory_run(struct cc *cc, struct txn *txn, enum table_
             postgres_queue_release(cc, txn);
         }
     } else if (!has_request(txn, queue, mode)) {
+        /* Only the session holds this mode. The transaction needs its own lock, because the session may unlock. */
         postgres_queue_add_granted(cc, txn, queue, mode, &own->requests);
     }
     return CC_OK;

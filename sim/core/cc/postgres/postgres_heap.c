@@ -168,6 +168,7 @@ static int64_t dead_below(const struct postgres_dead *dead, int64_t key) {
         return dead->count * below / (int64_t)dead->sample.count;
     }
 
+    /* Without a sample, the entries count as evenly spread over low .. high. */
     if (key <= dead->low) {
         return 0;
     }
@@ -335,7 +336,8 @@ static inline void leave_writers(struct postgres *state, const struct postgres_t
 void postgres_heap_end(struct cc *cc, struct txn *txn) {
     struct postgres *state = postgres_of(cc);
     struct postgres_txn *own = postgres_txn_of(txn);
-    if (own->horizon != 0) {
+    bool is_among_writers = own->horizon != 0;
+    if (is_among_writers) {
         leave_writers(state, own);
         own->horizon = 0;
     }
@@ -347,7 +349,8 @@ void postgres_heap_end(struct cc *cc, struct txn *txn) {
         pool_put(&state->pages, page);
     }
 
-    if (cc->store->uncleaned > 0) {
+    bool has_dead_entries = cc->store->uncleaned > 0;
+    if (has_dead_entries) {
         autovacuum(cc);
     }
     postgres_heap_end_statement(cc, txn);
@@ -375,20 +378,22 @@ static bool is_sequential(const struct table *table, const struct current_statem
 static uint64_t place_of(struct cc *cc, const struct txn *txn, int64_t key, struct record *record) {
     if (txn->current.part != NULL) {
         struct version *seen = postgres_sql_version(cc, txn, key, record);
-        if (seen != NULL && seen->stamp != 0) {
+        bool is_committed = seen != NULL && seen->stamp != 0;
+        if (is_committed) {
             return (uint64_t)postgres_version_of(seen)->place;
         }
     }
 
     /* The place of the transaction's own version is stored with its row lock. */
     for (const struct postgres_holder *at = postgres_record_of(record)->holders; at != NULL; at = at->next) {
-        if (at->owner == txn && at->written.place != 0) {
+        bool is_own_write = at->owner == txn && at->written.place != 0;
+        if (is_own_write) {
             return at->written.place;
         }
     }
 
     if (record->newest == NULL) {
-        return 0;
+        return 0; /* the place of the initial data */
     }
     struct version *seen =
         version_index_find(cc->store, txn->current.table, key, record->newest, txn->snapshot.stamp).version;
@@ -453,7 +458,8 @@ static void begin_scan(struct cc *cc, struct txn *txn, const struct current_stat
     const void *scan_id = part != NULL ? part->scan : NULL;
     own->page = take_page(cc, own, scan_id);
     txn->current.finds_rows = true;
-    if (part != NULL && part->continues) {
+    bool resumes_paused_scan = part != NULL && part->continues;
+    if (resumes_paused_scan) {
         own->scanned_to = own->page->scanned_to;
         return;
     }
@@ -477,12 +483,14 @@ static inline int64_t next_physical_key(struct cc *cc, const struct txn *txn, st
 
 void postgres_heap_next_row(struct cc *cc, struct txn *txn, int64_t *key) {
     struct postgres_txn *own = postgres_txn_of(txn);
-    if (own->scan_statement != txn->statement) {
+    bool is_new_scan = own->scan_statement != txn->statement;
+    if (is_new_scan) {
         struct current_statement scan = current_statement(cc, txn);
         begin_scan(cc, txn, &scan, *key);
     }
 
-    if (own->page != NULL) {
+    bool is_in_physical_order = own->page != NULL;
+    if (is_in_physical_order) {
         *key = next_physical_key(cc, txn, own->page, own->scan_last);
     }
     int64_t reached = *key;

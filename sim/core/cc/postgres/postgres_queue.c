@@ -151,24 +151,27 @@ enum cc_status postgres_queue_acquire(struct cc *cc, struct txn *txn, struct pos
     if (postgres_has_mode(held, mode)) {
         return CC_OK;
     }
-    if (own->queued != NULL) {
+    bool still_waits = own->queued != NULL;
+    if (still_waits) {
         return CC_WAIT;
     }
 
     /* The request is queued before the first waiter that the transaction blocks already. */
-    unsigned ahead = queue->waiting.modes;
-    struct postgres_request *before = NULL;
+    unsigned modes_ahead = queue->waiting.modes;
+    struct postgres_request *blocked_waiter = NULL;
     if (held != 0) {
-        before = first_blocked(queue, held, &ahead);
+        blocked_waiter = first_blocked(queue, held, &modes_ahead);
     }
 
     /* If that waiter holds a conflicting mode, the two would wait for each other. */
-    bool may_wait = patience == BLOCK || queue->record != NULL;
-    if (may_wait && before != NULL && (postgres_queue_held(queue, before->owner) & postgres_conflicts[mode]) != 0) {
-        return refuse_deadlock(cc, txn, before->owner);
+    bool is_row_queue = queue->record != NULL;
+    bool tests_deadlock = patience == BLOCK || is_row_queue;
+    if (tests_deadlock && blocked_waiter != NULL &&
+        (postgres_queue_held(queue, blocked_waiter->owner) & postgres_conflicts[mode]) != 0) {
+        return refuse_deadlock(cc, txn, blocked_waiter->owner);
     }
 
-    bool waits = (ahead & postgres_conflicts[mode]) != 0 || has_conflicting_holder(queue, txn, mode, held);
+    bool waits = (modes_ahead & postgres_conflicts[mode]) != 0 || has_conflicting_holder(queue, txn, mode, held);
     if (waits && patience != BLOCK) {
         if (patience == NOWAIT && cause_is_wanted(cc)) {
             explain(cc, txn, queue, mode);
@@ -185,7 +188,7 @@ enum cc_status postgres_queue_acquire(struct cc *cc, struct txn *txn, struct pos
         link_before(&queue->granted, request, NULL);
         return CC_OK;
     }
-    link_before(&queue->waiting, request, before);
+    link_before(&queue->waiting, request, blocked_waiter);
     own->queued = request;
     return postgres_wait_begin(cc, txn);
 }

@@ -108,11 +108,14 @@ static void report_structure(struct cc *cc, const struct serial_txn *in, const s
     }
 }
 
+/* Adds the edge for a change that the reader's snapshot does not see. Returns false if the reader must abort. */
 bool serial_read_past(struct serial_graph *graph, struct serial_txn *reader, struct serial_txn *writer,
                       const struct table *table, int64_t key) {
     if (writer == reader || serial_is_doomed(writer)) {
         return true;
     }
+
+    /* A read-only Tin is in danger only if the writer's Tout came before its snapshot. */
     bool is_harmless = reader->read_only && is_committed(writer) && reader->begun < writer->earliest_out;
     if (is_harmless || has_edge(reader, writer)) {
         return true;
@@ -216,6 +219,7 @@ static const struct serial_txn *endangered_by(const struct serial_txn *pivot) {
     return NULL;
 }
 
+/* Treats `serial` as the Tout of Tin -> pivot -> Tout, and dooms the pivots. Returns false if it must abort itself. */
 bool serial_prepare(struct serial_graph *graph, struct serial_txn *serial) {
     if (serial_is_doomed(serial)) {
         return false;
@@ -325,6 +329,8 @@ struct serial_txn *serial_begin(struct serial_graph *graph, struct txn *txn) {
 
     marks_begin(&graph->marks, &serial->owner);
     TAILQ_INSERT_TAIL(&graph->active[serial->state], serial, link);
+
+    /* The snapshot is safe at once if no running transaction can still make it unsafe. */
     if (read_only && serial_next_watched(graph, serial, NULL) == NULL) {
         decide(graph, serial, SERIAL_SAFE);
     }
@@ -383,6 +389,7 @@ static void forget(struct serial_graph *graph) {
         pool_put(&graph->serials, serial);
     }
 
+    /* Compacting the array only when half of it is freed takes amortised constant time. */
     if (graph->forgotten > graph->committed.count / 2) {
         graph->committed.count -= graph->forgotten;
         memmove(items, items + graph->forgotten, graph->committed.count * sizeof(struct serial_txn *));
@@ -402,6 +409,8 @@ static void note_memory(struct serial_graph *graph) {
 
 void serial_end(struct serial_graph *graph, struct serial_txn *serial, bool committed) {
     note_memory(graph);
+
+    /* A transaction with a safe snapshot has no marks or edges, and is in no list. */
     if (serial->state == SERIAL_SAFE) {
         pool_put(&graph->serials, serial);
         return;
@@ -411,6 +420,8 @@ void serial_end(struct serial_graph *graph, struct serial_txn *serial, bool comm
     if (committed) {
         commit(graph, serial);
     }
+
+    /* This needs the earliest_out that commit has set, and must come before an aborted transaction is freed. */
     if (serial->state == SERIAL_MAY_WRITE) {
         decide_snapshots(graph, serial);
     }

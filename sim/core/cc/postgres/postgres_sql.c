@@ -150,6 +150,7 @@ static bool check_read(struct cc *cc, struct txn *txn, const struct row *row, co
         return false;
     }
 
+    /* A scan of the heap meets all newer versions. It has marked the whole table, so the row needs no mark. */
     if (txn->current.part->physical) {
         return pass_versions(cc, txn, row->table, row->key, row->record, seen, ABOVE_ALL_VERSIONS);
     }
@@ -192,7 +193,8 @@ enum cc_status postgres_sql_statement(struct cc *cc, struct txn *txn) {
     }
 
     bool searches_index = txn->current.table->owner != NULL && txn->intent == SEE && !part->latest;
-    bool searches = part->physical || searches_index;
+    bool scans_heap = part->physical;
+    bool searches = scans_heap || searches_index;
     if (searches && is_tracked(cc, txn)) {
         return postgres_ssi_status(txn, check_search(cc, txn));
     }
@@ -204,8 +206,9 @@ static enum cc_status check_unique(struct cc *cc, struct txn *txn, struct row *r
     struct version *newest = store_newest(cc->store, row->table, row->key, row->record);
     enum cc_status status = postgres_row_await_writer(cc, txn, row, row->record);
     if (status == CC_OK && is_entry(row) && !newest->absent) {
+        /* The value of an index entry is the id of its row. */
         struct record *record = store_record(cc->store, row->table->owner, newest->value);
-        store_newest(cc->store, row->table->owner, newest->value, record);
+        store_newest(cc->store, row->table->owner, newest->value, record); /* ensures that record->newest is set */
         status = postgres_row_await_writer(cc, txn, row, record);
         store_release(cc->store, row->table->owner, newest->value, record);
     }
@@ -278,6 +281,7 @@ enum cc_status postgres_sql_read(struct cc *cc, struct txn *txn, struct row *row
         *seen = with_twin(cc, txn, row, *seen);
     }
 
+    /* The read pays for the row's old versions, and for the dead entries that a scan passed on the way to it. */
     postgres_heap_visit(cc, txn, row, *seen);
     txn->work.hops += postgres_txn_of(txn)->scan_hops;
     postgres_txn_of(txn)->scan_hops = 0;
@@ -295,11 +299,13 @@ enum cc_status postgres_sql_claim(struct cc *cc, struct txn *txn, struct row *ro
     if (status == CC_WAIT) {
         part->answer |= PART_WAITED;
     }
+
+    /* An insert was checked by its read. Other changes of an index entry are checked at the entry's row. */
     if (status != CC_OK || change == PUT_INSERT || is_entry(row)) {
         return status;
     }
 
-    bool builds_on_version = change >= PUT_UPDATE && !part->truncates;
+    bool builds_on_version = txn_change_writes(change) && !part->truncates;
     if (part->arbitrates || builds_on_version) {
         status = refuse_if_unseen(txn, *base);
     }

@@ -49,9 +49,10 @@ static void list_blockers(const struct txn *waiting, const struct txn *start, st
         }
     }
 
-    bool omits = start != NULL && queue->record != NULL;
+    /* The modes of row locks are ordered by strength, so a request that is no stronger has no further conflicts. */
+    bool searches_row_queue = start != NULL && queue->record != NULL;
     for (other = queue->waiting.first; other != request && out->count - begin < max_count; other = other->next) {
-        bool is_omitted = omits && other->owner != start && other->mode <= request->mode;
+        bool is_omitted = searches_row_queue && other->owner != start && other->mode <= request->mode;
         if (!is_omitted && postgres_conflict(request->mode, other->mode) && is_only_behind(waiting, other->owner)) {
             vector_push(out, other->owner);
         }
@@ -139,7 +140,7 @@ static bool reorder(struct cc *cc, struct txn *start, struct reordering *order) 
             break;
         }
 
-        struct postgres_request *place = choices[i].request->next;
+        struct postgres_request *old_successor = choices[i].request->next;
         postgres_queue_move(choices[i].request, choices[i].passed);
         order->moves[order->count++] = choices[i];
         order->tries++;
@@ -148,7 +149,7 @@ static bool reorder(struct cc *cc, struct txn *start, struct reordering *order) 
         }
 
         order->count--;
-        postgres_queue_move(choices[i].request, place);
+        postgres_queue_move(choices[i].request, old_successor);
     }
     return false;
 }
@@ -241,7 +242,8 @@ enum cc_status postgres_wait_for(struct cc *cc, struct txn *txn, const struct po
         }
         return postgres_wait_decline(txn, patience);
     }
-    if (own->awaited != NULL) {
+    bool still_waits = own->awaited != NULL;
+    if (still_waits) {
         return CC_WAIT;
     }
 

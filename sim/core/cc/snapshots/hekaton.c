@@ -61,7 +61,8 @@ static enum cc_status hekaton_claim(struct cc *cc, struct txn *txn, struct row *
     struct version *newest = store_newest(cc->store, row->table, row->key, row->record);
     *base = newest;
     if (!is_in_snapshot(txn, newest)) {
-        txn_explain(cc, txn, newest->writer, newest->stamp == 0 ? CAUSE_WROTE : CAUSE_CHANGED, row);
+        bool is_uncommitted = newest->stamp == 0;
+        txn_explain(cc, txn, newest->writer, is_uncommitted ? CAUSE_WROTE : CAUSE_CHANGED, row);
         return txn_refuse(txn, REASON_WRITE_CONFLICT);
     }
 

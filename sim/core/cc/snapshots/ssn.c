@@ -232,13 +232,15 @@ static __attribute__((cold)) void report_bounds(struct cc *cc, const struct txn 
     }
 
     /* Only prepare takes the ranges of scans into account (rule 4). */
-    if (current == NULL) {
+    bool is_in_prepare = current == NULL;
+    if (is_in_prepare) {
         for (size_t i = 0; i < txn->scans.count; i++) {
             examine_scan(cc, &witness, txn, &txn->scans.items[i]);
         }
     }
 
-    if (witness.low.table == NULL) {
+    bool found_successor = witness.low.table != NULL;
+    if (!found_successor) {
         return;
     }
     cc->harness->cause(cc->harness->world, &witness.low);
@@ -297,6 +299,7 @@ static enum cc_status ssn_claim(struct cc *cc, struct txn *txn, struct row *row,
         return status;
     }
 
+    /* The claim counts as a read (is_read). The mark is the first statement that claimed the row. */
     if (row->mark == 0) {
         row->mark = txn->statement;
     }

@@ -222,6 +222,7 @@ static __attribute__((noinline)) enum cc_status acquire(struct cc *cc, struct tx
     const struct connection *connection = txn->tail;
     count_request(txn);
     if (is_refused(cc, request)) {
+        /* A reader does not wait for the write lock, so no deadlock can form (invariant 3). */
         bool may_wait = !holds_shared(txn) && current_statement(cc, txn).patience != NOWAIT;
         if (may_wait) {
             return handle_busy(cc, txn, request);
@@ -231,6 +232,7 @@ static __attribute__((noinline)) enum cc_status acquire(struct cc *cc, struct tx
 
     bool has_stale_snapshot = holds_shared(txn) && connection->commits != database->commits;
     if (has_stale_snapshot) {
+        /* If the commits since the snapshot changed no value, the real SQLite would have skipped their writes. */
         if (txn->current.part == NULL && database->changed <= connection->commits) {
             cc->differences |= DIFFERENCE_SAME_VALUE;
         }

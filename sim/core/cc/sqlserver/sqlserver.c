@@ -272,7 +272,8 @@ static enum cc_status read_locked(struct cc *cc, struct txn *txn, uint32_t numbe
         *seen = newest_of(cc, row);
     }
 
-    if (txn->level == LEVEL_RR || sqlserver_txn_of(txn)->holds_range) {
+    bool keeps_read_locks = txn->level == LEVEL_RR || sqlserver_txn_of(txn)->holds_range;
+    if (keeps_read_locks) {
         escalate_if_due(cc, txn, row->table);
     } else if (intent == SEE) {
         sqlserver_unlock_key(cc, txn, row);
@@ -302,6 +303,7 @@ static enum cc_status check_reference(struct cc *cc, struct txn *txn, uint32_t n
     return status;
 }
 
+/* The general path of read_row: chooses between a snapshot, a dirty read and a read under a lock. */
 static __attribute__((noinline)) enum cc_status read_any(struct cc *cc, struct txn *txn, struct row *row,
                                                          enum intent intent, enum patience patience,
                                                          struct version **seen) {
@@ -339,6 +341,8 @@ static enum cc_status read_row(struct cc *cc, struct txn *txn, struct row *row, 
     const struct sqlserver_txn *own = sqlserver_txn_of(txn);
     const struct sqlserver_sets *sets = sqlserver_sets_of(txn, row->table);
     bool is_new_plain_write = intent == SEE_WRITE && txn->current.plain && txn->state != TXN_WAITING;
+
+    /* The new lock must not trigger an escalation, and the table must need no further lock. */
     bool is_usual = is_new_plain_write && own->until_escalation > 1 && holds_ix_without_x(sets, row->table);
     if (!is_usual) {
         return read_any(cc, txn, row, intent, patience, seen);
@@ -418,13 +422,14 @@ static void release_versions(struct cc *cc, struct txn *txn) {
     int64_t now_ns = cc->harness->now(cc->harness->world);
     if (period_ns > 0 && now_ns >= server->cleanup_due_ns) {
         store->uncleaned = 0;
-        server->cleanup_due_ns = now_ns - now_ns % period_ns + period_ns;
+        int64_t period_start_ns = now_ns - now_ns % period_ns;
+        server->cleanup_due_ns = period_start_ns + period_ns;
     }
 
-    uint64_t stored = store->extra_versions;
+    uint64_t versions_before_close = store->extra_versions;
     snapshot_close(cc, txn);
     if (period_ns > 0) {
-        store->uncleaned += stored - store->extra_versions;
+        store->uncleaned += versions_before_close - store->extra_versions;
     }
 }
 

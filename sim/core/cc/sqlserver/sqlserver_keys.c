@@ -23,8 +23,9 @@ static enum cc_status start_wait(struct cc *cc, struct txn *txn, const struct ro
     }
 
     const struct option_call *detect = &sqlserver_options_of(cc)->detect;
-    if (detect->choice == DETECT_AFTER && detect->integer[0] < timeout_ns) {
-        txn_timer(cc, txn, detect->integer[0], FOR_SEARCH);
+    int64_t search_after_ns = detect->integer[0];
+    if (detect->choice == DETECT_AFTER && search_after_ns < timeout_ns) {
+        txn_timer(cc, txn, search_after_ns, FOR_SEARCH);
     } else if (timeout_ns != OPTION_UNLIMITED) {
         txn_timer(cc, txn, timeout_ns, FOR_TIMEOUT);
     }
@@ -175,6 +176,8 @@ enum cc_status sqlserver_lock_new_key(struct cc *cc, struct txn *txn, uint32_t n
 
     const struct row *row = &txn->rows.items[number];
     struct lock_insert insert = {0};
+
+    /* A key that is not in the index yet falls into a gap, which a key-range lock may protect. */
     if (sqlserver_of(cc)->has_ranges && !store_bounds_gap(row->table, row->key, row->record, NULL)) {
         insert = lock_insert_check(cc, txn, row->table, row->key);
     }
@@ -182,7 +185,8 @@ enum cc_status sqlserver_lock_new_key(struct cc *cc, struct txn *txn, uint32_t n
         return wait_for_gap(cc, txn, insert.blocked_at, patience);
     }
 
-    if (txn->locks.queued != NULL && txn->locks.queued->gap) {
+    bool waited_for_gap = txn->locks.queued != NULL && txn->locks.queued->gap;
+    if (waited_for_gap) {
         lock_cancel(cc, txn);
     }
     status = sqlserver_lock_key(cc, txn, number, MODE_X, patience);
@@ -211,7 +215,9 @@ void sqlserver_unlock_key(struct cc *cc, struct txn *txn, struct row *row) {
 /* Table locks stay. From REPEATABLE READ up, the reads that still count keep their locks too (cc.h, law 7). */
 void sqlserver_rollback(struct cc *cc, struct txn *txn, uint32_t mark) {
     bool keeps_reads = txn->level == LEVEL_SER || txn->level == LEVEL_RR;
-    bool keeps_ranges = keeps_reads && (!txn->in_statement || txn->current.part != NULL);
+    bool to_savepoint = !txn->in_statement;
+    bool is_part_of_sql = txn->current.part != NULL;
+    bool keeps_ranges = keeps_reads && (to_savepoint || is_part_of_sql);
 
     for (uint32_t i = 0; i < txn->rows.count; i++) {
         struct row *row = &txn->rows.items[i];

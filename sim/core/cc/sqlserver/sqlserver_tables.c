@@ -135,6 +135,7 @@ void sqlserver_escalate(struct cc *cc, struct txn *txn, const struct table *tabl
     note_mode(txn, table, mode);
     cc->escalations++;
 
+    /* The table lock replaces the transaction's locks on keys and gaps. */
     struct lock *next;
     for (struct lock *lock = txn->locks.held; lock != NULL; lock = next) {
         next = lock->held_next;
@@ -189,6 +190,7 @@ void sqlserver_release(struct cc *cc, struct txn *txn) {
     const struct sqlserver_txn *own = sqlserver_txn_of(txn);
     lock_release_all(cc, txn);
 
+    /* Each bit of `requested` stands for a table among whose table_lockers the transaction is counted. */
     for (int first = 0; find_sets(txn, first) != NULL; first += SQLSERVER_SET_TABLES) {
         for (uint64_t rest = find_sets(txn, first)->requested; rest != 0; rest &= rest - 1) {
             server->table_lockers[first + __builtin_ctzll(rest)]--;

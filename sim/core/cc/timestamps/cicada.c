@@ -149,7 +149,8 @@ static enum cc_status validate(struct cc *cc, struct txn *txn, struct row *row) 
 
     txn->work.validated++;
     struct version *visible = timestamp_visible(cc, txn, row);
-    if (was_read(row) && row->mark != visible->writer) {
+    bool read_is_outdated = was_read(row) && row->mark != visible->writer;
+    if (read_is_outdated) {
         return refuse_outdated(cc, txn, row, visible);
     }
     if (row->own == NULL) {
@@ -164,7 +165,7 @@ static enum cc_status validate(struct cc *cc, struct txn *txn, struct row *row) 
         }
     }
 
-    enum cc_status status = check_write(cc, txn, row, visible, row->own->absent);
+    enum cc_status status = check_write(cc, txn, row, visible, /* deletes */ row->own->absent);
     if (status != CC_OK) {
         return status;
     }

@@ -29,7 +29,8 @@ static enum cc_status mvto_read(struct cc *cc, struct txn *txn, struct row *row,
     }
 
     struct version *version = timestamp_visible(cc, txn, row);
-    if (version->stamp == 0) {
+    bool is_uncommitted = version->stamp == 0;
+    if (is_uncommitted) {
         return timestamp_wait(cc, txn, version, patience);
     }
 

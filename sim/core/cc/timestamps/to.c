@@ -71,10 +71,12 @@ enum cc_status to_read(struct cc *cc, struct txn *txn, struct row *row, enum int
     }
 
     struct version *newest = store_newest(cc->store, row->table, row->key, row->record);
-    if (newest->writer > txn->id) {
+    bool has_younger_writer = newest->writer > txn->id;
+    if (has_younger_writer) {
         return timestamp_refuse(cc, txn, newest->writer, CAUSE_WROTE, row);
     }
-    if (newest->stamp == 0) {
+    bool is_uncommitted = newest->stamp == 0;
+    if (is_uncommitted) {
         return timestamp_wait(cc, txn, newest, patience);
     }
 
@@ -178,6 +180,7 @@ static enum cc_status raw_claim(struct cc *cc, struct txn *txn, struct row *row,
         return CC_OK;
     }
 
+    /* The transaction now depends on an uncommitted writer of *base. Finding no row counts as a read. */
     enum cascade_how how = (*base)->absent ? CASCADE_READ : CASCADE_OVERWRITE;
     enum cc_status status = cascade_meet(cc, cascade_of(cc), txn, row, *base, how, patience);
     if (status != CC_OK) {
