@@ -44,6 +44,8 @@ static struct actor *new_actor(struct world *world) {
             mem_vector_grow(world->actors.items, &world->actors.capacity, sizeof *world->actors.items);
     }
 
+    /* One block holds the actor, the algorithm's state, the program's registers, the arguments of this transaction
+     * and the next, and the initial room for the transaction's lists. */
     char *block = memset(pool_get(&world->actors.pool), 0, world->actors.block_size);
     struct actor *actor = (struct actor *)(void *)block;
     actor->txn.tail = block + ACTOR_END;
@@ -52,12 +54,13 @@ static struct actor *new_actor(struct world *world) {
     actor->arguments = block + world->actors.registers_at + aligned(world->actors.registers_size);
     actor->upcoming = (char *)actor->arguments + arguments_size(world);
 
+    /* The clients of a closed system count from 1. An arrival of an open system has terminal 0. */
     bool is_closed = world->spec->system.terminals > 0;
     actor_set_terminal(world, actor, is_closed ? (uint64_t)world->actors.count + 1 : 0);
     actor->txn.slot = (uint32_t)world->actors.count + SLOT_ACTORS;
     world_set_level(world, &actor->txn, world->asked);
     actor->job.slot = actor->txn.slot;
-    actor->timer_ns = -1;
+    actor->timer_ns = ACTOR_NO_TIMER;
     actor->pool = &world->admission.shared;
 
     agenda_reserve(&world->agenda, actor->txn.slot + 1);

@@ -27,7 +27,8 @@ static int64_t draw_time_ns(struct stream *stream, int64_t from_ns, double per_s
  * Poisson process has no memory. */
 int64_t arrivals_next_ns(struct arrivals *arrivals, int64_t from_ns) {
     const struct option_profile *profile = &arrivals->spec->system.arrival_rate;
-    int periods = arrivals->spec->system.terminals == 0 ? profile->count : 0;
+    bool is_open_system = arrivals->spec->system.terminals == 0;
+    int periods = is_open_system ? profile->count : 0;
     for (;;) {
         double shared_rate = periods > 0 ? profile->period[arrivals->period].per_second : 0;
         double rate = arrivals->own_per_second + shared_rate;
@@ -35,7 +36,8 @@ int64_t arrivals_next_ns(struct arrivals *arrivals, int64_t from_ns) {
 
         bool is_last_period = arrivals->period >= periods - 1;
         if (is_last_period || at_ns <= arrivals->period_end_ns) {
-            if (arrivals->own_per_second > 0) {
+            bool some_type_has_own_rate = arrivals->own_per_second > 0;
+            if (some_type_has_own_rate) {
                 arrivals->only_type = demand_type_of_arrival(arrivals->spec, stream_unit(&arrivals->stream) * rate);
             }
             return at_ns;

@@ -2,6 +2,8 @@
 
 #include <sys/param.h>
 
+/* Hill climbing: after each period, the limit of the restart delay moves by one step. It turns around at its bounds,
+ * and when the throughput has fallen. climb->extra_ns is the limit minus one step. */
 int64_t climb_limit_ns(struct climb *climb, const struct option_call *delay, int64_t now_ns, uint64_t commits) {
     int64_t step_ns = delay->integer[0];
     int64_t period_ns = delay->integer[1];

@@ -34,6 +34,8 @@ static void take_request(void *context, const struct engine_lock *lock) {
     }
 }
 
+/* Finds what the actor waits for. Asks the engine first, then the lock table, and then infers it from the actor's
+ * phase. */
 struct awaited services_awaited(struct world *world, const struct actor *actor) {
     struct awaited awaited = {.kind = AWAITS_RUN};
     if (advisory_of(actor) != NULL) {
@@ -41,11 +43,13 @@ struct awaited services_awaited(struct world *world, const struct actor *actor) 
     } else if (world->engine.each_request != NULL) {
         world->engine.each_request(&world->cc, &actor->txn, take_request, &awaited);
     }
-    if (awaited.kind != AWAITS_RUN) {
+    bool has_found_lock = awaited.kind != AWAITS_RUN;
+    if (has_found_lock) {
         return awaited;
     }
 
-    const struct lock *queued = world->cc.locks.size > 0 ? actor->txn.locks.queued : NULL;
+    bool has_lock_table = world->cc.locks.size > 0;
+    const struct lock *queued = has_lock_table ? actor->txn.locks.queued : NULL;
     const struct row *row = queued != NULL ? lock_row(queued) : actor_awaited_row(actor);
     if (row != NULL) {
         bool is_gap = queued != NULL && queued->gap;

@@ -55,8 +55,8 @@ void traffic_arrival(struct world *world) {
         return;
     }
 
-    if (world->traffic.has_own_load) {
-        actor_set_terminal(world, actor, 0);
+    if (world->traffic.has_own_load) { /* some transaction type has its own clients or rate */
+        actor_set_terminal(world, actor, /*terminal=*/0);
         actor->only_type = (uint16_t)world->traffic.arrivals.only_type;
     }
     actor->number = world->traffic.arrivals.number++;
@@ -65,7 +65,7 @@ void traffic_arrival(struct world *world) {
     }
 
     actor->owed_ns = 0; /* the actor's previous transaction may have given up before it paid */
-    open_streams(world, actor, /*owner=*/0, actor->number + 1);
+    open_streams(world, actor, /*owner=*/0, actor->number + 1); /* the number that draw_next will give it */
     actor->phase = PHASE_SUBMIT;
     walker_run(world, actor);
 }
@@ -80,11 +80,12 @@ static void start_clients(struct world *world) {
 
     for (int64_t terminal = 1; terminal <= demand.clients; terminal++) {
         struct actor *actor = actor_acquire(world);
-        if (terminal > system->terminals) {
+        bool belongs_to_one_type = terminal > system->terminals;
+        if (belongs_to_one_type) {
             actor_set_terminal(world, actor, (uint64_t)terminal);
             actor->only_type = (uint16_t)demand_type_of_client(world->spec, terminal);
         }
-        open_streams(world, actor, actor->terminal, 0);
+        open_streams(world, actor, actor->terminal, /*number=*/0);
 
         int64_t start_ns = 0;
         if (system->start_within_ns > 0) {
@@ -116,8 +117,8 @@ static void start_timed_types(struct world *world) {
         terminal++;
         actor_set_terminal(world, actor, terminal);
         world->traffic.burst_left++;
-        actor->only_type = (uint16_t)(type + 1);
-        open_streams(world, actor, terminal, 0);
+        actor->only_type = (uint16_t)(type + 1); /* 0 would mean any type */
+        open_streams(world, actor, terminal, /*number=*/0);
         actor->phase = PHASE_SUBMIT;
         agenda_schedule(&world->agenda, actor->txn.slot, rules->start_ns);
     }
@@ -137,6 +138,8 @@ void traffic_start(struct world *world) {
  * actor->phase. */
 static bool stalls(struct world *world, struct actor *actor, uint32_t repeats) {
     struct traffic *traffic = &world->traffic;
+
+    /* After the first stall of a run, every such retry stalls at once. */
     if (repeats < STILL_MAX && !world->result->restarts_stalled) {
         return false;
     }
@@ -151,7 +154,7 @@ static bool stalls(struct world *world, struct actor *actor, uint32_t repeats) {
     actor->ready_next = NULL;
     if (traffic->stalled_first == NULL) {
         traffic->stalled_first = actor;
-        txn_timer(&world->cc, NULL, 0, TIMER_STALLED);
+        txn_timer(&world->cc, /*txn=*/NULL, /*delay_ns=*/0, TIMER_STALLED); /* runs traffic_resume_stalled */
     } else {
         traffic->stalled_last->ready_next = actor;
     }
@@ -270,7 +273,10 @@ bool traffic_submit(struct world *world, struct actor *actor) {
 
     bool gave_up = actor->gave_up;
     actor->gave_up = false;
-    if (actor->still_ns != world->agenda.now_ns) {
+
+    /* A client whose transactions take no time would loop for ever, so they are counted. */
+    bool time_has_passed = actor->still_ns != world->agenda.now_ns;
+    if (time_has_passed) {
         actor->still_ns = world->agenda.now_ns;
         actor->still_transactions = 0;
     } else if (is_client) {
@@ -417,7 +423,8 @@ static int64_t restart_delay_ns(struct world *world, struct actor *actor, const 
     /* A transaction type cannot choose `climb`, because all types share its limit. So in a type's list, the choices
      * behind `climb` have lower numbers. */
     int choice = delay->choice;
-    if (delay != &world->spec->restart.delay && choice >= RESTART_CLIMB) {
+    bool is_set_by_type = delay != &world->spec->restart.delay;
+    if (is_set_by_type && choice >= RESTART_CLIMB) {
         choice++;
     }
 
@@ -446,7 +453,8 @@ bool traffic_restart(struct world *world, struct actor *actor) {
 
     int64_t delay_ns = restart_delay_ns(world, actor, own);
     tally_time(world, actor, TIME_RESTART);
-    if (actor->begin_trip) { /* the client sends ROLLBACK */
+    bool sends_rollback = actor->begin_trip; /* a client that sends BEGIN also sends ROLLBACK */
+    if (sends_rollback) {
         delay_ns += distribution_draw(&world->spec->cost.round_trip, &actor->service);
     }
 
@@ -462,7 +470,7 @@ bool traffic_restart(struct world *world, struct actor *actor) {
 
     actor->phase = PHASE_READMIT;
     if (actor->begin_trip) {
-        charge_expect_message(world, actor);
+        charge_expect_message(world, actor); /* receives the ROLLBACK, then continues with the phase set above */
     }
     if (!takes_time && stalls(world, actor, actor->still_restarts)) {
         return false;

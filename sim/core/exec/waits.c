@@ -181,16 +181,17 @@ static bool is_any_connecting(const struct world *world) {
 /* Follows only the first blocker of each waiter, which is cheap. A cycle over other edges is found when the agenda is
  * empty. */
 void waits_check_cycles(struct world *world) {
-    if (world->timer_due_ns[TIMER_DEADLOCK] != INT64_MAX) {
-        return;
+    bool search_is_scheduled = world->timer_due_ns[TIMER_DEADLOCK] != INT64_MAX;
+    if (search_is_scheduled) {
+        return; /* the algorithm may still break a cycle */
     }
 
     /* Each walk has a new mark, and stops at the mark of any walk of this call. Its own mark means a cycle. */
-    uint64_t before = world->cc.search_count;
+    uint64_t last_old_mark = world->cc.search_count;
     for (struct txn *from = world->cc.waiting_first; from != NULL; from = from->wait_next) {
         uint64_t mark = ++world->cc.search_count;
         struct txn *txn = from;
-        while (txn != NULL && txn->search.mark <= before) {
+        while (txn != NULL && txn->search.mark <= last_old_mark) {
             txn->search.mark = mark;
             txn = next_in_chain(world, txn);
         }
@@ -199,6 +200,7 @@ void waits_check_cycles(struct world *world) {
         }
     }
 
+    /* Without a pending event, nothing can end a wait. */
     if (world->cc.waiting_first != NULL && !agenda_any(&world->agenda) && !is_any_connecting(world)) {
         report_deadlock(world, world->cc.waiting_first);
     }

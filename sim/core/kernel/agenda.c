@@ -206,6 +206,7 @@ static void rebuild(struct agenda *agenda, uint32_t width, uint32_t room) {
     }
     compute_inner_nodes(node, width, agenda->used);
 
+    /* agenda->leaf holds the byte offset of each slot's leaf, or 0. NODE is the size of a node. */
     for (uint32_t slot = 0; slot < agenda->slots; slot++) {
         if (agenda->leaf[slot] != 0) {
             agenda->leaf[slot] += (width - agenda->width) * NODE;
@@ -216,10 +217,11 @@ static void rebuild(struct agenda *agenda, uint32_t width, uint32_t room) {
     agenda->block = block;
     agenda->node = node;
     agenda->width = width;
-    if (agenda->span == 0) {
+    bool is_first_build = agenda->span == 0;
+    if (is_first_build) {
         agenda->span = ARITY;
     }
-    agenda->root = width / agenda->span * NODE;
+    agenda->root = width / agenda->span * NODE; /* the common ancestor of the first `span` leaves */
 }
 
 void agenda_reserve(struct agenda *agenda, uint32_t slots) {
@@ -235,8 +237,10 @@ void agenda_reserve(struct agenda *agenda, uint32_t slots) {
         width *= ARITY;
     }
 
+    /* rebuild needs a tree in which each event has a leaf, and each leaf an event. */
     remove_hole(agenda);
-    if (agenda->aside != 0) {
+    bool line_is_in_use = agenda->aside != 0;
+    if (line_is_in_use) {
         dissolve_line(agenda);
     }
     rebuild(agenda, width, room);

@@ -84,7 +84,7 @@ struct net *net_open(const struct net_shape *shape, const struct stream_key *key
 
     net->channels = mem_new((size_t)net->sites * net->sites, sizeof *net->channels);
     net->round_trips = mem_new(shape->link_count + 1, sizeof *net->round_trips);
-    net->round_trips[0] = shape->round_trip;
+    net->round_trips[0] = shape->round_trip; /* the default, to which the zeroed channels refer */
     for (size_t i = 0; i < shape->link_count; i++) {
         const struct net_link *link = &shape->links[i];
         net->round_trips[i + 1] = link->round_trip;

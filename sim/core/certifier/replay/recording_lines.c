@@ -23,7 +23,8 @@ static void skip_line(FILE *file) {
     }
 }
 
-/* Reads the line that begins with `byte`. */
+/* Reads the line that begins with `byte`, without its comment and with one blank between words. Returns its length,
+ * or RECORDING_LINE_BYTES if it is too long. */
 static size_t read_words(FILE *file, int byte, char *line) {
     size_t length = 0;
     for (; byte != '\n' && byte != EOF; byte = next_byte(file)) {

@@ -22,7 +22,7 @@ static bool event_begin(struct reader_state *state) {
     state->newest_id = id;
     attempt->id = id;
     attempt->begin_seq = state->commits;
-    attempt->whole = attempt;
+    attempt->whole = attempt; /* only a branch points to another attempt */
     attempt->node = certifier_begin(state->certifier, id);
 
     HASH_ADD(hh, state->attempts, id, sizeof attempt->id, attempt);
@@ -71,7 +71,9 @@ static bool event_statement(struct reader_state *state) {
     }
 
     attempt->statement = statement;
-    attempt->left_out |= attempt->passed_rows;
+    if (attempt->passed_rows) { /* the previous scan has no `q` line, so these rows cannot be judged */
+        attempt->left_out = true;
+    }
     attempt->read_any = false;
     attempt->descends = false;
     attempt->undone = false;
@@ -117,6 +119,7 @@ static bool take_row(struct reader_state *state, uint16_t *table, int64_t *key) 
     return reader_take_table(state, table) && reader_take_integer(state, key);
 }
 
+/* Reads the fields ID STATEMENT TABLE KEY WRITER VERSION, and any flags. */
 static bool event_read(struct reader_state *state, enum certifier_sight sight) {
     struct recorded_attempt *attempt = reader_take_member(state, READER_RUNNING);
     struct certifier_read read = {.sight = (uint8_t)sight};
@@ -132,7 +135,8 @@ static bool event_read(struct reader_state *state, enum certifier_sight sight) {
     }
 
     const struct recorded_attempt *writer = reader_find_attempt(state, read.writer);
-    if (writer != NULL && writer->node == NULL) {
+    bool writer_has_aborted = writer != NULL && writer->node == NULL;
+    if (writer_has_aborted) {
         return reader_fail(state, "the version was rolled back before this read");
     }
     if (sight != SIGHT_OWN_VERSION && read.writer == attempt->id) {
@@ -142,6 +146,7 @@ static bool event_read(struct reader_state *state, enum certifier_sight sight) {
     read.dirty = writer != NULL && writer != attempt->whole && !writer->committed;
     read.dead |= is_dead(state, attempt, &read);
 
+    /* These notes matter if the statement turns out to be a scan: see event_scan. */
     if (attempt->read_any && read.key < attempt->last_key) {
         attempt->descends = true;
     }
@@ -169,6 +174,8 @@ static bool take_condition(struct reader_state *state, struct condition *conditi
     return reader_take_integer(state, &condition->modulus) && reader_take_integer(state, &condition->constant);
 }
 
+/* Reads the `q` line that ends a scan: ID STATEMENT TABLE FIRST LAST and a condition. A word for the kind of scan
+ * may follow, with a second condition. */
 static bool event_scan(struct reader_state *state) {
     struct recorded_attempt *attempt = reader_take_member(state, READER_RUNNING);
     struct certifier_scan scan = {0};
@@ -196,7 +203,7 @@ static bool event_scan(struct reader_state *state) {
     if (attempt->undone || breaks_order) {
         return reader_fail(state, "a scan's reads must come in ascending order of their keys");
     }
-    attempt->passed_rows = false;
+    attempt->passed_rows = false; /* the certifier can judge them now */
     certifier_scan(state->certifier, attempt->node, statement, &scan);
     return reader_take_end(state);
 }
@@ -274,6 +281,8 @@ static bool event_rollback(struct reader_state *state, void (*report)(struct cer
     return reader_take_end(state);
 }
 
+/* Reads the fields ID TABLE KEY BEHIND UNDER VERSION BEFORE AFTER. BEHIND wrote the previous version of the row.
+ * UNDER wrote the next newer version, or is 0. */
 static bool event_install(struct reader_state *state) {
     struct recorded_attempt *attempt = reader_take_member(state, READER_RUNNING);
     struct certifier_install install = {0};
@@ -474,6 +483,7 @@ static bool take_event(struct reader_state *state, const char *word) {
         return reader_fail(state, "a line follows `eof'. Keep each history in its own file");
     }
 
+    /* `sealed` announces that the file ends with `eof`. This reveals a truncated file. */
     if (strcmp(word, "sealed") == 0 || strcmp(word, "eof") == 0) {
         state->sealed = true;
         state->ended = strcmp(word, "eof") == 0;
@@ -510,6 +520,7 @@ static bool take_event(struct reader_state *state, const char *word) {
         default: break;
         }
 
+        /* The letter of a read says what it saw. The letters stand in the order of enum certifier_sight. */
         const char *sight = strchr(recording_sights, word[0]);
         if (sight != NULL) {
             return event_read(state, (enum certifier_sight)(sight - recording_sights));
@@ -595,7 +606,8 @@ static bool take_events(struct reader_state *state, FILE *file, char *line) {
         has_events = true;
     }
 
-    if (state->error->length > 0) {
+    bool line_was_too_long = state->error->length > 0;
+    if (line_was_too_long) {
         return false;
     }
     if (expects_eof(state)) {
@@ -639,7 +651,8 @@ bool certifier_judge_history(FILE *file, const char *source, enum certifier_leve
         return false;
     }
 
-    if (level < CERTIFIER_LEVELS) {
+    bool caller_chose_level = level < CERTIFIER_LEVELS;
+    if (caller_chose_level) {
         state.level_asked = true;
         state.held_to_other = level != verdict->level;
         verdict->level = level;
@@ -651,7 +664,7 @@ bool certifier_judge_history(FILE *file, const char *source, enum certifier_leve
     certifier_finish(state.certifier);
 
     verdict->counts = *certifier_counts(state.certifier);
-    if (verdict->is_waived) {
+    if (verdict->is_waived) { /* the unnamed anomalies only depart from a snapshot */
         verdict->counts.anomalies = verdict->counts.named;
     }
     text_add(&verdict->witness, "%s", certifier_witness(state.certifier));

@@ -113,6 +113,7 @@ bool reader_split_branch(struct reader_state *state) {
     return true;
 }
 
+/* Reads the ID of an attempt that must be in `phase`. Refuses ID@SITE, which names a branch. */
 struct recorded_attempt *reader_take_whole(struct reader_state *state, enum reader_phase phase) {
     uint64_t id = 0;
     if (reader_split_branch(state)) {
@@ -124,7 +125,8 @@ struct recorded_attempt *reader_take_whole(struct reader_state *state, enum read
     }
 
     struct recorded_attempt *attempt = reader_find_attempt(state, id);
-    if (attempt == NULL || attempt->node == NULL) {
+    bool is_unknown_or_aborted = attempt == NULL || attempt->node == NULL;
+    if (is_unknown_or_aborted) {
         reader_fail(state, "the transaction has not begun or has already ended");
         return NULL;
     }

@@ -22,6 +22,8 @@ bool reader_take_real_time(struct reader_state *state) {
     if (!reader_take_number(state, &lookback_ns, INT64_MAX)) {
         return false;
     }
+
+    /* A level that the caller chose also replaces the file's promise about real time. */
     state->verdict->real_time = state->level_asked ? CERTIFIER_ANY_TIME : (enum certifier_real_time)promise;
     certifier_distribute(state->certifier, state->verdict->real_time, (int64_t)lookback_ns);
     return reader_take_end(state);

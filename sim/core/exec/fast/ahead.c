@@ -12,7 +12,8 @@ enum {
 };
 _Static_assert(2 * STEP <= AHEAD_PASSED, "the ring must still hold the actor at its third stage");
 
-/* ---- The three stages: the actor, its next record, that record's version and lock ---- */
+/* ---- The three stages: the actor, its next record, that record's version and lock ----
+ * mem_prefetch(a, b) prefetches `a`. If that is NULL, it takes `b`, which is any cached address. */
 
 static struct record *record_at(const struct table *table, int64_t key) {
     return table != NULL && table_is_dense(table, key) ? store_dense_record(table, key) : NULL;
@@ -57,7 +58,8 @@ ALWAYS_INLINE void fetch_second_stage(const struct world *world, const struct ac
 ALWAYS_INLINE void fetch_third_stage(const struct world *world, const struct actor *actor) {
     const struct txn *txn = &actor->txn;
     if (txn->last_lock) {
-        if (actor->terminal > 0) {
+        bool is_client = actor->terminal > 0;
+        if (is_client) {
             __builtin_prefetch(&world->commits_by_terminal[actor->terminal], 1);
         }
         for (uint32_t i = 0; i < txn->rows.count; i++) {
@@ -71,7 +73,8 @@ ALWAYS_INLINE void fetch_third_stage(const struct world *world, const struct act
     struct record *record = world->store.settles ? NULL : next_record(world, actor);
     if (record != NULL) {
         mem_prefetch(record_newest(record), record);
-        if (world->cc.locks.size > 0 && !lock_is_thin(lock_head_of(record))) {
+        bool has_lock_table = world->cc.locks.size > 0;
+        if (has_lock_table && !lock_is_thin(lock_head_of(record))) {
             mem_prefetch(lock_head_of(record)->granted, record);
         }
     }
@@ -140,7 +143,7 @@ static void foresee(struct world *world, uint32_t slot) {
     ahead->now_ns = agenda->now_ns;
     fetch_queued(world);
 
-    const struct actor *heir = actor_at(world, ahead->heir);
+    const struct actor *previous_heir = actor_at(world, ahead->heir);
     ahead->heir = agenda_first_of(agenda, ahead->subtree);
     ahead->subtree = agenda_subtree(agenda, slot);
     if (is_actor(ahead->heir)) {
@@ -148,8 +151,8 @@ static void foresee(struct world *world, uint32_t slot) {
         __builtin_prefetch(&world->actors.items[ahead->heir - SLOT_ACTORS]);
     }
 
-    if (heir != NULL) {
-        advance_stages(world, heir);
+    if (previous_heir != NULL) {
+        advance_stages(world, previous_heir);
     }
 }
 

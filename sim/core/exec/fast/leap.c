@@ -42,11 +42,12 @@ static bool owes_work(const struct world *world, const struct actor *actor) {
     return actor->owed_cpu_ns != 0 || has_counted_work;
 }
 
+/* Moves a scan's cursor over rows that are known not to match, as far as the algorithm allows. */
 void leap_ahead(struct world *world, struct actor *actor) {
     const struct step *step = &actor->step;
     int64_t from = actor->cursor;
     int64_t count = unmatched_count(step->table, &step->condition, from);
-    bool has_rows_to_skip = count >= 2 && from < step->last;
+    bool has_rows_to_skip = count >= 2 && from < step->last; /* the last of these rows is still visited */
     if (!has_rows_to_skip || !may_leap(world, step) || owes_work(world, actor)) {
         return;
     }

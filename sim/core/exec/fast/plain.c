@@ -121,9 +121,9 @@ bool plain_begin(struct world *world, struct actor *actor) {
 
     /* The constant argument lets the compiler build each form without the tests of the other. */
     if (world->is_silent) {
-        return plain_make(world, actor, table, key, change, /*answers=*/true, /*silent=*/true);
+        return plain_access_new_row(world, actor, table, key, change, /*answers=*/true, /*silent=*/true);
     }
-    return plain_make(world, actor, table, key, change, /*answers=*/true, /*silent=*/false);
+    return plain_access_new_row(world, actor, table, key, change, /*answers=*/true, /*silent=*/false);
 }
 
 bool plain_ask(struct world *world, struct actor *actor) {

@@ -91,6 +91,8 @@ ALWAYS_INLINE bool plain_use_row(struct world *world, struct actor *actor, uint3
     actor->fold = fold_row(actor->fold, row->key, value, after);
     if (change.writes) {
         bool is_private = !silent && world_is_private(world);
+
+        /* A private write is linked to no base version. */
         txn_update(txn, &world->store, number, is_private ? NULL : seen, after);
     }
     if (answers) {
@@ -125,38 +127,38 @@ ALWAYS_INLINE bool plain_read(struct world *world, struct actor *actor, struct r
                               bool answers, bool silent) {
     struct txn *txn = &actor->txn;
     struct version *seen = NULL;
-    uint32_t number = txn_row_number(txn, row);
-    uint32_t hops = silent ? 0 : txn->work.hops;
+    uint32_t row_number = txn_row_number(txn, row);
+    uint32_t hops_before = silent ? 0 : txn->work.hops;
     enum cc_status status = world->ops->read(&world->cc, txn, row, plain_intent(change), BLOCK, &seen);
-    row = &txn->rows.items[number]; /* the call may have reallocated txn->rows */
+    row = &txn->rows.items[row_number]; /* the call may have reallocated txn->rows */
 
     bool is_granted = !change.writes || row->claimed;
     if (silent && status == CC_WAIT) {
-        return plain_wait(world, actor, number, change);
+        return plain_wait(world, actor, row_number, change);
     }
     bool needs_slow_claim = silent && !is_granted;
     if (status != CC_OK || seen->absent || needs_slow_claim) {
-        return plain_leave_at_read(world, actor, number, change, status, seen, hops);
+        return plain_leave_at_read(world, actor, row_number, change, status, seen, hops_before);
     }
 
     if (!silent) {
-        actor->row = number;
+        actor->row = row_number;
         durable_read(world, actor, seen);
-        note_hops_at(world, actor, row, hops, seen, /*is_scan=*/false);
+        note_hops_at(world, actor, row, hops_before, seen, /*is_scan=*/false);
     }
     certify_read(world, actor, row, seen, /*wanted=*/true, /*plain=*/true);
 
-    if (silent || is_granted) {
-        return plain_use_row(world, actor, number, seen, change, answers, silent);
+    if (silent || is_granted) { /* a silent access is granted here; the constant saves the test */
+        return plain_use_row(world, actor, row_number, seen, change, answers, silent);
     }
-    return plain_claim(world, actor, number, seen, change, answers);
+    return plain_claim(world, actor, row_number, seen, change, answers);
 }
 
 /* ---- The statement ---- */
 
 /* Runs a plain access. The key must be dense (table_is_dense), and its row must not be in txn.rows yet. */
-ALWAYS_INLINE bool plain_make(struct world *world, struct actor *actor, struct table *table, int64_t key,
-                              struct plain_change change, bool answers, bool silent) {
+ALWAYS_INLINE bool plain_access_new_row(struct world *world, struct actor *actor, struct table *table, int64_t key,
+                                        struct plain_change change, bool answers, bool silent) {
     const struct cc_ops *ops = world->ops;
     struct txn *txn = &actor->txn;
     if (!txn_has_room(txn)) {
@@ -187,17 +189,19 @@ ALWAYS_INLINE bool plain_next(struct world *world, struct actor *actor, bool sil
     }
 
     uint32_t *position = (void *)((char *)actor->registers + list->position_at);
-    uint32_t made = *position;
+    uint32_t accesses_done = *position;
     const uint32_t *next = plain_place(list, actor);
     uint32_t access = next[0];
-    if (access <= list->asked) {
+    bool needs_program = access <= list->asked;
+    if (needs_program) {
         return plain_ask(world, actor);
     }
 
+    /* An item is key << key_shift | is_increment. The item 0 ends the list. */
     int64_t key = access >> list->key_shift;
     int64_t adds = access & 1;
     struct plain_change change = {.adds = adds, .writes = adds != 0};
-    *position = made + 1;
+    *position = accesses_done + 1;
     count_statement(world, actor, /*last_lock=*/next[1] == 0);
     if (world->ahead.goes_by_row) {
         ahead_fetch_row(world, actor, next + 1);
@@ -205,13 +209,13 @@ ALWAYS_INLINE bool plain_next(struct world *world, struct actor *actor, bool sil
 
     /* A list names each row once. So this row is new, unless txn.rows has additional entries, for example from the
      * algorithm. */
-    if (actor->txn.rows.count != made) {
+    if (actor->txn.rows.count != accesses_done) {
         struct row *known = txn_find_row(&actor->txn, list->table, key);
         if (known != NULL) {
             return plain_begin_known(world, actor, known, change);
         }
     }
-    return plain_make(world, actor, list->table, key, change, /*answers=*/false, silent);
+    return plain_access_new_row(world, actor, list->table, key, change, /*answers=*/false, silent);
 }
 
 #endif

@@ -68,6 +68,8 @@ void hotspots_merge(struct hotspots *hotspots, const struct hotspots *other) {
     for (int i = 0; i < HOTSPOTS_STATIONS; i++) {
         struct hotspots_queue *queue = &hotspots->stations[i];
         const struct hotspots_queue *more = &other->stations[i];
+
+        /* `site` names the busiest site. It is empty with one site, and before the first merge. */
         bool is_other_site = queue->site[0] != '\0' && strcmp(queue->site, more->site) != 0;
         if (more->site_varies || is_other_site) {
             queue->site_varies = true;

@@ -57,6 +57,7 @@ void tally_time_finish(struct world *world) {
     }
     world->result->oldest_live_ns = world->result->unfinished.max_ns;
 
+    /* The times of all causes must add up to the area under the number of live transactions. */
     wide_int sum_ns = wide_of(0);
     for (int cause = 0; cause < TIME_CAUSES; cause++) {
         CHECK(!wide_less(tally->live_area, tally->time_ns[cause]));

@@ -102,6 +102,7 @@ static const struct txn_list *blockers_of(struct world *world, const struct acto
     return list;
 }
 
+/* What a paused actor is doing. actor->phase is the phase that follows the pause. */
 static enum trace_what state_of(const struct world *world, const struct actor *actor) {
     if (!actor->live && !txn_is_branch(&actor->txn)) {
         return TRACE_THINK;
@@ -125,7 +126,8 @@ static enum trace_what state_of(const struct world *world, const struct actor *a
     if (actor->phase == after_log) {
         return TRACE_LOG;
     }
-    if (actor->job.at == NULL) {
+    bool is_at_no_station = actor->job.at == NULL;
+    if (is_at_no_station) {
         return TRACE_CLIENT;
     }
 
@@ -181,28 +183,29 @@ static bool is_in_use(const struct world *world, const struct actor *actor) {
     return is_terminal || actor->live || actor->txn.state != TXN_IDLE || actor->job.at != NULL;
 }
 
+/* Opens a span for the pause that the actor begins. */
 void trace_pauses(struct world *world, struct actor *actor) {
-    struct trace_open *open = lane_of(world->trace, actor);
+    struct trace_open *lane = lane_of(world->trace, actor);
     if (world->stopped || !is_in_use(world, actor)) {
         return;
     }
 
     bool is_in_transaction = actor->live || actor->txn.family != NULL;
-    open->span = (struct trace_span){.who = name_of(actor),
+    lane->span = (struct trace_span){.who = name_of(actor),
                                      .what = state_of(world, actor),
                                      .attempt = is_in_transaction ? actor->attempts : 0,
                                      .from_ns = world->agenda.now_ns,
-                                     .first_key = key_of(actor, 0),
+                                     .first_key = key_of(actor, /*row=*/0),
                                      .latest_key = latest_key(actor)};
     if (actor->txn.family != NULL) {
-        open->span.what = trace_sites_state(world, actor, open->span.what);
+        lane->span.what = trace_sites_state(world, actor, lane->span.what);
     }
-    if (open->span.what == TRACE_WAIT) {
-        add_wait(world, actor, &open->span);
+    if (lane->span.what == TRACE_WAIT) {
+        add_wait(world, actor, &lane->span);
     }
 
-    open->open = true;
-    open->queued = open->span.what == TRACE_QUEUE;
+    lane->open = true;
+    lane->queued = lane->span.what == TRACE_QUEUE;
 }
 
 void trace_ends(struct world *world, const struct actor *actor, enum trace_what what, const char *reason) {

@@ -16,6 +16,8 @@ void trace_sites_name(const struct actor *member, struct trace_name *name) {
     name->is_branch = txn_is_branch(&member->txn);
 }
 
+/* Refines the state that a coordinator or branch would have at a single site. There, TRACE_CLIENT stands for any
+ * pause without another cause. */
 enum trace_what trace_sites_state(const struct world *world, const struct actor *actor, enum trace_what otherwise) {
     const struct member *member = actor->member;
     if (member->ended) {
@@ -24,7 +26,8 @@ enum trace_what trace_sites_state(const struct world *world, const struct actor 
     if (world->agenda.now_ns < member->delayed_until_ns) {
         return member->delayed_by;
     }
-    if (member->after_force != NULL) {
+    bool is_flushing_log = member->after_force != NULL;
+    if (is_flushing_log) {
         return TRACE_LOG;
     }
     if (otherwise != TRACE_CLIENT) {
@@ -52,7 +55,7 @@ static int by_rank(const void *left, const void *right) {
     return a < b ? -1 : 1;
 }
 
-/* Until here a branch has the lane of its coordinator. */
+/* Gives each branch a lane of its own, after its coordinator's lane, which it has shared until here. */
 void trace_sites_finish(struct trace *trace) {
     size_t count = trace->spans.count + trace->names.count;
     struct trace_name **names = mem_new(count + 1, sizeof *names);
@@ -64,6 +67,7 @@ void trace_sites_finish(struct trace *trace) {
     }
     sort_stable(names, count, sizeof *names, by_rank);
 
+    /* Names of equal rank share a lane. Lanes count from 1, so no name has rank 0. */
     uint64_t rank = 0;
     for (size_t i = 0; i < count; i++) {
         if (rank_of(names[i]) != rank) {

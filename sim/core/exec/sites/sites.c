@@ -122,6 +122,7 @@ static void inherit(struct world *world, struct actor *branch, const struct acto
     branch->fold = 0;
 }
 
+/* Returns the attempt's branch at the site, and creates it if it is missing. Returns NULL if the run stops. */
 struct actor *sites_branch(struct world *world, struct actor *coordinator, uint32_t site) {
     struct txn **link = &coordinator->txn.family->branches;
     for (; *link != NULL; link = &(*link)->sibling) {
@@ -341,6 +342,7 @@ static bool abort_branch(struct world *world, struct actor *branch) {
         service_ns = charge_undo(world, branch, txn->writes.count);
     }
 
+    /* The next attempt inherits from the coordinator how often the transaction was a deadlock victim. */
     if (coordinator != NULL && coordinator->txn.search.victim_count < txn->search.victim_count) {
         coordinator->txn.search.victim_count = txn->search.victim_count;
     }
@@ -356,11 +358,11 @@ static bool abort_branch(struct world *world, struct actor *branch) {
     if (txn->state != TXN_IDLE) {
         cc_abort(world->ops, &world->cc, txn);
     }
-    txn_undo(txn, &world->store, 0, world_is_private(world));
+    txn_undo(txn, &world->store, /*mark=*/0, world_is_private(world));
     end_branch(world, branch);
 
     charge_leave(world, branch);
-    sites_count_in(world, branch, NULL);
+    sites_count_in(world, branch, NULL); /* it no longer counts as flushing or validating */
     agenda_cancel(&world->agenda, txn->slot);
     service_ns += charge_work(world, branch); /* the work since the coordinator paid */
     if (service_ns > 0) {
@@ -434,6 +436,8 @@ void sites_open(struct world *world) {
     if (world->cc.sites == 1) {
         return;
     }
+
+    /* spec_fits_sites refuses the other algorithms, and partial rollbacks (keeps_programs). */
     CHECK((world->ops->flags & CC_SITES) != 0 && !world->cc.keeps_programs);
 
     world->sites = mem_new(1, sizeof *world->sites);

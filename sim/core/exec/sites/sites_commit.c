@@ -94,6 +94,7 @@ static bool answer_client(struct world *world, struct actor *actor) {
 
 /* ---- The decision ---- */
 
+/* Runs at the coordinator or at the recorder, depending on the protocol. */
 static bool pass_commit_point(struct world *world, struct actor *actor) {
     if (!sites_coordinate(world, actor, MOMENT_FORCED)) {
         return false;
@@ -106,6 +107,7 @@ static bool pass_commit_point(struct world *world, struct actor *actor) {
         world->spec->workload->events.committed(world->workload_state, coordinator->arguments, coordinator->registers);
     }
 
+    /* The voters get the decision from answer_client or resolve. The other branches get it here. */
     for (struct actor *branch = first_branch(actor); branch != NULL; branch = next_branch(branch)) {
         if (!branch->member->votes) {
             sites_send(world, actor, branch, MESSAGE_COMMIT, ROUTE_BUFFERED, publish);
@@ -187,7 +189,7 @@ static bool must_vote(struct world *world, struct actor *branch) {
 /* Chooses the branches that vote, and makes one of them the recorder. */
 static void choose_voters(struct world *world, struct actor *actor) {
     struct attempt *attempt = attempt_of(actor);
-    struct txn *first = NULL;
+    struct txn *first_voter = NULL;
     uint32_t voters = 0;
     for (struct actor *branch = first_branch(actor); branch != NULL; branch = next_branch(branch)) {
         struct txn *txn = &branch->txn;
@@ -197,14 +199,15 @@ static void choose_voters(struct world *world, struct actor *actor) {
         }
         if (branch->member->votes) {
             voters++;
-            if (first == NULL) {
-                first = txn;
+            if (first_voter == NULL) {
+                first_voter = txn;
             }
         }
     }
 
+    /* So far, the recorder is the first branch that wrote. */
     if (attempt->family.recorder == NULL || !recorder_of(actor)->member->votes) {
-        attempt->family.recorder = first;
+        attempt->family.recorder = first_voter;
     }
     attempt->family.one_phase = voters == 1 && world->spec->sites.one_phase;
 }
@@ -234,9 +237,9 @@ static bool ask_for_votes(struct world *world, struct actor *actor) {
         }
     }
 
-    attempt->carries_commit = false;
+    attempt->carries_commit = false; /* only the messages up to the prepare travel with the statement's */
     sites_continue(actor, decide);
-    return attempt->pending == 0;
+    return attempt->pending == 0; /* without voters, it decides at once */
 }
 
 bool sites_commit(struct world *world, struct actor *actor) {

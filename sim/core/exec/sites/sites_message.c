@@ -171,16 +171,17 @@ static bool receive(struct world *world, const struct message *message) {
     if (message->kind == MESSAGE_REPLY || message->kind == MESSAGE_VOTE) {
         message->attempt->pending--;
         if (message->attempt->pending > 0) {
-            return false;
+            return false; /* only the last reply or vote of a round resumes the receiver */
         }
     }
 
     if (message->next != NULL) {
         sites_continue(actor, message->next);
     }
-    if (actor->txn.state == TXN_IDLE) {
+    bool is_new_branch = actor->txn.state == TXN_IDLE;
+    if (is_new_branch) {
         actor->txn.state = TXN_ACTIVE;
-        actor->phase = PHASE_BEGIN;
+        actor->phase = PHASE_BEGIN; /* message->next runs after the begin */
     }
     return true;
 }
@@ -233,6 +234,8 @@ static bool refresh(struct world *world, struct actor *branch) {
     return charge_cpu(world, branch, charge_work(world, branch));
 }
 
+/* Lets the algorithm act at this moment. It asks for a delay, or for a refresh of the branches. Returns false if the
+ * actor pauses. Its current phase then runs again. */
 bool sites_coordinate(struct world *world, struct actor *actor, enum moment moment) {
     const struct distributed *ops = &world->distributed;
     if (ops->coordinate == NULL) {
@@ -246,10 +249,11 @@ bool sites_coordinate(struct world *world, struct actor *actor, enum moment mome
             return false;
         }
         if (result != COORDINATE_REFRESH) {
-            return sites_delay(world, actor, result, TRACE_TIMESTAMP);
+            return sites_delay(world, actor, /*delay_ns=*/result, TRACE_TIMESTAMP);
         }
 
         for (struct actor *branch = first_branch(actor); branch != NULL; branch = next_branch(branch)) {
+            /* An aborted branch never replies, so the round stays open until its abort arrives. */
             if (branch->member->ended || ops->needs_refresh == NULL || ops->needs_refresh(&world->cc, &branch->txn)) {
                 sites_request(world, branch, ROUTE_LEADER, refresh);
             }

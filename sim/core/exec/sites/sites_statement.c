@@ -110,7 +110,7 @@ static struct actor *add_fragment(struct world *world, struct actor *actor, uint
 
     branch->step = attempt->step;
     if (branch->step.limit > 0) {
-        branch->step.limit -= (int32_t)actor->reply.count;
+        branch->step.limit -= (int32_t)actor->reply.count; /* the rows that earlier sites have returned */
     }
     if (branch->step.extra != NULL) {
         member->extra = *branch->step.extra;
@@ -120,6 +120,7 @@ static struct actor *add_fragment(struct world *world, struct actor *actor, uint
         branch->step.extra = &member->extra;
     }
 
+    /* The first fragment pays the statement's CPU time. */
     branch->owed_cpu_ns += actor->owed_cpu_ns;
     actor->owed_cpu_ns = 0;
     attempt->fragments_sent++;
@@ -184,6 +185,9 @@ static bool send_fragments(struct world *world, struct actor *actor) {
 /* Starts the statement in attempt.step. */
 static bool send_statement(struct world *world, struct actor *actor) {
     struct step *step = &attempt_of(actor)->step;
+
+    /* Each site applies the limit by itself, so together they could change too many rows. Such a write only locks
+     * its rows here. change_found_rows changes them after the merge. */
     bool is_limited_scan = step->scan && step->limit > 0;
     bool may_overshoot =
         is_limited_scan && step->table->place != PLACE_RANGE && place_span(step->table, step->first, step->last) > 1;
@@ -237,7 +241,7 @@ bool sites_statement(struct world *world, struct actor *actor) {
 
     attempt->source_is_read = false;
     attempt->step = *step;
-    if (has_distant_source(step)) {
+    if (has_distant_source(step)) { /* read the source row first; finish_statement then sends the statement */
         int64_t key = step->extra->source;
         attempt->step =
             (struct step){.kind = STEP_SELECT, .table = statement_source_table(step), .first = key, .last = key};
@@ -381,6 +385,7 @@ static bool finish_statement(struct world *world, struct actor *actor) {
         return send_statement(world, actor);
     }
 
+    /* send_statement may have turned a write with a limit into SELECT FOR UPDATE. */
     bool has_only_selected = attempt->step.kind != actor->step.kind;
     if (has_only_selected && actor->reply.count > 0) {
         return change_found_rows(world, actor);
@@ -405,6 +410,8 @@ static bool take_replies(struct world *world, struct actor *actor) {
             continue;
         }
         actor->fold = digest_add(actor->fold, branch->fold);
+
+        /* A branch that repeats the statement has given it a higher number. */
         actor->txn.statement = MAX(actor->txn.statement, branch->txn.statement);
 
         /* A repetition takes precedence over an error. */
@@ -441,7 +448,8 @@ bool sites_rollback_to(struct world *world, struct actor *actor) {
 
     uint32_t mark = actor->savepoints[actor->step.savepoint];
     for (struct actor *branch = first_branch(actor); branch != NULL; branch = next_branch(branch)) {
-        if (branch->member->statement >= mark) {
+        bool has_run_since_savepoint = branch->member->statement >= mark;
+        if (has_run_since_savepoint) {
             branch->step = actor->step;
             branch->savepoints[actor->step.savepoint] = mark;
             sites_request(world, branch, ROUTE_LEADER, execute);
@@ -454,6 +462,7 @@ bool sites_rollback_to(struct world *world, struct actor *actor) {
         }
     }
 
+    /* If branches got a request, they pay for the rollback, and the coordinator awaits their replies. */
     actor->branches_undo = attempt_of(actor)->pending > 0;
     sites_continue(actor, walker_phases[PHASE_ROLLBACK_TO]);
     return attempt_of(actor)->pending == 0;

@@ -13,6 +13,7 @@
 
 /* --- checks --- */
 
+/* Whether the value is one of the option's fixed words, is empty, or names a site. With one site, any value passes. */
 bool geography_accepts(const struct run_spec *spec, const struct option *option, const char *value,
                        struct text *error) {
     static const char *const no_choices[] = {NULL};
@@ -26,6 +27,7 @@ bool geography_accepts(const struct run_spec *spec, const struct option *option,
         return true;
     }
 
+    /* Continues the message of geography_find, which lists the sites. */
     const char *separator = ". Other values: ";
     for (const char *const *word = choices; *word != NULL; word++) {
         text_add(error, "%s%s", separator, *word);
@@ -39,13 +41,14 @@ bool geography_has_replica(const struct run_spec *spec) {
     return engine != NULL && engine->has_replica && spec->sites.replicas > 1;
 }
 
+/* Returns the name of an invalid option of [sites], or NULL. */
 const char *geography_check(const struct run_spec *spec, struct text *error) {
     const struct sites_settings *sites = &spec->sites;
     struct geography geography;
-    const char *wrong = geography_read(spec, &geography, error);
-    geography_free(&geography);
-    if (wrong != NULL || geography.sites == 1) {
-        return wrong;
+    const char *invalid_option = geography_read(spec, &geography, error);
+    geography_free(&geography); /* geography.sites stays valid */
+    if (invalid_option != NULL || geography.sites == 1) {
+        return invalid_option;
     }
 
     for (size_t i = 0; i < sites_options.count; i++) {
@@ -121,7 +124,7 @@ static void read_valid(const struct run_spec *spec, struct geography *geography)
 /* Each site has a stream of its own, so its clock does not depend on the settings of the other sites. */
 static struct clocks *draw_clocks(const struct run_spec *spec, const struct geography *geography) {
     struct clock *each = mem_new(geography->sites, sizeof *each);
-    int64_t drift_ppb = distribution_rounded(spec->sites.clock_drift * 1000);
+    int64_t drift_ppb = distribution_rounded(spec->sites.clock_drift * 1000); /* the setting is in parts per million */
     for (uint32_t site = 0; site < geography->sites; site++) {
         struct offset_range range = geography->offsets[site];
         struct stream stream;
@@ -180,7 +183,8 @@ void geography_open(const struct run_spec *spec, struct cc *cc) {
     cc->net = net_open(&shape, &key);
 
     cc->clocks = draw_clocks(spec, &geography);
-    cc->oracle_site = sites->oracle[0] != '\0' ? (uint32_t)known_site(spec, sites->oracle) : 0;
+    bool names_oracle = sites->oracle[0] != '\0';
+    cc->oracle_site = names_oracle ? (uint32_t)known_site(spec, sites->oracle) : 0;
     geography_free(&geography);
 }
 

@@ -171,19 +171,20 @@ static char *next_value(const struct run_spec *spec, const char **rest) {
         next_word(rest); /* keeps a decimal comma in the value, which is then refused */
     }
 
+    /* Looks two words ahead, without consuming them. */
     const char *end = *rest;
     struct word unit = next_word(&end);
     const char *ahead = end;
-    struct word third = next_word(&ahead);
-    bool starts_next_entry = site_of(spec, unit) >= 0 && third.length > 0 && site_of(spec, third) < 0;
+    struct word after_unit = next_word(&ahead);
+    bool starts_next_entry = site_of(spec, unit) >= 0 && after_unit.length > 0 && site_of(spec, after_unit) < 0;
 
-    char *joined = standard_value(start, end);
+    char *with_unit = standard_value(start, end);
     int64_t ns;
-    if (text_parse_duration(joined, &ns) && !starts_next_entry) {
+    if (text_parse_duration(with_unit, &ns) && !starts_next_entry) {
         *rest = end;
-        return joined;
+        return with_unit;
     }
-    mem_free(joined);
+    mem_free(with_unit);
     return standard_value(start, *rest);
 }
 
@@ -191,7 +192,7 @@ static char *next_value(const struct run_spec *spec, const char **rest) {
 
 /* A name may contain hyphens, so every hyphen is tried. */
 static bool read_pair(const struct run_spec *spec, struct word pair, struct net_link *link, struct text *error) {
-    int readings = 0;
+    int valid_splits = 0;
     for (int at = 0; at < pair.length; at++) {
         if (pair.start[at] != '-') {
             continue;
@@ -201,18 +202,18 @@ static bool read_pair(const struct run_spec *spec, struct word pair, struct net_
         if (a >= 0 && b >= 0 && a != b) {
             link->a = (uint32_t)MIN(a, b);
             link->b = (uint32_t)MAX(a, b);
-            readings++;
+            valid_splits++;
         }
     }
 
-    if (readings == 0) {
+    if (valid_splits == 0) {
         text_add(error, "`%.*s` is not a pair of different sites, such as %s-%s. ", pair.length, pair.start,
                  geography_name(spec, 0).text, geography_name(spec, 1).text);
         add_sites(spec, error);
-    } else if (readings > 1) {
+    } else if (valid_splits > 1) {
         text_add(error, "`%.*s` fits several pairs of sites. Use names without hyphens", pair.length, pair.start);
     }
-    return readings == 1;
+    return valid_splits == 1;
 }
 
 static bool read_link(const struct run_spec *spec, struct word pair, const char **rest, struct geography *geography,
@@ -232,7 +233,7 @@ static bool read_link(const struct run_spec *spec, struct word pair, const char 
 
     /* The value has the syntax and the bounds of sites.round_trip. */
     struct option option = *option_find(&sites_options, "round_trip");
-    option.offset = 0;
+    option.offset = 0; /* option_parse then writes directly to link.round_trip */
     SCOPED_TEXT(reason);
     char *value = next_value(spec, rest);
     bool good = option_parse(&option, value, &link.round_trip, &reason);
@@ -315,6 +316,7 @@ static bool is_value(struct word word) {
     return strchr("+-.0123456789", word.start[0]) != NULL || word.start[word.length - 1] == ')';
 }
 
+/* Reads one offset for all sites, such as `5ms`, or a list such as `us 3ms eu -4ms`. */
 static bool read_offsets(const struct run_spec *spec, struct geography *geography, struct text *error) {
     const char *rest = spec->sites.clock_offset;
     struct word word = next_word(&rest);

@@ -106,6 +106,7 @@ static bool set_option(struct spec *spec, const char *section, const char *name,
     return false;
 }
 
+/* Applies `key=value` or `section.name=value`. Splits the text in place. */
 static bool set_one(struct spec *spec, char *assignment, struct text *error) {
     char *value = strchr(assignment, '=');
     if (value == NULL) {

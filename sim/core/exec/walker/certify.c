@@ -48,6 +48,8 @@ static void would_install(struct world *world, struct actor *actor, const struct
     certifier_would_install(world->certifier, actor->reported, &install);
 }
 
+/* Reports a write that commits. It was made on top of `base`, and replaces `behind` (version_behind). `under` is the
+ * writer of the committed version above it, or 0. */
 void certify_install(struct world *world, struct actor *actor, const struct write *write, const struct version *base,
                      const struct version *behind, uint64_t under) {
     const struct row *row = &actor->txn.rows.items[write->row];
@@ -62,6 +64,7 @@ void certify_install(struct world *world, struct actor *actor, const struct writ
                                         .after_absent = write_deletes(write)};
     certifier_install(world->certifier, actor->reported, &install);
 
+    /* The write also overwrites the uncommitted versions between the two. */
     for (; base != behind; base = base->older) {
         if (base->writer != actor->txn.id) {
             certifier_overwrite(world->certifier, actor->reported, certify_writer(row, base));
@@ -102,8 +105,8 @@ static size_t note_updates(const struct txn *txn, struct read_list *list) {
 
     size_t found = 0; /* each search starts at the result of the previous one */
     for (; write < end; write++, update++) {
-        size_t read = write->row;
-        const struct row *row = &rows[read];
+        size_t read = write->row; /* a guess at the index in `reads` */
+        const struct row *row = &rows[write->row];
         uint64_t writer;
         if (!describe_update(row, write, update, &writer)) {
             break;
@@ -114,7 +117,8 @@ static size_t note_updates(const struct txn *txn, struct read_list *list) {
         if (__builtin_expect(!has_same_index, false)) {
             found = read_list_find(&reads, found, table, row->key, writer);
             read = found;
-            if (read == reads.count) {
+            bool was_not_read = read == reads.count;
+            if (was_not_read) {
                 break;
             }
         }
@@ -125,12 +129,13 @@ static size_t note_updates(const struct txn *txn, struct read_list *list) {
     return list->updates.count;
 }
 
+/* Reports the transaction's last write of each row, when the store publishes them. */
 static void publishing(void *context, struct txn *txn) {
     struct world *world = context;
     struct actor *actor = actor_of(txn);
     struct read_list *list = read_list_of(actor->reported);
     size_t noted = 0;
-    if (list->is_noted) {
+    if (list->is_noted) { /* the certifier allows updates to be appended directly */
         noted = note_updates(txn, list);
     }
 
@@ -156,10 +161,11 @@ static void publishing_at_site(void *context, struct txn *txn) {
 
 /* A certifier_newest_writer. It skips sparse keys, because their records take a search. */
 static uint64_t newest_writer(void *context, uint16_t table_index, int64_t key) {
+    const uint64_t unknown = UINT64_MAX;
     struct store *store = context;
     struct table *table = &store->tables[table_index];
     if (!table_is_dense(table, key)) {
-        return UINT64_MAX;
+        return unknown;
     }
 
     struct record *record = store_dense_record(table, key);
@@ -170,11 +176,11 @@ static uint64_t newest_writer(void *context, uint16_t table_index, int64_t key) 
     }
 
     const struct version *version = record->newest;
-    while (version != NULL && version->stamp == 0) {
+    while (version != NULL && version->stamp == 0) { /* skips uncommitted versions */
         version = version->older;
     }
     if (version == NULL || version->absent) {
-        return UINT64_MAX;
+        return unknown;
     }
     return store_origin(table, record, version).serial;
 }
@@ -192,7 +198,7 @@ void certify_open(struct world *world) {
     for (int i = 0; i < world->store.table_count; i++) {
         certifier_table(world->certifier, i, world->store.tables[i].name);
         if (world->store.tables[i].has_labels && world->store.tables[i].has_handles) {
-            certifier_hide_keys(world->certifier, i);
+            certifier_hide_keys(world->certifier, i); /* these keys mean nothing to a user */
         }
     }
 
@@ -250,9 +256,13 @@ void certify_close(struct world *world) {
     if (result->promise_waived) { /* an engine may depart from its snapshot without a cycle */
         result->anomalies = counts->named - before->named;
     }
+
+    /* The waivers are reported only if they may explain an anomaly. */
     if (result->anomalies > 0 && counts->broken_levels > 0) {
         result->waivers = world->cc.waivers;
     }
+
+    /* These two differences warn that the count of anomalies may be too high. */
     if (result->anomalies == 0) {
         result->differences &= ~(unsigned)(DIFFERENCE_EARLY_ENTRY | DIFFERENCE_DOUBLE_READ);
     }
@@ -317,7 +327,7 @@ static void report_version(struct world *world, struct actor *actor, const struc
                            enum certifier_sight sight) {
     bool own = seen->writer == actor->txn.id;
     if (own && !actor->step.scan) {
-        return;
+        return; /* an own version adds no dependency; only a scan must list all its rows */
     }
 
     bool meets_duplicate = actor->step.kind == STEP_INSERT && !seen->absent && actor->phase != PHASE_SOURCE;
@@ -329,7 +339,8 @@ static void report_version(struct world *world, struct actor *actor, const struc
                                   .dirty = !own && seen->stamp == 0,
                                   .dead = !own && is_dead(actor, row, seen),
                                   .kept = meets_duplicate};
-    if (seen->writer == 0 && seen->absent) {
+    bool is_absent_without_known_deleter = seen->writer == 0 && seen->absent;
+    if (is_absent_without_known_deleter) {
         read.anew = true;
         read.under = writer_or_none(row, store_committed_above(row->record, seen));
     }
@@ -434,17 +445,20 @@ static __attribute__((noinline)) bool read_in_part(struct world *world, struct a
     const struct step *step = &actor->step;
     const struct part *part = step_part(step);
     actor->has_peeked = false;
-    if (wanted && step->kind == STEP_SELECT && part->changed != 0) {
+    bool finds_row_to_update = wanted && step->kind == STEP_SELECT && part->changed != 0;
+    if (finds_row_to_update) {
         certify_write_now(world, actor, row, seen);
     }
     if (seen->writer == actor->txn.id) {
         return false;
     }
 
-    if (row->table->owner != NULL && step->kind == STEP_SELECT) {
+    bool reads_index_entry = row->table->owner != NULL && step->kind == STEP_SELECT;
+    if (reads_index_entry) {
         actor->parts.entry_read = actor->txn.statement;
     }
-    if (is_newer_than(seen, actor->parts.stamp)) {
+    bool changed_during_statement = is_newer_than(seen, actor->parts.stamp);
+    if (changed_during_statement) {
         note_early_entry(world, actor, row);
         if (is_displaced(actor, row, seen)) {
             world->cc.differences |= DIFFERENCE_DOUBLE_READ;
@@ -468,7 +482,7 @@ static __attribute__((noinline)) bool read_in_part(struct world *world, struct a
         return false;
     }
     report_version(world, actor, row, seen, SIGHT_NO_MATCH);
-    actor->has_peeked = !step->scan;
+    actor->has_peeked = !step->scan; /* certify_peek_now then reports the key as a scan of one row */
     return true;
 }
 
@@ -548,14 +562,16 @@ static bool is_increment(const struct actor *actor, const struct row *row, const
     return is_own_source && actor->source_writer == base->writer;
 }
 
+/* Tells the certifier which columns a write assigns, so that it can find lost updates. An increment loses none. */
 void certify_write_now(struct world *world, struct actor *actor, const struct row *row, const struct version *base) {
     if (is_increment(actor, row, base)) {
         return;
     }
 
+    const uint32_t all_columns = UINT32_MAX;
     struct certifier_assignment assignment = {.key = row->key,
-                                              .changed = UINT32_MAX,
-                                              .replaced = UINT32_MAX,
+                                              .changed = all_columns,
+                                              .replaced = all_columns,
                                               .statement = actor->txn.statement,
                                               .table = (uint16_t)row->table->index};
     const struct part *part = step_part(&actor->step);
@@ -563,7 +579,11 @@ void certify_write_now(struct world *world, struct actor *actor, const struct ro
         assignment.changed = part->changed;
         assignment.replaced = part->replaced;
     }
-    if (row->own == NULL) { /* an earlier write has read the row too, but not for the program */
+
+    /* The program may have computed the value from its earlier reads. This is assumed only for its first write of
+     * the row, because that write reads the row too, but not for the program. */
+    bool is_first_write = row->own == NULL;
+    if (is_first_write) {
         assignment.informed_before = part != NULL ? actor->parts.first : actor->txn.statement;
     }
     certifier_assign(world->certifier, actor->reported, &assignment);
@@ -587,6 +607,7 @@ static void report_twin(struct world *world, struct actor *actor, const struct p
     }
 }
 
+/* Reports a row for which the algorithm has returned CC_SKIP. */
 void certify_skip_now(struct world *world, struct actor *actor, const struct row *row) {
     const struct part *part = actor->plain ? NULL : step_part(&actor->step);
     if (part != NULL && part->has_twins) {
@@ -603,7 +624,8 @@ void certify_skip_now(struct world *world, struct actor *actor, const struct row
     }
 
     actor->scan_incomplete = true;
-    if (actor->step.kind != STEP_SELECT && actor->step.patience != PATIENCE_SKIP_LOCKED) {
+    bool is_obsolete_write = actor->step.kind != STEP_SELECT && actor->step.patience != PATIENCE_SKIP_LOCKED;
+    if (is_obsolete_write) { /* Thomas's write rule */
         certifier_skip(world->certifier, actor->reported, row->table->index, row->key);
     } else {
         recording_skip_locked(world->certifier, actor->reported);
@@ -619,11 +641,14 @@ static bool resume_scan(struct world *world, struct actor *actor) {
     }
 
     bool is_at_limit = actor->reply.count >= step->limit;
-    if (!part->continues && is_at_limit) {
+    bool first_part_pauses = !part->continues && is_at_limit;
+    if (first_part_pauses) {
         actor->parts.paused_id = part->scan;
         actor->parts.paused_scan = actor->txn.statement;
     }
-    if (!part->continues || is_at_limit || actor->parts.paused_id != part->scan) {
+
+    bool completes_paused_scan = part->continues && !is_at_limit && actor->parts.paused_id == part->scan;
+    if (!completes_paused_scan) {
         return false;
     }
 
@@ -643,6 +668,8 @@ void certify_scan_now(struct world *world, struct actor *actor) {
                                   .table = (uint16_t)step->table->index,
                                   .search = search_of(actor)};
 
+    /* A scan counts only for a range whose rows it has all seen. If it stopped at its limit, part_scanned may narrow
+     * the range. */
     bool covers_range = resume_scan(world, actor);
     if (!covers_range) {
         covers_range = part_scanned(actor, &scan.first, &scan.last);
@@ -720,19 +747,21 @@ static __attribute__((noinline)) void renew_starved(struct world *world, uint64_
 
 void certify_commit_now(struct world *world, struct actor *actor) {
     if (world->cc.sites > 1) {
-        return;
+        return; /* certify_decision reports such a commit */
     }
 
-    if (world->ops->engine != NULL && actor->late_duplicate_of == actor->txn.id) {
+    bool saw_duplicate_beyond_snapshot = world->ops->engine != NULL && actor->late_duplicate_of == actor->txn.id;
+    if (saw_duplicate_beyond_snapshot) {
         world->cc.waivers |= WAIVER_DUPLICATE;
     }
 
+    /* Each commit with writes advances the store's stamp by one. */
     if (actor->txn.writes.count > 0) {
         world->reported_stamp++;
     }
     if (world->reported_stamp != world->store.stamp) {
         /* A faulty algorithm has published outside its commit, so the store and the graph may disagree. */
-        certifier_consult(world->certifier, NULL, NULL);
+        certifier_consult(world->certifier, NULL, NULL); /* stops its lookups in the store */
     }
 
     certifier_commit(world->certifier, actor->reported);

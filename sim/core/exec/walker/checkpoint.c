@@ -92,11 +92,12 @@ bool checkpoint_go_back(struct world *world, struct actor *actor) {
     txn->back_to = 0;
     txn->backs++;
     txn->reason = REASON_NONE;
-    if (actor->step.kind == STEP_HOLD) {
+    if (actor->step.kind == STEP_HOLD) { /* the restored program pauses instead of repeating the statement */
         actor->phase = PHASE_NEXT;
         return false;
     }
 
+    /* The repeated statement gets a new number, and so a new checkpoint. */
     txn->statement++;
     checkpoint_take(world, actor);
     actor->phase = PHASE_STATEMENT;

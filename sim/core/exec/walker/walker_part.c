@@ -80,6 +80,7 @@ bool part_finish(struct world *world, struct actor *actor) {
     return ask_program(actor);
 }
 
+/* Runs STEP_UNDO: undoes the parts of the open statement, either all or those since the latest STEP_MARK. */
 bool part_undo(struct world *world, struct actor *actor) {
     struct txn *txn = &actor->txn;
     if (!is_open(actor)) {
@@ -161,6 +162,7 @@ static enum cc_status protect_gap(struct world *world, struct actor *actor, int6
     return world->ops->range(&world->cc, &actor->txn, &range, (enum intent)actor->txn.intent, patience_of(step));
 }
 
+/* Makes the next lower row the current row, or ends the scan. actor->tail means that no row of the range is left. */
 bool part_locate_backwards(struct world *world, struct actor *actor) {
     const struct step *step = &actor->step;
     int64_t key = previous_key(world, actor);
@@ -171,14 +173,16 @@ bool part_locate_backwards(struct world *world, struct actor *actor) {
 
     actor->tail = key == INT64_MAX || key < step->first || status == CC_SKIP;
     if (status == CC_OK && world->ops->range != NULL) {
-        status = protect_gap(world, actor, actor->tail ? step->first : key + 1);
+        int64_t gap_first_key = actor->tail ? step->first : key + 1;
+        status = protect_gap(world, actor, gap_first_key);
     }
 
-    /* A wait for the row continues until that call has been repeated. */
+    /* CC_OK bypasses walker_passes, which would end a wait. A wait for the row lasts until the read is repeated. */
     if (status != CC_OK && !walker_passes(world, actor, status)) {
         return walker_goes_on(actor);
     }
 
+    /* A wait does end here if no read follows, or if the gap has just been granted. */
     if (actor->tail || world->ops->range != NULL) {
         walker_end_wait(world, actor);
     }

@@ -154,7 +154,8 @@ static inline bool queue_new_blockers(struct cc *cc, const struct txn *start, st
             list->count = kept;
             return true;
         }
-        if (blocker->search.mark != cc->search_count && can_wait(blocker)) {
+        bool is_unseen = blocker->search.mark != cc->search_count;
+        if (is_unseen && can_wait(blocker)) {
             blocker->search.mark = cc->search_count;
             blocker->search.parent = visited;
             list->items[kept++] = blocker;
@@ -164,6 +165,8 @@ static inline bool queue_new_blockers(struct cc *cc, const struct txn *start, st
     return false;
 }
 
+/* Searches breadth-first for a cycle through `txn`. Returns its length, or 0. Its members are in cc->search, from
+ * *begin on. */
 size_t deadlock_find_cycle(struct cc *cc, struct txn *txn, size_t *begin) {
     cc->search_count++;
     txn->search.mark = cc->search_count;
@@ -176,7 +179,7 @@ size_t deadlock_find_cycle(struct cc *cc, struct txn *txn, size_t *begin) {
     for (size_t at = 0; at < queue->count; at++) {
         struct txn *visited = queue->items[at];
         if (is_blocked(cc, visited)) {
-            txn->work.searched++;
+            txn->work.searched++; /* each visit costs cost.cpu_detect */
         }
         if (queue_new_blockers(cc, txn, visited)) {
             return unwind(cc, visited, begin);
@@ -356,7 +359,7 @@ static bool is_better_victim(struct cc *cc, const struct deadlock_options *optio
     if (options->ties_to_requester && one_is_requester) {
         return a == requester;
     }
-    return a->age > b->age;
+    return a->age > b->age; /* `age` is the order of arrival, so the younger one is the victim */
 }
 
 static struct txn *choose_victim(struct cc *cc, const struct deadlock_options *options, size_t begin, size_t length,
@@ -387,7 +390,8 @@ static const struct txn *waiter_of(const struct cc *cc, size_t begin, size_t len
 static uint32_t first_blocking_statement(const struct txn *holder, const struct txn *waiter) {
     const struct lock *request = waiter->locks.queued;
     uint32_t mark = holder->statement;
-    if (request == NULL) {
+    bool waits_for_predicate = request == NULL;
+    if (waits_for_predicate) {
         return predicate_lock_mark(holder, waiter, mark);
     }
 
@@ -461,7 +465,7 @@ static bool condemn_victims(struct cc *cc, const struct deadlock_options *option
 
 /* Breaks every cycle through `txn`. Returns true if the caller must abort `txn` itself. */
 static bool break_cycles(struct cc *cc, const struct deadlock_options *options, struct txn *txn) {
-    /* Only a search at a single site can restrict itself to the holders that wait. */
+    /* Lists `txn` as a holder that waits. At a single site, the search follows only such holders. */
     if (txn->family == NULL) {
         lock_sleep(cc, txn);
     }
@@ -517,8 +521,8 @@ bool deadlock_search_all(struct cc *cc, const struct deadlock_options *options) 
         roll_back_victim(cc, victim);
     }
 
-    bool found = periodic.round > 0;
-    end_round(cc, &periodic, NULL);
+    bool found = periodic.round > 0;          /* each victim has ended one round */
+    end_round(cc, &periodic, /*first=*/NULL); /* charges the remaining visits */
     vector_free(&periodic.visits);
     return found;
 }
@@ -588,7 +592,7 @@ enum cc_status deadlock_on_wait(struct cc *cc, const struct deadlock_options *op
     case DETECT_PERIOD:
         if (!cc->detection_set) {
             cc->detection_set = true;
-            txn_timer(cc, NULL, delay_ns, TIMER_DEADLOCK);
+            txn_timer(cc, /*txn=*/NULL, delay_ns, TIMER_DEADLOCK);
         }
         break;
     case DETECT_AFTER:
@@ -598,7 +602,7 @@ enum cc_status deadlock_on_wait(struct cc *cc, const struct deadlock_options *op
             break;
         }
 
-        /* After a wake-up, the transaction may have new blockers. */
+        /* After a wake-up, the transaction may have new blockers. If its timer has expired, search at once. */
         if (txn->search.overdue && search_now(cc, options, txn)) {
             return txn_refuse(txn, REASON_DEADLOCK);
         }

@@ -37,7 +37,9 @@ enum cc_status deadlock_monitor_on_wait(struct cc *cc, struct deadlock_monitor *
         set_timer(cc, monitor);
     }
 
-    if (monitor->eager_waits == 0 || txn->state == TXN_WAITING) {
+    /* After a deadlock, the next EAGER_WAITS new waits search at once. All others are left to the timer. */
+    bool is_repeated_call = txn->state == TXN_WAITING;
+    if (monitor->eager_waits == 0 || is_repeated_call) {
         return CC_WAIT;
     }
 

@@ -73,7 +73,8 @@ void lock_enqueue_relaxed(struct cc *cc, struct txn *txn, struct row *row, enum 
     request->follows_writer = false;
 
     const struct lock *ahead = request->previous;
-    if (ahead != NULL && ahead->upgrades == NULL) {
+    bool follows_new_request = ahead != NULL && ahead->upgrades == NULL;
+    if (follows_new_request) {
         request->follows_writer = ahead->follows_writer || is_for_writing(ahead->mode);
     }
 
@@ -86,6 +87,7 @@ void lock_enqueue_relaxed(struct cc *cc, struct txn *txn, struct row *row, enum 
 
     queue->upgrades_by_mode[request->mode]++;
     if (is_for_writing(request->mode)) {
+        /* Appends it to the upgrades for writing. That list reuses the links of the list of sleepers. */
         lock_link_sleeper(&queue->writers_first, &queue->writers_last, NULL, request);
     }
 }

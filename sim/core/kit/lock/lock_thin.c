@@ -25,6 +25,7 @@ static inline enum lock_mode weaker_of(const struct lock_head *head) {
     return (enum lock_mode)((head->word & LOCK_THIN_MASK) >> LOCK_WEAKER_SHIFT);
 }
 
+/* Upgrades the transaction's thin lock. Returns false if a thin lock cannot represent the result. */
 static bool strengthen(struct cc *cc, struct txn *txn, struct row *row, enum lock_mode mode) {
     struct lock_head *head = lock_head_of(row->record);
     enum lock_mode held = lock_thin_mode(head);
@@ -41,6 +42,7 @@ static bool strengthen(struct cc *cc, struct txn *txn, struct row *row, enum loc
         return false;
     }
 
+    /* A rollback may need the previous mode and its statement, so both stay beside the new ones. */
     head->word = lock_thin_word(owner, mode) + ((uintptr_t)held << LOCK_WEAKER_SHIFT);
     row->lock_statements |= txn->statement << STATEMENT_BITS;
     cc->lock_upgrades++;
@@ -83,6 +85,7 @@ static struct row *row_of(struct txn *owner, const struct row *row) {
     return NULL;
 }
 
+/* Converts each thin lock on the row's record to a struct lock. */
 void lock_inflate(struct cc *cc, struct txn *txn, struct row *row) {
     struct lock_head *head = lock_head_of(row->record);
     const struct lock_head thin = *head; /* a copy, because the loop overwrites the head */

@@ -127,6 +127,7 @@ void predicate_lock_release(struct cc *cc, struct predicate_locks *locks, struct
 
 /* ---- Requests ---- */
 
+/* Locks the scan's predicate, once for each statement. Returns false if the request is queued. */
 bool predicate_lock_scan(struct cc *cc, struct predicate_locks *locks, struct txn *txn, const struct range *range) {
     (void)cc;
     if (predicate_lock_of_statement(txn) != NULL) {
@@ -151,6 +152,7 @@ bool predicate_lock_scan(struct cc *cc, struct predicate_locks *locks, struct tx
     return true;
 }
 
+/* Returns true if no predicate lock forbids changing the row to `after`. Otherwise the request stays queued. */
 bool predicate_lock_change(struct cc *cc, struct predicate_locks *locks, struct txn *txn, const struct row *row,
                            struct image after) {
     struct predicate_lock *entry = txn->predicates.queued;
@@ -170,7 +172,7 @@ bool predicate_lock_change(struct cc *cc, struct predicate_locks *locks, struct 
     if (is_blocked(entry)) {
         return false;
     }
-    predicate_lock_cancel(cc, locks, txn);
+    predicate_lock_cancel(cc, locks, txn); /* a change needs its entry only while it waits */
     return true;
 }
 

@@ -100,7 +100,7 @@ void age_lock_grant(struct age_locks *locks, struct txn *txn, struct row *row, s
  * its list of entries. */
 static const void *queue_key(const struct age_lock *lock) { return (const char *)lock + 1; }
 
-/* The oldest waiter that is younger than `txn`, or NULL. */
+/* The oldest waiter that is younger than `txn`, or NULL. A higher `age` means a later arrival, so it is younger. */
 static struct txn *find_younger(struct age_locks *locks, const struct age_lock *lock, const struct txn *txn) {
     const struct age_queue *queue = &lock->last->queue;
     if (queue->last == NULL || queue->last->age < txn->age) {
@@ -114,7 +114,7 @@ static struct txn *find_younger(struct age_locks *locks, const struct age_lock *
     struct txn *found = queue->last;
     for (size_t steps = 1; found != queue->first && tail_of(found)->previous->age > txn->age; steps++) {
         found = tail_of(found)->previous;
-        if (steps % AGE_INDEX_STRIDE == 0) {
+        if (steps % AGE_INDEX_STRIDE == 0) { /* a long walk leaves signposts in the index, and jumps along them */
             struct age_signpost at = {.list = queue_key(lock), .age = found->age, .item = found};
             found = age_index_skip(&locks->index, at, txn->age);
             tail_of(found)->is_signpost = true;
@@ -125,27 +125,27 @@ static struct txn *find_younger(struct age_locks *locks, const struct age_lock *
 
 enum cc_status age_lock_enqueue(struct age_locks *locks, struct txn *txn, const struct row *row, struct age_lock *lock,
                                 bool owns) {
-    struct age_lock_txn *tail = tail_of(txn);
-    if (tail->queued != NULL) {
-        CHECK(tail->queued == lock); /* a waiter must repeat the same request */
+    struct age_lock_txn *request = tail_of(txn);
+    if (request->queued != NULL) {
+        CHECK(request->queued == lock); /* a waiter must repeat the same request */
         return CC_WAIT;
     }
 
-    struct age_queue *queue = &lock->last->queue;
-    tail->queued = lock;
-    tail->row = txn_row_number(txn, row);
-    tail->wants_to_own = owns;
+    struct age_queue *queue = &lock->last->queue; /* the last entry is the owner's, and holds the queue */
+    request->queued = lock;
+    request->row = txn_row_number(txn, row);
+    request->wants_to_own = owns;
 
-    tail->next = find_younger(locks, lock, txn);
-    if (tail->next != NULL) {
-        tail->previous = tail_of(tail->next)->previous;
-        tail_of(tail->next)->previous = txn;
+    request->next = find_younger(locks, lock, txn);
+    if (request->next != NULL) {
+        request->previous = tail_of(request->next)->previous;
+        tail_of(request->next)->previous = txn;
     } else {
-        tail->previous = queue->last;
+        request->previous = queue->last;
         queue->last = txn;
     }
-    if (tail->previous != NULL) {
-        tail_of(tail->previous)->next = txn;
+    if (request->previous != NULL) {
+        tail_of(request->previous)->next = txn;
     } else {
         queue->first = txn;
     }
@@ -172,6 +172,7 @@ static void dequeue(struct age_locks *locks, struct age_queue *queue, struct txn
     tail->queued = NULL;
 }
 
+/* Grants the requests in the queue of a former owner, until one of them owns the row. */
 void age_lock_hand_over(struct cc *cc, struct age_locks *locks, struct age_entry *former) {
     struct age_lock *lock = former->lock;
     struct age_queue queue = former->queue;

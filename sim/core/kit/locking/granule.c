@@ -84,6 +84,7 @@ uint32_t granule_meet_above(struct cc *cc, struct granules *granules, struct txn
     return above;
 }
 
+/* The record that holds the locks of the database, the table or the key's page. NULL if the page has none. */
 const struct record *granule_record(struct cc *cc, struct granules *granules, const struct table *table, int64_t key,
                                     enum granule level, int64_t *page) {
     struct table *pages = granules->pages[table->index];
@@ -107,6 +108,8 @@ const struct record *granule_record(struct cc *cc, struct granules *granules, co
 
 /* ---- Locking, from the database down ---- */
 
+/* Locks the granule of level `goal` around txn->rows[number] in `mode`, after intention locks on the granules above.
+ * Stops early at a lock that covers `mode` already. */
 enum cc_status granule_lock(struct cc *cc, struct granules *granules, struct txn *txn, uint32_t number,
                             enum granule goal, enum lock_mode mode, enum patience patience) {
     if (granule_grants(&txn->rows.items[number], mode)) {
@@ -115,9 +118,9 @@ enum cc_status granule_lock(struct cc *cc, struct granules *granules, struct txn
 
     /* The index in txn->rows of the entry, and of each granule that encloses it. */
     uint32_t path[GRANULE_COUNT];
-    enum granule first = granule_level(&txn->rows.items[number]);
-    path[first] = number;
-    for (enum granule level = first; level < GRANULE_DATABASE; level++) {
+    enum granule lowest = granule_level(&txn->rows.items[number]);
+    path[lowest] = number;
+    for (enum granule level = lowest; level < GRANULE_DATABASE; level++) {
         path[level + 1] = granule_above(cc, granules, txn, path[level]);
     }
 
@@ -134,7 +137,7 @@ enum cc_status granule_lock(struct cc *cc, struct granules *granules, struct txn
                 return status;
             }
         }
-        if (level == goal || level == first) {
+        if (level == goal || level == lowest) {
             return CC_OK;
         }
     }
@@ -179,6 +182,8 @@ static enum lock_mode summarize_inside(const struct txn *txn, const struct row *
 /* The strongest of the modes S, U and X that the lock has reached, or MODE_NONE. */
 static enum lock_mode mode_without_intention(const struct lock *lock) { return lock_before(lock, UINT32_MAX); }
 
+/* Replaces the locks inside a table by one lock on the table, which is txn->rows[number]. Returns false if that lock
+ * would have to wait. */
 bool granule_escalate(struct cc *cc, struct txn *txn, uint32_t number) {
     struct row *table = &txn->rows.items[number];
     uint32_t since[LOCK_DIRECT] = {0};
@@ -217,7 +222,8 @@ bool granule_escalate(struct cc *cc, struct txn *txn, uint32_t number) {
 static void note_reads(struct txn *txn) {
     for (size_t i = 0; i < txn->rows.count; i++) {
         const struct row *row = &txn->rows.items[i];
-        if (granule_level(row) != GRANULE_ROW || row->lock != NULL || row->mark == 0) {
+        bool is_in_no_granule = row->mark == 0;
+        if (granule_level(row) != GRANULE_ROW || row->lock != NULL || is_in_no_granule) {
             continue;
         }
 
@@ -298,7 +304,7 @@ static void weaken_locks(struct cc *cc, struct granules *granules, struct txn *t
         if (mode != (enum lock_mode)lock->mode) {
             lock_weaken(cc, lock, mode);
         }
-        if (mode != MODE_NONE) {
+        if (mode != MODE_NONE) { /* otherwise the lock has been freed */
             note_intention(cc, granules, txn, lock);
         }
     }

@@ -245,13 +245,14 @@ static void dequeue(struct cc *cc, const struct request *request) {
         request->ahead->behind = behind;
     }
 
+    /* Grants the requests that this one has held up. */
     for (; behind != NULL && !behind->granted && can_grant(behind); behind = behind->behind) {
         behind->granted = true;
         behind->owner->missing--;
         run_if_free(cc, behind->owner);
     }
 
-    if (request->pins) {
+    if (request->pins) { /* the request has kept the record of a sparse key alive */
         /* The queue is the record's tail, so the record lies directly before it. */
         struct record *record = (struct record *)(void *)request->queue - 1;
         store_release(cc->store, &cc->store->tables[request->table], request->first, record);
@@ -283,6 +284,7 @@ void request_leave(struct cc *cc, struct txn *txn) {
         pool_put_chain(&table->requests, member->first, member->last);
     }
 
+    /* A transaction watches the latest earlier one with which it has a conflict over a range. */
     hand_on_watchers(cc, member);
     if (member->watched != NULL) {
         list_remove(&member->watched->watchers, REQUEST_WATCHERS, member);
@@ -292,7 +294,7 @@ void request_leave(struct cc *cc, struct txn *txn) {
         list_remove(&table->ranged, REQUEST_RANGED, member);
     }
     list_remove(&table->all, REQUEST_ALL, member);
-    if (table->joined == member) {
+    if (table->joined == member) { /* it was the next to make its requests */
         table->joined = member->later[REQUEST_ALL];
     }
 
@@ -318,7 +320,7 @@ static void list_blocker(const struct cc *cc, struct requester *blocker, struct 
 }
 
 void request_blockers(struct cc *cc, const struct txn *waiting, struct txn_list *out, size_t max_count) {
-    table_of(cc)->listings++;
+    table_of(cc)->listings++; /* a new mark, by which list_blocker recognizes duplicates */
     const struct requester *member = requester_of(waiting);
     size_t room = max_count;
 

@@ -23,7 +23,8 @@ static enum cc_status wait_in_queue(struct cc *cc, const struct deadlock_options
 static __attribute__((noinline)) enum cc_status take_slowly(struct cc *cc, const struct deadlock_options *options,
                                                             struct txn *txn, struct row *row, enum lock_mode mode,
                                                             enum patience patience) {
-    if (txn->locks.queued != NULL) {
+    bool is_repeated_call = txn->locks.queued != NULL;
+    if (is_repeated_call) {
         return wait_in_queue(cc, options, txn);
     }
 
@@ -56,6 +57,7 @@ bool rowlock_changed_since(struct cc *cc, const struct txn *txn, struct row *row
     return store_committed(cc->store, row->table, row->key, row->record)->stamp > txn->snapshot.stamp;
 }
 
+/* First updater wins: locks the row, but aborts if a commit has changed it since the transaction's snapshot. */
 static __attribute__((noinline)) enum cc_status claim_slowly(struct cc *cc, const struct deadlock_options *options,
                                                              struct txn *txn, struct row *row, enum lock_mode mode,
                                                              enum patience patience, struct version **base) {
