@@ -91,6 +91,7 @@ static void keep_rows(struct blames *blames, size_t rows_max) {
             continue;
         }
 
+        /* A dropped row may be added again. The floor is the most waiting time that it can have lost. */
         double bound_ns = node->blame.wait_ns + node->error_ns;
         if (bound_ns > blames->floor_ns) {
             blames->floor_ns = bound_ns;

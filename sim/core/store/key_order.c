@@ -111,7 +111,8 @@ struct key_node *key_order_before(const struct key_order *order, int64_t key) {
     if (is_behind_all(order, key)) {
         return order->ends.previous;
     }
-    if (key <= order->ends.next->key) {
+    struct key_node *first = order->ends.next;
+    if (key <= first->key) {
         return NULL;
     }
 
@@ -123,8 +124,9 @@ struct key_node *key_order_before(const struct key_order *order, int64_t key) {
         return before;
     }
 
+    /* The B-tree holds only a sample of the keys. The list leads on from the nearest of them. */
     const struct btree_entry *sampled = btree_floor(&order->sample, key - 1);
-    before = sampled != NULL ? sampled->item : order->ends.next;
+    before = sampled != NULL ? sampled->item : first;
     while (before->links.next->key < key) {
         before = before->links.next;
     }
@@ -145,7 +147,8 @@ struct key_node *key_order_from(struct key_order *order, int64_t key) {
 }
 
 static struct key_node *add_node(struct key_order *order, int64_t key) {
-    if (order->count * 2 == order->bucket_count) {
+    bool is_half_full = order->count * 2 == order->bucket_count;
+    if (is_half_full) {
         grow_buckets(order);
     }
 

@@ -44,6 +44,7 @@ void store_settle_slowly(struct store *store, struct table *table, struct record
     }
 }
 
+/* Sets *value to the newest committed value, and returns whether the row exists. */
 bool store_committed_value(const struct table *table, const struct record *record, int64_t key, int64_t *value) {
     if (record_is_settled(record)) {
         *value = settled_value(record);
@@ -51,7 +52,7 @@ bool store_committed_value(const struct table *table, const struct record *recor
     }
 
     const struct version *version = record->newest;
-    while (version != NULL && version->stamp == 0) {
+    while (version != NULL && version->stamp == 0) { /* skips the uncommitted versions */
         version = version->older;
     }
     if (version != NULL) {
@@ -59,6 +60,7 @@ bool store_committed_value(const struct table *table, const struct record *recor
         return !version->absent;
     }
 
+    /* A record without a version still has its initial state. A sparse key starts absent. */
     if (table_is_dense(table, key)) {
         *value = table_initial_value(table, key);
         return !table->initially_absent;

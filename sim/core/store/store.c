@@ -71,6 +71,7 @@ void store_free(struct store *store) {
 
 struct table *store_add_table(struct store *store, const char *name, int64_t first_key, int64_t rows,
                               int64_t initial_value, bool absent) {
+    enum { DEFAULT_KEY_BITS = 31 }; /* the expected width of a key, for an index on the values */
     CHECK(store->table_count < STORE_TABLES_MAX);
     if (store->tables == NULL) {
         store->tables = mem_resize(NULL, STORE_TABLES_MAX, sizeof *store->tables);
@@ -79,7 +80,7 @@ struct table *store_add_table(struct store *store, const char *name, int64_t fir
     struct table *table = &store->tables[store->table_count];
     table_init(store, table, first_key, rows);
     table->name = name;
-    table->key_bits = 31;
+    table->key_bits = DEFAULT_KEY_BITS;
     table->index = store->table_count++;
     table->initial_value = initial_value;
     table->initially_absent = absent;
@@ -121,30 +122,31 @@ static inline void free_place(const struct store *store, struct record *record, 
 
 /* Makes `key` the last dense key. The array of records has the capacity of table->loaded. */
 static void append_dense(struct table *table, int64_t key, int64_t value) {
-    size_t room = table->loaded.capacity;
+    size_t old_capacity = table->loaded.capacity;
     vector_push(&table->loaded, value);
-    if (table->loaded.capacity != room) {
+    if (table->loaded.capacity != old_capacity) {
         char *dense = mem_map(table->loaded.capacity, table->stride);
-        for (size_t i = 0; i < room; i++) {
+        for (size_t i = 0; i < old_capacity; i++) {
             const struct record *record = store_dense_record(table, table->first_key + (int64_t)i);
             if (record->newest != NULL) { /* the other pages stay untouched */
                 memcpy(dense + i * table->stride, record, table->stride);
             }
         }
-        mem_unmap(table->dense, room, table->stride);
+        mem_unmap(table->dense, old_capacity, table->stride);
         table->dense = dense;
     }
 
+    /* The set of vacant keys was sized for the old number of rows. */
     if (table->vacant != NULL) {
         key_set_free(table->vacant);
         table->vacant = NULL;
     }
 
-    table->first_key = key - table->rows;
+    table->first_key = key - table->rows; /* changes only for the first row */
     table->rows++;
     table->initially_absent = false;
     table->committed_rows++;
-    table_add_to_sum(table, 0, value);
+    table_add_to_sum(table, /*before=*/0, value);
 }
 
 static inline bool can_append_dense(const struct table *table, int64_t key) {
@@ -163,7 +165,8 @@ void store_set_initial(struct store *store, struct table *table, int64_t key, in
 
     struct record *record = store_record(store, table, key);
     struct version *version = store_newest(store, table, key, record);
-    CHECK(version->writer == 0 && version->older == NULL);
+    bool is_initial_version = version->writer == 0;
+    CHECK(is_initial_version && version->older == NULL);
 
     int64_t before = version->absent ? 0 : version->value;
     int64_t after = absent ? 0 : value;
@@ -175,6 +178,7 @@ void store_set_initial(struct store *store, struct table *table, int64_t key, in
         table->committed_rows++;
     }
 
+    /* In a heap, only a row that exists occupies space. So the version is counted again after the change. */
     free_place(store, record, version);
     version->value = after;
     version->absent = absent;
@@ -347,6 +351,7 @@ static struct key_node *search_sparse(const struct table *table, int64_t first, 
 static struct key_node *next_sparse(const struct store *store, struct table *table, int64_t first, int64_t last,
                                     bool (*is_bound)(const struct record *)) {
     enum { SHORT_RUN = 8 };
+    /* The faster search skips vacant keys, which an unknown `is_bound` might accept. */
     if (!rejects_vacant(store, is_bound)) {
         return search_sparse(table, first, last, is_bound);
     }
@@ -411,6 +416,7 @@ struct record *store_next(struct store *store, struct table *table, int64_t key,
     return search_next(store, table, key, is_bound, found);
 }
 
+/* Returns the last record at or before `key` that bounds a gap. */
 struct record *store_previous(struct table *table, int64_t key, bool (*is_bound)(const struct record *),
                               int64_t *found) {
     struct key_node *node = key_order_before(table->sparse, key < INT64_MAX ? key + 1 : INT64_MAX);
@@ -418,6 +424,7 @@ struct record *store_previous(struct table *table, int64_t key, bool (*is_bound)
         node = node->links.previous;
     }
 
+    /* A sparse key above the dense range is nearer than any dense key. Otherwise the dense keys come first. */
     bool found_behind_dense = node != NULL && node->key >= table->first_key;
     if (key >= table->first_key && !found_behind_dense) {
         uint64_t end = (uint64_t)table->rows;
@@ -570,22 +577,23 @@ ALWAYS_INLINE void note_dead(struct store *store, struct dead entry) {
     *last = entry;
 }
 
-static inline void account(struct table *table, const struct version *superseded, const struct version *version) {
+static inline void update_totals(struct table *table, const struct version *superseded, const struct version *version) {
     table_add_to_sum(table, superseded->value, version->value);
     if (superseded->absent != version->absent) {
         table->committed_rows += version->absent ? -1 : 1;
     }
 }
 
+/* Commits a version at any place in its chain. A version is uncommitted while its stamp is 0. */
 static __attribute__((noinline)) void install_anywhere(struct store *store, struct table *table, int64_t key,
                                                        struct record *record, struct version *version, uint64_t stamp) {
     CHECK(version->stamp == 0 && version->older != NULL);
-    struct version *above = store_committed_above(record, version);
+    bool is_newest_committed = store_committed_above(record, version) == NULL;
     version->stamp = stamp & STORE_STAMP_MAX;
-    if (above != NULL || version->older->stamp == 0) {
+    if (!is_newest_committed || version->older->stamp == 0) {
         store->is_out_of_order = true;
     }
-    if (above != NULL && !store->keeps_versions) { /* obsolete: a newer version committed first */
+    if (!is_newest_committed && !store->keeps_versions) { /* obsolete: a newer version committed first */
         collapse(store, record);
         return;
     }
@@ -594,15 +602,15 @@ static __attribute__((noinline)) void install_anywhere(struct store *store, stru
     while (superseded->stamp == 0) {
         superseded = superseded->older;
     }
-    if (above == NULL) {
-        account(table, superseded, version);
+    if (is_newest_committed) {
+        update_totals(table, superseded, version);
     }
 
     bool leaves_tombstone = store->keeps_tombstones && version->absent;
     if (store->keeps_versions || leaves_tombstone) {
         struct dead entry = {.table = table, .key = key, .stamp = stamp};
-        if (store->keeps_versions && above == NULL) {
-            entry.version = version;
+        if (store->keeps_versions && is_newest_committed) {
+            entry.version = version; /* any other version may be freed before its entry */
         }
         note_dead(store, entry);
     }
@@ -624,7 +632,7 @@ void store_install_slowly(struct store *store, struct table *table, int64_t key,
 
     /* The usual case with snapshots, for speed: the newest version supersedes a committed one. */
     note_dead(store, (struct dead){.table = table, .key = key, .version = version, .stamp = stamp});
-    account(table, version->older, version);
+    update_totals(table, version->older, version);
     version->word |= stamp;
     store->extra_versions++;
 }
@@ -707,11 +715,13 @@ void store_purge(struct store *store, uint64_t oldest) {
 }
 
 void store_vacuum(struct store *store) {
+    /* The first `retired` entries of store->dead stand for versions that no snapshot can see. */
     for (; store->retired > 0; store->retired--) {
         prefetch_garbage(store);
         remove_first(store);
     }
 
+    /* Debris is the space that rolled-back versions still occupy. */
     for (size_t i = 0; i < store->debris.count; i++) {
         struct dead place = store->debris.items[i];
         struct key_node *node;

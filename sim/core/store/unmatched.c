@@ -51,11 +51,12 @@ static struct unmatched_set *take_set(struct table *table) {
     return set;
 }
 
+/* Remembers that the row fails the condition, if it has only one version. */
 void unmatched_note(const struct store *store, struct table *table, const struct condition *condition, int64_t key,
                     struct record *record) {
     uint64_t place = place_of(table, key);
-    uint64_t reach = (uint64_t)table->rows + 2 * (uint64_t)table->committed_rows;
-    if (place > reach) {
+    uint64_t place_max = (uint64_t)table->rows + 2 * (uint64_t)table->committed_rows;
+    if (place > place_max) {
         return; /* a set has a bit for each key, so distant keys would make it too large */
     }
 
@@ -73,9 +74,11 @@ void unmatched_note(const struct store *store, struct table *table, const struct
         return;
     }
 
-    if (place >= set->size) { /* a set that the table has outgrown starts empty again, at twice the size or more */
+    /* A set that was just taken has size 0. Like a set that the table has outgrown, it starts empty. */
+    if (place >= set->size) {
         key_set_free(set->places);
-        *set = (struct unmatched_set){.condition = *condition, .places = key_set_new(2 * reach), .size = 2 * reach};
+        *set = (struct unmatched_set){
+            .condition = *condition, .places = key_set_new(2 * place_max), .size = 2 * place_max};
     }
     key_set_add(set->places, place);
 }

@@ -61,13 +61,13 @@ static void add(struct version_index *index, const struct dead *entry) {
 }
 
 /* Adds all new entries if the credit suffices. The index starts afresh when most of its entries are useless. */
-static bool catch_up(struct store *store) {
+static bool try_catch_up(struct store *store) {
     struct version_index *index = store->version_index;
-    uint64_t needed = store->dead.taken + store->retired; /* the first position that a snapshot may need */
+    uint64_t first_needed = store->dead.taken + store->retired; /* the first position that a snapshot may need */
     uint64_t end = store->dead.taken + store->dead.count;
-    bool is_mostly_useless = needed - index->first > end - needed;
-    bool restarts = needed > index->end || is_mostly_useless;
-    uint64_t from = restarts ? needed : index->end;
+    bool is_mostly_useless = first_needed - index->first > end - first_needed;
+    bool restarts = first_needed > index->end || is_mostly_useless;
+    uint64_t from = restarts ? first_needed : index->end;
     if (end - from > index->credit) {
         return false;
     }
@@ -75,12 +75,13 @@ static bool catch_up(struct store *store) {
     index->credit -= end - from;
     if (restarts) {
         empty(index);
-        index->first = needed;
+        index->first = first_needed;
     }
 
     for (; from < end; from++) {
+        size_t ring_mask = store->dead.capacity - 1;
         size_t at = store->dead.first + (size_t)(from - store->dead.taken);
-        add(index, &store->dead.items[at & (store->dead.capacity - 1)]);
+        add(index, &store->dead.items[at & ring_mask]);
     }
     index->end = end;
     return true;
@@ -124,14 +125,15 @@ static bool are_equal(struct sighting a, struct sighting b) {
 
 struct sighting version_index_search(struct store *store, const struct table *table, int64_t key,
                                      struct version *newest, uint64_t stamp) {
+    const uint32_t no_limit = UINT32_MAX;
     struct sighting at = {.version = newest};
-    while (at.version->stamp == 0) {
+    while (at.version->stamp == 0) { /* passes the uncommitted versions, one at a time */
         at = descend(at, stamp, at.passed + 1);
     }
 
     /* A short walk is cheaper than the index. A store that is out of order cannot use the index at all. */
     uint32_t uncommitted = at.passed;
-    at = descend(at, stamp, store->is_out_of_order ? UINT32_MAX : uncommitted + FEW_HOPS);
+    at = descend(at, stamp, store->is_out_of_order ? no_limit : uncommitted + FEW_HOPS);
     if (is_seen(&at, stamp)) {
         return at;
     }
@@ -140,13 +142,14 @@ struct sighting version_index_search(struct store *store, const struct table *ta
         store->version_index = mem_new(1, sizeof *store->version_index);
     }
     struct sighting found;
-    if (catch_up(store)) {
+    if (try_catch_up(store)) {
         found = look_up(store->version_index, table, key, stamp);
         found.passed += uncommitted;
-        CHECK_SLOW(are_equal(found, descend(at, stamp, UINT32_MAX)));
+        CHECK_SLOW(are_equal(found, descend(at, stamp, no_limit)));
     } else {
-        found = descend(at, stamp, UINT32_MAX);
+        found = descend(at, stamp, no_limit);
     }
+    /* Each hop beyond the short walk, made or saved, pays for one later entry of the index. */
     store->version_index->credit += found.passed - at.passed;
     return found;
 }

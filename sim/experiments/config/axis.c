@@ -254,7 +254,8 @@ static bool range_check(const struct axis_range *range, const char *text, struct
 static bool range_make(const char *text, const char *from, const char *to, const char *step, struct axis_range *range,
                        struct text *error) {
     enum { FROM, TO, STEP, PARTS };
-    const char *words[PARTS] = {[FROM] = from, [TO] = to, [STEP] = step + 1};
+    const char *step_number = step + 1; /* after the + or * */
+    const char *words[PARTS] = {[FROM] = from, [TO] = to, [STEP] = step_number};
     struct quantity parts[PARTS];
     for (size_t i = 0; i < PARTS; i++) {
         if (!quantity_parse(words[i], &parts[i], error)) {
@@ -370,10 +371,10 @@ static char *next_token(char **rest) {
 
 /* Copies the range's step to `step`. Accepts `1..8 *2`, `1..8 * 2` and `1..8*2`. Returns false if there is no step. */
 static bool take_step(char *to, char **rest, char *step, size_t size) {
-    char *glued = strpbrk(to, "*+");
-    if (glued != NULL) {
-        snprintf(step, size, "%s", glued);
-        *glued = '\0';
+    char *attached_step = strpbrk(to, "*+");
+    if (attached_step != NULL) {
+        snprintf(step, size, "%s", attached_step);
+        *attached_step = '\0';
         return true;
     }
 
@@ -386,26 +387,27 @@ static bool take_step(char *to, char **rest, char *step, size_t size) {
 
     char *token = next_token(rest);
     char *number = token + 1;
-    if (*number == '\0') {
+    if (*number == '\0') { /* the sign stands alone, as in `* 2` */
         number = next_token(rest);
     }
     snprintf(step, size, "%c%s", token[0], number != NULL ? number : "");
     return true;
 }
 
-static bool expand_range(char *token, char *dots, char **rest, struct axis_values *values, struct text *error) {
+/* Adds the values of FROM..TO. `dots` points at the two dots, and the step may follow in *rest. */
+static bool expand_range(char *from, char *dots, char **rest, struct axis_values *values, struct text *error) {
     char step[SHOWN_BYTES];
     *dots = '\0';
-    char *to = dots + 2;
+    char *to = dots + strlen("..");
     if (!take_step(to, rest, step, sizeof step)) {
-        text_add(error, "the range `%s..%s` has no step, such as +1 or *2", token, to);
+        text_add(error, "the range `%s..%s` has no step, such as +1 or *2", from, to);
         return false;
     }
 
     SCOPED_TEXT(shown);
     struct axis_range range;
-    text_add(&shown, "%s..%s %s", token, to, step);
-    if (!range_make(text_string(&shown), token, to, step, &range, error)) {
+    text_add(&shown, "%s..%s %s", from, to, step);
+    if (!range_make(text_string(&shown), from, to, step, &range, error)) {
         return false;
     }
 

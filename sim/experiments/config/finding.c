@@ -42,17 +42,19 @@ static double fail_here(struct finding_reader *reader, const char *what) {
     return fail(reader, what, rest, strlen(rest));
 }
 
+/* Returns the metric's mean at a point such as `occ, 8`, or NaN unless exactly one row matches. */
 static double value_at(struct finding_reader *reader, const char *metric, const char *point) {
     const struct cells *summary = reader->summary;
     struct selection selection = {0};
     reader->failed = !selection_add(&selection, summary, point, reader->error);
 
     size_t column = cells_column(summary, metric);
+    bool has_metric = column < summary->width;
     SCOPED_TEXT(half_width_name);
     text_add(&half_width_name, "%s_ci95", metric);
     size_t matches = 0;
     for (size_t row = 1; row < summary->rows; row++) {
-        if (column < summary->width && selection_has(&selection, summary, row)) {
+        if (has_metric && selection_has(&selection, summary, row)) {
             reader->mean = rows_value(cells_at(summary, row, column));
             reader->half_width = rows_value(cells_named(summary, row, half_width_name.bytes));
             matches++;
@@ -196,6 +198,7 @@ static bool read_condition(struct finding_reader *reader) {
     double right_width;
     double right = read_side(reader, &right_width);
     double difference = left - right;
+    /* The squared half-widths of two means add up. If a side has no half-width (NaN), this is false. */
     bool is_within_noise = difference * difference < left_width * left_width + right_width * right_width;
     if (is_within_noise && !accepts_equal) {
         reader->is_noise = true;
@@ -208,7 +211,7 @@ static bool read_condition(struct finding_reader *reader) {
     if (left > right) {
         return accepts_greater;
     }
-    return accepts_equal && left == right;
+    return accepts_equal && left == right; /* they still differ if one is NaN */
 }
 
 /* Rounds to two digits, or to a whole number between 100 and 1000. A share just below 100% must not become "100%". */
@@ -246,9 +249,10 @@ static void read_braces(struct finding_reader *reader, struct text *out) {
         }
     }
 
+    bool has_results = reader->summary != NULL;
     if (!take(reader, "}")) {
         fail_here(reader, "expected } at");
-    } else if (problem != NULL && reader->summary != NULL) {
+    } else if (problem != NULL && has_results) {
         fail(reader, problem, start, (size_t)(reader->at - start));
     }
 }

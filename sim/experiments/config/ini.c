@@ -41,7 +41,7 @@ static struct place here(const struct ini_input *reader) {
 static bool read_raw_line(FILE *stream, struct text *line) {
     enum { LINE_ROOM = INI_LINE_BYTES + 8 }; /* the extra bytes leave room for a byte order mark */
     text_clear(line);
-    text_add_bytes(line, "", 0);
+    text_add_bytes(line, "", 0); /* gives even an empty line a buffer */
 
     int byte = getc(stream);
     for (; byte != EOF && byte != '\n' && byte != '\r'; byte = getc(stream)) {
@@ -128,12 +128,13 @@ static void cut_comment(char *line) {
         return;
     }
 
-    const char *value = line + column_of_value(line) - 1;
+    const char *value = line + column_of_value(line) - 1; /* columns count from 1 */
     const char *quotes_end = value + spelling_quoted_length(value);
-    const char *behind = quotes_end + strspn(quotes_end, " \t");
-    bool is_quoted = *behind == '\0' || *behind == ';';
+    const char *after_quotes = quotes_end + strspn(quotes_end, " \t");
+    bool is_quoted = *after_quotes == '\0' || *after_quotes == ';';
 
-    const char *marks = *first == '[' ? ";#" : ";";
+    bool is_section_header = *first == '[';
+    const char *marks = is_section_header ? ";#" : ";";
     for (char *at = strpbrk(first, marks); at != NULL; at = strpbrk(at + 1, marks)) {
         bool is_in_quotes = is_quoted && at >= value && at < quotes_end;
         if (is_blank(at[-1]) && !is_in_quotes) {
@@ -187,12 +188,13 @@ static bool take_section(struct ini_input *reader, char *header) {
         return true;
     }
 
-    if (reader->ini->sql_line > 0) {
+    bool has_sql_already = reader->ini->sql_line > 0;
+    if (has_sql_already) {
         return reject_section(reader, "a config has at most one section [sql]");
     }
     reader->in_sql = true;
     reader->ini->sql_line = reader->line;
-    open_section(reader, "");
+    open_section(reader, ""); /* ends the previous section; take_sql_line collects the SQL */
     return true;
 }
 
@@ -336,27 +338,28 @@ static bool next_line(struct ini_input *reader) {
     /* A comment may have any bytes but zero. A line with a zero byte is therefore checked with its comment. */
     const char *problem = encoding_problem(line->bytes, line->length);
     bool has_zero_byte = strlen(line->bytes) < line->length;
-    int binary = -1;
+    int bad_byte = -1; /* none */
     if (has_zero_byte) {
-        binary = binary_byte(line->bytes, line->length, /* cut */ false);
+        bad_byte = binary_byte(line->bytes, line->length, /* cut */ false);
     }
     strip_line(reader);
     if (!has_zero_byte) {
         bool is_cut = line->length > INI_LINE_BYTES;
-        binary = binary_byte(line->bytes, line->length, is_cut);
+        bad_byte = binary_byte(line->bytes, line->length, is_cut);
     }
 
+    bool is_invalid_utf8 = bad_byte >= 0x80;
     if (problem != NULL) {
         mistakes_add(reader->mistakes, here(reader), "%s", problem);
     } else if (reader->line > INI_LINES_MAX) {
         mistakes_add(reader->mistakes, here(reader), "a config has at most %d lines", INI_LINES_MAX);
     } else if (reader->ini->entries.count + reader->ini->sections.count > INI_NAMES_MAX) {
         mistakes_add(reader->mistakes, here(reader), "a config has at most %d keys and sections", INI_NAMES_MAX);
-    } else if (binary >= 0x80) {
+    } else if (is_invalid_utf8) {
         mistakes_add(reader->mistakes, here(reader), "the byte 0x%02x is not valid UTF-8. Save the file as UTF-8",
-                     binary);
-    } else if (binary >= 0) {
-        mistakes_add(reader->mistakes, here(reader), "this is not a text file: the line has the byte 0x%02x", binary);
+                     bad_byte);
+    } else if (bad_byte >= 0) {
+        mistakes_add(reader->mistakes, here(reader), "this is not a text file: the line has the byte 0x%02x", bad_byte);
     } else {
         return true;
     }
@@ -451,7 +454,7 @@ static int take_entry(void *user, const char *section, const char *key, const ch
     (void)section;
     (void)truncated;
     struct ini_input *reader = user;
-    const char *value = text_trim(reader->text.bytes + reader->column - 1);
+    const char *value = text_trim(reader->text.bytes + reader->column - 1); /* columns count from 1 */
     struct ini *ini = reader->ini;
     reader->expects_call = false;
 
@@ -463,7 +466,7 @@ static int take_entry(void *user, const char *section, const char *key, const ch
     }
 
     reader->has_key = true;
-    reader->value = (struct text){0};
+    reader->value = (struct text){0}; /* the previous entry owns the old bytes */
     reader->open_brackets = 0;
     reader->is_key_rejected = !admit_key(reader, key);
     if (!reader->is_key_rejected) {

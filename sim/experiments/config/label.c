@@ -139,12 +139,12 @@ static struct label_meaning section_meaning(const char *section, const char *res
         return meaning;
     }
 
-    const char *name;
-    enum area area = catalog_area(section, &name);
+    const char *unused_name;
+    enum area area = catalog_area(section, &unused_name);
     if (area == AREA_WORKLOAD) {
         return workload_meaning(workload_name, key);
     }
-    const struct option_table *table = catalog_options(area, NULL, NULL);
+    const struct option_table *table = catalog_options(area, /* algorithm */ NULL, /* workload */ NULL);
     if (table != NULL) {
         return option_meaning(section, table, key);
     }
@@ -246,6 +246,7 @@ static void add_grouped(const char *number, struct text *out) {
     text_add(out, "%s", number + whole_digits);
 }
 
+/* Adds a number in a form such as "2.5 million", "12,345" or "1234". */
 void label_add_number(double value, struct text *out) {
     static const struct {
         double size;

@@ -138,15 +138,15 @@ bool selection_add(struct selection *selection, const struct cells *data, const 
 
         /* A value without a key is sought under the previous key, as in `cpus=4,8`, and then on all axes. */
         struct selection_term term = {0};
-        size_t axes = term_find(data, key, word, &term);
-        if (axes == 0 && !has_key) {
-            axes = term_find(data, NULL, word, &term);
+        size_t matching_axes = term_find(data, key, word, &term);
+        if (matching_axes == 0 && !has_key) {
+            matching_axes = term_find(data, /* key */ NULL, word, &term);
         }
 
-        if (axes == 1) {
+        if (matching_axes == 1) {
             vector_push(&selection->terms, term);
-        } else if (good) {
-            report_value(has_key ? key : NULL, word, axes, error);
+        } else if (good) { /* only the first mistake is reported */
+            report_value(has_key ? key : NULL, word, matching_axes, error);
             good = false;
         }
     }

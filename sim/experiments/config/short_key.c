@@ -119,6 +119,7 @@ const char *short_key_usual(const char *key) {
     return dot != NULL ? dot + 1 : key;
 }
 
+/* Adds the full key of a word that means the same in every experiment: `cpus` gives system.cpus. */
 bool short_key_fixed(const char *word, struct text *key) {
     const char *aliased = short_key_alias(word);
     if (aliased != NULL) {

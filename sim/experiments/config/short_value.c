@@ -121,7 +121,8 @@ static bool add_range(const struct option *option, const double *numbers, size_t
         text_add(out, "*2");
         return is_reached_by_doubling(from, to);
     }
-    text_add(out, "+%g", (to - from) / 4);
+    const double example_steps = 4;
+    text_add(out, "+%g", (to - from) / example_steps);
     return false;
 }
 
@@ -182,11 +183,14 @@ static bool lacks_time_unit(const char *value, struct text *message) {
     return true;
 }
 
+/* Adds the value as a config spells it: `1-4` becomes `1..4+1`. Returns false with a message if it is
+ * unclear. */
 static bool add_expanded(const char *key, const struct option *option, const char *value, struct text *out,
                          struct text *message) {
     double numbers[RANGE_PARTS];
     size_t count = read_range(value, numbers);
-    if (count > 1 && takes_bare_numbers(option)) {
+    bool is_range = count > 1;
+    if (is_range && takes_bare_numbers(option)) {
         if (!add_range(option, numbers, count, out)) {
             text_add(message, "the range needs a step. Write, for example, '%s'", out->bytes);
             return false;

@@ -69,6 +69,7 @@ struct cells_value {
     UT_hash_handle hh;
 };
 
+/* Gives rows the same number if they agree in the columns: the cells a, b, a, c get 0, 1, 0, 2. */
 size_t *cells_number_values(const struct cells *data, const size_t *columns, size_t count) {
     size_t *numbers = mem_new(data->rows + 1, sizeof *numbers);
     if (count == 0) {
@@ -98,7 +99,7 @@ size_t *cells_number_values(const struct cells *data, const size_t *columns, siz
     }
 
     HASH_CLEAR(hh, index);
-    for (size_t i = 0; i <= distinct; i++) {
+    for (size_t i = 0; i <= distinct; i++) { /* the first unused item may hold a key too */
         text_free(&values[i].key);
     }
     mem_free(values);

@@ -15,12 +15,14 @@ enum { CELLS_MAX = 2048 };
 static bool split(struct csv *csv, const char *path) {
     VECTOR(char *) cells = {0};
     bool good = true;
-    char *next = csv->content + encoding_mark_length(csv->content, strlen(csv->content));
+    size_t byte_order_mark_length = encoding_mark_length(csv->content, strlen(csv->content));
+    char *next = csv->content + byte_order_mark_length;
     while (next != NULL) {
         char *record[CELLS_MAX];
         size_t count;
         next = rows_split(next, record, CELLS_MAX, &count);
-        if (csv->cells.rows == 0) {
+        bool is_header = csv->cells.rows == 0;
+        if (is_header) {
             csv->cells.width = count;
         }
         csv->cells.rows++;

@@ -251,7 +251,8 @@ static bool take_record(struct csv_reader *reader) {
         reader->next_line++;
 
         size_t terminators = reader->starts.count;
-        if (reader->record.length > terminators) {
+        bool has_content = reader->record.length > terminators;
+        if (has_content) {
             return true;
         }
     }
@@ -325,18 +326,21 @@ static bool header_find(struct csv_reader *reader, const char *content) {
     return take_record(reader);
 }
 
+/* Finds each wanted column in the header, which must be the current record. */
 static bool columns_choose(struct csv_reader *reader) {
     const struct csv_layout *layout = reader->layout;
     size_t width = reader->starts.count;
     for (size_t i = 0; i < reader->wanted.cells.width; i++) {
         const char *name = reader->wanted.cells.cells[i];
-        size_t column = column_named(reader, name, 0);
-        if (column == width && i < layout->required) {
+        size_t column = column_named(reader, name, /* from */ 0);
+        bool is_missing = column == width;
+        bool is_required = i < layout->required;
+        if (is_missing && is_required) {
             fprintf(stderr, "ccsim: %s:%zu: the header lacks the column %s. To restore the file: %s\n", reader->path,
                     reader->line, name, layout->restore);
             return false;
         }
-        if (column == width) {
+        if (is_missing) {
             continue;
         }
         if (column_named(reader, name, column + 1) < width) {
@@ -359,7 +363,7 @@ static bool columns_choose(struct csv_reader *reader) {
 
 /* A row may end early only if it lacks no wanted column. Cells beyond the header mean that the columns have shifted. */
 static bool rows_take(struct csv_reader *reader) {
-    size_t width = reader->starts.count;
+    size_t width = reader->starts.count; /* the current record is still the header */
     while (take_record(reader)) {
         if (reader->is_quote_open) {
             fprintf(stderr, "ccsim: %s:%zu: a quote is not closed\n", reader->path, reader->line);
@@ -453,7 +457,7 @@ static bool numbers_clean(const struct csv_reader *reader, struct csv *csv) {
     const struct cells *cells = &csv->cells;
     unsigned marks = marks_find(reader, cells);
     SCOPED_TEXT(clean);
-    csv_push_cells(&clean, cells, 0, cells->width);
+    csv_push_cells(&clean, cells, /* row */ 0, cells->width);
 
     for (size_t row = 1; row < cells->rows; row++) {
         for (size_t column = 0; column < cells->width; column++) {

@@ -86,7 +86,8 @@ bool outcome_read(const char *bytes, size_t length, struct outcome *outcome) {
         if ((size_t)(end - at) < lengths[i]) {
             return false;
         }
-        if (i + 1 == count) {
+        bool is_last = i + 1 == count;
+        if (is_last) {
             outcome->sentence = (struct outcome_section){at, lengths[i]};
         } else if (i < OUTCOME_TABLES) {
             outcome->tables[i] = (struct outcome_section){at, lengths[i]};

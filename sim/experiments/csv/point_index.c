@@ -50,6 +50,7 @@ static size_t find_first(const struct point_index *index, struct cells_row wante
     return low;
 }
 
+/* Returns a table of the file's header and the rows of the wanted point. */
 struct cells point_index_rows(const struct point_index *index, struct cells_row wanted) {
     const struct cells *file = index->file;
     if (file->rows == 0) {
@@ -64,7 +65,7 @@ struct cells point_index_rows(const struct point_index *index, struct cells_row 
 
     size_t row_bytes = file->width * sizeof *file->cells;
     struct cells found = {.cells = mem_new(1 + end - first, row_bytes), .width = file->width, .rows = 1};
-    memcpy(found.cells, file->cells, row_bytes);
+    memcpy(found.cells, file->cells, row_bytes); /* the header */
     for (size_t i = first; i < end; i++) {
         memcpy(&found.cells[found.rows * found.width], &file->cells[index->rows[i] * file->width], row_bytes);
         found.rows++;

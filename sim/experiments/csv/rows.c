@@ -267,12 +267,13 @@ void rows_summary_row(const char *const *runs, size_t count, const struct rows_b
 
     double *values = mem_new(count, sizeof *values);
     bool is_measured = rows[0].cells[digest_cell][0] == '\0';
-    text_add(row, "%s,%zu,%s", rows[0].bytes, count, rows[0].cells[ROWS_RUN_SEED]);
-    rows_cell_number(row, mean_of(rows, count, ROWS_RUN_SIM_SECONDS, values, NULL));
+    const char *point_cells = rows[0].bytes;
+    text_add(row, "%s,%zu,%s", point_cells, count, rows[0].cells[ROWS_RUN_SEED]);
+    rows_cell_number(row, mean_of(rows, count, ROWS_RUN_SIM_SECONDS, values, /* half_width */ NULL));
     metric_cells(rows, count, batches, row);
     rows_cell(row, audit_words[worst_audit]);
     cell_digest(row, digest, is_measured);
-    text_add(row, ",\n");
+    text_add(row, ",\n"); /* the cell `starvation` stays empty until rows_summary_mark */
 
     for (size_t r = 0; r < count; r++) {
         rows_run_free(&rows[r]);
@@ -309,6 +310,7 @@ static char *cell_end(char *from) {
     return to;
 }
 
+/* Splits one record in place, and counts even the cells beyond `room`. Returns the next record, or NULL. */
 char *rows_split(char *record, char **cells, size_t room, size_t *count) {
     *count = 0;
     char *next = record;

@@ -34,17 +34,20 @@ static double wait_of(struct cells_row row, const struct point_index *index, dou
     if (count > 0) {
         return mean;
     }
+    /* No run has a value, so it follows from the row's own cells. */
     return metric_wait_per_commit_ms(cells_read_value(&row, "blocked_mean"), cells_read_value(&row, "throughput_tps"));
 }
 
+/* Inserts the column of the wait per commit into a table that an older version stored. */
 void stored_wait_add(struct csv *table, const struct cells *runs) {
     const struct cells *cells = &table->cells;
     bool is_summary = has_column(cells, "replications");
-    size_t position = cells_column(cells, has_column(cells, "audit") ? "audit" : "digest");
+    size_t insert_before = cells_column(cells, has_column(cells, "audit") ? "audit" : "digest");
     struct point_index index = point_index_new(runs, cells_keys(cells));
     struct text content = {0};
 
     for (size_t row = 0; row < cells->rows; row++) {
+        /* The header keeps these names. All other rows replace them with numbers. */
         char mean_cell[32] = METRIC_WAIT_PER_COMMIT;
         char half_width_cell[32] = METRIC_WAIT_PER_COMMIT "_ci95";
         if (row > 0) {
@@ -53,12 +56,12 @@ void stored_wait_add(struct csv *table, const struct cells *runs) {
             text_number(half_width_cell, half_width);
         }
 
-        csv_push_cells(&content, cells, row, position);
+        csv_push_cells(&content, cells, row, insert_before);
         csv_push(&content, mean_cell);
         if (is_summary) {
             csv_push(&content, half_width_cell);
         }
-        for (size_t column = position; column < cells->width; column++) {
+        for (size_t column = insert_before; column < cells->width; column++) {
             csv_push(&content, cells_at(cells, row, column));
         }
     }

@@ -75,6 +75,8 @@ static bool is_plotted(const struct figure *figure, const char *set) {
            short_key_describes(set, figure->y);
 }
 
+/* Adds the line under the title, such as "Changed: clients=8. Only: algorithm=occ". A title from --set gets
+ * no such line. */
 void changes_add_line(const struct changes *changes, const struct figure *figure, struct text *out) {
     if (changes_set_figure_key(changes, figure, "title")) {
         return;
@@ -82,17 +84,21 @@ void changes_add_line(const struct changes *changes, const struct figure *figure
 
     for (size_t i = 0; i < changes->sets.count; i++) {
         const char *set = changes->sets.items[i];
-        if (!is_plotted(figure, set) && !is_set_from(changes, i + 1, set)) {
+        if (is_plotted(figure, set)) {
+            continue;
+        }
+        bool is_overridden_later = is_set_from(changes, i + 1, set);
+        if (!is_overridden_later) {
             caption_add_change(set, out);
         }
     }
 
-    const char *before = out->length > 0 ? ". Only: " : "Only: ";
+    const char *separator = out->length > 0 ? ". Only: " : "Only: ";
     for (size_t i = 0; i < changes->onlys.count; i++) {
         if (!is_plotted(figure, changes->onlys.items[i])) {
-            text_add(out, "%s", before);
+            text_add(out, "%s", separator);
             caption_add_setting(changes->onlys.items[i], out);
-            before = "; ";
+            separator = "; ";
         }
     }
 }

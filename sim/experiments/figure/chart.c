@@ -21,6 +21,7 @@ static void form_choose(struct chart *chart) {
     const struct figure *figure = chart->figure;
     if (figure->source == FIGURE_SUMMARY) {
         for (size_t row = 1; row < chart->data->rows; row++) {
+            /* x_places numbers the values in the order in which they first appear. */
             bool is_new_value = chart->x_places[row] == chart->x_rows.count;
             if (is_new_value) {
                 vector_push(&chart->x_rows, row);
@@ -48,6 +49,7 @@ static void form_choose(struct chart *chart) {
     } else if (is_measured && chart->x_rows.count == 1 && x_is_axis) {
         chart->form = CHART_DOTS; /* a line through one predicted value would be invisible */
     }
+    /* A numbered axis puts the values of x at 1, 2, 3, ... and not to scale. */
     chart->is_numbered = has_unlimited || chart->form != CHART_LINES;
 }
 
@@ -166,7 +168,8 @@ static void points_read(const struct chart *chart, struct chart_curve *curve) {
         if (chart->group_places[row] != curve->group) {
             continue;
         }
-        if (metric_column < data->width && strcmp(cells_at(data, row, metric_column), chart->figure->x) != 0) {
+        bool holds_histograms = metric_column < data->width;
+        if (holds_histograms && strcmp(cells_at(data, row, metric_column), chart->figure->x) != 0) {
             continue;
         }
 
@@ -274,8 +277,8 @@ static void curve_name(const struct chart *chart, struct chart_curve *curve) {
         if (curve->name.length > 0) {
             text_add(&curve->name, ": ");
         }
-        if (!drawing_add_given_name(chart->figure, "", metric, &curve->name)) {
-            label_add_words(metric, NULL, &curve->name);
+        if (!drawing_add_given_name(chart->figure, /* column */ "", metric, &curve->name)) {
+            label_add_words(metric, /* workload */ NULL, &curve->name);
         }
     }
 
@@ -320,7 +323,7 @@ static void looks_choose(struct chart *chart) {
         if (by_metric) {
             curve->look = looks[curve->metric];
         } else {
-            /* Each metric of a group uses the group's colour once more. */
+            /* `repeat` counts the earlier uses of the colour. Each group uses it once for each metric. */
             curve->look = looks[curve->group];
             curve->look.repeat = curve->look.repeat * metrics + curve->metric;
         }
@@ -477,6 +480,7 @@ static bool coincide(const struct chart *chart, const struct chart_curve *a, con
     return true;
 }
 
+/* Lets the first of several coinciding curves, their leader, stand for all of them and carry their names. */
 void chart_merge(struct chart *chart) {
     if (chart->form != CHART_LINES) {
         return;

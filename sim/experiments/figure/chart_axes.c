@@ -155,11 +155,13 @@ void chart_choose_ranges(struct chart *chart) {
     struct chart_box box = extremes(chart);
     chart->x = x_range(chart, box.left, box.right);
     if (figure->log_y && box.top > 0) {
-        chart->y = (struct chart_axis){.from = box.bottom / 1.3, .to = box.top * 1.3, .log_base = 10};
+        const double log_headroom = 1.3;
+        chart->y = (struct chart_axis){.from = box.bottom / log_headroom, .to = box.top * log_headroom, .log_base = 10};
     } else {
         bool follows_values = box.top > 0 && figure->kind != FIGURE_SHARES;
-        chart->y.to = follows_values ? 1.05 * box.top : 1;
-        chart->y.from = fmin(0, 1.05 * box.bottom);
+        const double headroom = 1.05;
+        chart->y.to = follows_values ? headroom * box.top : 1;
+        chart->y.from = fmin(0, headroom * box.bottom);
     }
 
     chart->has_intervals = has_visible_intervals(chart);
@@ -167,9 +169,9 @@ void chart_choose_ranges(struct chart *chart) {
         chart->has_wide_intervals = false;
     }
 
-    chart->x.is_percent = label_is_share(figure->x, cells_at(chart->data, 1, DRAWING_WORKLOAD_COLUMN));
+    chart->x.is_percent = label_is_share(figure->x, cells_at(chart->data, /* row */ 1, DRAWING_WORKLOAD_COLUMN));
     chart->y.is_percent = figure->kind == FIGURE_SHARES || figure->source == FIGURE_HISTOGRAMS ||
-                          label_is_share(chart->metrics.items[0], NULL);
+                          label_is_share(chart->metrics.items[0], /* workload */ NULL);
 }
 
 /* ---- Tics ---- */
@@ -387,9 +389,10 @@ double chart_add_y_axis(struct chart *chart, struct text *out) {
 
 /* Adds the name of each group of stacks, starting at graph.bottom. Long names alternate between two lines. */
 static void add_group_names(struct chart *chart, struct text *out) {
+    enum { FULL_NAMES_MAX = 4 };
     double font = chart->data->canvas.font;
     double width = chart->graph.right - chart->graph.left;
-    bool is_brief = chart->groups.count > 4;
+    bool is_brief = chart->groups.count > FULL_NAMES_MAX;
     struct text *names = mem_new(chart->groups.count, sizeof *names);
     double size = 2 * font; /* shrinks until every name fits under its group */
     for (size_t g = 0; g < chart->groups.count; g++) {
@@ -399,15 +402,17 @@ static void add_group_names(struct chart *chart, struct text *out) {
     }
 
     size_t lines = 1;
-    if (size < 0.65 * font) {
+    double readable_size = 0.65 * font;
+    if (size < readable_size) {
         lines = 2;
-        size *= 1.7;
+        size *= 1.7; /* the neighbours of each name are now on the other line */
     }
     size = fmin(size, TIC_FONT * font);
     double line_height = 1.2 * size;
 
     for (size_t g = 0; g < chart->groups.count; g++) {
-        double group_middle = ((double)g + 0.5) * (double)(chart->x_rows.count + 1);
+        size_t positions_per_group = chart->x_rows.count + 1; /* its stacks and a gap */
+        double group_middle = ((double)g + 0.5) * (double)positions_per_group;
         double x_max = width + font / 2 - canvas_text_width(text_string(&names[g]), size) / 2;
         double x = fmin(width * chart_fraction(&chart->x, group_middle), x_max);
         size_t line_from_top = g % lines;
@@ -433,7 +438,7 @@ static void tics_break(struct chart_axis *axis) {
 }
 
 /* gnuplot measures the offset in the picture's font, which is larger than the font of a chart in a row. */
-static const char *level_tics(const struct chart *chart) {
+static const char *unrotated_style(const struct chart *chart) {
     return chart->is_in_row ? "norotate offset 0, 0.33" : "norotate offset 0, 0.1";
 }
 
@@ -484,20 +489,21 @@ static void add_brief_axis(struct chart *chart, double font, double pitch, struc
     if (are_numbers) {
         tics_thin_out(chart, positions_per_label);
     }
-    add_axis(&chart->x, 'x', level_tics(chart), font, out);
+    add_axis(&chart->x, 'x', unrotated_style(chart), font, out);
 }
 
 /* Adds the tics of a numbered axis. They get full names if these fit in a readable font. */
 static void add_numbered_axis(struct chart *chart, double font, struct text *out) {
     bool is_named_in_legend = chart->is_in_row && chart->x_column == DRAWING_ALGORITHM_COLUMN;
-    bool are_numbers = numbered_tics(chart, is_named_in_legend);
+    bool are_numbers = numbered_tics(chart, /* is_brief */ is_named_in_legend);
     double pitch = (chart->graph.right - chart->graph.left) / (chart->x.to - chart->x.from);
     if (chart->is_in_row && widest_tic(&chart->x, font) > pitch) {
         tics_break(&chart->x);
     }
 
-    double width_in_fonts = fmax(widest_tic(&chart->x, 1), 1);
-    double fitting_font = 0.92 * pitch / width_in_fonts;
+    double width_in_fonts = fmax(widest_tic(&chart->x, /* font */ 1), 1);
+    double label_room = 0.92 * pitch;
+    double fitting_font = label_room / width_in_fonts;
     bool is_readable = fitting_font >= 0.62 * font;
     if (are_numbers || !is_readable) {
         tics_free(&chart->x);
@@ -509,13 +515,13 @@ static void add_numbered_axis(struct chart *chart, double font, struct text *out
     if (has_tic_of_two_lines(&chart->x)) {
         chart->graph.bottom += CANVAS_LINE * font;
     }
-    add_axis(&chart->x, 'x', level_tics(chart), font, out);
+    add_axis(&chart->x, 'x', unrotated_style(chart), font, out);
 }
 
 static const double VALUE_TIC_FONT = 0.83;
 
 /* Puts a tic at each value of x. Returns false, and adds none, if their labels would touch. */
-static bool value_tics(struct chart *chart, double font) {
+static bool try_value_tics(struct chart *chart, double font) {
     enum { VALUES_MAX = 8 };
     if (chart->x_rows.count > VALUES_MAX || chart->x_column >= cells_keys(chart->data)) {
         return false;
@@ -575,22 +581,26 @@ static double tic_characters(const struct chart_axis *axis) {
 }
 
 void chart_add_x_axis(struct chart *chart, const char *label, struct text *out) {
+    /* The parts are added from the bottom up. Each one raises graph.bottom. */
     if (label != NULL) {
         add_x_axis_label(chart, label, out);
     }
-    if (chart->form == CHART_STACKS && chart->keys.count > 0) {
+    bool has_groups = chart->keys.count > 0;
+    if (chart->form == CHART_STACKS && has_groups) {
         add_group_names(chart, out);
     }
 
     double font = chart->data->canvas.font;
     if (chart->is_numbered) {
         add_numbered_axis(chart, TIC_FONT * font, out);
-    } else if (chart->is_in_row && value_tics(chart, VALUE_TIC_FONT * font)) {
-        add_axis(&chart->x, 'x', level_tics(chart), VALUE_TIC_FONT * font, out);
+    } else if (chart->is_in_row && try_value_tics(chart, VALUE_TIC_FONT * font)) {
+        add_axis(&chart->x, 'x', unrotated_style(chart), VALUE_TIC_FONT * font, out);
     } else {
-        double tic_width = (0.55 * tic_characters(&chart->x) + 0.4) * font;
+        const double digit_width = 0.55;
+        const double gap = 0.4;
+        double tic_width = (digit_width * tic_characters(&chart->x) + gap) * font;
         numeric_tics(&chart->x, (chart->graph.right - chart->graph.left) / tic_width);
-        add_axis(&chart->x, 'x', level_tics(chart), TIC_FONT * font, out);
+        add_axis(&chart->x, 'x', unrotated_style(chart), TIC_FONT * font, out);
     }
 
     tics_free(&chart->x);

@@ -61,20 +61,22 @@ static void add_name_lines(const struct chart *chart, const struct legend *legen
 /* Sets the legend's width and height. Adds its commands unless `out` is NULL. */
 static void legend_lay_out(const struct chart *chart, struct legend *legend, struct text *out) {
     double font = legend->font;
-    double sample = chart->form == CHART_LINES ? 2.1 * chart->data->canvas.font : 0.85 * font;
-    double indent = sample + 0.4 * font;
+    double sample_width = chart->form == CHART_LINES ? 2.1 * chart->data->canvas.font : 0.85 * font;
+    double indent = sample_width + 0.4 * font;
 
     double x = 0, row_top = 0;
     legend->width = legend->height = 0;
     for (size_t i = 0; i < chart->curves.count; i++) {
         const struct chart_curve *curve = &chart->curves.items[i];
-        if (curve->leader != i || curve->name.length == 0) {
+        bool is_merged = curve->leader != i;
+        if (is_merged || curve->name.length == 0) {
             continue;
         }
 
         SCOPED_TEXT(name);
-        double letter = legend->is_bold ? CANVAS_BOLD * font : font;
-        double width = indent + chart_wrap_name(curve, letter, legend->room - indent, &name);
+        /* Bold text is wider, so it is measured as if its font were larger. */
+        double measuring_font = legend->is_bold ? CANVAS_BOLD * font : font;
+        double width = indent + chart_wrap_name(curve, measuring_font, legend->room - indent, &name);
         if (legend->is_column || x + width > legend->room) {
             x = 0;
             row_top = legend->height;
@@ -84,7 +86,7 @@ static void legend_lay_out(const struct chart *chart, struct legend *legend, str
 
         if (out != NULL) {
             double y = legend->top - row_top - LINE * font / 2;
-            chart_add_sample(chart, curve, legend->left + x, y, sample, out);
+            chart_add_sample(chart, curve, legend->left + x, y, sample_width, out);
             add_name_lines(chart, legend, curve, name.bytes, legend->left + x + indent, y, out);
         }
         x += width + GAP * font;
@@ -172,7 +174,7 @@ static bool place_inside(const struct chart *chart, struct legend *legend) {
     double width = chart->graph.right - chart->graph.left;
     double height = chart->graph.top - chart->graph.bottom;
     legend->room = width / 2;
-    legend_lay_out(chart, legend, NULL);
+    legend_lay_out(chart, legend, /* out */ NULL); /* only measures */
 
     double pad = 0.5 * legend->font;
     double width_share = (legend->width + 2 * pad) / width;

@@ -29,6 +29,7 @@ void chart_read_measured(struct chart *chart, struct chart_curve *curve) {
         point->below = fmax(point->y - range_end(chart, curve, point->row, "lowest"), 0);
     }
 
+    /* The prediction has the rows of the data in the same order, so group_places applies to it too. */
     const struct cells *prediction = &chart->overlay->prediction.csv.cells;
     for (size_t row = 1; row < prediction->rows; row++) {
         if (chart->group_places[row] != curve->group) {
@@ -45,26 +46,29 @@ void chart_read_measured(struct chart *chart, struct chart_curve *curve) {
     }
 }
 
+/* Moves the points of each curve sideways. The shifts are centred on the true x. */
 void chart_shift_measured(struct chart *chart) {
-    if (chart->form != CHART_LINES || chart->x_column >= cells_keys(chart->data)) {
+    bool x_is_metric = chart->x_column >= cells_keys(chart->data);
+    if (chart->form != CHART_LINES || x_is_metric) {
         return;
     }
 
     const struct canvas *canvas = &chart->data->canvas;
     const struct chart_axis *x = &chart->x;
+    bool is_logarithmic = x->log_base > 0;
     double gaps = (double)chart->curves.count - 1;
     double step = fmin(SHIFT * canvas->font / canvas->width, SPREAD_MAX / fmax(gaps, 1));
     for (size_t c = 0; c < chart->curves.count; c++) {
         struct chart_curve *curve = &chart->curves.items[c];
         double share = ((double)c - gaps / 2) * step;
-        if (x->log_base > 0) {
+        if (is_logarithmic) {
             curve->shift = pow(x->to / x->from, share);
         } else {
             curve->shift = share * (x->to - x->from);
         }
 
         for (size_t i = 0; i < curve->points.count; i++) {
-            if (x->log_base > 0) {
+            if (is_logarithmic) {
                 curve->points.items[i].x *= curve->shift;
             } else {
                 curve->points.items[i].x += curve->shift;
@@ -98,27 +102,30 @@ static void add_simulated_entry(const struct chart *chart, double left, double y
     text_add(out, " textcolor rgb '" DRAWING_SOFT "'\n");
 }
 
+/* Adds the key for "measured" and "simulated" to the right of the label `unit`, or else below it. Returns
+ * the height that it needs below the label. */
 double chart_add_key(const struct chart *chart, const char *unit, double top, struct text *out) {
     const struct canvas *canvas = &chart->data->canvas;
     double font = KEY_FONT * canvas->font;
     double margin = DRAWING_MARGIN * canvas->width;
-    double edge = canvas->width - margin;
-    double start = margin;
+    double right_max = canvas->width - margin;
+    double left_min = margin;
     if (unit[0] != '\0') {
-        start += canvas_text_width(unit, font) + font;
+        left_min += canvas_text_width(unit, font) + font;
     }
 
-    /* Only the words of the first entry vary. They name the server if there is room. */
+    /* The piece of line, three gaps, the point and "simulated" have a fixed width. The words of the first entry
+     * name the server if there is room. */
     double fixed_width = (KEY_SAMPLE + 3 * KEY_GAP + 1) * font + canvas_text_width("simulated", font);
     SCOPED_TEXT(with_server);
     text_add(&with_server, "measured on %s", text_string(&chart->overlay->measured->server));
-    bool server_fits = start + canvas_text_width(with_server.bytes, font) + fixed_width <= edge;
+    bool server_fits = left_min + canvas_text_width(with_server.bytes, font) + fixed_width <= right_max;
     const char *words = server_fits ? with_server.bytes : "measured";
     double width = canvas_text_width(words, font) + fixed_width;
 
-    double left = fmax(start, chart->graph.right - width);
+    double left = fmax(left_min, chart->graph.right - width);
     double extra_height = 0;
-    bool needs_own_line = start + width > edge;
+    bool needs_own_line = left_min + width > right_max;
     if (needs_own_line) {
         left = margin;
         extra_height = CANVAS_LINE * font;

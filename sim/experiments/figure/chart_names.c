@@ -96,6 +96,7 @@ static double last_line_width(const struct text *text, double font) {
 
 /* Adds the lines of the curve's name, without the words that say what limits the curve. */
 static void add_name(const struct chart_curve *curve, double font, double width, struct text *out) {
+    /* The names of merged curves arrive on separate lines, and are joined to a list. */
     char *copy = mem_string(text_string(&curve->name));
     const char *separator = strchr(copy, ',') != NULL ? ";" : ",";
     double separator_width = font / 3;
@@ -166,7 +167,8 @@ static bool name_insert(const struct chart *chart, const struct chart_curve *cur
     }
     names->items[place] = name;
     names->count++;
-    return chart_fraction(&chart->x, end->x) > 0.9;
+    bool ends_near_right_edge = chart_fraction(&chart->x, end->x) > 0.9;
+    return ends_near_right_edge;
 }
 
 /* Places the names first..last without gaps, as near to their curves as `low` and `high` allow. Returns the bottom. */
@@ -198,10 +200,12 @@ static bool has_dashes(const struct chart *chart) {
 
 /* Gives each name its y. Names that would overlap form a block. Returns false if a block is higher than the graph. */
 static bool names_spread(const struct chart *chart, struct curve_names *names) {
-    double low = chart->graph.bottom - 0.6 * names->font;
-    double high = chart->graph.top + 0.6 * names->font;
+    double overhang = 0.6 * names->font;
+    double low = chart->graph.bottom - overhang;
+    double high = chart->graph.top + overhang;
     for (size_t i = 0; i < names->count; i++) {
         struct name *last = &names->items[i];
+        /* The block starts as this name alone, and takes in each name below that it overlaps. */
         double bottom = block_place(last, last, low, high);
         for (size_t first = i; first > 0; first--) {
             struct name *below = &names->items[first - 1];
@@ -314,7 +318,7 @@ static void add_name_labels(const struct chart *chart, const struct curve_names 
     chart_wrap_name(name->curve, CANVAS_BOLD * font, room, &all_lines);
 
     double x = chart->graph.right + INDENT * font + names->sample_width;
-    double y = name->y + (name->height + LINE * font) / 2;
+    double y = name->y + (name->height + LINE * font) / 2; /* one line above the middle of the first line */
     char *rest = all_lines.bytes;
     for (size_t line = 0; rest != NULL; line++) {
         y -= LINE * font;

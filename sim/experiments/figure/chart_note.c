@@ -109,11 +109,12 @@ static void line_choose(struct note *note, bool is_beside) {
     struct chart_box box = note->box;
     double font = note->font;
     double middle = (box.bottom + box.top) / 2;
-    double end_cost = 0.5;
+    double end_cost = 0.5; /* for a line that meets the top or the bottom */
     note->end_x = fmin(fmax(note->x, box.left), box.right);
     if (is_beside) {
         note->end_y = fmin(fmax(note->y, box.bottom + font / 2), box.top - font / 2);
-        end_cost = 0.3 * fabs(note->end_y - middle) / font;
+        const double off_middle_weight = 0.3;
+        end_cost = off_middle_weight * fabs(note->end_y - middle) / font;
     } else {
         note->end_y = note->y > middle ? box.top : box.bottom;
     }
@@ -175,7 +176,8 @@ static void grid_try(const struct chart *chart, struct note note, struct note *b
     for (int row = 0; row < STEPS; row++) {
         for (int column = 0; column < STEPS; column++) {
             double left = graph->left + spare_width * column / (STEPS - 1);
-            double bottom = graph->bottom + 0.2 * note.font + spare_height * row / (STEPS - 1);
+            double gap_above_axis = 0.2 * note.font;
+            double bottom = graph->bottom + gap_above_axis + spare_height * row / (STEPS - 1);
             note.box =
                 (struct chart_box){.left = left, .right = left + width, .bottom = bottom, .top = bottom + height};
             place_try(chart, note, best);
@@ -216,6 +218,7 @@ static struct chart_axis axis_grown(struct chart_axis axis, double growth) {
     return axis;
 }
 
+/* Tries longer y axes, and keeps the one with the lowest cost for the place of the note and for the growth. */
 void chart_make_room_for_note(struct chart *chart) {
     static const double growths[] = {0, 0.12, -0.12, 0.25, -0.25, 0.4, -0.4};
     const double growth_step = 0.12;
@@ -271,7 +274,7 @@ static void add_note_text(const struct chart *chart, const struct note *note, st
 
     SCOPED_TEXT(wrapped);
     canvas_wrap(chart->figure->note, note->font, note->wrap, &wrapped);
-    double y = note->box.top + LINE * note->font / 2;
+    double y = note->box.top + LINE * note->font / 2; /* one line above the middle of the first line */
     for (char *rest = wrapped.bytes; rest != NULL;) {
         y -= LINE * note->font;
         chart_add_label(chart, strsep(&rest, "\n"), x, y, note->font, out);

@@ -159,6 +159,7 @@ static void add_y_functions(const struct chart *chart, struct text *out) {
         add_overlay_files(chart, out);
     } else if (chart->has_intervals) {
         text_add(out, "half(name) = amount(name . '_ci95')\nhigh(name) = number(name) + half(name)\nlow(name) = ");
+        /* On a logarithmic axis, a bar that would end near or below 0 loses its lower half. */
         if (chart->y.log_base > 0) {
             text_add(out, "half(name) >= %g * number(name) ? number(name) : ", CHART_WIDE_INTERVAL);
         }
@@ -166,6 +167,7 @@ static void add_y_functions(const struct chart *chart, struct text *out) {
     }
 
     if (chart->form == CHART_STACKS) {
+        /* layers(n) is the sum of the first n metrics. */
         text_add(out, "layers(n) = 0.0");
         for (size_t m = 0; m < chart->metrics.count; m++) {
             text_add(out, " + (n > %zu) * amount('%s')", m, chart->metrics.items[m]);
@@ -188,9 +190,11 @@ static void add_using(const struct chart *chart, const struct chart_curve *curve
 
     text_add(out, "%s using (", file);
     if (rows != NULL) {
+        /* column(0) is the row's number. A row that is not in the list gets no x. */
         text_add(out, "strstrt(' %s', sprintf(' %%d ', int(column(0)))) == 0 ? NaN : ", rows);
     }
     text_add(out, "x_%zu(%g)", curve->group + 1, chart_offset(chart, curve));
+    /* Measured points are shifted sideways, by a factor on a logarithmic axis. Their prediction is not. */
     if (curve->shift != 0 && strcmp(file, "prediction") != 0) {
         text_add(out, " %c %g", chart->x.log_base > 0 ? '*' : '+', curve->shift);
     }
@@ -226,12 +230,13 @@ static void add_curve(const struct chart *chart, const struct chart_curve *curve
                                                        [FIGURE_TYPES] = "",
                                                        [FIGURE_WATCHES] = " smooth unique"};
 
-    add_using(chart, curve, chart->has_prediction ? "prediction" : "data", NULL, out);
+    add_using(chart, curve, chart->has_prediction ? "prediction" : "data", /* rows */ NULL, out);
     if (chart->form == CHART_LINES) {
         text_add(out, "%s with lines", smooth[chart->figure->source]);
         chart_add_line_style(chart, curve, out);
     } else if (chart->form == CHART_DOTS) { /* a level line through the predicted value */
-        text_add(out, ":(%g) with xerrorbars pointtype -1", 0.3 * chart_bar_width(chart));
+        double half_length = 0.3 * chart_bar_width(chart);
+        text_add(out, ":(%g) with xerrorbars pointtype -1", half_length);
         chart_add_line_style(chart, curve, out);
     } else if (chart_has_algorithm_bars(chart)) {
         add_coloured_bars(chart, out);
@@ -286,6 +291,7 @@ static void add_crosses(const struct chart *chart, const struct chart_curve *cur
 
 static void add_lines_or_bars(const struct chart *chart, struct text *plot) {
     const struct chart_curve *curves = chart->curves.items;
+    /* add_point_marks draws the dots. Only their prediction is a line. */
     if (chart->form == CHART_DOTS && !chart->has_prediction) {
         return;
     }
@@ -299,7 +305,7 @@ static void add_lines_or_bars(const struct chart *chart, struct text *plot) {
     }
 
     for (size_t i = 0; i < chart->curves.count; i++) {
-        bool is_leader = curves[i].leader == i;
+        bool is_leader = curves[i].leader == i; /* it was not merged into another curve */
         bool lacks_prediction = chart->has_prediction && curves[i].predicted.count == 0;
         if (is_leader && !lacks_prediction) {
             add_curve(chart, &curves[i], plot);

@@ -63,7 +63,8 @@ static void add_heading(struct chart *chart, bool is_first, struct text *out) {
     size = chart_fitting_font(text_string(&unit), UNIT_FONT * font, width);
     chart_add_label(chart, text_string(&unit), box->left, box->top - LINE / 2 * UNIT_FONT * font, size, out);
     text_add(out, " textcolor rgb '" DRAWING_SOFT "'\n");
-    box->top -= (LINE * UNIT_FONT + 0.9) * font;
+    const double gap_below = 0.9;
+    box->top -= (LINE * UNIT_FONT + gap_below) * font;
 }
 
 /* Adds the label of the x axis at the bottom of chart->graph, and takes its room from it. */
@@ -99,9 +100,11 @@ static void add_bar_number(const struct chart_axis *axis, double y, struct text 
 /* Writes the value of each bar above it, if all values have room. */
 static void add_bar_values(const struct chart *chart, struct text *out) {
     double font = chart->data->canvas.font;
-    double pitch = chart_x(chart, 2) - chart_x(chart, 1);
-    double size = chart_fitting_font("0.000", 0.8 * font, pitch);
-    if (chart->form != CHART_BARS || chart->curves.count != 1 || size < 0.55 * font) {
+    double pitch = chart_x(chart, 2) - chart_x(chart, 1); /* the bars stand at x = 1, 2, 3, ... */
+    const char *sample_value = "0.000";
+    double size = chart_fitting_font(sample_value, 0.8 * font, pitch);
+    bool is_too_small = size < 0.55 * font;
+    if (chart->form != CHART_BARS || chart->curves.count != 1 || is_too_small) {
         return;
     }
 
@@ -148,23 +151,24 @@ static void add_columns(struct chart *charts, size_t count, struct chart_box roo
         charts[i].graph = room;
         charts[i].graph.left = room.left + (double)i * pitch;
         charts[i].graph.right = charts[i].graph.left + pitch - COLUMN_GAP * font;
-        add_heading(&charts[i], i == 0, &commands[i]);
+        add_heading(&charts[i], /* is_first */ i == 0, &commands[i]);
         double margin = chart_add_y_axis(&charts[i], &commands[i]);
-        tics_width = fmax(tics_width, margin - room.left);
+        tics_width = fmax(tics_width, margin - room.left); /* without the picture's own margin */
     }
 
-    double bottom = room.bottom;
+    double height_min = font;
+    double shared_bottom = room.bottom;
     for (size_t i = 0; i < count; i++) {
         charts[i].graph.left += tics_width;
         bool is_over_algorithms = charts[i].x_column == DRAWING_ALGORITHM_COLUMN;
         if (!is_over_algorithms) {
             add_x_label(&charts[i], &commands[i]);
         }
-        chart_add_x_axis(&charts[i], NULL, &commands[i]);
-        bottom = fmax(bottom, charts[i].graph.bottom);
+        chart_add_x_axis(&charts[i], /* label */ NULL, &commands[i]);
+        shared_bottom = fmax(shared_bottom, charts[i].graph.bottom);
     }
     for (size_t i = 0; i < count; i++) {
-        charts[i].graph.bottom = fmin(bottom, charts[i].graph.top - font);
+        charts[i].graph.bottom = fmin(shared_bottom, charts[i].graph.top - height_min);
     }
 }
 
@@ -178,9 +182,11 @@ void chart_add_row(struct chart *charts, size_t count, struct drawing_room heigh
     room.top -= chart_add_shared_legend(&charts[0], room, &commands[0]);
     if (charts[0].has_prediction) {
         charts[0].graph.right = room.left; /* the key starts at the left margin */
-        room.top -= CANVAS_LINE * canvas->font + chart_add_key(&charts[0], "", room.top, &commands[0]);
+        double extra_height = chart_add_key(&charts[0], /* unit */ "", room.top, &commands[0]);
+        room.top -= CANVAS_LINE * canvas->font + extra_height;
     }
-    room.top -= 0.7 * canvas->font;
+    double gap_below_legend = 0.7 * canvas->font;
+    room.top -= gap_below_legend;
     for (size_t i = 0; i < count; i++) {
         add_other_delay(&charts[i], &room, &commands[i]);
     }

@@ -22,7 +22,8 @@ const char *drawing_x_column(const struct figure *figure) {
 }
 
 /* Whether the data have the named column. `name` may be NULL. */
-static bool has_column(const struct figure *figure, const struct cells *data, const char *name, struct text *error) {
+static bool require_column(const struct figure *figure, const struct cells *data, const char *name,
+                           struct text *error) {
     if (name == NULL || cells_column(data, name) < data->width) {
         return true;
     }
@@ -44,9 +45,10 @@ struct panels {
 /* Adds the metric to the chart that has its unit. */
 static bool panels_add(struct panels *panels, const struct figure *figure, const struct cells *data, const char *metric,
                        struct text *error) {
+    const char *unit = label_unit(metric, /* workload */ NULL);
     for (size_t i = 0; i < panels->count; i++) {
         struct chart *chart = &panels->charts[i];
-        if (strcmp(label_unit(metric, NULL), label_unit(chart->metrics.items[0], NULL)) == 0) {
+        if (strcmp(unit, label_unit(chart->metrics.items[0], /* workload */ NULL)) == 0) {
             vector_push(&chart->metrics, metric);
             return true;
         }
@@ -58,7 +60,8 @@ static bool panels_add(struct panels *panels, const struct figure *figure, const
 
     struct chart *added = &panels->charts[panels->count++];
     *added = (struct chart){.figure = figure, .data = data};
-    if (data->overlay != NULL && data->overlay->ranges.csv.cells.rows > 0) {
+    bool shows_measured_points = data->overlay != NULL && data->overlay->ranges.csv.cells.rows > 0;
+    if (shows_measured_points) {
         added->overlay = data->overlay;
     }
     vector_push(&added->metrics, metric);
@@ -178,9 +181,10 @@ static void add_x_axes(struct panels *panels, struct drawing_room room, struct t
     const struct canvas *canvas = &panels->charts[0].data->canvas;
     double top = room.top * canvas->height;
     double bottom = room.bottom * canvas->height;
-    double height = (top - bottom - 1.2 * canvas->font) / (double)panels->count;
+    double x_label_height = 1.2 * canvas->font;
+    double height = (top - bottom - x_label_height) / (double)panels->count;
 
-    bool has_key = false;
+    bool is_key_drawn = false;
     for (size_t i = 0; i < panels->count; i++) {
         struct chart *chart = &panels->charts[i];
         bool is_last = i + 1 == panels->count;
@@ -188,16 +192,17 @@ static void add_x_axes(struct panels *panels, struct drawing_room room, struct t
         chart->graph.bottom = is_last ? bottom : chart->graph.top - height;
 
         SCOPED_TEXT(label);
-        add_y_label(chart, i == 0, &label);
+        add_y_label(chart, /* is_first */ i == 0, &label);
         double label_height = drawing_add_unit(canvas, text_string(&label), chart->graph.top, &commands[i]);
-        if (chart->has_prediction && !has_key) {
+        if (chart->has_prediction && !is_key_drawn) {
             label_height += chart_add_key(chart, text_string(&label), chart->graph.top, &commands[i]);
-            has_key = true;
+            is_key_drawn = true;
         }
         chart->graph.top -= label_height;
 
         chart_add_x_axis(chart, is_last ? chart->figure->x_label : NULL, &commands[i]);
-        chart->graph.bottom = fmin(chart->graph.bottom, chart->graph.top - canvas->font);
+        double graph_height_min = canvas->font;
+        chart->graph.bottom = fmin(chart->graph.bottom, chart->graph.top - graph_height_min);
     }
 }
 
@@ -218,7 +223,8 @@ static void add_stack(struct panels *panels, struct drawing_room room, struct te
     add_x_axes(panels, room, commands);
 
     for (size_t i = 0; i < panels->count; i++) {
-        if (chart_names_width(&panels->charts[i]) > 0) {
+        bool names_fit_at_curves = chart_names_width(&panels->charts[i]) > 0;
+        if (names_fit_at_curves) {
             chart_add_names(&panels->charts[i], &commands[i]);
         } else {
             chart_add_legend(&panels->charts[i], &commands[i]);
@@ -244,7 +250,9 @@ static void add_panels(struct panels *panels, struct drawing_room room, struct t
         add_stack(panels, room, commands);
     }
 
-    text_add(out, "unset key\nset errorbars %g\n", panels->charts[0].overlay != NULL ? 0 : 0.6);
+    bool is_measured = panels->charts[0].overlay != NULL;
+    double error_bar_cap_size = is_measured ? 0 : 0.6;
+    text_add(out, "unset key\nset errorbars %g\n", error_bar_cap_size);
     text_add(out, "set pointintervalbox 0.001\n"); /* gnuplot erases a disc of this size behind each error bar */
     text_add(out, "set grid layerdefault ytics linetype 1 linewidth 1.3 linecolor rgb '#e4e2dc'\n");
 
@@ -294,10 +302,11 @@ static void panels_draw(struct panels *panels, const struct figure *figure, cons
     for (struct chart *chart = panels->charts; chart < panels->charts + panels->count; chart++) {
         chart_read(chart);
         chart_choose_ranges(chart);
-        if (chart->overlay != NULL) {
+        bool is_measured = chart->overlay != NULL;
+        if (is_measured) {
             chart_shift_measured(chart);
         } else if (!chart->is_in_row) {
-            chart_merge(chart);
+            chart_merge(chart); /* charts in a row share a legend, so they must keep the same curves */
         }
         has_points |= chart->has_points;
     }
@@ -327,6 +336,7 @@ static bool panels_fill(struct panels *panels, const struct figure *figure, cons
             continue;
         }
 
+        /* A missing column is an error only in a figure that the config defines. */
         bool lacks_column = figure->is_standard && cells_column(data, metric) == data->width;
         bool lacks_values = is_measured && cells_are_empty(data, metric);
         if (lacks_column || lacks_values) {
@@ -337,7 +347,10 @@ static bool panels_fill(struct panels *panels, const struct figure *figure, cons
             continue;
         }
 
-        if (!has_column(figure, data, metric, error) || !panels_add(panels, figure, data, metric, error)) {
+        if (!require_column(figure, data, metric, error)) {
+            return false;
+        }
+        if (!panels_add(panels, figure, data, metric, error)) {
             return false;
         }
     }
@@ -367,14 +380,15 @@ bool drawing_script(const struct figure *figure, const struct cells *data, struc
         drawing_add_empty_plot(script);
         return true;
     }
-    if (!has_column(figure, data, drawing_x_column(figure), error) || !has_column(figure, data, figure->group, error)) {
+    if (!require_column(figure, data, drawing_x_column(figure), error) ||
+        !require_column(figure, data, figure->group, error)) {
         return false;
     }
     if (figure->kind != FIGURE_MAP) {
         return charts_script(figure, data, script, error);
     }
 
-    if (!has_column(figure, data, figure->y, error) || !has_column(figure, data, figure->value, error)) {
+    if (!require_column(figure, data, figure->y, error) || !require_column(figure, data, figure->value, error)) {
         return false;
     }
     return drawing_map(figure, data, script, error);

@@ -8,6 +8,7 @@
 
 const char *drawing_shown(const char *value) { return strcmp(value, "inf") == 0 ? "unlimited" : value; }
 
+/* Adds the name that the figure's `names` gives to the value. Returns false if it gives none. */
 bool drawing_add_given_name(const struct figure *figure, const char *column, const char *value, struct text *out) {
     if (figure == NULL || figure->names == NULL) {
         return false;
@@ -23,7 +24,7 @@ bool drawing_add_given_name(const struct figure *figure, const char *column, con
         }
 
         *colon = '\0';
-        const char *key = label_after_axis(column, text_trim(entry));
+        const char *key = label_after_axis(column, text_trim(entry)); /* `cpus=8` becomes `8` */
         if (strcmp(key, drawing_shown(value)) == 0) {
             text_add(out, "%s", text_trim(colon + 1));
             return true;
@@ -70,6 +71,7 @@ static void add_key_as_words(const char *key, struct text *out) {
     }
 }
 
+/* Adds the row's values in the columns, such as "occ, clients 8". */
 void drawing_add_label(const struct figure *figure, const struct cells *data, const size_t *columns, size_t count,
                        size_t row, bool is_brief, struct text *label) {
     for (size_t k = 0; k < count; k++) {
@@ -175,6 +177,7 @@ static void try_algorithm_hue(struct palette *palette, size_t group, enum palett
     }
 }
 
+/* Chooses a colour for each of `count` groups. `rows` has one row of each group. */
 struct drawing_look *drawing_looks(const struct figure *figure, const struct cells *data, const size_t *rows,
                                    size_t count, bool by_algorithm) {
     struct palette palette = {.figure = figure, .data = data, .rows = rows};

@@ -102,7 +102,8 @@ static bool is_tie(const struct map *map, size_t best, size_t second) {
 
 /* Adds the winner's lead, such as "+12%", or a tie, such as "= occ". */
 static void add_lead(const struct map *map, size_t best, size_t second, struct text *out) {
-    if (second == 0) {
+    bool has_no_rival = second == 0;
+    if (has_no_rival) {
         text_add(out, " ");
         return;
     }
@@ -116,9 +117,11 @@ static void add_lead(const struct map *map, size_t best, size_t second, struct t
     double high = fmax(best_value, second_value);
     double low = fmin(best_value, second_value);
     double lead_percent = (high / low - 1) * 100;
-    if (low <= 0 || lead_percent > 900) {
+    bool is_over_tenfold = low <= 0 || lead_percent > 900;
+    bool rounds_below_ten = lead_percent < 9.95;
+    if (is_over_tenfold) {
         text_add(out, "> 10 x");
-    } else if (lead_percent < 9.95) {
+    } else if (rounds_below_ten) {
         text_add(out, "+%.1f%%", lead_percent);
     } else {
         text_add(out, "+%.0f%%", lead_percent);
@@ -236,7 +239,10 @@ static void add_fonts(struct map *map, double cell_width, double cell_height, st
 /* Adds the labels of the axes, the margins and the fonts. The cells carry names, so a map has no legend. */
 static void add_layout(struct map *map, struct drawing_room room, struct text *out) {
     const struct canvas *canvas = &map->data->canvas;
-    double y_tics_width = (0.8 + 0.9 * tics_width(map, map->y_rows.items, map->y_rows.count, map->y)) * canvas->font;
+    const double tic_gap = 0.8;
+    const double tic_font = 0.9;
+    double y_tics_width =
+        (tic_gap + tic_font * tics_width(map, map->y_rows.items, map->y_rows.count, map->y)) * canvas->font;
     double left = fmin(DRAWING_MARGIN * canvas->width + y_tics_width, canvas->width / 2);
     double right = (1 - DRAWING_MARGIN) * canvas->width;
     double top = room.top * canvas->height;
@@ -253,7 +259,9 @@ static void add_layout(struct map *map, struct drawing_room room, struct text *o
     text_add(out, "set rmargin at screen %.3f\n", right / canvas->width);
     text_add(out, "set bmargin at screen %.3f\n", bottom / canvas->height);
     text_add(out, "set tmargin at screen %.3f\n", top / canvas->height);
-    add_fonts(map, (right - left) / (double)map->x_rows.count, (top - bottom) / (double)map->y_rows.count, out);
+    double cell_width = (right - left) / (double)map->x_rows.count;
+    double cell_height = (top - bottom) / (double)map->y_rows.count;
+    add_fonts(map, cell_width, cell_height, out);
 }
 
 /* Adds an element of the plot command, which fills the cells that the row's group wins. */
@@ -321,7 +329,7 @@ bool drawing_map(const struct figure *figure, const struct cells *data, struct t
     map.wins = mem_new(map.groups.count, sizeof *map.wins);
 
     struct drawing_room room = add_head(&map, script);
-    add_cells(&map, script);
+    add_cells(&map, script); /* also finds the widths for add_layout, and the winners for add_plots */
     add_tics(&map, "x", map.x_rows.items, map.x_rows.count, map.x, script);
     add_tics(&map, "y", map.y_rows.items, map.y_rows.count, map.y, script);
     add_layout(&map, room, script);

@@ -106,7 +106,7 @@ static double block_font(const struct canvas *canvas, const struct block *block,
 static double add_block(const struct canvas *canvas, struct block block, double y, struct text *out) {
     double width = text_room(canvas);
     if (block.is_title) {
-        width /= CANVAS_BOLD;
+        width /= CANVAS_BOLD; /* bold text is wider by this factor */
     }
 
     /* The text takes up to twice its share before it shrinks below note_font_min. */
@@ -118,7 +118,8 @@ static double add_block(const struct canvas *canvas, struct block block, double 
     int lines = drawing_add_lines(block.words, font, width, out);
     double height = fmin(height_max, lines * CANVAS_LINE * font);
     double top = block.ends_at_y ? y + height : y;
-    text_add(out, " at screen %g, %.3f left", DRAWING_MARGIN, (top - CANVAS_LINE / 2 * font) / canvas->height);
+    double first_line_middle = top - CANVAS_LINE / 2 * font;
+    text_add(out, " at screen %g, %.3f left", DRAWING_MARGIN, first_line_middle / canvas->height);
     if (block.is_title) {
         text_add(out, " font bold . ',%g' textcolor rgb '" DRAWING_INK "'\n", font);
     } else {
@@ -222,7 +223,8 @@ static void add_one_line(const struct canvas *canvas, const char *whole, struct 
     }
     text_trim(caption);
 
-    double font = ceil(0.8 * round(CAPTION_FONT * canvas->font));
+    const double scale_min = 0.8; /* block_font shrinks a caption this far to keep it on one line */
+    double font = ceil(scale_min * round(CAPTION_FONT * canvas->font));
     double width = text_room(canvas);
     drop_last_sentences(caption, font, width);
     if (canvas_text_width(caption, font) > width) {
@@ -247,9 +249,9 @@ struct caption_parts {
 /* The server and the warnings come first on a slide, which has room for little else. */
 static void add_slide_caption(const struct figure *figure, const struct canvas *canvas,
                               const struct caption_parts *parts, struct text *out) {
-    bool has_own = parts->own[0] != '\0';
-    bool needs_own_line = parts->is_measured || (figure_is_overview(figure) && has_own);
-    if (needs_own_line && parts->warnings[0] != '\0') {
+    bool has_config_caption = parts->own[0] != '\0';
+    bool puts_warnings_below = parts->is_measured || (figure_is_overview(figure) && has_config_caption);
+    if (puts_warnings_below && parts->warnings[0] != '\0') {
         SCOPED_TEXT(second_line);
         add_one_line(canvas, parts->is_measured ? parts->explanation : parts->own, out);
         add_one_line(canvas, parts->warnings, &second_line);
@@ -261,7 +263,7 @@ static void add_slide_caption(const struct figure *figure, const struct canvas *
     if (parts->is_measured) {
         text_add(&whole, "%s%s%s", parts->explanation, parts->warnings, parts->own);
     } else {
-        text_add(&whole, "%s%s", parts->warnings, has_own ? parts->own : parts->explanation);
+        text_add(&whole, "%s%s", parts->warnings, has_config_caption ? parts->own : parts->explanation);
     }
     add_one_line(canvas, text_string(&whole), out);
 }
@@ -282,7 +284,7 @@ static double add_caption(const struct figure *figure, const struct cells *data,
     parts.own = figure->caption != NULL ? figure->caption : "";
     parts.warnings = data->caption != NULL ? data->caption : "";
     SCOPED_TEXT(with_server);
-    if (data->overlay != NULL) {
+    if (parts.is_measured) {
         text_add(&with_server, "Measured on %s. %s", text_string(&data->overlay->measured->place), explanation);
         parts.explanation = with_server.bytes;
     }

@@ -44,6 +44,7 @@ static void add_predicted(const struct cells *data, size_t row, const struct cel
     }
 }
 
+/* Adds the metric's lowest and highest value among the runs of the row's point. fmin and fmax ignore NaN. */
 static void add_range(struct overlay *overlay, const struct cells *data, size_t row, const struct cells *runs,
                       const char *metric, struct text *out) {
     double lowest = (double)NAN;
@@ -103,7 +104,7 @@ bool overlay_make(struct overlay *overlay, const char *folder, const struct figu
                   const struct cells *prediction, const struct cells *runs) {
     bool has_curves_or_bars = figure->kind == FIGURE_CURVES || figure->kind == FIGURE_BARS;
     if (figure->source != FIGURE_SUMMARY || !has_curves_or_bars || data->rows == 0) {
-        return true;
+        return true; /* such a figure needs no tables */
     }
 
     SCOPED_TEXT(predicted);

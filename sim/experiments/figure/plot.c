@@ -46,8 +46,9 @@ static void complete_stored(struct figure *stored, const struct figure *loaded) 
  * all figures come from the config. */
 static struct figures figures_list(const struct plot *plot) {
     struct figures figures = {0};
-    bool is_changed = plot->changes.sets.count > plot->first_own_set;
-    if (!is_changed) {
+    /* The sets before first_own_set come from the command that made the results. */
+    bool has_new_sets = plot->changes.sets.count > plot->first_own_set;
+    if (!has_new_sets) {
         for (size_t i = 0; i < plot->manifest.count; i++) {
             vector_push(&figures, plot->manifest.figures[i]);
         }
@@ -59,6 +60,7 @@ static struct figures figures_list(const struct plot *plot) {
     const struct experiment_facts *facts = experiment_facts(plot->experiment);
     for (size_t i = 0; i < facts->figure_count; i++) {
         struct figure loaded = facts->figures[i];
+        /* The default title is the stem of the config's file name. */
         bool lacks_title = strcmp(loaded.title, facts->stem) == 0;
         if (lacks_title && plot->manifest.title != NULL) {
             loaded.title = plot->manifest.title;
@@ -67,7 +69,7 @@ static struct figures figures_list(const struct plot *plot) {
         struct figure *stored = figure_named(&figures, loaded.name);
         if (stored != NULL) {
             complete_stored(stored, &loaded);
-        } else if (is_changed || loaded.is_standard) {
+        } else if (has_new_sets || loaded.is_standard) {
             vector_push(&figures, loaded);
         }
     }
@@ -108,18 +110,18 @@ static enum exit_code figures_draw(struct plot *plot, const struct figures *figu
         return plot_draw_figure(plot, *first_figure(request, figures));
     }
 
-    enum exit_code worst = EXIT_CODE_DONE;
+    enum exit_code last_failure = EXIT_CODE_DONE;
     for (size_t i = 0; i < figures->count; i++) {
-        enum exit_code end = plot_draw_figure(plot, figures->items[i]);
-        if (end == EXIT_CODE_INCOMPLETE || plot->is_unreadable) {
-            return end;
+        enum exit_code status = plot_draw_figure(plot, figures->items[i]);
+        if (status == EXIT_CODE_INCOMPLETE || plot->is_unreadable) {
+            return status;
         }
         /* The config does not ask for a standard figure, so it is no error to leave one out. */
-        if (end != EXIT_CODE_DONE && !figures->items[i].is_standard) {
-            worst = end;
+        if (status != EXIT_CODE_DONE && !figures->items[i].is_standard) {
+            last_failure = status;
         }
     }
-    return worst;
+    return last_failure;
 }
 
 /* ---- The folder ---- */
@@ -164,7 +166,8 @@ static bool config_change(struct plot *plot, struct text *errors) {
         vector_push(&plot->changes.sets, mem_string(request->sets[i]));
     }
     for (size_t i = 0; i < request->only_count; i++) {
-        if (strchr(request->onlys[i], '=') != NULL) {
+        bool names_its_key = strchr(request->onlys[i], '=') != NULL;
+        if (names_its_key) {
             vector_push(&plot->changes.onlys, mem_string(request->onlys[i]));
         }
     }
@@ -172,6 +175,7 @@ static bool config_change(struct plot *plot, struct text *errors) {
     if (!config_load(plot, errors)) {
         return false;
     }
+    /* The request's keys are flags such as --x and --title, which change the first figure. */
     if (request->key_count == 0) {
         return true;
     }

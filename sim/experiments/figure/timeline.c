@@ -38,7 +38,10 @@ static void add_site_cells(const struct trace *trace, const struct trace_span *s
     }
 }
 
+/* Adds the line of trace.csv for a span. Its blockers, or the receiver of its message, are the span->count
+ * names from span->first on. */
 static void add_span(const struct trace *trace, const struct trace_span *span, struct text *out) {
+    const double ns_per_ms = 1e6;
     SCOPED_TEXT(line);
     SCOPED_TEXT(name);
     SCOPED_TEXT(row);
@@ -57,7 +60,7 @@ static void add_span(const struct trace *trace, const struct trace_span *span, s
     rows_cell(&line, text_string(&name));
     rows_cell_number(&line, (double)span->attempt);
     rows_cell(&line, trace_words[span->what]);
-    text_add(&line, ",%.6f,%.6f", (double)span->from_ns / 1e6, (double)span->to_ns / 1e6);
+    text_add(&line, ",%.6f,%.6f", (double)span->from_ns / ns_per_ms, (double)span->to_ns / ns_per_ms);
     rows_cell(&line, text_string(&row));
     rows_cell(&line, text_string(&others));
     text_add(&line, ",");
@@ -179,20 +182,21 @@ static void add_box_style(const struct trace_edge *edge, bool is_queued, struct 
 
 /* The first wait for a box continues to the blocker. Later waits end at the box. */
 static void add_edge(const struct trace_edge *edge, bool is_on_cycle, bool is_queued, struct text *out) {
+    /* A wait is drawn as waiter -> box -> blocker. The box names the awaited row. */
     SCOPED_TEXT(box);
     add_box(edge, &box);
-    bool is_first = strstr(text_string(out), text_string(&box)) == NULL;
+    bool is_new_box = strstr(text_string(out), text_string(&box)) == NULL;
 
     add_node(&edge->from, out);
     text_add(out, " ->%s [color=\"%s\"", text_string(&box), colour_of(&edge->from));
-    if (is_first) {
+    if (is_new_box) {
         text_add(out, ", dir=none");
     }
     if (is_on_cycle) {
         text_add(out, ", penwidth=4");
     }
     text_add(out, "];\n");
-    if (!is_first) {
+    if (!is_new_box) {
         return;
     }
 
@@ -223,14 +227,15 @@ static void add_ring(const struct timeline_node *nodes, uint32_t lanes, const st
                   "  deadlock [shape=plain, label=<<b>deadlock</b>>, fontsize=22, pos=\"0,0!\"];\n");
     for (int i = 0; i < places; i++) {
         double angle = 2 * M_PI * i / places;
-        double inches = 0.6 + 0.25 * places;
+        double radius_inches = 0.6 + 0.25 * places;
         if (i % 2 == 0) {
             add_box(edge, out);
         } else {
             add_node(&edge->to, out);
             edge = nodes[edge->to.lane].cycle;
         }
-        text_add(out, " [pos=\"%.2f,%.2f!\"];\n", -1.35 * inches * cos(angle), inches * sin(angle));
+        const double x_stretch = 1.35;
+        text_add(out, " [pos=\"%.2f,%.2f!\"];\n", -x_stretch * radius_inches * cos(angle), radius_inches * sin(angle));
     }
 }
 
@@ -325,6 +330,8 @@ static int by_time(const void *left, const void *right) {
     return a->by - b->by;
 }
 
+/* Returns the middle of the first period with the most waiters, or the middle of the trace if it has no
+ * waits. */
 int64_t timeline_busiest_ns(const struct trace *trace) {
     VECTOR(struct timeline_change) changes = {0};
     for (size_t i = 0; i < trace->spans.count; i++) {

@@ -47,6 +47,7 @@ static json_t *string_of(const char *words) {
 static void add_view_json(const struct trace *trace, const struct timeline_words *words, struct text *out) {
     SCOPED_TEXT(graph);
     timeline_graph(trace, &graph);
+    /* Only in a closed system do transactions belong to terminals, which count from 1. */
     bool is_closed = trace->spans.count > 0 && trace->spans.items[0].who.terminal > 0;
 
     json_t *root = json_object();
@@ -141,13 +142,15 @@ static enum csv_type type_of(const char *name, size_t column, const void *contex
     return is_lane || is_time ? CSV_NUMBER : CSV_TEXT;
 }
 
+/* Prepares trace.csv for gnuplot. A spreadsheet may have saved it in another form. */
 enum exit_code timeline_reload(const char *folder) {
+    enum { REQUIRED_COLUMNS = 9 }; /* from `lane` to `blocker` */
     SCOPED_TEXT(path);
     SCOPED_TEXT(content);
     struct csv csv;
     text_add(&path, "%s/trace.csv", folder);
     struct csv_layout layout = {.header = TIMELINE_COLUMNS TIMELINE_SITE_COLUMNS,
-                                .required = 9,
+                                .required = REQUIRED_COLUMNS,
                                 .type_of = type_of,
                                 .restore = "run ccsim trace again",
                                 .may_be_empty = true};

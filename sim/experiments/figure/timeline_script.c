@@ -72,6 +72,8 @@ static void add_message_names(const struct timeline_view *view, struct text *out
         {">", "1 - 0.38 / down", "right offset -0.8, 0"}, /* falling */
     };
 
+    /* In the script, `down` is the number of lanes by which the arrow falls. Both values of `part` put the name
+     * into the gap above the lower lane. */
     double font = fmin(small_font(view), view->canvas.width / 55);
     for (size_t i = 0; i < sizeof directions / sizeof directions[0]; i++) {
         text_add(out,
@@ -114,6 +116,7 @@ static void add_spans(const struct timeline_view *view, int what, struct text *o
 
 static void add_plots(const struct timeline_view *view, struct timeline_legend *legend, struct text *out) {
     const char *separator = "plot ";
+    /* The kinds before TRACE_MESSAGE are the states and the events, which have an entry in `looks`. */
     for (int what = 0; what < TRACE_MESSAGE; what++) {
         if (view->spans[what] == 0) {
             continue;
@@ -158,14 +161,17 @@ static void add_lane_name(const char *stored, struct text *out) {
 
 /* Sets the y axis and returns the width of its text. */
 static double add_lanes(const struct timeline_view *view, int lanes, double lane_height, struct text *out) {
+    /* Lane 1 is at the top. The range has a margin of 0.6 lanes at each end. */
     text_add(out, "set yrange [%d.6:0.4]\n", lanes);
     if (!view->has_sites) {
-        double lanes_per_tic = ceil(1.1 * view->canvas.font / lane_height);
+        double number_height = 1.1 * view->canvas.font;
+        double lanes_per_tic = ceil(number_height / lane_height);
         if (lanes_per_tic > 2) {
             lanes_per_tic = 5 * ceil(lanes_per_tic / 5);
         }
         text_add(out, "set ytics %g scale 0 font ',%g'\n", lanes_per_tic, round(0.9 * view->canvas.font));
-        return 1.2 * view->canvas.font;
+        double number_width = 1.2 * view->canvas.font;
+        return number_width;
     }
 
     double font = ceil(fmin(small_font(view), 0.85 * lane_height));
@@ -208,11 +214,11 @@ static void add_time_axis(const struct timeline_view *view, double left, double 
 static bool shows_deadlock(const char *graph) { return strstr(graph, ", penwidth=4]") != NULL; }
 
 /* Marks the lanes of the deadlocked clients. An edge starts with its waiter, which is "T3.17" for client 3. */
-static void add_deadlock_marks(const struct timeline_view *view, int lanes, bool is_late, struct text *out) {
+static void add_deadlock_marks(const struct timeline_view *view, int lanes, bool is_in_right_half, struct text *out) {
     const char *words = lanes <= LANES_NAMED ? "deadlocked" : "";
     const char *box = lanes <= LANES_NAMED ? "boxed" : "";
-    const char *alignment = is_late ? "right" : "left";
-    int offset = is_late ? -1 : 1;
+    const char *alignment = is_in_right_half ? "right" : "left";
+    int offset = is_in_right_half ? -1 : 1;
 
     char *graph = mem_string(view->graph);
     for (char *rest = graph; rest != NULL;) {
@@ -280,7 +286,8 @@ void timeline_script(const struct timeline_view *view, struct text *out) {
 
     struct timeline_legend legend = {.y = legend_top(view)};
     double legend_height = legend.y + small_font(view);
-    double bottom_margin = legend_height + (1.2 + DRAWING_TICS_FONTS) * canvas->font;
+    const double x_label_fonts = 1.2;
+    double bottom_margin = legend_height + (x_label_fonts + DRAWING_TICS_FONTS) * canvas->font;
     double lane_height = (canvas->height - top_margin - bottom_margin) / lanes;
     double names_width = add_lanes(view, lanes, lane_height, out);
     double left_margin = DRAWING_MARGIN * canvas->width + 0.6 * canvas->font + names_width;
@@ -290,14 +297,15 @@ void timeline_script(const struct timeline_view *view, struct text *out) {
     text_add(out, "set tmargin at screen %.3f\n", 1 - top_margin / canvas->height);
     text_add(out, "set bmargin at screen %.3f\n", bottom_margin / canvas->height);
     text_add(out, "set key Left reverse samplen 1 font ',%g'\n", small_font(view));
-    if (!view->has_sites || view->graph[0] != '\0') {
+    bool has_waits = view->graph[0] != '\0';
+    if (!view->has_sites || has_waits) {
         add_instant(view, lanes, out);
     }
 
     text_add(out, "is(word) = strcol('what') eq word && column('lane') <= %d\n", lanes);
     size_t plot_start = out->length;
     add_plots(view, &legend, out);
-    bool is_plot_empty = out->bytes[plot_start] == '\n';
+    bool is_plot_empty = out->bytes[plot_start] == '\n'; /* add_plots has added only its line end */
     if (is_plot_empty) {
         drawing_add_empty_plot(out);
     }
@@ -359,6 +367,7 @@ void timeline_graph_script(const struct timeline_view *view, struct text *out) {
         add_heading(view->words.title, GRAPH_TITLE_FONT, out);
     }
     add_heading(view->words.changes, GRAPH_FONT, out);
+    /* An empty graph always gets this heading, which then says that no transaction waits. */
     if (canvas->has_title || is_empty) {
         add_instant_heading(view, out);
     }

@@ -39,7 +39,7 @@ static bool has_grown_too_large(void) {
 }
 
 /* Returns the index of the run's image, which it makes if necessary. */
-static size_t find(const struct run_spec *spec) {
+static size_t find_or_make_image(const struct run_spec *spec) {
     struct text key = {0};
     run_image_add_key(spec, &key);
     for (size_t i = 0; i < entries.count; i++) {
@@ -74,7 +74,7 @@ static _Noreturn void run_as_copy(struct run_image *image, const struct run_spec
     _exit(is_sent ? 0 : EXIT_INCOMPLETE);
 }
 
-static _Noreturn void end_like(int wait_status) {
+static _Noreturn void exit_like_copy(int wait_status) {
     if (WIFSIGNALED(wait_status)) {
         signal(WTERMSIG(wait_status), SIG_DFL);
         raise(WTERMSIG(wait_status));
@@ -119,7 +119,7 @@ static bool simulate_in_copy(struct run_image *image, const struct run_spec *spe
     close(ends[READ_END]);
     int status = wait_for_copy(copy);
     if (!is_complete) {
-        end_like(status);
+        exit_like_copy(status);
     }
     return true;
 }
@@ -130,7 +130,7 @@ void preload_simulate(const struct run_spec *spec, struct run_result *result) {
         return;
     }
 
-    size_t index = find(spec);
+    size_t index = find_or_make_image(spec);
     struct run_image *image = entries.items[index].image;
     bool may_fork = spec->trace == NULL && spec->history == NULL; /* these two belong to this process */
     if (may_fork && simulate_in_copy(image, spec, result)) {

@@ -140,7 +140,7 @@ static void pass_members(struct result_pipe *pipe, struct run_result *result) {
     } else {
         write_blames(pipe, &result->blames);
     }
-    result->hotspots = pass_array(pipe, result->hotspots, 1, sizeof *result->hotspots);
+    result->hotspots = pass_array(pipe, result->hotspots, /* count */ 1, sizeof *result->hotspots);
 
     result->types = pass_array(pipe, result->types, result->type_count, sizeof *result->types);
     for (size_t i = 0; i < result->type_count; i++) {

@@ -128,12 +128,14 @@ void txn_index_last(struct txn *txn) {
     } else if (follows(&txn->rows.items[last])) {
         return;
     }
-    if (first_ordered == 0) {
+    bool are_all_ordered = first_ordered == 0;
+    if (are_all_ordered) {
         return;
     }
 
     bool is_over_half_full = first_ordered * 2 > txn->row_index_size;
-    if (txn->indexed == 0 || is_over_half_full) {
+    bool is_index_unused = txn->indexed == 0;
+    if (is_index_unused || is_over_half_full) {
         index_reset(txn, first_ordered);
     }
     for (; txn->indexed < first_ordered; txn->indexed++) {
@@ -193,7 +195,7 @@ void txn_undo(struct txn *txn, struct store *store, uint32_t mark, bool private_
     }
 }
 
-static void report(struct txn *txn, const struct store *store) {
+static void report_publishing(struct txn *txn, const struct store *store) {
     if (store->harness->publishing != NULL) {
         store->harness->publishing(store->harness->world, txn);
     }
@@ -235,24 +237,25 @@ static void drop_overwritten(const struct txn *txn, struct store *store) {
     }
 }
 
-/* Commits the linked and the noted writes. `dropped`: the overwritten versions are already freed. `keeps_versions` is
+/* Commits the linked and the noted writes. `overwritten_are_freed`: the overwritten versions are already freed. `keeps_versions` is
  * that of the store, as a constant. */
-ALWAYS_INLINE void install_all(const struct txn *txn, struct store *store, uint64_t stamp, bool dropped,
+ALWAYS_INLINE void install_all(const struct txn *txn, struct store *store, uint64_t stamp, bool overwritten_are_freed,
                                bool keeps_versions) {
     const struct write *end = txn->writes.items + txn->writes.count;
     const struct row *rows = txn->rows.items;
 
     for (const struct write *write = txn->writes.items; write < end; write++) {
         const struct row *row = &rows[write->row];
+        /* A noted write has no version. Its value goes straight into the record. */
         if (!keeps_versions && write->version == NULL) {
             store_settle(store, row->table, row->record, txn->id, write->statement, write->after);
             continue;
         }
 
         if (!write_is_last(row, write)) {
-            if (!dropped) {
+            if (!overwritten_are_freed) {
                 drop_overwritten(txn, store);
-                dropped = true;
+                overwritten_are_freed = true;
             }
             continue;
         }
@@ -280,13 +283,14 @@ void txn_publish(struct txn *txn, struct store *store, bool private_writes) {
         prefetch_replaced(txn);
     }
 
-    report(txn, store);
+    report_publishing(txn, store);
 
+    bool overwritten_are_freed = private_writes; /* by link_private */
     /* Each call is inlined with a constant, so that its loop does not test keeps_versions. */
     if (store->keeps_versions) {
-        install_all(txn, store, stamp, private_writes, /* keeps_versions */ true);
+        install_all(txn, store, stamp, overwritten_are_freed, /* keeps_versions */ true);
     } else {
-        install_all(txn, store, stamp, private_writes, /* keeps_versions */ false);
+        install_all(txn, store, stamp, overwritten_are_freed, /* keeps_versions */ false);
     }
 }
 

@@ -115,23 +115,26 @@ static enum cc_status await_end(struct cascade *cascade, struct txn *txn, struct
     return CC_WAIT;
 }
 
+/* Makes `txn` depend on the writer of an uncommitted version that it reads or overwrites. */
 enum cc_status cascade_meet(struct cc *cc, struct cascade *cascade, struct txn *txn, const struct row *row,
                             const struct version *version, enum cascade_how how, enum patience patience) {
-    if (version->stamp != 0 || version->writer == txn->id) {
+    bool is_committed = version->stamp != 0;
+    if (is_committed || version->writer == txn->id) {
         return CC_OK;
     }
 
     struct txn *writer = txn_find(cc, version->writer);
     CHECK(writer != NULL);
+    /* A doomed writer will abort, and its dependents with it. */
     if (writer->doomed) {
         return await_end(cascade, txn, writer, patience);
     }
 
-    uint32_t number = txn_row_number(txn, row);
-    struct cascade_link *link = find_link(tail_of(cascade, txn), number, writer, (uint32_t)version->statement);
+    uint32_t row_number = txn_row_number(txn, row);
+    struct cascade_link *link = find_link(tail_of(cascade, txn), row_number, writer, (uint32_t)version->statement);
     if (link == NULL) {
         link = link_pair(cascade, txn, writer);
-        link->row = number;
+        link->row = row_number;
         link->since = txn->statement;
         link->writer_statement = (uint32_t)version->statement;
     }
@@ -238,6 +241,7 @@ static bool is_listed(const struct txn_list *list, size_t begin, const struct tx
 void cascade_blockers(const struct cascade *cascade, const struct txn *waiting, struct txn_list *out,
                       size_t max_count) {
     const struct cascade_txn *tail = tail_of(cascade, waiting);
+    /* A transaction waits either for one doomed writer to end, or at prepare for all its writers. */
     if (tail->awaited != NULL) {
         if (max_count > 0) {
             vector_push(out, tail->awaited->writer);

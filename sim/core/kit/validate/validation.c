@@ -94,6 +94,7 @@ static bool scan_is_current(struct cc *cc, struct txn *txn, const struct scan *s
     struct record *record = store_next(cc->store, scan->table, scan->first, has_versions, &key);
     while (record != scan->table->end && key <= scan->last) {
         validation_count(txn, record);
+        /* A record that another transaction has locked may be about to change. */
         if (is_others != NULL && is_others(txn, record)) {
             return false;
         }

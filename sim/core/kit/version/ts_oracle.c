@@ -45,6 +45,8 @@ static bool take_from_tick(struct ts_oracle *oracle, int64_t now_ns) {
     return oracle->left >= 0;
 }
 
+/* Takes the request through its stages. Returns the delay after which to call again, or 0 when the timestamp
+ * has reached the gateway. */
 int64_t ts_oracle_fetch(struct cc *cc, struct ts_oracle *oracle, uint32_t gateway, struct ts_request *request,
                         int64_t *ts) {
     if (cc->timeless) {
