@@ -131,6 +131,8 @@ size_t markup_table_width(const struct grid *grid) {
 
 /* ---- Tables ---- */
 
+static bool is_left_aligned(const struct grid_column *column) { return column->words; }
+
 static void add_markdown_cell(const char *cell, struct text *out) {
     text_add(out, "| ");
     add_cell(MARKUP_MARKDOWN, cell, out);
@@ -150,7 +152,7 @@ static void add_markdown(const struct summary_table *table, const char *caption,
     text_add(out, "|\n");
 
     for (size_t c = 0; c < grid->columns.count; c++) {
-        const char *alignment = grid->columns.items[c].words ? ":--" : "--:";
+        const char *alignment = is_left_aligned(&grid->columns.items[c]) ? ":--" : "--:";
         add_markdown_cell(alignment, out);
     }
     text_add(out, "|\n");
@@ -164,10 +166,11 @@ static void add_markdown(const struct summary_table *table, const char *caption,
     markup_add_lines(MARKUP_MARKDOWN, "\n", text_string(&table->notes), "\n", out);
 }
 
+/* Adds the headings and the rows from `from` to before `end`, as a LaTeX tabular. */
 static void add_tabular(const struct grid *grid, size_t from, size_t end, struct text *out) {
     text_add(out, "\\begin{tabular}{@{}");
     for (size_t c = 0; c < grid->columns.count; c++) {
-        text_add(out, "%c", grid->columns.items[c].words ? 'l' : 'r');
+        text_add(out, "%c", is_left_aligned(&grid->columns.items[c]) ? 'l' : 'r');
     }
     text_add(out, "}\n\\toprule\n");
 
@@ -175,9 +178,10 @@ static void add_tabular(const struct grid *grid, size_t from, size_t end, struct
     for (size_t c = 0; c < grid->columns.count; c++) {
         SCOPED_TEXT(heading);
         heading_wrap(&grid->columns.items[c], grid->rows, &heading);
-        text_add(out, "\\begin{tabular}[b]{@{}%c@{}}", grid->columns.items[c].words ? 'l' : 'r');
+        text_add(out, "\\begin{tabular}[b]{@{}%c@{}}", is_left_aligned(&grid->columns.items[c]) ? 'l' : 'r');
         markup_add_lines(MARKUP_LATEX, "", text_string(&heading), "\\\\", out);
-        text_add(out, "\\end{tabular} %s\n", c + 1 < grid->columns.count ? "&" : "\\\\\n\\midrule");
+        bool has_next_column = c + 1 < grid->columns.count;
+        text_add(out, "\\end{tabular} %s\n", has_next_column ? "&" : "\\\\\n\\midrule");
     }
 
     for (size_t row = from; row < end; row++) {
@@ -211,13 +215,15 @@ static void add_latex(const struct summary_table *table, const char *caption, st
         size_t end = float_end(&table->grid, from);
         text_add(out, "\\begin{table}\n\\caption{");
         markup_add_text(MARKUP_LATEX, from == 0 ? caption : "The previous table, continued.", out);
+        /* The resizebox shrinks a table that is wider than the line. Its brace closes after the tabular. */
         text_add(out, "}\n\\smallskip\\centering\\footnotesize\\setlength{\\tabcolsep}{4pt}"
                       "\\renewcommand{\\arraystretch}{0.92}\n"
                       "\\resizebox{\\ifdim\\width>\\linewidth\\linewidth\\else\\width\\fi}{!}{%%\n");
         add_tabular(&table->grid, from, end, out);
 
         text_add(out, "}\\par\\smallskip\\raggedright\\scriptsize\n");
-        if (end == table->grid.rows) {
+        bool is_last_float = end == table->grid.rows;
+        if (is_last_float) {
             markup_add_lines(MARKUP_LATEX, "", text_string(&table->notes), "\\par\n", out);
         }
         text_add(out, "\\end{table}\n");
@@ -243,6 +249,7 @@ static void add_html(const struct summary_table *table, const char *caption, str
     const struct grid *grid = &table->grid;
     const struct grid_column *columns = grid->columns.items;
     markup_add_lines(MARKUP_HTML, "<p class=\"caption\">", caption, "</p>\n", out);
+    /* The style sheet chooses the font size for print from --characters. */
     text_add(out, "<div class=\"table\" tabindex=\"0\"><table style=\"--characters: %zu\">\n",
              markup_table_width(grid));
 

@@ -65,8 +65,10 @@ void report_description_add(const char *description, const char *changes, struct
     block_enter(&open, BLOCK_NONE, out);
     mem_free(copy);
 
+    /* `changes` names the settings that the command overrode with --set. */
     const char *before_changes = "<p class=\"warning\">";
-    if (description[0] != '\0') {
+    bool has_description = description[0] != '\0';
+    if (has_description) {
         before_changes = "<p class=\"warning\">The text above describes the unchanged config. ";
     }
     markup_add_lines(MARKUP_HTML, before_changes, changes, "</p>\n", out);

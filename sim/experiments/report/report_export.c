@@ -80,14 +80,15 @@ static bool choose_of_type(struct report_folder *folder, const char *words, stru
     return true;
 }
 
-static bool choose(struct report_folder *folder, const struct export_request *request, struct type_column_names *names,
-                   struct summary_columns *columns) {
+/* Returns false after a message if the results lack a requested metric. */
+static bool choose_columns(struct report_folder *folder, const struct export_request *request,
+                           struct type_column_names *names, struct summary_columns *columns) {
     if (request->metric_count == 0) {
         choose_fitting(folder, columns);
     }
 
     for (size_t i = 0; i < request->metric_count; i++) {
-        bool is_of_type = strchr(request->metrics[i], '.') != NULL;
+        bool is_of_type = strchr(request->metrics[i], '.') != NULL; /* TYPE.METRIC */
         if (is_of_type) {
             if (!choose_of_type(folder, request->metrics[i], &names[i], columns)) {
                 return false;
@@ -97,7 +98,8 @@ static bool choose(struct report_folder *folder, const struct export_request *re
 
         size_t before = columns->count;
         bool found = choose_with_spread(folder, request->metrics[i], columns);
-        if (manifest_is_measured(&folder->manifest) && columns->count == before) {
+        bool is_left_out = columns->count == before;
+        if (manifest_is_measured(&folder->manifest) && is_left_out) {
             fprintf(stderr, "ccsim: note: the table omits %s, which was not measured\n", request->metrics[i]);
         } else if (!found) {
             fprintf(stderr, "ccsim: %s/summary.csv has no column %s. To compute it: %s --fresh\n", folder->path,
@@ -125,6 +127,7 @@ static void add_caption(const struct report_folder *folder, const struct summary
     if (no_prediction->length > 0) {
         text_add(out, " %s", text_string(no_prediction));
     }
+    /* Each caveat is a line. The caption joins them with blanks. */
     for (const char *at = text_string(&folder->caveats); *at != '\0'; at += strcspn(at, "\n") + 1) {
         text_add(out, " %.*s", (int)strcspn(at, "\n"), at);
     }
@@ -178,6 +181,7 @@ static void print_table(const struct report_folder *folder, const struct summary
     if (format == EXPORT_TEXT) {
         add_terminal_report(folder, &out);
     } else if (format == EXPORT_CSV) {
+        /* CSV has no place for notes, so they go to stderr. */
         fputs(text_string(&folder->caveats), stderr);
         if (table.lacks_samples) {
             fputs("ccsim: note: some percentiles rest on too few transactions: " PERCENTILE_RULE "\n", stderr);
@@ -210,7 +214,7 @@ static enum exit_code export_folder(struct report_folder *folder, const struct e
 
     struct summary_columns columns = {0};
     struct type_column_names names[EXPORT_METRICS_MAX] = {0};
-    bool has_columns = choose(folder, request, names, &columns);
+    bool has_columns = choose_columns(folder, request, names, &columns);
     if (has_columns) {
         print_table(folder, &columns, request->format);
         if (request->warns) {

@@ -15,14 +15,15 @@ static void table_add_points(const struct report_folder *folder, const struct ce
     const struct cells *summary = &folder->summary.cells;
     const struct cells *compare = &folder->compare.cells;
     size_t keys = cells_keys(summary);
-    bool has_all_points =
-        folder->experiment != NULL && experiment_facts(folder->experiment)->points == summary->rows - 1;
+    size_t stored_points = summary->rows - 1; /* without the header */
+    bool has_all_points = folder->experiment != NULL && experiment_facts(folder->experiment)->points == stored_points;
     struct advice_point *points = caption_judge(summary, runs, &folder->types.cells, folder->experiment);
 
     /* compare.csv has the order of summary.csv, without the baseline's rows. This is its first unused row. */
     struct cells_row comparison = {.file = compare, .row = 1};
     for (size_t row = 1; row < summary->rows; row++) {
-        if (points[row].number == SIZE_MAX && has_all_points) {
+        bool is_unknown_point = points[row].number == SIZE_MAX;
+        if (is_unknown_point && has_all_points) {
             points[row].number = row - 1; /* the user has renamed the row's algorithm */
         }
 
@@ -36,6 +37,7 @@ static void table_add_points(const struct report_folder *folder, const struct ce
     mem_free(points);
 }
 
+/* Builds folder->table, and folder->warnings from the advice that its rows collect. */
 static void table_make(struct report_folder *folder, const struct cells *runs) {
     struct advice advice = {0};
     struct summary_rows table = {.advice = &advice};
@@ -43,10 +45,12 @@ static void table_make(struct report_folder *folder, const struct cells *runs) {
     if (folder->experiment != NULL && experiment_facts(folder->experiment)->axes == stored_axes) {
         table.experiment = folder->experiment;
     }
-    if (folder->compare.cells.rows > 0) {
+    bool has_comparison = folder->compare.cells.rows > 0;
+    if (has_comparison) {
         table.baseline = cells_named(&folder->compare.cells, 1, "compared_to");
     }
-    if (folder->prediction.cells.rows > 0) {
+    bool has_prediction = folder->prediction.cells.rows > 0;
+    if (has_prediction) {
         table.prediction = &folder->prediction.cells;
     }
 
@@ -59,6 +63,7 @@ static void table_make(struct report_folder *folder, const struct cells *runs) {
     advice_add(&advice, folder->experiment, is_labelled, &folder->warnings);
 }
 
+/* Builds the sentences about how the numbers were obtained: "Each point has 5 replications of ...". */
 static void method_make(struct report_folder *folder) {
     const struct cells *summary = &folder->summary.cells;
     double replications_min = (double)INFINITY;
@@ -128,6 +133,7 @@ static bool manifest_open(struct report_folder *folder) {
                                          .file_count = 1,
                                          .text = manifest->config,
                                          .is_on_server = manifest_is_measured(manifest)};
+    /* A config that no longer loads is no error. The experiment is then NULL. */
     folder->experiment = experiment_load(&request, &folder->config_error);
     return true;
 }

@@ -135,6 +135,7 @@ static enum exit_code draw_missing(const char *folder, const struct manifest_fig
 }
 
 static enum exit_code add_figure(const struct report_folder *folder, const struct figure *figure, struct text *out) {
+    /* A standard figure is one that ccsim adds by itself, so the report can do without it. */
     if (figure->is_standard && report_folder_has_only_zeros(folder, figure->y)) {
         markup_add_html("<p class=\"note\">The figure &ldquo;", figure->title,
                         "&rdquo; is left out, because it has no value above 0.</p>\n", out);
@@ -214,12 +215,13 @@ static bool add_table_panels(const struct report_folder *folder, const struct su
     size_t first = 0;
     while (first < columns->count) {
         size_t end = panel_end(columns, first);
-        struct summary_columns panel = {.with_extras = first == 0};
+        bool is_first_panel = first == 0;
+        struct summary_columns panel = {.with_extras = is_first_panel};
         for (size_t i = first; i < end; i++) {
             vector_push(&panel, columns->items[i]);
         }
 
-        const char *caption = first == 0 ? text_string(&folder->method) : "Further metrics of the same points.";
+        const char *caption = is_first_panel ? text_string(&folder->method) : "Further metrics of the same points.";
         struct summary_table table = summary_table_new(&folder->table.cells, &panel);
         markup_add_table(MARKUP_HTML, &table, caption, out);
         has_spread |= table.has_spread;
@@ -243,6 +245,7 @@ static void add_table(const struct report_folder *folder, struct text *out) {
         report_folder_choose(folder, summary_stored_metric(&folder->summary.cells, usual[i]), &columns);
     }
 
+    /* The plotted metrics follow the usual ones, in the order of summary.csv. */
     size_t usual_count = columns.count;
     report_folder_choose_plotted(folder, &columns);
     if (columns.count > usual_count) {
@@ -300,22 +303,24 @@ static bool config_lacks(const char *flag, const char *value) {
     return strcmp(flag, "--on") == 0;
 }
 
+/* Adds shell commands that write the stored config to a file and run it. */
 static void add_script(const struct report_folder *folder, struct text *out) {
     /* The word that ends the here-document must not occur in the config. */
-    SCOPED_TEXT(end);
-    text_add(&end, "END");
-    while (strstr(folder->manifest.config, end.bytes) != NULL) {
-        text_add(&end, "_");
+    SCOPED_TEXT(delimiter);
+    text_add(&delimiter, "END");
+    while (strstr(folder->manifest.config, delimiter.bytes) != NULL) {
+        text_add(&delimiter, "_");
     }
 
     SCOPED_TEXT(script);
-    text_add(&script, "cat >repeated.ini <<'%s'\n%s%s\nccsim run repeated.ini", end.bytes, folder->manifest.config,
-             end.bytes);
+    text_add(&script, "cat >repeated.ini <<'%s'\n%s%s\nccsim run repeated.ini", delimiter.bytes,
+             folder->manifest.config, delimiter.bytes);
+    /* Repeat the flags of the original command that the config does not reflect. */
     for (size_t i = 1; i < folder->command.count; i++) {
-        const char *flag = folder->command.items[i - 1];
+        const char *previous_word = folder->command.items[i - 1];
         const char *word = folder->command.items[i];
-        if (config_lacks(flag, word)) {
-            text_add(&script, " %s ", flag);
+        if (config_lacks(previous_word, word)) {
+            text_add(&script, " %s ", previous_word);
             text_add_shell_word(&script, word);
         } else if (strcmp(word, "--prepared") == 0 || strcmp(word, "--reload") == 0) {
             text_add(&script, " %s", word);

@@ -28,7 +28,8 @@ void report_types_add_html(const struct cells *types, const struct cells *table,
         bool is_spread = i > 0 && strstr(wanted->items[i], SUMMARY_SPREAD) != NULL;
         const char *name = summary_stored_metric(types, wanted->items[i]);
         const char *metric = is_spread ? wanted->items[i - 1] : name;
-        if (cells_column(types, metric) < types->width) {
+        bool types_have_metric = cells_column(types, metric) < types->width;
+        if (types_have_metric) {
             vector_push(&columns, name);
         }
     }

@@ -81,8 +81,10 @@ static size_t find_worst(const struct cells *summary, const char *algorithm) {
 
 static void add_ms(double ms, struct text *out) { text_add(out, ms >= 10 ? "%.0f ms" : "%.2f ms", ms); }
 
+/* Adds "occ loses the most time at clients=8: for each commit, ...". `point` is a row of the summary. */
 static void add_heading(const struct cells *summary, size_t point, struct text *out) {
-    text_add(out, "%s loses the most time", cells_at(summary, point, 0));
+    const char *algorithm = cells_at(summary, point, 0);
+    text_add(out, "%s loses the most time", algorithm);
     for (size_t column = CELLS_FIRST_AXIS; column < cells_keys(summary); column++) {
         if (column == CELLS_FIRST_AXIS) {
             text_add(out, " at");
@@ -104,9 +106,10 @@ static void add_heading(const struct cells *summary, size_t point, struct text *
         add_ms(aborted_ms(summary, point), out);
         text_add(out, " in aborts.");
     } else {
-        double aborts = value_named(summary, point, "aborts") / fmax(value_named(summary, point, "commits"), 1e-9);
-        bool needs_no_decimals = aborts >= 10 || aborts == 0;
-        text_add(out, needs_no_decimals ? "%.0f aborts." : "%.2g aborts.", aborts);
+        double nonzero_commits = fmax(value_named(summary, point, "commits"), 1e-9);
+        double aborts_per_commit = value_named(summary, point, "aborts") / nonzero_commits;
+        bool needs_no_decimals = aborts_per_commit >= 10 || aborts_per_commit == 0;
+        text_add(out, needs_no_decimals ? "%.0f aborts." : "%.2g aborts.", aborts_per_commit);
     }
 }
 
@@ -164,23 +167,27 @@ static void add_line(const char *start, const char *place, const char *words, si
 }
 
 static void add_entry(const struct blame_entry *blame, double share, size_t width, struct text *out) {
-    SCOPED_TEXT(start);
-    if (share < 0.005) {
-        text_add(&start, "<1%%");
+    SCOPED_TEXT(percentage);
+    bool rounds_to_zero = share < 0.005;
+    if (rounds_to_zero) {
+        text_add(&percentage, "<1%%");
     } else {
-        text_add(&start, "%.0f%%", 100 * share);
+        text_add(&percentage, "%.0f%%", 100 * share);
     }
 
     SCOPED_TEXT(place);
     text_add(&place, "%s", word_of(blame, BLAME_PLACE));
-    if (blame->kind >= BLAME_FAILURE) {
+    bool is_error = blame->kind == BLAME_FAILURE || blame->kind == BLAME_ROLLBACK;
+    if (is_error) {
         text_add(&place, " (%s)", word_of(blame, BLAME_CAUSE));
     }
+    /* Only a statement has a place (FILE:LINE). A row or a table has its name in BLAME_CAUSE. */
     bool is_statement = place.length > 0;
     const char *words = word_of(blame, is_statement ? BLAME_TEXT : BLAME_CAUSE);
-    add_line(start.bytes, text_string(&place), words, width, out);
+    add_line(percentage.bytes, text_string(&place), words, width, out);
 
-    if (blame->words[BLAME_OTHER_PLACE] != NULL) {
+    bool has_second_statement = blame->words[BLAME_OTHER_PLACE] != NULL;
+    if (has_second_statement) {
         add_line("with", word_of(blame, BLAME_OTHER_PLACE), word_of(blame, BLAME_OTHER_TEXT), width, out);
     } else if (blame->kind == BLAME_STATEMENT && blame->words[BLAME_CAUSE] != NULL) {
         add_line("", "", word_of(blame, BLAME_CAUSE), width, out);
@@ -208,6 +215,7 @@ static void add_kind(const struct blames *blames, enum blame_kind kind, size_t w
     const struct blame_entry *first = blames_next_of(blames, NULL, kind);
     for (const struct blame_entry *blame = first; blame != NULL; blame = blames_next_of(blames, blame, kind)) {
         double share = blames_share(blames, blame);
+        /* Each list shows its first entry at any share, except the list of rows. */
         bool may_be_small = shown == 0 && kind != BLAME_ROW;
         bool is_large_enough = may_be_small || share >= SHOWN_FROM;
         if (!is_large_enough || !is_worth_showing(blames, blame)) {

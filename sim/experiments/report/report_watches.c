@@ -25,6 +25,7 @@ static void add_line(const struct cells *watches, const size_t *groups, size_t h
     }
 
     encoding_add_plain(cells_named(watches, highest, "watch"), out);
+    /* The columns before `replication` identify the point. */
     for (size_t column = 0; column < replication; column++) {
         if (drawing_varies(watches, column)) {
             text_add(out, ", %s=%s", short_key_shown(cells_at(watches, 0, column)), cells_at(watches, highest, column));
@@ -35,10 +36,12 @@ static void add_line(const struct cells *watches, const size_t *groups, size_t h
 }
 
 void report_watches_add_lines(const struct cells *watches, struct text *out) {
-    if (watches->rows < 2 || cells_column(watches, "watch") == watches->width) {
+    bool has_data_rows = watches->rows > 1;
+    if (!has_data_rows || cells_column(watches, "watch") == watches->width) {
         return;
     }
 
+    /* Group the rows by watch and point. The columns before `replication` identify the point. */
     VECTOR(size_t) columns = {0};
     for (size_t column = 0; column < cells_column(watches, "replication"); column++) {
         vector_push(&columns, column);
@@ -46,18 +49,19 @@ void report_watches_add_lines(const struct cells *watches, struct text *out) {
     vector_push(&columns, cells_column(watches, "watch"));
     size_t *groups = cells_number_values(watches, columns.items, columns.count);
 
-    size_t *highest = mem_new(watches->rows, sizeof *highest); /* by group; 0 after the last group */
+    size_t *highest_rows = mem_new(watches->rows, sizeof *highest_rows); /* by group; 0 after the last group */
     for (size_t row = 1; row < watches->rows; row++) {
-        size_t *best = &highest[groups[row]];
-        if (*best == 0 || number_at(watches, row, "value") > number_at(watches, *best, "value")) {
+        size_t *best = &highest_rows[groups[row]];
+        bool is_first_of_group = *best == 0;
+        if (is_first_of_group || number_at(watches, row, "value") > number_at(watches, *best, "value")) {
             *best = row;
         }
     }
-    for (size_t i = 0; highest[i] != 0; i++) {
-        add_line(watches, groups, highest[i], out);
+    for (size_t group = 0; highest_rows[group] != 0; group++) {
+        add_line(watches, groups, highest_rows[group], out);
     }
 
-    mem_free(highest);
+    mem_free(highest_rows);
     mem_free(groups);
     vector_free(&columns);
 }

@@ -44,7 +44,9 @@ enum advice_kind {
 struct advice_finding {
     size_t points, worst_point;
     double worst;                 /* severity at the worst point; larger is worse */
-    double remedy;                /* at the worst point: replications needed, or the warm-up in seconds */
+    double replications_needed;   /* at the worst point; only for ADVICE_WIDE */
+    double end_s;                 /* when the worst point's runs end; only for ADVICE_LATE_START */
+    double warmup_s;              /* of the worst point; only in advice.marks */
     size_t replications;          /* number of replications at the worst point; only for ADVICE_WIDE */
     struct starvation starvation; /* the mark of the worst point; only in advice.marks */
 };

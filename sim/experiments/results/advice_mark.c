@@ -28,7 +28,7 @@ static void add_overload(const struct advice_finding *finding, const struct run_
     text_add(out,
              ": %.9g transactions arrive per second, and the backlog grows by %.9g per second. The response time "
              "there depends on the length of the run. Lower %s, or remove the bottleneck.",
-             statistics_round(arrival_rate(spec, finding->remedy), 4), statistics_round(finding->worst, 3), rate);
+             statistics_round(arrival_rate(spec, finding->warmup_s), 4), statistics_round(finding->worst, 3), rate);
 }
 
 static const char *remedy_of_cause(const struct starvation *starvation) {
@@ -55,6 +55,8 @@ void advice_add_mark(const struct advice_finding *finding, const struct experime
     advice_add_start(finding, experiment, starvation_fact(starvation->kind), out);
     starvation_add_details(starvation, out);
 
+    /* finding->worst depends on the kind: an age in seconds, the number of a burst's unfinished transactions, or
+     * the share that gave up. */
     switch (starvation->kind) {
     case STARVATION_POOL:
         text_add(

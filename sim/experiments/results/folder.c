@@ -159,24 +159,24 @@ static bool is_reserved(const char *manifest, const char *file) {
 
 bool folder_needs(const char *name, const char *manifest, const char *path) {
     /* With a final slash, a path is a prefix only of itself and of the paths below it. */
-    SCOPED_TEXT(place);
+    SCOPED_TEXT(folder);
     SCOPED_TEXT(wanted);
-    outfile_resolve(name, &place);
+    outfile_resolve(name, &folder);
     outfile_resolve(path, &wanted);
-    text_add(&place, "/");
+    text_add(&folder, "/");
     text_add(&wanted, "/");
 
-    bool is_folder_or_above = strncmp(place.bytes, wanted.bytes, wanted.length) == 0;
+    bool is_folder_or_above = strncmp(folder.bytes, wanted.bytes, wanted.length) == 0;
     if (is_folder_or_above) {
         return true;
     }
-    bool is_inside = strncmp(place.bytes, wanted.bytes, place.length) == 0;
+    bool is_inside = strncmp(folder.bytes, wanted.bytes, folder.length) == 0;
     if (!is_inside) {
         return false;
     }
 
     wanted.bytes[wanted.length - 1] = '\0'; /* removes the slash again */
-    return is_reserved(manifest, wanted.bytes + place.length);
+    return is_reserved(manifest, wanted.bytes + folder.length);
 }
 
 /* Whether the table is as the previous results left it. The manifests of 0.1.0 and 0.2.0 have no digests. */
@@ -244,6 +244,7 @@ static void clear_figure(struct folder *folder, const json_t *figure, bool keep_
 
     text_clear(&file);
     text_add(&file, "%s.gp", name);
+    /* A script that the user has edited stays in place, unless all results are set aside. */
     if (keep_all || !picture_is_edited(path_of(folder, text_string(&file)))) {
         clear_file(folder, text_string(&file), keep_all ? ACTION_SET_ASIDE : ACTION_DELETE);
     }
@@ -351,6 +352,7 @@ bool folder_prepare(const char *name, const char *manifest, const char *summary_
 
     bool same_config = json_equal(json_object_get(folder.previous, "config"), json_object_get(folder.next, "config"));
     bool is_other_experiment = !same_config && share_a_name(text_string(&previous_config), text_string(&next_config));
+    /* A measurement cannot be computed again, so it is never overwritten. */
     if (is_measured(folder.previous) || is_other_experiment) {
         set_aside_results(&folder, text_string(&previous_config), text_string(&next_config));
     } else if (folder.previous != NULL) {
@@ -361,8 +363,9 @@ bool folder_prepare(const char *name, const char *manifest, const char *summary_
         }
     }
 
-    text_clear(&folder.moved);
+    text_clear(&folder.moved); /* the next message lists only the edited tables */
     set_aside_edited(&folder);
+    /* The new results supersede the partial results of an interrupted run. */
     if (ownership_holds(path_of(&folder, "interrupted/manifest.json"), OWNERSHIP_MANIFEST)) {
         clear_file(&folder, "interrupted", ACTION_SET_ASIDE);
     }

@@ -450,7 +450,8 @@ bool journal_open(struct journal *journal, const char *path, const struct journa
     }
 
     size_t whole_lines_length = take_lines(journal);
-    bool has_unknown_format = journal->length > 0 && journal->writers.count == 0;
+    bool lacks_header = journal->writers.count == 0;
+    bool has_unknown_format = journal->length > 0 && lacks_header;
     bool has_unwanted_runs = fresh && journal->runs.count > 0;
     if (has_unknown_format || has_unwanted_runs) {
         if (!start_again(journal, path, error)) {
@@ -459,6 +460,7 @@ bool journal_open(struct journal *journal, const char *path, const struct journa
         whole_lines_length = take_lines(journal);
     }
 
+    /* Cut off a last line that a crash left incomplete. */
     if (ftruncate(journal->descriptor, (off_t)whole_lines_length) != 0) {
         return fail_with_errno(path, error);
     }
@@ -483,11 +485,12 @@ bool journal_find(const struct journal *journal, uint64_t key, size_t skip, stru
             high = middle;
         }
     }
-    if (low + skip >= journal->runs.count || journal->runs.items[low + skip].key != key) {
+    size_t position = low + skip; /* a key can have several runs */
+    if (position >= journal->runs.count || journal->runs.items[position].key != key) {
         return false;
     }
 
-    const struct journal_run *run = &journal->runs.items[low + skip];
+    const struct journal_run *run = &journal->runs.items[position];
     struct rest rest = {journal->content + run->offset, journal->content + run->offset + run->length};
     take_words(next_field(&rest), &entry->outcome);
     take_words(next_field(&rest), &entry->revision);
@@ -524,6 +527,7 @@ void journal_close(struct journal *journal) {
         close(journal->descriptor);
     }
     if (journal->content != NULL) {
+        /* The casts only remove the const. */
         munmap((void *)(uintptr_t)journal->content, journal->length);
     }
 

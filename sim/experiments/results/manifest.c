@@ -113,7 +113,8 @@ static json_t *files_of(const struct manifest *manifest) {
             json_array_append_new(files, json_string(results_table_names[i]));
         }
     }
-    if (manifest->measured != NULL && manifest->measured->no_prediction == NULL) {
+    bool has_prediction = manifest->measured != NULL && manifest->measured->no_prediction == NULL;
+    if (has_prediction) {
         json_array_append_new(files, json_string(MANIFEST_PREDICTION));
     }
     if (manifest->compared) {
@@ -121,6 +122,7 @@ static json_t *files_of(const struct manifest *manifest) {
     }
 
     for (size_t i = 0; i < facts->figure_count; i++) {
+        /* A crowded figure has too many curves to be drawn. */
         bool is_drawn = manifest->figure_formats != 0 && !facts->figures[i].is_crowded;
         if (is_drawn) {
             append_figure_files(files, &facts->figures[i], manifest->figure_formats);
@@ -368,7 +370,8 @@ static bool figure_read(const json_t *object, struct figure *figure) {
                               .is_standard = json_is_true(json_object_get(object, "standard")),
                               .x_label = words_of(object, "x_label"),
                               .y_label = words_of(object, "y_label")};
-    figure->kind = figure->value != NULL ? FIGURE_MAP : kind_of(object);
+    bool is_map = figure->value != NULL; /* only a map is written with a value */
+    figure->kind = is_map ? FIGURE_MAP : kind_of(object);
 
     bool has_file_name = figure->name != NULL && strchr(figure->name, '/') == NULL;
     bool has_axes = figure->x != NULL && figure->y != NULL;
@@ -404,10 +407,10 @@ static char *restore_command(const char *command, const char *folder) {
         }
     }
 
-    text_clear(&word);
-    add_journal_folder(folder, &word);
+    SCOPED_TEXT(journal_folder);
+    add_journal_folder(folder, &journal_folder);
     text_add(&out, "-o ");
-    text_add_shell_word(&out, text_string(&word));
+    text_add_shell_word(&out, text_string(&journal_folder));
     return out.bytes;
 }
 
@@ -434,6 +437,7 @@ bool manifest_read_figures(const char *folder, struct manifest_figures *out, str
 
     out->command = words_of(root, "command");
     measured_read(root, &out->measured);
+    /* `restore` tells the user how to get a damaged result file back. */
     if (manifest_is_measured(out)) {
         out->restore = mem_string("copy it from a backup, because ccsim cannot compute a measurement again");
     } else {
@@ -465,6 +469,7 @@ bool manifest_read_figures(const char *folder, struct manifest_figures *out, str
     return is_good;
 }
 
+/* Reads one word of a shell command, without its quotes. Returns the start of the next word. */
 const char *manifest_read_word(const char *at, struct text *word) {
     text_clear(word);
     bool is_quoted = false;

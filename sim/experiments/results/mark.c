@@ -6,15 +6,16 @@
 static struct starvation_type *types_average(const struct cells *types, size_t *count) {
     size_t column = cells_column(types, "type");
     *count = 0;
-    if (column == types->width) {
+    bool lacks_column = column == types->width;
+    if (lacks_column) {
         return NULL;
     }
 
     struct starvation_type *means = mem_new(types->rows, sizeof *means);
     double *runs = mem_new(types->rows, sizeof *runs);
-    size_t *numbers = cells_number_values(types, &column, 1);
+    size_t *type_of_row = cells_number_values(types, &column, 1);
     for (size_t row = 1; row < types->rows; row++) {
-        struct starvation_type *sum = &means[numbers[row]];
+        struct starvation_type *sum = &means[type_of_row[row]];
         if (sum->name == NULL) {
             sum->name = cells_at(types, row, column);
             (*count)++;
@@ -24,7 +25,7 @@ static struct starvation_type *types_average(const struct cells *types, size_t *
         sum->ended += cells_read_value(&run, "commits") + cells_read_value(&run, "rollbacks");
         sum->aborts += cells_read_value(&run, "aborts");
         sum->waits += cells_read_value(&run, "waits");
-        runs[numbers[row]]++;
+        runs[type_of_row[row]]++;
     }
 
     for (size_t i = 0; i < *count; i++) {
@@ -32,7 +33,7 @@ static struct starvation_type *types_average(const struct cells *types, size_t *
         means[i].aborts /= runs[i];
         means[i].waits /= runs[i];
     }
-    mem_free(numbers);
+    mem_free(type_of_row);
     mem_free(runs);
     return means;
 }
@@ -41,11 +42,13 @@ void mark_point(struct advice_point *point, const struct experiment *experiment,
                 const struct cells *types) {
     struct starvation_evidence evidence = {.read = cells_read_value, .means = &point->means};
     struct point settings = {0};
-    if (point->number != SIZE_MAX) {
+    bool is_known_point = point->number != SIZE_MAX;
+    if (is_known_point) {
         experiment_point(experiment, point->number, &settings);
         evidence.spec = &settings.spec;
     }
 
+    /* The evidence takes each run as an opaque pointer for its reader. Row 0 is the header. */
     struct cells_row *rows = mem_new(runs->rows + 1, sizeof *rows);
     const void **addresses = mem_new(runs->rows + 1, sizeof *addresses);
     for (size_t row = 1; row < runs->rows; row++) {

@@ -22,6 +22,7 @@ void measured_read(const json_t *manifest, struct measured *measured) {
 
     add_words(json_object_get(object, "server"), SERVER_BYTES, &measured->server);
     text_add(&measured->place, "%s", text_string(&measured->server));
+    /* Only a temporary server is known to have run on this host, and so to have had its CPUs. */
     json_int_t cpus = json_integer_value(json_object_get(json_object_get(manifest, "host"), "processors"));
     if (json_is_true(json_object_get(object, "temporary")) && cpus > 0) {
         text_add(&measured->place, " with %lld CPU%s", (long long)cpus, text_plural((uint64_t)cpus));

@@ -9,7 +9,7 @@
 #include "sim/experiments/results/results.h"
 
 /* Journals of version 0.1.0 do not name their columns. This list must never change. */
-static const char first_columns[] =
+static const char columns_of_0_1_0[] =
     "sim_seconds,throughput_tps,commits,aborts,rollbacks,abort_rate,restarts_per_commit,wait_mean_ms,"
     "wait_p50_ms,wait_p95_ms,wait_p99_ms,response_mean_ms,response_p50_ms,response_p95_ms,response_p99_ms,"
     "response_max_ms,admission_mean_ms,waits,lost_updates,blocked_mean,active_mean,cpu_utilization,cpu_useful,"
@@ -168,7 +168,8 @@ static bool convert_tables(const struct outcome *outcome, char *from, char *to, 
 
 bool outcome_convert(const struct outcome *outcome, const char *from, const char *to, struct text *out,
                      struct text *lacking) {
-    char *from_copy = mem_string(from[0] != '\0' ? from : first_columns);
+    bool journal_names_columns = from[0] != '\0';
+    char *from_copy = mem_string(journal_names_columns ? from : columns_of_0_1_0);
     char *to_copy = mem_string(to);
     struct text tables[OUTCOME_TABLES] = {{0}};
     bool good = convert_tables(outcome, from_copy, to_copy, tables, lacking);

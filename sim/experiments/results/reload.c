@@ -71,6 +71,7 @@ static int by_text(const void *left, const void *right) {
     return strcmp(((const struct reload_key *)left)->text, ((const struct reload_key *)right)->text);
 }
 
+/* Builds the first cells of each point as a result file has them, and a sorted index of their keys. */
 static void points_make(struct reload_points *points, const struct experiment *experiment) {
     SCOPED_TEXT(rows);
     size_t count = experiment_facts(experiment)->points;
@@ -161,10 +162,11 @@ static void spelling_restore(struct csv *csv, const struct reload_points *points
     csv_take(csv, &content, cells->rows);
 }
 
+/* Ranks each row after the header. Returns false after a message if a row belongs to no point. */
 static bool ranks_find(const struct csv *csv, const struct reload_points *points, const char *path, const char *restore,
                        struct csv_rank *ranks) {
     const struct cells *cells = &csv->cells;
-    size_t replication = cells_column(cells, "replication");
+    size_t replication_column = cells_column(cells, "replication");
     for (size_t row = 1; row < cells->rows; row++) {
         size_t point = point_of(points, cells, row);
         bool is_unknown = point == points->table.cells.rows;
@@ -177,8 +179,10 @@ static bool ranks_find(const struct csv *csv, const struct reload_points *points
             return false;
         }
 
-        double number = replication < cells->width ? rows_value(cells_at(cells, row, replication)) : 0;
-        ranks[row - 1] = (struct csv_rank){.first = isnan(number) ? 0 : number, .second = (double)point, .row = row};
+        bool has_replications = replication_column < cells->width;
+        double replication = has_replications ? rows_value(cells_at(cells, row, replication_column)) : 0;
+        ranks[row - 1] =
+            (struct csv_rank){.first = isnan(replication) ? 0 : replication, .second = (double)point, .row = row};
     }
     return true;
 }
@@ -211,6 +215,7 @@ static bool rows_order(struct csv *csv, const struct reload_source *source, cons
     bool good = ranks_find(csv, &points, path, source->manifest->restore, ranks);
     if (good) {
         spelling_restore(csv, &points, ranks);
+        /* This also sorts `ranks`: spelling_restore needs them unsorted, and is_each_once sorted. */
         char **sorted = csv_sorted(&csv->cells, ranks);
         mem_free(csv->cells.cells);
         csv->cells.cells = sorted;
@@ -250,7 +255,8 @@ static enum exit_code wait_derive(struct csv *csv, const struct reload_source *s
 }
 
 enum exit_code reload_table(struct csv *csv, const struct reload_source *source, const char *name) {
-    if (csv->content != NULL) {
+    bool is_loaded = csv->content != NULL;
+    if (is_loaded) {
         return EXIT_CODE_DONE;
     }
 
@@ -278,6 +284,7 @@ enum exit_code reload_table(struct csv *csv, const struct reload_source *source,
     if (has_same_axes(source) && !rows_order(csv, source, kind, text_string(&path))) {
         return EXIT_CODE_USAGE;
     }
+    /* Files of earlier versions lack the wait per commit. */
     if (stored_wait_is_derivable(&csv->cells)) {
         return wait_derive(csv, source, name);
     }

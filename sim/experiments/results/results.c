@@ -30,6 +30,8 @@ const char *const results_table_names[OUTCOME_TABLES] = {
     [OUTCOME_BATCHES] = "batches.csv", [OUTCOME_WAITS] = "waits.csv",
     [OUTCOME_WATCHES] = "watches.csv"};
 
+static bool is_in_use(const struct outfile *file) { return file->path != NULL; }
+
 static bool fail_with_errno(const char *path, int failure, struct text *error) {
     text_add(error, "%s: %s", path, strerror(failure));
     return false;
@@ -212,6 +214,7 @@ bool results_row(struct results *results, size_t job, const struct outcome *outc
     SCOPED_TEXT(place);
     place_add(results, job, &place);
 
+    /* Jobs finish in any order. The slot holds the rows until all earlier jobs are written. */
     struct results_slot slot = {.state = SLOT_HELD};
     struct text rows = {0};
     for (int i = 0; i < OUTCOME_TABLES; i++) {
@@ -223,7 +226,8 @@ bool results_row(struct results *results, size_t job, const struct outcome *outc
 
     const struct outcome_section *batches = &outcome->tables[OUTCOME_BATCHES];
     if (results->batches != NULL && batches->length > 0) {
-        rows_batches_read(batches->bytes, batches->length, &results->batches[job % results->points]);
+        size_t point = job % results->points;
+        rows_batches_read(batches->bytes, batches->length, &results->batches[point]);
     }
 
     slot.at.rows = rows.bytes;
@@ -267,7 +271,8 @@ bool results_add_prediction(struct results *results, const char *summary, struct
     return results_check_files(results, error);
 }
 
-/* Measurements need no subfolder, because the previous ones are set aside in any case. */
+/* Sends partial results to the subfolder `interrupted`, so that they do not replace complete ones.
+ * Measurements need no subfolder, because the previous ones are set aside in any case. */
 bool results_redirect_interrupted(struct results *results, struct text *error) {
     if (experiment_facts(results->experiment)->is_on_server || !manifest_folder_is_complete(results->folder)) {
         return true;
@@ -282,7 +287,7 @@ bool results_redirect_interrupted(struct results *results, struct text *error) {
     }
 
     for (int i = 0; i < FILES; i++) {
-        if (file_of(results, i)->path != NULL) {
+        if (is_in_use(file_of(results, i))) {
             outfile_redirect(file_of(results, i), text_string(&folder), file_name(i));
         }
     }
@@ -292,10 +297,11 @@ bool results_redirect_interrupted(struct results *results, struct text *error) {
 }
 
 bool results_commit(struct results *results, const struct text *manifest, struct text *error) {
+    /* Finish all temporary files first, so that a write error leaves the previous results intact. */
     outfile_write(&results->manifest, text_string(manifest), manifest->length);
     for (int i = 0; i < FILES; i++) {
         struct outfile *file = file_of(results, i);
-        if (file->path != NULL && !outfile_finish(file)) {
+        if (is_in_use(file) && !outfile_finish(file)) {
             return results_check_files(results, error); /* reports the failure */
         }
     }
@@ -306,11 +312,11 @@ bool results_commit(struct results *results, const struct text *manifest, struct
 
     for (int i = 0; i < FILES; i++) {
         struct outfile *file = file_of(results, i);
-        if (file->path != NULL && !outfile_commit(file)) {
+        if (is_in_use(file) && !outfile_commit(file)) {
             return results_check_files(results, error);
         }
     }
-    results->folder_is_new = false;
+    results->folder_is_new = false; /* results_close must not try to remove it */
     return true;
 }
 

@@ -42,6 +42,7 @@ static struct csv compare(struct results *results, size_t point, const struct po
     if (has_row) {
         outfile_write(&results->compare, row.bytes, row.length);
         comparison = results_split(results->experiment, rows_compare_header, &row.bytes, 1);
+        /* The factor by which pairing the runs has narrowed the confidence interval. */
         double narrower = rows_value(cells_named(&comparison.cells, 1, "throughput_tps_narrower"));
         if (!isnan(narrower)) {
             vector_push(&results->narrower, narrower);
@@ -79,8 +80,10 @@ static void point_write(struct results *results, size_t number, const struct poi
     struct csv comparison = compare(results, number, rows);
     if (number < RESULTS_REPORT_POINTS) {
         struct cells_row compared = {.file = &comparison.cells, .row = 1};
-        summary_rows_add(table, &point, comparison.cells.rows > 0 ? &compared : NULL);
+        bool has_baseline = comparison.cells.rows > 0;
+        summary_rows_add(table, &point, has_baseline ? &compared : NULL);
     } else {
+        /* The printed table is full, but the point still counts for the warnings. */
         advice_look(&results->advice, results->experiment, &point);
     }
     csv_free(&comparison);
@@ -93,6 +96,7 @@ bool results_summarize(struct results *results, struct text *error) {
         .experiment = experiment, .advice = &results->advice, .baseline = experiment_facts(experiment)->compare};
     results_write_all(results);
 
+    /* The report starts as a bare header, from which the table takes its column names. */
     results->report = results_split(experiment, rows_summary_header, NULL, 0);
     struct advice_point header = {.means = {.file = &results->report.cells, .row = 0}};
     summary_rows_add(&table, &header, NULL);

@@ -125,6 +125,7 @@ static void add_words(const char *sql, enum sql_dialect dialect, struct text *ou
         struct sql_token next = sql_token_next(&lexer);
         add_word(&previous, &token, &next, out);
 
+        /* In SQLite, < binds more tightly than =, so `a = b < c` is a chain too. */
         bool is_sqlite_ordering = dialect == SQL_SQLITE && is_one_of(token, "<|>|<=|>=");
         if (is_one_of(token, "in|like|between|is") || is_sqlite_ordering) {
             has_test = true;

@@ -74,14 +74,16 @@ static bool take_launcher(const struct launcher *launcher, struct shard *shard, 
     if (!has_valid_count || number < first || number - first >= count) {
         text_add(error, "%s = %" PRId64 " is not among the %" PRId64 " from %" PRId64 " on that %s names",
                  launcher->number, number, count, first, launcher->count);
-        if (launcher->first != NULL) {
+        bool is_job_array = launcher->first != NULL;
+        if (is_job_array) {
             text_add(error, " (arrays must step by 1: --array=1-8)");
         }
         return false;
     }
 
     text_clear(error);
-    *shard = (struct shard){(uint32_t)(number - first) + 1, (uint32_t)count};
+    *shard =
+        (struct shard){.number = (uint32_t)(number - first) + 1, .count = (uint32_t)count}; /* shards count from 1 */
     text_add(source, "%s: %s = %" PRId64 ", %s = %" PRId64, launcher->name, launcher->number, number, launcher->count,
              count);
     return true;

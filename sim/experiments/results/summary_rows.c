@@ -42,14 +42,15 @@ void summary_rows_add(struct summary_rows *rows, const struct advice_point *poin
     const struct experiment_facts *facts = rows->experiment != NULL ? experiment_facts(rows->experiment) : NULL;
     struct text *out = &rows->content;
     bool is_header = point->means.row == 0;
-    const char *range = "";
+    /* advice_look notes the point's warnings. Its result says whether the calibration covers the point. */
+    const char *range_cell = "";
     if (is_header) {
-        range = "range";
+        range_cell = "range";
     } else if (facts != NULL && point->number < facts->points) {
-        range = advice_look(rows->advice, rows->experiment, point);
+        range_cell = advice_look(rows->advice, rows->experiment, point);
     }
 
-    /* A stored summary may lack the column of the marks, so the cell always comes from the judgement. */
+    /* Copy the cells before the column `starvation`. A stored summary may lack that column, so it is written anew. */
     csv_push_cells(out, point->means.file, point->means.row, cells_column(point->means.file, SUMMARY_STARVATION));
     if (is_header) {
         text_add(out, SUMMARY_STARVATION);
@@ -59,7 +60,7 @@ void summary_rows_add(struct summary_rows *rows, const struct advice_point *poin
     end_cell(out);
 
     if (facts != NULL && advice_has_range(facts)) {
-        csv_push(out, range);
+        csv_push(out, range_cell);
     }
     if (rows->baseline != NULL) {
         if (is_header) {

@@ -57,7 +57,8 @@ void runner_history_close(struct runner_history *history, bool is_complete) {
         fail(history, errno);
     }
 
-    if (is_complete && history->file.path != NULL) {
+    bool has_temporary_file = history->file.path != NULL; /* a pipe or a device has none */
+    if (is_complete && has_temporary_file) {
         /* Another file of that name may have appeared during the run. */
         SCOPED_TEXT(unused);
         if (!ownership_allows(history->path, OWNERSHIP_HISTORY, &unused)) {

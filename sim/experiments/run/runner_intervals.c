@@ -8,7 +8,7 @@
 #include "sim/experiments/stats/trend.h"
 #include "sim/experiments/sweep/sweep_sql.h"
 
-enum { SHOWN_GAP_NS = 1000000000 }; /* shorter intervals are handled together */
+enum { REPORT_GAP_MIN_NS = 1000000000 }; /* shorter intervals are handled together */
 
 static void print_heading(const struct runner_intervals *intervals) {
     const struct point *point = intervals->point;
@@ -70,11 +70,11 @@ static void record(const struct runner_intervals *intervals, const struct run_re
 }
 
 void runner_observe_interval(void *context, const struct run_result *result) {
-    static const struct run_sample start = {0};
+    static const struct run_sample run_start = {0};
     struct runner_intervals *intervals = context;
     const struct run_samples *series = &result->samples;
     const struct run_sample *latest = &series->items[series->count - 1];
-    if (latest->time_ns - intervals->done_ns < SHOWN_GAP_NS) {
+    if (latest->time_ns - intervals->done_ns < REPORT_GAP_MIN_NS) {
         return;
     }
 
@@ -100,7 +100,7 @@ void runner_observe_interval(void *context, const struct run_result *result) {
         if (is_first) {
             print_heading(intervals);
         }
-        const struct run_sample *previous = series->count > 1 ? latest - 1 : &start;
+        const struct run_sample *previous = series->count > 1 ? latest - 1 : &run_start;
         print_line(intervals, &recent, previous, latest);
     }
 

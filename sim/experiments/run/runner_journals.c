@@ -14,7 +14,7 @@ static void report_unread_journals(const struct runner *runner) {
     const struct journal *own = &runner->journal;
     bool was_moved = own->set_aside.length > 0;
     bool is_quietly_fresh = runner->request->fresh && runner->request->quiet;
-    if (was_moved && runner->request->server != NULL) {
+    if (was_moved && runner_is_measuring(runner)) {
         fprintf(stderr, "ccsim: the journal of an earlier measurement was moved to %s.\n",
                 text_string(&own->set_aside));
     } else if (was_moved && !is_quietly_fresh) {
@@ -49,7 +49,8 @@ bool runner_open_journals(struct runner *runner) {
     journal_name(runner->request->shard, &name);
     text_add(&path, "%s/%s", runner->folder, text_string(&name));
 
-    bool is_fresh = runner->request->fresh || runner->request->server != NULL;
+    /* A measurement never reuses stored runs. */
+    bool is_fresh = runner->request->fresh || runner_is_measuring(runner);
     if (!journal_open(&runner->journal, text_string(&path), &header, is_fresh, &runner->error)) {
         return false;
     }
@@ -62,8 +63,8 @@ bool runner_open_journals(struct runner *runner) {
 
 void runner_close_journals(struct runner *runner) {
     /* A shard with nothing to do leaves its part file too, so that scripts can collect one file from each shard. */
-    bool is_idle_shard = runner->request->shard.count > 0 && runner->todo.count == 0 && runner->error.length == 0;
-    size_t kept_runs = runner->request->server != NULL ? runner->results.finished : runner->known + runner->computed;
+    bool is_idle_shard = runner_is_shard(runner) && runner->todo.count == 0 && runner->error.length == 0;
+    size_t kept_runs = runner_is_measuring(runner) ? runner->results.finished : runner_ended_runs(runner);
     if (kept_runs == 0 && !is_idle_shard) {
         journal_discard(&runner->journal);
     }
@@ -107,7 +108,7 @@ bool runner_keep(struct runner *runner, size_t point, uint64_t key, const char *
 /* Returns true if a stored run lacks the metric `precision_of`. The number of replications depends on that metric,
  * so the run must be computed again. */
 static bool lacks_precision_metric(const struct runner *runner, const struct outcome *outcome, const char *columns) {
-    if (runner->values == NULL) {
+    if (!runner_seeks_precision(runner)) {
         return false;
     }
     const char *metric = metric_at(runner->facts->precision_metric)->name;
@@ -226,7 +227,7 @@ bool runner_find(struct runner *runner, size_t point, uint64_t key, struct text 
     }
 
     /* A shard's file must hold all of its runs, because it may be merged without the other files. */
-    if (runner->request->shard.count > 0 && source != &runner->journal) {
+    if (runner_is_shard(runner) && source != &runner->journal) {
         return runner_keep(runner, point, key, found->bytes, found->length);
     }
     return true;
@@ -234,7 +235,8 @@ bool runner_find(struct runner *runner, size_t point, uint64_t key, struct text 
 
 void runner_report_stored(const struct runner *runner) {
     const struct runner_stored *stored = &runner->stored;
-    if (stored->foreign > 0) {
+    bool uses_other_builds = stored->foreign > 0;
+    if (uses_other_builds) {
         fprintf(stderr, "ccsim: runs that another build of ccsim stored are used, because their revision is the same. "
                         "If you have changed an algorithm or a workload, raise its .revision or use run --fresh.\n");
     }

@@ -34,6 +34,7 @@ static int by_rank(const void *left, const void *right) {
     return a < b ? -1 : 1;
 }
 
+/* Orders the round's jobs as A B B A, so that a drift of the server favours neither version. */
 void runner_alternate(struct runner *runner) {
     size_t points = runner->facts->points;
     size_t *jobs = runner->todo.items + runner->round.first;
@@ -64,7 +65,8 @@ void runner_measure(struct runner *runner, size_t job, const struct point *point
                     struct text *answer) {
     const struct runner_server *server = runner->request->server;
 
-    /* Points that share their tables must not insert the same keys. The point's number would change with --only. */
+    /* Points that share their tables must not insert the same keys, so each gets its own seed. The seed comes from
+     * the point's settings, because its number would change with --only. */
     struct run_spec spec = point->spec;
     if (server->facts.has_existing_tables) {
         spec.seed = text_digest(text_digest(spec.seed, point->algorithm), text_string(&point->columns));
@@ -121,6 +123,7 @@ static void collect_settings(struct text *known, const char *lines) {
     }
 }
 
+/* Records the head and the warnings at the start of a worker's answer. Returns their length in bytes. */
 size_t runner_take_remarks(struct runner *runner, size_t job, const char *answer, bool *is_lost) {
     struct runner_answer_head head;
     memcpy(&head, answer, sizeof head);
@@ -141,7 +144,8 @@ size_t runner_take_remarks(struct runner *runner, size_t job, const char *answer
         line = newline + 1;
     }
 
-    if (head.protocol[0] != '\0') {
+    bool has_note_on_prepared = head.protocol[0] != '\0';
+    if (has_note_on_prepared) {
         const bool is_note = true;
         count_warning(runner, point, head.protocol, strlen(head.protocol), is_note);
     }
@@ -170,6 +174,7 @@ void runner_add_warnings(const struct runner *runner, bool is_labelled, struct t
         text_add(out, "\n");
     }
 
+    /* Each run that stopped early has a line too. */
     for (const char *line = text_string(&runner->measured.stops); *line != '\0'; line = strchr(line, '\n') + 1) {
         if (is_labelled) {
             text_add(out, "ccsim: warning: ");

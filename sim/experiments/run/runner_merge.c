@@ -65,7 +65,8 @@ static void keep_shards(struct journals *parts) {
     size_t kept = 0;
     for (size_t i = 0; i < parts->count; i++) {
         const struct journal *part = &parts->items[i];
-        bool is_unsharded = part->header.build != 0 && part->header.shard.count == 0;
+        bool has_header = part->header.build != 0;
+        bool is_unsharded = has_header && part->header.shard.count == 0;
         bool is_superseded = has_shards && is_unsharded;
         if (part->length == 0 || is_superseded) {
             journal_close(&parts->items[i]);
@@ -164,48 +165,53 @@ static void report_shard(const struct runner *runner, const struct merge_request
 
 /* Reports each shard that has missing runs. */
 static void report_missing(const struct runner *runner, const struct merge_request *request) {
-    uint32_t count = runner->others.items[0].header.shard.count;
-    if (count == 0) {
-        report_shard(runner, request, (struct shard){0}, runner->todo.count, runner->known + runner->todo.count);
+    uint32_t shard_count = runner->others.items[0].header.shard.count;
+    bool is_unsharded = shard_count == 0;
+    if (is_unsharded) {
+        report_shard(runner, request, (struct shard){0}, runner->todo.count, runner_planned_runs(runner));
         return;
     }
 
     /* Count the wanted and the missing runs of each shard. Shards are numbered from 1. */
-    uint32_t *shards = runner_assign_shards(runner, count);
-    size_t *sizes = mem_new(count + (size_t)1, sizeof *sizes);
-    size_t *missing = mem_new(count + (size_t)1, sizeof *missing);
+    uint32_t *shards = runner_assign_shards(runner, shard_count);
+    size_t *wanted = mem_new(shard_count + (size_t)1, sizeof *wanted);
+    size_t *missing = mem_new(shard_count + (size_t)1, sizeof *missing);
     for (size_t job = 0; job < runner->jobs; job++) {
         size_t replication = job / runner->facts->points + 1;
         if (replication <= runner->points[runner_point_of(runner, job)].wanted) {
-            sizes[runner_shard_of(runner, shards, job)]++;
+            wanted[runner_shard_of(runner, shards, job)]++;
         }
     }
     for (size_t i = 0; i < runner->todo.count; i++) {
         missing[runner_shard_of(runner, shards, runner->todo.items[i])]++;
     }
 
-    for (uint32_t number = 1; number <= count; number++) {
+    for (uint32_t number = 1; number <= shard_count; number++) {
         if (missing[number] > 0) {
-            report_shard(runner, request, (struct shard){number, count}, missing[number], sizes[number]);
+            report_shard(runner, request, (struct shard){number, shard_count}, missing[number], wanted[number]);
         }
     }
     mem_free(shards);
-    mem_free(sizes);
+    mem_free(wanted);
     mem_free(missing);
 }
 
+/* Writes the result files from the stored runs, or reports the runs that are missing. */
 static enum exit_code join(struct runner *runner, const struct merge_request *request, const char *empty_folder) {
     if (!runner_may_write(runner)) {
         return EXIT_CODE_USAGE;
     }
-    if (!results_open(&runner->results, runner->experiment, runner->folder, 0, &runner->error) ||
-        !runner_look_up(runner, NULL)) {
+    const int64_t all_replications = 0;
+    const uint32_t *all_shards = NULL;
+    if (!results_open(&runner->results, runner->experiment, runner->folder, all_replications, &runner->error) ||
+        !runner_look_up(runner, all_shards)) {
         fprintf(stderr, "ccsim: %s; nothing was written\n", text_string(&runner->error));
         return EXIT_CODE_INCOMPLETE;
     }
 
     runner_report_stored(runner);
-    if (runner->todo.count > 0) {
+    bool lacks_runs = runner->todo.count > 0;
+    if (lacks_runs) {
         if (empty_folder != NULL) {
             report_no_parts(empty_folder);
         }
@@ -247,9 +253,9 @@ static enum exit_code merge_parts(const struct merge_request *request, struct jo
                                  .command = header->command,
                                  .selection = ""};
     SCOPED_TEXT(folder);
-    SCOPED_TEXT(again);
-    add_merge_command(request, &again);
-    run.again = text_string(&again);
+    SCOPED_TEXT(retry_command);
+    add_merge_command(request, &retry_command);
+    run.again = text_string(&retry_command);
     runner_folder(experiment, &run, &folder);
 
     struct runner runner;

@@ -5,6 +5,7 @@
 
 /* Describes each promise that the run broke. Returns false if it broke none. */
 static bool add_broken(const struct point *point, const struct run_result *result, struct text *out) {
+    /* There are two promises: the workload's invariants (the audit), and the isolation level (promise_broken). */
     bool broke_audit = result->audit == RUN_AUDIT_BROKEN && result->audit_promised;
     if (broke_audit) {
         text_add(out, "the algorithm broke its promise: %s", text_string(&result->audit_message));
@@ -51,7 +52,8 @@ static void add_notes(const struct run_result *result, struct text *out) {
                  "The number of aborts depends on this rule. To model the pause of a client, set restart.delay.");
     }
 
-    if (result->waivers != 0) {
+    bool product_allows_anomaly = result->waivers != 0;
+    if (product_allows_anomaly) {
         begin_note(out);
         waivers_describe(result->waivers, out);
         text_add(out, ".");

@@ -82,6 +82,16 @@ struct runner {
     time_t started;
 };
 
+static inline bool runner_is_measuring(const struct runner *runner) { return runner->request->server != NULL; }
+static inline bool runner_is_shard(const struct runner *runner) { return runner->request->shard.count > 0; }
+/* Whether this simulation only supplies the prediction for a measurement. */
+static inline bool runner_is_predicting(const struct runner *runner) { return runner->request->summary != NULL; }
+/* Whether replications are added until the points reach `precision`. */
+static inline bool runner_seeks_precision(const struct runner *runner) { return runner->values != NULL; }
+/* Both counts include the runs that were found in a journal. */
+static inline size_t runner_planned_runs(const struct runner *runner) { return runner->known + runner->todo.count; }
+static inline size_t runner_ended_runs(const struct runner *runner) { return runner->known + runner->computed; }
+
 /* --- runner.c --- */
 
 /* Writes the result files from the finished runs and prints the table. */

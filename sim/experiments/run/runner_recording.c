@@ -50,6 +50,7 @@ bool runner_record_facts(struct runner *runner) {
     SCOPED_TEXT(record);
     struct manifest_measured measured = runner_measured_facts(runner, &notes);
     json_t *facts = manifest_measured_json(&measured);
+    /* Recovery needs the settings and notes as plain lines, so these replace the manifest's forms. */
     json_object_set_new(facts, "settings", jsonout_string(measured.settings));
     json_object_set_new(facts, "notes", jsonout_string(measured.notes));
     json_object_set_new(facts, "sql", json_integer((json_int_t)experiment_sql_digest(runner->experiment)));
@@ -97,7 +98,8 @@ static void take_record(struct text tables[OUTCOME_TABLES], const struct outcome
     }
 }
 
-/* The beginning of a run must not count as much as an earlier, whole run of its point. */
+/* Notes a run that stopped early. Its totals count only in the first replication. In a later one, they would
+ * weigh as much in the means as a whole run. */
 static void take_fragment(struct runner *runner, size_t job, struct text tables[OUTCOME_TABLES]) {
     struct text *stops = &runner->measured.stops;
     const char *seconds = tables[OUTCOME_RUNS].bytes; /* the first cell */
@@ -128,7 +130,8 @@ static bool restore(struct runner *runner, const struct journal *journal, size_t
     bool is_finished = false;
     for (size_t skip = 0; journal_find(journal, key_of(runner, job), skip, &entry); skip++) {
         if (outcome_read(entry.outcome.bytes, entry.outcome.length, &outcome)) {
-            is_finished = strcmp(text_string(&entry.revision), RECORD_RUN) == 0;
+            const char *record_kind = text_string(&entry.revision);
+            is_finished = strcmp(record_kind, RECORD_RUN) == 0;
             take_record(tables, &outcome, is_finished);
         }
     }
@@ -152,7 +155,7 @@ static bool restore(struct runner *runner, const struct journal *journal, size_t
 }
 
 bool runner_keep_unfinished(struct runner *runner, size_t job) {
-    if (runner->request->server == NULL) {
+    if (!runner_is_measuring(runner)) {
         return false;
     }
 
@@ -187,10 +190,12 @@ static void write_recovered(struct runner *runner, const struct journal *journal
         text_add(&runner->error, "another version of ccsim has recorded it");
         return;
     }
-    if (!results_open(&runner->results, runner->experiment, runner->folder, 0, &runner->error)) {
+    const int64_t all_replications = 0;
+    if (!results_open(&runner->results, runner->experiment, runner->folder, all_replications, &runner->error)) {
         return;
     }
 
+    /* Nothing is computed here. `todo` is filled only because the manifest takes its number of runs from it. */
     size_t planned = runner->facts->points * (size_t)runner->facts->replications;
     for (size_t job = 0; job < runner->jobs; job++) {
         bool is_restored = restore(runner, journal, job);
@@ -234,6 +239,7 @@ static struct experiment *load_in(const char *directory, const struct experiment
     return experiment;
 }
 
+/* Rebuilds the runner of a killed measurement from its journal, and writes its result files. */
 static void recover_with(const char *folder, const struct journal *journal, const json_t *facts, struct text *error) {
     const struct journal_header *header = &journal->header;
     struct experiment_request config = {.files = &header->name,

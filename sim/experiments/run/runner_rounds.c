@@ -113,6 +113,7 @@ enum workers_end runner_run_pilots(struct runner *runner) {
 
 /* --- precision --- */
 
+/* `values` has the metric of the point's `count` replications so far, `stride` elements apart. */
 uint32_t runner_replications_wanted(const struct experiment_facts *facts, const double *values, size_t stride,
                                     uint32_t count) {
     double *known = mem_new(count, sizeof *known);
@@ -141,21 +142,22 @@ uint32_t runner_replications_wanted(const struct experiment_facts *facts, const 
 
 bool runner_extend(struct runner *runner, bool *more) {
     *more = false;
-    bool has_precision = runner->values != NULL;
-    if (!has_precision) {
+    if (!runner_seeks_precision(runner)) {
         return true;
     }
 
     size_t points = runner->facts->points;
     for (size_t number = 0; number < points; number++) {
         struct runner_point *point = &runner->points[number];
-        if (!point->is_mine || point->settled < point->wanted) {
+        bool has_pending_runs = point->settled < point->wanted;
+        if (!point->is_mine || has_pending_runs) {
             continue;
         }
 
-        uint32_t before = point->wanted;
-        point->wanted = runner_replications_wanted(runner->facts, &runner->values[number], points, before);
-        for (size_t replication = before; replication < point->wanted; replication++) {
+        uint32_t wanted_before = point->wanted;
+        /* `values` is indexed by job, so the replications of one point are `points` apart. */
+        point->wanted = runner_replications_wanted(runner->facts, &runner->values[number], points, wanted_before);
+        for (size_t replication = wanted_before; replication < point->wanted; replication++) {
             *more = true;
             size_t job = replication * points + number;
             if (!runner_want(runner, job)) {

@@ -36,7 +36,7 @@ static void add_replay(const struct runner *runner, size_t job, struct text *out
     text_add(out, "%s", runner->request->command);
     experiment_select(runner->experiment, runner_point_of(runner, job), out);
     text_add(out, " --only replication=%" PRIu64, replication_of(runner, job));
-    if (runner->request->server == NULL) {
+    if (!runner_is_measuring(runner)) {
         text_add(out, " --fresh");
     }
     text_add(out, " -o ");
@@ -82,13 +82,14 @@ static void run_job(void *context, size_t number, struct text *out) {
     struct run_result result = {0};
     struct runner_history history;
     point.spec.history = runner_history_open(&history, runner->request->history);
-    if (runner->request->server != NULL) {
+    if (runner_is_measuring(runner)) {
         runner_measure(runner, job, &point, &result, out);
     } else {
         preload_simulate(&point.spec, &result);
     }
     runner_history_close(&history, result.status == RUN_OK);
 
+    /* The parent reads the answer in this order: a measurement's remarks, the verdict's evidence, the outcome. */
     verdict_pack_run(&runner->request->verdict, &point.spec, &result, out);
     runner_add_outcome(&point, &result, runner->facts->histograms, out);
     run_result_free(&result);
@@ -161,7 +162,7 @@ static bool settle(struct runner *runner, size_t job, const struct outcome *outc
     }
 
     runner->points[runner_point_of(runner, job)].settled++;
-    if (runner->values != NULL) {
+    if (runner_seeks_precision(runner)) {
         const struct outcome_section *cells = &outcome->tables[OUTCOME_RUNS];
         size_t metric = runner->facts->precision_metric;
         runner->values[job] = outcome->refused ? (double)NAN : rows_runs_metric(cells->bytes, cells->length, metric);
@@ -173,6 +174,7 @@ static bool settle(struct runner *runner, size_t job, const struct outcome *outc
     if (!outcome->refused) {
         return results_row(&runner->results, job, outcome, &runner->error);
     }
+    /* A refused run has no rows, unless a server recorded some intervals before it stopped. */
     if (!runner_keep_unfinished(runner, job)) {
         results_missing(&runner->results, job);
     }
@@ -182,10 +184,11 @@ static bool settle(struct runner *runner, size_t job, const struct outcome *outc
 static bool run_done(void *context, size_t number, const char *bytes, size_t length) {
     struct runner *runner = context;
     size_t job = runner->todo.items[runner->round.first + number];
-    size_t head = verdict_take_run(&runner->verdict, runner_point_of(runner, job), bytes);
+    size_t outcome_offset = verdict_take_run(&runner->verdict, runner_point_of(runner, job), bytes);
     struct outcome outcome;
-    CHECK(outcome_read(bytes + head, length - head, &outcome));
-    if (!runner_keep(runner, runner_point_of(runner, job), runner->keys[job], bytes + head, length - head)) {
+    CHECK(outcome_read(bytes + outcome_offset, length - outcome_offset, &outcome));
+    if (!runner_keep(runner, runner_point_of(runner, job), runner->keys[job], bytes + outcome_offset,
+                     length - outcome_offset)) {
         return false;
     }
 
@@ -200,21 +203,22 @@ static bool measurement_done(void *context, size_t number, const char *bytes, si
     struct runner *runner = context;
     size_t job = runner->todo.items[runner->round.first + number];
     bool is_lost;
-    size_t head = runner_take_remarks(runner, job, bytes, &is_lost);
-    head += verdict_take_run(&runner->verdict, runner_point_of(runner, job), bytes + head);
+    size_t outcome_offset = runner_take_remarks(runner, job, bytes, &is_lost);
+    outcome_offset += verdict_take_run(&runner->verdict, runner_point_of(runner, job), bytes + outcome_offset);
     struct outcome outcome;
-    CHECK(outcome_read(bytes + head, length - head, &outcome));
+    CHECK(outcome_read(bytes + outcome_offset, length - outcome_offset, &outcome));
 
     runner->computed++;
     bool good = settle(runner, job, &outcome);
     if (good && !outcome.refused) {
-        good = runner_record_run(runner, job, bytes + head, length - head);
+        good = runner_record_run(runner, job, bytes + outcome_offset, length - outcome_offset);
     }
     if (is_lost) { /* settle has counted the run as refused */
         runner->refused--;
         runner->lost = true;
     }
 
+    /* results.finished counts all runs with rows, including those that stopped early. */
     bool has_whole_run = runner->results.finished != runner->measured.unfinished;
     bool is_first_refused = runner->refused > 0 && !has_whole_run;
     return good && !is_first_refused && runner->measured.outage != RUNNER_OUTAGE_LASTS;
@@ -274,8 +278,8 @@ bool runner_look_up(struct runner *runner, const uint32_t *shards) {
         runner->values = mem_new(runner->jobs, sizeof *runner->values);
     }
 
-    size_t first_jobs = has_one_replication ? points : points * (size_t)runner->facts->replications;
-    for (size_t job = 0; job < first_jobs; job++) {
+    size_t first_round_jobs = has_one_replication ? points : points * (size_t)runner->facts->replications;
+    for (size_t job = 0; job < first_round_jobs; job++) {
         if (is_own_job(runner, shards, job)) {
             struct runner_point *point = &runner->points[runner_point_of(runner, job)];
             point->is_mine = true;
@@ -283,8 +287,8 @@ bool runner_look_up(struct runner *runner, const uint32_t *shards) {
         }
     }
 
-    runner_find_pilots(runner);
-    for (size_t job = 0; job < first_jobs; job++) {
+    runner_find_pilots(runner); /* needs is_mine */
+    for (size_t job = 0; job < first_round_jobs; job++) {
         if (!is_own_job(runner, shards, job)) {
             continue;
         }
@@ -305,8 +309,9 @@ bool runner_look_up(struct runner *runner, const uint32_t *shards) {
 
 static void round_start_progress(struct runner *runner) {
     runner->round.computed_before = runner->computed;
-    bool prints_intervals = runner->request->server != NULL && runner->facts->series_ns > 0;
-    progress_start(&runner->progress, runner->round.count, runner->request->quiet || prints_intervals);
+    bool prints_intervals = runner_is_measuring(runner) && runner->facts->series_ns > 0;
+    bool hides_progress = runner->request->quiet || prints_intervals;
+    progress_start(&runner->progress, runner->round.count, hides_progress);
 
     bool is_pilot_round = runner->round.points != NULL;
     if (!is_pilot_round) {
@@ -316,10 +321,10 @@ static void round_start_progress(struct runner *runner) {
         }
     }
 
-    if (runner->request->server != NULL) {
+    if (runner_is_measuring(runner)) {
         runner->progress.verb = "measured";
         runner->progress.run_seconds = (double)(runner->facts->warmup_ns + runner->facts->duration_ns) / 1e9;
-    } else if (runner->request->summary != NULL) {
+    } else if (runner_is_predicting(runner)) {
         runner->progress.verb = "simulated";
     }
 }
@@ -365,12 +370,12 @@ static enum workers_end compute_rounds(struct runner *runner) {
         return end;
     }
 
-    bool is_measured = runner->request->server != NULL;
+    bool is_measured = runner_is_measuring(runner);
     runner->round.first = 0;
     while (runner->round.first < runner->todo.count) {
         runner->round.count = runner->todo.count - runner->round.first;
         if (is_measured && runner->facts->compare != NULL) {
-            runner_alternate(runner);
+            runner_alternate(runner); /* the server's drift must favour neither version */
         }
 
         end = runner_work(runner, run_job, is_measured ? measurement_done : run_done, run_lost);

@@ -13,7 +13,7 @@
 #include "sim/experiments/run/runner_private.h"
 #include "sim/experiments/table/summary_table.h"
 
-static void print_beside_table(const char *words, size_t indent) {
+static void print_at_table_width(const char *words, size_t indent) {
     SCOPED_TEXT(wrapped);
     terminal_add_wrapped(&wrapped, words, indent, summary_width());
     fputs(text_string(&wrapped), stdout);
@@ -21,27 +21,27 @@ static void print_beside_table(const char *words, size_t indent) {
 
 /* Adds a line such as `postgres: PostgreSQL at READ COMMITTED; innodb-rr: MariaDB`, if the table shows a product. */
 static void add_products(const struct runner *runner, struct text *out) {
-    SCOPED_TEXT(all);
-    SCOPED_TEXT(one);
+    SCOPED_TEXT(entries);
+    SCOPED_TEXT(entry);
     for (size_t i = 0; i < runner->facts->points && i < RESULTS_REPORT_POINTS; i++) {
         struct point point;
         experiment_point(runner->experiment, i, &point);
-        text_clear(&one);
-        text_add(&one, " %s: ", point.algorithm);
-        product_describe(point.spec.algorithm, point.algorithm_options, &one);
-        text_add(&one, ";");
+        text_clear(&entry);
+        text_add(&entry, " %s: ", point.algorithm);
+        product_describe(point.spec.algorithm, point.algorithm_options, &entry);
+        text_add(&entry, ";");
 
         bool is_product = product_name(point.spec.algorithm, NULL) != NULL;
-        bool is_new = strstr(text_string(&all), one.bytes) == NULL;
+        bool is_new = strstr(text_string(&entries), entry.bytes) == NULL;
         if (is_product && is_new) {
-            text_add(&all, "%s", one.bytes);
+            text_add(&entries, "%s", entry.bytes);
         }
         point_free(&point);
     }
 
     /* The line has neither the first blank nor the last semicolon. */
-    if (all.length > 0) {
-        text_add(out, "%.*s\n", (int)all.length - 2, all.bytes + 1);
+    if (entries.length > 0) {
+        text_add(out, "%.*s\n", (int)entries.length - 2, entries.bytes + 1);
     }
 }
 
@@ -57,7 +57,8 @@ static void print_method(const struct runner *runner) {
     SCOPED_TEXT(out);
     text_add(&out, "%s\n%s, ", facts->title, runner->workload);
     summary_add_method(facts, replications_min, replications_max, &out);
-    if (replications_max > 1 || facts->batches > 0) {
+    bool has_intervals = replications_max > 1 || facts->batches > 0;
+    if (has_intervals) {
         text_add(&out, "; +- half the 95%% confidence interval");
     }
     if (replications_max == 1 && facts->batches > 0) {
@@ -65,7 +66,7 @@ static void print_method(const struct runner *runner) {
     }
     text_add(&out, "\n");
 
-    if (runner->request->server != NULL) {
+    if (runner_is_measuring(runner)) {
         const struct manifest_measured *measured = &runner->request->server->facts;
         text_add(&out, "measured on %s", measured->server);
         if (measured->has_existing_tables) {
@@ -79,7 +80,7 @@ static void print_method(const struct runner *runner) {
         add_products(runner, &out);
     }
     text_add(&out, "\n");
-    print_beside_table(text_string(&out), 0);
+    print_at_table_width(text_string(&out), 0);
 }
 
 static int by_value(const void *left, const void *right) {
@@ -105,7 +106,7 @@ static void print_narrower(struct runner *runner) {
                  "against %s: the difference in throughput, from pairs of runs with the same transactions. Without "
                  "pairing, the intervals would be %.3g times as wide (median of %zu points).\n\n",
                  runner->facts->compare, median, count);
-        print_beside_table(text_string(&out), 2);
+        print_at_table_width(text_string(&out), 2);
     }
 }
 
@@ -162,9 +163,10 @@ static void add_types(const struct runner *runner, struct text *out) {
 
 static void print_simulated(const struct runner *runner) {
     SCOPED_TEXT(table);
-    if (advice_add_failed_test(runner->facts, &table)) {
-        print_beside_table(table.bytes, 0);
-        text_clear(&table);
+    SCOPED_TEXT(warning);
+    bool calibration_has_failed = advice_add_failed_test(runner->facts, &warning);
+    if (calibration_has_failed) {
+        print_at_table_width(warning.bytes, 0);
         text_add(&table, "\n");
     }
 
@@ -200,7 +202,8 @@ static enum exit_code print_summary(struct runner *runner) {
 enum exit_code runner_print_table(struct runner *runner) {
     const struct export_request *table = &runner->request->table;
     enum exit_code end;
-    if (table->format == EXPORT_NONE) {
+    bool wants_usual_summary = table->format == EXPORT_NONE;
+    if (wants_usual_summary) {
         end = print_summary(runner);
     } else {
         end = report_export(runner->folder, table);
@@ -213,6 +216,7 @@ enum exit_code runner_print_table(struct runner *runner) {
     bool is_flushed = fflush(stdout) == 0;
     int error = is_flushed ? 0 : errno;
     advice_print(&runner->results.advice, runner->experiment, stderr);
+    /* A reader such as `head` may close the pipe early, which is no failure. */
     if (error != 0 && error != EPIPE) {
         fprintf(stderr, "ccsim: standard output: %s; the files are in %s\n", strerror(error), runner->folder);
         return EXIT_CODE_INCOMPLETE;

@@ -71,6 +71,7 @@ bool verdict_check(const struct verdict_request *request, const struct experimen
     }
 
     for (size_t i = 0; i < experiment_facts(experiment)->points; i++) {
+        /* The old version need not meet the objectives, so it may lack their types and watches. */
         if (is_old_version(request, experiment, i)) {
             continue;
         }
@@ -97,14 +98,15 @@ void verdict_note(struct runner_verdict *verdict, size_t point, const char *requ
     }
     text_add(&verdict->lines, "%s is %s: %s.\n", requirement, result_names[result], reason);
 
-    bool counts = !is_old_version(verdict->request, experiment, point);
-    if (counts && result > verdict->result) {
+    bool affects_verdict = !is_old_version(verdict->request, experiment, point);
+    bool is_worse = result > verdict->result;
+    if (affects_verdict && is_worse) {
         verdict->result = result;
     }
     json_array_append_new(json_object_get(verdict->json, "requirements"),
                           json_pack("{so so ss so sb}", "point", jsonout_string(place), "requirement",
                                     jsonout_string(requirement), "result", result_names[result], "reason",
-                                    jsonout_string(reason), "counts", counts));
+                                    jsonout_string(reason), "counts", affects_verdict));
 }
 
 struct csv verdict_runs_of(const struct runner_verdict *verdict, size_t point) {

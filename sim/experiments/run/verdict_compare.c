@@ -24,6 +24,7 @@ static bool has_given_throughput(const struct run_spec *spec) {
 
 enum compared_metric { COMPARE_THROUGHPUT, COMPARE_RESPONSE };
 
+/* Pairs the runs by replication. `comparisons` is the number of intervals that must hold together. */
 static struct verdict_difference compare_runs(const struct cells *runs, const struct cells *base_runs,
                                               enum compared_metric compared, size_t comparisons) {
     bool is_of_response = compared == COMPARE_RESPONSE;
@@ -53,7 +54,7 @@ static struct verdict_difference compare_runs(const struct cells *runs, const st
 
     bool loses_all_commits = !is_of_response && difference.mean == 0 && difference.base_mean > 0;
     if (loses_all_commits) {
-        difference.change = -1;
+        difference.change = -1; /* -100% */
         difference.half_width = 0;
     }
 
@@ -122,10 +123,10 @@ static void report_difference(struct runner_verdict *verdict, const struct point
     add_change(difference, out);
     text_add(out, ")\n");
 
-    text_clear(&place);
-    experiment_tell(experiment, point->number, &place);
+    SCOPED_TEXT(point_name);
+    experiment_tell(experiment, point->number, &point_name);
     json_t *object = json_object();
-    json_object_set_new(object, "point", jsonout_string(text_trim(place.bytes)));
+    json_object_set_new(object, "point", jsonout_string(text_trim(point_name.bytes)));
     json_object_set_new(object, "metric", json_string(metric_at(metric)->name));
     json_object_set_new(object, "verdict", json_string(word_of(difference)));
     json_object_set_new(object, "pairs", json_integer((json_int_t)difference->pairs));
@@ -161,7 +162,8 @@ static void compare_point(struct runner_verdict *verdict, size_t number, size_t 
 
     struct verdict_difference difference = choose_difference(&point.spec, &runs.cells, &base_runs.cells, comparisons);
     report_difference(verdict, &point, &difference);
-    if (demand_of(&point.spec).has_own) {
+    bool has_type_with_own_load = demand_of(&point.spec).has_own;
+    if (has_type_with_own_load) {
         text_add(
             &verdict->lines,
             "This total mixes types with their own loads, and includes empty polls. Judge each type with --slo.\n");

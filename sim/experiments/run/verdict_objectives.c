@@ -34,17 +34,19 @@ void verdict_pack_run(const struct verdict_request *request, const struct run_sp
         struct latency_limit limit;
 
         if (result->status == RUN_OK) {
+            /* Each arrival has either ended or raised the number of transactions in the system. */
             double arrivals =
                 (double)(result->commits + result->rollbacks + result->gave_up) + (double)result->live_change;
             reading.value = metric_name_value(&objective->of, spec, result);
             reading.is_overloaded = objective_backlog_grows(spec, result, arrivals);
             reading.keeps_growing = objective_watch_grows(objective, result);
 
-            const struct run_result *own = metric_name_result(&objective->of, spec, result);
-            bool own_gives_up = own != NULL && gives_up(request, own);
-            reading.gives_up = gives_up(request, result) || own_gives_up;
-            if (own != NULL && objective_limits_latency(objective, &limit)) {
-                latency_add_run(&sample, limit, own);
+            /* This is the whole result if the objective names no type, and NULL if the type is unknown. */
+            const struct run_result *of_type = metric_name_result(&objective->of, spec, result);
+            bool type_gives_up = of_type != NULL && gives_up(request, of_type);
+            reading.gives_up = gives_up(request, result) || type_gives_up;
+            if (of_type != NULL && objective_limits_latency(objective, &limit)) {
+                latency_add_run(&sample, limit, of_type);
             }
         }
 
@@ -71,15 +73,16 @@ static void add_reading(struct verdict_evidence *evidence, const struct verdict_
     }
 }
 
+/* Adds what verdict_pack_run wrote to the point's evidence. Returns the number of bytes read. */
 size_t verdict_take_run(struct runner_verdict *verdict, size_t point, const char *bytes) {
-    size_t count = verdict->request->objective_count;
-    if (count > 0 && verdict->evidence == NULL) {
-        verdict->evidence = mem_new(verdict->results->points * count, sizeof *verdict->evidence);
+    size_t objectives = verdict->request->objective_count;
+    if (objectives > 0 && verdict->evidence == NULL) {
+        verdict->evidence = mem_new(verdict->results->points * objectives, sizeof *verdict->evidence);
     }
 
     const char *rest = bytes;
-    for (size_t i = 0; i < count; i++) {
-        struct verdict_evidence *evidence = &verdict->evidence[point * count + i];
+    for (size_t i = 0; i < objectives; i++) {
+        struct verdict_evidence *evidence = &verdict->evidence[point * objectives + i];
         struct verdict_reading reading;
         memcpy(&reading, rest, sizeof reading);
         add_reading(evidence, &reading);
@@ -135,7 +138,8 @@ static enum verdict_result judge_latency(const struct objective *objective, stru
         text_add(reason, ", but the runs have too few transactions to show that. Set a longer --duration");
         return VERDICT_UNDECIDED;
     }
-    if (sample->seconds / (double)evidence->values.count < estimate.run_s) {
+    double mean_run_s = sample->seconds / (double)evidence->values.count;
+    if (mean_run_s < estimate.run_s) {
         text_add(reason, ", but the runs are too short for their slowest transactions. Set a longer --duration");
         return VERDICT_UNDECIDED;
     }

@@ -12,6 +12,8 @@
 #define RUN_FACTOR  5   /* a run's length divided by the response times that it can show */
 #define MAX_IMPLIES .99 /* a limit on the maximum needs as many transactions as a limit on this quantile */
 
+#define QUANTILE_OF_MAX 1
+
 static double to_ms(int64_t ns) { return (double)ns / 1e6; }
 
 void latency_add_run(struct latency_sample *sample, struct latency_limit limit, const struct run_result *result) {
@@ -105,30 +107,33 @@ static double count_for_tail(const struct histogram *times, struct latency_limit
 struct latency_estimate latency_judge(const struct latency_sample *sample, struct latency_limit limit) {
     const struct histogram *times = &sample->times;
     struct latency_moments moments = moments_of(times, limit.ms);
-    double open_ms = to_ms(sample->oldest_ns);
+    double unfinished_age_ms = to_ms(sample->oldest_ns);
+    /* count_min transactions are needed even if none is slow. count_needed grows as the value nears the limit. */
+    const double none_slow = 0;
     double count_min = COUNT_MIN;
-    double needed = 0;
+    double count_needed = 0;
     double value_ms;
 
     /* For a quantile, it matters only whether an unfinished transaction passes the limit. A mean needs its whole time. */
     if (limit.quantile == LATENCY_MEAN) {
         value_ms = moments.mean_ms;
-        needed = count_for_mean(moments, limit.ms);
-    } else if (limit.quantile == 1) {
+        count_needed = count_for_mean(moments, limit.ms);
+    } else if (limit.quantile == QUANTILE_OF_MAX) {
         value_ms = to_ms(times->max_ns);
-        count_min = count_for_quantile(MAX_IMPLIES, 0);
+        count_min = count_for_quantile(MAX_IMPLIES, none_slow);
     } else {
         value_ms = to_ms(histogram_quantile_ns(times, limit.quantile));
-        count_min = fmax(count_min, count_for_quantile(limit.quantile, 0));
-        needed = fmax(count_for_quantile(limit.quantile, moments.slow_share), count_for_tail(times, limit, value_ms));
-        open_ms = fmin(open_ms, limit.ms);
+        count_min = fmax(count_min, count_for_quantile(limit.quantile, none_slow));
+        count_needed =
+            fmax(count_for_quantile(limit.quantile, moments.slow_share), count_for_tail(times, limit, value_ms));
+        unfinished_age_ms = fmin(unfinished_age_ms, limit.ms);
     }
 
-    double seconds_each = sample->seconds / fmax(1, (double)times->count);
+    double seconds_per_txn = sample->seconds / fmax(1, (double)times->count);
     return (struct latency_estimate){.value_ms = times->count > 0 ? value_ms : (double)NAN,
-                                     .run_s = RUN_FACTOR * open_ms / 1e3,
-                                     .least_s = count_min * seconds_each,
-                                     .needed_s = fmax(count_min, needed) * seconds_each};
+                                     .run_s = RUN_FACTOR * unfinished_age_ms / 1e3,
+                                     .least_s = count_min * seconds_per_txn,
+                                     .needed_s = fmax(count_min, count_needed) * seconds_per_txn};
 }
 
 /* ---- Between processes ---- */

@@ -74,7 +74,9 @@ static void add_lock_waits(const struct limit_evidence *evidence, struct limits 
     }
 
     const struct hotspots_row *row = hotspots_worst_row(hotspots);
-    double share = (double)(row->waited_ns - row->error_ns) / rows_ns;
+    /* waited_ns is an estimate that may be too high by error_ns. */
+    double certain_ns = (double)(row->waited_ns - row->error_ns);
+    double share = certain_ns / rows_ns;
     if (evidence->sql_row != NULL && evidence->sql_row_share >= NAMED_FROM) {
         snprintf(limit->name, sizeof limit->name, "wait for %s (%.0f%% of all waits)", evidence->sql_row,
                  100 * fmin(evidence->sql_row_share, 1));
@@ -87,7 +89,7 @@ static void add_lock_waits(const struct limit_evidence *evidence, struct limits 
 /* Adds the time lost to aborts and restart delays, labelled with the most frequent abort reason. */
 static void add_aborts(const struct limit_evidence *evidence, struct limits *limits) {
     double lost_ms = limit_metric(evidence, "time_aborted_ms") + limit_metric(evidence, "time_restart_ms");
-    struct limit *limit = add_limit(evidence, limits, LIMIT_ABORTS, lost_ms, "");
+    struct limit *limit = add_limit(evidence, limits, LIMIT_ABORTS, lost_ms, ""); /* it is named below */
     if (limit == NULL) {
         return;
     }
@@ -118,20 +120,21 @@ static void add_stations(const struct limit_evidence *evidence, struct limits *l
 
     for (int i = 0; i < HOTSPOTS_STATIONS; i++) {
         const struct hotspots_queue *queue = &evidence->hotspots->stations[i];
-        if (!queue->limited) {
+        if (!queue->limited) { /* a station with unlimited servers has no queue */
             continue;
         }
 
         double utilization = queue->busy_ns / queue->capacity_ns;
         SCOPED_TEXT(name);
         text_add(&name, "queue at the %s (%.0f%% busy", hotspots_station_names[i], 100 * utilization);
-        if (queue->site[0] != '\0') {
+        bool has_several_sites = queue->site[0] != '\0';
+        if (has_several_sites) {
             text_add(&name, " at ");
         }
         text_add(&name, "%s)", queue->site_varies ? "the busiest site" : queue->site);
 
-        double ms = queue->queued_ns / 1e6 / evidence->hotspots_commits;
-        struct limit *limit = add_limit(evidence, limits, LIMIT_STATION, ms, name.bytes);
+        double queued_per_commit_ms = queue->queued_ns / 1e6 / evidence->hotspots_commits;
+        struct limit *limit = add_limit(evidence, limits, LIMIT_STATION, queued_per_commit_ms, name.bytes);
         if (limit != NULL) {
             limit->utilization = utilization;
         }

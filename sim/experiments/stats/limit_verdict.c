@@ -26,6 +26,7 @@
 #define ALONE_FROM          .75 /* one row is named alone if it causes this share of the waits for hot rows */
 #define FLAT_BELOW          .25 /* a curve is flat if limit_evidence.growth is below this value */
 #define BACKLOG_BELOW       .01 /* the share of the arrivals that may remain unserved */
+#define NO_SHARE            0   /* for a cause whose sentence has no percentage */
 #define COMMITS_MIN         20
 #define COLLAPSE_ABORTS_MIN (100 * COMMITS_MIN)
 
@@ -94,13 +95,14 @@ static struct limit_verdict busiest_station(const struct limit_evidence *evidenc
  * real cause. */
 static struct limit_verdict limit_by_station(const struct limit_evidence *evidence, struct limit_verdict station) {
     double aborted_ms = limit_metric(evidence, "time_aborted_ms");
-    double wasted = aborted_ms / (aborted_ms + limit_metric(evidence, "time_useful_ms"));
+    double aborted_share = aborted_ms / (aborted_ms + limit_metric(evidence, "time_useful_ms"));
 
     if (station.cause == CAUSE_CPUS) {
-        /* cpu_useful also omits the transactions that their program rolled back. */
-        double unused = 1 - limit_metric(evidence, "cpu_useful") / limit_metric(evidence, "cpu_utilization");
+        /* Work that a program rolled back is uncommitted too, but is no waste. The share of the aborts then caps it. */
+        double uncommitted_cpu_share =
+            1 - limit_metric(evidence, "cpu_useful") / limit_metric(evidence, "cpu_utilization");
         bool has_rollbacks = limit_metric(evidence, "rollbacks") > 0;
-        double wasted_cpu = has_rollbacks ? fmin(wasted, unused) : unused;
+        double wasted_cpu = has_rollbacks ? fmin(aborted_share, uncommitted_cpu_share) : uncommitted_cpu_share;
         if (wasted_cpu >= MAJORITY) {
             return verdict_of(CAUSE_WASTED_CPU, wasted_cpu);
         }
@@ -109,7 +111,7 @@ static struct limit_verdict limit_by_station(const struct limit_evidence *eviden
         }
     }
 
-    if (station.cause == CAUSE_DISKS && wasted >= MAJORITY) {
+    if (station.cause == CAUSE_DISKS && aborted_share >= MAJORITY) {
         double lost_ms = aborted_ms + limit_metric(evidence, "time_restart_ms");
         double admitted_ms = limit_metric(evidence, "in_system_ms") - limit_metric(evidence, "time_admission_ms");
         return verdict_of(CAUSE_WASTED_TIME, lost_ms / admitted_ms);
@@ -150,13 +152,14 @@ static void set_place(struct limit_verdict *verdict, const char *name) {
 /* `share` is the share of the time that the waits for rows take. */
 static struct limit_verdict limit_by_rows(const struct limit_evidence *evidence, double share) {
     const struct hotspots *hotspots = evidence->hotspots;
-    if (evidence->sql_row != NULL && evidence->sql_row_share >= MAJORITY) {
+    bool is_sql = evidence->sql_row != NULL; /* SQL names its own hottest row, so `hotspots` is not used */
+    if (is_sql && evidence->sql_row_share >= MAJORITY) {
         struct limit_verdict verdict = verdict_of(CAUSE_HOT_ROW, share * evidence->sql_row_share);
         set_place(&verdict, evidence->sql_row);
         return verdict;
     }
 
-    if (hotspots == NULL || evidence->sql_row != NULL) {
+    if (hotspots == NULL || is_sql) {
         return verdict_of(CAUSE_LOCKS, share);
     }
 
@@ -168,7 +171,7 @@ static struct limit_verdict limit_by_rows(const struct limit_evidence *evidence,
 
     const struct hotspots_row *worst = hotspots_worst_row(hotspots);
     double worst_ns = hot_ns_of(hotspots, worst);
-    if (hot_ns < MAJORITY * all_ns || evidence->rows_change) {
+    if (hot_ns < MAJORITY * all_ns || evidence->rows_change) { /* no rows dominate, or not the same in each run */
         return verdict_of(CAUSE_MANY_ROWS, share);
     }
     if (worst_ns < ALONE_FROM * hot_ns) {
@@ -211,7 +214,7 @@ static struct limit_verdict limit_by_conflict(const struct limit_evidence *evide
 /* Applies rules 3 and 4 of the opening comment. Shares refer to the time in which a transaction has a connection,
  * because the queue for a connection is only an effect of the limit. */
 static struct limit_verdict judge_losses(const struct limit_evidence *evidence, const struct run_spec *spec,
-                                         double busiest) {
+                                         double utilization_max) {
     const struct system_settings *system = &spec->system;
     double all_ms = limit_metric(evidence, "in_system_ms");
     double queued_ms = limit_metric(evidence, "time_admission_ms");
@@ -242,11 +245,11 @@ static struct limit_verdict judge_losses(const struct limit_evidence *evidence, 
 
     /* A run with one client or one connection cannot show whether more would conflict. Many rollbacks can mean that the
      * work has run out. The verdict is unclear in these cases too. */
-    bool may_have_other_limit = lost_ms >= SMALL_BELOW * admitted_ms || busiest >= IDLE_BELOW;
+    bool may_have_other_limit = lost_ms >= SMALL_BELOW * admitted_ms || utilization_max >= IDLE_BELOW;
     bool is_serial = demand.clients == 1 || system->mpl == 1;
     bool has_many_rollbacks = limit_metric(evidence, "rollbacks") > SMALL_BELOW * limit_metric(evidence, "commits");
     if (may_have_other_limit || is_serial || has_many_rollbacks) {
-        return verdict_of(CAUSE_UNCLEAR, 0);
+        return verdict_of(CAUSE_UNCLEAR, NO_SHARE);
     }
     if (is_pool_full) {
         return verdict_of(CAUSE_POOL, queued_ms / all_ms);
@@ -255,7 +258,7 @@ static struct limit_verdict judge_losses(const struct limit_evidence *evidence, 
     bool has_only_shared_clients = has_cycles && !demand.has_own;
     bool has_short_queue = queued_ms < SMALL_BELOW * all_ms;
     bool may_rise = has_only_shared_clients && has_short_queue && !is_flat(evidence);
-    return verdict_of(may_rise ? CAUSE_CLIENTS : CAUSE_UNCLEAR, 0);
+    return verdict_of(may_rise ? CAUSE_CLIENTS : CAUSE_UNCLEAR, NO_SHARE);
 }
 
 /* Returns true if the verdict follows without a look at the stations and rows. */
@@ -271,20 +274,22 @@ static bool judge_early(const struct limit_evidence *evidence, const struct run_
     bool has_phases = spec->system.arrival_rate.count > 1;
     bool lacks_data = commits < COMMITS_MIN || limit_metric(evidence, "in_system_ms") <= 0;
     if (lacks_data || has_phases || symptom_stuck(evidence->read, evidence->row, spec).in_pool) {
-        *verdict = verdict_of(CAUSE_UNCLEAR, 0);
+        *verdict = verdict_of(CAUSE_UNCLEAR, NO_SHARE);
         return true;
     }
 
     double tps = limit_metric(evidence, "throughput_tps");
     bool keeps_up = limit_metric(evidence, "backlog_growth_tps") < BACKLOG_BELOW * tps &&
                     limit_metric(evidence, "gave_up") < BACKLOG_BELOW * commits;
-    if (demand_of(spec).clients == 0 && keeps_up) {
-        *verdict = verdict_of(CAUSE_ARRIVALS, 0);
+    bool has_only_arrivals = demand_of(spec).clients == 0;
+    if (has_only_arrivals && keeps_up) {
+        *verdict = verdict_of(CAUSE_ARRIVALS, NO_SHARE);
         return true;
     }
 
     if (limit_log_is_serial(evidence)) {
-        *verdict = verdict_of(CAUSE_SERIAL_LOG, limit_metric(evidence, "time_log_ms") * tps / 1e3);
+        double log_utilization = limit_metric(evidence, "time_log_ms") * tps / 1e3;
+        *verdict = verdict_of(CAUSE_SERIAL_LOG, log_utilization);
         return true;
     }
     return false;
@@ -301,7 +306,7 @@ struct limit_verdict limit_judge(const struct limit_evidence *evidence, const st
         return limit_by_station(evidence, station);
     }
     if (evidence->hotspots == NULL && has_hidden_station(spec)) {
-        return verdict_of(CAUSE_UNCLEAR, 0);
+        return verdict_of(CAUSE_UNCLEAR, NO_SHARE);
     }
     return judge_losses(evidence, spec, station.share);
 }

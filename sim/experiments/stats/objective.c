@@ -32,7 +32,8 @@ static bool parse_limit(const char *words, const char *unit, double *limit) {
     return false;
 }
 
-/* The label omits the unit, which stands behind the value. --slo accepts each label. */
+/* Returns a short name such as `p99` or `TYPE.wait_mean`. It omits the unit, which follows the value.
+ * --slo accepts each label. */
 static char *label_of(const struct metric_name *name) {
     static const struct {
         const char *metric, *label;
@@ -69,6 +70,7 @@ static const char *operator_of(const struct objective *objective) {
     return objective->strict ? ">" : ">=";
 }
 
+/* Parses METRIC OPERATOR LIMIT, such as `p99 <= 50ms`. It splits `words` in place. */
 static bool parse_terms(char *words, struct objective *objective, struct text *error) {
     char *sign = strpbrk(words, "<>");
     if (sign == NULL) {

@@ -73,10 +73,11 @@ void pilot_run(const struct run_spec *spec, struct pilot *pilot) {
             break;
         }
 
-        size_t cut = intervals_to_cut(sums);
-        if (cut <= sums->intervals / 2) {
+        size_t warmup_intervals = intervals_to_cut(sums);
+        bool settles_in_first_half = warmup_intervals <= sums->intervals / 2;
+        if (settles_in_first_half) {
             pilot->settled = true;
-            pilot->warmup_ns = (int64_t)cut * interval_ns;
+            pilot->warmup_ns = (int64_t)warmup_intervals * interval_ns;
             break;
         }
 

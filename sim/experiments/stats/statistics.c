@@ -86,6 +86,8 @@ double statistics_lag1(const double *values, size_t count) {
     return squares > 0 ? products / squares : (double)NAN;
 }
 
+/* The marginal standard error rule: returns how many values to cut from the start, so that the mean of the
+ * rest has the smallest error. */
 size_t statistics_mser(const double *values, size_t count, size_t batch) {
     CHECK(batch >= 1);
     size_t batches = count / batch;
@@ -103,6 +105,7 @@ size_t statistics_mser(const double *values, size_t count, size_t batch) {
         squares += deviation * (value - mean);
 
         double error = squares / ((double)kept * (double)kept);
+        /* A cut in the last quarter leaves so few batches that they may agree by chance. */
         if (first < last_quarter && error <= error_min) {
             error_min = error;
             best = first;
@@ -128,6 +131,7 @@ struct statistics_pair statistics_compare(const double *values, const double *ba
         pair.ratio = statistics_mean(values, count) / base_mean;
     }
 
+    /* The residuals give the ratio's confidence interval (the delta method). */
     double *differences = mem_new(count, sizeof *differences);
     double *residuals = mem_new(count, sizeof *residuals);
     for (size_t i = 0; i < count; i++) {

@@ -32,15 +32,15 @@ static bool keeps_growing(const double *values, size_t count) {
     double usual_step = sqrt(squares / (double)(count - 1));
 
     size_t quarter = count / 4;
-    const double *late = values + count - quarter;
+    const double *last_quarter = values + count - quarter;
     double early_mean = statistics_mean(values, count / 2);
     for (size_t i = 0; i < quarter; i++) {
-        if (late[i] <= early_mean) {
+        if (last_quarter[i] <= early_mean) {
             return false;
         }
     }
 
-    double late_mean = statistics_mean(late, quarter);
+    double late_mean = statistics_mean(last_quarter, quarter);
     double middle_mean = statistics_mean(values + quarter, count - 2 * quarter);
     bool has_risen = late_mean - early_mean > fmax(RISE_STEPS * usual_step, largest_step);
     bool still_rises = late_mean - middle_mean > usual_step;

@@ -50,7 +50,7 @@ static int derivatives(const gsl_vector *at, void *data, gsl_matrix *out) {
 
 /* Computes the initial guess by a linear fit. Each row is weighted by X/N, so that relative errors of X count
  * equally. */
-static bool make_initial_guess(const struct sample *sample, gsl_vector *at) {
+static bool make_initial_guess(const struct sample *sample, gsl_vector *guess) {
     enum { ONE_BY_C, A_BY_C, B_BY_C }; /* the unknowns of the linear fit */
     gsl_matrix *rows = gsl_matrix_alloc(sample->count, PARAMETERS);
     gsl_vector *ones = gsl_vector_alloc(sample->count);
@@ -72,9 +72,9 @@ static bool make_initial_guess(const struct sample *sample, gsl_vector *at) {
     double one_by_c = gsl_vector_get(found, ONE_BY_C);
     bool good = status == GSL_SUCCESS && isfinite(one_by_c) && one_by_c > 0;
     if (good) {
-        gsl_vector_set(at, PARAMETER_A, gsl_vector_get(found, A_BY_C) / one_by_c);
-        gsl_vector_set(at, PARAMETER_B, gsl_vector_get(found, B_BY_C) / one_by_c);
-        gsl_vector_set(at, PARAMETER_C, 1 / one_by_c);
+        gsl_vector_set(guess, PARAMETER_A, gsl_vector_get(found, A_BY_C) / one_by_c);
+        gsl_vector_set(guess, PARAMETER_B, gsl_vector_get(found, B_BY_C) / one_by_c);
+        gsl_vector_set(guess, PARAMETER_C, 1 / one_by_c);
     }
 
     gsl_multifit_linear_free(work);
@@ -94,7 +94,8 @@ static void read_fit(gsl_multifit_nlinear_workspace *work, const struct sample *
     double variance = squares / (double)(sample->count - PARAMETERS);
 
     gsl_matrix *covariance = gsl_matrix_alloc(PARAMETERS, PARAMETERS);
-    gsl_multifit_nlinear_covar(gsl_multifit_nlinear_jac(work), 0, covariance);
+    const double rank_tolerance = 0; /* drop only columns that are exactly dependent */
+    gsl_multifit_nlinear_covar(gsl_multifit_nlinear_jac(work), rank_tolerance, covariance);
     fit->a_error = sqrt(variance * gsl_matrix_get(covariance, PARAMETER_A, PARAMETER_A));
     fit->b_error = sqrt(variance * gsl_matrix_get(covariance, PARAMETER_B, PARAMETER_B));
     fit->c_error = sqrt(variance * gsl_matrix_get(covariance, PARAMETER_C, PARAMETER_C));
@@ -111,19 +112,22 @@ static void read_fit(gsl_multifit_nlinear_workspace *work, const struct sample *
     }
 }
 
-static bool refine_guess(const struct sample *sample, gsl_vector *at, struct usl *fit) {
+static bool refine_guess(const struct sample *sample, gsl_vector *guess, struct usl *fit) {
     gsl_multifit_nlinear_parameters parameters = gsl_multifit_nlinear_default_parameters();
     gsl_multifit_nlinear_workspace *work =
         gsl_multifit_nlinear_alloc(gsl_multifit_nlinear_trust, &parameters, sample->count, PARAMETERS);
-    struct sample data = *sample;
+    struct sample data = *sample; /* GSL takes no const pointer */
     gsl_multifit_nlinear_fdf system = {
         .f = residuals, .df = derivatives, .n = sample->count, .p = PARAMETERS, .params = &data};
 
     int stop_reason = GSL_SUCCESS;
-    int status = gsl_multifit_nlinear_init(at, &system, work);
+    int status = gsl_multifit_nlinear_init(guess, &system, work);
     if (status == GSL_SUCCESS) {
-        const double tolerance = 1e-10; /* of the step and of the gradient */
-        status = gsl_multifit_nlinear_driver(STEPS_MAX, tolerance, tolerance, 0, NULL, NULL, &stop_reason, work);
+        const double step_tolerance = 1e-10;
+        const double gradient_tolerance = 1e-10;
+        const double residual_tolerance = 0;
+        status = gsl_multifit_nlinear_driver(STEPS_MAX, step_tolerance, gradient_tolerance, residual_tolerance,
+                                             /* no callback */ NULL, NULL, &stop_reason, work);
     }
 
     bool good = false;
@@ -147,16 +151,17 @@ bool usl_fit(const struct usl_point *points, size_t count, struct usl *fit) {
         return false;
     }
 
-    gsl_error_handler_t *before = gsl_set_error_handler_off();
+    /* GSL's default handler aborts the program. */
+    gsl_error_handler_t *previous_handler = gsl_set_error_handler_off();
     struct sample sample = {points, count};
-    gsl_vector *at = gsl_vector_alloc(PARAMETERS);
-    bool good = make_initial_guess(&sample, at);
+    gsl_vector *guess = gsl_vector_alloc(PARAMETERS);
+    bool good = make_initial_guess(&sample, guess);
     if (good) {
-        good = refine_guess(&sample, at, fit);
+        good = refine_guess(&sample, guess, fit);
     }
 
-    gsl_vector_free(at);
-    gsl_set_error_handler(before);
+    gsl_vector_free(guess);
+    gsl_set_error_handler(previous_handler);
     return good;
 }
 
@@ -167,6 +172,8 @@ bool usl_misses(const struct usl *fit, const struct usl_point *point) {
 }
 
 bool usl_peak(const struct usl *fit, const struct usl_point *points, size_t count, double *n) {
+    /* The curve falls again only if the interference b is significantly above 0, and rises first only if the
+     * contention a is below 1. */
     bool has_peak = fit->b > 2 * fit->b_error && fit->a < 1;
     if (!has_peak) {
         return false;
