@@ -45,10 +45,10 @@ static void choose_names(const struct experiment *experiment, const char *file, 
     }
 }
 
-/* `algorithm` may itself be a variant, whose settings are then copied. */
+/* Adds the section [algorithm NAME]. `algorithm` may itself be a variant, whose settings are then copied. */
 static void add_variant(struct experiment *experiment, const char *name, const char *algorithm) {
-    const struct variant *model = sweep_variant(experiment, algorithm);
-    const char *model_section = model != NULL ? model->section : "";
+    const struct variant *original = sweep_variant(experiment, algorithm);
+    const char *original_section = original != NULL ? original->section : "";
     struct text header = {0};
     text_add(&header, "algorithm %s", name);
 
@@ -62,12 +62,13 @@ static void add_variant(struct experiment *experiment, const char *name, const c
     sweep_put(experiment, header.bytes, "type", variant.ops->name, sweep_whole());
     for (size_t i = 0; i < experiment->settings.count; i++) {
         struct setting setting = experiment->settings.items[i]; /* a copy, because sweep_put may move the array */
-        if (strcmp(setting.section, model_section) == 0) {
+        if (strcmp(setting.section, original_section) == 0) {
             sweep_put(experiment, header.bytes, setting.key, setting.value, setting.place);
         }
     }
 }
 
+/* Makes the experiment run both variants, with `base` as the baseline of the comparison. */
 static void set_method(struct experiment *experiment, const char *base, const char *other) {
     SCOPED_TEXT(both);
     text_add(&both, "%s %s", base, other);
@@ -81,7 +82,7 @@ static void set_method(struct experiment *experiment, const char *base, const ch
         sweep_put(experiment, "experiment", "title", title.bytes, sweep_whole());
     }
 
-    /* SQL without a config and a calibration have three replications, and three pairs give a wide interval. */
+    /* A generated config has three replications. Three pairs of runs give a wide interval, so use five. */
     const struct setting *replications = sweep_find(experiment, "experiment", "replications");
     bool is_config_generated = experiment->assumes_costs || sweep_find(experiment, "experiment", "fitted_to") != NULL;
     bool is_from_config = replications != NULL && sweep_is_in_file(experiment, replications->place);
@@ -111,9 +112,9 @@ static void add_variants(struct experiment *experiment, const struct experiment_
 }
 
 void sweep_take_against(struct experiment *experiment, const struct experiment_against *against) {
-    bool is_stored = against->is_server && sweep_variant(experiment, EXPERIMENT_SECOND_SERVER) != NULL &&
-                     sweep_find(experiment, "experiment", "compare") != NULL;
-    if (!experiment_against_is_set(against) || is_stored || experiment->mistakes.count > 0) {
+    bool already_compares_servers = against->is_server && sweep_variant(experiment, EXPERIMENT_SECOND_SERVER) != NULL &&
+                                    sweep_find(experiment, "experiment", "compare") != NULL;
+    if (!experiment_against_is_set(against) || already_compares_servers || experiment->mistakes.count > 0) {
         return;
     }
     if (!sweep_sql_is_used(experiment)) {

@@ -52,7 +52,8 @@ const struct axis *sweep_find_axis(const struct experiment *experiment, const ch
             return &experiment->axes.items[i];
         }
     }
-    if (strpbrk(key, ".=") != NULL) {
+    bool cannot_be_short_key = strpbrk(key, ".=") != NULL;
+    if (cannot_be_short_key) {
         return NULL;
     }
 
@@ -343,19 +344,19 @@ static void add_dimensions(struct experiment *experiment) {
     struct dimension zipped = {0};
     make_zip(experiment, &zipped);
 
-    bool placed = false;
+    bool has_added_zipped = false;
     for (size_t i = 0; i < experiment->axes.count; i++) {
         if (!dimension_has(&zipped, i)) {
             struct dimension alone = {0};
             vector_push(&alone.axes, i);
             vector_push(&experiment->dimensions, alone);
-        } else if (!placed) {
+        } else if (!has_added_zipped) {
             vector_push(&experiment->dimensions, zipped);
-            placed = true;
+            has_added_zipped = true;
         }
     }
 
-    if (!placed) {
+    if (!has_added_zipped) {
         vector_free(&zipped.axes);
     }
 }
@@ -413,6 +414,7 @@ static bool keep_list(const struct experiment *experiment, struct axis *axis, co
 static bool keep_values(const struct experiment *experiment, struct axis *axis, const char *text, struct text *error) {
     const struct option *option = is_algorithm(axis) ? NULL : axis->target.option;
     SCOPED_TEXT(ignored);
+    /* First try the whole text as one value. */
     if (option != NULL && sweep_value_fits(option, text, &ignored)) {
         if (option->type != OPTION_WORDS) {
             return keep_checked_value(experiment, axis, text, error);
@@ -458,26 +460,27 @@ static void take_only(struct experiment *experiment, char *only, struct place pl
 
     *equals = '\0';
     char *key = text_trim(only);
-    sweep_fold_key(experiment, "", key, equals + 1);
+    char *typed_values = equals + 1;
+    sweep_fold_key(experiment, /* section */ "", key, typed_values);
     const struct axis *found = sweep_find_axis(experiment, key);
 
     SCOPED_TEXT(error);
     bool names_workload = strcmp(key, "workload.name") == 0 || strcmp(key, "workload") == 0;
     if (found == NULL && names_workload && experiment->workload_names.count > 1) {
-        if (!sweep_keep_workload(experiment, equals + 1, &error)) {
+        if (!sweep_keep_workload(experiment, typed_values, &error)) {
             mistakes_add(&experiment->mistakes, place, "%s", text_string(&error));
         }
         return;
     }
     if (found == NULL) {
-        unknown_axis(experiment, place, "", key);
+        unknown_axis(experiment, place, /* prefix */ "", key);
         return;
     }
 
     size_t index = (size_t)(found - experiment->axes.items);
     struct axis *axis = &experiment->axes.items[index];
     axis->restricted = true;
-    char *values = spell_only(experiment, axis, text_trim(equals + 1), place);
+    char *values = spell_only(experiment, axis, text_trim(typed_values), place);
     if (!keep_values(experiment, axis, values, &error)) {
         mistakes_add(&experiment->mistakes, place, "%s", text_string(&error));
     }

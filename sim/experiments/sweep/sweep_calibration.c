@@ -17,7 +17,8 @@ static int64_t cpus_on_axis(const struct axis *axis, size_t position) {
     return system.cpus;
 }
 
-/* Ignores --only, so that a point has the same result alone and in its sweep. */
+/* Whether some point has another number of CPUs than the calibration.
+ * Ignores --only, so that a point has the same result alone and in its sweep. */
 static bool has_other_cpus(const struct experiment *experiment) {
     const struct option *option = option_find(&system_options, "cpus");
     for (size_t i = 0; i < experiment->axes.count; i++) {
@@ -112,9 +113,11 @@ void sweep_keep_old_calibration(struct experiment *experiment) {
     }
 
     size_t calibration = fitted->place.source;
+    /* Version 0.4.0 lacked these keys. To keep its results, a calibration inherits none from an earlier file. */
     for (size_t i = 0; i < sizeof newer_keys / sizeof *newer_keys; i++) {
         struct setting *setting = sweep_find(experiment, newer_keys[i].section, newer_keys[i].key);
-        if (setting != NULL && setting->place.source < calibration) {
+        bool is_from_earlier_file = setting != NULL && setting->place.source < calibration;
+        if (is_from_earlier_file) {
             sweep_drop(experiment, setting);
         }
     }

@@ -126,6 +126,7 @@ static bool has_zero_weight(const struct experiment *experiment, const struct so
 }
 
 void sweep_divide_load(struct experiment *experiment) {
+    /* A type has its own load if [clients] or [rates] names it. The other types share the load of [system]. */
     if (!sweep_sql_is_used(experiment) || experiment->mistakes.count > 0 || !has_own_load(experiment)) {
         return;
     }
@@ -142,7 +143,8 @@ void sweep_divide_load(struct experiment *experiment) {
     for (size_t i = 0; i < types->count; i++) {
         const struct source_type *type = &types->items[i];
         bool has_load = choose_own_load(experiment, type->name);
-        if (!has_load && !has_zero_weight(experiment, type)) {
+        bool needs_shared_load = !has_load && !has_zero_weight(experiment, type);
+        if (needs_shared_load) {
             experiment->has_only_own_load = false;
         }
     }

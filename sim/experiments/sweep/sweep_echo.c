@@ -195,10 +195,11 @@ void experiment_add_unequal_delays(const struct experiment *experiment, struct t
     for (size_t i = 0; i < experiment->candidates.count; i++) {
         const struct candidate *candidate = &experiment->candidates.items[i];
         if (sweep_origin_of(experiment, candidate, AREA_RESTART, option) != NULL) {
-            continue;
+            continue; /* the user has set the delay */
         }
 
-        bool is_adaptive = sweep_own_default(experiment, candidate, option) != NULL;
+        const char *own_default = sweep_own_default(experiment, candidate, option);
+        bool is_adaptive = own_default != NULL && strcmp(own_default, "adaptive") == 0;
         if (is_adaptive && adaptive == NULL) {
             adaptive = candidate->name;
         } else if (!is_adaptive && immediate == NULL) {
@@ -302,22 +303,22 @@ static void add_workloads(const struct experiment *experiment, struct text *out)
 
     SCOPED_TEXT(names);
     for (size_t i = 0; i <= experiment->others.count; i++) {
-        const struct experiment *part = sweep_of_workload(experiment, i);
-        if (part->left_out) {
+        const struct experiment *sweep = sweep_of_workload(experiment, i);
+        if (sweep->left_out) { /* by --only */
             continue;
         }
         if (names.length > 0) {
             text_add(&names, " ");
         }
-        text_add(&names, "%s", part->workload->name);
+        text_add(&names, "%s", sweep->workload->name);
     }
     add_line(out, "name", text_string(&names));
 
     for (size_t i = 0; i <= experiment->others.count; i++) {
-        const struct experiment *part = sweep_of_workload(experiment, i);
-        if (!part->left_out) {
-            text_add(out, "\n[workload %s]\n", part->workload->name);
-            add_options(part, "workload", part->workload->options, out);
+        const struct experiment *sweep = sweep_of_workload(experiment, i);
+        if (!sweep->left_out) {
+            text_add(out, "\n[workload %s]\n", sweep->workload->name);
+            add_options(sweep, "workload", sweep->workload->options, out);
         }
     }
 }

@@ -196,6 +196,7 @@ static bool key_is(const struct effect_context *context, enum area area, const c
 
 /* Splits `term` in place. If it holds, adds it to `reason` with only the value that applies. */
 static bool term_holds(const struct effect_context *context, enum area area, char *term, struct text *reason) {
+    /* The caller will change the key `varied`, so no note may rely on its value. */
     if (context->varied != NULL && mentions(term, label_short(context->varied))) {
         return false;
     }
@@ -207,6 +208,7 @@ static bool term_holds(const struct effect_context *context, enum area area, cha
         }
     }
 
+    /* Any other term has the form `KEY = VALUE, VALUE or VALUE`. */
     const char *key = take_piece(&term, " = ");
     while (term != NULL) {
         const char *separator = strstr(term, ", ") != NULL ? ", " : " or ";
@@ -284,6 +286,8 @@ static void add_reason_once(struct text *reasons, const char *reason) {
     text_add(reasons, "%s", reason);
 }
 
+/* Notes in `verdict` that the setting has an effect at this point, or why it has none. An invalid point counts as
+ * an effect. */
 static void judge_point(const struct experiment *experiment, const size_t *positions, enum area area,
                         const struct option *option, struct effect_verdict *verdict) {
     const struct candidate *candidate = &experiment->candidates.items[positions[experiment->algorithm_axis]];

@@ -32,7 +32,7 @@ static const struct column_kind y_columns[] = {
     [FIGURE_SUMMARY] = {.metrics = true, .what = "not a metric"},
     [FIGURE_SERIES] = {.series = true, .what = "not a column of series.csv"},
     [FIGURE_HISTOGRAMS] = {.what = "not allowed: the y axis of a histogram is the share of transactions"}};
-static const struct column_kind value_of_map = {.metrics = true, .what = "not a metric"};
+static const struct column_kind a_metric = {.metrics = true, .what = "not a metric"};
 static const struct column_kind an_axis = {.axes = true, .what = "not an axis of the sweep"};
 
 static void add_columns(const struct experiment *experiment, const struct column_kind *kind,
@@ -55,7 +55,7 @@ static void add_columns(const struct experiment *experiment, const struct column
     }
 
     if (kind->series) {
-        for (size_t i = 1; rows_series_column(i) != NULL; i++) {
+        for (size_t i = 1; rows_series_column(i) != NULL; i++) { /* column 0 is time_s */
             vector_push(names, rows_series_column(i));
         }
     }
@@ -199,7 +199,7 @@ static char *metrics_of(struct experiment *experiment, const char *section, cons
             text_add(&list, " ");
         }
         text_add(&list, "%s", metrics.items[i]);
-        add_once(&units, label_unit(metrics.items[i], NULL));
+        add_once(&units, label_unit(metrics.items[i], /* workload */ NULL));
     }
 
     if (units.count > 1 && figure_is_stacked((enum figure_kind)settings->kind)) {
@@ -377,7 +377,7 @@ static const char *value_named(const struct experiment *experiment, const char *
 }
 
 /* Checks one key of `names`. Numbers, algorithms and metrics may be absent from this figure. */
-static void check_named(struct experiment *experiment, struct place place, const char *key) {
+static void check_key_of_names(struct experiment *experiment, struct place place, const char *key) {
     /* Another file or an argument may have replaced the values that the key refers to. */
     size_t seed_source = experiment->sources.count - 1; /* --seed is always listed, and replaces none */
     bool has_later_source = place.source + 1 < seed_source;
@@ -425,13 +425,13 @@ static void check_names(struct experiment *experiment, const char *section, cons
                          "names: each entry needs a colon and a name, as in `2pl: Locks | occ: No locks`");
             break;
         }
-        check_named(experiment, setting->place, value_named(experiment, text_trim(key)));
+        check_key_of_names(experiment, setting->place, value_named(experiment, text_trim(key)));
     }
     mem_free(entries);
 }
 
-static void add_words(struct experiment *experiment, const char *section, const struct figure_settings *settings,
-                      struct figure *figure) {
+static void add_annotations(struct experiment *experiment, const char *section, const struct figure_settings *settings,
+                            struct figure *figure) {
     figure->only = text_or_null(settings->only);
     figure->names = text_or_null(settings->names);
     figure->finding = sentence_of(experiment, section, "finding", settings->finding);
@@ -485,7 +485,7 @@ static void add_figure(struct experiment *experiment, const char *section, const
 
     if (settings->kind == FIGURE_MAP) {
         figure.y = column_name(experiment, settings->y);
-        figure.value = mem_string(full_name(experiment, &value_of_map, settings->value));
+        figure.value = mem_string(full_name(experiment, &a_metric, settings->value));
         figure.lowest = settings->lowest;
     } else {
         figure.y = metrics_of(experiment, section, settings);
@@ -496,7 +496,7 @@ static void add_figure(struct experiment *experiment, const char *section, const
         }
     }
 
-    add_words(experiment, section, settings, &figure);
+    add_annotations(experiment, section, settings, &figure);
     vector_push(&experiment->figures, figure);
 }
 
@@ -557,11 +557,11 @@ struct figure *sweep_make_figure(struct experiment *experiment, const struct swe
         check_column(experiment, section->header, "y", &an_axis);
     }
     check_column(experiment, section->header, "group", &an_axis);
-    check_column(experiment, section->header, "value", &value_of_map);
+    check_column(experiment, section->header, "value", &a_metric);
     check_source(experiment, section->header, settings->source);
 
     const char *name;
-    catalog_area(section->header, &name);
+    catalog_area(section->header, &name); /* finds the NAME of [figure NAME] */
     set_source_defaults(settings);
     add_figure(experiment, section->header, name, settings);
     struct figure *figure = &experiment->figures.items[experiment->figures.count - 1];

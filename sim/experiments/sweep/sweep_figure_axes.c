@@ -14,7 +14,7 @@ struct figure_x sweep_describe_x(const struct experiment *experiment, const char
     }
     const struct axis *axis = sweep_find_axis(experiment, key);
     if (axis == NULL) {
-        return (struct figure_x){.key = key};
+        return (struct figure_x){.key = key}; /* the key is not swept, so it has no values */
     }
 
     const struct dimension *dimension = sweep_dimension_of(experiment, (size_t)(axis - experiment->axes.items));
@@ -90,6 +90,7 @@ static void scales_put(struct experiment *experiment, const char *section, struc
     }
 }
 
+/* If x or y was replaced, drops the label and chooses the scale again: both were written for the old axis. */
 static void forget_outdated(struct experiment *experiment, const char *section) {
     if (is_outdated(experiment, section, "x_label", "x")) {
         forget(experiment, section, "x_label");

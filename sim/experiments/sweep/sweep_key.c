@@ -11,6 +11,7 @@
 
 uint64_t experiment_run_key(const struct experiment *experiment, size_t number, uint64_t replication) {
     struct point point;
+    /* From here on, `experiment` is the sweep of the point's workload, and `number` counts within that sweep. */
     experiment = sweep_owner(experiment, &number);
     experiment_point(experiment, number, &point);
     const struct run_spec *spec = &point.spec;
@@ -23,7 +24,7 @@ uint64_t experiment_run_key(const struct experiment *experiment, size_t number, 
     } else {
         key = option_digest(spec->workload->options, spec->workload_options, key);
     }
-    if (sweep_has_program(experiment)) {
+    if (sweep_has_program(experiment)) { /* sections of the config define the workload */
         size_t *positions = mem_new(experiment->axes.count, sizeof *positions);
         sweep_positions(experiment, number, positions);
         const struct candidate *candidate = &experiment->candidates.items[positions[experiment->algorithm_axis]];

@@ -20,8 +20,9 @@ static struct place place_of(const struct experiment *experiment, const char *ke
     return setting != NULL ? setting->place : sweep_whole();
 }
 
+/* A long run on a real server gets a time series, unless the user has set experiment.series. */
 void sweep_default_series(struct experiment *experiment) {
-    enum { SECOND_NS = 1000000000, LONG_RUN_SECONDS = 30, INTERVALS = 60, INTERVAL_SECONDS_MAX = 10 };
+    enum { SECOND_NS = 1000000000, LONG_RUN_SECONDS = 30, WANTED_INTERVALS = 60, INTERVAL_SECONDS_MAX = 10 };
     int64_t run_seconds = experiment->own.duration_ns / SECOND_NS;
     if (!experiment->is_on_server || run_seconds < LONG_RUN_SECONDS ||
         sweep_find(experiment, "experiment", "series") != NULL) {
@@ -33,16 +34,16 @@ void sweep_default_series(struct experiment *experiment) {
         return; /* a burst's duration is only a time limit */
     }
 
-    int64_t seconds = (run_seconds + INTERVALS - 1) / INTERVALS;
-    if (seconds > INTERVAL_SECONDS_MAX) {
+    int64_t interval_seconds = (run_seconds + WANTED_INTERVALS - 1) / WANTED_INTERVALS;
+    if (interval_seconds > INTERVAL_SECONDS_MAX) {
         /* The second term keeps a very long run within the limit on intervals. */
-        seconds = INTERVAL_SECONDS_MAX + run_seconds / INTERVALS_MAX;
+        interval_seconds = INTERVAL_SECONDS_MAX + run_seconds / INTERVALS_MAX;
     }
 
     char value[32];
-    snprintf(value, sizeof value, "%" PRId64 "s", seconds);
+    snprintf(value, sizeof value, "%" PRId64 "s", interval_seconds);
     sweep_put(experiment, "experiment", "series", value, sweep_whole());
-    experiment->own.series_ns = seconds * SECOND_NS;
+    experiment->own.series_ns = interval_seconds * SECOND_NS;
 }
 
 /* Limits the length of a series, because a run keeps it in memory. */
@@ -89,10 +90,11 @@ static void check_precision(struct experiment *experiment) {
         catalog_names_free(&names);
     }
 
-    if (own->precision > 0 && own->replications < 2) {
+    bool has_precision = own->precision > 0;
+    if (has_precision && own->replications < 2) {
         mistakes_add(&experiment->mistakes, place_of(experiment, "precision"),
                      "precision: a confidence interval needs at least 2 replications. Set replications = 5 or more");
-    } else if (own->precision > 0 && own->replications_max < own->replications) {
+    } else if (has_precision && own->replications_max < own->replications) {
         mistakes_add(&experiment->mistakes, place_of(experiment, "replications_max"),
                      "replications_max: %" PRId64 " is less than the %" PRId64 " initial replications",
                      own->replications_max, own->replications);

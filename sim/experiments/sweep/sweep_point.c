@@ -158,7 +158,7 @@ static void check_overrides(struct experiment *experiment, const struct axis *ax
 }
 
 /* Reports an axis that applies to none of the experiment's algorithms. All its values would give the same runs. */
-static void check_concerns(struct experiment *experiment, const struct axis *axis) {
+static void check_axis_is_used(struct experiment *experiment, const struct axis *axis) {
     if (axis->target.scope == NULL || axis->target.option == NULL) {
         return;
     }
@@ -340,7 +340,7 @@ static void *copy_options(const void *options, const struct option_table *table)
 }
 
 /* On a saturated system, the response time grows with the clients. A run must last for several response times. */
-static void lengthen(struct run_spec *spec, int64_t above_clients) {
+static void lengthen_for_many_clients(struct run_spec *spec, int64_t above_clients) {
     enum { FACTOR_MAX = 100 };
     const double time_max_ns = 1e18; /* the sum of both times must not overflow */
     if (above_clients == 0 || spec->system.terminals <= above_clients) {
@@ -365,12 +365,13 @@ bool sweep_point(const struct experiment *experiment, const size_t *positions, s
 
     for (size_t i = 0; i < experiment->axes.count; i++) {
         const struct axis *axis = &experiment->axes.items[i];
+        /* sweep_program, below, applies the axes of a workload that is written in the config. */
         if (axis->target.area != AREA_PROGRAM && sweep_axis_holds(experiment, axis, candidate)) {
             apply_axis(axis, positions[i], point);
         }
     }
 
-    lengthen(&point->spec, experiment->own.longer_above);
+    lengthen_for_many_clients(&point->spec, experiment->own.longer_above);
     if (experiment->has_remote_clients) {
         sweep_move_clients(&point->spec.cost);
     }
@@ -439,6 +440,7 @@ static void add_argument(const char *before, const char *key, const char *value,
 
 enum point_form { POINT_FLAGS, POINT_WORDS, POINT_WITHOUT_ALGORITHM };
 
+/* Adds the values of the point's axes, such as ` --only algorithm=2pl --only system.terminals=8`. */
 static void add_point(const struct experiment *experiment, size_t number, enum point_form form, struct text *out) {
     bool as_flags = form == POINT_FLAGS;
     const char *before = as_flags ? " --only " : " ";
@@ -504,13 +506,13 @@ void sweep_make_candidates(struct experiment *experiment) {
     if (experiment->candidates.count > 0) {
         for (size_t i = 0; i < experiment->axes.count; i++) {
             check_overrides(experiment, &experiment->axes.items[i]);
-            check_concerns(experiment, &experiment->axes.items[i]);
+            check_axis_is_used(experiment, &experiment->axes.items[i]);
         }
     }
 
     /* A mistake in the load does not prevent the checks of the workload. Any earlier mistake does. */
     bool is_sound = experiment->mistakes.count == 0;
-    if (!experiment->malformed) {
+    if (!experiment->malformed) { /* a syntax error may have dropped the line that sets the load */
         check_loads(experiment);
     }
     if (!is_sound) {

@@ -132,15 +132,16 @@ static bool has_key(const struct sweep_script *script, const char *header, const
 }
 
 /* Adds the section's keys that are set only by an axis or in an algorithm's section. */
-static void add_others(const struct experiment *experiment, const struct candidate *candidate, const size_t *positions,
-                       const char *header, struct sweep_script *script) {
+static void add_keys_set_elsewhere(const struct experiment *experiment, const struct candidate *candidate,
+                                   const size_t *positions, const char *header, struct sweep_script *script) {
     for (size_t i = 0; i < experiment->axes.count; i++) {
         const char *key = key_swept_in(&experiment->axes.items[i], header);
         if (key != NULL && !has_key(script, header, key) && find_axis(experiment, candidate, header, key) != NULL) {
-            add_key(experiment, candidate, positions, header, key, NULL, script);
+            add_key(experiment, candidate, positions, header, key, /* setting */ NULL, script);
         }
     }
 
+    /* An algorithm's section has full keys, such as `transaction.transfer.weight`. */
     SCOPED_TEXT(dotted);
     sweep_add_dotted(header, &dotted);
     text_add(&dotted, ".");
@@ -149,12 +150,13 @@ static void add_others(const struct experiment *experiment, const struct candida
         if (strncmp(key, text_string(&dotted), dotted.length) == 0) {
             key += dotted.length;
             if (!has_key(script, header, key) && find_override(experiment, candidate, header, key) != NULL) {
-                add_key(experiment, candidate, positions, header, key, NULL, script);
+                add_key(experiment, candidate, positions, header, key, /* setting */ NULL, script);
             }
         }
     }
 }
 
+/* Lists the input of the workload's compiler: for each section, an entry for its header and one for each key. */
 static void write_script(const struct experiment *experiment, const struct candidate *candidate,
                          const size_t *positions, struct sweep_script *script) {
     for (size_t i = 0; i < experiment->sections.count; i++) {
@@ -172,7 +174,7 @@ static void write_script(const struct experiment *experiment, const struct candi
                 add_key(experiment, candidate, positions, section->header, setting->key, setting, script);
             }
         }
-        add_others(experiment, candidate, positions, section->header, script);
+        add_keys_set_elsewhere(experiment, candidate, positions, section->header, script);
     }
 }
 
@@ -222,6 +224,7 @@ void sweep_check_program(struct experiment *experiment) {
     }
 
     struct sweep_script script = {0};
+    /* All positions are 0, so this checks the first point of the grid. */
     size_t *positions = mem_new(experiment->axes.count + 1, sizeof *positions);
     void *options = mem_new(1, experiment->workload->options->size);
     write_script(experiment, /* candidate */ NULL, positions, &script);
@@ -229,7 +232,7 @@ void sweep_check_program(struct experiment *experiment) {
     struct fault_context fault_context = {experiment, &script};
     struct workload_faults faults = {&fault_context, report_fault};
     if (experiment->workload->config.compile(options, script.entries.items, script.entries.count, &faults)) {
-        experiment->workload->config.discard(options);
+        experiment->workload->config.discard(options); /* only the mistakes were wanted */
     }
 
     mem_free(options);
@@ -251,7 +254,7 @@ bool sweep_check_program_sites(struct experiment *experiment, const size_t *posi
         }
 
         const struct workload_section *kind;
-        catalog_program(entry->section, &kind);
+        catalog_program(entry->section, &kind); /* only `kind` is needed */
         const struct option *option = option_find(kind->options, entry->key);
         bool may_name_site = option != NULL && option->type == OPTION_NAME;
         SCOPED_TEXT(error);

@@ -94,6 +94,7 @@ static void take_entry(struct experiment *experiment, const struct ini *ini, con
     }
 
     struct setting *setting = sweep_put(experiment, section, key, entry->value, place);
+    /* The pieces say where the value is in its file, for messages. */
     for (size_t i = 0; i < entry->pieces.count; i++) {
         vector_push(&setting->pieces, entry->pieces.items[i]);
     }
@@ -103,7 +104,7 @@ static void take_entry(struct experiment *experiment, const struct ini *ini, con
 /* Reads a file and adds its sections. */
 static struct ini read_file(struct experiment *experiment, const struct experiment_request *request, size_t source) {
     struct ini ini = {0};
-    size_t before = experiment->mistakes.count;
+    size_t earlier_mistakes = experiment->mistakes.count;
     if (request->text != NULL) {
         ini_read_text(&ini, request->text, source, &experiment->mistakes);
     } else if (sweep_sql_is_file(request->files[source])) {
@@ -116,13 +117,14 @@ static struct ini read_file(struct experiment *experiment, const struct experime
     } else {
         ini_read(&ini, request->files[source], source, &experiment->mistakes);
     }
-    if (experiment->mistakes.count > before) {
+    if (experiment->mistakes.count > earlier_mistakes) {
         experiment->malformed = true;
     }
 
     for (size_t i = 0; i < ini.sections.count; i++) {
         const struct ini_section *section = &ini.sections.items[i];
-        if (section->name[0] != '\0') {
+        bool has_valid_header = section->name[0] != '\0';
+        if (has_valid_header) {
             sweep_fold_header(section->name);
             add_section(experiment, section->name, (struct place){.source = source, .line = section->line});
         }
@@ -149,7 +151,8 @@ static void read_files(struct experiment *experiment, const struct experiment_re
                 take_entry(experiment, ini, entry, source);
             }
         }
-        if (ini->sql_line > 0) {
+        bool has_sql_section = ini->sql_line > 0;
+        if (has_sql_section) {
             sweep_sql_embed(experiment, experiment->sources.items[source], ini);
         }
         ini_free(ini);
@@ -196,7 +199,8 @@ static void add_all_keys(const struct experiment *experiment, struct catalog_nam
     for (size_t i = 0; i < experiment->sections.count; i++) {
         const struct workload_section *kind;
         const char *header = experiment->sections.items[i].header;
-        if (catalog_program(header, &kind) == experiment->workload && kind != NULL) {
+        bool is_section_of_workload = catalog_program(header, &kind) == experiment->workload && kind != NULL;
+        if (is_section_of_workload) {
             SCOPED_TEXT(name);
             sweep_add_dotted(header, &name);
             catalog_add_keys(names, text_string(&name), kind->options);
@@ -225,7 +229,8 @@ static bool names_section(const struct experiment *experiment, const char *key) 
     return catalog_area(section, &ignored) != AREA_UNKNOWN || sweep_variant(experiment, section) != NULL;
 }
 
-static bool unknown_key(const struct experiment *experiment, const char *key, struct text *error) {
+/* Adds the message, with the key's true section or a similar key as a hint. Always returns false. */
+static bool refuse_unknown_key(const struct experiment *experiment, const char *key, struct text *error) {
     SCOPED_TEXT(hint);
     const char *dot = strrchr(key, '.');
     if (names_section(experiment, key)) {
@@ -272,7 +277,7 @@ static bool own_option_key(const struct experiment *experiment, const struct cc_
 
     SCOPED_TEXT(full);
     text_add(&full, "%s.%s", ops->name, key);
-    return unknown_key(experiment, text_string(&full), error);
+    return refuse_unknown_key(experiment, text_string(&full), error);
 }
 
 bool sweep_algorithm_key(const struct experiment *experiment, const char *scope, const struct cc_ops *ops,
@@ -294,7 +299,8 @@ bool sweep_algorithm_key(const struct experiment *experiment, const char *scope,
 }
 
 /* Resolves a key of a section with a fixed name. Returns false if there is no such key. */
-static bool fixed_key(const struct experiment *experiment, enum area area, const char *rest, struct target *target) {
+static bool resolve_fixed_key(const struct experiment *experiment, enum area area, const char *rest,
+                              struct target *target) {
     *target = (struct target){.area = area};
     if (area == AREA_WORKLOAD) {
         return workload_key(experiment, rest, target);
@@ -310,7 +316,7 @@ static bool fixed_key(const struct experiment *experiment, enum area area, const
 
 /* Resolves a key in one of the workload's own sections, such as `transaction.transfer.weight`. Returns false if
  * there is no such key. */
-static bool program_key(const struct experiment *experiment, const char *key, struct target *target) {
+static bool resolve_program_key(const struct experiment *experiment, const char *key, struct target *target) {
     const char *dot = strrchr(key, '.');
     if (!sweep_has_program(experiment) || dot == NULL || dot - key > KEY_BYTES) {
         return false;
@@ -332,7 +338,7 @@ static bool program_key(const struct experiment *experiment, const char *key, st
 
 /* A variant may have the name of a fixed section, such as `restart`. The section's keys then take precedence. */
 bool sweep_key(const struct experiment *experiment, const char *key, struct target *target, struct text *error) {
-    if (program_key(experiment, key, target)) {
+    if (resolve_program_key(experiment, key, target)) {
         return true;
     }
 
@@ -342,14 +348,14 @@ bool sweep_key(const struct experiment *experiment, const char *key, struct targ
     }
     const char *dot = strchr(key, '.');
     if (dot == NULL || dot - key > KEY_BYTES) {
-        return unknown_key(experiment, key, error);
+        return refuse_unknown_key(experiment, key, error);
     }
     char section[KEY_BYTES + 1];
     snprintf(section, sizeof section, "%.*s", (int)(dot - key), key);
     const char *rest = dot + 1;
 
     const char *unused;
-    if (fixed_key(experiment, catalog_area(section, &unused), rest, target)) {
+    if (resolve_fixed_key(experiment, catalog_area(section, &unused), rest, target)) {
         return true;
     }
     const struct variant *variant = sweep_variant(experiment, section);
@@ -360,7 +366,7 @@ bool sweep_key(const struct experiment *experiment, const char *key, struct targ
     if (ops != NULL) {
         return sweep_algorithm_key(experiment, ops->name, ops, rest, target, error);
     }
-    return unknown_key(experiment, key, error);
+    return refuse_unknown_key(experiment, key, error);
 }
 
 /* --- reading a request --- */
@@ -412,6 +418,7 @@ static void find_variants(struct experiment *experiment) {
     }
 }
 
+/* Whether a full key of the section, such as `clients.transfer`, occurs in the request or in a config. */
 static bool is_section_used(const struct experiment *experiment, const struct experiment_request *request,
                             const char *name) {
     char prefix[KEY_BYTES];
@@ -452,6 +459,7 @@ void sweep_read(struct experiment *experiment, const struct experiment_request *
     sweep_keep_old_calibration(experiment);
     find_variants(experiment);
 
+    /* --set is applied in passes, because the workload, its SQL and the algorithms decide which other keys exist. */
     sweep_take_sets(experiment, request, PASS_WORKLOAD);
     sweep_choose_workload(experiment, workload);
     if (sweep_sql_is_used(experiment)) { /* a key of these sections can be set or swept without their header */
@@ -461,13 +469,13 @@ void sweep_read(struct experiment *experiment, const struct experiment_request *
         add_section_if_used(experiment, request, "rates");
     }
 
-    sweep_add_standard_figures(experiment);
+    sweep_add_standard_figures(experiment); /* before the --set arguments that change them */
     sweep_take_sets(experiment, request, PASS_SQL_AND_ALGORITHMS);
     sweep_sql_read(experiment, request);
     sweep_take_sets(experiment, request, PASS_OTHERS);
     sweep_sql_read_variants(experiment, request);
     sweep_take_against(experiment, &request->against);
-    sweep_take_sets(experiment, request, PASS_LEVEL);
+    sweep_take_sets(experiment, request, PASS_LEVEL); /* last: --level overrides the level of each algorithm */
 
     sweep_take_seed(experiment, request);
     sweep_spell_values(experiment);

@@ -232,7 +232,7 @@ static const char *option_labelled(const struct workload_ops *workload, const ch
 
 static void refuse_unknown(const struct experiment *experiment, const char *word, const struct experiment_flag *flag,
                            struct text *error) {
-    if (flag != NULL && flag->is_key) {
+    if (flag != NULL && flag->is_key) { /* it was typed as --KEY VALUE */
         text_add(error, "there is no flag or key `%s`", flag->name);
     } else {
         text_add(error, "unknown key `%s`", word);
@@ -260,7 +260,8 @@ static void refuse_unknown(const struct experiment *experiment, const char *word
 /* Adds the keys that have this name, if any. Returns false if the word is ambiguous. */
 static bool find_keys(const struct experiment *experiment, const char *word, struct catalog_names *keys,
                       struct text *error) {
-    if (strchr(word, '.') != NULL) {
+    bool is_full_key = strchr(word, '.') != NULL;
+    if (is_full_key) {
         add_once(keys, word);
         return true;
     }
@@ -272,6 +273,7 @@ static bool find_keys(const struct experiment *experiment, const char *word, str
 
     add_matches(experiment, add_workload_keys, word, keys);
     if (keys->count > 1) {
+        /* The message lists the algorithms' keys of this name too. */
         add_matches(experiment, add_algorithm_keys, word, keys);
         text_add(error, "several sections have the key `%s`. Write ", word);
         add_list(keys, " or ", error);
@@ -330,6 +332,7 @@ static bool accepts(const struct experiment *experiment, const char *key, const 
     return is_known && sweep_list_fits(target.option, value);
 }
 
+/* A flag with a fixed meaning hides a key of the same name. The note says how to set that key. */
 void sweep_note_hidden_key(struct experiment *experiment, const struct experiment_flag *flag) {
     if (flag->meaning == NULL) {
         return;
@@ -345,6 +348,7 @@ void sweep_note_hidden_key(struct experiment *experiment, const struct experimen
         SCOPED_TEXT(quoted);
         text_add(&set, "%s=%s", keys.items[0], flag->value);
         text_add_shell_word(&quoted, set.bytes);
+        /* A note begins with the name of its source, so the flag becomes a source. */
         vector_push(&experiment->sources, mem_string(flag->typed));
         mistakes_add(&experiment->notes, (struct place){.source = experiment->sources.count - 1},
                      "note: this sets %s. For the key of the same name, write --set %s", flag->meaning, quoted.bytes);

@@ -37,14 +37,14 @@ static void drop_alternative(struct experiment *experiment, const char *key) {
     struct setting *swept = sweep_find(experiment, "sweep", other);
     if (swept != NULL && sweep_is_in_file(experiment, swept->place)) {
         sweep_drop(experiment, swept);
-        experiment->alternative = other;
+        experiment->alternative = other; /* figures over this axis need another x */
     }
 }
 
 /* `rest` is the NAME.key of figure.NAME.key. The key and the value are checked later, like those from a file. */
 static void set_figure_key(struct experiment *experiment, const char *rest, const char *value, struct place place) {
     SCOPED_TEXT(figures);
-    size_t length = strcspn(rest, ".");
+    size_t name_length = strcspn(rest, ".");
     const char *header = NULL;
     for (size_t i = 0; i < experiment->sections.count; i++) {
         const char *name;
@@ -53,30 +53,31 @@ static void set_figure_key(struct experiment *experiment, const char *rest, cons
         }
         const char *before = figures.length == 0 ? "The figures are: " : ", ";
         text_add(&figures, "%s%s", before, name);
-        if (strlen(name) == length && strncmp(name, rest, length) == 0) {
+        if (strlen(name) == name_length && strncmp(name, rest, name_length) == 0) {
             header = experiment->sections.items[i].header;
         }
     }
 
     const char *advice = figures.length > 0 ? figures.bytes : "Add a section [figure NAME] to the config";
-    if (rest[length] == '\0') {
+    bool lacks_key = rest[name_length] == '\0';
+    if (lacks_key) {
         mistakes_add(&experiment->mistakes, place, "the key of a figure is written figure.NAME.key. %s", advice);
     } else if (header == NULL) {
-        mistakes_add(&experiment->mistakes, place, "there is no figure `%.*s`. %s", (int)length, rest, advice);
+        mistakes_add(&experiment->mistakes, place, "there is no figure `%.*s`. %s", (int)name_length, rest, advice);
     } else {
-        const char *key = rest + length + 1;
+        const char *key = rest + name_length + 1;
         struct setting *setting = sweep_put(experiment, header, key, value, place);
         sweep_spell_names(experiment, setting);
     }
 }
 
-static void set_key(struct experiment *experiment, const char *full, const char *value, struct place place) {
+static void set_key(struct experiment *experiment, const char *full_key, const char *value, struct place place) {
     static const char figure[] = "figure.";
     struct target target;
     SCOPED_TEXT(error);
-    bool is_known = sweep_key(experiment, full, &target, &error);
-    if (!is_known && strncmp(full, figure, strlen(figure)) == 0) {
-        set_figure_key(experiment, full + strlen(figure), value, place);
+    bool is_known = sweep_key(experiment, full_key, &target, &error);
+    if (!is_known && strncmp(full_key, figure, strlen(figure)) == 0) {
+        set_figure_key(experiment, full_key + strlen(figure), value, place);
         return;
     }
     if (!is_known || !sweep_commas_fit(target.option, value, &error)) {
@@ -84,28 +85,28 @@ static void set_key(struct experiment *experiment, const char *full, const char 
         return;
     }
 
-    const char *column = strcmp(full, "experiment.algorithm") == 0 ? "algorithm" : full;
-    bool is_axis = sweep_find(experiment, "sweep", column) != NULL;
-    bool may_become_axis = strcmp(column, "algorithm") != 0 && target.option != NULL;
+    const char *axis_key = strcmp(full_key, "experiment.algorithm") == 0 ? "algorithm" : full_key;
+    bool is_axis = sweep_find(experiment, "sweep", axis_key) != NULL;
+    bool may_become_axis = strcmp(axis_key, "algorithm") != 0 && target.option != NULL;
     if (!is_axis && may_become_axis) {
         is_axis = sweep_is_list(target.option, value);
     }
 
     struct setting *setting;
     if (is_axis) {
-        setting = sweep_put(experiment, "sweep", column, value, place);
+        setting = sweep_put(experiment, "sweep", axis_key, value, place);
     } else {
-        setting = sweep_put(experiment, target_section(&target), key_in_section(&target, full), value, place);
+        setting = sweep_put(experiment, target_section(&target), key_in_section(&target, full_key), value, place);
     }
     sweep_spell_names(experiment, setting);
-    drop_alternative(experiment, full);
+    drop_alternative(experiment, full_key);
 }
 
 /* Sets the same option of several algorithms. With a list of values, their axes advance together. Otherwise each
  * algorithm would be run again for every value of the other algorithms. */
 static void set_keys(struct experiment *experiment, const struct catalog_names *keys, const char *value,
                      struct place place) {
-    size_t mistakes = experiment->mistakes.count;
+    size_t earlier_mistakes = experiment->mistakes.count;
     size_t axes = 0;
     SCOPED_TEXT(zip);
     for (size_t i = 0; i < keys->count; i++) {
@@ -117,7 +118,7 @@ static void set_keys(struct experiment *experiment, const struct catalog_names *
             text_add(&zip, "%s", keys->items[i]);
             axes++;
         }
-        if (experiment->mistakes.count > mistakes) {
+        if (experiment->mistakes.count > earlier_mistakes) {
             break;
         }
     }
@@ -171,7 +172,7 @@ static void set_level(struct experiment *experiment, const char *value, struct p
     for (size_t i = 0; i < names.count; i++) {
         const struct cc_ops *ops = sweep_algorithm(experiment, names.items[i]);
         if (!has_levels(ops, levels, &error)) {
-            if (ops->product == NULL) {
+            if (ops->product == NULL) { /* the algorithm models no database product */
                 text_add(&error, ". Choose one, as in -a postgres. Or compare fixed levels: -a mvcc-rc,si,ssi");
             }
             break;
@@ -179,7 +180,7 @@ static void set_level(struct experiment *experiment, const char *value, struct p
 
         struct text key = {0};
         text_add(&key, "%s.level", names.items[i]);
-        vector_push(&keys.own, key.bytes);
+        vector_push(&keys.own, key.bytes); /* so that catalog_names_free frees it */
         vector_push(&keys, key.bytes);
     }
 
@@ -297,7 +298,7 @@ static void take_set(struct experiment *experiment, const char *word, const char
     SCOPED_TEXT(error);
     struct catalog_names keys = {0};
     if (!set_is_sound(value, &error) || !sweep_resolve(experiment, word, flag, &keys, &error)) {
-        if (flag != NULL && flag->is_key) { /* the value of an unknown flag may be a password */
+        if (flag != NULL && flag->is_key) { /* omit the value from the message: it may be a password */
             char *typed = experiment->sources.items[place.source];
             typed[strcspn(typed, " =")] = '\0';
         }

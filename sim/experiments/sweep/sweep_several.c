@@ -21,7 +21,7 @@ static const char *name_in(const char *header) {
     return header + strspn(header, " ");
 }
 
-static void split(const char *value, struct experiment *experiment) {
+static void add_workload_names(const char *value, struct experiment *experiment) {
     char *copy = mem_string(value);
     char *rest = NULL;
     for (char *word = strtok_r(copy, " \t,", &rest); word != NULL; word = strtok_r(NULL, " \t,", &rest)) {
@@ -30,7 +30,7 @@ static void split(const char *value, struct experiment *experiment) {
     mem_free(copy);
 }
 
-static bool is_among(const struct experiment *experiment, const char *name) {
+static bool has_workload(const struct experiment *experiment, const char *name) {
     for (size_t i = 0; i < experiment->workload_names.count; i++) {
         if (strcmp(experiment->workload_names.items[i], name) == 0) {
             return true;
@@ -113,10 +113,11 @@ void sweep_choose_workload(struct experiment *experiment, const char *chosen) {
     if (setting == NULL) {
         return;
     }
-    split(setting->value, experiment);
+    add_workload_names(setting->value, experiment);
     check_names(experiment, setting->place);
 
     if (experiment->workload_names.count > 0) {
+        /* This sweep runs only one of the workloads, whose name replaces the list. */
         const char *own = chosen != NULL ? chosen : experiment->workload_names.items[0];
         mem_free(setting->value);
         setting->value = mem_string(own);
@@ -128,13 +129,13 @@ void sweep_choose_workload(struct experiment *experiment, const char *chosen) {
 bool sweep_keep_workload(struct experiment *experiment, const char *values, struct text *error) {
     const struct setting *name = sweep_find(experiment, "workload", "name");
     const char *own = name != NULL ? name->value : "";
-    char *copy = sweep_fold_names(NULL, values);
+    char *copy = sweep_fold_names(/* experiment */ NULL, values);
     char *rest = NULL;
 
     bool good = true;
-    experiment->left_out = true;
+    experiment->left_out = true; /* unless the list names this sweep's workload */
     for (const char *word = strtok_r(copy, " \t,", &rest); word != NULL; word = strtok_r(NULL, " \t,", &rest)) {
-        if (!is_among(experiment, word)) {
+        if (!has_workload(experiment, word)) {
             text_add(error, "matches nothing: `%s` is not among the workloads of this experiment", word);
             good = false;
             break;

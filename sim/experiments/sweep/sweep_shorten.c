@@ -65,13 +65,14 @@ static struct sweep_probe probe(struct run_spec spec) {
         struct run_result result;
         preload_simulate(&spec, &result);
         bool was_cut_off = result.status == RUN_WORK_DONE;
-        if (result.status == RUN_OK || was_cut_off) { /* the runs report any other status */
+        if (result.status == RUN_OK || was_cut_off) { /* the real runs will report a failure */
             found = evaluate_probe(&result, slowest_type_ns);
         }
         double simulated_ns = result.sim_seconds * 1e9;
         run_result_free(&result);
 
-        if (!was_cut_off || PROBE_DIVISOR * simulated_ns >= found.duration_min_ns) {
+        bool is_long_enough = PROBE_DIVISOR * simulated_ns >= found.duration_min_ns;
+        if (!was_cut_off || is_long_enough) {
             break;
         }
         spec.work_max *= PROBE_GROWTH;
@@ -80,7 +81,7 @@ static struct sweep_probe probe(struct run_spec spec) {
 }
 
 /* These settings are about given instants, which a shorter run would lose. */
-static bool names_instants(const struct run_spec *spec) {
+static bool depends_on_fixed_times(const struct run_spec *spec) {
     const struct system_settings *system = &spec->system;
     return system_is_burst(system) || system->arrival_rate.count > 1 || system->start_within_ns > 0 ||
            spec->series_ns > 0;
@@ -108,8 +109,8 @@ static struct sweep_probe probe_point(const struct experiment *experiment, uint6
     SCOPED_TEXT(ignored);
     struct sweep_probe found = {0};
     if (sweep_point(experiment, positions, &point, &ignored) && sweep_sites_fit(experiment, positions, &point)) {
-        if (names_instants(&point.spec)) {
-            found.duration_min_ns = INFINITY;
+        if (depends_on_fixed_times(&point.spec)) {
+            found.duration_min_ns = INFINITY; /* forbids a shorter run */
         } else {
             found = probe(point.spec);
         }
@@ -180,18 +181,18 @@ void sweep_shorten(struct experiment *experiment) {
     }
 
     /* The probes are spread evenly from the first point to the last. */
-    uint64_t size = grid_size(experiment);
-    uint64_t count = MIN(size, PROBES_MAX);
+    uint64_t grid_points = grid_size(experiment);
+    uint64_t probes = MIN(grid_points, PROBES_MAX);
     struct sweep_probe all = {0};
-    for (uint64_t i = 0; i < count && can_shorten(all); i++) {
-        uint64_t number = count > 1 ? i * (size - 1) / (count - 1) : 0;
+    for (uint64_t i = 0; i < probes && can_shorten(all); i++) {
+        uint64_t number = probes > 1 ? i * (grid_points - 1) / (probes - 1) : 0;
         struct sweep_probe one = probe_point(experiment, number);
-        all.work_per_ns += one.work_per_ns / (double)count;
+        all.work_per_ns += one.work_per_ns / (double)probes;
         all.duration_min_ns = fmax(all.duration_min_ns, one.duration_min_ns);
         vector_push(&experiment->work, one.work_per_ns);
     }
 
-    bool has_work_of_each_point = can_shorten(all) && count == size && count == experiment->points;
+    bool has_work_of_each_point = can_shorten(all) && probes == grid_points && probes == experiment->points;
     if (!has_work_of_each_point) {
         vector_free(&experiment->work);
     }

@@ -16,8 +16,9 @@ static const struct place *origin_of_sites(const struct experiment *experiment, 
 
 bool sweep_check_sites(struct experiment *experiment, const size_t *positions, const struct point *point) {
     struct candidate *candidate = &experiment->candidates.items[positions[experiment->algorithm_axis]];
-    if (point->spec.sites.count == 0 && geography_count(&point->spec) == 1) {
-        candidate->has_one_site = true;
+    bool sets_site_count = point->spec.sites.count != 0;
+    if (!sets_site_count && geography_count(&point->spec) == 1) {
+        candidate->has_one_site = true; /* for sweep_note_sites */
     }
 
     SCOPED_TEXT(error);

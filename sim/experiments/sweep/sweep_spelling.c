@@ -80,6 +80,7 @@ static bool is_users_key(const char *section, const char *key, const char *value
     return true;
 }
 
+/* Converts ccsim's own words in a key to lower case, in place: `Figure.Main.X` becomes `figure.Main.x`. */
 void sweep_fold_key(const struct experiment *experiment, const char *section, char *key, const char *value) {
     SCOPED_TEXT(owner); /* the section to which the rest of the key belongs */
     text_add(&owner, "%s", section);

@@ -107,7 +107,7 @@ static void free_source(struct workload_source *source) {
     }
 }
 
-static void clear_source(struct experiment *experiment) {
+static void start_empty_source(struct experiment *experiment) {
     free_source(experiment->sql);
     experiment->sql = mem_new(1, files()->source_size);
 }
@@ -117,7 +117,7 @@ static bool is_embedded(const struct experiment *experiment) {
 }
 
 void sweep_sql_embed(struct experiment *experiment, const char *path, const struct ini *ini) {
-    clear_source(experiment);
+    start_empty_source(experiment);
     files()->embed(experiment->sql, path, ini->sql_line, &ini->sql);
 }
 
@@ -131,7 +131,7 @@ void sweep_sql_echo(const struct experiment *experiment, struct text *out) {
 static struct workload_source *source_for_files(struct experiment *experiment) {
     if (is_embedded(experiment)) {
         bool is_verbatim = experiment->sql->is_verbatim;
-        clear_source(experiment);
+        start_empty_source(experiment);
         experiment->sql->is_verbatim = is_verbatim;
     }
     return experiment->sql;
@@ -183,12 +183,12 @@ static struct place place_of_file_key(const struct experiment *experiment) {
  * sets that key to the files that were read. */
 static void resolve_file_key(struct experiment *experiment, const struct experiment_request *request,
                              struct text *paths) {
-    const struct setting *named = sweep_find(experiment, "workload", "file");
+    const struct setting *file_key = sweep_find(experiment, "workload", "file");
     struct place place = place_of_file_key(experiment);
-    bool is_set_by_flag = named != NULL && !sweep_is_in_file(experiment, place);
-    if (paths->length == 0 && named != NULL) {
-        add_named(experiment, source_for_files(experiment), request, named, paths);
-    } else if (is_set_by_flag && strcmp(named->value, text_string(paths)) != 0) {
+    bool is_set_by_flag = file_key != NULL && !sweep_is_in_file(experiment, place);
+    if (paths->length == 0 && file_key != NULL) {
+        add_named(experiment, source_for_files(experiment), request, file_key, paths);
+    } else if (is_set_by_flag && strcmp(file_key->value, text_string(paths)) != 0) {
         mistakes_add(&experiment->mistakes, place,
                      "workload.file conflicts with the argument %s. Name the SQL in only one way", text_string(paths));
     }
@@ -206,9 +206,9 @@ static void resolve_file_key(struct experiment *experiment, const struct experim
 
 void sweep_sql_read(struct experiment *experiment, const struct experiment_request *request) {
     if (experiment->sql == NULL) {
-        clear_source(experiment);
+        start_empty_source(experiment);
     }
-    experiment->sql->is_verbatim = request->is_on_server;
+    experiment->sql->is_verbatim = request->is_on_server; /* the model need not accept SQL for a real server */
 
     SCOPED_TEXT(paths);
     for (size_t i = 0; i < request->file_count; i++) {
@@ -364,12 +364,13 @@ struct source_facts sweep_sql_facts(const struct run_spec *spec) {
     return own->facts(spec->workload_options);
 }
 
+/* Simulates one client that runs each type `rounds` times. The result is empty if the SQL cannot be simulated. */
 struct run_result sweep_sql_try(const struct run_spec *spec, size_t rounds, source_miss *miss, void *context) {
     void *options = options_new(spec->workload->options, spec->workload_options);
     struct run_spec trial = *spec;
     trial.workload_options = options;
     trial.system.terminals = 1;
-    trial.system.arrival_rate.count = 0;
+    trial.system.arrival_rate.count = 0; /* a closed system */
     trial.transactions_max = rounds * spec->workload->types.count(options);
     trial.warmup_ns = 0;
     trial.series_ns = 0;

@@ -245,12 +245,13 @@ void sweep_check_workload(struct experiment *experiment) {
     size_t *positions = mem_new(experiment->axes.count, sizeof *positions);
     for (size_t i = 0; i < experiment->dimensions.count; i++) {
         const struct dimension *dimension = &experiment->dimensions.items[i];
-        place_dimension(dimension, 0, positions);
+        place_dimension(dimension, /* index */ 0, positions);
         if (varies_workload(experiment, dimension)) {
             combinations *= dimension->kept.count;
         }
     }
 
+    /* Whether the name of a site is valid depends on several axes, so these cannot be checked one by one. */
     if (combinations <= WORKLOADS_CHECKED_MAX || sweeps_sites) {
         check_combinations(experiment, combinations, positions);
     } else {

@@ -109,6 +109,7 @@ static size_t panel_end(const struct layout *layout, size_t from, size_t width) 
         }
         used += layout->columns.items[c].width + layout->gutter;
 
+        /* A panel must not end between a column and one that is attached to it. */
         size_t next = c + 1;
         bool is_next_attached = next < layout->columns.count && layout->columns.items[next].column->attached;
         if (!is_next_attached) {
@@ -227,7 +228,8 @@ void grid_add(const struct grid *grid, size_t width, struct text *out) {
         }
     }
 
-    if (panel_count(&layout, width) > 0) {
+    bool fits_in_panels = panel_count(&layout, width) > 0;
+    if (fits_in_panels) {
         add_panels(&layout, width, out);
     } else {
         add_paragraphs(grid, width, out);

@@ -24,10 +24,11 @@ enum kind { KIND_TEXT, KIND_NUMBER, KIND_SPREAD, KIND_PERCENT, KIND_COUNT, KIND_
 
 enum { DECIMALS_USUAL = 3, DECIMALS_MAX = 9, PIPE_WIDTH = 80, NOTE_INDENT = 2 };
 enum { ALGORITHM_COLUMN, WORKLOAD_COLUMN };
+enum { HEADER_ROW, FIRST_DATA_ROW }; /* of the summary. The grid has no row for the header */
 
 struct sheet {
     const struct cells *summary;
-    bool in_words;          /* the table is for a document: headings are words, and all shares are percentages */
+    bool is_for_document;   /* the table is for a document: headings are words, and all shares are percentages */
     bool is_brief;          /* to save room, omit the fairness, and the algorithm if it is the same in all rows */
     VECTOR(size_t) sources; /* for each column of the grid, its column in `summary` */
     size_t width, rows;
@@ -78,7 +79,7 @@ static bool any_filled(const struct sheet *sheet, size_t cell) {
     if (cell >= sheet->width) {
         return false;
     }
-    for (size_t row = 1; row < sheet->rows; row++) {
+    for (size_t row = FIRST_DATA_ROW; row < sheet->rows; row++) {
         if (cell_of(sheet, row, cell)[0] != '\0') {
             return true;
         }
@@ -88,7 +89,7 @@ static bool any_filled(const struct sheet *sheet, size_t cell) {
 
 static int decimals_of(const struct sheet *sheet, size_t cell) {
     double largest = 0;
-    for (size_t row = 1; row < sheet->rows; row++) {
+    for (size_t row = FIRST_DATA_ROW; row < sheet->rows; row++) {
         double value = fabs(rows_value(cell_of(sheet, row, cell)));
         if (isfinite(value) && value > largest) {
             largest = value;
@@ -104,7 +105,7 @@ static int decimals_of(const struct sheet *sheet, size_t cell) {
     if (largest >= 10) {
         return 2;
     }
-    if (!sheet->in_words || largest == 0) {
+    if (!sheet->is_for_document || largest == 0) {
         return DECIMALS_USUAL;
     }
 
@@ -134,7 +135,7 @@ static void cell_show(const char *cell, enum kind kind, int decimals, struct tex
 }
 
 static bool any_word(const struct sheet *sheet, size_t cell) {
-    for (size_t row = 1; row < sheet->rows; row++) {
+    for (size_t row = FIRST_DATA_ROW; row < sheet->rows; row++) {
         const char *content = cell_of(sheet, row, cell);
         if (content[0] != '\0' && isnan(rows_value(content))) {
             return true;
@@ -146,13 +147,13 @@ static bool any_word(const struct sheet *sheet, size_t cell) {
 /* Returns the formatted cells of a column of the summary, for the grid. */
 static char **column_show(const struct sheet *sheet, size_t cell, enum kind kind, int decimals, bool marks_starved) {
     char **cells = mem_new(sheet->rows, sizeof *cells);
-    for (size_t row = 1; row < sheet->rows; row++) {
+    for (size_t row = FIRST_DATA_ROW; row < sheet->rows; row++) {
         struct text text = {0};
         cell_show(cell_of(sheet, row, cell), kind, decimals, &text);
         if (marks_starved) {
             text_add(&text, "%c", is_starved(sheet, row) ? '*' : ' ');
         }
-        cells[row - 1] = text.bytes;
+        cells[row - FIRST_DATA_ROW] = text.bytes;
     }
     return cells;
 }
@@ -171,19 +172,19 @@ static void column_add(struct sheet *sheet, size_t cell, const char *heading, co
 
     /* A half-width has the format of its mean, which is the previous column. */
     bool is_spread = kind == KIND_SPREAD;
-    size_t mean = is_spread ? cell - 1 : cell;
-    if (is_spread && label_is_share(cell_of(sheet, 0, mean), workload_of(sheet))) {
+    size_t mean_cell = is_spread ? cell - 1 : cell;
+    if (is_spread && label_is_share(cell_of(sheet, HEADER_ROW, mean_cell), workload_of(sheet))) {
         kind = KIND_PERCENT;
     }
 
-    bool marks_starved =
-        kind == KIND_NUMBER && starvation_distorts(cell_of(sheet, 0, cell)) && any_filled(sheet, sheet->starvation);
+    bool marks_starved = kind == KIND_NUMBER && starvation_distorts(cell_of(sheet, HEADER_ROW, cell)) &&
+                         any_filled(sheet, sheet->starvation);
     if (marks_starved) {
         sheet->has_marks = true;
     }
 
     struct grid_column column = {.heading = title.bytes,
-                                 .cells = column_show(sheet, cell, kind, decimals_of(sheet, mean), marks_starved),
+                                 .cells = column_show(sheet, cell, kind, decimals_of(sheet, mean_cell), marks_starved),
                                  .words = cell == ALGORITHM_COLUMN || !filled || any_word(sheet, cell),
                                  .attached = is_spread};
     vector_push(&sheet->grid.columns, column);
@@ -193,7 +194,7 @@ static void column_add(struct sheet *sheet, size_t cell, const char *heading, co
 /* Adds the prediction of the metric in `cell`, in the format of its measured values. */
 static void simulated_add(struct sheet *sheet, size_t cell) {
     SCOPED_TEXT(name);
-    const char *metric = cell_of(sheet, 0, cell);
+    const char *metric = cell_of(sheet, HEADER_ROW, cell);
     text_add(&name, SUMMARY_SIMULATED "%s", metric);
     size_t simulated = cell_named(sheet, text_string(&name));
     if (!any_filled(sheet, simulated)) {
@@ -225,7 +226,7 @@ static bool any_counted(const struct sheet *sheet, size_t cell) {
     if (cell >= sheet->width) {
         return false;
     }
-    for (size_t row = 1; row < sheet->rows; row++) {
+    for (size_t row = FIRST_DATA_ROW; row < sheet->rows; row++) {
         if (rows_value(cell_of(sheet, row, cell)) > 0) {
             return true;
         }
@@ -243,7 +244,7 @@ static bool has_heading(const struct sheet *sheet, const char *heading) {
 }
 
 static void column_add_in_words(struct sheet *sheet, size_t cell, enum kind kind, enum kind kind_of_share) {
-    const char *name = cell_of(sheet, 0, cell);
+    const char *name = cell_of(sheet, HEADER_ROW, cell);
     SCOPED_TEXT(label);
     label_add(name, workload_of(sheet), &label);
     const char *heading = text_string(&label);
@@ -261,10 +262,10 @@ static void column_add_in_words(struct sheet *sheet, size_t cell, enum kind kind
 
 /* Adds the columns that identify a point: the algorithm, the workload if it varies, and the axes. */
 static void keys_choose(struct sheet *sheet) {
-    size_t end = cells_keys(sheet->summary);
-    CHECK(end >= CELLS_FIRST_AXIS && end < sheet->width);
+    size_t key_columns = cells_keys(sheet->summary);
+    CHECK(key_columns >= CELLS_FIRST_AXIS && key_columns < sheet->width);
 
-    bool has_axes = end > CELLS_FIRST_AXIS;
+    bool has_axes = key_columns > CELLS_FIRST_AXIS;
     bool omits_algorithm = sheet->is_brief && has_axes && count_changes(sheet, ALGORITHM_COLUMN) == 0;
     if (!omits_algorithm) {
         column_add(sheet, ALGORITHM_COLUMN, "algorithm", "", KIND_TEXT);
@@ -273,12 +274,12 @@ static void keys_choose(struct sheet *sheet) {
         column_add(sheet, WORKLOAD_COLUMN, "workload", "", KIND_TEXT);
     }
 
-    for (size_t i = CELLS_FIRST_AXIS; i < end; i++) {
-        const char *name = cell_of(sheet, 0, i);
-        if (sheet->in_words) {
+    for (size_t i = CELLS_FIRST_AXIS; i < key_columns; i++) {
+        const char *name = cell_of(sheet, HEADER_ROW, i);
+        if (sheet->is_for_document) {
             column_add_in_words(sheet, i, KIND_TEXT, KIND_EXACT_PERCENT);
         } else {
-            const char *heading = label_distinct(name, sheet->summary->cells, end);
+            const char *heading = label_distinct(name, sheet->summary->cells, key_columns);
             const char *unit = label_is_share(name, workload_of(sheet)) ? "" : label_unit(name, workload_of(sheet));
             column_add(sheet, i, heading, unit, KIND_TEXT);
         }
@@ -297,7 +298,7 @@ static void gave_up_choose(struct sheet *sheet) {
     }
 
     struct grid_column column = {.heading = mem_string("gave up"), .cells = mem_new(sheet->rows, sizeof(char *))};
-    for (size_t row = 1; row < sheet->rows; row++) {
+    for (size_t row = FIRST_DATA_ROW; row < sheet->rows; row++) {
         double gave_up = count_of(sheet, row, "gave_up");
         double percent =
             100 * gave_up / (gave_up + count_of(sheet, row, "commits") + count_of(sheet, row, "rollbacks"));
@@ -311,7 +312,7 @@ static void gave_up_choose(struct sheet *sheet) {
         } else {
             text_add(&text, "%.1f%%", percent);
         }
-        column.cells[row - 1] = text.bytes;
+        column.cells[row - FIRST_DATA_ROW] = text.bytes;
     }
 
     vector_push(&sheet->grid.columns, column);
@@ -366,7 +367,7 @@ static void metrics_choose(struct sheet *sheet) {
 
 static void extras_choose(struct sheet *sheet) {
     for (size_t cell = cell_named(sheet, "digest") + 1; cell < sheet->width; cell++) {
-        const char *name = cell_of(sheet, 0, cell);
+        const char *name = cell_of(sheet, HEADER_ROW, cell);
         bool is_prediction = strncmp(name, SUMMARY_SIMULATED, strlen(SUMMARY_SIMULATED)) == 0;
         if (cell != sheet->starvation && !is_prediction) {
             column_add(sheet, cell, name, "", KIND_TEXT);
@@ -398,7 +399,7 @@ static void rows_group(struct sheet *sheet) {
     }
 
     for (size_t row = 2; row < sheet->rows; row++) {
-        sheet->grid.starts_group[row - 1] = differs_from_row_above(sheet, row, cell);
+        sheet->grid.starts_group[row - FIRST_DATA_ROW] = differs_from_row_above(sheet, row, cell);
     }
 }
 
@@ -406,7 +407,7 @@ static void rows_group(struct sheet *sheet) {
 static void add_starvation_notes(const struct sheet *sheet, size_t width, struct text *out) {
     SCOPED_TEXT(notes);
     bool has_times = false;
-    for (size_t row = 1; row < sheet->rows; row++) {
+    for (size_t row = FIRST_DATA_ROW; row < sheet->rows; row++) {
         if (!is_starved(sheet, row)) {
             continue;
         }
@@ -435,12 +436,12 @@ static void add_starvation_notes(const struct sheet *sheet, size_t width, struct
 static bool percentiles_mark(struct sheet *sheet, struct text *notes) {
     bool has_any = false;
     for (size_t c = sheet->grid.keys; c < sheet->grid.columns.count; c++) {
-        for (size_t row = 1; row < sheet->rows; row++) {
+        for (size_t row = FIRST_DATA_ROW; row < sheet->rows; row++) {
             if (!percentile_lacks_samples(sheet->summary, row, sheet->sources.items[c])) {
                 continue;
             }
 
-            char **cell = &sheet->grid.columns.items[c].cells[row - 1];
+            char **cell = &sheet->grid.columns.items[c].cells[row - FIRST_DATA_ROW];
             struct text marked = {0};
             text_add(&marked, PERCENTILE_MARK "%s", *cell);
             mem_free(*cell);
@@ -470,7 +471,7 @@ void summary_add(const struct cells *summary, bool is_measured, struct text *out
     rows_group(&sheet);
 
     SCOPED_TEXT(note);
-    percentiles_mark(&sheet, &note);
+    percentiles_mark(&sheet, &note); /* changes cells, so it precedes grid_add */
     grid_add(&sheet.grid, width, out);
     if (any_filled(&sheet, sheet.starvation)) {
         add_starvation_notes(&sheet, width, out);
@@ -488,7 +489,7 @@ static bool any_audit_broken(const struct sheet *sheet) {
     if (audit == sheet->width) {
         return false;
     }
-    for (size_t row = 1; row < sheet->rows; row++) {
+    for (size_t row = FIRST_DATA_ROW; row < sheet->rows; row++) {
         if (strcmp(cell_of(sheet, row, audit), "broken") == 0) {
             return true;
         }
@@ -501,10 +502,10 @@ static void faults_choose(struct sheet *sheet) {
     bool shows_gave_up = false;
     bool shows_anomalies = false;
     for (size_t c = 0; c < sheet->sources.count; c++) {
-        const char *name = cell_of(sheet, 0, sheet->sources.items[c]);
+        const char *name = cell_of(sheet, HEADER_ROW, sheet->sources.items[c]);
         if (strcmp(name, "gave_up") == 0) {
             shows_gave_up = true;
-        } else if (strncmp(name, "anomal", strlen("anomal")) == 0) {
+        } else if (strncmp(name, "anomal", strlen("anomal")) == 0) { /* any metric of anomalies */
             shows_anomalies = true;
         }
     }
@@ -527,11 +528,11 @@ static void algorithms_mark(struct sheet *sheet) {
         return;
     }
 
-    for (size_t row = 1; row < sheet->rows; row++) {
+    for (size_t row = FIRST_DATA_ROW; row < sheet->rows; row++) {
         if (!is_starved(sheet, row)) {
             continue;
         }
-        char **cell = &sheet->grid.columns.items[0].cells[row - 1];
+        char **cell = &sheet->grid.columns.items[0].cells[row - FIRST_DATA_ROW];
         struct text marked = {0};
         text_add(&marked, "%s*", *cell);
         mem_free(*cell);
@@ -550,7 +551,7 @@ static void add_csv(const struct sheet *sheet, struct text *out) {
 
 struct summary_table summary_table_new(const struct cells *summary, const struct summary_columns *columns) {
     struct summary_table table = {0};
-    struct sheet sheet = {.in_words = true};
+    struct sheet sheet = {.is_for_document = true};
     sheet_read(&sheet, summary);
     keys_choose(&sheet);
 
@@ -561,7 +562,8 @@ struct summary_table summary_table_new(const struct cells *summary, const struct
             if (any_filled(&sheet, cell)) {
                 table.has_spread = true;
             }
-            simulated_add(&sheet, cell - 1);
+            size_t mean_cell = cell - 1; /* a half-width follows its mean */
+            simulated_add(&sheet, mean_cell);
         } else {
             column_add_in_words(&sheet, cell, KIND_NUMBER, KIND_PERCENT);
         }
@@ -576,7 +578,7 @@ struct summary_table summary_table_new(const struct cells *summary, const struct
     if (any_filled(&sheet, sheet.starvation)) {
         algorithms_mark(&sheet);
         add_starvation_notes(&sheet, TERMINAL_UNLIMITED, &table.notes);
-        vector_push(&sheet.sources, sheet.starvation);
+        vector_push(&sheet.sources, sheet.starvation); /* only the CSV gets this column */
     }
 
     table.lacks_samples = percentiles_mark(&sheet, &table.notes);
