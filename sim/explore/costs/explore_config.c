@@ -77,13 +77,13 @@ static void take_costs(struct explore_config *config, const struct experiment *e
 
 bool explore_config_load(struct explore_config *config, const struct explore_input *input, const char *file,
                          const char *name, struct text *error) {
-    config->options = explore_level_options(input, NULL);
+    config->options = explore_level_options(input, /* level: unchanged */ NULL);
     SCOPED_TEXT(defaults);
     SCOPED_TEXT(problem);
     if (file != NULL) {
         text_add(&config->sentence, "The costs are those of %s.", name);
     } else {
-        file = "the default costs";
+        file = "the default costs"; /* only a name for messages: the config's text is `defaults` */
         text_add(&defaults, "%salgorithm = %s\n[workload]\nname = idle\n", sweep_sql_default_config(),
                  input->algorithm->name);
         text_add(&config->sentence, "Assumed costs: %s. --costs CONFIG uses your own.", sweep_sql_default_costs());

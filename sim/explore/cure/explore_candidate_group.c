@@ -31,7 +31,7 @@ struct explore_accessors {
     struct explore_draft *draft;
     const struct sql_relation *relation;
     SQL_LIST(struct explore_accessor);
-    unsigned widest; /* the highest kind of all accesses. The accesses of this kind decide what a group is */
+    unsigned widest_kind; /* the highest kind of all accesses. The accesses of this kind decide what a group is */
 };
 
 /* ---- The uses of a table ---- */
@@ -70,8 +70,8 @@ static void add_accessor(struct explore_accessors *accessors, struct explore_acc
             }
             struct explore_access access = access_of(draft, &accessor, statement, &statement->uses.items[i]);
             sql_push(&draft->arena, &accessor, access);
-            if (access.kind > accessors->widest) {
-                accessors->widest = access.kind;
+            if (access.kind > accessors->widest_kind) {
+                accessors->widest_kind = access.kind;
             }
         }
     }
@@ -94,12 +94,14 @@ static bool find_accessors(struct explore_draft *draft, const struct sql_relatio
         }
     }
 
-    if (accessors->widest == EXPLORE_ACCESS_WRITE) {
+    bool is_never_read = accessors->widest_kind == EXPLORE_ACCESS_WRITE;
+    if (is_never_read) {
         return false;
     }
     for (size_t i = 0; i < draft->statements.count; i++) {
         const struct explore_statement *statement = &draft->statements.items[i];
-        bool matters = accessors->widest == EXPLORE_ACCESS_SCAN || statement->outline->verb == SQL_INSERT;
+        /* Any change can move a row into or out of a scan. For a lookup by key, only an INSERT counts. */
+        bool matters = accessors->widest_kind == EXPLORE_ACCESS_SCAN || statement->outline->verb == SQL_INSERT;
         if (matters && explore_statement_changes(draft, statement, relation)) {
             return true;
         }
@@ -125,7 +127,8 @@ static const struct explore_term *value_of(const struct explore_accessors *acces
     for (size_t i = 0; i < accessor->count; i++) {
         const struct explore_access *access = &accessor->items[i];
         const struct explore_term *own = explore_terms_find(&access->values, column);
-        if (own == NULL && access->kind < accessors->widest) {
+        /* Only the accesses of the widest kind define the group, so the others need not name the column. */
+        if (own == NULL && access->kind < accessors->widest_kind) {
             continue;
         }
         bool differs = value != NULL && !explore_terms_have(accessors->draft, &access->values, value);
@@ -155,7 +158,7 @@ static bool forms_groups(const struct explore_accessors *accessors, const struct
     for (size_t i = 0; i < accessors->count; i++) {
         const struct explore_accessor *accessor = &accessors->items[i];
         for (size_t k = 0; k < accessor->count; k++) {
-            if (accessor->items[k].kind == accessors->widest && !has_values(accessors, accessor, columns)) {
+            if (accessor->items[k].kind == accessors->widest_kind && !has_values(accessors, accessor, columns)) {
                 return false;
             }
         }
@@ -250,8 +253,9 @@ static struct sql_numbers find_group_columns(const struct explore_accessors *acc
     return columns;
 }
 
-static void lock_name(const struct explore_accessors *accessors, const struct explore_accessor *accessor,
-                      const struct sql_numbers *columns, struct explore_edits *edits) {
+/* Makes the transaction lock the name of its group, such as concat('riders/', :van). */
+static void add_advisory_lock(const struct explore_accessors *accessors, const struct explore_accessor *accessor,
+                              const struct sql_numbers *columns, struct explore_edits *edits) {
     struct explore_draft *draft = accessors->draft;
     const char *table = explore_candidate_plain_name(draft, accessors->relation->name, LOCK_NAME_BYTES);
     const char *values = NULL;
@@ -304,7 +308,7 @@ static void propose_advisory(const struct explore_accessors *accessors, const st
 
     for (size_t i = 0; i < accessors->count; i++) {
         if (has_values(accessors, &accessors->items[i], columns)) {
-            lock_name(accessors, &accessors->items[i], columns, &candidate.edits);
+            add_advisory_lock(accessors, &accessors->items[i], columns, &candidate.edits);
         }
     }
     explore_candidates_add(draft, out, candidate);

@@ -32,7 +32,7 @@ static const struct sql_column *compared_column(const struct sql_loop *loop, con
         if (is_column && column == NULL) {
             column = &loop->source->relation->columns.items[argument->column];
         } else if (uses_table) {
-            return NULL;
+            return NULL; /* as in `a = b + 1`, which no index answers */
         }
     }
     return column != NULL && is_indexable(column) ? column : NULL;
@@ -61,20 +61,21 @@ static void add_columns(struct explore_draft *draft, const struct sql_loop *loop
 static void propose_index(struct explore_draft *draft, const struct sql_loop *loop,
                           const struct explore_statement *last_ddl, struct explore_candidate *all,
                           struct explore_candidates *out) {
-    struct sql_numbers numbers = {0};
-    add_columns(draft, loop, &loop->filters, /*is_range=*/false, &numbers);
-    add_columns(draft, loop, &loop->conditions, /*is_range=*/false, &numbers);
-    add_columns(draft, loop, &loop->conditions, /*is_range=*/true, &numbers);
-    if (numbers.count == 0) {
+    struct sql_numbers column_numbers = {0};
+    add_columns(draft, loop, &loop->filters, /*is_range=*/false, &column_numbers);
+    add_columns(draft, loop, &loop->conditions, /*is_range=*/false, &column_numbers);
+    add_columns(draft, loop, &loop->conditions, /*is_range=*/true, &column_numbers);
+    if (column_numbers.count == 0) {
         return;
     }
 
     const struct sql_relation *relation = loop->source->relation;
     const char *columns = NULL;
     const char *name = relation->name;
-    for (size_t i = 0; i < numbers.count; i++) {
-        columns = explore_draft_join(draft, columns, ", ", explore_draft_column(draft, relation, numbers.items[i]));
-        name = explore_draft_join(draft, name, "_", relation->columns.items[numbers.items[i]].name);
+    for (size_t i = 0; i < column_numbers.count; i++) {
+        columns =
+            explore_draft_join(draft, columns, ", ", explore_draft_column(draft, relation, column_numbers.items[i]));
+        name = explore_draft_join(draft, name, "_", relation->columns.items[column_numbers.items[i]].name);
     }
     const char *on = explore_draft_format(draft, "%s (%s)", explore_draft_table(draft, relation), columns);
     const char *create = explore_draft_format(draft, "CREATE INDEX %s_idx ON %s",
@@ -87,15 +88,16 @@ static void propose_index(struct explore_draft *draft, const struct sql_loop *lo
     explore_candidates_add(draft, out, one);
 
     /* `all` collects the indexes of all statements, each once. */
-    size_t known = all->edits.count;
+    size_t earlier_indexes = all->edits.count;
     explore_edits_insert(draft, &all->edits, last_ddl, EXPLORE_SPOT_BEHIND, create);
-    if (known == 0) {
+    if (earlier_indexes == 0) {
         all->title = one.title;
-    } else if (all->edits.count > known) {
+    } else if (all->edits.count > earlier_indexes) {
         all->title = explore_draft_join(draft, all->title, " and on ", on);
     }
 }
 
+/* Turns `code = 42` into `code = '42'` if the column holds text. */
 static void quote_numbers(struct explore_draft *draft, const struct explore_statement *statement,
                           struct explore_candidate *candidate) {
     for (size_t i = 0; i < statement->outline->tests.count; i++) {
@@ -110,7 +112,8 @@ static void quote_numbers(struct explore_draft *draft, const struct explore_stat
         struct explore_terms values = explore_terms_split(draft, list.from, list.to);
         for (size_t k = 0; k < values.count; k++) {
             const struct sql_token *token = values.items[k].from;
-            if (token->kind == SQL_TOKEN_NUMBER && token + 1 == values.items[k].to) {
+            bool is_lone_number = token->kind == SQL_TOKEN_NUMBER && token + 1 == values.items[k].to;
+            if (is_lone_number) {
                 explore_edits_replace(draft, &candidate->edits, statement, token, token + 1,
                                       explore_draft_format(draft, "'%.*s'", (int)token->length, token->start));
                 candidate->advice = explore_draft_format(
@@ -172,12 +175,13 @@ void explore_candidate_indexes(struct explore_draft *draft, struct explore_candi
     struct explore_candidate all_indexes = {.kinds = EXPLORE_CURE_INDEX};
     struct explore_candidate force_own = {
         .kinds = EXPLORE_CURE_INDEX, .title = "force the index", .is_speculative = true};
-    struct explore_candidate force_rival = force_own;
+    struct explore_candidate force_rival = force_own; /* a rival is another index that a server may prefer */
     const struct explore_statement *last_ddl = NULL;
     for (size_t i = 0; i < draft->statements.count; i++) {
         const struct explore_statement *statement = &draft->statements.items[i];
-        if (statement->parsed->session < 0) {
-            last_ddl = statement;
+        bool is_setup_ddl = statement->parsed->session < 0;
+        if (is_setup_ddl) {
+            last_ddl = statement; /* a new index goes behind it */
         }
         if (last_ddl == NULL || statement->program == NULL || fills_gap(draft, statement)) {
             continue;
@@ -187,9 +191,10 @@ void explore_candidate_indexes(struct explore_draft *draft, struct explore_candi
         for (size_t k = 0; k < statement->program->loops.count; k++) {
             const struct sql_loop *loop = statement->program->loops.items[k];
             bool is_full_scan = loop->way == SQL_BY_ALL || loop->way == SQL_BY_ORDER;
+            bool is_first_loop = k == 0;
             if (loop->source->relation != NULL && is_full_scan) {
                 propose_index(draft, loop, last_ddl, &all_indexes, out);
-            } else if (k == 0 && locks_one_table && loop->index != NULL) {
+            } else if (is_first_loop && locks_one_table && loop->index != NULL) {
                 const struct sql_index *secondary = sql_holds_rows(loop->index) ? NULL : loop->index;
                 force_index(draft, statement, secondary, &force_own);
                 force_index(draft, statement, loop->rival, &force_rival);
@@ -211,8 +216,9 @@ void explore_candidate_wider_indexes(struct explore_draft *draft, struct explore
     const struct explore_statement *last_ddl = NULL;
     for (size_t i = 0; i < draft->statements.count; i++) {
         const struct explore_statement *statement = &draft->statements.items[i];
-        if (statement->parsed->session < 0) {
-            last_ddl = statement;
+        bool is_setup_ddl = statement->parsed->session < 0;
+        if (is_setup_ddl) {
+            last_ddl = statement; /* a new index goes behind it */
         }
         if (last_ddl == NULL || statement->program == NULL || fills_gap(draft, statement)) {
             continue;
@@ -220,7 +226,8 @@ void explore_candidate_wider_indexes(struct explore_draft *draft, struct explore
 
         for (size_t k = 0; k < statement->program->loops.count; k++) {
             const struct sql_loop *loop = statement->program->loops.items[k];
-            if (loop->index != NULL && loop->filters.count > 0 && !statement->outline->is_one_row) {
+            bool index_misses_conditions = loop->index != NULL && loop->filters.count > 0;
+            if (index_misses_conditions && !statement->outline->is_one_row) {
                 propose_index(draft, loop, last_ddl, &all, out);
             }
         }
@@ -245,8 +252,10 @@ void explore_candidate_primary(struct explore_draft *draft, struct explore_candi
             continue;
         }
         const struct sql_loop *loop = statement->program->loops.items[0];
-        if (explore_statement_locks_rows(statement) && loop->index != NULL && !sql_holds_rows(loop->index)) {
-            force_index(draft, statement, sql_rows_of(statement->outline->relation), &candidate);
+        bool uses_secondary_index = loop->index != NULL && !sql_holds_rows(loop->index);
+        if (explore_statement_locks_rows(statement) && uses_secondary_index) {
+            const struct sql_index *primary = sql_rows_of(statement->outline->relation);
+            force_index(draft, statement, primary, &candidate);
         }
     }
     explore_candidates_add(draft, out, candidate);

@@ -18,9 +18,9 @@ static void rename_level(struct explore_draft *draft, const struct explore_state
                                                       "'SNAPSHOT'", "'SERIALIZABLE'"};
     const struct sql_token *words = explore_token_find(statement->tokens, "isolation level");
     if (words->kind != SQL_TOKEN_END) {
-        const struct sql_token *old = words + 2;
-        size_t count = sql_phrase_at(old, "read|repeatable") > 0 ? 2 : 1;
-        explore_edits_replace(draft, edits, statement, old, old + count, level_sql_names[level]);
+        const struct sql_token *old = words + 2; /* behind ISOLATION LEVEL */
+        size_t level_words = sql_phrase_at(old, "read|repeatable") > 0 ? 2 : 1;
+        explore_edits_replace(draft, edits, statement, old, old + level_words, level_sql_names[level]);
         return;
     }
 
@@ -31,8 +31,8 @@ static void rename_level(struct explore_draft *draft, const struct explore_state
     } else if (draft->dialect != SQL_ORACLE) {
         name = explore_draft_format(draft, "'%s'", name);
     }
-    size_t count = sql_token_is(statement->stop - 2, "read") ? 2 : 1;
-    explore_edits_replace(draft, edits, statement, statement->stop - count, statement->stop, name);
+    size_t level_words = sql_token_is(statement->stop - 2, "read") ? 2 : 1;
+    explore_edits_replace(draft, edits, statement, statement->stop - level_words, statement->stop, name);
 }
 
 /* Whether the file names the level of the block. */
@@ -79,7 +79,7 @@ static void add_level(struct explore_draft *draft, int session, enum level level
             }
             explore_edits_insert(draft, edits, start, EXPLORE_SPOT_SETTING,
                                  explore_draft_join(draft, command, " ", level_sql_names[level]));
-            return;
+            return; /* the setting lasts for the rest of the session */
         }
         explore_edits_replace(draft, edits, begin, begin->stop, begin->stop,
                               explore_draft_join(draft, "ISOLATION LEVEL", " ", level_sql_names[level]));
@@ -106,12 +106,13 @@ static bool is_among(const struct explore_draft *draft, int session, int model) 
     return session >= 0 && (model == ALL_SESSIONS || draft->sessions[session].model == model);
 }
 
-/* The kinds of the change to this level. It has both if the sessions have higher and lower levels. */
+/* The kinds of the change to this level. It both lowers and raises if the sessions have higher and lower levels. */
 static unsigned kinds_of(const struct explore_draft *draft, int model, enum level level) {
     unsigned present = 0; /* a bit for each level */
     for (size_t i = 0; i < draft->statements.count; i++) {
         const struct explore_statement *statement = &draft->statements.items[i];
-        if (is_among(draft, statement->parsed->session, model) && statement->level != LEVEL_OWN) {
+        bool is_level_known = statement->level != LEVEL_OWN;
+        if (is_among(draft, statement->parsed->session, model) && is_level_known) {
             present |= 1u << statement->level;
         }
     }
@@ -143,15 +144,15 @@ static void rename_levels(struct explore_draft *draft, int model, enum level lev
 
 /* Joins the statements that commit by themselves into transactions. Returns whether there are any. */
 static bool wrap_blocks(struct explore_draft *draft, int model, struct explore_edits *edits) {
-    bool wraps = false;
+    bool joins_statements = false;
     for (size_t i = 0; i < draft->blocks.count; i++) {
         const struct explore_block *block = &draft->blocks.items[i];
         if (is_among(draft, block->session, model) && explore_block_is_split(block)) {
             explore_edits_wrap(draft, edits, block);
-            wraps = true;
+            joins_statements = true;
         }
     }
-    return wraps;
+    return joins_statements;
 }
 
 static bool uses_default_level(const struct explore_draft *draft) {
@@ -163,10 +164,10 @@ static bool uses_default_level(const struct explore_draft *draft) {
     return draft->blocks.count == 0; /* a schedule has no blocks */
 }
 
-static const char *title_of(struct explore_draft *draft, int model, enum level level, bool wraps) {
+static const char *title_of(struct explore_draft *draft, int model, enum level level, bool joins_statements) {
     const char *subject = NULL;
     if (model == ALL_SESSIONS) {
-        subject = wraps ? "each session" : "all transactions";
+        subject = joins_statements ? "each session" : "all transactions";
     } else {
         for (int i = 0; i < (int)draft->script.sessions.count; i++) {
             if (is_among(draft, i, model)) {
@@ -174,7 +175,7 @@ static const char *title_of(struct explore_draft *draft, int model, enum level l
             }
         }
     }
-    if (wraps) {
+    if (joins_statements) {
         subject = explore_draft_join(draft, subject, " ", "in one transaction");
     }
 
@@ -195,11 +196,12 @@ static void propose(struct explore_draft *draft, int model, enum level level, un
 
     struct explore_candidate candidate = {.kinds = kind, .is_speculative = model != ALL_SESSIONS};
     rename_levels(draft, model, level, &candidate.edits);
-    bool wraps = false;
+    bool joins_statements = false;
     if (kind == EXPLORE_CURE_RAISE_LEVEL) {
-        wraps = wrap_blocks(draft, model, &candidate.edits);
+        joins_statements = wrap_blocks(draft, model, &candidate.edits);
     }
 
+    /* A transaction that names no level has the default, so it needs an edit only for another level. */
     if (level != product_default_level(input->algorithm, input->options)) {
         if (model == ALL_SESSIONS && uses_default_level(draft)) {
             candidate.option = option_for(input->algorithm, level);
@@ -211,7 +213,7 @@ static void propose(struct explore_draft *draft, int model, enum level level, un
         }
     }
 
-    candidate.title = title_of(draft, model, level, wraps);
+    candidate.title = title_of(draft, model, level, joins_statements);
     explore_candidates_add(draft, out, candidate);
 }
 

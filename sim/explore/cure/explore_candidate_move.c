@@ -6,7 +6,7 @@
 enum { MOVES_MAX = 16 }; /* each single move costs a search */
 
 /* The position of the first table that the statement locks, or -1. */
-static int rank_of(struct explore_draft *draft, const struct explore_statement *statement) {
+static int table_rank_of(struct explore_draft *draft, const struct explore_statement *statement) {
     for (int i = 0; draft->relations[i] != NULL; i++) {
         if (explore_statement_use(draft, statement, draft->relations[i]) > EXPLORE_USE_READ) {
             return i;
@@ -35,11 +35,11 @@ static bool may_share_rows(struct explore_draft *draft, const struct explore_sta
 }
 
 /* Whether `statement` may run before the earlier statement `other`. */
-static bool may_pass(struct explore_draft *draft, const struct explore_statement *statement,
-                     const struct explore_statement *other) {
+static bool may_run_before(struct explore_draft *draft, const struct explore_statement *statement,
+                           const struct explore_statement *other) {
     enum sql_command command = other->parsed->command;
     bool is_passable = explore_statement_is_work(other) || command == SQL_ASSIGN || command == SQL_SLEEP;
-    if (!is_passable || rank_of(draft, statement) < 0 || statement->parsed->stores.count > 0) {
+    if (!is_passable || table_rank_of(draft, statement) < 0 || statement->parsed->stores.count > 0) {
         return false;
     }
     if (is_asked_about(draft, statement) || is_asked_about(draft, other) ||
@@ -65,10 +65,10 @@ static void sort_block(struct explore_draft *draft, const struct explore_block *
         size_t place = i;
         for (size_t k = i; k-- > 0;) {
             const struct explore_statement *other = block->first + order[k];
-            if (!may_pass(draft, statement, other)) {
+            if (!may_run_before(draft, statement, other)) {
                 break;
             }
-            if (rank_of(draft, statement) < rank_of(draft, other) ||
+            if (table_rank_of(draft, statement) < table_rank_of(draft, other) ||
                 explore_outline_compare_keys(draft, statement->outline, other->outline) < 0) {
                 place = k;
             }
@@ -96,7 +96,7 @@ static void propose_move(struct explore_draft *draft, const struct explore_state
                          const struct explore_statement *before, struct explore_candidates *out) {
     struct explore_candidate candidate = {.kinds = EXPLORE_CURE_ORDER, .is_speculative = true};
     candidate.title = explore_draft_format(draft, "run the statement on %s earlier",
-                                           draft->relations[rank_of(draft, statement)]->name);
+                                           draft->relations[table_rank_of(draft, statement)]->name);
     const struct explore_session *own = explore_session_of(draft, statement);
     for (size_t i = 0; i < draft->script.sessions.count; i++) {
         const struct explore_statement *first = draft->sessions[i].first;
@@ -115,7 +115,7 @@ static void propose_single_moves(struct explore_draft *draft, const struct explo
         const struct sql_relation *relation = statement->outline->relation;
         for (const struct explore_statement *at = statement; at > block->first; at--) {
             const struct explore_statement *earlier = at - 1;
-            if (out->count >= count_max || !may_pass(draft, statement, earlier)) {
+            if (out->count >= count_max || !may_run_before(draft, statement, earlier)) {
                 break;
             }
             if (relation == NULL || earlier->outline->relation != relation) {

@@ -11,45 +11,49 @@
 static void order_in_subquery(struct explore_draft *draft, const struct explore_block *block,
                               const struct explore_statement *statement, const char *order,
                               struct explore_edits *edits) {
-    const struct explore_outline *own = statement->outline;
-    const struct sql_token *table = explore_statement_token(statement, own->source->place);
+    const struct explore_outline *outline = statement->outline;
+    const struct sql_token *table = explore_statement_token(statement, outline->source->place);
     const char *from = explore_draft_words(draft, table, explore_token_find(table, "set|where|returning"));
-    if (own->where < own->end) {
-        from = explore_draft_join(draft, from, " ", explore_draft_words(draft, own->where, own->end));
+    bool has_where = outline->where < outline->end;
+    if (has_where) {
+        from = explore_draft_join(draft, from, " ", explore_draft_words(draft, outline->where, outline->end));
     }
 
-    const char *key = explore_draft_key(draft, own->relation);
+    const char *key = explore_draft_key(draft, outline->relation);
     const char *tuple = key;
-    if (strchr(key, ',') != NULL) {
+    bool has_several_columns = strchr(key, ',') != NULL;
+    if (has_several_columns) {
         tuple = explore_draft_format(draft, "(%s)", key);
     }
 
-    const char *lock = explore_candidate_lock_clause(draft, block, own->relation);
+    const char *lock = explore_candidate_lock_clause(draft, block, outline->relation);
     const char *where =
         explore_draft_format(draft, "WHERE %s IN (SELECT %s FROM %s %s %s)", tuple, key, from, order, lock);
-    explore_edits_replace(draft, edits, statement, own->where, own->end, where);
+    explore_edits_replace(draft, edits, statement, outline->where, outline->end, where);
 }
 
 /* With `by_tested`, a statement that lists the values of another unique key takes the order of that key. */
 static void order_scan(struct explore_draft *draft, const struct explore_block *block,
                        const struct explore_statement *statement, bool by_tested, struct explore_edits *edits) {
-    const struct explore_outline *own = statement->outline;
-    const char *key = explore_draft_key(draft, own->relation);
-    if (key == NULL || own->is_one_row || statement->parsed->query->order.count > 0) {
+    const struct explore_outline *outline = statement->outline;
+    const char *key = explore_draft_key(draft, outline->relation);
+    if (key == NULL || outline->is_one_row || statement->parsed->query->order.count > 0) {
         return;
     }
     for (size_t i = 0; i < statement->uses.count; i++) {
-        if (statement->uses.items[i].source != own->source && statement->uses.items[i].strength != SQL_UNLOCKED) {
+        bool locks_other_table =
+            statement->uses.items[i].source != outline->source && statement->uses.items[i].strength != SQL_UNLOCKED;
+        if (locks_other_table) {
             return;
         }
     }
 
-    if (by_tested && own->key != NULL) {
-        key = explore_draft_columns(draft, own->key);
+    if (by_tested && outline->key != NULL) {
+        key = explore_draft_columns(draft, outline->key);
     }
     const char *order = explore_draft_format(draft, "ORDER BY %s", key);
-    if (own->verb == SQL_SELECT || sql_is_innodb(draft->dialect)) {
-        explore_edits_replace(draft, edits, statement, own->end, own->end, order);
+    if (outline->verb == SQL_SELECT || sql_is_innodb(draft->dialect)) {
+        explore_edits_replace(draft, edits, statement, outline->end, outline->end, order);
     } else if (draft->dialect == SQL_POSTGRES) {
         order_in_subquery(draft, block, statement, order, edits);
     }
@@ -109,7 +113,7 @@ static int position_of(const struct sql_query *insert, const struct sql_relation
     return position;
 }
 
-/* The positions of the columns of the unique indexes. */
+/* The sort key: the positions in a row of VALUES that hold only literals, and belong to a unique index. */
 static struct sql_numbers key_of(struct explore_draft *draft, const struct sql_query *insert) {
     const struct sql_relation *relation = explore_draft_relation(draft, insert->target);
     struct sql_numbers key = {0};
@@ -132,6 +136,7 @@ static struct sql_numbers key_of(struct explore_draft *draft, const struct sql_q
     return key;
 }
 
+/* Turns `VALUES (2, 'b'), (1, 'a')` into `VALUES (1, 'a'), (2, 'b')`. */
 static void sort_rows(struct explore_draft *draft, const struct explore_statement *statement,
                       struct explore_edits *edits) {
     const struct sql_query *input = statement->parsed->query->input;

@@ -25,7 +25,8 @@ static void add_rows(struct explore_draft *draft, const struct explore_statement
     const char *words = NULL;
     for (size_t i = 0; i < key->declared; i++) {
         const struct explore_term *test = explore_terms_find(&statement->outline->tests, key->columns.items[i]);
-        if (key->declared == 1) {
+        bool has_one_column = key->declared == 1;
+        if (has_one_column) {
             struct explore_term values = explore_term_values(test);
             words = explore_draft_words(draft, values.from, values.to);
         } else {
@@ -45,8 +46,9 @@ static void add_rows(struct explore_draft *draft, const struct explore_statement
     sql_push(&draft->arena, rows, words);
 }
 
+/* The locking SELECT. Its condition is like `id = 1`, `id IN (1, 2)` or `(a = 1 AND b = 2) OR (a = 3 AND b = 4)`. */
 static const char *select_of(struct explore_draft *draft, const struct explore_block *block,
-                             const struct sql_index *key, const struct sql_names *rows, bool is_one) {
+                             const struct sql_index *key, const struct sql_names *rows, bool is_one_row) {
     bool has_one_column = key->declared == 1;
     const char *list = NULL;
     for (size_t i = 0; i < rows->count; i++) {
@@ -55,7 +57,7 @@ static const char *select_of(struct explore_draft *draft, const struct explore_b
 
     const char *columns = explore_draft_columns(draft, key);
     const char *where = list;
-    if (has_one_column && is_one) {
+    if (has_one_column && is_one_row) {
         where = explore_draft_format(draft, "%s = %s", columns, list);
     } else if (has_one_column) {
         where = explore_draft_format(draft, "%s IN (%s)", columns, list);
@@ -63,7 +65,7 @@ static const char *select_of(struct explore_draft *draft, const struct explore_b
         where = explore_draft_format(draft, "(%s)", list);
     }
 
-    if (!is_one) {
+    if (!is_one_row) {
         where = explore_draft_join(draft, where, " ORDER BY ", columns);
     }
     return explore_candidate_lock_select(draft, block, key->relation, columns, where);
@@ -93,7 +95,7 @@ static const struct explore_statement *find_rows(struct explore_draft *draft, co
 
 static void lock_rows(struct explore_draft *draft, const struct explore_block *block, struct explore_edits *edits) {
     struct explore_edits locks = {0};
-    const struct explore_statement *next = block->first;
+    const struct explore_statement *expected = block->first; /* locks the next table, if the block is in order */
     bool is_needed = false;
     for (const struct sql_relation **relation = draft->relations; *relation != NULL; relation++) {
         struct sql_names rows = {0};
@@ -102,15 +104,15 @@ static void lock_rows(struct explore_draft *draft, const struct explore_block *b
             continue;
         }
 
-        bool is_one = rows.count == 1 && first->outline->is_one_row;
+        bool is_one_row = rows.count == 1 && first->outline->is_one_row;
         explore_edits_insert(draft, &locks, block->first, EXPLORE_SPOT_LOCK,
-                             select_of(draft, block, first->outline->key, &rows, is_one));
+                             select_of(draft, block, first->outline->key, &rows, is_one_row));
 
         /* A block that begins by locking these rows in this order needs no further statement. */
-        if (!is_one || first != next) {
+        if (!is_one_row || first != expected) {
             is_needed = true;
         }
-        next++;
+        expected++;
     }
 
     if (is_needed) {

@@ -72,7 +72,7 @@ static bool has_aggregate(const struct sql_expr *expr) {
     return false;
 }
 
-static bool groups(const struct sql_query *query) {
+static bool groups_rows(const struct sql_query *query) {
     if (query->distinct || query->group.count > 0 || query->having != NULL) {
         return true;
     }
@@ -90,9 +90,9 @@ static bool groups(const struct sql_query *query) {
 static bool takes_clause(const struct explore_draft *draft, const struct explore_read *read) {
     if (draft->dialect == SQL_ORACLE) {
         bool is_subquery = read->query != read->statement->parsed->query;
-        return !is_subquery && read->query->limit == NULL && !groups(read->query);
+        return !is_subquery && read->query->limit == NULL && !groups_rows(read->query);
     }
-    return sql_is_innodb(draft->dialect) || draft->dialect == SQL_SQLSERVER || !groups(read->query);
+    return sql_is_innodb(draft->dialect) || draft->dialect == SQL_SQLSERVER || !groups_rows(read->query);
 }
 
 /* PostgreSQL cannot lock the rows of an aggregate, but it can lock those of a subquery in FROM. */
@@ -113,12 +113,13 @@ static void lock_in_subquery(struct explore_draft *draft, const struct explore_r
                           explore_draft_format(draft, "(SELECT * FROM %s %s) AS %s", rows, lock, alias));
 }
 
-static void add_hint(struct explore_draft *draft, const struct explore_read *read, bool skips,
+/* SQL Server locks with a hint behind the table: `FROM t WITH (UPDLOCK)`. READPAST is its SKIP LOCKED. */
+static void add_hint(struct explore_draft *draft, const struct explore_read *read, bool skips_locked,
                      struct explore_edits *edits) {
     const struct sql_token *at =
         explore_token_find(explore_statement_token(read->statement, read->query->sources.items[0]->place),
                            "with (|where|,|join|inner|left|cross|group by|order by");
-    const char *hints = skips ? "UPDLOCK, READPAST" : "UPDLOCK";
+    const char *hints = skips_locked ? "UPDLOCK, READPAST" : "UPDLOCK";
     if (!sql_token_is(at, "with")) {
         explore_edits_replace(draft, edits, read->statement, at, at, explore_draft_format(draft, "WITH (%s)", hints));
         return;
@@ -129,7 +130,7 @@ static void add_hint(struct explore_draft *draft, const struct explore_read *rea
     if (!has_updlock) {
         explore_edits_replace(draft, edits, read->statement, bracket, bracket + 1,
                               explore_draft_format(draft, "(%s, ", hints));
-    } else if (skips) {
+    } else if (skips_locked) {
         explore_edits_replace(draft, edits, read->statement, bracket, bracket + 1, "(READPAST, ");
     }
 }
@@ -143,20 +144,22 @@ static bool has_left_join(const struct sql_query *query) {
     return false;
 }
 
-static void add_clause(struct explore_draft *draft, const struct explore_read *read, bool skips,
+static void add_clause(struct explore_draft *draft, const struct explore_read *read, bool skips_locked,
                        struct explore_edits *edits) {
     const struct sql_query *query = read->query;
     const struct sql_token *start = explore_statement_token(read->statement, query->sources.items[0]->place);
     const struct sql_token *end = explore_token_find(start, "on conflict|on duplicate key|returning");
-    const struct sql_token *old = explore_token_find(start, "for update|for no key|for share|for key share|lock in");
-    const char *clause = skips ? "FOR UPDATE" : explore_candidate_lock_clause(draft, read->block, read->relation);
+    const struct sql_token *old_clause =
+        explore_token_find(start, "for update|for no key|for share|for key share|lock in");
+    const char *clause =
+        skips_locked ? "FOR UPDATE" : explore_candidate_lock_clause(draft, read->block, read->relation);
 
     /* Replace a lock that is too weak, or a FOR UPDATE that needlessly blocks the checks of foreign keys. */
     bool blocks_children = read->relation->children.count > 0 && strcmp(clause, "FOR UPDATE") != 0;
-    size_t wrong = sql_phrase_at(old, blocks_children ? "for share|for key share|for update"
-                                                      : "for share|for key share|lock in share mode");
-    if (wrong > 0) {
-        explore_edits_replace(draft, edits, read->statement, old, old + wrong, clause);
+    size_t replaced_tokens = sql_phrase_at(old_clause, blocks_children ? "for share|for key share|for update"
+                                                                       : "for share|for key share|lock in share mode");
+    if (replaced_tokens > 0) {
+        explore_edits_replace(draft, edits, read->statement, old_clause, old_clause + replaced_tokens, clause);
     }
 
     if (query->locking.strength == SQL_UNLOCKED) {
@@ -165,23 +168,23 @@ static void add_clause(struct explore_draft *draft, const struct explore_read *r
             clause =
                 explore_draft_join(draft, clause, " OF ", explore_draft_name(draft, query->sources.items[0]->alias));
         }
-        if (skips) {
+        if (skips_locked) {
             clause = explore_draft_join(draft, clause, " ", "SKIP LOCKED");
         }
         explore_edits_replace(draft, edits, read->statement, end, end, clause);
-    } else if (skips) {
-        end = explore_token_find(old, "limit|into|on conflict|on duplicate key|returning");
+    } else if (skips_locked) {
+        end = explore_token_find(old_clause, "limit|into|on conflict|on duplicate key|returning");
         explore_edits_replace(draft, edits, read->statement, end, end, "SKIP LOCKED");
     }
 }
 
 /* Returns whether the read needs a new transaction to keep its locks. */
-static bool lock_read(struct explore_draft *draft, const struct explore_read *read, bool skips,
+static bool lock_read(struct explore_draft *draft, const struct explore_read *read, bool skips_locked,
                       struct explore_edits *edits) {
     if (draft->dialect == SQL_SQLSERVER) {
-        add_hint(draft, read, skips, edits);
+        add_hint(draft, read, skips_locked, edits);
     } else if (takes_clause(draft, read)) {
-        add_clause(draft, read, skips, edits);
+        add_clause(draft, read, skips_locked, edits);
     } else if (read->query->sources.count == 1 && draft->dialect != SQL_ORACLE) {
         lock_in_subquery(draft, read, edits);
     } else {
@@ -202,21 +205,22 @@ static bool are_alike(const struct explore_read *a, const struct explore_read *b
                                     explore_statement_token(b->statement, b->query->place));
 }
 
-/* Whether the UPDATE makes a row fail the test. `n = n - 1` ends `n = 1`, but not `n > 0`. */
-static bool ends_match(struct explore_draft *draft, const struct explore_statement *read,
-                       const struct explore_statement *write, const struct explore_term *test) {
-    struct explore_outline own = *write->outline;
-    own.relation = explore_draft_relation(draft, write->parsed->query->sources.items[0]);
+/* Whether the UPDATE makes a row fail the test. After SET n = n - 1, `n = 1` fails, but `n > 0` may still hold. */
+static bool makes_test_fail(struct explore_draft *draft, const struct explore_statement *read,
+                            const struct explore_statement *write, const struct explore_term *test) {
+    struct explore_outline update = *write->outline;
+    update.relation = explore_draft_relation(draft, write->parsed->query->sources.items[0]);
     for (const struct sql_token *token = test->from; token < test->to; token++) {
         const struct explore_term *set =
-            explore_terms_find(&own.sets, explore_token_column(draft, own.relation, token));
-        if (set == NULL || explore_terms_have(draft, &own.sets, test)) {
+            explore_terms_find(&update.sets, explore_token_column(draft, update.relation, token));
+        bool keeps_tested_value = set == NULL || explore_terms_have(draft, &update.sets, test);
+        if (keeps_tested_value) {
             continue;
         }
 
         bool is_equality = test->column >= 0;
         struct explore_term value = {.from = set->value, .to = set->to};
-        bool uses_old_value = explore_outline_sets(draft, &own, &value) ||
+        bool uses_old_value = explore_outline_sets(draft, &update, &value) ||
                               explore_tokens_depend(draft, write, value.from, value.to, read);
         if (is_equality || !uses_old_value) {
             return true;
@@ -229,9 +233,9 @@ static bool ends_match(struct explore_draft *draft, const struct explore_stateme
  * for such a row would skip it too. */
 static bool is_claim(struct explore_draft *draft, const struct explore_read *read) {
     const struct sql_query *query = read->query;
-    struct explore_outline own = explore_outline_of_read(draft, read->statement, query->sources.items[0]);
-    bool takes_first_rows = query->limit != NULL && !own.is_one_row && !groups(query);
-    bool waits = query->locking.patience == SQL_WAIT && own.source->patience == SQL_WAIT;
+    struct explore_outline outline = explore_outline_of_read(draft, read->statement, query->sources.items[0]);
+    bool takes_first_rows = query->limit != NULL && !outline.is_one_row && !groups_rows(query);
+    bool waits = query->locking.patience == SQL_WAIT && outline.source->patience == SQL_WAIT;
     if (!takes_first_rows || !waits) {
         return false;
     }
@@ -247,8 +251,9 @@ static bool is_claim(struct explore_draft *draft, const struct explore_read *rea
         if (write->verb == SQL_DELETE) {
             return true;
         }
-        for (size_t i = 0; i < own.tests.count; i++) {
-            if (write->verb == SQL_UPDATE && ends_match(draft, read->statement, statement, &own.tests.items[i])) {
+        for (size_t i = 0; i < outline.tests.count; i++) {
+            if (write->verb == SQL_UPDATE &&
+                makes_test_fail(draft, read->statement, statement, &outline.tests.items[i])) {
                 return true;
             }
         }
@@ -291,20 +296,21 @@ static const char *title_of(struct explore_draft *draft, enum explore_group grou
     return explore_draft_format(draft, "read %s with %s", tables, clause);
 }
 
+/* Proposes to lock all reads that are in one group with the read `model`. */
 static void propose(const struct explore_reads *reads, enum explore_group group, const struct explore_read *model,
                     struct explore_candidates *out) {
     struct explore_draft *draft = reads->draft;
-    bool skips = group == EXPLORE_GROUP_CLAIMS;
+    bool skips_locked = group == EXPLORE_GROUP_CLAIMS;
     bool wraps = false;
-    struct explore_candidate candidate = {.kinds = skips ? EXPLORE_CURE_SKIP_LOCKED : EXPLORE_CURE_FOR_UPDATE,
+    struct explore_candidate candidate = {.kinds = skips_locked ? EXPLORE_CURE_SKIP_LOCKED : EXPLORE_CURE_FOR_UPDATE,
                                           .is_speculative = group == EXPLORE_GROUP_ALIKE};
     for (size_t i = 0; i < reads->count; i++) {
         const struct explore_read *read = &reads->items[i];
         if (!belongs(draft, group, model, read)) {
             continue;
         }
-        bool needs_transaction = lock_read(draft, read, skips, &candidate.edits);
-        if (needs_transaction && !skips) {
+        bool needs_transaction = lock_read(draft, read, skips_locked, &candidate.edits);
+        if (needs_transaction && !skips_locked) {
             explore_edits_wrap(draft, &candidate.edits, read->block);
             wraps = true;
         }
@@ -321,8 +327,9 @@ static void propose(const struct explore_reads *reads, enum explore_group group,
     explore_candidates_add(draft, out, candidate);
 }
 
-static void propose_groups(struct explore_draft *draft, int first, int last, struct explore_candidates *out) {
-    if (draft->dialect == SQL_SQLITE) {
+static void propose_groups(struct explore_draft *draft, int first_group, int last_group,
+                           struct explore_candidates *out) {
+    if (draft->dialect == SQL_SQLITE) { /* it has no FOR UPDATE */
         return;
     }
 
@@ -338,7 +345,7 @@ static void propose_groups(struct explore_draft *draft, int first, int last, str
         }
     }
 
-    for (int group = first; group <= last; group++) {
+    for (int group = first_group; group <= last_group; group++) {
         for (size_t i = 0; i < reads.count; i++) {
             propose(&reads, (enum explore_group)group, &reads.items[i], out);
         }

@@ -33,7 +33,7 @@ void explore_candidate_schedule(struct explore_draft *draft, struct explore_cand
     struct explore_candidate candidate = {.kinds = EXPLORE_CURE_FOR_UPDATE, .title = "read with FOR UPDATE"};
     struct schedule_book book = {0};
     const char *bytes = text_string(&draft->bytes);
-    schedule_parse(&book, SCHEDULE_ARGUMENT, bytes, draft->bytes.length, NULL);
+    schedule_parse(&book, SCHEDULE_ARGUMENT, bytes, draft->bytes.length, /*header=*/NULL);
 
     size_t step_count = book.count > 0 ? book.schedules->step_count : 0;
     for (size_t i = 0; i < step_count; i++) {
@@ -44,6 +44,7 @@ void explore_candidate_schedule(struct explore_draft *draft, struct explore_cand
             continue;
         }
 
+        /* Only the forms r1(x) and s1(x) become u1(x) by the change of one letter. */
         bool has_one_letter = strchr("rRsS", bytes[at]) != NULL && isdigit((unsigned char)bytes[at + 1]);
         if (has_one_letter && is_upgraded(book.schedules, step)) {
             explore_edits_add(

@@ -50,7 +50,10 @@ static void lock_in_postgres(struct explore_draft *draft, const struct explore_b
         enum explore_use use = block_use(draft, block, relation, all->follows_keys);
         bool is_changed = false;
         for (size_t i = 0; i < draft->blocks.count; i++) {
-            is_changed |= block_use(draft, &draft->blocks.items[i], relation, all->follows_keys) > EXPLORE_USE_READ;
+            enum explore_use other = block_use(draft, &draft->blocks.items[i], relation, all->follows_keys);
+            if (other == EXPLORE_USE_WRITE || other == EXPLORE_USE_DDL) {
+                is_changed = true;
+            }
         }
         if (use != EXPLORE_USE_NONE && is_changed) {
             tables = explore_draft_join(draft, tables, ", ", explore_draft_table(draft, relation));
@@ -160,19 +163,20 @@ void explore_candidate_immediate(struct explore_draft *draft, struct explore_can
         return;
     }
     for (size_t i = 0; i < draft->blocks.count; i++) {
-        if (draft->blocks.items[i].writes || draft->blocks.items[i].late_begin != NULL) {
+        bool reads_before_writer = draft->blocks.items[i].late_begin != NULL;
+        if (draft->blocks.items[i].writes || reads_before_writer) {
             begin_immediate(draft, &draft->blocks.items[i], &candidate.edits);
         }
     }
     explore_candidates_add(draft, out, candidate);
 
-    struct explore_candidate waiting = {.kinds = candidate.kinds, .title = "set a busy_timeout"};
+    struct explore_candidate with_timeout = {.kinds = candidate.kinds, .title = "set a busy_timeout"};
     if (candidate.edits.count > 0) {
-        waiting.title = explore_draft_join(draft, candidate.title, ", and ", waiting.title);
+        with_timeout.title = explore_draft_join(draft, candidate.title, ", and ", with_timeout.title);
     }
-    explore_edits_add_all(draft, &waiting.edits, &candidate.edits);
-    add_timeouts(draft, &waiting.edits);
-    explore_candidates_add(draft, out, waiting);
+    explore_edits_add_all(draft, &with_timeout.edits, &candidate.edits);
+    add_timeouts(draft, &with_timeout.edits);
+    explore_candidates_add(draft, out, with_timeout);
 }
 
 static void propose_locks(struct explore_draft *draft, const struct explore_tables *all, bool has_readers,

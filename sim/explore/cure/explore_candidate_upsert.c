@@ -14,13 +14,15 @@ struct explore_upsert {
     struct explore_candidate *candidate;
 };
 
+static bool sets_variables(const struct explore_statement *statement) { return statement->parsed->stores.count > 0; }
+
 static bool tests_only_key(const struct explore_outline *outline) {
     return outline->is_one_row && outline->tests.count == outline->key->declared;
 }
 
 /* Whether the probe tests the inserted key and nothing else. */
-static bool probes(struct explore_draft *draft, const struct explore_outline *probe,
-                   const struct explore_outline *insert) {
+static bool is_probe_for(struct explore_draft *draft, const struct explore_outline *probe,
+                         const struct explore_outline *insert) {
     if (probe->relation != insert->relation || !tests_only_key(probe)) {
         return false;
     }
@@ -55,9 +57,10 @@ static void advise_on_conflicts(const struct explore_upsert *upsert, bool keeps_
     struct explore_draft *draft = upsert->draft;
     const struct explore_terms *values = &upsert->insert->outline->sets;
     bool is_innodb = sql_is_innodb(draft->dialect);
-    if (keeps_row && values->count > upsert->key->declared) {
+    bool inserts_more_than_key = values->count > upsert->key->declared;
+    if (keeps_row && inserts_more_than_key) {
         /* MySQL's count depends on the driver's settings, and an upsert that must return a row always counts 1. */
-        bool has_count = !is_innodb && upsert->insert->parsed->stores.count == 0;
+        bool has_count = !is_innodb && !sets_variables(upsert->insert);
         explore_candidate_advise(draft, upsert->candidate,
                                  "If another session was first, the INSERT stores nothing and gives no error.");
         explore_candidate_advise(
@@ -81,13 +84,13 @@ static const char *clause_of(const struct explore_upsert *upsert, const char *se
     if (sql_is_innodb(draft->dialect)) {
         if (sets == NULL) {
             const char *name = explore_draft_column(draft, upsert->key->relation, key_column);
-            sets = explore_draft_join(draft, name, " = ", name);
+            sets = explore_draft_join(draft, name, " = ", name); /* `id = id` stands for DO NOTHING */
         }
         return explore_draft_format(draft, "ON DUPLICATE KEY UPDATE %s", sets);
     }
 
     const char *columns = explore_draft_columns(draft, upsert->key);
-    if (sets == NULL && upsert->insert->parsed->stores.count > 0) { /* DO NOTHING would return no row */
+    if (sets == NULL && sets_variables(upsert->insert)) { /* DO NOTHING would return no row */
         sets = take_new_value(upsert, key_column);
     }
     if (sets != NULL) {
@@ -135,7 +138,8 @@ static void replace_delete(const struct explore_upsert *upsert) {
     const struct sql_relation *relation = upsert->key->relation;
     const struct explore_statement *insert = upsert->insert;
     bool has_returning = upsert->probe->parsed->query->items.count > 0;
-    if (relation->children.count > 0 || upsert->probe->branch != insert->branch || has_returning) {
+    bool is_referenced = relation->children.count > 0;
+    if (is_referenced || upsert->probe->branch != insert->branch || has_returning) {
         return;
     }
 
@@ -144,10 +148,13 @@ static void replace_delete(const struct explore_upsert *upsert) {
     for (size_t i = 0; i < relation->shown.count; i++) {
         int number = relation->shown.items[i];
         const struct sql_column *column = &relation->columns.items[number];
-        if (sql_numbers_have(&upsert->key->columns, upsert->key->declared, number) || column->generated != NULL) {
+        bool is_in_key = sql_numbers_have(&upsert->key->columns, upsert->key->declared, number);
+        if (is_in_key || column->generated != NULL) {
             continue;
         }
-        if (column->sequence != NULL && explore_terms_find(&insert->outline->sets, number) == NULL) {
+        bool comes_from_sequence =
+            column->sequence != NULL && explore_terms_find(&insert->outline->sets, number) == NULL;
+        if (comes_from_sequence) {
             explore_candidate_advise(
                 upsert->draft, upsert->candidate,
                 explore_draft_format(upsert->draft, "An existing row keeps its %s.", column->name));
@@ -194,7 +201,8 @@ static bool tests_only_probe(const struct explore_upsert *upsert, const struct e
     if (test->branch != probe->branch || explore_token_find(test->tokens, "and|or") < test->stop) {
         return false;
     }
-    if (test->parsed->contains.row_count && test != probe + 1) {
+    bool counts_rows_of_other_statement = test->parsed->contains.row_count && test != probe + 1;
+    if (counts_rows_of_other_statement) {
         return false;
     }
 
@@ -230,7 +238,8 @@ struct explore_replaced {
 static bool read_test(const struct explore_upsert *upsert, const struct explore_statement *test,
                       struct explore_replaced *replaced) {
     struct explore_draft *draft = upsert->draft;
-    replaced->may_drop = upsert->probe->uses.count == 1 && tests_only_probe(upsert, test);
+    bool probe_uses_one_table = upsert->probe->uses.count == 1;
+    replaced->may_drop = probe_uses_one_table && tests_only_probe(upsert, test);
 
     for (const struct explore_statement *statement = test;; statement++) {
         if (statement == upsert->insert) {
@@ -270,8 +279,8 @@ static void advise_on_later_writes(const struct explore_upsert *upsert) {
     }
 }
 
-/* Makes the upsert for a probe that is a SELECT or an UPDATE. With `is_short`, it replaces the probe and the whole \if. */
-static void replace_test(const struct explore_upsert *upsert, bool is_short) {
+/* Makes the upsert for a probe that is a SELECT or an UPDATE. With `drops_probe`, it replaces the probe and the whole \if. */
+static void replace_test(const struct explore_upsert *upsert, bool drops_probe) {
     const struct explore_statement *probe = upsert->probe;
     bool is_conditional = upsert->insert->branch != probe->branch;
     const struct explore_statement *test = is_conditional ? explore_statement_condition(upsert->insert) : NULL;
@@ -294,9 +303,9 @@ static void replace_test(const struct explore_upsert *upsert, bool is_short) {
         advise_on_later_writes(upsert);
     }
 
-    bool wants_drop = is_short || replaced.update != NULL;
+    bool wants_drop = drops_probe || replaced.update != NULL;
     if (wants_drop && replaced.may_drop) {
-        if (probe->parsed->stores.count == 0 || test == NULL) {
+        if (!sets_variables(probe) || test == NULL) {
             explore_candidate_drop_unused(upsert->draft, probe, &replaced.removals);
         }
         explore_edits_add_all(upsert->draft, &upsert->candidate->edits, &replaced.removals);
@@ -314,7 +323,7 @@ static void replace_subquery(struct explore_upsert *upsert) {
     struct explore_outline probe = explore_outline_of_read(draft, insert, probed);
 
     bool is_only_test = sql_behind_brackets(explore_token_find(own->where, "(")) == own->end;
-    if (is_only_test && probes(draft, &probe, own)) {
+    if (is_only_test && is_probe_for(draft, &probe, own)) {
         const char *values =
             explore_draft_words(draft, own->sets.items[0].from, own->sets.items[own->sets.count - 1].to);
         explore_edits_replace(draft, &upsert->candidate->edits, insert, own->sets.items[0].from - 1, own->end,
@@ -362,20 +371,22 @@ static bool is_interrupted(const struct explore_upsert *upsert) {
     return false;
 }
 
-static void add_upsert(struct explore_upsert upsert, bool is_short) {
+static void add_upsert(struct explore_upsert upsert, bool drops_probe) {
     const struct explore_statement *insert = upsert.insert;
     enum sql_conflict conflict = insert->parsed->query->conflict;
-    if (insert->uses.count == 2 && sql_phrase_at(insert->outline->where, "where not exists") > 0) {
+    bool contains_probe = insert->uses.count == 2 && sql_phrase_at(insert->outline->where, "where not exists") > 0;
+    if (contains_probe) {
         replace_subquery(&upsert);
         return;
     }
 
+    /* Of several probes, the last one before the INSERT counts. */
     for (const struct explore_statement *statement = explore_session_of(upsert.draft, insert)->first;
          statement < insert; statement++) {
         bool is_other_branch = statement->branch != insert->branch && statement->branch != NULL &&
                                statement->branch == explore_statement_condition(insert);
         if (!is_other_branch && statement->outline->verb != SQL_INSERT &&
-            probes(upsert.draft, statement->outline, insert->outline)) {
+            is_probe_for(upsert.draft, statement->outline, insert->outline)) {
             upsert.probe = statement;
             upsert.key = statement->outline->key;
         }
@@ -387,18 +398,19 @@ static void add_upsert(struct explore_upsert upsert, bool is_short) {
     if (upsert.probe->outline->verb == SQL_DELETE) {
         replace_delete(&upsert);
     } else if (conflict == SQL_CONFLICT_FAILS) {
-        replace_test(&upsert, is_short);
+        replace_test(&upsert, drops_probe);
     }
 }
 
-static void propose(struct explore_draft *draft, bool is_short, struct explore_candidates *out) {
+static void propose(struct explore_draft *draft, bool drops_probe, struct explore_candidates *out) {
     struct explore_candidate candidate = {
-        .kinds = EXPLORE_CURE_UPSERT, .title = "let the INSERT accept an existing row", .is_speculative = !is_short};
+        .kinds = EXPLORE_CURE_UPSERT, .title = "let the INSERT accept an existing row", .is_speculative = !drops_probe};
     for (size_t i = 0; i < draft->statements.count; i++) {
         const struct explore_statement *statement = &draft->statements.items[i];
         if (statement->outline->verb == SQL_INSERT && statement->outline->sets.count > 0 &&
             !asks_for_key(draft, statement)) {
-            add_upsert((struct explore_upsert){.draft = draft, .insert = statement, .candidate = &candidate}, is_short);
+            add_upsert((struct explore_upsert){.draft = draft, .insert = statement, .candidate = &candidate},
+                       drops_probe);
         }
     }
     explore_candidate_drop_reads(draft, &candidate.edits);

@@ -17,8 +17,8 @@ static bool sets_read_column(struct explore_draft *draft, const struct explore_o
             continue;
         }
         const struct sql_column *column = &update->relation->columns.items[number];
-        if (column->generated != NULL || column->on_update != NULL ||
-            explore_terms_find(&update->sets, number) != NULL) {
+        bool changes_implicitly = column->generated != NULL || column->on_update != NULL;
+        if (changes_implicitly || explore_terms_find(&update->sets, number) != NULL) {
             return true;
         }
     }
@@ -39,13 +39,16 @@ static bool may_outdate(struct explore_draft *draft, const struct explore_statem
 
     const struct explore_outline *own = statement->outline;
     const struct sql_query *query = statement->parsed->query;
+    /* The outline does not describe a change in a join or in WITH, so assume the worst. */
     if (own->relation != relation || query->with.count > 0) {
         return true;
     }
     if (own->verb == SQL_INSERT) {
+        /* An upsert can change the row that was read. A plain INSERT can only add a row to a read of several. */
         return query->conflict != SQL_CONFLICT_FAILS || !read->outline->is_one_row;
     }
-    if (explore_outline_compare_keys(draft, own, read->outline) != 0) {
+    bool names_other_row = explore_outline_compare_keys(draft, own, read->outline) != 0;
+    if (names_other_row) {
         return false;
     }
     return own->verb != SQL_UPDATE || sets_read_column(draft, own, read);
@@ -235,6 +238,7 @@ static const char *join_test(struct explore_draft *draft, const char *recheck, c
 static const char *recheck_of(struct explore_draft *draft, const struct explore_statement *read,
                               const struct explore_statement *write) {
     bool is_same_row = explore_outline_is_same_row(draft, read, write);
+    /* SQL from a log has no variables, so its UPDATE names the row that was read by a constant key. */
     bool is_from_log = read->parsed->stores.count == 0 && write->outline->key != NULL;
     if (!is_same_row && !is_from_log) {
         return NULL;
@@ -243,7 +247,7 @@ static const char *recheck_of(struct explore_draft *draft, const struct explore_
     const char *recheck = NULL;
     for (size_t i = 0; i < read->outline->tests.count; i++) {
         const struct explore_term *test = &read->outline->tests.items[i];
-        const char *words = explore_tokens_on_row(draft, read, test->from, test->to, read, "");
+        const char *words = explore_tokens_on_row(draft, read, test->from, test->to, read, /*prefix=*/"");
         if (words != NULL && explore_outline_sets(draft, write->outline, test) &&
             !explore_terms_have(draft, &write->outline->tests, test)) {
             recheck = join_test(draft, recheck, words, explore_token_find(test->from, "or") < test->to);
@@ -252,7 +256,8 @@ static const char *recheck_of(struct explore_draft *draft, const struct explore_
 
     const struct explore_statement *test = explore_statement_condition(write);
     if (is_same_row && test != NULL && explore_tokens_depend(draft, test, test->tokens, test->stop, read)) {
-        const char *words = explore_tokens_on_row(draft, test, test->tokens + 1, test->stop, read, "");
+        const struct sql_token *condition = test->tokens + 1; /* behind the \if */
+        const char *words = explore_tokens_on_row(draft, test, condition, test->stop, read, /*prefix=*/"");
         if (words != NULL) {
             bool is_in_else = test != write->branch;
             if (is_in_else) {
@@ -269,7 +274,7 @@ static const char *recheck_of(struct explore_draft *draft, const struct explore_
 static void add_recheck(struct explore_draft *draft, const struct explore_statement *read,
                         const struct explore_statement *write, struct explore_candidate *candidate) {
     const struct explore_outline *outline = write->outline;
-    bool has_or = explore_token_find(outline->where, "or") < outline->end;
+    bool has_or = explore_token_find(outline->where, "or") < outline->end; /* a further AND would bind more tightly */
     if (has_or || !is_only_write(draft, read, write)) {
         return;
     }
@@ -286,9 +291,10 @@ static void add_recheck(struct explore_draft *draft, const struct explore_statem
         candidate->kinds |= EXPLORE_CURE_ARITHMETIC;
     }
 
+    bool has_where = outline->where < outline->end;
     explore_edits_add_all(draft, &candidate->edits, &values);
     explore_edits_replace(draft, &candidate->edits, write, outline->end, outline->end,
-                          explore_draft_join(draft, outline->where < outline->end ? "AND" : "WHERE", " ", recheck));
+                          explore_draft_join(draft, has_where ? "AND" : "WHERE", " ", recheck));
 }
 
 void explore_candidate_writes(struct explore_draft *draft, struct explore_candidates *out) {
@@ -316,7 +322,8 @@ void explore_candidate_writes(struct explore_draft *draft, struct explore_candid
                                         .title = "let the UPDATE do the arithmetic, and drop the read"};
     explore_edits_add_all(draft, &shorter.edits, &arithmetic.edits);
     explore_candidate_drop_reads(draft, &shorter.edits);
-    arithmetic.is_speculative = shorter.edits.count > arithmetic.edits.count;
+    bool can_drop_read = shorter.edits.count > arithmetic.edits.count;
+    arithmetic.is_speculative = can_drop_read; /* the form that keeps the read is then reported only if it is safe */
 
     explore_candidates_add(draft, out, arithmetic);
     explore_candidates_add(draft, out, shorter);

@@ -149,7 +149,7 @@ static bool search(const struct explore_trials *trials, const struct explore_can
                    const struct explore_input *input, struct explore_cure *cure) {
     struct explore_request request = trials->request;
     struct explore_answer *answer = &cure->answer;
-    request.judges_copy = true;
+    request.judges_copy = true; /* also compare the writes of a session and its copy with the serial orders */
     if (!trials->searcher(trials->context, input, request, answer)) {
         return false;
     }
@@ -158,6 +158,8 @@ static bool search(const struct explore_trials *trials, const struct explore_can
         advise_on_copies(cure, EXPLORE_UNSERIAL,
                          "they can leave rows that no serial order gives. Prevent that with a unique index or a lock.");
         advise_on_copies(cure, EXPLORE_ERROR, "one can get a duplicate key. It must then roll back and start again.");
+
+        /* The advice covers that race. Search again without `judges_copy`, and claim nothing for a further session. */
         explore_answer_free(answer);
         bool is_accepted = trials->searcher(trials->context, input, trials->request, answer);
         answer->has_further_session = false;
@@ -310,16 +312,18 @@ static void try_candidate(struct explore_trials *trials, struct explore_candidat
     }
 
     bool has_fault = explore_cure_has_fault(&cure);
-    bool is_useless = !has_fault && trials->only_retries && explore_find(&cure.answer, EXPLORE_RETRY) != NULL;
-    bool is_safe = !is_useless && explore_is_cured(&cure.answer);
-    bool has_failed = has_fault || is_useless;
+    bool still_needs_retry = !has_fault && trials->only_retries && explore_find(&cure.answer, EXPLORE_RETRY) != NULL;
+    bool is_safe = !still_needs_retry && explore_is_cured(&cure.answer);
+    bool has_failed = has_fault || still_needs_retry;
+    bool only_adds_commits = candidate.kinds == 0;
+    bool may_be_combined = !candidate.is_speculative && !only_adds_commits;
     if (is_safe) {
         sql_push(&trials->draft.arena, &trials->safe, candidate);
-    } else if (has_failed && !candidate.is_speculative && candidate.kinds != 0) {
+    } else if (has_failed && may_be_combined) {
         sql_push(&trials->draft.arena, &trials->failed, candidate);
     }
 
-    bool is_instructive = !is_useless && !candidate.is_speculative;
+    bool is_instructive = !still_needs_retry && !candidate.is_speculative;
     if (is_safe || is_instructive) {
         note_new_findings(trials->base, &cure);
         vector_push(&trials->cures->list, cure);
@@ -415,8 +419,8 @@ static struct explore_candidate combine(struct explore_draft *draft, const struc
     return both;
 }
 
-/* Tries `some` with each choice of `more` failed candidates from the number `next` on, until one is safe. Only the candidates
- * for the order complement others of their kind. */
+/* Tries `some` with each choice of `more` failed candidates from the number `next` on, until one is safe. Two candidates
+ * of the same kind are combined only if that kind is EXPLORE_CURE_ORDER. */
 static void try_combined(struct explore_trials *trials, const struct explore_candidate *some, size_t next, int more) {
     for (size_t i = next; i < trials->failed.count; i++) {
         if (trials->safe.count > 0 || trials->tried.count >= TRIALS_MAX) {
@@ -448,9 +452,10 @@ static void fall_back(struct explore_trials *trials,
     struct explore_candidates candidates = {0};
     proposer(&trials->draft, &candidates);
     try_kinds(trials, &candidates, kinds);
-    try_combined(trials, &(struct explore_candidate){0}, 0, 2);
+    try_combined(trials, &(struct explore_candidate){0}, /*next=*/0, /*more=*/2);
 }
 
+/* Tries the preferred cures first. A higher level and locks on whole tables come last. */
 static void try_all(struct explore_trials *trials) {
     const struct explore_candidates candidates = propose(trials);
     const struct explore_candidate none = {0};
@@ -463,10 +468,11 @@ static void try_all(struct explore_trials *trials) {
         return;
     }
 
+    /* An index or another order of locks helps against deadlocks and errors, but prevents no anomaly. */
     unsigned needless = has_conflict(trials->base) ? 0 : EXPLORE_CURE_INDEX | EXPLORE_CURE_ORDER;
     try_kinds(trials, &candidates, ~(needless | EXPLORE_CURE_RAISE_LEVEL | EXPLORE_CURE_LOCK_TABLES));
     for (int count = 2; count <= COMBINED_MAX; count++) {
-        try_combined(trials, &none, 0, count);
+        try_combined(trials, &none, /*next=*/0, /*more=*/count);
     }
 
     if (!trials->only_retries) {
@@ -474,7 +480,7 @@ static void try_all(struct explore_trials *trials) {
         fall_back(trials, explore_candidate_advisory_groups, ~needless);
         fall_back(trials, explore_candidate_advisory_tables, ~needless);
         try_kinds(trials, &candidates, EXPLORE_CURE_RAISE_LEVEL);
-        try_combined(trials, &none, 0, 2);
+        try_combined(trials, &none, /*next=*/0, /*more=*/2);
 
         /* Both of these lock a whole table. */
         fall_back(trials, explore_candidate_primary, ~needless);
@@ -532,7 +538,7 @@ void explore_cures_find(const struct explore_input *input, bool is_sql, struct e
                                     .context = context,
                                     .cures = cures};
 
-    if (!is_sql) {
+    if (!is_sql) { /* the draft of a schedule in the short notation needs only the text */
         text_add_bytes(&trials.draft.bytes, input->bytes, input->length);
         try_all(&trials);
     } else if (explore_draft_open(&trials.draft, input)) {
@@ -545,7 +551,9 @@ void explore_cures_find(const struct explore_input *input, bool is_sql, struct e
 
 void explore_cures_measure(const struct explore_input *input, const struct explore_costs *costs,
                            struct explore_cures *cures) {
-    bool copies = true;
+    bool copies = true; /* run each session several times, because two clients hardly queue */
+
+    /* The safe cures come first in the list, and the best one leads them. */
     for (size_t i = 0; i < cures->list.count && explore_is_cured(&cures->list.items[i].answer); i++) {
         struct explore_input cured = *input;
         struct explore_speed *speed = &cures->list.items[i].speed;
@@ -554,12 +562,13 @@ void explore_cures_measure(const struct explore_input *input, const struct explo
 
         /* The best cure decides whether all files run with copies. Copies may insert the same keys, for example. */
         bool has_failed = speed->rounds == 0 || speed->failure_share > 0;
-        if (i == 0 && has_failed) {
+        bool is_best = i == 0;
+        if (is_best && has_failed) {
             copies = false;
             text_free(&speed->missing);
             explore_speed_measure(&cured, costs, copies, speed);
         }
-        if (i == 0) {
+        if (is_best) {
             explore_speed_measure(input, costs, copies, &cures->unchanged);
         }
         mem_free(options);

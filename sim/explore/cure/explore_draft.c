@@ -126,6 +126,7 @@ enum explore_use explore_statement_use(struct explore_draft *draft, const struct
         }
     }
 
+    /* A command that locks whole tables counts as DDL. */
     for (size_t i = 0; i < parsed->tables.count; i++) {
         if (sql_same_name(parsed->tables.items[i].name, relation->name)) {
             return EXPLORE_USE_DDL;
@@ -188,7 +189,8 @@ bool explore_statement_cascades(const struct explore_draft *draft, const struct 
         const struct sql_relation *changed = explore_draft_relation(draft, use->source);
         bool is_main = use->source == outline->source;
         bool is_insert = is_main && sql_token_is(statement->tokens, "insert");
-        if (changed == NULL || use->mode != TABLE_RX || is_insert) {
+        bool is_change = use->mode == TABLE_RX;
+        if (changed == NULL || !is_change || is_insert) {
             continue;
         }
         bool is_update = is_main && outline->verb == SQL_UPDATE;
@@ -197,7 +199,9 @@ bool explore_statement_cascades(const struct explore_draft *draft, const struct 
 
     bool reaches = false;
     for (size_t i = 0; i < cascades.count; i++) {
-        reaches |= cascades.items[i]->child == relation;
+        if (cascades.items[i]->child == relation) {
+            reaches = true;
+        }
     }
     vector_free(&cascades);
     return reaches;
@@ -238,14 +242,15 @@ static int64_t draw_low(void *context, struct sql_client *client, int64_t low, i
 
 /* Returns false after a mistake. Free the play in either case. */
 static bool play_alone(struct explore_draft *draft, int session, struct sql_play *play) {
-    bool is_second = true;
+    bool is_second = true; /* draw_low flips it first, so the first draw gives the lowest value */
     const struct sql_watcher watcher = {.context = &is_second, .draws = draw_low};
     struct {
         SQL_LIST(struct sql_play_step);
     } steps = {0};
     for (size_t i = 0; i < draft->script.steps.count; i++) {
         if (draft->script.steps.items[i]->session == session) {
-            sql_push(&draft->arena, &steps, ((struct sql_play_step){&draft->script.steps.items[i], 1}));
+            sql_push(&draft->arena, &steps,
+                     ((struct sql_play_step){.statements = &draft->script.steps.items[i], .count = 1}));
         }
     }
     if (steps.count == 0) {
@@ -305,6 +310,7 @@ static bool add_session(struct explore_draft *draft, int number, struct explore_
                         const struct explore_statement *end) {
     struct explore_session *session = &draft->sessions[number];
     *session = (struct explore_session){.first = statement, .end = end};
+    /* The model is the first session with equal code. That is this session itself at the latest. */
     while (!have_equal_code(&draft->sessions[session->model], session)) {
         session->model++;
     }
@@ -408,7 +414,7 @@ static const struct explore_statement *read_block(struct explore_block *block, c
                                                   const struct explore_statement *end) {
     const struct explore_statement *statement = from;
     const struct explore_statement *outer = from; /* the statement itself, or the outermost \if around it */
-    int depth = 0;
+    int depth = 0;                                /* the number of open \if commands */
     bool has_ended = false;
     for (; statement < end; statement++) {
         enum sql_command command = statement->parsed->command;
@@ -458,6 +464,7 @@ static void add_block(struct explore_draft *draft, struct explore_block block) {
     }
     sql_push(&draft->arena, &draft->blocks, block);
 
+    /* Note reads that stand right before the BEGIN of a writer. A cure can move that BEGIN in front of them. */
     if (draft->blocks.count > 1 && block.writes) {
         struct explore_block *before = &draft->blocks.items[draft->blocks.count - 2];
         bool is_adjacent = before->session == block.session && before->last + 1 == block.begin;
@@ -473,7 +480,9 @@ static void find_blocks(struct explore_draft *draft, const struct explore_statem
     while (statement < end) {
         const struct sql_statement *parsed = statement->parsed;
         if (parsed->command == SQL_SETTING && sql_same_name(parsed->name, "autocommit")) {
-            autocommits = sql_phrase_at(statement->stop - 1, "0|off|false") == 0;
+            const struct sql_token *value = statement->stop - 1;
+            bool turns_off = sql_phrase_at(value, "0|off|false") > 0;
+            autocommits = !turns_off;
         }
 
         bool is_sqlite_savepoint = parsed->command == SQL_SAVEPOINT && draft->dialect == SQL_SQLITE;
@@ -487,7 +496,8 @@ static void find_blocks(struct explore_draft *draft, const struct explore_statem
             behind_block = read_block(&block, statement, end);
         }
 
-        if (block.last != NULL) {
+        bool has_found_block = block.last != NULL;
+        if (has_found_block) {
             add_block(draft, block);
             statement = behind_block;
         } else {
@@ -537,7 +547,7 @@ bool explore_draft_open(struct explore_draft *draft, const struct explore_input 
         }
         find_blocks(draft, draft->sessions[i].first, draft->sessions[i].end);
     }
-    if (draft->schema == NULL) {
+    if (draft->schema == NULL) { /* no session was played */
         return false;
     }
 

@@ -202,7 +202,7 @@ static struct explore_edit placed(struct explore_draft *draft, struct explore_ed
 }
 
 /* Whether a statement lacks the semicolon that a new line behind it needs. */
-static bool lacks_end(const struct explore_draft *draft, const struct explore_statement *statement) {
+static bool lacks_semicolon(const struct explore_draft *draft, const struct explore_statement *statement) {
     const char *rest = draft->bytes.bytes + end_of(draft, statement);
     rest += strspn(rest, " \t");
     return has_own_lines(draft, statement) && statement->tokens->kind != SQL_TOKEN_COMMAND && *rest != ';' &&
@@ -313,21 +313,23 @@ static void add_lines(struct explore_cure_lines *lines, struct explore_cure_line
     }
 }
 
+/* Lists the lines that the hunk removes and adds, as a diff does. */
 static void add_difference(struct explore_cure_lines *lines, const struct explore_hunk *hunk) {
-    size_t length = strlen(hunk->old);
+    size_t old_length = strlen(hunk->old);
     const char *kept = hunk->new; /* where the old lines stand among the new ones, or `end` */
     const char *end = strchr(hunk->new, '\0');
-    while (kept < end && strncmp(kept, hunk->old, length) != 0) {
+    while (kept < end && strncmp(kept, hunk->old, old_length) != 0) {
         kept = next_line(kept);
     }
 
     struct explore_cure_line added = {.number = hunk->number, .is_added = true, .is_repeated = hunk->is_repeated};
-    if (kept == end) {
+    bool replaces_old_lines = kept == end;
+    if (replaces_old_lines) {
         struct explore_cure_line removed = {.number = hunk->number, .is_repeated = hunk->is_repeated};
         if (hunk->has_moved && *hunk->new == '\0') {
             removed.moved_from = hunk->number;
         }
-        add_lines(lines, removed, hunk->old, hunk->old + length);
+        add_lines(lines, removed, hunk->old, hunk->old + old_length);
         add_lines(lines, added, hunk->new, end);
         return;
     }
@@ -339,13 +341,13 @@ static void add_difference(struct explore_cure_lines *lines, const struct explor
         added.follows = added.number;
         added.number++;
     }
-    add_lines(lines, added, kept + length, end);
+    add_lines(lines, added, kept + old_length, end);
 }
 
-/* `edits` are placed and sorted. */
+/* Writes the changed file and its diff, one hunk after the other. `edits` are placed and sorted. */
 static void write_source(struct explore_draft *draft, const struct explore_edits *edits, struct explore_cure *cure) {
     const char *bytes = draft->bytes.bytes;
-    size_t done = 0;
+    size_t done = 0; /* the user's file is copied or replaced up to this byte */
     for (size_t i = 0; i < edits->count;) {
         struct explore_hunk hunk = hunk_around(draft, &edits->items[i]);
         hunk.is_repeated = is_repeated(draft, edits, edits->items[i].statement);
@@ -355,7 +357,9 @@ static void write_source(struct explore_draft *draft, const struct explore_edits
         for (done = hunk.start; i < edits->count && edits->items[i].from <= hunk.end; i++) {
             const struct explore_edit *edit = &edits->items[i];
             text_add(&lines, "%.*s%s", (int)(edit->from - done), bytes + done, edit->text);
-            hunk.has_moved |= edit->spot == EXPLORE_SPOT_LEAVE;
+            if (edit->spot == EXPLORE_SPOT_LEAVE) {
+                hunk.has_moved = true;
+            }
             done = edit->to;
         }
         text_add_bytes(&lines, bytes + done, hunk.end - done);
@@ -382,7 +386,7 @@ bool explore_edits_apply(struct explore_draft *draft, const struct explore_edits
         if (edit.moved != NULL) {
             edit.text = edited_text(draft, &sorted, edit.moved);
         }
-        if (edit.text == NULL) {
+        if (edit.text == NULL) { /* edits inside the moved statement overlap */
             return false;
         }
 
@@ -396,8 +400,8 @@ bool explore_edits_apply(struct explore_draft *draft, const struct explore_edits
 
     for (size_t i = 0; i < edits->count; i++) {
         const struct explore_statement *statement = edits->items[i].statement;
-        bool is_behind = edits->items[i].spot >= EXPLORE_SPOT_COMMIT;
-        if (is_behind && lacks_end(draft, statement)) {
+        bool is_behind = edits->items[i].spot == EXPLORE_SPOT_COMMIT || edits->items[i].spot == EXPLORE_SPOT_BEHIND;
+        if (is_behind && lacks_semicolon(draft, statement)) {
             struct explore_edit semicolon = {.statement = statement,
                                              .spot = EXPLORE_SPOT_INSIDE,
                                              .from = statement->end,
@@ -409,7 +413,8 @@ bool explore_edits_apply(struct explore_draft *draft, const struct explore_edits
 
     sort_stable(all.items, all.count, sizeof *all.items, compare_edits);
     for (size_t i = 1; i < all.count; i++) {
-        if (all.items[i].from < all.items[i - 1].to) {
+        bool overlaps_previous = all.items[i].from < all.items[i - 1].to;
+        if (overlaps_previous) {
             return false;
         }
     }

@@ -156,7 +156,7 @@ struct explore_series {
 static int64_t draw(void *context, struct sql_client *client, int64_t low, int64_t high) {
     struct explore_series *series = context;
     const struct sql_statement *statement = client->session.statement;
-    if (!series->knows_ranges) {
+    if (!series->knows_ranges) { /* find_ranges is still collecting them */
         if (statement->command == SQL_ASSIGN) {
             explore_ranges_add(&series->ranges, &series->before.draft->script, statement, low, high);
         }
@@ -168,11 +168,12 @@ static int64_t draw(void *context, struct sql_client *client, int64_t low, int64
         if (range->low != low || range->high != high || strcmp(range->statement->text, statement->text) != 0) {
             continue;
         }
-        if (series->sample == 0) { /* all sessions meet at one row */
+        if (series->sample == 0) { /* the first sample makes all sessions use the same row */
             return range->keys.count > 0 ? range->keys.items[0] : low;
         }
         int64_t values[EXPLORE_VALUES_MAX];
         int count = explore_ranges_values(&series->ranges, range, values);
+        /* A hash replaces a random stream, so that earlier draws do not matter. */
         uint64_t choice = digest_add(digest_add(digest_add(0, series->sample), series->position), i);
         return values[choice % (uint64_t)count];
     }
@@ -209,7 +210,7 @@ static bool play_order(struct explore_series *series, const struct explore_versi
     for (series->position = 0; series->position < series->length; series->position++) {
         send_session(&player, draft, series->order[series->position], &mistake);
     }
-    sql_player_end(&player, true);
+    sql_player_end(&player, /*concludes=*/true);
     text_free(&mistake.message);
     return !mistake.found && count_outcomes(play, SQL_PLAY_FAILED) == 0;
 }
@@ -316,13 +317,14 @@ bool explore_meaning_holds_in_series(struct explore_draft *before, struct explor
 
     bool holds = true;
     for (series.length = 1; series.length <= LENGTH_MAX; series.length++) {
-        if (!keeps_orders(&series, 0, 0)) {
+        if (!keeps_orders(&series, /*count=*/0, /*used=*/0)) {
             holds = false;
             break;
         }
     }
 
-    if (series.work >= WORK_MAX || before->script.sessions.count > LENGTH_MAX) {
+    bool has_skipped_orders = series.work >= WORK_MAX || before->script.sessions.count > LENGTH_MAX;
+    if (has_skipped_orders) {
         if (advice->length > 0) {
             text_add(advice, " ");
         }

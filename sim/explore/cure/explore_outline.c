@@ -90,7 +90,8 @@ static void add_tests(struct explore_draft *draft, struct explore_outline *outli
 
     bool is_conjunction = explore_token_find(from, "or|case") >= to;
     const struct sql_token *next_and = explore_token_find(from, "and");
-    if (next_and < to && explore_token_find(from, "between") < next_and) {
+    bool belongs_to_between = next_and < to && explore_token_find(from, "between") < next_and;
+    if (belongs_to_between) {
         next_and = explore_token_find(next_and + 1, "and");
     }
     if (is_conjunction && next_and < to) {
@@ -220,7 +221,7 @@ const struct explore_outline *explore_outline_of(struct explore_draft *draft,
     }
 
     bool is_join = query->sources.count > 1;
-    if (is_join) {
+    if (is_join) { /* the other fields describe a statement on one table */
         *outline = (struct explore_outline){.verb = query->verb, .sets = outline->sets};
     }
     return outline;
@@ -246,6 +247,7 @@ static const struct sql_token *single_value(const struct explore_outline *outlin
     return term->value;
 }
 
+/* Orders the rows of two statements by the constants that they give the index's columns. 0: equal or unknown. */
 static int compare_in_index(struct explore_draft *draft, const struct sql_index *index, const struct explore_outline *a,
                             const struct explore_outline *b) {
     for (size_t i = 0; i < index->declared; i++) {
@@ -258,6 +260,7 @@ static int compare_in_index(struct explore_draft *draft, const struct sql_index 
             continue;
         }
 
+        /* Numbers are compared as text, so the one with fewer digits must come first. */
         if (left->kind == SQL_TOKEN_NUMBER && left->length != right->length) {
             return left->length < right->length ? -1 : 1;
         }
@@ -431,7 +434,7 @@ const char *explore_tokens_on_row(struct explore_draft *draft, const struct expl
                                   const struct explore_statement *read, const char *prefix) {
     const char *words = NULL;
     for (const struct sql_token *token = from; token < to; token++) {
-        bool is_apart = token > from && token[-1].start + token[-1].length < token->start;
+        bool follows_blank = token > from && token[-1].start + token[-1].length < token->start;
         bool is_column = explore_token_column(draft, read->outline->relation, skip_qualifiers(token)) >= 0;
 
         const char *word = explore_draft_words(draft, token, token + 1);
@@ -444,7 +447,7 @@ const char *explore_tokens_on_row(struct explore_draft *draft, const struct expl
         if (word == NULL || strlen(word) > DEFINITION_BYTES_MAX || sql_token_is(token, "select")) {
             return NULL;
         }
-        words = explore_draft_join(draft, words, is_apart ? " " : "", word);
+        words = explore_draft_join(draft, words, follows_blank ? " " : "", word);
     }
     return words;
 }
@@ -480,6 +483,7 @@ bool explore_outline_is_same_row(struct explore_draft *draft, const struct explo
         return false;
     }
 
+    /* Each column of the write's key must have the value that the read has searched for or returned. */
     if (own->is_one_row) {
         for (size_t i = 0; i < own->key->declared; i++) {
             const struct explore_term *test = explore_terms_find(&own->tests, own->key->columns.items[i]);
@@ -490,6 +494,7 @@ bool explore_outline_is_same_row(struct explore_draft *draft, const struct explo
         return true;
     }
 
+    /* Without such a key, the write must repeat all tests of the read, and only one row may pass them. */
     for (size_t i = 0; i < read->outline->tests.count; i++) {
         if (!share_test(draft, read, write, &read->outline->tests.items[i])) {
             return false;

@@ -199,7 +199,7 @@ static void copy_clients(struct explore_rounds *rounds) {
 }
 
 /* Takes the statements and the clients from the script, and refuses what a timed run does not model. */
-static void take_script(struct explore_rounds *rounds, bool copies) {
+static void take_script(struct explore_rounds *rounds, bool copies_clients) {
     const struct sql_script *script = &rounds->script;
     for (size_t i = 0; i < script->sessions.count; i++) {
         add_statements(rounds, &script->sessions.items[i].setup);
@@ -212,7 +212,7 @@ static void take_script(struct explore_rounds *rounds, bool copies) {
     add_clients(rounds);
     if (rounds->clients.count == 0) {
         sql_refuse(&rounds->mistake, (struct sql_place){0}, "all weights are 0");
-    } else if (copies) {
+    } else if (copies_clients) {
         copy_clients(rounds);
     }
 
@@ -228,15 +228,15 @@ static void take_script(struct explore_rounds *rounds, bool copies) {
 /* ---- The rounds ---- */
 
 static void run_rounds(struct explore_rounds *rounds, struct run_spec *spec, struct explore_speed *speed) {
-    uint64_t events = 0, retries = 0, ends = 0;
+    uint64_t events = 0, retries = 0, ended_clients = 0;
     double seconds = 0;
-    int count = 0;
-    while (count < ROUNDS_MAX && events < EVENTS_MAX) {
+    int round_count = 0;
+    while (round_count < ROUNDS_MAX && events < EVENTS_MAX) {
         if (!sql_fixture_enter(rounds->fixture, &rounds->script, &rounds->mistake)) {
             break;
         }
-        count++;
-        spec->replication = (uint64_t)count;
+        round_count++;
+        spec->replication = (uint64_t)round_count;
         struct run_result result;
         run_simulate(spec, &result);
         if (result.status != RUN_OK || !result.burst_ended) {
@@ -246,7 +246,7 @@ static void run_rounds(struct explore_rounds *rounds, struct run_spec *spec, str
         for (int reason = 0; reason < REASON_COUNT; reason++) {
             retries += result.aborts_by_reason[reason];
         }
-        ends += rounds->clients.count;
+        ended_clients += rounds->clients.count;
         events += result.events;
         seconds += result.sim_seconds;
         run_result_free(&result);
@@ -255,21 +255,21 @@ static void run_rounds(struct explore_rounds *rounds, struct run_spec *spec, str
         }
     }
 
-    if (seconds <= 0 || ends == rounds->failures) {
+    if (seconds <= 0 || ended_clients == rounds->failures) {
         sql_refuse(&rounds->mistake, (struct sql_place){0}, "%s",
-                   ends == rounds->failures ? "every session fails" : "the statements cost no time");
+                   ended_clients == rounds->failures ? "every session fails" : "the statements cost no time");
         return;
     }
-    *speed = (struct explore_speed){.rounds = count,
+    *speed = (struct explore_speed){.rounds = round_count,
                                     .clients = (int)rounds->clients.count,
-                                    .per_second = (double)(ends - rounds->failures) / seconds,
-                                    .retry_share = (double)retries / (double)(retries + ends),
-                                    .failure_share = (double)rounds->failures / (double)ends};
+                                    .per_second = (double)(ended_clients - rounds->failures) / seconds,
+                                    .retry_share = (double)retries / (double)(retries + ended_clients),
+                                    .failure_share = (double)rounds->failures / (double)ended_clients};
 }
 
 static void measure(struct explore_rounds *rounds, const struct explore_input *input, const struct explore_costs *costs,
                     struct explore_speed *speed) {
-    void *options = explore_level_options(input, NULL);
+    void *options = explore_level_options(input, /*level: unchanged*/ NULL);
     sql_host_take_modes(input->algorithm, options, &rounds->script, &rounds->mistake);
     struct run_spec spec = {.algorithm = input->algorithm,
                             .algorithm_options = options,
@@ -282,6 +282,7 @@ static void measure(struct explore_rounds *rounds, const struct explore_input *i
                             .seed = 1,
                             .duration_ns = ROUND_MAX_NS};
 
+    /* A round is a burst: all clients start within one round trip, and each runs once. */
     spec.system.terminals = (int64_t)rounds->clients.count;
     spec.system.arrival_rate.count = 0;
     spec.system.burst = true;

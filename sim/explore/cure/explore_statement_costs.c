@@ -47,7 +47,8 @@ static const struct sql_cost *find_similar(const struct sql_script *config, cons
     for (size_t i = 0; i < config->steps.count; i++) {
         const struct sql_statement *other = config->steps.items[i];
         const struct sql_cost *cost = &costs[other->place.line];
-        if (cost->statement == other && are_similar(statement, other, config->values.dialect)) {
+        bool has_cost = cost->statement == other;
+        if (has_cost && are_similar(statement, other, config->values.dialect)) {
             if (sql_same_name(name, config->sessions.items[other->session].name)) {
                 return cost;
             }
@@ -63,29 +64,33 @@ const struct sql_cost *explore_statement_costs_read(struct sql_script *script, c
                                                     const struct text *config_sql, struct sql_mistake *mistake) {
     SCOPED_TEXT(text);
     text_add_bytes(&text, input->bytes, input->length);
-    const struct sql_cost *own = NULL;
+    const struct sql_cost *file_costs = NULL;
     if (script->steps.count > 0) {
-        own = sql_cost_read(script, &text, mistake);
+        file_costs = sql_cost_read(script, &text, mistake);
     }
 
     struct sql_script config = {0};
-    const struct sql_cost *given = NULL;
+    const struct sql_cost *config_costs = NULL;
     if (config_sql->length > 0 &&
         sql_script_read(&config, config_sql->bytes, config_sql->length, script->values.dialect, mistake)) {
-        given = sql_cost_read(&config, config_sql, mistake);
+        config_costs = sql_cost_read(&config, config_sql, mistake);
     }
 
+    /* A run looks a cost up by line. Steps may share a line, so each step gets a new line number of its own. */
     struct sql_cost *costs = sql_arena_new(&script->arena, script->steps.count + 1, sizeof *costs);
     for (size_t i = 0; i < script->steps.count; i++) {
         struct sql_statement *step = script->steps.items[i];
-        const struct sql_cost *cost = find_similar(&config, given, step, script->sessions.items[step->session].name);
-        if (cost == NULL && own != NULL && own[step->place.line].statement == step) {
-            cost = &own[step->place.line];
+        const struct sql_cost *cost =
+            find_similar(&config, config_costs, step, script->sessions.items[step->session].name);
+        if (cost == NULL && file_costs != NULL && file_costs[step->place.line].statement == step) {
+            cost = &file_costs[step->place.line];
         }
+
+        uint32_t new_line = (uint32_t)i + 1;
         if (cost != NULL) {
-            costs[i + 1] = (struct sql_cost){step, cost->time};
+            costs[new_line] = (struct sql_cost){step, cost->time};
         }
-        step->place.line = (uint32_t)i + 1;
+        step->place.line = new_line;
     }
 
     /* The set-up of the sessions gets line 0, which has no cost. */

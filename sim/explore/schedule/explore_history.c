@@ -46,7 +46,7 @@ struct history {
     VECTOR(uint32_t) postponed; /* the postponed steps, in order */
 };
 
-static uint64_t name_of(const struct history *history, uint32_t step) {
+static uint64_t hash_of_step(const struct history *history, uint32_t step) {
     return step == PLAY_NONE ? 0 : digest_add(digest_add(0, history->order->origins[step]), 0);
 }
 
@@ -83,10 +83,14 @@ static void update_queue(struct history *history, const struct play_event *event
 /* Adds the events that followed the sending of the step to the hashes of the state. */
 static void take_step(struct history *history, uint32_t step, enum explore_merging merging) {
     const struct play *play = history->play;
-    uint64_t name = name_of(history, step);
-    uint64_t events = digest_add(history->events + history->private_steps, name);
-    bool is_private = claim_rows(history, &play->schedule->steps[step]) && !play->steps[step].begins;
-    bool is_seen = false;
+    uint64_t step_hash = hash_of_step(history, step);
+    uint64_t events = digest_add(history->events + history->private_steps, step_hash);
+
+    /* A private step finishes at once, on rows that no other transaction has named. The order of such steps does not
+ * matter, so their hashes are summed. */
+    bool has_only_own_rows = claim_rows(history, &play->schedule->steps[step]);
+    bool is_private = has_only_own_rows && !play->steps[step].begins;
+    bool is_seen = false; /* by the algorithm, which sees no postponed or skipped step */
 
     for (; history->next_event < play->events.count; history->next_event++) {
         const struct play_event *event = &play->events.items[history->next_event];
@@ -95,7 +99,7 @@ static void take_step(struct history *history, uint32_t step, enum explore_mergi
         }
         update_queue(history, event);
         if (event->kind != PLAY_PUT_OFF && event->outcome != PLAY_SKIP) {
-            events = digest_add(digest_add(events, name_of(history, event->step)), event->kind);
+            events = digest_add(digest_add(events, hash_of_step(history, event->step)), event->kind);
             if (event->kind != PLAY_DONE || event->outcome != PLAY_OK) {
                 is_private = false;
             }
@@ -103,9 +107,9 @@ static void take_step(struct history *history, uint32_t step, enum explore_mergi
         }
     }
 
-    history->sent += name;
+    history->sent += step_hash;
     if (is_seen && is_private && merging == EXPLORE_MERGES_PRIVATE) {
-        history->private_steps += name;
+        history->private_steps += step_hash;
     } else if (is_seen) {
         history->events = events;
         history->private_steps = 0;
@@ -119,14 +123,15 @@ void explore_history_states(const struct explore_order *order, const struct play
 
     for (uint32_t step = 0; step < play->step_count; step++) {
         if (step >= merged_steps || merging == EXPLORE_MERGES_NOTHING) {
-            states[step + 1] = digest_add(states[step], name_of(&history, step));
+            /* This hash depends on the exact order of the steps from here on. */
+            states[step + 1] = digest_add(states[step], hash_of_step(&history, step));
             continue;
         }
 
         take_step(&history, step, merging);
         uint64_t state = digest_add(history.events + history.private_steps, history.sent);
         for (size_t i = 0; i < history.postponed.count; i++) {
-            state = digest_add(state, name_of(&history, history.postponed.items[i]));
+            state = digest_add(state, hash_of_step(&history, history.postponed.items[i]));
         }
         states[step + 1] = state;
     }

@@ -47,7 +47,7 @@ static void add_test(const struct condition *test, struct text *out) {
 
 static void add_predicate(const struct schedule_predicate *predicate, struct text *out) {
     const struct condition *tests[] = {&predicate->condition, &predicate->also};
-    struct schedule_predicate shown = SCHEDULE_ALL_ROWS;
+    struct schedule_predicate implied = SCHEDULE_ALL_ROWS;
     text_add(out, "pred %s: ", predicate->name);
 
     size_t count = predicate->also.operator== CONDITION_TRUE ? 1 : 2;
@@ -57,15 +57,15 @@ static void add_predicate(const struct schedule_predicate *predicate, struct tex
         }
         add_test(tests[i], out);
         if (tests[i]->of_id) {
-            (void)condition_narrow(tests[i], &shown.first, &shown.last);
+            (void)condition_narrow(tests[i], &implied.first, &implied.last);
         }
     }
 
     /* Add the bounds of the ids that these tests do not imply. */
-    if (predicate->first != shown.first) {
+    if (predicate->first != implied.first) {
         text_add(out, " & id>=%" PRId64, predicate->first);
     }
-    if (predicate->last != shown.last) {
+    if (predicate->last != implied.last) {
         text_add(out, " & id<=%" PRId64, predicate->last);
     }
     text_add(out, "\n");
@@ -102,6 +102,7 @@ void explore_notation_add(const struct play *play, struct text *out) {
     for (size_t i = 0; i < schedule->predicate_count; i++) {
         add_predicate(&schedule->predicates[i], out);
     }
+    /* Table 0 and site 0 are the defaults, which need no line. */
     for (size_t table = 1; table < schedule->table_count; table++) {
         add_table(schedule, table, out);
     }
@@ -113,7 +114,8 @@ void explore_notation_add(const struct play *play, struct text *out) {
     }
 
     for (size_t i = 0; i < schedule->step_count; i++) {
-        if (schedule->steps[i].value.formula != FORMULA_UNKNOWN && play->steps[i].has_operand) {
+        bool writes_computed_value = schedule->steps[i].value.formula != FORMULA_UNKNOWN && play->steps[i].has_operand;
+        if (writes_computed_value) {
             play_add_chosen_write(play, (uint32_t)i, out);
         } else {
             text_add_bytes(out, schedule->steps[i].text, schedule->steps[i].length);

@@ -37,7 +37,7 @@ static void group_steps_by_txn(struct explore_order *order) {
             }
             new_index[i] = (uint32_t)order->steps.count;
             if (step.kind == SCHEDULE_ROLLBACK_TO) {
-                step.target = new_index[step.target];
+                step.target = new_index[step.target]; /* the savepoint's step has moved too */
             }
             vector_push(&order->steps, step);
         }
@@ -111,6 +111,7 @@ void explore_order_follow(struct explore_order *order, const uint8_t *path, size
     uint64_t unfinished = UINT64_MAX >> (64 - order->written->txn_count); /* a bit for each transaction */
     int txn = 0;
     while (unfinished != 0) {
+        /* Unless the path chooses, a transaction runs until it finishes. Then the lowest unfinished one follows. */
         if ((unfinished >> txn & 1) == 0) {
             txn = __builtin_ctzll(unfinished);
         }

@@ -91,7 +91,8 @@ static const char *table_name(const struct schedule *schedule, size_t table) {
     return "t";
 }
 
-/* Names have only letters, digits and underscores, so they need no escapes. */
+/* Adds the final rows as JSON: {"t":[["x",1],["y",2]]}. play->by_id lists the rows table by table.
+ * Names have only letters, digits and underscores, so they need no escapes. */
 static void add_final(const struct play *play, struct text *out) {
     const struct schedule *schedule = play->schedule;
     text_add(out, "{");
@@ -140,7 +141,8 @@ static void note_outcome(const struct play *play, struct explore_playout *playou
         text_clear(&words);
     }
 
-    if (play->bad_value.length == 0) {
+    bool has_usable_values = play->bad_value.length == 0;
+    if (has_usable_values) {
         add_final(play, &words);
         explore_note(playout, EXPLORE_FINAL, text_string(&words));
     } else if (play->schedule->with_init) {
@@ -182,10 +184,10 @@ static bool choose_order(const struct explore_schedule *self, struct explore_pla
 
 /* The first waiter wins every race, or the last waiter wins every race, or a later waiter wins one race. Returns false
  * if the rest of the playout is known. */
-static bool choose_winner(struct explore_playout *playout, struct player_choices met, uint64_t *state,
+static bool choose_winner(struct explore_playout *playout, struct player_choices contests, uint64_t *state,
                           struct driver_assumption *assumption) {
     enum { FIRST_WINS_ALL, LAST_WINS_ALL, FIRST_SINGLE_RACE };
-    int choice = explore_choose_value(playout, *state, FIRST_SINGLE_RACE + (int)MIN(met.races, RACES_MAX));
+    int choice = explore_choose_value(playout, *state, FIRST_SINGLE_RACE + (int)MIN(contests.races, RACES_MAX));
     *state = digest_add(*state, (uint64_t)choice);
     if (choice < FIRST_SINGLE_RACE) {
         assumption->place = choice == LAST_WINS_ALL ? UINT32_MAX : 0;
@@ -193,8 +195,8 @@ static bool choose_winner(struct explore_playout *playout, struct player_choices
     }
 
     int later_waiter = 0;
-    if (met.width > 2) {
-        later_waiter = explore_choose_value(playout, *state, (int)met.width - 1);
+    if (contests.width > 2) {
+        later_waiter = explore_choose_value(playout, *state, (int)contests.width - 1);
     }
     *state = digest_add(*state, (uint64_t)later_waiter);
     assumption->only_race = (uint32_t)(choice - FIRST_SINGLE_RACE) + 1;
@@ -231,11 +233,11 @@ static void note_turns(const struct explore_order *order, struct explore_playout
 /* Reports the states of a played order to the search, which may choose another `assumption`. Returns whether the final
  * state is new. */
 static bool report_states(struct explore_schedule *self, struct explore_playout *playout, const struct play *play,
-                          struct player_choices met, struct driver_assumption *assumption) {
+                          struct player_choices contests, struct driver_assumption *assumption) {
     /* If woken waiters race, this play shows only one winner. Orders that are equal here may differ with another
      * winner. So a pass that tries other winners merges states only before the first race. */
     bool tries_wakes = playout->rules.grain != EXPLORE_ORDERS;
-    uint32_t merged_steps = tries_wakes ? met.calm_steps : UINT32_MAX;
+    uint32_t merged_steps = tries_wakes ? contests.calm_steps : UINT32_MAX;
     self->states[0] = digest_add(0, assumption->purge);
     explore_history_states(&self->order, play, self->merging, merged_steps, self->states);
     if (!choose_order(self, playout)) {
@@ -243,37 +245,40 @@ static bool report_states(struct explore_schedule *self, struct explore_playout 
     }
 
     uint64_t state = self->states[play->step_count];
-    if (tries_wakes && met.races > 0) {
-        if (!choose_winner(playout, met, &state, assumption)) {
+    if (tries_wakes && contests.races > 0) {
+        if (!choose_winner(playout, contests, &state, assumption)) {
             return false;
         }
     }
     return explore_ends(playout, state);
 }
 
+/* Plays the order that the playout's path chooses. The first `choices_made` entries of the path were about purge. */
 static void playout_orders(struct explore_schedule *self, struct explore_playout *playout,
                            struct driver_assumption assumption, size_t choices_made) {
     if (playout->path_count > choices_made) {
         explore_order_follow(&self->order, playout->path + choices_made, playout->path_count - choices_made);
     } else {
-        explore_order_follow(&self->order, NULL, 0);
+        explore_order_follow(&self->order, /*path=*/NULL, /*path_count=*/0);
     }
 
     struct play play;
-    struct player_choices met = play_order(self, assumption, &play);
-    if (met.races > 0) {
+    struct player_choices contests = play_order(self, assumption, &play);
+    if (contests.races > 0) {
         explore_mark(playout, MARK_RACE);
     }
 
-    bool is_new = report_states(self, playout, &play, met, &assumption);
+    bool is_new = report_states(self, playout, &play, contests, &assumption);
     if (is_new) {
+        /* In the play above, the first waiter won each race. The search may have chosen a later one since. */
         bool has_other_winner = assumption.place > 0;
         if (has_other_winner) {
             play_free(&play);
             (void)play_order(self, assumption, &play);
         }
         note_outcome(&play, playout);
-        if (!play.judged && play.ran.length > 0 && self->subject.mistake.length == 0) {
+        bool is_too_large = !play.judged && play.ran.length > 0;
+        if (is_too_large && self->subject.mistake.length == 0) {
             self->subject.line = self->book.schedules[0].line;
             self->subject.column = 1;
             text_add(&self->subject.mistake, "the schedule is too large to judge. Use fewer steps, rows or predicates");
@@ -351,21 +356,23 @@ static struct play_refusal refusal_of(const struct explore_schedule *self) {
     return refusal;
 }
 
+/* Fills in the subject's heading, and its notes on what the search does not cover. */
 static void describe(struct explore_schedule *self, const struct schedule *schedule) {
     struct explore_subject *subject = &self->subject;
-    bool has_long_step = false, leaves_rows_out = false;
+    bool has_multi_row_step = false, leaves_rows_out = false;
     for (size_t i = 0; i < schedule->step_count; i++) {
         const struct schedule_step *step = &schedule->steps[i];
         subject->sets_level |= step->level != 0;
-        has_long_step |= step->row_count > 1 || step->predicate != SCHEDULE_NONE || step->value.form == SCHEDULE_INSIDE;
+        has_multi_row_step |=
+            step->row_count > 1 || step->predicate != SCHEDULE_NONE || step->value.form == SCHEDULE_INSIDE;
         leaves_rows_out |= step->skip || step->limit > 0 || step->kind == SCHEDULE_ROLLBACK_TO;
     }
 
-    if (has_long_step) {
+    if (has_multi_row_step) {
         text_add(&subject->bounds, "No transaction runs between the rows of one step, unless that step waits.");
     }
     if (leaves_rows_out) {
-        if (has_long_step) {
+        if (has_multi_row_step) {
             text_add(&subject->bounds, " ");
         }
         text_add(&subject->bounds,
@@ -381,7 +388,7 @@ struct explore_subject *explore_schedule_new(const struct explore_input *input) 
     struct explore_schedule *self = mem_new(1, sizeof *self);
     self->algorithm = input->algorithm;
     self->options = options_new(input->algorithm->options, input->options);
-    schedule_parse(&self->book, SCHEDULE_ARGUMENT, input->bytes, input->length, NULL);
+    schedule_parse(&self->book, SCHEDULE_ARGUMENT, input->bytes, input->length, /*header=*/NULL);
 
     struct play_refusal refusal = refusal_of(self);
     self->subject = (struct explore_subject){.play = play_playout,
@@ -390,7 +397,8 @@ struct explore_subject *explore_schedule_new(const struct explore_input *input) 
                                              .column = refusal.column,
                                              .mistake = refusal.sentence};
 
-    if (refusal.sentence.length == 0) {
+    bool is_accepted = refusal.sentence.length == 0;
+    if (is_accepted) {
         const struct schedule *schedule = &self->book.schedules[0];
         const struct cc_ops *variant = cc_variant(self->algorithm, self->options);
         describe(self, schedule);

@@ -42,7 +42,8 @@ static void grow_slots(struct explore_graph *graph) {
 }
 
 static uint32_t add_node(struct explore_graph *graph, struct explore_node node, const uint32_t *facts) {
-    if (2 * graph->nodes.count >= graph->slot_count) {
+    bool is_half_full = 2 * graph->nodes.count >= graph->slot_count;
+    if (is_half_full) {
         grow_slots(graph);
     }
 
@@ -55,11 +56,14 @@ static uint32_t add_node(struct explore_graph *graph, struct explore_node node, 
     vector_push(&graph->nodes, node);
     *slot_of(graph, node.state) = number;
 
+    /* A leaf's links hold its facts. Another node has a link for each option, which is 0 until that option is played. */
     for (uint32_t i = 0; i < node.count; i++) {
         vector_push(&graph->links, is_leaf ? facts[i] : 0);
     }
-    for (uint64_t left = node.options; left != 0; left &= left - 1) {
-        explore_graph_queue(graph, (struct explore_branch){.node = number, .choice = (uint8_t)__builtin_ctzll(left)});
+    for (uint64_t remaining_options = node.options; remaining_options != 0;
+         remaining_options &= remaining_options - 1) {
+        explore_graph_queue(
+            graph, (struct explore_branch){.node = number, .choice = (uint8_t)__builtin_ctzll(remaining_options)});
         graph->branch_count++;
     }
     return number;

@@ -34,6 +34,7 @@ static void list_orders(struct explore *search, uint32_t number, struct explore_
     }
 }
 
+/* Adds one tile for each set of kinds that occurs. The order with the fewest switches is its example. */
 static void list_groups(struct explore *search, const uint32_t *sorted, struct explore_path *path) {
     const struct explore_graph *graph = &search->graph;
     const struct explore_node *nodes = graph->nodes.items;

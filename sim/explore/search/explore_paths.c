@@ -14,7 +14,7 @@ uint32_t *explore_paths_sort(const struct explore_graph *graph) {
         }
     }
 
-    /* The root, node 0, comes first. The nodes to which no link leads follow it (invariant 2). */
+    /* The root, node 0, comes first. The nodes to which no link leads follow it (explore_graph.h, invariant 2). */
     uint32_t *sorted = mem_new(graph->nodes.count, sizeof *sorted);
     size_t count = 1;
     for (uint32_t i = 1; i < graph->nodes.count; i++) {
@@ -62,6 +62,7 @@ uint64_t *explore_paths_count(const struct explore_graph *graph, const uint32_t 
 /* ---- The simplest path ---- */
 
 enum { UNREACHABLE = INT32_MAX };
+enum { ROOT_LINK = 0 }; /* the root's only link, which leads to the first state */
 
 struct way {
     uint32_t switches, link;
@@ -103,16 +104,18 @@ uint32_t explore_paths_simplest(const struct explore_graph *graph, const uint32_
         const struct explore_node *node = &graph->nodes.items[sorted[at]];
         uint32_t link = node->first;
         for (uint64_t left = node->options; left != 0; left &= left - 1, link++) {
+            /* An option is the session that moves next. The choice of a value keeps the session. */
             uint8_t mover = node->is_value ? node->session : (uint8_t)__builtin_ctzll(left);
             costs[link] = cost_of(graph, graph->links.items[link], is_goal, costs, mover);
         }
     }
-    uint32_t switches = costs[0];
+    uint32_t switches = costs[ROOT_LINK];
     CHECK(switches < UNREACHABLE);
 
+    /* From the first state to a goal: follow the cheapest links. */
     path->count = 0;
     uint8_t session = EXPLORE_NO_SESSION;
-    const struct explore_node *node = &graph->nodes.items[graph->links.items[0]];
+    const struct explore_node *node = &graph->nodes.items[graph->links.items[ROOT_LINK]];
     while (!explore_node_is_leaf(node)) {
         struct way way = best_way(node, costs, session);
         vector_push(path, way.choice);

@@ -118,18 +118,18 @@ static bool arrive(struct explore_chooser *chooser, uint64_t state, uint64_t opt
  * The reason is that two playouts may share a state and still get different digests later. */
 static int choose(struct explore_playout *playout, uint64_t state, uint64_t options, bool is_value) {
     struct explore_chooser *chooser = playout->chooser;
-    bool repeats = !is_value && chooser->session >= 0 && (options >> chooser->session & 1) != 0;
-    int choice = repeats ? chooser->session : __builtin_ctzll(options);
+    bool keeps_session = !is_value && chooser->session >= 0 && (options >> chooser->session & 1) != 0;
+    int choice = keeps_session ? chooser->session : __builtin_ctzll(options);
 
     if (chooser->depth < playout->path_count) {
         choice = playout->path[chooser->depth];
         /* A repeated path must offer the same options (laws 1 and 2 in explore_subject.h). */
         CHECK((options >> choice & 1) != 0);
-    } else if (playout->example == NULL) {
+    } else if (playout->example == NULL) { /* the replay of an example adds no state to the graph */
         bool is_new = arrive(chooser, state, options, is_value);
-        learn(chooser->search, chooser->report, "");
+        learn(chooser->search, chooser->report, /*keys=*/"");
         if (!is_new) {
-            choice = -1;
+            choice = -1; /* ends the playout: its rest is known */
         }
         chooser->report.from = chooser->report.to;
         chooser->report.choice = (uint8_t)choice;
@@ -159,7 +159,7 @@ bool explore_ends(struct explore_playout *playout, uint64_t state) {
     CHECK(chooser->depth >= playout->path_count);
     chooser->has_ended = arrive(chooser, state, 0, false);
     if (!chooser->has_ended) {
-        learn(chooser->search, chooser->report, "");
+        learn(chooser->search, chooser->report, /*keys=*/"");
     }
     return chooser->has_ended;
 }
@@ -189,7 +189,7 @@ void explore_note_turn(struct explore_playout *playout, int number, const char *
 
 void explore_mark(struct explore_playout *playout, uint64_t mark) {
     if (!explore_has_mark(playout->chooser->search, mark)) {
-        learn(playout->chooser->search, (struct explore_report){.kind = REPORT_MARK, .to = mark}, "");
+        learn(playout->chooser->search, (struct explore_report){.kind = REPORT_MARK, .to = mark}, /*keys=*/"");
     }
 }
 
@@ -218,7 +218,7 @@ static bool play(struct explore *search, struct explore_branch branch, const str
         chooser.report.facts_length = chooser.keys.length;
         learn(search, chooser.report, text_string(&chooser.keys));
     }
-    learn(search, (struct explore_report){.kind = good ? REPORT_PLAYOUT : REPORT_MISTAKE}, "");
+    learn(search, (struct explore_report){.kind = good ? REPORT_PLAYOUT : REPORT_MISTAKE}, /*keys=*/"");
     text_free(&chooser.keys);
     return good;
 }
@@ -247,19 +247,21 @@ void explore_playout_example(struct explore *search, const struct explore_path *
 
 /* ---- Sharing ---- */
 
+/* Runs in a child process. Of the branches inherited from the parent, it plays part number `share` of `shares`. */
 void explore_share(struct explore *search, size_t share, size_t shares, uint64_t playouts, struct text *transcript) {
     struct explore_branches *inherited = &search->inherited;
-    bool is_first = inherited->count == 0;
+    bool is_first_call = inherited->count == 0;
 
     /* Empty the queues. The branches that an earlier call has left can be dropped, because the parent learns them from
      * the transcript of that call. */
     struct explore_branch branch;
     while (explore_graph_take(&search->graph, &branch)) {
-        if (is_first) {
+        if (is_first_call) {
             vector_push(inherited, branch);
         }
     }
 
+    /* Backwards, because a queue returns its newest branch first. */
     for (size_t i = inherited->count; i-- > 0;) {
         if (i % shares == share) {
             explore_graph_queue(&search->graph, inherited->items[i]);

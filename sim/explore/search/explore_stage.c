@@ -102,7 +102,7 @@ static bool is_due(const struct explore *search, const struct explore_stage *sta
         return false;
     }
     if (search->request.is_plain || is_unlimited(search, stage)) {
-        return rules.bound == 0;
+        return rules.bound == 0; /* with unlimited work, the pass without a bound covers those with one */
     }
     bool needs_no_proof = search->request.is_bounded || explore_is_unsafe(answer);
     if (is_repetition && needs_no_proof) {
@@ -123,7 +123,7 @@ static void note_variant_reach(struct explore_answer *answer, struct explore_rul
     }
 }
 
-/* Notes in the answer what the pass has covered. */
+/* Notes in the answer what the pass has covered. `is_whole`: the pass has ended within its limit of work. */
 static void note_reach(struct explore *search, bool is_whole) {
     struct explore_answer *answer = &search->answer;
     struct explore_rules rules = search->rules;
@@ -133,10 +133,11 @@ static void note_reach(struct explore *search, bool is_whole) {
     } else if (rules.grain == EXPLORE_ORDERS) {
         answer->has_all_orders = is_whole;
     } else if (!is_whole) {
+        /* The larger passes would run out of work too. But after the steps without a bound, smaller passes follow. */
         search->has_given_up = rules.grain == EXPLORE_WAKES || rules.bound > 0;
     } else if (rules.grain == EXPLORE_WAKES && has_steps(search)) {
         answer->has_all_wakes = true;
-    } else if (rules.bound == 0) {
+    } else if (rules.bound == 0) { /* any number of switches was allowed */
         search->has_all_switches = true;
     } else {
         bool has_prevented_switch = explore_has_mark(search, EXPLORE_MARK_BOUNDS + rules.bound);
@@ -181,7 +182,7 @@ bool explore_stage_end(struct explore *search, bool is_whole) {
             rules->grain != EXPLORE_ORDERS && !rules->purges && explore_has_mark(search, EXPLORE_MARK_GARBAGE);
         if (repeats_with_purge) {
             explore_stage_begin(search);
-            rules->purges = true;
+            rules->purges = true; /* after explore_stage_begin, which resets the rules */
             return !stops;
         }
     } else if (is_as_written) {
@@ -198,6 +199,7 @@ bool explore_stage_end(struct explore *search, bool is_whole) {
         return true;
     }
 
+    /* If a postponed statement can fire a timeout, the verdict needs all orders. */
     bool lacks_needed_orders = !answer->has_all_orders && explore_has_mark(search, EXPLORE_MARK_POSTPONED);
     answer->is_complete = search->has_all_switches && !lacks_needed_orders;
     answer->has_all_stages = true;

@@ -15,7 +15,7 @@ enum { PLACES_MAX = 4 };
 
 /* Adds " (lines 5 and 8)", or nothing if no line changes. */
 static void add_line_numbers(const struct explore_cure_lines *lines, struct text *out) {
-    uint32_t numbers[PLACES_MAX + 1];
+    uint32_t numbers[PLACES_MAX + 1]; /* one more shows that there are too many to list */
     size_t count = 0;
     for (size_t i = 0; i < lines->count && count <= PLACES_MAX; i++) {
         if (count == 0 || lines->items[i].number > numbers[count - 1]) {
@@ -44,10 +44,11 @@ static void add_sql(const char *line, size_t length, struct text *out) {
     memcpy(copy, line, length);
 
     char *start = copy; /* the first byte that was not added yet */
-    char quote = '\0';
+    char quote = '\0';  /* the quote that is open, if any */
     for (char *at = copy; *at != '\0'; at++) {
         bool is_blank = *at == ' ' || *at == '\t';
         if (quote != '\0' && is_blank) {
+            /* Add the text before the blank, and then the blank itself, which encoding_add_plain might not keep. */
             char blank = *at;
             *at = '\0';
             encoding_add_plain(start, out);
@@ -151,7 +152,8 @@ static void add_outcome(const struct explore_cure *cure, struct text *out) {
             "leaves no deadlock and no error, and the final rows of a serial order; only the result of a read differs");
     } else if (explore_is_unsafe(answer)) {
         add_faults(cure, /*are_new=*/false, "leaves", out);
-        add_faults(cure, /*are_new=*/true, out->length > 0 ? "adds" : "turns the fault into", out);
+        bool leaves_old_fault = out->length > 0;
+        add_faults(cure, /*are_new=*/true, leaves_old_fault ? "adds" : "turns the fault into", out);
     } else if (answer->warnings.count > 0) {
         text_add(out, "with a second copy of a session, leaves ");
         add_fault(&answer->warnings.items[0], out);
@@ -197,8 +199,10 @@ static void add_rate(double rate, struct text *out) {
     text_add(out, "%.*f", decimals, (double)(int64_t)(rate / unit + 0.5) * unit);
 }
 
+static bool is_measured(const struct explore_speed *speed) { return speed->rounds > 0; }
+
 static void add_speed(const struct explore_speed *speed, struct text *out) {
-    if (speed->rounds == 0) {
+    if (!is_measured(speed)) {
         text_add(out, "No throughput is known, because ");
         encoding_add_plain(text_string(&speed->missing), out);
         return;
@@ -231,7 +235,7 @@ static void add_best(const struct explore_cures *cures, size_t width, struct tex
     }
     add_line_numbers(&cure->change, &words);
     text_add(&words, ".\n");
-    flush(&words, 0, width, out);
+    flush(&words, /*indent=*/0, width, out);
 
     add_changed_lines(&cure->change, out);
     if (cure->advice.length > 0) {
@@ -248,13 +252,13 @@ static void add_best(const struct explore_cures *cures, size_t width, struct tex
 
     if (explore_speed_is_tried(&cure->speed)) {
         add_speed(&cure->speed, &words);
-        if (cure->speed.rounds > 0 && cures->unchanged.rounds > 0) {
+        if (is_measured(&cure->speed) && is_measured(&cures->unchanged)) {
             text_add(&words, ". Without a cure: ");
             add_speed(&cures->unchanged, &words);
         }
         text_add(&words, ".\n");
     }
-    flush(&words, 0, width, out);
+    flush(&words, /*indent=*/0, width, out);
 }
 
 static void add_other(const struct explore_cure *cure, size_t number, size_t width, struct text *out) {
@@ -266,7 +270,7 @@ static void add_other(const struct explore_cure *cure, size_t number, size_t wid
     text_add(&words, "  %zu  ", number);
     add_sentence(text_string(&cure->title), &words);
     (void)add_retry(cure, "; ", &words);
-    if (cure->speed.rounds > 0) {
+    if (is_measured(&cure->speed)) {
         text_add(&words, ". ");
         add_rate(cure->speed.per_second, &words);
         text_add(&words, " transactions/s");
@@ -317,7 +321,7 @@ void explore_show_cures(const struct explore_cures *cures, const char *costs, si
         text_add(&words, "A transaction of ");
         encoding_add_plain(cures->unfinished.bytes, &words);
         text_add(&words, " is still open at the end, so every cure adds its COMMIT.\n");
-        flush(&words, 0, width, out);
+        flush(&words, /*indent=*/0, width, out);
     }
 
     if (best == NULL) {
@@ -337,9 +341,10 @@ void explore_show_cures(const struct explore_cures *cures, const char *costs, si
     }
     add_nearly_safe(cures, &words);
 
+    /* Name the clients and the costs once, if any cure has a throughput. */
     for (size_t i = 0; i < cures->list.count; i++) {
         const struct explore_speed *speed = &cures->list.items[i].speed;
-        if (speed->rounds == 0) {
+        if (!is_measured(speed)) {
             continue;
         }
         text_add(&words, "\nSimulated with %d clients. ", speed->clients);
@@ -347,7 +352,7 @@ void explore_show_cures(const struct explore_cures *cures, const char *costs, si
         text_add(&words, "\n");
         break;
     }
-    flush(&words, 0, width, out);
+    flush(&words, /*indent=*/0, width, out);
 }
 
 static json_t *kinds_json(unsigned kinds) {
@@ -364,7 +369,7 @@ static json_t *kinds_json(unsigned kinds) {
 }
 
 static json_t *speed_json(const struct explore_speed *speed) {
-    if (speed->rounds == 0) {
+    if (!is_measured(speed)) {
         return json_pack("{s:o}", "missing", sql_show_string(speed->missing.bytes));
     }
     return json_pack("{s:f, s:f, s:f, s:i, s:i}", "throughput", speed->per_second, "retry_share", speed->retry_share,

@@ -13,7 +13,7 @@ static json_t *needs_json(const struct explore_finding *finding) {
     if (finding->rules.grain != EXPLORE_ORDERS) {
         json_array_append_new(needs, json_string(finding->rules.grain == EXPLORE_STEPS ? "steps" : "wakes"));
     }
-    if (finding->round > 0) {
+    if (finding->round > 0) { /* a real server has shown it only with all sessions at the same time */
         json_array_append_new(needs, json_string("overlap"));
     }
 
@@ -67,11 +67,11 @@ json_t *explore_show_json(const struct explore_result *result) {
         const struct explore_finding *finding = &answer->findings.items[i];
         if (finding->kind == EXPLORE_CODE) {
             json_object_set_new(codes, finding->name, json_integer((json_int_t)finding->orders));
-        } else if (finding->kind == EXPLORE_FINAL) {
+        } else if (finding->kind == EXPLORE_FINAL) { /* its name holds the final rows as JSON */
             json_array_append_new(finals, json_loads(finding->name, JSON_ALLOW_NUL, NULL));
         } else if (finding->kind == EXPLORE_QUEUE) {
             json_array_append_new(queues, queue_json(result, finding));
-        } else if (finding->kind <= EXPLORE_RETRY) {
+        } else if (explore_kind_is_unsafe(finding->kind) || finding->kind == EXPLORE_RETRY) {
             json_array_append_new(findings, finding_json(answer, finding));
         }
     }

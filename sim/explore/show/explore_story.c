@@ -24,6 +24,7 @@ struct explore_story_replay {
 
 /* ---- The steps ---- */
 
+/* Keeps the values that a statement assigns, such as "writes 90", for the table of steps. */
 static void note_write(void *context, struct sql_client *client, const struct reply *reply) {
     struct explore_story_replay *replay = context;
     const struct step *step = &client->session.step;
@@ -33,7 +34,8 @@ static void note_write(void *context, struct sql_client *client, const struct re
         return;
     }
     const struct sql_relation *relation = program->query->target->relation;
-    if (step->table != sql_rows_of(relation)->table) {
+    bool writes_other_index = step->table != sql_rows_of(relation)->table;
+    if (writes_other_index) {
         return;
     }
 
@@ -48,6 +50,15 @@ static void note_write(void *context, struct sql_client *client, const struct re
     }
 }
 
+static bool has_read_one_row(const struct sql_play_statement *record) {
+    bool is_write = record->has_count;
+    if (is_write || record->rows.count != 1) {
+        return false;
+    }
+    bool has_from = record->program->loops.count > 0;
+    return has_from;
+}
+
 static void add_result(const struct explore_story_replay *replay, const struct sql_play_event *event,
                        struct text *out) {
     const struct sql_play_statement *record = sql_words_statement(&replay->play, event->statement);
@@ -59,8 +70,9 @@ static void add_result(const struct explore_story_replay *replay, const struct s
     } else if (record->count == 1 && replay->written[event->statement].length > 0) {
         text_add(out, "%s", replay->written[event->statement].bytes);
     } else if (record->has_count && record->count == 0 && record->matched > 0) {
+        /* InnoDB's UPDATE has found rows, but counts only those that it changes. */
         text_add(out, "writes the same value");
-    } else if (record->rows.count == 1 && !record->has_count && record->program->loops.count > 0) {
+    } else if (has_read_one_row(record)) {
         for (size_t i = 0; i < record->rows.columns.count; i++) {
             text_add(out, "%s", i > 0 ? ", " : "reads ");
             sql_literal_add(&replay->script.values, record->rows.values[i], record->rows.columns.items[i].type.kind,
@@ -256,6 +268,7 @@ static void add_row_difference(const struct sql_play *serial, const struct sql_p
     const int64_t *row = table->rows.values + number * width;
     size_t match = find_same_key(table, row, wrong);
     bool has_match = match < wrong->count;
+    /* Without a row of the same key, compare with the row at the same position. */
     const int64_t *other = wrong->values + (has_match ? match : number) * width;
 
     for (size_t i = 0; i < width; i++) {
@@ -296,7 +309,7 @@ static void add_difference(const struct sql_play *serial, const struct sql_play_
     }
 }
 
-/* Plays the sessions one after the other, with the session `last` at the end. */
+/* Plays the sessions one after the other, with the session `last` at the end. Adds how the final rows differ. */
 static void add_serial_result(struct explore_story_replay *replay, int last, struct text *out) {
     const struct sql_statements *statements = &replay->script.steps;
     VECTOR(struct sql_play_step) steps = {0};
@@ -305,7 +318,7 @@ static void add_serial_result(struct explore_story_replay *replay, int last, str
         int session = (last + i) % count;
         for (size_t k = 0; k < statements->count; k++) {
             if (statements->items[k]->session == session) {
-                vector_push(&steps, ((struct sql_play_step){&statements->items[k], 1}));
+                vector_push(&steps, ((struct sql_play_step){.statements = &statements->items[k], .count = 1}));
             }
         }
     }
@@ -407,8 +420,8 @@ static bool add_stale_read(struct explore_story_replay *replay, struct text *out
     return loses_update;
 }
 
-static bool shows(const struct sql_play *play, const struct sql_play_event *event,
-                  const struct explore_finding *finding) {
+static bool shows_finding(const struct sql_play *play, const struct sql_play_event *event,
+                          const struct explore_finding *finding) {
     const struct sql_play_statement *record =
         event->statement != SQL_PLAY_NONE ? sql_words_statement(play, event->statement) : NULL;
     bool fails = ends_statement(event) && record != NULL && record->code != NULL;
@@ -424,6 +437,7 @@ static bool shows(const struct sql_play *play, const struct sql_play_event *even
     }
 }
 
+/* Fills story->why, and moves replay->end behind the event that shows the finding. */
 static void find_reason(struct explore_story_replay *replay, const struct explore_finding *finding,
                         struct explore_story *story) {
     const struct sql_play *play = &replay->play;
@@ -433,7 +447,7 @@ static void find_reason(struct explore_story_replay *replay, const struct explor
         if (event->kind == SQL_PLAY_DEADLOCK) {
             cycle = event;
         }
-        if (shows(play, event, finding)) {
+        if (shows_finding(play, event, finding)) {
             fault = event;
             break;
         }
@@ -478,7 +492,7 @@ void explore_story_tell(struct explore_story *story, const struct explore_input 
     replay.written = mem_new(replay.script.steps.count + 1, sizeof *replay.written);
     if (is_read && sql_play_run(&replay.play, &replay.request, &mistake)) {
         replay.play.hides_step_numbers = true;
-        find_reason(&replay, finding, story);
+        find_reason(&replay, finding, story); /* sets replay.end for add_steps */
         add_steps(&replay, width, &story->steps);
     }
 
