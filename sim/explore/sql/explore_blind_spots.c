@@ -66,7 +66,8 @@ static void add_separate_statements(const struct sql_play *play, struct text *ou
     struct explore_dependency *dependencies = explore_unit_dependencies(play);
     for (size_t i = 0; i < play->statements.count; i++) {
         const struct sql_play_statement *first = &play->statements.items[i];
-        if (first->stays_open || dependencies[i].write > 0 || first->program == NULL) {
+        bool has_dependent_write = dependencies[i].write > 0;
+        if (first->stays_open || has_dependent_write || first->program == NULL) {
             continue;
         }
         const struct sql_play_statement *write = next_write(play, i);
@@ -76,7 +77,8 @@ static void add_separate_statements(const struct sql_play *play, struct text *ou
 
         uint32_t line = first->statement->place.line;
         bool may_conflict = has_conflict(play, first) || has_conflict(play, write);
-        if (target_of(first) != NULL && may_conflict) {
+        bool is_write = target_of(first) != NULL;
+        if (is_write && may_conflict) {
             begin_clause(out);
             text_add(out,
                      "only an invariant shows whether another session can do harm between the write in line %" PRIu32
@@ -84,7 +86,8 @@ static void add_separate_statements(const struct sql_play *play, struct text *ou
                      line);
             break;
         }
-        if (first->statement->stores.count == 0 && has_conflict(play, first)) {
+        bool sets_no_variable = first->statement->stores.count == 0;
+        if (sets_no_variable && has_conflict(play, first)) {
             begin_clause(out);
             text_add(out,
                      "if the application acts on the result of line %" PRIu32

@@ -66,6 +66,7 @@ static bool waits_for(const struct sql_play_wait *wait, int session) {
     return false;
 }
 
+/* If the event is a wait behind waiting DDL without a short timeout, returns that DDL's wait. Otherwise NULL. */
 const struct sql_play_wait *explore_ddl_ahead(const struct sql_play *play, const struct sql_play_event *event) {
     enum sql_dialect dialect = play->script->values.dialect;
     if (event->kind != SQL_PLAY_WAITS || dialect == SQL_SQLITE) { /* SQLite's waiters form no queue */
@@ -74,7 +75,8 @@ const struct sql_play_wait *explore_ddl_ahead(const struct sql_play *play, const
 
     /* MySQL and MariaDB do not name the blocker of a metadata lock. */
     const struct sql_play_wait *wait = &play->waits.items[event->first];
-    bool hides_blocker = play->server != NULL && wait->blockers.count == 0;
+    bool is_real_server = play->server != NULL;
+    bool hides_blocker = is_real_server && wait->blockers.count == 0;
     for (int session = 0; session < (int)play->script->sessions.count; session++) {
         bool may_block = hides_blocker || waits_for(wait, session);
         if (session == wait->session || !may_block) {
@@ -86,7 +88,8 @@ const struct sql_play_wait *explore_ddl_ahead(const struct sql_play *play, const
         }
 
         const struct sql_play_statement *record = &play->statements.items[ahead->statement];
-        if (record->table_timeout_ns > SHORT_QUEUE_NS && explore_ddl_is_migration(play->script, record->statement) &&
+        bool may_wait_long = record->table_timeout_ns > SHORT_QUEUE_NS;
+        if (may_wait_long && explore_ddl_is_migration(play->script, record->statement) &&
             !explore_ddl_is_migration(play->script, play->statements.items[wait->statement].statement)) {
             return ahead;
         }

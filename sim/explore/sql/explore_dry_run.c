@@ -3,6 +3,8 @@
 #include "sim/explore/sql/explore_blind_spots.h"
 #include "sim/sql/show/sql_words.h"
 
+#define ALL_SESSIONS UINT64_MAX
+
 struct explore_dry_run {
     struct explore_participants *participants;
     struct sql_play_request request;
@@ -45,7 +47,7 @@ static void play_sessions(struct explore_dry_run *dry_run, uint64_t sessions, st
             sql_player_send(&player, lines->items[k].step);
         }
     }
-    sql_player_end(&player, true);
+    sql_player_end(&player, /*concludes=*/true);
 }
 
 /* Whether a statement fails or an invariant breaks when these sessions play. */
@@ -69,7 +71,7 @@ static bool fails(struct explore_dry_run *dry_run, uint64_t sessions) {
 static void choose_keys(struct explore_dry_run *dry_run) {
     /* High values may lead into branches with further ranges. The play without sessions then reads all their keys. */
     dry_run->draws_high = true;
-    (void)fails(dry_run, UINT64_MAX);
+    (void)fails(dry_run, ALL_SESSIONS);
     dry_run->draws_high = false;
     (void)fails(dry_run, 0);
 
@@ -99,7 +101,8 @@ static void note_missing_commit(const struct sql_play *play, struct text *out) {
         const struct sql_play_statement *record = &play->statements.items[i];
         int session = record->statement->session;
         const struct sql_script_session *own = &play->script->sessions.items[session];
-        if (record->outcome != SQL_PLAY_SKIPPED && (seen >> session & 1) == 0) {
+        bool is_last_of_session = record->outcome != SQL_PLAY_SKIPPED && (seen >> session & 1) == 0;
+        if (is_last_of_session) {
             seen |= UINT64_C(1) << session;
             if (record->outcome == SQL_PLAY_OK && record->stays_open && own->teardown.count == 0) {
                 name = own->name;
@@ -127,11 +130,12 @@ void explore_dry_run_play(struct explore_participants *participants, const struc
                           struct explore_subject *subject, struct sql_mistake *mistake) {
     struct explore_dry_run dry_run = {.participants = participants, .request = *request, .mistake = mistake};
     struct sql_play play;
-    play_sessions(&dry_run, UINT64_MAX, &play);
+    play_sessions(&dry_run, ALL_SESSIONS, &play);
+    /* The first play has found the ranges of the random variables. Play again with keys that the rows have. */
     if (!mistake->found && participants->ranges.count > 0) {
         sql_play_free(&play);
         choose_keys(&dry_run);
-        play_sessions(&dry_run, UINT64_MAX, &play);
+        play_sessions(&dry_run, ALL_SESSIONS, &play);
     }
 
     if (!mistake->found) {

@@ -10,7 +10,7 @@
 
 struct example_session {
     struct text name, mark; /* empty until the session's first line */
-    bool lacks_number;      /* :client_id must be set, because the file may number its sessions differently */
+    bool needs_client_id;   /* :client_id must be set, because the file may number its sessions differently */
     bool in_block;
     bool is_wrapped; /* the file has added a BEGIN for a step of several statements */
     const char *end; /* the COMMIT or ROLLBACK of that step, if it is due */
@@ -92,8 +92,9 @@ static void add_with_margin(const char *from, const char *to, const char *margin
 /* Adds the text without its comments, which could be mistaken for the names of sessions. Optimizer hints stay. `margin`
  * is added after each line break. */
 static void add_text(const struct example_file *file, const char *text, const char *margin) {
-    /* Blanks would change a string that spans lines, so a token gets only the sign of a comment. */
-    const char *token_margin = *margin == '-' ? "--" : "";
+    /* A line break inside a token gets the margin without its blanks, which would change a string literal. */
+    bool is_inside_comment = *margin == '-';
+    const char *token_margin = is_inside_comment ? "--" : "";
     struct sql_lexer lexer = lexer_of(file, text);
     bool follows_comment = false;
     for (;;) {
@@ -107,6 +108,7 @@ static void add_text(const struct example_file *file, const char *text, const ch
             continue;
         }
 
+        /* The dropped comment may have been all that separated two tokens. */
         if (follows_comment && gap == token.start) {
             text_add(file->out, " ");
         }
@@ -116,7 +118,7 @@ static void add_text(const struct example_file *file, const char *text, const ch
     }
 }
 
-static bool draws(const struct example_file *file, const struct sql_statement *statement) {
+static bool calls_random_function(const struct example_file *file, const struct sql_statement *statement) {
     static const char *const functions[] = {"random",
                                             "rand",
                                             "random_exponential",
@@ -141,7 +143,7 @@ static bool draws(const struct example_file *file, const struct sql_statement *s
     return false;
 }
 
-/* Adds a command of the client with the values that it had in the play. */
+/* Adds a command of the client with the values that it had in the play: "\set id 7" for "\set id random(1, 9)". */
 static void add_drawn(const struct example_file *file, const struct sql_play_statement *record) {
     const struct sql_statement *statement = record->statement;
     for (size_t i = 0; i < record->rows.columns.count; i++) {
@@ -180,9 +182,9 @@ static void add_line(struct example_file *file, int session, const char *sql) {
 
 /* ---- The set-up ---- */
 
-/* Adds the lines of the file behind line `number`, up to the end of the data of a COPY. */
-static void add_data(const char *bytes, size_t length, uint32_t number, struct text *out) {
-    bool has_begun = false;
+/* Adds the data of the COPY that begins in `copy_line`: the lines behind its semicolon, up to the line "\.". */
+static void add_copy_data(const char *bytes, size_t length, uint32_t copy_line, struct text *out) {
+    bool is_in_data = false;
     size_t at = 0;
     for (uint32_t line = 1; at < length; line++) {
         size_t end = at;
@@ -190,14 +192,14 @@ static void add_data(const char *bytes, size_t length, uint32_t number, struct t
             end++;
         }
 
-        if (has_begun) {
+        if (is_in_data) {
             text_add(out, "%.*s\n", (int)(end - at), bytes + at);
             bool ends_data = end - at == 2 && memcmp(bytes + at, "\\.", 2) == 0;
             if (ends_data) {
                 return;
             }
-        } else if (line >= number && memchr(bytes + at, ';', end - at) != NULL) {
-            has_begun = true;
+        } else if (line >= copy_line && memchr(bytes + at, ';', end - at) != NULL) {
+            is_in_data = true;
         }
 
         bool has_crlf = end + 1 < length && memcmp(bytes + end, "\r\n", 2) == 0;
@@ -212,7 +214,7 @@ static void add_setup(const struct example_file *file, const char *bytes, size_t
         add_sql(file, statement);
         text_add(file->out, "\n");
         if (statement->is_copy) {
-            add_data(bytes, length, statement->place.line, file->out);
+            add_copy_data(bytes, length, statement->place.line, file->out);
         }
     }
     text_add(file->out, "\n");
@@ -315,14 +317,15 @@ static size_t add_resumptions(struct example_file *file, size_t pace, size_t pos
 
 static void add_statement(struct example_file *file, const struct sql_play_statement *record) {
     const struct sql_statement *statement = record->statement;
-    bool is_random = draws(file, statement);
-    if (file->sessions[statement->session].lacks_number) {
+    bool is_random = calls_random_function(file, statement);
+    if (file->sessions[statement->session].needs_client_id) {
         text_add(file->out, "\\set client_id %d", statement->session);
         add_line(file, statement->session, "");
-        file->sessions[statement->session].lacks_number = false;
+        file->sessions[statement->session].needs_client_id = false;
     }
 
-    if (is_random && sql_command_is_client(statement->command) && record->rows.count == 1) {
+    bool has_recorded_values = record->rows.count == 1;
+    if (is_random && sql_command_is_client(statement->command) && has_recorded_values) {
         add_drawn(file, record);
     } else {
         if (is_random && record->outcome != SQL_PLAY_SKIPPED && record->outcome != SQL_PLAY_NOT_RUN) {
@@ -345,7 +348,7 @@ static void add_steps(struct example_file *file) {
     for (size_t i = 0; i < play->statements.count; i++) {
         const struct sql_play_statement *record = &play->statements.items[i];
         struct example_session *session = &file->sessions[record->statement->session];
-        bool has_successor = i + 1 < play->statements.count && record[1].step == record->step;
+        bool has_successor = i + 1 < play->statements.count && play->statements.items[i + 1].step == record->step;
         size_t first_pace = pace;
         pace = add_resumptions(file, pace, i);
 
@@ -356,6 +359,7 @@ static void add_steps(struct example_file *file) {
         }
 
         begin_step(file, record->statement, has_successor);
+        /* add_resumptions has left out the pauses, which stand directly before their statement. */
         for (size_t k = first_pace; k < pace; k++) {
             if (!play->paces.items[k].goes_on) {
                 add_pace(file, &play->paces.items[k]);
@@ -402,11 +406,13 @@ void explore_example_add(const struct sql_play *play, const char *bytes, size_t 
         text_add(out, "-- pace: purge keeps up\n");
     }
     for (size_t i = 0; i < script->sessions.count; i++) {
-        file.sessions[i].lacks_number = sql_script_client_id(script) != SIZE_MAX;
+        bool uses_client_id = sql_script_client_id(script) != SIZE_MAX;
+        file.sessions[i].needs_client_id = uses_client_id;
         add_session_setup(&file, (int)i);
     }
 
-    if (play->was_patient && !script->is_spec) {
+    bool has_suppressed_timeout = play->was_patient;
+    if (has_suppressed_timeout && !script->is_spec) {
         add_steps_as_run(&file);
     } else {
         add_steps(&file);

@@ -102,6 +102,8 @@ static inline bool mark_contested(struct explore_playout *playout, const struct 
     return is_contested;
 }
 
+/* Two overlapping touches contest if one writes. Sets the marks of both sides of each contest of the next action.
+ * Returns whether there is a contest in a place below `places`. */
 bool explore_fingerprint_contest(struct explore_fingerprint *fingerprint, int session, uint64_t mark, int places) {
     bool is_contested = false;
     bool is_contested_in_places = false;
@@ -116,7 +118,7 @@ bool explore_fingerprint_contest(struct explore_fingerprint *fingerprint, int se
                 is_contested_in_places |= touch->place < places;
             }
         }
-        touch->mark = mark;
+        touch->mark = mark; /* for contests with later actions */
     }
 
     if (is_contested) {

@@ -196,7 +196,7 @@ void explore_participants_init(struct explore_participants *participants, struct
     }
     if (!script->is_spec) {
         for (size_t i = 0; i < script->steps.count; i++) {
-            add_line(participants, &script->steps.items[i], 1);
+            add_line(participants, &script->steps.items[i], /*count=*/1);
         }
     }
 
@@ -219,6 +219,7 @@ void explore_participants_init(struct explore_participants *participants, struct
     }
 
     participants->numbers_clients = sql_script_client_id(script) != SIZE_MAX;
+    /* The spare session follows all others. It runs a type for the third time, or a copy of a named session. */
     participants->spare = (int)script->sessions.count;
     if (!script->is_spec && participants->spare < SQL_SESSIONS_MAX) {
         add_spare(participants, script);

@@ -21,7 +21,7 @@ static bool names_table_once(const struct sql_query *query) {
     return count == 1;
 }
 
-static bool has_choice(const struct sql_statement *statement, enum sql_dialect dialect) {
+static bool can_hint_other_plan(const struct sql_statement *statement, enum sql_dialect dialect) {
     const struct sql_query *query = statement->query;
     if (statement->command != SQL_QUERY || query->sources.count == 0 || query->where == NULL) {
         return false;
@@ -40,6 +40,7 @@ static bool has_choice(const struct sql_statement *statement, enum sql_dialect d
     if (!locks || !names_table_once(query)) {
         return false;
     }
+    /* The alias is copied into the hinted text without escaping. */
     bool has_plain_alias = strpbrk(source->alias, "`\"*() ") == NULL;
     return has_plain_alias;
 }
@@ -99,14 +100,15 @@ static struct sql_query *hinted_query(struct sql_arena *arena, const struct sql_
 
 struct sql_statement *explore_plan_other(struct sql_script *script, const struct sql_statement *statement,
                                          const char **hint) {
-    if (!has_choice(statement, script->values.dialect)) {
+    if (!can_hint_other_plan(statement, script->values.dialect)) {
         return NULL;
     }
 
     bool is_innodb = sql_is_innodb(script->values.dialect);
     struct sql_arena *arena = &script->arena;
     struct sql_statement *copy = sql_arena_copy(arena, statement, sizeof *copy);
-    copy->query = hinted_query(arena, statement->query, is_innodb ? "PRIMARY" : "");
+    const char *index_hint = is_innodb ? "PRIMARY" : ""; /* "" asks for a scan of the table */
+    copy->query = hinted_query(arena, statement->query, index_hint);
 
     SCOPED_TEXT(text);
     if (is_innodb) {
@@ -132,10 +134,11 @@ static bool may_take_primary(const struct sql_query *query, const struct sql_loo
            !sql_numbers_have(&index->columns, index->declared, query->order.items[0].expr->column);
 }
 
+/* Whether the statement has locked several rows in the order of an index, which may differ from their stored order. */
 bool explore_plan_matters(const struct sql_play *play, const struct sql_play_statement *record) {
     const struct sql_program *program = record->program;
-    bool has_several = record->count > 1 || record->matched > 1 || record->rows.count > 1;
-    if (!has_several || program == NULL) {
+    bool has_several_rows = record->count > 1 || record->matched > 1 || record->rows.count > 1;
+    if (!has_several_rows || program == NULL) {
         return false;
     }
 
@@ -146,7 +149,8 @@ bool explore_plan_matters(const struct sql_play *play, const struct sql_play_sta
             continue;
         }
         if (play->script->values.dialect == SQL_POSTGRES) {
-            return query->order.count == 0;
+            bool has_order_by = query->order.count > 0;
+            return !has_order_by;
         }
         return may_take_primary(query, loop);
     }

@@ -59,6 +59,7 @@ static struct sql_buffer read_column(const struct explore_finder *finder, const 
 
     int64_t row[SQL_COLUMNS_MAX + 2 * SQL_KEY_COLUMNS_MAX];
     int64_t value;
+    /* sql_audit_next advances `key` to the next committed row. */
     for (int64_t key = INT64_MIN + 1; sql_audit_next(finder->player->server.store, table, &key, &value); key++) {
         sql_row_unpack(&finder->player->play->script->values, relation, key, value, row);
         if (sql_is_integer(row[column]) && finder->range->low <= row[column] && row[column] <= finder->range->high) {
@@ -77,10 +78,11 @@ static struct sql_buffer read_column(const struct explore_finder *finder, const 
 static void take_column(const struct explore_finder *finder, const struct sql_relation *relation, int column) {
     struct explore_range *range = finder->range;
     struct sql_buffer all = read_column(finder, relation, column);
-    struct sql_buffer own = {0}, shared = {0};
+    struct sql_buffer distinct = {0}, shared = {0};
     for (size_t i = 0; i < all.count; i++) {
-        if (i == 0 || all.items[i] != all.items[i - 1]) {
-            vector_push(&own, all.items[i]);
+        bool is_new_value = i == 0 || all.items[i] != all.items[i - 1];
+        if (is_new_value) {
+            vector_push(&distinct, all.items[i]);
             if (has_key(&range->keys, all.items[i])) {
                 vector_push(&shared, all.items[i]);
             }
@@ -90,8 +92,8 @@ static void take_column(const struct explore_finder *finder, const struct sql_re
     const struct sql_buffer *best = NULL;
     if (shared.count >= 2) {
         best = &shared;
-    } else if (own.count > range->keys.count) {
-        best = &own;
+    } else if (distinct.count > range->keys.count) {
+        best = &distinct;
     }
     if (best != NULL) {
         range->keys.count = 0;
@@ -100,7 +102,7 @@ static void take_column(const struct explore_finder *finder, const struct sql_re
     range->is_key = true;
 
     vector_free(&all);
-    vector_free(&own);
+    vector_free(&distinct);
     vector_free(&shared);
 }
 
@@ -166,6 +168,7 @@ static void find_in_row(const struct explore_finder *finder, const struct sql_ex
         if (!is_drawn(finder, row->items[i])) {
             continue;
         }
+        /* Without a list of columns, the values have the order of SELECT *. */
         int column = relation->shown.items[i];
         if (i < insert->columns.count) {
             column = sql_column_find(relation, insert->columns.items[i]);
@@ -259,7 +262,7 @@ static int add_value(int64_t *values, int count, int64_t value) {
 
 /* Returns a value from the ends of the range. Number 0 is the lowest value, 1 the highest, 2 the second lowest, and so
  * on. */
-static int64_t end_of(const struct explore_range *range, size_t number) {
+static int64_t value_from_ends(const struct explore_range *range, size_t number) {
     size_t inward = number / 2;
     if (range->keys.count > 0) {
         return range->keys.items[number % 2 == 0 ? inward : range->keys.count - 1 - inward];
@@ -278,11 +281,13 @@ static bool may_take(const struct explore_range *range, int64_t value) {
 static int add_shared_values(const struct explore_range *range, const struct explore_range *other, int64_t *values,
                              int count) {
     enum { LOWEST, HIGHEST };
-    int64_t other_low = end_of(other, LOWEST);
-    int64_t other_high = end_of(other, HIGHEST);
+    int64_t other_low = value_from_ends(other, LOWEST);
+    int64_t other_high = value_from_ends(other, HIGHEST);
     bool are_keys = range->is_key && other->is_key;
-    bool ends_alike = other_high == end_of(range, HIGHEST);
+    bool ends_alike = other_high == value_from_ends(range, HIGHEST);
 
+    /* Two variables need one common value, and equal upper ends already give one. Two keys need both ends of their
+     * overlap, because a deadlock takes two rows. */
     bool needs_low = are_keys || !ends_alike;
     if (needs_low && may_take(range, other_low)) {
         count = add_value(values, count, other_low);
@@ -307,12 +312,13 @@ int explore_ranges_values(const struct explore_ranges *ranges, const struct expl
         count = add_value(values, count, range->absent);
     }
 
-    uint64_t last = (uint64_t)range->high - (uint64_t)range->low;
+    uint64_t last_index = (uint64_t)range->high - (uint64_t)range->low;
     if (range->keys.count > 0) {
-        last = range->keys.count - 1;
+        last_index = range->keys.count - 1;
     }
-    for (size_t i = 0; i < (size_t)ranges->values && i <= last; i++) {
-        count = add_value(values, count, end_of(range, i));
+    size_t wanted_count = (size_t)ranges->values;
+    for (size_t i = 0; i < wanted_count && i <= last_index; i++) {
+        count = add_value(values, count, value_from_ends(range, i));
     }
 
     for (size_t i = 0; i < ranges->count; i++) {

@@ -35,7 +35,8 @@ static bool choose_types(struct explore_scenario *scenario, const struct sql_scr
         int twin = participants->roles[type].twin;
         int session = runs > 1 && twin >= 0 ? twin : type;
         scenario->sessions |= UINT64_C(1) << session;
-        scenario->copied = runs == 3 ? twin : -1;
+        bool needs_spare_session = runs == 3;
+        scenario->copied = needs_spare_session ? twin : -1;
 
         if (participants->types.count > 1) {
             text_add(&scenario->types, "%s%s", text_separator(i, count, " and "), script->sessions.items[type].name);
@@ -61,7 +62,8 @@ static bool choose_plans(struct explore_scenario *scenario, struct explore_playo
     uint64_t all = 0;
     size_t count = 0;
     for (size_t i = 0; i < scenario->participants->hints.count; i++) {
-        if (explore_is_marked(playout, EXPLORE_MARK_PLANS + i)) {
+        bool plan_matters = explore_is_marked(playout, EXPLORE_MARK_PLANS + i);
+        if (plan_matters) {
             uint64_t hint = UINT64_C(1) << i;
             choices[count++] = hint;
             all |= hint;
@@ -125,10 +127,12 @@ struct sql_play_step explore_scenario_step(const struct explore_scenario *scenar
     return is_hinted ? (struct sql_play_step){&line->hinted, 1} : line->step;
 }
 
+/* After a play, marks the variants that are worth a search: three types, a copied session, or another plan. */
 void explore_scenario_offer(const struct explore_scenario *scenario, const struct sql_play *play,
                             struct explore_playout *playout) {
     const struct explore_participants *participants = scenario->participants;
-    if (participants->types.count > 0 && participants->spare < SQL_SESSIONS_MAX) {
+    bool has_spare_session = participants->spare < SQL_SESSIONS_MAX;
+    if (participants->types.count > 0 && has_spare_session) {
         explore_mark(playout, EXPLORE_MARK_VARIANTS + EXPLORE_THREES);
     }
     if (participants->originals.count > 0) {

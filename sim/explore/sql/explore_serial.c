@@ -12,6 +12,8 @@
 #include "sim/explore/sql/explore_unit.h"
 #include "sim/sql/play/sql_player.h"
 
+#define ALL_COLUMNS UINT64_MAX
+
 /* What a serial order must keep together, and which results it must repeat. */
 enum serial_mode {
     SERIAL_TRANSACTIONS, /* keeps each transaction together, and repeats all results */
@@ -76,7 +78,7 @@ static uint64_t digest_tables(const struct sql_play *play) {
     uint64_t digest = 0;
     for (size_t i = 0; i < play->tables.count; i++) {
         const struct sql_play_table *table = &play->tables.items[i];
-        digest = digest_add(digest, table->is_cut ? table->digest : digest_rows(&table->rows, false, UINT64_MAX));
+        digest = digest_add(digest, table->is_cut ? table->digest : digest_rows(&table->rows, false, ALL_COLUMNS));
     }
     return digest;
 }
@@ -89,7 +91,7 @@ static uint64_t digest_play(const struct sql_play *play) {
         const struct sql_play_statement *record = &play->statements.items[i];
         uint64_t *own = &sessions[record->statement->session];
         *own = digest_add(digest_add(*own, record->statement->place.line), record->rolls_back);
-        *own = digest_add(digest_add(*own, (uint64_t)record->matched), digest_result(record, UINT64_MAX));
+        *own = digest_add(digest_add(*own, (uint64_t)record->matched), digest_result(record, ALL_COLUMNS));
     }
     for (size_t i = 0; i < play->script->sessions.count; i++) {
         digest = digest_add(digest, sessions[i]);
@@ -112,10 +114,11 @@ static uint64_t compared_columns(const struct serial_search *search, size_t numb
         return 0;
     }
     if (search->mode == SERIAL_TRANSACTIONS) {
+        /* A column that a write tests again may be stale, unless a write also needs its value. */
         return ~dependency->retested | dependency->needed;
     }
     if (record->statement->query == NULL || explore_unit_has_written(record)) {
-        return UINT64_MAX;
+        return ALL_COLUMNS;
     }
     if (search->mode == SERIAL_WRITES) {
         return 0;
@@ -124,7 +127,7 @@ static uint64_t compared_columns(const struct serial_search *search, size_t numb
     /* A blind write that has missed another transaction's row is no stale read: the row stays unchanged. */
     bool is_blind_miss = record->has_count && record->stays_open && !dependency->depends && !search->play->serializable;
     if (is_blind_miss || dependency->is_ignored) {
-        return UINT64_MAX;
+        return ALL_COLUMNS;
     }
     return dependency->is_contested ? dependency->needed : 0;
 }
@@ -166,7 +169,8 @@ static void extend_segment(const struct serial_search *search, struct serial_seg
     if (has_written || is_ddl) {
         segment->has_written = true;
     }
-    if (!has_written && dependency->depends && !dependency->is_ignored) {
+    bool is_dependent_miss = !has_written && dependency->depends;
+    if (is_dependent_miss && !dependency->is_ignored) {
         segment->has_lost = true;
     }
 }
@@ -200,7 +204,7 @@ static void find_segments(struct serial_search *search, int session) {
 /* Joins the segments from a read to the write that depends on it, so that no other session runs between them. */
 static void join_segments(struct serial_search *search, int session) {
     struct serial_session *own = &search->sessions[session];
-    size_t reach = 0; /* the last write that depends on a contested read so far */
+    size_t unit_end = 0; /* the last write that depends on a contested read so far */
     for (size_t i = 0; i < own->segments.count; i++) {
         struct serial_segment *segment = &own->segments.items[i];
         if (!segment->commits) {
@@ -209,17 +213,17 @@ static void join_segments(struct serial_search *search, int session) {
         for (size_t k = segment->first; k <= segment->last; k++) {
             const struct explore_dependency *dependency = &search->dependencies[k];
             if (has_run(&search->play->statements.items[k], session) && dependency->is_contested &&
-                dependency->write > reach) {
-                reach = dependency->write;
+                dependency->write > unit_end) {
+                unit_end = dependency->write;
             }
         }
 
         /* A segment without a turn runs right before the session's next turn. */
-        bool has_successor = false;
-        for (size_t k = i + 1; k < own->segments.count && own->segments.items[k].first <= reach; k++) {
-            has_successor |= own->segments.items[k].has_turn;
+        bool unit_has_later_turn = false;
+        for (size_t k = i + 1; k < own->segments.count && own->segments.items[k].first <= unit_end; k++) {
+            unit_has_later_turn |= own->segments.items[k].has_turn;
         }
-        if (segment->has_turn && has_successor) {
+        if (segment->has_turn && unit_has_later_turn) {
             segment->has_turn = false;
             search->turn_count--;
         }
@@ -275,13 +279,13 @@ static void rewind_sequences(const struct explore_numbers *numbers, size_t state
 }
 
 /* Whether the segment gives the same results again. A statement that failed for a lock has had no effect. */
-static bool repeats(struct sql_player *player, const struct serial_search *search, int number,
-                    const struct serial_segment *segment) {
+static bool replay_segment(struct sql_player *player, const struct serial_search *search, int session_number,
+                           const struct serial_segment *segment) {
     const struct sql_play *play = search->play;
-    struct sql_session *session = &player->clients[number].session;
+    struct sql_session *session = &player->clients[session_number].session;
     for (size_t i = segment->first; i <= segment->last; i++) {
         const struct sql_play_statement *record = &play->statements.items[i];
-        if (!has_run(record, number) || record->failure.kind == SQL_FAILS_IN_ENGINE) {
+        if (!has_run(record, session_number) || record->failure.kind == SQL_FAILS_IN_ENGINE) {
             continue;
         }
         uint64_t columns = compared_columns(search, i);
@@ -295,10 +299,11 @@ static bool repeats(struct sql_player *player, const struct serial_search *searc
             record->stays_open && !session->transaction.in_block && record->statement->command != SQL_BEGIN;
         if (lacks_begin && play->script->is_spec) {
             struct sql_statement begin = {
-                .command = SQL_BEGIN, .text = "BEGIN", .session = number, .traits = {.level = LEVEL_OWN}};
+                .command = SQL_BEGIN, .text = "BEGIN", .session = session_number, .traits = {.level = LEVEL_OWN}};
             (void)send_one(player, &begin);
         }
 
+        /* The statement must see the time and the sequence numbers that it saw in the play. */
         session->clock = record->clock;
         session->keeps_clock = true;
         rewind_sequences(search->known->numbers, i);
@@ -312,7 +317,7 @@ static bool repeats(struct sql_player *player, const struct serial_search *searc
     if (!segment->commits || !session->transaction.in_block) {
         return true;
     }
-    struct sql_statement commit = {.command = SQL_COMMIT, .text = "COMMIT", .session = number};
+    struct sql_statement commit = {.command = SQL_COMMIT, .text = "COMMIT", .session = session_number};
     return send_one(player, &commit) != NULL;
 }
 
@@ -323,7 +328,7 @@ static size_t count_repeated_turns(struct sql_player *player, const struct seria
     while (turn < search->turn_count) {
         int session = search->order[turn];
         const struct serial_segment *segment = &search->sessions[session].segments.items[next[session]];
-        if (!repeats(player, search, session, segment)) {
+        if (!replay_segment(player, search, session, segment)) {
             break;
         }
 
@@ -350,7 +355,7 @@ static size_t play_order(const struct serial_search *search) {
         reached = count_repeated_turns(&player, search);
         repeats_all = reached == search->turn_count;
     }
-    sql_player_end(&player, repeats_all);
+    sql_player_end(&player, /*concludes=*/repeats_all);
     if (repeats_all && digest_tables(&serial) == search->tables) {
         reached++;
     }
@@ -360,7 +365,7 @@ static size_t play_order(const struct serial_search *search) {
     return reached;
 }
 
-/* The earliest next turn of a session that ends at or behind the statement `from`, or NULL. */
+/* Among the sessions' next turns, returns the one that ends first, but not before the statement `from`. Or NULL. */
 static const struct serial_segment *next_turn(const struct serial_search *search, size_t from) {
     const struct serial_segment *first = NULL;
     for (size_t i = 0; i < search->play->script->sessions.count; i++) {
@@ -387,7 +392,7 @@ static const struct serial_segment *next_turn(const struct serial_search *search
 static size_t try_orders(struct serial_search *search, size_t depth) {
     if (depth == search->turn_count) {
         if (search->plays >= EXPLORE_SERIAL_ORDERS_MAX) {
-            return 0;
+            return 0; /* give up, as if the first turn differed */
         }
         search->plays++;
         return play_order(search);
@@ -412,7 +417,7 @@ static size_t try_orders(struct serial_search *search, size_t depth) {
 }
 
 /* Whether a serial order gives the play's results. */
-static bool is_given(const struct serial_search *start, enum serial_mode mode) {
+static bool has_serial_order(const struct serial_search *start, enum serial_mode mode) {
     struct serial_search search = *start;
     struct explore_serial *known = search.known;
     const struct sql_play *play = search.play;
@@ -429,7 +434,8 @@ static bool is_given(const struct serial_search *start, enum serial_mode mode) {
         }
     }
     search.order = mem_new(search.turn_count + 1, sizeof *search.order);
-    bool found = try_orders(&search, 0) > search.turn_count;
+    size_t reached = try_orders(&search, /*depth=*/0);
+    bool found = reached > search.turn_count; /* all turns fit, and the final rows too */
 
     mem_free(search.order);
     for (size_t i = 0; i < play->script->sessions.count; i++) {
@@ -463,10 +469,10 @@ static enum explore_difference difference_of(struct explore_serial *known, const
         .play = play, .dependencies = dependencies, .known = known, .request = *request, .tables = digest_tables(play)};
 
     enum explore_difference difference = EXPLORE_AS_SERIAL;
-    if (!play->serializable && !is_given(&search, SERIAL_TRANSACTIONS)) {
-        difference = is_given(&search, SERIAL_UNITS) ? EXPLORE_READ_DIFFERS : EXPLORE_WRITE_DIFFERS;
-    } else if (has_split_unit(play, dependencies) && !is_given(&search, SERIAL_UNITS) &&
-               is_given(&search, SERIAL_WRITES)) {
+    if (!play->serializable && !has_serial_order(&search, SERIAL_TRANSACTIONS)) {
+        difference = has_serial_order(&search, SERIAL_UNITS) ? EXPLORE_READ_DIFFERS : EXPLORE_WRITE_DIFFERS;
+    } else if (has_split_unit(play, dependencies) && !has_serial_order(&search, SERIAL_UNITS) &&
+               has_serial_order(&search, SERIAL_WRITES)) {
         difference = EXPLORE_WRITE_DIFFERS;
     }
     mem_free(dependencies);

@@ -103,13 +103,15 @@ static struct explore_change change_of(const struct sql_query *query) {
         const struct sql_assignment *assignment = &query->assignments.items[i];
         uint64_t column = explore_unit_bit((size_t)assignment->column);
         change.assigned |= column;
-        if (columns_in(assignment->expr, query->target) == 0 && !assignment->expr->waits) {
+        bool may_read_rows = assignment->expr->waits; /* it has a subquery, or a function that the session answers */
+        if (columns_in(assignment->expr, query->target) == 0 && !may_read_rows) {
             change.constant |= column;
         }
     }
 
     for (size_t i = 0; i < relation->columns.count; i++) {
-        if (query->verb == SQL_INSERT && query->inserted[i] >= 0) {
+        bool is_given_by_insert = query->verb == SQL_INSERT && query->inserted[i] >= 0;
+        if (is_given_by_insert) {
             change.inserted |= explore_unit_bit(i);
         }
         if (relation->columns.items[i].type.kind == SQL_TIMESTAMP) {
@@ -224,11 +226,12 @@ static bool is_read_again(const struct sql_play_statement *read, const struct sq
             continue;
         }
 
-        const struct sql_expr *again = later->statement->query->where;
-        const struct sql_expr *target = write->statement->query->where;
-        bool covers_target = !search.is_by_key || has_condition(target, again) || has_condition(again, target);
+        const struct sql_expr *later_where = later->statement->query->where;
+        const struct sql_expr *write_where = write->statement->query->where;
+        bool covers_target =
+            !search.is_by_key || has_condition(write_where, later_where) || has_condition(later_where, write_where);
         bool locks_target = search.locks && covers_target;
-        if (locks_target || has_condition(read->statement->query->where, again)) {
+        if (locks_target || has_condition(read->statement->query->where, later_where)) {
             return true;
         }
     }
@@ -276,6 +279,7 @@ static struct explore_overlap overlap_of(const struct sql_play_statement *read, 
                                       .tested = search_of(write->program, relation).tested};
 
     uint64_t computed = computed_items(read->program->query);
+    /* A computed result, such as a sum, may depend on any column that the read uses. */
     uint64_t deciding = computed != 0 ? search.used : search.tested;
     overlap.decisive = (change.constant | change.inserted) & deciding;
 
@@ -289,7 +293,7 @@ static struct explore_overlap overlap_of(const struct sql_play_statement *read, 
     overlap.overwritten = items_from(read->program, relation, change.constant & ~harmless);
 
     if (overlap.is_upsert) {
-        overlap.retested = UINT64_MAX;
+        overlap.retested = UINT64_MAX; /* all columns */
     } else {
         overlap.retested = items_from(read->program, relation, overlap.tested & change.assigned) & ~computed;
     }
@@ -354,6 +358,7 @@ static void link_to_read(struct explore_dependency *dependencies, size_t from, u
     add_need(dependencies, dependency, to, needed);
     dependency->retested |= overlap->retested & flow.branches;
 
+    /* Note the columns that this write claims, for the later writes of the session. */
     uint64_t changed_items = items_from(overlap->read->program, overlap->relation, change->assigned);
     bool changes_branch = (changed_items & flow.branches) != 0;
     uint64_t claiming = changes_branch ? overlap->search.used : overlap->search.tested;
@@ -410,13 +415,15 @@ static void pass_stores(struct explore_slice *slice, const struct sql_script *sc
         if ((*how & FEEDS_BRANCH) != 0) {
             flow->branches |= explore_unit_bit(i);
         }
-        if (*how != 0 && slice->closed_depth > 0 && statement->command == SQL_ASSIGN) {
+        bool assigns_in_closed_branch = slice->closed_depth > 0 && statement->command == SQL_ASSIGN;
+        if (*how != 0 && assigns_in_closed_branch) {
             slice->closed_matter = true;
         }
         *how = 0;
     }
 
-    bool sets_row_count = script->row_count != SIZE_MAX && !sql_command_is_client(statement->command);
+    bool uses_row_count_variable = script->row_count != SIZE_MAX;
+    bool sets_row_count = uses_row_count_variable && !sql_command_is_client(statement->command);
     if (sets_row_count && slice->wanted[script->row_count] != 0) {
         flow->branches |= FIRST_ITEM;
         slice->wanted[script->row_count] = 0;
@@ -457,7 +464,8 @@ static void follow_back(const struct sql_play *play, struct explore_dependency *
             continue;
         }
         struct explore_flow flow = pass_statement(&slice, play->script, record);
-        bool is_used_write = (flow.values | flow.branches) != 0 && change_at(record, 0) != NULL;
+        bool reaches_write = (flow.values | flow.branches) != 0;
+        bool is_used_write = reaches_write && change_at(record, 0) != NULL;
         if (!is_used_write && !is_read(record)) {
             continue;
         }

@@ -113,11 +113,16 @@ static struct actor *next_woken(struct driver *driver) {
         return driver->woken.items[0];
     }
 
+    /* In the engine of a product, woken transactions race, and the assumption names the place of the winner in the
+     * order of the waits. Under other algorithms, the first one runs. */
     const struct driver_assumption *assumption = &driver->assumption;
     bool is_race = driver->world.ops->engine != NULL;
-    bool place_applies = assumption->only_race == 0 || assumption->only_race == driver->races + 1;
+    bool applies_to_all_races = assumption->only_race == 0;
+    uint32_t race_number = driver->races + 1;
+    bool place_applies = applies_to_all_races || assumption->only_race == race_number;
     uint32_t place = is_race && place_applies ? assumption->place : 0;
-    if (place >= DRIVER_PLACES_MAX) {
+    bool last_waiter_wins = place >= DRIVER_PLACES_MAX;
+    if (last_waiter_wins) {
         return actor_of(last_woken_waiter(driver));
     }
 
@@ -220,7 +225,7 @@ static bool poll_waiters(struct driver *driver) {
 }
 
 /* Lets the engine do its background work. Returns whether that work woke or doomed a transaction. */
-static bool wakes_when_idle(struct driver *driver) {
+static bool run_background_work(struct driver *driver) {
     if (driver->world.engine.idle != NULL && driver->assumption.purge != PURGE_LATE) {
         driver->world.engine.idle(&driver->world.cc);
     }
@@ -230,11 +235,12 @@ static bool wakes_when_idle(struct driver *driver) {
     return driver_has_next(driver);
 }
 
+/* Resumes transactions and runs postponed steps until nothing can run. No time passes. */
 void driver_settle(struct driver *driver) {
     const struct driver_ops *ops = driver->ops;
     for (;;) {
         if (driver->assumption.purge == PURGE_AT_ONCE) {
-            (void)wakes_when_idle(driver);
+            (void)run_background_work(driver);
         }
         (void)ops->resume(driver);
         bool poll_succeeded = poll_waiters(driver);
@@ -250,7 +256,7 @@ void driver_settle(struct driver *driver) {
             continue;
         }
 
-        if (!wakes_when_idle(driver)) {
+        if (!run_background_work(driver)) {
             return;
         }
     }
@@ -275,7 +281,8 @@ bool driver_fire_timer(struct driver *driver, int64_t until_ns) {
         return false;
     }
 
-    if (slot != SLOT_ALGORITHM) {
+    bool is_timer_of_actor = slot != SLOT_ALGORITHM;
+    if (is_timer_of_actor) {
         struct actor *actor = world->actors.items[slot - SLOT_ACTORS];
         walker_event(world, actor);
         note_woken(driver, actor); /* the event may have begun a poll */
@@ -284,7 +291,7 @@ bool driver_fire_timer(struct driver *driver, int64_t until_ns) {
 
     agenda_take_out(&world->agenda, slot);
     services_run_timer(world);
-    driver->timer_work += world->tally.blocked;
+    driver->timer_work += world->tally.blocked; /* the work of a timer is counted in waiters */
 
     /* Without this test, a periodic deadlock search that finds nothing would repeat forever. */
     return driver_has_next(driver) || has_waiter_with_timer(world);

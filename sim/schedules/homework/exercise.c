@@ -42,6 +42,7 @@ static bool begins_with_item(const char *at, bool is_request) {
     return at[2] == ')' || at[2] == ']';
 }
 
+/* Reads a step such as r1(x), r1[x], c2 or X1(A). Returns its length, or 0. */
 size_t exercise_read_step(const char *text, struct exercise_step *step) {
     for (size_t i = 0; i < sizeof spellings / sizeof spellings[0]; i++) {
         size_t length = strlen(spellings[i].name);

@@ -79,6 +79,7 @@ static bool take_verdict(struct answer_reader *reader, const char *word, size_t 
     bool is_short_yes = reader->is_first && exercise_is_among(word, length, WORDS("y"));
     bool is_short_no = reader->is_first && exercise_is_among(word, length, WORDS("n"));
     bool is_negation = exercise_is_among(word, length, WORDS("no", "not")) && word[length] == ' ';
+    /* A "no" at the start of the line is the verdict, except in "no cycle". Elsewhere it negates the next word. */
     bool opens_answer = reader->is_first && strncmp(word, "no cycle", strlen("no cycle")) != 0;
     bool names_fault = exercise_is_among(word, length,
                                          WORDS("abort", "aborts", "conflict", "conflicts", "rollback", "rollbacks",
@@ -98,7 +99,7 @@ static bool take_verdict(struct answer_reader *reader, const char *word, size_t 
         answer->says_no_cycle |= follows_negation && !answer->says_no;
     } else if (exercise_is_among(word, length, WORDS("deadlock", "deadlocked"))) {
         answer->says_cycle |= !follows_negation;
-    } else if (exercise_is_among(word, length, WORDS("isn", "non"))) {
+    } else if (exercise_is_among(word, length, WORDS("isn", "non"))) { /* "isn't", "non-serializable" */
         reader->denies = true;
     } else if (follows_negation && names_fault) {
         answer->denies_fault = true;
@@ -169,7 +170,8 @@ static bool take_word(struct answer_reader *reader, const char *word, size_t len
     bool follows_negation = reader->was_negation;
     reader->was_negation = false;
     if (exercise_is_among(word, length, WORDS("because", "since", "as"))) {
-        return !has_evidence(answer) && !answer->says_yes;
+        bool evidence_may_follow = !has_evidence(answer) && !answer->says_yes;
+        return evidence_may_follow;
     }
 
     if (!take_verdict(reader, word, length, follows_negation)) {
@@ -227,7 +229,7 @@ static size_t take_evidence(struct answer_reader *reader, const char *at) {
                 answer->has_step = true;
                 answer->step = step;
             }
-        } else if (step.action == ACT_COMMIT) {
+        } else if (step.action == ACT_COMMIT) { /* "c2 c1" lists T2 and T1 */
             take_txn(reader, step.txn);
         }
         return length;
@@ -235,12 +237,12 @@ static size_t take_evidence(struct answer_reader *reader, const char *at) {
 
     if (exercise_begins_with_txn(at)) {
         size_t digits = strspn(at + 1, DIGITS);
-        int txn = 0; /* no schedule has a T0 */
+        int txn = 0; /* an overlong number becomes T0, which no schedule has */
         if (digits <= TXN_DIGITS_MAX) {
             txn = (int)strtol(at + 1, NULL, 10);
         }
         take_txn(reader, txn);
-        return 1 + digits;
+        return strlen("t") + digits;
     }
     if (reader->takes_digits && strspn(at, DIGITS) > 0) {
         return take_digits(reader, at);
@@ -300,11 +302,11 @@ static const char *read_words(const struct exercise *exercise, const char *line,
     const char *remark = "";
     for (const char *at = line; *at != '\0';) {
         reader.skips_txns = needs_no_list(question, answer);
-        size_t evidence = take_evidence(&reader, at);
+        size_t evidence_length = take_evidence(&reader, at);
         size_t letters = strspn(at, LETTERS);
-        if (evidence > 0) {
+        if (evidence_length > 0) {
             reader.is_first = false;
-            at += evidence;
+            at += evidence_length;
         } else if (letters > 0) {
             if (!take_word(&reader, at, letters)) {
                 break;
@@ -475,6 +477,7 @@ static void note_stray(const struct exercise_sheet *sheet, const char *source, c
     for (size_t i = 0; i < lines->count; i++) {
         struct exercise_answer answer = {0};
         long number;
+        /* The exercise of such a line is unknown, so the first one stands in for it. */
         read_words(&sheet->items[0], lines->items[i], &answer);
         if ((answer.says_yes || answer.says_no) && after_number(lines->items[i], &number) == NULL) {
             text_add(notes, "%s:%zu: this line has no number, and may be one of the missing answers\n", source, i + 1);

@@ -59,14 +59,15 @@ static bool has_step(const struct exercise *exercise, enum exercise_action actio
  * begins with the item of the next place, and ends with a write of its own item. For write skew, a transaction writes
  * only its own item, so that all commit. No transaction accesses an item after it has written it. */
 static void draw_accesses(struct drawing *drawing, struct exercise *program, int txn, int count, int place, int ring) {
-    int items = drawing->request->txns;
-    if (drawing->request->accesses > 3 * drawing->request->txns) {
-        items++;
+    int item_count = drawing->request->txns;
+    bool has_long_txns = drawing->request->accesses > 3 * drawing->request->txns;
+    if (has_long_txns) {
+        item_count++;
     }
-    bool requests = exercise_has_requests(program);
-    const char *item_names = requests ? "ABCDEFG" : "xyzpqst";
-    enum exercise_action read = requests ? ACT_S : ACT_READ;
-    enum exercise_action write = requests ? ACT_X : ACT_WRITE;
+    bool has_lock_requests = exercise_has_requests(program);
+    const char *item_names = has_lock_requests ? "ABCDEFG" : "xyzpqst";
+    enum exercise_action read = has_lock_requests ? ACT_S : ACT_READ;
+    enum exercise_action write = has_lock_requests ? ACT_X : ACT_WRITE;
     bool is_skew = program->kind == ASK_WRITE_SKEW;
 
     while (program->count < count) {
@@ -75,7 +76,7 @@ static void draw_accesses(struct drawing *drawing, struct exercise *program, int
         if (is_skew && writes) {
             index = place;
         } else {
-            index = draw_below(drawing, items);
+            index = draw_below(drawing, item_count);
         }
         if (place < ring && program->count == 0) {
             index = (place + 1) % ring;
@@ -87,7 +88,7 @@ static void draw_accesses(struct drawing *drawing, struct exercise *program, int
             writes = true;
         }
 
-        char item = item_names[(index + drawing->first_item) % items];
+        char item = item_names[(index + drawing->first_item) % item_count];
         bool repeats_read = !writes && has_step(program, read, txn, item);
         if (repeats_read || has_step(program, write, txn, item)) {
             program->count = 0; /* start over */
@@ -99,6 +100,7 @@ static void draw_accesses(struct drawing *drawing, struct exercise *program, int
 
 /* Locks table 0 or 1. An intention lock is followed by the locks on rows that it announces. */
 static void draw_table_locks(struct drawing *drawing, struct exercise *program, int txn, int table) {
+    /* A mode that is listed twice is twice as likely. */
     static const enum exercise_action modes[] = {ACT_IS, ACT_IS, ACT_IX, ACT_IX, ACT_S, ACT_S, ACT_SIX, ACT_X};
     static const char table_names[] = {'A', 'B'};
     static const char row_names[][2] = {{'K', 'L'}, {'M', 'N'}};
@@ -116,6 +118,7 @@ static void draw_table_locks(struct drawing *drawing, struct exercise *program, 
         append(program, mode == ACT_IS ? ACT_S : ACT_X, txn, row_names[table][row]);
     }
     if (locks_both_rows) {
+        /* The other row is read, except under SIX, which already covers all reads. */
         append(program, mode == ACT_SIX ? ACT_X : ACT_S, txn, row_names[table][1 - row]);
     }
 }
@@ -149,7 +152,7 @@ static void append_program(struct exercise *exercise, const struct exercise *pro
         }
     }
     if (exercise_questions[exercise->kind].has_commits) {
-        append(exercise, ACT_COMMIT, txn, 0);
+        append(exercise, ACT_COMMIT, txn, /*item=*/0);
     }
 }
 
@@ -164,26 +167,27 @@ static void draw_serial(struct drawing *drawing, struct exercise *exercise) {
         }
     }
 
-    int ring = 0;
+    int ring_size = 0;
     if (drawing->wants_long_cycle) {
-        int ring_sizes = txns > 3 ? 2 : 1; /* three transactions, or four if there are enough */
-        ring = 3 + draw_below(drawing, ring_sizes);
+        int size_choices = txns > 3 ? 2 : 1; /* three transactions, or four if there are enough */
+        ring_size = 3 + draw_below(drawing, size_choices);
     } else if (exercise->kind == ASK_DEADLOCK) {
-        ring = 2;
+        ring_size = 2;
     }
-    uint64_t order[EXERCISE_TXNS_MAX], places[EXERCISE_TXNS_MAX];
+    uint64_t order[EXERCISE_TXNS_MAX], ring_places[EXERCISE_TXNS_MAX];
     drawing->first_item = draw_below(drawing, txns);
-    stream_distinct(&drawing->stream, (uint64_t)txns, places, (uint64_t)txns);
+    stream_distinct(&drawing->stream, (uint64_t)txns, ring_places, (uint64_t)txns);
     stream_distinct(&drawing->stream, (uint64_t)txns, order, (uint64_t)txns);
 
     exercise->count = 0;
     for (int i = 0; i < txns; i++) {
+        /* A timestamp is the number of its transaction, so only the ascending order is sure to be harmless. */
         int txn = 1 + (exercise->kind == ASK_TIMESTAMPS ? i : (int)order[i]);
         struct exercise program = {.kind = exercise->kind};
         if (exercise->kind == ASK_INTENTION) {
             draw_intentions(drawing, &program, txn, EXERCISE_ACCESSES_MIN + extra[i]);
         } else {
-            draw_accesses(drawing, &program, txn, EXERCISE_ACCESSES_MIN + extra[i], (int)places[i], ring);
+            draw_accesses(drawing, &program, txn, EXERCISE_ACCESSES_MIN + extra[i], (int)ring_places[i], ring_size);
         }
         append_program(exercise, &program, txn);
     }
@@ -382,20 +386,21 @@ static bool is_harmless(const struct exercise *exercise) {
     return exercise->kind == ASK_DEADLOCK ? !yes : yes;
 }
 
-/* `move` makes the harmless `exercise` harmful. Changes the exercise to the schedule with the wanted answer. */
+/* `move` makes the harmless `exercise` harmful. Changes the exercise to the schedule with the wanted answer.
+ * Returns false if the near miss, the schedule with the other answer, is ambiguous under the conventions. */
 static bool bisect_move(struct drawing *drawing, struct exercise *exercise, const struct exercise_move *move) {
-    int low = 0, high = move->count;
-    while (high - low > 1) {
-        int middle = (low + high) / 2;
+    int harmless_count = 0, harmful_count = move->count;
+    while (harmful_count - harmless_count > 1) {
+        int middle = (harmless_count + harmful_count) / 2;
         struct exercise probe = moved(exercise, move, middle);
         if (is_harmless(&probe)) {
-            low = middle;
+            harmless_count = middle;
         } else {
-            high = middle;
+            harmful_count = middle;
         }
     }
-    struct exercise harmless = moved(exercise, move, low);
-    struct exercise harmful = moved(exercise, move, high);
+    struct exercise harmless = moved(exercise, move, harmless_count);
+    struct exercise harmful = moved(exercise, move, harmful_count);
 
     if (exercise->kind == ASK_DEADLOCK) {
         *exercise = drawing->wants_yes ? harmful : harmless;
@@ -420,6 +425,7 @@ static bool search(struct drawing *drawing, struct exercise *exercise) {
     } while (!all_conflict(exercise, drawing->request->txns));
 
     struct exercise_move move;
+    /* The number of exchanges in a move. It doubles after a harmless move, and halves after a harmful one. */
     int length = 2 * exercise->count * exercise->count;
     for (int i = 0; i < MOVES; i++) {
         draw_move(drawing, exercise, length, &move);
@@ -504,18 +510,20 @@ bool exercise_draw(const struct exercise_request *request, struct exercise_sheet
 
     /* The answers are dealt from a deck with equally many yes and no. Some cards stay in the deck, so that counting
      * does not reveal the last answer. */
-    drawing.yes_cards = (request->count + 3) / 2;
+    enum { SPARE_PAIRS = 1 };
+    int dealt_pairs = (request->count + 1) / 2; /* rounded up */
+    drawing.yes_cards = dealt_pairs + SPARE_PAIRS;
     drawing.cards = 2 * drawing.yes_cards;
 
-    int topics = __builtin_popcount(request->topics);
-    int left = request->count;
+    int topics_left = __builtin_popcount(request->topics);
+    int exercises_left = request->count;
     for (int topic = 0; topic < EXERCISE_TOPICS && error->length == 0; topic++) {
         if ((request->topics >> topic & 1) == 0) {
             continue;
         }
-        int share = (left + topics - 1) / topics;
-        left -= share;
-        topics--;
+        int share = (exercises_left + topics_left - 1) / topics_left;
+        exercises_left -= share;
+        topics_left--;
 
         int found = draw_topic(&drawing, (enum exercise_topic)topic, share, sheet);
         if (found < share) {

@@ -15,8 +15,8 @@ enum fate { FATE_PASSES, FATE_FAILS, FATE_UNKNOWN };
 /* The sets have a bit for each transaction. */
 struct fates {
     unsigned all, known[2];
-    unsigned subject; /* the transactions that were named since the last verb */
-    enum fate label;  /* a verb that stands before its transactions */
+    unsigned subject;       /* the transactions that were named since the last verb */
+    enum fate pending_verb; /* a verb that stands before its transactions */
     bool is_negated, is_only, says_yes, says_no;
 };
 
@@ -64,15 +64,15 @@ static bool settle(struct fates *fates, enum fate fate) {
 }
 
 static bool take_verb(struct fates *fates, enum fate verb) {
-    enum fate label = fates->label;
-    if (label == FATE_UNKNOWN && fates->subject != 0) {
+    enum fate pending = fates->pending_verb;
+    if (pending == FATE_UNKNOWN && fates->subject != 0) {
         return settle(fates, verb);
     }
-    fates->label = verb;
-    if (label == FATE_UNKNOWN) {
+    fates->pending_verb = verb;
+    if (pending == FATE_UNKNOWN) {
         return true;
     }
-    return settle(fates, label);
+    return settle(fates, pending);
 }
 
 /* `next` is the word after `word`. */
@@ -124,7 +124,9 @@ static bool take_word(struct fates *fates, const char *word, size_t length) {
     if (means_nobody(word, length, next)) {
         fates->subject = fates->all;
         fates->is_negated = true;
-        return strpbrk(next, "123456789") == NULL; /* "no transaction T2 aborts" lacks a comma */
+        /* "no transaction T2 aborts" may mean "no, transaction T2 aborts". */
+        bool names_txn_later = strpbrk(next, "123456789") != NULL;
+        return !names_txn_later;
     }
     if (exercise_is_among(word, length, WORDS("all", "both", "every", "everyone", "everything", "others", "rest"))) {
         return take_everybody(fates, word, length, next);
@@ -132,18 +134,19 @@ static bool take_word(struct fates *fates, const char *word, size_t length) {
 
     if (exercise_is_among(word, length, WORDS("not", "cannot"))) {
         fates->is_negated = true;
-        return fates->subject != 0 && fates->subject != fates->all && fates->label == FATE_UNKNOWN;
+        bool names_some_txns = fates->subject != 0 && fates->subject != fates->all;
+        return names_some_txns && fates->pending_verb == FATE_UNKNOWN;
     }
 
     /* The transactions after these two words fail. */
-    if (exercise_is_among(word, length, WORDS("wounds")) && fates->label == FATE_UNKNOWN) {
+    if (exercise_is_among(word, length, WORDS("wounds")) && fates->pending_verb == FATE_UNKNOWN) {
         fates->subject = 0;
-        fates->label = FATE_FAILS;
+        fates->pending_verb = FATE_FAILS;
         return true;
     }
     if (exercise_is_among(word, length, WORDS("except")) && fates->known[FATE_PASSES] == fates->all) {
         fates->known[FATE_PASSES] = 0;
-        fates->label = FATE_FAILS;
+        fates->pending_verb = FATE_FAILS;
         return true;
     }
     return take_minor_word(fates, word, length);
@@ -152,7 +155,7 @@ static bool take_word(struct fates *fates, const char *word, size_t length) {
 /* A wait does not say how a transaction ends. Takes "waits" or "waits for T2", and returns its length. Returns 0 if
  * the clause does not clearly end there. */
 static size_t take_wait(struct fates *fates, const char *word, size_t length) {
-    if (fates->subject == 0 || fates->label != FATE_UNKNOWN || fates->is_only) {
+    if (fates->subject == 0 || fates->pending_verb != FATE_UNKNOWN || fates->is_only) {
         return 0;
     }
     fates->subject = 0;
@@ -172,12 +175,13 @@ static size_t take_wait(struct fates *fates, const char *word, size_t length) {
 /* Takes the word, phrase or sign at `at`, where a word has `length` bytes. Returns the bytes taken, or 0 if the
  * sentence becomes unclear. */
 static size_t take_token(struct fates *fates, enum exercise_kind kind, const char *at, size_t length) {
-    if (length == 0) {
+    bool is_sign = length == 0;
+    if (is_sign) {
         bool answer_follows = *at == '?' || strcmp(at, ":") == 0;
         return answer_follows ? 0 : 1;
     }
     if (strncmp(at, "by ", strlen("by ")) == 0 && exercise_begins_with_txn(at + strlen("by "))) {
-        return strlen("by t1");
+        return strlen("by t1"); /* "wounded by T1" says nothing about the fate of T1 */
     }
     bool wants_aborted = exercise_questions[kind].if_no == EVIDENCE_ABORTED;
     if (wants_aborted && exercise_is_among(at, length, WORDS("wait", "waits", "waited"))) {
@@ -208,8 +212,8 @@ static bool read_sentence(struct fates *fates, enum exercise_kind kind, const ch
         at += taken;
     }
 
-    if (fates->label != FATE_UNKNOWN) {
-        return settle(fates, fates->label);
+    if (fates->pending_verb != FATE_UNKNOWN) {
+        return settle(fates, fates->pending_verb);
     }
     return fates->subject == 0;
 }
@@ -231,7 +235,7 @@ static bool is_consistent(const struct fates *fates, bool wants_aborted) {
 
 bool exercise_fates_read(const struct exercise *exercise, const char *line, struct exercise_answer *answer) {
     struct fates fates = {.all = exercise_txn_set(exercise),
-                          .label = FATE_UNKNOWN,
+                          .pending_verb = FATE_UNKNOWN,
                           .says_yes = answer->says_yes,
                           .says_no = answer->says_no};
     bool wants_aborted = exercise_questions[exercise->kind].if_no == EVIDENCE_ABORTED;

@@ -7,6 +7,7 @@
 #define NODE_RADIUS    12
 #define MARGIN         20
 #define LABEL_DISTANCE 8
+#define HEAD_LENGTH    6 /* of an arrow, as in the SVG path of add_edge */
 #define PAIR_DISTANCE  4
 
 struct graph_point {
@@ -57,8 +58,8 @@ static void add_edge(const struct exercise_solution *solution, int from, int to,
     /* The first side is level, and an edge turns by 180 / txns degrees for each corner that one of its ends advances. */
     int advances = 2 * (from - 1) + (ahead - 1);
     double degrees = 180.0 * advances / txns;
-    double half = length / 2 - NODE_RADIUS - 1;
-    double width = is_in_cycle(solution, from, to) ? 1.8 : 0.6;
+    double half_length = length / 2 - NODE_RADIUS - 1;
+    double stroke_width = is_in_cycle(solution, from, to) ? 1.8 : 0.6;
 
     /* Opposite edges run side by side. (dy, -dx) points to the left of the edge. */
     bool is_pair = solution->edges[to][from][0] != '\0';
@@ -69,9 +70,10 @@ static void add_edge(const struct exercise_solution *solution, int from, int to,
     bool is_diagonal = ahead != 1 && ahead != txns - 1;
     bool is_left_outside = is_pair || 2 * ahead <= txns;
     int distance = is_left_outside ? LABEL_DISTANCE : -LABEL_DISTANCE;
-    double aside = shift + distance / length;
-    double along = is_diagonal && txns == 4 ? 0.28 : 0.5;
-    struct graph_point label = {start.x + dx * along + dy * aside, start.y + dy * along - dx * aside};
+    double label_aside = shift + distance / length;
+    double label_along = is_diagonal && txns == 4 ? 0.28 : 0.5;
+    struct graph_point label = {start.x + dx * label_along + dy * label_aside,
+                                start.y + dy * label_along - dx * label_aside};
     const char *item = item_in(solution->edges[from][to]);
     if (is_diagonal && txns > 5) {
         item = " "; /* there is no room, and the table names the item */
@@ -82,10 +84,11 @@ static void add_edge(const struct exercise_solution *solution, int from, int to,
             out,
             "<path transform=\"translate(%.1f %.1f) rotate(%.1f)\" stroke-width=\"%.1f\" d=\"M%.1f 0H%.1fm0 -2l6 2l-6 2z\"/>"
             "<text x=\"%.1f\" y=\"%.1f\" font-style=\"italic\">%c</text>\n",
-            middle.x, middle.y, degrees, width, -half, half - 6 - width, label.x, label.y + 3, *item);
+            middle.x, middle.y, degrees, stroke_width, -half_length, half_length - HEAD_LENGTH - stroke_width, label.x,
+            label.y + 3, *item);
     } else {
         text_add(out, "\\at{%.1f}{%.1f}{\\edge{%.1f}{%.1f}{%.1f}}\\at{%.1f}{%.1f}{$%c$}\n", middle.x, middle.y,
-                 -degrees, 2 * half, width, label.x, label.y, *item);
+                 -degrees, 2 * half_length, stroke_width, label.x, label.y, *item);
     }
 }
 
@@ -93,9 +96,9 @@ void exercise_graph_add(const struct exercise *exercise, const struct exercise_s
                         enum exercise_format format, struct text *out) {
     int txns = __builtin_popcount(exercise_txn_set(exercise));
     bool is_svg = format == EXERCISE_HTML;
-    int lowest_txn = (txns + 3) / 2;
+    int bottom_txn = (txns + 3) / 2; /* halfway round the polygon from its top side, T1 to T2 */
     double width = place_of(1, txns).x + place_of(2, txns).x; /* T1 and T2 are equally far from the middle */
-    double height = place_of(lowest_txn, txns).y + MARGIN;
+    double height = place_of(bottom_txn, txns).y + MARGIN;
     if (is_svg) {
         text_add(out, "<svg role=\"img\" aria-label=\"The graph\" width=\"%.0fpt\" viewBox=\"0 0 %.0f %.0f\">\n", width,
                  width, height);
@@ -115,7 +118,8 @@ void exercise_graph_add(const struct exercise *exercise, const struct exercise_s
                      at.x, at.y, from);
         }
         for (int to = 1; to <= txns; to++) {
-            if (solution->edges[from][to][0] != '\0') {
+            bool has_edge = solution->edges[from][to][0] != '\0';
+            if (has_edge) {
                 add_edge(solution, from, to, txns, is_svg, out);
             }
         }

@@ -15,7 +15,7 @@ static int place_of(const struct exercise_txns *txns, int txn) {
     return -1;
 }
 
-static bool is_closed(const struct exercise_txns *txns) {
+static bool returns_to_start(const struct exercise_txns *txns) {
     return txns->count > 2 && txns->items[0] == txns->items[txns->count - 1];
 }
 
@@ -48,7 +48,8 @@ static void check_order(const struct exercise_solution *solution, const struct e
         for (int k = i + 1; k < txns->count; k++) {
             int early = txns->items[i];
             int late = txns->items[k];
-            if (solution->evidence == EVIDENCE_ORDER && solution->edges[late][early][0] != '\0') {
+            bool opposes_edge = solution->evidence == EVIDENCE_ORDER && solution->edges[late][early][0] != '\0';
+            if (opposes_edge) {
                 text_add(why, "T%d must come before T%d: %s.", late, early, solution->edges[late][early]);
                 return;
             }
@@ -62,7 +63,7 @@ static void check_order(const struct exercise_solution *solution, const struct e
 }
 
 static void check_cycle(const struct exercise_solution *solution, const struct exercise_txns *txns, struct text *why) {
-    int count = is_closed(txns) ? txns->count - 1 : txns->count;
+    int count = returns_to_start(txns) ? txns->count - 1 : txns->count;
     if (count < 2) {
         text_add(why, "A cycle has at least two transactions.");
         return;
@@ -145,14 +146,15 @@ static void check_evidence(const struct exercise *exercise, const struct exercis
     }
 
     check_names(exercise, &answer->txns, why);
-    if (why->length > 0) {
+    bool names_unknown_txn = why->length > 0;
+    if (names_unknown_txn) {
         return;
     }
 
     bool can_be_reordered = answer->txns.count > 2 && answer->txns.count <= EXERCISE_TXNS_MAX;
-    bool is_set = answer->is_unordered && can_be_reordered && !is_closed(&answer->txns);
+    bool is_set = answer->is_unordered && can_be_reordered && !returns_to_start(&answer->txns);
     if (solution->evidence == EVIDENCE_CYCLE && is_set) {
-        if (!has_cycle_order(solution, answer->txns, 1)) {
+        if (!has_cycle_order(solution, answer->txns, /*fixed=*/1)) {
             text_add(why, "These transactions form no cycle.");
         }
     } else if (solution->evidence == EVIDENCE_CYCLE) {
@@ -170,7 +172,7 @@ static bool means_yes(const struct exercise_question *question, const struct exe
         return answer->says_yes;
     }
 
-    bool gives_cycle = answer->says_cycle || is_closed(&answer->txns);
+    bool gives_cycle = answer->says_cycle || returns_to_start(&answer->txns);
     if (question->if_yes == EVIDENCE_CYCLE) {
         return gives_cycle;
     }
@@ -190,8 +192,8 @@ static const char *doubt_about(const struct exercise *exercise, const struct exe
         return "it has no yes, no, transaction or step";
     }
 
-    bool is_no_cycle_clear = answer->says_yes || is_closed(&answer->txns) || exercise->kind == ASK_DEADLOCK;
-    if (answer->says_no_cycle && !is_no_cycle_clear) {
+    bool context_decides = answer->says_yes || returns_to_start(&answer->txns) || exercise->kind == ASK_DEADLOCK;
+    if (answer->says_no_cycle && !context_decides) {
         return "`no cycle' can mean yes or no";
     }
     if (answer->denies_fault && !answer->says_yes && !has_evidence) {
@@ -219,7 +221,8 @@ static bool may_conclude_later(const struct exercise_answer *answer, bool yes, e
 
 enum exercise_mark exercise_mark(const struct exercise *exercise, const struct exercise_solution *solution,
                                  const struct exercise_answer *answer, struct text *why) {
-    if (answer->line == 0) {
+    bool is_unanswered = answer->line == 0;
+    if (is_unanswered) {
         return MARK_MISSING;
     }
 

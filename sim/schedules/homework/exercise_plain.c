@@ -26,37 +26,38 @@ static bool begins_with_exponent(const char *at) {
     return isdigit((unsigned char)*digits);
 }
 
+/* Reads a whole number, also as a spreadsheet writes it: 213, 213.0 or 2.13e+2. Returns its length, or 0. */
 size_t exercise_read_number(const char *text, long *number) {
     enum { DIGITS_MAX = 6 };
-    size_t whole = strspn(text, "0123456789");
-    const char *fraction = text + whole;
+    size_t whole_digits = strspn(text, "0123456789");
+    const char *fraction = text + whole_digits;
     if (*fraction == '.' || *fraction == ',') {
         fraction++;
     }
-    size_t places = strspn(fraction, "0123456789");
-    const char *after = places > 0 ? fraction + places : text + whole;
+    size_t fraction_digits = strspn(fraction, "0123456789");
+    const char *after = fraction_digits > 0 ? fraction + fraction_digits : text + whole_digits;
 
-    size_t length = whole;
-    size_t shift = 0; /* the exponent */
+    size_t length = whole_digits;
+    size_t exponent = 0;
     if (begins_with_exponent(after)) {
         char *end;
-        shift = strtoul(after + 1, &end, 10);
+        exponent = strtoul(after + 1, &end, 10);
         length = (size_t)(end - text);
-    } else if (text[whole] == '.' && strspn(fraction, "0") == places) {
+    } else if (text[whole_digits] == '.' && strspn(fraction, "0") == fraction_digits) {
         length = (size_t)(after - text);
     } else {
-        places = 0; /* as in `1.2 1 3', which answers exercise 1 */
+        fraction_digits = 0; /* as in `1.2 1 3', which answers exercise 1 */
     }
 
-    bool is_too_large = shift > DIGITS_MAX || whole + shift > DIGITS_MAX;
-    bool keeps_fraction = places > shift && strspn(fraction + shift, "0") < places - shift;
-    if (whole == 0 || is_too_large || keeps_fraction) {
+    bool is_too_large = exponent > DIGITS_MAX || whole_digits + exponent > DIGITS_MAX;
+    bool keeps_fraction = fraction_digits > exponent && strspn(fraction + exponent, "0") < fraction_digits - exponent;
+    if (whole_digits == 0 || is_too_large || keeps_fraction) {
         return 0;
     }
 
     *number = strtol(text, NULL, 10);
-    for (size_t i = 0; i < shift; i++) {
-        int digit = i < places ? fraction[i] - '0' : 0;
+    for (size_t i = 0; i < exponent; i++) {
+        int digit = i < fraction_digits ? fraction[i] - '0' : 0;
         *number = 10 * *number + digit;
     }
     return length;
@@ -87,7 +88,7 @@ static bool add_ascii_form(const char *at, struct text *out) {
     } else if (is_left_arrow) {
         text_add(out, "<-");
     } else if (is_full_width) {
-        text_add(out, "%c", ' ' + offset);
+        text_add(out, "%c", ' ' + offset); /* these forms have the order of ASCII */
     } else if (encoding_break_length(at, 3) > 0) {
         text_add(out, "\n");
     } else {
@@ -183,6 +184,7 @@ static void remove_sheet(const struct exercise_sheet *sheet, char *text) {
     }
 
     for (int kind = 0; kind < ASK_KINDS; kind++) {
+        /* A label is removed only together with its question, so this must precede the removal of bare questions. */
         remove_passage(text, exercise_questions[kind].label, exercise_questions[kind].words);
     }
     for (int kind = 0; kind < ASK_KINDS; kind++) {
@@ -270,7 +272,8 @@ static void add_row(const struct answer_table *table, const char *line, struct t
     long value;
     size_t length = exercise_read_number(number, &value);
     const char *after = number + length + strspn(number + length, ". ");
-    if (length > 0 && rest.length > 0 && strchr(",;\t|\"", *after) != NULL) {
+    bool number_fills_cell = strchr(",;\t|\"", *after) != NULL;
+    if (length > 0 && rest.length > 0 && number_fills_cell) {
         text_add(out, "%ld %s", value, rest.bytes);
     } else {
         text_add(out, "%s", line);

@@ -31,6 +31,8 @@ enum element {
     ELEMENTS
 };
 
+enum { OPENING, CLOSING }; /* the markup before and after an element or a block */
+
 #define SIGNS "|[]{}<>" /* the markup characters of a table (exercise_figure.h) */
 
 #define WRITTEN_BY "Written by ccsim exercises."
@@ -194,13 +196,13 @@ static void add_words(const struct exercise_style *style, const char *words, str
 }
 
 static void put(struct exercise_writer *writer, enum element element, const char *words) {
-    text_add(writer->out, "%s", writer->style->elements[element][0]);
+    text_add(writer->out, "%s", writer->style->elements[element][OPENING]);
     if (element == ELEMENT_CODE) {
         text_add(writer->out, "%s", words);
     } else {
         add_words(writer->style, words, writer->out);
     }
-    text_add(writer->out, "%s", writer->style->elements[element][1]);
+    text_add(writer->out, "%s", writer->style->elements[element][CLOSING]);
 }
 
 /* Puts the words that were collected in the writer. */
@@ -214,12 +216,13 @@ enum document { DOCUMENT_EXERCISES, DOCUMENT_SOLUTIONS };
 /* The title has a code of four digits that a sheet shares with its solutions. */
 static struct exercise_writer begin(const struct exercise_sheet *sheet, enum exercise_format format,
                                     enum document document, struct text *out) {
+    enum { CODE_MIN = 1000, CODE_COUNT = 9000 };
     bool has_solutions = document == DOCUMENT_SOLUTIONS;
     struct exercise_writer writer = {.style = &styles[format], .out = out};
     for (size_t i = 0; i < sheet->count; i++) {
         exercise_add_steps(&sheet->items[i], sheet->items[i].count, &writer.words);
     }
-    unsigned code = (unsigned)(text_digest(0, text_string(&writer.words)) % 9000 + 1000);
+    unsigned code = (unsigned)(text_digest(0, text_string(&writer.words)) % CODE_COUNT + CODE_MIN);
     text_clear(&writer.words);
     text_add(&writer.words, "Concurrency control: %s (sheet %u)", has_solutions ? "solutions" : "exercises", code);
 
@@ -268,12 +271,12 @@ void exercise_sheet_write(const struct exercise_sheet *sheet, enum exercise_form
             put(&writer, ELEMENT_RULES, topic->conventions);
         }
 
-        text_add(out, "%s", writer.style->block[0]);
+        text_add(out, "%s", writer.style->block[OPENING]);
         text_add(&writer.words, "Exercise %d (%s).", exercise->number, exercise_questions[exercise->kind].label);
         flush(&writer, ELEMENT_LEAD);
         put(&writer, ELEMENT_REST, exercise_questions[exercise->kind].words);
         put_steps(&writer, exercise);
-        text_add(out, "%s", writer.style->block[1]);
+        text_add(out, "%s", writer.style->block[CLOSING]);
     }
     end(&writer);
 }
@@ -287,6 +290,7 @@ static void add_near_miss(const struct exercise *exercise, bool yes, struct text
         if (other.steps[i].txn == other.steps[i + 1].txn || exercise_is_yes(&other) == yes) {
             continue;
         }
+        /* Skip a schedule whose answer the conventions leave open. */
         if (exercise_has_requests(exercise) && !exercise_is_fit(&other)) {
             continue;
         }
@@ -377,12 +381,12 @@ static void put_illustrated(struct exercise_writer *writer, enum exercise_format
 
     struct exercise_table table = exercise_table_of(exercise, solution);
     if (table.rows.length > 0) {
-        text_add(writer->out, "%s", writer->style->elements[ELEMENT_FIGURE][0]);
+        text_add(writer->out, "%s", writer->style->elements[ELEMENT_FIGURE][OPENING]);
         if (has_graph) {
             exercise_graph_add(exercise, solution, format, writer->out);
         }
         put_table(writer, format == EXERCISE_HTML, &table);
-        text_add(writer->out, "%s", writer->style->elements[ELEMENT_FIGURE][1]);
+        text_add(writer->out, "%s", writer->style->elements[ELEMENT_FIGURE][CLOSING]);
     }
     if (table.legend != NULL) {
         put(writer, ELEMENT_PLAIN, table.legend);

@@ -23,6 +23,7 @@ static const char *take_plain_line(const char *at, struct text *line) {
     return *at == '\n' ? at + 1 : at;
 }
 
+/* Reads "Exercise NUMBER (LABEL)". An unknown label leaves the kind ASK_KINDS, which check_last reports. */
 static bool read_heading(const char *line, struct exercise *exercise) {
     static const char word[] = "Exercise ";
     if (strncmp(line, word, strlen(word)) != 0) {
@@ -139,16 +140,17 @@ bool exercise_sheet_read(struct exercise_sheet *sheet, const char *source, const
     SCOPED_TEXT(line);
     const char *problem = NULL;
     int heading_line = 1;
-    for (int number = 1; *text != '\0' && problem == NULL; number++) {
+    for (int line_number = 1; *text != '\0' && problem == NULL; line_number++) {
         text = take_plain_line(text, &line);
         struct exercise next;
+        /* A heading ends the previous exercise, which can then be checked. */
         if (read_heading(text_string(&line), &next)) {
             if (sheet->count > 0) {
                 problem = check_last(sheet);
             }
             if (problem == NULL) {
                 vector_push(sheet, next);
-                heading_line = number;
+                heading_line = line_number;
             }
         } else if (sheet->count > 0) {
             problem = read_steps(text_string(&line), &sheet->items[sheet->count - 1]);

@@ -37,14 +37,14 @@ static const struct exercise_method {
 
 /* Begins the transactions in the order of their numbers. Returns their count. */
 static int add_begins(const struct exercise *exercise, struct text *out) {
-    int added = 0;
+    int added_begins = 0;
     for (int txn = 1; txn <= EXERCISE_TXNS_MAX; txn++) {
         if (exercise_start_of(exercise, txn) >= 0) {
             text_add(out, "b%d ", txn);
-            added++;
+            added_begins++;
         }
     }
-    return added;
+    return added_begins;
 }
 
 /* Gives each transaction its number as its timestamp. */
@@ -61,9 +61,9 @@ static void add_timestamp_line(const struct exercise *exercise, struct text *out
 /* Parses the first `count` steps. Returns the number of steps that it puts before them. */
 static int parse(const struct exercise *exercise, int count, bool judges_locks, struct schedule_book *book) {
     SCOPED_TEXT(text);
-    int added = 0;
+    int added_begins = 0;
     if (exercise->kind == ASK_TIMESTAMPS) {
-        added = add_begins(exercise, &text);
+        added_begins = add_begins(exercise, &text);
     } else if (exercise_has_requests(exercise)) {
         add_timestamp_line(exercise, &text);
     }
@@ -74,7 +74,7 @@ static int parse(const struct exercise *exercise, int count, bool judges_locks, 
 
     struct schedule_header header = {.is_judged = judges_locks};
     schedule_parse(book, "exercise", text.bytes, text.length, &header);
-    return added;
+    return added_begins;
 }
 
 static void push(struct exercise_txns *txns, int64_t txn) { txns->items[txns->count++] = (int)txn; }
@@ -120,7 +120,7 @@ static void explain_edges(struct exercise_solution *solution) {
     }
 }
 
-static void answer(const struct exercise *exercise, bool yes, struct exercise_solution *solution) {
+static void set_answer(const struct exercise *exercise, bool yes, struct exercise_solution *solution) {
     solution->yes = yes;
     solution->evidence = yes ? exercise_questions[exercise->kind].if_yes : exercise_questions[exercise->kind].if_no;
 }
@@ -146,7 +146,7 @@ static void take_graph(const struct schedule *schedule, struct exercise_solution
 static bool has_property(const struct exercise *exercise, int count, struct text *reason) {
     struct schedule_book book = {0};
     struct verdict verdict;
-    parse(exercise, count, false, &book);
+    parse(exercise, count, /*judges_locks=*/false, &book);
     CHECK(book.mistake_count == 0 && judge(&verdict, &book.schedules[0]));
 
     enum judge_property property = methods[exercise->kind].property;
@@ -194,7 +194,7 @@ static void explain_early_commit(const struct exercise *exercise, struct exercis
 }
 
 static void solve_recovery(const struct exercise *exercise, struct exercise_solution *solution) {
-    answer(exercise, has_property(exercise, exercise->count, &solution->reason), solution);
+    set_answer(exercise, has_property(exercise, exercise->count, &solution->reason), solution);
     if (solution->yes) {
         return;
     }
@@ -218,7 +218,7 @@ static void solve_locks(const struct exercise *exercise, const struct schedule *
     enum lock_rule first = conflicts_first ? LOCK_RULE_NO_CONFLICT : LOCK_RULE_TWO_PHASE;
 
     solution->is_unfit = verdict.broken_at[LOCK_RULE_WELL_FORMED] != 0;
-    answer(exercise, conflict == 0 && late == 0, solution);
+    set_answer(exercise, conflict == 0 && late == 0, solution);
     if (!solution->yes) {
         solution->step = (int)verdict.broken_at[first] - 1;
         text_add(&solution->reason, "%s", text_string(&verdict.reasons[first]));
@@ -246,16 +246,16 @@ static void play_with(const struct exercise_method *method, const struct schedul
 }
 
 int exercise_play(const struct exercise *exercise, struct schedule_book *book, struct play *play) {
-    int added = parse(exercise, exercise->count, false, book);
+    int added_begins = parse(exercise, exercise->count, /*judges_locks=*/false, book);
     CHECK(book->mistake_count == 0);
 
     /* The judge answers the question on two phases, so it has no algorithm of its own. */
     enum exercise_kind kind = exercise->kind == ASK_TWO_PHASE ? ASK_DEADLOCK : exercise->kind;
     play_with(&methods[kind], &book->schedules[0], PLAY_RECORD_STORY, play);
-    return added;
+    return added_begins;
 }
 
-static void take_aborts(const struct exercise *exercise, const struct play *play, int added,
+static void take_aborts(const struct exercise *exercise, const struct play *play, int added_begins,
                         struct exercise_solution *solution) {
     for (size_t i = 0; i < play->events.count; i++) {
         const struct play_event *event = &play->events.items[i];
@@ -263,7 +263,7 @@ static void take_aborts(const struct exercise *exercise, const struct play *play
         if (event->outcome != PLAY_ABORT || has_first_rejection) {
             continue;
         }
-        solution->step = (int)event->step - added;
+        solution->step = (int)event->step - added_begins;
         struct exercise_step step = exercise->steps[solution->step];
         push(&solution->txns, step.txn);
 
@@ -280,12 +280,12 @@ static void take_aborts(const struct exercise *exercise, const struct play *play
             text_add(&solution->reason, "%.*sT%d aborts.", (int)grounds->length, text_string(&event->cause), step.txn);
         }
     }
-    answer(exercise, solution->txns.count == 0, solution);
+    set_answer(exercise, solution->txns.count == 0, solution);
 }
 
 static void take_dependencies(const struct exercise *exercise, const struct play *play,
                               struct exercise_solution *solution) {
-    answer(exercise, play->verdict.properties[JUDGE_CONFLICT_SERIALIZABLE] == JUDGE_YES, solution);
+    set_answer(exercise, play->verdict.properties[JUDGE_CONFLICT_SERIALIZABLE] == JUDGE_YES, solution);
     take_order(&play->verdict, solution);
     solution->is_unfit = play->verdict.committed != play->schedule->txn_count;
 
@@ -336,8 +336,9 @@ static void take_first_deadlock(const struct play *play, struct exercise_txns *t
 /* Textbooks differ on the order of a lock's queue, and on the order in which transactions resume. A schedule is unfit
  * if two requests wait for one item, or if one commit ends two waits. */
 static void take_waits(const struct exercise *exercise, const struct play *play, struct exercise_solution *solution) {
-    char awaited[EXERCISE_TXNS_MAX + 1] = {0};
-    int resumed = 0;
+    char awaited[EXERCISE_TXNS_MAX + 1] = {0}; /* for each transaction: the item that it waits for, or 0 */
+    int resumed_since_commit = 0;
+    /* The first timer starts the deadlock detector. The wait-for graph is complete by then. */
     for (size_t i = 0; i < play->events.count && play->events.items[i].kind != PLAY_TIMER; i++) {
         const struct play_event *event = &play->events.items[i];
         struct exercise_step step = exercise->steps[event->step];
@@ -346,12 +347,12 @@ static void take_waits(const struct exercise *exercise, const struct play *play,
             awaited[step.txn] = step.item;
             add_wait(step, &event->waits_for, solution);
         } else if (event->kind == PLAY_RESUMED) {
-            resumed++;
-            solution->is_unfit |= resumed > 1;
+            resumed_since_commit++;
+            solution->is_unfit |= resumed_since_commit > 1;
             awaited[step.txn] = 0;
             memset(solution->edges[step.txn], 0, sizeof solution->edges[0]);
         } else if (event->kind != PLAY_PUT_OFF && step.action == ACT_COMMIT) {
-            resumed = 0;
+            resumed_since_commit = 0;
             for (int waiter = 1; waiter <= EXERCISE_TXNS_MAX; waiter++) {
                 solution->edges[waiter][step.txn][0] = '\0';
             }
@@ -359,7 +360,8 @@ static void take_waits(const struct exercise *exercise, const struct play *play,
         }
     }
 
-    answer(exercise, play->cycles.count > 0, solution);
+    bool has_deadlock = play->cycles.count > 0;
+    set_answer(exercise, has_deadlock, solution);
     if (!solution->yes && solution->has_wait) {
         text_add(&solution->reason, ". The waits form no cycle, and the transactions commit in the order given");
     }
@@ -368,8 +370,8 @@ static void take_waits(const struct exercise *exercise, const struct play *play,
 
 /* Textbooks differ on whether a waiter blocks later requests. A schedule is unfit if it requests an awaited item. */
 static void take_victims(const struct exercise *exercise, const struct play *play, struct exercise_solution *solution) {
-    char awaited[EXERCISE_TXNS_MAX + 1] = {0};
-    struct exercise_step request = {0};
+    char awaited[EXERCISE_TXNS_MAX + 1] = {0}; /* for each transaction: the item that it waits for, or 0 */
+    struct exercise_step request = {0};        /* the latest request, which causes the aborts that follow it */
     for (size_t i = 0; i < play->events.count; i++) {
         const struct play_event *event = &play->events.items[i];
         int txn = (int)play->schedule->txns[event->txn];
@@ -377,7 +379,8 @@ static void take_victims(const struct exercise *exercise, const struct play *pla
             awaited[txn] = 0;
         } else if (event->kind != PLAY_PUT_OFF && event->outcome != PLAY_SKIP) {
             request = exercise->steps[event->step];
-            solution->is_unfit |= request.item != 0 && memchr(awaited, request.item, sizeof awaited) != NULL;
+            bool requests_awaited_item = request.item != 0 && memchr(awaited, request.item, sizeof awaited) != NULL;
+            solution->is_unfit |= requests_awaited_item;
             if (event->outcome == PLAY_WAIT) {
                 awaited[txn] = request.item;
                 solution->has_wait |= event->waits_for.count > 0;
@@ -393,7 +396,7 @@ static void take_victims(const struct exercise *exercise, const struct play *pla
             push(&solution->txns, txn);
         }
     }
-    answer(exercise, solution->txns.count == 0, solution);
+    set_answer(exercise, solution->txns.count == 0, solution);
 }
 
 static void take_first_wait(const struct exercise *exercise, const struct play *play,
@@ -410,11 +413,11 @@ static void take_first_wait(const struct exercise *exercise, const struct play *
             break;
         }
     }
-    answer(exercise, !solution->has_wait, solution);
+    set_answer(exercise, !solution->has_wait, solution);
 }
 
-static void solve_by_play(const struct exercise *exercise, const struct schedule *schedule, int added, bool explains,
-                          struct exercise_solution *solution) {
+static void solve_by_play(const struct exercise *exercise, const struct schedule *schedule, int added_begins,
+                          bool explains, struct exercise_solution *solution) {
     struct play play;
     bool needs_story = explains && exercise->kind == ASK_WRITE_SKEW;
     play_with(&methods[exercise->kind], schedule, needs_story ? PLAY_RECORD_STORY : 0, &play);
@@ -428,7 +431,7 @@ static void solve_by_play(const struct exercise *exercise, const struct schedule
     } else if (exercise_has_requests(exercise)) {
         take_victims(exercise, &play, solution);
     } else {
-        take_aborts(exercise, &play, added, solution);
+        take_aborts(exercise, &play, added_begins, solution);
     }
 
     if (solution->evidence == EVIDENCE_NONE) {
@@ -443,19 +446,19 @@ static void solve(const struct exercise *exercise, bool explains, struct exercis
     *solution = (struct exercise_solution){0};
     struct schedule_book book = {0};
     bool judges_locks = exercise->kind == ASK_TWO_PHASE;
-    int added = parse(exercise, exercise->count, judges_locks, &book);
+    int added_begins = parse(exercise, exercise->count, judges_locks, &book);
 
     if (book.mistake_count > 0) {
         solution->is_unfit = true;
     } else if (methods[exercise->kind].algorithm != NULL) {
-        solve_by_play(exercise, &book.schedules[0], added, explains, solution);
+        solve_by_play(exercise, &book.schedules[0], added_begins, explains, solution);
     } else if (exercise->kind == ASK_TWO_PHASE) {
         solve_locks(exercise, &book.schedules[0], solution);
         if (explains && solution->yes) {
             take_graph(&book.schedules[0], solution);
         }
     } else if (exercise->kind == ASK_SERIALIZABLE) {
-        answer(exercise, has_property(exercise, exercise->count, NULL), solution);
+        set_answer(exercise, has_property(exercise, exercise->count, /*reason=*/NULL), solution);
         take_graph(&book.schedules[0], solution);
     } else {
         solve_recovery(exercise, solution);
@@ -465,23 +468,23 @@ static void solve(const struct exercise *exercise, bool explains, struct exercis
 
 bool exercise_is_yes(const struct exercise *exercise) {
     if (methods[exercise->kind].algorithm == NULL && exercise->kind != ASK_TWO_PHASE) {
-        return has_property(exercise, exercise->count, NULL);
+        return has_property(exercise, exercise->count, /*reason=*/NULL);
     }
     struct exercise_solution solution;
-    solve(exercise, false, &solution);
+    solve(exercise, /*explains=*/false, &solution);
     text_free(&solution.reason);
     return solution.yes;
 }
 
 bool exercise_is_fit(const struct exercise *exercise) {
     struct exercise_solution solution;
-    solve(exercise, false, &solution);
+    solve(exercise, /*explains=*/false, &solution);
     text_free(&solution.reason);
     return !solution.is_unfit;
 }
 
 void exercise_solve(const struct exercise *exercise, struct exercise_solution *solution) {
-    solve(exercise, true, solution);
+    solve(exercise, /*explains=*/true, solution);
     struct text *reason = &solution->reason;
     struct exercise_step step;
     if (reason->length > 0 && exercise_read_step(reason->bytes, &step) == 0) {

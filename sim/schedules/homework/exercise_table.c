@@ -1,4 +1,5 @@
-/* exercise_table.c - the table of a solution. Locks and timestamps come from the player's record. */
+/* exercise_table.c - the table of a solution. Locks and timestamps come from the player's record.
+ * In its text, | separates cells, <...> is bold, [...] is a granted lock and {...} a waiting request. */
 #include <string.h>
 #include <sys/param.h>
 
@@ -97,10 +98,12 @@ static void add_outcome(enum exercise_kind kind, struct exercise_step step, cons
     } else if (event->outcome == PLAY_WAIT) {
         add_wait(kind, event, out);
     } else if (event->outcome == PLAY_ABORT && kind == ASK_TIMESTAMPS) {
-        text_add(out, "<rejected>: %d is less than %s", step.txn,
-                 stamps_of(play, event, step.item).write > step.txn ? "W-TS" : "R-TS");
+        int timestamp = step.txn;
+        text_add(out, "<rejected>: %d is less than %s", timestamp,
+                 stamps_of(play, event, step.item).write > timestamp ? "W-TS" : "R-TS");
     } else if (event->outcome == PLAY_ABORT) {
-        text_add(out, "<dies>: T%d is younger than T%d", step.txn, oldest_holder(play, index - 1, step.item));
+        size_t previous_event = index - 1;
+        text_add(out, "<dies>: T%d is younger than T%d", step.txn, oldest_holder(play, previous_event, step.item));
     } else if (step.action == ACT_COMMIT) {
         text_add(out, "commits");
     } else if (step.action == ACT_UNLOCK) {
@@ -152,7 +155,9 @@ static void add_steps(const struct exercise *exercise, const struct play *play, 
 
     for (size_t i = (size_t)added; i < play->events.count; i++) {
         const struct play_event *event = &play->events.items[i];
-        if (event->kind == PLAY_TIMER || (int)event->during - added > last) {
+        int latest_issued = (int)event->during - added;
+        bool is_stuck = event->kind == PLAY_TIMER;
+        if (is_stuck || latest_issued > last) {
             break;
         }
         int index = (int)event->step - added;
@@ -163,12 +168,13 @@ static void add_steps(const struct exercise *exercise, const struct play *play, 
         text_add(out, "\n%d|", index + 1);
         exercise_add_step(exercise->steps[index], out);
         text_add(out, "|");
+        /* The last step breaks a rule. If its lock has no conflict, that is the rule of two phases. */
         if (exercise->kind == ASK_TWO_PHASE && index == last && event->outcome == PLAY_OK) {
             text_add(out, "<too late>: after a release");
         } else {
             add_outcome(exercise->kind, exercise->steps[index], play, i, out);
         }
-        i = add_grants(exercise, play, i, out);
+        i = add_grants(exercise, play, i, out); /* skips the events that share this row */
 
         for (int k = 0; k < table->items; k++) {
             text_add(out, "|");

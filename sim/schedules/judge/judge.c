@@ -185,7 +185,8 @@ bool judge_with_conflicts(struct verdict *verdict, const struct schedule *schedu
     judge_cycles(&graph, verdict);
     judge_view(&history, verdict);
     judge_levels(&graph, verdict);
-    if (commits_added || history.commits_at_end) {
+    bool has_assumed_commits = commits_added || history.commits_at_end;
+    if (has_assumed_commits) {
         judge_commits(&graph, verdict);
     }
     add_indirect_arrows(&history, verdict);
@@ -267,14 +268,14 @@ static void add_steps(const struct operations *history, const struct pair *pair,
                       struct text *out) {
     enum { SHOWN_MAX = 4 };
     size_t listed = 0;
-    const char *previous[2] = {"", ""};
+    const char *previous_first = "", *previous_second = "";
     for (; pair < end; pair++) {
         const struct schedule_step *first = &history->schedule->steps[history->ops[pair->first].step];
         const struct schedule_step *second = &history->schedule->steps[history->ops[pair->second].step];
         /* Two steps may conflict in several ways. */
-        bool is_repeat = first->text == previous[0] && second->text == previous[1];
-        previous[0] = first->text;
-        previous[1] = second->text;
+        bool is_repeat = first->text == previous_first && second->text == previous_second;
+        previous_first = first->text;
+        previous_second = second->text;
         if (is_repeat) {
             continue;
         }
@@ -351,6 +352,8 @@ static void each_edge(const struct schedule *schedule, pair_label *add_label, ed
     }
     judge_graph_build(&graph, &history);
 
+    /* The graph has only direct conflicts. Listing the others takes quadratic time, so only a short history gets
+     * them. */
     bool lists_all = history.op_count <= JUDGE_PAIRS_MAX;
     if (lists_all) {
         pair_all(&graph, &pairs);

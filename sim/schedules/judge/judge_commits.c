@@ -24,6 +24,7 @@ static struct operations_life *commit_early(const struct operations *history) {
     return lives;
 }
 
+/* Judges again with each commit right after its last step, and notes the answers that change. */
 static void judge_early(const struct judge_graph *late, struct verdict *verdict) {
     struct operations history = *late->history;
     struct judge_graph graph = *late;
@@ -40,6 +41,7 @@ static void judge_early(const struct judge_graph *late, struct verdict *verdict)
     for (enum anomaly_name name = ANOMALY_P0; name <= ANOMALY_P3; name++) {
         verdict->anomalies[name].needs_late_commits = verdict->anomalies[name].found && !early.anomalies[name].found;
     }
+    /* An anomaly that READ COMMITTED forbids breaks SI wherever the commits are. */
     if (verdict->broken[JUDGE_SI].found && !verdict->broken[JUDGE_RC].found) {
         bool stays_broken = judge_leaves_snapshot(&graph, &early.broken[JUDGE_SI].witness);
         verdict->broken[JUDGE_SI].needs_late_commits = !stays_broken;
@@ -65,7 +67,8 @@ static bool add_sources(struct judge_graph *sources) {
     const struct operations *history = sources->history;
     for (const struct operation *op = history->ops; op < history->ops + history->op_count; op++) {
         bool reads = op->kind == OPERATION_READ || op->kind == OPERATION_MISS;
-        if (!reads || !operations_counts(history, op) || op->seen == OPERATIONS_NONE) {
+        bool sees_initial_row = op->seen == OPERATIONS_NONE;
+        if (!reads || !operations_counts(history, op) || sees_initial_row) {
             continue;
         }
 
@@ -88,13 +91,14 @@ static bool add_sources(struct judge_graph *sources) {
     return true;
 }
 
+/* Says which order of the commits would reverse the answer on recoverability. Edges lead from writers to readers. */
 static void add_commit_order(const struct judge_graph *sources, const uint32_t *order, struct verdict *verdict) {
     enum { SHOWN_MAX = 20 };
     struct text *out = &verdict->otherwise[JUDGE_RECOVERABLE];
     const struct judge_edge *first = &sources->edges[0];
     const int64_t *numbers = verdict->members;
 
-    bool has_one_pair = by_ends(first, &sources->edges[sources->edge_count - 1]) == 0;
+    bool has_one_pair = by_ends(first, &sources->edges[sources->edge_count - 1]) == 0; /* the edges are sorted */
     if (verdict->properties[JUDGE_RECOVERABLE] == JUDGE_YES) {
         text_add(out, "no if T%" PRId64 " commits before T%" PRId64, numbers[first->to], numbers[first->from]);
     } else if (has_one_pair) {

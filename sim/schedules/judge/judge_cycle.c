@@ -13,7 +13,7 @@ enum { WORK_MAX = 1000000, BATCH = 64 };
 
 struct judge_search {
     const struct judge_graph *graph;
-    unsigned path;
+    unsigned path_kinds;
     uint32_t *component;          /* the component of each node; a path stays within one component */
     uint32_t *queue, *stamp, *by; /* by[node] is the edge by which the search reached the node */
     uint32_t round;
@@ -31,7 +31,7 @@ static bool close_cycle(struct judge_search *search, uint32_t edge, size_t longe
     uint32_t from = graph->edges[edge].from;
     uint32_t start = graph->edges[edge].to;
     size_t head = 0, tail = 0;
-    search->round++;
+    search->round++; /* makes all nodes unreached */
     search->stamp[start] = search->round;
     search->queue[tail++] = start;
 
@@ -42,8 +42,8 @@ static bool close_cycle(struct judge_search *search, uint32_t edge, size_t longe
         uint32_t node = search->queue[head++];
         for (size_t e = graph->begin[node]; e < graph->begin[node + 1]; e++) {
             uint32_t to = graph->edges[e].to;
-            search->work++;
-            bool is_allowed = (graph->edges[e].kind & search->path) != 0;
+            search->work++; /* beyond WORK_MAX, judge_cycle_find stops looking for a shorter cycle */
+            bool is_allowed = (graph->edges[e].kind & search->path_kinds) != 0;
             if (!is_allowed || is_reached(search, to) || search->component[to] != search->component[from]) {
                 continue;
             }
@@ -86,7 +86,7 @@ static void normalize_cycle(const struct judge_graph *graph, struct judge_cycle 
 }
 
 static void open_search(struct judge_search *search, const struct judge_graph *graph, unsigned path) {
-    *search = (struct judge_search){.graph = graph, .path = path};
+    *search = (struct judge_search){.graph = graph, .path_kinds = path};
     search->component = mem_new(graph->node_count, sizeof *search->component);
     search->queue = mem_new(graph->node_count + 1, sizeof *search->queue);
     search->stamp = mem_new(graph->node_count, sizeof *search->stamp);
@@ -149,7 +149,7 @@ static void sort_by_component(const struct judge_graph *graph, const uint32_t *c
 }
 
 /* Returns an edge of a kind in `need` that a path of ww and wr edges closes to a cycle, or OPERATIONS_NONE. */
-static uint32_t find_single(const struct judge_graph *graph, unsigned need, const uint32_t *whole) {
+static uint32_t find_single(const struct judge_graph *graph, unsigned need, const uint32_t *whole_component) {
     uint32_t *component = mem_new(graph->node_count, sizeof *component);
     uint32_t *order = mem_new(graph->node_count, sizeof *order);
     uint64_t *reached = mem_new(graph->node_count, sizeof *reached);
@@ -161,7 +161,8 @@ static uint32_t find_single(const struct judge_graph *graph, unsigned need, cons
     size_t count = 0;
     uint32_t found = OPERATIONS_NONE;
     for (uint32_t e = 0; e < graph->edge_count && found == OPERATIONS_NONE; e++) {
-        if ((graph->edges[e].kind & need) != 0 && whole[graph->edges[e].from] == whole[graph->edges[e].to]) {
+        if ((graph->edges[e].kind & need) != 0 &&
+            whole_component[graph->edges[e].from] == whole_component[graph->edges[e].to]) {
             batch[count++] = e;
         }
         if (count == BATCH) {
@@ -179,6 +180,7 @@ static uint32_t find_single(const struct judge_graph *graph, unsigned need, cons
     return found;
 }
 
+/* Finds a short cycle with one edge of a kind in `need`, and otherwise edges of the kinds in `path`. */
 bool judge_cycle_find(const struct judge_graph *graph, unsigned need, unsigned path, struct judge_cycle *cycle) {
     struct judge_search search;
     cycle->count = 0;
@@ -277,7 +279,7 @@ static bool has_closer_name(const struct judge_graph *graph, const struct judge_
     }
 }
 
-static void set_order(const struct judge_graph *graph, struct verdict *verdict) {
+static void set_order_or_cycle(const struct judge_graph *graph, struct verdict *verdict) {
     const struct operations *history = graph->history;
     uint32_t *order = mem_new(graph->node_count, sizeof *order);
     struct judge_cycle cycle = {0};
@@ -289,7 +291,7 @@ static void set_order(const struct judge_graph *graph, struct verdict *verdict) 
         verdict->order_count = graph->node_count;
         text_add(reason, "the conflict graph has no cycle");
     } else {
-        bool found = judge_cycle_find(graph, JUDGE_CONFLICTS, JUDGE_CONFLICTS, &cycle);
+        bool found = judge_cycle_find(graph, /*need=*/JUDGE_CONFLICTS, /*path=*/JUDGE_CONFLICTS, &cycle);
         CHECK(found);
         verdict->order_count = cycle.count;
         verdict->cycle_members = members_of(graph, &cycle);
@@ -333,7 +335,7 @@ void judge_cycles(const struct judge_graph *graph, struct verdict *verdict) {
         {ANOMALY_G2, JUDGE_RW | JUDGE_PREDICATE_RW, JUDGE_ALL},
     };
 
-    set_order(graph, verdict);
+    set_order_or_cycle(graph, verdict);
     for (size_t i = 0; i < graph->edge_count; i++) {
         struct judge_arrow arrow = {verdict->members[graph->edges[i].from], verdict->members[graph->edges[i].to]};
         vector_push(&verdict->arrows, arrow);

@@ -257,6 +257,7 @@ static int by_number(const void *a, const void *b) {
     return (left->number > right->number) - (left->number < right->number);
 }
 
+/* Makes a node for each committed life (an attempt of a transaction), in the order of the transaction numbers. */
 void judge_graph_init(struct judge_graph *graph, const struct operations *history) {
     *graph = (struct judge_graph){.history = history};
     struct numbered_life *sorted = mem_new(history->life_count, sizeof *sorted);
@@ -384,37 +385,39 @@ static uint32_t heap_pop(uint32_t *heap, size_t *count) {
 }
 
 bool judge_graph_order(const struct judge_graph *graph, uint32_t *order) {
-    size_t *missing = mem_new(graph->node_count, sizeof *missing); /* each node's edges from unplaced nodes */
-    uint32_t *heap = mem_new(graph->node_count + 1, sizeof *heap); /* the nodes that can be placed next */
-    size_t count = 0;
+    size_t *in_degree = mem_new(graph->node_count, sizeof *in_degree); /* each node's edges from unplaced nodes */
+    uint32_t *heap = mem_new(graph->node_count + 1, sizeof *heap);     /* the nodes that can be placed next */
+    size_t heap_count = 0;
     for (size_t i = 0; i < graph->edge_count; i++) {
-        missing[graph->edges[i].to]++;
+        in_degree[graph->edges[i].to]++;
     }
     for (uint32_t i = 0; i < graph->node_count; i++) {
-        if (missing[i] == 0) {
-            heap_push(heap, &count, i);
+        if (in_degree[i] == 0) {
+            heap_push(heap, &heap_count, i);
         }
     }
 
     size_t placed = 0;
-    while (count > 0) {
-        uint32_t node = heap_pop(heap, &count);
+    while (heap_count > 0) {
+        uint32_t node = heap_pop(heap, &heap_count);
         order[placed++] = node;
         for (size_t e = graph->begin[node]; e < graph->begin[node + 1]; e++) {
             uint32_t to = graph->edges[e].to;
-            missing[to]--;
-            if (missing[to] == 0) {
-                heap_push(heap, &count, to);
+            in_degree[to]--;
+            if (in_degree[to] == 0) {
+                heap_push(heap, &heap_count, to);
             }
         }
     }
 
-    mem_free(missing);
+    mem_free(in_degree);
     mem_free(heap);
     return placed == graph->node_count;
 }
 
 /* --- components: Tarjan 1972, without recursion --- */
+
+enum { UNVISITED = 0 }; /* the visited nodes are numbered from 1 */
 
 struct tarjan {
     uint32_t *number, *low, *stack, *path;
@@ -461,12 +464,13 @@ uint32_t judge_graph_components(const struct judge_graph *graph, unsigned mask, 
     }
 
     for (uint32_t root = 0; root < count; root++) {
-        if (tarjan.number[root] == 0) {
+        if (tarjan.number[root] == UNVISITED) {
             enter(&tarjan, graph, root);
         }
         while (tarjan.path_count > 0) {
             uint32_t node = tarjan.path[tarjan.path_count - 1];
-            if (tarjan.next[node] == graph->begin[node + 1]) {
+            bool has_followed_all_edges = tarjan.next[node] == graph->begin[node + 1];
+            if (has_followed_all_edges) {
                 leave(&tarjan, node, component);
                 continue;
             }
@@ -475,7 +479,7 @@ uint32_t judge_graph_components(const struct judge_graph *graph, unsigned mask, 
             if ((edge->kind & mask) == 0) {
                 continue;
             }
-            if (tarjan.number[edge->to] == 0) {
+            if (tarjan.number[edge->to] == UNVISITED) {
                 enter(&tarjan, graph, edge->to);
             } else if (component[edge->to] == OPERATIONS_NONE) { /* the target is still on the stack */
                 tarjan.low[node] = MIN(tarjan.low[node], tarjan.number[edge->to]);

@@ -49,6 +49,7 @@ bool verdict_has_order(const struct verdict *verdict, const int64_t *numbers, si
     return holds;
 }
 
+/* Whether an arrow leads from each of these transactions to the next, and from the last to the first. */
 bool verdict_has_cycle(const struct verdict *verdict, const int64_t *numbers, size_t count) {
     size_t *places = find_places(verdict, numbers, count);
     if (places == NULL) {
@@ -59,10 +60,11 @@ bool verdict_has_cycle(const struct verdict *verdict, const int64_t *numbers, si
     bool *is_linked = mem_new(count + 1, sizeof *is_linked);
     for (size_t i = 0; i < verdict->arrows.count; i++) {
         size_t from = places[find_member(verdict, verdict->arrows.items[i].from)];
-        if (from == 0 || is_linked[from]) {
+        bool is_named = from != 0;
+        if (!is_named || is_linked[from]) {
             continue;
         }
-        int64_t successor = numbers[from % count]; /* places count from 1 */
+        int64_t successor = numbers[from % count]; /* places count from 1, so `from` is the next index */
         if (successor == verdict->arrows.items[i].to) {
             is_linked[from] = true;
             links++;
@@ -130,7 +132,8 @@ void verdict_list_orders(const struct verdict *verdict, size_t count_max, struct
     size_t depth = 0;
     size_t next = 0; /* the next member to try at this depth */
     while (next < count || depth > 0) {
-        if (next == count) {
+        bool has_tried_all = next == count;
+        if (has_tried_all) {
             depth--;
             remove_member(&search, path[depth]);
             next = path[depth] + 1;

@@ -6,7 +6,11 @@
  *
  * The skews compare pairs of transactions. To save time, a pair is compared only if this happened while T1 ran:
  * - A5A: T2 wrote a row that T1 had read.
- * - A5B: T2 read a row that T1 wrote later. T1 is the transaction that read first. */
+ * - A5B: T2 read a row that T1 wrote later. T1 is the transaction that read first.
+ *
+ * In a sentence, each placeholder takes the index of an operation: %T prints its transaction, %R its row, %S its step
+ * and %P its predicate. A *life* is one attempt of a transaction.
+ * A *touch* stands for all accesses of one life to one row or predicate. */
 #include <string.h>
 #include <sys/param.h>
 
@@ -172,15 +176,18 @@ static void judge_update(struct skew *skew, const size_t *next, uint32_t write, 
     }
 
     uint32_t other = OPERATIONS_NONE;
-    if (read < write) {
+    bool rests_on_earlier_read = read < write; /* OPERATIONS_NONE exceeds every index */
+    if (rests_on_earlier_read) {
         other = write_between(skew, next, read, write);
     }
     if (other != OPERATIONS_NONE) {
         judge_found_lost_update(history, skew->verdict, read, other, write);
     } else if (returned.first != 0) {
-        other = write_between(skew, next, returned.first - 1, write);
+        /* No update is lost, but the client may have seen a value that was stale by the time of its write. */
+        uint32_t first_returned = returned.first - 1;
+        other = write_between(skew, next, first_returned, write);
         if (other != OPERATIONS_NONE && committed(history, history->ops[other].life)) {
-            judge_found_stale_read(history, skew->verdict, returned.first - 1, other, write);
+            judge_found_stale_read(history, skew->verdict, first_returned, other, write);
         }
     }
 }
@@ -194,9 +201,10 @@ static void find_lost_updates(struct skew *skew) {
     size_t *next = mem_new(writes->begin[rows], sizeof *next);
     for (size_t row = 0; row < rows; row++) {
         for (size_t at = writes->begin[row + 1]; at-- > writes->begin[row];) {
-            bool last = at + 1 == writes->begin[row + 1];
-            bool same = !last && history->ops[writes->ops[at]].life == history->ops[writes->ops[at + 1]].life;
-            next[at] = same ? next[at + 1] : at + 1;
+            bool is_last_of_row = at + 1 == writes->begin[row + 1];
+            bool has_same_writer_next =
+                !is_last_of_row && history->ops[writes->ops[at]].life == history->ops[writes->ops[at + 1]].life;
+            next[at] = has_same_writer_next ? next[at + 1] : at + 1;
         }
     }
 
@@ -276,29 +284,29 @@ static void find_overwritten_reads(const struct skew *skew, uint32_t second, uin
 
 /* Looks for this pattern: the selected life reads x, `second` writes x and y and commits, the selected life reads y.
  * For x it takes the earliest read of a row other than y. */
-static bool read_skew(struct skew *skew, uint32_t second) {
+static bool record_read_skew(struct skew *skew, uint32_t second) {
     const struct operations *history = skew->history;
-    uint32_t end = history->lives[second].end;
+    uint32_t commit = history->lives[second].end;
     uint32_t earliest[2];
     find_overwritten_reads(skew, second, earliest);
 
-    for (uint32_t t = history->lives[second].touches; t != OPERATIONS_NONE; t = history->touches[t].next_of_life) {
-        const struct skew_span *mine = selected_span(skew, t);
-        const struct skew_span *its = &skew->spans[t];
+    for (uint32_t y = history->lives[second].touches; y != OPERATIONS_NONE; y = history->touches[y].next_of_life) {
+        const struct skew_span *mine_y = selected_span(skew, y);
+        const struct skew_span *its_y = &skew->spans[y];
         bool reads_after_commit =
-            mine != NULL && both_exist(mine->last_read, its->last_write) && mine->last_read >= end;
-        uint32_t other = earliest[0] == t ? earliest[1] : earliest[0];
-        if (!reads_after_commit || other == OPERATIONS_NONE) {
+            mine_y != NULL && both_exist(mine_y->last_read, its_y->last_write) && mine_y->last_read >= commit;
+        uint32_t x = earliest[0] == y ? earliest[1] : earliest[0];
+        if (!reads_after_commit || x == OPERATIONS_NONE) {
             continue;
         }
 
-        const struct skew_span *x = selected_span(skew, other);
-        if (x->first_read < its->last_write) {
-            judge_found_pair(history, &skew->verdict->anomalies[ANOMALY_A5A], x->first_read, its->last_write,
+        const struct skew_span *mine_x = selected_span(skew, x);
+        if (mine_x->first_read < its_y->last_write) {
+            judge_found_pair(history, &skew->verdict->anomalies[ANOMALY_A5A], mine_x->first_read, its_y->last_write,
                              "%T read %R (%S), then %T wrote it (%S) and %R (%S) and committed, then %T read that (%S)",
-                             x->first_read, x->first_read, x->first_read, skew->spans[other].last_write,
-                             skew->spans[other].last_write, its->last_write, its->last_write, mine->last_read,
-                             mine->last_read);
+                             mine_x->first_read, mine_x->first_read, mine_x->first_read, skew->spans[x].last_write,
+                             skew->spans[x].last_write, its_y->last_write, its_y->last_write, mine_y->last_read,
+                             mine_y->last_read);
             return true;
         }
     }
@@ -307,31 +315,33 @@ static bool read_skew(struct skew *skew, uint32_t second) {
 
 static void find_read_skews(struct skew *skew, uint32_t life) {
     const struct operations *history = skew->history;
-    uint32_t last = 0, rows = 0;
+    uint32_t last_read = 0, rows_read = 0;
     for (uint32_t t = history->lives[life].touches; t != OPERATIONS_NONE; t = history->touches[t].next_of_life) {
         if (skew->spans[t].last_read != OPERATIONS_NONE) {
-            rows++;
-            last = MAX(last, skew->spans[t].last_read);
+            rows_read++;
+            last_read = MAX(last_read, skew->spans[t].last_read);
         }
     }
-    if (rows < 2) {
+    if (rows_read < 2) {
         return;
     }
 
     for (uint32_t t = history->lives[life].touches; t != OPERATIONS_NONE; t = history->touches[t].next_of_life) {
         uint32_t row = history->touches[t].object;
-        uint32_t first = skew->spans[t].first_read;
-        if (first == OPERATIONS_NONE) {
+        uint32_t first_read = skew->spans[t].first_read;
+        if (first_read == OPERATIONS_NONE) {
             continue;
         }
 
         size_t end = skew->writes.begin[row + 1];
-        for (size_t at = place_after(&skew->writes, row, first); at < end && skew->writes.ops[at] < last; at++) {
+        for (size_t at = place_after(&skew->writes, row, first_read); at < end && skew->writes.ops[at] < last_read;
+             at++) {
             uint32_t second = history->ops[skew->writes.ops[at]].life;
-            if (history->lives[second].end >= last || !claim_pair(skew, life, second)) {
+            bool ends_too_late = history->lives[second].end >= last_read;
+            if (ends_too_late || !claim_pair(skew, life, second)) {
                 continue;
             }
-            if (read_skew(skew, second)) {
+            if (record_read_skew(skew, second)) {
                 return;
             }
         }
@@ -340,7 +350,7 @@ static void find_read_skews(struct skew *skew, uint32_t life) {
 
 /* Looks for r1(x) and r2(y), followed by w1(y) and w2(x). T1 is the selected life, T2 is `second`, and `y` is a
  * touch of T2. */
-static bool write_skew_on(struct skew *skew, uint32_t second, uint32_t y) {
+static bool record_write_skew_on(struct skew *skew, uint32_t second, uint32_t y) {
     const struct operations *history = skew->history;
     const struct skew_span *mine_y = selected_span(skew, y);
     const struct skew_span *its_y = &skew->spans[y];
@@ -350,29 +360,29 @@ static bool write_skew_on(struct skew *skew, uint32_t second, uint32_t y) {
     }
 
     for (uint32_t x = history->lives[second].touches; x != OPERATIONS_NONE; x = history->touches[x].next_of_life) {
-        const struct skew_span *mine = selected_span(skew, x);
-        const struct skew_span *its = &skew->spans[x];
-        if (x == y || mine == NULL || !both_exist(mine->first_read, its->last_write)) {
+        const struct skew_span *mine_x = selected_span(skew, x);
+        const struct skew_span *its_x = &skew->spans[x];
+        if (x == y || mine_x == NULL || !both_exist(mine_x->first_read, its_x->last_write)) {
             continue;
         }
 
-        uint32_t later_read = MAX(mine->first_read, its_y->first_read);
-        if (later_read < mine_y->last_write && later_read < its->last_write) {
-            judge_found_pair(history, &skew->verdict->anomalies[ANOMALY_A5B], mine->first_read, its->last_write,
+        uint32_t later_read = MAX(mine_x->first_read, its_y->first_read);
+        if (later_read < mine_y->last_write && later_read < its_x->last_write) {
+            judge_found_pair(history, &skew->verdict->anomalies[ANOMALY_A5B], mine_x->first_read, its_x->last_write,
                              "%T read %R (%S) and %T read %R (%S), then %T wrote %R (%S) and %T wrote %R (%S)",
-                             mine->first_read, mine->first_read, mine->first_read, its_y->first_read, its_y->first_read,
-                             its_y->first_read, mine_y->last_write, mine_y->last_write, mine_y->last_write,
-                             its->last_write, its->last_write, its->last_write);
+                             mine_x->first_read, mine_x->first_read, mine_x->first_read, its_y->first_read,
+                             its_y->first_read, its_y->first_read, mine_y->last_write, mine_y->last_write,
+                             mine_y->last_write, its_x->last_write, its_x->last_write, its_x->last_write);
             return true;
         }
     }
     return false;
 }
 
-static bool write_skew(struct skew *skew, uint32_t second) {
+static bool record_write_skew(struct skew *skew, uint32_t second) {
     const struct operations *history = skew->history;
     for (uint32_t t = history->lives[second].touches; t != OPERATIONS_NONE; t = history->touches[t].next_of_life) {
-        if (write_skew_on(skew, second, t)) {
+        if (record_write_skew_on(skew, second, t)) {
             return true;
         }
     }
@@ -387,16 +397,19 @@ static void find_write_skews(struct skew *skew, uint32_t life) {
 
     for (uint32_t t = history->lives[life].touches; t != OPERATIONS_NONE; t = history->touches[t].next_of_life) {
         uint32_t row = history->touches[t].object;
-        uint32_t last = skew->spans[t].last_write;
-        if (last == OPERATIONS_NONE) {
+        uint32_t last_write = skew->spans[t].last_write;
+        if (last_write == OPERATIONS_NONE) {
             continue;
         }
 
         size_t begin = place_after(&skew->reads, row, history->lives[life].first);
         size_t end = skew->reads.begin[row + 1];
-        for (size_t at = begin; at < end && skew->reads.ops[at] < last; at++) {
+        for (size_t at = begin; at < end && skew->reads.ops[at] < last_write; at++) {
             uint32_t second = history->ops[skew->reads.ops[at]].life;
-            if (claim_pair(skew, life, second) && write_skew(skew, second)) {
+            if (!claim_pair(skew, life, second)) {
+                continue;
+            }
+            if (record_write_skew(skew, second)) {
                 return;
             }
         }

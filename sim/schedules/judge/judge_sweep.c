@@ -3,7 +3,11 @@
  *
  * Each row and predicate has two lists of unfinished transactions: its writers and its readers. An undone write no
  * longer counts. A step conflicts with the first other transaction in a list. Each transaction is listed at most
- * once, so only the first two entries need a test. */
+ * once, so only the first two entries need a test.
+ *
+ * In a sentence, each placeholder takes the index of an operation: %T prints its transaction, %R its row, %S its step
+ * and %P its predicate. A *life* is one attempt of a transaction.
+ * A *touch* stands for all accesses of one life to one row or predicate. */
 #include "sim/schedules/judge/judge_private.h"
 
 struct judge_link {
@@ -97,7 +101,8 @@ static void judge_source(struct sweep *sweep, uint32_t index) {
     const struct operation *write = &history->ops[op->seen];
     const struct operations_life *reader = &history->lives[op->life];
     const struct operations_life *writer = &history->lives[write->life];
-    if (writer->end > index) {
+    bool is_dirty_read = writer->end > index;
+    if (is_dirty_read) {
         record_breach(sweep, JUDGE_CASCADELESS, "%T read %R from %T, which had not committed (%S)", index, index,
                       op->seen, index);
     }
@@ -105,11 +110,12 @@ static void judge_source(struct sweep *sweep, uint32_t index) {
     if (reader->state != OPERATIONS_COMMITTED) {
         return;
     }
-    if (write->gone != OPERATIONS_NONE) {
-        bool whole = history->ops[write->gone].kind == OPERATION_END;
+    bool was_undone = write->gone != OPERATIONS_NONE;
+    if (was_undone) {
+        bool is_full_rollback = history->ops[write->gone].kind == OPERATION_END;
         record_breach(sweep, JUDGE_RECOVERABLE,
-                      whole ? "%T read %R from %T and committed, but %T was rolled back"
-                            : "%T read %R from %T and committed, but %T undid that write",
+                      is_full_rollback ? "%T read %R from %T and committed, but %T was rolled back"
+                                       : "%T read %R from %T and committed, but %T undid that write",
                       index, index, op->seen, op->seen);
         judge_found(history, sweep->verdict, ANOMALY_G1A,
                     "%T committed after reading %R (%S) as written by %T (%S), a write that was rolled back", index,
@@ -264,10 +270,10 @@ static void judge_op(struct sweep *sweep, uint32_t index) {
 /* Finds G1b: a committed transaction read a version that its committed writer replaced later. */
 static void judge_intermediate(struct sweep *sweep) {
     const struct operations *history = sweep->history;
-    uint32_t *last = mem_new(history->touch_count, sizeof *last);
+    uint32_t *final_write = mem_new(history->touch_count, sizeof *final_write);
     for (uint32_t i = 0; i < history->op_count; i++) {
         if (history->ops[i].kind == OPERATION_WRITE && operations_counts(history, &history->ops[i])) {
-            last[history->ops[i].touch] = i;
+            final_write[history->ops[i].touch] = i;
         }
     }
 
@@ -279,13 +285,13 @@ static void judge_intermediate(struct sweep *sweep) {
         }
 
         const struct operation *write = &history->ops[op->seen];
-        if (write->life != op->life && operations_counts(history, write) && last[write->touch] != op->seen) {
+        if (write->life != op->life && operations_counts(history, write) && final_write[write->touch] != op->seen) {
             judge_found(history, sweep->verdict, ANOMALY_G1B,
                         "%T read %R (%S) from %T (%S), which wrote it again later (%S)", i, i, i, op->seen, op->seen,
-                        last[write->touch]);
+                        final_write[write->touch]);
         }
     }
-    mem_free(last);
+    mem_free(final_write);
 }
 
 static void find_scanned(struct sweep *sweep) {
@@ -312,15 +318,15 @@ static void finish_properties(struct verdict *verdict) {
     static const struct {
         enum judge_property property;
         const char *sentence;
-    } kept[] = {
+    } reasons_for_yes[] = {
         {JUDGE_RECOVERABLE, "no transaction committed before a writer that it had read from"},
         {JUDGE_CASCADELESS, "no transaction read uncommitted data"},
         {JUDGE_STRICT, "no transaction read or overwrote uncommitted data"},
         {JUDGE_RIGOROUS, "the schedule is strict, and no row was written before its other readers had ended"},
     };
-    for (size_t i = 0; i < sizeof kept / sizeof kept[0]; i++) {
-        if (verdict->properties[kept[i].property] == JUDGE_YES) {
-            text_add(&reasons[kept[i].property], "%s", kept[i].sentence);
+    for (size_t i = 0; i < sizeof reasons_for_yes / sizeof reasons_for_yes[0]; i++) {
+        if (verdict->properties[reasons_for_yes[i].property] == JUDGE_YES) {
+            text_add(&reasons[reasons_for_yes[i].property], "%s", reasons_for_yes[i].sentence);
         }
     }
 }
@@ -335,6 +341,7 @@ void judge_sweep(const struct operations *history, struct verdict *verdict) {
     }
     find_scanned(&sweep);
 
+    /* Recoverable, cascadeless, strict and rigorous hold until an operation breaks them. */
     for (enum judge_property p = JUDGE_RECOVERABLE; p <= JUDGE_RIGOROUS; p++) {
         verdict->properties[p] = JUDGE_YES;
     }

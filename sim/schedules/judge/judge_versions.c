@@ -1,7 +1,10 @@
 /* judge_versions.c - builds and judges the multiversion serialization graph (judge_versions.h).
  *
  * The versions of a row form a chain. A version's *place* is its position in the chain, from 1. Place 0 is the
- * initial row. The search for orders and cycles is the same as for written schedules (judge_cycle.c). */
+ * initial row. The search for orders and cycles is the same as for written schedules (judge_cycle.c).
+ *
+ * In a sentence, each placeholder takes the index of an operation: %T prints its transaction, %R its row, %S its step
+ * and %P its predicate. A *life* is one attempt of a transaction. */
 #include "sim/schedules/judge/judge_versions.h"
 
 #include <stdlib.h>
@@ -96,6 +99,8 @@ static void build_chains(struct versions *versions) {
         }
     }
 
+    /* Give each read the place of the version that it saw, which the life `other` wrote. place_of needs a sorted
+     * list. */
     if (versions->written.count > 0) {
         qsort(versions->written.items, versions->written.count, sizeof *versions->written.items, by_row_and_life);
     }
@@ -308,6 +313,7 @@ static void judge_source(struct versions *versions, uint32_t read) {
         return;
     }
     if (!writer->committed || writer->end > reader->end) {
+        /* Such a writer had not committed at the read either, so this continues the sentence above. */
         text_add(&words, ", and committed before its writer did");
         set_answer(versions, JUDGE_RECOVERABLE, JUDGE_NO, text_string(&words));
     }
@@ -377,12 +383,12 @@ static bool are_concurrent(const struct versions *versions, uint32_t a, uint32_t
 /* T1 read x (`read`), and T2 wrote a later version of x (`other`). It is a read skew if T1 then read T2's write of
  * y. It is a write skew if T2 read y and T1 wrote a later version of y. */
 static void find_skews(struct versions *versions, const uint32_t *next_ops, uint32_t read, uint32_t other) {
-    const struct versions_op *first = op_at(versions, read);
-    const struct versions_op *written = op_at(versions, other);
+    const struct versions_op *t1_read = op_at(versions, read);
+    const struct versions_op *t2_write = op_at(versions, other);
 
     /* Visit the operations of T1 and T2 in the order of the history. VERSIONS_NONE exceeds every index. */
     uint32_t next_of_reader = next_ops[read];
-    uint32_t next_of_writer = life_at(versions, written->life)->first;
+    uint32_t next_of_writer = life_at(versions, t2_write->life)->first;
     while (next_of_reader != VERSIONS_NONE || next_of_writer != VERSIONS_NONE) {
         uint32_t i = MIN(next_of_reader, next_of_writer);
         if (i == next_of_reader) {
@@ -391,20 +397,22 @@ static void find_skews(struct versions *versions, const uint32_t *next_ops, uint
             next_of_writer = next_ops[i];
         }
         const struct versions_op *op = op_at(versions, i);
-        if (op->write || op->row == first->row) {
+        if (op->write || op->row == t1_read->row) {
             continue;
         }
 
-        if (op->life == first->life) {
-            uint32_t place = place_of(versions, op->row, written->life);
-            if (place > 0 && versions->places[i] >= place) {
+        if (op->life == t1_read->life) {
+            uint32_t place = place_of(versions, op->row, t2_write->life);
+            bool t1_saw_write_of_t2 = place > 0 && versions->places[i] >= place;
+            if (t1_saw_write_of_t2) {
                 judge_found_pair(&versions->history, &versions->verdict->anomalies[ANOMALY_A5A], read, other,
                                  "%T read %R (%S) from before and %R (%S) from after %T wrote both", read, read, read,
                                  i, i, other);
             }
-        } else if (life_at(versions, first->life)->committed) {
-            uint32_t place = place_of(versions, op->row, first->life);
-            if (place > versions->places[i]) {
+        } else if (life_at(versions, t1_read->life)->committed) {
+            uint32_t place = place_of(versions, op->row, t1_read->life);
+            bool t2_missed_write_of_t1 = place > versions->places[i];
+            if (t2_missed_write_of_t1) {
                 uint32_t mine = versions->chains[op->row].items[place - 1];
                 judge_found_pair(
                     &versions->history, &versions->verdict->anomalies[ANOMALY_A5B], read, other,
@@ -539,6 +547,7 @@ static bool rows_fit(const struct view *view) {
     return true;
 }
 
+/* Tries each unused transaction after the first `placed` ones, and backtracks. Returns whether a whole order fits. */
 static bool place_next(struct view *view, size_t placed) {
     const struct judge_graph *graph = &view->versions->graph;
     size_t rows = view->versions->input->schedule->row_count;
@@ -588,7 +597,7 @@ static void judge_view_of(struct versions *versions) {
 
     struct view view = {.versions = versions};
     view.now = mem_new(versions->input->schedule->row_count + 1, sizeof *view.now);
-    bool found = place_next(&view, 0);
+    bool found = place_next(&view, /*placed=*/0);
     verdict->properties[JUDGE_VIEW_SERIALIZABLE] = found ? JUDGE_YES : JUDGE_NO;
     text_add(reason, found ? "a serial order has the same reads and the same last writes"
                            : "no serial order has the same reads and the same last writes");

@@ -121,6 +121,7 @@ static void collect(struct view_search *view) {
         }
     }
 
+    /* Keep the final writes of the schedule. The search for an order then starts from the initial rows. */
     memcpy(view->last, view->now, rows * sizeof *view->last);
     clear_writes(view->now, rows);
     mem_free(own);
@@ -147,7 +148,8 @@ static bool can_run(const struct view_search *view, const struct view_member *me
     return true;
 }
 
-static void exchange(struct view_search *view, struct view_member *member) {
+/* Installs the member's writes in view->now, and keeps the replaced ones in their stead. */
+static void swap_writes(struct view_search *view, struct view_member *member) {
     for (size_t i = 0; i < member->results.count; i++) {
         struct result *result = &member->results.items[i];
         uint32_t before = view->now[result->row];
@@ -170,10 +172,10 @@ static bool place(struct view_search *view, unsigned placed, uint32_t *order, si
             continue;
         }
 
-        exchange(view, member);
+        swap_writes(view, member);
         order[depth] = m;
         bool found = place(view, placed | 1U << m, order, depth + 1);
-        exchange(view, member); /* undoes the first exchange */
+        swap_writes(view, member); /* undoes the first swap */
         if (found) {
             return true;
         }
@@ -195,7 +197,10 @@ static void add_order(const struct view_search *view, const uint32_t *order, str
 static void search_orders(struct view_search *view, struct verdict *verdict) {
     uint32_t order[JUDGE_VIEW_MAX];
     struct text *reason = &verdict->reasons[JUDGE_VIEW_SERIALIZABLE];
-    bool found = view->possible && place(view, 0, order, 0);
+    bool found = false;
+    if (view->possible) {
+        found = place(view, /*placed=*/0, order, /*depth=*/0);
+    }
     verdict->properties[JUDGE_VIEW_SERIALIZABLE] = found ? JUDGE_YES : JUDGE_NO;
     if (!found) {
         text_add(reason, "no serial order has the same reads and the same last writes");
@@ -203,7 +208,7 @@ static void search_orders(struct view_search *view, struct verdict *verdict) {
     }
 
     add_order(view, order, &verdict->view_order);
-    const char *names = text_string(&verdict->view_order);
+    const char *names = text_string(&verdict->view_order); /* begins with a blank */
     if (view->count == 0) {
         text_add(reason, "nothing committed");
     } else if (view->count == 1) {

@@ -26,11 +26,11 @@ struct builder {
     uint32_t *savepoints; /* for each transaction: the step of its latest savepoint, or 0 */
     uint32_t *slots;      /* hash table over history->touches; a slot holds an index + 1 */
     size_t slot_count;
-    size_t visits;
+    size_t work; /* the rows, lockers and writes visited. Beyond WORK_MAX, the schedule is too large to judge */
     uint32_t step;
 };
 
-enum { SLOTS_FIRST = 64, VISITS_MAX = 4 * OPERATIONS_MAX };
+enum { SLOTS_FIRST = 64, WORK_MAX = 4 * OPERATIONS_MAX };
 
 /* --- values --- */
 
@@ -89,9 +89,12 @@ static void grow_slots(struct builder *builder) {
     }
 }
 
+/* Returns the index of the attempt's record for a row or a predicate, and adds the record if it is new. A slot holds
+ * that index + 1, or 0 if it is free. */
 static uint32_t touch(struct builder *builder, uint32_t life, uint32_t object) {
     struct operations *history = builder->history;
-    if ((history->touch_count + 1) * 2 > builder->slot_count) {
+    bool is_half_full = (history->touch_count + 1) * 2 > builder->slot_count;
+    if (is_half_full) {
         grow_slots(builder);
     }
     CHECK(builder->slots != NULL);
@@ -218,7 +221,7 @@ static bool is_held(struct builder *builder, uint32_t life, uint32_t row, bool e
     /* The search also drops the lockers that have ended. */
     size_t kept = 0;
     bool held = false;
-    builder->visits += state->count;
+    builder->work += state->count; /* counts towards WORK_MAX */
     for (size_t i = 0; i < state->count; i++) {
         struct locker locker = state->items[i];
         if (history->lives[locker.life].state == OPERATIONS_ACTIVE) {
@@ -273,12 +276,13 @@ static struct operations_image value_of(struct builder *builder, uint32_t life, 
 
 static void change_row(struct builder *builder, uint32_t life, const struct schedule_step *step, uint32_t row) {
     if (step->kind == SCHEDULE_DELETE) {
-        write_row(builder, life, row, step->predicate, (struct operations_image){.known = true});
+        write_row(builder, life, row, step->predicate, (struct operations_image){.present = false, .known = true});
         return;
     }
 
-    if (step->value.form == SCHEDULE_ADD || step->conditional) {
-        if (step->predicate == SCHEDULE_NONE) { /* a scan has already read the row */
+    bool needs_old_value = step->value.form == SCHEDULE_ADD || step->conditional;
+    if (needs_old_value) {
+        if (step->predicate == SCHEDULE_NONE) { /* with a predicate, `visit` has already read the row */
             read_row(builder, life, row, SCHEDULE_NONE, READ_FOR_STATEMENT);
         }
         struct operations_image now = current_image(builder, row);
@@ -303,21 +307,22 @@ static void omit(struct builder *builder, uint32_t life, enum caveat_kind kind) 
 }
 
 static bool is_skipped(struct builder *builder, uint32_t life, const struct schedule_step *step, uint32_t row) {
-    return (step->nowait || step->skip) && is_held(builder, life, row, step->kind == SCHEDULE_UPDATE_LOCK);
+    return (step->nowait || step->skip) &&
+           is_held(builder, life, row, /*exclusive=*/step->kind == SCHEDULE_UPDATE_LOCK);
 }
 
 /* Applies the step to one row. Returns false if the row is skipped because it is locked. */
 static bool visit(struct builder *builder, uint32_t life, const struct schedule_step *step, uint32_t row) {
     bool locks = step->kind == SCHEDULE_UPDATE_LOCK || step->kind == SCHEDULE_SHARE_LOCK;
     if (is_skipped(builder, life, step, row)) {
-        if (step->skip) { /* NOWAIT reports an error instead of an incomplete result */
+        if (step->skip) { /* only SKIP LOCKED leaves the row out silently; NOWAIT reports an error */
             omit(builder, life, CAVEAT_SKIPPED_ROWS);
         }
         return false;
     }
 
     if (locks) {
-        lock(builder, life, row, step->kind == SCHEDULE_UPDATE_LOCK);
+        lock(builder, life, row, /*exclusive=*/step->kind == SCHEDULE_UPDATE_LOCK);
     }
     if (locks || step->kind == SCHEDULE_READ || step->kind == SCHEDULE_QUERY) {
         read_row(builder, life, row, step->predicate, READ_FOR_CLIENT);
@@ -360,15 +365,15 @@ static bool is_missed(struct builder *builder, uint32_t life, uint32_t predicate
         if (may_match_again(builder, predicate, below)) {
             return true;
         }
-        below = history->ops[below].seen;
-        builder->visits++;
+        below = history->ops[below].seen; /* the write that it overwrote */
+        builder->work++;                  /* counts towards WORK_MAX */
     }
     return operations_match(history, predicate, row, operations_image_of(history, row, below)) != OPERATIONS_NO;
 }
 
 /* Whether the scan is complete: it skips no locked row and does not reach its limit. Otherwise records that rows
  * were left out. A row that another transaction is changing counts as skipped, even if its new value does not match. */
-static bool is_whole(struct builder *builder, uint32_t life, const struct schedule_step *step) {
+static bool check_scan_complete(struct builder *builder, uint32_t life, const struct schedule_step *step) {
     const struct operations *history = builder->history;
     uint32_t matches = 0, passed = 0;
     for (size_t i = 0; i < history->schedule->row_count; i++) {
@@ -390,7 +395,8 @@ static bool is_whole(struct builder *builder, uint32_t life, const struct schedu
 
         matches++;
         if (matches == step->limit) {
-            if (matches < passed) {
+            bool has_rejected_rows = matches < passed;
+            if (has_rejected_rows) {
                 omit(builder, life, CAVEAT_LIMITED_SCAN);
             }
             return false;
@@ -404,14 +410,18 @@ static bool is_whole(struct builder *builder, uint32_t life, const struct schedu
 static void scan(struct builder *builder, uint32_t life, const struct schedule_step *step) {
     struct operations *history = builder->history;
     bool may_omit_rows = step->limit > 0 || step->skip || step->nowait;
-    bool whole = !may_omit_rows || is_whole(builder, life, step);
-    if (whole) {
+    bool is_complete = true;
+    if (may_omit_rows) {
+        is_complete = check_scan_complete(builder, life, step);
+    }
+    if (is_complete) {
         uint32_t op = add_operation(builder, OPERATION_SCAN, life, SCHEDULE_NONE, step->predicate);
+        /* The predicates are numbered after the rows. */
         uint32_t index = touch(builder, life, (uint32_t)history->schedule->row_count + step->predicate);
         history->ops[op].touch = index;
     }
 
-    builder->visits += history->schedule->row_count;
+    builder->work += history->schedule->row_count; /* counts towards WORK_MAX */
     uint32_t obtained = 0;
     for (size_t i = 0; i < history->schedule->row_count; i++) {
         if (step->limit > 0 && obtained == step->limit) {
@@ -422,7 +432,7 @@ static void scan(struct builder *builder, uint32_t life, const struct schedule_s
             if (visit(builder, life, step, row)) {
                 obtained++;
             }
-        } else if (whole && is_missed(builder, life, step->predicate, row)) {
+        } else if (is_complete && is_missed(builder, life, step->predicate, row)) {
             uint32_t op = add_operation(builder, OPERATION_MISS, life, row, step->predicate);
             history->ops[op].seen = top_of(builder, row);
         }
@@ -452,7 +462,7 @@ static uint32_t open_life(struct builder *builder, uint32_t txn) {
 
 static void end_life(struct builder *builder, uint32_t life, enum operations_state state) {
     struct operations *history = builder->history;
-    uint32_t op = add_operation(builder, OPERATION_END, life, SCHEDULE_NONE, SCHEDULE_NONE);
+    uint32_t op = add_operation(builder, OPERATION_END, life, /*row=*/SCHEDULE_NONE, /*predicate=*/SCHEDULE_NONE);
     history->lives[life].end = op;
     history->lives[life].state = state;
     builder->lives_now[history->lives[life].txn] = OPERATIONS_NONE;
@@ -474,8 +484,9 @@ static void build_step(struct builder *builder, const struct schedule_step *step
     case SCHEDULE_COMMIT: end_life(builder, life, OPERATIONS_COMMITTED); return;
     case SCHEDULE_ROLLBACK: end_life(builder, life, OPERATIONS_ABORTED); return;
     case SCHEDULE_ROLLBACK_TO: {
-        uint32_t op = add_operation(builder, OPERATION_UNDO, life, SCHEDULE_NONE, SCHEDULE_NONE);
-        undo_writes(builder, life, op, step->target + 1);
+        uint32_t op = add_operation(builder, OPERATION_UNDO, life, /*row=*/SCHEDULE_NONE, /*predicate=*/SCHEDULE_NONE);
+        uint32_t step_after_savepoint = step->target + 1;
+        undo_writes(builder, life, op, step_after_savepoint);
         return;
     }
     default: break;
@@ -512,7 +523,7 @@ static void remove_inserted_rows(struct operations *history) {
         if (writes && step->row_count == 1) {
             uint32_t row = schedule->row_list[step->first_row];
             if (!changed[row] && step->kind == SCHEDULE_INSERT) {
-                history->start[row] = (struct operations_image){.known = true};
+                history->start[row] = (struct operations_image){.present = false, .known = true};
             }
             changed[row] = true;
         }
@@ -588,7 +599,7 @@ bool operations_build(struct operations *history, const struct schedule *schedul
         has_ends |= step->kind == SCHEDULE_COMMIT || step->kind == SCHEDULE_ROLLBACK;
         builder.step = (uint32_t)i;
         build_step(&builder, step);
-        if (history->op_count > OPERATIONS_MAX || builder.visits > VISITS_MAX) {
+        if (history->op_count > OPERATIONS_MAX || builder.work > WORK_MAX) {
             free_builder(&builder);
             return false;
         }

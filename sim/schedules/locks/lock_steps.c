@@ -142,10 +142,11 @@ static void check_conflict(struct lock_replay *replay, const struct lock_claim *
         return;
     }
     struct text *reason = record_offence(replay, LOCK_RULE_NO_CONFLICT, "locks", claim->row, "while");
-    if (reason == NULL) {
+    if (reason == NULL) { /* an earlier step has broken the rule */
         return;
     }
 
+    /* Complete the sentence with a holder that blocks the request. */
     for (size_t i = 0; i < replay->claims.count; i++) {
         const struct lock_claim *other = &replay->claims.items[i];
         if (other == claim || other->row != claim->row) {
@@ -217,7 +218,7 @@ static void release(struct lock_replay *replay, struct lock_claim *claim, unsign
             continue;
         }
 
-        set_held(replay, claim, mode, NULL);
+        set_held(replay, claim, mode, /*step=*/NULL);
         if (owner->first_release == NULL) {
             owner->first_release = replay->step;
         }
@@ -272,13 +273,13 @@ static void unlock(struct lock_replay *replay, struct lock_claim *claim) {
         set_held(replay, claim, MODE_S, replay->step);
     }
 
-    enum lock_mode needed = MODE_NONE;
+    enum lock_mode needed_by_children = MODE_NONE;
     if (claim->children[MODE_IX] > 0) {
-        needed = MODE_IX;
+        needed_by_children = MODE_IX;
     } else if (claim->children[MODE_IS] > 0) {
-        needed = MODE_IS;
+        needed_by_children = MODE_IS;
     }
-    if (!lock_covers(mode_of(claim), needed)) {
+    if (!lock_covers(mode_of(claim), needed_by_children)) {
         record_offence(replay, LOCK_RULE_HIERARCHY, "releases its lock on", claim->row,
                        "before it unlocks the children");
     }
@@ -337,7 +338,7 @@ static void release_rest(struct lock_replay *replay, struct lock_owner *owner) {
             continue;
         }
         for (enum lock_mode mode = MODE_S; mode < MODE_COUNT; mode++) {
-            set_held(replay, claim, mode, NULL);
+            set_held(replay, claim, mode, /*step=*/NULL);
         }
     }
 }
@@ -365,8 +366,10 @@ static void visit_rows(struct lock_replay *replay, void (*visit)(struct lock_rep
             release_rest(replay, owner);
         }
 
-        if (step->value.form == SCHEDULE_INSIDE && visit == replay_row) {
-            check_access(replay, step->value.row, false);
+        bool value_reads_row = step->value.form == SCHEDULE_INSIDE;
+        bool checks_rules = visit == replay_row;
+        if (value_reads_row && checks_rules) {
+            check_access(replay, step->value.row, /*writes=*/false);
         }
         for (uint32_t i = 0; i < step->row_count; i++) {
             visit(replay, schedule->row_list[step->first_row + i]);
@@ -410,7 +413,7 @@ static bool holds_with_early_commits(const struct lock_replay *replay, int rule)
 }
 
 static void explain(const struct lock_replay *replay) {
-    static const char *const kept[LOCK_RULES] = {
+    static const char *const reasons_if_kept[LOCK_RULES] = {
         "each read and write has its lock, and only held locks are released",
         "no lock is taken while another transaction holds a conflicting one",
         "each read and write has its lock, and no locks conflict",
@@ -420,7 +423,9 @@ static void explain(const struct lock_replay *replay) {
         "each lock is announced on its parent, and children are unlocked first"};
 
     struct lock_verdict *verdict = replay->verdict;
-    if (verdict->broken_at[LOCK_RULE_WELL_FORMED] == 0) {
+    bool is_well_formed = verdict->broken_at[LOCK_RULE_WELL_FORMED] == 0;
+    if (is_well_formed) {
+        /* This begins the reason. The loop below completes it, unless `inherit` replaces it with an offence. */
         add_assumed_unlock(replay, &verdict->reasons[LOCK_RULE_LEGAL]);
     }
     inherit(verdict, LOCK_RULE_LEGAL, LOCK_RULE_WELL_FORMED);
@@ -432,7 +437,7 @@ static void explain(const struct lock_replay *replay) {
         if (rule == LOCK_RULE_HIERARCHY && !replay->schedule->has_tree) {
             text_add(&verdict->reasons[rule], "no `tree' line gives a hierarchy");
         } else if (verdict->broken_at[rule] == 0) {
-            text_add(&verdict->reasons[rule], "%s", kept[rule]);
+            text_add(&verdict->reasons[rule], "%s", reasons_if_kept[rule]);
         } else if (holds_with_early_commits(replay, rule)) {
             text_add(&verdict->reasons[rule], "; yes if each transaction commits right after its last read or write");
         }
