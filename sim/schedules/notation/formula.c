@@ -24,7 +24,7 @@ static int64_t product(int64_t a, int64_t b, bool *overflows) {
     return *overflows ? 1 : a * b;
 }
 
-/* Returns NULL, or a problem. */
+/* Sets *value to `a operation b`. Returns NULL, or a problem. */
 static const char *apply(char operation, struct fraction a, struct fraction b, struct fraction *value) {
     if (operation == '/') {
         if (b.numerator == 0) {
@@ -56,6 +56,7 @@ const char *formula_compute(const struct formula *formulas, uint32_t index, cons
         return NULL;
     }
     if (formula->operation == FORMULA_READ) {
+        /* A read has no operands. Its `left` is an index into `reads`. */
         *value = (struct fraction){.numerator = reads[formula->left], .denominator = 1};
         return NULL;
     }

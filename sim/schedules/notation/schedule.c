@@ -47,7 +47,7 @@ void schedule_mistake(struct schedule_book *book, const char *source, uint32_t l
     va_end(arguments);
 }
 
-void schedule_note(struct schedule_parser *parser, const char *at, const char *format, ...) {
+void schedule_mistake_at(struct schedule_parser *parser, const char *at, const char *format, ...) {
     struct schedule_mistake mistake = {
         .source = parser->source, .line = parser->line, .column = schedule_column_of(parser, at)};
     va_list arguments;
@@ -145,7 +145,7 @@ static void give_ids(struct schedule_parser *parser, struct schedule *schedule) 
     }
     refuse_equal_ids(parser, givens.items, givens.count);
 
-    int64_t next = 4;
+    int64_t free_id = 4; /* the first id after those of x, y and z */
     size_t at = 0;
     for (size_t i = 0; i < schedule->row_count; i++) {
         struct schedule_row *row = &schedule->rows[i];
@@ -155,12 +155,12 @@ static void give_ids(struct schedule_parser *parser, struct schedule *schedule) 
         }
 
         /* Skip the ids that are taken. */
-        for (; at < givens.count && givens.items[at].id <= next; at++) {
-            if (givens.items[at].id == next) {
-                next++;
+        for (; at < givens.count && givens.items[at].id <= free_id; at++) {
+            if (givens.items[at].id == free_id) {
+                free_id++;
             }
         }
-        row->id = next++;
+        row->id = free_id++;
     }
     vector_free(&givens);
 }
@@ -236,9 +236,9 @@ static void reset_schedule_state(struct schedule_parser *parser) {
     parser->steps.count = parser->steps.capacity = 0;
 
     parser->open = false;
-    parser->follows = false;
-    parser->prefixed = false;
-    parser->after_across = false;
+    parser->adjoins_previous = false;
+    parser->has_txn_prefix = false;
+    parser->is_across_table = false;
     parser->has_ends = false;
     parser->has_lock_steps = false;
     parser->has_validation = false;
@@ -261,9 +261,10 @@ void schedule_close(struct schedule_parser *parser) {
     make_predicates(parser, &schedule);
     make_txns(parser, &schedule);
 
-    size_t rows, predicates;
-    mem_free(take_names(&parser->rows, &rows)); /* the strings belong to the rows now */
-    mem_free(take_names(&parser->predicates, &predicates));
+    /* The schedule takes over the names and the steps. */
+    size_t row_count, predicate_count;
+    mem_free(take_names(&parser->rows, &row_count)); /* the strings belong to the rows now */
+    mem_free(take_names(&parser->predicates, &predicate_count));
     schedule.savepoints = take_names(&parser->savepoints, &schedule.savepoint_count);
     schedule.row_list = parser->row_list.items;
     schedule.steps = parser->steps.items;
@@ -324,6 +325,7 @@ static void resolve_rollback(struct schedule_parser *parser, struct schedule_mar
         }
     }
 
+    /* No savepoint has this name. */
     VECTOR(const char *) candidates = {0};
     char suggestion[SCHEDULE_NAME_MAX + 32];
     const char *name = parser->savepoints.items[step->savepoint];
@@ -364,7 +366,7 @@ static void add_step(struct schedule_parser *parser) {
     }
 
     follow_savepoints(parser, (uint32_t)parser->steps.count - 1);
-    if (parser->in_cell || parser->prefixed) {
+    if (parser->in_cell || parser->has_txn_prefix) {
         schedule_follow_variables(parser, &parser->steps.items[parser->steps.count - 1]);
     }
 }
@@ -374,11 +376,12 @@ void schedule_read_steps(struct schedule_parser *parser) {
     for (bool first = true; parser->at < parser->end; first = false) {
         bool allows_only_one_step = parser->joins_lines && !parser->is_script && !parser->in_cell;
         if (!first && allows_only_one_step) {
-            parser->crowded = true;
+            /* This ends the trial of has_one_step_per_line. */
+            parser->has_line_of_several_steps = true;
             return;
         }
         if (parser->steps.count == SCHEDULE_STEPS_MAX) {
-            schedule_note(parser, parser->at, "a schedule has at most %d steps", SCHEDULE_STEPS_MAX);
+            schedule_mistake_at(parser, parser->at, "a schedule has at most %d steps", SCHEDULE_STEPS_MAX);
             parser->book->is_too_large = true;
             return;
         }
@@ -399,7 +402,7 @@ static void read_arguments(struct schedule_parser *parser, const struct schedule
         parser->source = "--init";
         parser->line_start = parser->at = header->inits[i];
         parser->end = parser->at + strlen(parser->at);
-        schedule_init_line(parser, true);
+        schedule_init_line(parser, /*add=*/true);
     }
 
     for (size_t i = 0; i < header->predicate_count; i++) {
@@ -409,8 +412,8 @@ static void read_arguments(struct schedule_parser *parser, const struct schedule
         schedule_predicate_line(parser);
     }
 
-    parser->init_fixed = header->init_count > 0;
-    parser->declared_fixed = parser->declared.count;
+    parser->has_init_argument = header->init_count > 0;
+    parser->pred_argument_count = parser->declared.count;
     parser->source = source;
 }
 
@@ -426,7 +429,7 @@ char *schedule_keep(struct schedule_book *book, const char *text, size_t size) {
 
 static void read_text(struct schedule_parser *parser, const char *text, size_t size,
                       const struct schedule_header *header) {
-    parser->site_names[parser->site_count++] = "A";
+    parser->site_names[parser->site_count++] = "A"; /* the default site */
     char *copy = schedule_keep(parser->book, text, size);
     if (header != NULL) {
         parser->is_judged = header->is_judged;
@@ -435,8 +438,9 @@ static void read_text(struct schedule_parser *parser, const char *text, size_t s
 
     schedule_read_lines(parser, copy, size);
     schedule_close(parser);
-    if (parser->unused_ts_line != 0 && parser->book->count > 0) {
-        schedule_mistake(parser->book, parser->source, parser->unused_ts_line, 1,
+    bool has_unused_timestamps = parser->unused_ts_line != 0;
+    if (has_unused_timestamps && parser->book->count > 0) {
+        schedule_mistake(parser->book, parser->source, parser->unused_ts_line, /*column=*/1,
                          "no schedule follows these timestamps. Put them above their schedule");
     }
 
@@ -461,14 +465,14 @@ static bool has_one_step_per_line(struct schedule_parser parser, const char *tex
     parser.joins_lines = true;
     read_text(&parser, text, size, NULL);
     schedule_book_free(&scratch);
-    return !parser.crowded;
+    return !parser.has_line_of_several_steps;
 }
 
 void schedule_parse(struct schedule_book *book, const char *source, const char *text, size_t size,
                     const struct schedule_header *header) {
     const char *problem = encoding_problem(text, size);
     if (problem != NULL) {
-        schedule_mistake(book, source, 1, 1, "%s", problem);
+        schedule_mistake(book, source, /*line=*/1, /*column=*/1, "%s", problem);
         return;
     }
 
@@ -482,14 +486,15 @@ void schedule_parse(struct schedule_book *book, const char *source, const char *
     size_t texts_before = book->text_count;
     read_text(&parser, text, size, header);
     if (book->count == schedules_before && book->mistake_count == mistakes_before) {
-        schedule_mistake(book, source, 1, 1, "there is no schedule here");
+        schedule_mistake(book, source, /*line=*/1, /*column=*/1, "there is no schedule here");
     }
 
     size_t steps = 0;
     for (size_t i = schedules_before; i < book->count; i++) {
         steps += book->schedules[i].step_count;
     }
-    schedule_sum_up_foreign(book, source, book->texts[texts_before], mistakes_before, steps);
+    const char *kept_text = book->texts[texts_before];
+    schedule_sum_up_foreign(book, source, kept_text, mistakes_before, steps);
 }
 
 void schedule_book_free(struct schedule_book *book) {

@@ -27,8 +27,9 @@ struct across_cell {
 struct across_times {
     size_t count;
     int64_t first, last;
-    bool present, has_corner, unordered;
-    char letter; /* the t or T before the numbers, or 0 */
+    bool present, unordered;
+    bool has_corner; /* a title or an empty cell precedes the first time */
+    char letter;     /* the t or T before the numbers, or 0 */
 };
 
 struct across_table {
@@ -49,7 +50,7 @@ struct across_table {
 /* --- the line of times --- */
 
 static bool is_arrow(struct cell cell) {
-    return schedule_is_rule(cell.at, cell.end) ||
+    return schedule_is_empty_or_rule(cell.at, cell.end) ||
            schedule_after_separators(cell.at + strspn(cell.at, "-="), cell.end) >= cell.end ||
            schedule_after_separators(cell.at, cell.end) == cell.end;
 }
@@ -154,6 +155,7 @@ static const char *aligned_end(const char *at, const char *line_end) {
     const char *end = at;
     bool bracketed = false;
     for (; end < line_end; end++) {
+        /* As in brackets, a single blank does not end the cell in an assignment such as `A = A + 1`. */
         if (schedule_one_of(*end, "([=")) {
             bracketed = true;
         } else if (schedule_one_of(*end, ")]")) {
@@ -190,10 +192,12 @@ static bool is_misfit(const struct across_table *table, struct cell cell, int64_
     return names_other_txn && !table->times.present;
 }
 
+/* Adds the cells of a transaction's line. They begin at `at`, behind its title. */
 static void add_row(struct across_table *table, const struct schedule_line *line, int64_t txn, const char *at) {
     const bool aligned = table->delimiter == ' ';
     const char *measured = line->start;
-    size_t position = 0, filled = 0;
+    size_t position = 0; /* of `measured` on the screen */
+    size_t filled_cells = 0;
 
     for (size_t index = 0; at < line->end; index++) {
         const char *start, *end;
@@ -206,12 +210,12 @@ static void add_row(struct across_table *table, const struct schedule_line *line
         } else {
             start = at;
             end = cell_end(start, line->end, table->delimiter);
-            follows_gap = index > filled;
+            follows_gap = index > filled_cells;
             at = end + 1;
         }
 
         struct cell cell = cell_trimmed(start, end);
-        if (schedule_is_rule(cell.at, cell.end)) {
+        if (schedule_is_empty_or_rule(cell.at, cell.end)) {
             continue;
         }
         if (*cell.at == ':') { /* as in LaTeX's `T_1 &: r(x)` */
@@ -226,13 +230,13 @@ static void add_row(struct across_table *table, const struct schedule_line *line
             measured = end;
         }
         vector_push(&table->cells, item);
-        filled++;
+        filled_cells++;
         table->misfit |= is_misfit(table, cell, txn);
         table->has_gap |= follows_gap;
     }
 
-    table->has_long_row |= filled > 1;
-    table->has_idle_row |= filled == 0;
+    table->has_long_row |= filled_cells > 1;
+    table->has_idle_row |= filled_cells == 0;
 }
 
 /* Whether the line is that of the lock manager, or has a title such as `Notes` or `A`, and no cell that could be a step. */
@@ -274,7 +278,7 @@ static void collect(struct across_table *table, struct schedule_line line) {
         struct cell title = title_of(&line, table->delimiter, &rest);
         int64_t txn = cell_txn(title);
         if (txn == SCHEDULE_NO_TXN) {
-            after_rule = schedule_is_rule(line.start, line.end);
+            after_rule = schedule_is_empty_or_rule(line.start, line.end);
             if (after_rule) {
                 continue;
             }
@@ -287,7 +291,8 @@ static void collect(struct across_table *table, struct schedule_line line) {
 
         size_t known = table->txns.count;
         uint32_t number = names_add(&table->txns, title.at, (size_t)(title.end - title.at));
-        if (number < known) {
+        bool is_repeated_title = number < known;
+        if (is_repeated_title) {
             table->repeats = true;
             if (after_rule && table->has_long_row) {
                 return;
@@ -376,7 +381,7 @@ static bool titles_may_be_times(const struct across_table *table) {
 
 /* Whether steps in the form of a list stand directly above or below the table's lines. */
 static bool adjoins_list(const struct schedule_parser *parser, const struct across_table *table) {
-    if (parser->open && !parser->after_across) {
+    if (parser->open && !parser->is_across_table) {
         return true;
     }
     struct schedule_line next = table->last;
@@ -387,7 +392,7 @@ static bool adjoins_list(const struct schedule_parser *parser, const struct acro
 }
 
 static bool is_across_without_times(const struct schedule_parser *parser, const struct across_table *table) {
-    if (table->rows < 2 || parser->table.count > 0) {
+    if (table->rows < 2 || schedule_in_column_table(parser)) {
         return false;
     }
 
@@ -402,7 +407,8 @@ static bool is_across_without_times(const struct schedule_parser *parser, const 
     /* No line has several steps, so the lines could also be a list. */
     const struct across_cell *first = &table->cells.items[0];
     const struct across_cell *last = &table->cells.items[table->cells.count - 1];
-    if (titles_may_be_times(table) && first->until <= last->from) {
+    bool has_several_columns = first->until <= last->from;
+    if (titles_may_be_times(table) && has_several_columns) {
         return true;
     }
     if (!table->has_gap || table->repeats) {
@@ -412,6 +418,7 @@ static bool is_across_without_times(const struct schedule_parser *parser, const 
 }
 
 static bool is_across(const struct schedule_parser *parser, const struct across_table *table) {
+    /* With T1 T2 above the table and t1 t2 at its left, the columns are the transactions. */
     bool runs_down = table->times.letter == 'T' && table->letter == 't';
     if (table->misfit || table->cells.count == 0 || runs_down) {
         return false;
@@ -428,7 +435,7 @@ static bool is_across(const struct schedule_parser *parser, const struct across_
     }
 
     bool is_unambiguous = table->letter != 't' && !table->times.unordered;
-    bool in_other_table = parser->table.count > 0;
+    bool in_other_table = schedule_in_column_table(parser);
     return is_unambiguous || !in_other_table;
 }
 
@@ -446,7 +453,7 @@ static bool find_table(const struct schedule_parser *parser, struct schedule_lin
         if (!schedule_next_line(&line)) {
             return false;
         }
-    } else if (parser->table.count > 0 || cell_txn(title_of(&line, ' ', &rest)) == SCHEDULE_NO_TXN) {
+    } else if (schedule_in_column_table(parser) || cell_txn(title_of(&line, ' ', &rest)) == SCHEDULE_NO_TXN) {
         return false;
     }
 
@@ -483,6 +490,7 @@ bool schedule_across_begins(const struct schedule_line *line) {
     return found;
 }
 
+/* Reads the steps in the order of time. First it reports a table that leaves this order in doubt. */
 static void read_cells(struct schedule_parser *parser, struct across_table *table) {
     const struct across_cell *stray = sort_columns(table);
     const struct across_cell *clash = find_clash(table);
@@ -491,17 +499,19 @@ static void read_cells(struct schedule_parser *parser, struct across_table *tabl
     bool may_be_wrapped = clash != NULL || (table->times.count == 0 && goes_upwards(table));
 
     if (table->times.unordered && !is_symmetric(table)) {
-        schedule_note(parser, parser->line_start, "the times of this table do not rise from left to right. Sort them");
+        schedule_mistake_at(parser, parser->line_start,
+                            "the times of this table do not rise from left to right. Sort them");
     } else if (has_either_direction) {
-        schedule_note(parser, parser->line_start, SCHEDULE_EITHER_DIRECTION);
+        schedule_mistake_at(parser, parser->line_start, SCHEDULE_EITHER_DIRECTION);
     } else if (stray != NULL) {
         schedule_enter_line(parser, &stray->line);
-        schedule_note(parser, stray->cell.at,
-                      "a step overlaps two columns here, so the order is unknown. Align the steps");
+        schedule_mistake_at(parser, stray->cell.at,
+                            "a step overlaps two columns here, so the order is unknown. Align the steps");
     } else if (table->repeats && may_be_wrapped) {
-        schedule_note(parser, parser->line_start,
-                      "a transaction has several lines in this table, so the order of the steps is unknown. Give each "
-                      "transaction one line, or add a line of times");
+        schedule_mistake_at(
+            parser, parser->line_start,
+            "a transaction has several lines in this table, so the order of the steps is unknown. Give each "
+            "transaction one line, or add a line of times");
     } else if (clash != NULL) {
         schedule_enter_line(parser, &clash->line);
         schedule_warn(parser, SCHEDULE_WARN_SAME_LINE, parser->line, schedule_column_of(parser, clash->cell.at),
@@ -533,43 +543,48 @@ static void refuse_second_page(struct schedule_parser *parser, const struct acro
     if (table->times.count == 0 || parser->last_time <= 0) {
         bool lacks_steps = parser->has_idle_row || table->has_idle_row;
         if (lacks_steps || (shares_txn(parser, table) && schedule_has_running_txn(parser))) {
-            schedule_note(parser, parser->line_start, SCHEDULE_REPEATED_TITLES);
+            schedule_mistake_at(parser, parser->line_start, SCHEDULE_REPEATED_TITLES);
         }
     } else if (table->cells.count < table->times.count && !shares_txn(parser, table)) {
-        schedule_note(parser, parser->line_start,
-                      "the times are repeated above other transactions. If the table continues, remove this line. If "
-                      "a new schedule begins, put a label such as `S2:' above it");
+        schedule_mistake_at(
+            parser, parser->line_start,
+            "the times are repeated above other transactions. If the table continues, remove this line. If "
+            "a new schedule begins, put a label such as `S2:' above it");
     }
 }
 
 bool schedule_read_across(struct schedule_parser *parser, struct schedule_line *line) {
     struct across_table table;
-    if (line->start < parser->tried_across || !find_table(parser, *line, &table, &parser->tried_across)) {
+    if (line->start < parser->tried_across) {
+        return false; /* an earlier search has examined this line */
+    }
+    if (!find_table(parser, *line, &table, &parser->tried_across)) {
         return false;
     }
 
-    bool follows = parser->after_across;
-    bool follows_list = parser->open && !follows && parser->table.count == 0;
+    bool follows_table = parser->is_across_table;
+    bool follows_list = parser->open && !follows_table && !schedule_in_column_table(parser);
     if (follows_list && table.times.count == 0) {
-        schedule_note(parser, parser->line_start,
-                      "the steps above this table have no title. Begin their line with a transaction such as T1, or "
-                      "put a label such as `S2:' above the table");
+        schedule_mistake_at(
+            parser, parser->line_start,
+            "the steps above this table have no title. Begin their line with a transaction such as T1, or "
+            "put a label such as `S2:' above the table");
     }
 
     /* A table that is too wide for its page continues with later times. */
     bool has_later_times = table.times.count > 0 && parser->last_time != 0 && table.times.first > parser->last_time;
-    bool continues = follows && has_later_times;
+    bool continues = follows_table && has_later_times;
     if (!continues) {
-        if (follows) {
+        if (follows_table) {
             refuse_second_page(parser, &table);
         }
         schedule_close(parser);
         schedule_open(parser);
-        parser->follows = follows;
+        parser->adjoins_previous = follows_table;
     }
 
     read_cells(parser, &table);
-    parser->after_across = true;
+    parser->is_across_table = true;
     parser->has_idle_row = table.has_idle_row;
     parser->last_time = table.times.last;
     *line = table.last;
@@ -580,8 +595,9 @@ bool schedule_read_across(struct schedule_parser *parser, struct schedule_line *
 
 void schedule_after_across(struct schedule_parser *parser, const struct schedule_line *line) {
     if (!read_times(line).present) {
-        schedule_note(parser, parser->at,
-                      "this line does not fit the table above it. Begin it with a transaction such as T1, and use the "
-                      "table's separator. To begin a new schedule, give it a label such as `S2:'");
+        schedule_mistake_at(
+            parser, parser->at,
+            "this line does not fit the table above it. Begin it with a transaction such as T1, and use the "
+            "table's separator. To begin a new schedule, give it a label such as `S2:'");
     }
 }

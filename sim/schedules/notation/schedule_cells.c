@@ -59,7 +59,7 @@ size_t cell_advance(size_t position, const char *at, const char *end) {
     return position;
 }
 
-bool schedule_is_rule(const char *at, const char *end) {
+bool schedule_is_empty_or_rule(const char *at, const char *end) {
     while (at < end && schedule_one_of(*at, "-=+|:_`,;&.\"$ \t\r")) {
         at++;
     }

@@ -64,7 +64,7 @@ bool schedule_is_script_output(struct schedule_parser *parser) {
     const char *at = schedule_after_blanks(parser->at, parser->end);
     struct schedule_head head =
         schedule_read_head(schedule_after_separators(at, parser->end), parser->end, SCHEDULE_TXN_UNKNOWN);
-    if (parser->is_script && parser->table.count == 0 && strncmp(at, "===", strlen("===")) == 0) {
+    if (parser->is_script && !schedule_in_column_table(parser) && strncmp(at, "===", strlen("===")) == 0) {
         parser->in_output = true;
     } else if (head.letter != 0 && head.number != SCHEDULE_NO_TXN && memchr(at, '(', (size_t)(parser->end - at))) {
         parser->in_output = false;
@@ -82,14 +82,16 @@ bool schedule_begins_script(struct schedule_parser *parser) {
     }
 
     if (parser->steps.items[parser->steps.count - 1].kind == SCHEDULE_BEGIN) {
-        schedule_note(parser, parser->at,
-                      "T%s begins a second time. If the file has several schedules, put a label such as `S2:' before "
-                      "each",
-                      digits);
+        schedule_mistake_at(
+            parser, parser->at,
+            "T%s begins a second time. If the file has several schedules, put a label such as `S2:' before "
+            "each",
+            digits);
     }
     return true;
 }
 
+/* Removes each e1 that precedes a c1 or a1, which then ends the transaction. */
 void schedule_merge_ends(struct schedule_parser *parser) {
     if (!parser->has_ends) {
         return;
@@ -113,7 +115,7 @@ void schedule_merge_ends(struct schedule_parser *parser) {
             continue;
         }
         places[i] = kept;
-        if (steps[i].target != SCHEDULE_NONE) {
+        if (steps[i].target != SCHEDULE_NONE) { /* the step of its savepoint may have moved */
             steps[i].target = places[steps[i].target];
         }
         steps[kept++] = steps[i];

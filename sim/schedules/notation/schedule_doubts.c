@@ -66,7 +66,8 @@ static struct doubt_span *find_spans(const struct schedule *schedule, size_t ent
             numbers[k] = names_add(&pairs, key, (size_t)length);
             bool is_new_pair = numbers[k] == known;
             if (is_new_pair) {
-                bool reads = strchr("rus", SCHEDULE_LETTERS[step->kind]) != NULL;
+                bool reads = step->kind == SCHEDULE_READ || step->kind == SCHEDULE_UPDATE_LOCK ||
+                             step->kind == SCHEDULE_SHARE_LOCK;
                 of_pair[known] = (struct doubt_span){.first = i, .read_first = reads};
             }
             of_pair[numbers[k]].last = i;
@@ -87,14 +88,14 @@ static struct doubt_span *find_spans(const struct schedule *schedule, size_t ent
 /* Warns of two likely mistakes. A u1(x) that is the transaction's last step on x may be meant as an unlock. A write of
  * -1 after a read of x may be a "$x-1" from which the shell has removed $x. */
 static void warn_of_steps(struct schedule_parser *parser, const struct schedule *schedule) {
-    bool typed = strcmp(parser->source, SCHEDULE_ARGUMENT) == 0;
+    bool is_from_shell = strcmp(parser->source, SCHEDULE_ARGUMENT) == 0;
     struct doubt_span *spans = NULL;
     for (size_t i = 0; i < schedule->step_count; i++) {
         const struct schedule_step *step = &schedule->steps[i];
         bool has_flags = step->skip || step->nowait || step->weak_lock || step->holds_range;
-        bool unlock = step->kind == SCHEDULE_UPDATE_LOCK && !has_flags;
-        bool negative = typed && step->value.form == SCHEDULE_CONSTANT && step->value.constant < 0;
-        if (step->row_count != 1 || !(unlock || negative)) {
+        bool may_be_unlock = step->kind == SCHEDULE_UPDATE_LOCK && !has_flags;
+        bool writes_negative = is_from_shell && step->value.form == SCHEDULE_CONSTANT && step->value.constant < 0;
+        if (step->row_count != 1 || !(may_be_unlock || writes_negative)) {
             continue;
         }
 
@@ -103,13 +104,14 @@ static void warn_of_steps(struct schedule_parser *parser, const struct schedule 
         }
         const struct doubt_span *span = &spans[step->first_row];
         const char *row = schedule->rows[schedule->row_list[step->first_row]].name;
-        bool looks_like_textbook = span->first < i || schedule_upper(row[0]);
-        if (unlock && span->last == i && looks_like_textbook) {
+        bool has_used_row = span->first < i;
+        bool looks_like_textbook = has_used_row || schedule_upper(row[0]);
+        if (may_be_unlock && span->last == i && looks_like_textbook) {
             schedule_warn(parser, SCHEDULE_WARN_UNLOCK, step->line, step->column,
                           "%.*s was read as SELECT ... FOR UPDATE. It means \"unlock\" only in a schedule that has "
                           "lock steps such as xl1(x).",
                           (int)step->length, step->text);
-        } else if (negative && span->read_first) {
+        } else if (writes_negative && span->read_first) {
             schedule_warn(parser, SCHEDULE_WARN_NEGATIVE, step->line, step->column,
                           "%.*s writes a constant. If you typed $%s%" PRId64
                           " in double quotes, the shell removed $%s. "
@@ -131,20 +133,21 @@ static size_t stem_length(const char *name) {
 
 /* In a multiversion history, each transaction Ti writes only names that end in i, and x0 and x1 are the same row. */
 static void warn_of_versions(struct schedule_parser *parser, const struct schedule *schedule) {
-    const struct schedule_step *write = NULL;
+    const struct schedule_step *first_write = NULL;
     for (size_t i = 0; i < schedule->step_count; i++) {
         const struct schedule_step *step = &schedule->steps[i];
         if (step->kind == SCHEDULE_WRITE && step->row_count == 1) {
             const char *name = schedule->rows[schedule->row_list[step->first_row]].name;
-            if (strcmp(name + stem_length(name), parser->txns.items[step->txn]) != 0) {
+            bool lacks_writer_number = strcmp(name + stem_length(name), parser->txns.items[step->txn]) != 0;
+            if (lacks_writer_number) {
                 return;
             }
-            if (write == NULL) {
-                write = step;
+            if (first_write == NULL) {
+                first_write = step;
             }
         }
     }
-    if (write == NULL || schedule->with_init) {
+    if (first_write == NULL || schedule->with_init) {
         return;
     }
 
@@ -152,8 +155,9 @@ static void warn_of_versions(struct schedule_parser *parser, const struct schedu
     for (size_t i = 0; i < schedule->row_count; i++) {
         const char *name = schedule->rows[i].name;
         uint32_t first = names_add(&stems, name, stem_length(name));
-        if (first < i) {
-            schedule_warn(parser, SCHEDULE_WARN_VERSIONS, write->line, write->column,
+        bool repeats_stem = first < i;
+        if (repeats_stem) {
+            schedule_warn(parser, SCHEDULE_WARN_VERSIONS, first_write->line, first_write->column,
                           "%s and %s were read as different rows. If they are versions of one row, remove the "
                           "numbers and use `ccsim play' with a multiversion algorithm such as si.",
                           schedule->rows[first].name, name);
@@ -193,7 +197,7 @@ static void warn_of_split(struct schedule_parser *parser, const struct schedule 
                           "a new schedule, give it a label such as `S2:'.",
                           schedule->txns[step->txn]);
         }
-        running[step->txn] = false;
+        running[step->txn] = false; /* only its first step here counts */
     }
     mem_free(running);
 }
@@ -206,15 +210,15 @@ void schedule_raise_doubts(struct schedule_parser *parser, const struct schedule
         warn_of_versions(parser, schedule);
     }
 
-    if (!parser->follows) {
+    if (!parser->adjoins_previous) {
         names_free(&parser->earlier_txns);
         parser->unended.count = 0;
         return;
     }
 
     const struct schedule *previous = &parser->book->schedules[parser->book->count - 1];
-    if (parser->prefixed && schedule->txn_count == 1 && previous->txn_count == 1) {
-        schedule_mistake(parser->book, parser->source, schedule->line, 1,
+    if (parser->has_txn_prefix && schedule->txn_count == 1 && previous->txn_count == 1) {
+        schedule_mistake(parser->book, parser->source, schedule->line, /*column=*/1,
                          "each line lists the steps of one transaction, so their order is unknown. Write the steps in "
                          "the order in which they run, all on one line or one on each line");
     }

@@ -10,6 +10,8 @@ bool cell_names_lock_manager(struct cell cell) {
            schedule_word_is(last, cell.end, "manager");
 }
 
+/* Returns whether the line is a caption such as `Table 2: ...`. A caption closes the table above it, unless it says
+ * "continued" or "Continued". */
 bool schedule_skip_caption(struct schedule_parser *parser) {
     struct cell line = cell_trimmed(parser->at, parser->end);
     const char *at = schedule_after_name(line.at, line.end);
@@ -30,7 +32,7 @@ bool schedule_skip_caption(struct schedule_parser *parser) {
     }
 
     bool continues = memmem(at, (size_t)(line.end - at), "ontinued", strlen("ontinued")) != NULL;
-    bool follows_table = parser->table.count > 0 || parser->after_across;
+    bool follows_table = schedule_in_column_table(parser) || parser->is_across_table;
     if (follows_table && !continues) {
         schedule_close(parser);
     }
@@ -65,7 +67,7 @@ void schedule_remove_step_numbers(struct schedule_parser *parser, char *text, st
 
         if (number <= last && number > 1) {
             schedule_enter_line(parser, &line);
-            schedule_note(parser, bracket, "this number is not higher than the number above it. Sort the steps");
+            schedule_mistake_at(parser, bracket, "this number is not higher than the number above it. Sort the steps");
         }
         last = number;
         memset(&text[bracket - text], ' ', (size_t)(cell.end - bracket));

@@ -62,8 +62,8 @@ static bool refuse_flag(struct schedule_parser *parser, const struct schedule_st
 
     char suggestion[64];
     text_suggestion(suggestion, sizeof suggestion, text_string(&word), names, count);
-    schedule_note(parser, start, "`%s' is not a flag of this step. Use %s%s", text_string(&word), text_string(&list),
-                  suggestion);
+    schedule_mistake_at(parser, start, "`%s' is not a flag of this step. Use %s%s", text_string(&word),
+                        text_string(&list), suggestion);
     return false;
 }
 
@@ -71,7 +71,8 @@ static bool take_limit(struct schedule_parser *parser, struct schedule_step *ste
     const char *start = parser->at;
     int64_t limit = 0;
     const char *name = parser->rows.items[parser->row_list.items[step->first_row]];
-    if (step->row_count > 1 || !schedule_upper(name[0])) {
+    bool names_rows = step->row_count > 1 || !schedule_upper(name[0]);
+    if (names_rows) {
         return schedule_fail(parser, start, "a limit needs a predicate, but this step names rows. Remove the limit");
     }
     if (step->limit > 0) {

@@ -3,7 +3,7 @@
 
 #include <string.h>
 
-enum { MISTAKES_SHOWN = 3, MISTAKES_PER_STEP = 3 };
+enum { MISTAKES_SHOWN = 3, MISTAKES_HIDDEN_MIN = 3, MISTAKES_PER_STEP = 3 };
 
 /* A text has the format if it contains both marks. The first match counts. */
 static const struct {
@@ -60,6 +60,7 @@ static const char *format_of(const char *text, uint32_t *number) {
         if (is_dbcop_line(at, line.end)) {
             return "a history in dbcop's text format";
         }
+        /* JSON begins with a bracket, and has a key such as "name": somewhere. */
         if (is_first && schedule_begins_with(at, line.end, "{[") && strstr(at, "\":") != NULL) {
             return "JSON";
         }
@@ -76,6 +77,8 @@ static void keep_mistakes(struct schedule_book *book, size_t count) {
     }
 }
 
+/* A text with more mistakes than steps may be no schedule at all. Replaces its mistakes with the name of its format,
+ * or keeps only the first few. */
 void schedule_sum_up_foreign(struct schedule_book *book, const char *source, const char *text, size_t first_mistake,
                              size_t steps) {
     size_t count = book->mistake_count - first_mistake;
@@ -87,8 +90,8 @@ void schedule_sum_up_foreign(struct schedule_book *book, const char *source, con
     const char *format = format_of(text, &line);
     if (format != NULL) {
         keep_mistakes(book, first_mistake);
-        schedule_mistake(book, source, line, 1, "this is %s, not a schedule", format);
-    } else if (count > MISTAKES_SHOWN + 2 && count > MISTAKES_PER_STEP * steps) {
+        schedule_mistake(book, source, line, /*column=*/1, "this is %s, not a schedule", format);
+    } else if (count >= MISTAKES_SHOWN + MISTAKES_HIDDEN_MIN && count > MISTAKES_PER_STEP * steps) {
         struct schedule_mistake next = book->mistakes[first_mistake + MISTAKES_SHOWN];
         keep_mistakes(book, first_mistake + MISTAKES_SHOWN);
         schedule_mistake(book, next.source, next.line, next.column,

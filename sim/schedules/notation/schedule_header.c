@@ -130,13 +130,14 @@ static void skip_separator(struct schedule_parser *parser) {
     }
 }
 
+/* Reads `x=10 y=20`. With `add`, the earlier values stay. After --init, the line is only checked. */
 void schedule_init_line(struct schedule_parser *parser, bool add) {
     struct names seen = {0};
     if (add) {
         for (size_t i = 0; i < parser->inits.count; i++) {
             names_add(&seen, parser->inits.items[i].name, strlen(parser->inits.items[i].name));
         }
-    } else if (!parser->init_fixed) {
+    } else if (!parser->has_init_argument) {
         parser->inits.count = 0;
     }
     parser->with_init = true;
@@ -150,9 +151,10 @@ void schedule_init_line(struct schedule_parser *parser, bool add) {
 
         size_t before = seen.count;
         names_add(&seen, setting.name, strlen(setting.name));
-        if (seen.count == before) {
-            schedule_note(parser, start, "%s has a value already", setting.name);
-        } else if (!parser->init_fixed) {
+        bool is_repeated = seen.count == before;
+        if (is_repeated) {
+            schedule_mistake_at(parser, start, "%s has a value already", setting.name);
+        } else if (!parser->has_init_argument) {
             vector_push(&parser->inits, setting);
         }
         skip_separator(parser);
@@ -272,14 +274,14 @@ static bool read_tests(struct schedule_parser *parser, struct schedule_predicate
         }
 
         schedule_skip_blanks(parser);
-        size_t length = schedule_name_length(parser);
-        if (!schedule_word_is(parser->at, parser->at + length, "and")) {
-            length = strspn(parser->at, "&");
+        size_t joint_length = schedule_name_length(parser);
+        if (!schedule_word_is(parser->at, parser->at + joint_length, "and")) {
+            joint_length = strspn(parser->at, "&");
         }
-        if (length == 0) {
+        if (joint_length == 0) {
             return true;
         }
-        parser->at += length;
+        parser->at += joint_length;
     }
 }
 
@@ -287,7 +289,7 @@ static bool read_tests(struct schedule_parser *parser, struct schedule_predicate
 static void declare(struct schedule_parser *parser, const struct schedule_predicate *predicate) {
     for (size_t i = 0; i < parser->declared.count; i++) {
         if (parser->declared.items[i].name == predicate->name) {
-            if (i >= parser->declared_fixed) {
+            if (i >= parser->pred_argument_count) {
                 parser->declared.items[i] = *predicate;
             }
             return;
@@ -295,7 +297,7 @@ static void declare(struct schedule_parser *parser, const struct schedule_predic
     }
 
     if (parser->declared.count == DECLARED_MAX) {
-        schedule_note(parser, parser->line_start, "at most %d predicates can be declared", DECLARED_MAX);
+        schedule_mistake_at(parser, parser->line_start, "at most %d predicates can be declared", DECLARED_MAX);
         parser->book->is_too_large = true;
         return;
     }
@@ -308,11 +310,11 @@ void schedule_predicate_line(struct schedule_parser *parser) {
     size_t length = schedule_name_length(parser);
     struct schedule_predicate predicate = SCHEDULE_ALL_ROWS;
     if (length == 0 || !schedule_upper(*start)) {
-        schedule_note(parser, start, "expected a predicate's name in upper case, such as P: v>=10");
+        schedule_mistake_at(parser, start, "expected a predicate's name in upper case, such as P: v>=10");
         return;
     }
     if (length > SCHEDULE_NAME_MAX) {
-        schedule_note(parser, start, "names have at most %d bytes", SCHEDULE_NAME_MAX);
+        schedule_mistake_at(parser, start, "names have at most %d bytes", SCHEDULE_NAME_MAX);
         return;
     }
 
@@ -321,7 +323,7 @@ void schedule_predicate_line(struct schedule_parser *parser) {
     parser->at += length;
     schedule_skip_blanks(parser);
     if (parser->at == parser->end || *parser->at != ':') {
-        schedule_note(parser, parser->at, "expected `:' after the predicate's name");
+        schedule_mistake_at(parser, parser->at, "expected `:' after the predicate's name");
         return;
     }
     parser->at++;
@@ -330,7 +332,7 @@ void schedule_predicate_line(struct schedule_parser *parser) {
         return;
     }
     if (!end_of_header(parser)) {
-        schedule_note(parser, parser->at, "nothing may follow the condition of %s", predicate.name);
+        schedule_mistake_at(parser, parser->at, "nothing may follow the condition of %s", predicate.name);
         return;
     }
     declare(parser, &predicate);
@@ -405,7 +407,8 @@ static bool read_timestamp(struct schedule_parser *parser, int64_t number) {
 
     size_t length = (size_t)snprintf(digits, sizeof digits, "%" PRId64, number);
     uint32_t index = names_add(&parser->stamped, digits, length);
-    if (index < parser->timestamps.count) {
+    bool is_repeated_txn = index < parser->timestamps.count;
+    if (is_repeated_txn) {
         return schedule_fail(parser, start, "T%s has a timestamp already", digits);
     }
     vector_push(&parser->timestamps, value);
@@ -415,7 +418,8 @@ static bool read_timestamp(struct schedule_parser *parser, int64_t number) {
 /* The lines above one schedule add up. A bare `ts` removes the timestamps. */
 void schedule_timestamp_line(struct schedule_parser *parser) {
     const char *start = parser->at;
-    if (parser->unused_ts_line == 0) {
+    bool is_first_ts_line = parser->unused_ts_line == 0;
+    if (is_first_ts_line) {
         names_free(&parser->stamped);
         parser->timestamps.count = 0;
     }
@@ -430,9 +434,11 @@ void schedule_timestamp_line(struct schedule_parser *parser) {
         }
     }
 
-    if (parser->at == start) {
+    bool names_no_txn = parser->at == start;
+    if (names_no_txn) {
         if (schedule_after_blanks(start + strlen("ts"), parser->end) != parser->end) {
-            schedule_note(parser, start, "expected timestamps such as `ts T1=150 T2=200' or `TS(T1)=150, TS(T2)=200'");
+            schedule_mistake_at(parser, start,
+                                "expected timestamps such as `ts T1=150 T2=200' or `TS(T1)=150, TS(T2)=200'");
         }
         parser->at = parser->end;
     }
@@ -448,7 +454,7 @@ void schedule_assign_timestamps(struct schedule_parser *parser, struct schedule 
         const char *number = parser->txns.items[i];
         uint32_t index = names_find(&parser->stamped, number, strlen(number));
         if (index == NAMES_NONE) {
-            schedule_mistake(parser->book, parser->source, schedule->line, 1,
+            schedule_mistake(parser->book, parser->source, schedule->line, /*column=*/1,
                              "T%s has no timestamp. Give one to every transaction, or to none", number);
             return;
         }

@@ -41,7 +41,7 @@ static bool at_short_predicate(const struct schedule_parser *parser) {
         bool compares = schedule_one_of(*schedule_after_blanks(at, parser->end), "=!<>%");
         return compares || !begins_step;
     }
-    return parser->table.count == 0 && !begins_step;
+    return !schedule_in_column_table(parser) && !begins_step;
 }
 
 static bool precedes_table(const struct schedule_parser *parser, const struct schedule_line *line);
@@ -49,16 +49,19 @@ static bool precedes_table(const struct schedule_parser *parser, const struct sc
 /* Reads the line if it is a header line. */
 static bool read_header(struct schedule_parser *parser, const struct schedule_line *line) {
     const char *end = parser->at + schedule_name_length(parser);
+    /* read_line handles `ts`, the last keyword, because steps may follow in its line. */
     size_t keyword = 0;
     while (keyword < KEYWORD_TS && !schedule_word_is(parser->at, end, keywords[keyword])) {
         keyword++;
     }
+    bool has_keyword = keyword < KEYWORD_TS;
 
     /* `Table 1` above a table is a title, not a header line. */
-    bool is_caption = keyword >= KEYWORD_TABLE && schedule_upper(*parser->at) && precedes_table(parser, line);
+    bool may_begin_title = keyword != KEYWORD_INIT && keyword != KEYWORD_PRED && keyword != KEYWORD_ID;
+    bool is_caption = may_begin_title && schedule_upper(*parser->at) && precedes_table(parser, line);
     if (at_short_predicate(parser)) {
         keyword = KEYWORD_PRED;
-    } else if (keyword < KEYWORD_TS && !is_caption) {
+    } else if (has_keyword && !is_caption) {
         parser->at = end;
     } else {
         return false;
@@ -66,7 +69,7 @@ static bool read_header(struct schedule_parser *parser, const struct schedule_li
 
     schedule_close(parser);
     switch (keyword) {
-    case KEYWORD_INIT: schedule_init_line(parser, false); break;
+    case KEYWORD_INIT: schedule_init_line(parser, /*add=*/false); break;
     case KEYWORD_PRED: schedule_predicate_line(parser); break;
     case KEYWORD_TABLE: schedule_members_line(parser); break;
     case KEYWORD_INDEX: schedule_index_line(parser); break;
@@ -97,7 +100,7 @@ static bool refuse_word(struct schedule_parser *parser) {
     } else if (suggestion[0] != '\0') {
         advice = suggestion;
     }
-    schedule_note(parser, head.word, "`%s' is neither a step nor a header line%s", word, advice);
+    schedule_mistake_at(parser, head.word, "`%s' is neither a step nor a header line%s", word, advice);
     return true;
 }
 
@@ -112,7 +115,7 @@ static void read_list(struct schedule_parser *parser, bool indented) {
         bool follows = parser->open && !continues;
         schedule_close(parser);
         schedule_open(parser);
-        parser->follows = follows;
+        parser->adjoins_previous = follows;
     }
 
     parser->implied_txn = SCHEDULE_NO_TXN;
@@ -171,15 +174,15 @@ static bool heading_follows(struct schedule_line line) {
 static bool precedes_table(const struct schedule_parser *parser, const struct schedule_line *line) {
     const char *at = schedule_after_separators(parser->at, parser->end);
     if (strncmp(at, "sep=", strlen("sep=")) == 0) {
-        return schedule_is_rule(schedule_after_separators(at + strlen("sep="), parser->end), parser->end);
+        return schedule_is_empty_or_rule(schedule_after_separators(at + strlen("sep="), parser->end), parser->end);
     }
     return !parser->open && is_prose(at, parser->end) && !has_cell(line, cell_is_step) && heading_follows(*line);
 }
 
 /* Whether an ordinal such as `(b)` begins a new schedule, as the letter of an exercise does. */
 static bool begins_exercise(const struct schedule_parser *parser, const char *ordinal) {
-    bool in_table = parser->table.count > 0 || parser->after_across;
-    if (in_table || parser->joins_lines || parser->prefixed) {
+    bool in_table = schedule_in_column_table(parser) || parser->is_across_table;
+    if (in_table || parser->joins_lines || parser->has_txn_prefix) {
         return false;
     }
     return schedule_letter(*ordinal == '(' ? ordinal[1] : ordinal[0]);
@@ -192,13 +195,14 @@ static void read_line(struct schedule_parser *parser, const struct schedule_line
         return;
     }
 
-    bool indented = schedule_blank(*parser->at) || *parser->at == '&' || line->offset > 0;
+    bool follows_latex_break = line->offset > 0;
+    bool indented = schedule_blank(*parser->at) || *parser->at == '&' || follows_latex_break;
     const char *first = parser->at;
     while (first < parser->end && (schedule_blank(*first) || schedule_one_of(*first, "&$"))) {
         first++;
     }
     parser->at = first;
-    if (parser->table.count > 0 &&
+    if (schedule_in_column_table(parser) &&
         schedule_is_assignment(parser, first, cell_end(first, parser->end, parser->table.delimiter))) {
         schedule_table_line(parser); /* `S := A1 + A2` looks like a label */
         return;
@@ -226,13 +230,13 @@ static void read_line(struct schedule_parser *parser, const struct schedule_line
         return;
     }
 
-    if (parser->table.count > 0) {
+    if (schedule_in_column_table(parser)) {
         schedule_table_line(parser);
-    } else if (parser->after_across) {
+    } else if (parser->is_across_table) {
         schedule_after_across(parser, line);
     } else if (schedule_is_untitled_table(*line)) {
-        schedule_note(parser, first,
-                      "these lines look like a table without titles. Begin each with its transaction: T1");
+        schedule_mistake_at(parser, first,
+                            "these lines look like a table without titles. Begin each with its transaction: T1");
     } else if (!precedes_table(parser, line)) {
         read_list(parser, indented && !has_ordinal); /* the items of a numbered list are often indented */
     }
@@ -276,7 +280,7 @@ bool schedule_next_line(struct schedule_line *line) {
 
 bool schedule_next_content(struct schedule_line *line) {
     while (schedule_next_line(line)) {
-        if (!schedule_is_rule(line->start, line->end)) {
+        if (!schedule_is_empty_or_rule(line->start, line->end)) {
             return true;
         }
     }
@@ -295,7 +299,8 @@ static void refuse_hashes(struct schedule_parser *parser, struct schedule_line l
     do {
         if (*line.end == '#' && (schedule_upper(line.end[1]) || schedule_digit(line.end[1]))) {
             schedule_enter_line(parser, &line);
-            schedule_note(parser, line.end, "a cell begins with `#'. Remove it, or add a blank to begin a comment");
+            schedule_mistake_at(parser, line.end,
+                                "a cell begins with `#'. Remove it, or add a blank to begin a comment");
         }
     } while (line.start < last && schedule_next_line(&line));
 }
@@ -308,19 +313,20 @@ void schedule_read_lines(struct schedule_parser *parser, char *text, size_t size
     }
     schedule_remove_step_numbers(parser, text, line);
 
-    while (!parser->crowded && schedule_next_line(&line)) {
+    while (!parser->has_line_of_several_steps && schedule_next_line(&line)) {
         struct schedule_line first = line;
-        if (parser->table.count > 0) {
+        if (schedule_in_column_table(parser)) {
             refuse_hashes(parser, line, line.start);
         }
 
         schedule_enter_line(parser, &line);
         parser->new_block |= line.begins_block;
-        if (schedule_is_script_output(parser) || schedule_is_rule(line.start, line.end) ||
+        if (schedule_is_script_output(parser) || schedule_is_empty_or_rule(line.start, line.end) ||
             schedule_skip_caption(parser)) {
             continue;
         }
 
+        /* This reads a whole table, and advances `line` to its last line. */
         if (schedule_read_across(parser, &line)) {
             refuse_hashes(parser, first, line.start);
         } else {

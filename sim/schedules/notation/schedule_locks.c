@@ -64,7 +64,7 @@ enum schedule_lock schedule_take_lock_word(const char **from, const char *end) {
             break;
         }
     }
-    if (length <= 1 && word[0] != 'l' && word[0] != 'x') { /* most calls end here */
+    if (length <= 1 && word[0] != 'l' && word[0] != 'x') { /* a shortcut: no other spelling is so short */
         return SCHEDULE_NO_LOCK;
     }
 
@@ -75,6 +75,7 @@ enum schedule_lock schedule_take_lock_word(const char **from, const char *end) {
     return lock;
 }
 
+/* Whether the text has a lock step on a row, such as xl1(x), outside its comments. */
 bool schedule_has_lock_words(const char *text, size_t size) {
     const char *end = text + size;
     bool in_comment = false;
@@ -135,6 +136,7 @@ static void warn_of_first_ul(struct schedule_parser *parser, const struct schedu
         (int)ul->length, ul->text);
 }
 
+/* Decides what u1(x), s1(x) and ul1(x) mean in a schedule with lock steps. */
 static void resolve_spellings(struct schedule_parser *parser, struct schedule *schedule) {
     struct schedule_step *end = schedule->steps + schedule->step_count;
     bool unlocks_with_u = false;
@@ -190,6 +192,7 @@ static void move_locks(struct schedule *schedule, bool has_accesses) {
         struct schedule_step step = schedule->steps[i];
         if (step.lock != SCHEDULE_NO_LOCK) {
             schedule->locks[schedule->lock_count++] = step;
+            /* IS, IX and unlocks imply no access, and give MODE_NONE. */
             enum lock_mode mode = lock_direct(schedule_lock_modes[step.lock]);
             if (has_accesses || mode == MODE_NONE) {
                 continue;
@@ -210,14 +213,14 @@ static void move_locks(struct schedule *schedule, bool has_accesses) {
 }
 
 void schedule_separate_locks(struct schedule_parser *parser, struct schedule *schedule) {
-    const struct schedule_step *first = NULL;
+    const struct schedule_step *first_lock_step = NULL;
     for (uint32_t i = 0; i < schedule->step_count; i++) {
         schedule->steps[i].number = i + 1;
-        if (first == NULL && schedule->steps[i].lock != SCHEDULE_NO_LOCK) {
-            first = &schedule->steps[i];
+        if (first_lock_step == NULL && schedule->steps[i].lock != SCHEDULE_NO_LOCK) {
+            first_lock_step = &schedule->steps[i];
         }
     }
-    if (first == NULL) {
+    if (first_lock_step == NULL) {
         return;
     }
 
@@ -229,11 +232,11 @@ void schedule_separate_locks(struct schedule_parser *parser, struct schedule *sc
     schedule->has_lock_steps = true;
     schedule->has_only_locks = !has_accesses;
     if (!parser->is_judged) {
-        return;
+        return; /* a play runs the lock steps among the other steps */
     }
 
     if (!has_accesses) {
-        schedule_warn(parser, SCHEDULE_WARN_ONLY_LOCKS, first->line, first->column,
+        schedule_warn(parser, SCHEDULE_WARN_ONLY_LOCKS, first_lock_step->line, first_lock_step->column,
                       "the schedule has no reads or writes, so each shared lock counts as a read, and each exclusive "
                       "lock as a write.");
     }

@@ -54,6 +54,7 @@ static void assign_roles(struct schedule_parser *parser, struct meaning *meaning
         if (!schedule_upper(name[0])) {
             continue;
         }
+        /* The rows with initial values come first in parser->rows. */
         bool is_listed_row = i < parser->inits.count || has_id(parser, name);
         if (schedule_declared(parser, name) != NULL) {
             meanings[i].role = ROLE_PREDICATE;
@@ -71,7 +72,7 @@ static void assign_roles(struct schedule_parser *parser, struct meaning *meaning
 
     for (size_t i = 0; i < parser->inits.count; i++) {
         if (meanings[i].role != ROLE_ROW) {
-            schedule_mistake(parser->book, parser->source, parser->first_line, 1,
+            schedule_mistake(parser->book, parser->source, parser->first_line, /*column=*/1,
                              "%s is both a predicate and a row with an initial value. Rename one of them",
                              parser->rows.items[i]);
             meanings[i].role = ROLE_ROW;
@@ -98,10 +99,11 @@ static void need_row(struct schedule_parser *parser, const struct schedule_step 
     }
 
     if (meaning->role != ROLE_ROW) {
-        meaning->role = ROLE_REFUSED;
+        meaning->role = ROLE_REFUSED; /* each name is reported once */
     }
 }
 
+/* Replaces the numbers of the step's names with those of its rows or its predicate. */
 static void resolve_step(struct schedule_parser *parser, struct schedule_step *step, struct meaning *meanings) {
     bool may_have_predicate = step->row_count == 1 && step->kind != SCHEDULE_READ && step->kind != SCHEDULE_INSERT;
     if (may_have_predicate) {
@@ -141,7 +143,7 @@ static void warn_of_comma(struct schedule_parser *parser, const char *name) {
     bool begins_with_row = names_find(&parser->rows, name, (size_t)(blank - name)) != NAMES_NONE;
     bool ends_with_row = names_find(&parser->rows, blank + 1, strlen(blank + 1)) != NAMES_NONE;
     if (begins_with_row || ends_with_row) {
-        schedule_warn(parser, SCHEDULE_WARN_COMMA, parser->first_line, 1,
+        schedule_warn(parser, SCHEDULE_WARN_COMMA, parser->first_line, /*column=*/1,
                       "`%s' was read as the name of one row. If it is not, put a comma between its parts.", name);
     }
 }

@@ -57,13 +57,13 @@ static void add_header(const struct schedule_header *header, struct text *out) {
 void schedule_override_text(const struct schedule_book *book, const struct schedule_header *header, struct text *out) {
     bool has_header = false;
     const char *at = book->texts[0];
-    for (uint32_t number = 1; *at != '\0'; number++) {
+    for (uint32_t line_number = 1; *at != '\0'; line_number++) {
         size_t length = strcspn(at, "\n");
         struct schedule_parser line = first_word(at, at + strcspn(at, "#\r\n"));
         bool overridden = is_overridden(line, header);
 
         /* A header line also ends the schedule above it, so a later one is replaced instead of removed. */
-        bool is_replaced = overridden && number > book->schedules[0].line;
+        bool is_replaced = overridden && line_number > book->schedules[0].line;
         bool is_first_content = !has_header && line.at < line.end;
         if (is_first_content || is_replaced) {
             add_header(header, out);

@@ -97,17 +97,17 @@ struct schedule_parser {
     const char *source;
     const char *line_start, *at, *end; /* the current line and the read position in it */
     uint32_t line, line_offset;
-    int64_t implied_txn;      /* for steps without a number: from the column, or from a `T1:` earlier in the line */
-    bool joins_lines;         /* the text is read as having one step on each line */
-    bool crowded;             /* a line outside a table had several steps */
-    bool in_cell;             /* the steps of a table's cell are being read */
-    bool is_script;           /* the text is a script of RepCRec (schedule_course.c) */
-    bool in_output;           /* the lines are a script's expected output */
-    bool is_judged;           /* as in schedule_header */
-    bool has_lock_words;      /* the text has a lock step, so names may be like B4.2 or `Table Item` */
-    bool has_ends;            /* a step has is_end */
-    bool new_block;           /* a formula of LaTeX has begun since the last step */
-    const char *tried_across; /* no table whose time runs across begins before this place */
+    int64_t implied_txn; /* for steps without a number: from the column, or from a `T1:` earlier in the line */
+    bool joins_lines;    /* the text is read as having one step on each line */
+    bool has_line_of_several_steps; /* a line outside a table had several steps */
+    bool in_cell;                   /* the steps of a table's cell are being read */
+    bool is_script;                 /* the text is a script of RepCRec (schedule_course.c) */
+    bool in_output;                 /* the lines are a script's expected output */
+    bool is_judged;                 /* as in schedule_header */
+    bool has_lock_words;            /* the text has a lock step, so names may be like B4.2 or `Table Item` */
+    bool has_ends;                  /* a step has is_end */
+    bool new_block;                 /* a formula of LaTeX has begun since the last step */
+    const char *tried_across;       /* no table whose time runs across begins before this place */
     bool warned[SCHEDULE_WARNINGS];
 
     /* What the header lines have declared so far. */
@@ -127,17 +127,17 @@ struct schedule_parser {
     struct names tree_names;
     VECTOR(uint32_t) parents; /* indexed like tree_names; SCHEDULE_NONE for a root */
     bool has_value_index;
-    bool with_init, init_fixed; /* init_fixed: --init overrides the init lines */
-    size_t declared_fixed;      /* the number of leading entries of `declared` that come from --pred */
+    bool with_init, has_init_argument; /* --init overrides the init lines */
+    size_t pred_argument_count;        /* the number of leading entries of `declared` that come from --pred */
 
     /* The state of the schedule that is being read. */
     bool open;
-    bool follows;                /* only a line break separates this schedule from the previous one */
-    bool prefixed;               /* one of its steps has the form `T1:R(A)` */
+    bool adjoins_previous;       /* only a line break separates this schedule from the previous one */
+    bool has_txn_prefix;         /* one of its steps has the form `T1:R(A)` */
     struct names earlier_txns;   /* the transactions of the lines since the last label or header line */
     VECTOR(bool) unended;        /* for each of earlier_txns: whether the transaction is still running */
     struct schedule_table table; /* has no columns unless the schedule is a table */
-    bool after_across;           /* the schedule is a table whose time runs across */
+    bool is_across_table;        /* the schedule is a table whose time runs across */
     bool has_idle_row;           /* a line of that table has no step */
     int64_t last_time;           /* the last time above that table, or 0 */
     bool has_lock_steps, has_validation;
@@ -153,13 +153,16 @@ struct schedule_parser {
 };
 
 /* Reports a mistake at position `at` of the current line. */
-void schedule_note(struct schedule_parser *parser, const char *at, const char *format, ...)
+void schedule_mistake_at(struct schedule_parser *parser, const char *at, const char *format, ...)
     __attribute__((format(printf, 3, 4)));
-#define schedule_fail(...) (schedule_note(__VA_ARGS__), false)
+#define schedule_fail(...) (schedule_mistake_at(__VA_ARGS__), false)
 
 /* Adds a warning, unless the text already has one of this kind. */
 void schedule_warn(struct schedule_parser *parser, enum schedule_warning kind, uint32_t line, uint32_t column,
                    const char *format, ...) __attribute__((format(printf, 5, 6)));
+
+/* Whether the open schedule is a table with a column for each transaction. */
+static inline bool schedule_in_column_table(const struct schedule_parser *parser) { return parser->table.count > 0; }
 
 static inline uint32_t schedule_column_of(const struct schedule_parser *parser, const char *at) {
     return (uint32_t)(at - parser->line_start) + parser->line_offset + 1;
@@ -292,7 +295,7 @@ void schedule_table_open(struct schedule_parser *parser, struct schedule_table *
 void schedule_table_line(struct schedule_parser *parser);
 void schedule_table_close(struct schedule_parser *parser);
 /* Whether the text has only blanks, delimiters and the characters that draw a table's lines. */
-bool schedule_is_rule(const char *at, const char *end);
+bool schedule_is_empty_or_rule(const char *at, const char *end);
 
 /* --- schedule_across.c --- */
 

@@ -62,7 +62,7 @@ static size_t simplify_characters(char *text, size_t size) {
             at += replaced;
         } else if (invisible > 0) {
             at += invisible;
-        } else if (text[at] == '\r' && !has_newline) {
+        } else if (text[at] == '\r' && !has_newline) { /* the lines end with a bare CR */
             text[kept++] = '\n';
             at++;
         } else {
@@ -175,13 +175,13 @@ static char *after_arguments(char *at, const struct latex_command *command) {
  * their columns. */
 struct latex_pass {
     char *from, *to;
-    uint64_t braces;  /* a stack of the open braces: 1 if the brace belongs to a removed command */
-    bool in_display;  /* between $$ and $$ */
-    bool in_index;    /* within the $_1$ of T$_1$ */
-    bool has_percent; /* % begins a comment */
+    uint64_t braces; /* a stack of the open braces: 1 if the brace belongs to a removed command */
+    bool in_display; /* between $$ and $$ */
+    bool in_index;   /* within the $_1$ of T$_1$ */
+    bool is_latex;   /* a command was found, so % begins a comment and ~ is a blank */
 };
 
-static void catch_up(struct latex_pass *pass) {
+static void pad_with_blanks(struct latex_pass *pass) {
     memset(pass->to, ' ', (size_t)(pass->from - pass->to));
     pass->to = pass->from;
 }
@@ -207,7 +207,7 @@ static bool take_command(struct latex_pass *pass) {
     }
 
     if (command->groups == WRAPS) {
-        pass->braces = pass->braces << 1 | 1;
+        pass->braces = pass->braces << 1 | 1; /* push a brace whose partner must be removed too */
         end++;
     }
     if (command->plain != 0) {
@@ -222,10 +222,10 @@ static bool take_mark(struct latex_pass *pass, bool begins_line) {
     const char *at = pass->from;
     bool removed = false;
     if (*at == '{') {
-        pass->braces <<= 1;
+        pass->braces <<= 1; /* push a brace that stays */
     } else if (*at == '}') {
         removed = (pass->braces & 1) != 0;
-        pass->braces >>= 1;
+        pass->braces >>= 1; /* pop */
     } else if (*at == '$' && at[1] == '$') {
         pass->in_display = !pass->in_display;
         bool begins_block = pass->in_display && begins_line;
@@ -246,8 +246,8 @@ static bool take_mark(struct latex_pass *pass, bool begins_line) {
 static void copy_character(struct latex_pass *pass) {
     char c = *pass->from;
     if (c == '\n' || c == ' ') {
-        catch_up(pass);
-    } else if (c == '~' && pass->has_percent) {
+        pad_with_blanks(pass);
+    } else if (c == '~' && pass->is_latex) {
         c = ' ';
     }
     *pass->to++ = c;
@@ -260,18 +260,18 @@ static void remove_latex(char *text, size_t size) {
     while (pass.from < text + size) {
         char c = *pass.from;
         bool begins_line = last == '\n';
-        bool may_be_modulo = !pass.has_percent || last == 'v' || last == 'd'; /* v%3, id%3 */
+        bool may_be_modulo = !pass.is_latex || last == 'v' || last == 'd'; /* v%3, id%3 */
         bool is_latex_comment = c == '%' && (begins_line || !may_be_modulo);
         bool is_own_comment = c == '#' || (c == '/' && pass.from[1] == '/');
 
         if (is_own_comment) {
-            catch_up(&pass);
+            pad_with_blanks(&pass);
             pass.from += strcspn(pass.from, "\n");
             pass.to = pass.from;
         } else if (is_latex_comment) {
             pass.from += strcspn(pass.from, "\n");
         } else if (c == '\\' && take_command(&pass)) {
-            pass.has_percent = true;
+            pass.is_latex = true;
         } else if (!take_mark(&pass, begins_line)) {
             copy_character(&pass);
         }
@@ -280,7 +280,7 @@ static void remove_latex(char *text, size_t size) {
             last = c;
         }
     }
-    catch_up(&pass);
+    pad_with_blanks(&pass);
 }
 
 size_t schedule_make_plain(char *text, size_t size) {

@@ -39,7 +39,8 @@ static bool take_table(struct schedule_parser *parser, uint8_t *table) {
     }
 
     *table = find_table(parser, name, length);
-    if (*table == 0) {
+    bool is_new = *table == 0;
+    if (is_new) {
         if (parser->named_tables == SCHEDULE_TABLES_MAX - 1) {
             return schedule_fail(parser, name, "at most %d tables can be declared", SCHEDULE_TABLES_MAX - 1);
         }
@@ -60,6 +61,7 @@ void schedule_members_line(struct schedule_parser *parser) {
 
 void schedule_read_members(struct schedule_parser *parser, struct schedule_groups *groups, uint8_t group,
                            const char *what) {
+    /* The former members return to the default group, 0. */
     for (size_t i = 0; i < groups->count; i++) {
         if (groups->items[i] == group) {
             groups->items[i] = 0;
@@ -69,7 +71,7 @@ void schedule_read_members(struct schedule_parser *parser, struct schedule_group
     while (parser->at < parser->end) {
         size_t length = schedule_name_length(parser);
         if (length == 0) {
-            schedule_note(parser, parser->at, "expected the name of %s. Values belong in an init line", what);
+            schedule_mistake_at(parser, parser->at, "expected the name of %s. Values belong in an init line", what);
             return;
         }
 
@@ -87,7 +89,8 @@ void schedule_index_line(struct schedule_parser *parser) {
     parser->has_value_index = parser->at < parser->end && *parser->at == 'v';
     const char *rest = parser->has_value_index ? parser->at + 1 : parser->at;
     if (schedule_after_blanks(rest, parser->end) != parser->end) {
-        schedule_note(parser, parser->at, "only the value can get an index. Write `index v', or `index' to remove it");
+        schedule_mistake_at(parser, parser->at,
+                            "only the value can get an index. Write `index v', or `index' to remove it");
     }
 }
 

@@ -64,7 +64,8 @@ bool schedule_take_site(struct schedule_parser *parser, struct schedule_step *st
         return schedule_fail(parser, sign,
                              "only a begin step names a site, as in b1@B. Place rows with a line such as `site B: y'");
     }
-    if (step->site != 0) {
+    bool has_site = step->site != 0;
+    if (has_site) {
         return schedule_fail(parser, sign, "there is a site already");
     }
 
@@ -76,28 +77,28 @@ bool schedule_take_site(struct schedule_parser *parser, struct schedule_step *st
         return schedule_fail(parser, name, "there is no site %.*s. Declare it above the schedule: `site %.*s:'", length,
                              name, length, name);
     }
-    step->site++; /* 0 means that the step names no site */
+    step->site++; /* a step counts its site from 1, so that 0 can mean none */
     return true;
 }
 
 void schedule_assign_sites(struct schedule_parser *parser, struct schedule *schedule) {
-    bool is_spread = false;
+    bool uses_site_besides_a = false;
     for (size_t i = 0; i < schedule->row_count; i++) {
         schedule->rows[i].site = schedule_group_of(parser, &parser->places, schedule->rows[i].name);
-        is_spread |= schedule->rows[i].site > 0;
+        uses_site_besides_a |= schedule->rows[i].site > 0;
     }
     for (size_t i = 0; i < schedule->step_count; i++) {
-        is_spread |= schedule->steps[i].site > 1; /* in a step, site A is 1 */
+        uses_site_besides_a |= schedule->steps[i].site > 1; /* in a step, site A is 1 */
     }
 
     for (size_t i = 0; i < schedule->predicate_count; i++) {
         const char *name = schedule->predicates[i].name;
         if (schedule_group_of(parser, &parser->places, name) > 0) {
-            schedule_mistake(parser->book, parser->source, schedule->line, 1,
+            schedule_mistake(parser->book, parser->source, schedule->line, /*column=*/1,
                              "%s is a predicate, and a scan visits every site. Remove it from the site line", name);
         }
     }
 
     memcpy(schedule->sites, parser->site_names, sizeof schedule->sites);
-    schedule->site_count = is_spread ? parser->site_count : 1;
+    schedule->site_count = uses_site_besides_a ? parser->site_count : 1;
 }

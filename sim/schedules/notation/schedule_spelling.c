@@ -45,9 +45,14 @@ static int take_digit(const char **at, const char *end) {
     return -1;
 }
 
+/* Advances past 1, _1, _{1} or a subscript. A number that is too large stops growing, so that it cannot overflow. */
 bool schedule_take_number(const char **from, const char *end, int64_t *number) {
     const char *at = *from;
-    bool braces = take(&at, end, "_") && take(&at, end, "{");
+    bool braces = false;
+    if (take(&at, end, "_")) {
+        braces = take(&at, end, "{");
+    }
+
     const char *digits = at;
     int64_t sum = 0;
     for (int digit = take_digit(&at, end); digit >= 0; digit = take_digit(&at, end)) {
@@ -127,7 +132,7 @@ static char take_operation(const char **from, const char *end) {
 
 /* Takes the transaction of `Abort T1`, `commit 1`, `r 1 (A)`, `R_T1(A)`, `commit(T1)` or `read(T1, x)`. */
 static void take_later_txn(struct schedule_head *head, const char *end, bool implied) {
-    bool has_rows = !schedule_one_of(head->letter, "bcav");
+    bool has_rows = !schedule_one_of(head->letter, "bcav"); /* begin, commit, abort, validate */
     const char *at = schedule_after_blanks(head->end, end);
     bool bracket = take(&at, end, "(");
     int64_t number = 0;
@@ -208,7 +213,7 @@ struct schedule_head schedule_read_head(const char *at, const char *end, bool im
     }
     if (head.letter == 0 && implied && is_joined_to_row(head.word, end)) {
         at = head.word;
-        head.letter = take_operation(&at, at + 1);
+        head.letter = take_operation(&at, at + 1); /* only the R of RA */
     }
 
     head.word_end = at;
@@ -286,6 +291,7 @@ static const char *after_label_name(const char *at, const char *end) {
     return at;
 }
 
+/* Skips a label such as `S1:` or `H =`. Returns `start` if there is none. */
 const char *schedule_after_label(const char *start, const char *end) {
     const char *at = start;
     int64_t number;
@@ -304,7 +310,10 @@ const char *schedule_after_label(const char *start, const char *end) {
     if (!has_sign && !is_own_cell) {
         return start;
     }
-    if (!has_usual_name && !schedule_one_of(*start, "seEvV") && schedule_begins_step(start, end)) {
+
+    /* Before a sign, s1, e1 and v1 count as labels, although they can also be steps. */
+    bool prefers_label = has_usual_name || schedule_one_of(*start, "seEvV");
+    if (!prefers_label && schedule_begins_step(start, end)) {
         return start; /* `c1: r2(x)` must not lose its commit */
     }
 

@@ -239,6 +239,7 @@ static bool take_rows(struct reading *reading) {
     return true;
 }
 
+/* Reads what the step acts on: a table, a savepoint, rows or a predicate. */
 static bool take_object(struct reading *reading) {
     struct schedule_parser *parser = reading->parser;
     if ((reading->takes & TABLE) != 0) {
@@ -321,6 +322,7 @@ static bool take_row_and_variable(struct reading *reading) {
     return true;
 }
 
+/* Reads a part such as `(x,5)`. `opened`: the head has taken the opening bracket, as in `read(T1,`. */
 static bool take_brackets(struct reading *reading, bool opened) {
     struct schedule_parser *parser = reading->parser;
     char closing = ')';
@@ -391,10 +393,10 @@ static bool refuse_operation(struct schedule_parser *parser, const struct schedu
 /* Sets the step's transaction from its own number, its column, or the latest `T1:` of the line. */
 static bool assign_txn(struct reading *reading, const struct schedule_head *head) {
     struct schedule_parser *parser = reading->parser;
-    int64_t owner = parser->in_cell ? parser->implied_txn : head->prefix;
+    int64_t listed_under = parser->in_cell ? parser->implied_txn : head->prefix;
     if (head->prefix != SCHEDULE_NO_TXN) {
         parser->implied_txn = head->prefix;
-        parser->prefixed = true;
+        parser->has_txn_prefix = true;
     }
 
     int64_t number = head->number != SCHEDULE_NO_TXN ? head->number : parser->implied_txn;
@@ -405,8 +407,9 @@ static bool assign_txn(struct reading *reading, const struct schedule_head *head
     if (number > SCHEDULE_NUMBER_MAX) {
         return schedule_fail(parser, head->word_end, "a transaction's number is at most %d", SCHEDULE_NUMBER_MAX);
     }
-    if (owner != SCHEDULE_NO_TXN && owner != number) {
-        return schedule_fail(parser, head->word, "this step of T%" PRId64 " is listed under T%" PRId64, number, owner);
+    if (listed_under != SCHEDULE_NO_TXN && listed_under != number) {
+        return schedule_fail(parser, head->word, "this step of T%" PRId64 " is listed under T%" PRId64, number,
+                             listed_under);
     }
 
     char digits[32];
@@ -427,7 +430,7 @@ static bool take_head(struct reading *reading, const struct schedule_head *head)
 
     reading->step->kind = (enum schedule_kind)(strchr(SCHEDULE_LETTERS, head->letter) - SCHEDULE_LETTERS);
     reading->letter = head->letter;
-    reading->step->is_end = schedule_one_of(*head->word, "eE");
+    reading->step->is_end = schedule_one_of(*head->word, "eE"); /* e1 or end(T1) */
     parser->has_validation |= reading->step->kind == SCHEDULE_VALIDATE;
     parser->has_ends |= reading->step->is_end;
 
@@ -455,6 +458,7 @@ static void respell(const struct reading *reading, const struct schedule_head *h
     struct schedule_step *step = reading->step;
     const char *number = parser->txns.items[step->txn];
     SCOPED_TEXT(text);
+    /* Beside lock steps, s1(x) and u1(x) can later become lock steps too. */
     bool may_lock = parser->has_lock_words && !parser->is_judged && schedule_one_of(reading->letter, "su");
     if (step->lock != SCHEDULE_NO_LOCK || may_lock) { /* lock steps have no standard spelling */
         text_add_bytes(&text, head->word, (size_t)(head->word_end - head->word));
@@ -475,6 +479,7 @@ static void respell(const struct reading *reading, const struct schedule_head *h
     }
     text_add_bytes(&text, flags, (size_t)(parser->at - flags));
 
+    /* A step in the standard notation needs no copy. */
     if (strncmp(step->text, text.bytes, text.length) != 0) {
         step->text = schedule_keep(parser->book, text.bytes, text.length);
     }
@@ -503,7 +508,8 @@ bool schedule_read_step(struct schedule_parser *parser) {
                                  .line = parser->line,
                                  .column = schedule_column_of(parser, start)};
     struct reading reading = {.parser = parser, .step = &step};
-    struct schedule_head head = schedule_read_head(start, parser->end, parser->implied_txn != SCHEDULE_NO_TXN);
+    bool has_implied_txn = parser->implied_txn != SCHEDULE_NO_TXN;
+    struct schedule_head head = schedule_read_head(start, parser->end, has_implied_txn);
 
     parser->step_variable = NULL;
     if (!take_head(&reading, &head)) {

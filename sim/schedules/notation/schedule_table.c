@@ -77,6 +77,7 @@ static void split_heading(const struct schedule_parser *parser, struct schedule_
     }
 }
 
+/* Fills `table` and returns true if the line has the titles of at least two transactions. */
 bool schedule_table_heading(const struct schedule_parser *parser, struct schedule_table *table) {
     *table = (struct schedule_table){.line = parser->line};
     if (cell_has_bracket((struct cell){parser->line_start, parser->end})) {
@@ -131,12 +132,14 @@ static int64_t first_time(const struct schedule_table *table, struct schedule_li
     return cell_is_time(cell_trimmed(at, end), &time) ? time : CELL_CLOCK_TIME;
 }
 
+/* Begins a schedule with the table. If a page break has only repeated the titles, the open schedule continues. */
 void schedule_table_open(struct schedule_parser *parser, struct schedule_table *table, struct schedule_line line) {
     struct schedule_table *above = &parser->table;
-    bool follows = above->count > 0 || parser->after_across;
+    bool follows = above->count > 0 || parser->is_across_table;
     bool repeats = has_same_txns(above, table);
-    int64_t time = CELL_CLOCK_TIME;
-    if (repeats && above->last_time > 0) {
+    int64_t time = CELL_CLOCK_TIME; /* unknown; it is below every real time */
+    bool above_has_times = above->last_time > 0;
+    if (repeats && above_has_times) {
         time = first_time(table, line);
     }
 
@@ -152,11 +155,11 @@ void schedule_table_open(struct schedule_parser *parser, struct schedule_table *
     } else {
         bool restarts = time != CELL_CLOCK_TIME && time < above->last_time;
         if (repeats && !restarts && schedule_has_running_txn(parser)) {
-            schedule_note(parser, parser->line_start, SCHEDULE_REPEATED_TITLES);
+            schedule_mistake_at(parser, parser->line_start, SCHEDULE_REPEATED_TITLES);
         }
         schedule_close(parser);
         schedule_open(parser);
-        parser->follows = follows && !restarts;
+        parser->adjoins_previous = follows && !restarts;
     }
     parser->table = *table;
 }
@@ -169,7 +172,7 @@ static struct schedule_column *column_above(const struct schedule_table *table, 
     size_t gap_min = SIZE_MAX;
     for (size_t i = 0; i < table->count; i++) {
         struct schedule_column *column = &table->items[i];
-        size_t gap = 0;
+        size_t gap = 0; /* 0 if the cell overlaps the title, 1 if it only touches it */
         if (left >= column->right) {
             gap += left - column->right + 1;
         }
@@ -217,7 +220,7 @@ static bool skip_number(struct schedule_parser *parser, const struct schedule_co
     bool of_times = column != NULL && column->of_times && !may_be_txn;
     if (of_times && time != CELL_CLOCK_TIME) {
         if (time < table->last_time) {
-            schedule_note(parser, cell.at, "this time is earlier than the time above it. Sort the lines by time");
+            schedule_mistake_at(parser, cell.at, "this time is earlier than the time above it. Sort the lines by time");
         }
         table->last_time = time;
     }
@@ -229,7 +232,7 @@ static bool skip_number(struct schedule_parser *parser, const struct schedule_co
 
 /* Returns whether the cell held steps. `is_first`: the line has no earlier cell with content. */
 static bool read_cell(struct schedule_parser *parser, struct schedule_column *column, struct cell cell, bool is_first) {
-    if (schedule_is_rule(cell.at, cell.end)) {
+    if (schedule_is_empty_or_rule(cell.at, cell.end)) {
         return false;
     }
 
@@ -240,7 +243,8 @@ static bool read_cell(struct schedule_parser *parser, struct schedule_column *co
     }
     if (!has_txn) {
         if (!can_skip_cell(column, cell)) {
-            schedule_note(parser, cell.at, "this cell is not in the column of one transaction. Move it below a title");
+            schedule_mistake_at(parser, cell.at,
+                                "this cell is not in the column of one transaction. Move it below a title");
         }
         return false;
     }
@@ -259,10 +263,11 @@ static void place_step(struct schedule_parser *parser, struct schedule_column *c
     column->first_end = MIN(column->first_end, right);
 
     if (column->has_stray && column->last_start > column->first_end + 1 && parser->book->mistake_count == 0) {
-        schedule_note(parser, cell.at,
-                      "the steps near the title T%" PRId64 " form two columns. Give each column a title, and put each "
-                      "step below its title",
-                      column->txn);
+        schedule_mistake_at(parser, cell.at,
+                            "the steps near the title T%" PRId64
+                            " form two columns. Give each column a title, and put each "
+                            "step below its title",
+                            column->txn);
     }
 }
 
@@ -284,8 +289,8 @@ static void refuse_blank_indent(struct schedule_parser *parser, size_t index, si
     const struct schedule_table *table = &parser->table;
     bool has_next_column = index + 1 < table->count;
     if (has_next_column && table->items[index].left + blanks > table->items[index].right) {
-        schedule_note(parser, cell.at,
-                      "this cell is indented with blanks, but tabs separate the titles. Use tabs in every line");
+        schedule_mistake_at(parser, cell.at,
+                            "this cell is indented with blanks, but tabs separate the titles. Use tabs in every line");
     }
 }
 
@@ -302,7 +307,7 @@ void schedule_table_line(struct schedule_parser *parser) {
     struct schedule_table *table = &parser->table;
     const char *measured = parser->line_start;
     size_t position = 0; /* of `measured` on the screen */
-    size_t index = 0, filled = 0;
+    size_t index = 0, cells_with_steps = 0;
     const char *title = NULL; /* a word before the steps, which could name a transaction */
     bool is_first = true;
 
@@ -320,21 +325,21 @@ void schedule_table_line(struct schedule_parser *parser) {
             refuse_blank_indent(parser, index, strspn(at, " "), cell);
         }
 
-        size_t mistakes = parser->book->mistake_count;
+        size_t mistakes_before = parser->book->mistake_count;
         bool has_steps = read_cell(parser, column, cell, is_first);
         if (has_steps) {
-            filled++;
+            cells_with_steps++;
             if (table->delimiter == ' ') {
                 place_step(parser, column, cell, position);
             }
-        } else if (is_first && mistakes == parser->book->mistake_count && may_be_title(column, cell)) {
+        } else if (is_first && mistakes_before == parser->book->mistake_count && may_be_title(column, cell)) {
             title = cell.at;
         }
 
         if (cell.at != cell.end) {
             is_first = false;
         }
-        if (has_steps && filled == 2) {
+        if (has_steps && cells_with_steps == 2) {
             schedule_warn(parser, SCHEDULE_WARN_SAME_LINE, parser->line, schedule_column_of(parser, cell.at),
                           "several transactions have a step in this line of the table. The steps were read from left "
                           "to right. For another order, give each step its own line.");
@@ -342,10 +347,11 @@ void schedule_table_line(struct schedule_parser *parser) {
         at = end + 1;
     }
 
+    /* A word before several steps suggests that time runs across. If the titles could be times, one step is enough. */
     size_t suspicious_steps = table->lower_case ? 1 : 2;
-    if (title != NULL && filled >= suspicious_steps) {
-        schedule_note(parser, title,
-                      "this cell is neither a time nor a transaction. If time runs across, name the lines T1, T2");
+    if (title != NULL && cells_with_steps >= suspicious_steps) {
+        schedule_mistake_at(
+            parser, title, "this cell is neither a time nor a transaction. If time runs across, name the lines T1, T2");
     }
 }
 
@@ -362,12 +368,12 @@ static bool may_run_across(const struct schedule_table *table) {
 void schedule_table_close(struct schedule_parser *parser) {
     struct schedule_table *table = &parser->table;
     if (table->count > 0 && parser->book->mistake_count == 0 && may_run_across(table)) {
-        schedule_mistake(parser->book, parser->source, table->line, 1, SCHEDULE_EITHER_DIRECTION);
+        schedule_mistake(parser->book, parser->source, table->line, /*column=*/1, SCHEDULE_EITHER_DIRECTION);
     }
 
     for (size_t i = 0; i < table->count && parser->book->mistake_count == 0; i++) {
         if (table->items[i].txn != SCHEDULE_NO_TXN && !table->items[i].used) {
-            schedule_mistake(parser->book, parser->source, table->line, 1,
+            schedule_mistake(parser->book, parser->source, table->line, /*column=*/1,
                              "the column of T%" PRId64 " has no steps. If the empty cells were lost in copying, "
                              "separate the columns with `|'",
                              table->items[i].txn);

@@ -43,13 +43,15 @@ void schedule_tree_line(struct schedule_parser *parser) {
         colon = memchr(parser->at, ':', length);
     }
     if (colon == NULL || !is_node_name(cell_trimmed(parser->at, colon))) {
-        schedule_note(parser, parser->at, "expected a parent, `:' and its children, as in `tree Book: B4 B9'");
+        schedule_mistake_at(parser, parser->at, "expected a parent, `:' and its children, as in `tree Book: B4 B9'");
         return;
     }
 
     size_t known = parser->parents.count;
     uint32_t parent = add_node(parser, cell_trimmed(parser->at, colon));
-    if (parent < known) {
+    /* A new line replaces the earlier children of its parent. */
+    bool is_known = parent < known;
+    if (is_known) {
         remove_children(parser, parent);
     }
 
@@ -68,7 +70,8 @@ static const char *parent_of(const struct schedule_parser *parser, const char *r
 }
 
 void schedule_add_ancestors(struct schedule_parser *parser) {
-    if (parser->parents.count == 0) {
+    bool has_no_tree = parser->parents.count == 0;
+    if (has_no_tree) {
         return;
     }
 
@@ -82,7 +85,7 @@ void schedule_add_ancestors(struct schedule_parser *parser) {
         size_t known = parser->rows.count;
         bool is_new = names_add(&parser->rows, parent, strlen(parent)) == known;
         if (is_new && names_find(&parser->predicates, parent, strlen(parent)) != NAMES_NONE) {
-            schedule_mistake(parser->book, parser->source, parser->first_line, 1,
+            schedule_mistake(parser->book, parser->source, parser->first_line, /*column=*/1,
                              "%s was read as a predicate, but a `tree' line names it as a parent. Rename one of them",
                              parent);
         }
@@ -102,7 +105,7 @@ void schedule_assign_parents(struct schedule_parser *parser, struct schedule *sc
             schedule->rows[i].parent = names_find(&parser->rows, above, strlen(above));
             schedule->rows[schedule->rows[i].parent].has_children = true;
         } else if (names_find(&parser->tree_names, name, strlen(name)) == NAMES_NONE) {
-            schedule_warn(parser, SCHEDULE_WARN_NO_PARENT, schedule->line, 1,
+            schedule_warn(parser, SCHEDULE_WARN_NO_PARENT, schedule->line, /*column=*/1,
                           "no `tree' line names %s, so it has no parent. If the names of children contain blanks, "
                           "separate them with commas.",
                           name);
@@ -112,7 +115,7 @@ void schedule_assign_parents(struct schedule_parser *parser, struct schedule *sc
         for (; above != NULL; above = parent_of(parser, above)) {
             depth++;
             if (depth > TREE_DEPTH_MAX) {
-                schedule_mistake(parser->book, parser->source, schedule->line, 1,
+                schedule_mistake(parser->book, parser->source, schedule->line, /*column=*/1,
                                  "the `tree' lines form a cycle above %s, or have more than %d levels", name,
                                  TREE_DEPTH_MAX);
                 return;

@@ -36,7 +36,8 @@ static bool take_places(struct untitled_table *table, size_t from, size_t until)
 /* Returns false if the line has no step, or a cell whose place is taken. */
 static bool add_line(struct untitled_table *table, const struct schedule_line *line, char delimiter) {
     bool is_indented = schedule_blank(*line->start) || *line->start == '&';
-    if (table->until > 0 && !is_indented) {
+    bool follows_other_line = table->until > 0;
+    if (follows_other_line && !is_indented) {
         table->is_no_list = true;
     }
 
@@ -47,7 +48,7 @@ static bool add_line(struct untitled_table *table, const struct schedule_line *l
     for (const char *at = line->start, *end; at < line->end && index < PLACES_MAX; at = end + 1, index++) {
         end = cell_end(at, line->end, delimiter);
         struct cell cell = cell_trimmed(at, end);
-        if (schedule_is_rule(cell.at, cell.end) || cell_txn(cell) != SCHEDULE_NO_TXN) {
+        if (schedule_is_empty_or_rule(cell.at, cell.end) || cell_txn(cell) != SCHEDULE_NO_TXN) {
             continue;
         }
 

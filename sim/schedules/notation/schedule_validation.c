@@ -19,6 +19,7 @@ void schedule_follow_validations(struct schedule_parser *parser, struct schedule
             continue;
         }
 
+        /* Each write commits, until a further step shows that it is not the last. */
         before->commits = false;
         if (step->kind == SCHEDULE_WRITE && step->predicate == SCHEDULE_NONE) {
             step->is_validated = true;

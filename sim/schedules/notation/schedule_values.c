@@ -198,7 +198,7 @@ static void warn_of_unknown(struct schedule_parser *parser, struct cell name) {
 
 static void add_print(struct schedule_parser *parser, uint32_t formula, struct cell text) {
     if (parser->values.prints.count == PRINTS_MAX) {
-        schedule_note(parser, parser->at, "a schedule has at most %d prints", PRINTS_MAX);
+        schedule_mistake_at(parser, parser->at, "a schedule has at most %d prints", PRINTS_MAX);
         return;
     }
     struct schedule_print print = {.txn = parser->implied_txn,
@@ -242,6 +242,8 @@ static bool read_formula(struct schedule_parser *parser) {
     return true;
 }
 
+/* Reads an assignment or a print, in a cell or after `T1:`. If there is none, it restores the position and returns
+ * false. */
 bool schedule_read_formula(struct schedule_parser *parser) {
     const char *start = parser->at;
     int64_t earlier_txn = parser->implied_txn;
@@ -255,7 +257,7 @@ bool schedule_read_formula(struct schedule_parser *parser) {
 
     bool has_txn = parser->in_cell || parser->implied_txn != SCHEDULE_NO_TXN;
     if (has_txn && read_formula(parser)) {
-        parser->prefixed |= !parser->in_cell;
+        parser->has_txn_prefix |= !parser->in_cell;
         return true;
     }
     parser->at = start;
@@ -266,6 +268,7 @@ bool schedule_read_formula(struct schedule_parser *parser) {
 /* --- steps --- */
 
 void schedule_follow_variables(struct schedule_parser *parser, struct schedule_step *step) {
+    /* Beside lock steps, u1(x) and s1(x) unlock and lock, and read nothing. */
     bool is_locking_read = step->kind == SCHEDULE_UPDATE_LOCK || step->kind == SCHEDULE_SHARE_LOCK;
     bool reads = step->kind == SCHEDULE_READ || (is_locking_read && !parser->has_lock_words);
     bool writes = step->kind == SCHEDULE_WRITE || step->kind == SCHEDULE_INSERT;
@@ -274,7 +277,7 @@ void schedule_follow_variables(struct schedule_parser *parser, struct schedule_s
     for (uint32_t entry = step->first_row; entry < step->first_row + step->row_count; entry++) {
         const char *row = parser->rows.items[parser->row_list.items[entry]];
         struct cell name = {row, row + strlen(row)};
-        if (parser->step_variable != NULL) {
+        if (parser->step_variable != NULL) { /* the t of READ(A,t) */
             name = (struct cell){parser->step_variable, schedule_after_name(parser->step_variable, parser->end)};
         }
 

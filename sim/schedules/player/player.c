@@ -190,9 +190,11 @@ static void take_count(struct player *player, uint32_t number, struct play_step 
     }
 }
 
+/* Records the result of the transaction's current step. */
 void player_step_over(struct player *player, uint32_t number, const struct reply *reply) {
     struct player_txn *txn = &player->txns[number];
-    if (txn->early_write != PLAY_NONE) { /* the validation that has made this write goes on */
+    if (txn->early_write != PLAY_NONE) {
+        /* A validation has made a later write in advance. The validation itself is not over yet. */
         take_count(player, number, &player->play->steps[txn->early_write], reply);
         return;
     }
@@ -220,7 +222,7 @@ void player_step_over(struct player *player, uint32_t number, const struct reply
         player_undo_reads(player, &txn->actor->txn, index);
         break;
     case SCHEDULE_SAVEPOINT:
-        player->marks[index].statement = txn->actor->savepoints[0];
+        player->marks[index].statement = txn->actor->savepoints[0]; /* all savepoints share slot 0 */
         txn->savepoint = index;
         break;
     default: break;
@@ -243,7 +245,8 @@ static void reset_step(struct player *player, uint32_t index) {
 
     for (size_t i = player->play->events.count; i-- > 0;) {
         struct play_event *event = &player->play->events.items[i];
-        if (event->during < index) {
+        bool precedes_step = event->during < index;
+        if (precedes_step) {
             break;
         }
         if (event->step == index && event->kind != PLAY_BACK && event->kind != PLAY_PUT_OFF) {
@@ -276,7 +279,7 @@ void player_sent_back(struct player *player, uint32_t number, uint32_t index) {
         reset_step(player, i);
     }
 
-    txn->put_off = index;
+    txn->first_postponed = index;
     txn->current = PLAY_NONE;
     player_note_ready(player, number);
 
@@ -307,7 +310,7 @@ static void note_abort(struct player *player, uint32_t number) {
     end(player, number, PLAY_ABORTED);
 
     txn->state = PLAYER_DEAD;
-    txn->given = PLAY_NONE;
+    txn->issued = PLAY_NONE;
     txn->early_write = PLAY_NONE;
     txn->last_reads.count = 0;
 }
@@ -329,14 +332,15 @@ static void note_wait(struct player *player, uint32_t number) {
     struct player_txn *txn = &player->txns[number];
     struct play_step *step = &player->play->steps[txn->current];
     if (step->waited) {
-        return;
+        return; /* only the first wait of a step is recorded */
     }
 
     step->waited = true;
     step->outcome = PLAY_WAIT;
     player_list_blockers(player, &txn->actor->txn, player->lists_few_blockers, &step->waits_for);
 
-    note(player, step->ran_after != PLAY_NONE ? PLAY_LATE_WAITS : PLAY_WAITS, txn->current, number);
+    bool was_postponed = step->ran_after != PLAY_NONE;
+    note(player, was_postponed ? PLAY_LATE_WAITS : PLAY_WAITS, txn->current, number);
     struct play_event *event = last_event(player);
     event->waits_for.is_cut = step->waits_for.is_cut;
     for (size_t i = 0; i < step->waits_for.count; i++) {
@@ -427,7 +431,7 @@ static void run_step(struct player *player, uint32_t index, uint32_t ran_after) 
     struct play_step *step = &player->play->steps[index];
     if (is_skipped(player, number, index) || lacks_savepoint(player, index) || lacks_table_locks(player, index)) {
         step->outcome = PLAY_SKIP;
-        step->has_count = false; /* a validation that failed has made the write */
+        step->has_count = false; /* a failed validation may have made this write in advance */
         note(player, PLAY_DONE, index, number);
         return;
     }
@@ -452,10 +456,12 @@ static void run_step(struct player *player, uint32_t index, uint32_t ran_after) 
         begin(player, number);
     }
 
-    if (index < player->schedule->step_count) {
+    bool is_written_step = index < player->schedule->step_count;
+    if (is_written_step) {
         player->marks[index].outer = txn->savepoint;
     }
-    txn->given = kind_of(player, index) == SCHEDULE_BEGIN ? PLAY_NONE : index;
+    /* A begin step has no statement for the walker. */
+    txn->issued = kind_of(player, index) == SCHEDULE_BEGIN ? PLAY_NONE : index;
     walk(player, txn->actor);
 }
 
@@ -514,13 +520,14 @@ static void settle(struct player *player) {
 /* Fires timers while transactions wait and no step can run. */
 static void let_time_pass(struct player *player) {
     struct driver *driver = &player->driver;
-    int64_t until_ns = INT64_MAX - 1;
-    if (player->ops.engine != NULL) {
+    int64_t until_ns = INT64_MAX - 1; /* no limit */
+    bool models_engine = player->ops.engine != NULL;
+    if (models_engine) {
         until_ns = driver->world.agenda.now_ns + DRIVER_PATIENCE_NS;
     }
 
     while (driver->world.cc.waiting_first != NULL && !player_can_go_on(player)) {
-        note(player, PLAY_TIMER, PLAY_NONE, PLAY_NONE);
+        note(player, PLAY_TIMER, /*step=*/PLAY_NONE, /*txn=*/PLAY_NONE);
         size_t events = player->play->events.count;
         bool fired = driver_fire_timer(driver, until_ns);
         if (driver_has_next(driver)) {
@@ -553,16 +560,17 @@ static void issue_step(struct player *player, uint32_t index) {
     uint32_t number = player->play->step_txns[index];
     player->now = index;
     if (player_is_waiting(player, number)) {
-        if (player->txns[number].put_off == PLAY_NONE) {
-            player->txns[number].put_off = index;
+        if (player->txns[number].first_postponed == PLAY_NONE) {
+            player->txns[number].first_postponed = index;
         }
         player->play->steps[index].outcome = PLAY_WAIT;
         note(player, PLAY_PUT_OFF, index, number);
     } else {
-        run_step(player, index, PLAY_NONE);
+        run_step(player, index, /*ran_after=*/PLAY_NONE);
     }
     settle(player);
 
+    /* With lock steps, timers fire only after the last step. */
     bool is_last = index + 1 == player->play->step_count;
     if (!player->schedule->has_lock_steps || is_last) {
         let_time_pass(player);
@@ -601,11 +609,11 @@ struct player_choices player_play(struct play *play, const struct schedule *sche
     player_display_open(player, (records & (PLAY_RECORD_DISPLAY | PLAY_RECORD_STORY)) != 0);
     player_states_open(player);
 
-    uint32_t calm_steps = 0;
+    uint32_t steps_before_race = 0;
     for (uint32_t i = 0; i < play->step_count; i++) {
         issue_step(player, i);
         if (player->driver.races == 0) {
-            calm_steps++;
+            steps_before_race++;
         }
     }
 
@@ -617,11 +625,11 @@ struct player_choices player_play(struct play *play, const struct schedule *sche
         player_judge(player, assumption->verdict == PLAYER_BRIEF_VERDICT);
     }
 
-    struct player_choices met = {.has_timer = player->has_timer,
-                                 .races = player->driver.races,
-                                 .width = player->driver.width,
-                                 .calm_steps = calm_steps};
+    struct player_choices choices = {.has_timer = player->has_timer,
+                                     .races = player->driver.races,
+                                     .width = player->driver.width,
+                                     .calm_steps = steps_before_race};
     player_close(player, &spec);
     mem_free(player);
-    return met;
+    return choices;
 }

@@ -149,6 +149,7 @@ static bool is_lock_conflict(const struct player *player, const struct cause *ca
     return cause->kind == CAUSE_REQUEST || cause->kind == CAUSE_GAP_WANTED || cause->kind == CAUSE_WOUND;
 }
 
+/* Keeps a report of the algorithm for the sentence about a later refusal. */
 static void on_cause(void *context, const struct cause *cause) {
     struct player *player = context;
     if (cause->kind == CAUSE_EDGE) {
@@ -202,18 +203,21 @@ struct play_grounds player_cause_add(struct player *player, uint32_t number, enu
     } else if (reason == REASON_TIMEOUT && notes->wait.length > 0) {
         add_locks(&notes->wait, reason, name.text, out);
     }
-    if (out->length == start) {
+    bool is_unexplained = out->length == start;
+    if (is_unexplained) {
         cause_add_access(player, life, reason, out);
     }
 
     struct play_grounds grounds = {.length = out->length};
-    if (reason == REASON_TS_LATE && notes->has_diagnosis && notes->diagnosis.other < player->lives.count) {
+    bool knows_rival = notes->diagnosis.other < player->lives.count;
+    if (reason == REASON_TS_LATE && notes->has_diagnosis && knows_rival) {
         grounds.rival = player->schedule->txns[player->lives.items[notes->diagnosis.other].txn];
         grounds.rival_wrote = notes->diagnosis.kind == CAUSE_WROTE;
     }
 
     text_add(out, aborted ? "%s is refused" : "the statement of %s fails", name.text);
 
+    /* The notes are used up, except the mark of a pivot that keeps running. */
     notes->has_diagnosis = is_pivot && !aborted;
     text_clear(&notes->locks);
     text_clear(&notes->cycle);

@@ -85,7 +85,7 @@ static void compare_engine_lock(void *context, const struct engine_lock *lock) {
     }
 }
 
-static void examine(struct player *player, struct conflict *conflict) {
+static void find_locks_of_other(struct player *player, struct conflict *conflict) {
     if (conflict->row != NULL) {
         lock_each(&player->driver.world.cc, conflict->row->record, compare_lock, conflict);
     } else if (conflict->has_place && player->driver.world.engine.each_lock != NULL) {
@@ -118,7 +118,7 @@ static void add_place(const struct player *player, const struct conflict *confli
     } else if (place->whole_table) {
         add_table(player, place->table->index, out);
     } else if (level == GRANULE_TABLE) {
-        add_table(player, place->key, out);
+        add_table(player, place->key, out); /* the key of this granule is the index of its table */
     } else if (level == GRANULE_PAGE) {
         text_add(out, "page %" PRId64, place->key);
     } else if (row == PLAY_NONE) {
@@ -192,7 +192,7 @@ static void add_wait(struct player *player, const struct txn *txn, const struct 
 
     struct conflict conflict = {.txn = txn, .other = other};
     find_request(&player->driver.world, &conflict);
-    examine(player, &conflict);
+    find_locks_of_other(player, &conflict);
     if (conflict.other_holds || conflict.other_waits) {
         add_conflict(player, &conflict, verb, out);
         return;
@@ -274,6 +274,7 @@ void cause_add_request(struct player *player, const struct cause *cause, struct 
     struct conflict conflict = {
         .txn = txn_find(cc, cause->txn), .other = txn_find(cc, cause->other), .has_place = true};
     if (cause->kind == CAUSE_WOUND) {
+        /* The cause names the victim first, but the request is that of the other transaction. */
         struct conflict wound = {
             .txn = conflict.other, .other = conflict.txn, .place = {.table = row->table, .key = row->key}};
         add_conflict(player, &wound, "needs", out);
@@ -292,15 +293,16 @@ void cause_add_request(struct player *player, const struct cause *cause, struct 
         return;
     }
 
-    examine(player, &conflict);
+    find_locks_of_other(player, &conflict);
     if (cause->kind == CAUSE_GAP_WANTED) {
         conflict.other_holds = false; /* the cause is the waiting insert, whatever else its transaction holds */
     }
 
+    bool is_on_database = conflict.place.table == NULL;
     add_conflict(player, &conflict, "needs", out);
     if (cause->kind == CAUSE_GAP_WANTED) {
         add_ages(player, conflict.other, conflict.txn, wound_rule, out);
-    } else if (conflict.place.table == NULL && player->driver.world.engine.polls) {
+    } else if (is_on_database && player->driver.world.engine.polls) {
         add_busy(player, conflict.txn, out);
     }
 }
@@ -420,7 +422,7 @@ void cause_add_waits(struct player *player, const struct txn *victim, enum reaso
     }
 
     uint64_t age_limit = reason == REASON_WAIT_DIE ? victim->age : ANY_AGE;
-    const struct txn *blocker = find_blocker(player, victim, NULL, age_limit);
+    const struct txn *blocker = find_blocker(player, victim, /*wanted=*/NULL, age_limit);
     if (blocker == NULL) {
         return;
     }

@@ -17,7 +17,7 @@ static const struct history_event *find_event(const struct player *player, enum 
 
     /* The links lead backwards, so the last match is the first event. */
     size_t i = row == PLAY_NONE ? player->lives.items[life].latest : player_latest_on_row(player, life, row);
-    while (i != SIZE_MAX) {
+    while (i != HISTORY_NO_EVENT) {
         const struct history_event *event = &player->history.items[i];
         if (event->kind == kind) {
             found = event;
@@ -37,28 +37,29 @@ static const struct history_event *find_read(const struct player *player, uint32
 static const struct history_event *find_change(const struct player *player, uint32_t row, bool of_presence,
                                                const char **verb) {
     const struct history_event *found = NULL;
-    bool absent = !player->schedule->rows[row].present;
-    for (size_t i = player_first_install(player, row); i != SIZE_MAX; i = player->history.items[i].next_install) {
+    bool was_absent = !player->schedule->rows[row].present;
+    for (size_t i = player_first_install(player, row); i != HISTORY_NO_EVENT;
+         i = player->history.items[i].next_install) {
         const struct history_event *event = &player->history.items[i];
-        if (of_presence && event->absent == absent) {
+        if (of_presence && event->absent == was_absent) {
             continue;
         }
 
         if (event->absent) {
             *verb = "deleted";
         } else {
-            *verb = absent ? "inserted" : "wrote";
+            *verb = was_absent ? "inserted" : "wrote";
         }
-        absent = event->absent;
+        was_absent = event->absent;
         found = event;
     }
     return found;
 }
 
-/* The position of the life's commit in the history, or SIZE_MAX. */
+/* The position of the life's commit in the history, or HISTORY_NO_EVENT. */
 static size_t commit_of(const struct player *player, uint32_t life) {
     if (!player->lives.items[life].committed) {
-        return SIZE_MAX;
+        return HISTORY_NO_EVENT;
     }
     return (size_t)(find_event(player, HISTORY_END, life, PLAY_NONE) - player->history.items);
 }
@@ -171,6 +172,7 @@ static void add_edge(const struct player *player, const struct diagnosis *edge, 
     text_add(out, "; ");
 }
 
+/* Explains the dangerous structure of SSI: reader -rw-> pivot -rw-> writer. */
 static void add_pivot(const struct player *player, const struct diagnosis *diagnosis, struct text *out) {
     uint32_t pivot = diagnosis->pivot;
     const struct diagnosis *incoming = find_edge(player, diagnosis->other, pivot);
@@ -181,22 +183,23 @@ static void add_pivot(const struct player *player, const struct diagnosis *diagn
     add_edge(player, incoming, out);
     add_edge(player, outgoing, out);
 
-    uint32_t first = incoming->life;
-    uint32_t last = outgoing->other;
-    text_add(out, "neither reader saw the change, so a serial order needs %s before %s and %s before %s", NAME(first),
-             NAME(pivot), NAME(pivot), NAME(last));
-    if (first == last) {
+    uint32_t reader = incoming->life;
+    uint32_t writer = outgoing->other;
+    text_add(out, "neither reader saw the change, so a serial order needs %s before %s and %s before %s", NAME(reader),
+             NAME(pivot), NAME(pivot), NAME(writer));
+    if (reader == writer) {
         text_add(out, ", which is impossible");
     }
     text_add(out, "; ");
 
-    size_t commit = commit_of(player, last);
-    if (commit < commit_of(player, pivot) && commit <= commit_of(player, first)) {
-        text_add(out, "%s committed first; ", NAME(last));
+    size_t commit = commit_of(player, writer);
+    bool writer_committed_first = commit < commit_of(player, pivot) && commit <= commit_of(player, reader);
+    if (writer_committed_first) {
+        text_add(out, "%s committed first; ", NAME(writer));
     }
-    if (first != last) {
+    if (reader != writer) {
         text_add(out, "that order is impossible if %s depends on %s, and the algorithm does not take this risk; ",
-                 NAME(first), NAME(last));
+                 NAME(reader), NAME(writer));
     }
 }
 
@@ -348,7 +351,7 @@ static void add_earlier_access(const struct player *player, const struct diagnos
         text_add(out, ", which %s %s; ", NAME(other), verb_of_other(player, diagnosis));
     }
 
-    bool is_older = life < other;
+    bool is_older = life < other; /* attempts are numbered in the order of their begins */
     if (reason == REASON_TS_LATE && is_older) {
         const char *precedes = player->schedule->timestamps != NULL ? "is older than" : "began before";
         const char *action = is_late_commit ? "commit" : "make this access";
@@ -463,7 +466,8 @@ void cause_add_access(const struct player *player, uint32_t life, enum reason re
         struct diagnosis changed = {.kind = CAUSE_CHANGED, .life = life, .row = notes->row};
         add_change(player, &changed, reason, out);
     }
-    if (out->length > start) {
+    bool is_explained = out->length > start;
+    if (is_explained) {
         return;
     }
 

@@ -180,7 +180,8 @@ static bool is_like_detect_wait(const struct replay *replay, const struct play *
     bool is_like = false;
     if (option_parse(detect, "wait", options, &error)) {
         struct play play;
-        (void)player_play(&play, slow->schedule, slow->algorithm, options, 0, &(struct player_assumption){0});
+        (void)player_play(&play, slow->schedule, slow->algorithm, options, /*records=*/0,
+                          &(struct player_assumption){0});
         struct contrast contrast = contrast_of(slow, &play);
         is_like = contrast.count == 0;
         contrast_free(&contrast);
@@ -214,7 +215,8 @@ static void try_assumption(const struct replay *replay, enum play_chance chance,
                                                          [PLAY_WAKE_ORDER] = "In the order of their waits"};
     struct text *out = &replay->first->depends_on[chance];
     struct play other;
-    if (out->length > 0) {
+    bool is_known_to_depend = out->length > 0;
+    if (is_known_to_depend) {
         return;
     }
 
@@ -232,7 +234,7 @@ static void try_assumption(const struct replay *replay, enum play_chance chance,
     play_free(&other);
 }
 
-/* Returns the longest timeout that the user has set, or 0. */
+/* Returns the longest timeout that the user has set, or 0. Timeouts above an hour are ignored. */
 static int64_t chosen_timeout_ns(const struct replay *replay) {
     static const char *const names[] = {"lock_timeout", "busy_timeout", "for_update_wait"};
     const struct option_table *table = replay->first->algorithm->options;
@@ -302,7 +304,8 @@ void play_record(struct play *play, const struct schedule *schedule, const struc
     struct player_choices met = player_play(play, schedule, algorithm, options, records,
                                             &(struct player_assumption){.verdict = PLAYER_WHOLE_VERDICT});
     struct replay replay = {.first = play, .options = options, .is_short = schedule->step_count <= SHORT_STEPS_MAX};
-    if ((records & PLAY_RECORD_CHANCES) == 0 || play->lost_wake.length > 0) {
+    bool has_lost_wake = play->lost_wake.length > 0;
+    if ((records & PLAY_RECORD_CHANCES) == 0 || has_lost_wake) {
         return;
     }
 

@@ -13,7 +13,7 @@ _Static_assert(PLAY_DISPLAY_ROWS_MAX <= 32, "a set of rows must fit in uint32_t"
 
 struct display_txn {
     struct text remarks; /* for the transaction's next event */
-    uint32_t validated;  /* the transaction's write set at its latest validation */
+    uint32_t write_set;  /* the transaction's write set at its latest validation */
 };
 
 struct player_display {
@@ -156,6 +156,7 @@ static void add_obsolete(const struct player *player, const struct txn *txn, con
     text_add(out, is_final ? ".\n" : ". It counts again if the younger writes are rolled back.\n");
 }
 
+/* Adds a remark if timestamp ordering refuses or skips the access. The ids of attempts serve as their timestamps. */
 void player_display_access(struct player *player, const struct txn *txn, const struct row *row, bool writes,
                            enum cc_status status) {
     if (player->display == NULL || player->ops.display->read_stamp == NULL) {
@@ -185,7 +186,8 @@ void player_display_access(struct player *player, const struct txn *txn, const s
         bool is_accepted = status == CC_OK || status == CC_SKIP;
         bool has_thomas_rule = (player->ops.flags & CC_SKIPS_OBSOLETE) != 0;
         if (is_accepted && has_thomas_rule && newest->writer > txn->id) {
-            add_obsolete(player, txn, name, newest, status == CC_SKIP, out);
+            bool is_final = status == CC_SKIP;
+            add_obsolete(player, txn, name, newest, is_final, out);
         }
     } else if (status == CC_OK && row->own != NULL && reader < txn->id) {
         text_add(out, "A read of the transaction's own write does not change R-TS(%s).\n", name);
@@ -251,7 +253,7 @@ static void compare_backward(const struct player *player, const struct txn *txn,
             has_started = true;
         }
         if (has_started && event->kind == HISTORY_END && event->committed) {
-            uint32_t writes = player->display->txns[other].validated;
+            uint32_t writes = player->display->txns[other].write_set;
             text_add(out, "T%" PRId64 " committed meanwhile: ", number_of(player, other));
             add_set(player, "WS", other, writes, out);
             add_overlap(player, "RS", number, reads & writes, out);
@@ -283,23 +285,24 @@ void player_display_validation(struct player *player, const struct txn *txn) {
     uint32_t number = player_number(actor_seen(txn));
     uint32_t reads = set_of(player, txn, READ_SET);
     struct display_txn *own = &player->display->txns[number];
-    own->validated = set_of(player, txn, WRITE_SET);
+    own->write_set = set_of(player, txn, WRITE_SET);
 
     text_add(&own->remarks, "T%" PRId64 " is validated with ", number_of(player, number));
     add_set(player, "RS", number, reads, &own->remarks);
     text_add(&own->remarks, " and ");
-    add_set(player, "WS", number, own->validated, &own->remarks);
+    add_set(player, "WS", number, own->write_set, &own->remarks);
     text_add(&own->remarks, ".\n");
 
     switch (player->ops.display->validation(player->driver.world.cc.options)) {
     case DISPLAY_BACKWARD: compare_backward(player, txn, reads); break;
-    case DISPLAY_FORWARD: compare_forward(player, number, own->validated); break;
+    case DISPLAY_FORWARD: compare_forward(player, number, own->write_set); break;
     case DISPLAY_OWN_SETS: break;
     }
 }
 
 /* ---- The record ---- */
 
+/* Gives the events since the last call their remarks, and the current R-TS and W-TS. */
 void player_display_note(struct player *player) {
     struct play *play = player->play;
     struct player_display *display = player->display;
@@ -308,7 +311,8 @@ void player_display_note(struct player *player) {
     }
 
     uint32_t first = (uint32_t)play->stamps.count;
-    if (player->ops.display->read_stamp != NULL) {
+    bool shows_stamps = player->ops.display->read_stamp != NULL;
+    if (shows_stamps) {
         for (uint32_t i = 0; i < player->schedule->row_count; i++) {
             list_stamps(player, i);
         }

@@ -71,6 +71,8 @@ static bool will_recover(const struct player *player, uint32_t number) {
     return false;
 }
 
+/* Replaces PHASE_ABORT. If the client will recover, it cancels the abort and undoes only the work since the latest
+ * savepoint. */
 bool player_abort_or_fail(struct world *world, struct actor *actor) {
     struct player *player = world->harness.world;
     uint32_t number = player_number(actor);

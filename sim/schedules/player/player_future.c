@@ -81,6 +81,7 @@ void player_future_open(struct player *player) {
     future->holds = mem_new(schedule->row_count, sizeof *future->holds);
     future->ends = mem_new(schedule->step_count, sizeof *future->ends);
 
+    /* The loop runs backwards, because a step takes its end from the next step of its transaction. */
     for (uint32_t i = (uint32_t)schedule->step_count; i-- > 0;) {
         uint32_t next = player->links[i].next;
         future->ends[i] = PLAY_NONE;
@@ -182,7 +183,8 @@ static struct player_outlook look_ahead(struct player *player, const struct play
             outlook.last_lock = at;
             break;
         }
-        if (take_rows(player, &steps[at])) {
+        bool needs_new_lock = take_rows(player, &steps[at]);
+        if (needs_new_lock) {
             outlook.last_lock = at;
         }
     }

@@ -24,7 +24,7 @@ void player_index_open(struct player *player) {
     pool_init(&index->pool, sizeof(struct history_access));
     index->installs = mem_new(player->schedule->row_count, sizeof *index->installs);
     for (size_t row = 0; row < player->schedule->row_count; row++) {
-        index->installs[row].first = SIZE_MAX;
+        index->installs[row].first = HISTORY_NO_EVENT;
     }
 }
 
@@ -48,7 +48,7 @@ static struct history_access *access_of(struct history_index *index, uint64_t ke
     struct history_access *access = find_access(index, key);
     if (access == NULL) {
         access = pool_get(&index->pool);
-        *access = (struct history_access){.key = key, .latest = SIZE_MAX};
+        *access = (struct history_access){.key = key, .latest = HISTORY_NO_EVENT};
         HASH_ADD(hh, index->accesses, key, sizeof key, access);
     }
     return access;
@@ -57,8 +57,8 @@ static struct history_access *access_of(struct history_index *index, uint64_t ke
 void player_append(struct player *player, struct history_event event) {
     size_t at = player->history.count;
     event.earlier = player->lives.items[event.life].latest;
-    event.earlier_on_row = SIZE_MAX;
-    event.next_install = SIZE_MAX;
+    event.earlier_on_row = HISTORY_NO_EVENT;
+    event.next_install = HISTORY_NO_EVENT;
     player->lives.items[event.life].latest = at;
 
     if (history_is_read(&event) || event.kind == HISTORY_WRITE || event.kind == HISTORY_INSTALL) {
@@ -69,7 +69,7 @@ void player_append(struct player *player, struct history_event event) {
 
     if (event.kind == HISTORY_INSTALL) {
         struct history_installs *installs = &player->history_index->installs[event.row];
-        if (installs->first == SIZE_MAX) {
+        if (installs->first == HISTORY_NO_EVENT) {
             installs->first = at;
         } else {
             player->history.items[installs->last].next_install = at;
@@ -81,7 +81,7 @@ void player_append(struct player *player, struct history_event event) {
 
 size_t player_latest_on_row(const struct player *player, uint32_t life, uint32_t row) {
     const struct history_access *access = find_access(player->history_index, key_of(life, row));
-    return access != NULL ? access->latest : SIZE_MAX;
+    return access != NULL ? access->latest : HISTORY_NO_EVENT;
 }
 
 size_t player_first_install(const struct player *player, uint32_t row) {

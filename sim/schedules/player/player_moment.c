@@ -25,6 +25,7 @@ void player_list_blockers(struct player *player, const struct txn *waiting, bool
     struct txn_list list = {0}; /* a deadlock search may be using cc.search */
     for (const struct txn *branch = family_first(waiting); branch != NULL; branch = branch->sibling) {
         if (branch->state == TXN_WAITING) {
+            /* A brief list asks for one more blocker, which shows whether the list is cut. */
             cc_blockers(player->driver.world.ops, &player->driver.world.cc, branch, &list,
                         is_brief ? PLAY_FEW_BLOCKERS + 1 : SIZE_MAX);
         }
@@ -40,7 +41,7 @@ void player_list_blockers(struct player *player, const struct txn *waiting, bool
         qsort(out->items, out->count, sizeof *out->items, by_number);
     }
     if (player->play->has_sites) {
-        drop_repeats(out);
+        drop_repeats(out); /* a transaction can block at several sites */
     }
 }
 
@@ -88,6 +89,7 @@ static void note_granules(struct player *player, uint32_t site) {
             view.shown = (struct play_lock){.row = player->play->by_id[i], .table = row->table, .level = level};
             const struct record *record = player->ops.granule(&player->driver.world.cc, player->tables[row->table],
                                                               row->id, level, &view.shown.page);
+            /* Neighbouring rows share a granule, which is listed once. */
             if (record != NULL && record != last) {
                 lock_each(&player->driver.world.cc, record, show_lock, &view);
             }

@@ -20,12 +20,13 @@ static void harness_deadlock(void *context, struct txn *const *cycle, size_t cou
                                .first = (uint32_t)play->cycles.count,
                                .count = (uint32_t)count};
 
-    for (size_t i = count; i-- > 0;) { /* each waits for the next */
+    /* In `cycle`, each transaction waits for the one before it. play->cycles has the opposite order. */
+    for (size_t i = count; i-- > 0;) {
         uint32_t number = player_number(actor_of(cycle[i]));
         uint32_t step = player->txns[number].current;
         vector_push(&play->cycles, number);
         if (step != PLAY_NONE && !play->steps[step].waited) {
-            event.closing = step;
+            event.closing = step; /* its wait is not yet recorded, so it has closed the cycle */
         }
     }
 
@@ -95,24 +96,24 @@ static void open_rows(struct player *player) {
     sort_rows(player);
 
     player->is_referenced = mem_new(schedule->row_count, sizeof *player->is_referenced);
-    size_t listed = 0;
+    size_t row_list_length = 0;
     for (size_t i = 0; i < schedule->step_count; i++) {
         const struct schedule_step *step = &schedule->steps[i];
-        listed = MAX(listed, step->first_row + step->row_count);
+        row_list_length = MAX(row_list_length, step->first_row + step->row_count);
         if (step->value.form == SCHEDULE_LAST_READ) {
             player->is_referenced[step->value.row] = true;
         }
     }
 
-    player->reads = mem_new(listed, sizeof *player->reads);
-    player->keys = mem_new(listed, sizeof *player->keys);
+    player->reads = mem_new(row_list_length, sizeof *player->reads);
+    player->keys = mem_new(row_list_length, sizeof *player->keys);
     for (size_t i = 0; i < schedule->step_count; i++) {
         const struct schedule_step *step = &schedule->steps[i];
         /* A step with a predicate leaves an unused entry in row_list, which is not the number of a row. */
         for (uint32_t k = step->first_row; k < step->first_row + step->row_count; k++) {
             player->keys[k] = schedule->rows[schedule->row_list[k]].id;
         }
-        if (player->ops.engine != NULL) {
+        if (player->ops.engine != NULL) { /* an engine visits the rows in the order of their keys */
             qsort(&player->keys[step->first_row], step->row_count, sizeof *player->keys, sort_by_int64);
         }
     }
@@ -216,12 +217,12 @@ static void open_txns(struct player *player) {
     player->marks = mem_new(schedule->step_count, sizeof *player->marks);
 
     for (size_t i = 0; i < schedule->txn_count; i++) {
-        player->txns[i] = (struct player_txn){.given = PLAY_NONE,
+        player->txns[i] = (struct player_txn){.issued = PLAY_NONE,
                                               .current = PLAY_NONE,
                                               .early_write = PLAY_NONE,
                                               .last_step = PLAY_NONE,
                                               .last_begin = PLAY_NONE,
-                                              .put_off = PLAY_NONE,
+                                              .first_postponed = PLAY_NONE,
                                               .savepoint = PLAY_NONE};
     }
 }
@@ -253,6 +254,7 @@ void player_open(struct player *player, struct spec *spec, const void *options) 
     spec->run.algorithm_options = options != NULL ? options : spec->algorithm_options;
     open_txns(player);
 
+    /* `inner` is the algorithm itself. `ops` is a copy that is wrapped twice: for the history, and for the causes. */
     player->play->algorithm = cc_variant(player->play->algorithm, spec->run.algorithm_options);
     player->inner = *player->play->algorithm;
     adapt_algorithm(schedule, &player->inner);
@@ -271,7 +273,7 @@ void player_open(struct player *player, struct spec *spec, const void *options) 
     driver_open(&player->driver, spec, &player_driver_ops);
     describe_algorithm(player->play, &player->driver.world);
     install_hooks(player);
-    player_cause_listen(player);
+    player_cause_listen(player); /* comes last, because it wraps the hooks */
 }
 
 void player_close(struct player *player, struct spec *spec) {

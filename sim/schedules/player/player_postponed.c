@@ -17,7 +17,7 @@ void player_postponed_close(struct player *player) {
 /* ---- Postponed steps ---- */
 
 void player_note_ready(struct player *player, uint32_t number) {
-    uint32_t step = player->txns[number].put_off;
+    uint32_t step = player->txns[number].first_postponed;
     if (step == PLAY_NONE) {
         return;
     }
@@ -63,9 +63,9 @@ uint32_t player_take_put_off(struct player *player) {
     while (player->postponed->ready.count > 0) {
         uint32_t step = pop_min(player->postponed);
         uint32_t number = player->play->step_txns[step];
-        if (player->txns[number].put_off == step && !player_is_waiting(player, number)) {
+        if (player->txns[number].first_postponed == step && !player_is_waiting(player, number)) {
             uint32_t next = player->links[step].next;
-            player->txns[number].put_off = next <= player->now ? next : PLAY_NONE;
+            player->txns[number].first_postponed = next <= player->now ? next : PLAY_NONE;
             player_note_ready(player, number);
             return step;
         }

@@ -10,6 +10,8 @@
 #include "sim/schedules/driver/driver.h"
 #include "sim/schedules/player/player_chances.h"
 
+#define HISTORY_NO_EVENT SIZE_MAX /* greater than every index into the history */
+
 /* The history lists the reads, writes, installed versions and ends of all attempts. HISTORY_OWN is a read of the
  * attempt's own version. HISTORY_REREAD is a read that does not count, because the row was read again after a wait.
  * HISTORY_CAVEAT marks a step whose rows are not all judged. */
@@ -34,9 +36,9 @@ struct history_event {
     bool narrowed;       /* the if= of the scan's step is a part of its predicate */
     bool scan, matched, dropped, absent, committed;
     int64_t value;
-    /* The indices of the attempt's previous event, and of its previous event on this row. SIZE_MAX: there is none. */
+    /* The indices of the attempt's previous event, and of its previous event on this row. HISTORY_NO_EVENT: there is none. */
     size_t earlier, earlier_on_row;
-    size_t next_install; /* for an install: the index of the row's next install, or SIZE_MAX */
+    size_t next_install; /* for an install: the index of the row's next install, or HISTORY_NO_EVENT */
 };
 
 static inline bool history_is_read(const struct history_event *event) {
@@ -45,7 +47,7 @@ static inline bool history_is_read(const struct history_event *event) {
 
 /* A *life* is one attempt of a transaction. Events refer to it by its index in player->lives. */
 struct history_life {
-    size_t latest; /* the index of the attempt's latest event, or SIZE_MAX */
+    size_t latest; /* the index of the attempt's latest event, or HISTORY_NO_EVENT */
     uint32_t txn;
     unsigned attempt;
     bool committed;
@@ -66,14 +68,14 @@ struct player_outlook {
 
 struct player_txn {
     enum player_state state;
-    struct actor *actor;  /* valid in PLAYER_LIVE and PLAYER_DEAD */
-    uint32_t given;       /* the step that the program returns next, or PLAY_NONE */
-    uint32_t current;     /* the step that runs or waits, or PLAY_NONE */
-    uint32_t early_write; /* the later write that the current validation is making, or PLAY_NONE */
-    uint32_t first_step;  /* the first step of the current attempt */
-    uint32_t last_step;   /* the transaction's last step in the schedule */
-    uint32_t last_begin;  /* the transaction's last `b` step, or PLAY_NONE */
-    uint32_t put_off;     /* its first postponed step, or PLAY_NONE; its later issued steps follow */
+    struct actor *actor;      /* valid in PLAYER_LIVE and PLAYER_DEAD */
+    uint32_t issued;          /* the step that the program returns next, or PLAY_NONE */
+    uint32_t current;         /* the step that runs or waits, or PLAY_NONE */
+    uint32_t early_write;     /* the later write that the current validation is making, or PLAY_NONE */
+    uint32_t first_step;      /* the first step of the current attempt */
+    uint32_t last_step;       /* the transaction's last step in the schedule */
+    uint32_t last_begin;      /* the transaction's last `b` step, or PLAY_NONE */
+    uint32_t first_postponed; /* its first postponed step, or PLAY_NONE; its later issued steps follow */
     struct player_outlook outlook;
     uint32_t any_writes;                /* the number of its writes without a value so far */
     VECTOR(struct play_row) last_reads; /* the last value read from each row that a $ refers to, sorted by row */
@@ -250,7 +252,7 @@ bool player_is_last_lock(struct player *player, uint32_t index);
 /* Whether a step after step `index` names the row. With `writes`, only a write counts. */
 bool player_is_named_later(const struct player *player, uint32_t index, uint32_t row, bool writes);
 
-/* player_index.c: appends to the history, and finds events in it. The results are indices, or SIZE_MAX. */
+/* player_index.c: appends to the history, and finds events in it. The results are indices, or HISTORY_NO_EVENT. */
 void player_index_open(struct player *player);
 void player_index_close(struct player *player);
 void player_append(struct player *player, struct history_event event);

@@ -89,7 +89,8 @@ static void list_waits(struct player *player) {
         blockers.count = 0;
         player_list_blockers(player, txn, /*is_brief=*/false, &blockers);
         for (size_t i = 0; i < blockers.count; i++) {
-            if (i == 0 || blockers.items[i] != blockers.items[i - 1]) {
+            bool is_repeated = i > 0 && blockers.items[i] == blockers.items[i - 1];
+            if (!is_repeated) {
                 add_wait(player->states, number_of(player, player_number(actor_of(txn))), blockers.items[i]);
             }
         }
@@ -158,6 +159,8 @@ static void list_chain(struct player *player, uint32_t index) {
     reverse_spans(out->items, first, out->count);
 }
 
+/* Lists the linked versions of each row, then its private ones. The work is counted, so that a huge schedule stops
+ * the recording. */
 static void list_versions(struct player *player) {
     struct player_states *states = player->states;
     states->private_versions.count = 0;
@@ -212,7 +215,7 @@ static uint32_t link_behind(struct topic *topic, uint32_t previous, const struct
 static void merge(struct player_states *states, enum play_topic name, int32_t event) {
     struct topic *topic = &states->topics[name];
     struct indices old = topic->open;
-    topic->open = states->spare;
+    topic->open = states->spare; /* two buffers take turns */
     topic->open.count = 0;
 
     /* Every old span ends here, unless it is found again below. */
@@ -228,16 +231,18 @@ static void merge(struct player_states *states, enum play_topic name, int32_t ev
         while (at < old.count && !is_same(name, span, &topic->links.items[old.items[at]].span)) {
             at++;
         }
-        states->work += VISIT_WORK + at - first;
+        size_t comparisons = at - first;
+        states->work += VISIT_WORK + comparisons;
 
-        if (at < old.count) {
+        bool is_old_span = at < old.count;
+        if (is_old_span) {
             link = old.items[at];
             first = at + 1;
         } else {
             link = link_behind(topic, link, span, event);
             states->span_count++;
         }
-        topic->links.items[link].span.until = INT32_MAX;
+        topic->links.items[link].span.until = INT32_MAX; /* it has not ended */
         vector_push(&topic->open, link);
     }
     states->spare = old;
@@ -318,7 +323,7 @@ void player_states_note_deadlock(struct player *player, struct txn *const *cycle
     waits->count = 0;
     for (size_t i = count; i-- > 0;) {
         struct txn_list blockers = {0};
-        cc_blockers(world->ops, &world->cc, cycle[i], &blockers, SIZE_MAX);
+        cc_blockers(world->ops, &world->cc, cycle[i], &blockers, SIZE_MAX); /* all of them */
         /* PostgreSQL can find a cycle before it queues the request, which then has no blockers. */
         size_t previous = i > 0 ? i - 1 : count - 1;
         vector_push(&blockers, cycle[previous]);

@@ -90,30 +90,32 @@ static bool waits_before(const struct play *play, const struct schedule_print *p
 /* A print runs at its written place, or later when the step above it in its column has finished. Returns the event
  * after which it runs, or PLAY_NONE if its transaction never gets there. */
 static uint32_t event_of(const struct play *play, const struct schedule_print *print) {
-    uint32_t found = 0;
+    uint32_t last_before = 0;
     bool is_reached = true;
     for (uint32_t i = 0; i < play->events.count; i++) {
         const struct play_event *event = &play->events.items[i];
         bool is_own = event->txn != PLAY_NONE && play->schedule->txns[event->txn] == print->txn;
         if (is_own && precedes(play, event->step, print)) {
             uint8_t outcome = play->steps[event->step].outcome;
+            /* An unlock after the commit is skipped, but the print still runs. */
             bool is_late_unlock = outcome == PLAY_SKIP && play->schedule->steps[event->step].kind == SCHEDULE_LOCK_STEP;
             if (!is_late_unlock) {
                 is_reached = outcome == PLAY_OK || outcome == PLAY_ERROR;
             }
-            found = i;
-        } else if (i == found + 1 && precedes(play, event->during, print)) {
+            last_before = i;
+        } else if (i == last_before + 1 && precedes(play, event->during, print)) {
+            /* The print also follows the next events, as long as steps above it have caused them. */
             if (is_own && event->kind == PLAY_KILLED) {
                 is_reached = false;
             }
-            found = i;
+            last_before = i;
         }
     }
 
     if (!is_reached || waits_before(play, print)) {
         return PLAY_NONE;
     }
-    return found;
+    return last_before;
 }
 
 static int by_event(const void *a, const void *b) {
@@ -134,7 +136,7 @@ void player_list_prints(struct player *player) {
         const char *problem = formula_compute(values->formulas.items, written->formula, player->reads, &print.value);
         if (problem == NULL) {
             vector_push(&play->printed, print);
-        } else if (play->bad_value.length == 0) {
+        } else if (play->bad_value.length == 0) { /* only the first problem is reported */
             text_add(&play->bad_value, "%s %s, so it prints nothing", written->text, problem);
         }
     }

@@ -33,7 +33,7 @@ static struct versions_op op_of(const struct schedule *schedule, const struct hi
 }
 
 /* The reads of a step that was aborted, or that still waits, were never returned. */
-static bool counts(const struct play *play, const struct history_event *event) {
+static bool is_judged_access(const struct play *play, const struct history_event *event) {
     if (event->kind != HISTORY_READ || event->dropped) {
         return event->kind == HISTORY_INSTALL;
     }
@@ -68,7 +68,7 @@ static bool builds_on_predecessor(const struct player *player, size_t index) {
     const struct history_event *history = player->history.items;
     const struct history_event *install = &history[index];
     uint32_t writer = install->step; /* the step whose source is sought; PLAY_NONE: the attempt's previous write */
-    for (size_t i = install->earlier_on_row; i != SIZE_MAX; i = history[i].earlier_on_row) {
+    for (size_t i = install->earlier_on_row; i != HISTORY_NO_EVENT; i = history[i].earlier_on_row) {
         const struct history_event *event = &history[i];
         if (writer == PLAY_NONE) {
             if (event->kind == HISTORY_WRITE && !player_is_undone(player, event->step, install->step)) {
@@ -84,7 +84,8 @@ static bool builds_on_predecessor(const struct player *player, size_t index) {
 
         if (history_is_read(event) && event->step <= writer && is_source(player->schedule, event, writer)) {
             if (event->kind == HISTORY_READ) {
-                return event->other == install->other;
+                return event->other ==
+                       install->other; /* the version read and the version overwritten have one writer */
             }
             writer = PLAY_NONE; /* the source is the attempt's own version */
         }
@@ -109,7 +110,7 @@ static void judge_history(const struct player *player, bool without_skews, struc
     for (size_t i = 0; i < player->history.count; i++) {
         const struct history_event *event = &player->history.items[i];
         struct versions_life *life = &lives[event->life];
-        if (counts(player->play, event)) {
+        if (is_judged_access(player->play, event)) {
             if (life->first == VERSIONS_NONE) {
                 life->first = count;
             }
@@ -194,7 +195,8 @@ static bool judge_order(const struct play *play, struct verdict *verdict, struct
     CHECK(book.mistake_count == 0 && book.count == 1);
 
     copy_declarations(play->schedule, &book.schedules[0]);
-    book.schedules[0].has_lock_steps = play->schedule->has_lock_steps; /* the sentences then use these numbers */
+    /* With lock steps, the verdict names each step by its number in the written schedule, from 1. */
+    book.schedules[0].has_lock_steps = play->schedule->has_lock_steps;
     for (size_t i = 0; i < play->ran_steps.count; i++) {
         book.schedules[0].steps[i].number = play->ran_steps.items[i] + 1;
     }
@@ -216,7 +218,7 @@ static void swap_findings(struct judge_finding *a, struct judge_finding *b) {
 static bool take_from_order(struct play *play) {
     struct verdict order;
     struct verdict *verdict = &play->verdict;
-    if (!judge_order(play, &order, NULL)) {
+    if (!judge_order(play, &order, /*conflicts=*/NULL)) {
         return false;
     }
 
@@ -230,7 +232,7 @@ static bool take_from_order(struct play *play) {
 
     /* play->ran shows a private write as a constant. Only the versions tell whether it built on the old value. */
     bool shows_sources = (play->algorithm->flags & CC_PRIVATE_WRITES) == 0;
-    for (enum anomaly_name name = ANOMALY_P0; name < ANOMALY_G0; name++) {
+    for (enum anomaly_name name = ANOMALY_P0; name < ANOMALY_G0; name++) { /* the phenomena */
         bool is_ruled_out = name == ANOMALY_P4 && !shows_sources && !verdict->anomalies[name].found;
         if (!is_ruled_out) {
             swap_findings(&verdict->anomalies[name], &order.anomalies[name]);
@@ -326,7 +328,7 @@ static bool has_locking_read(const struct schedule *schedule) {
 
 static void note_locking_clauses(struct play *play) {
     if (product_dialect(play->algorithm, play->options) == SQL_SQLITE && has_locking_read(play->schedule)) {
-        text_add(caveats_note(&play->verdict.caveats, CAVEAT_MODEL_DIFFERENCE, 0),
+        text_add(caveats_note(&play->verdict.caveats, CAVEAT_MODEL_DIFFERENCE, /*txn=*/0),
                  "the real SQLite has no locking clauses. In the model, FOR UPDATE locks like a write, "
                  "and FOR SHARE like a read");
     }
@@ -341,7 +343,8 @@ static void note_caveats(struct player *player) {
         }
     }
 
-    if (play->step_count > play->written_count) {
+    bool has_added_commits = play->step_count > play->written_count;
+    if (has_added_commits) {
         caveats_note_assumed_commits(&play->verdict.caveats);
     }
     for (uint32_t i = 0; i < play->schedule->txn_count; i++) {
@@ -350,8 +353,9 @@ static void note_caveats(struct player *player) {
         }
     }
 
-    if (play->bad_value.length > 0) {
-        struct text *sentence = caveats_note(&play->verdict.caveats, CAVEAT_UNSPECIFIED_VALUE, 0);
+    bool has_bad_value = play->bad_value.length > 0;
+    if (has_bad_value) {
+        struct text *sentence = caveats_note(&play->verdict.caveats, CAVEAT_UNSPECIFIED_VALUE, /*txn=*/0);
         text_add(sentence, "%s", text_string(&play->bad_value));
         if (!play->schedule->with_init) {
             text_add(sentence, ". All rows start at 0, unless an `init' line or --init gives their values");
@@ -406,10 +410,11 @@ static void take_certificate(struct player *player) {
     add_witness(player, text_string(&result->witness), &play->witness);
 
     if (result->waivers != 0) {
-        waivers_describe(result->waivers, caveats_note(&play->verdict.caveats, CAVEAT_WAIVED_LEVEL, 0));
+        waivers_describe(result->waivers, caveats_note(&play->verdict.caveats, CAVEAT_WAIVED_LEVEL, /*txn=*/0));
     }
     if (result->differences != 0) {
-        differences_describe(result->differences, caveats_note(&play->verdict.caveats, CAVEAT_MODEL_DIFFERENCE, 0));
+        differences_describe(result->differences,
+                             caveats_note(&play->verdict.caveats, CAVEAT_MODEL_DIFFERENCE, /*txn=*/0));
     }
 }
 

@@ -8,14 +8,15 @@ void player_lost_wake(struct world *world, const struct actor *actor) {
     const struct schedule *schedule = player->schedule;
     struct text *out = &player->play->lost_wake;
     if (out->length > 0) {
-        return;
+        return; /* only the first lost wake-up is described */
     }
 
     uint32_t number = player_number(actor);
     uint32_t index = player->txns[number].current;
     const struct play_step *step = &player->play->steps[index];
     text_add(out, "lost wake-up: T%" PRId64 " waits at ", schedule->txns[number]);
-    if (index < schedule->step_count) {
+    bool is_written_step = index < schedule->step_count;
+    if (is_written_step) {
         text_add_bytes(out, schedule->steps[index].text, schedule->steps[index].length);
     } else {
         text_add(out, "its commit");

@@ -39,7 +39,7 @@ static void load(void *state, const void *options, struct store *store, struct s
     _Static_assert((int)SCHEDULE_TABLES_MAX <= (int)STORE_TABLES_MAX, "the store must hold the tables of a schedule");
     uint8_t key_bits = bits_of_ids(player->schedule);
     for (size_t i = 0; i < player->schedule->table_count; i++) {
-        const char *name = i == 0 ? "rows" : player->schedule->tables[i];
+        const char *name = i == 0 ? "rows" : player->schedule->tables[i]; /* table 0 has no name */
         player->tables[i] =
             store_add_table(store, name, /*first_key=*/1, /*rows=*/0, /*initial_value=*/0, /*absent=*/true);
         player->tables[i]->listed_sites = &player->places;
@@ -116,7 +116,9 @@ static void set_rows(struct player *player, uint32_t number, const struct schedu
         step->first = predicate->first;
         step->last = predicate->last;
         step->condition = predicate->condition;
-        extra->also = written->conditional ? expected : predicate->also; /* if= replaces at most a bound */
+        /* With if=, the second test is at most a bound on the id, which the range implies. So if= can take its
+         * place. */
+        extra->also = written->conditional ? expected : predicate->also;
         return;
     }
 
@@ -218,6 +220,8 @@ static bool is_begin(const struct player *player, uint32_t step) {
     return step < player->schedule->step_count && player->schedule->steps[step].kind == SCHEDULE_BEGIN;
 }
 
+/* Records the reply to the previous step. Then it gives the walker the step that the player has issued, if there is
+ * one. */
 static void next(void *state, const void *arguments, void *memory, const struct reply *reply, struct step *step) {
     struct player *player = player_of(state);
     uint32_t number = txn_of(arguments);
@@ -228,15 +232,15 @@ static void next(void *state, const void *arguments, void *memory, const struct 
         registers->is_executing = false;
         player_step_over(player, number, reply);
     }
-    if (txn->given == PLAY_NONE) {
+    if (txn->issued == PLAY_NONE) {
         *step = (struct step){.kind = STEP_HOLD};
         return;
     }
 
-    set_step(player, number, player_advance_validation(player, txn->given), step);
-    registers->step = txn->given;
+    set_step(player, number, player_advance_validation(player, txn->issued), step);
+    registers->step = txn->issued;
     if (txn->early_write == PLAY_NONE) { /* a validation stays issued until it has made all its writes */
-        txn->given = PLAY_NONE;
+        txn->issued = PLAY_NONE;
     }
     registers->is_executing = true;
 }

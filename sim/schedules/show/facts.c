@@ -29,7 +29,7 @@ static void add_outcome(const struct play_step *step, uint32_t number, struct te
 
 static void add_step(const struct play *play, uint32_t index, struct text *out) {
     const struct play_step *step = &play->steps[index];
-    uint32_t number = index + 1;
+    uint32_t number = index + 1; /* facts count the steps from 1 */
     if (step->waited) {
         text_add(out, "%" PRIu32 " waits for", number);
         for (size_t i = 0; i < step->waits_for.count; i++) {
@@ -71,6 +71,7 @@ static void add_ends(const struct play *play, struct text *out) {
     const int64_t *txns = play->schedule->txns;
     for (uint32_t i = 0; i < play->schedule->txn_count; i++) {
         const char *verb = "is unfinished";
+        /* A transaction that restarts has several ends. The last one counts. */
         for (size_t k = 0; k < play->ends.count; k++) {
             if (play->ends.items[k].txn == i) {
                 verb = play_end_verbs[play->ends.items[k].kind];
@@ -108,6 +109,7 @@ static void add_verdict(const struct play *play, struct text *out) {
         return;
     }
 
+    /* verdict->order holds the serial order, or else a cycle. */
     text_add(out, is_serializable ? "serial order" : "not serializable:");
     for (size_t i = 0; i < verdict->order_count; i++) {
         text_add(out, " T%" PRId64, verdict->order[i]);

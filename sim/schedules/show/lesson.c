@@ -9,7 +9,7 @@
 struct lesson_reader {
     struct lesson *lesson;
     uint32_t line;
-    size_t next;          /* the first schedule below the current line */
+    size_t next_schedule; /* the first schedule below the current line */
     struct text *target;  /* the text that a plain line of the heading continues */
     const char *gap;      /* the separator between the next line and the text before it */
     struct text for_page; /* the keys that only the web page uses */
@@ -109,7 +109,7 @@ static bool read_expectation(struct lesson_reader *reader, const char *words) {
         return false;
     }
 
-    size_t above = reader->next > 0 ? reader->next - 1 : 0;
+    size_t above = reader->next_schedule > 0 ? reader->next_schedule - 1 : 0;
     struct lesson_expectation expectation = {.line = reader->line, .schedule = above, .words = mem_string(expected)};
     vector_push(&reader->lesson->expectations, expectation);
     return true;
@@ -128,15 +128,22 @@ static void read_comment(struct lesson_reader *reader, char *comment) {
     }
 
     if (words[0] == '\0') {
+        /* An empty comment ends the current section. In a file without keys, the explanation begins here. */
         if (lesson->question.length > 0 && !reader->is_explaining) {
             reader->target = reader->is_lesson ? &lesson->question : &lesson->explanation;
         }
     } else if (!reader->in_heading) {
-        bool precedes_schedule = reader->next < lesson->book->count;
-        struct text *target = precedes_schedule ? &lesson->remarks[reader->next] : &lesson->explanation;
+        bool precedes_schedule = reader->next_schedule < lesson->book->count;
+        struct text *target = precedes_schedule ? &lesson->remarks[reader->next_schedule] : &lesson->explanation;
         append(target, gap, words);
-    } else if (reader->is_explaining || !read_key(reader, words)) {
-        append(reader->target, gap, words);
+    } else {
+        bool began_section = false;
+        if (!reader->is_explaining) {
+            began_section = read_key(reader, words);
+        }
+        if (!began_section) {
+            append(reader->target, gap, words);
+        }
     }
 }
 
@@ -150,10 +157,10 @@ static void blank_controls(char *line) {
 }
 
 static bool is_among_steps(const struct lesson_reader *reader) {
-    if (reader->next == 0) {
+    if (reader->next_schedule == 0) {
         return false;
     }
-    const struct schedule *schedule = &reader->lesson->book->schedules[reader->next - 1];
+    const struct schedule *schedule = &reader->lesson->book->schedules[reader->next_schedule - 1];
     return schedule->step_count > 0 && reader->line < schedule->steps[schedule->step_count - 1].line;
 }
 
@@ -180,8 +187,8 @@ void lesson_read(struct lesson *lesson, const struct schedule_book *book) {
     char *copy = mem_string(book->texts[0]);
     char *rest = copy;
     for (reader.line = 1; rest != NULL; reader.line++) {
-        while (reader.next < book->count && book->schedules[reader.next].line <= reader.line) {
-            reader.next++;
+        while (reader.next_schedule < book->count && book->schedules[reader.next_schedule].line <= reader.line) {
+            reader.next_schedule++;
         }
         char *line = strsep(&rest, "\n");
         blank_controls(line);

@@ -95,7 +95,7 @@ static void check_facts(struct checker *checker, const struct play *play, char *
     }
 }
 
-/* Fills the empty text `error` if the line is unusable. */
+/* Checks `ALGORITHM KEY=VALUE: FACT; FACT`. Fills the empty text `error` if the line is unusable. */
 static void check_line(struct checker *checker, const struct schedule *schedule, char *words, struct text *error) {
     char *settings = squeeze(strsep(&words, ":"));
     char *name = strsep(&settings, " ");
@@ -115,7 +115,8 @@ static void check_line(struct checker *checker, const struct schedule *schedule,
     if (set_options(algorithm, settings, options, error)) {
         *error = play_refusal_of(schedule, algorithm, options).sentence;
     }
-    if (error->length == 0) {
+    bool can_play = error->length == 0;
+    if (can_play) {
         struct play play;
         bool may_ask_for_locks = strstr(words, "after") != NULL; /* as in "after 4: x: T1 S" */
         play_record(&play, schedule, algorithm, options, may_ask_for_locks ? PLAY_RECORD_MOMENTS : 0);

@@ -7,6 +7,7 @@
 #include "sim/schedules/show/play.h"
 #include "sim/schedules/show/play_columns.h"
 
+/* Adds how the last attempt of the transaction ended. */
 static void add_ending(const struct play *play, uint32_t txn, struct text *out) {
     const struct play_end *end = NULL;
     uint32_t reason = REASON_NONE;
@@ -65,16 +66,18 @@ static void add_chances(const struct play *plays, size_t count, struct text *out
 
 void play_comparison(const struct play *plays, size_t count, struct text *out) {
     const struct schedule *schedule = plays[0].schedule;
-    size_t waits_column = 1 + schedule->txn_count;
+    size_t first_txn_column = 1;
+    size_t waits_column = first_txn_column + schedule->txn_count;
     size_t final_column = waits_column + 1;
     size_t serial_column = final_column + 1;
     size_t columns = serial_column + 1;
-    size_t cell_count = columns * (count + 1);
+    size_t rows = 1 + count; /* the titles, then the plays */
+    size_t cell_count = columns * rows;
     struct text *cells = mem_new(cell_count, sizeof *cells);
 
     text_add(&cells[0], "algorithm");
     for (size_t i = 0; i < schedule->txn_count; i++) {
-        text_add(&cells[1 + i], "T%" PRId64, schedule->txns[i]);
+        text_add(&cells[first_txn_column + i], "T%" PRId64, schedule->txns[i]);
     }
     text_add(&cells[waits_column], "waits");
     text_add(&cells[final_column], "final state");
@@ -84,14 +87,14 @@ void play_comparison(const struct play *plays, size_t count, struct text *out) {
         struct text *row = &cells[(i + 1) * columns];
         text_add(&row[0], "%s", plays[i].algorithm->name);
         for (uint32_t k = 0; k < schedule->txn_count; k++) {
-            add_ending(&plays[i], k, &row[1 + k]);
+            add_ending(&plays[i], k, &row[first_txn_column + k]);
         }
         add_waits(&plays[i], &row[waits_column]);
         play_add_final(&plays[i], &row[final_column]);
         play_add_serial(&plays[i], &row[serial_column]);
     }
 
-    play_columns_add_grid(cells, count + 1, columns, out);
+    play_columns_add_grid(cells, rows, columns, out);
     add_chances(plays, count, out);
     for (size_t i = 0; i < cell_count; i++) {
         text_free(&cells[i]);

@@ -186,6 +186,7 @@ static size_t panel_end(const struct stamp_table *table, size_t first, size_t wi
 }
 
 static void add_stamps(const struct play *play, size_t width, struct text *out) {
+    /* The timestamps are sorted. A column of numbers is at least as wide as its title, "W-TS". */
     int64_t largest = play->timestamps.items[play->timestamps.count - 1].value;
     struct stamp_table table = {.play = play, .number_width = snprintf(NULL, 0, "%4" PRId64, largest)};
     for (size_t i = 0; i < play->stamps.count; i++) {
@@ -248,17 +249,18 @@ static void add_wait_advice(const struct play *play, struct text *out) {
 
 void play_display_add_table(const struct play *play, size_t width, struct text *out) {
     const struct display *display = play->algorithm->display;
+    bool has_row_stamps = play->stamps.count > 0; /* R-TS and W-TS */
     bool uses_timestamps = display != NULL && display->timestamp != DISPLAY_NO_TIMESTAMP;
 
     SCOPED_TEXT(line);
     if (play->timestamps.count > 0) {
         text_add(&line, "%-*s", LABEL_WIDTH, "timestamps:");
-        (void)add_timestamps(play, SIZE_MAX, &line);
+        (void)add_timestamps(play, SIZE_MAX, &line); /* those of all events */
         add_advice(play, &line);
-        if (play->stamps.count > 0) {
+        if (has_row_stamps) {
             add_wait_advice(play, &line);
         }
-        text_add(&line, play->stamps.count > 0 ? "\n\n" : "\n");
+        text_add(&line, has_row_stamps ? "\n\n" : "\n");
     } else if (play->schedule->timestamps != NULL && !uses_timestamps) {
         text_add(&line, "%-*s%s ignores the given timestamps\n", LABEL_WIDTH, "timestamps:", play->algorithm->name);
     } else if (play->is_too_large_to_display) {
@@ -267,7 +269,7 @@ void play_display_add_table(const struct play *play, size_t width, struct text *
     }
 
     terminal_add_wrapped(out, text_string(&line), LABEL_WIDTH, width);
-    if (play->stamps.count > 0) {
+    if (has_row_stamps) {
         add_stamps(play, width, out);
     }
 }

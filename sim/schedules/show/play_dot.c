@@ -23,7 +23,8 @@ void play_dot(const struct play *play, struct text *out) {
         SCOPED_TEXT(label);
         play_add_op(play, i, &label);
         for (size_t k = 0; k < play->steps[i].waits_for.count; k++) {
-            add_edge(txns[play->step_txns[i]], play->steps[i].waits_for.items[k], text_string(&label), "", out);
+            add_edge(txns[play->step_txns[i]], play->steps[i].waits_for.items[k], text_string(&label),
+                     /*attributes=*/"", out);
         }
     }
 

@@ -41,7 +41,8 @@ static json_t *json_lock(const struct play *play, const struct play_lock *lock) 
         row = json_string(play->schedule->rows[lock->row].name);
     }
 
-    if (lock->table > 0 && lock->level != PLAY_ON_DATABASE) {
+    bool table_has_name = lock->table > 0;
+    if (table_has_name && lock->level != PLAY_ON_DATABASE) {
         json_object_set_new(object, "table", json_string(play->schedule->tables[lock->table]));
     }
     if (play->has_sites) {
@@ -64,7 +65,7 @@ static json_t *json_locks(const struct play *play, const struct play_moment *mom
     return list;
 }
 
-static json_t *json_step(const struct play *play, uint32_t index, bool locks) {
+static json_t *json_step(const struct play *play, uint32_t index, bool with_locks) {
     const struct play_step *step = &play->steps[index];
     json_t *object = json_object();
     SCOPED_TEXT(op);
@@ -97,7 +98,7 @@ static json_t *json_step(const struct play *play, uint32_t index, bool locks) {
     if (step->has_count) {
         json_object_set_new(object, "count", json_integer(step->count));
     }
-    if (locks) {
+    if (with_locks) {
         json_object_set_new(object, "locks", json_locks(play, &play->moments[index]));
     }
     return object;
@@ -207,7 +208,8 @@ static json_t *json_verdict(const struct play *play) {
     }
     bool has_serial_order = verdict->properties[JUDGE_CONFLICT_SERIALIZABLE] == JUDGE_YES;
     json_object_set_new(object, has_serial_order ? "serial_order" : "cycle", order);
-    json_object_set_new(object, "witnesses", play_json_add_findings(verdict, object));
+    json_t *witnesses = play_json_add_findings(verdict, object);
+    json_object_set_new(object, "witnesses", witnesses);
     return object;
 }
 
@@ -283,7 +285,7 @@ static void set_outcome(const struct play *play, const struct play_event *event,
     }
 }
 
-static json_t *json_event(const struct play *play, const struct play_event *event, struct text *words) {
+static json_t *json_event(const struct play *play, const struct play_event *event, struct text *scratch) {
     static const char *const kinds[] = {
         [PLAY_DONE] = "done",       [PLAY_WAITS] = "waits", [PLAY_PUT_OFF] = "put_off",
         [PLAY_RESUMED] = "resumed", [PLAY_LATE] = "late",   [PLAY_LATE_WAITS] = "late_waits",
@@ -302,8 +304,8 @@ static json_t *json_event(const struct play *play, const struct play_event *even
         if (event->kind != PLAY_BACK) {
             set_outcome(play, event, object);
         }
-        play_add_result(play, event, words);
-        move_text(object, "result", words);
+        play_add_result(play, event, scratch);
+        move_text(object, "result", scratch);
     }
 
     if (event->kind == PLAY_DEADLOCK) {
@@ -314,17 +316,17 @@ static json_t *json_event(const struct play *play, const struct play_event *even
         json_object_set_new(object, "cycle", cycle);
     }
 
-    play_add_sentence(play, event, words);
-    move_text(object, "sentence", words);
+    play_add_sentence(play, event, scratch);
+    move_text(object, "sentence", scratch);
     return object;
 }
 
 static json_t *json_span(const struct play *play, enum play_topic topic, const struct play_span *span,
-                         struct text *words) {
+                         struct text *scratch) {
     json_t *object = topic == PLAY_TOPIC_LOCKS ? json_lock(play, &span->lock) : json_object();
     if (topic == PLAY_TOPIC_LOCKS) {
-        play_add_resource(play, &span->lock, words);
-        move_text(object, "on", words);
+        play_add_resource(play, &span->lock, scratch);
+        move_text(object, "on", scratch);
     } else if (topic == PLAY_TOPIC_WAITS) {
         json_object_set_new(object, "transaction", json_integer(span->wait.waiter));
         json_object_set_new(object, "for", json_integer(span->wait.blocker));
@@ -443,6 +445,7 @@ json_t *play_json(const struct play *play, bool locks) {
     return object;
 }
 
+/* Adds the SQL to an object that play_json has returned. */
 void play_json_add_sql(const struct play *play, json_t *object) {
     SCOPED_TEXT(sql);
     play_sql_add_setup(play, &sql);

@@ -29,11 +29,12 @@ static bool has_flag(const struct cc_ops *algorithm, const void *options, enum c
 /* Adds the rest of a sentence about the step, if it cannot be played. */
 static void add_obstacle(const struct schedule *schedule, const struct schedule_step *step,
                          const struct cc_ops *algorithm, const void *options, struct text *out) {
-    unsigned level_bit = step->level != 0 ? 1u << (step->level - 1) : 0;
+    bool asks_for_level = step->level != 0; /* the step holds its level + 1 */
+    unsigned level_bit = asks_for_level ? 1u << (step->level - 1) : 0;
     bool has_table_locks = algorithm->engine != NULL && algorithm->engine->lock_table != NULL;
-    bool takes_own_locks = step->kind == SCHEDULE_UPDATE_LOCK || step->kind == SCHEDULE_SHARE_LOCK || step->level != 0;
+    bool takes_own_locks = step->kind == SCHEDULE_UPDATE_LOCK || step->kind == SCHEDULE_SHARE_LOCK || asks_for_level;
 
-    if (level_bit != 0 && (cc_levels(algorithm, options) & level_bit) == 0) {
+    if (asks_for_level && (cc_levels(algorithm, options) & level_bit) == 0) {
         text_add(out, "asks for ");
         product_add_levels(algorithm, level_bit, out);
         text_add(out, ", which %s cannot run; it can run ", algorithm->name);

@@ -81,7 +81,8 @@ static bool meets_deletion(const struct play *play, uint32_t index) {
         if (step_fails_here) {
             break;
         }
-        if (event->step >= schedule->step_count) {
+        bool has_no_written_step = event->step >= schedule->step_count;
+        if (has_no_written_step) {
             continue;
         }
 
@@ -108,7 +109,8 @@ enum { NAME_BYTES = 24 }; /* with a number after it, such a name is short enough
 /* Whether the server may take the name for another one, although it is quoted. Servers cut long names. Some ignore the
  * case, and some also ignore accents. */
 static bool is_ambiguous(const struct play_sql_writer *writer, const char *const *names, size_t index) {
-    size_t length_max = writer->dialect == SQL_SQLSERVER ? 32 : 63;
+    enum { SQLSERVER_NAME_MAX = 32, OTHER_NAME_MAX = 63 };
+    size_t length_max = writer->dialect == SQL_SQLSERVER ? SQLSERVER_NAME_MAX : OTHER_NAME_MAX;
     if (strlen(names[index]) > length_max) {
         return true;
     }
@@ -325,6 +327,7 @@ static void add_value(const struct play_sql_writer *writer) {
 
 /* ---- SELECT ---- */
 
+/* Adds the table hints of SQL Server, such as " WITH (UPDLOCK, NOWAIT)". */
 static void add_hints(const struct play_sql_writer *writer) {
     const struct schedule_step *step = writer->step;
     const struct {
@@ -480,7 +483,8 @@ static void add_session(const struct play_sql_writer *writer) {
     const char *option = timeouts[writer->dialect].option;
     int64_t timeout_ms = option != NULL ? changed_duration_ms(writer->play, option) : -1;
     int64_t unit_ms = timeouts[writer->dialect].unit_ms;
-    if (timeout_ms >= 0) {
+    bool has_changed_timeout = timeout_ms >= 0;
+    if (has_changed_timeout) {
         text_add(writer->out, "%s %" PRId64 "; ", timeouts[writer->dialect].statement,
                  (timeout_ms + unit_ms - 1) / unit_ms);
     }
@@ -535,7 +539,8 @@ static void add_innodb_begin(const struct play_sql_writer *writer) {
 
 static void add_begin(const struct play_sql_writer *writer) {
     struct text *out = writer->out;
-    if (writer->played->outcome == PLAY_OK && !writer->played->begins) { /* a second BEGIN would commit under InnoDB */
+    bool is_running = writer->played->outcome == PLAY_OK && !writer->played->begins;
+    if (is_running) { /* a second BEGIN would commit under InnoDB */
         text_add(out, writer->dialect == SQL_POSTGRES ? "BEGIN" : "/* the transaction is running already */");
         return;
     }

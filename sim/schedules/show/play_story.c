@@ -29,6 +29,7 @@ static void add_waiter(uint32_t waiter, const struct play_numbers *blockers, str
     play_add_numbers(blockers, out);
 }
 
+/* Adds the waits that exist after the event, such as "T1 for T2, T3". `separator` stands between two waiters. */
 void play_join_waits_after(const struct play *play, int32_t event, const char *separator, struct text *out) {
     const struct play_spans *spans = &play->spans[PLAY_TOPIC_WAITS];
     uint32_t waiter = 0;
@@ -39,7 +40,8 @@ void play_join_waits_after(const struct play *play, int32_t event, const char *s
             continue;
         }
 
-        if (blockers.count > 0 && span->wait.waiter != waiter) {
+        bool begins_next_waiter = blockers.count > 0 && span->wait.waiter != waiter;
+        if (begins_next_waiter) {
             add_waiter(waiter, &blockers, out);
             text_add(out, "%s", separator);
             blockers.count = 0;
@@ -130,7 +132,7 @@ void play_story_event(const struct play *play, int32_t index, bool sql, size_t w
     const struct play_event *event = &play->events.items[index];
     SCOPED_TEXT(words);
     if (event->step != PLAY_NONE) {
-        text_add(&words, "%" PRIu32, event->step + 1);
+        text_add(&words, "%" PRIu32, event->step + 1); /* steps are shown from 1 */
     }
     text_add(out, "%4s  ", text_string(&words));
 

@@ -84,6 +84,7 @@ static void add_cycle(const struct verdict *verdict, struct text *out) {
     }
 }
 
+/* Adds whether the play is serializable, such as "yes, as T1 T2" or "no: T1 -> T2 -> T1". */
 void play_add_serial(const struct play *play, struct text *out) {
     const struct verdict *verdict = &play->verdict;
     if (!play->judged || verdict_answer(verdict, JUDGE_CONFLICT_SERIALIZABLE) == JUDGE_OPEN) {
@@ -212,9 +213,10 @@ static void add_verdict(const struct play *play, struct text *out) {
     play_add_serial(play, out);
     text_add(out, "\n");
 
-    SCOPED_TEXT(name);
+    /* A cycle that has the name of an anomaly is left to add_findings. */
+    SCOPED_TEXT(unused_name);
     bool has_cycle = play->judged && verdict->properties[JUDGE_CONFLICT_SERIALIZABLE] == JUDGE_NO;
-    if (has_cycle && !findings_name_cycle(verdict, &name)) {
+    if (has_cycle && !findings_name_cycle(verdict, &unused_name)) {
         text_add(out, "                 %s\n", text_string(&verdict->reasons[JUDGE_CONFLICT_SERIALIZABLE]));
     }
     for (size_t i = 0; i < verdict->caveats.count; i++) {

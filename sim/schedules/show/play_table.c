@@ -127,6 +127,7 @@ static void add_cell(const struct play *play, const struct play_event *event, st
     }
 }
 
+/* Adds the SQL that the client sends at this event, and the server's error. `gap` separates the parts. */
 void play_add_sql(const struct play *play, const struct play_event *event, const char *gap, struct text *out) {
     bool starts_at_once = event->kind == PLAY_DONE || event->kind == PLAY_WAITS;
     bool starts_late = event->kind == PLAY_LATE || event->kind == PLAY_LATE_WAITS;
@@ -211,7 +212,8 @@ static void add_lock(const struct play *play, const struct play_lock *lock, cons
     }
 
     text_add(out, " T%" PRId64, play->schedule->txns[lock->txn]);
-    if (!lock->gap || play->algorithm->engine != NULL) {
+    bool shows_mode = !lock->gap || play->algorithm->engine != NULL;
+    if (shows_mode) {
         text_add(out, " %s", lock->mode);
     }
 }
@@ -314,11 +316,12 @@ static size_t column_of(const struct schedule *schedule, uint32_t txn) {
     return column;
 }
 
+/* Sets the widths of the columns, or chooses a list if they do not fit. */
 static void measure(struct play_chart *chart) {
     const struct play *play = chart->play;
     size_t count = play->schedule->txn_count;
     SCOPED_TEXT(cell);
-    chart->step_width = snprintf(NULL, 0, "%4zu", play->step_count);
+    chart->step_width = snprintf(NULL, 0, "%4zu", play->step_count); /* at least as wide as "step" */
     chart->columns[NUMBER_COLUMN].min_width = (size_t)chart->step_width;
     if (chart->sql) {
         measure_sql(chart);
@@ -361,8 +364,9 @@ static void add_row(const struct play_chart *chart, const char *head, uint32_t t
         }
     }
 
-    play_columns_add_row(chart->columns, cells, 1 + schedule->txn_count, chart->out);
-    for (size_t i = 0; i <= schedule->txn_count; i++) {
+    size_t column_count = 1 + schedule->txn_count;
+    play_columns_add_row(chart->columns, cells, column_count, chart->out);
+    for (size_t i = 0; i < column_count; i++) {
         text_free(&cells[i]);
     }
 }
@@ -410,13 +414,13 @@ static void add_event(struct play_chart *chart, const struct play_event *event) 
         return;
     }
 
-    char head[16] = "";
+    char step_number[16] = "";
     uint32_t step = numbered_step(chart->play, event);
     if (step != PLAY_NONE) {
-        snprintf(head, sizeof head, "%" PRIu32, step + 1);
+        snprintf(step_number, sizeof step_number, "%" PRIu32, step + 1);
     }
     if (chart->sql) {
-        add_sql_row(chart, head, event);
+        add_sql_row(chart, step_number, event);
         return;
     }
 
@@ -425,7 +429,7 @@ static void add_event(struct play_chart *chart, const struct play_event *event) 
     }
     SCOPED_TEXT(cell);
     add_cell(chart->play, event, &cell);
-    add_line(chart, head, event->txn, text_string(&cell));
+    add_line(chart, step_number, event->txn, text_string(&cell));
     if (event->kind == PLAY_WAITS || event->kind == PLAY_LATE_WAITS) {
         chart->waiting[event->txn] = true;
     }

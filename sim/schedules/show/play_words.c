@@ -51,7 +51,7 @@ bool play_event_writes(const struct play *play, const struct play_event *event) 
 }
 
 /* Adds the separator before item `index` of a list. Returns false at the end, or after cutting a long list short. */
-static bool continue_list(size_t index, size_t count, const char *last_separator, struct text *out) {
+static bool begin_list_item(size_t index, size_t count, const char *last_separator, struct text *out) {
     if (index == count) {
         return false;
     }
@@ -67,7 +67,7 @@ static bool continue_list(size_t index, size_t count, const char *last_separator
 
 static void add_target(const struct schedule *schedule, const struct schedule_step *step, struct text *out) {
     if (step->predicate == SCHEDULE_NONE) {
-        for (size_t i = 0; continue_list(i, step->row_count, " and ", out); i++) {
+        for (size_t i = 0; begin_list_item(i, step->row_count, " and ", out); i++) {
             text_add(out, "%s", schedule->rows[schedule->row_list[step->first_row + i]].name);
         }
         return;
@@ -158,7 +158,7 @@ static void add_modifiers(const struct schedule_step *step, struct text *out) {
             text_add(out, "%s", modifiers[i].words);
         }
     }
-    if (step->level != 0) {
+    if (step->level != 0) { /* the step holds its level + 1, or 0 for none */
         text_add(out, " at %s", level_sql_names[step->level - 1]);
     }
     if (step->conditional) {
@@ -185,7 +185,8 @@ static void add_step(const struct play *play, uint32_t index, const char *ending
     case SCHEDULE_LOCK_STEP: add_lock_step(schedule, step, ending, out); break;
     case SCHEDULE_LOCK_TABLE:
         text_add(out, "lock%s the table", ending);
-        if (step->table > 0) {
+        bool table_has_name = step->table > 0;
+        if (table_has_name) {
             text_add(out, " %s", schedule->tables[step->table]);
         }
         text_add(out, " in %s mode", table_mode_sql[step->table_mode]);
@@ -205,7 +206,7 @@ static void add_step(const struct play *play, uint32_t index, const char *ending
     if (step->commits) {
         text_add(out, " and commit%s", ending);
     }
-    if (step->site != 0) {
+    if (step->site != 0) { /* the step holds its site + 1, or 0 for none */
         text_add(out, " at site %s", schedule->sites[step->site - 1]);
     }
 }
@@ -215,7 +216,7 @@ void play_add_words(const struct play *play, uint32_t step, struct text *out) { 
 /* ---- Events ---- */
 
 void play_add_values(const struct play *play, const struct play_event *event, const char *equals, struct text *out) {
-    for (size_t i = 0; continue_list(i, event->rows.count, ", ", out); i++) {
+    for (size_t i = 0; begin_list_item(i, event->rows.count, ", ", out); i++) {
         const struct play_row *row = &event->rows.items[i];
         if (row->absent) {
             text_add(out, "%s deleted", play->schedule->rows[row->row].name);
@@ -234,7 +235,7 @@ static void add_blockers(const struct play_event *event, struct text *out) {
         play_add_numbers(&event->waits_for, out);
         return;
     }
-    for (size_t i = 0; continue_list(i, event->waits_for.count, " and ", out); i++) {
+    for (size_t i = 0; begin_list_item(i, event->waits_for.count, " and ", out); i++) {
         text_add(out, "%sT%" PRIu32, i == 0 ? " for " : "", event->waits_for.items[i]);
     }
 }
@@ -282,7 +283,7 @@ static void add_deadlock(const struct play *play, const struct play_event *event
         add_attempt(play, "wants to", event->closing, ". ", out);
     }
     text_add(out, event->closing != PLAY_NONE ? "This causes a deadlock: " : "A deadlock is found: ");
-    for (size_t i = 0; continue_list(i, event->count, ", and ", out); i++) {
+    for (size_t i = 0; begin_list_item(i, event->count, ", and ", out); i++) {
         const uint32_t *cycle = play->cycles.items + event->first;
         text_add(out, "T%" PRId64 " waits for T%" PRId64, play->schedule->txns[cycle[i]],
                  play->schedule->txns[cycle[(i + 1) % event->count]]);
@@ -406,7 +407,7 @@ static void add_aborted(const struct play *play, struct text *out) {
     }
 
     if (numbers.count > 0) {
-        for (size_t i = 0; continue_list(i, numbers.count, " and ", out); i++) {
+        for (size_t i = 0; begin_list_item(i, numbers.count, " and ", out); i++) {
             text_add(out, "T%" PRId64, numbers.items[i]);
         }
         text_add(out, " %s aborted. ", numbers.count == 1 ? "was" : "were");
@@ -419,7 +420,7 @@ static void add_cycle(const struct verdict *verdict, struct text *out) {
     bool by_view = verdict_answer(verdict, JUDGE_VIEW_SERIALIZABLE) == JUDGE_YES;
     text_add(out,
              "The result is %s: ", by_view ? "view-serializable, but not conflict-serializable" : "not serializable");
-    for (size_t i = 0; continue_list(i, verdict->order_count, ", and ", out); i++) {
+    for (size_t i = 0; begin_list_item(i, verdict->order_count, ", and ", out); i++) {
         text_add(out, "T%" PRId64 "%s before T%" PRId64, verdict->order[i], i == 0 ? " would have to run" : "",
                  verdict->order[(i + 1) % verdict->order_count]);
     }
@@ -447,7 +448,7 @@ static void add_waiting_count(const struct play *play, struct text *out) {
 
 static void add_serial_order(const struct verdict *verdict, struct text *out) {
     text_add(out, "The result is serializable: it equals running ");
-    for (size_t i = 0; continue_list(i, verdict->order_count, ", then ", out); i++) {
+    for (size_t i = 0; begin_list_item(i, verdict->order_count, ", then ", out); i++) {
         text_add(out, "T%" PRId64, verdict->order[i]);
     }
     if (verdict->order_count == 1) {
