@@ -53,7 +53,7 @@ static void store(struct server_cnf *cnf, struct server_cnf_option option) {
     vector_push(&cnf->options, option);
 }
 
-static void read_option(struct server_cnf *cnf, char *line, const char *path, size_t number) {
+static void read_option(struct server_cnf *cnf, char *line, const char *path, size_t line_number) {
     const char *value = NULL;
     char *end = line + strcspn(line, "=#");
     if (*end == '=') {
@@ -63,7 +63,11 @@ static void read_option(struct server_cnf *cnf, char *line, const char *path, si
 
     char *name = text_trim(line + strspn(line, "-"));
     struct server_cnf_option option = {0};
-    text_add(&option.place, "%.*s in %s:%zu", (int)strcspn(name, " \t:"), name, path, number);
+
+    /* The place names only the first word, because a malformed line may have a value behind it. */
+    text_add(&option.place, "%.*s in %s:%zu", (int)strcspn(name, " \t:"), name, path, line_number);
+
+    /* Remove the prefixes: enable-ssl means ssl, and skip-ssl means ssl=0. */
     option.is_loose = skip_word(&name, "loose", "-_");
     skip_word(&name, "enable", "-_");
     if (skip_word(&name, "skip", "-_") || skip_word(&name, "disable", "-_")) {
@@ -116,20 +120,20 @@ static void read_file(struct server_cnf *cnf, const char *path, int depth) {
     char *content = outfile_load(path);
     char *rest = content;
     bool is_for_clients = true; /* a demand for TLS counts even if the group's heading was forgotten */
-    for (size_t number = 1; rest != NULL; number++) {
+    for (size_t line_number = 1; rest != NULL; line_number++) {
         char *line = strsep(&rest, "\n");
         line[strcspn(line, "\r")] = '\0';
         line = text_trim(line + strspn(line, byte_order_mark));
 
-        bool is_comment = *line == '\0' || *line == '#' || *line == ';';
+        bool is_blank_or_comment = *line == '\0' || *line == '#' || *line == ';';
         if (skip_word(&line, "!includedir", " \t")) {
             read_folder(cnf, text_trim(line), depth + 1);
         } else if (skip_word(&line, "!include", " \t")) {
             read_file(cnf, text_trim(line), depth + 1);
         } else if (*line == '[') {
             is_for_clients = is_client_group(line);
-        } else if (is_for_clients && !is_comment) {
-            read_option(cnf, line, path, number);
+        } else if (is_for_clients && !is_blank_or_comment) {
+            read_option(cnf, line, path, line_number);
         }
     }
     mem_free(content);

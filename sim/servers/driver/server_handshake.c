@@ -87,7 +87,8 @@ static bool needs_full_verification(const struct server_login *login) {
 }
 
 static void set_tls(MYSQL *handle, bool encrypts) {
-    for (size_t field = SERVER_LOGIN_CA; field < SERVER_LOGIN_FIELDS; field++) {
+    enum { FIRST_TLS_FIELD = SERVER_LOGIN_CA };
+    for (size_t field = FIRST_TLS_FIELD; field < SERVER_LOGIN_FIELDS; field++) {
         const char *value = encrypts ? current.login->values[field] : NULL;
         my.mysql_optionsv(handle, tls_options[field], value);
     }

@@ -4,7 +4,8 @@
 #include <string.h>
 
 bool server_library_load(const struct server_library *library, struct text *error) {
-    if (library->names == NULL) {
+    bool is_driver_left_out = library->names == NULL;
+    if (is_driver_left_out) {
         text_add(error,
                  "this ccsim was built without the driver for %s. Run `sudo apt-get install %s', and build again",
                  library->file, library->header_package);
@@ -15,12 +16,14 @@ bool server_library_load(const struct server_library *library, struct text *erro
     if (handle == NULL) {
         const char *reason = dlerror();
         text_add(error, "%s", reason);
-        if (strstr(reason, library->file) != NULL) {
+        bool blames_library_file = strstr(reason, library->file) != NULL;
+        if (blames_library_file) {
             text_add(error, ". Install it: sudo apt-get install %s", library->package);
         }
         return false;
     }
 
+    /* The driver's struct has one function pointer for each name, in the same order. */
     char *pointers = library->pointers;
     for (size_t i = 0; library->names[i] != NULL; i++) {
         const char *name = library->names[i];

@@ -23,7 +23,7 @@ struct server_link *server_link_open(const struct server_driver *driver, const s
 
     driver->open(link, address);
     link->deadline = deadline;
-    if (link->answer.code[0] != '\0') {
+    if (server_answer_is_error(&link->answer)) {
         text_add(error, "cannot connect: %s", text_string(&link->answer.message));
         server_disconnect(link);
         return NULL;
@@ -73,7 +73,7 @@ bool server_run(struct server_link *link, const char *sql) {
     while (!done && server_link_wait(link)) {
         done = link->driver->resume(link);
     }
-    return link->answer.code[0] == '\0';
+    return !server_answer_is_error(&link->answer);
 }
 
 bool server_ask(struct server_link *link, const char *pattern, const char *word) {
@@ -116,6 +116,8 @@ void server_add_float(struct server_answer *answer, const char *value, double ex
 
 void server_add_binary(struct server_answer *answer, const unsigned char *bytes, size_t length) {
     static const char digits[] = "0123456789abcdef";
+
+    /* The cell's text has the form \x00ff. */
     vector_push(&answer->cells, ((struct server_cell){.at = answer->bytes.length, .is_binary = true}));
     text_add_bytes(&answer->bytes, "\\x", 2);
     for (size_t i = 0; i < length; i++) {
@@ -125,7 +127,7 @@ void server_add_binary(struct server_answer *answer, const unsigned char *bytes,
 }
 
 void server_fail(struct server_answer *answer, const char *code, const char *message) {
-    if (answer->code[0] == '\0') {
+    if (!server_answer_is_error(answer)) {
         snprintf(answer->code, sizeof answer->code, "%s", code);
         text_add(&answer->message, "%.*s", (int)strcspn(message, "\n"), message);
     }

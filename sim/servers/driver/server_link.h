@@ -123,6 +123,8 @@ bool server_link_blames_system(const struct server_link *link);
 bool server_link_has_shortage(const struct server_link *link); /* the latest error is a full disk or a lack of memory */
 size_t server_rows(const struct server_answer *answer);
 const char *server_cell(const struct server_answer *answer, size_t row, size_t column); /* row 0 has the names */
+static inline const char *server_first_value(const struct server_answer *answer) { return server_cell(answer, 1, 0); }
+static inline bool server_answer_is_error(const struct server_answer *answer) { return answer->code[0] != '\0'; }
 /* Like server_cell, but a floating-point number has enough digits to equal its column in a later statement. */
 enum { SERVER_DIGITS_SIZE = 32 };
 const char *server_exact_cell(const struct server_answer *answer, size_t row, size_t column,

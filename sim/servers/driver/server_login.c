@@ -68,7 +68,7 @@ static bool take_switch(struct server_login *login, const char *name, const char
 static bool take_parameter(struct server_login *login, const struct server_parameter *parameter, struct text *error) {
     struct text place = {0};
     text_add(&place, "%s in the URL", parameter->name);
-    vector_push(&login->names, place);
+    vector_push(&login->names, place); /* the login keeps the text for later messages, and frees it */
 
     const char *name = parameter->name;
     if (server_tls_is_switch(name)) {
@@ -91,6 +91,7 @@ static bool read_url(struct server_login *login, struct text *error) {
     const struct server_url *url = &login->url;
     int64_t port = 0;
     if (url->port != NULL && !text_parse_integer(url->port, &port)) {
+        /* server_url_check has refused all other ports that are no number. This one is like "3306,host2:3306". */
         text_add(error, "the URL has several hosts. Keep one");
         return false;
     }
@@ -178,11 +179,12 @@ bool server_login_read(struct server_login *login, const char *url, bool reads_f
     }
     imply_mode(login);
 
+    /* A URL that switches TLS off overrides the option files. */
     bool needs_files = reads_files && login->mode != SERVER_TLS_DISABLED;
     if (needs_files && !read_files(login, error)) {
         return false;
     }
-    imply_mode(login);
+    imply_mode(login); /* again, for the fields that the files have added */
 
     if (login->mode == SERVER_TLS_UNSET) {
         login->mode = SERVER_TLS_PREFERRED;

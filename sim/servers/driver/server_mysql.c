@@ -80,7 +80,8 @@ static void take_status(struct server_link *link) {
         return;
     }
 
-    if (code == DEADLOCK || code == RECORD_CHANGED) {
+    bool ends_transaction = code == DEADLOCK || code == RECORD_CHANGED;
+    if (ends_transaction) {
         answer->in_block = false;
     }
     if (strncmp(my.mysql_sqlstate(link->handle), "45", 2) == 0) { /* the class of user-defined exceptions */
@@ -129,7 +130,7 @@ static void connect_to(struct server_link *link, const struct server_login *logi
 
     const char *host = choose_route(link->handle, login);
     MYSQL *connected = NULL;
-    link->stage = QUERY;
+    link->stage = QUERY; /* not IDLE, so that close_link does not block if connecting is cut short */
     int waits = my.mysql_real_connect_start(&connected, link->handle, host, login->values[SERVER_LOGIN_USER],
                                             login->values[SERVER_LOGIN_PASSWORD], database, login->port,
                                             login->values[SERVER_LOGIN_SOCKET], CLIENT_MULTI_RESULTS);
@@ -143,7 +144,8 @@ static void connect_to(struct server_link *link, const struct server_login *logi
     }
 
     server_handshake_end();
-    if (waits == 0) {
+    bool has_finished = waits == 0;
+    if (has_finished) {
         take_status(link);
     }
 }
@@ -161,19 +163,20 @@ static void note_server(struct server_link *link) {
 static void open_link(struct server_link *link, const struct server_address *address) {
     link->handle = my.mysql_init(NULL);
     my.mysql_options(link->handle, MYSQL_OPT_NONBLOCK, NULL);
-    if (!address->is_temporary) {
+    bool reads_option_files = !address->is_temporary;
+    if (reads_option_files) {
         my.mysql_options(link->handle, MYSQL_READ_DEFAULT_GROUP, "client");
     }
 
     struct server_login login;
     SCOPED_TEXT(error);
-    if (server_login_read(&login, address->url, !address->is_temporary, &error)) {
+    if (server_login_read(&login, address->url, reads_option_files, &error)) {
         connect_to(link, &login, address->database != NULL ? address->database : login.url.database);
     } else {
         server_lose(&link->answer, "ccsim", error.bytes);
     }
     server_login_free(&login);
-    if (link->answer.code[0] != '\0') {
+    if (server_answer_is_error(&link->answer)) {
         return;
     }
 
@@ -215,7 +218,8 @@ static bool has_bits_as_digits(struct server_answer *answer, const MYSQL_FIELD *
     if ((field->flags & BINARY_FLAG) != 0) {
         return true;
     }
-    if (field->org_table_length > 0) {
+    bool is_table_column = field->org_table_length > 0;
+    if (is_table_column) {
         return false;
     }
 
@@ -225,6 +229,8 @@ static bool has_bits_as_digits(struct server_answer *answer, const MYSQL_FIELD *
     if (!fits_bytes) {
         return true;
     }
+
+    /* Both forms fit: "1" may be the digit 1 or the byte 49. Guess from the expression, and record the doubt. */
     answer->has_guessed_bits = true;
     return is_call_with_digits(field->name);
 }
@@ -251,15 +257,18 @@ static void take_cell(struct server_answer *answer, const MYSQL_FIELD *field, co
     }
 
     const unsigned char *bytes = (const unsigned char *)value;
-    bool is_binary = field->type >= MYSQL_TYPE_TINY_BLOB && field->charsetnr == CHARSET_BINARY;
+    bool has_string_type = field->type >= MYSQL_TYPE_TINY_BLOB;
+    bool is_binary = has_string_type && field->charsetnr == CHARSET_BINARY;
+    bool is_float_without_scale = field->type == MYSQL_TYPE_FLOAT && field->decimals > FIXED_DECIMALS_MAX;
     if (is_bit && !has_bits_as_digits(answer, field, value, length)) {
         take_bits(answer, bytes, length);
-    } else if (field->type == MYSQL_TYPE_FLOAT && field->decimals > FIXED_DECIMALS_MAX) {
+    } else if (is_float_without_scale) {
         server_add_float(answer, value, strtof(value, NULL), /* is_rounded */ true);
     } else if (is_binary && !is_readable(bytes, length)) {
         server_add_binary(answer, bytes, length);
     } else {
-        if (strlen(value) < length) {
+        bool has_zero_byte = strlen(value) < length;
+        if (has_zero_byte) {
             answer->has_cut_text = true;
         }
         server_add_cell(answer, value, is_number);
@@ -301,7 +310,7 @@ static bool proceed(struct server_link *link, int waits, MYSQL_RES *result) {
         if (result != NULL) {
             take_rows(link, result);
             result = NULL;
-        } else if (link->answer.columns == 0) {
+        } else if (link->answer.columns == 0) { /* otherwise the count of an earlier result's rows stays */
             link->answer.count = (int64_t)my.mysql_affected_rows(link->handle);
         }
 

@@ -53,8 +53,9 @@ static bool names_schema(const struct server_parameter *parameter) {
 /* Adds the parameter to `url`, or raises `strictest`, or skips it. */
 static bool translate_parameter(const struct server_parameter *parameter, struct text *url,
                                 enum server_tls_mode *strictest, struct text *error) {
-    bool is_only_of_libpq = strcmp(parameter->written, "sslmode=allow") == 0;
-    if (server_tls_is_switch(parameter->name) && !is_only_of_libpq) {
+    /* Only libpq has the mode `allow`, so it is passed on like an ordinary parameter. */
+    bool is_mode_allow = strcmp(parameter->written, "sslmode=allow") == 0;
+    if (server_tls_is_switch(parameter->name) && !is_mode_allow) {
         enum server_tls_mode mode;
         if (!server_tls_read(parameter->name, parameter->value, &mode)) {
             text_add(
@@ -69,8 +70,9 @@ static bool translate_parameter(const struct server_parameter *parameter, struct
         return true;
     }
 
-    bool is_public = names_schema(parameter) && parameter->value != NULL && strcmp(parameter->value, "public") == 0;
-    if (is_public || server_url_is_ignored(parameter)) {
+    bool names_default_schema =
+        names_schema(parameter) && parameter->value != NULL && strcmp(parameter->value, "public") == 0;
+    if (names_default_schema || server_url_is_ignored(parameter)) {
         return true;
     }
     if (names_schema(parameter)) {
@@ -156,6 +158,8 @@ static void open_link(struct server_link *link, const struct server_address *add
     pq.PQsetnonblocking(connection, 1);
 
     unsigned port = (unsigned)strtoul(pq.PQport(connection), NULL, 10);
+
+    /* A link records the usual port as 0. */
     link->port = port == DEFAULT_PORT ? 0 : port;
     link->host = pq.PQhost(connection);
     link->password = pq.PQpass(connection);
@@ -264,7 +268,7 @@ static void take_error(struct server_answer *answer, const PGresult *result) {
     }
 }
 
-static void take(struct server_link *link, PGresult *result) {
+static void take_result(struct server_link *link, PGresult *result) {
     ExecStatusType status = pq.PQresultStatus(result);
     if (status == PGRES_COPY_IN) { /* libpq buffers all of the data */
         const char *data = link->copy_data != NULL ? link->copy_data : "";
@@ -287,6 +291,7 @@ static void take(struct server_link *link, PGresult *result) {
 
 /* Handles the end of the server's results. Returns whether the answer is complete. */
 static bool take_end(struct server_link *link) {
+    /* Discard the messages of NOTIFY, which libpq would otherwise pile up. */
     PGnotify *notification = pq.PQnotifies(link->handle);
     while (notification != NULL) {
         pq.PQfreemem(notification);
@@ -298,12 +303,13 @@ static bool take_end(struct server_link *link) {
         return lose(link);
     }
 
+    /* If these results only answered the preparation of a call, the call itself must follow. */
     const struct server_call *call = link->preparing;
     link->preparing = NULL;
     if (call == NULL) {
         return true;
     }
-    if (link->answer.code[0] != '\0') {
+    if (server_answer_is_error(&link->answer)) {
         link->answer.is_unprepared = true;
         return true;
     }
@@ -321,7 +327,7 @@ static bool resume(struct server_link *link) {
         if (result == NULL) {
             return take_end(link);
         }
-        take(link, result);
+        take_result(link, result);
     }
 
     if (link->answer.is_lost) {

@@ -42,11 +42,11 @@ struct server_thread {
     struct server_answer answer;
 };
 
-static bool is_stopped(const struct server_thread *self, int within_ms) {
+static bool await_stop(const struct server_thread *self, int within_ms) {
     return poll(&(struct pollfd){.fd = self->socket, .events = POLLIN}, 1, within_ms) > 0;
 }
 
-static int on_progress(void *self) { return is_stopped(self, 0); }
+static int on_progress(void *self) { return await_stop(self, 0); }
 
 /* Sleeps as SQLite's own handler does. Returns 0 to give up. */
 static int on_busy(void *context, int tries) {
@@ -67,7 +67,9 @@ static int on_busy(void *context, int tries) {
     self->tries++;
 
     self->is_waiting = true;
-    bool goes_on = !is_stopped(self, delay_ms);
+
+    /* This is the sleep. It ends early if the caller stops the thread. */
+    bool goes_on = !await_stop(self, delay_ms);
     self->is_waiting = false;
     return goes_on;
 }
@@ -117,7 +119,7 @@ static void take_cell(struct server_answer *answer, sqlite3_stmt *statement, int
 
 static void run_statement(struct server_thread *self, sqlite3_stmt *statement) {
     struct server_answer *answer = &self->answer;
-    int changes = lite.sqlite3_total_changes(self->database);
+    int changes_before = lite.sqlite3_total_changes(self->database);
     int status = lite.sqlite3_step(statement);
 
     int columns = lite.sqlite3_column_count(statement);
@@ -136,7 +138,8 @@ static void run_statement(struct server_thread *self, sqlite3_stmt *statement) {
         take_error(self);
     }
 
-    bool has_changed = lite.sqlite3_total_changes(self->database) != changes;
+    /* After a statement that writes nothing, sqlite3_changes still has the count of an earlier one. */
+    bool has_changed = lite.sqlite3_total_changes(self->database) != changes_before;
     answer->count = has_changed ? lite.sqlite3_changes(self->database) : (int64_t)server_rows(answer);
 }
 
@@ -148,16 +151,17 @@ static void run_text(struct server_thread *self, const char *sql) {
         lite.sqlite3_busy_timeout(self->database, self->timeout_ms);
     }
 
-    while (*sql != '\0' && self->answer.code[0] == '\0') {
+    while (*sql != '\0' && !server_answer_is_error(&self->answer)) {
         if (lite.sqlite3_prepare_v2(self->database, sql, -1, &statement, &sql) != SQLITE_OK) {
             take_error(self);
-        } else if (statement != NULL) {
+        } else if (statement != NULL) { /* NULL: only blanks or a comment */
             run_statement(self, statement);
             lite.sqlite3_finalize(statement);
         }
     }
 
     if (names_timeout) {
+        /* Read the timeout that the text may have set, and return to ccsim's handler. */
         lite.sqlite3_prepare_v2(self->database, "PRAGMA busy_timeout", -1, &statement, NULL);
         lite.sqlite3_step(statement);
         self->timeout_ms = lite.sqlite3_column_int(statement, 0);

@@ -70,7 +70,8 @@ bool server_tls_read(const char *name, const char *value, enum server_tls_mode *
     if (option == NULL) {
         return false;
     }
-    if (value == NULL || is_among(value, yes_words)) {
+    bool is_bare_switch = value == NULL;
+    if (is_bare_switch || is_among(value, yes_words)) {
         *mode = option->if_yes;
         return true;
     }

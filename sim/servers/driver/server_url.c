@@ -106,6 +106,7 @@ static void split_query(struct server_url *url, char *query) {
     }
 }
 
+/* Cuts a copy of USER:PASSWORD@HOST:PORT/DATABASE?QUERY from the right. Each cut shortens the text in url.bytes. */
 struct server_url server_url_split(const char *text) {
     struct server_url url = {.bytes = mem_string(behind_scheme(text))};
     char *query = cut(url.bytes, '?');
@@ -162,8 +163,10 @@ bool server_url_check(const char *text, struct text *error) {
     const char *rest = behind_scheme(text);
     const char *last_at = strrchr(rest, '@');
     struct server_url url = server_url_split(text);
+
+    /* There may be only one @, and it must come before the first / or ?. */
     bool has_misplaced_at = last_at != NULL && last_at != rest + strcspn(rest, "@/?");
-    size_t length = error->length;
+    size_t length_before = error->length;
 
     if (strpbrk(text, "\r\n") != NULL) {
         text_add(error, "the URL has a line break in it");
@@ -177,7 +180,8 @@ bool server_url_check(const char *text, struct text *error) {
         text_add(error, "the port of the URL is not a number from 1 to 65535");
     }
     server_url_free(&url);
-    return error->length == length;
+    bool has_added_error = error->length != length_before;
+    return !has_added_error;
 }
 
 /* ---- Parameters ---- */

@@ -148,6 +148,8 @@ static bool restore_if_changed(const struct server_backup *backup, size_t object
     if (!is_restored) {
         return false;
     }
+
+    /* Take a new digest, because restored rows have a new xmin in PostgreSQL. */
     return probe(backup, object, &backup->digests[object]);
 }
 

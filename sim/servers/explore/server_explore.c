@@ -86,7 +86,8 @@ static bool seek_in_round(const struct server_rounds *rounds, struct sql_play *p
 struct server_replay server_explore_example(struct server_explorer *explorer, const struct explore_input *input,
                                             const struct explore_finding *finding, uint64_t rounds_max) {
     struct server_replay replay = {.proof = SERVER_NOT_PLAYED};
-    if (finding->round > 0) { /* a round cannot be repeated */
+    bool was_found_in_round = finding->round > 0;
+    if (was_found_in_round) { /* a round cannot be repeated */
         replay = (struct server_replay){.proof = SERVER_CONFIRMED, .rounds = finding->round};
         text_add(&replay.steps, "%s", text_string(&finding->steps));
         return replay;
@@ -99,11 +100,11 @@ struct server_replay server_explore_example(struct server_explorer *explorer, co
         server_play_run(&play, &instance, input->algorithm)) {
         add_steps(&play.record, &replay.steps);
         struct server_sought sought = {.finding = finding, .is_shown = shows(&play.record, input, finding)};
-        bool is_paced = instance.script.paces.count > 0 || instance.script.purges;
+        bool depends_on_timing = instance.script.paces.count > 0 || instance.script.purges;
 
         /* A round holds the purge back, and does not see a short wait. */
         bool suits_rounds = finding->rules.variant != EXPLORE_LATE_PURGE && finding->kind != EXPLORE_QUEUE;
-        if (!sought.is_shown && is_paced && suits_rounds) {
+        if (!sought.is_shown && depends_on_timing && suits_rounds) {
             struct server_rounds rounds = {.instance = &instance,
                                            .input = input,
                                            .progress = explorer->progress,
@@ -118,7 +119,7 @@ struct server_replay server_explore_example(struct server_explorer *explorer, co
         if (sought.is_shown) {
             replay.proof = SERVER_CONFIRMED;
         } else {
-            replay.proof = is_paced ? SERVER_NOT_TESTABLE : SERVER_NOT_REPRODUCED;
+            replay.proof = depends_on_timing ? SERVER_NOT_TESTABLE : SERVER_NOT_REPRODUCED;
         }
     }
     sql_play_free(&play.record);
@@ -188,6 +189,8 @@ static void count_play(struct server_search *search, struct sql_play *play, uint
 
         struct explore_finding *finding = finding_of(&answer->findings, fact);
         finding->orders++;
+
+        /* An order counts once for each kind, even if it has several facts of that kind. */
         if (!has_kind[fact->kind]) {
             has_kind[fact->kind] = true;
             answer->orders_with[fact->kind]++;
@@ -222,6 +225,8 @@ static bool play_order(struct server_search *search, struct server_interleaving 
                                .is_ddl = explore_ddl_is_migration,
                                .draws = server_values_draw,
                                .host = &search->values};
+
+    /* Select this play's random values. Each draw multiplies `combinations` by its number of candidates. */
     search->values.digits = order->seed + order->plays * STRIDE;
     search->values.combinations = 1;
     server_orders_arrange(&search->orders, order, &search->arena);
@@ -260,6 +265,8 @@ static void play_orders(struct server_search *search, size_t orders_max, struct 
     struct explore_answer *answer = &search->survey->answer;
     struct server_script *instance = &search->instance;
     struct server_backup backup = {0};
+
+    /* A backup saves repeating a long set-up, but it cannot undo DDL. */
     if (instance->script.setup.count > SHORT_SETUP && !search->orders.has_ddl && orders_max > 1) {
         server_backup_take(&backup, instance);
     }
@@ -349,13 +356,14 @@ void server_explore_orders(struct server_explorer *explorer, const struct explor
                            struct server_effort effort, struct server_survey *survey) {
     struct server_search search = {.input = input, .compares = effort.compares, .survey = survey};
     if (effort.rounds > 0) {
-        search.reserved_ns = explorer->limit_ns / 4;
+        search.reserved_ns = explorer->limit_ns / 4; /* the last quarter is for the rounds */
     }
     search.values.count = input->values > 0 ? input->values : EXPLORE_VALUES_DEFAULT;
 
-    *survey = (struct server_survey){.is_stopped = true};
+    *survey = (struct server_survey){.is_stopped = true}; /* until play_orders begins */
     if (open_script(explorer, input, input->bytes, input->length, &search.instance)) {
-        if (explorer->level == NULL) {
+        bool is_first_search = explorer->level == NULL;
+        if (is_first_search) {
             explorer->level = level_sql_names[search.instance.level];
             print_notes(&search.instance);
         }

@@ -114,11 +114,12 @@ struct server_facts server_facts_of(struct sql_play *play) {
     for (size_t i = 0; i < play->events.count; i++) {
         const struct sql_play_event *event = &play->events.items[i];
         if (event->kind == SQL_PLAY_BROKEN) {
-            add(play, &facts, EXPLORE_BROKEN, play->script->invariants.items[event->first].name, event->statement);
+            size_t invariant = event->first;
+            add(play, &facts, EXPLORE_BROKEN, play->script->invariants.items[invariant].name, event->statement);
         }
-        const struct sql_play_wait *ddl = explore_ddl_ahead(play, event);
-        if (ddl != NULL) {
-            add(play, &facts, EXPLORE_QUEUE, play->script->sessions.items[ddl->session].name, event->statement);
+        const struct sql_play_wait *waiting_ddl = explore_ddl_ahead(play, event);
+        if (waiting_ddl != NULL) {
+            add(play, &facts, EXPLORE_QUEUE, play->script->sessions.items[waiting_ddl->session].name, event->statement);
         }
     }
 

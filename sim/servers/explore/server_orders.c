@@ -80,6 +80,8 @@ static void add_role(struct server_orders *orders, size_t number) {
 
     if (role->session.is_type) {
         vector_push(&orders->types, (uint8_t)number);
+
+        /* A twin is a copy of the role, with which a transaction type can meet itself. */
         if (!sends_ddl) {
             add_twin(orders, number);
         }
@@ -140,8 +142,8 @@ static void extend(struct server_orders *orders, struct server_group *group, siz
         }
 
         bool is_switch = is_unfinished && role != latest_role;
-        bool is_switch_too_many = is_switch && switches == 0;
-        if (group->left[role] == 0 || is_switch_too_many) {
+        bool exceeds_switches = is_switch && switches == 0;
+        if (group->left[role] == 0 || exceeds_switches) {
             continue;
         }
 
@@ -232,11 +234,12 @@ struct server_interleaving *server_orders_next(const struct server_orders *order
     uint64_t best_cost = 0;
     for (size_t i = 0; i < orders->list.count; i++) {
         struct server_interleaving *order = &orders->list.items[i];
-        if (order->plays >= order->combinations) {
+        bool has_played_all_values = order->plays >= order->combinations;
+        if (has_played_all_values) {
             continue;
         }
 
-        /* Only the first order starts with the cost 0. */
+        /* The cost includes the coming play. The first order is exempt, so it costs 0 at the start and wins. */
         uint64_t counted_plays = i == 0 ? order->plays : order->plays + 1;
         uint64_t cost = order->weight * counted_plays;
         bool wins_tie = best != NULL && cost == best_cost && order->seed < best->seed;

@@ -74,11 +74,13 @@ static bool play_round(struct server_rounds *rounds) {
 
     /* A fault that comes from the backup does not count. The round is then repeated after a fresh set-up. */
     bool goes_on = true;
-    if (rounds->backup.link != NULL && has_fault(&play) && is_backup_stale(rounds)) {
+    bool uses_backup = rounds->backup.link != NULL;
+    if (uses_backup && has_fault(&play) && is_backup_stale(rounds)) {
         server_backup_free(&rounds->backup);
     } else {
         rounds->count++;
-        goes_on = !rounds->judge(rounds, &play.record);
+        bool is_decided = rounds->judge(rounds, &play.record);
+        goes_on = !is_decided;
     }
     sql_play_free(&play.record);
     return goes_on;
@@ -103,7 +105,7 @@ void server_rounds_play(struct server_rounds *rounds) {
     if (rounds->rounds_max == 0 || !server_script_goes_on(instance) || !restore_rows(rounds)) {
         return;
     }
-    if (!has_ddl(&instance->script)) {
+    if (!has_ddl(&instance->script)) { /* a backup cannot undo DDL */
         server_backup_take(&rounds->backup, instance);
     }
 

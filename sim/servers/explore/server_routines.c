@@ -43,7 +43,7 @@ static void collect_temporary_tables(struct server_routines *routines, const str
     }
 }
 
-static void collect(struct server_routines *routines, const struct sql_statements *statements) {
+static void collect_definitions(struct server_routines *routines, const struct sql_statements *statements) {
     for (size_t i = 0; i < statements->count; i++) {
         const struct sql_statement *statement = statements->items[i];
         struct server_words words =
@@ -134,7 +134,8 @@ static bool invokes(const struct server_words *words, const struct server_routin
 }
 
 /* Stops at the first DDL. The first part is the step itself or the head of a definition, so it is no inner DDL. */
-static void follow(struct server_routines *routines, const struct server_parts *parts, struct sql_statement *step) {
+static void mark_inner_ddl(struct server_routines *routines, const struct server_parts *parts,
+                           struct sql_statement *step) {
     for (size_t i = 0; i < parts->count && !step->inner.has_ddl; i++) {
         const struct server_part *part = &parts->items[i];
         read_timeout(&part->words, &step->inner.timeout_ns);
@@ -147,7 +148,7 @@ static void follow(struct server_routines *routines, const struct server_parts *
             struct server_routine *routine = &routines->items[k];
             if (routine->caller != step && invokes(&part->words, routine)) {
                 routine->caller = step;
-                follow(routines, &routine->parts, step);
+                mark_inner_ddl(routines, &routine->parts, step);
             }
         }
     }
@@ -156,14 +157,14 @@ static void follow(struct server_routines *routines, const struct server_parts *
 void server_routines_mark_steps(struct server_script *instance) {
     struct sql_script *script = &instance->script;
     struct server_routines routines = {.dialect = script->values.dialect};
-    collect(&routines, &script->setup);
-    collect(&routines, &script->steps);
+    collect_definitions(&routines, &script->setup);
+    collect_definitions(&routines, &script->steps);
 
     for (size_t i = 0; i < script->steps.count; i++) {
         struct sql_statement *step = script->steps.items[i];
         struct server_words words = server_words_split(&routines.arena, step->text, step->place, routines.dialect);
         struct server_parts parts = server_parts_of(&words);
-        follow(&routines, &parts, step);
+        mark_inner_ddl(&routines, &parts, step);
     }
 
     if (routines.unreadable != NULL) {

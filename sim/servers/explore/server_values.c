@@ -77,6 +77,8 @@ static int list_candidates(const struct server_values *values, bool is_key, int6
                            int64_t list[EXPLORE_VALUES_MAX]) {
     int count_max = MIN(values->count, EXPLORE_VALUES_MAX);
     int count = 0;
+
+    /* A key takes the lowest values that the tables have, so that the sessions meet at existing rows. */
     if (is_key) {
         for (size_t i = 0; i < values->keys.count && count < count_max; i++) {
             int64_t key = values->keys.items[i];
@@ -98,6 +100,7 @@ static int list_candidates(const struct server_values *values, bool is_key, int6
     return count;
 }
 
+/* Replaces a session's random function: it picks one of a few candidates between `low` and `high`. */
 int64_t server_values_draw(struct sql_session *session, int64_t low, int64_t high) {
     struct server_values *values = session->host;
     const struct sql_script *script = session->server->script;

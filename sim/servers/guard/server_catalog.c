@@ -56,25 +56,28 @@ static const char postgres_routines[] =
 static const char mysql_routines[] = "SELECT routine_name, coalesce(routine_definition, '') "
                                      "FROM information_schema.routines WHERE routine_schema = database()";
 
+/* Finds out what SQL can reach from the scratch. Neighbours are the user's objects that a mere name can reach. */
 static bool read_surroundings(struct server_catalog *catalog, const struct server_target *target,
                               struct server_link *link) {
+    enum { DATABASE_COLUMN, NEIGHBOURS_COLUMN, PUBLISHED_COLUMN };
     bool is_postgres = target->driver == &server_postgres;
     const char *query = is_postgres ? postgres_surroundings : mysql_surroundings;
     if (!server_ask(link, query, target->order.existing_tables ? "true" : "false")) {
         return false;
     }
 
-    text_add(&catalog->database, "%s", server_cell(&link->answer, 1, 0));
-    if (target->is_schema || !is_postgres) {
-        catalog->has_neighbours = strcmp(server_cell(&link->answer, 1, 1), "1") == 0;
-        catalog->is_published = strcmp(server_cell(&link->answer, 1, 2), "1") == 0;
+    text_add(&catalog->database, "%s", server_cell(&link->answer, 1, DATABASE_COLUMN));
+    bool can_names_leave_scratch = target->is_schema || !is_postgres;
+    if (can_names_leave_scratch) {
+        catalog->has_neighbours = strcmp(server_cell(&link->answer, 1, NEIGHBOURS_COLUMN), "1") == 0;
+        catalog->is_published = strcmp(server_cell(&link->answer, 1, PUBLISHED_COLUMN), "1") == 0;
     }
 
     if (is_postgres) {
         catalog->open_functions =
             server_names_ask(link, postgres_open_functions, catalog->has_neighbours ? "true" : "false");
     }
-    return link->answer.code[0] == '\0';
+    return !server_answer_is_error(&link->answer);
 }
 
 static bool read_objects(struct server_catalog *catalog, struct server_link *link) {

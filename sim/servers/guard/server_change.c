@@ -118,6 +118,7 @@ static bool alter_drops(const struct server_catalog *catalog, const struct serve
     return false;
 }
 
+/* Whether the part may drop or truncate an existing object. A template gets its names at run time, so it may hit any. */
 static bool drops(const struct server_catalog *catalog, const struct server_part *part) {
     const struct server_words *words = &part->words;
     if (SERVER_HAS(words, 0, "alter")) {
@@ -135,6 +136,8 @@ static bool drops(const struct server_catalog *catalog, const struct server_part
     }
 
     size_t kind = server_words_object_kind(words);
+
+    /* The catalog lists only these kinds. An object of another kind must be assumed to exist. */
     bool is_catalogued = SERVER_HAS(words, kind, "table", "tables", "view", "index", "sequence", "function",
                                     "procedure", "type", "domain", "trigger", "schema");
     return part->is_template || !is_catalogued || lists_existing(catalog, words, kind + 1);
@@ -154,7 +157,9 @@ static bool writes(const struct server_part *part) {
         return true;
     }
 
+    /* A query or an expression can still contain a write, as in WITH ... DELETE. */
     for (size_t at = 1; at < words->count; at++) {
+        /* FOR UPDATE, FOR NO KEY UPDATE and SHARE UPDATE EXCLUSIVE only lock. */
         bool updates = SERVER_HAS(words, at, "update") && !SERVER_HAS(words, at - 1, "for", "key", "share");
         bool fills_table = SERVER_HAS(words, at, "into") && server_words_is_name(words, at + 1);
         if (updates || fills_table || SERVER_HAS(words, at, "delete", "nextval (", "setval (", "next value")) {

@@ -91,7 +91,8 @@ static struct sql_place list_doubts(const struct server_consent *consent, const 
         struct server_words words = words_of(consent, sent.items[i], &arena);
         struct server_doubt doubt = server_doubt_find(consent->target, catalog, &words);
 
-        if (doubt.reason != NULL && first.line == 0) {
+        bool is_first_doubt = doubt.reason != NULL && first.line == 0;
+        if (is_first_doubt) {
             fprintf(stderr, "ccsim: this SQL may change your own data on the server:\n");
             first = doubt.place;
         }
@@ -182,7 +183,8 @@ static bool has_steps(const struct server_consent *consent, const struct server_
     return false;
 }
 
-/* pgbench takes only scripts, but the first file of ccsim is the set-up. */
+/* Prints what --existing-tables skips in the file. Refuses a file that seems meant as a script: a user of pgbench may
+ * not expect that the first file is the set-up. */
 static void list_skipped(const struct server_consent *consent, const struct server_file *file) {
     struct server_skipped skipped = find_skipped(consent, file);
     if (skipped.count == 0) {
@@ -229,6 +231,8 @@ static void check_drop(const struct server_consent *consent, const struct sql_st
 static void list_writes(const struct server_consent *consent, struct server_catalog *catalog) {
     struct sql_arena arena = {0};
     struct sql_statements sent = server_fence_sent(consent->target, consent->script);
+
+    /* Learn all new names first, because one session may drop an object that a later session of the file renames. */
     for (size_t i = 0; i < sent.count; i++) {
         struct server_words words = words_of(consent, sent.items[i], &arena);
         server_change_follow_renames(catalog, &words);
@@ -238,7 +242,8 @@ static void list_writes(const struct server_consent *consent, struct server_cata
     for (size_t i = 0; i < sent.count; i++) {
         struct server_words words = words_of(consent, sent.items[i], &arena);
         enum server_change change = server_change_of(catalog, &words);
-        if (change == SERVER_READS && server_doubt_find(consent->target, catalog, &words).reason == NULL) {
+        bool is_harmless = change == SERVER_READS && server_doubt_find(consent->target, catalog, &words).reason == NULL;
+        if (is_harmless) {
             continue;
         }
 
@@ -290,8 +295,10 @@ static void ask(struct server_consent *consent) {
 
 bool server_consent_obtain(struct server_consent *consent) {
     struct server_target *target = consent->target;
+
+    /* The first two calls blank out parts of a dump, which the fence would otherwise refuse. */
     bool skips_database = server_dump_skip_database(target, consent->script);
-    size_t skipped = server_dump_adapt(target, consent->script, consent->mistake);
+    size_t skipped_rights = server_dump_adapt(target, consent->script, consent->mistake);
     server_fence_check(target, consent->script, consent->mistake);
 
     bool is_temporary = target->folder.path.length > 0;
@@ -307,11 +314,11 @@ bool server_consent_obtain(struct server_consent *consent) {
             "ccsim: skipped the statements that create and use the file's database. The tables go into the scratch database, which has the server's default encoding and collation\n",
             stderr);
     }
-    if (skipped > 0) {
+    if (skipped_rights > 0) {
         fprintf(stderr,
                 "ccsim: skipped %zu statement%s of the set-up about rights and owners (GRANT, REVOKE, "
                 "ALTER DEFAULT PRIVILEGES, OWNER TO)\n",
-                skipped, text_plural(skipped));
+                skipped_rights, text_plural(skipped_rights));
     }
     target->is_admitted = true;
     return true;

@@ -59,6 +59,7 @@ static bool is_known_set(const struct server_words *words) {
     return !SERVER_HAS(words, 1, "password", "default role", "resource group");
 }
 
+/* Whether this kind of MySQL statement is known to stay in the scratch. */
 static bool is_known_to_mysql(const struct server_words *words) {
     if (server_words_match(words, 0, mysql_statements) > 0) {
         return true;
@@ -67,6 +68,7 @@ static bool is_known_to_mysql(const struct server_words *words) {
         return is_known_set(words);
     }
     if (SERVER_HAS(words, 0, "xa commit")) {
+        /* Without ONE PHASE at its end, it could commit a transaction that another program has prepared. */
         return SERVER_HAS(words, words->count - 2, "one phase");
     }
 
@@ -77,8 +79,8 @@ static bool is_known_to_mysql(const struct server_words *words) {
 
     size_t kind = server_words_object_kind(words);
     size_t engine = SERVER_FIND(words, kind, "engine");
-    bool is_column = SERVER_HAS(words, engine - 1, "add", "column", "drop", "modify", "change", "after");
-    bool chooses_engine = engine < words->count && !is_column;
+    bool is_column_named_engine = SERVER_HAS(words, engine - 1, "add", "column", "drop", "modify", "change", "after");
+    bool chooses_engine = engine < words->count && !is_column_named_engine;
     if (SERVER_HAS(words, kind, "table") && chooses_engine) {
         return server_words_is_among(words, SERVER_SKIP(words, engine + 1, "="), local_engines);
     }
@@ -147,6 +149,7 @@ static bool is_known_statement(const struct server_words *words, bool has_neighb
     return is_known_to_mysql(words);
 }
 
+/* Returns why this kind of SQL needs consent, or NULL. `has_neighbours`: a mere name can reach the user's objects. */
 static const char *doubt_of_form(const struct server_part *part, bool has_neighbours) {
     const struct server_words *words = &part->words;
     bool is_postgres = words->dialect == SQL_POSTGRES;

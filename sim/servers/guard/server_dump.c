@@ -166,10 +166,11 @@ static bool adapt(const struct sql_statement *statement, const struct server_wor
     return blank_rights(statement, words);
 }
 
+/* Returns the number of statements that have lost rights or owners. A script that switches roles needs its rights. */
 size_t server_dump_adapt(const struct server_target *target, struct sql_script *script, struct sql_mistake *mistake) {
     const struct sql_statement *role_switch = find_role_switch(target, script);
-    bool contains_rights = target->driver == &server_postgres && !target->is_schema;
-    bool keeps_rights = role_switch != NULL && contains_rights;
+    bool rights_stay_in_scratch = target->driver == &server_postgres && !target->is_schema;
+    bool keeps_rights = role_switch != NULL && rights_stay_in_scratch;
 
     size_t skipped = 0;
     for (size_t i = 0; i < script->setup.count; i++) {
@@ -178,13 +179,15 @@ size_t server_dump_adapt(const struct server_target *target, struct sql_script *
         struct server_words words =
             server_words_split(&arena, statement->text, statement->place, script->values.dialect);
         bool has_lost_rights = adapt(statement, &words, script->dumped_database, keeps_rights);
+
+        /* With existing tables, the statement would not have run anyway. */
         if (has_lost_rights && !target->order.existing_tables) {
             skipped++;
         }
         sql_arena_free(&arena);
     }
 
-    if (skipped > 0 && role_switch != NULL && !contains_rights) {
+    if (skipped > 0 && role_switch != NULL && !rights_stay_in_scratch) {
         sql_refuse(mistake, role_switch->place, "this role would lack its rights, because ccsim skips GRANT. %s",
                    target->is_schema ? "With the right CREATEDB, it keeps them" : "Remove this statement");
     }
@@ -213,6 +216,7 @@ static bool is_use_of(const struct server_words *words, const char *database) {
     return words->count == 2 && SERVER_HAS(words, 0, "use") && strcmp(server_words_text(words, 1), database) == 0;
 }
 
+/* Blanks out the DROP, CREATE and USE of the file's own database, and its name in `database.table`. */
 static void blank_database(const struct server_target *target, struct sql_script *script,
                            const struct sql_statement *creation, const char *database) {
     struct sql_statements sent = server_fence_sent(target, script);
@@ -223,11 +227,11 @@ static void blank_database(const struct server_target *target, struct sql_script
         struct server_words words =
             server_words_split(&arena, statement->text, statement->place, script->values.dialect);
         const char *dropped = database_after(&words, "drop");
-        bool makes_room = !is_created && dropped != NULL && strcmp(dropped, database) == 0;
+        bool drops_before_creation = !is_created && dropped != NULL && strcmp(dropped, database) == 0;
         bool is_in_setup = statement->session < 0;
-        bool enters = is_in_setup && is_use_of(&words, database);
+        bool is_use_in_setup = is_in_setup && is_use_of(&words, database);
 
-        if (statement == creation || makes_room || enters) {
+        if (statement == creation || drops_before_creation || is_use_in_setup) {
             blank_statement(statement);
         } else if (sql_is_innodb(words.dialect)) {
             blank_qualifiers(&words, database);
@@ -259,8 +263,12 @@ bool server_dump_skip_database(const struct server_target *target, struct sql_sc
         sql_arena_free(&arena);
     }
 
+    if (creations != 1) { /* the scratch can stand in for only one database */
+        return false;
+    }
+
     /* If MySQL has a database of this name, the file is about the user's data. The fence refuses it. */
-    if (creations != 1 || server_names_has(&target->others, database)) {
+    if (server_names_has(&target->others, database)) {
         return false;
     }
     blank_database(target, script, creation, database);

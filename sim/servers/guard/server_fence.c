@@ -115,6 +115,7 @@ bool server_fence_is_other(const struct server_target *target, const struct serv
     return server_names_has(&target->others, name);
 }
 
+/* Whether the word stands behind a comma in a list of tables, as b does in `FROM a, b`. */
 static bool follows_in_list_of_tables(const struct server_words *words, size_t at) {
     if (!SERVER_HAS(words, at - 1, ",")) {
         return false;
@@ -132,7 +133,7 @@ static bool follows_in_list_of_tables(const struct server_words *words, size_t a
         } else if (depth == 0 && SERVER_HAS(words, i, "select", "set", "by", "values", "returning")) {
             return false;
         } else if (depth == 0 && SERVER_HAS(words, i, "from", "update", "table", "tables", "truncate")) {
-            return !SERVER_HAS(words, i - 1, "key update");
+            return !SERVER_HAS(words, i - 1, "key update"); /* ON DUPLICATE KEY UPDATE lists columns */
         }
     }
     return false;
@@ -168,6 +169,7 @@ bool server_fence_is_qualifier(const struct server_words *words, size_t at) {
     return stands_where_objects_stand(words, at) || !is_declared(words, at);
 }
 
+/* Refuses the name of another schema or database, as in `other.item` or `SCHEMA other`. */
 static void check_name(const struct server_target *target, const struct server_words *words, size_t at,
                        struct sql_mistake *mistake) {
     bool has_dot = SERVER_HAS(words, at + 1, ".");
@@ -177,7 +179,7 @@ static void check_name(const struct server_target *target, const struct server_w
     if (!server_fence_is_other(target, words, at)) {
         return;
     }
-    if (has_dot && !server_fence_is_qualifier(words, at)) {
+    if (has_dot && !server_fence_is_qualifier(words, at)) { /* it may be a table or an alias of that name */
         return;
     }
 

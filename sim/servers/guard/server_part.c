@@ -119,7 +119,7 @@ static bool hides_statement(const struct server_words *words) {
     return words->count == 0;
 }
 
-/* Returns false if the SQL cannot be read. */
+/* Adds the parts of the SQL that EXECUTE or PREPARE gets from the expression at `at`. Returns false if it is unreadable. */
 static bool divide_dynamic_sql(const struct server_code *code, const struct server_words *words, size_t at) {
     code->division->executes++;
     if (code->division->executes > EXECUTES_MAX) {
@@ -128,7 +128,8 @@ static bool divide_dynamic_sql(const struct server_code *code, const struct serv
 
     SCOPED_TEXT(sql);
     bool is_one_word = expression_end(words, at) == at + 1;
-    if (is_one_word && server_words_is_name(words, at)) {
+    bool is_plain_variable = is_one_word && server_words_is_name(words, at);
+    if (is_plain_variable) {
         add_assigned_texts(&code->words, &words->items[at], &sql);
     } else {
         add_pieces(words, at, &sql);
@@ -186,7 +187,8 @@ static size_t skip_characteristics(const struct server_words *words, size_t at) 
 static size_t find_inner_statement(const struct server_words *words) {
     if (SERVER_HAS(words, 0, "create schema", "grant")) { /* CREATE SCHEMA may end with several GRANTs */
         size_t grant = SERVER_FIND(words, 1, "grant");
-        return SERVER_HAS(words, grant, "grant option") ? grant + 2 : grant;
+        size_t option_length = server_words_match(words, grant, SERVER_PHRASES("grant option"));
+        return grant + option_length; /* WITH GRANT OPTION still belongs to this statement */
     }
     if (!sql_is_innodb(words->dialect)) {
         return defines_routine(words) ? SERVER_FIND(words, 0, "begin atomic") : words->count;
@@ -203,7 +205,8 @@ static size_t find_inner_statement(const struct server_words *words) {
         return SERVER_FIND(words, kind, "do") + 1;
     }
     if (SERVER_HAS(words, kind, "trigger")) {
-        return skip_characteristics(words, SERVER_FIND(words, kind, "for each row") + 3);
+        size_t behind_for_each_row = SERVER_FIND(words, kind, "for each row") + 3;
+        return skip_characteristics(words, behind_for_each_row);
     }
 
     size_t parameters = SERVER_FIND(words, kind, "(") + 1;
@@ -245,13 +248,13 @@ static size_t control_length(const struct server_words *words) {
         return SERVER_FIND(words, 1, last_word) + 1;
     }
     if (SERVER_HAS(words, 0, "declare") && SERVER_HAS(words, 2, "handler for")) {
-        return skip_handler_conditions(words, 4);
+        return skip_handler_conditions(words, 4); /* behind DECLARE action HANDLER FOR */
     }
 
-    if (SERVER_HAS(words, 0, "<<", "#")) { /* a label, or an option such as #variable_conflict use_column */
+    if (SERVER_HAS(words, 0, "<<", "#")) { /* `<< label >>`, or an option such as `# variable_conflict use_column` */
         return 3;
     }
-    if (SERVER_HAS(words, 1, ":")) { /* a label of MySQL */
+    if (SERVER_HAS(words, 1, ":")) { /* MySQL's `label :` */
         return 2;
     }
     return server_words_match(
@@ -274,17 +277,19 @@ static size_t take_part(struct server_code *code, const struct server_words *wor
 
     enum server_part_kind kind = SERVER_PART_EXPRESSION;
     size_t length = control_length(words);
+    bool begins_with_control = length > 0;
     if (code->is_declaring || is_assignment(words)) {
         length = words->count;
-    } else if (length == 0) {
+    } else if (!begins_with_control) {
         kind = SERVER_PART_STATEMENT;
-        length = find_inner_statement(words);
+        length = find_inner_statement(words); /* an inner statement becomes the next part */
     }
     struct server_words part = server_words_slice(words, 0, length);
     add(code, kind, part);
 
     size_t dynamic_sql = find_dynamic_sql(code, &part);
-    if (dynamic_sql > 0 && !divide_dynamic_sql(code, &part, dynamic_sql)) {
+    bool has_dynamic_sql = dynamic_sql > 0;
+    if (has_dynamic_sql && !divide_dynamic_sql(code, &part, dynamic_sql)) {
         add(code, SERVER_PART_UNREADABLE, part);
     }
 

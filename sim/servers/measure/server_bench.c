@@ -56,7 +56,7 @@ void server_bench_drive(void *context, size_t number) {
     if (!bench->instance.mistake.found) {
         server_users_start(bench);
         server_tally_report_ready(bench);
-        server_bench_await_wake_up(bench);
+        server_bench_await_wake_up(bench); /* the parent sets origin_ns when all drivers are ready */
         bench->origin_ns = bench->drivers.shared->origin_ns;
         server_loop_run(bench);
     }

@@ -49,6 +49,8 @@ struct server_user {
     int64_t submitted_ns, queued_ns, admission_ns, backoff_ns, wait_ns;
 };
 
+static inline bool server_user_takes_arrivals(const struct server_user *user) { return user->terminal == 0; }
+
 /* One execution of a statement. */
 struct server_execution {
     const struct sql_statement *statement; /* NULL: none */
@@ -133,7 +135,7 @@ struct server_bench {
 static inline int64_t server_bench_now_ns(const struct server_bench *bench) {
     return server_now_ns() - bench->origin_ns;
 }
-static inline bool server_bench_counts(const struct server_bench *bench, int64_t at_ns) {
+static inline bool server_bench_is_in_window(const struct server_bench *bench, int64_t at_ns) {
     return at_ns >= bench->start_ns && at_ns < bench->end_ns;
 }
 

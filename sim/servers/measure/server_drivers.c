@@ -30,6 +30,8 @@ static bool fork_driver(struct server_drivers *drivers, size_t number, void (*dr
     if (process->id == 0) {
         prctl(PR_SET_PDEATHSIG, SIGKILL);
         process->reports = ends[WRITE_END];
+
+        /* If the parent died before the prctl, no signal will come. */
         if (getppid() == parent) {
             drive(context, number);
         }
@@ -38,7 +40,7 @@ static bool fork_driver(struct server_drivers *drivers, size_t number, void (*dr
 
     close(ends[WRITE_END]);
     process->reports = ends[READ_END];
-    process->has_ended = process->id < 0;
+    process->has_ended = process->id < 0; /* the fork has failed */
     return process->id > 0;
 }
 
@@ -49,6 +51,7 @@ bool server_drivers_start(struct server_drivers *drivers, size_t count, size_t c
 
     /* Each driver must be able to wake all others, so these descriptors exist before the first fork. */
     for (size_t i = 0; i < count; i++) {
+        /* A driver counts as ended until it is forked, so that server_drivers_end does not wait for its reports. */
         struct server_driver_process process = {.reports = -1, .wake_up = eventfd(0, EFD_CLOEXEC), .has_ended = true};
         if (process.wake_up < 0) {
             return false;
@@ -95,12 +98,15 @@ void server_drivers_end(struct server_drivers *drivers) {
     server_drivers_stop(drivers);
     for (size_t i = 0; i < drivers->processes.count; i++) {
         const struct server_driver_process *process = &drivers->processes.items[i];
+
+        /* Drain the pipe, because a driver that is blocked in a write would never exit. */
         struct server_report unwanted;
         while (!process->has_ended && server_drivers_receive(drivers, i, &unwanted)) {
             run_result_free(&unwanted.counts);
         }
 
-        if (process->id > 0) {
+        bool was_forked = process->id > 0;
+        if (was_forked) {
             waitpid(process->id, NULL, 0);
         }
         if (process->reports >= 0) {

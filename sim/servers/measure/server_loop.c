@@ -92,7 +92,7 @@ static void fire_timers(struct server_bench *bench, int64_t now_ns) {
         struct server_user *user = bench->users.items[i];
         if (user->due_ns <= now_ns) {
             bool has_slept = user->phase == SERVER_RUNNING || user->phase == SERVER_BACKING_OFF;
-            if (has_slept && server_bench_counts(bench, user->due_ns)) {
+            if (has_slept && server_bench_is_in_window(bench, user->due_ns)) {
                 bench->tally.report.head.late_ns += (double)(now_ns - user->due_ns);
             }
             server_user_advance(bench, user);
@@ -128,10 +128,12 @@ static void serve(struct server_bench *bench, const struct epoll_event *events, 
         if (source == &sampler->source) {
             is_sampler_ready = true;
         } else if (source == &bench->loop.wake_up_source) {
+            /* The first driver has a new sample of the lock waits, or the run stops. Reading the signal does not block. */
             server_bench_await_wake_up(bench);
             server_sampler_charge(bench);
         } else if (source != &bench->loop.timer_source) {
-            serve_connection(bench, events[i].data.ptr);
+            struct server_connection *connection = events[i].data.ptr; /* its first member is the source */
+            serve_connection(bench, connection);
         }
     }
 
@@ -161,7 +163,7 @@ void server_loop_run(struct server_bench *bench) {
         int64_t due_ns = next_due_ns(bench);
         if (due_ns > now_ns) {
             set_alarm(bench, due_ns);
-            bool has_alarm = !bench->instance.mistake.found;
+            bool has_alarm = !bench->instance.mistake.found; /* set_alarm records its failure there */
             timeout_ms = has_alarm ? NO_TIMEOUT : 0;
         }
 

@@ -43,12 +43,12 @@ static void read_cpus(const char *proc, struct server_machine *machine) {
 
     char line[512];
     while (fgets(line, sizeof line, file) != NULL && strncmp(line, "cpu", 3) == 0) {
-        if (!isdigit((unsigned char)line[3])) {
+        if (!isdigit((unsigned char)line[strlen("cpu")])) {
             continue; /* the sum of all CPUs */
         }
 
         unsigned long long fields[CPU_FIELDS];
-        parse_numbers(line + 3, fields, CPU_FIELDS);
+        parse_numbers(line + strlen("cpu"), fields, CPU_FIELDS);
         double ticks = 0;
         for (size_t i = CPU_NUMBER + 1; i < CPU_FIELDS; i++) {
             ticks += (double)fields[i];
@@ -94,9 +94,9 @@ static double ticks_if_other_program(const char *proc, const char *process) {
     unsigned long long fields[PROCESS_FIELDS];
     parse_numbers(name_end + strlen(") R"), fields, PROCESS_FIELDS);
 
-    bool is_driver = strtol(process, NULL, 10) == getpid() || (pid_t)fields[PROCESS_PARENT] == getpid();
+    bool is_ccsim_or_its_child = strtol(process, NULL, 10) == getpid() || (pid_t)fields[PROCESS_PARENT] == getpid();
     bool is_kernel = (fields[PROCESS_FLAGS] & KERNEL_THREAD_FLAG) != 0;
-    if (is_driver || is_kernel || names_server(line)) {
+    if (is_ccsim_or_its_child || is_kernel || names_server(line)) {
         return 0;
     }
 

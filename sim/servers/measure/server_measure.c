@@ -52,7 +52,7 @@ struct server_collector {
     struct runner_remarks *remarks;
     struct server_total total;
     struct server_watch watch;
-    struct server_report_head first; /* of the first driver's latest report */
+    struct server_report_head latest_head; /* of the first driver's latest report */
 };
 
 static void fail_driver(struct server_script *instance, const char *reason) {
@@ -82,7 +82,7 @@ static void take_report(struct server_collector *collector, size_t driver) {
     }
 
     if (driver == 0) {
-        collector->first = report.head;
+        collector->latest_head = report.head;
     }
     run_result_free(&report.counts);
 }
@@ -113,21 +113,21 @@ static void collect(struct server_collector *collector) {
     struct runner_remarks *remarks = collector->remarks;
     struct server_machine before = server_machine_read("/proc");
     drivers->shared->origin_ns = server_now_ns();
-    server_drivers_wake(drivers, 0);
+    server_drivers_wake(drivers, /* first */ 0); /* this starts the run */
 
     int64_t start_ns = drivers->shared->origin_ns + collector->bench->start_ns;
-    while (!collector->first.is_last) {
+    while (!collector->latest_head.is_last) {
         server_watch_until_readable(&collector->watch, drivers->processes.items[0].reports, start_ns);
         if (!take_reports(collector)) {
             return;
         }
-        bool has_new_sample = server_total_close_interval(&collector->total, &collector->first);
+        bool has_new_sample = server_total_close_interval(&collector->total, &collector->latest_head);
         if (has_new_sample && remarks->observe != NULL) {
             remarks->observe(remarks->observer, collector->total.result);
         }
     }
 
-    /* SQLite has no server, so its clients always run on its own CPUs. */
+    /* SQLite has no control connection. It runs inside the drivers, so they compete with no local server. */
     const struct server_link *control = collector->bench->instance.target->control;
     struct server_machine after = server_machine_read("/proc");
     bool is_server_local = control != NULL && !server_is_remote(control);
@@ -149,7 +149,7 @@ static void drive(struct server_bench *bench, struct run_result *result, struct 
     if (!server_drivers_start(&bench->drivers, server_measure_drivers(spec), server_measure_connections(spec),
                               server_bench_drive, bench)) {
         fail_driver(&bench->instance, strerror(errno));
-    } else if (take_reports(&collector)) {
+    } else if (take_reports(&collector)) { /* the first reports say that the drivers have connected */
         server_watch_open(&collector.watch);
     }
     if (!bench->instance.mistake.found) {
@@ -183,7 +183,7 @@ static bool load(struct server_bench *bench) {
     if (order->existing_tables) { /* the set-up may draw a prefix for the keys */
         instance->setup_seed = digest_add(spec->seed, spec->replication);
     } else if (!order->reloads && !order->has_one_run) {
-        instance->template_key = template_key(spec);
+        instance->template_key = template_key(spec); /* later runs may start from a copy of the loaded tables */
     }
 
     struct sql_script *script = &instance->script;
@@ -194,7 +194,8 @@ static bool load(struct server_bench *bench) {
     }
 
     for (size_t i = 0; i < script->steps.count; i++) {
-        vector_push(&bench->types[script->steps.items[i]->session], i);
+        int type = script->steps.items[i]->session; /* each session of the script is a transaction type */
+        vector_push(&bench->types[type], i);
     }
     bench->client_id = sql_script_client_id(script);
     if (order->prepares) {
@@ -296,7 +297,7 @@ void server_measure(const void *target, const struct run_spec *spec, struct run_
                                  .start_ns = spec->warmup_ns,
                                  .end_ns = spec->warmup_ns + spec->duration_ns};
     struct server_script *instance = &bench.instance;
-    signal(SIGPIPE, SIG_IGN);
+    signal(SIGPIPE, SIG_IGN); /* a broken connection must not kill the process */
 
     if (load(&bench)) {
         report_settings(instance, remarks);

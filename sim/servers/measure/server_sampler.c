@@ -19,11 +19,13 @@ void server_sampler_open(struct server_bench *bench) {
     const struct server_driver *driver = bench->instance.target->driver;
     *sampler = (struct server_sampler){.works = true, .query = driver->waiters};
     stream_open(&sampler->stream, &(struct stream_key){.seed = bench->spec->seed, .purpose = STREAM_SERVICE});
-    if (driver->is_waiting != NULL) {
+    bool needs_query = driver->is_waiting == NULL; /* SQLite's links know themselves whether they wait */
+    if (!needs_query) {
         return;
     }
 
-    if (bench->driver > 0) {
+    bool is_first_process = bench->driver == 0;
+    if (!is_first_process) {
         sampler->due_ns = SERVER_NEVER;
         return;
     }
@@ -42,6 +44,7 @@ void server_sampler_open(struct server_bench *bench) {
         server_script_take_error(&bench->instance, sampler->link, (struct sql_place){0});
     }
 
+    /* Try the usual query once, because the user may lack the right to run it. */
     if (driver->fallback_waiters != NULL && !server_run(sampler->link, driver->waiters)) {
         sampler->query = driver->fallback_waiters;
     }
@@ -153,24 +156,27 @@ static void publish_waiters(const struct server_bench *bench) {
         atomic_store_explicit(&connection->is_waiting, is_listed, memory_order_release);
     }
     mem_free(ids);
-    server_drivers_wake(&bench->drivers, 1);
+    server_drivers_wake(&bench->drivers, /* first */ 1);
 }
 
 void server_sampler_advance(struct server_bench *bench) {
     struct server_sampler *sampler = &bench->sampler;
     sampler->due_ns = SERVER_NEVER;
-    sampler->is_busy = !ask(bench);
+    bool is_answered = ask(bench);
+    sampler->is_busy = !is_answered;
     if (sampler->is_busy) {
         server_loop_await(bench, &sampler->source, sampler->link);
         return;
     }
-    if (sampler->link != NULL && sampler->link->answer.code[0] != '\0') {
+    bool asks_server = sampler->link != NULL;
+    if (asks_server && server_answer_is_error(&sampler->link->answer)) {
         give_up(bench);
         return;
     }
 
     sampler->samples++;
-    if (sampler->probes && !server_answer_lists(&sampler->link->answer, SERVER_FRESH_MARK)) {
+    bool is_list_stale = sampler->probes && !server_answer_lists(&sampler->link->answer, SERVER_FRESH_MARK);
+    if (is_list_stale) {
         sampler->stale_samples++;
     } else {
         sampler->stale_samples = 0;
@@ -180,7 +186,7 @@ void server_sampler_advance(struct server_bench *bench) {
         return;
     }
 
-    if (sampler->link != NULL) {
+    if (asks_server) {
         publish_waiters(bench);
     }
     server_sampler_charge(bench);

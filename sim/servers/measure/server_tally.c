@@ -111,7 +111,7 @@ static char *describe_cause(enum reason reason, const char *message) {
 void server_tally_error(struct server_bench *bench, const struct server_user *user, const char *message,
                         int64_t now_ns) {
     server_tally_catch_up(bench, now_ns);
-    if (!server_bench_counts(bench, now_ns)) {
+    if (!server_bench_is_in_window(bench, now_ns)) {
         return;
     }
 
@@ -137,7 +137,7 @@ static void add_wait(struct server_bench *bench, size_t type, int64_t wait_ns) {
 }
 
 void server_tally_arrival(struct server_bench *bench, size_t type, int64_t at_ns) {
-    if (!server_bench_counts(bench, at_ns)) {
+    if (!server_bench_is_in_window(bench, at_ns)) {
         return;
     }
     for (int i = 0; i < result_count(bench); i++) {
@@ -151,8 +151,8 @@ static void count_end(const struct server_bench *bench, const struct server_user
                       int64_t now_ns, struct run_result *result) {
     int64_t response_ns = now_ns - user->submitted_ns;
     bool is_first_half = now_ns - bench->start_ns < bench->end_ns - now_ns;
-    if (user->terminal == 0) {
-        result->live_change--;
+    if (server_user_takes_arrivals(user)) {
+        result->live_change--; /* it leaves the system, which server_tally_arrival saw it enter */
     }
 
     switch (end) {
@@ -181,11 +181,12 @@ void server_tally_end(struct server_bench *bench, struct server_user *user, enum
     struct server_tally *tally = &bench->tally;
     server_tally_catch_up(bench, now_ns);
     if (end == SERVER_COMMITTED) {
+        /* The restart delays use this running mean, so it includes the warm-up. */
         double response_ns = (double)(now_ns - user->submitted_ns);
         tally->responses++;
         tally->response_mean_ns += (response_ns - tally->response_mean_ns) / (double)tally->responses;
     }
-    if (!server_bench_counts(bench, now_ns)) {
+    if (!server_bench_is_in_window(bench, now_ns)) {
         return;
     }
 
@@ -202,22 +203,23 @@ void server_tally_end(struct server_bench *bench, struct server_user *user, enum
 void server_tally_wait(struct server_bench *bench, const struct server_execution *waiter, int64_t from_ns,
                        int64_t to_ns) {
     struct server_user *user = waiter->user;
+    size_t type = (size_t)waiter->statement->session;
     int64_t counted_ns = in_window_ns(bench, from_ns, to_ns);
     server_tally_catch_up(bench, to_ns);
 
     bool is_still_running = user->number == waiter->number && user->phase != SERVER_RESTING;
     if (is_still_running) {
-        user->wait_ns += to_ns - from_ns;
+        user->wait_ns += to_ns - from_ns; /* server_tally_end counts it if the transaction commits */
     } else {
-        add_wait(bench, (size_t)waiter->statement->session, counted_ns);
+        add_wait(bench, type, counted_ns);
     }
 
     if (counted_ns > 0) {
-        struct blame_entry *entry = blame_of(bench, BLAME_STATEMENT, waiter->statement, 0);
+        struct blame_entry *entry = blame_of(bench, BLAME_STATEMENT, waiter->statement, /* cause */ 0);
         entry->count = (double)NAN; /* samples do not tell the number of waits */
         entry->wait_ns += (double)counted_ns;
         for (int i = 0; i < result_count(bench); i++) {
-            result_of(bench, (size_t)waiter->statement->session, i)->blocked_area_ns += (double)counted_ns;
+            result_of(bench, type, i)->blocked_area_ns += (double)counted_ns;
         }
     }
 }
@@ -276,7 +278,7 @@ void server_tally_close(struct server_bench *bench) {
         text_add(&report->counts.message, "%s", text_string(&instance->mistake.message));
     } else if (!bench->drivers.shared->is_stopped) {
         double cpu_share = (double)(cpu_time_ns() - bench->tally.cpu_before_ns) / (double)server_bench_now_ns(bench);
-        server_tally_catch_up(bench, end_ns);
+        server_tally_catch_up(bench, end_ns); /* it may send and clear the report, so the final values follow it */
         report->head.cpu_share = cpu_share;
         report->counts.burst_ended = system_is_burst(&bench->spec->system) && bench->burst_left == 0;
         server_sampler_finish(bench);

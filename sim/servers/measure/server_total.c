@@ -95,7 +95,8 @@ static void add_blame(struct blames *sum, const struct blame_entry *part) {
 void server_total_add(struct server_total *total, const struct server_report *report) {
     struct run_result *result = total->result;
     const struct run_result *part = &report->counts;
-    if (result->type_count < part->type_count) {
+    bool lacks_type_results = result->type_count < part->type_count;
+    if (lacks_type_results) {
         result->type_count = part->type_count;
         result->types = mem_new(part->type_count, sizeof *result->types);
     }
@@ -139,6 +140,7 @@ static void forget_waits(struct run_samples *samples) {
     }
 }
 
+/* Fills in the durations, and marks as not-a-number what a client cannot measure. */
 static void complete(const struct run_spec *spec, const struct server_report_head *head, struct run_result *result) {
     result->is_measured = true;
     result->sim_seconds = (double)head->measured_ns / 1e9;
@@ -150,13 +152,13 @@ static void complete(const struct run_spec *spec, const struct server_report_hea
         result->time_ns[cause] = (double)NAN;
     }
 
-    /* The time after the last sample is assumed to have had as many waiters as the time before it. */
     if (head->lacks_waits) {
         result->wait_sum_ns = (double)NAN;
         result->blocked_area_ns = (double)NAN;
         forget_waits(&result->samples);
         forget_waits(&result->batches);
     } else if (head->is_last) {
+        /* The time after the last sample is assumed to have had as many waiters as the time before it. */
         result->blocked_area_ns *= (double)head->measured_ns / (double)head->sampled_ns;
     }
 }
@@ -167,11 +169,12 @@ bool server_total_close_interval(struct server_total *total, const struct server
     int64_t end_ns = head->interval_end_ns;
 
     struct run_sample sample = take_sample(result, end_ns);
-    bool ends_batch = next_batch_ns(spec, end_ns - 1) == end_ns;
+    int64_t just_before_end_ns = end_ns - 1;
+    bool ends_batch = next_batch_ns(spec, just_before_end_ns) == end_ns;
     if (ends_batch) {
         vector_push(&result->batches, sample);
     }
-    bool is_in_series = next_series_ns(spec, end_ns - 1) == end_ns;
+    bool is_in_series = next_series_ns(spec, just_before_end_ns) == end_ns;
     if (is_in_series) {
         sample.recent_p99_ns = histogram_quantile_ns(&total->recent, .99);
         histogram_clear(&total->recent);
@@ -197,6 +200,8 @@ void server_total_add_warnings(const struct server_total *total, struct text *wa
     const struct system_settings *system = &total->spec->system;
     trend_add_warnings(total->spec, result, warnings);
 
+    /* The active area is the time of all transactions with a connection. The response times cover only those that
+     * committed or rolled back, so they also lack the transactions that gave up. */
     double response_ns = result->response_sum_ns + result->rollback_response_sum_ns;
     bool has_much_unfinished_time = response_ns < (1 - UNFINISHED_SHARE) * result->active_area_ns;
     if (result->gave_up == 0 && has_much_unfinished_time) {
@@ -218,6 +223,8 @@ void server_total_add_warnings(const struct server_total *total, struct text *wa
     }
 
     struct demand demand = demand_of(total->spec);
+
+    /* The wait for a connection includes the driver's own lateness, which is no queuing. */
     bool has_queued = result->admission_sum_ns - total->late_ns > tolerated_ns;
     if (has_queued && demand.is_open && system->mpl == OPTION_UNLIMITED) {
         text_add(warnings, "arrivals queued for one of the %d connections. Set --pool to the size of your pool.\n",

@@ -42,7 +42,7 @@ static bool clients_keep_connections(const struct server_bench *bench) {
 }
 
 static bool is_pooled(const struct server_bench *bench, const struct server_user *user) {
-    return user->terminal == 0 || !clients_keep_connections(bench);
+    return server_user_takes_arrivals(user) || !clients_keep_connections(bench);
 }
 
 static void take_connection(struct server_bench *bench, struct server_user *user, int64_t now_ns) {
@@ -108,11 +108,13 @@ static void collect_garbage(struct server_bench *bench) {
     }
 }
 
+/* Draws the type of the user's next transaction, and resets the user's state for it. */
 static void submit(struct server_bench *bench, struct server_user *user, uint64_t number, int64_t at_ns) {
     struct sql_session *session = &user->session;
     open_stream(bench, &session->stream, STREAM_PROGRAM, user->terminal, number);
     user->type = sql_load_draw_type(&bench->options->types, user->only_type, &session->stream);
-    if (bench->client_id != SIZE_MAX) {
+    bool uses_client_id = bench->client_id != SIZE_MAX;
+    if (uses_client_id) {
         session->variables[bench->client_id] = session->number;
     }
 
@@ -127,7 +129,7 @@ static void submit(struct server_bench *bench, struct server_user *user, uint64_
 
     session->branches.count = 0;
     session->has_retried = false;
-    sql_bookmark_set(&user->bookmark, session, 0);
+    sql_bookmark_set(&user->bookmark, session, /* position */ 0);
     collect_garbage(bench);
 }
 
@@ -137,7 +139,7 @@ static void finish(struct server_bench *bench, struct server_user *user, enum se
     release_connection(bench, user, now_ns);
     pause_user(user, SERVER_RESTING, SERVER_NEVER);
 
-    if (user->terminal == 0) {
+    if (server_user_takes_arrivals(user)) {
         user->next = bench->idle;
         bench->idle = user;
     } else if (system_is_burst(&bench->spec->system)) {
@@ -168,13 +170,14 @@ static int64_t restart_delay_ns(struct server_bench *bench, struct server_user *
 
 /* Follows the rollback of a failed attempt. */
 static void recover(struct server_bench *bench, struct server_user *user, int64_t now_ns) {
-    if (user->repeats_as_text) {
+    if (user->repeats_as_text) { /* a statement could not be prepared, which counts as no abort */
         user->repeats_as_text = false;
         user->position = sql_bookmark_restore(&user->bookmark, &user->session);
         pause_user(user, SERVER_RUNNING, now_ns);
         return;
     }
-    if (user->reason == REASON_NONE) {
+    bool is_conflict = user->reason != REASON_NONE;
+    if (!is_conflict) { /* a violated constraint, for example, is not retried */
         finish(bench, user, SERVER_ROLLED_BACK, now_ns);
         return;
     }
@@ -213,7 +216,7 @@ static void fail(struct server_bench *bench, struct server_user *user, int64_t n
     }
 
     /* MySQL's errors do not say whether a transaction is open, and a failed CALL may have begun one. */
-    bool is_mysql_error = answer->code[0] != '\0' && sql_is_innodb(user->connection->link->driver->dialect);
+    bool is_mysql_error = server_answer_is_error(answer) && sql_is_innodb(user->connection->link->driver->dialect);
     if (answer->in_block || is_mysql_error) {
         bool is_answered = server_send(user->connection->link, "ROLLBACK");
         await_answer(bench, user, is_answered, SERVER_UNDOING, now_ns);
@@ -241,9 +244,10 @@ static void take_error(struct server_bench *bench, struct server_user *user, int
 
     enum server_verdict verdict = server_error_judge(answer->code, text_string(&answer->message), &user->reason);
     if (answer->is_unprepared && verdict != SERVER_CONFLICT) {
+        /* The server cannot prepare this statement, so it is sent as text from now on. */
         bench->prepared.uses[latest_step(bench, user)].needs_text = true;
         user->repeats_as_text = true;
-    } else if (verdict == SERVER_MISTAKE && !answer->is_raised) {
+    } else if (verdict == SERVER_MISTAKE && !answer->is_raised) { /* RAISE and SIGNAL may choose any code */
         stop_run(bench, user);
         return;
     }
@@ -260,7 +264,7 @@ static void take_answer(struct server_bench *bench, struct server_user *user, in
     const struct sql_statement *statement = server_user_statement(bench, user);
     server_sampler_note_answer(bench, user->connection, now_ns);
     server_client_store(&user->session, statement, answer);
-    if (answer->code[0] != '\0') {
+    if (server_answer_is_error(answer)) {
         take_error(bench, user, now_ns);
         return;
     }
@@ -293,7 +297,8 @@ static void begin_execution(struct server_user *user, const struct sql_statement
 
 static void run_next(struct server_bench *bench, struct server_user *user, int64_t now_ns) {
     struct server_connection *connection = user->connection;
-    if (user->position == bench->types[user->type].count) {
+    bool has_run_all_steps = user->position == bench->types[user->type].count;
+    if (has_run_all_steps) {
         if (connection->link->answer.in_block) {
             sql_refuse(&bench->instance.mistake, server_user_statement(bench, user)->place,
                        "the type ends in an open transaction. Add a COMMIT");
@@ -321,7 +326,7 @@ static void run_next(struct server_bench *bench, struct server_user *user, int64
         await_answer(bench, user, is_answered, SERVER_AWAITING, now_ns);
         break;
     }
-    case SERVER_RETRIES:
+    case SERVER_RETRIES: /* \retry counts as a conflict, and restarts the whole type */
         user->reason = REASON_VALIDATION;
         sql_bookmark_rewind(&user->bookmark);
         fail(bench, user, now_ns);
@@ -345,14 +350,14 @@ static void take_step(struct server_bench *bench, struct server_user *user, int6
         break;
     case SERVER_RUNNING: run_next(bench, user, now_ns); break;
     case SERVER_AWAITING: take_answer(bench, user, now_ns); break;
-    case SERVER_UNDOING:
-        if (user->connection->link->answer.code[0] != '\0') {
+    case SERVER_UNDOING: /* the ROLLBACK has its answer */
+        if (server_answer_is_error(&user->connection->link->answer)) {
             stop_run(bench, user);
         } else {
             recover(bench, user, now_ns);
         }
         break;
-    case SERVER_QUEUING: break;
+    case SERVER_QUEUING: break; /* server_users_admit ends this phase */
     }
 }
 
@@ -399,10 +404,11 @@ static struct server_user *take_arrival(struct server_bench *bench, int64_t now_
     user->only_type = bench->arrivals.only_type;
     bench->arrivals.number++;
     submit(bench, user, bench->arrivals.number, at_ns);
-    open_stream(bench, &user->restart, STREAM_RESTART, 0, user->number);
+    open_stream(bench, &user->restart, STREAM_RESTART, /* owner */ 0, user->number);
 
     server_tally_arrival(bench, user->type, at_ns);
-    if (server_bench_counts(bench, at_ns)) {
+    if (server_bench_is_in_window(bench, at_ns)) {
+        /* The driver is late only from the moment at which both the arrival and a free connection were there. */
         int64_t due_ns = MAX(at_ns, bench->free_since_ns);
         bench->tally.report.head.late_ns += (double)(now_ns - due_ns);
     }
@@ -445,12 +451,13 @@ void server_users_admit(struct server_bench *bench) {
             return;
         }
 
-        if (user != NULL && user->queued_ns <= bench->arrival_ns) {
+        bool is_queued_user_first = user != NULL && user->queued_ns <= bench->arrival_ns;
+        if (is_queued_user_first) {
             bench->queue_first = user->next;
         } else if (server_users_claim_arrival(bench)) {
             user = take_arrival(bench, now_ns);
         } else {
-            continue;
+            continue; /* another driver has taken this arrival */
         }
         take_connection(bench, user, now_ns);
         server_user_advance(bench, user);
@@ -494,8 +501,9 @@ void server_users_start(struct server_bench *bench) {
     bench->arrival_ns = SERVER_NEVER;
     bench->burst_left = system->terminals;
     bench->instance.server.is_timed = true;
-    bench->instance.script.values.use = SQL_USED;
+    bench->instance.script.values.use = SQL_USED; /* collect_garbage may free the values made from now on */
 
+    /* The first connections stay with their clients. The others form the pool, with the lowest one on top. */
     size_t clients = server_bench_share(bench, (size_t)bench->demand.clients);
     size_t kept = clients_keep_connections(bench) ? clients : 0;
     for (size_t i = bench->connection_count; i > kept; i--) {
@@ -508,8 +516,8 @@ void server_users_start(struct server_bench *bench) {
         uint64_t terminal = 1 + i * server_bench_driver_count(bench) + bench->driver; /* the drivers take turns */
         struct server_user *user = add_user(bench, terminal);
         user->only_type = demand_type_of_client(bench->spec, (int64_t)user->terminal);
-        open_stream(bench, &user->think, STREAM_THINK, user->terminal, 0);
-        open_stream(bench, &user->restart, STREAM_RESTART, user->terminal, 0);
+        open_stream(bench, &user->think, STREAM_THINK, user->terminal, /* number */ 0);
+        open_stream(bench, &user->restart, STREAM_RESTART, user->terminal, /* number */ 0);
         pause_user(user, SERVER_RESTING, first_start_ns(bench, user));
     }
 

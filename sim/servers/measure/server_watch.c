@@ -31,14 +31,14 @@ static const char *make_query(struct server_watch *watch, const struct sql_invar
 /* Returns why the answer has no value, or NULL. NULL in SQL and a missing row give not-a-number. */
 static const char *read_value(const struct server_answer *answer, double *value) {
     *value = (double)NAN;
-    if (answer->code[0] != '\0') {
+    if (server_answer_is_error(answer)) {
         return text_string(&answer->message);
     }
     if (answer->columns > 1 || server_rows(answer) > 1) {
         return "its query must return one row with one column";
     }
 
-    const char *cell = server_rows(answer) == 1 ? server_cell(answer, 1, 0) : NULL;
+    const char *cell = server_rows(answer) == 1 ? server_first_value(answer) : NULL;
     if (cell != NULL && !text_parse_number(cell, value)) {
         return "its value is no number";
     }
@@ -56,6 +56,7 @@ void server_watch_open(struct server_watch *watch) {
         server_run(watch->link, "PRAGMA busy_timeout = 5000"); /* a commit locks out readers */
     }
 
+    /* Try each query once, so that a mistake shows before the run. */
     for (size_t i = 0; i < instance->script.watches.count && !instance->mistake.found; i++) {
         const struct sql_invariant *mark = &instance->script.watches.items[i];
         const char *query = make_query(watch, mark);
@@ -95,7 +96,9 @@ static void take_answer(struct server_watch *watch, int64_t now_ns) {
     }
 
     int64_t taken_ns = now_ns - watch->due_ns;
-    if (taken_ns > 2 * period_ns(watch->spec) && taken_ns > watch->spec->duration_ns / SLOW_DIVISOR) {
+    bool misses_periods = taken_ns > 2 * period_ns(watch->spec);
+    bool may_hide_trend = taken_ns > watch->spec->duration_ns / SLOW_DIVISOR;
+    if (misses_periods && may_hide_trend) {
         note_gap(watch, "the queries are too slow for so short a run");
     }
 
@@ -123,6 +126,7 @@ static void advance(struct server_watch *watch, int64_t start_ns) {
     }
 }
 
+/* Records the watched values until the caller's descriptor is readable. `start_ns` is the end of the warm-up. */
 void server_watch_until_readable(struct server_watch *watch, int descriptor, int64_t start_ns) {
     enum { CALLER, LINK };
     enum { NO_TIMEOUT = -1, TIMEOUT_MAX_MS = 1000 };

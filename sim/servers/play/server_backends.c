@@ -37,6 +37,7 @@ static bool ask_server(struct server_script *instance, const char *query, const 
         return true;
     }
 
+    /* Unless the system has failed, the likely cause is a missing privilege. Only the first mistake is kept. */
     if (!server_link_blames_system(instance->link) && !instance->mistake.found) {
         instance->is_lost = true;
         sql_refuse(&instance->mistake, (struct sql_place){0},
@@ -64,7 +65,8 @@ static void choose_query(struct server_backends *backends) {
     static bool has_noted;
     struct server_script *instance = backends->instance;
     const struct server_driver *driver = instance->link->driver;
-    if (driver->is_watched == NULL) {
+    bool always_sees_blockers = driver->is_watched == NULL;
+    if (always_sees_blockers) {
         (void)ask_server(instance, driver->blockers, instance->link);
         return;
     }
@@ -87,7 +89,7 @@ static void choose_query(struct server_backends *backends) {
 static void shorten_search(struct server_backends *backends, struct server_link *link) {
     (void)server_run(link, "SET deadlock_timeout = 1");
     if (server_run(link, "SELECT setting FROM pg_catalog.pg_settings WHERE name = 'deadlock_timeout'")) {
-        backends->search_ns = (strtoll(server_cell(&link->answer, 1, 0), NULL, 10) + WAKE_MS) * MILLISECOND_NS;
+        backends->search_ns = (strtoll(server_first_value(&link->answer), NULL, 10) + WAKE_MS) * MILLISECOND_NS;
     }
 }
 
@@ -198,7 +200,7 @@ static bool take_answers(struct server_backends *backends, int timeout_ms) {
     for (size_t i = 0; i < backends->count; i++) {
         struct server_backend *backend = &backends->items[i];
         if (descriptors[i].revents != 0 && backend->link->driver->resume(backend->link)) {
-            *backend = (struct server_backend){.link = backend->link};
+            *backend = (struct server_backend){.link = backend->link}; /* it neither runs nor waits any more */
             has_answer = true;
         }
     }
@@ -208,8 +210,10 @@ static bool take_answers(struct server_backends *backends, int timeout_ms) {
 static void ask_blockers(struct server_backends *backends, struct server_backend *backend) {
     const struct server_link *link = backends->instance->link;
     backend->blockers = 0;
-    if (link->driver->is_waiting != NULL) {
-        /* The first try that was counted after the latest move may have begun before it, so two are needed. */
+    bool polls_for_locks = link->driver->is_waiting != NULL;
+    if (polls_for_locks) {
+        /* SQLite's waiter must have failed twice since another session last ran. The first of these tries may have
+         * begun before that session released its lock. */
         backend->is_blocked =
             link->driver->is_waiting(backend->link) && link->driver->tries(backend->link) > backend->tries + 1;
         return;
@@ -270,7 +274,7 @@ static bool update_waits(struct server_backends *backends) {
     return has_changed;
 }
 
-/* Whether all running sessions wait, and have done so long enough. The header gives the reasons for the times. */
+/* Whether all running sessions wait, and have done so long enough. At `moved_ns`, a lock may have been released. */
 static bool looks_quiet(const struct server_backends *backends, int64_t moved_ns) {
     int64_t now_ns = server_now_ns();
     bool is_move_recent = now_ns - moved_ns < WAKE_MS * MILLISECOND_NS;
@@ -280,12 +284,14 @@ static bool looks_quiet(const struct server_backends *backends, int64_t moved_ns
             continue;
         }
 
+        /* If the server names no blocker, a woken session looks blocked until its thread has run. */
         bool may_be_waking = backend->blockers == 0 && is_move_recent;
         if (!backend->is_blocked || may_be_waking) {
             return false;
         }
     }
 
+    /* The server needs time to search for a deadlock, and more to break one. */
     int64_t needed_ns = backends->search_ns;
     if (has_cycle(backends)) {
         needed_ns += CYCLE_MS * MILLISECOND_NS;

@@ -24,8 +24,8 @@ struct server_comparison {
     const struct sql_play *predicted;
     struct sql_remarks *remarks;
     unsigned chances;
-    bool has_waits; /* the waits are compared too, not only the results */
-    bool is_cut;    /* the model went on after a timeout for which the player did not wait */
+    bool compares_waits;        /* the waits are compared too, not only the results */
+    bool has_unawaited_timeout; /* the model went on after a timeout for which the player did not wait */
 };
 
 /* Adds nothing if there are no words. */
@@ -65,6 +65,7 @@ void server_compare_add_plan_remark(struct sql_play *measured, struct sql_remark
 
 /* ---- Values ---- */
 
+/* Returns the CHANCE_ flag if the token names an unpredictable function, such as now(). Otherwise 0. */
 static unsigned chance_of(const struct sql_token *token, bool is_call) {
     static const struct {
         const char *name;
@@ -150,11 +151,13 @@ static unsigned possible_chances(const struct text *value) {
     return chances;
 }
 
+/* Adds the value in a form that is the same for the server and the model. */
 static void add_normal(const struct server_comparison *comparison, const struct sql_values *values, int64_t value,
                        struct text *out) {
     SCOPED_TEXT(plain);
     sql_value_add(values, value, SQL_UNKNOWN, &plain);
-    if ((comparison->chances & possible_chances(&plain)) != 0) {
+    bool is_unpredictable = (comparison->chances & possible_chances(&plain)) != 0;
+    if (is_unpredictable) {
         text_add(out, "any,");
         return;
     }
@@ -295,6 +298,7 @@ static void add_missing_rows(const struct sql_play *predicted, const struct sql_
 /* Adds nothing if the rows agree. Otherwise it adds the predicted count, and the first rows that the server lacks. */
 static void add_row_difference(const struct server_comparison *comparison, const struct sql_play_rows *real,
                                const struct sql_play_rows *model, bool is_ordered, struct text *out) {
+    /* For both lists, the last argument is the server's rows, which show the binary columns. */
     struct server_row *seen = normal_rows(comparison, comparison->measured, real, real);
     struct server_row *wanted = normal_rows(comparison, comparison->predicted, model, real);
     bool has_same_count = real->count == model->count;
@@ -380,7 +384,7 @@ static void compare_waits(struct server_comparison *comparison, uint32_t step) {
     uint32_t model_after = sql_words_statement(predicted, step)->resumed_after;
     bool both_resume = real_after != SQL_PLAY_NONE && model_after != SQL_PLAY_NONE;
     if (both_resume && real_after != model_after) {
-        text_add(&words, "resumes after step %" PRIu32, model_after + 1);
+        text_add(&words, "resumes after step %" PRIu32, model_after + 1); /* the output counts steps from 1 */
     }
     add_difference(comparison, last_event(measured, step), &words);
 }
@@ -413,20 +417,21 @@ static bool has_same_result(const struct sql_play_statement *real, const struct 
 static void compare_step(struct server_comparison *comparison, uint32_t step) {
     const struct sql_play_statement *real = sql_words_statement(comparison->measured, step);
     const struct sql_play_statement *model = sql_words_statement(comparison->predicted, step);
-    if (comparison->is_cut && !has_ended(real)) {
+    if (comparison->has_unawaited_timeout && !has_ended(real)) {
         return;
     }
 
     /* The moment of a timeout depends on the speed of the machine. */
     bool both_time_out = has_same_outcome(real, model) && model->failure.reason == REASON_TIMEOUT;
-    if (comparison->has_waits && !both_time_out) {
+    if (comparison->compares_waits && !both_time_out) {
         compare_waits(comparison, step);
     }
 
     SCOPED_TEXT(words);
+    bool both_return_rows = real->rows.columns.count > 0 && model->rows.columns.count > 0;
     if (!has_same_result(real, model)) {
         sql_words_add_result(model, &words);
-    } else if (real->rows.columns.count > 0 && model->rows.columns.count > 0) {
+    } else if (both_return_rows) {
         bool is_ordered = model->program != NULL && model->program->query->order.count > 0;
         add_row_difference(comparison, &real->rows, &model->rows, is_ordered, &words);
     }
@@ -489,7 +494,7 @@ static bool hangs(const struct sql_play *play, uint32_t step) {
 }
 
 /* Whether a timer of the model ends a wait after the last step, while the statement still waits on the server. */
-static bool is_cut(const struct sql_play *measured, const struct sql_play *predicted) {
+static bool has_unawaited_timeout(const struct sql_play *measured, const struct sql_play *predicted) {
     bool follows_timer = false;
     for (size_t i = 0; i < predicted->events.count; i++) {
         const struct sql_play_event *event = &predicted->events.items[i];
@@ -504,20 +509,20 @@ static bool is_cut(const struct sql_play *measured, const struct sql_play *predi
     return false;
 }
 
-static void compare(struct sql_play *measured, const struct sql_play *predicted, bool has_waits,
+static void compare(struct sql_play *measured, const struct sql_play *predicted, bool compares_waits,
                     struct sql_remarks *remarks) {
     const struct sql_script *script = measured->script;
     struct server_comparison comparison = {
-        .measured = measured, .predicted = predicted, .remarks = remarks, .has_waits = has_waits};
+        .measured = measured, .predicted = predicted, .remarks = remarks, .compares_waits = compares_waits};
     comparison.chances =
         chances_of(&script->setup, script->values.dialect) | chances_of(&script->steps, script->values.dialect);
-    comparison.is_cut = is_cut(measured, predicted);
+    comparison.has_unawaited_timeout = has_unawaited_timeout(measured, predicted);
 
     for (uint32_t step = 0; step < measured->statements.count; step++) {
         compare_step(&comparison, step);
     }
     remarks->has_prediction = true;
-    if (comparison.is_cut) {
+    if (comparison.has_unawaited_timeout) {
         remarks->note = "the model goes on after a timeout. ccsim did not wait for it, so the end is not compared";
         return;
     }
@@ -532,11 +537,11 @@ static void compare(struct sql_play *measured, const struct sql_play *predicted,
 }
 
 void server_compare(struct sql_play *measured, const struct sql_play *predicted, struct sql_remarks *remarks) {
-    compare(measured, predicted, /* has_waits */ true, remarks);
+    compare(measured, predicted, /* compares_waits */ true, remarks);
 }
 
 bool server_compare_results(struct sql_play *measured, const struct sql_play *predicted) {
     struct sql_remarks remarks = {0};
-    compare(measured, predicted, /* has_waits */ false, &remarks);
+    compare(measured, predicted, /* compares_waits */ false, &remarks);
     return remarks.differences == 0;
 }

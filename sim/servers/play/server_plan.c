@@ -103,7 +103,7 @@ static void check_postgres_node(struct server_plan_check *check, const json_t *n
 }
 
 static void check_postgres(struct server_plan_check *check, const struct server_answer *answer) {
-    json_t *plans = json_loads(server_cell(answer, 1, 0), 0, NULL);
+    json_t *plans = json_loads(server_first_value(answer), 0, NULL);
     check_postgres_node(check, json_object_get(json_array_get(plans, 0), "Plan"), NULL);
     json_decref(plans);
 }
@@ -148,6 +148,7 @@ static void check_sqlite(struct server_plan_check *check, const struct server_an
 
         const char *index_clause = strstr(line, " INDEX ");
         if (index_clause == NULL) {
+            /* A search without an index uses the primary key. NULL stands for a scan of the whole table. */
             check_scan(check, table, is_search ? "PRIMARY" : NULL);
             continue;
         }

@@ -33,8 +33,8 @@ struct server_timeouts {
 
 struct server_participant {
     struct sql_session session;
-    uint32_t current; /* the step that was sent and is not recorded yet, or SQL_PLAY_NONE */
-    uint64_t named;   /* the blockers that the session's latest event has named */
+    uint32_t current;           /* the step that was sent and is not recorded yet, or SQL_PLAY_NONE */
+    uint64_t reported_blockers; /* the blockers that the session's latest event has named */
     struct server_timeouts timeouts;
     bool has_savepoint, has_given_up;
 };
@@ -47,8 +47,8 @@ struct server_player {
     bool (*is_ddl)(const struct sql_script *script, const struct sql_statement *statement);
     struct server_backends backends;
     struct server_participant clients[SQL_SESSIONS_MAX];
-    uint32_t now;       /* the latest step issued */
-    uint32_t committer; /* the latest step that may have committed, or SQL_PLAY_NONE */
+    uint32_t latest_step; /* the latest step issued */
+    uint32_t committer;   /* the latest step that may have committed, or SQL_PLAY_NONE */
 };
 
 static bool goes_on(const struct server_player *player) { return server_script_goes_on(player->instance); }
@@ -56,7 +56,7 @@ static bool goes_on(const struct server_player *player) { return server_script_g
 static struct sql_play_event *note(struct server_player *player, enum sql_play_event_kind kind, uint32_t step) {
     struct sql_play *play = player->play;
     int session = step != SQL_PLAY_NONE ? play->statements.items[step].statement->session : -1;
-    struct sql_play_event event = {.kind = kind, .during = player->now, .statement = step, .session = session};
+    struct sql_play_event event = {.kind = kind, .during = player->latest_step, .statement = step, .session = session};
     sql_push(&play->arena, &play->events, event);
     return &play->events.items[play->events.count - 1];
 }
@@ -122,7 +122,8 @@ static struct server_timeouts inherited_timeouts(const struct server_player *pla
     const struct server_script *instance = player->instance;
     struct server_timeouts timeouts = {0};
 
-    /* Only PostgreSQL tells that a timeout was set to the value that it already had. */
+    /* Except in PostgreSQL, `inherited` lacks a timeout that was set to the value it already had. So the set-up's
+     * statements are read too. */
     if (instance->target->driver != &server_postgres) {
         for (size_t i = 0; i < instance->script.setup.count; i++) {
             note_timeouts(player, instance->script.setup.items[i]->text, &timeouts);
@@ -235,7 +236,7 @@ static void note_wait(struct server_player *player, int session) {
     struct sql_play *play = player->play;
     struct server_participant *client = &player->clients[session];
     struct sql_play_wait wait = {.session = session, .statement = client->current};
-    client->named = player->backends.items[session].blockers;
+    client->reported_blockers = player->backends.items[session].blockers;
     for (size_t i = 0; i < player->backends.count; i++) {
         if (server_backend_waits_for(&player->backends.items[session], i)) {
             sql_push(&play->arena, &wait.blockers, (struct sql_play_blocker){.session = (int)i});
@@ -246,11 +247,13 @@ static void note_wait(struct server_player *player, int session) {
     if (link->driver == &server_mariadb && wait.blockers.count > 1 && !player->is_explored) {
         note_doubtful_blockers();
     }
+
+    /* A trigger, a routine or a foreign key can make the statement wait in a table that it does not name. */
     wait.hidden_table = server_waits_hidden_table(player->instance, link, player->sent[client->current], &play->arena);
 
     play->statements.items[client->current].waited = true;
     struct sql_play_event *event = note(player, SQL_PLAY_WAITS, client->current);
-    event->first = (uint32_t)play->waits.count;
+    event->first = (uint32_t)play->waits.count; /* the index that the wait gets below */
     sql_push(&play->arena, &play->waits, wait);
 }
 
@@ -268,6 +271,8 @@ static bool note_answer(struct server_player *player, int session) {
 
     server_client_store(&client->session, step->statement, &link->answer);
     server_record_answer(player->play, step, &link->answer);
+
+    /* Undo the planner settings that send_step has made for a hint. */
     server_plan_follow_hint(player->instance, link, player->sent[number], /* begins */ false);
 
     note_conflict(player, step);
@@ -280,7 +285,7 @@ static bool note_answer(struct server_player *player, int session) {
     player->play->is_open[session] = step->stays_open;
 
     if (step->waited) {
-        step->resumed_after = player->now;
+        step->resumed_after = player->latest_step;
         note(player, SQL_PLAY_RESUMED, number);
     } else {
         note(player, SQL_PLAY_DONE, number);
@@ -306,7 +311,7 @@ static void settle(struct server_player *player, int first) {
         }
 
         bool is_first_wait = !player->play->statements.items[client->current].waited;
-        bool has_new_blocker = (backend->blockers & ~client->named) != 0;
+        bool has_new_blocker = (backend->blockers & ~client->reported_blockers) != 0;
         if (!backend->is_running) {
             has_commit |= note_answer(player, session);
         } else if (is_first_wait || has_new_blocker) {
@@ -332,14 +337,15 @@ static void send_step(struct server_player *player, uint32_t number, const struc
     player->clients[session].current = number;
     step->outcome = SQL_PLAY_HANGS; /* until its answer is recorded */
 
-    if (step->statement->inner.timeout_ns > 0) {
+    bool routine_sets_timeout = step->statement->inner.timeout_ns > 0;
+    if (routine_sets_timeout) {
         step->table_timeout_ns = step->statement->inner.timeout_ns;
     } else if (player->is_ddl != NULL && player->is_ddl(play->script, step->statement)) {
         step->table_timeout_ns = server_waits_table_timeout_ns(backend->link, sql);
     }
 
     server_plan_follow_hint(player->instance, backend->link, sql, /* begins */ true);
-    backend->link->copy_data = step->statement->setting;
+    backend->link->copy_data = step->statement->setting; /* for COPY FROM stdin, this field holds the rows */
     bool is_answered = server_send(backend->link, sql);
     backend->is_running = !is_answered;
 }
@@ -373,6 +379,7 @@ static void start(struct server_player *player, uint32_t number) {
     int session = step->statement->session;
     struct server_participant *client = &player->clients[session];
 
+    /* A session that has given up after a conflict drops the rest of its transaction. A step that \if skips is exempt. */
     if (!sql_session_skips(&client->session)) {
         step->is_dropped = sql_play_drops(play, step, play->is_open[session], &client->has_given_up);
     }
@@ -406,8 +413,8 @@ static void run_issued(struct server_player *player) {
             continue;
         }
 
-        if (i < player->now) {
-            step->ran_after = player->now;
+        if (i < player->latest_step) {
+            step->ran_after = player->latest_step;
         }
         start(player, i);
         settle(player, step->statement->session);
@@ -428,9 +435,9 @@ static void let_time_pass(struct server_player *player, struct server_participan
 
 static void add_step(struct server_player *player, const struct sql_statement *statement) {
     struct sql_play *play = player->play;
-    player->now = (uint32_t)play->step_count++;
+    player->latest_step = (uint32_t)play->step_count++;
     struct sql_play_statement step = {.statement = statement,
-                                      .step = player->now,
+                                      .step = player->latest_step,
                                       .resumed_after = SQL_PLAY_NONE,
                                       .ran_after = SQL_PLAY_NONE,
                                       .wait = SQL_PLAY_NONE,
@@ -450,12 +457,14 @@ static void issue(struct server_player *player, const struct sql_statement *stat
         }
     }
     if (player->is_explored && may_time_out(client)) {
+        /* Record that the play has gone on without waiting for this timeout. */
         play->was_patient = true;
     }
 
     add_step(player, statement);
-    if (client->current != SQL_PLAY_NONE) {
-        note(player, SQL_PLAY_POSTPONED, player->now);
+    bool is_session_busy = client->current != SQL_PLAY_NONE;
+    if (is_session_busy) {
+        note(player, SQL_PLAY_POSTPONED, player->latest_step);
     }
     run_issued(player);
 }

@@ -76,7 +76,7 @@ static bool changes_rows(const struct sql_play *play, const char *text) {
 
 void server_record_answer(struct sql_play *play, struct sql_play_statement *step, const struct server_answer *answer) {
     step->stays_open = answer->in_block;
-    if (answer->code[0] != '\0') {
+    if (server_answer_is_error(answer)) {
         step->outcome = SQL_PLAY_FAILED;
         step->code = copy(play, answer->code);
         step->message = copy(play, text_string(&answer->message));
@@ -112,19 +112,21 @@ static const char *table_list(const struct server_target *target) {
 }
 
 void server_record_tables(struct sql_play *play, struct server_script *instance) {
+    enum { SCHEMA_COLUMN, NAME_COLUMN, QUOTED_NAME_COLUMN };
     struct server_link *link = instance->link;
     if (!server_ask(link, table_list(instance->target), instance->target->scratch)) {
         server_script_take_error(instance, link, (struct sql_place){0});
         return;
     }
 
+    /* Copy all names first, because the next query overwrites the answer. */
     struct sql_names quoted = {0};
     for (size_t row = 1; row <= server_rows(&link->answer); row++) {
         struct sql_relation *relation = sql_arena_new(&play->arena, 1, sizeof *relation);
-        relation->schema = copy(play, server_cell(&link->answer, row, 0));
-        relation->name = copy(play, server_cell(&link->answer, row, 1));
+        relation->schema = copy(play, server_cell(&link->answer, row, SCHEMA_COLUMN));
+        relation->name = copy(play, server_cell(&link->answer, row, NAME_COLUMN));
         sql_push(&play->arena, &play->tables, (struct sql_play_table){.relation = relation});
-        sql_push(&play->arena, &quoted, copy(play, server_cell(&link->answer, row, 2)));
+        sql_push(&play->arena, &quoted, copy(play, server_cell(&link->answer, row, QUOTED_NAME_COLUMN)));
     }
 
     for (size_t i = 0; i < quoted.count; i++) {

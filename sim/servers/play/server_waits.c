@@ -9,7 +9,7 @@
 static int64_t ask_timeout_ns(struct server_link *link, const char *query) {
     int64_t timeout_ns = 0;
     bool is_known = server_run(link, query) && server_rows(&link->answer) == 1 &&
-                    text_parse_duration(server_cell(&link->answer, 1, 0), &timeout_ns);
+                    text_parse_duration(server_first_value(&link->answer), &timeout_ns);
     return is_known && timeout_ns > 0 ? timeout_ns : INT64_MAX;
 }
 
@@ -39,13 +39,14 @@ int64_t server_waits_table_timeout_ns(struct server_link *link, const char *sql)
     return ask_timeout_ns(link, "SELECT concat(@@lock_wait_timeout, 's')");
 }
 
+/* Returns the table in which the waiter needs a lock, unless `sql` names it. A column of the same name does not count. */
 const char *server_waits_hidden_table(struct server_script *instance, const struct server_link *waiter, const char *sql,
                                       struct sql_arena *arena) {
     const char *query = waiter->driver->awaited_table;
     if (query == NULL || !server_ask(instance->link, query, waiter->id) || server_rows(&instance->link->answer) == 0) {
         return NULL;
     }
-    const char *table = server_cell(&instance->link->answer, 1, 0);
+    const char *table = server_first_value(&instance->link->answer);
     if (table == NULL) {
         return NULL;
     }

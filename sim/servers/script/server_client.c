@@ -139,7 +139,8 @@ static void add_value(const struct sql_session *session, const struct sql_statem
                       const struct sql_splice *splice, struct text *sql) {
     struct sql_values *values = sql_values_of(session);
     int64_t value = session->variables[splice->variable];
-    if (is_number_value(values, value) && splice->form != SQL_SPLICE_TEXT) {
+    bool demands_quotes = splice->form == SQL_SPLICE_TEXT;
+    if (is_number_value(values, value) && !demands_quotes) {
         add_spliced_number(values, value, statement, splice, sql);
         return;
     }
@@ -201,7 +202,8 @@ static void check_backslashes(const struct sql_session *session, const struct sq
     for (size_t i = 0; i < statement->splices.count; i++) {
         size_t variable = statement->splices.items[i].variable;
         int64_t value = session->variables[variable];
-        if (value != SQL_UNSET && value != SQL_NULL && !is_number_value(sql_values_of(session), value)) {
+        bool needs_quotes = value != SQL_UNSET && value != SQL_NULL && !is_number_value(sql_values_of(session), value);
+        if (needs_quotes) {
             sql_refuse(session->server->mistake, statement->place,
                        "ccsim cannot quote the variable %s: the statement has a backslash, and the connection uses %s",
                        session->server->script->variables.items[variable], setting);
@@ -228,18 +230,19 @@ static void store_boolean_as_text(struct sql_session *session, const struct sql_
 static enum server_yield run_command(struct sql_session *session, const struct sql_statement *statement) {
     struct step unused;
     sql_session_start(session, statement, /* has_sequel */ false);
-    enum sql_yield yield = sql_session_next(session, NULL, &unused);
+    enum sql_yield yield = sql_session_next(session, /* reply */ NULL, &unused);
     bool sleeps = yield == SQL_YIELD_SLEEP;
-    while (yield == SQL_YIELD_SLEEP) {
-        yield = sql_session_next(session, NULL, &unused);
+    while (yield == SQL_YIELD_SLEEP) { /* the caller does the sleeping */
+        yield = sql_session_next(session, /* reply */ NULL, &unused);
     }
     CHECK(yield == SQL_YIELD_DONE); /* the reader refuses a command that needs the server */
 
     const struct sql_result *result = &session->result;
     bool is_in_setup = statement->session < 0;
-    if (result->code == NULL) {
+    bool has_succeeded = result->code == NULL;
+    if (has_succeeded) {
         store_boolean_as_text(session, statement);
-    } else if (session->server->is_timed || is_in_setup) {
+    } else if (session->server->is_timed || is_in_setup) { /* a play shows the error as the step's result */
         sql_refuse(session->server->mistake, statement->place, "this statement fails: %s",
                    text_string(&result->message));
     }
@@ -310,6 +313,7 @@ static int64_t value_in_last_row(struct sql_values *values, const struct server_
     return server_client_value(values, cell, facts->is_number);
 }
 
+/* Stores each column in the variable whose name is the prefix of \gset and the column's name. */
 static void store_last_row(struct sql_session *session, const char *prefix, const struct server_answer *answer) {
     struct sql_script *script = session->server->script;
     size_t length = strlen(prefix);
@@ -325,7 +329,8 @@ static void store_last_row(struct sql_session *session, const char *prefix, cons
                 continue;
             }
             session->variables[k] = value_in_last_row(&script->values, answer, column);
-            if (k == script->row_count) {
+            bool overwrites_row_count_variable = k == script->row_count;
+            if (overwrites_row_count_variable) {
                 script->row_count = SIZE_MAX; /* from now on, it is the user's own variable */
             }
         }
@@ -364,7 +369,7 @@ static void store_gset(struct sql_session *session, const struct sql_statement *
 }
 
 static int64_t row_count_of(const struct sql_statement *statement, const struct server_answer *answer) {
-    if (answer->code[0] != '\0') {
+    if (server_answer_is_error(answer)) {
         return 0;
     }
     if (answer->columns > 0) {
@@ -375,7 +380,7 @@ static int64_t row_count_of(const struct sql_statement *statement, const struct 
 
 void server_client_store(struct sql_session *session, const struct sql_statement *statement,
                          struct server_answer *answer) {
-    if (answer->code[0] != '\0') {
+    if (server_answer_is_error(answer)) {
         explain_unset(session, statement, answer);
     } else if (statement->gset != NULL) {
         store_gset(session, statement, answer);

@@ -43,7 +43,7 @@ static bool serves_load(const struct server_script *instance, const struct serve
         }
     }
 
-    if (strcmp(setting->name, "sql_mode") == 0) {
+    if (strcmp(setting->name, "sql_mode") == 0) { /* the mode that mysqldump sets */
         return strstr(setting->value, "NO_AUTO_VALUE_ON_ZERO") != NULL && strstr(setting->value, "STRICT") == NULL;
     }
     if (has_value(setting, "sql_log_bin", "OFF")) { /* changes of real tables must reach the replicas */
@@ -190,7 +190,8 @@ void server_inherit_read_back(struct server_script *instance, struct server_link
     if (target->driver == &server_postgres) {
         note_language(instance, client);
     }
-    if (target->driver == &server_postgres && !target->is_schema && !target->order.existing_tables) {
+    bool has_scratch_database = !target->is_schema && !target->order.existing_tables;
+    if (target->driver == &server_postgres && has_scratch_database) {
         note_database_settings(instance, &of_url, &of_client, defaults);
     }
     server_state_free(&of_client);

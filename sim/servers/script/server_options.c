@@ -81,7 +81,7 @@ static const char *set_on_server(struct server_script *instance, const struct se
     int64_t value = value_of(setting, option, options);
     bool is_mysql_duration = instance->target->driver == &server_mysql && setting->unit_ns > 0;
     int64_t value_min = is_mysql_duration ? 1 : 0;
-    if (value < value_min) {
+    if (value < value_min) { /* this includes -1, for no whole number of units */
         return setting->unit_ns == MS ? "the server takes whole milliseconds"
                                       : "the server takes whole seconds, and MySQL at least 1";
     }
@@ -120,9 +120,12 @@ static void apply_level(struct server_script *instance) {
 }
 
 void server_options_apply(struct server_script *instance, const struct cc_ops *algorithm, const void *options) {
+    /* MariaDB shares MySQL's entries in `settings`. */
     const struct server_driver *driver =
         instance->target->driver == &server_mariadb ? &server_mysql : instance->target->driver;
     void *values = options_new(algorithm->options, options);
+
+    /* This gives instance->server its isolation level, which apply_level reads. */
     sql_host_adapt(&instance->server, algorithm, values);
     for (size_t i = 0; i < sizeof settings / sizeof settings[0]; i++) {
         if (settings[i].driver == driver) {

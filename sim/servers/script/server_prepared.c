@@ -153,17 +153,17 @@ bool server_prepared_bind(const struct server_prepared *prepared, size_t step, c
 
     for (size_t i = 0; i < statement->parameters.count; i++) {
         int64_t value = session->variables[statement->parameters.items[i]->variable];
-        if (value == SQL_UNSET) { /* a[1:n] may be a slice */
+        if (value == SQL_UNSET) { /* it may be no variable at all, like :n in the array slice a[1:n] */
             use->needs_text = true;
             return false;
         }
 
         enum server_type type = type_of(values, value, statement->parameters.items[i]);
         vector_push(&call->types, type);
-        call->key = digest_add(call->key, type);
+        call->key = digest_add(call->key, type); /* each combination of types is prepared separately */
         if (value != SQL_NULL) {
             server_client_add_plain(values, value, &call->bytes);
-            text_add_bytes(&call->bytes, "", 1);
+            text_add_bytes(&call->bytes, "", 1); /* a zero byte ends each value */
         }
     }
     point_to_values(statement, session, call);

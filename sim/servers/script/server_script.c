@@ -95,12 +95,14 @@ static void set_up(struct server_script *instance, struct sql_session *session, 
     }
 
     if (memo->replays) {
+        /* The tables come from a copy, so the recorded answer replaces the statement. */
         server_memo_read_answer(memo, &instance->link->answer);
         server_client_store(session, statement, &instance->link->answer);
     } else if (kind == SERVER_SETTING || !instance->target->order.existing_tables) {
         send_alone(instance, session, statement, text_string(&sql));
         server_memo_write_answer(memo, &instance->link->answer);
     } else {
+        /* A query that sets variables must not change the existing tables. */
         run_own(instance, instance->link, "START TRANSACTION READ ONLY");
         if (!instance->mistake.found) {
             send_alone(instance, session, statement, text_string(&sql));
@@ -128,6 +130,7 @@ static void run_setup(struct server_script *instance, struct server_memo *memo) 
     }
 }
 
+/* The clients inherit the settings that differ between the start and the end of the set-up. */
 static void run_setup_and_inherit(struct server_script *instance, struct server_memo *memo) {
     const struct server_state_reader *reader = server_state_reader_of(instance->link);
     struct server_state start = {0};
@@ -173,7 +176,9 @@ static void update_statistics(struct server_script *instance) {
 /* Fills the scratch, and learns the variables and settings of the set-up. It leaves no connection open. */
 static void fill_scratch(struct server_script *instance, const struct cc_ops *algorithm, const void *options) {
     struct server_memo memo = {0};
-    if (instance->template_key != 0) {
+    bool uses_template = instance->template_key != 0;
+    if (uses_template) {
+        /* If a copy of the loaded tables exists, the set-up sends nothing, and replays the answers in the memo. */
         memo.replays = server_template_restore(instance->target, instance->template_key, &memo.bytes);
     }
     if (!memo.replays && !server_scratch_reset(instance->target, &instance->mistake.message)) {
@@ -192,7 +197,7 @@ static void fill_scratch(struct server_script *instance, const struct cc_ops *al
 
     if (!memo.replays) {
         update_statistics(instance);
-        if (instance->template_key != 0 && !instance->mistake.found) {
+        if (uses_template && !instance->mistake.found) {
             server_template_offer(instance->target, instance->template_key, &memo.bytes, server_now_ns() - start_ns);
         }
     }
@@ -289,7 +294,7 @@ bool server_script_load(struct server_script *instance, const struct cc_ops *alg
         sql_refuse(&instance->mistake, (struct sql_place){0}, "%s is no model of %s. Choose the algorithm %s",
                    algorithm->name, text_string(&instance->target->version), server_algorithm(instance->target));
     }
-    if (!passes_fence(instance)) {
+    if (!passes_fence(instance)) { /* it also fails after the two refusals above */
         return false;
     }
 
@@ -349,7 +354,7 @@ static bool is_true(const char *cell) {
 
 /* An error and an answer without rows count as false. */
 static bool is_all_true(const struct server_answer *answer) {
-    if (answer->code[0] != '\0' || server_rows(answer) == 0) {
+    if (server_answer_is_error(answer) || server_rows(answer) == 0) {
         return false;
     }
 

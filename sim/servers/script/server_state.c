@@ -55,6 +55,7 @@ void server_state_free(struct server_state *state) {
     vector_free(state);
 }
 
+/* `number` counts through the set-up, the steps, the invariants and the watches. */
 const char *server_state_script_text(const struct sql_script *script, size_t number) {
     if (number < script->setup.count) {
         return script->setup.items[number]->text;

@@ -21,7 +21,7 @@ static const char mariadb_role[] = "SELECT 'role', current_role(), if(current_ro
  * unsigned integer cannot become negative, and only a DECIMAL can exceed 64 bits exactly. */
 static void add_number(struct server_link *link, const char *variable, const char *digits, struct text *sql) {
     bool is_double = server_ask(link, "SELECT @ * 0 + 0.10 LIMIT 1", variable) &&
-                     strcmp(server_cell(&link->answer, 1, 0), "0.1") == 0;
+                     strcmp(server_first_value(&link->answer), "0.1") == 0;
     bool is_whole = strpbrk(digits, ".e") == NULL;
     if (is_double && strchr(digits, 'e') == NULL) {
         text_add(sql, "%se0", digits);
@@ -42,10 +42,10 @@ static bool add_assignment(struct server_link *link, const char *variable, struc
     }
 
     text_add(sql, "SET %s = ", variable);
-    if (server_cell(answer, 1, 0) == NULL) {
+    if (server_first_value(answer) == NULL) {
         text_add(sql, "NULL");
     } else if (answer->cells.items[answer->columns].is_number) {
-        char *digits = mem_string(server_cell(answer, 1, 0));
+        char *digits = mem_string(server_first_value(answer));
         add_number(link, variable, digits, sql);
         mem_free(digits);
     } else {
@@ -94,9 +94,9 @@ static void read_user_variables(struct server_link *link, const char *text, stru
         SCOPED_TEXT(name);
         SCOPED_TEXT(sql);
         text_add_bytes(&name, token.start, variable_length(&token, lexer));
-        bool is_new = name.length > 1 && server_state_value(changes, name.bytes) == NULL;
+        bool is_new = name.length > strlen("@") && server_state_value(changes, name.bytes) == NULL;
         if (is_new && add_assignment(link, name.bytes, &sql)) {
-            server_state_add(changes, name.bytes, "", sql.bytes);
+            server_state_add(changes, name.bytes, /* value */ "", sql.bytes);
         }
     }
 }
@@ -119,7 +119,7 @@ static bool read_system(struct server_link *link, struct server_state *state) {
 /* The variable `timestamp` follows the clock, unless the set-up has set it. */
 static bool is_running_clock(struct server_link *link, const struct server_setting *setting) {
     return strcmp(setting->name, "timestamp") == 0 && server_run(link, "SELECT @@timestamp LIMIT 1") &&
-           strcmp(server_cell(&link->answer, 1, 0), setting->value) != 0;
+           strcmp(server_first_value(&link->answer), setting->value) != 0;
 }
 
 static void add_system_variable(struct server_link *link, const struct server_setting *setting,
@@ -145,7 +145,7 @@ static bool read_system_changes(struct server_link *link, const struct server_st
         if (server_state_has(start, setting) || is_running_clock(link, setting)) {
             continue;
         }
-        if (strcmp(setting->name, "role") == 0) {
+        if (strcmp(setting->name, "role") == 0) { /* only the role's query has returned its SET statement */
             server_state_add(changes, setting->name, setting->value, setting->sql);
         } else {
             add_system_variable(link, setting, changes);
@@ -157,6 +157,7 @@ static bool read_system_changes(struct server_link *link, const struct server_st
 
 static bool read_changes(struct server_link *link, const struct sql_script *script, const struct server_state *start,
                          struct server_state *changes) {
+    /* The set-up may have left tables locked, or autocommit off. The clients must not inherit the latter. */
     if (!server_run(link, "UNLOCK TABLES") || !server_run(link, "SET autocommit = 1")) {
         return false;
     }

@@ -108,14 +108,14 @@ static bool read_changes(struct server_link *link, const struct sql_script *scri
     struct server_state made = {0};
     bool good = read_end(link, script, &restrictions, &made);
 
-    /* A setting that the user may not make needs the rights of the set-up's role, so it follows the role. */
+    /* A new connection must make the changes in this order, because some settings need the rights of the set-up's role. */
     struct server_state permitted = {0};
     if (good) {
         find_permitted(link, &made, &permitted);
     }
-    server_state_add_changes(changes, start, &permitted);
-    server_state_add_changes(changes, start, &restrictions);
-    server_state_add_changes(changes, &permitted, &made);
+    server_state_add_changes(changes, start, &permitted);    /* what the login user may set */
+    server_state_add_changes(changes, start, &restrictions); /* the role and the limits */
+    server_state_add_changes(changes, &permitted, &made);    /* the rest, which only that role may set */
 
     server_state_free(&permitted);
     server_state_free(&made);

@@ -20,7 +20,7 @@ static bool read_pragma(struct server_link *link, const char *query, const char 
         return true;
     }
 
-    const char *value = server_cell(&link->answer, 1, 0);
+    const char *value = server_first_value(&link->answer);
     SCOPED_TEXT(sql);
     text_add(&sql, "PRAGMA %s = %s", name, value);
     server_state_add(state, name, value, sql.bytes);

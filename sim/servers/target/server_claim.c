@@ -134,7 +134,7 @@ struct server_names server_claim_leftovers(const struct server_target *target, b
         query = are_schemas ? postgres_schemas : postgres_databases;
     }
 
-    struct server_names suspects = look(target, query, NULL);
+    struct server_names suspects = look(target, query, /* suspects */ NULL);
     bool are_all_local = true;
     for (size_t i = 0; i < suspects.count; i++) {
         if (!is_local(target, suspects.items[i])) {
@@ -145,6 +145,7 @@ struct server_names server_claim_leftovers(const struct server_target *target, b
         return suspects;
     }
 
+    /* A ccsim on another machine may only be between two runs. So its scratch must look unused a second time. */
     struct server_names leftovers = {0};
     if (server_pause(SECOND_LOOK_MS, (struct server_deadline){0})) {
         leftovers = look(target, query, &suspects);

@@ -93,7 +93,7 @@ bool server_folder_create(struct server_folder *folder, bool for_server, struct 
 }
 
 /* Deletes the folder's contents. It follows no symbolic link, even if another process changes the folder meanwhile. */
-static void empty(int parent, const char *name) {
+static void delete_contents(int parent, const char *name) {
     int descriptor = open_folder(parent, name);
     if (descriptor < 0) {
         return;
@@ -108,14 +108,14 @@ static void empty(int parent, const char *name) {
             continue;
         }
         if (unlinkat(descriptor, entry->d_name, 0) != 0) { /* it may be a folder */
-            empty(descriptor, entry->d_name);
+            delete_contents(descriptor, entry->d_name);
             unlinkat(descriptor, entry->d_name, AT_REMOVEDIR);
         }
     }
     closedir(entries);
 }
 
-void server_folder_empty(const struct server_folder *folder) { empty(folder->lock, "work"); }
+void server_folder_empty(const struct server_folder *folder) { delete_contents(folder->lock, "work"); }
 
 /* The file that marks the folder as ccsim's is deleted last. If the removal fails, the next start of ccsim can then try
  * again. */
@@ -152,7 +152,7 @@ static int lock_leftover(int parent, const char *name) {
     return -1;
 }
 
-static void sweep(const char *base, void (*stop)(const char *work)) {
+static void sweep(const char *base, void (*stop_server)(const char *work)) {
     DIR *entries = opendir(base);
     if (entries == NULL) {
         return;
@@ -167,13 +167,13 @@ static void sweep(const char *base, void (*stop)(const char *work)) {
         text_add(&folder.path, "%s/%s", base, entry->d_name);
         text_add(&folder.work, "%s/work", folder.path.bytes);
         fprintf(stderr, "ccsim: removing %s, which a killed ccsim left behind\n", folder.path.bytes);
-        stop(folder.work.bytes);
+        stop_server(folder.work.bytes);
         server_folder_remove(&folder);
     }
     closedir(entries);
 }
 
-void server_folder_sweep(void (*stop)(const char *work)) {
-    sweep(user_base(), stop);
-    sweep("/tmp", stop);
+void server_folder_sweep(void (*stop_server)(const char *work)) {
+    sweep(user_base(), stop_server);
+    sweep("/tmp", stop_server);
 }

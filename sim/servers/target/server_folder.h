@@ -19,7 +19,7 @@ struct server_folder {
 bool server_folder_create(struct server_folder *folder, bool for_server, struct text *error);
 void server_folder_empty(const struct server_folder *folder);
 void server_folder_remove(struct server_folder *folder);
-/* Removes this user's leftover folders. It calls `stop` with each subfolder `work` first. */
-void server_folder_sweep(void (*stop)(const char *work));
+/* Removes this user's leftover folders. It calls `stop_server` with each subfolder `work` first. */
+void server_folder_sweep(void (*stop_server)(const char *work));
 
 #endif

@@ -62,7 +62,8 @@ static const struct server_driver *driver_of(const char *word) {
                      {"mysql", &server_mysql},
                      {"mariadb", &server_mariadb},
                      {"sqlite", &server_sqlite}};
-    if (scheme_length(word) > 0) {
+    bool is_url = scheme_length(word) > 0;
+    if (is_url) {
         const struct server_schemes *product = product_of_url(word);
         return product != NULL ? product->driver : NULL;
     }
@@ -121,6 +122,7 @@ static void explain_unknown_target(const char *word, struct text *error) {
         text_add(error,
                  "write sqlite without a file. ccsim uses a temporary file, so that it overwrites none of yours");
     } else if (scheme_length(word) > 0) {
+        /* Show the scheme up to its first colon, not counting the colon of "jdbc:". */
         size_t prefix = starts(word, "jdbc:") ? strlen("jdbc:") : 0;
         size_t length = prefix + strcspn(word + prefix, ":");
         text_add(error, "the URL's scheme \"%.*s\" is unknown. Write postgresql://... or mysql://...", (int)length,

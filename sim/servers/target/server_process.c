@@ -101,7 +101,8 @@ static bool find_in_folder(const char *folder, const char *program, char path[PA
 }
 
 /* Writes the absolute path of the command's program. MariaDB installs a link named mysqld, which does not count. */
-static bool find(const struct server_product *product, const char *command, char path[PATH_MAX], struct text *error) {
+static bool find_program(const struct server_product *product, const char *command, char path[PATH_MAX],
+                         struct text *error) {
     SCOPED_TEXT(program);
     SCOPED_TEXT(folders);
     text_add_bytes(&program, command, strcspn(command, " "));
@@ -168,6 +169,7 @@ static _Noreturn void exec_in_child(const struct server_process *server, pid_t p
     _exit(1);
 }
 
+/* Adds the command without its program. # becomes the number of connections, and @ the server's folder. */
 static void add_arguments(const struct server_process *server, const char *command, size_t connections,
                           struct text *line) {
     const char *arguments = strchr(command, ' ') + 1;
@@ -184,7 +186,7 @@ static void add_arguments(const struct server_process *server, const char *comma
     bool starts_server = command == products[server->driver->dialect].serve;
     if (starts_server && server->skips_sync) {
         if (server->driver == &server_postgres) {
-            text_add(line, " -F");
+            text_add(line, " -F"); /* no fsync */
         } else {
             text_add(line, INNODB_NO_SYNC " --sync-binlog=0 --loose-debug-no-sync");
         }
@@ -306,13 +308,14 @@ static bool await_readiness(struct server_process *server, const char *url, stru
 bool server_process_start(struct server_process *server, size_t connections, struct text *url, struct text *error) {
     const struct server_product *product = &products[server->driver->dialect];
     char prepare[PATH_MAX], serve[PATH_MAX];
-    if (!find(product, product->prepare, prepare, error) || !find(product, product->serve, serve, error)) {
+    if (!find_program(product, product->prepare, prepare, error) ||
+        !find_program(product, product->serve, serve, error)) {
         return false;
     }
     make_url(server, url);
 
     struct server_deadline deadline = {.until_ns = server_now_ns() + START_SECONDS * SERVER_SECOND_NS};
-    if (!spawn(server, prepare, product->prepare, 0) || !await_success(server, deadline)) {
+    if (!spawn(server, prepare, product->prepare, /* connections */ 0) || !await_success(server, deadline)) {
         explain_failure(server, prepare, error);
         return false;
     }
@@ -327,23 +330,25 @@ bool server_process_start(struct server_process *server, size_t connections, str
 /* The signal goes to the process group, because the program that prepares the data has children. */
 void server_process_stop(struct server_process *server) {
     pid_t leader = server->process;
-    if (leader == 0) {
+    if (leader == 0) { /* no server runs */
         return;
     }
 
-    pid_t group = -leader;            /* as kill and waitpid name a group */
-    prctl(PR_SET_CHILD_SUBREAPER, 1); /* to wait for those children too */
-    bool has_group = kill(group, 0) == 0;
+    pid_t group = -leader;                /* as kill and waitpid name a group */
+    prctl(PR_SET_CHILD_SUBREAPER, 1);     /* to wait for those children too */
+    bool has_group = kill(group, 0) == 0; /* a new child has none until it calls setsid */
     kill(has_group ? group : leader, products[server->driver->dialect].stop_signal);
 
     struct server_deadline deadline = {.until_ns = server_now_ns() + STOP_SECONDS * SERVER_SECOND_NS,
                                        .cleans_up = true};
     while (!has_ended(server, NULL)) {
-        if (!server_pause(STOP_POLL_MS, deadline)) {
+        bool is_in_time = server_pause(STOP_POLL_MS, deadline);
+        if (!is_in_time) {
             kill(leader, SIGKILL);
         }
     }
 
+    /* Collect the rest of the group. waitpid fails when no process is left. */
     while (waitpid(group, NULL, WNOHANG) >= 0) {
         if (!server_pause(STOP_POLL_MS, deadline)) {
             break;

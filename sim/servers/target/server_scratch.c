@@ -30,11 +30,11 @@ static bool is_mysql(const struct server_target *target) { return sql_is_innodb(
 /* Runs each row of the query's result as a statement. */
 static bool run_each(struct server_link *link, const char *query, const char *word) {
     struct server_names statements = server_names_ask(link, query, word);
-    for (size_t i = 0; i < statements.count && link->answer.code[0] == '\0'; i++) {
+    for (size_t i = 0; i < statements.count && !server_answer_is_error(&link->answer); i++) {
         server_run(link, statements.items[i]);
     }
     server_names_free(&statements);
-    return link->answer.code[0] == '\0';
+    return !server_answer_is_error(&link->answer);
 }
 
 /* ---- Ending connections ---- */
@@ -102,7 +102,7 @@ void server_end(const struct server_target *target, struct server_link *const *l
     for (size_t i = 0; i < count; i++) {
         bool is_open = links[i] != NULL && is_connected(links[i]);
         if (is_open && target->driver == &server_sqlite) {
-            shutdown(links[i]->descriptor, SHUT_RDWR);
+            shutdown(links[i]->descriptor, SHUT_RDWR); /* this stops the link's thread */
         } else if (is_open) {
             if (ids.length > 0) {
                 text_add(&ids, ", ");
@@ -157,7 +157,7 @@ static bool create(const struct server_target *target, struct server_link *link)
     return create_from(target, link, "template0");
 }
 
-static void sweep(const struct server_target *target, bool are_schemas) {
+static void drop_leftovers(const struct server_target *target, bool are_schemas) {
     struct server_names names = server_claim_leftovers(target, are_schemas);
     for (size_t i = 0; i < names.count; i++) {
         if (drop(target, target->control, names.items[i], are_schemas)) {
@@ -169,12 +169,12 @@ static void sweep(const struct server_target *target, bool are_schemas) {
 
 static bool list_others(struct server_target *target, const char *query) {
     target->others = server_names_ask(target->control, query, target->scratch);
-    return target->control->answer.code[0] == '\0';
+    return !server_answer_is_error(&target->control->answer);
 }
 
 /* Creates the scratch database. It also counts as created if the connection breaks, because the server may still
  * complete the statement. */
-static bool create_first(struct server_target *target) {
+static bool create_and_record(struct server_target *target) {
     bool good = create(target, target->control);
     target->is_created = good || target->control->answer.is_lost;
     return good;
@@ -190,20 +190,22 @@ static bool create_in_mysql(struct server_target *target) {
     size_t length = strlen(target->scratch);
     char *suffix = target->scratch + length;
     snprintf(suffix, sizeof target->scratch - length, "_%08" PRIx32,
-             (uint32_t)text_digest(0, server_cell(&link->answer, 1, 0)));
+             (uint32_t)text_digest(0, server_first_value(&link->answer)));
     if (target->order.existing_tables) {
         return list_others(target,
                            "SELECT schema_name FROM information_schema.schemata WHERE schema_name <> database()");
     }
 
-    sweep(target, /* are_schemas */ false);
+    drop_leftovers(target, /* are_schemas */ false);
     if (!list_others(target, "SELECT schema_name FROM information_schema.schemata")) {
         return false;
     }
+
+    /* This lock tells another ccsim that the scratch is in use, and no leftover. */
     if (!server_ask(link, "DO get_lock('@', 0)", target->scratch)) {
         return false;
     }
-    return create_first(target);
+    return create_and_record(target);
 }
 
 bool server_scratch_create(struct server_target *target) {
@@ -214,9 +216,9 @@ bool server_scratch_create(struct server_target *target) {
         return true;
     }
 
-    sweep(target, /* are_schemas */ false);
-    sweep(target, /* are_schemas */ true);
-    if (create_first(target)) {
+    drop_leftovers(target, /* are_schemas */ false);
+    drop_leftovers(target, /* are_schemas */ true);
+    if (create_and_record(target)) {
         return true;
     }
     bool lacks_privilege = strcmp(target->control->answer.code, "42501") == 0;
@@ -224,11 +226,12 @@ bool server_scratch_create(struct server_target *target) {
         return false;
     }
 
+    /* The user may not create a database, so fall back to a schema in the database of the URL. */
     target->is_schema = true;
     if (!list_others(target, "SELECT nspname FROM pg_namespace WHERE nspname !~ '^pg_'")) {
         return false;
     }
-    return create_first(target);
+    return create_and_record(target);
 }
 
 /* Returns false if something may be left. Before PostgreSQL 15, only a superuser can drop the schema public. */
@@ -321,7 +324,10 @@ static void report_leftover(const struct server_target *target, const struct tex
 /* Uses a new connection, because the control connection may be lost, or may still be creating the scratch database. */
 void server_scratch_drop(const struct server_target *target) {
     SCOPED_TEXT(error);
-    if (target->control->answer.is_lost && is_connected(target->control)) {
+
+    /* If ccsim has only stopped waiting for an answer, the server may still run that statement. */
+    bool is_control_abandoned = target->control->answer.is_lost && is_connected(target->control);
+    if (is_control_abandoned) {
         end_ids(target, target->control->id);
     }
 

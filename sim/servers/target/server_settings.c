@@ -45,7 +45,7 @@ void server_settings_read_collation(struct server_link *link, struct text *out) 
         query = "SELECT datcollate FROM pg_catalog.pg_database WHERE datname = current_database()";
     }
     if (server_run(link, query) && server_rows(&link->answer) == 1) {
-        text_add(out, "%s", server_cell(&link->answer, 1, 0));
+        text_add(out, "%s", server_first_value(&link->answer));
     }
 }
 

@@ -39,6 +39,8 @@ static bool update_in_postgres(struct server_link *link, const struct server_ans
     if (server_ask(link, first_row, name)) {
         has_rows = server_rows(&link->answer) > 0;
     }
+
+    /* An empty table gets no statistics. PostgreSQL would cache full scans of it, and keep them while the run fills it. */
     if (!has_rows) {
         return !link->answer.is_lost;
     }

@@ -18,10 +18,10 @@ enum { CLEANUP_SECONDS = 30, RESERVED_CONNECTIONS = 8 };
 
 /* ---- Connections ---- */
 
-static struct server_link *open_link(const struct server_target *target, const char *database, const char *role,
+static struct server_link *open_link(const struct server_target *target, const char *database, const char *name_suffix,
                                      struct server_deadline deadline, struct text *error) {
     char name[64];
-    snprintf(name, sizeof name, "%s%s", target->scratch, role);
+    snprintf(name, sizeof name, "%s%s", target->scratch, name_suffix);
     const char *password = target->control != NULL ? target->control->password : NULL;
     struct server_address address = {.url = text_string(&target->url),
                                      .database = database,
@@ -49,13 +49,13 @@ static const char postgres_basics[] =
     "SELECT set_config('extra_float_digits', '3', false) WHERE current_setting('extra_float_digits')::int < 1";
 
 struct server_link *server_connect(const struct server_target *target, bool in_scratch, struct text *error) {
-    in_scratch = in_scratch && !target->order.existing_tables;
-    const char *database = in_scratch && !target->is_schema ? target->scratch : NULL;
+    bool enters_scratch = in_scratch && !target->order.existing_tables;
+    const char *database = enters_scratch && !target->is_schema ? target->scratch : NULL;
     struct server_link *link = open_link(target, database, " client", (struct server_deadline){0}, error);
     if (target->driver == &server_postgres) {
         link = run_or_close(target, link, postgres_basics, error);
     }
-    if (in_scratch && target->is_schema) {
+    if (enters_scratch && target->is_schema) {
         return run_or_close(target, link, "SET search_path = @", error);
     }
     if (!sql_is_innodb(target->driver->dialect)) {
@@ -63,7 +63,7 @@ struct server_link *server_connect(const struct server_target *target, bool in_s
     }
 
     link = run_or_close(target, link, mysql_basics, error);
-    if (in_scratch) {
+    if (enters_scratch) {
         return link;
     }
 
@@ -125,7 +125,8 @@ static bool ask_limits(const struct server_target *target) {
     return server_ask(target->control, mysql_limits, schema);
 }
 
-static bool has_room(struct server_target *target, struct text *error) {
+/* Checks that each limit on connections admits the clients, and stores the smallest room in the target. */
+static bool check_room(struct server_target *target, struct text *error) {
     enum { NAME_COLUMN, LIMIT_COLUMN, TAKEN_COLUMN };
     if (!ask_limits(target)) {
         return fail(target, "read the limits on connections", error);
@@ -136,7 +137,8 @@ static bool has_room(struct server_target *target, struct text *error) {
         int64_t limit = strtoll(server_cell(answer, row, LIMIT_COLUMN), NULL, 10);
         int64_t taken = strtoll(server_cell(answer, row, TAKEN_COLUMN), NULL, 10);
         int64_t room = limit - taken - SERVER_SPARE_CONNECTIONS;
-        if (row == 1 || room < target->room) {
+        bool is_tightest_so_far = row == 1 || room < target->room;
+        if (is_tightest_so_far) {
             target->room = room;
         }
 
@@ -157,7 +159,7 @@ static bool is_pooler(struct server_link *link) {
     if (link->driver->own_id == NULL || !server_run(link, link->driver->own_id)) {
         return false;
     }
-    return server_rows(&link->answer) != 1 || strcmp(server_cell(&link->answer, 1, 0), link->id) != 0;
+    return server_rows(&link->answer) != 1 || strcmp(server_first_value(&link->answer), link->id) != 0;
 }
 
 /* Identifies the server, and refuses a connection pooler. */
@@ -173,14 +175,16 @@ static bool identify(struct server_target *target, struct text *error) {
     if (!server_run(link, driver->version) || server_rows(&link->answer) != 1) {
         return fail(target, "read the server's version", error);
     }
-    text_add(&target->version, "%s", server_cell(&link->answer, 1, 0));
+    text_add(&target->version, "%s", server_first_value(&link->answer));
 
     if (sql_is_innodb(driver->dialect)) {
         bool is_mariadb = strstr(target->version.bytes, "MariaDB") != NULL;
         target->driver = is_mariadb ? &server_mariadb : &server_mysql;
         link->driver = target->driver;
     }
-    if (target->server.process != 0 && target->driver != driver) {
+    bool is_temporary = target->server.process != 0;
+    bool is_other_product = target->driver != driver;
+    if (is_temporary && is_other_product) {
         text_add(error, "the installed server is %s. Write --on %s", target->version.bytes, server_algorithm(target));
         return false;
     }
@@ -195,7 +199,8 @@ static bool identify(struct server_target *target, struct text *error) {
 
 /* Sets the URL. For a temporary target, it first creates what the URL names. */
 static bool locate(struct server_target *target, struct text *error) {
-    if (server_order_url(&target->order, &target->url)) {
+    bool names_existing_server = server_order_url(&target->order, &target->url);
+    if (names_existing_server) {
         target->is_bad_usage = !target->driver->check_url(target->url.bytes, error);
         return !target->is_bad_usage;
     }
@@ -275,13 +280,14 @@ bool server_open(struct server_target *target, const struct server_order *order,
         return true;
     }
 
-    return has_room(target, error);
+    return check_room(target, error);
 }
 
 void server_close(struct server_target *target) {
     bool has_used_server = target->is_created || target->is_admitted;
-    if (has_used_server && target->folder.path.length == 0) {
-        (void)server_outage_wait(target, SERVER_OUTAGE_CLOSE_SECONDS);
+    bool is_temporary = target->folder.path.length > 0; /* then the scratch goes with the folder */
+    if (has_used_server && !is_temporary) {
+        (void)server_outage_wait(target, SERVER_OUTAGE_CLOSE_SECONDS); /* the server may be restarting */
         server_scratch_drop(target);
     }
 

@@ -23,7 +23,7 @@ struct server_template {
 
 struct server_templates {
     FILE *file; /* NULL: no template can be kept */
-    bool has_explained;
+    bool has_given_up;
     size_t count;
     struct server_template items[TEMPLATES_MAX];
 };
@@ -103,6 +103,8 @@ static bool append_sqlite(const struct server_target *target, int file) {
     return is_copied;
 }
 
+/* Appends the set-up's recorded answers, `memo`, to the file. SQLite's database follows them. PostgreSQL's is copied
+ * on the server. */
 static bool save(const struct server_target *target, uint64_t key, const struct text *memo, struct text *error) {
     struct server_templates *templates = target->templates;
     int file = fileno(templates->file);
@@ -140,7 +142,7 @@ void server_template_offer(const struct server_target *target, uint64_t key, con
                            int64_t setup_ns) {
     struct server_templates *templates = target->templates;
     double seconds = (double)setup_ns / 1e9;
-    if (seconds < SLOW_SECONDS || templates->has_explained) {
+    if (seconds < SLOW_SECONDS || templates->has_given_up) {
         return;
     }
 
@@ -158,7 +160,7 @@ void server_template_offer(const struct server_target *target, uint64_t key, con
         stderr,
         "ccsim: the set-up took %.0f s, and each run repeats it: %s. To skip it, load the tables yourself, and add --existing-tables.\n",
         seconds, text_string(&obstacle));
-    templates->has_explained = true;
+    templates->has_given_up = true;
 }
 
 /* ---- Restoring ---- */
