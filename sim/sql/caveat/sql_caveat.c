@@ -30,6 +30,7 @@ static void record_note(struct sql_caveat *notes, const struct sql_sample *sampl
         return;
     }
 
+    /* Find the note with these words, or else the first unused one. */
     size_t at = 0;
     while (at < NOTES_MAX && notes[at].count > 0 && strcmp(notes[at].words.bytes, words->bytes) != 0) {
         at++;
@@ -39,7 +40,7 @@ static void record_note(struct sql_caveat *notes, const struct sql_sample *sampl
     if (note->count == 0) {
         text_add(&note->words, "%s", at < NOTES_MAX ? words->bytes : "the server may differ too");
     } else if (note->latest->number == sample->number && note->latest->file == sample->file) {
-        return;
+        return; /* the note already names this place */
     }
 
     if (note->count < PLACES_MAX) {
@@ -90,16 +91,18 @@ static void compile_skipped(struct sql_evidence *evidence, struct sql_arena *are
     }
 
     struct sql_session session;
-    sql_session_init(&session, evidence->server, -1);
+    sql_session_init(&session, evidence->server, /*number=*/-1);
     session.is_checking = true;
     for (size_t i = 0; i < evidence->samples.count; i++) {
         struct sql_sample *sample = &evidence->samples.items[i];
         const struct sql_statement *statement = sample->statement;
-        if (statement->traits.level != LEVEL_OWN && statement->command == SQL_BEGIN) {
+        bool begins_with_level = statement->traits.level != LEVEL_OWN && statement->command == SQL_BEGIN;
+        bool is_compiled = sample->program != NULL;
+        if (begins_with_level) {
             levels[statement->session] = statement->traits.level;
-        } else if (sample->program != NULL && statement->command == SQL_QUERY) {
+        } else if (is_compiled && statement->command == SQL_QUERY) {
             levels[statement->session] = sample->level;
-        } else if (sample->program == NULL && statement->query != NULL) {
+        } else if (!is_compiled && statement->query != NULL) {
             struct sql_mistake ignored = {0};
             sample->program = sql_query_compile(&session, statement->query, arena, &ignored);
             sample->level = levels[statement->session];
@@ -132,6 +135,7 @@ static bool changes_rules(const char *mode) {
         }
     }
 
+    /* Look for a second mention behind the first, as in sql_mode = CONCAT(@@sql_mode, ...). */
     bool keeps_old_mode = strcasestr(mode + 1, "sql_mode") != NULL;
     return !keeps_old_mode && strcasestr(mode, "strict") == NULL && strcasestr(mode, "traditional") == NULL;
 }

@@ -18,7 +18,8 @@ static bool source_uses_bytea(const struct sql_source *source) {
         if (!is_bytea(relation->columns.items[i].type)) {
             continue;
         }
-        if (source->is_read[i] || relation->checks.count > 0) {
+        bool check_may_read = relation->checks.count > 0;
+        if (source->is_read[i] || check_may_read) {
             return true;
         }
     }
@@ -35,6 +36,7 @@ static bool source_uses_bytea(const struct sql_source *source) {
 }
 
 static bool may_use_bytea(const struct sql_evidence *evidence) {
+    /* The invariants are not examined here, so assume that they read a bytea. */
     if (evidence->server->script->invariants.count > 0) {
         return true;
     }

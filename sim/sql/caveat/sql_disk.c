@@ -104,15 +104,16 @@ static double dirty_pages(const struct sql_evidence *evidence, const struct sql_
     for (size_t i = 0; i < relation->columns.count; i++) {
         row_bytes += sql_kind_is_number(relation->columns.items[i].type.kind) ? NUMBER_BYTES : OTHER_BYTES;
     }
-    double rows = (double)sample->rows;
+    double table_rows = (double)sample->rows;
     for (size_t i = 0; i < evidence->sizes.count; i++) {
         if (evidence->sizes.items[i].relation == relation) {
-            rows = fmax(rows, (double)evidence->sizes.items[i].rows);
+            table_rows = fmax(table_rows, (double)evidence->sizes.items[i].rows);
         }
     }
 
-    double table_pages = 1 + rows * row_bytes / page_bytes;
+    double table_pages = 1 + table_rows * row_bytes / page_bytes;
     double pages_per_index = fmin((double)sample->rows, table_pages);
+    /* The length of the statement stands for the long literals that it may store. */
     double literal_pages = (double)strlen(sample->statement->text) / page_bytes;
     return pages_per_index * (double)relation->indexes.count + literal_pages;
 }

@@ -52,32 +52,32 @@ static const struct sql_index *rival_of(const struct sql_doubt *doubt) {
 /* InnoDB can intersect two indexes whose columns are all fixed, because their entries then have the same order.
  * A merge locks entries and rows in turns, so even statements that match different rows can deadlock. */
 static void add_index_merge(const struct sql_doubt *doubt, struct text *out) {
-    const struct sql_index *own = doubt->loop->index;
+    const struct sql_index *chosen = doubt->loop->index;
     bool is_unhinted_range = doubt->loop->way == SQL_BY_RANGE && doubt->source->index_hint == NULL;
-    if (!innodb_locks_path(doubt) || !is_unhinted_range || !sql_doubt_fixes_index(doubt->loop, own)) {
+    if (!innodb_locks_path(doubt) || !is_unhinted_range || !sql_doubt_fixes_index(doubt->loop, chosen)) {
         return;
     }
 
-    const struct sql_relation *relation = own->relation;
+    const struct sql_relation *relation = chosen->relation;
     for (size_t i = 0; i < relation->indexes.count; i++) {
         const struct sql_index *other = relation->indexes.items[i];
-        SCOPED_TEXT(further);
+        SCOPED_TEXT(extra_columns);
         for (size_t k = 0; k < other->declared; k++) {
-            if (!sql_numbers_have(&own->columns, own->declared, other->columns.items[k])) {
-                text_add(&further, ", %s", relation->columns.items[other->columns.items[k]].name);
+            if (!sql_numbers_have(&chosen->columns, chosen->declared, other->columns.items[k])) {
+                text_add(&extra_columns, ", %s", relation->columns.items[other->columns.items[k]].name);
             }
         }
 
-        if (further.length > 0 && sql_doubt_fixes_index(doubt->loop, other)) {
+        if (extra_columns.length > 0 && sql_doubt_fixes_index(doubt->loop, other)) {
             text_add(out,
                      "ccsim uses the index %s. The server may prefer %s, as with FORCE INDEX (%s), or merge both "
                      "indexes, which can deadlock. To avoid that, add an index on (",
-                     own->name, other->name, other->name);
-            for (size_t k = 0; k < own->declared; k++) {
-                text_add(out, "%s%s", text_separator(k, own->declared, ", "),
-                         relation->columns.items[own->columns.items[k]].name);
+                     chosen->name, other->name, other->name);
+            for (size_t k = 0; k < chosen->declared; k++) {
+                text_add(out, "%s%s", text_separator(k, chosen->declared, ", "),
+                         relation->columns.items[chosen->columns.items[k]].name);
             }
-            text_add(out, "%s)", further.bytes);
+            text_add(out, "%s)", extra_columns.bytes);
             return;
         }
     }
@@ -104,16 +104,17 @@ static bool is_wide(const struct sql_doubt *doubt) {
         if (loop->extreme || sql_plan_covers(loop->index, doubt->source)) {
             return false;
         }
-        bool finds_much = rows > 1 && is_much(doubt, rows);
-        return !has_limit || finds_much;
+        bool finds_large_share = rows > 1 && is_much(doubt, rows);
+        return !has_limit || finds_large_share;
     }
 
     if (loop->way != SQL_BY_RANGE || has_limit) {
         return false;
     }
-    bool is_open = loop->equal.count == 0 && loop->range.count == 1 && sql_operator_is_range(loop->range.items[0].op);
-    bool finds_many = rows >= MANY_ROWS && is_much(doubt, rows);
-    return is_open || finds_many;
+    bool has_one_bound_only =
+        loop->equal.count == 0 && loop->range.count == 1 && sql_operator_is_range(loop->range.items[0].op);
+    bool finds_large_share = rows >= MANY_ROWS && is_much(doubt, rows);
+    return has_one_bound_only || finds_large_share;
 }
 
 static void add_wide_range(const struct sql_doubt *doubt, struct text *out) {
@@ -227,10 +228,10 @@ static void add_moved_nulls(const struct sql_doubt *doubt, struct text *out) {
             continue;
         }
 
-        bool follows_index =
+        bool returns_in_index_order =
             index == loop->index && loop->equal.count < index->declared && doubt->query->order.count == 0;
-        bool may_stop = doubt->query->limit != NULL && sorts_by(doubt, index) && sql_doubt_locks_path(doubt);
-        if (follows_index || may_stop) {
+        bool may_stop_early = doubt->query->limit != NULL && sorts_by(doubt, index) && sql_doubt_locks_path(doubt);
+        if (returns_in_index_order || may_stop_early) {
             text_add(out,
                      "ccsim ignores NULLS FIRST and NULLS LAST in the index %s. The server may read other rows, "
                      "and have other conflicts",

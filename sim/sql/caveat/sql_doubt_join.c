@@ -17,13 +17,14 @@ static bool has_own_start(const struct sql_source *source, const struct sql_expr
     for (size_t i = 0; i < conditions->count; i++) {
         const struct sql_expr *test = conditions->items[i];
         bool tests_missing_row = source->left && test->op == SQL_IS_NULL;
-        if (test->uses != source->bit || test->args.count == 0 || tests_missing_row) {
+        if (!sql_expr_uses_only(test, source) || test->args.count == 0 || tests_missing_row) {
             continue;
         }
 
         const struct sql_expr *column = test->args.items[0];
         for (size_t k = 0; k < source->relation->indexes.count; k++) {
-            if (column->source == source && column->column == source->relation->indexes.items[k]->columns.items[0]) {
+            int leading_column = source->relation->indexes.items[k]->columns.items[0];
+            if (column->source == source && column->column == leading_column) {
                 return true;
             }
         }
@@ -35,7 +36,7 @@ static bool has_own_start(const struct sql_source *source, const struct sql_expr
 static bool is_inner(const struct sql_loop *loop) {
     for (size_t i = 0; i < loop->equal.count; i++) {
         const struct sql_bound *bound = &loop->equal.items[i];
-        if (bound->op == SQL_EQ && bound->args.items[0]->uses != 0) {
+        if (bound->op == SQL_EQ && sql_expr_needs_row(bound->args.items[0])) {
             return true;
         }
     }
@@ -46,21 +47,22 @@ static void add_join_order(const struct sql_doubt *doubt, struct text *out) {
     const struct sql_query *query = doubt->query;
     const struct sql_loop *loop = doubt->loop;
     bool is_first_of_join = query->sources.count > 1 && query->sources.items[0] == doubt->source;
-    bool is_searched_later = query->outer == 0 && is_inner(loop);
+    bool is_searched_later = !sql_query_is_correlated(query) && is_inner(loop);
     if (!is_first_of_join || is_searched_later || loop->way == SQL_BY_KEY) {
         return;
     }
 
     bool keeps_all_rows = loop->way == SQL_BY_ALL && loop->conditions.count == 0;
     bool filters_only_others = keeps_all_rows && query->where != NULL && !query->sources.items[1]->left;
-    bool has_choice = scans_parent(doubt, sql_doubt_loop_of(doubt, query, 1));
+    const struct sql_loop *second = sql_doubt_loop_of(doubt, query, 1);
+    bool may_begin_elsewhere = scans_parent(doubt, second);
     if (sql_doubt_locks_path(doubt)) {
         for (size_t i = 1; i < query->sources.count; i++) {
-            has_choice |= has_own_start(query->sources.items[i], &query->conditions);
+            may_begin_elsewhere |= has_own_start(query->sources.items[i], &query->conditions);
         }
     }
 
-    if (filters_only_others || has_choice) {
+    if (filters_only_others || may_begin_elsewhere) {
         text_add(
             out,
             "ccsim joins in the written order, so it %s %s. If EXPLAIN begins with another table, write that table first",
@@ -85,7 +87,8 @@ static void add_subquery_order(const struct sql_doubt *doubt, struct text *out) 
             continue;
         }
 
-        if (inner->conditions.count > 1 || scans_parent(doubt, sql_doubt_loop_of(doubt, inner, 0))) {
+        bool has_further_condition = inner->conditions.count > 1;
+        if (has_further_condition || scans_parent(doubt, sql_doubt_loop_of(doubt, inner, 0))) {
             text_add(
                 out,
                 "ccsim scans all of %s. The server may begin with the subquery, and lock less. To see that plan, write a join that begins with %s",
@@ -120,7 +123,7 @@ static void add_join_method(const struct sql_doubt *doubt, struct text *out) {
     }
 
     bool has_several = doubt->sample->rows > 1 || doubt->sample->is_victim;
-    bool is_joined = is_inner(doubt->loop) && doubt->query->outer == 0;
+    bool is_joined = is_inner(doubt->loop) && !sql_query_is_correlated(doubt->query);
     if (is_joined && has_several && doubt->query->order.count == 0) {
         text_add(
             out,

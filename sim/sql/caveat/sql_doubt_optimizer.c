@@ -32,7 +32,8 @@ static void add_extremes(const struct sql_doubt *doubt, struct text *out) {
         if (!is_extreme || !is_indexed(doubt, call->args.items[0])) {
             continue;
         }
-        if (query->aggregates.count > 1 || sql_doubt_uses_key(doubt->loop, call->args.items[0])) {
+        bool is_fixed_by_search = sql_doubt_uses_key(doubt->loop, call->args.items[0]);
+        if (query->aggregates.count > 1 || is_fixed_by_search) {
             text_add(
                 out,
                 "the server may take MIN and MAX from the ends of an index, and lock other rows than ccsim's plan");
@@ -75,13 +76,13 @@ static void add_skip_scan(const struct sql_doubt *doubt, struct text *out) {
 /* Whether a scan of the table may be cheaper than the search of the secondary index. */
 static bool may_read_much(const struct sql_doubt *doubt) {
     /* A scan wins at about an eighth of the rows. Against an index that only gives the order, it wins much earlier. */
-    enum { RANGE_SHARE = 8, ORDER_SHARE = 200, FEW_ROWS = 4, TINY_TABLE_ROWS = 20 };
+    enum { RANGE_COST_FACTOR = 8, ORDER_COST_FACTOR = 200, FEW_ROWS = 4, TINY_TABLE_ROWS = 20 };
     const struct sql_loop *loop = doubt->loop;
     const struct sql_query *query = doubt->query;
     size_t rows = doubt->sample->rows;
     size_t table_rows = sql_doubt_table_rows(doubt);
     if (loop->way == SQL_BY_ORDER) {
-        return (rows + 1) * ORDER_SHARE > table_rows;
+        return (rows + 1) * ORDER_COST_FACTOR > table_rows;
     }
 
     if (loop->way != SQL_BY_RANGE) {
@@ -90,7 +91,8 @@ static bool may_read_much(const struct sql_doubt *doubt) {
 
     /* MySQL keeps to an index for equalities. MariaDB does so in a tiny table. */
     bool keeps_to_index = doubt->dialect == SQL_MYSQL || table_rows <= TINY_TABLE_ROWS;
-    if (loop->range.count == 0 && keeps_to_index) {
+    bool has_only_equalities = loop->range.count == 0;
+    if (has_only_equalities && keeps_to_index) {
         return false;
     }
 
@@ -99,7 +101,7 @@ static bool may_read_much(const struct sql_doubt *doubt) {
     if (limits_after_sort || query->aggregates.count > 0) {
         return true; /* the result does not show how many rows the search has read */
     }
-    return rows >= FEW_ROWS && rows * RANGE_SHARE > table_rows;
+    return rows >= FEW_ROWS && rows * RANGE_COST_FACTOR > table_rows;
 }
 
 static void add_table_scan(const struct sql_doubt *doubt, struct text *out) {
@@ -128,8 +130,8 @@ static void add_missing_minimum(const struct sql_doubt *doubt, struct text *out)
 static void add_extended_key(const struct sql_doubt *doubt, struct text *out) {
     const struct sql_loop *loop = doubt->loop;
     bool changes_by_key = doubt->query->target == doubt->source && loop->index != NULL && sql_holds_rows(loop->index);
-    bool has_choice = doubt->source->index_hint == NULL && loop->filters.count > 0;
-    if (doubt->dialect != SQL_MARIADB || !changes_by_key || !has_choice) {
+    bool may_use_other_index = doubt->source->index_hint == NULL && loop->filters.count > 0;
+    if (doubt->dialect != SQL_MARIADB || !changes_by_key || !may_use_other_index) {
         return;
     }
 

@@ -8,7 +8,7 @@
 static bool is_constant(const struct sql_loop *loop) {
     for (size_t i = 0; i < loop->equal.count; i++) {
         const struct sql_bound *bound = &loop->equal.items[i];
-        if (bound->op != SQL_EQ || bound->args.items[0]->uses != 0) {
+        if (bound->op != SQL_EQ || sql_expr_needs_row(bound->args.items[0])) {
             return false;
         }
     }
@@ -17,6 +17,7 @@ static bool is_constant(const struct sql_loop *loop) {
 
 /* ---- Subqueries ---- */
 
+/* Whether `inner` is a subquery of the kind `op`, such as EXISTS, at any depth of `outer`. */
 static bool contains_subquery(const struct sql_query *outer, const struct sql_query *inner, enum sql_operator op) {
     if (outer == NULL) {
         return false;
@@ -53,7 +54,7 @@ static void add_exists_columns(const struct sql_doubt *doubt, struct text *out) 
         return;
     }
 
-    bool selects_column = doubt->query->items.items != NULL && doubt->query->items.items[0].expr->uses != 0;
+    bool selects_column = doubt->query->items.items != NULL && sql_expr_needs_row(doubt->query->items.items[0].expr);
     if (selects_column && is_inside(doubt, SQL_EXISTS)) {
         text_add(out, "for EXISTS, the server may lock only the index %s, and no row. To see that plan, write SELECT 1",
                  index->name);
@@ -107,32 +108,33 @@ static bool may_plan_otherwise(const struct sql_doubt *doubt, const struct sql_e
     const struct sql_loop *inner = sql_doubt_loop_of(doubt, subquery->query, 0);
     bool locks_inner = sql_query_changes(doubt->sample->program->query) || doubt->sample->level == LEVEL_SER ||
                        subquery->query->locking.strength != SQL_UNLOCKED;
-    bool has_one_row = inner != NULL && is_constant(inner);
-    if (is_constant(doubt->loop)) {
-        bool reads_many = subquery->op == SQL_IN_QUERY && !has_one_row;
+    bool inner_has_one_row = inner != NULL && is_constant(inner);
+    bool outer_has_one_row = is_constant(doubt->loop);
+    if (outer_has_one_row) {
+        bool reads_many = subquery->op == SQL_IN_QUERY && !inner_has_one_row;
         bool may_read_less = reads_many || (inner != NULL && retests_key(inner));
         return locks_inner && may_read_less;
     }
 
     if (subquery->op == SQL_EXISTS) {
-        bool is_correlated = subquery->query->outer != 0;
+        bool is_correlated = sql_query_is_correlated(subquery->query);
         if (!is_correlated) {
             return false;
         }
-        bool has_choice = inner == NULL || inner->way == SQL_BY_ALL || subquery->query->conditions.count > 1;
+        bool inner_plan_may_differ = inner == NULL || inner->way == SQL_BY_ALL || subquery->query->conditions.count > 1;
         bool scans_outer = doubt->loop->equal.count == 0 && locks_inner;
-        return has_choice || scans_outer || doubt->query->limit != NULL;
+        return inner_plan_may_differ || scans_outer || doubt->query->limit != NULL;
     }
 
     /* The subquery is that of an IN. */
     if (doubt->dialect == SQL_MARIADB || doubt->query->limit != NULL || doubt->query->order.count > 0) {
         return true;
     }
-    if (has_one_row) {
+    if (inner_has_one_row) {
         return false;
     }
-    bool gives_only_key = doubt->query->conditions.count == 1 && doubt->loop->way == SQL_BY_KEY;
-    if (!gives_only_key) {
+    bool outer_is_plain_key_lookup = doubt->query->conditions.count == 1 && doubt->loop->way == SQL_BY_KEY;
+    if (!outer_is_plain_key_lookup) {
         return true;
     }
 
@@ -155,8 +157,8 @@ static void add_semijoin(const struct sql_doubt *doubt, struct text *out) {
             continue;
         }
 
-        bool gives_keys = doubt->loop->equal.count > 0 && doubt->loop->equal.items[0].condition == test;
-        if (doubt->dialect == SQL_MARIADB && gives_keys) {
+        bool subquery_gives_keys = doubt->loop->equal.count > 0 && doubt->loop->equal.items[0].condition == test;
+        if (doubt->dialect == SQL_MARIADB && subquery_gives_keys) {
             text_add(out,
                      "ccsim begins with the subquery. The server may scan all of %s instead. To avoid that plan, "
                      "write a join",
@@ -187,7 +189,7 @@ static bool has_early_subquery(const struct sql_loop *loop, const struct sql_exp
         if (!has_subquery(test)) {
             continue;
         }
-        if (test->uses == 0 || sql_doubt_uses_key(loop, test)) {
+        if (!sql_expr_needs_row(test) || sql_doubt_uses_key(loop, test)) {
             return true;
         }
     }
@@ -232,7 +234,7 @@ static void add_late_key(const struct sql_doubt *doubt, struct text *out) {
 static void add_sorted_subquery(const struct sql_doubt *doubt, struct text *out) {
     const struct sql_query *query = doubt->query;
     bool stops_early = query->limit != NULL && query->order.count > 0 && !sql_doubt_plan(doubt)->sorts;
-    bool is_correlated_scan = query->outer != 0 && doubt->loop->way != SQL_BY_KEY;
+    bool is_correlated_scan = sql_query_is_correlated(query) && doubt->loop->way != SQL_BY_KEY;
     if (doubt->dialect == SQL_MYSQL && is_correlated_scan && stops_early) {
         text_add(out,
                  "ccsim's plan stops at the LIMIT of the subquery. The server may lock and sort all matching rows");
@@ -251,17 +253,19 @@ static bool can_merge(const struct sql_query *query) {
 /* Whether a condition tests only the loop's own table, so that a join could begin there. */
 static bool has_own_condition(const struct sql_query *query, const struct sql_loop *loop) {
     for (size_t i = 0; i < query->conditions.count; i++) {
-        if (query->conditions.items[i]->uses == loop->source->bit) {
+        if (sql_expr_uses_only(query->conditions.items[i], loop->source)) {
             return true;
         }
     }
     return loop->filters.count > 0;
 }
 
+/* Whether the server may join the tables in another order, or without an index. */
 static bool has_other_join(const struct sql_doubt *doubt) {
     const struct sql_plan *plan = sql_doubt_plan(doubt);
     const struct sql_loop *first = plan->loops.items[0];
-    if (first->source->query != NULL) {
+    bool begins_with_derived = first->source->query != NULL;
+    if (begins_with_derived) {
         const struct sql_query *derived = first->source->query;
         bool has_few_rows = derived->limit != NULL || derived->sources.count == 0;
         return can_merge(derived) || !has_few_rows || doubt->loop->way != SQL_BY_KEY;

@@ -98,6 +98,7 @@ static bool uses_table(const struct sql_sample *sample, const char *name) {
 static void add_new_table(const struct sql_evidence *evidence, const struct sql_sample *sample, struct text *out) {
     const char *name = sample->statement->definition->name;
     const struct sql_statements *setup = &evidence->server->script->setup;
+    /* A table that the set-up defines exists from the start on the server too. */
     for (size_t i = 0; i < setup->count; i++) {
         if (setup->items[i]->definition != NULL && sql_same_name(setup->items[i]->definition->name, name)) {
             return;
@@ -108,8 +109,9 @@ static void add_new_table(const struct sql_evidence *evidence, const struct sql_
     for (size_t i = 0; i < evidence->samples.count; i++) {
         const struct sql_sample *other = &evidence->samples.items[i];
         may_be_undone |= other->statement->command == SQL_ROLLBACK || other->statement->command == SQL_ROLLBACK_TO;
-        bool may_miss = other < sample || other->statement->session != sample->statement->session || may_be_undone;
-        if (may_miss && uses_table(other, name)) {
+        bool runs_earlier = other < sample;
+        bool may_miss_table = runs_earlier || other->statement->session != sample->statement->session || may_be_undone;
+        if (may_miss_table && uses_table(other, name)) {
             text_add(out,
                      "ccsim treats the table %s as if it had always existed. On the server, a statement may not see it",
                      name);
@@ -129,20 +131,20 @@ static bool has_known_method(const struct sql_definition *definition, struct sql
         const struct sql_alteration *alteration = &definition->alterations.items[i];
         const struct sql_column_definition *column = &alteration->column;
         bool has_position = column->first || column->after != NULL;
-        bool moves = alteration->kind == SQL_MODIFY_COLUMN && has_position;
+        bool moves_column = alteration->kind == SQL_MODIFY_COLUMN && has_position;
         bool fills_column = column->generated != NULL || column->is_serial;
-        if (moves || fills_column || alteration->kind == SQL_SET_COUNTER) {
+        if (moves_column || fills_column || alteration->kind == SQL_SET_COUNTER) {
             return false;
         }
         adds_index |= alteration->kind == SQL_ADD_CONSTRAINT;
         adds_column |= alteration->kind == SQL_ADD_COLUMN;
     }
 
-    bool blocks = has_words(lexer, "algorithm", "copy") || has_words(lexer, "lock", "shared") ||
-                  has_words(lexer, "lock", "exclusive");
-    bool computes = adds_column && (has_words(lexer, "default", "(") || has_words(lexer, "default", "uuid"));
+    bool blocks_writes = has_words(lexer, "algorithm", "copy") || has_words(lexer, "lock", "shared") ||
+                         has_words(lexer, "lock", "exclusive");
+    bool computes_default = adds_column && (has_words(lexer, "default", "(") || has_words(lexer, "default", "uuid"));
     bool has_ignored_clause = count_clauses(lexer) > definition->alterations.count;
-    if (blocks || computes || has_ignored_clause) {
+    if (blocks_writes || computes_default || has_ignored_clause) {
         return false;
     }
 
@@ -322,21 +324,22 @@ static bool may_race(const struct sql_evidence *evidence, const struct sql_sampl
         return false;
     }
 
-    bool has_rival = false;
-    bool has_waiter = false;
+    bool other_locks_tables = false;
+    bool other_has_waited = false;
     for (size_t i = 0; i < evidence->samples.count; i++) {
         const struct sql_sample *other = &evidence->samples.items[i];
         if (other->statement->session != sample->statement->session) {
-            has_rival |= locks_table(other->statement);
-            has_waiter |= other->waited;
+            other_locks_tables |= locks_table(other->statement);
+            other_has_waited |= other->waited;
         }
     }
 
+    /* The evidence shows the waits of one order only. Another order may have others. */
     if (evidence->coverage != SQL_COVERS_ONE_ORDER) {
-        return has_rival;
+        return other_locks_tables;
     }
     bool is_involved = sample->waited || sample->statement->command == SQL_DEFINE;
-    return has_rival && has_waiter && is_involved;
+    return other_locks_tables && other_has_waited && is_involved;
 }
 
 void sql_ignored_add(const struct sql_evidence *evidence, const struct sql_sample *sample, struct text *out) {

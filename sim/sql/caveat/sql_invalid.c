@@ -98,7 +98,8 @@ static bool is_mistyped_call(const struct sql_values *values, const struct sql_e
             sql_same_name(call->name, "round") && call->args.count == 2 && call->args.items[0]->type.is_float;
         return rounds_float || needs_cast_to(call, FAMILY_NUMBER);
     }
-    bool takes_text = sql_function_takes_text(call) || *call->name == '~';
+    bool is_regex_operator = *call->name == '~';
+    bool takes_text = sql_function_takes_text(call) || is_regex_operator;
     return takes_text && clash(first, FAMILY_TEXT);
 }
 
@@ -151,7 +152,8 @@ static bool stores_mistyped(const struct sql_query *change) {
 
     for (size_t i = 0; i < relation->columns.count; i++) {
         int place = change->inserted[i];
-        if (place >= 0 && misfits(change->input->items.items[place].expr, &relation->columns.items[i])) {
+        bool is_in_input = place >= 0;
+        if (is_in_input && misfits(change->input->items.items[place].expr, &relation->columns.items[i])) {
             return true;
         }
     }
@@ -266,7 +268,8 @@ static const char *fault_of_clauses(const struct sql_query *query, enum sql_dial
     if (query->having != NULL && sql_is_innodb(dialect) && has_hidden_column(query, query->having)) {
         return "a column in HAVING that the query does not return";
     }
-    if (query->having != NULL && dialect == SQL_SQLITE && query->group.count + query->aggregates.count == 0) {
+    bool has_no_groups = query->group.count + query->aggregates.count == 0;
+    if (query->having != NULL && dialect == SQL_SQLITE && has_no_groups) {
         return "HAVING without GROUP BY";
     }
     return NULL;

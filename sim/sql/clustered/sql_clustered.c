@@ -35,7 +35,7 @@ static void start(struct sql_unit *unit) {
 
     for (size_t i = 0; i < subqueries.count; i++) {
         const struct sql_expr *subquery = subqueries.items[i];
-        if (subquery->query->outer != 0 || subquery->query->verb != SQL_SELECT) {
+        if (sql_query_is_correlated(subquery->query) || subquery->query->verb != SQL_SELECT) {
             continue;
         }
 
@@ -72,42 +72,45 @@ static void refresh_target(struct sql_unit *unit, const struct sql_plan *plan, i
  * table, all new rows are computed before the first is written. */
 static int each_assigned(struct sql_unit *unit, struct sql_plan *plan, int *after, int done) {
     const struct sql_source *target = plan->query->target;
+    /* Only the subqueries in SET count, so the test gets a query without the other clauses. */
     bool computes_first =
         sql_search_reads_target(unit, &(struct sql_query){.assignments = plan->query->assignments}, target->relation);
-    int found = done;
+    int all_found = done;
     if (computes_first) {
-        found = sql_label(unit);
+        all_found = sql_label(unit);
     }
 
-    int next = sql_find(unit, plan, found);
+    int next = sql_find(unit, plan, all_found);
     refresh_target(unit, plan, next);
     *after = sql_row_assign(unit, plan->query, /*in_sequence=*/true);
     if (!computes_first) {
         return next;
     }
 
+    /* The first loop buffers each old row with its new row. The caller gets a second loop over these pairs. */
     int width = sql_row_width(target->relation);
     int buffer = sql_buffer_new(unit);
-    int pair = sql_registers(unit, 2 * width);
+    int old_and_new = sql_registers(unit, 2 * width);
     sql_append(unit, buffer, target->row, width);
     sql_append(unit, buffer, *after, width);
     sql_jump(unit, next);
 
-    sql_place(unit, found);
-    next = sql_each(unit, buffer, pair, 2 * width, done);
-    sql_copy(unit, target->row, pair, width);
-    *after = pair + width;
+    sql_place(unit, all_found);
+    next = sql_each(unit, buffer, old_and_new, 2 * width, done);
+    sql_copy(unit, target->row, old_and_new, width);
+    *after = old_and_new + width;
     return next;
 }
 
 static int change(struct sql_unit *unit, struct sql_query *query, int done) {
     const struct sql_source *target = query->target;
     struct sql_plan *plan = sql_plan_of(unit, query);
-    if (query->conflict != SQL_CONFLICT_FAILS) {
+    bool has_ignore = query->conflict != SQL_CONFLICT_FAILS;
+    if (has_ignore) {
         sql_refuse_unmodelled(unit->mistake, query->place, "UPDATE IGNORE and DELETE IGNORE are not modelled");
     }
 
-    int written = sql_label(unit);
+    int count_match = sql_label(unit);
     int next;
     if (query->verb == SQL_DELETE) {
         next = sql_find(unit, plan, done);
@@ -116,17 +119,19 @@ static int change(struct sql_unit *unit, struct sql_query *query, int done) {
     } else {
         int after = 0;
         next = each_assigned(unit, plan, &after, done);
-        sql_entry_update_row(unit, target->relation, target->row, after, query, written);
-        if (query->items.count > 0) {
+        sql_entry_update_row(unit, target->relation, target->row, after, query, count_match);
+        bool has_returning = query->items.count > 0;
+        if (has_returning) {
             sql_copy(unit, target->row, after, sql_row_width(target->relation));
         }
     }
 
     /* A row that stays the same counts as matched, but not as changed. */
     sql_count(unit, query, 1);
-    sql_place(unit, written);
-    if (!unit->context->is_timed) {
-        sql_emit(unit, (struct sql_op){.code = SQL_OP_COUNT, .b = 1});
+    sql_place(unit, count_match);
+    if (!unit->context->is_timed) { /* only the record of a play reads the number of matched rows */
+        const int matched_rows = 1;
+        sql_emit(unit, (struct sql_op){.code = SQL_OP_COUNT, .b = matched_rows});
     }
     return next;
 }

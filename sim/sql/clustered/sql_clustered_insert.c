@@ -46,10 +46,11 @@ static bool has_reserved(struct sql_frame *frame, const struct sql_op *op) {
 static bool reserve(struct sql_frame *frame, const struct sql_op *op) {
     struct sql_sequence *counter = op->subject;
     int64_t *reserved = &frame->registers[op->a];
+    int listed_rows = op->b; /* 0 for a query */
     int64_t batches = reserved[RESERVED_BATCHES];
     if (reserved[RESERVED_ROWS] == 0) {
-        if (op->b != 0 && batches == 0) {
-            reserved[RESERVED_ROWS] = op->b;
+        if (listed_rows != 0 && batches == 0) {
+            reserved[RESERVED_ROWS] = listed_rows;
         } else if (batches < DOUBLINGS_MAX) {
             reserved[RESERVED_ROWS] = INT64_C(1) << batches;
         } else {
@@ -106,26 +107,28 @@ static void draw_serial(const struct inserter *inserter) {
     struct sql_unit *unit = inserter->unit;
     const struct sql_column *column = &inserter->relation->columns.items[inserter->serial];
     int value = inserter->row + inserter->serial;
-    int is_empty = sql_label(unit);
-    int is_reserved = sql_label(unit);
+    int reserve_more = sql_label(unit);
+    int take_number = sql_label(unit);
     int done = sql_label(unit);
 
-    sql_fill(unit, inserter->generated, 1, 0);
+    sql_fill(unit, inserter->generated, /*count=*/1, /*value=*/0);
     sql_if(unit, sql_expr_of(unit->arena, SQL_NE, sql_register(unit, value), sql_constant(unit, 0)), done);
-    sql_fill(unit, inserter->generated, 1, 1);
+    sql_fill(unit, inserter->generated, /*count=*/1, /*value=*/1);
 
+    /* The instruction jumps to its target if has_reserved returns false. */
     sql_emit(unit, (struct sql_op){
-                       .code = SQL_OP_FUNCTION, .run = has_reserved, .a = inserter->reserved, .target = is_empty});
-    sql_jump(unit, is_reserved);
-    sql_place(unit, is_empty);
+                       .code = SQL_OP_FUNCTION, .run = has_reserved, .a = inserter->reserved, .target = reserve_more});
+    sql_jump(unit, take_number);
+    sql_place(unit, reserve_more);
     lock_counter(inserter);
+    int listed_rows = has_query(inserter) ? 0 : (int)inserter->query->input->rows.count;
     sql_emit(unit, (struct sql_op){.code = SQL_OP_FUNCTION,
                                    .run = reserve,
                                    .a = inserter->reserved,
-                                   .b = has_query(inserter) ? 0 : (int)inserter->query->input->rows.count,
+                                   .b = listed_rows,
                                    .subject = column->sequence});
 
-    sql_place(unit, is_reserved);
+    sql_place(unit, take_number);
     sql_row_check_drawn(unit, column->type, inserter->reserved + RESERVED_NEXT);
     sql_set(unit, value, sql_cast(unit, sql_register(unit, inserter->reserved + RESERVED_NEXT), column->type));
     sql_place(unit, done);
@@ -207,11 +210,12 @@ static void replace(const struct inserter *inserter, size_t position) {
         return;
     }
 
-    if (relation->row_id >= 0) {
+    bool has_hidden_row_id = relation->row_id >= 0;
+    if (has_hidden_row_id) {
         sql_copy(unit, inserter->row + relation->row_id, old + relation->row_id, 1);
     }
     report_serial(inserter);
-    overwrite(inserter, inserter->row, /*assigner=*/NULL, 1);
+    overwrite(inserter, inserter->row, /*assigner=*/NULL, /*amount=*/1);
 }
 
 /* `update` is the label of the upsert's UPDATE. */
@@ -219,9 +223,11 @@ static void handle_duplicate(const struct inserter *inserter, size_t position, i
     struct sql_unit *unit = inserter->unit;
     struct sql_index *index = inserter->relation->indexes.items[position];
     enum sql_conflict conflict = inserter->query->conflict;
-    if (position > 0) {
+    bool is_in_earlier_index = position > 0;
+    if (is_in_earlier_index) {
         sql_control(unit, STEP_UNDO, 1, NULL); /* back to the latest STEP_MARK */
     }
+    /* In these statements, even a duplicate uses up its auto-increment number. */
     if (has_query(inserter) || conflict == SQL_CONFLICT_REPLACES) {
         use_serial(inserter);
     }
@@ -324,6 +330,7 @@ static void insert_row(const struct inserter *inserter) {
     sql_copy(unit, query->target->row, inserter->row, sql_row_width(relation));
     sql_jump(unit, inserter->stored);
 
+    /* INSERT IGNORE jumps here if a parent is missing. */
     sql_place(unit, undo);
     sql_control(unit, STEP_UNDO, 1, NULL); /* back to the latest STEP_MARK */
     sql_jump(unit, inserter->next);
@@ -360,25 +367,29 @@ int sql_clustered_insert(struct sql_unit *unit, struct sql_query *query, int don
                                 .retry = sql_label(unit),
                                 .stored = sql_label(unit)};
 
-    bool buffers;
+    /* An input that reads the target table must be complete before the first row is inserted. */
+    bool buffers_input;
     if (has_query(&inserter)) {
-        buffers = sql_search_reads(unit, query->input, relation, /*with_derived=*/true);
+        buffers_input = sql_search_reads(unit, query->input, relation, /*with_derived=*/true);
     } else {
-        buffers = sql_search_reads_target(unit, query->input, relation);
+        buffers_input = sql_search_reads_target(unit, query->input, relation);
     }
-    inserter.next = sql_each_proposal(unit, query, inserter.row, /*draws=*/false, buffers, done);
+    inserter.next = sql_each_proposal(unit, query, inserter.row, /*draws=*/false, buffers_input, done);
 
     validate(&inserter);
-    if (inserter.serial >= 0) {
+    bool has_auto_increment = inserter.serial >= 0;
+    if (has_auto_increment) {
         draw_serial(&inserter);
     }
-    if (relation->row_id >= 0) {
+    bool has_hidden_row_id = relation->row_id >= 0;
+    if (has_hidden_row_id) {
         sql_row_draw(unit, relation->columns.items[relation->row_id].sequence, inserter.row + relation->row_id);
     }
 
     insert_row(&inserter);
     sql_place(unit, inserter.stored);
-    if (query->items.count > 0) {
+    bool has_returning = query->items.count > 0;
+    if (has_returning) {
         sql_count(unit, query, 1);
     }
     return inserter.next;

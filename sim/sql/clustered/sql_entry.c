@@ -65,12 +65,14 @@ void sql_entry_check_parents(struct sql_unit *unit, struct sql_index *index, int
         const struct sql_reference *reference = relation->parents.items[i];
         const struct sql_numbers *columns = &reference->columns;
         struct sql_index *parent = index_on(unit, reference->parent, &reference->parent_columns);
+        /* A foreign key is checked only with its own index, and not during its own cascade. */
         if (reference == cause || parent == NULL || index_on(unit, relation, columns) != index) {
             continue;
         }
 
         int done = sql_label(unit);
         int missing = sql_label(unit);
+        /* A foreign key with a NULL needs no parent. */
         sql_unless(unit, sql_row_has_all(unit, columns->items, columns->count, row), done);
         int cursor = sql_search_cursor(unit, parent, columns->items, columns->count, row);
         sql_step(unit, related(unit, reference, parent, cursor, SQL_TO_CHECK_PARENT), missing);
@@ -86,7 +88,8 @@ void sql_entry_check_parents(struct sql_unit *unit, struct sql_index *index, int
 /* Changes a child as the foreign key's action says. `parent` is the parent's new row, or 0 after its deletion. */
 static void cascade(struct sql_unit *unit, const struct sql_reference *reference, int child, int parent, int next) {
     struct sql_relation *relation = reference->child;
-    enum sql_action action = parent != 0 ? reference->on_update : reference->on_delete;
+    bool is_parent_deleted = parent == 0;
+    enum sql_action action = is_parent_deleted ? reference->on_delete : reference->on_update;
     CHECK(sql_action_cascades(action));
     struct sql_access *lock = sql_search_fetch(unit, relation, child, LOCKING_UPDATE, SQL_TO_CHANGE);
     lock->reference = reference;
@@ -94,7 +97,7 @@ static void cascade(struct sql_unit *unit, const struct sql_reference *reference
 
     bool *may_differ = sql_arena_new(unit->arena, relation->columns.count, sizeof *may_differ);
     struct row_change change = {.relation = relation, .before = child, .may_differ = may_differ, .cause = reference};
-    bool deletes_child = parent == 0 && action != SQL_SET_NULL;
+    bool deletes_child = is_parent_deleted && action != SQL_SET_NULL;
     if (deletes_child) {
         change_row(unit, &change);
         return;
@@ -149,11 +152,14 @@ static void visit_children(struct sql_unit *unit, const void *subject, int updat
     }
 
     sql_place(unit, none);
+    /* A check that has waited starts again. */
     sql_unless_answer(unit, access->answer, PART_AGAIN, done);
     sql_jump(unit, start);
     sql_place(unit, done);
 }
 
+/* Calls visit_children for each foreign key that refers to this index, unless the old key has a NULL or stays the
+ * same. */
 static void follow_children(struct sql_unit *unit, const struct row_change *change, const struct sql_index *index) {
     if (!unit->context->checks_references) {
         return;
@@ -161,7 +167,8 @@ static void follow_children(struct sql_unit *unit, const struct row_change *chan
 
     const struct sql_relation *relation = change->relation;
     int width = sql_row_width(relation);
-    int count = change->after != 0 ? 2 * width : width;
+    bool is_update = change->after != 0;
+    int argument_count = is_update ? 2 * width : width;
     for (size_t i = 0; i < relation->children.count; i++) {
         const struct sql_reference *reference = relation->children.items[i];
         const struct sql_numbers *columns = &reference->parent_columns;
@@ -170,15 +177,15 @@ static void follow_children(struct sql_unit *unit, const struct row_change *chan
         }
 
         int done = sql_label(unit);
-        int arguments = sql_registers(unit, count);
+        int arguments = sql_registers(unit, argument_count);
         sql_unless(unit, sql_row_has_all(unit, columns->items, columns->count, change->before), done);
         sql_copy(unit, arguments, change->before, width);
-        if (change->after != 0) {
+        if (is_update) {
             sql_unless(unit, sql_rows_differ(unit, columns->items, columns->count, change->before, change->after),
                        done);
             sql_copy(unit, arguments + width, change->after, width);
         }
-        sql_call(unit, SQL_NOW, visit_children, reference, change->after != 0, arguments, count);
+        sql_call(unit, SQL_NOW, visit_children, reference, is_update, arguments, argument_count);
         sql_place(unit, done);
     }
 }
@@ -258,7 +265,8 @@ static void move_entry(struct sql_unit *unit, const struct row_change *change, s
     }
     write_record(unit, change, sql_access_new(unit, STEP_DELETE, index, key, change->before, SQL_TO_CHANGE));
     follow_children(unit, change, index);
-    if (change->after == 0) {
+    bool is_deletion = change->after == 0;
+    if (is_deletion) {
         return;
     }
 
@@ -296,10 +304,11 @@ static bool may_move(const struct row_change *change, const struct sql_index *in
 }
 
 static void change_row(struct sql_unit *unit, const struct row_change *change) {
-    CHECK(change->before != 0 && (change->after == 0 || change->may_differ != NULL));
+    bool is_deletion = change->after == 0;
+    CHECK(change->before != 0 && (is_deletion || change->may_differ != NULL));
     for (size_t i = 0; i < change->relation->indexes.count; i++) {
         struct sql_index *index = change->relation->indexes.items[i];
-        if (change->after == 0) {
+        if (is_deletion) {
             move_entry(unit, change, index);
             continue;
         }
@@ -315,7 +324,8 @@ static void change_row(struct sql_unit *unit, const struct row_change *change) {
         }
 
         sql_place(unit, stays);
-        if (i == 0) {
+        bool index_holds_rows = i == 0;
+        if (index_holds_rows) {
             update_in_place(unit, change);
         }
         sql_place(unit, done);
@@ -343,6 +353,7 @@ void sql_entry_update_row(struct sql_unit *unit, struct sql_relation *relation, 
                &(struct row_change){
                    .relation = relation, .before = before, .after = after, .may_differ = may_differ, .update = query});
 
+    /* A higher value in the auto-increment column raises the table's counter. */
     int serial = sql_serial_of(relation);
     int done = sql_label(unit);
     if (serial >= 0 && may_differ[serial]) {

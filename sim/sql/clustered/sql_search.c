@@ -130,15 +130,16 @@ static bool fits_entry(const struct searcher *searcher, const struct sql_expr *e
         return false;
     }
 
-    bool compares = sql_operator_is_predicate(expr->op) && expr->op != SQL_ILIKE;
+    bool ignores_spelling = sql_operator_is_predicate(expr->op) && expr->op != SQL_ILIKE;
+    /* In `name = BINARY 'a'`, the spelling matters although the column ignores case. */
     for (size_t i = 1; i < expr->args.count; i++) {
         if (expr->args.items[i]->type.keeps_case && !expr->args.items[0]->type.keeps_case) {
-            compares = false;
+            ignores_spelling = false;
         }
     }
 
     for (size_t i = 0; i < expr->args.count; i++) {
-        if (!fits_entry(searcher, expr->args.items[i], compares)) {
+        if (!fits_entry(searcher, expr->args.items[i], ignores_spelling)) {
             return false;
         }
     }
@@ -186,11 +187,13 @@ static void name_assigned(const struct searcher *searcher, struct sql_access *ac
     }
 }
 
+/* Builds the step that reads the next record of the interval. */
 static struct sql_access *next_record(const struct searcher *searcher) {
     const struct sql_search *search = searcher->search;
     const struct sql_loop *loop = searcher->loop;
     struct sql_access *access = sql_search_step(searcher->unit, search->index, searcher->cursor, searcher->width,
                                                 loop->source->row, SQL_TO_SEARCH);
+    /* Save these two facts, because search->part overwrites the whole part below. */
     bool equal = access->part.equal;
     bool unique = access->part.unique;
     for (size_t i = 0; i < loop->equal.count; i++) {
@@ -200,8 +203,8 @@ static struct sql_access *next_record(const struct searcher *searcher) {
     }
 
     access->part = search->part;
-    bool takes_first = loop->extreme && !loop->backwards && !unique; /* see plan_search */
-    access->part.equal = equal && !takes_first;
+    bool takes_first_entry = loop->extreme && !loop->backwards && !unique; /* min() locks it even without a match */
+    access->part.equal = equal && !takes_first_entry;
     access->part.unique = unique;
     access->part.backwards = search->part.backwards && !unique;
     access->part.takes_old = takes_old(searcher);
@@ -247,7 +250,7 @@ static void fetch_row(const struct searcher *searcher, int unmatched, int moved)
     enum step_locking locking = search->part.needs_row ? search->locking : LOCKING_NONE;
     struct sql_access *access = sql_search_fetch(unit, source->relation, source->row, locking, SQL_TO_SEARCH);
     if (search->locking == LOCKING_NONE) {
-        access->part.latest = false;
+        access->part.latest = false; /* a plain read takes the row from its snapshot */
     }
     access->part.consistent = locking == LOCKING_NONE;
     access->filter = filter_of(searcher);
@@ -264,26 +267,27 @@ static void fetch_row(const struct searcher *searcher, int unmatched, int moved)
 static void release_row(const struct searcher *searcher) {
     struct sql_unit *unit = searcher->unit;
     const struct sql_search *search = searcher->search;
-    static const int choices[] = {PART_FRESH_ROW | PART_FRESH_ENTRY, PART_FRESH_ROW, PART_FRESH_ENTRY};
+    static const int fresh_locks[] = {PART_FRESH_ROW | PART_FRESH_ENTRY, PART_FRESH_ROW, PART_FRESH_ENTRY};
     if (!releases(searcher)) {
         return;
     }
 
     /* The fields of a step are fixed at compile time, so each possible answer gets its own step. */
     int done = sql_label(unit);
-    for (size_t i = 0; i < sizeof choices / sizeof choices[0]; i++) {
-        int other = sql_label(unit);
+    for (size_t i = 0; i < sizeof fresh_locks / sizeof fresh_locks[0]; i++) {
+        int try_next = sql_label(unit);
         struct sql_access *access =
             sql_access_new(unit, STEP_SELECT, search->index, search->key, searcher->loop->source->row, SQL_TO_SEARCH);
         access->form.locking = search->locking;
-        access->part.releases = (uint8_t)choices[i];
+        access->part.releases = (uint8_t)fresh_locks[i];
         access->loop = searcher->loop;
 
-        sql_unless(unit,
-                   sql_expr_of(unit->arena, SQL_EQ, sql_register(unit, search->answer), sql_constant(unit, choices[i])),
-                   other);
+        sql_unless(
+            unit,
+            sql_expr_of(unit->arena, SQL_EQ, sql_register(unit, search->answer), sql_constant(unit, fresh_locks[i])),
+            try_next);
         sql_step(unit, access, done);
-        sql_place(unit, other);
+        sql_place(unit, try_next);
     }
     sql_place(unit, done);
 }
@@ -331,7 +335,7 @@ static int each_row(const struct searcher *searcher, int done) {
     int unmatched = sql_label(unit);
     int none = sql_label(unit);
     int matched = sql_label(unit);
-    if (!access->form.scan) { /* the value may not fit the key's type */
+    if (!access->form.scan) { /* the cursor is not one key if the value does not fit the key's type */
         unless_same(unit, searcher->cursor + SQL_FIRST, searcher->cursor + SQL_LAST, done);
     }
 
@@ -344,7 +348,8 @@ static int each_row(const struct searcher *searcher, int done) {
         note_key(searcher, access);
     }
     fetch_row(searcher, unmatched, step);
-    if (search->lookup == 0) {
+    bool tests_filters_here = search->lookup == 0;
+    if (tests_filters_here) {
         sql_unless_all(unit, &searcher->loop->filters, unmatched);
     }
     if (access->part.takes_old) {
@@ -357,11 +362,12 @@ static int each_row(const struct searcher *searcher, int done) {
     sql_jump(unit, next);
 
     sql_place(unit, none);
+    /* The search fails if the index is younger than the snapshot. */
     sql_unless_answer(unit, search->answer, PART_TOO_NEW, done);
     sql_fail(unit,
              (struct sql_failure){
                  .kind = SQL_FAILS_TABLE_CHANGED, .relation = search->index->relation, .index = search->index},
-             0);
+             /*row=*/0);
 
     sql_place(unit, matched);
     return next;
@@ -374,32 +380,32 @@ static void look_up(const struct searcher *searcher, int done) {
     const struct sql_source *source = searcher->loop->source;
     int state = searcher->search->lookup;
     int width = sql_row_width(source->relation);
-    int is_other = sql_label(unit);
-    int is_released = sql_label(unit);
-    int is_known = sql_label(unit);
+    int other_key = sql_label(unit);
+    int new_search = sql_label(unit);
+    int test_row = sql_label(unit);
 
     /* The same key as in the last search has the same result. */
-    sql_unless(unit, sql_register(unit, state + SQL_LOOKUP_SEARCHED), is_released);
-    unless_same(unit, state + SQL_LOOKUP_KEY, searcher->cursor + SQL_FIRST, is_other);
+    sql_unless(unit, sql_register(unit, state + SQL_LOOKUP_SEARCHED), new_search);
+    unless_same(unit, state + SQL_LOOKUP_KEY, searcher->cursor + SQL_FIRST, other_key);
     sql_unless(unit, sql_register(unit, state + SQL_LOOKUP_FOUND), done);
     sql_copy(unit, source->row, searcher->search->saved, width);
-    sql_jump(unit, is_known);
+    sql_jump(unit, test_row);
 
-    sql_place(unit, is_other);
-    sql_if(unit, sql_register(unit, state + SQL_LOOKUP_USED), is_released);
+    sql_place(unit, other_key);
+    sql_if(unit, sql_register(unit, state + SQL_LOOKUP_USED), new_search);
     release_row(searcher);
 
-    sql_place(unit, is_released);
+    sql_place(unit, new_search);
     sql_fill(unit, state, SQL_LOOKUP_WIDTH, 0);
-    sql_fill(unit, state + SQL_LOOKUP_SEARCHED, 1, 1);
+    sql_fill(unit, state + SQL_LOOKUP_SEARCHED, /*count=*/1, /*value=*/1);
     sql_copy(unit, state + SQL_LOOKUP_KEY, searcher->cursor + SQL_FIRST, 1);
     each_row(searcher, done);
-    sql_fill(unit, state + SQL_LOOKUP_FOUND, 1, 1);
+    sql_fill(unit, state + SQL_LOOKUP_FOUND, /*count=*/1, /*value=*/1);
     sql_copy(unit, searcher->search->saved, source->row, width);
 
-    sql_place(unit, is_known);
+    sql_place(unit, test_row);
     sql_unless_all(unit, &searcher->loop->filters, done);
-    sql_fill(unit, state + SQL_LOOKUP_USED, 1, 1);
+    sql_fill(unit, state + SQL_LOOKUP_USED, /*count=*/1, /*value=*/1);
 }
 
 /* ---- All intervals ---- */
@@ -477,12 +483,12 @@ static void skip_empty_range(struct sql_unit *unit, const struct sql_loop *loop,
             }
 
             bool is_closed = low->op == SQL_GE && high->op == SQL_LE;
-            int a = sql_fresh(unit, low->args.items[0]);
-            int b = sql_fresh(unit, high->args.items[0]);
+            int low_register = sql_fresh(unit, low->args.items[0]);
+            int high_register = sql_fresh(unit, high->args.items[0]);
             sql_emit(unit, (struct sql_op){.code = SQL_OP_FUNCTION,
                                            .run = leaves_room,
-                                           .a = a,
-                                           .b = b,
+                                           .a = low_register,
+                                           .b = high_register,
                                            .c = is_closed ? SQL_LE : SQL_LT,
                                            .subject = &loop->source->relation->columns.items[low->column],
                                            .target = next});
@@ -495,6 +501,7 @@ static int read_table(struct searcher *searcher, int done) {
     const struct sql_search *search = searcher->search;
     const struct sql_loop *loop = searcher->loop;
     struct sql_interval interval = {0};
+    /* IS NULL on a NOT NULL column finds nothing. The code below is still emitted, but never runs. */
     if (search->is_empty) {
         sql_jump(unit, done);
     }
@@ -512,7 +519,8 @@ static int read_table(struct searcher *searcher, int done) {
 
     searcher->cursor = interval.cursor;
     searcher->width = interval.is_exact ? interval.width : 0;
-    if (search->lookup != 0) {
+    bool is_repeated_lookup = search->lookup != 0;
+    if (is_repeated_lookup) {
         look_up(searcher, next);
         return next;
     }

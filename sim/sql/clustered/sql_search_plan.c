@@ -84,7 +84,7 @@ bool sql_search_reads_target(struct sql_unit *unit, const struct sql_query *quer
 
 static bool can_join(const struct sql_expr *subquery) {
     const struct sql_query *query = subquery->query;
-    bool is_correlated_exists = subquery->op == SQL_EXISTS && query->outer != 0;
+    bool is_correlated_exists = subquery->op == SQL_EXISTS && sql_query_is_correlated(query);
     if (subquery->op != SQL_IN_QUERY && !is_correlated_exists) {
         return false;
     }
@@ -171,10 +171,10 @@ static void flatten(struct search_planner *planner) {
         struct sql_expr *condition = query->conditions.items[i];
         struct sql_expr *subquery = condition->op == SQL_NOT ? condition->args.items[0] : condition;
         bool is_select_in = query->verb == SQL_SELECT && subquery->op == SQL_IN_QUERY;
-        bool product_joins = is_mysql || is_select_in;
+        bool server_may_join = is_mysql || is_select_in;
 
         bool is_merged = false;
-        if (product_joins && query->sources.count > 0 && can_join(subquery)) {
+        if (server_may_join && query->sources.count > 0 && can_join(subquery)) {
             sql_push(unit->arena, &planner->joined, condition);
             if (condition->op != SQL_NOT) {
                 is_merged = merge_subquery(planner, subquery);
@@ -200,8 +200,9 @@ static void put_constant_first(struct search_planner *planner) {
         sql_push_all(planner->unit->arena, &all, &planner->conditions);
         sql_expr_split(planner->unit->arena, source->on, &all);
         for (size_t k = 0; k < all.count; k++) {
+            /* A condition with a subquery can keep the first table in front, but moves no other table there. */
             bool is_usable = i == 0 || !all.items[k]->waits;
-            if (all.items[k]->uses == source->bit && is_usable) {
+            if (sql_expr_uses_only(all.items[k], source) && is_usable) {
                 sql_push(planner->unit->arena, &own, all.items[k]);
             }
         }
@@ -313,17 +314,18 @@ static bool is_constant(const struct search_planner *planner, const struct sql_p
         return false;
     }
 
-    uint64_t outer = 0;
+    uint64_t constant_tables = 0;
     for (size_t i = 0; i < depth; i++) {
         if (!sql_search_is_constant(plan->loops.items[i])) {
             return false;
         }
-        outer |= plan->loops.items[i]->source->bit;
+        constant_tables |= plan->loops.items[i]->source->bit;
     }
 
     for (size_t i = 0; i < loop->equal.count; i++) {
         const struct sql_expr *value = loop->equal.items[i].args.items[0];
-        if ((value->uses & ~outer) != 0) {
+        bool uses_other_table = (value->uses & ~constant_tables) != 0;
+        if (uses_other_table) {
             return false;
         }
     }
@@ -343,9 +345,9 @@ static struct part part_of(const struct search_planner *planner, const struct sq
     if (!sql_holds_rows(search->index)) {
         bool is_target = is_change(plan->query) && loop->source == plan->query->target;
         bool is_changed = is_target || changes_join(planner->unit->top);
-        bool direction_allows_test = !loop->backwards || (is_mysql && loop->range.count > 0);
+        bool direction_allows_pushdown = !loop->backwards || (is_mysql && loop->range.count > 0);
         part.needs_row = !search->covering || search->locking == LOCKING_UPDATE;
-        part.tests_entry = !search->covering && !is_changed && direction_allows_test;
+        part.tests_entry = !search->covering && !is_changed && direction_allows_pushdown;
     }
 
     if (plan->query->verb == SQL_UPDATE && search->patience == PATIENCE_BLOCK) {
@@ -389,8 +391,9 @@ static void plan_search(const struct search_planner *planner, struct sql_plan *p
 
     search->answer = sql_registers(unit, 1);
     search->key = sql_registers(unit, 1);
-    bool needs_memory = !search->is_constant || source->left || plan->query != unit->top;
-    if (loop->way == SQL_BY_KEY && search->part.looks_up && needs_memory) {
+    /* A lookup that may run again remembers its last key and row (look_up in sql_search.c). */
+    bool may_run_again = !search->is_constant || source->left || plan->query != unit->top;
+    if (loop->way == SQL_BY_KEY && search->part.looks_up && may_run_again) {
         search->lookup = sql_registers(unit, SQL_LOOKUP_WIDTH);
         search->saved = sql_row_new(unit, source->relation);
     }
@@ -456,7 +459,8 @@ static void postpone_conditions(const struct search_planner *planner, struct sql
         loop->filters = early;
         loop->after = (struct sql_exprs){0};
 
-        if (depth + 1 < plan->loops.count && sql_search_is_constant(plan->loops.items[depth + 1])) {
+        bool next_is_constant = depth + 1 < plan->loops.count && sql_search_is_constant(plan->loops.items[depth + 1]);
+        if (next_is_constant) {
             continue;
         }
         add_with_joins_last(planner, &pending, &loop->after);
@@ -475,8 +479,10 @@ static bool moves_entries(const struct sql_query *update, const struct sql_index
     return false;
 }
 
+/* Sets plan->buffers if an UPDATE or a DELETE must find all its rows before it changes the first. */
 static void plan_change(struct sql_unit *unit, struct sql_plan *plan) {
     struct sql_query *query = plan->query;
+    /* Find the target's loop. Any loop around it forces a buffer, except for a constant table in a DELETE. */
     size_t depth = 0;
     for (; plan->loops.items[depth]->source != query->target; depth++) {
         plan->buffers |= query->verb == SQL_UPDATE || !sql_search_is_constant(plan->loops.items[depth]);
@@ -511,6 +517,7 @@ struct sql_plan *sql_search_plan(struct sql_unit *unit, struct sql_query *query)
     sql_search_simplify(unit, &planner.conditions, &constants);
 
     struct sql_plan *plan = sql_plan_new(unit, query, &planner.sources, &planner.conditions);
+    /* The constant conditions go in front of the others that are tested before the loops. */
     sql_push_all(unit->arena, &constants, &plan->before);
     plan->before = constants;
 

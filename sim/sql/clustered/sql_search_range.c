@@ -12,7 +12,8 @@ static bool is_one_value(const struct sql_expr *low, const struct sql_expr *high
     const struct sql_expr *a = low->args.items[0];
     const struct sql_expr *b = high->args.items[0];
     bool is_same_column = a->op == SQL_REGISTER && b->op == SQL_REGISTER && a->value == b->value;
-    return is_same_column && low->args.items[1]->uses == 0 && sql_expr_equal(low->args.items[1], high->args.items[1]);
+    return is_same_column && !sql_expr_needs_row(low->args.items[1]) &&
+           sql_expr_equal(low->args.items[1], high->args.items[1]);
 }
 
 /* Turns `x = a OR x = b` into `x IN (a, b)`. Returns any other condition as it is. */
@@ -50,7 +51,7 @@ void sql_search_simplify(struct sql_unit *unit, struct sql_exprs *conditions, st
             struct sql_expr *low = conditions->items[i];
             if (is_one_value(low, conditions->items[j])) {
                 conditions->items[i] = sql_expr_of(unit->arena, SQL_EQ, low->args.items[0], low->args.items[1]);
-                conditions->items[j] = sql_constant(unit, 1);
+                conditions->items[j] = sql_constant(unit, 1); /* TRUE: the equality replaces both bounds */
             }
         }
     }
@@ -58,7 +59,7 @@ void sql_search_simplify(struct sql_unit *unit, struct sql_exprs *conditions, st
     size_t kept = 0;
     for (size_t i = 0; i < conditions->count; i++) {
         struct sql_expr *condition = as_list(unit, conditions->items[i]);
-        if (condition->uses == 0 && !condition->waits) {
+        if (!sql_expr_needs_row(condition) && !condition->waits) {
             sql_push(unit->arena, constants, condition);
         } else {
             conditions->items[kept++] = condition;
@@ -89,6 +90,7 @@ static struct sql_bounds bounds_on(struct sql_unit *unit, const struct sql_loop 
     return found;
 }
 
+/* With `a IN (1, 2) AND b > 5` and an index on (a, b), the list joins the equalities, and b gives the range. */
 void sql_search_extend(struct sql_unit *unit, struct sql_loop *loop) {
     if (loop->extreme || loop->listed.count > 0) {
         return;
@@ -100,16 +102,16 @@ void sql_search_extend(struct sql_unit *unit, struct sql_loop *loop) {
             return;
         }
 
-        size_t position = loop->equal.count + 1;
-        struct sql_bounds next = {0};
-        if (position < sql_searched_width(loop->index, unit->dialect)) {
-            next = bounds_on(unit, loop, loop->index->columns.items[position]);
+        size_t next_position = loop->equal.count + 1;
+        struct sql_bounds next_bounds = {0};
+        if (next_position < sql_searched_width(loop->index, unit->dialect)) {
+            next_bounds = bounds_on(unit, loop, loop->index->columns.items[next_position]);
         }
-        if (next.count == 0 && op == SQL_IN) {
+        if (next_bounds.count == 0 && op == SQL_IN) {
             return;
         }
 
         sql_push(unit->arena, &loop->equal, loop->range.items[0]);
-        loop->range = next;
+        loop->range = next_bounds;
     }
 }

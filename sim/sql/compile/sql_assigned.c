@@ -27,6 +27,7 @@ static bool writes_column(const struct sql_query *query, const struct sql_source
     return query->verb == SQL_DELETE || sql_query_assigns(query, column);
 }
 
+/* Whether the program searches the table of `update`, but neither reads nor writes a column that `update` assigns. */
 bool sql_assigned_is_separate(const struct sql_program *program, const struct sql_query *update) {
     if (update->assignments.count == 0) {
         return false;

@@ -72,7 +72,7 @@ static struct sql_query *use_named(const struct sql_scope *scope, const struct s
         struct sql_scope around = {.unit = unit, .outer = scope->outer, .is_of_in = scope->with->is_of_in};
         named->query = sql_bind_within(&around, scope->with->query);
         named->source_count = unit->source_count - count;
-    } else if (named->query->outer != 0) {
+    } else if (sql_query_is_correlated(named->query)) {
         sql_refuse_unmodelled(unit->mistake, source->place,
                               "ccsim does not model a second use of %s, because it depends on an outer query",
                               source->name);
@@ -101,6 +101,7 @@ static bool find_named(const struct sql_scope *user, struct sql_source *source) 
 
     source->query = use_named(scope, source);
     source->query->emitted->readers++;
+    /* Record the queries around this use. If one is correlated, the result may be read several times. */
     for (; user != NULL; user = user->outer) {
         if (user->query != NULL) {
             sql_push(scope->unit->arena, &source->query->emitted->around, user->query);
@@ -118,7 +119,7 @@ static bool find_named(const struct sql_scope *user, struct sql_source *source) 
 
 /* A query in FROM cannot use the other sources. Outside InnoDB, the locking clause applies to its tables too. */
 static void bind_derived(const struct sql_scope *scope, struct sql_source *source) {
-    struct sql_scope beside = {.unit = scope->unit, .outer = scope->outer, .query = scope->query};
+    struct sql_scope without_sources = {.unit = scope->unit, .outer = scope->outer, .query = scope->query};
     struct sql_query written = *source->query;
     if (sql_locking_covers(&scope->query->locking, source) && written.locking.strength == SQL_UNLOCKED &&
         !sql_is_innodb(scope->unit->dialect)) {
@@ -126,7 +127,7 @@ static void bind_derived(const struct sql_scope *scope, struct sql_source *sourc
                                                .patience = scope->query->locking.patience};
     }
 
-    source->query = sql_bind_within(&beside, &written);
+    source->query = sql_bind_within(&without_sources, &written);
     if (written.verb == SQL_SERIES && source->query->items.count == 1) {
         source->query->items.items[0].name = source->alias;
     }
@@ -137,7 +138,7 @@ static struct sql_source *add_source(struct sql_scope *scope, const struct sql_s
     struct sql_source *source = sql_arena_copy(unit->arena, written, sizeof *written);
     source->home = scope->query;
     if (unit->mistake->found) {
-        source->query = NULL;
+        source->query = NULL; /* it is not bound, so the code below must not use it */
     } else if (source->query != NULL) {
         bind_derived(scope, source);
     } else if (source->relation == NULL) {
@@ -318,18 +319,18 @@ static void bind_distinct_on(const struct sql_scope *scope, const struct sql_exp
     struct sql_query *query = scope->query;
     for (size_t i = 0; i < keys->count; i++) {
         struct sql_expr *key = bind_key(scope, keys->items[i], PREFER_ITEM);
-        size_t at = 0;
-        while (at < query->order.count && !sql_strict_alike(query->order.items[at].expr, key)) {
-            at++;
+        size_t place_in_order = 0;
+        while (place_in_order < query->order.count && !sql_strict_alike(query->order.items[place_in_order].expr, key)) {
+            place_in_order++;
         }
 
         if (key->waits || !sql_has_postgres_values(unit->dialect)) {
             sql_refuse_unmodelled(
                 unit->mistake, keys->items[i]->place,
                 "DISTINCT ON is modelled only for PostgreSQL, and for keys without subqueries or effects");
-        } else if (at >= keys->count) {
+        } else if (place_in_order >= keys->count) {
             sql_refuse(unit->mistake, keys->items[i]->place, "ORDER BY must begin with the keys of DISTINCT ON");
-        } else if (at == query->order.count) {
+        } else if (place_in_order == query->order.count) {
             sql_push(unit->arena, &query->order, (struct sql_order){.expr = key});
         }
         sql_push(unit->arena, &query->distinct_on, key);
@@ -345,6 +346,7 @@ static void bind_clauses(struct sql_scope *scope, const struct sql_query *writte
         scope->sources.count = 1; /* RETURNING does not see the row `excluded` */
     }
 
+    /* Each flag of the scope says what the clauses that are bound after it may use. */
     scope->has_aggregates = query->verb == SQL_SELECT;
     bind_items(scope, written);
 
@@ -418,7 +420,7 @@ static void bind_assignments(const struct sql_scope *scope, const struct sql_que
     for (size_t i = 0; i < written->assignments.count; i++) {
         struct sql_assignment assignment = written->assignments.items[i];
         struct sql_source *owner = assigned_source(query, &assignment);
-        if (query->target == NULL) {
+        if (query->target == NULL) { /* in an UPDATE of a join, the first assignment decides */
             query->target = owner;
         }
         if (owner == NULL) { /* binding the name reports an unknown column, and only the first mistake counts */
@@ -465,6 +467,7 @@ static bool is_always_default(const struct sql_unit *unit, const struct sql_quer
 static void map_columns(struct sql_unit *unit, struct sql_query *insert, size_t given) {
     const struct sql_relation *relation = insert->target->relation;
     insert->inserted = sql_arena_new(unit->arena, relation->columns.count, sizeof(int));
+    /* -1 marks a column that gets no value from the input. */
     memset(insert->inserted, -1, relation->columns.count * sizeof(int));
 
     bool has_names = insert->columns.count > 0;
@@ -537,7 +540,7 @@ static size_t bind_input(struct sql_scope *scope, const struct sql_query *writte
     struct sql_query input = *written->input;
     bool is_plain_select = input.verb == SQL_SELECT && input.group.count == 0 && !input.distinct;
     if (sql_is_innodb(unit->dialect) && is_plain_select) {
-        input.items.capacity = input.items.count; /* so the written list stays as it is */
+        input.items.capacity = input.items.count; /* a push then copies the parser's list */
         for (size_t i = 0; i < written->assignments.count; i++) {
             add_foreign_columns(scope, written->assignments.items[i].expr, &input);
         }
@@ -611,6 +614,7 @@ static void bind_rows(const struct sql_scope *scope, const struct sql_query *wri
     struct sql_unit *unit = scope->unit;
     struct sql_query *query = scope->query;
     const struct sql_query *around = scope->outer->query;
+    /* An INSERT has no `input` yet only while that input is being bound. */
     bool is_inserted = around != NULL && around->verb == SQL_INSERT && around->input == NULL;
 
     for (size_t i = 0; i < written->rows.count; i++) {
@@ -740,6 +744,7 @@ struct sql_query *sql_bind_within(const struct sql_scope *outer, const struct sq
         bind_clauses(&scope, written);
     }
 
+    /* A query without items needs a register too, because a row of a buffer has at least one value. */
     query->row = sql_registers(unit, (int)query->items.count + 1);
     return query;
 }

@@ -124,7 +124,8 @@ static struct sql_program *compile_query(struct sql_arena *arena, const struct s
 
     int done = sql_label(&unit);
     int next = sql_select(&unit, top, done);
-    if (top->items.count > 0) {
+    bool returns_rows = top->items.count > 0;
+    if (returns_rows) {
         sql_emit(&unit, (struct sql_op){.code = SQL_OP_RESULT, .b = top->row, .c = (int)top->items.count});
     }
     sql_jump(&unit, next);

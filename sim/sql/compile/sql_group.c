@@ -18,20 +18,23 @@ static struct sql_type type_of(enum sql_dialect dialect, const struct sql_expr *
         return bigint;
     }
 
-    struct sql_type of = call->args.items[0]->type;
+    struct sql_type argument = call->args.items[0]->type;
     if (kind == AGGREGATE_MIN || kind == AGGREGATE_MAX) {
-        return (struct sql_type){
-            .kind = of.kind, .bits = of.bits, .is_unsigned = of.is_unsigned, .scale = of.scale, .form = of.form};
+        return (struct sql_type){.kind = argument.kind,
+                                 .bits = argument.bits,
+                                 .is_unsigned = argument.is_unsigned,
+                                 .scale = argument.scale,
+                                 .form = argument.form};
     }
     if (kind == AGGREGATE_AVERAGE) {
-        return (struct sql_type){.kind = dialect == SQL_SQLSERVER ? of.kind : SQL_DECIMAL};
+        return (struct sql_type){.kind = dialect == SQL_SQLSERVER ? argument.kind : SQL_DECIMAL};
     }
 
     /* sum() */
-    if (of.kind != SQL_INTEGER && of.kind != SQL_BOOLEAN) {
-        return (struct sql_type){.kind = of.kind, .scale = of.scale};
+    if (argument.kind != SQL_INTEGER && argument.kind != SQL_BOOLEAN) {
+        return (struct sql_type){.kind = argument.kind, .scale = argument.scale};
     }
-    bool is_postgres_bigint = dialect == SQL_POSTGRES && of.bits == 64;
+    bool is_postgres_bigint = dialect == SQL_POSTGRES && argument.bits == 64;
     if (sql_is_innodb(dialect) || is_postgres_bigint) {
         return (struct sql_type){.kind = SQL_DECIMAL};
     }
@@ -99,7 +102,7 @@ static int64_t aggregate(struct sql_values *values, const struct sql_expr *call,
         if (*value == SQL_NULL) {
             continue;
         }
-        if (call->distinct && !sql_set_add(values, &seen, value, 1)) {
+        if (call->distinct && !sql_set_add(values, &seen, value, /*width=*/1)) {
             continue;
         }
         total = combine(values, kind, total, *value);
@@ -147,7 +150,7 @@ static bool run_collapse(struct sql_frame *frame, const struct sql_op *op) {
     struct sql_buffer *rows = &frame->buffers[op->a];
     struct sql_buffer groups = {0};
     if (rows->count == 0 && keys == 0) {
-        add_group(frame, op, 0, 0, &groups);
+        add_group(frame, op, /*from=*/0, /*to=*/0, &groups);
     }
 
     size_t from = 0;
@@ -178,27 +181,29 @@ static void stop_at_extreme(struct sql_unit *unit, int value, int done) {
 int sql_each_group(struct sql_unit *unit, struct sql_plan *plan, int done) {
     struct sql_query *query = plan->query;
     int keys = (int)query->group.count;
-    int results = keys + sql_sources_width(plan) + 1; /* the offset of the aggregates in a stored row */
-    int width = results + (int)query->aggregates.count;
+    /* A stored row has the keys, the sources, a spare value that keeps it from being empty, and the aggregates. */
+    int results_offset = keys + sql_sources_width(plan) + 1;
+    int width = results_offset + (int)query->aggregates.count;
     int row = sql_registers(unit, width);
 
     /* Store the joined rows. */
     int buffer = sql_buffer_fresh(unit);
     int joined = sql_label(unit);
     struct sql_orders order = {0};
-    int next = sql_join(unit, plan, 0, joined);
+    int next = sql_join(unit, plan, /*depth=*/0, joined);
     for (int i = 0; i < keys; i++) {
         sql_set(unit, row + i, query->group.items[i]);
-        sql_push(unit->arena, &order, (struct sql_order){0});
+        sql_push(unit->arena, &order, (struct sql_order){0}); /* ascending */
     }
     sql_sources_save(unit, plan, row + keys);
     for (size_t i = 0; i < query->aggregates.count; i++) {
         const struct sql_exprs *args = &query->aggregates.items[i]->args;
-        sql_set(unit, row + results + (int)i, args->count > 0 ? args->items[0] : sql_constant(unit, 1));
+        /* count(*) has no argument, so it counts a constant. */
+        sql_set(unit, row + results_offset + (int)i, args->count > 0 ? args->items[0] : sql_constant(unit, 1));
     }
     sql_append(unit, buffer, row, width);
     if (plan->loops.count > 0 && plan->loops.items[0]->extreme) {
-        stop_at_extreme(unit, row + results, joined);
+        stop_at_extreme(unit, row + results_offset, joined);
     }
     sql_jump(unit, next);
     sql_place(unit, joined);
@@ -214,7 +219,7 @@ int sql_each_group(struct sql_unit *unit, struct sql_plan *plan, int done) {
     next = sql_each(unit, buffer, row, width, done);
     sql_sources_restore(unit, plan, row + keys);
     for (size_t i = 0; i < query->aggregates.count; i++) {
-        sql_copy(unit, query->aggregates.items[i]->column, row + results + (int)i, 1);
+        sql_copy(unit, query->aggregates.items[i]->column, row + results_offset + (int)i, 1);
     }
     sql_unless(unit, query->having, next);
     return next;

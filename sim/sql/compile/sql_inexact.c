@@ -26,10 +26,10 @@ static bool is_short_year(const struct sql_unit *unit, const struct sql_expr *ex
 }
 
 static void check_mysql(const struct sql_unit *unit, const struct sql_expr *expr) {
-    enum { EXACT_BITS = 53 };
+    enum { DOUBLE_MANTISSA_BITS = 53 };
     bool has_number = false;
     bool has_text = false;
-    bool is_inexact = false;
+    bool may_round_as_float = false;
     bool has_year = false;
     bool has_short_year = false;
     for (size_t i = 0; i < expr->args.count; i++) {
@@ -37,8 +37,8 @@ static void check_mysql(const struct sql_unit *unit, const struct sql_expr *expr
         const char *text = quoted_text(unit, operand);
         has_number |= sql_kind_is_number(operand->type.kind);
         has_text |= text != NULL || operand->type.kind == SQL_TEXT;
-        is_inexact |= text != NULL && strchr(text, '.') != NULL;
-        is_inexact |= operand->op == SQL_VALUE && operand->value > INT64_C(1) << EXACT_BITS;
+        may_round_as_float |= text != NULL && strchr(text, '.') != NULL;
+        may_round_as_float |= operand->op == SQL_VALUE && operand->value > INT64_C(1) << DOUBLE_MANTISSA_BITS;
         has_year |= operand->type.storage == SQL_STORES_YEAR;
         has_short_year |= is_short_year(unit, operand);
     }
@@ -49,7 +49,7 @@ static void check_mysql(const struct sql_unit *unit, const struct sql_expr *expr
     }
 
     bool mixes_kinds = has_number && has_text;
-    if (mixes_kinds && is_inexact && sql_operator_is_arithmetic(expr->op)) {
+    if (mixes_kinds && may_round_as_float && sql_operator_is_arithmetic(expr->op)) {
         sql_values_guess(unit->values, SQL_GUESSES_FLOATS); /* a text counts as a float */
     }
     bool is_extreme = calls(expr, "least") || calls(expr, "greatest");
@@ -120,7 +120,7 @@ static bool is_returned(const struct sql_query *query, const struct sql_expr *ex
 static bool sorts_by_hidden_column(const struct sql_query *query) {
     for (size_t i = 0; i < query->order.count; i++) {
         const struct sql_expr *key = query->order.items[i].expr;
-        if (key->uses != 0 && !is_returned(query, key)) {
+        if (sql_expr_needs_row(key) && !is_returned(query, key)) {
             return true;
         }
     }

@@ -34,6 +34,7 @@ static bool run_narrow(struct sql_frame *frame, const struct sql_op *op) {
         sql_key_bound(frame->values, op->subject, frame->registers + op->b, (size_t)op->c, (enum sql_operator)op->d);
     int64_t *cursor = frame->registers + op->a;
 
+    /* The tighter bound wins at each end. */
     if (range.first > cursor[SQL_FIRST]) {
         cursor[SQL_FIRST] = range.first;
         cursor[SQL_ON_FIRST] = range.on_first;
@@ -100,41 +101,43 @@ static void append_once(struct sql_unit *unit, int list, int set, int row, int w
 /* A loop over the distinct values of IN that are not NULL, in the register `value`. */
 static int each_choice(struct sql_unit *unit, const struct sql_bound *bound, bool as_found, bool descends, int value,
                        int done) {
-    int set = sql_buffer_fresh(unit), list = sql_buffer_fresh(unit);
+    int seen = sql_buffer_fresh(unit), list = sql_buffer_fresh(unit);
 
+    /* With `as_found`, the subquery's values are used in their own order. Otherwise they are collected and sorted. */
     if (bound->op == SQL_IN_QUERY) {
         int ended = done;
         if (!as_found) {
             ended = sql_label(unit);
         }
-        int results = sql_materialize(unit, bound->condition->query, 0);
-        int next = sql_each(unit, results, value, 1, ended);
+        int results = sql_materialize(unit, bound->condition->query, /*max_rows=*/0);
+        int next = sql_each(unit, results, value, /*width=*/1, ended);
         skip_if_null(unit, value, next);
-        sql_remember(unit, set, value, 1, next);
+        sql_remember(unit, seen, value, /*width=*/1, next);
         if (as_found) {
             return next;
         }
-        sql_append(unit, list, value, 1);
+        sql_append(unit, list, value, /*width=*/1);
         sql_jump(unit, next);
         sql_place(unit, ended);
     }
 
     for (size_t i = 0; i < bound->args.count; i++) {
         sql_set(unit, value, bound->args.items[i]);
-        append_once(unit, list, set, value, 1);
+        append_once(unit, list, seen, value, /*width=*/1);
     }
 
     struct sql_order by_value = {.descending = descends};
-    sql_sort(unit, list, 1, &(struct sql_orders){.items = &by_value, .count = 1});
-    int next = sql_each(unit, list, value, 1, done);
+    sql_sort(unit, list, /*width=*/1, &(struct sql_orders){.items = &by_value, .count = 1});
+    int next = sql_each(unit, list, value, /*width=*/1, done);
     skip_if_null(unit, value, next);
     return next;
 }
 
 /* A loop over the distinct keys of an OR that have no NULL, in the registers from `key` on. */
 static int each_key(struct sql_unit *unit, const struct sql_loop *loop, int key, int done) {
-    int set = sql_buffer_fresh(unit);
+    int seen = sql_buffer_fresh(unit);
     int list = sql_buffer_fresh(unit);
+    /* `range` has the values of the keys' first column, and `listed` has those of the further columns. */
     int width = 1 + (int)loop->listed.count;
     for (size_t i = 0; i < loop->range.items[0].args.count; i++) {
         for (int k = 0; k < width; k++) {
@@ -142,7 +145,7 @@ static int each_key(struct sql_unit *unit, const struct sql_loop *loop, int key,
             size_t choice = bound->op == SQL_IN ? i : 0; /* an equality has one value for all keys */
             sql_set(unit, key + k, bound->args.items[choice]);
         }
-        append_once(unit, list, set, key, width);
+        append_once(unit, list, seen, key, width);
     }
 
     struct sql_orders order = {0};

@@ -37,7 +37,7 @@ static int column_of(const struct sql_expr *expr, const struct sql_source *sourc
     if (expr->op == SQL_REGISTER) {
         return expr->source == source ? expr->column : -1;
     }
-    if (source->relation == NULL || expr->uses != source->bit || expr->op == SQL_CAST) {
+    if (source->relation == NULL || !sql_expr_uses_only(expr, source) || expr->op == SQL_CAST) {
         return -1;
     }
 
@@ -85,7 +85,7 @@ static bool gives_keys(const struct sql_unit *unit, const struct sql_expr *colum
     if (needs_join && !joins) {
         return false;
     }
-    return query->outer == 0 && !converts(column, query->items.items[0].expr);
+    return !sql_query_is_correlated(query) && !converts(column, query->items.items[0].expr);
 }
 
 /* The text before the % of a pattern such as 'abc%', or NULL. */
@@ -198,7 +198,7 @@ static bool fixes(struct sql_unit *unit, struct sql_expr *condition, const struc
     if (!sql_bound_of(unit, condition, source, bound)) {
         return false;
     }
-    bool value_is_constant = condition->uses == source->bit && !condition->waits;
+    bool value_is_constant = sql_expr_uses_only(condition, source) && !condition->waits;
     return bound->op == SQL_EQ && bound->column == column && value_is_constant;
 }
 
@@ -285,6 +285,7 @@ static void try_choices(struct sql_unit *unit, const struct sql_index *index, st
         columns_so_far++;
     }
     if (keys.count > columns_so_far) {
+        /* The first column becomes the range, and the further ones are `listed`. Both share the array of `keys`. */
         size_t further = keys.count - 1;
         path->range = (struct sql_bounds){.items = keys.items, .count = 1, .capacity = 1};
         path->listed = (struct sql_bounds){.items = keys.items + 1, .count = further, .capacity = further};
@@ -374,6 +375,7 @@ static void try_index(struct sql_unit *unit, struct sql_index *index, const stru
             break;
         }
     }
+    /* IS NULL does not give one row, because a unique index may have many NULLs. */
     if (index->unique && path->equal.count == index->declared && !has_operator(&path->equal, SQL_IS_NULL)) {
         path->way = SQL_BY_KEY;
         return;
@@ -536,7 +538,7 @@ static bool arguments_may_bound(const struct sql_loop *loop, const struct sql_ex
     if (logical->op == SQL_OR && !answers(&loop->range, logical)) {
         for (size_t i = 0; i < logical->args.count; i++) {
             const struct sql_expr *choice = logical->args.items[i];
-            bool is_parameter = choice->uses == 0 && !choice->waits; /* as in `:id IS NULL OR id = :id` */
+            bool is_parameter = !sql_expr_needs_row(choice) && !choice->waits; /* as in `:id IS NULL OR id = :id` */
             if (!is_parameter && !may_bound(loop, choice, dialect)) {
                 return false;
             }
@@ -587,7 +589,7 @@ bool sql_loop_is_doubtful(const struct sql_loop *loop, enum sql_dialect dialect)
         const struct sql_expr *test = loop->conditions.items[i];
         bool is_flag = test->op == SQL_REGISTER && dialect == SQL_MYSQL;
         bool has_doubtful_form = test->op == SQL_OR || test->op == SQL_NOT || test->op == SQL_NE || is_flag;
-        if (!has_doubtful_form || test->uses == 0 || answers(&loop->equal, test)) {
+        if (!has_doubtful_form || !sql_expr_needs_row(test) || answers(&loop->equal, test)) {
             continue;
         }
         if (may_bound(loop, test, dialect)) {
@@ -634,7 +636,8 @@ static bool can_be_ordered(enum sql_dialect dialect, const struct sql_loop *loop
         return false;
     }
 
-    bool may_mix_directions = sql_is_innodb(dialect) || index->descending != 0;
+    bool has_descending_column = index->descending != 0;
+    bool may_mix_directions = sql_is_innodb(dialect) || has_descending_column;
     for (size_t i = 0; i < order->count; i++) {
         const struct sql_order *key = &order->items[i];
         if (moves_nulls(dialect, key)) {
@@ -722,7 +725,7 @@ static bool can_take_end(const struct sql_unit *unit, const struct sql_query *qu
             return false;
         }
     }
-    return query->outer == 0 && loop->filters.count == 0;
+    return !sql_query_is_correlated(query) && loop->filters.count == 0;
 }
 
 /* The call of min() or max() that the end of an index could answer, or NULL. */
@@ -750,9 +753,9 @@ static bool try_order(const struct sql_unit *unit, struct sql_loop *loop, struct
 static bool order_by_index(struct sql_unit *unit, struct sql_plan *plan, const struct sql_orders *order,
                            bool is_extreme) {
     struct sql_loop *loop = plan->loops.items[0];
-    struct sql_index *own = loop->index;
-    if (own != NULL) {
-        if (try_order(unit, loop, own, order, is_extreme)) {
+    struct sql_index *chosen = loop->index;
+    if (chosen != NULL) {
+        if (try_order(unit, loop, chosen, order, is_extreme)) {
             return true;
         }
         bool is_innodb_select = sql_is_innodb(unit->dialect) && plan->query->verb == SQL_SELECT;
@@ -765,12 +768,12 @@ static bool order_by_index(struct sql_unit *unit, struct sql_plan *plan, const s
     const struct sql_relation *relation = loop->source->relation;
     for (size_t i = 0; i < relation->indexes.count; i++) {
         struct sql_index *index = relation->indexes.items[i];
-        bool keeps_bounds = own == NULL || has_same_start(loop, index);
+        bool keeps_bounds = chosen == NULL || has_same_start(loop, index);
         if (!keeps_bounds || !can_use(unit, index, loop)) {
             continue;
         }
         if (try_order(unit, loop, index, order, is_extreme)) {
-            loop->rival = sql_is_innodb(unit->dialect) ? own : NULL; /* InnoDB may keep the first index, and sort */
+            loop->rival = sql_is_innodb(unit->dialect) ? chosen : NULL; /* InnoDB may keep the first index, and sort */
             return true;
         }
     }
@@ -886,6 +889,6 @@ struct sql_plan *sql_plan_new(struct sql_unit *unit, struct sql_query *query, co
         CHECK(pending.count == 0); /* each condition belongs to a loop */
         choose_order(unit, plan);
     }
-    plan->before = pending;
+    plan->before = pending; /* only a query without sources has any left */
     return plan;
 }

@@ -115,6 +115,7 @@ static void note_registers(struct sql_unit *unit, struct sql_filter *filter, con
 struct sql_filter *sql_filter_new(struct sql_unit *unit, const struct sql_exprs *conditions,
                                   const struct sql_relation *relation, int row) {
     struct sql_expr *all = sql_expr_new(unit->arena, SQL_AND, (struct sql_place){0});
+    /* A filter cannot run a subquery, so it ends before the first condition that may wait. */
     for (size_t i = 0; i < conditions->count && !conditions->items[i]->waits; i++) {
         sql_expr_add(unit->arena, all, conditions->items[i]);
     }
@@ -251,7 +252,7 @@ static void store_default(struct sql_unit *unit, struct sql_relation *relation, 
         store(unit, relation, row, number, sql_constant(unit, 1)); /* the first label */
     } else if (needs_value && !is_computed && sql_numbers_have(&relation->shown, relation->shown.count, number)) {
         sql_fail(unit, (struct sql_failure){.kind = SQL_FAILS_NO_DEFAULT, .relation = relation, .name = column->name},
-                 0);
+                 /*row=*/0);
     } else {
         sql_fill(unit, row + number, 1, SQL_NULL);
     }
@@ -306,14 +307,14 @@ static void store_given(struct sql_unit *unit, const struct sql_query *insert, i
 static void store_proposed(struct sql_unit *unit, const struct sql_query *insert, int row, int column, bool draws) {
     int place = insert->inserted[column];
     bool is_in_input = place >= 0;
-    struct sql_expr *mark = is_in_input ? default_mark(unit, insert->input, place) : NULL;
+    struct sql_expr *default_marker = is_in_input ? default_mark(unit, insert->input, place) : NULL;
     int given = sql_label(unit), stored = sql_label(unit);
 
-    if (mark != NULL) {
-        int mark_register = sql_fresh(unit, mark);
+    if (default_marker != NULL) {
+        int mark_register = sql_fresh(unit, default_marker);
         sql_if(unit, sql_differ(unit, insert->input->row + place, mark_register), given);
     }
-    if (!is_in_input || mark != NULL) {
+    if (!is_in_input || default_marker != NULL) {
         store_default(unit, insert->target->relation, row, column, draws);
         sql_jump(unit, stored);
     }
@@ -334,7 +335,7 @@ int sql_each_proposal(struct sql_unit *unit, struct sql_query *insert, int row, 
     int next;
     if (buffers) {
         int width = MAX((int)input->items.count, 1);
-        next = sql_each(unit, sql_materialize(unit, input, 0), input->row, width, done);
+        next = sql_each(unit, sql_materialize(unit, input, /*max_rows=*/0), input->row, width, done);
     } else {
         next = sql_select(unit, input, done);
     }
@@ -485,6 +486,7 @@ static bool repeats(const struct sql_expr *given, const struct sql_expr *needed)
     return sql_expr_equal(without_true(given), without_true(needed));
 }
 
+/* Whether a duplicate in this index triggers the INSERT's conflict clause. */
 bool sql_is_arbiter(const struct sql_query *insert, const struct sql_index *index) {
     bool can_conflict = index->unique && !index->is_internal && !index->is_pending;
     if (insert->conflict == SQL_CONFLICT_FAILS || !can_conflict) {
@@ -493,7 +495,8 @@ bool sql_is_arbiter(const struct sql_query *insert, const struct sql_index *inde
     if (insert->arbiter_constraint != NULL) {
         return sql_same_name(insert->arbiter_constraint, index->name);
     }
-    if (insert->arbiter.count == 0) {
+    bool accepts_any_index = insert->arbiter.count == 0;
+    if (accepts_any_index) {
         return true;
     }
 

@@ -75,8 +75,9 @@ static struct sql_source *owner_of(const struct sql_scope *scope, const struct s
     for (size_t i = 0; i < scope->sources.count; i++) {
         struct sql_source *source = scope->sources.items[i];
         bool is_excluded = is_insert && i > 0;
-        bool needs_table = is_excluded || sql_names_have(&source->shared, expr->name);
-        bool is_visible = expr->table != NULL ? sql_same_name(expr->table, source->alias) : !needs_table;
+        /* The bare name of a column of USING means the earlier table. */
+        bool needs_qualifier = is_excluded || sql_names_have(&source->shared, expr->name);
+        bool is_visible = expr->table != NULL ? sql_same_name(expr->table, source->alias) : !needs_qualifier;
         if (!is_visible || sql_scope_column(source, expr->name) < 0) {
             continue;
         }
@@ -162,6 +163,7 @@ static void mark_correlated(const struct sql_scope *inner, const struct sql_scop
 
 static struct sql_expr *bind_column(const struct sql_scope *scope, const struct sql_expr *expr) {
     bool is_bare_name = expr->table == NULL;
+    /* MySQL's HAVING prefers aliases, but not inside an aggregate, where has_aggregates is false. */
     bool tries_alias_first = is_bare_name && scope->prefers_aliases && scope->has_aggregates;
     if (tries_alias_first && !is_grouped(scope->query, expr)) {
         struct sql_expr *item = sql_scope_item(scope->query, expr->name);
@@ -221,7 +223,7 @@ static bool is_outer_aggregate(const struct sql_scope *scope, const struct sql_e
     for (size_t i = 0; i < scope->sources.count; i++) {
         own |= scope->sources.items[i]->bit;
     }
-    return call->uses != 0 && (call->uses & own) == 0;
+    return sql_expr_needs_row(call) && (call->uses & own) == 0;
 }
 
 #define INSTEAD "write the result as a value, or remove the part of the file that needs it"
@@ -265,10 +267,12 @@ static struct sql_expr *bind_function(const struct sql_scope *scope, struct sql_
     }
 
     call->value = sql_function_find(call->name, call->args.count);
-    if (call->value >= 0) {
+    bool is_pure_function = call->value >= 0;
+    if (is_pure_function) {
         call->type = sql_result_type(unit->dialect, call);
         return call;
     }
+    /* The session runs the functions that wait or have an effect, such as nextval(). */
     if (unit->context->answers(call)) {
         call->op = SQL_ASK;
         call->waits = true;
@@ -436,6 +440,7 @@ struct sql_expr *sql_scope_bind(const struct sql_scope *scope, const struct sql_
     if (expr->op == SQL_STAR || expr->op == SQL_DEFAULT) {
         sql_refuse(unit->mistake, expr->place, "%s cannot stand here", expr->op == SQL_STAR ? "*" : "DEFAULT");
     }
+    /* After any mistake, a placeholder lets the caller go on without a test. */
     if (unit->mistake->found) {
         return sql_constant(unit, SQL_NULL);
     }

@@ -131,7 +131,7 @@ static int each_joined(struct sql_unit *unit, struct sql_plan *plan, int done) {
     if (query->aggregates.count > 0 || query->group.count > 0 || having_makes_group) {
         return sql_each_group(unit, plan, done);
     }
-    int next = sql_join(unit, plan, 0, done);
+    int next = sql_join(unit, plan, /*depth=*/0, done);
     sql_unless(unit, query->having, next); /* without groups, MySQL's HAVING tests each row */
     return next;
 }
@@ -139,12 +139,13 @@ static int each_joined(struct sql_unit *unit, struct sql_plan *plan, int done) {
 /* Stores all joined rows, or only the first `max_rows` if that is a register, before the loop begins. */
 static int each_stored(struct sql_unit *unit, struct sql_plan *plan, int max_rows, int done) {
     int keys = plan->sorts ? (int)plan->order.count : 0;
+    /* One spare value keeps the row from being empty. */
     int width = keys + sql_sources_width(plan) + (int)plan->query->aggregates.count + 1;
     int row = sql_registers(unit, width);
     int buffer = sql_buffer_fresh(unit);
-    int stored = sql_label(unit);
+    int all_stored = sql_label(unit);
 
-    int next = each_joined(unit, plan, stored);
+    int next = each_joined(unit, plan, all_stored);
     for (int i = 0; i < keys; i++) {
         sql_set(unit, row + i, plan->order.items[i].expr);
     }
@@ -152,10 +153,10 @@ static int each_stored(struct sql_unit *unit, struct sql_plan *plan, int max_row
     sql_append(unit, buffer, row, width);
     if (max_rows != 0) {
         decrement(unit, max_rows);
-        sql_if(unit, compared(unit, max_rows, SQL_LE, 0), stored);
+        sql_if(unit, compared(unit, max_rows, SQL_LE, 0), all_stored);
     }
     sql_jump(unit, next);
-    sql_place(unit, stored);
+    sql_place(unit, all_stored);
 
     if (keys > 0) {
         next = sql_each_sorted(unit, buffer, &row, width, &plan->order, done);
@@ -236,6 +237,7 @@ int sql_find(struct sql_unit *unit, struct sql_plan *plan, int done) {
     if (query->limit != NULL) {
         limit = sql_fresh(unit, query->limit);
         sql_if(unit, compared(unit, limit, SQL_EQ, 0), done);
+        /* Without a sort or DISTINCT, only the first LIMIT + OFFSET rows need to be stored. */
         if (plan->buffers && !plan->sorts && !query->distinct) {
             struct sql_expr *sum =
                 sql_expr_of(unit->arena, SQL_ADD, sql_register(unit, limit), sql_register(unit, offset));
@@ -291,14 +293,15 @@ static int each_piece(struct sql_unit *unit, struct sql_query *query, int done) 
     size_t count = query->verb == SQL_UNION ? query->arms.count : query->rows.count;
     for (size_t i = 0; i < count; i++) {
         int ended = sql_label(unit);
-        int again = ended;
+        int after_body = ended;
         if (query->verb == SQL_UNION) {
-            again = sql_select(unit, query->arms.items[i], ended);
+            after_body = sql_select(unit, query->arms.items[i], ended);
             sql_copy(unit, query->row, query->arms.items[i]->row, (int)query->items.count);
         } else {
             evaluate_row(unit, query, &query->rows.items[i]);
         }
-        sql_emit(unit, (struct sql_op){.code = SQL_OP_REMIND, .a = resume, .target = again});
+        /* Call the body like a subroutine: REMIND stores the address to which RETURN jumps. */
+        sql_emit(unit, (struct sql_op){.code = SQL_OP_REMIND, .a = resume, .target = after_body});
         sql_jump(unit, body);
         sql_place(unit, ended);
     }
@@ -338,7 +341,7 @@ static bool run_series(struct sql_frame *frame, const struct sql_op *op) {
     }
 
     frame->registers[op->b] = value;
-    series[0] = steps_left > 0 ? value + step : SQL_NULL;
+    series[0] = steps_left > 0 ? value + step : SQL_NULL; /* NULL ends the series at the next call */
     return true;
 }
 

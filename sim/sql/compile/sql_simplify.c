@@ -66,6 +66,7 @@ static enum truth truth_of(struct sql_unit *unit, const struct sql_expr *conditi
 
 static bool planner_simplifies(enum sql_dialect dialect) { return dialect == SQL_POSTGRES || sql_is_innodb(dialect); }
 
+/* Appends the condition without the constant parts of its OR: `1 IS NULL OR id = 1` becomes `id = 1`. */
 void sql_simplify_fold(struct sql_unit *unit, struct sql_expr *condition, struct sql_exprs *out) {
     if (condition->op != SQL_OR || !planner_simplifies(unit->dialect)) {
         sql_push(unit->arena, out, condition);
@@ -77,7 +78,7 @@ void sql_simplify_fold(struct sql_unit *unit, struct sql_expr *condition, struct
     for (size_t i = 0; i < condition->args.count; i++) {
         enum truth truth = truth_of(unit, condition->args.items[i]);
         if (truth == ALWAYS) {
-            return;
+            return; /* the whole OR is true, so nothing is left to test */
         }
         if (truth == DEPENDS) {
             sql_expr_add(unit->arena, rest, condition->args.items[i]);
@@ -131,7 +132,7 @@ void sql_simplify_push_down(struct sql_unit *unit, const struct sql_loop *loop) 
 
     for (size_t i = 0; i < loop->conditions.count; i++) {
         struct sql_expr *condition = loop->conditions.items[i];
-        if (condition->uses == loop->source->bit && !condition->waits) {
+        if (sql_expr_uses_only(condition, loop->source) && !condition->waits) {
             condition = moved_inside(unit, condition, loop->source);
             if (!condition->waits) {
                 sql_push(unit->arena, &query->conditions, condition);
@@ -162,7 +163,7 @@ static bool test_implies(const struct sql_expr *test, const struct sql_expr *nee
     const struct sql_expr *column = test->args.items[0];
     if (needed->op == SQL_NOT && needed->args.items[0]->op == SQL_IS_NULL) {
         const struct sql_expr *is_null = needed->args.items[0];
-        return column->uses == source->bit && sql_expr_equal(is_null->args.items[0], column);
+        return sql_expr_uses_only(column, source) && sql_expr_equal(is_null->args.items[0], column);
     }
 
     if (!names_values || needed->op != SQL_IN || !sql_expr_equal(needed->args.items[0], column)) {
@@ -173,12 +174,12 @@ static bool test_implies(const struct sql_expr *test, const struct sql_expr *nee
             return false;
         }
     }
-    return test->uses == source->bit;
+    return sql_expr_uses_only(test, source);
 }
 
 bool sql_simplify_implies(const struct sql_expr *condition, const struct sql_expr *needed,
                           const struct sql_source *source, enum sql_dialect dialect) {
-    if (condition->uses == source->bit && sql_expr_equal(needed, condition)) {
+    if (sql_expr_uses_only(condition, source) && sql_expr_equal(needed, condition)) {
         return true;
     }
     if (dialect != SQL_POSTGRES) {

@@ -106,24 +106,25 @@ static void refuse_ungrouped(void *context, struct sql_expr *expr) {
 
 /* A later condition on the right table may turn a LEFT JOIN into an inner join, which can be locked. */
 static void refuse_nullable_locks(struct sql_unit *unit, const struct sql_query *query) {
-    uint64_t tested = 0;
+    uint64_t null_rejected = 0;
     for (size_t i = 0; i < query->conditions.count; i++) {
         const struct sql_expr *condition = query->conditions.items[i];
         if (condition->op != SQL_IS_NULL) {
-            tested |= condition->uses;
+            null_rejected |= condition->uses;
         }
     }
 
+    /* Go backwards, because the ON of an inner join also rejects the NULLs of earlier tables. */
     for (size_t i = query->sources.count; i-- > 0;) {
         const struct sql_source *source = query->sources.items[i];
-        bool is_nullable = source->left && (source->bit & tested) == 0;
+        bool is_nullable = source->left && (source->bit & null_rejected) == 0;
         if (is_nullable && source->strength != SQL_UNLOCKED) {
             sql_refuse(unit->mistake, source->place,
                        "PostgreSQL cannot lock %s, the right side of a LEFT JOIN; name the other tables after OF",
                        source->alias);
         }
         if (!is_nullable && source->on != NULL) {
-            tested |= source->on->uses;
+            null_rejected |= source->on->uses;
         }
     }
 }

@@ -15,7 +15,8 @@ static void emit_subroutine(struct sql_unit *unit, struct sql_query *query, int 
     struct sql_emitted *emitted = query->emitted;
     int behind = sql_label(unit);
     int done = sql_label(unit);
-    int ignore = unit->ignore;
+    /* INSERT IGNORE does not skip a failure inside the subquery. */
+    int saved_ignore = unit->ignore;
     unit->ignore = 0;
     emitted->buffer = sql_buffer_new(unit);
     emitted->resume = sql_registers(unit, 1);
@@ -23,7 +24,8 @@ static void emit_subroutine(struct sql_unit *unit, struct sql_query *query, int 
     /* The subroutine stands amid the code of its first caller, which jumps over it. */
     sql_jump(unit, behind);
     emitted->entry = sql_place(unit, sql_label(unit));
-    if (query->outer == 0) {
+    /* The result is the same for each outer row, so later calls reuse the buffer. */
+    if (!sql_query_is_correlated(query)) {
         sql_if(unit, sql_register(unit, emitted->has_run), done);
         sql_set(unit, emitted->has_run, sql_constant(unit, 1));
     }
@@ -39,7 +41,7 @@ static void emit_subroutine(struct sql_unit *unit, struct sql_query *query, int 
     sql_place(unit, done);
     sql_emit(unit, (struct sql_op){.code = SQL_OP_RETURN, .a = emitted->resume});
     sql_place(unit, behind);
-    unit->ignore = ignore;
+    unit->ignore = saved_ignore;
 }
 
 int sql_materialize(struct sql_unit *unit, struct sql_query *query, int max_rows) {
@@ -63,15 +65,17 @@ static bool can_stream(const struct sql_unit *unit, const struct sql_source *sou
         if (query->emitted->readers != 1 || home->limit != NULL) {
             return false;
         }
-        return home == top || home == top->input;
+        bool is_read_by_statement = home == top || home == top->input;
+        return is_read_by_statement;
     }
-    if (query->outer != 0 || unit->dialect == SQL_SQLSERVER) {
+    /* SQL Server runs a query of WITH anew for each use. */
+    if (sql_query_is_correlated(query) || unit->dialect == SQL_SQLSERVER) {
         return true;
     }
 
     /* A correlated query around the reader would read it again for each outer row. */
     for (size_t i = 0; i < query->emitted->around.count; i++) {
-        if (query->emitted->around.items[i]->outer != 0) {
+        if (sql_query_is_correlated(query->emitted->around.items[i])) {
             return false;
         }
     }
@@ -89,10 +93,12 @@ int sql_each_derived(struct sql_unit *unit, struct sql_source *source, bool stre
                 "ccsim does not model a LIMIT on %s, which locks rows and is read several times; move the LIMIT into WITH",
                 source->name);
         }
-        return sql_each(unit, sql_materialize(unit, query, 0), source->row, source->width, done);
+        return sql_each(unit, sql_materialize(unit, query, /*max_rows=*/0), source->row, source->width, done);
     }
 
-    if (query->emitted->readers > 0) {
+    bool is_query_of_with = query->emitted->readers > 0;
+    if (is_query_of_with) {
+        /* A later sql_materialize must not run the query again. */
         sql_set(unit, query->emitted->has_run, sql_constant(unit, 1));
     }
     int next = sql_select(unit, query, done);
@@ -138,11 +144,11 @@ static void settle_subquery(struct sql_unit *unit, struct sql_expr *expr, int re
     struct sql_op op = {.code = SQL_OP_FUNCTION, .b = result, .c = width_of(expr->query)};
     if (expr->op == SQL_IN_QUERY) {
         op.run = run_member;
-        op.a = sql_materialize(unit, expr->query, 0);
+        op.a = sql_materialize(unit, expr->query, /*max_rows=*/0);
         op.expr = sql_settle(unit, expr->args.items[0]);
     } else if (expr->op == SQL_EXISTS) {
         op.run = run_exists;
-        op.a = sql_materialize(unit, expr->query, 1);
+        op.a = sql_materialize(unit, expr->query, /*max_rows=*/1);
     } else {
         int max_rows = unit->dialect == SQL_SQLITE ? 1 : 2;
         op.run = run_scalar;
@@ -218,6 +224,7 @@ static result_emitter *emitter_of(const struct sql_expr *expr) {
     }
 }
 
+/* Emits the parts that may wait, and returns an expression that reads their results from registers. */
 struct sql_expr *sql_settle(struct sql_unit *unit, struct sql_expr *expr) {
     if (!expr->waits) {
         return expr;

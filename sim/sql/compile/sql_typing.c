@@ -24,7 +24,7 @@ static int64_t convert_early(struct sql_unit *unit, int64_t text, struct sql_typ
     bool is_bad_time = failure.kind == SQL_FAILS_BAD_TIME || failure.kind == SQL_FAILS_TIME_FIELD;
     bool is_bad_literal = is_bad_time || failure.kind == SQL_FAILS_BAD_LABEL || failure.kind == SQL_FAILS_BAD_JSON;
     if (unit->dialect == SQL_POSTGRES && is_bad_literal) {
-        sql_fail(unit, failure, 0);
+        sql_fail(unit, failure, /*row=*/0);
     }
     return converted;
 }
@@ -41,10 +41,11 @@ static void check_number(struct sql_unit *unit, int64_t text, struct sql_type ty
     struct sql_failure failure = unit->values->failure;
     unit->values->failure = (struct sql_failure){0};
     if (failure.kind != SQL_NO_FAILURE) {
-        sql_fail(unit, failure, 0);
+        sql_fail(unit, failure, /*row=*/0);
     }
 }
 
+/* Converts a quoted literal to the type that it is compared with, as in created < '2020-01-01'. */
 void sql_typing_adapt(struct sql_unit *unit, struct sql_expr *literal, struct sql_type other) {
     if (!is_quoted(unit, literal) || other.kind == SQL_UNKNOWN) {
         return;
@@ -212,6 +213,7 @@ static void align_scales(struct sql_unit *unit, struct sql_expr *choice) {
         struct sql_expr *number = choice->args.items[i];
         bool is_number = number->type.kind == SQL_INTEGER || number->type.kind == SQL_DECIMAL;
         if (is_number && scale_of(unit, number) < widest) {
+            /* Rounding 0 to `widest` digits gives a zero such as 0.00. */
             struct sql_expr *zero = sql_constant(unit, sql_decimal_round(unit->values, 0, widest, SQL_HALF_AWAY));
             choice->args.items[i] = sql_expr_of(unit->arena, SQL_ADD, number, zero);
             choice->args.items[i]->type = (struct sql_type){.kind = SQL_DECIMAL};
@@ -276,7 +278,7 @@ static void check_value(struct sql_unit *unit, const struct sql_expr *value, con
     if (is_quoted(unit, value) && !is_plain_text) {
         convert_early(unit, value->value, column->type);
     } else if (is_mismatch(value, column->type)) {
-        sql_fail(unit, (struct sql_failure){.kind = SQL_FAILS_WRONG_TYPE, .name = column->name}, 0);
+        sql_fail(unit, (struct sql_failure){.kind = SQL_FAILS_WRONG_TYPE, .name = column->name}, /*row=*/0);
     }
 }
 
@@ -309,7 +311,8 @@ void sql_typing_check(struct sql_unit *unit, const struct sql_query *query) {
     }
     for (size_t i = 0; i < relation->columns.count; i++) {
         int place = query->inserted[i];
-        if (place >= 0) {
+        bool is_in_input = place >= 0;
+        if (is_in_input) {
             check_input(unit, query->input, place, &relation->columns.items[i]);
         }
     }

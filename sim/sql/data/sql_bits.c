@@ -25,6 +25,7 @@ int64_t sql_bits_value(struct sql_values *values, uint64_t bits, bool is_unsigne
     return sql_decimal_apply(values, SQL_ADD, upper, (int64_t)(bits % HALF));
 }
 
+/* The 64 bits of argument `i`, as a whole number. */
 static uint64_t operand(const struct sql_invocation *call, size_t i) {
     struct sql_values *values = call->values;
     int64_t number = call->args[i];
@@ -35,6 +36,7 @@ static uint64_t operand(const struct sql_invocation *call, size_t i) {
         return (uint64_t)number;
     }
 
+    /* The number must fit either a signed bigint or the result's type, which may be unsigned. */
     if (!sql_decimal_fits(values, number, (struct sql_type){.kind = SQL_INTEGER}) &&
         !sql_decimal_fits(values, number, call->expr->type)) {
         return (uint64_t)sql_value_limit(values, "ccsim does not model the bits of a number beyond 64 bits");
@@ -141,6 +143,7 @@ int64_t sql_bits_to_text(struct sql_values *values, int64_t text) {
     return sql_text(values, text_string(&plain), plain.length);
 }
 
+/* Reads a binary string as a big-endian number: both 'AB' and its hexadecimal spelling give 0x4142. */
 int64_t sql_bits_read(struct sql_values *values, int64_t text) {
     const char *at = sql_text_of(values, text);
     bool is_hex = sql_bits_is_hex(at);

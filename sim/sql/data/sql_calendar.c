@@ -66,6 +66,7 @@ int64_t sql_calendar_extract(const struct sql_invocation *call) {
     struct sql_span span = span_at(call, call->count - 1);
 
     enum { HOURS_PER_YEAR = 8766 };
+    /* Begin with the fields of an interval. A date or a timestamp has only span.us, and is corrected below. */
     struct sql_day day = {.year = span.months / 12, .month = span.months % 12, .day = span.days};
     int64_t epoch_us = span.us + day.year * HOURS_PER_YEAR * HOUR_US + (day.month * 30 + day.day) * DAY_US;
     if (kind != SQL_INTERVAL) {

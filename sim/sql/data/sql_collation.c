@@ -64,6 +64,7 @@ static inline int two_byte_code(const unsigned char *bytes) {
 }
 
 static struct letter look_up_letter(enum sql_dialect dialect, int collation, int code) {
+    /* Unlike MySQL's default, its older collations pad, so the padding tells them apart. */
     bool is_modern = dialect == SQL_MYSQL && (collation & SQL_OTHER_PADDING) == 0;
     const char *letters = is_modern ? modern : general;
     char entry = letters[code - FIRST_LETTER];
@@ -80,6 +81,7 @@ static struct letter look_up_letter(enum sql_dialect dialect, int collation, int
         return (struct letter){.weight = code};
     }
 
+    /* The entry is `+`. In Latin-1, the cases are as far apart as in ASCII. Beyond it, they are neighbours. */
     int small_letter = code < END_OF_LATIN_1 ? code + ('a' - 'A') : code + 1;
     return (struct letter){.weight = small_letter};
 }
@@ -150,11 +152,11 @@ size_t sql_collation_unpadded(const struct sql_object *text) {
 int sql_collation_compare(const struct sql_values *values, const struct sql_object *a, const struct sql_object *b) {
     enum sql_dialect dialect = values->dialect;
     int collation = a->detail | b->detail;
-    bool folds = sql_collation_folds(dialect, a->kind, collation);
-    bool pads = sql_collation_pads(dialect, a->kind, collation);
+    bool ignores_case = sql_collation_folds(dialect, a->kind, collation);
+    bool ignores_final_blanks = sql_collation_pads(dialect, a->kind, collation);
     const char *x = a->bytes, *y = b->bytes;
-    size_t x_size = pads ? sql_collation_unpadded(a) : a->size;
-    size_t y_size = pads ? sql_collation_unpadded(b) : b->size;
+    size_t x_size = ignores_final_blanks ? sql_collation_unpadded(a) : a->size;
+    size_t y_size = ignores_final_blanks ? sql_collation_unpadded(b) : b->size;
 
     /* Compare byte by byte. If case is ignored, this works only up to the first character beyond ASCII. */
     size_t common_size = MIN(x_size, y_size);
@@ -165,7 +167,7 @@ int sql_collation_compare(const struct sql_values *values, const struct sql_obje
         }
 
         int order;
-        if (!folds) {
+        if (!ignores_case) {
             order = (unsigned char)x[i] - (unsigned char)y[i];
         } else if (sql_chars_are_ascii(x[i], y[i])) {
             order = weigh(values, collation, x[i]) - weigh(values, collation, y[i]);
@@ -177,7 +179,8 @@ int sql_collation_compare(const struct sql_values *values, const struct sql_obje
         }
     }
 
-    if (folds && !sql_chars_are_ascii(x[i], y[i])) {
+    /* A zero byte follows each text, so position i can be read even at the end. */
+    if (ignores_case && !sql_chars_are_ascii(x[i], y[i])) {
         return compare_letters(values, collation, x + i, x + x_size, y + i, y + y_size);
     }
     return sql_integer_order((int64_t)x_size, (int64_t)y_size);
@@ -190,15 +193,15 @@ int64_t sql_abbreviate(const struct sql_values *values, int64_t value) {
     }
 
     const struct sql_object *text = sql_object_of(values, value);
-    bool folds = sql_collation_folds(values->dialect, SQL_TEXT, text->detail);
-    bool pads = sql_collation_pads(values->dialect, SQL_TEXT, text->detail);
-    size_t size = pads ? sql_collation_unpadded(text) : text->size;
+    bool ignores_case = sql_collation_folds(values->dialect, SQL_TEXT, text->detail);
+    bool ignores_final_blanks = sql_collation_pads(values->dialect, SQL_TEXT, text->detail);
+    size_t size = ignores_final_blanks ? sql_collation_unpadded(text) : text->size;
 
     const unsigned char *bytes = text->bytes;
-    int64_t word = text->detail + 1;
+    int64_t word = text->detail + 1; /* never 0, which means no abbreviation */
     for (size_t i = 0; i < SQL_ABBREVIATED_BITS / 8; i++) {
         int byte = i < size ? bytes[i] : 0;
-        int weight = folds ? weigh(values, text->detail, (char)byte) : byte;
+        int weight = ignores_case ? weigh(values, text->detail, (char)byte) : byte;
         word = word << 8 | weight;
     }
 

@@ -186,10 +186,10 @@ enum result_form { AS_DECIMAL, AS_INTEGER_IF_POSSIBLE };
 /* Turns the digits into a value. Oracle and SQLite keep no zeros at the end. */
 static int64_t store(struct sql_values *values, struct sql_digits *n, enum result_form form) {
     if (values->dialect == SQL_ORACLE) {
-        drop_final_zeros(n, 0);
+        drop_final_zeros(n, /*min_scale=*/0);
         form = AS_INTEGER_IF_POSSIBLE;
     } else if (values->dialect == SQL_SQLITE && form == AS_DECIMAL) {
-        drop_final_zeros(n, 1);
+        drop_final_zeros(n, /*min_scale=*/1);
     }
     if (n->count > SQL_DIGITS_MAX || n->scale > SQL_DIGITS_MAX) {
         return too_many_digits(values);
@@ -230,7 +230,7 @@ int64_t sql_decimal_read(struct sql_values *values, const char *text, const char
     const char *at = sql_skip_sign(text);
     bool has_point = false;
     bool has_digit = false;
-    bool is_long = false;
+    bool is_too_long = false;
     for (;; at++) {
         if (*at == '.' && !has_point) {
             has_point = true;
@@ -238,9 +238,9 @@ int64_t sql_decimal_read(struct sql_values *values, const char *text, const char
             break;
         }
         if (n.count > SQL_DIGITS_MAX || n.scale > SQL_DIGITS_MAX) {
-            is_long = true;
+            is_too_long = true;
         }
-        if (*at == '.' || is_long) {
+        if (*at == '.' || is_too_long) {
             continue;
         }
 
@@ -257,10 +257,11 @@ int64_t sql_decimal_read(struct sql_values *values, const char *text, const char
 
     *end = at;
     n.scale -= read_exponent(end);
-    if (is_long || n.scale < -SQL_DIGITS_MAX || n.scale > SQL_DIGITS_MAX) {
+    if (is_too_long || n.scale < -SQL_DIGITS_MAX || n.scale > SQL_DIGITS_MAX) {
         return too_many_digits(values);
     }
 
+    /* A negative scale, as in 1e3, becomes zeros before the point. */
     rescale(&n, MAX(n.scale, 0), SQL_TOWARDS_ZERO);
     bool has_exponent = *end != at;
     return store(values, &n, has_point || has_exponent ? AS_DECIMAL : AS_INTEGER_IF_POSSIBLE);

@@ -255,6 +255,7 @@ static bool read_value(struct json_reader reader, const char **at, int depth, st
     if (copy_word(at, "true", out) || copy_word(at, "false", out) || copy_word(at, "null", out)) {
         return true;
     }
+    /* The attempts above have skipped the blanks. */
     if (**at != '"') {
         return read_number(reader, at, out);
     }
@@ -341,7 +342,8 @@ static void add_argument(const struct sql_invocation *call, size_t i, struct tex
     const struct sql_expr *expr = call->expr->args.items[i];
     int64_t value = call->args[i];
     enum sql_kind kind = sql_kind_of(values, value);
-    bool is_key = call->variant == '{' && i % 2 == 0;
+    bool builds_object = call->variant == '{';
+    bool is_key = builds_object && i % 2 == 0;
     bool is_nested = is_nested_document(values, expr, value);
     bool is_other_opaque = kind == SQL_OPAQUE && !is_nested;
     bool needs_no_quotes = is_nested || sql_kind_is_number(kind);
@@ -412,10 +414,10 @@ int64_t sql_document_build(const struct sql_invocation *call) {
     } else if (call->variant == '[') {
         add_arguments(call, "[", "]", &out);
     } else {
-        add_arguments(call, "", "", &out);
+        add_arguments(call, "", "", &out); /* to_json() of one value */
     }
 
-    int64_t text = sql_object_take(values, &out, 0);
+    int64_t text = sql_object_take(values, &out, /*collation=*/0);
     if (call->expr->type.form == SQL_FORM_JSON && text != SQL_NULL) {
         const bool has_floats = false;
         return normalize(values, text, has_floats);

@@ -75,6 +75,7 @@ int64_t sql_enum_convert(struct sql_values *values, int64_t value, struct sql_ty
     return found;
 }
 
+/* What `value` counts as in a comparison with `other`. At least one of them is an enum. */
 int64_t sql_enum_adapt(struct sql_values *values, int64_t value, int64_t other) {
     enum sql_kind kind = sql_kind_of(values, value);
     enum sql_kind other_kind = sql_kind_of(values, other);

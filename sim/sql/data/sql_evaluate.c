@@ -78,7 +78,8 @@ static int64_t compute(struct sql_values *values, enum sql_operator op, int64_t 
         sql_values_note(values, "SQLite's % drops the fractions of its operands, and ccsim keeps them");
     }
     bool divides = op == SQL_DIVIDE || op == SQL_REMAINDER;
-    if (divides && !sql_value_holds(values, b)) {
+    bool divides_by_zero = divides && !sql_value_holds(values, b);
+    if (divides_by_zero) {
         return divide_by_zero(values, op, a);
     }
 
@@ -101,7 +102,7 @@ struct like_position {
 
 /* If the next character of the text equals that of the pattern, moves `at` behind both and returns true. */
 static inline bool match_literal(const struct sql_values *values, const struct sql_object *text,
-                                 const struct sql_object *pattern, bool folds, struct like_position *at) {
+                                 const struct sql_object *pattern, bool ignores_case, struct like_position *at) {
     if (at->pattern >= pattern->size) {
         return false;
     }
@@ -114,10 +115,10 @@ static inline bool match_literal(const struct sql_values *values, const struct s
     }
 
     bool matches;
-    if (folds && !sql_chars_are_ascii(*given, *wanted)) {
+    if (ignores_case && !sql_chars_are_ascii(*given, *wanted)) {
         matches = sql_collation_match(values, text->detail | pattern->detail, &given, &wanted);
     } else {
-        matches = folds ? sql_char_lower(*given) == sql_char_lower(*wanted) : *given == *wanted;
+        matches = ignores_case ? sql_char_lower(*given) == sql_char_lower(*wanted) : *given == *wanted;
         given++;
         wanted++;
     }
@@ -131,7 +132,7 @@ static inline bool match_literal(const struct sql_values *values, const struct s
 
 /* After a mismatch, only the latest % takes one more character. The time is at most the product of the lengths. */
 static bool is_like(const struct sql_values *values, const struct sql_object *text, const struct sql_object *pattern,
-                    bool folds) {
+                    bool ignores_case) {
     const char *symbols = pattern->bytes;
     struct like_position at = {0};
     struct like_position behind_percent = {0};
@@ -142,7 +143,7 @@ static bool is_like(const struct sql_values *values, const struct sql_object *te
         } else if (symbols[at.pattern] == '_') {
             at.text = sql_object_skip(text, at.text, 1);
             at.pattern++;
-        } else if (!match_literal(values, text, pattern, folds, &at)) {
+        } else if (!match_literal(values, text, pattern, ignores_case, &at)) {
             bool has_seen_percent = behind_percent.pattern > 0;
             if (!has_seen_percent) {
                 return false;
@@ -160,6 +161,7 @@ static bool is_like(const struct sql_values *values, const struct sql_object *te
 
 static int64_t apply_to_texts(struct sql_values *values, enum sql_operator op, int64_t a, int64_t b) {
     enum sql_dialect dialect = values->dialect;
+    /* LIKE sees the blanks at the end of a char(n), which sql_value_spell would strip. */
     bool keeps_padding = op != SQL_CONCAT && sql_kind_of(values, a) == SQL_TEXT;
     if (!keeps_padding) {
         a = sql_value_spell(values, a);
@@ -175,8 +177,8 @@ static int64_t apply_to_texts(struct sql_values *values, enum sql_operator op, i
         return sql_object_take(values, &out, collation);
     }
 
-    bool folds = op == SQL_ILIKE || dialect == SQL_SQLITE || sql_collation_folds(dialect, SQL_TEXT, collation);
-    return is_like(values, x, y, folds);
+    bool ignores_case = op == SQL_ILIKE || dialect == SQL_SQLITE || sql_collation_folds(dialect, SQL_TEXT, collation);
+    return is_like(values, x, y, ignores_case);
 }
 
 /* `op` is a comparison. No operand is NULL. */
@@ -201,6 +203,7 @@ int64_t sql_apply(struct sql_values *values, enum sql_operator op, int64_t a, in
         if (op == SQL_CONCAT && values->dialect == SQL_ORACLE) {
             return sql_value_spell(values, a == SQL_NULL ? b : a);
         }
+        /* SQL_SAME is IS NOT DISTINCT FROM, for which two NULLs are equal. */
         return op == SQL_SAME ? a == b : SQL_NULL;
     }
 
@@ -251,6 +254,7 @@ static int64_t connect_all(struct sql_values *values, const struct sql_expr *exp
     return result;
 }
 
+/* Computes IN. The first argument is the value. The choices are the further arguments, or the items of one tuple. */
 static int64_t is_among(struct sql_values *values, const struct sql_expr *expr, const int64_t *registers) {
     int64_t value = sql_evaluate(values, expr->args.items[0], registers);
     size_t count = expr->args.count - 1;
@@ -474,7 +478,7 @@ static struct sql_type integer_type(enum sql_dialect dialect, const struct sql_e
     if (sql_is_innodb(dialect)) {
         bool negates = expr->op == SQL_SUBTRACT && expr->value == 1;
         if (negates) {
-            bool is_unsigned_constant = b->type.is_unsigned && b->uses == 0;
+            bool is_unsigned_constant = b->type.is_unsigned && !sql_expr_needs_row(b);
             type.kind = is_unsigned_constant ? SQL_DECIMAL : SQL_INTEGER;
         } else if (expr->op == SQL_REMAINDER) {
             type.is_unsigned = a->type.is_unsigned;
@@ -536,9 +540,10 @@ struct sql_type sql_result_type(enum sql_dialect dialect, const struct sql_expr 
 
     switch (expr->op) {
     case SQL_CONCAT:
-        return (struct sql_type){.kind = SQL_TEXT, .keeps_case = sql_common_type(&expr->args, 0, 1).keeps_case};
-    case SQL_CASE: return sql_common_type(&expr->args, 1, 2); /* each THEN, and the ELSE */
-    case SQL_COALESCE: return sql_common_type(&expr->args, 0, 1);
+        return (struct sql_type){.kind = SQL_TEXT,
+                                 .keeps_case = sql_common_type(&expr->args, /*first=*/0, /*step=*/1).keeps_case};
+    case SQL_CASE: return sql_common_type(&expr->args, /*first=*/1, /*step=*/2); /* each THEN, and the ELSE */
+    case SQL_COALESCE: return sql_common_type(&expr->args, /*first=*/0, /*step=*/1);
     case SQL_FUNCTION: {
         int number = expr->name != NULL ? sql_function_find(expr->name, expr->args.count) : (int)expr->value;
         return number < 0 ? expr->type : sql_function_type(dialect, number, expr);

@@ -114,7 +114,7 @@ static int64_t substring(const struct sql_invocation *call) {
         int64_t before_text = 1 - start;
         count = sql_is_innodb(dialect) ? 0 : count - before_text;
     }
-    size_t from = sql_object_skip(text, 0, start - 1);
+    size_t from = sql_object_skip(text, /*offset=*/0, start - 1);
     return slice(call, from, sql_object_skip(text, from, count));
 }
 
@@ -162,7 +162,8 @@ static int64_t trim(const struct sql_invocation *call) {
         }
         at = next;
     }
-    if (to == 0) {
+    bool is_all_trimmed = to == 0;
+    if (is_all_trimmed) {
         return slice(call, 0, 0);
     }
 
@@ -213,20 +214,22 @@ static int64_t repeat(const struct sql_invocation *call) {
 }
 
 static int64_t pad(const struct sql_invocation *call) {
-    if (call->args[1] < 0 && sql_is_innodb(call->values->dialect)) {
+    int64_t wanted_length = call->args[1];
+    if (wanted_length < 0 && sql_is_innodb(call->values->dialect)) {
         return SQL_NULL;
     }
 
     const struct sql_object *text = text_at(call, 0);
     const struct sql_object blank = {.size = 1, .bytes = " "};
     const struct sql_object *fill = call->count > 2 ? text_at(call, 2) : &blank;
-    int64_t missing = call->args[1] - sql_object_characters(text);
+    int64_t missing = wanted_length - sql_object_characters(text);
 
     struct text out = {0};
     if (call->variant == AT_START) {
         add_filling(fill, missing, &out);
     }
-    text_add_bytes(&out, text->bytes, sql_object_skip(text, 0, call->args[1]));
+    /* A longer text is cut to the wanted length. */
+    text_add_bytes(&out, text->bytes, sql_object_skip(text, 0, wanted_length));
     if (call->variant == AT_END) {
         add_filling(fill, missing, &out);
     }
@@ -269,7 +272,7 @@ static int64_t slice_array(const struct sql_invocation *call) {
     SCOPED_TEXT(out);
     text_add(&out, "{");
     for (int64_t number = 1; is_flat && *at != '}'; number++) {
-        const char *start = sql_skip_blanks(at + 1);
+        const char *start = sql_skip_blanks(at + 1); /* behind the brace or the comma */
         at = end_of_element(start);
         is_flat = *at == ',' || *at == '}';
         if (number < first || number > last) {
@@ -282,7 +285,7 @@ static int64_t slice_array(const struct sql_invocation *call) {
     }
     text_add(&out, "}");
 
-    int64_t piece = sql_object_intern(call->values, SQL_OPAQUE, 0, out.bytes, out.length);
+    int64_t piece = sql_object_intern(call->values, SQL_OPAQUE, SQL_FORM_PLAIN, out.bytes, out.length);
     if (!is_flat) {
         return sql_value_limit(call->values, "ccsim slices only an array of one dimension, such as {1,2,3}");
     }
@@ -405,7 +408,7 @@ static int64_t compute_float(const struct sql_invocation *call) {
     sql_values_guess(call->values, SQL_GUESSES_FLOATS);
 
     if (sql_is_integer(number)) { /* the result must be a decimal */
-        return sql_decimal_round(call->values, number, 0, SQL_HALF_AWAY);
+        return sql_decimal_round(call->values, number, /*scale=*/0, SQL_HALF_AWAY);
     }
     return number;
 }
@@ -825,12 +828,13 @@ struct sql_type sql_function_type(enum sql_dialect dialect, int number, const st
         return sql_bits_type(dialect, call, function->variant);
     }
 
-    struct sql_type type = sql_common_type(&call->args, 0, 1);
+    struct sql_type type = sql_common_type(&call->args, /*first=*/0, /*step=*/1);
     bool is_round_or_sign = function->run == round_number || function->run == sign;
     if (dialect == SQL_POSTGRES && type.kind == SQL_INTEGER && is_round_or_sign) {
         return (struct sql_type){.kind = SQL_DECIMAL}; /* PostgreSQL converts the integer to a float */
     }
-    if (function->gives == SQL_UNKNOWN) {
+    bool has_type_of_arguments = function->gives == SQL_UNKNOWN;
+    if (has_type_of_arguments) {
         return type;
     }
     if (function->run == sql_document_build) {

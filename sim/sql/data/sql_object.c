@@ -153,6 +153,7 @@ static void rehash(struct sql_objects *objects, size_t count) {
         if (old[i] == 0) {
             continue;
         }
+        /* Without spare numbers, no object is freed, so the look-up can be skipped. */
         bool is_freed = objects->spare.count > 0 && objects->all.items[slot_number(old[i]) - 1] == NULL;
         if (is_freed) {
             continue;
@@ -168,9 +169,9 @@ static void rehash(struct sql_objects *objects, size_t count) {
 }
 
 /* Returns the number of a new object. */
-static uint32_t add_object(struct sql_values *values, struct sql_object like) {
+static uint32_t add_object(struct sql_values *values, struct sql_object prototype) {
     struct sql_objects *objects = values->objects;
-    size_t words = words_of(like.size, like.kind == SQL_TUPLE);
+    size_t words = words_of(prototype.size, prototype.kind == SQL_TUPLE);
     struct sql_object *object;
     if (words < POOLS) {
         object = pool_get(&objects->pools[words]);
@@ -181,13 +182,13 @@ static uint32_t add_object(struct sql_values *values, struct sql_object like) {
     values->bytes += words * sizeof(int64_t);
 
     char *content = (char *)(object + 1); /* it follows the struct in the same block */
-    *object = like;
+    *object = prototype;
     object->bytes = content;
-    if (like.size > 0) {
-        memcpy(content, like.bytes, like.size);
+    if (prototype.size > 0) {
+        memcpy(content, prototype.bytes, prototype.size);
     }
-    if (like.kind != SQL_TUPLE) {
-        content[like.size] = '\0';
+    if (prototype.kind != SQL_TUPLE) {
+        content[prototype.size] = '\0';
     }
 
     if (objects->spare.count == 0) {
@@ -218,6 +219,7 @@ int64_t sql_object_intern(struct sql_values *values, enum sql_kind kind, int det
         uint32_t number = slot_number(objects->slots[slot]);
         struct sql_object *old = objects->all.items[number - 1];
         if (old != NULL && has_content(old, kind, detail, bytes, size)) {
+            /* The object must live at least as long as a new one would. */
             if (old->use < values->use) { /* avoid a needless write: a forked run would copy the page */
                 old->use = (uint8_t)values->use;
             }
@@ -231,14 +233,15 @@ int64_t sql_object_intern(struct sql_values *values, enum sql_kind kind, int det
     }
 
     CHECK(size <= INT32_MAX);
-    struct sql_object like = {.bytes = bytes,
-                              .size = (uint32_t)size,
-                              .detail = (int16_t)detail,
-                              .kind = (uint8_t)kind,
-                              .use = (uint8_t)values->use};
-    uint32_t number = add_object(values, like);
+    struct sql_object prototype = {.bytes = bytes,
+                                   .size = (uint32_t)size,
+                                   .detail = (int16_t)detail,
+                                   .kind = (uint8_t)kind,
+                                   .use = (uint8_t)values->use};
+    uint32_t number = add_object(values, prototype);
     objects->slots[slot] = (uint64_t)hash << 32 | number;
-    if (count > objects->mask / 2) {
+    bool is_half_full = count > objects->mask / 2;
+    if (is_half_full) {
         rehash(objects, 2 * (objects->mask + 1));
     }
     return SQL_NULL + number;
@@ -304,6 +307,7 @@ void sql_values_sweep(struct sql_values *values) {
         }
     }
 
+    /* `spare` is a stack, so going backwards lets the lowest numbers be reused first. */
     for (size_t i = objects->all.count; i-- > 0;) {
         if (all[i] != NULL && all[i]->use == SQL_UNUSED) {
             free_object(values, all[i]);

@@ -219,12 +219,12 @@ int64_t sql_regex_match(const struct sql_invocation *call) {
         return sql_value_limit(values, "ccsim does not model a regular expression on a text beyond one line of ASCII");
     }
 
-    bool folds = call->variant == SQL_REGEX_IGNORES_CASE;
+    bool ignores_case = call->variant == SQL_REGEX_IGNORES_CASE;
     if (call->variant == SQL_REGEX_BY_COLLATION) {
-        folds = sql_collation_folds(values->dialect, SQL_TEXT, text->detail | pattern->detail);
+        ignores_case = sql_collation_folds(values->dialect, SQL_TEXT, text->detail | pattern->detail);
     }
     regex_t compiled;
-    if (!compile(pattern, folds, &compiled)) {
+    if (!compile(pattern, ignores_case, &compiled)) {
         return sql_value_limit(values, "ccsim does not model this regular expression. It knows the extended syntax of "
                                        "POSIX with \\d, \\s and \\w, but no other escapes, flags or lazy repetitions");
     }

@@ -239,6 +239,17 @@ static inline bool sql_names_have(const struct sql_names *names, const char *nam
     return sql_names_find(names, name) < names->count;
 }
 
+/* Whether a bound expression depends on the row of any source. */
+static inline bool sql_expr_needs_row(const struct sql_expr *expr) { return expr->uses != 0; }
+
+/* Whether a bound expression depends on this source, and on no other. */
+static inline bool sql_expr_uses_only(const struct sql_expr *expr, const struct sql_source *source) {
+    return expr->uses == source->bit;
+}
+
+/* Whether a bound query uses a row of an outer query. */
+static inline bool sql_query_is_correlated(const struct sql_query *query) { return query->outer != 0; }
+
 static inline bool sql_query_changes(const struct sql_query *query) {
     return query->verb == SQL_INSERT || query->verb == SQL_UPDATE || query->verb == SQL_DELETE;
 }

@@ -280,6 +280,7 @@ static int64_t move(struct sql_values *values, int64_t moment, struct sql_span b
     return sql_time_moment(values, kind, moved_us, object->detail);
 }
 
+/* moment + sign * b, where `b` is an interval, a number of days or another moment. */
 static int64_t apply_to_moment(struct sql_values *values, int64_t moment, int64_t sign, int64_t b) {
     enum sql_kind kind = sql_kind_of(values, b);
     if (kind == SQL_INTERVAL) {
@@ -372,15 +373,15 @@ int64_t sql_time_apply(struct sql_values *values, enum sql_operator op, int64_t 
 
     /* The moment of a sum and the interval of a product may stand on either side. */
     if (op == SQL_ADD && sql_kind_is_moment(sql_kind_of(values, b))) {
-        return add_or_subtract(values, b, 1, a);
+        return add_or_subtract(values, b, /*sign=*/1, a);
     }
     if (op == SQL_MULTIPLY && sql_kind_of(values, b) == SQL_INTERVAL) {
         return multiply_or_divide(values, b, op, a);
     }
 
     switch (op) {
-    case SQL_ADD: return add_or_subtract(values, a, 1, b);
-    case SQL_SUBTRACT: return add_or_subtract(values, a, -1, b);
+    case SQL_ADD: return add_or_subtract(values, a, /*sign=*/1, b);
+    case SQL_SUBTRACT: return add_or_subtract(values, a, /*sign=*/-1, b);
     case SQL_MULTIPLY:
     case SQL_DIVIDE: return multiply_or_divide(values, a, op, b);
     default: return refuse_operands(values);
@@ -437,7 +438,7 @@ static int64_t read_fraction_us(const char **at) {
 /* hours:minutes[:seconds[.fraction]]. A field out of range gives BAD_CLOCK. */
 static bool read_clock(const struct sql_values *values, const char **at, int64_t *us) {
     int64_t hours, minutes;
-    if (!read_digits(at, 8, &hours) || !accept(at, ":") || !read_digits(at, 2, &minutes)) {
+    if (!read_digits(at, /*max_digits=*/8, &hours) || !accept(at, ":") || !read_digits(at, 2, &minutes)) {
         return false;
     }
 
@@ -452,7 +453,7 @@ static bool read_clock(const struct sql_values *values, const char **at, int64_t
     }
 
     *us = hours * HOUR_US + minutes * MINUTE_US + seconds * SECOND_US + fraction_us;
-    int64_t last_second = sql_is_innodb(values->dialect) ? 59 : 60;
+    int64_t last_second = sql_is_innodb(values->dialect) ? 59 : 60; /* 60 is a leap second */
     if (minutes >= 60 || seconds > last_second) {
         *us = BAD_CLOCK;
     }
@@ -579,8 +580,9 @@ static enum reading read_moment(const struct sql_values *values, const char *at,
     return READ;
 }
 
+/* Reads a value of the type TIME. In MySQL and MariaDB, it is a duration and may be negative. */
 static enum reading read_time(const struct sql_values *values, const char *at, int64_t *us) {
-    int64_t zone_us;
+    int64_t zone_us; /* read, but ignored */
     if (!sql_is_innodb(values->dialect)) {
         if (!sql_char_is_digit(*at)) {
             return UNREAD;
@@ -713,7 +715,8 @@ static bool read_term(struct sql_values *values, const char **at, struct sql_spa
     *term = *unit;
     bool is_in_bounds = span_scale(values, term, SQL_MULTIPLY, number);
     bool has_whole_months = term->days == 0 && term->us == 0;
-    bool needs_rounding = unit->months == 12 && !has_whole_months; /* a fraction of a year is rounded to months */
+    bool is_year = unit->months == 12;
+    bool needs_rounding = is_year && !has_whole_months; /* a fraction of a year is rounded to months */
     return is_in_bounds && !needs_rounding;
 }
 
@@ -778,6 +781,7 @@ static int64_t convert_text(struct sql_values *values, int64_t value, struct sql
         return reject(values, value, reading);
     }
 
+    /* The moment lies in the future of the simulated clock, so a result may depend on when that clock starts. */
     if (us > clock_start_us(values)) {
         sql_values_guess(values, SQL_GUESSES_START);
     }

@@ -144,6 +144,7 @@ int64_t sql_value_spell(struct sql_values *values, int64_t value) {
     }
     if (sql_kind_of(values, value) == SQL_TEXT) {
         const struct sql_object *own = sql_object_of(values, value);
+        /* `detail` holds the collation's flags, by which PostgreSQL's char(n) is marked. */
         bool is_padded = own->detail != 0 && sql_has_postgres_values(values->dialect);
         if (is_padded) {
             return sql_text(values, own->bytes, sql_collation_unpadded(own));
@@ -190,7 +191,8 @@ static inline int64_t fit_text(struct sql_values *values, int64_t value, const s
     if (has_max_length && size > type.length) {
         size = sql_object_skip(text, 0, type.length);
         size_t blanks = strspn((const char *)text->bytes + size, " ");
-        if (rule == LONG_TEXT_FAILS && size + blanks < text->size) {
+        bool cuts_more_than_blanks = size + blanks < text->size;
+        if (rule == LONG_TEXT_FAILS && cuts_more_than_blanks) {
             return sql_value_fail(values, SQL_FAILS_TOO_LONG, value);
         }
     }
@@ -204,7 +206,8 @@ static inline int64_t fit_text(struct sql_values *values, int64_t value, const s
         if (!sql_is_innodb(values->dialect) && type.length > 0) {
             return pad_text(values, &kept, type.length);
         }
-        if (rule == LONG_TEXT_FAILS) {
+        bool is_for_column = rule == LONG_TEXT_FAILS;
+        if (is_for_column) {
             size = sql_collation_unpadded(&kept);
         }
     }
@@ -595,28 +598,28 @@ int sql_value_order(const struct sql_values *values, int64_t a, int64_t b) {
 
 /* Converts `value` for a comparison with `other`. In SQLite, a text that is not a number follows all numbers. */
 static int64_t comparable(struct sql_values *values, int64_t value, int64_t other) {
-    enum sql_kind kind = sql_kind_of(values, other);
-    enum sql_kind own = sql_kind_of(values, value);
+    enum sql_kind other_kind = sql_kind_of(values, other);
+    enum sql_kind own_kind = sql_kind_of(values, value);
     if (value == SQL_NULL || other == SQL_NULL) {
         return value;
     }
 
-    if (kind == SQL_ENUM || own == SQL_ENUM) {
+    if (other_kind == SQL_ENUM || own_kind == SQL_ENUM) {
         return sql_enum_adapt(values, value, other);
     }
-    if (kind == SQL_OPAQUE && sql_is_json(values, other)) {
+    if (other_kind == SQL_OPAQUE && sql_is_json(values, other)) {
         return sql_document_adapt(values, value);
     }
-    if (own == SQL_OPAQUE && kind == SQL_TEXT && sql_bits_is_hex(sql_text_of(values, value))) {
+    if (own_kind == SQL_OPAQUE && other_kind == SQL_TEXT && sql_bits_is_hex(sql_text_of(values, value))) {
         /* A binary string from a real server is opaque, but a literal such as x'00ff' is a text. */
         return sql_text(values, sql_text_of(values, value), sql_object_of(values, value)->size);
     }
 
-    if (values->dialect == SQL_SQLITE && sql_kind_is_number(kind)) {
-        return sql_convert(values, value, (struct sql_type){.kind = kind});
+    if (values->dialect == SQL_SQLITE && sql_kind_is_number(other_kind)) {
+        return sql_convert(values, value, (struct sql_type){.kind = other_kind});
     }
-    if (own == SQL_TEXT && kind != SQL_TEXT) {
-        return sql_value_adapt(values, value, kind);
+    if (own_kind == SQL_TEXT && other_kind != SQL_TEXT) {
+        return sql_value_adapt(values, value, other_kind);
     }
     return value;
 }
