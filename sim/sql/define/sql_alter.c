@@ -6,14 +6,14 @@
 #include "sim/core/base/assertion.h"
 #include "sim/sql/define/sql_draft.h"
 
-void sql_alter_refuse_in_step(struct sql_draft *draft, struct sql_place place, const char *what) {
-    if (draft->is_step && draft->statement->definition->kind != SQL_CREATE_TABLE) {
+void sql_alter_refuse_in_session(struct sql_draft *draft, struct sql_place place, const char *what) {
+    if (draft->is_in_session && draft->statement->definition->kind != SQL_CREATE_TABLE) {
         sql_refuse_unmodelled(draft->mistake, place, "%s is not modelled in a session, only in the set-up", what);
     }
 }
 
-int sql_alter_column(struct sql_draft *draft, const struct sql_relation *relation, const char *name,
-                     struct sql_place place) {
+int sql_alter_require_column(struct sql_draft *draft, const struct sql_relation *relation, const char *name,
+                             struct sql_place place) {
     int column = sql_column_find(relation, name);
     if (column < 0) {
         sql_refuse(draft->mistake, place, "the table %s has no column %s", relation->name, name);
@@ -79,6 +79,7 @@ static struct sql_column column_of(struct sql_draft *draft, struct sql_relation 
     }
 
     struct sql_type type = definition->type;
+    /* A STRICT table of SQLite enforces the column's type. */
     if (sql_draft_of(relation)->is_strict && sql_kind_is_number(type.kind)) {
         type.storage = SQL_STORES_OWN_KIND;
     }
@@ -101,11 +102,11 @@ static size_t position_of(const struct sql_relation *relation, int column) {
     return position;
 }
 
-static void show(struct sql_draft *draft, struct sql_relation *relation, int column,
-                 const struct sql_alteration *alteration) {
+static void show_column(struct sql_draft *draft, struct sql_relation *relation, int column,
+                        const struct sql_alteration *alteration) {
     size_t position = alteration->column.first ? 0 : SIZE_MAX;
     if (alteration->column.after != NULL) {
-        int neighbour = sql_alter_column(draft, relation, alteration->column.after, alteration->place);
+        int neighbour = sql_alter_require_column(draft, relation, alteration->column.after, alteration->place);
         position = position_of(relation, neighbour) + 1;
     }
     sql_reveal_add(draft,
@@ -113,7 +114,7 @@ static void show(struct sql_draft *draft, struct sql_relation *relation, int col
                        .kind = SQL_REVEALS_COLUMN, .relation = relation, .column = column, .position = position});
 }
 
-static void hide(struct sql_draft *draft, struct sql_relation *relation, int column) {
+static void hide_column(struct sql_draft *draft, struct sql_relation *relation, int column) {
     sql_reveal_add(draft, (struct sql_revelation){.kind = SQL_REVEALS_DROP,
                                                   .relation = relation,
                                                   .column = column,
@@ -124,7 +125,9 @@ static void add_column(struct sql_draft *draft, struct sql_relation *relation,
                        const struct sql_alteration *alteration) {
     const struct sql_column_definition *definition = &alteration->column;
     if (sql_column_find(relation, definition->name) >= 0) {
-        if (!alteration->is_optional && !draft->statement->definition->is_conditional_ddl) {
+        /* IF NOT EXISTS and a DO block both accept an existing column. */
+        bool may_exist = alteration->is_optional || draft->statement->definition->is_conditional_ddl;
+        if (!may_exist) {
             sql_refuse(draft->mistake, alteration->place, "the table %s has a column %s already", relation->name,
                        definition->name);
         }
@@ -145,16 +148,19 @@ static void add_column(struct sql_draft *draft, struct sql_relation *relation,
 
     int number = (int)relation->columns.count;
     sql_push(draft->arena, &relation->columns, column);
+    /* In SQLite, an INTEGER column becomes the row id if it turns out to be the primary key. */
     if (definition->is_rowid) {
-        sql_push(draft->arena, &sql_draft_of(relation)->integers, number);
+        sql_push(draft->arena, &sql_draft_of(relation)->integer_columns, number);
     }
-    show(draft, relation, number, alteration);
+    show_column(draft, relation, number, alteration);
 }
 
 static void drop_column(struct sql_draft *draft, struct sql_relation *relation, int column, struct sql_place place) {
-    sql_alter_refuse_in_step(draft, place, "DROP COLUMN");
+    sql_alter_refuse_in_session(draft, place, "DROP COLUMN");
+
+    /* The indexes and constraints on the column are dropped with it. ccsim does not model that for InnoDB. */
     for (;;) {
-        const char *name = sql_constraint_using(relation, column, /*by_name=*/false);
+        const char *name = sql_constraint_using(relation, column, /*only_expressions=*/false);
         if (name == NULL) {
             break;
         }
@@ -168,15 +174,16 @@ static void drop_column(struct sql_draft *draft, struct sql_relation *relation, 
         }
     }
 
+    /* The hidden column stays in the stored rows, but no INSERT can name it any more. */
     relation->columns.items[column].not_null = false;
-    hide(draft, relation, column);
+    hide_column(draft, relation, column);
 }
 
-static void set_defaults(struct sql_draft *draft, struct sql_relation *relation, int column, struct sql_column other,
-                         struct sql_place place) {
+static void set_name_and_defaults(struct sql_draft *draft, struct sql_relation *relation, int column,
+                                  struct sql_column other, struct sql_place place) {
     if (!sql_same_name(other.name, relation->columns.items[column].name)) {
-        sql_alter_refuse_in_step(draft, place, "renaming a column");
-        const char *user = sql_constraint_using(relation, column, /*by_name=*/true);
+        sql_alter_refuse_in_session(draft, place, "renaming a column");
+        const char *user = sql_constraint_using(relation, column, /*only_expressions=*/true);
         if (user != NULL) {
             sql_refuse_unmodelled(draft->mistake, place, "renaming a column that %s uses is not modelled", user);
         } else if (sql_column_find(relation, other.name) >= 0) {
@@ -200,7 +207,7 @@ static void set_type(struct sql_draft *draft, struct sql_relation *relation, int
                      const struct sql_alteration *alteration) {
     struct sql_column *column = &relation->columns.items[number];
     if (!is_same_type(column->type, alteration->column.type)) {
-        sql_alter_refuse_in_step(draft, alteration->place, "changing the type of a column");
+        sql_alter_refuse_in_session(draft, alteration->place, "changing the type of a column");
     }
     column->type = alteration->column.type;
 }
@@ -212,7 +219,7 @@ static void set_not_null(struct sql_draft *draft, struct sql_relation *relation,
         not_null = true;
     }
     if (relation->columns.items[column].not_null != not_null) {
-        sql_alter_refuse_in_step(draft, place, "changing NOT NULL");
+        sql_alter_refuse_in_session(draft, place, "changing NOT NULL");
     }
     relation->columns.items[column].not_null = not_null;
 }
@@ -234,12 +241,13 @@ static void modify_column(struct sql_draft *draft, struct sql_relation *relation
         sql_refuse_unmodelled(draft->mistake, alteration->place, "changing a generated column is not modelled");
     }
 
-    set_defaults(draft, relation, number, column, alteration->place);
+    set_name_and_defaults(draft, relation, number, column, alteration->place);
     set_type(draft, relation, number, alteration);
     set_not_null(draft, relation, number, column.not_null || keeps_sequence, alteration->place);
-    if (definition.first || definition.after != NULL) {
-        hide(draft, relation, number);
-        show(draft, relation, number, alteration);
+    bool changes_position = definition.first || definition.after != NULL;
+    if (changes_position) {
+        hide_column(draft, relation, number);
+        show_column(draft, relation, number, alteration);
     }
 }
 
@@ -268,11 +276,12 @@ static void change_column(struct sql_draft *draft, struct sql_relation *relation
     if (alteration->is_optional && sql_column_find(relation, alteration->name) < 0) {
         return;
     }
-    int number = sql_alter_column(draft, relation, alteration->name, alteration->place);
+    int number = sql_alter_require_column(draft, relation, alteration->name, alteration->place);
     if (number < 0) {
         return;
     }
 
+    /* The cases that do not return edit this copy, which is applied after the switch. */
     struct sql_column column = relation->columns.items[number];
     switch (alteration->kind) {
     case SQL_DROP_COLUMN: drop_column(draft, relation, number, alteration->place); return;
@@ -290,10 +299,10 @@ static void change_column(struct sql_draft *draft, struct sql_relation *relation
             column.sequence = named_sequence(draft, alteration->column.sequence);
         }
     }
-    set_defaults(draft, relation, number, column, alteration->place);
+    set_name_and_defaults(draft, relation, number, column, alteration->place);
 }
 
-static bool has_parent(const struct sql_relation *relation, const char *foreign_key) {
+static bool has_foreign_key(const struct sql_relation *relation, const char *foreign_key) {
     bool found = false;
     for (size_t i = 0; i < relation->parents.count; i++) {
         found |= sql_same_name(relation->parents.items[i]->name, foreign_key);
@@ -307,13 +316,15 @@ void sql_alter(struct sql_draft *draft, struct sql_relation *relation, const str
     case SQL_ADD_CONSTRAINT: sql_constraint_add(draft, relation, alteration); break;
     case SQL_SET_COUNTER: set_counter(draft, relation, alteration->column.start); break;
     case SQL_VALIDATE_CONSTRAINT:
-        if (draft->dialect != SQL_POSTGRES || !has_parent(relation, alteration->name)) {
-            sql_alter_refuse_in_step(draft, alteration->place, "VALIDATE CONSTRAINT");
+        /* The schema does not change. A session may validate only a foreign key of PostgreSQL. */
+        if (draft->dialect != SQL_POSTGRES || !has_foreign_key(relation, alteration->name)) {
+            sql_alter_refuse_in_session(draft, alteration->place, "VALIDATE CONSTRAINT");
         }
         break;
     case SQL_DROP_CONSTRAINT:
-        sql_alter_refuse_in_step(draft, alteration->place, "dropping a constraint or an index");
-        if (!sql_constraint_drop(draft, relation, alteration->name) && !alteration->is_optional) {
+        sql_alter_refuse_in_session(draft, alteration->place, "dropping a constraint or an index");
+        bool is_dropped = sql_constraint_drop(draft, relation, alteration->name);
+        if (!is_dropped && !alteration->is_optional) {
             sql_refuse(draft->mistake, alteration->place, "the table %s has no constraint or index %s", relation->name,
                        alteration->name != NULL ? alteration->name : "PRIMARY");
         }

@@ -20,7 +20,7 @@ struct sql_index *sql_constraint_primary(const struct sql_relation *relation) {
 
 static void check_columns(struct sql_draft *draft, const struct sql_relation *relation, const struct sql_expr *expr) {
     if (expr->op == SQL_COLUMN) {
-        sql_alter_column(draft, relation, expr->name, expr->place);
+        sql_alter_require_column(draft, relation, expr->name, expr->place);
     } else if (expr->query != NULL || expr->op == SQL_VARIABLE) {
         sql_refuse(draft->mistake, expr->place, "a constraint or an index cannot use a subquery or a variable");
     }
@@ -74,7 +74,7 @@ static struct sql_index *new_index(struct sql_draft *draft, struct sql_relation 
     made->index.moves_nulls = alteration->constraint.moves_nulls;
     made->keys = alteration->constraint.keys;
     made->is_late = sql_draft_of(relation)->creation != draft->statement;
-    made->is_from_step = made->is_late && draft->is_step;
+    made->is_from_session = made->is_late && draft->is_in_session;
     sql_push(draft->arena, &relation->indexes, &made->index);
     return &made->index;
 }
@@ -83,7 +83,7 @@ static void add_index(struct sql_draft *draft, struct sql_relation *relation, co
                       const char *name) {
     const struct sql_constraint *constraint = &alteration->constraint;
     if (constraint->kind != SQL_PLAIN_INDEX) {
-        sql_alter_refuse_in_step(draft, alteration->place, "adding a unique index");
+        sql_alter_refuse_in_session(draft, alteration->place, "adding a unique index");
     }
     if (constraint->expr != NULL && sql_is_innodb(draft->dialect)) {
         sql_refuse(draft->mistake, alteration->place, "InnoDB has no partial indexes");
@@ -115,7 +115,8 @@ static void add_index(struct sql_draft *draft, struct sql_relation *relation, co
         }
     }
 
-    if (draft->is_step) {
+    /* No plan may use the index until the session has run this statement. */
+    if (draft->is_in_session) {
         sql_reveal_add(draft, (struct sql_revelation){.kind = SQL_REVEALS_INDEX, .relation = relation, .index = index});
     }
 }
@@ -124,10 +125,11 @@ static void add_reference(struct sql_draft *draft, struct sql_relation *relation
                           const struct sql_alteration *alteration, const char *name) {
     const struct sql_constraint *constraint = &alteration->constraint;
     if (draft->dialect != SQL_POSTGRES) {
-        sql_alter_refuse_in_step(draft, alteration->place, "adding a foreign key");
+        sql_alter_refuse_in_session(draft, alteration->place, "adding a foreign key");
     }
 
     if (sql_is_innodb(draft->dialect)) {
+        /* InnoDB needs an index on the foreign key. sql_shape.c drops this one if another can serve. */
         const char *index_name = constraint->name != NULL ? constraint->name : constraint->index_name;
         if (index_name == NULL) {
             struct sql_constraint plain_index = {.kind = SQL_PLAIN_INDEX, .keys = constraint->keys};
@@ -146,7 +148,7 @@ static void add_reference(struct sql_draft *draft, struct sql_relation *relation
                       .deferred = constraint->deferred && !sql_is_innodb(draft->dialect)},
         .alteration = alteration,
         .statement = draft->statement,
-        .added_at = draft->statements,
+        .added_at = draft->ddl_count,
         .serial = draft->references++,
         .is_hidden = sql_reveal_is_late(draft, relation),
     };
@@ -182,7 +184,7 @@ void sql_constraint_add(struct sql_draft *draft, struct sql_relation *relation,
                         const struct sql_alteration *alteration) {
     const struct sql_constraint *constraint = &alteration->constraint;
     if (draft->statement->definition->is_conditional_ddl && has_constraint(relation, constraint->name)) {
-        return;
+        return; /* in a DO block, an existing constraint stays as it is */
     }
     if (constraint->kind == SQL_FOREIGN_KEY && constraint->is_inline && draft->dialect == SQL_MYSQL) {
         return; /* MySQL ignores a REFERENCES inside a column */
@@ -203,7 +205,7 @@ void sql_constraint_add(struct sql_draft *draft, struct sql_relation *relation,
     if (constraint->kind == SQL_FOREIGN_KEY) {
         add_reference(draft, relation, alteration, name);
     } else if (constraint->kind == SQL_CHECK) {
-        sql_alter_refuse_in_step(draft, alteration->place, "adding a CHECK");
+        sql_alter_refuse_in_session(draft, alteration->place, "adding a CHECK");
         check_columns(draft, relation, constraint->expr);
         sql_reveal_add(draft, (struct sql_revelation){
                                   .kind = SQL_REVEALS_CHECK, .relation = relation, .check = {name, constraint->expr}});
@@ -245,7 +247,8 @@ bool sql_constraint_drop(struct sql_draft *draft, struct sql_relation *relation,
 
     for (size_t i = 0; i < relation->indexes.count; i++) {
         const struct sql_index *index = relation->indexes.items[i];
-        bool is_meant = name == NULL ? index->primary : sql_same_name(index->name, name);
+        bool drops_primary_key = name == NULL;
+        bool is_meant = drops_primary_key ? index->primary : sql_same_name(index->name, name);
         if (is_meant) {
             sql_remove(&relation->indexes, i);
             return true;
@@ -266,14 +269,15 @@ static bool mentions(const struct sql_expr *expr, const char *name) {
     return expr->op == SQL_COLUMN && sql_same_name(expr->name, name);
 }
 
-const char *sql_constraint_using(const struct sql_relation *relation, int column, bool by_name) {
+const char *sql_constraint_using(const struct sql_relation *relation, int column, bool only_expressions) {
     const char *name = relation->columns.items[column].name;
     for (size_t i = 0; i < relation->indexes.count; i++) {
         struct sql_index *index = relation->indexes.items[i];
         for (size_t k = 0; k < index->declared; k++) {
             int key = index->columns.items[k];
-            bool is_key = !by_name && key == column;
-            bool is_in_expression = key < 0 && mentions(sql_draft_index_of(index)->keys.items[k], name);
+            bool is_key = !only_expressions && key == column;
+            bool is_expression = key < 0;
+            bool is_in_expression = is_expression && mentions(sql_draft_index_of(index)->keys.items[k], name);
             if (is_key || is_in_expression || mentions(index->where, name)) {
                 return index->name;
             }
@@ -288,7 +292,7 @@ const char *sql_constraint_using(const struct sql_relation *relation, int column
 
     for (size_t i = 0; i < relation->parents.count; i++) {
         const struct sql_reference *reference = relation->parents.items[i];
-        if (!by_name && sql_numbers_have(&reference->columns, reference->columns.count, column)) {
+        if (!only_expressions && sql_numbers_have(&reference->columns, reference->columns.count, column)) {
             return reference->name;
         }
     }

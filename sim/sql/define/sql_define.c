@@ -39,7 +39,7 @@ static void alter_or_skip(struct sql_draft *draft, struct sql_relation *relation
     size_t indexes = relation->indexes.count;
     size_t parents = relation->parents.count;
     sql_alter(draft, relation, alteration);
-    if (draft->is_step) {
+    if (draft->is_in_session) {
         return;
     }
 
@@ -67,7 +67,7 @@ static void add_elements(struct sql_draft *draft, struct sql_relation *relation,
 
 static void create_table(struct sql_draft *draft, const struct sql_definition *definition) {
     if (find_exactly(draft->schema, definition->schema, definition->name) != NULL) {
-        if (!definition->is_optional) {
+        if (!definition->is_optional) { /* no IF NOT EXISTS */
             sql_refuse(draft->mistake, definition->place, "the table %s exists already", definition->name);
         }
         return;
@@ -83,7 +83,7 @@ static void create_table(struct sql_draft *draft, const struct sql_definition *d
         .relation = {.schema = definition->schema, .name = definition->name, .row_id = -1},
         .place = definition->place,
         .creation = draft->statement,
-        .created_at = draft->statements,
+        .created_at = draft->ddl_count,
         .without_rowid = definition->without_rowid,
         .is_strict = definition->is_strict && draft->dialect == SQL_SQLITE,
     };
@@ -158,13 +158,13 @@ static void apply(struct sql_draft *draft, const struct sql_statement *statement
     case SQL_ALTER_TABLE:
     case SQL_CREATE_INDEX: alter_table(draft, definition); break;
     case SQL_DROP_TABLE:
-        sql_alter_refuse_in_step(draft, statement->place, "DROP TABLE");
+        sql_alter_refuse_in_session(draft, statement->place, "DROP TABLE");
         for (size_t i = 0; i < statement->tables.count; i++) {
             drop_table(draft, &statement->tables.items[i]);
         }
         break;
     case SQL_DROP_INDEX:
-        sql_alter_refuse_in_step(draft, statement->place, "DROP INDEX");
+        sql_alter_refuse_in_session(draft, statement->place, "DROP INDEX");
         if (definition->name != NULL) { /* DROP INDEX .. ON table */
             alter_table(draft, definition);
             break;
@@ -179,11 +179,11 @@ static void apply(struct sql_draft *draft, const struct sql_statement *statement
         }
         break;
     case SQL_RESTART_SEQUENCE:
-        sql_alter_refuse_in_step(draft, statement->place, "restarting a sequence");
+        sql_alter_refuse_in_session(draft, statement->place, "restarting a sequence");
         restart_sequence(draft, definition);
         break;
     }
-    draft->statements++;
+    draft->ddl_count++;
 }
 
 static void note_rows(void *context, const struct sql_query *query) {
@@ -203,7 +203,7 @@ static void apply_all(struct sql_draft *draft, const struct sql_statements *stat
         draft->statement = statement;
         if (statement->command == SQL_DEFINE) {
             apply(draft, statement);
-        } else if (statement->command == SQL_QUERY && !draft->is_step) {
+        } else if (statement->command == SQL_QUERY && !draft->is_in_session) {
             sql_reach_queries(statement->query, note_rows, draft->schema);
         }
         for (size_t k = 0; k < statement->skips.count; k++) {
@@ -216,10 +216,11 @@ bool sql_define(struct sql_schema *schema, struct sql_script *script, struct sql
     *schema = (struct sql_schema){.values = &script->values};
     struct sql_draft draft = {
         .schema = schema, .arena = &schema->arena, .dialect = script->values.dialect, .mistake = mistake};
+    /* A mistake in an object of the set-up then counts only if a step uses that object. */
     draft.may_skip = script->steps.count > 0 && !script->is_spec;
 
     apply_all(&draft, &script->setup);
-    draft.is_step = true;
+    draft.is_in_session = true;
     for (size_t i = 0; i < script->sessions.count; i++) {
         apply_all(&draft, &script->sessions.items[i].setup);
     }
@@ -232,6 +233,7 @@ bool sql_define(struct sql_schema *schema, struct sql_script *script, struct sql
         sql_obstacle_check(&draft, script);
     }
 
+    /* Hide each effect until its statement runs. The latest goes first, because it may build on an earlier one. */
     for (size_t i = schema->revelations.count; i-- > 0;) {
         sql_reveal_set(schema, &schema->revelations.items[i], /*is_revealed=*/false);
     }

@@ -45,6 +45,7 @@ const char *sql_naming_join(struct sql_draft *draft, const char *table, const ch
     }
 
     SCOPED_TEXT(name);
+    /* A cut must not split a multibyte character. */
     text_add_bytes(&name, table, encoding_prefix_length(table, strlen(table), table_length));
     if (middle_length > 0) {
         text_add(&name, "_");
@@ -79,6 +80,7 @@ const char *sql_naming_expression(struct sql_draft *draft, const struct sql_expr
     return keep(draft, &name);
 }
 
+/* Examples: orders_pkey, orders_customer_id_fkey, and orders_total_check1 if orders_total_check is taken. */
 static const char *postgres_name(struct sql_draft *draft, const struct sql_relation *relation,
                                  const struct sql_constraint *constraint) {
     static const char *const labels[] = {[SQL_PRIMARY_KEY] = "pkey",
@@ -133,6 +135,7 @@ static const char *innodb_name(struct sql_draft *draft, struct sql_relation *rel
         return "PRIMARY";
     }
     if (constraint->kind == SQL_FOREIGN_KEY) {
+        /* ALTER TABLE continues after the highest number in use. */
         if (own->creation != draft->statement) {
             own->unnamed_references = highest_reference_number(relation);
         }
@@ -144,6 +147,7 @@ static const char *innodb_name(struct sql_draft *draft, struct sql_relation *rel
         own->unnamed_checks++;
         return numbered(draft, relation->name, "_chk_", own->unnamed_checks);
     }
+    /* MariaDB names the CHECK of a column after that column, and numbers the others. */
     if (constraint->kind == SQL_CHECK && constraint->is_inline && *only_column(constraint->expr) != '\0') {
         SCOPED_TEXT(name);
         text_add(&name, "%s.%s", relation->name, only_column(constraint->expr));
@@ -154,6 +158,7 @@ static const char *innodb_name(struct sql_draft *draft, struct sql_relation *rel
         return numbered(draft, "CONSTRAINT", "_", own->unnamed_checks);
     }
 
+    /* An index is named after its first column: email, email_2, email_3. */
     const struct sql_expr *key = constraint->keys.items[0];
     bool is_prefix = key->op == SQL_FUNCTION && sql_same_name(key->name, "left");
     bool is_column = key->op == SQL_COLUMN || is_prefix;

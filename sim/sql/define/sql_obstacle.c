@@ -14,7 +14,7 @@
 #include "sim/sql/define/sql_draft.h"
 #include "sim/sql/read/sql_token.h"
 
-enum { OBSTACLES_SHOWN = 5, REASON_BYTES_SHOWN = 120, CALLS_FOLLOWED = 4 };
+enum { OBSTACLES_SHOWN = 5, REASON_BYTES_SHOWN = 120, CALL_DEPTH_MAX = 4 };
 
 /* ---- The list ---- */
 
@@ -26,7 +26,8 @@ static bool hides_table(const struct sql_skipped *object, const char *name) {
 }
 
 /* The skipped object that hides the whole table or view, or NULL. */
-static const struct sql_skipped *hiding(const struct sql_schema *schema, const char *qualifier, const char *name) {
+static const struct sql_skipped *find_hiding_object(const struct sql_schema *schema, const char *qualifier,
+                                                    const char *name) {
     if (schema->skips.count == 0) {
         return NULL;
     }
@@ -51,7 +52,7 @@ static const struct sql_skipped *hiding(const struct sql_schema *schema, const c
 }
 
 const struct sql_skipped *sql_obstacle_hiding(const struct sql_schema *schema, const struct sql_relation *relation) {
-    return hiding(schema, relation->schema, relation->name);
+    return find_hiding_object(schema, relation->schema, relation->name);
 }
 
 static bool is_word_character(char c) { return isalnum((unsigned char)c) || c == '_'; }
@@ -76,7 +77,7 @@ static void spoil(struct sql_draft *draft, const struct sql_skipped *cause, cons
     static const char *const unbounded_commands[] = {"execute",     "alter type", "alter database", "alter sequence",
                                                      "alter index", "drop index", "setval"};
     for (size_t i = 0; i < sizeof unbounded_commands / sizeof *unbounded_commands; i++) {
-        if (depth > CALLS_FOLLOWED || mentions(text, unbounded_commands[i])) {
+        if (depth > CALL_DEPTH_MAX || mentions(text, unbounded_commands[i])) {
             sql_refuse_unmodelled(draft->mistake, cause->place, "%s, and this one may change any table", cause->reason);
         }
     }
@@ -100,9 +101,10 @@ static void spoil(struct sql_draft *draft, const struct sql_skipped *cause, cons
     /* The program may also fire triggers, call functions and change views. */
     for (size_t i = 0; i < draft->schema->skips.count && !draft->mistake->found; i++) {
         const struct sql_skipped *other = &draft->schema->skips.items[i];
-        bool is_program = other->changes_rows || other->uses == SQL_USE_CALL || strcmp(other->kind, "view") == 0;
+        bool has_code = other->changes_rows || other->uses == SQL_USE_CALL || strcmp(other->kind, "view") == 0;
         const char *name = other->table != NULL ? other->table : other->name;
-        if (is_program && other->program != text && mentions(text, name)) {
+        bool is_other_program = other->program != text;
+        if (has_code && is_other_program && mentions(text, name)) {
             spoil(draft, cause, other->program, depth + 1);
         }
     }
@@ -124,7 +126,7 @@ static void switch_objects(struct sql_draft *draft, const struct sql_skipped *ch
         } else if (change->action == SQL_SKIP_RESUMES && has_ended(known)) {
             struct sql_skipped resumed = *known;
             resumed.place = change->place;
-            resumed.end.line = 0;
+            resumed.end.line = 0;             /* it has not ended */
             known->kind = "disabled trigger"; /* so that no later ENABLE matches the old entry */
             sql_push(draft->arena, skips, resumed);
         }
@@ -143,7 +145,7 @@ void sql_obstacle_add(struct sql_draft *draft, struct sql_skipped object) {
         sql_push(draft->arena, &draft->schema->skips, object);
     }
     if (object.action == SQL_SKIP_RUNS) {
-        spoil(draft, &object, object.program, 0);
+        spoil(draft, &object, object.program, /*depth=*/0);
     }
 }
 
@@ -179,13 +181,13 @@ bool sql_define_skips(const struct sql_schema *schema, const struct sql_statemen
     const struct sql_source *target = statement->query != NULL ? statement->query->target : NULL;
     bool alters = definition != NULL && (definition->kind == SQL_ALTER_TABLE || definition->kind == SQL_CREATE_INDEX);
     if (alters) {
-        return hiding(schema, definition->schema, definition->name) != NULL;
+        return find_hiding_object(schema, definition->schema, definition->name) != NULL;
     }
     if (target == NULL) {
         return false;
     }
 
-    const struct sql_skipped *object = hiding(schema, target->schema, target->name);
+    const struct sql_skipped *object = find_hiding_object(schema, target->schema, target->name);
     return object != NULL && strcmp(object->kind, "view") != 0; /* a change of a view reaches its tables */
 }
 
@@ -225,6 +227,7 @@ static void add_name(const struct sql_skipped *object, struct text *out) {
     }
 }
 
+/* Adds the object to the message, unless the message has the object or its whole table already. */
 static void report(struct obstacle_search *search, const struct sql_skipped *object) {
     for (size_t i = 0; i < search->found.count; i++) {
         const struct sql_skipped *known = search->found.items[i];
@@ -245,9 +248,9 @@ static void report(struct obstacle_search *search, const struct sql_skipped *obj
         text_add(&search->message, ". Line %u uses ", (unsigned)search->statement->place.line);
     }
     add_name(object, &search->message);
-    int length = (int)(strlen(object->reason) - object->advice_length);
-    text_add(&search->message, " (line %u: %.*s)", (unsigned)object->place.line, MIN(length, REASON_BYTES_SHOWN),
-             object->reason);
+    int length_without_advice = (int)(strlen(object->reason) - object->advice_length);
+    text_add(&search->message, " (line %u: %.*s)", (unsigned)object->place.line,
+             MIN(length_without_advice, REASON_BYTES_SHOWN), object->reason);
 }
 
 /* Whether the statement has the word, or with `is_call`, calls it. */
@@ -263,6 +266,7 @@ static bool has_word(const struct obstacle_search *search, const char *word, boo
     while (token.kind != SQL_TOKEN_END) {
         struct sql_token next = sql_token_next(&lexer);
         struct sql_token bare = token.kind == SQL_TOKEN_NAME ? sql_token_unquoted(&token) : token;
+        /* INSERT INTO name (...) is no call. */
         bool looks_like_call = sql_token_is(&next, "(") && !sql_token_is(&before, "into");
         bool has_wanted_form = looks_like_call || !is_call;
         if (has_wanted_form && sql_token_is(&bare, word)) {
@@ -355,7 +359,8 @@ static bool is_used(const struct obstacle_search *search, const struct sql_skipp
         bool writes = (access->uses & (SQL_USE_INSERT | SQL_USE_UPDATE)) != 0;
         return writes && needs_default(search, access->query, object->column);
     }
-    if (object->changes_rows) {
+    bool is_trigger_or_rule = object->changes_rows;
+    if (is_trigger_or_rule) {
         return is_fired(search, object, access);
     }
     if (has_ended(object)) {
@@ -364,6 +369,7 @@ static bool is_used(const struct obstacle_search *search, const struct sql_skipp
 
     unsigned uses = common_uses(object, access);
     if (search->is_setup) {
+        /* The rows of the set-up are taken to be valid, so only a wholly skipped table stops it. */
         return (uses & SQL_USE_READ) != 0;
     }
 
@@ -373,7 +379,8 @@ static bool is_used(const struct obstacle_search *search, const struct sql_skipp
         return true;
     }
 
-    bool may_be_named = (object->uses & SQL_USE_NAME) != 0 && access->query != NULL;
+    bool is_via_foreign_key = access->query == NULL;
+    bool may_be_named = (object->uses & SQL_USE_NAME) != 0 && !is_via_foreign_key;
     return may_be_named && has_word(search, object->column, /*is_call=*/false);
 }
 
@@ -410,6 +417,7 @@ static void follow(struct obstacle_search *search, const struct sql_reference *k
     visit(search, access);
 }
 
+/* Reports the skipped objects that the access uses, in its relation and in the children that it reaches. */
 static void visit(struct obstacle_search *search, struct access access) {
     for (size_t i = 0; i < search->schema->skips.count; i++) {
         const struct sql_skipped *object = &search->schema->skips.items[i];
@@ -438,7 +446,7 @@ static void visit_named(struct obstacle_search *search, const char *qualifier, c
         return;
     }
 
-    const struct sql_skipped *object = hiding(search->schema, qualifier, name);
+    const struct sql_skipped *object = find_hiding_object(search->schema, qualifier, name);
     access.relation = sql_relation_find(search->schema, qualifier, name);
     if (object != NULL) {
         report(search, object);
@@ -546,7 +554,8 @@ void sql_define_add_note(const struct sql_schema *schema, const char *separator,
     SCOPED_TEXT(names);
     for (size_t i = 0; i < schema->skips.count; i++) {
         const struct sql_skipped *object = &schema->skips.items[i];
-        bool is_second_entry = i > 0 && object->reason == object[-1].reason; /* a foreign key has two */
+        /* A foreign key has adjacent entries for its child and its parent, which share one reason. */
+        bool is_second_entry = i > 0 && object->reason == object[-1].reason;
         if (has_ended(object) || is_second_entry) {
             continue;
         }

@@ -84,7 +84,7 @@ enum way { TO_PARENTS = 1, TO_CHILDREN = 2 };
 
 /* Gives the relation its tables of the store, unless it has them. Returns false if the store is full. */
 static bool ensure_tables(struct reach *reach, struct sql_relation *relation) {
-    if (relation->indexes.items[0]->table != NULL) {
+    if (sql_rows_of(relation)->table != NULL) {
         return true;
     }
     if ((size_t)reach->store->table_count + relation->indexes.count > STORE_TABLES_MAX) {
@@ -102,25 +102,26 @@ static bool ensure_tables(struct reach *reach, struct sql_relation *relation) {
         const char *name = holds_rows ? relation->name : index->name;
         index->table =
             store_add_table(reach->store, name, /*first_key=*/0, /*rows=*/0, /*initial_value=*/0, /*absent=*/true);
-        index->table->owner = holds_rows ? NULL : relation->indexes.items[0]->table;
+        index->table->owner = holds_rows ? NULL : sql_rows_of(relation)->table;
         index->table->has_labels = !sql_key_is_integer(reach->schema->values, index);
     }
     return true;
 }
 
-static void change(struct reach *reach, struct sql_relation *relation, unsigned ways);
+static void reach_by_change(struct reach *reach, struct sql_relation *relation, unsigned ways);
 
 static void reach_child(struct reach *reach, const struct sql_reference *reference) {
     bool cascades = sql_action_cascades(reference->on_delete) || sql_action_cascades(reference->on_update);
-    change(reach, reference->child, cascades ? TO_PARENTS | TO_CHILDREN : 0);
+    reach_by_change(reach, reference->child, cascades ? TO_PARENTS | TO_CHILDREN : 0);
 }
 
-static void change(struct reach *reach, struct sql_relation *relation, unsigned ways) {
+/* Gives tables to a changed relation, and to the relations that its foreign keys lead to in the given `ways`. */
+static void reach_by_change(struct reach *reach, struct sql_relation *relation, unsigned ways) {
     if (!ensure_tables(reach, relation)) {
         return;
     }
 
-    unsigned *followed = &reach->followed[relation->indexes.items[0]->table->index];
+    unsigned *followed = &reach->followed[sql_rows_of(relation)->table->index];
     unsigned new_ways = ways & ~*followed;
     if (new_ways == 0) {
         return;
@@ -155,16 +156,17 @@ static bool sets_any(const struct sql_query *query, const struct sql_relation *r
 static void reach_target(struct reach *reach, const struct sql_query *query, struct sql_relation *relation) {
     bool deletes = query->verb == SQL_DELETE || query->conflict == SQL_CONFLICT_REPLACES;
     /* InnoDB checks a foreign key whenever its index changes, and a new primary key changes all indexes. */
-    bool moves = sets_any(query, relation, &relation->indexes.items[0]->columns);
+    bool changes_row_key = sets_any(query, relation, &sql_rows_of(relation)->columns);
     unsigned ways = 0;
     if (query->verb != SQL_DELETE) {
         ways |= TO_PARENTS;
     }
-    if (deletes || moves) {
+    if (deletes || changes_row_key) {
         ways |= TO_CHILDREN;
     }
-    change(reach, relation, ways);
+    reach_by_change(reach, relation, ways);
 
+    /* A foreign key may also refer to other columns than the key of the rows. */
     for (size_t i = 0; i < reach->references.count; i++) {
         const struct sql_reference *reference = reach->references.items[i];
         if (reference->parent == relation && sets_any(query, relation, &reference->parent_columns)) {
@@ -239,7 +241,7 @@ static void reach_statement(struct reach *reach, const struct sql_statement *sta
             is_named |= is_meant(reach, relation, statement->tables.items[i].schema, statement->tables.items[i].name);
         }
         if (is_named) {
-            change(reach, relation, TO_PARENTS | TO_CHILDREN);
+            reach_by_change(reach, relation, TO_PARENTS | TO_CHILDREN);
         }
     }
 }

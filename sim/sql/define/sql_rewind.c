@@ -34,6 +34,7 @@ static void pass_sequence(struct sql_pass *pass, struct sql_sequence *sequence) 
     }
 }
 
+/* Saves or restores the parts of a relation that statements can change. */
 static void pass_relation(struct sql_pass *pass, struct sql_relation *relation) {
     pass_list(pass, relation->columns, struct sql_column);
     pass_list(pass, relation->shown, int);
@@ -50,7 +51,8 @@ static void pass_relation(struct sql_pass *pass, struct sql_relation *relation) 
         pass_member(pass, index->is_pending);
         pass_member(pass, index->built_at);
         pass_member(pass, index->emptied_at);
-        if (pass->image != NULL) {
+        bool is_saving = pass->image != NULL;
+        if (is_saving) {
             sql_labels_keep(&index->labels);
         } else {
             sql_labels_rewind(index->labels);

@@ -47,7 +47,7 @@ struct sql_access *sql_heap_access(struct sql_unit *unit, enum step_kind kind, s
 
 struct sql_access *sql_heap_row_access(struct sql_unit *unit, enum step_kind kind, const struct sql_relation *relation,
                                        int row, enum sql_purpose purpose) {
-    return sql_heap_access(unit, kind, relation->indexes.items[0], sql_row_key(relation, row), row, purpose);
+    return sql_heap_access(unit, kind, sql_rows_of(relation), sql_row_key(relation, row), row, purpose);
 }
 
 void sql_heap_set_strength(struct sql_access *access, enum sql_strength strength) {

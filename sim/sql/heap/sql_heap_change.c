@@ -39,7 +39,7 @@ static void follow_row(struct sql_unit *unit, const struct sql_plan *plan, int i
     const struct sql_source *target = plan->query->target;
     bool locks_late = sql_heap_facts_of(unit)->locks_late;
     int value = sql_row_value(target->relation, target->row);
-    int tried = sql_fresh(unit, sql_register(unit, value));
+    int missed_value = sql_fresh(unit, sql_register(unit, value));
     if (!locks_late) {
         sql_if(unit, sql_register(unit, insists), skip);
     }
@@ -49,12 +49,13 @@ static void follow_row(struct sql_unit *unit, const struct sql_plan *plan, int i
     lock->part.displaces = sql_heap_displacement(unit, plan, target);
     sql_step(unit, lock, skip);
 
+    /* Skip a row that this statement has written itself. */
     sql_if(unit, sql_heap_answer_has(unit, lock->answer, PART_IS_NEW), skip);
     sql_heap_recheck(unit, plan, skip);
     if (locks_late) {
         sql_set(unit, insists, sql_constant(unit, 1));
     } else {
-        sql_set(unit, insists, sql_not(unit, sql_differ(unit, tried, value)));
+        sql_set(unit, insists, sql_not(unit, sql_differ(unit, missed_value, value)));
     }
 }
 
@@ -98,22 +99,23 @@ static bool may_find_twice(const struct sql_plan *plan) {
 /* A loop over the rows to change. An UPDATE has each new row in write->after. */
 static int each_computed(struct sql_unit *unit, struct sql_plan *plan, struct sql_heap_write *write, int done) {
     /* Unless the engine skips a row that the statement has changed, the statement remembers the keys. */
-    int known = 0;
-    if (may_find_twice(plan) && sql_heap_sees_own_writes(unit)) {
-        known = sql_buffer_fresh(unit);
+    bool remembers_keys = may_find_twice(plan) && sql_heap_sees_own_writes(unit);
+    int seen_keys = 0;
+    if (remembers_keys) {
+        seen_keys = sql_buffer_fresh(unit);
     }
 
     bool has_two_passes = computes_first(unit, plan->query);
     int buffer = 0;
-    int ended = done;
+    int search_ended = done;
     if (has_two_passes) {
         buffer = sql_buffer_fresh(unit);
-        ended = sql_label(unit);
+        search_ended = sql_label(unit);
     }
 
-    int next = sql_find(unit, plan, ended);
-    if (known != 0) {
-        sql_remember(unit, known, sql_row_key(write->relation, write->before), 1, next);
+    int next = sql_find(unit, plan, search_ended);
+    if (remembers_keys) {
+        sql_remember(unit, seen_keys, sql_row_key(write->relation, write->before), /*width=*/1, next);
     }
 
     write->after = 0;
@@ -121,7 +123,7 @@ static int each_computed(struct sql_unit *unit, struct sql_plan *plan, struct sq
         write->after = sql_row_assign(unit, plan->query, /*in_sequence=*/false);
     }
     if (has_two_passes) {
-        return each_again(unit, plan, write->after, buffer, next, ended, done);
+        return each_again(unit, plan, write->after, buffer, next, search_ended, done);
     }
     return next;
 }
@@ -129,12 +131,12 @@ static int each_computed(struct sql_unit *unit, struct sql_plan *plan, struct sq
 /* A loop over the rows whose change has begun (sql_heap_write_begin). */
 static int each_begun(struct sql_unit *unit, struct sql_plan *plan, struct sql_heap_write *write, int done) {
     int next = each_computed(unit, plan, write, done);
-    int insists = sql_fresh(unit, sql_constant(unit, 0));
+    int insists = sql_fresh(unit, sql_constant(unit, 0)); /* a flag that follow_row sets after a miss */
     int attempt = sql_place(unit, sql_label(unit));
     int missed = sql_label(unit);
     int begun = sql_label(unit);
 
-    if (write->after != 0) {
+    if (sql_heap_has_new_row(write)) {
         sql_row_validate(unit, write->relation, write->after, /*spares_serial=*/false);
     }
     sql_heap_write_begin(unit, write, insists, missed);
@@ -142,7 +144,7 @@ static int each_begun(struct sql_unit *unit, struct sql_plan *plan, struct sql_h
 
     sql_place(unit, missed);
     follow_row(unit, plan, insists, next);
-    if (write->after != 0) {
+    if (sql_heap_has_new_row(write)) {
         int recomputed = sql_row_assign(unit, plan->query, /*in_sequence=*/false);
         sql_copy(unit, write->after, recomputed, sql_row_width(write->relation));
     }
@@ -169,9 +171,10 @@ int sql_heap_change(struct sql_unit *unit, struct sql_query *query, int done) {
     }
 
     sql_heap_write_end(unit, &write);
-    if (write.after != 0) {
+    if (sql_heap_has_new_row(&write)) {
+        /* RETURNING reads the new row from the target's registers. */
         sql_copy(unit, write.before, write.after, sql_row_width(write.relation));
     }
-    sql_count(unit, query, 1);
+    sql_count(unit, query, /*amount=*/1);
     return next;
 }

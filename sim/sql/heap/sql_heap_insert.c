@@ -75,6 +75,7 @@ static void replace_existing(const struct upsert *upsert, int after) {
 static void search_arbiter(const struct upsert *upsert, struct sql_index *index) {
     struct sql_unit *unit = upsert->unit;
     int vacant = sql_label(unit);
+    /* A key with NULL cannot conflict, nor can a row that a partial index leaves out. */
     sql_unless(unit, sql_row_has_all(unit, index->columns.items, index->declared, upsert->proposed), vacant);
     sql_unless(unit, sql_row_is_in(unit, index, upsert->proposed), vacant);
 
@@ -92,7 +93,7 @@ static void search_arbiter(const struct upsert *upsert, struct sql_index *index)
         sql_jump(unit, upsert->update);
     } else {
         lock_existing(upsert, index, key);
-        replace_existing(upsert, /*after=*/0);
+        replace_existing(upsert, /*after=*/0); /* REPLACE deletes the conflicting row */
     }
     sql_place(unit, vacant);
 }
@@ -165,8 +166,9 @@ int sql_heap_insert(struct sql_unit *unit, struct sql_query *query, int done) {
 
     /* In PostgreSQL, the other inserter of the key may still roll back, so DO NOTHING must search again. Other
      * algorithms have already waited for that transaction, or will never show its row. */
-    bool gives_up = query->conflict == SQL_CONFLICT_IGNORES && !sql_heap_facts_of(unit)->locks_late;
-    sql_heap_write_new(unit, query, upsert.proposed, gives_up ? upsert.skip : upsert.again);
+    bool skips_after_rival = query->conflict == SQL_CONFLICT_IGNORES && !sql_heap_facts_of(unit)->locks_late;
+    sql_heap_write_new(unit, query, upsert.proposed, skips_after_rival ? upsert.skip : upsert.again);
+    /* RETURNING reads the new row from the target's registers. */
     sql_copy(unit, upsert.existing, upsert.proposed, sql_row_width(relation));
 
     if (updates) {
@@ -175,6 +177,6 @@ int sql_heap_insert(struct sql_unit *unit, struct sql_query *query, int done) {
         update_existing(&upsert);
         sql_place(unit, written);
     }
-    sql_count(unit, query, 1);
+    sql_count(unit, query, /*amount=*/1);
     return upsert.skip;
 }

@@ -134,24 +134,24 @@ static struct sql_loop *partner_loop(struct sql_unit *unit, const struct sql_exp
 }
 
 static struct sql_plan *plan_with_joins(struct sql_unit *unit, struct sql_query *query) {
-    struct rewriting new = {0};
-    sql_push_all(unit->arena, &new.sources, &query->sources);
+    struct rewriting rewritten = {0};
+    sql_push_all(unit->arena, &rewritten.sources, &query->sources);
     for (size_t i = 0; i < query->conditions.count; i++) {
-        rewrite(unit, query, query->conditions.items[i], &new);
+        rewrite(unit, query, query->conditions.items[i], &rewritten);
     }
 
-    struct sql_plan *plan = sql_plan_new(unit, query, &new.sources, &new.conditions);
-    for (size_t i = 0; i < new.partners.count; i++) {
-        struct sql_loop *loop = partner_loop(unit, new.partners.items[i]);
+    struct sql_plan *plan = sql_plan_new(unit, query, &rewritten.sources, &rewritten.conditions);
+    for (size_t i = 0; i < rewritten.partners.count; i++) {
+        struct sql_loop *loop = partner_loop(unit, rewritten.partners.items[i]);
         sql_push(unit->arena, &plan->loops, loop);
     }
 
     for (size_t i = 0; i < plan->loops.count; i++) {
         struct sql_loop *loop = plan->loops.items[i];
         sort_stable(loop->filters.items, loop->filters.count, sizeof(struct sql_expr *), by_rank);
-        for (size_t d = 0; d < new.distinct.count; d++) {
-            if (new.distinct.items[d] == loop->source) {
-                loop->own = loop->source; /* see sql_heap_is_distinct */
+        for (size_t d = 0; d < rewritten.distinct.count; d++) {
+            if (rewritten.distinct.items[d] == loop->source) {
+                loop->own = loop->source; /* any pointer but NULL makes sql_heap_is_distinct true */
             }
         }
     }

@@ -43,7 +43,7 @@ static struct sql_query *query_new(struct sql_unit *unit, enum sql_verb verb, co
 
 static void lock_table(struct sql_unit *unit, const struct sql_relation *relation, enum table_mode mode) {
     if (sql_heap_facts_of(unit)->locks_tables) {
-        sql_control(unit, STEP_LOCK_TABLE, (int)mode, relation->indexes.items[0]);
+        sql_control(unit, STEP_LOCK_TABLE, (int)mode, sql_rows_of(relation));
     }
 }
 
@@ -54,7 +54,7 @@ static int each_result(struct sql_unit *unit, const struct sql_query *query, int
 }
 
 /* Locks the first matching row FOR KEY SHARE, and jumps if there is one. */
-static void find(struct sql_unit *unit, const struct key_match *match, int found) {
+static void jump_if_found(struct sql_unit *unit, const struct key_match *match, int found) {
     struct sql_query *query = query_new(unit, SQL_SELECT, match);
     struct sql_item one = {.expr = sql_constant(unit, 1)};
     sql_push(unit->arena, &query->items, one);
@@ -80,29 +80,33 @@ static void check_child(struct sql_unit *unit, const void *subject, int variant)
     const struct sql_relation *child = reference->child;
     const struct sql_numbers *columns = &reference->columns;
     set_cause(unit, (struct sql_heap_cause){.reference = reference, .purpose = SQL_TO_CHECK_PARENT});
-    int row = ARGUMENTS + sql_row_width(child);
-    int now = sql_row_new(unit, child);
+    int written_row = ARGUMENTS + sql_row_width(child); /* the second argument */
+    int current_row = sql_row_new(unit, child);
     int end = sql_label(unit);
     int has_key = sql_label(unit);
 
     /* The check ends if the child has been deleted since, or now has another foreign key. */
-    sql_copy(unit, now, row, sql_row_width(child));
-    struct sql_access *access = sql_heap_row_access(unit, STEP_SELECT, child, now, SQL_TO_SEARCH);
+    sql_copy(unit, current_row, written_row, sql_row_width(child));
+    struct sql_access *access = sql_heap_row_access(unit, STEP_SELECT, child, current_row, SQL_TO_SEARCH);
     access->part.latest = true;
     access->form.flags |= STEP_MARK;
     sql_step(unit, access, end);
-    sql_if(unit, sql_rows_differ(unit, columns->items, columns->count, row, now), end);
+    sql_if(unit, sql_rows_differ(unit, columns->items, columns->count, written_row, current_row), end);
 
     lock_table(unit, reference->parent, TABLE_RS);
-    sql_if(unit, sql_row_has_all(unit, columns->items, columns->count, row), has_key);
-    sql_control(unit, STEP_UNDO, 1, NULL); /* back to the latest STEP_MARK */
+    sql_if(unit, sql_row_has_all(unit, columns->items, columns->count, written_row), has_key);
+    /* The key has a NULL, so the table lock is released again. */
+    sql_control(unit, STEP_UNDO, SQL_HEAP_UNDO_TO_MARK, /*index=*/NULL);
     sql_jump(unit, end);
 
     sql_place(unit, has_key);
-    struct key_match parent = {
-        .relation = reference->parent, .columns = &reference->parent_columns, .row = row, .row_columns = columns};
-    find(unit, &parent, end);
-    sql_fail(unit, (struct sql_failure){.kind = SQL_FAILS_NO_PARENT, .relation = child, .reference = reference}, row);
+    struct key_match parent = {.relation = reference->parent,
+                               .columns = &reference->parent_columns,
+                               .row = written_row,
+                               .row_columns = columns};
+    jump_if_found(unit, &parent, end);
+    sql_fail(unit, (struct sql_failure){.kind = SQL_FAILS_NO_PARENT, .relation = child, .reference = reference},
+             written_row);
     sql_place(unit, end);
 }
 
@@ -114,14 +118,15 @@ static void refuse_children(struct sql_unit *unit, const struct sql_reference *r
     lock_table(unit, reference->child, TABLE_RS);
     if (action == SQL_NO_ACTION) {
         lock_table(unit, reference->parent, TABLE_RS);
+        /* The parent's table is searched for the old parent's key, so both sides have the same columns. */
         struct key_match other_parent = {.relation = reference->parent,
                                          .columns = children->row_columns,
                                          .row = children->row,
                                          .row_columns = children->row_columns};
-        find(unit, &other_parent, end);
+        jump_if_found(unit, &other_parent, end);
     }
 
-    find(unit, children, found);
+    jump_if_found(unit, children, found);
     sql_jump(unit, end);
     sql_place(unit, found);
     sql_fail(unit,
@@ -168,7 +173,8 @@ static void act_on_children(struct sql_unit *unit, const void *subject, int verb
     }
 
     lock_table(unit, reference->child, TABLE_RX);
-    sql_jump(unit, each_result(unit, query, done));
+    int next_child = each_result(unit, query, done);
+    sql_jump(unit, next_child); /* the query changes the children, so the loop needs no body */
     sql_place(unit, done);
 }
 
@@ -178,10 +184,10 @@ static void call(struct sql_unit *unit, const struct sql_heap_write *write, enum
                  sql_routine *routine, const struct sql_reference *reference, int variant) {
     int width = sql_row_width(write->relation);
     int arguments = sql_registers(unit, 2 * width);
-    if (write->before != 0) {
+    if (sql_heap_has_old_row(write)) {
         sql_copy(unit, arguments, write->before, width);
     }
-    if (write->after != 0) {
+    if (sql_heap_has_new_row(write)) {
         sql_copy(unit, arguments + width, write->after, width);
     }
     sql_call(unit, moment, routine, reference, variant, arguments, 2 * width);
@@ -198,15 +204,15 @@ static enum sql_moment moment_of(const struct sql_unit *unit, const struct sql_r
 static void schedule_as_parent(struct sql_unit *unit, const struct sql_heap_write *write,
                                const struct sql_reference *reference) {
     const struct sql_numbers *columns = &reference->parent_columns;
-    enum sql_action action = write->after != 0 ? reference->on_update : reference->on_delete;
+    enum sql_action action = sql_heap_has_new_row(write) ? reference->on_update : reference->on_delete;
     int end = sql_label(unit);
     sql_unless(unit, sql_row_has_all(unit, columns->items, columns->count, write->before), end);
-    if (write->after != 0) {
+    if (sql_heap_has_new_row(write)) {
         sql_unless(unit, sql_heap_write_changes(unit, write, columns), end);
     }
 
     call(unit, write, moment_of(unit, reference, action), act_on_children, reference,
-         write->after != 0 ? SQL_UPDATE : SQL_DELETE);
+         sql_heap_has_new_row(write) ? SQL_UPDATE : SQL_DELETE);
     sql_place(unit, end);
 }
 
@@ -220,12 +226,13 @@ static void schedule_as_child(struct sql_unit *unit, const struct sql_heap_write
     int due = sql_label(unit);
 
     /* PostgreSQL checks even an inserted key with NULL: see check_child. */
-    bool checks_nulls = write->before == 0 && sql_heap_facts_of(unit)->locks_tables && !unit->context->is_direct;
+    bool checks_nulls =
+        !sql_heap_has_old_row(write) && sql_heap_facts_of(unit)->locks_tables && !unit->context->is_direct;
     if (!checks_nulls) {
         sql_unless(unit, sql_row_has_all(unit, columns->items, columns->count, write->after), end);
     }
 
-    if (write->before != 0) {
+    if (sql_heap_has_old_row(write)) {
         const struct sql_relation *child = write->relation;
         sql_if(unit, sql_heap_answer_has(unit, write->answer, PART_IS_OWN), due);
         sql_if(unit, sql_differ(unit, sql_row_key(child, write->before), sql_row_key(child, write->after)), due);
@@ -233,23 +240,23 @@ static void schedule_as_child(struct sql_unit *unit, const struct sql_heap_write
     }
 
     sql_place(unit, due);
-    call(unit, write, moment_of(unit, reference, SQL_NO_ACTION), check_child, reference, 0);
+    call(unit, write, moment_of(unit, reference, SQL_NO_ACTION), check_child, reference, /*variant=*/0);
     sql_place(unit, end);
 }
 
 void sql_heap_reference_schedule(struct sql_unit *unit, const struct sql_heap_write *write) {
-    CHECK(write->before != 0 || write->after != 0);
+    CHECK(sql_heap_has_old_row(write) || sql_heap_has_new_row(write));
     const struct sql_relation *relation = write->relation;
     if (!unit->context->checks_references) {
         return;
     }
 
-    if (write->before != 0) {
+    if (sql_heap_has_old_row(write)) {
         for (size_t i = 0; i < relation->children.count; i++) {
             schedule_as_parent(unit, write, relation->children.items[i]);
         }
     }
-    if (write->after != 0) {
+    if (sql_heap_has_new_row(write)) {
         for (size_t i = 0; i < relation->parents.count; i++) {
             schedule_as_child(unit, write, relation->parents.items[i]);
         }

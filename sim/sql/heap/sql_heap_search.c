@@ -64,24 +64,25 @@ static int each_by_place(const struct source_read *search, int cursor, int done)
     CHECK(search->loop->index == NULL);
     struct sql_unit *unit = search->unit;
     struct sql_relation *relation = search->source->relation;
-    struct sql_access *access = access_new(search, relation->indexes.items[0], cursor);
+    struct sql_access *access = access_new(search, sql_rows_of(relation), cursor);
     access->form.scan = true;
     access->part.physical = true;
     access->form.limit = search->rows_max;
 
-    int again = done;
+    int after_batch = done;
     if (search->resumes) {
-        again = sql_place(unit, sql_label(unit));
+        after_batch = sql_place(unit, sql_label(unit));
     }
     access->batch = sql_buffer_fresh(unit);
     sql_step(unit, access, done);
     if (search->resumes) {
+        /* The address identifies the scan whose place the engine remembers. */
         access->part.scan = access;
-        sql_fill(unit, cursor + SQL_CONTINUES, 1, 1);
+        sql_fill(unit, cursor + SQL_CONTINUES, /*count=*/1, /*value=*/1);
     }
 
     enum { BATCH_WIDTH = 2 }; /* the key and the value of each row */
-    int next = sql_each(unit, access->batch, sql_row_key(relation, access->row), BATCH_WIDTH, again);
+    int next = sql_each(unit, access->batch, sql_row_key(relation, access->row), BATCH_WIDTH, after_batch);
     sql_emit(unit, (struct sql_op){.code = SQL_OP_FUNCTION, .run = run_unpack, .a = access->row, .subject = relation});
     return next;
 }
@@ -117,17 +118,18 @@ static int each_row_of_entry(const struct source_read *search, int answer, int n
 
     sql_place(unit, next);
     sql_unless(unit, sql_register(unit, answer), next_entry);
-    sql_copy(unit, key, answer, 1);
-    sql_fill(unit, answer, 1, 0);
+    sql_copy(unit, key, answer, /*count=*/1);
+    sql_fill(unit, answer, /*count=*/1, /*value=*/0);
 
     sql_place(unit, fetch);
-    sql_step(unit, access_new(search, relation->indexes.items[0], key), next);
+    sql_step(unit, access_new(search, sql_rows_of(relation), key), next);
     return next;
 }
 
+/* A loop over the rows of a table: in physical order, by the key of the rows, or through a secondary index. */
 static int each_stored(const struct source_read *search, int done) {
     struct sql_unit *unit = search->unit;
-    struct sql_index *rows = search->source->relation->indexes.items[0];
+    struct sql_index *rows = sql_rows_of(search->source->relation);
     struct sql_index *index = search->loop->index != NULL ? search->loop->index : rows;
     struct sql_interval interval;
     int next_interval = sql_each_interval(unit, search->loop, /*as_found=*/false, &interval, done);
@@ -156,25 +158,26 @@ static void sort_by_first_value(struct sql_unit *unit, int buffer, int width) {
 static int each_of_bitmap(const struct source_read *search, int done) {
     struct sql_unit *unit = search->unit;
     const struct sql_source *source = search->source;
-    int place = source->relation->place != 0 ? source->row + source->relation->place
-                                             : sql_row_key(source->relation, source->row);
+    int place = sql_heap_has_place_column(source->relation) ? source->row + source->relation->place
+                                                            : sql_row_key(source->relation, source->row);
 
     /* The buffer has the place of each row, and then the row. */
     int width = source->width + 1;
-    int row = sql_registers(unit, width);
+    int entry = sql_registers(unit, width);
+    int row_in_entry = entry + 1;
     int buffer = sql_buffer_fresh(unit);
-    int found = sql_label(unit);
-    int next = each_stored(search, found);
+    int all_found = sql_label(unit);
+    int next = each_stored(search, all_found);
 
-    sql_copy(unit, row, place, 1);
-    sql_copy(unit, row + 1, source->row, source->width);
-    sql_append(unit, buffer, row, width);
+    sql_copy(unit, entry, place, /*count=*/1);
+    sql_copy(unit, row_in_entry, source->row, source->width);
+    sql_append(unit, buffer, entry, width);
     sql_jump(unit, next);
 
-    sql_place(unit, found);
+    sql_place(unit, all_found);
     sort_by_first_value(unit, buffer, width);
-    next = sql_each(unit, buffer, row, width, done);
-    sql_copy(unit, source->row, row + 1, source->width);
+    next = sql_each(unit, buffer, entry, width, done);
+    sql_copy(unit, source->row, row_in_entry, source->width);
     return next;
 }
 
@@ -185,7 +188,7 @@ static int each_distinct(struct sql_unit *unit, const struct sql_source *source,
     int known = sql_buffer_fresh(unit);
     sort_by_first_value(unit, values, 1);
     int next = sql_each(unit, values, source->row, 1, done);
-    sql_remember(unit, known, source->row, 1, next);
+    sql_remember(unit, known, source->row, /*width=*/1, next);
     return next;
 }
 
@@ -251,6 +254,7 @@ static int each_match(struct sql_unit *unit, const struct sql_plan *plan, size_t
                                  .changes = plan->query->verb != SQL_SELECT && plan->query->target == loop->source,
                                  .rows_max = sure_limit(plan)};
 
+    /* Under load, a LIMIT must not cost a whole scan. The scan reads a first batch, and resumes if that is too few. */
     bool is_under_load = unit->context->is_timed && !unit->context->is_direct;
     bool may_end_early = depth == 0 && plan->query->verb == SQL_SELECT && ends_early(plan->query);
     if (search.rows_max == 0 && is_under_load && may_end_early) {
@@ -259,6 +263,7 @@ static int each_match(struct sql_unit *unit, const struct sql_plan *plan, size_t
         search.rows_max = MAX(limit, 1);
     }
 
+    /* `finds` tells the certifier that the search only locates rows, which a later step locks or changes. */
     search.finds = sql_heap_facts_of(unit)->locks_late && (search.changes || is_locked(loop->source));
     search.finds_alone = search.finds && plan->query == unit->top && depth == 0;
 
@@ -362,6 +367,8 @@ static void add_used(struct sql_unit *unit, struct displacement *test, const str
     }
 }
 
+/* Builds the test of whether a newer version of a row differs in a column that ORDER BY or an inner loop has used.
+ * The recheck neither sorts nor searches again. Returns NULL if no test is needed. */
 const struct row_test *sql_heap_displacement(struct sql_unit *unit, const struct sql_plan *plan,
                                              const struct sql_source *source) {
     struct displacement test = {.test = {is_displaced}, .values = unit->values, .source = source};
@@ -390,15 +397,16 @@ const struct row_test *sql_heap_displacement(struct sql_unit *unit, const struct
     return sql_arena_copy(unit->arena, &test, sizeof test);
 }
 
-/* Sets the register `moved` if the locked version is not the one that was found. */
-static void lock_source(struct sql_unit *unit, const struct sql_plan *plan, const struct sql_source *source, int moved,
-                        int skip) {
+/* Sets the register `needs_recheck` if the locked version is not the one that was found. */
+static void lock_source(struct sql_unit *unit, const struct sql_plan *plan, const struct sql_source *source,
+                        int needs_recheck, int skip) {
     CHECK(is_locked(source) && sql_heap_facts_of(unit)->locks_late);
     const struct sql_relation *relation = source->relation;
     int value = sql_row_value(relation, source->row);
-    int locked = sql_label(unit);
-    sql_unless(unit, sql_present(unit, sql_register(unit, sql_row_key(relation, source->row))), locked);
-    int found = sql_fresh(unit, sql_register(unit, value));
+    int end = sql_label(unit);
+    /* A LEFT JOIN without a partner has a NULL key, and no row to lock. */
+    sql_unless(unit, sql_present(unit, sql_register(unit, sql_row_key(relation, source->row))), end);
+    int found_value = sql_fresh(unit, sql_register(unit, value));
 
     struct sql_access *access = sql_heap_row_access(unit, STEP_SELECT, relation, source->row, SQL_TO_LOCK);
     sql_heap_set_strength(access, source->strength);
@@ -412,9 +420,9 @@ static void lock_source(struct sql_unit *unit, const struct sql_plan *plan, cons
     }
 
     sql_step(unit, access, skip);
-    sql_unless(unit, sql_differ(unit, found, value), locked);
-    sql_fill(unit, moved, 1, 1);
-    sql_place(unit, locked);
+    sql_unless(unit, sql_differ(unit, found_value, value), end);
+    sql_fill(unit, needs_recheck, /*count=*/1, /*value=*/1);
+    sql_place(unit, end);
 }
 
 /* Locks the rows of a join in the order of OF, or else of FROM. Earlier locks stay if the row is skipped. */
@@ -423,20 +431,20 @@ void sql_heap_lock(struct sql_unit *unit, struct sql_plan *plan, int skip) {
     if (!sql_heap_facts_of(unit)->locks_late || query->verb != SQL_SELECT || !replaces_rows(plan)) {
         return;
     }
-    int moved = sql_fresh(unit, sql_constant(unit, 0));
-    int locked = sql_label(unit);
+    int needs_recheck = sql_fresh(unit, sql_constant(unit, 0));
+    int end = sql_label(unit);
 
     /* A source that OF does not name has the position of.count. */
     for (size_t position = 0; position <= query->locking.of.count; position++) {
         for (size_t i = 0; i < query->sources.count; i++) {
             const struct sql_source *source = query->sources.items[i];
             if (is_locked(source) && sql_names_find(&query->locking.of, source->alias) == position) {
-                lock_source(unit, plan, source, moved, skip);
+                lock_source(unit, plan, source, needs_recheck, skip);
             }
         }
     }
 
-    sql_unless(unit, sql_register(unit, moved), locked);
+    sql_unless(unit, sql_register(unit, needs_recheck), end);
     sql_heap_recheck(unit, plan, skip);
-    sql_place(unit, locked);
+    sql_place(unit, end);
 }

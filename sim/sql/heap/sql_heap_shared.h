@@ -10,6 +10,11 @@
 #include "sim/sql/compile/sql_row.h"
 #include "sim/sql/heap/sql_heap.h"
 
+enum { SQL_HEAP_UNDO_TO_MARK = 1 }; /* the operand with which STEP_UNDO returns to the latest STEP_MARK */
+
+static inline bool sql_heap_has_row_id(const struct sql_relation *relation) { return relation->row_id >= 0; }
+static inline bool sql_heap_has_place_column(const struct sql_relation *relation) { return relation->place != 0; }
+
 struct sql_heap_facts {
     bool joins_subqueries; /* IN and correlated EXISTS become joins, and cheap conditions are tested first */
     /* A search reads a snapshot without the statement's own writes, and its rows are locked afterwards. Otherwise it
@@ -70,6 +75,9 @@ struct sql_heap_write {
     const struct sql_query *update;   /* the UPDATE that has computed `after` from `before`, or NULL */
     const struct row_test *displaces; /* as in struct part */
 };
+
+static inline bool sql_heap_has_old_row(const struct sql_heap_write *write) { return write->before != 0; }
+static inline bool sql_heap_has_new_row(const struct sql_heap_write *write) { return write->after != 0; }
 
 /* The condition that the update changes one of the columns. It tests only those that the statement can change. */
 struct sql_expr *sql_heap_write_changes(struct sql_unit *unit, const struct sql_heap_write *write,

@@ -50,19 +50,19 @@ static void fetch(struct sql_unit *unit, const struct sql_relation *relation, in
 
 static void write_row(struct sql_unit *unit, struct sql_relation *relation, int before, int after) {
     struct sql_heap_write write = {.relation = relation, .before = before, .after = after};
-    int written = sql_label(unit);
+    int end = sql_label(unit);
     if (after != 0) {
-        sql_unless(unit, sql_rows_differ(unit, relation->shown.items, relation->shown.count, before, after), written);
+        sql_unless(unit, sql_rows_differ(unit, relation->shown.items, relation->shown.count, before, after), end);
     }
-    sql_heap_write_begin(unit, &write, /*insists=*/0, written);
+    sql_heap_write_begin(unit, &write, /*insists=*/0, end);
     sql_heap_write_end(unit, &write);
-    sql_place(unit, written);
+    sql_place(unit, end);
 }
 
 /* Applies the query's assignments to its target. */
 static void update_target(struct sql_unit *unit, struct sql_query *query) {
     struct sql_relation *relation = query->target->relation;
-    if (relation->row_id >= 0 && sql_query_assigns(query, relation->row_id)) {
+    if (sql_heap_has_row_id(relation) && sql_query_assigns(query, relation->row_id)) {
         sql_refuse_unmodelled(unit->mistake, query->place,
                               "ccsim does not model an UPDATE of a rowid that is no declared column");
     }
@@ -78,17 +78,19 @@ static void update_target(struct sql_unit *unit, struct sql_query *query) {
 /* Finds all rows, and then loops over them in the order of the table. The buffer has the columns of the target's key,
  * then the rows of all sources. */
 static int each_found(struct sql_unit *unit, struct sql_query *query, int done) {
-    const struct sql_index *rows = query->target->relation->indexes.items[0];
+    const struct sql_index *rows = sql_rows_of(query->target->relation);
     int buffer = sql_buffer_fresh(unit);
-    int known = sql_buffer_fresh(unit);
+    int seen_keys = sql_buffer_fresh(unit);
     int all_found = sql_label(unit);
     int next = sql_find(unit, sql_plan_of(unit, query), all_found);
     int width = (int)rows->declared;
-    sql_remember(unit, known, sql_row_key(rows->relation, query->target->row), 1, next);
+    /* A join may find a row twice. */
+    sql_remember(unit, seen_keys, sql_row_key(rows->relation, query->target->row), /*width=*/1, next);
 
     struct sql_orders order = {0};
     for (size_t i = 0; i < rows->declared; i++) {
-        sql_push(unit->arena, &order, (struct sql_order){0});
+        struct sql_order ascending = {0};
+        sql_push(unit->arena, &order, ascending);
         sql_append(unit, buffer, query->target->row + rows->columns.items[i], 1);
     }
     for (size_t i = 0; i < query->sources.count; i++) {
@@ -117,7 +119,7 @@ static int change(struct sql_unit *unit, struct sql_query *query, int done) {
     } else {
         write_row(unit, query->target->relation, query->target->row, /*after=*/0);
     }
-    sql_count(unit, query, 1);
+    sql_count(unit, query, /*amount=*/1);
     return next;
 }
 
@@ -125,7 +127,7 @@ static int change(struct sql_unit *unit, struct sql_query *query, int done) {
 
 /* The sequence of the row id, or NULL in a table WITHOUT ROWID. */
 static struct sql_sequence *key_sequence(const struct sql_relation *relation) {
-    int column = relation->indexes.items[0]->columns.items[0];
+    int column = sql_rows_of(relation)->columns.items[0];
     return relation->has_named_row_id ? relation->columns.items[column].sequence : NULL;
 }
 
@@ -137,14 +139,16 @@ static bool run_number(struct sql_frame *frame, const struct sql_op *op) {
     return true;
 }
 
+/* Gives a row whose rowid is NULL the number after the largest rowid of the table. */
 static void number_row(struct sql_unit *unit, struct sql_relation *relation, int row) {
-    struct sql_index *rows = relation->indexes.items[0];
+    struct sql_index *rows = sql_rows_of(relation);
     int column = rows->columns.items[0];
     int last = sql_row_new(unit, relation);
     int numbered = sql_label(unit);
     int searched = sql_label(unit);
     sql_if(unit, sql_present(unit, sql_register(unit, row + column)), numbered);
-    sql_fill(unit, last + column, 1, 0);
+    /* An empty table leaves this 0, so its first row gets 1. */
+    sql_fill(unit, last + column, /*count=*/1, /*value=*/0);
 
     int cursor = sql_cursor_new(unit, rows, /*prefix=*/0, /*width=*/0, /*skips_null=*/false);
     struct sql_access *access = sql_heap_access(unit, STEP_SELECT, rows, cursor, last, SQL_TO_INSERT);
@@ -177,8 +181,8 @@ static void replace_nulls(struct sql_unit *unit, struct sql_relation *relation, 
     }
 }
 
-/* Jumps to `met` with the first conflicting row in the target's registers. REPLACE deletes them all instead. */
-static void search_arbiters(struct sql_unit *unit, const struct sql_query *query, int proposed, int met) {
+/* Jumps to `conflict` with the first conflicting row in the target's registers. REPLACE deletes them all instead. */
+static void search_arbiters(struct sql_unit *unit, const struct sql_query *query, int proposed, int conflict) {
     struct sql_relation *relation = query->target->relation;
     for (size_t i = 0; i < relation->indexes.count; i++) {
         if (!sql_is_arbiter(query, relation->indexes.items[i])) {
@@ -190,7 +194,7 @@ static void search_arbiters(struct sql_unit *unit, const struct sql_query *query
         if (query->conflict == SQL_CONFLICT_REPLACES) {
             write_row(unit, relation, query->target->row, /*after=*/0);
         } else {
-            sql_jump(unit, met);
+            sql_jump(unit, conflict);
         }
         sql_place(unit, vacant);
     }
@@ -206,9 +210,9 @@ static int insert(struct sql_unit *unit, struct sql_query *query, int done) {
     } else {
         proposed = sql_row_new(unit, relation);
     }
-    bool draws = sequence == NULL;
+    bool draws = sequence == NULL; /* a rowid comes from number_row instead */
     int next = sql_each_proposal(unit, query, proposed, draws, /*buffers=*/true, done);
-    int met = sql_label(unit);
+    int conflict = sql_label(unit);
     int written = sql_label(unit);
 
     if (sequence != NULL) {
@@ -219,23 +223,26 @@ static int insert(struct sql_unit *unit, struct sql_query *query, int done) {
         replace_nulls(unit, relation, proposed);
     }
 
+    /* With OR IGNORE, a failed NOT NULL or CHECK jumps to the next row. */
     unit->ignore = query->is_lenient ? next : 0;
     sql_row_validate(unit, relation, proposed, /*spares_serial=*/false);
     unit->ignore = 0;
-    search_arbiters(unit, query, proposed, updates ? met : next);
+    search_arbiters(unit, query, proposed, updates ? conflict : next);
     refuse_duplicates(unit, relation, proposed, /*before=*/0);
 
-    sql_heap_write_new(unit, &(struct sql_query){.target = query->target}, proposed, next);
+    /* The conflicts are settled, so the write needs no ON CONFLICT clause. */
+    struct sql_query plain_insert = {.target = query->target};
+    sql_heap_write_new(unit, &plain_insert, proposed, next);
     sql_copy(unit, query->target->row, proposed, sql_row_width(relation));
     sql_jump(unit, written);
 
-    sql_place(unit, met);
+    sql_place(unit, conflict);
     if (updates) {
         sql_unless(unit, query->where, next);
         update_target(unit, query);
     }
     sql_place(unit, written);
-    sql_count(unit, query, 1);
+    sql_count(unit, query, /*amount=*/1);
     return next;
 }
 

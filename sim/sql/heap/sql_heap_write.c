@@ -108,7 +108,7 @@ static struct sql_expr *sets_key(struct sql_unit *unit, const struct sql_heap_wr
 /* Whether the change replaces the row's record in an index. NULL if it always does. */
 static struct sql_expr *moves_in(struct sql_unit *unit, const struct sql_heap_write *write,
                                  const struct sql_index *index) {
-    if (write->before == 0 || write->after == 0) {
+    if (!sql_heap_has_old_row(write) || !sql_heap_has_new_row(write)) {
         return NULL;
     }
     struct sql_numbers columns = {0};
@@ -122,7 +122,7 @@ static struct sql_expr *moves_in(struct sql_unit *unit, const struct sql_heap_wr
 static struct sql_access *insertion(struct sql_unit *unit, struct sql_index *index, int row) {
     int key = sql_row_key_in(unit, index, row);
     if (sql_holds_rows(index)) {
-        sql_copy(unit, sql_row_key(index->relation, row), key, 1);
+        sql_copy(unit, sql_row_key(index->relation, row), key, /*count=*/1);
     }
     enum sql_purpose purpose = index->unique && !index->is_internal ? SQL_TO_CHECK_UNIQUE : SQL_TO_INSERT;
     struct sql_access *access = sql_heap_access(unit, STEP_INSERT, index, key, row, purpose);
@@ -163,7 +163,7 @@ static void remove_entries(struct sql_unit *unit, const struct sql_heap_write *w
 /* ---- Updates and deletes ---- */
 
 static void draw_place(struct sql_unit *unit, const struct sql_relation *relation, int row) {
-    CHECK(relation->row_id >= 0 && relation->place != 0);
+    CHECK(sql_heap_has_row_id(relation) && sql_heap_has_place_column(relation));
     sql_row_draw(unit, relation->columns.items[relation->row_id].sequence, row + relation->place);
 }
 
@@ -221,10 +221,10 @@ static void update_row(struct sql_unit *unit, const struct sql_heap_write *write
     const struct sql_relation *relation = write->relation;
     int placed = sql_label(unit);
     int keeps_key = sql_label(unit);
-    int in_place = sql_label(unit);
+    int keeps_record = sql_label(unit);
     int written = sql_label(unit);
 
-    if (relation->place != 0) {
+    if (sql_heap_has_place_column(relation)) {
         struct sql_numbers indexed = indexed_columns(unit, relation);
         sql_unless(unit, sql_heap_write_changes(unit, write, &indexed), placed);
         draw_place(unit, relation, write->after);
@@ -234,31 +234,32 @@ static void update_row(struct sql_unit *unit, const struct sql_heap_write *write
     sql_unless(unit, sets_key(unit, write), keeps_key);
 
     /* A new primary key deletes the row here. sql_heap_write_end inserts it again. */
-    if (relation->row_id < 0) {
-        sql_unless(unit, moves_in(unit, write, relation->indexes.items[0]), in_place);
+    if (!sql_heap_has_row_id(relation)) {
+        sql_unless(unit, moves_in(unit, write, sql_rows_of(relation)), keeps_record);
         write_row(unit, row_write(unit, write, STEP_DELETE), insists, missed);
         sql_jump(unit, written);
     }
 
-    sql_place(unit, in_place);
-    struct sql_access *of_key = row_write(unit, write, STEP_UPDATE);
-    of_key->part.sets_key = true;
-    write_row(unit, of_key, insists, missed);
+    /* A unique key changes. Unlike other updates, this one conflicts with FOR KEY SHARE. */
+    sql_place(unit, keeps_record);
+    struct sql_access *key_update = row_write(unit, write, STEP_UPDATE);
+    key_update->part.sets_key = true;
+    write_row(unit, key_update, insists, missed);
     sql_jump(unit, written);
 
     sql_place(unit, keeps_key);
     write_row(unit, row_write(unit, write, STEP_UPDATE), insists, missed);
 
     sql_place(unit, written);
-    if (relation->place != 0) {
+    if (sql_heap_has_place_column(relation)) {
         renew_place(unit, write);
     }
 }
 
 void sql_heap_write_begin(struct sql_unit *unit, struct sql_heap_write *write, int insists, int missed) {
-    CHECK(write->before != 0); /* an insert uses sql_heap_write_new */
+    CHECK(sql_heap_has_old_row(write)); /* an insert uses sql_heap_write_new */
     write->answer = sql_registers(unit, 1);
-    if (write->after != 0) {
+    if (sql_heap_has_new_row(write)) {
         update_row(unit, write, insists, missed);
     } else {
         write_row(unit, row_write(unit, write, STEP_DELETE), insists, missed);
@@ -268,7 +269,7 @@ void sql_heap_write_begin(struct sql_unit *unit, struct sql_heap_write *write, i
 
 static void add_entries(struct sql_unit *unit, const struct sql_heap_write *write) {
     const struct sql_relation *relation = write->relation;
-    size_t first = relation->row_id < 0 ? 0 : 1; /* a row with a row id keeps its record in index 0 */
+    size_t first = sql_heap_has_row_id(relation) ? 1 : 0; /* a row with a row id keeps its record in index 0 */
     for (size_t i = first; i < relation->indexes.count; i++) {
         struct sql_index *index = relation->indexes.items[i];
         int added = sql_label(unit);
@@ -280,7 +281,7 @@ static void add_entries(struct sql_unit *unit, const struct sql_heap_write *writ
 
 void sql_heap_write_end(struct sql_unit *unit, const struct sql_heap_write *write) {
     CHECK(write->answer != 0); /* sql_heap_write_begin has been emitted */
-    if (write->after != 0) {
+    if (sql_heap_has_new_row(write)) {
         add_entries(unit, write);
     }
     sql_heap_reference_schedule(unit, write);
@@ -293,43 +294,45 @@ void sql_heap_write_end(struct sql_unit *unit, const struct sql_heap_write *writ
 void sql_heap_write_new(struct sql_unit *unit, const struct sql_query *insert, int row, int withdrawn) {
     struct sql_relation *relation = insert->target->relation;
     bool speculates = insert->conflict != SQL_CONFLICT_FAILS;
-    int alone = sql_fresh(unit, sql_constant(unit, 1)); /* true until an arbiter meets a rival */
+    int has_no_rival = sql_fresh(unit, sql_constant(unit, 1)); /* true until an arbiter meets a rival */
     int withdraw = sql_label(unit);
     int stored = sql_label(unit);
 
-    if (relation->row_id >= 0 && !relation->has_named_row_id) {
+    /* SQLite's executor has numbered its row already. */
+    if (sql_heap_has_row_id(relation) && !relation->has_named_row_id) {
         sql_row_draw(unit, relation->columns.items[relation->row_id].sequence, row + relation->row_id);
     }
-    if (relation->place != 0) {
-        sql_copy(unit, row + relation->place, row + relation->row_id, 1);
+    if (sql_heap_has_place_column(relation)) {
+        sql_copy(unit, row + relation->place, row + relation->row_id, /*count=*/1);
     }
 
     for (size_t i = 0; i < relation->indexes.count; i++) {
         struct sql_index *index = relation->indexes.items[i];
-        int added = sql_label(unit);
+        int next_index = sql_label(unit);
         int rival = sql_label(unit);
-        sql_unless(unit, sql_row_is_in(unit, index, row), added);
+        sql_unless(unit, sql_row_is_in(unit, index, row), next_index);
 
         struct sql_access *access = insertion(unit, index, row);
-        if (speculates && i == 0) {
-            access->form.flags |= STEP_MARK;
+        bool holds_rows = i == 0;
+        if (speculates && holds_rows) {
+            access->form.flags |= STEP_MARK; /* a withdrawal undoes the steps from here on */
         }
         access->part.speculates = speculates && sql_is_arbiter(insert, index);
         if (access->part.speculates) {
-            sql_step(unit, access, i == 0 ? withdraw : rival);
-            sql_jump(unit, added);
+            sql_step(unit, access, holds_rows ? withdraw : rival);
+            sql_jump(unit, next_index);
             sql_place(unit, rival);
-            sql_fill(unit, alone, 1, 0);
+            sql_fill(unit, has_no_rival, /*count=*/1, /*value=*/0);
         } else {
             insert_or_fail(unit, access);
         }
-        sql_place(unit, added);
+        sql_place(unit, next_index);
     }
 
     if (speculates) {
-        sql_if(unit, sql_register(unit, alone), stored);
+        sql_if(unit, sql_register(unit, has_no_rival), stored);
         sql_place(unit, withdraw);
-        sql_control(unit, STEP_UNDO, 1, NULL); /* back to the latest STEP_MARK */
+        sql_control(unit, STEP_UNDO, SQL_HEAP_UNDO_TO_MARK, /*index=*/NULL);
         sql_jump(unit, withdrawn);
         sql_place(unit, stored);
     }

@@ -15,6 +15,9 @@
 enum { WIDTH_MAX = 2 * SQL_KEY_COLUMNS_MAX }; /* the declared columns, and those of the rows' key */
 _Static_assert((int)WIDTH_MAX <= SQL_LABEL_ITEMS_MAX, "each key fits a label");
 
+/* The operator of a bound that admits every value except NULL. */
+static const enum sql_operator any_but_null = SQL_NOT;
+
 static const struct sql_range everything = {.first = INT64_MIN, .last = INT64_MAX};
 static const struct sql_range nothing = {.first = 1, .last = 0};
 
@@ -130,19 +133,20 @@ static bool adapt(struct sql_values *values, struct sql_type type, int64_t *valu
         return true;
     }
 
+    bool column_is_enum = type.labels != 0;
     enum sql_kind kind = sql_kind_of(values, *value);
-    if (kind == SQL_ENUM && type.labels == 0 && type.kind == SQL_TEXT) {
+    if (kind == SQL_ENUM && !column_is_enum && type.kind == SQL_TEXT) {
         *value = sql_value_spell(values, *value);
         kind = SQL_TEXT;
     }
-    if (kind != SQL_UNKNOWN && type.labels != 0 && sql_is_innodb(values->dialect)) {
+    if (kind != SQL_UNKNOWN && column_is_enum && sql_is_innodb(values->dialect)) {
         int64_t found = sql_enum_find(values, *value, type);
         *value = found != SQL_NULL ? found : 0; /* 0 precedes all labels */
         return true;
     }
 
     bool has_special_form = type.form != SQL_FORM_PLAIN && type.form != SQL_FORM_BIT;
-    if (type.labels != 0 || has_special_form) {
+    if (column_is_enum || has_special_form) {
         struct sql_type unrounded = {.kind = type.kind, .form = type.form, .labels = type.labels};
         *value = sql_convert(values, *value, unrounded);
         return true;
@@ -156,6 +160,7 @@ static bool adapt(struct sql_values *values, struct sql_type type, int64_t *valu
     if (kind != SQL_TEXT) {
         return false;
     }
+    /* The `detail` of a text is its collation, and 0 is the default. */
     bool has_other_collation = type.keeps_case || type.collation != 0 || sql_object_of(values, *value)->detail != 0;
     if (has_other_collation) {
         struct sql_type text = {.kind = SQL_TEXT, .keeps_case = type.keeps_case, .collation = type.collation};
@@ -180,27 +185,28 @@ static size_t adapt_all(struct sql_values *values, const struct sql_index *index
 
 /* The integer keys for which `key op bound` holds. */
 static struct sql_range integer_range(struct sql_values *values, int64_t bound, enum sql_operator op) {
-    bool has_first = op != SQL_LT && op != SQL_LE;
-    bool has_last = op != SQL_GT && op != SQL_GE;
+    /* An equality is both. */
+    bool is_lower_bound = op != SQL_LT && op != SQL_LE;
+    bool is_upper_bound = op != SQL_GT && op != SQL_GE;
     if (bound == SQL_NULL) {
         return nothing;
     }
 
     if (sql_value_order(values, bound, INT64_MAX) >= 0) { /* above all keys */
-        return has_first ? nothing : everything;
+        return is_lower_bound ? nothing : everything;
     }
     int64_t floor = sql_decimal_whole(values, bound, SQL_FLOOR);
     if (!sql_is_integer(floor)) { /* below all keys */
-        return has_last ? nothing : everything;
+        return is_upper_bound ? nothing : everything;
     }
 
     bool is_whole = sql_value_order(values, floor, bound) == 0;
     struct sql_range range = everything;
-    if (has_first) {
+    if (is_lower_bound) {
         range.on_first = is_whole && op != SQL_GT;
         range.first = range.on_first ? floor : floor + 1;
     }
-    if (has_last) {
+    if (is_upper_bound) {
         range.on_last = is_whole && op != SQL_LT;
         bool excludes_floor = is_whole && op == SQL_LT;
         range.last = excludes_floor ? floor - 1 : floor;
@@ -214,11 +220,12 @@ enum { FIRST_END = 1, LAST_END = 2 };
 /* The range of the keys that begin with the items. It labels only the given `ends`. */
 static struct sql_range span(struct sql_values *values, struct sql_index *index, const int64_t *items, size_t count,
                              unsigned ends) {
-    const bool is_row = false;
+    const bool is_row = false; /* the items come from a bound */
     if (count == 0) {
         return everything;
     }
-    if (count == width_of(values, index, items, count)) {
+    bool key_is_complete = count == width_of(values, index, items, count);
+    if (key_is_complete) {
         int64_t key = label_of(values, index, items, count, SQL_AT, is_row);
         return (struct sql_range){.first = key, .last = key, .on_first = true, .on_last = true};
     }
@@ -293,7 +300,7 @@ static struct sql_range like_range(struct sql_values *values, struct sql_index *
     return range;
 }
 
-/* The labels for a bound with <, <=, >, >= or SQL_NOT. */
+/* The labels for a bound with <, <=, >, >= or any_but_null. */
 static struct sql_range label_range(struct sql_values *values, struct sql_index *index, int64_t *items, size_t count,
                                     enum sql_operator op) {
     if (sql_descends(index, count - 1)) {
@@ -333,26 +340,26 @@ struct sql_range sql_key_bound(struct sql_values *values, struct sql_index *inde
         /* SQLite's LIKE ignores case, but its indexes do not. */
         bool index_helps = column_at(index, equalities)->type.kind == SQL_TEXT && values->dialect != SQL_SQLITE;
         if (!index_helps) {
-            op = SQL_NOT;
+            op = any_but_null;
         }
     }
 
     /* If the index cannot use all values, the range gets wider. */
     int64_t items[WIDTH_MAX] = {0};
-    size_t given = op == SQL_NOT ? equalities : count;
+    size_t given = op == any_but_null ? equalities : count;
     size_t usable = adapt_all(values, index, prefix, given, items);
     if (usable < count) {
         bool key_is_complete = usable == width_of(values, index, items, usable);
         if (usable < equalities || key_is_complete) {
             return sql_key_prefix(values, index, prefix, usable);
         }
-        op = SQL_NOT;
+        op = any_but_null;
     }
 
     if (sql_key_is_integer(values, index)) {
-        return op == SQL_NOT ? everything : integer_range(values, items[0], op);
+        return op == any_but_null ? everything : integer_range(values, items[0], op);
     }
-    if (op != SQL_NOT && items[equalities] == SQL_NULL) {
+    if (op != any_but_null && items[equalities] == SQL_NULL) {
         return nothing;
     }
     if (op == SQL_LIKE) {
@@ -365,18 +372,18 @@ struct sql_range sql_key_bound(struct sql_values *values, struct sql_index *inde
 
 /* The column that is the key of the rows and is not stored again, or SIZE_MAX. */
 static size_t key_column(const struct sql_values *values, const struct sql_relation *relation) {
-    const struct sql_index *rows = relation->indexes.items[0];
+    const struct sql_index *rows = sql_rows_of(relation);
     return sql_key_is_integer(values, rows) ? (size_t)rows->columns.items[0] : SIZE_MAX;
 }
 
-/* The number of columns in the store's value. `skipped` is from key_column. */
-static inline size_t stored_count(const struct sql_relation *relation, size_t skipped) {
-    return skipped == SIZE_MAX ? relation->columns.count : relation->columns.count - 1;
+/* The number of columns in the store's value. `key_position` is from key_column. */
+static inline size_t stored_count(const struct sql_relation *relation, size_t key_position) {
+    return key_position == SIZE_MAX ? relation->columns.count : relation->columns.count - 1;
 }
 
 /* Stores a column that often equals the row's key as its XOR with that key. The result is then 0, which packs into
  * few bits. The same call restores the column, and an integer never turns into a handle. */
-static int64_t against_key(const struct sql_column *column, int64_t value, int64_t key) {
+static int64_t xor_with_key(const struct sql_column *column, int64_t value, int64_t key) {
     return column->follows_key && sql_is_integer(value) ? value ^ (key & UINT32_MAX) : value;
 }
 
@@ -418,6 +425,7 @@ static int64_t pack_small(struct sql_values *values, const int64_t *items, size_
         }
 
         if (tag >= TAG_HANDLE) {
+            /* Mark the handle's object as used, so that the next sweep spares it. */
             sql_value_keep(values, items[i]);
         }
         packed |= (bits << TAG_BITS | (uint64_t)tag) << used;
@@ -438,22 +446,24 @@ static int64_t take_small(uint64_t *packed) {
 
 int64_t sql_row_pack(struct sql_values *values, const struct sql_relation *relation, const int64_t *row) {
     int64_t items[SQL_COLUMNS_MAX + WIDTH_MAX];
-    size_t skipped = key_column(values, relation);
+    size_t key_position = key_column(values, relation);
     size_t count = 0;
-    int64_t key = skipped != SIZE_MAX ? row[skipped] : 0;
+    bool has_integer_key = key_position != SIZE_MAX;
+    int64_t key = has_integer_key ? row[key_position] : 0;
     CHECK(relation->columns.count <= sizeof items / sizeof *items);
     for (size_t i = 0; i < relation->columns.count; i++) {
-        if (i != skipped) {
-            items[count++] = against_key(&relation->columns.items[i], row[i], key);
+        if (i != key_position) {
+            items[count++] = xor_with_key(&relation->columns.items[i], row[i], key);
         }
     }
 
-    if (count == 1) {
+    if (count == 1) { /* a single column is stored as it is */
         sql_value_keep(values, items[0]);
         return items[0];
     }
     int64_t small = pack_small(values, items, count);
-    if (small >= 0) {
+    bool fits_in_word = small >= 0;
+    if (fits_in_word) {
         return small;
     }
     return sql_tuple(values, items, count);
@@ -462,23 +472,23 @@ int64_t sql_row_pack(struct sql_values *values, const struct sql_relation *relat
 void sql_row_unpack_first(const struct sql_values *values, const struct sql_relation *relation, int64_t key,
                           int64_t value, int64_t *row, size_t wanted) {
     const struct sql_column *columns = relation->columns.items;
-    size_t skipped = key_column(values, relation);
+    size_t key_position = key_column(values, relation);
     const int64_t *items = NULL; /* stays NULL for a small row */
-    if (stored_count(relation, skipped) == 1) {
+    if (stored_count(relation, key_position) == 1) {
         items = &value;
-    } else if (value < 0) {
-        items = sql_tuple_of(values, value, NULL);
+    } else if (value < 0) { /* the handle of a tuple */
+        items = sql_tuple_of(values, value, /*count=*/NULL);
     }
 
     uint64_t packed = (uint64_t)value;
     for (size_t i = 0; i < wanted; i++) {
-        if (i == skipped) {
+        if (i == key_position) {
             row[i] = key;
         } else if (items != NULL) {
-            row[i] = against_key(&columns[i], *items, key);
+            row[i] = xor_with_key(&columns[i], *items, key);
             items++;
         } else {
-            row[i] = against_key(&columns[i], take_small(&packed), key);
+            row[i] = xor_with_key(&columns[i], take_small(&packed), key);
         }
     }
 }

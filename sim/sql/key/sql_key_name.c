@@ -58,7 +58,7 @@ void sql_key_name_add_key(const struct sql_index *index, struct sql_cells row, s
 }
 
 /* The record has no values for a row that is not stored yet, unless they are part of its key. */
-static bool is_known(const struct sql_index *index, struct sql_cells row) {
+static bool has_key_values(const struct sql_index *index, struct sql_cells row) {
     index = known_by(index);
     if (row.width == 0) {
         return false;
@@ -88,7 +88,7 @@ void sql_key_name_add_place(const struct sql_index *index, int64_t key, struct s
     bool is_row = stands_for_rows(index);
     if (key == INT64_MAX) {
         add_words("the gap at the end of ", out);
-    } else if (!is_known(index, row)) {
+    } else if (!has_key_values(index, row)) {
         if (gap) {
             add_words("a gap of ", out);
         } else {

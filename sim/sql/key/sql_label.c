@@ -132,7 +132,8 @@ static struct sql_gap share_of(struct sql_gap gap, int64_t integer) {
     return (struct sql_gap){.low = low, .high = low + own_width};
 }
 
-/* The home of a node. The outer quarters of each share are left to its bounds. */
+/* The home of a node: the range of labels that its leading numbers decide. Each number narrows the range to its own
+ * share. The outer quarters of a share are left to the bounds before and behind that number. */
 static struct sql_gap home_of(struct sql_values *values, uint64_t descending, const struct sql_label *node) {
     struct sql_gap home = all_labels;
     for (size_t i = 0; i < node->count && sql_kind_is_number(sql_kind_of(values, node->items[i])); i++) {
@@ -149,7 +150,7 @@ static struct sql_gap home_of(struct sql_values *values, uint64_t descending, co
         }
         home = (struct sql_gap){share.low + quarter, share.high - quarter};
         bool is_decimal = whole != node->items[i];
-        if (is_decimal) {
+        if (is_decimal) { /* 1.2 and 1.7 have the same share, so later items cannot divide it in order */
             break;
         }
 
@@ -298,8 +299,8 @@ static inline void continue_path(struct sql_path *path, struct neighbours around
  *
  * A bound beside a sequence that it encloses stays close to it, and takes no step. Otherwise the bounds around each key
  * would double the length of every path. */
-static bool place(struct sql_values *values, struct sql_labels *labels, struct sql_label *node,
-                  struct neighbours around) {
+static bool assign_label(struct sql_values *values, struct sql_labels *labels, struct sql_label *node,
+                         struct neighbours around) {
     enum { BOUND_CLOSENESS = 8 }; /* a bound lies this many times closer to its neighbour than the path predicts */
     struct sql_gap gap = gap_between(&around, home_of(values, labels->descending, node));
     int64_t room = gap.high - gap.low;
@@ -315,6 +316,7 @@ static bool place(struct sql_values *values, struct sql_labels *labels, struct s
     } else {
         continue_path(&node->path, around);
         node->path.age = labels->count + 1;
+        /* If the next key is expected above, the label lies low and leaves it most of the gap. */
         spot.shares = (double)predict(&node->path, &spot.is_low);
         spot = refine(values, labels, node, around, room, spot);
     }
@@ -322,7 +324,8 @@ static bool place(struct sql_values *values, struct sql_labels *labels, struct s
     int64_t step = (int64_t)((double)room / spot.shares);
     step = MAX(step, 1);
     node->label = spot.is_low ? gap.low + step : gap.high - step;
-    return room >= 2;
+    bool has_free_label = room >= 2; /* the gap excludes both its ends */
+    return has_free_label;
 }
 
 static struct sql_label *node_of(const struct sql_labels *labels, int64_t label) {
@@ -331,7 +334,7 @@ static struct sql_label *node_of(const struct sql_labels *labels, int64_t label)
 }
 
 /* Marks a node as used. It avoids a needless write, because a forked run copies each memory page that it writes. */
-static void mark(struct sql_label *node) {
+static void mark_used(struct sql_label *node) {
     if (node != NULL && !node->is_used) {
         node->is_used = true;
     }
@@ -422,6 +425,7 @@ static inline bool spell_item(struct sql_hint *hint, const struct sql_values *va
         return false;
     }
 
+    /* Hints of different collations do not compare. The + 1 keeps 0 for a position that has had no text. */
     int collation = object->detail + 1;
     int earlier = labels->collations[position];
     labels->collations[position] = collation;
@@ -497,7 +501,8 @@ static struct sql_label *search(const struct sql_values *values, const struct sq
         if (low == 0) { /* the items precede all nodes */
             break;
         }
-        if (page->height == 0) {
+        bool is_leaf = page->height == 0;
+        if (is_leaf) {
             around->below = btree_item(page, low - 1);
         }
 
@@ -534,9 +539,10 @@ int64_t sql_label_of(struct sql_values *values, struct sql_labels **labels, cons
     struct sql_label *node = search(values, all, items, count, side, hint.words, &around);
     if (node != NULL) {
         if (is_row && !node->is_row) {
+            /* The row's spelling replaces that of an equal bound, such as 'Ann' for 'ann'. */
             respell(all, node, items);
         }
-        mark(node);
+        mark_used(node);
         return node->label;
     }
 
@@ -544,7 +550,7 @@ int64_t sql_label_of(struct sql_values *values, struct sql_labels **labels, cons
     node = pool_get(&all->nodes[count]);
     *node = (struct sql_label){.count = (uint8_t)count, .is_row = is_row, .is_used = true, .side = side};
     memcpy(node->items, items, count * sizeof *items);
-    if (!place(values, all, node, around)) {
+    if (!assign_label(values, all, node, around)) {
         sql_value_limit(values,
                         "ccsim cannot number its keys, because too many fall between two others. Shorten the run");
         pool_put(&all->nodes[count], node);
@@ -580,7 +586,7 @@ void sql_labels_unmark(struct sql_labels *labels) {
     btree_visit(labels != NULL ? labels->tree.root : NULL, unmark, NULL);
 }
 
-void sql_label_keep(struct sql_labels *labels, int64_t label) { mark(node_of(labels, label)); }
+void sql_label_keep(struct sql_labels *labels, int64_t label) { mark_used(node_of(labels, label)); }
 
 struct sql_sweep {
     struct sql_values *values;

@@ -46,13 +46,15 @@ static void scan(struct sql_direct *direct, const struct step *step) {
     bool backwards = step->extra->part->backwards;
     int64_t key = backwards ? step->last : step->first;
 
-    while (step->limit == 0 || direct->rows.count < (size_t)step->limit) {
+    bool is_unlimited = step->limit == 0;
+    while (is_unlimited || direct->rows.count < (size_t)step->limit) {
         if (backwards) {
-            store_previous(step->table, key, NULL, &key);
+            store_previous(step->table, key, /*is_bound=*/NULL, &key);
         } else {
-            store_next(direct->store, step->table, key, NULL, &key);
+            store_next(direct->store, step->table, key, /*is_bound=*/NULL, &key);
         }
-        if (key == INT64_MAX || key < step->first || key > step->last) {
+        bool is_past_end = key == INT64_MAX;
+        if (is_past_end || key < step->first || key > step->last) {
             return;
         }
 
@@ -71,7 +73,7 @@ static bool has_twin(struct store *store, const struct step *step) {
     }
 
     for (int64_t key = part->first_twin;; key++) {
-        store_next(store, step->table, key, NULL, &key);
+        store_next(store, step->table, key, /*is_bound=*/NULL, &key);
         if (key == INT64_MAX || key > part->last_twin) {
             break;
         }

@@ -26,7 +26,7 @@ void sql_fixture_free(struct sql_fixture *fixture) {
     }
 }
 
-static void pass_on(const struct sql_mistake *from, struct sql_mistake *to) {
+static void copy_mistake(const struct sql_mistake *from, struct sql_mistake *to) {
     if (from->found) {
         sql_refuse_as(to, from->kind, from->place, "%s", text_string(&from->message));
     }
@@ -40,12 +40,13 @@ bool sql_fixture_enter(struct sql_fixture *fixture, struct sql_script *script, s
     } else if (!fixture->mistake.found) {
         sql_rewind(&fixture->schema, &fixture->image);
     }
-    pass_on(&fixture->mistake, mistake);
+    copy_mistake(&fixture->mistake, mistake);
     return !fixture->mistake.found;
 }
 
 void sql_fixture_load(struct sql_fixture *fixture, struct sql_server *server, struct store *store) {
-    if (fixture->loaded.programs != NULL) {
+    bool has_run_setup = fixture->loaded.programs != NULL;
+    if (has_run_setup) {
         sql_server_follow(server, &fixture->loaded, store);
         sql_undo_lend(&fixture->undo, store);
         return;
@@ -53,16 +54,16 @@ void sql_fixture_load(struct sql_fixture *fixture, struct sql_server *server, st
 
     sql_server_load(server, store);
     sql_server_check(server);
-    pass_on(server->mistake, &fixture->mistake);
+    copy_mistake(server->mistake, &fixture->mistake);
 
     const struct sql_script *script = fixture->script;
-    fixture->starts_false = mem_new(script->invariants.count + 1, sizeof *fixture->starts_false);
+    fixture->starts_false = mem_new(script->invariants.count, sizeof *fixture->starts_false);
     for (size_t i = 0; i < script->invariants.count && !server->mistake->found; i++) {
         fixture->starts_false[i] = sql_server_starts_false(server, &script->invariants.items[i]);
     }
 
     fixture->loaded = *server;
-    fixture->loaded.metadata = (struct sql_metadata){0};
+    fixture->loaded.metadata = (struct sql_metadata){0}; /* each play owns its metadata locks */
     sql_rewind_keep(&fixture->schema, &fixture->image);
     sql_undo_open(&fixture->undo, &fixture->schema, store);
 }

@@ -42,7 +42,7 @@ static void test_invariants(struct sql_player *player, const struct sql_client *
     }
 }
 
-static bool has_sequel(const struct sql_player *player, uint32_t statement) {
+static bool step_continues_after(const struct sql_player *player, uint32_t statement) {
     return statement + 1 < player->play->statements.count &&
            record_of(player, statement + 1)->step == record_of(player, statement)->step;
 }
@@ -65,50 +65,56 @@ static bool gives_up_after(const struct sql_client *client, const struct sql_pla
 static void finish(struct sql_player *player, struct sql_client *client) {
     CHECK(client->current != SQL_PLAY_NONE && !client->holds_step);
     struct sql_play_statement *record = record_of(player, client->current);
-    bool is_late = record->waited || client->has_paused;
+    bool was_interrupted = record->waited || client->has_paused;
     sql_player_take_result(player, client);
-    if (is_late) {
+    if (was_interrupted) {
         record->resumed_after = player->now;
     }
-    sql_player_note(player, is_late ? SQL_PLAY_RESUMED : SQL_PLAY_DONE, client->session.number, client->current);
+    sql_player_note(player, was_interrupted ? SQL_PLAY_RESUMED : SQL_PLAY_DONE, client->session.number,
+                    client->current);
 
     client->has_given_up |= player->request->gives_up && gives_up_after(client, record);
     if (player->request->gives_up && record->statement->command == SQL_DEFINE) {
+        /* A client whose DDL did not get its lock skips its further changes. */
         client->lacks_ddl |= record->failure.reason == REASON_TIMEOUT || record->failure.reason == REASON_NOWAIT;
     }
 
     if (player->is_paced) {
         driver_wake_pollers(&player->driver);
     }
+    /* Listing many locks after each statement would take quadratic time. */
     if (client->locks.count < SQL_LISTED_LOCKS_MAX) {
         sql_player_list_locks(player, client, client->current);
     }
 
-    client->skips_step = record->outcome == SQL_PLAY_FAILED && has_sequel(player, client->current);
+    client->skips_step = record->outcome == SQL_PLAY_FAILED && step_continues_after(player, client->current);
     client->current = SQL_PLAY_NONE;
     test_invariants(player, client);
 }
 
-/* Walks the client's transaction. Returns false if it waits or pauses. */
+/* Walks the client's transaction. Returns false if it waits or pauses, or has ended while the client was idle. */
 static bool walk(struct sql_player *player, struct sql_client *client) {
     struct actor *actor = client->actor;
     client->yield = SQL_YIELD_STEP;
     sql_client_use_timeout(client);
     walker_run(&player->driver.world, actor);
     if (actor->live) {
-        return client->yield != SQL_YIELD_STEP;
+        bool is_stopped_at_step = client->yield == SQL_YIELD_STEP;
+        return !is_stopped_at_step;
     }
 
+    /* The transaction has ended. */
     client->actor = NULL;
     client->awaits_reply = false;
     client->holds_step = false;
     client->locks.count = 0;
     client->yield = SQL_YIELD_STEP;
     sql_session_ended(&client->session, actor->gave_up ? (enum reason)actor->txn.reason : REASON_NONE);
-    if (client->current == SQL_PLAY_NONE) {
+    bool is_idle = client->current == SQL_PLAY_NONE;
+    if (is_idle) {
         sql_player_note(player, SQL_PLAY_KILLED, client->session.number, SQL_PLAY_NONE);
     }
-    return client->current != SQL_PLAY_NONE;
+    return !is_idle;
 }
 
 static void begin_transaction(struct sql_player *player, struct sql_client *client) {
@@ -128,7 +134,8 @@ static void proceed(struct sql_player *player, struct sql_client *client) {
 
     do {
         struct step unused;
-        if (client->actor == NULL) {
+        bool is_outside_transaction = client->actor == NULL;
+        if (is_outside_transaction) {
             client->yield = sql_session_next(&client->session, &(struct reply){0}, &unused);
         } else if (!walk(player, client)) {
             return;
@@ -218,12 +225,13 @@ static void start(struct sql_player *player, struct sql_client *client) {
             sql_play_drops(player->play, record, client->session.transaction.in_block, &client->has_given_up);
     }
     record->is_dropped |= client->lacks_ddl && changes_tables(record->statement);
-    if (record->step < player->now) {
+    bool was_postponed = record->step < player->now;
+    if (was_postponed) {
         record->ran_after = player->now;
     }
 
     if (client->skips_step || record->is_dropped) {
-        if (!has_sequel(player, index)) {
+        if (!step_continues_after(player, index)) {
             client->skips_step = false;
         }
         record->outcome = SQL_PLAY_SKIPPED;
@@ -237,11 +245,11 @@ static void start(struct sql_player *player, struct sql_client *client) {
     client->was_in_block = client->session.transaction.in_block || !client->session.settings.autocommit ||
                            record->statement->command == SQL_BEGIN;
     client->has_paused = false;
-    record->outcome = SQL_PLAY_HANGS;
+    record->outcome = SQL_PLAY_HANGS; /* until `finish` records the result */
 
     sql_player_begin_move(player, client);
     player->server.added_ns += STATEMENT_NS;
-    sql_session_start(&client->session, record->statement, has_sequel(player, index));
+    sql_session_start(&client->session, record->statement, step_continues_after(player, index));
     sql_player_note_span(player, client);
     sql_player_advance(player, client);
 }
@@ -305,6 +313,7 @@ static void add_statement(struct sql_player *player, const struct sql_statement 
     sql_push(&play->arena, &play->statements, record);
     vector_push(&player->sequels, SQL_PLAY_NONE);
 
+    /* Append the statement to the client's queue, which is linked through `sequels`. */
     if (client->next == SQL_PLAY_NONE) {
         client->next = index;
     } else {
@@ -323,7 +332,7 @@ void sql_player_send(struct sql_player *player, struct sql_play_step step) {
     if (step.count > 0) {
         struct sql_client *client = &player->clients[step.statements[0]->session];
         if (request->as_tester && player->play->step_count == request->teardown) {
-            sql_player_let_time_pass(player, NULL);
+            sql_player_let_time_pass(player, /*client=*/NULL);
         } else if (request->as_tester || sql_player_times_out(player, client)) {
             sql_player_let_time_pass(player, client);
         }
@@ -346,7 +355,7 @@ static void set_up_sessions(struct sql_player *player) {
         const struct sql_statements *setup = &play->script->sessions.items[i].setup;
         sql_player_send(player, (struct sql_play_step){setup->items, setup->count});
     }
-    sql_player_let_time_pass(player, NULL);
+    sql_player_let_time_pass(player, /*client=*/NULL);
 
     for (size_t i = 0; i < play->statements.count; i++) {
         const struct sql_play_statement *record = &play->statements.items[i];
@@ -356,6 +365,7 @@ static void set_up_sessions(struct sql_player *player) {
         }
     }
 
+    /* Transactions and locks of the set-up stay, but may no longer refer to its statements. */
     for (size_t i = 0; i < player->attempts.count; i++) {
         player->attempts.items[i].spans.count = 0;
     }
@@ -392,10 +402,12 @@ bool sql_player_begin(struct sql_player *player, struct sql_play *play, const st
     }
 
     sql_player_open(player);
+    /* With `as_tester`, the request's own steps include the set-up of the sessions. */
     if (!mistake->found && !request->as_tester && play->script->is_spec) {
         set_up_sessions(player);
     }
 
+    /* The watcher is attached only now, so it does not see the set-up. */
     if (request->watcher != NULL) {
         player->watcher = *request->watcher;
     }
@@ -409,7 +421,8 @@ bool sql_player_begin(struct sql_player *player, struct sql_play *play, const st
 }
 
 void sql_player_end(struct sql_player *player, bool concludes) {
-    if (player->clients == NULL) {
+    bool was_never_opened = player->clients == NULL;
+    if (was_never_opened) {
         return;
     }
     if (concludes && !player->mistake->found) {
@@ -420,6 +433,7 @@ void sql_player_end(struct sql_player *player, bool concludes) {
 
     for (size_t i = 0; i < player->play->statements.count; i++) {
         struct sql_play_statement *record = &player->play->statements.items[i];
+        /* A postponed statement got its `ran_after` in advance. */
         if (record->outcome == SQL_PLAY_NOT_RUN) {
             record->ran_after = SQL_PLAY_NONE;
         }
@@ -431,11 +445,11 @@ void sql_player_end(struct sql_player *player, bool concludes) {
 
 bool sql_play_run(struct sql_play *play, const struct sql_play_request *request, struct sql_mistake *mistake) {
     const struct sql_script *script = request->script;
-    struct sql_play_request whole = *request;
+    struct sql_play_request effective_request = *request;
     struct sql_player player;
     size_t count = request->steps != NULL ? request->step_count : script->steps.count;
-    whole.purges |= script->purges;
-    bool has_begun = sql_player_begin(&player, play, &whole, mistake);
+    effective_request.purges |= script->purges;
+    bool has_begun = sql_player_begin(&player, play, &effective_request, mistake);
     if (has_begun && request->records_locks) {
         play->moments = sql_arena_new(&play->arena, count + 1, sizeof *play->moments);
     }
@@ -448,9 +462,9 @@ bool sql_play_run(struct sql_play *play, const struct sql_play_request *request,
         if (request->steps != NULL) {
             sql_player_send(&player, request->steps[i]);
         } else {
-            sql_player_send(&player, (struct sql_play_step){&script->steps.items[i], 1});
+            sql_player_send(&player, (struct sql_play_step){.statements = &script->steps.items[i], .count = 1});
         }
-        sql_player_obey_paces(&player, i + 1);
+        sql_player_obey_paces(&player, /*position=*/i + 1);
         if (request->records_locks) {
             sql_player_note_moment(&player);
         }

@@ -178,9 +178,9 @@ void sql_player_note_span(struct sql_player *player, const struct sql_client *cl
 /* Brings client->locks up to date. New locks count as taken by `statement`. */
 void sql_player_list_locks(struct sql_player *player, struct sql_client *client, uint32_t statement);
 void sql_player_note_moment(struct sql_player *player);
-/* The wait of a client whose request is queued. With `only`, it lists no other blocker. */
+/* The wait of a client whose request is queued. With `only_blocker`, it lists no other blocker. */
 struct sql_play_wait sql_player_describe_wait(struct sql_player *player, struct sql_client *client,
-                                              const struct txn *only);
+                                              const struct txn *only_blocker);
 /* Records a deadlock, whose cycle consists of play->waits from `first` on. The first of them closed the cycle. */
 void sql_player_note_deadlock(struct sql_player *player, uint32_t first);
 /* Records the client's wait as client->wait. Returns false if that is the same wait as before. */
@@ -196,9 +196,9 @@ void sql_player_on_cause(void *context, const struct cause *cause);
 /* sql_player_metadata.c */
 /* Takes the first client whose wait for a metadata lock has ended, or returns NULL. */
 struct sql_client *sql_player_next_ready(struct sql_player *player);
-/* The request with its blockers, or only with the blocker `only`. Each session counts once. */
+/* The request with its blockers, or only with `only_blocker`. Each session counts once. */
 struct sql_play_wait sql_player_describe_ticket(struct sql_player *player, const struct sql_ticket *request,
-                                                const struct sql_session *only);
+                                                const struct sql_session *only_blocker);
 /* Records the client's wait as client->wait. */
 void sql_player_note_metadata_wait(struct sql_player *player, const struct sql_client *client);
 /* Appends the metadata locks that matter to play->locks. */

@@ -108,14 +108,15 @@ static void take_lock(void *context, const struct lock *lock) {
     }
 }
 
-static struct sql_helds collect(struct sql_player *player, const struct txn *txn) {
+static struct sql_helds collect_sorted_locks(struct sql_player *player, const struct txn *txn) {
     struct world *world = &player->driver.world;
     struct listing listing = {.player = player, .txn = txn};
     if (world->engine.each_lock != NULL) {
         world->engine.each_lock(&world->cc, txn, take_engine_lock, &listing);
     }
 
-    if (world->cc.locks.size > 0) {
+    bool has_lock_table = world->cc.locks.size > 0;
+    if (has_lock_table) {
         for (size_t i = 0; i < txn->rows.count; i++) {
             const struct row *row = &txn->rows.items[i];
             if (row->table != NULL && sql_index_of(player->play->schema, row->table) != NULL) {
@@ -132,7 +133,7 @@ static struct sql_helds collect(struct sql_player *player, const struct txn *txn
 }
 
 /* The statement with which a running transaction has written the row, or else read it. */
-static uint32_t user_of(const struct sql_player *player, const struct txn *txn, const struct row *row) {
+static uint32_t statement_that_used(const struct sql_player *player, const struct txn *txn, const struct row *row) {
     if (row == NULL) {
         return SQL_PLAY_NONE;
     }
@@ -142,8 +143,8 @@ static uint32_t user_of(const struct sql_player *player, const struct txn *txn, 
 
 /* A new lock may be older than `statement`: InnoDB's lock on a written row appears only when another transaction meets
  * the row, and a client with many locks is listed only on demand. */
-static uint32_t taker_of(const struct sql_player *player, const struct sql_client *client, const struct sql_held *lock,
-                         uint32_t statement) {
+static uint32_t statement_that_took(const struct sql_player *player, const struct sql_client *client,
+                                    const struct sql_held *lock, uint32_t statement) {
     if (lock->waits) {
         return statement;
     }
@@ -152,7 +153,7 @@ static uint32_t taker_of(const struct sql_player *player, const struct sql_clien
     bool is_written = row != NULL && row->own != NULL;
     bool is_listed_late = client->locks.count >= SQL_LISTED_LOCKS_MAX && !player->request->records_locks;
     if (is_written || is_listed_late) {
-        return user_of(player, &client->actor->txn, row);
+        return statement_that_used(player, &client->actor->txn, row);
     }
     return statement;
 }
@@ -162,6 +163,7 @@ static bool omits_locks(const struct sql_player *player) {
 }
 
 static void list_locks(struct sql_player *player, struct sql_client *client, uint32_t statement) {
+    /* A single client has no waits to explain. */
     bool needs_locks = player->client_count != 1 || player->request->records_locks;
     if (client->actor == NULL || !needs_locks) {
         return;
@@ -169,7 +171,7 @@ static void list_locks(struct sql_player *player, struct sql_client *client, uin
 
     /* Both lists are sorted, so one pass finds the locks that were listed before. */
     struct sql_helds before = client->locks;
-    struct sql_helds now = collect(player, &client->actor->txn);
+    struct sql_helds now = collect_sorted_locks(player, &client->actor->txn);
     size_t old = 0, kept = 0;
     for (size_t i = 0; i < now.count; i++) {
         struct sql_held lock = now.items[i];
@@ -177,7 +179,7 @@ static void list_locks(struct sql_player *player, struct sql_client *client, uin
             old++;
         }
         bool is_known = old < before.count && by_lock(&before.items[old], &lock) == 0;
-        lock.statement = is_known ? before.items[old].statement : taker_of(player, client, &lock, statement);
+        lock.statement = is_known ? before.items[old].statement : statement_that_took(player, client, &lock, statement);
 
         bool is_duplicate = kept > 0 && by_lock(&now.items[kept - 1], &lock) == 0;
         if (!is_duplicate) {
@@ -321,12 +323,13 @@ static void add_blocker(struct sql_player *player, struct sql_play_wait *wait, c
     } else {
         blocker.lock = (struct sql_play_lock){.target = wait->lock.target,
                                               .session = blocker.session,
-                                              .statement = user_of(player, &client->actor->txn, row)};
+                                              .statement = statement_that_used(player, &client->actor->txn, row)};
     }
 
-    if (row != NULL && row->own != NULL) {
+    bool has_written_row = row != NULL && row->own != NULL;
+    if (has_written_row) {
         blocker.wrote = true;
-        blocker.writer = user_of(player, &client->actor->txn, row);
+        blocker.writer = statement_that_used(player, &client->actor->txn, row);
         blocker.deleted = row->own->absent;
         blocker.inserted =
             !blocker.deleted && store_committed(&player->driver.world.store, row->table, row->key, row->record)->absent;
@@ -343,12 +346,14 @@ static struct sql_play_wait wait_of(struct sql_player *player, const struct sql_
                                  .lock = lock_of(player, client, request),
                                  .has_target = has_target};
 
+    /* A paused client has not handed its step to the actor yet. */
     const struct step *step = client->holds_step ? &client->session.step : &client->actor->step;
     wait.kind = step->kind;
     if (step_accesses_rows(step) && (step->flags & STEP_PART) != 0) {
         wait.access = sql_machine_access(&client->session.machine, &registers);
     }
-    if (wait.access != NULL && wait.access->row != 0 && !omits_locks(player)) {
+    bool has_row_registers = wait.access != NULL && wait.access->row != 0;
+    if (has_row_registers && !omits_locks(player)) {
         wait.row = sql_tuple(&player->play->script->values, registers + wait.access->row,
                              wait.access->index->relation->columns.count);
     }
@@ -356,12 +361,12 @@ static struct sql_play_wait wait_of(struct sql_player *player, const struct sql_
 }
 
 struct sql_play_wait sql_player_describe_wait(struct sql_player *player, struct sql_client *client,
-                                              const struct txn *only) {
+                                              const struct txn *only_blocker) {
     struct world *world = &player->driver.world;
     struct sql_held request;
     if (sql_client_advisory(client) != NULL) {
         return sql_player_describe_ticket(player, sql_client_advisory(client),
-                                          only != NULL ? &sql_client_of(only)->session : NULL);
+                                          only_blocker != NULL ? &sql_client_of(only_blocker)->session : NULL);
     }
 
     list_locks(player, client, client->current); /* even a brief play must tell a new wait from the one before */
@@ -370,11 +375,12 @@ struct sql_play_wait sql_player_describe_wait(struct sql_player *player, struct 
         client->locks.count = 0;
     }
     struct sql_play_wait wait = wait_of(player, client, &request, has_target);
-    if (only != NULL) {
-        add_blocker(player, &wait, &request, sql_client_of(only));
+    if (only_blocker != NULL) {
+        add_blocker(player, &wait, &request, sql_client_of(only_blocker));
         return wait;
     }
 
+    /* The blockers are recorded in the order of the sessions. */
     struct txn_list list = {0};
     cc_blockers(world->ops, &world->cc, &client->actor->txn, &list, SIZE_MAX);
     for (struct sql_client *other = player->clients; other < player->clients + player->client_count; other++) {
@@ -395,7 +401,7 @@ static uint32_t add_wait(struct sql_player *player, struct sql_play_wait wait) {
 
 bool sql_player_note_wait(struct sql_player *player, struct sql_client *client) {
     CHECK(client->actor != NULL);
-    struct sql_play_wait wait = sql_player_describe_wait(player, client, /*only=*/NULL);
+    struct sql_play_wait wait = sql_player_describe_wait(player, client, /*only_blocker=*/NULL);
     if (client->wait != SQL_PLAY_NONE && player->play->statements.items[client->current].waited) {
         const struct sql_play_target *a = &player->play->waits.items[client->wait].lock.target;
         const struct sql_play_target *b = &wait.lock.target;
@@ -459,6 +465,7 @@ static void note_refused_request(struct sql_player *player, struct sql_client *c
                                  const struct sql_play_cause *cause) {
     request.waits = true;
     request.statement = client->current;
+    /* A request without a mode is an insert into the gap before the row. */
     request.gap = cause->kind == CAUSE_REQUEST && cause->mode == MODE_NONE;
     bool has_mode = cause->kind == CAUSE_REQUEST && !request.gap;
     request.mode = has_mode ? lock_mode_names[cause->mode] : NULL;
@@ -471,7 +478,8 @@ static void note_refused_request(struct sql_player *player, struct sql_client *c
 
         sql_player_list_locks(player, other, other->current);
         bool blocks = other->session.number == cause->other;
-        if (cause->other < 0) {
+        bool is_blocker_unknown = cause->other < 0;
+        if (is_blocker_unknown) {
             blocks = find_obstacle(other, &request) != NULL;
         }
         if (blocks) {
@@ -486,13 +494,13 @@ static void find_other(struct sql_player *player, uint64_t other, const struct s
                        struct sql_play_cause *cause) {
     struct store *store = &player->driver.world.store;
     struct table *table = cause->target.index->table;
-    bool is_unnamed = other == 0 && (cause->kind == CAUSE_CHANGED || cause->kind == CAUSE_PRESENCE);
+    bool blames_latest_commit = other == 0 && (cause->kind == CAUSE_CHANGED || cause->kind == CAUSE_PRESENCE);
     struct record *record = store_record(store, table, place->key);
     for (const struct version *version = store_newest(store, table, place->key, record); version != NULL;
          version = version->older) {
         bool is_committed = version->stamp != 0;
         bool is_by_other = version->writer == other;
-        bool is_sought = is_unnamed ? is_committed : is_by_other;
+        bool is_sought = blames_latest_commit ? is_committed : is_by_other;
         if (is_sought) {
             cause->other = session_of(player, version->writer);
             cause->other_statement = statement_of(player, version->writer, version->statement);
@@ -509,10 +517,11 @@ static void find_other(struct sql_player *player, uint64_t other, const struct s
     if (client->actor != NULL && client->actor->txn.id == other) {
         bool is_writing = cause->kind == CAUSE_EDGE && client->current != SQL_PLAY_NONE;
         cause->other_statement =
-            is_writing ? client->current : user_of(player, &client->actor->txn, row_at(client, place));
+            is_writing ? client->current : statement_that_used(player, &client->actor->txn, row_at(client, place));
     }
 }
 
+/* The row, table or database that a cause concerns. */
 static struct sql_held place_of(const struct sql_player *player, const struct cause *cause) {
     struct sql_held place = {.table = cause->table, .key = cause->key};
     if (cause->row != NULL) {
@@ -521,13 +530,13 @@ static struct sql_held place_of(const struct sql_player *player, const struct ca
 
     int other = session_of(player, cause->other);
     bool other_runs = other >= 0 && player->clients[other].actor != NULL;
-    bool is_whole = place.table == NULL || cause->scope == SCOPE_TABLE;
+    bool is_table_or_database = place.table == NULL || cause->scope == SCOPE_TABLE;
     if (cause->kind == CAUSE_EDGE && place.table == NULL && other_runs) {
         const struct row *row = actor_awaited_row(player->clients[other].actor); /* the row that it is writing */
         if (row != NULL) {
             place = (struct sql_held){.table = row->table, .key = row->key};
         }
-    } else if (cause->kind == CAUSE_LOCKED && cause->row == NULL && is_whole) {
+    } else if (cause->kind == CAUSE_LOCKED && cause->row == NULL && is_table_or_database) {
         place.scope = place.table != NULL ? SQL_PLAY_ON_TABLE : SQL_PLAY_ON_DATABASE;
         place.key = 0;
     }
@@ -549,10 +558,13 @@ static void add_cause(struct sql_player *player, struct sql_client *client, cons
                                    .other_statement = SQL_PLAY_NONE};
     noted.has_target = noted.target.index != NULL || place.scope == SQL_PLAY_ON_DATABASE;
 
-    if (noted.target.index != NULL && place.scope == SQL_PLAY_ON_KEY && place.key != INT64_MAX) {
+    /* The key INT64_MAX stands for the gap at the end of the index. */
+    bool is_on_record = noted.target.index != NULL && place.scope == SQL_PLAY_ON_KEY && place.key != INT64_MAX;
+    if (is_on_record) {
         find_other(player, cause->other, &place, &noted);
     }
     sql_push(&play->arena, &play->causes, noted);
+    /* An edge alone refuses nothing. It is recorded for a later CAUSE_PIVOT. */
     if (cause->kind != CAUSE_EDGE) {
         client->cause = (uint32_t)play->causes.count - 1;
     }
@@ -561,7 +573,7 @@ static void add_cause(struct sql_player *player, struct sql_client *client, cons
         return;
     }
     if (cause->kind == CAUSE_QUEUED) {
-        client->wait = add_wait(player, sql_player_describe_wait(player, client, /*only=*/NULL));
+        client->wait = add_wait(player, sql_player_describe_wait(player, client, /*only_blocker=*/NULL));
     } else if (cause->kind == CAUSE_REQUEST || cause->kind == CAUSE_LOCKED) {
         note_refused_request(player, client, place, &noted);
     }

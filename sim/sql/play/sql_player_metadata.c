@@ -27,9 +27,10 @@ static struct sql_play_lock lock_of(const struct sql_player *player, const struc
         lock.target.key = ticket->name;
     }
     if (ticket->relation != NULL) {
-        lock.target = (struct sql_play_target){.scope = SQL_PLAY_ON_TABLE, .index = ticket->relation->indexes.items[0]};
+        lock.target = (struct sql_play_target){.scope = SQL_PLAY_ON_TABLE, .index = sql_rows_of(ticket->relation)};
     }
 
+    /* Find the latest run of the statement that asked for the lock. */
     for (uint32_t i = (uint32_t)player->play->statements.count; i-- > 0;) {
         if (player->play->statements.items[i].statement == ticket->statement) {
             lock.statement = i;
@@ -40,7 +41,7 @@ static struct sql_play_lock lock_of(const struct sql_player *player, const struc
 }
 
 struct sql_play_wait sql_player_describe_ticket(struct sql_player *player, const struct sql_ticket *request,
-                                                const struct sql_session *only) {
+                                                const struct sql_session *only_blocker) {
     const struct sql_metadata *metadata = &player->server.metadata;
     struct sql_play *play = player->play;
     struct sql_client *client = &player->clients[request->session->number];
@@ -50,25 +51,26 @@ struct sql_play_wait sql_player_describe_ticket(struct sql_player *player, const
                                  .lock = lock_of(player, request),
                                  .has_target = true};
 
-    uint64_t listed = 0;
+    uint64_t listed_sessions = 0;
     for (size_t i = 0; i < metadata->tickets.count; i++) {
         const struct sql_ticket *other = &metadata->tickets.items[i];
         uint64_t bit = UINT64_C(1) << other->session->number;
-        bool is_wanted = only == NULL || other->session == only;
-        bool is_listed = (listed & bit) != 0;
+        bool is_wanted = only_blocker == NULL || other->session == only_blocker;
+        bool is_listed = (listed_sessions & bit) != 0;
         if (is_wanted && !is_listed && sql_metadata_blocks(other, request)) {
             struct sql_play_blocker blocker = {.session = other->session->number, .lock = lock_of(player, other)};
             sql_push(&play->arena, &wait.blockers, blocker);
-            listed |= bit;
+            listed_sessions |= bit;
         }
     }
     return wait;
 }
 
-static void note_request(struct sql_player *player, const struct sql_ticket *request, const struct sql_session *only) {
-    CHECK(request != NULL && request->session != only); /* a session never blocks itself */
+static void note_request(struct sql_player *player, const struct sql_ticket *request,
+                         const struct sql_session *only_blocker) {
+    CHECK(request != NULL && request->session != only_blocker); /* a session never blocks itself */
     struct sql_play *play = player->play;
-    struct sql_play_wait wait = sql_player_describe_ticket(player, request, only);
+    struct sql_play_wait wait = sql_player_describe_ticket(player, request, only_blocker);
     player->clients[request->session->number].wait = (uint32_t)play->waits.count;
     sql_push(&play->arena, &play->waits, wait);
 }

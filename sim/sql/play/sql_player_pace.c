@@ -30,6 +30,7 @@ void sql_player_next_step(struct sql_player *player, struct sql_client *client, 
         }
     }
 
+    /* After a pause, the step that was held back is still in session.step. */
     if (client->holds_step) {
         client->yield = SQL_YIELD_STEP;
     } else {
@@ -41,6 +42,7 @@ void sql_player_next_step(struct sql_player *player, struct sql_client *client, 
         if (wants_pause(player, client)) {
             player->pausing = client;
         }
+        /* A doomed transaction must abort before this client takes another step. */
         bool has_doomed = player->driver.doomed.count > player->driver.next_doomed;
         client->holds_step = player->pausing == client || has_doomed;
     }
@@ -191,7 +193,9 @@ void sql_player_obey_paces(struct sql_player *player, size_t position) {
         }
     }
 
-    if (player->written.count > 0 && position < steps->count) {
+    /* The session of the next statement may still wait for a timer. */
+    bool file_has_paces = player->written.count > 0;
+    if (file_has_paces && position < steps->count) {
         let_time_pass_for(player, &player->clients[steps->items[position]->session]);
     }
 }

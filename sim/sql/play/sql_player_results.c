@@ -26,7 +26,7 @@ void sql_play_take_result(struct sql_play *play, struct sql_play_statement *reco
     const struct sql_result *result = &session->result;
     if (result->skipped) {
         record->outcome = SQL_PLAY_SKIPPED;
-    } else if (result->code != NULL) {
+    } else if (result->code != NULL) { /* an error code */
         record->outcome = SQL_PLAY_FAILED;
     } else {
         record->outcome = SQL_PLAY_OK;
@@ -118,17 +118,17 @@ static void sort(struct sql_differences *rows, size_t count, int (*compare)(cons
 static size_t keep_new_rows(struct sql_differences *rows) {
     sort(rows, rows->count, by_digest); /* of equal rows, the removed ones come first */
 
-    size_t removed = 0, kept = 0;
+    size_t unmatched_removals = 0, kept = 0;
     for (size_t i = 0; i < rows->count; i++) {
         struct sql_difference row = rows->items[i];
         if (i > 0 && rows->items[i - 1].digest != row.digest) {
-            removed = 0;
+            unmatched_removals = 0;
         }
 
         if (!row.is_new) {
-            removed++;
-        } else if (removed > 0) {
-            removed--;
+            unmatched_removals++;
+        } else if (unmatched_removals > 0) {
+            unmatched_removals--;
         } else {
             rows->items[kept++] = row;
         }
@@ -146,8 +146,10 @@ static uint64_t add_differences(struct sql_player *player, const struct sql_save
         struct sql_difference *row = &rows->items[i];
         add_row(player->play, saved->index->relation, row->key, row->value, out);
         for (size_t k = 0; k < out->count; k++) {
+            /* Adding 0 mixes the bits once more. */
             row->digest = digest_add(digest_add(row->digest, (uint64_t)out->items[k]), 0);
         }
+        /* The sum ignores the order of the rows, and a removed row cancels an equal new one. */
         sum += row->is_new ? row->digest : -row->digest;
         out->count = 0; /* this loop uses `out` only as scratch space */
     }
@@ -160,6 +162,7 @@ static uint64_t add_differences(struct sql_player *player, const struct sql_save
     return sum;
 }
 
+/* Records the final rows of a table. Of a large table, a brief play keeps only the differences from the set-up. */
 static void take_table(struct sql_player *player, const struct sql_relation *relation) {
     enum { LISTED_ROWS_MAX = 200 };
     struct sql_play *play = player->play;
@@ -181,7 +184,8 @@ static void take_table(struct sql_player *player, const struct sql_relation *rel
         for (int64_t key = INT64_MIN + 1; sql_audit_next(store, saved->index->table, &key, &value); key++) {
             add_row(play, relation, key, value, &values);
         }
-        if (play->audit.length == 0 && (play->algorithm->flags & CC_NO_CERTIFICATE) == 0) {
+        bool is_audit_clean = play->audit.length == 0;
+        if (is_audit_clean && (play->algorithm->flags & CC_NO_CERTIFICATE) == 0) {
             (void)sql_audit_indexes(play->schema, relation, &play->audit);
         }
     }
@@ -194,7 +198,7 @@ static void take_table(struct sql_player *player, const struct sql_relation *rel
     vector_free(&values);
 }
 
-/* Copies the certifier's witness, and replaces its numbers of attempts with the names of sessions. */
+/* Copies the certifier's witness, and replaces its numbers of attempts (T1, T2) with the names of sessions. */
 static void take_witness(struct sql_player *player, const char *start) {
     struct sql_play *play = player->play;
     uint64_t listed = 0;
@@ -206,7 +210,9 @@ static void take_witness(struct sql_player *player, const char *start) {
         if (starts_word && is_name) {
             serial = strtoull(at + 1, &rest, 10);
         }
-        if (serial == 0 || serial > player->attempts.count) {
+        bool names_attempt = serial > 0 && serial <= player->attempts.count;
+        if (!names_attempt) {
+            /* Copy this character, and the text up to the next possible name. */
             size_t length = 1 + strcspn(at + 1, "T");
             text_add_bytes(&play->witness, at, length);
             at += length;
@@ -216,7 +222,8 @@ static void take_witness(struct sql_player *player, const char *start) {
         int session = player->attempts.items[serial - 1].session;
         const char *name = play->script->sessions.items[session].name;
         text_add_bytes(&play->witness, name, strlen(name));
-        if ((listed >> session & 1) == 0) {
+        bool is_first_mention = (listed >> session & 1) == 0;
+        if (is_first_mention) {
             sql_push(&play->arena, &play->cycle, session);
         }
         listed |= UINT64_C(1) << session;
@@ -240,7 +247,7 @@ static void take_verdict(struct sql_player *player) {
             play->flaws |= 1u << flaw;
         }
     }
-    if (result->stale_updates > 0) { /* sql_anomaly.c tells the two apart by the statements */
+    if (result->stale_updates > 0) { /* sql_anomaly.c tells a stale update from a lost one */
         play->flaws |= 1u << FLAW_LOST_UPDATE;
     }
 
@@ -279,7 +286,8 @@ static unsigned find_used_levels(const struct sql_play *play) {
 static void name_levels(struct sql_play *play) {
     unsigned levels = find_used_levels(play);
     play->used_levels = levels;
-    if (levels == 0 || levels == 1u << play->level) {
+    bool uses_only_default = levels == 1u << play->level;
+    if (levels == 0 || uses_only_default) {
         return;
     }
 
@@ -306,7 +314,8 @@ void sql_player_conclude(struct sql_player *player) {
     for (size_t i = 0; i < player->client_count; i++) {
         struct sql_client *client = &player->clients[i];
         play->is_open[i] = client->session.transaction.in_block || client->session.is_open;
-        if (client->current != SQL_PLAY_NONE) {
+        bool is_unfinished = client->current != SQL_PLAY_NONE;
+        if (is_unfinished) {
             play->statements.items[client->current].program = client->session.result.program;
             play->statements.items[client->current].level = (int)client->session.result.level;
         }

@@ -41,7 +41,7 @@ static bool has_deadlock(struct sql_player *player) {
     _Static_assert(SQL_SESSIONS_MAX <= 64, "a set of sessions is one word");
     struct world *world = &player->driver.world;
     uint64_t blockers[SQL_SESSIONS_MAX] = {0};
-    uint64_t left = 0;
+    uint64_t waiters = 0;
     struct txn_list list = {0};
     for (struct txn *txn = world->cc.waiting_first; txn != NULL; txn = txn->wait_next) {
         int number = sql_client_of(txn)->session.number;
@@ -50,20 +50,20 @@ static bool has_deadlock(struct sql_player *player) {
         for (size_t i = 0; i < list.count; i++) {
             blockers[number] |= UINT64_C(1) << sql_client_of(list.items[i])->session.number;
         }
-        left |= UINT64_C(1) << number;
+        waiters |= UINT64_C(1) << number;
     }
     vector_free(&list);
 
-    uint64_t before = 0;
-    while (before != left) {
-        before = left;
+    uint64_t previous_waiters = 0;
+    while (previous_waiters != waiters) {
+        previous_waiters = waiters;
         for (size_t i = 0; i < player->client_count; i++) {
-            if ((blockers[i] & left) == 0) {
-                left &= ~(UINT64_C(1) << i);
+            if ((blockers[i] & waiters) == 0) {
+                waiters &= ~(UINT64_C(1) << i);
             }
         }
     }
-    return left != 0;
+    return waiters != 0;
 }
 
 static bool can_expire(const struct sql_client *client) {
@@ -98,8 +98,9 @@ static void move_clock(struct sql_player *player, int64_t to_ns) {
 /* Lets time pass until the next timer. Returns false if none is left. */
 static bool fire_timer(struct sql_player *player, int64_t until_ns) {
     struct sql_play *play = player->play;
-    size_t events = play->events.count;
-    sql_player_note(player, SQL_PLAY_TIMER, -1, SQL_PLAY_NONE);
+    size_t events_before = play->events.count;
+    /* The timer's event must precede its effects. It is removed below if there are none. */
+    sql_player_note(player, SQL_PLAY_TIMER, /*session=*/-1, SQL_PLAY_NONE);
 
     struct sql_client *expiring = first_expiring(player, until_ns);
     bool fired = driver_fire_timer(&player->driver, expiring != NULL ? expiring->wakes_ns : until_ns);
@@ -117,8 +118,9 @@ static bool fire_timer(struct sql_player *player, int64_t until_ns) {
         note_waits(player);
     }
 
-    if (play->events.count == events + 1 && sql_player_movable(player) == 0) { /* the timer changed nothing */
-        play->events.count = events;
+    bool has_only_timer_event = play->events.count == events_before + 1;
+    if (has_only_timer_event && sql_player_movable(player) == 0) { /* the timer changed nothing */
+        play->events.count = events_before;
     }
     return fired;
 }
@@ -127,7 +129,7 @@ static int64_t end_of_patience_ns(const struct sql_player *player) {
     return player->driver.world.agenda.now_ns + DRIVER_PATIENCE_NS;
 }
 
-/* Returns false if no client sleeps. */
+/* Wakes the client whose sleep ends first, or fires a timer that is due by then. Returns false if no client sleeps. */
 static bool end_first_sleep(struct sql_player *player) {
     struct agenda *agenda = &player->driver.world.agenda;
     struct sql_client *first = NULL;
@@ -188,9 +190,10 @@ bool sql_player_let_time_pass(struct sql_player *player, const struct sql_client
             break;
         }
 
-        size_t events = player->play->events.count;
+        size_t events_before = player->play->events.count;
         bool fired = fire_timer(player, until_ns);
-        if (player->play->events.count > events) {
+        bool had_effect = player->play->events.count > events_before;
+        if (had_effect) {
             sql_player_settle(player);
             sql_player_run_issued(player);
             if (player->is_paced) {

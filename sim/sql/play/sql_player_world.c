@@ -143,7 +143,8 @@ void sql_player_open(struct sql_player *player) {
     struct sql_play *play = player->play;
     struct run_spec *run = &play->fixture->spec.run;
     struct world *world = &player->driver.world;
-    if (play->fixture->heading.length == 0) {
+    bool is_first_play = play->fixture->heading.length == 0;
+    if (is_first_play) {
         choose_options(player, play->fixture);
     }
     player->options = play->fixture->spec.algorithm_options;
@@ -153,29 +154,31 @@ void sql_player_open(struct sql_player *player) {
     player->server.metadata = (struct sql_metadata){.on_deadlock = sql_player_on_metadata_deadlock, .host = player};
     play->algorithm = cc_variant(play->algorithm, player->options);
     player->ops = *play->algorithm;
-    player->ops.variant = NULL;
+    player->ops.variant = NULL; /* the variant is chosen already */
     play->level = (int)player->server.level;
     play->product = product_name(play->algorithm, player->options);
 
     run->algorithm = &player->ops;
     run->workload = &workload;
-    run->workload_options = &player;
-    run->restart.max_attempts = 1; /* the session decides what follows an abort */
+    run->workload_options = &player; /* `load` copies the pointer during driver_open */
+    run->restart.max_attempts = 1;   /* the session decides what follows an abort */
     driver_open(&player->driver, &play->fixture->spec, &sql_player_driver_ops);
     player->driver.assumption.follows_wakes = sql_is_innodb(player->play->script->values.dialect);
     world->waits.on_lost_wake = on_lost_wake;
     world->harness.deadlock = sql_player_on_deadlock;
     world->harness.cause = sql_player_on_cause;
 
+    const struct sql_place start_of_file = {.line = 1, .column = 1};
     if ((play->algorithm->flags & CC_NEEDS_FOOTPRINT) != 0) {
-        sql_refuse(player->mistake, (struct sql_place){1, 1},
+        sql_refuse(player->mistake, start_of_file,
                    "%s cannot run SQL: it must know all rows of a transaction in advance", play->algorithm->name);
     }
     if (world->cc.keeps_programs) {
-        sql_refuse(player->mistake, (struct sql_place){1, 1}, "ccsim cannot roll SQL back partially after a deadlock");
+        sql_refuse(player->mistake, start_of_file, "ccsim cannot roll SQL back partially after a deadlock");
     }
 
     if (sql_is_innodb(play->script->values.dialect) && !player->request->purges) {
+        /* This snapshot keeps InnoDB from purging deleted rows. */
         snapshot_open(&world->cc, &player->keeper);
     }
     player->tested_stamp = world->store.stamp;

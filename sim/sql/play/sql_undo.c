@@ -39,7 +39,8 @@ void sql_undo_open(struct sql_undo *undo, const struct sql_schema *schema, struc
 /* Gives a key its state from the set-up. The version is written anew, because the play may have freed and reused it. */
 static void restore(const struct store *store, struct key_order *order, int64_t key, struct sql_note note) {
     struct key_node *node = key_order_find(order, key);
-    if (note.version == NULL) {
+    bool was_absent = note.version == NULL;
+    if (was_absent) {
         if (node != NULL) {
             key_order_remove(order, node);
         }
@@ -50,23 +51,25 @@ static void restore(const struct store *store, struct key_order *order, int64_t 
         node = key_order_insert(order, key);
     }
     struct record *record = key_node_record(node);
-    *note.version = (struct version){.value = note.value, .word = version_word(STORE_STAMP_LOADER, 0, false)};
+    *note.version = (struct version){.value = note.value,
+                                     .word = version_word(STORE_STAMP_LOADER, /*statement=*/0, /*absent=*/false)};
     memset(version_tail(note.version), 0, store->version_tail);
     record->newest = note.version;
     memset(record_tail(record), 0, store->record_tail);
     if (store->is_heap) {
-        *store_places(store, record) = 1;
+        *store_places(store, record) = 1; /* one version occupies space */
     }
 
     node->pins = 0;
-    node->is_reported = false;
+    node->is_reported = false; /* so that the next use calls take_note again */
     key_order_show(order, node);
 }
 
 void sql_undo_lend(struct sql_undo *undo, struct store *store) {
     for (struct sql_saved_table *saved = undo->tables; saved < undo->tables + undo->count; saved++) {
         const struct table *kept = &saved->table;
-        struct table *table = store_add_table(store, kept->name, 0, 0, 0, true);
+        struct table *table =
+            store_add_table(store, kept->name, /*first_key=*/0, /*rows=*/0, /*initial_value=*/0, /*absent=*/true);
         CHECK(table->index == kept->index && table->stride == kept->stride && table->reach == kept->reach);
 
         struct key_node *noted = key_order_from(saved->notes, INT64_MIN);
@@ -76,9 +79,10 @@ void sql_undo_lend(struct sql_undo *undo, struct store *store) {
             noted = key_order_from(saved->notes, INT64_MIN);
         }
 
+        /* The restored records replace the empty ones of the new table. */
         key_order_free(table->sparse);
         table->sparse = kept->sparse;
-        table->owner = kept->owner != NULL ? saved->index->relation->indexes.items[0]->table : NULL;
+        table->owner = kept->owner != NULL ? sql_rows_of(saved->index->relation)->table : NULL;
         table->has_labels = kept->has_labels;
         table->committed_sum = kept->committed_sum;
         table->committed_rows = kept->committed_rows;
@@ -99,7 +103,7 @@ void sql_undo_free(struct sql_undo *undo) {
 
 const struct sql_saved_table *sql_undo_find(const struct sql_undo *undo, const struct sql_relation *relation) {
     for (size_t i = 0; i < undo->count; i++) {
-        if (undo->tables[i].index == relation->indexes.items[0]) {
+        if (undo->tables[i].index == sql_rows_of(relation)) {
             return &undo->tables[i];
         }
     }
@@ -115,9 +119,10 @@ void sql_undo_compare(const struct sql_saved_table *saved, struct store *store, 
     for (struct key_node *noted = key_order_from(saved->notes, INT64_MIN); noted != NULL; noted = noted->links.next) {
         const struct sql_note *note = key_node_record(noted);
         struct key_node *node = key_order_find(lent->sparse, noted->key);
+        bool was_in_setup = note->version != NULL;
         bool exists = node != NULL && store_committed_value(lent, key_node_record(node), node->key, &value);
-        bool is_same = exists && note->version != NULL && value == note->value;
-        if (note->version != NULL && !is_same) {
+        bool is_same = exists && was_in_setup && value == note->value;
+        if (was_in_setup && !is_same) {
             vector_push(out, ((struct sql_difference){.key = noted->key, .value = note->value, .is_new = false}));
         }
         if (exists && !is_same) {
