@@ -16,13 +16,15 @@ static const char ignored_statements[] =
 
 /* Whether the condition searches the catalog for the name that the DDL behind it creates. */
 static bool tests_existence(struct sql_reader *reader, const struct sql_token *condition, const struct sql_token *ddl) {
-    size_t opening = sql_phrase_at(condition, "if not exists (");
-    if (opening == 0) {
+    size_t opening_tokens = sql_phrase_at(condition, "if not exists (");
+    if (opening_tokens == 0) {
         return false;
     }
-    const struct sql_token *then = sql_behind_brackets(condition + opening - 1);
+    const struct sql_token *bracket = condition + opening_tokens - 1;
+    const struct sql_token *then = sql_behind_brackets(bracket);
     const struct sql_token *kind = sql_phrase_find(ddl, "type|constraint|column|index|trigger|policy|;");
-    if (then + 1 != ddl || kind->kind != SQL_TOKEN_WORD) {
+    bool has_further_condition = then + 1 != ddl;
+    if (has_further_condition || kind->kind != SQL_TOKEN_WORD) {
         return false;
     }
 
@@ -62,6 +64,7 @@ static void add_ddl(struct sql_reader *reader, const struct sql_token *first, co
 static bool read_body(struct sql_reader *reader, const struct sql_token *token, struct sql_statements *out) {
     /* Only the first DDL behind a BEGIN or an IF NOT EXISTS is sure to be tried. */
     bool allows_ddl = false;
+    /* After a branch or a loop that ccsim cannot decide, no DDL is sure to run. */
     bool has_unknown_branch = false;
 
     while (token->kind != SQL_TOKEN_END) {
@@ -118,17 +121,19 @@ bool sql_block_read(struct sql_reader *reader, struct sql_lexer text, struct sql
     struct sql_token token;
     do {
         token = sql_token_next(&text);
-        sql_token_find_hash(&token, &text);
+        sql_token_make_hash_symbol(&token, &text);
         if (token.kind != SQL_TOKEN_COMMENT) {
             vector_push(&tokens, token);
         }
     } while (token.kind != SQL_TOKEN_END);
 
+    const struct sql_token *body_tokens = &tokens.items[1];
+
     /* The first pass only tests the block, so that no DDL of another kind of block is parsed. */
-    bool is_plain = read_body(reader, tokens.items + 1, NULL);
+    bool is_plain = read_body(reader, body_tokens, /*out=*/NULL);
     if (is_plain) {
         reader->parse.is_conditional_ddl = true;
-        read_body(reader, tokens.items + 1, out);
+        read_body(reader, body_tokens, out);
         reader->parse.is_conditional_ddl = false;
     }
     vector_free(&tokens);

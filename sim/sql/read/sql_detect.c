@@ -90,6 +90,7 @@ static bool line_has_statement(struct sql_lexer line) {
     bool may_begin = true;
     for (;;) {
         struct sql_token token = sql_token_next(&line);
+        /* The words in a comment with # or // do not count. */
         if (token.kind == SQL_TOKEN_END || *token.start == '#' || begins_with(token.start, line.end, "//")) {
             return false;
         }
@@ -124,7 +125,8 @@ bool sql_script_is_sql(const char *name, const char *bytes, size_t length) {
         }
 
         bool creates_at_prompt = contains(line, stop, "=# CREATE TABLE") || contains(line, stop, "=# create table");
-        if (creates_at_prompt && *line != '#') {
+        bool is_comment = *line == '#';
+        if (creates_at_prompt && !is_comment) {
             return true;
         }
     }
@@ -321,6 +323,7 @@ static enum sql_dialect find_dialect(const char *bytes, size_t length, bool coun
     }
 
     int weights[SQL_DIALECTS] = {0}; /* each has the bits FAINT, WEAK and STRONG of the signs that occur */
+    /* A sliding window of tokens, with the latest first. */
     struct sql_token last[] = {{.start = ""}, {.start = ""}, {.start = ""}, {.start = ""}, {.start = ""}};
     while (sql_token_read(&lexer, &last[0])) {
         count_listed_signs(last, weights);
@@ -338,6 +341,7 @@ static enum sql_dialect find_dialect(const char *bytes, size_t length, bool coun
             best = dialect;
         }
     }
+    /* Faint signs decide only if the text has no other sign. */
     if (best == SQL_STANDARD && counts_faint && weights[SQL_MYSQL] > weights[SQL_POSTGRES]) {
         return SQL_MYSQL;
     }

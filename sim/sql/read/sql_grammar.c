@@ -56,7 +56,8 @@ static size_t alternative_at(const struct sql_token *token, const char *phrase) 
     }
 }
 
-/* Only the alternatives that begin with the token's first character are read. */
+/* Returns the number of tokens that match one alternative of a phrase such as "order by|limit", or 0. For
+ * speed, it tries only the alternatives that begin with the token's first character. */
 size_t sql_phrase_at(const struct sql_token *token, const char *phrase) {
     if (phrase == NULL || token->length == 0 || *token->start == '\0') {
         return 0;
@@ -165,7 +166,7 @@ static const char *meant_keyword(struct sql_parser *parser, const struct sql_tok
     char *word = sql_token_text(parser->arena, token, parser->written);
     const char *nearest = text_nearest(word, keywords, COUNT);
 
-    /* Two swapped letters are too much for text_nearest in a short word. */
+    /* text_nearest misses two swapped letters in a short word, as in FORM. So try each swap of neighbours. */
     for (size_t i = 1; i < token->length && !sql_same_name(nearest, word); i++) {
         char swapped[SHOWN_BYTES + 1];
         memcpy(swapped, word, token->length + 1);
@@ -446,6 +447,7 @@ static void read_tokens(struct sql_parser *parser, struct sql_lexer lexer, struc
 
 /* MySQL executes what a versioned comment holds. A dump's statements that save and restore settings are left out. */
 static void read_comment(struct sql_parser *parser, const struct sql_token *comment, struct tokens *tokens) {
+    /* Only a block comment can hold hints or code. */
     if (comment->length < strlen("/*!*/") || comment->start[0] != '/') {
         return;
     }
@@ -465,7 +467,8 @@ static void read_comment(struct sql_parser *parser, const struct sql_token *comm
         }
         struct sql_lexer ahead = inside;
         struct sql_token first = sql_token_next(&ahead);
-        if (tokens->count > 0 || sql_token_is(&first, "create")) {
+        bool is_inside_statement = tokens->count > 0;
+        if (is_inside_statement || sql_token_is(&first, "create")) {
             read_tokens(parser, inside, tokens, /*in_comment=*/true);
         }
     }
@@ -496,7 +499,7 @@ static void read_tokens(struct sql_parser *parser, struct sql_lexer lexer, struc
     struct sql_mistake *mistake = parser->file->mistake;
     struct sql_token token;
     while (sql_token_read(&lexer, &token)) {
-        sql_token_find_hash(&token, &lexer);
+        sql_token_make_hash_symbol(&token, &lexer);
         if (token.kind == SQL_TOKEN_UNCLOSED) {
             sql_refuse(mistake, token.place, "this %s is never closed", *token.start == '/' ? "comment" : "quote");
         } else if (token.kind != SQL_TOKEN_COMMENT) {
@@ -530,6 +533,7 @@ void sql_parser_open(struct sql_parser *parser, struct sql_parse *file, struct s
 
     parser->tokens = tokens.items;
     parser->last = parser->tokens + tokens.count - 1;
+    /* After a mistake, the cursor stands at the end, so that no rule matches. */
     parser->at = file->mistake->found ? parser->last : tokens.items;
     parser->statement = sql_arena_new(parser->arena, 1, sizeof *parser->statement);
     parser->statement->place = tokens.items[0].place;
@@ -548,7 +552,8 @@ struct audit {
 
 static void audit_query(struct audit *audit, const struct sql_query *query, int depth);
 
-static bool audit_admits(struct audit *audit, struct sql_place place, int depth) {
+/* Charges one node to the budget. Returns false after a mistake, or if the tree is too deep or too large. */
+static bool audit_enter_node(struct audit *audit, struct sql_place place, int depth) {
     if (audit->parser->file->mistake->found) {
         return false;
     }
@@ -586,7 +591,7 @@ static void note_contents(struct sql_parser *parser, const struct sql_expr *expr
 }
 
 static void audit_expr(struct audit *audit, const struct sql_expr *expr, int depth) {
-    if (expr == NULL || !audit_admits(audit, expr->place, depth)) {
+    if (expr == NULL || !audit_enter_node(audit, expr->place, depth)) {
         return;
     }
 
@@ -610,7 +615,7 @@ static void audit_exprs(struct audit *audit, const struct sql_exprs *exprs, int 
 
 static void audit_query(struct audit *audit, const struct sql_query *query, int depth) {
     depth += SQL_QUERY_LEVELS;
-    if (query == NULL || !audit_admits(audit, query->place, depth)) {
+    if (query == NULL || !audit_enter_node(audit, query->place, depth)) {
         return;
     }
 

@@ -169,6 +169,7 @@ struct sql_mark sql_mark_in_comment(struct sql_reader *reader, const struct sql_
     struct sql_mark mark = {.place = comment->place};
     const char *end = comment->start + comment->length;
     const char *at = sql_behind_blanks(comment->start + strspn(comment->start, " \t-=*#/["));
+    /* In a pgbench script, no comment names a session. */
     if (at >= end || sql_parse_is_pgbench(&reader->parse, comment->place)) {
         return mark;
     }
@@ -252,6 +253,7 @@ static bool leads_to_statement(struct sql_lexer lexer, const char *rest) {
 static size_t read_label(struct sql_reader *reader, struct sql_lexer lexer, struct sql_mark *mark) {
     const char *word = lexer.at;
     size_t length = name_length(word);
+    /* A server's message, such as `ERROR: ...`, names no session. */
     if (length == 0 ||
         sql_mark_is_among(word, length,
                           SQL_WORDS("error", "detail", "hint", "context", "statement", "notice", "warning"))) {
@@ -272,6 +274,7 @@ static size_t read_label(struct sql_reader *reader, struct sql_lexer lexer, stru
     return (size_t)(sign + 1 - word);
 }
 
+/* Reads a mark before a statement: T1:, T1> or the prompt T1=#. Returns its length, or 0 if there is none. */
 size_t sql_mark_prefix(struct sql_reader *reader, struct sql_lexer lexer, struct sql_mark *mark) {
     if (sql_parse_is_pgbench(&reader->parse, lexer.place)) {
         return 0;
@@ -292,7 +295,7 @@ size_t sql_mark_prefix(struct sql_reader *reader, struct sql_lexer lexer, struct
     if (found.name == NULL) {
         found.name = sql_arena_string(reader->arena, lexer.at, word_length);
     }
-    found.is_type = false;
+    found.is_type = false; /* even `transaction A:` names a session, not a transaction type */
     *mark = found;
     return length;
 }

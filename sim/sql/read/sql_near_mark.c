@@ -192,7 +192,8 @@ static bool is_near_heading(const char *line) {
     for (; *at != '\0' && !is_any(at, prose); words++) {
         at = behind_signs(behind_name(at));
     }
-    if (*at != '\0' || !is_title(line)) {
+    bool has_prose_word = *at != '\0';
+    if (has_prose_word || !is_title(line)) {
         return false;
     }
 
@@ -256,10 +257,14 @@ static const char *advice_for(const char *line, const char *below, const struct 
     return NULL;
 }
 
+/* Refuses a comment that nearly is an invariant, a pace, a cost or a weight. Returns whether it looks like a
+ * heading. */
 bool sql_near_mark_check(struct sql_reader *reader, const struct sql_comment *comment) {
     const struct sql_token *token = comment->token;
     const char *end = token->start + token->length;
-    if (*token->start == '`' || sql_begins_with(token->start, "/*!") || sql_begins_with(token->start, "/*+")) {
+    bool is_markdown_fence = *token->start == '`';
+    bool is_code_or_hint = sql_begins_with(token->start, "/*!") || sql_begins_with(token->start, "/*+");
+    if (is_markdown_fence || is_code_or_hint) {
         return false;
     }
 

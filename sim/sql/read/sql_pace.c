@@ -99,13 +99,14 @@ void sql_pace_find_sessions(struct sql_reader *reader) {
             continue;
         }
 
-        size_t known = script->sessions.count;
-        while ((size_t)pace->session < known &&
+        /* Search for the session with this name. sql_pace_read has left pace->session at 0. */
+        size_t session_count = script->sessions.count;
+        while ((size_t)pace->session < session_count &&
                !sql_same_name(script->sessions.items[pace->session].name, pace->name)) {
             pace->session++;
         }
 
-        if ((size_t)pace->session == known) {
+        if ((size_t)pace->session == session_count) {
             sql_refuse(reader->mistake, pace->place, "the file has no session %s", pace->name);
         } else if (!has_statement(script, pace)) {
             sql_refuse(reader->mistake, pace->place, "%s has no statement %s this line", pace->name,

@@ -37,7 +37,7 @@ static void read_traits(struct sql_parser *parser) {
         } else if (sql_sees(parser, "read only|read write")) {
             traits->read_only = sql_sees(parser, "read only");
             traits->read_write = !traits->read_only;
-            parser->at += 2;
+            parser->at += 2; /* behind both words */
         } else if (sql_accept(parser, "deferrable")) {
             traits->deferrable = true;
         } else if (sql_accept(parser, "with consistent snapshot")) {
@@ -97,15 +97,15 @@ static void read_savepoint(struct sql_parser *parser) { parser->statement->name 
 
 static void read_rollback(struct sql_parser *parser) {
     struct sql_statement *statement = parser->statement;
-    bool is_named = sql_accept(parser, "transaction|tran|work") && sees_last_name(parser);
-    if (!is_named && !sql_accept(parser, "to savepoint|to")) {
+    bool has_name_without_to = sql_accept(parser, "transaction|tran|work") && sees_last_name(parser);
+    if (!has_name_without_to && !sql_accept(parser, "to savepoint|to")) {
         read_ending(parser);
         return;
     }
 
     statement->command = SQL_ROLLBACK_TO;
     read_savepoint(parser);
-    if (!is_named) {
+    if (!has_name_without_to) {
         return;
     }
 
@@ -144,6 +144,7 @@ static void note_ignored_value(struct sql_parser *parser) {
         {"wait_timeout", "28800|2147483"},
         {"collation_connection", "utf8mb4_0900_ai_ci|utf8mb4_general_ci"}};
     const struct sql_statement *statement = parser->statement;
+    /* A dump restores its settings from variables such as @OLD_SQL_MODE and @saved_cs_client. */
     bool restores = strstr(statement->setting, "old_") != NULL || strstr(statement->setting, "saved_") != NULL;
     if (restores || strcmp(statement->setting, "default") == 0) {
         return;
@@ -194,6 +195,7 @@ static void set_traits(struct sql_parser *parser, struct sql_place place, bool i
         return;
     }
 
+    /* PostgreSQL's transaction_* settings hold for one transaction, and default_transaction_* for the session. */
     if (parser->written == SQL_POSTGRES && strncmp(name, "transaction", strlen("transaction")) == 0) {
         is_for_one_txn = true;
     }
@@ -231,7 +233,7 @@ void sql_read_setting(struct sql_parser *parser) {
     } else {
         statement->name = sql_read_word(parser);
     }
-    if (sql_accept(parser, ".")) {
+    if (sql_accept(parser, ".")) { /* the first word was a scope, as in @@session.name */
         statement->name = sql_read_word(parser);
         is_for_one_txn = false;
     }
@@ -396,6 +398,8 @@ static enum table_mode read_mode(struct sql_parser *parser) {
     return TABLE_AX;
 }
 
+/* Reads MySQL's LOCK TABLES a READ, b AS x WRITE, or LOCK TABLE a, b IN SHARE MODE. sql_read_tables gives
+ * each table the exclusive mode, which WRITE keeps. */
 static void read_lock(struct sql_parser *parser) {
     struct sql_statement *statement = parser->statement;
     sql_accept(parser, "table|tables");
@@ -445,6 +449,7 @@ static void recognize_dump_call(struct sql_parser *parser) {
         return;
     }
 
+    /* The forms are set_config('name', value, is_local) and setval('name', value [, is_called]). */
     const struct sql_expr *call = query->items.items[0].expr;
     struct sql_expr **args = call->args.items;
     if (call->args.count < 2 || call->args.count > 3 || sql_text_in(parser, args[0]) == NULL) {

@@ -86,6 +86,7 @@ static void read_set_row(struct sql_parser *parser, struct sql_query *query) {
     sql_push(parser->arena, &query->input->rows, row);
 }
 
+/* Reads the list of columns of an INSERT, and the source of its rows. */
 static void read_input(struct sql_parser *parser, struct sql_query *query) {
     bool has_empty_list = sql_accept(parser, "( )");
     bool sees_query = sql_sees(parser, "( select|( with|( values|( (");
@@ -104,7 +105,7 @@ static void read_input(struct sql_parser *parser, struct sql_query *query) {
         read_set_row(parser, query);
     } else {
         if (!sql_sees(parser, "values|value|select|with|(")) {
-            sql_expect(parser, "values|select");
+            sql_expect(parser, "values|select"); /* fails, and names the usual forms */
         }
         query->input = sql_read_query(parser);
     }
@@ -127,7 +128,7 @@ static void read_conflict(struct sql_parser *parser, struct sql_query *query) {
         query->where = sql_read_expression_behind(parser, "where");
     } else {
         query->conflict = SQL_CONFLICT_IGNORES;
-        sql_expect(parser, "nothing|update");
+        sql_expect(parser, "nothing|update"); /* UPDATE is listed only for the message */
     }
     sql_forbid(parser, "on conflict", "several ON CONFLICT clauses");
 }
@@ -158,6 +159,7 @@ static void read_insert(struct sql_parser *parser, struct sql_query *query) {
 
     read_input(parser, query);
     if (sql_accept(parser, "as")) {
+        /* MySQL's VALUES (..) AS new names the proposed row for the assignments that follow. */
         parser->new_row = sql_read_name(parser);
         sql_forbid(parser, "(", "aliases for the columns of the new row; write alias.column");
     }
@@ -239,15 +241,15 @@ static void read_update(struct sql_parser *parser, struct sql_query *query) {
 
 static void read_delete(struct sql_parser *parser, struct sql_query *query) {
     read_modifiers(parser, query);
-    bool from = sql_accept(parser, "from");
-    if (!from) {
+    bool begins_with_from = sql_accept(parser, "from");
+    if (!begins_with_from) {
         note_mysql_form(parser, "a table right behind DELETE");
         parser->alias = parser->at; /* the next word may be a misspelt FROM */
     }
 
     struct sql_source *target = sql_read_table(parser);
     sql_accept(parser, ". *");
-    if (from) {
+    if (begins_with_from) {
         const char *alias = sql_read_alias(parser);
         if (alias != NULL) {
             target->alias = alias;
@@ -261,7 +263,9 @@ static void read_delete(struct sql_parser *parser, struct sql_query *query) {
     forbid_output(parser);
     if (sql_accept(parser, "using|from")) {
         read_joined(parser, query);
-        if (!from && query->target == target) {
+        /* In DELETE t FROM t JOIN u, read_joined replaces the target with its entry behind FROM. */
+        bool is_target_missing = query->target == target;
+        if (!begins_with_from && is_target_missing) {
             sql_stop(parser, target->place, "%.40s is not among the tables behind FROM", target->name);
         }
     }

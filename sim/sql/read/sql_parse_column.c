@@ -58,6 +58,7 @@ static bool read_method(struct sql_parser *parser) {
     return false;
 }
 
+/* Skips the options of an index that ccsim ignores, and refuses those that it does not model. */
 static void read_index_options(struct sql_parser *parser) {
     for (;;) {
         sql_forbid(parser, "nulls not distinct", "NULLS NOT DISTINCT");
@@ -65,6 +66,7 @@ static void read_index_options(struct sql_parser *parser) {
         sql_forbid(parser, "deferrable|initially deferred", "deferrable unique constraints");
         sql_forbid(parser, "on conflict", "ON CONFLICT in a constraint");
 
+        /* These are no options of the index, so the ON below must not take them. */
         if (sql_sees(parser, "on update|on delete")) {
             return;
         }
@@ -151,6 +153,7 @@ static void read_reference(struct sql_parser *parser, struct sql_constraint *key
     }
 
     for (;;) {
+        /* With one column, MATCH FULL is the same as the default. */
         if (key->keys.count > 1) {
             sql_forbid(parser, "match full", "MATCH FULL");
         }
@@ -226,6 +229,7 @@ static bool read_table_index(struct sql_parser *parser, struct sql_alteration *a
 
     bool has_keyword = sql_accept(parser, "key|index");
     if (!has_keyword && is_tree && index->kind == SQL_PLAIN_INDEX) {
+        /* No word has named a kind of constraint. This fails, and lists the kinds. */
         sql_expect(parser, "primary key|unique|foreign key|check");
     }
 
@@ -301,6 +305,7 @@ void sql_read_sequence_options(struct sql_parser *parser, struct sql_column_defi
             sql_read_path(parser, /*schema=*/NULL);
         } else if (sql_accept(parser, "cache")) {
             int64_t cached = sql_read_integer(parser);
+            /* PostgreSQL caches numbers for each session. The model does not, so the result gets a note. */
             if (cached > 1 && parser->running == SQL_POSTGRES) {
                 sql_values_guess(parser->file->values, SQL_GUESSES_CACHE);
             }
@@ -335,7 +340,8 @@ static bool read_property(struct sql_parser *parser, struct sql_column_definitio
         sql_read_default(parser, column);
     } else if (sql_accept(parser, "auto_increment|autoincrement")) {
         bool has_mysql_spelling = sql_token_is(parser->at - 1, "auto_increment");
-        if (has_mysql_spelling && parser->running == SQL_SQLITE && column->is_rowid) {
+        bool is_spelt_integer = column->is_rowid;
+        if (has_mysql_spelling && parser->running == SQL_SQLITE && is_spelt_integer) {
             sql_values_note(parser->file->values, "SQLite has no AUTO_INCREMENT, and ccsim reads it as AUTOINCREMENT");
         }
         column->is_serial = true;
@@ -434,6 +440,7 @@ void sql_read_column(struct sql_parser *parser, struct sql_definition *table, st
         if (!was_read) {
             was_read = read_inline_constraint(parser, table, column.name, constraint_name);
         }
+        /* If the clause had a mistake, this may skip the clause and clear the mistake. */
         bool was_skipped = sql_skip_property(parser, table, clause, &column, /*is_type=*/false);
         if (!was_read && !was_skipped) {
             break;

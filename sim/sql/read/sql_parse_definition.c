@@ -132,6 +132,7 @@ static void read_create_type(struct sql_parser *parser) {
     }
 }
 
+/* Reads the `'new' [BEFORE | AFTER 'old']` of ADD VALUE, and inserts the label unless it exists. */
 static void add_label(struct sql_parser *parser, struct sql_names *labels) {
     const char *label = sql_read_label(parser);
     bool is_after = sql_sees(parser, "after");
@@ -178,7 +179,7 @@ static void read_enum_change(struct sql_parser *parser, struct sql_enum *type) {
     } else if (sql_accept(parser, "add value if not exists|add value")) {
         add_label(parser, &type->labels);
     } else if (sql_sees(parser, "rename value")) {
-        type->name = ""; /* a later column has an unknown type */
+        type->name = ""; /* hides the type, so that no later column can use it */
     }
 
     for (size_t i = 0; i < type->uses.count; i++) {
@@ -331,6 +332,8 @@ static void read_create_index(struct sql_parser *parser) {
         index->expr = sql_read_expression_behind(parser, "where");
         sql_push(parser->arena, &table->alterations, alteration);
     } else {
+        /* No plan uses such an index, so the set-up ignores it. In a session, sql_reader_add_step makes it DDL
+         * again. */
         ignore_statement(parser);
         parser->statement->unused_index = table;
     }
@@ -402,6 +405,7 @@ static void read_alter_column(struct sql_parser *parser, struct sql_definition *
         return;
     } else {
         alteration.kind = SQL_SET_TYPE;
+        /* Only the first two can still match. The others are listed for the message. */
         sql_expect(parser, "type|set data type|set default|set not null");
         sql_read_type(parser, column);
         if (sql_accept(parser, "using")) {
@@ -447,6 +451,7 @@ static void read_alteration(struct sql_parser *parser, struct sql_definition *ta
     } else if (sql_accept(parser, "alter column|alter")) {
         read_alter_column(parser, table, alteration);
     } else if (sql_accept(parser, "modify column|modify")) {
+        /* MODIFY keeps the name, so sql_read_column reads the same token again. */
         alteration.name = sql_token_text(parser->arena, parser->at, parser->written);
         sql_read_column(parser, table, alteration);
     } else if (sql_accept(parser, "change column|change")) {
@@ -465,7 +470,7 @@ static void read_alteration(struct sql_parser *parser, struct sql_definition *ta
     } else if (sql_accept(parser, "replica identity using index|replica identity|cluster on|check constraint")) {
         sql_read_word(parser);
     } else if (!read_table_option(parser, table)) {
-        sql_expect(parser, "add|drop|alter|modify|rename");
+        sql_expect(parser, "add|drop|alter|modify|rename"); /* fails, and names the usual forms */
     }
 
     while (read_table_option(parser, table)) {

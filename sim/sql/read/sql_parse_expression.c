@@ -113,7 +113,7 @@ static size_t tokens_of(const struct sql_token *token, const struct precedence_r
     return sql_phrase_at(token, row->phrase);
 }
 
-/* The operator at the cursor. It refuses an operator that only other products have. */
+/* The operator at the cursor. Its level is 0 if there is none. It refuses an operator that only other products have. */
 static struct sql_infix find_operator(struct sql_parser *parser) {
     enum sql_dialect dialect = operator_dialect(parser);
     const struct sql_token *token = parser->at;
@@ -138,7 +138,8 @@ static struct sql_infix find_operator(struct sql_parser *parser) {
         }
 
         int level = row->levels[level_columns[dialect]];
-        if (level > 0) {
+        bool product_has_it = level > 0;
+        if (product_has_it) {
             return (struct sql_infix){.form = row->form,
                                       .op = row->op,
                                       .function = row->function,
@@ -162,7 +163,7 @@ static struct sql_infix find_operator(struct sql_parser *parser) {
     return (struct sql_infix){0};
 }
 
-static struct sql_expr *read_from(struct sql_parser *parser, int min_level);
+static struct sql_expr *read_at_level(struct sql_parser *parser, int min_level);
 
 /* ---- Nodes ---- */
 
@@ -238,7 +239,7 @@ static struct sql_expr *join(struct sql_parser *parser, enum sql_operator op, st
 }
 
 /* Whether the test compares `column` with constants. */
-static bool lists_choices(const struct sql_expr *test, const struct sql_expr *column) {
+static bool compares_with_constants(const struct sql_expr *test, const struct sql_expr *column) {
     if (test->op != SQL_EQ && test->op != SQL_IN) {
         return false;
     }
@@ -247,6 +248,7 @@ static bool lists_choices(const struct sql_expr *test, const struct sql_expr *co
     if (left->op != SQL_COLUMN || !sql_same_name(left->name, column->name)) {
         return false;
     }
+    /* The pointers are equal if neither column names a table. */
     if (left->table != column->table && !sql_same_name(left->table, column->table)) {
         return false;
     }
@@ -269,9 +271,10 @@ static struct sql_expr *merge_choices(struct sql_parser *parser, struct sql_expr
         return expr;
     }
 
+    /* In each test, the argument 0 must be this column, and the further arguments are its choices. */
     struct sql_expr *column = expr->args.items[0]->args.items[0];
     for (size_t i = 0; i < expr->args.count; i++) {
-        if (!lists_choices(expr->args.items[i], column)) {
+        if (!compares_with_constants(expr->args.items[i], column)) {
             return expr;
         }
     }
@@ -354,7 +357,8 @@ static struct sql_expr *compare_each(struct sql_parser *parser, enum sql_operato
         return value;
     }
 
-    if (op == SQL_EQ && joint == SQL_OR && !sql_is_call(value, "row")) {
+    bool is_equal_to_any = op == SQL_EQ && joint == SQL_OR;
+    if (is_equal_to_any && !sql_is_call(value, "row")) {
         struct sql_expr *in = sql_expr_of(parser->arena, SQL_IN, value, NULL);
         for (size_t i = 0; i < choices->count; i++) {
             sql_expr_add(parser->arena, in, choices->items[i]);
@@ -397,12 +401,13 @@ static struct sql_exprs elements_of(struct sql_parser *parser, const struct sql_
     struct sql_exprs elements = {0};
     const char *text = sql_text_in(parser, array);
     bool has_braces = text != NULL && text[0] == '{' && text[strlen(text) - 1] == '}';
+    /* Quotes, escapes and nested arrays are not modelled. */
     if (!has_braces || strpbrk(text + 1, "\"\\{") != NULL) {
         sql_stop_unmodelled(parser, array->place, "ccsim does not model this array; write ARRAY[a, b] or IN (a, b)");
         return elements;
     }
 
-    text++;
+    text++; /* behind the opening brace */
     while (*text != '\0' && *text != '}') {
         size_t length = strcspn(text, ",}");
         const char *word = text_trim(sql_arena_string(parser->arena, text, length));
@@ -456,18 +461,18 @@ static struct sql_expr *read_escape(struct sql_parser *parser, struct sql_expr *
     struct sql_place place = parser->at->place;
     const char *escape = sql_text_in(parser, sql_read_operand(parser));
     const char *pattern = sql_text_in(parser, written);
-    bool is_known = escape != NULL && pattern != NULL && strlen(escape) <= 1;
+    bool are_literals = escape != NULL && pattern != NULL && strlen(escape) <= 1;
 
     bool backslash_escapes = sql_has_postgres_values(parser->running) || sql_is_innodb(parser->running);
     if (backslash_escapes && sql_same_name(escape, "\\")) {
         return written;
     }
-    if (backslash_escapes && is_known) {
+    if (backslash_escapes && are_literals) {
         return sql_node_text(parser, written->place, with_backslashes(parser->arena, pattern, *escape));
     }
 
-    bool is_unused = is_known && strpbrk(pattern, escape) == NULL;
-    if (!is_unused) {
+    bool pattern_lacks_escape = are_literals && strpbrk(pattern, escape) == NULL;
+    if (!pattern_lacks_escape) {
         sql_stop_unmodelled(parser, place, "ccsim does not model ESCAPE with this pattern");
     }
     return written;
@@ -475,7 +480,7 @@ static struct sql_expr *read_escape(struct sql_parser *parser, struct sql_expr *
 
 /* Reads the last operand of a comparison. PostgreSQL rejects a chain such as a < b < c. */
 static struct sql_expr *read_right(struct sql_parser *parser, int level) {
-    struct sql_expr *right = read_from(parser, level + 1);
+    struct sql_expr *right = read_at_level(parser, level + 1);
     bool forbids_chain = operator_dialect(parser) == SQL_POSTGRES && level < SQL_AT_OPERAND;
     if (forbids_chain && !sql_sees(parser, ",|)") && find_operator(parser).level == level) {
         sql_stop(parser, parser->at->place, "PostgreSQL needs brackets in a chain of comparisons (error 42601)");
@@ -507,6 +512,7 @@ static struct sql_expr *read_is(struct sql_parser *parser, int level, struct sql
     }
     bool is_distinct = sql_accept(parser, "distinct from");
     if (is_distinct) {
+        /* The tree has only SQL_SAME, which is IS NOT DISTINCT FROM. */
         negated = !negated;
     }
 
@@ -539,7 +545,7 @@ static struct sql_expr *read_is(struct sql_parser *parser, int level, struct sql
 /* In MySQL, a second BETWEEN belongs to the upper bound. */
 static struct sql_expr *read_between(struct sql_parser *parser, int level, struct sql_expr *value) {
     sql_forbid(parser, "symmetric", "BETWEEN SYMMETRIC");
-    struct sql_expr *low = compare(parser, SQL_GE, value, read_from(parser, SQL_AT_NOT));
+    struct sql_expr *low = compare(parser, SQL_GE, value, read_at_level(parser, SQL_AT_NOT));
     sql_expect(parser, "and");
     int high_level = sql_is_innodb(operator_dialect(parser)) ? level - 1 : level;
     struct sql_expr *high = read_right(parser, high_level);
@@ -561,10 +567,12 @@ static struct sql_expr *read_slice(struct sql_parser *parser, struct sql_expr *a
     return slice;
 }
 
+/* Reads a term, and the casts, collations, time zones and slices behind it. */
 static struct sql_expr *read_postfix(struct sql_parser *parser) {
     struct sql_expr *expr = sql_read_term(parser);
     while (!sql_sees(parser, ",|)")) {
         struct sql_column_definition cast = {0};
+        /* In nextval('s'::regclass), the name stays a text. */
         if (sql_accept(parser, ":: regclass")) {
             continue;
         }
@@ -603,34 +611,35 @@ static struct sql_expr *read_prefix(struct sql_parser *parser) {
     }
 
     if (sql_accept(parser, "not")) {
-        return negate(parser, read_from(parser, SQL_AT_NOT));
+        return negate(parser, read_at_level(parser, SQL_AT_NOT));
     }
     if (sql_sees(parser, "!") && dialect != SQL_STANDARD && !sql_is_innodb(dialect)) {
-        refuse_operator(parser, 1);
+        refuse_operator(parser, /*count=*/1);
     }
     if (sql_accept(parser, "!")) {
-        return negate(parser, read_from(parser, SQL_AT_SIGN));
+        return negate(parser, read_at_level(parser, SQL_AT_SIGN));
     }
 
     if (sql_accept(parser, "~")) { /* in PostgreSQL and pgbench, ~1 + 2 is ~3 */
         struct sql_expr *call = sql_node_call(parser, place, "bitnot");
         int min_level = sql_has_postgres_values(dialect) ? SQL_AT_OPERAND + 1 : SQL_AT_SIGN;
-        sql_expr_add(parser->arena, call, read_from(parser, min_level));
+        sql_expr_add(parser->arena, call, read_at_level(parser, min_level));
         return call;
     }
     if (sql_accept(parser, "-")) {
         struct sql_expr *zero = sql_node_value(parser, place, 0, SQL_INTEGER);
-        struct sql_expr *negation = sql_expr_of(parser->arena, SQL_SUBTRACT, zero, read_from(parser, SQL_AT_SIGN));
+        struct sql_expr *negation = sql_expr_of(parser->arena, SQL_SUBTRACT, zero, read_at_level(parser, SQL_AT_SIGN));
         negation->value = 1; /* tells -x from 0 - x */
         return negation;
     }
     if (sql_is_innodb(parser->written) && sql_accept(parser, "binary")) {
+        /* Blanks at the end count in a binary string, unlike in MariaDB's default collation. */
         struct sql_type binary = {
             .kind = SQL_TEXT, .keeps_case = true, .collation = parser->running == SQL_MARIADB ? SQL_OTHER_PADDING : 0};
-        return sql_node_cast(parser, read_from(parser, SQL_AT_SIGN), binary);
+        return sql_node_cast(parser, read_at_level(parser, SQL_AT_SIGN), binary);
     }
     if (sql_accept(parser, "+")) {
-        return read_from(parser, SQL_AT_SIGN);
+        return read_at_level(parser, SQL_AT_SIGN);
     }
     return read_postfix(parser);
 }
@@ -647,8 +656,10 @@ static struct sql_expr *read_infix(struct sql_parser *parser, struct sql_infix i
     }
 
     const struct sql_token *symbol = parser->at - infix.tokens;
-    struct sql_expr *right = read_from(parser, infix.level + 1);
+    /* The right operand takes only tighter operators, so a - b - c is (a - b) - c. */
+    struct sql_expr *right = read_at_level(parser, infix.level + 1);
     if (infix.form == SQL_INFIX_XOR) {
+        /* a XOR b becomes (NOT a) <> (NOT b), because NOT turns numbers into truth values. */
         struct sql_expr *first = negate(parser, left);
         return sql_expr_of(parser->arena, SQL_NE, first, negate(parser, right));
     }
@@ -668,9 +679,9 @@ static struct sql_expr *read_infix(struct sql_parser *parser, struct sql_infix i
 }
 
 /* Reads an operand, and the operators behind it that have at least this level. */
-static struct sql_expr *read_from(struct sql_parser *parser, int min_level) {
+static struct sql_expr *read_at_level(struct sql_parser *parser, int min_level) {
     struct sql_expr *expr;
-    if (sql_descend(parser, 1)) {
+    if (sql_descend(parser, /*levels=*/1)) {
         expr = read_prefix(parser);
     } else {
         expr = sql_read_term(parser); /* a rule returns a tree even after a mistake */
@@ -685,12 +696,12 @@ static struct sql_expr *read_from(struct sql_parser *parser, int min_level) {
         expr = negate_if(parser, infix.is_negated, read_infix(parser, infix, expr));
     }
 
-    parser->depth--;
+    parser->depth--; /* undoes sql_descend, even if that has failed */
     return merge_choices(parser, expr);
 }
 
 struct sql_expr *sql_read_expression(struct sql_parser *parser) {
-    return read_from(parser, SQL_AT_OR);
+    return read_at_level(parser, SQL_AT_OR);
 }
 
 struct sql_expr *sql_read_expression_behind(struct sql_parser *parser, const char *phrase) {
@@ -701,7 +712,7 @@ struct sql_expr *sql_read_expression_behind(struct sql_parser *parser, const cha
 }
 
 struct sql_expr *sql_read_operand(struct sql_parser *parser) {
-    return read_from(parser, SQL_AT_OPERAND);
+    return read_at_level(parser, SQL_AT_OPERAND);
 }
 
 void sql_read_expressions(struct sql_parser *parser, struct sql_exprs *list) {

@@ -75,11 +75,14 @@ static void read_lock_hints(struct sql_parser *parser, struct sql_source *source
             sql_stop_unmodelled(parser, place, "ccsim does not model the table hint %.40s",
                                 sql_token_text(parser->arena, hint, parser->written));
         }
-    } while (sql_accept(parser, ",") || parser->at->kind == SQL_TOKEN_WORD);
+    } while (sql_accept(parser, ",") || parser->at->kind == SQL_TOKEN_WORD); /* the commas are optional */
     sql_expect(parser, ")");
 }
 
 void sql_read_table_hints(struct sql_parser *parser, struct sql_source *source) {
+    static const char scan_table[] = ""; /* the hint that asks for no index */
+
+    /* The hints in comments were collected when the statement was opened. */
     for (size_t i = 0; i < parser->hints.count; i++) {
         struct sql_plan_hint *hint = &parser->hints.items[i];
         if (sql_same_name(hint->table, source->alias) || sql_same_name(hint->table, source->name)) {
@@ -95,7 +98,7 @@ void sql_read_table_hints(struct sql_parser *parser, struct sql_source *source) 
     if (sql_accept(parser, "force index|force key|use index|use key")) {
         sql_accept(parser, "for join|for order by|for group by");
         sql_expect(parser, "(");
-        source->index_hint = "";
+        source->index_hint = scan_table;
         if (!sql_sees(parser, ")")) {
             source->index_hint = sql_read_label(parser);
         }
@@ -104,7 +107,7 @@ void sql_read_table_hints(struct sql_parser *parser, struct sql_source *source) 
     } else if (sql_accept(parser, "indexed by")) {
         source->index_hint = sql_read_name(parser);
     } else if (sql_accept(parser, "not indexed")) {
-        source->index_hint = "";
+        source->index_hint = scan_table;
     } else if (sql_sees(parser, "with (|( nolock|( updlock|( holdlock")) {
         sql_accept(parser, "with (|(");
         read_lock_hints(parser, source);
@@ -161,6 +164,7 @@ static struct sql_source *read_source(struct sql_parser *parser) {
     } else if (alias != NULL && sql_sees(parser, "(")) {
         sql_read_names(parser, &source->columns);
     } else if (source->query->verb == SQL_SERIES) {
+        /* The only column of a series has the name of its source. */
         sql_push(parser->arena, &source->columns, source->alias);
     }
     return source;
@@ -169,10 +173,10 @@ static struct sql_source *read_source(struct sql_parser *parser) {
 static void read_joins(struct sql_parser *parser, struct sql_sources *sources) {
     if (sql_sees(parser, "(") && !sees_bracketed_query(parser)) {
         sql_take(parser);
-        if (sql_descend(parser, 1)) {
+        if (sql_descend(parser, /*levels=*/1)) {
             sql_read_sources(parser, sources);
         }
-        parser->depth--;
+        parser->depth--; /* undoes sql_descend, even if that has failed */
         sql_expect(parser, ")");
     } else {
         struct sql_source *first = read_source(parser);
@@ -186,18 +190,18 @@ static void read_joins(struct sql_parser *parser, struct sql_sources *sources) {
         sql_forbid(parser, "cross apply|outer apply", "APPLY");
 
         bool is_cross = sql_sees(parser, "cross");
-        bool left = sql_accept(parser, "left join|left outer join");
-        if (!left && !sql_accept(parser, "join|inner join|cross join|straight_join")) {
+        bool is_left_join = sql_accept(parser, "left join|left outer join");
+        if (!is_left_join && !sql_accept(parser, "join|inner join|cross join|straight_join")) {
             return;
         }
 
         struct sql_source *source = read_source(parser);
-        source->left = left;
+        source->left = is_left_join;
         if (sql_accept(parser, "using")) {
             sql_read_names(parser, &source->shared);
         } else if (!sql_sees(parser, "on conflict|on duplicate key") && sql_accept(parser, "on")) {
             source->on = sql_read_expression(parser);
-        } else if (left) {
+        } else if (is_left_join) {
             sql_expected(parser, "ON or USING");
         } else if (!is_cross && parser->running == SQL_POSTGRES) {
             parser->statement->foreign_form = "JOIN without ON";
@@ -362,8 +366,8 @@ static void read_locking(struct sql_parser *parser, struct sql_locking *locking)
     } else if (sql_accept(parser, "for no key update")) {
         locking->strength = SQL_FOR_NO_KEY_UPDATE;
     } else {
-        sql_take(parser);
-        sql_expect(parser, "update|share");
+        sql_take(parser);                   /* FOR */
+        sql_expect(parser, "update|share"); /* SHARE is listed only for the message */
         locking->strength = SQL_FOR_UPDATE;
     }
     if (sql_accept(parser, "of")) {
@@ -394,9 +398,11 @@ static struct sql_query *read_select(struct sql_parser *parser) {
     }
     sql_read_top(parser, query);
 
+    /* A generate_series among the items lands in this list, and becomes the last source of the query. */
     struct sql_sources series = {0};
     parser->series = &series;
-    if (sql_sees(parser, "from") && !sql_is_innodb(parser->written) && parser->queries > 1) {
+    bool is_subquery = parser->queries > 1;
+    if (sql_sees(parser, "from") && !sql_is_innodb(parser->written) && is_subquery) {
         struct sql_item one = {.expr = sql_node_value(parser, query->place, 1, SQL_INTEGER)};
         sql_push(parser->arena, &query->items, one); /* EXISTS (SELECT FROM t) */
     } else {
@@ -427,7 +433,7 @@ static struct sql_query *read_select(struct sql_parser *parser) {
 
 static struct sql_query *read_rows(struct sql_parser *parser) {
     struct sql_query *query = sql_query_begin(parser, SQL_ROWS);
-    sql_take(parser);
+    sql_take(parser); /* VALUES */
     do {
         struct sql_exprs row = {0};
         struct sql_place place = parser->at->place;
@@ -511,8 +517,8 @@ static struct sql_query *read_selection(struct sql_parser *parser) {
 
     /* In (SELECT .. LIMIT 5) ORDER BY a, the outer clause needs a query of its own. */
     bool has_order_or_limit = query->order.count > 0 || query->limit != NULL || query->offset != NULL;
-    bool is_closed = is_bracketed && !is_union && has_order_or_limit;
-    bool takes_clauses = query->verb == SQL_SELECT && !is_closed;
+    bool has_inner_clauses = is_bracketed && !is_union && has_order_or_limit;
+    bool takes_clauses = query->verb == SQL_SELECT && !has_inner_clauses;
     if (!takes_clauses && sql_sees(parser, "order by|limit|offset|fetch")) {
         query = wrap(parser, query);
     }
@@ -524,6 +530,7 @@ static struct sql_query *read_selection(struct sql_parser *parser) {
             sql_unmodelled(parser, "a locking clause behind UNION or VALUES; put it into brackets with its SELECT");
         }
         read_locking(parser, &query->locking);
+        /* These clauses may also follow the locking clause. */
         sql_read_order_and_limit(parser, query);
         read_into(parser);
     }
@@ -557,7 +564,7 @@ static void read_with(struct sql_parser *parser, struct sql_query *head) {
 }
 
 static struct sql_query *read_query(struct sql_parser *parser, bool may_change) {
-    struct sql_sources *series = parser->series;
+    struct sql_sources *outer_series = parser->series;
     struct sql_query *outer_head = parser->head;
     struct sql_query head = {0}; /* collects the queries of WITH */
     parser->head = &head;
@@ -577,6 +584,7 @@ static struct sql_query *read_query(struct sql_parser *parser, bool may_change) 
         query = read_selection(parser);
     }
     if (head.with.count > 0) {
+        /* In WITH a AS (..) (WITH b AS (..) SELECT ..), each WITH needs a query of its own. */
         if (query->with.count > 0) {
             query = wrap(parser, query);
         }
@@ -585,7 +593,7 @@ static struct sql_query *read_query(struct sql_parser *parser, bool may_change) 
 
     parser->depth -= SQL_QUERY_LEVELS;
     parser->queries--;
-    parser->series = series;
+    parser->series = outer_series;
     parser->head = outer_head;
     return query;
 }

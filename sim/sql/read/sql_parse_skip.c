@@ -8,7 +8,9 @@
 #include "sim/sql/data/sql_evaluate.h"
 #include "sim/sql/read/sql_grammar.h"
 
-static bool must_skip(const struct sql_parser *parser) { return parser->may_skip && parser->file->mistake->found; }
+static bool has_mistake_to_skip(const struct sql_parser *parser) {
+    return parser->may_skip && parser->file->mistake->found;
+}
 
 static void add_skipped(struct sql_parser *parser, struct sql_skipped object) {
     if (parser->file->mistake->found) {
@@ -108,10 +110,10 @@ static void check_clause(struct sql_parser *parser, const struct sql_definition 
 
     for (size_t i = first; i < table->alterations.count; i++) {
         const struct sql_constraint *constraint = &table->alterations.items[i].constraint;
-        check_expr(parser, table->alterations.items[i].column.fallback, /*is_default=*/true, 0);
-        check_expr(parser, constraint->expr, /*is_default=*/false, 0);
+        check_expr(parser, table->alterations.items[i].column.fallback, /*is_default=*/true, /*depth=*/0);
+        check_expr(parser, constraint->expr, /*is_default=*/false, /*depth=*/0);
         for (size_t k = 0; k < constraint->keys.count; k++) {
-            check_expr(parser, constraint->keys.items[k], /*is_default=*/false, 0);
+            check_expr(parser, constraint->keys.items[k], /*is_default=*/false, /*depth=*/0);
         }
     }
 }
@@ -136,9 +138,9 @@ static void skip_other_table(struct sql_parser *parser, const struct sql_token *
 /* Completes the object for the index between `start` and the cursor. */
 static void describe_index(struct sql_parser *parser, const struct sql_definition *table, const struct sql_token *start,
                            const char *column, struct sql_skipped *object) {
-    bool is_plain = sql_phrase_at(start, "key|index") > 0;
+    bool allows_duplicates = sql_phrase_at(start, "key|index") > 0;
     object->kind = "index";
-    if (table->kind == SQL_CREATE_INDEX || is_plain) {
+    if (table->kind == SQL_CREATE_INDEX || allows_duplicates) {
         const struct sql_token *name = behind(start, "index concurrently|index|key");
         const char *schema;
         object->name = NULL;
@@ -155,7 +157,7 @@ static void describe_index(struct sql_parser *parser, const struct sql_definitio
 
     /* Any index may be in a plan. Only a unique index makes a writer wait. */
     object->uses = SQL_USE_NAME;
-    if (!is_plain) {
+    if (!allows_duplicates) {
         object->uses |= SQL_USE_INSERT | SQL_USE_UPDATE | SQL_USE_DELETE;
     }
 }
@@ -206,14 +208,16 @@ static void skip_constraint(struct sql_parser *parser, const struct sql_definiti
     }
 }
 
+/* Call it behind the type or a property of a column. After a mistake there, it records the clause as
+ * skipped, clears the mistake, and returns true. */
 bool sql_skip_property(struct sql_parser *parser, struct sql_definition *table, struct sql_clause clause,
                        struct sql_column_definition *column, bool is_type) {
     check_clause(parser, table, clause.alterations);
     if (parser->may_skip) {
-        check_expr(parser, column->fallback, /*is_default=*/true, 0);
-        check_expr(parser, column->generated, /*is_default=*/false, 0);
+        check_expr(parser, column->fallback, /*is_default=*/true, /*depth=*/0);
+        check_expr(parser, column->generated, /*is_default=*/false, /*depth=*/0);
     }
-    if (!must_skip(parser) || clause.start == parser->last) {
+    if (!has_mistake_to_skip(parser) || clause.start == parser->last) {
         return false;
     }
 
@@ -279,9 +283,10 @@ static void skip_trigger_switch(struct sql_parser *parser, const struct sql_defi
     }
 }
 
+/* Like sql_skip_property, for a constraint of a table or a clause of ALTER TABLE. */
 void sql_skip_element(struct sql_parser *parser, struct sql_definition *table, struct sql_clause clause) {
     check_clause(parser, table, clause.alterations);
-    if (!must_skip(parser) || clause.start == parser->last) {
+    if (!has_mistake_to_skip(parser) || clause.start == parser->last) {
         return;
     }
 
@@ -289,7 +294,8 @@ void sql_skip_element(struct sql_parser *parser, struct sql_definition *table, s
     parser->at = sql_phrase_find(clause.start, ",|)");
 
     const struct sql_token *name = clause.start + sql_phrase_at(clause.start, "alter column|alter");
-    if (name != clause.start && is_name(name) && sql_phrase_at(name + 1, "set default")) {
+    bool alters_column = name != clause.start;
+    if (alters_column && is_name(name) && sql_phrase_at(name + 1, "set default")) {
         const char *column = sql_token_text(parser->arena, name, parser->written);
         add_skipped(parser, (struct sql_skipped){.kind = "default",
                                                  .name = column,
@@ -331,6 +337,7 @@ static void read_events(struct sql_parser *parser, const struct sql_token *token
         }
     }
 
+    /* No event precedes the table, so assume that every change fires it. */
     if (object->uses == 0) {
         object->uses = SQL_USE_INSERT | SQL_USE_UPDATE | SQL_USE_DELETE;
     }
@@ -343,6 +350,7 @@ static const char kinds[] =
     "procedure|proc|domain|type|event|package|collation|server|operator|cast|text search|"
     "attach partition|language|subscription|foreign data wrapper|access method|conversion|transform";
 
+/* Skips DDL for an object such as a trigger, a view or a function. For an unknown kind, the mistake stays. */
 static void skip_object(struct sql_parser *parser) {
     enum { TOKENS_BEFORE_KIND_MAX = 20 };
     const struct sql_token *kind = sql_phrase_find(parser->tokens + 1, kinds);
@@ -369,6 +377,7 @@ static void skip_object(struct sql_parser *parser) {
         object.uses = SQL_USE_CALL;
     }
 
+    /* add_skipped keeps the message as the object's reason, so replace a message about syntax. */
     if (parser->file->mistake->kind != SQL_MISTAKE_UNMODELLED) {
         parser->file->mistake->kind = SQL_MISTAKE_UNMODELLED;
         text_clear(&parser->file->mistake->message);
@@ -405,6 +414,7 @@ static void skip_definition(struct sql_parser *parser, struct sql_definition *de
     } else if (is_sequence && has_name) {
         add_skipped(parser,
                     (struct sql_skipped){.kind = "sequence", .name = definition->name, .uses = SQL_USE_SEQUENCE});
+        /* The statement becomes a plain CREATE SEQUENCE IF NOT EXISTS, so that the name exists. */
         definition->kind = SQL_CREATE_SEQUENCE;
         definition->is_optional = true;
         definition->step = 1;
@@ -419,15 +429,18 @@ void sql_skip_statement(struct sql_parser *parser) {
     struct sql_statement *statement = parser->statement;
     struct sql_definition *definition = statement->definition;
     if (definition != NULL && definition->kind == SQL_CREATE_INDEX) {
-        check_clause(parser, definition, 0);
+        check_clause(parser, definition, /*first=*/0);
     }
+    /* Report unread tokens now, so that this mistake can be skipped too. A missing semicolon is left to
+     * sql_parser_close. */
     if (definition != NULL && parser->at != parser->last && !sql_parse_begins(parser->at)) {
         sql_expected(parser, "the end of the statement");
     }
-    if (!must_skip(parser)) {
+    if (!has_mistake_to_skip(parser)) {
         return;
     }
 
+    /* MySQL's DO only evaluates expressions. PostgreSQL's runs a program. */
     const char *program_calls = sql_is_innodb(parser->written) ? "call" : "call|do";
     if (sql_phrase_at(parser->tokens, program_calls)) {
         add_skipped(parser, (struct sql_skipped){.kind = "statement", .action = SQL_SKIP_RUNS});

@@ -74,7 +74,7 @@ static struct sql_expr *read_number(struct sql_parser *parser) {
     struct sql_values *values = parser->file->values;
     int64_t value = sql_number(values, text, length);
     if (value == SQL_NULL) {
-        values->failure = (struct sql_failure){0};
+        values->failure = (struct sql_failure){0}; /* the mistake below replaces the failure of sql_number */
         sql_stop_unmodelled(parser, place, "this number is out of the range that ccsim models");
     }
     bool is_integer = sql_is_integer(value) || (is_negative && is_low_bigint(text));
@@ -152,7 +152,7 @@ static struct sql_expr *read_string(struct sql_parser *parser) {
     return sql_node_text(parser, token->place, text);
 }
 
-static struct sql_expr *times(struct sql_parser *parser, struct sql_expr *amount, const char *unit) {
+static struct sql_expr *interval_of(struct sql_parser *parser, struct sql_expr *amount, const char *unit) {
     SCOPED_TEXT(text);
     if (strcmp(unit, "quarter") == 0) {
         text_add(&text, "3 months");
@@ -164,7 +164,8 @@ static struct sql_expr *times(struct sql_parser *parser, struct sql_expr *amount
                        sql_node_cast(parser, one, (struct sql_type){.kind = SQL_INTERVAL}));
 }
 
-/* Starts at the unit. Only seconds keep a fraction. MySQL rounds a number, and a text is cut in all products. */
+/* Turns the amount of INTERVAL amount UNIT into a number. The cursor stands at the unit. Only seconds keep a
+ * fraction. For other units, 1.5 is rounded as in MySQL, and '1.5' is truncated. */
 static struct sql_expr *count_of_units(struct sql_parser *parser, struct sql_expr *amount, bool is_quoted) {
     const char *text = is_quoted ? sql_text_in(parser, amount) : NULL;
     if (text != NULL && !sql_is_innodb(parser->written) && text[strspn(text, "0123456789.+- ")] != '\0') {
@@ -223,7 +224,7 @@ static struct sql_expr *read_interval(struct sql_parser *parser) {
     }
 
     amount = count_of_units(parser, amount, quoted);
-    return times(parser, amount, sql_read_word(parser));
+    return interval_of(parser, amount, sql_read_word(parser));
 }
 
 /* ---- Calls ---- */
@@ -254,18 +255,24 @@ static struct sql_expr *series_column(struct sql_parser *parser, const struct sq
 
 /* Turns the functions that are other spellings of operators into these operators. */
 static struct sql_expr *rewrite_call(struct sql_parser *parser, struct sql_expr *call) {
+    enum { ONE_OR_MORE = 0 };
     static const struct {
         const char *name;
-        size_t count; /* 0: one or more */
+        size_t count; /* of arguments */
         enum sql_operator op;
-    } operators[] = {{"coalesce", 0, SQL_COALESCE}, {"ifnull", 2, SQL_COALESCE}, {"nvl", 2, SQL_COALESCE},
-                     {"isnull", 2, SQL_COALESCE},   {"isnull", 1, SQL_IS_NULL},  {"if", 3, SQL_CASE},
-                     {"iif", 3, SQL_CASE},          {"mod", 2, SQL_REMAINDER}};
+    } operators[] = {{"coalesce", ONE_OR_MORE, SQL_COALESCE},
+                     {"ifnull", 2, SQL_COALESCE},
+                     {"nvl", 2, SQL_COALESCE},
+                     {"isnull", 2, SQL_COALESCE},
+                     {"isnull", 1, SQL_IS_NULL},
+                     {"if", 3, SQL_CASE},
+                     {"iif", 3, SQL_CASE},
+                     {"mod", 2, SQL_REMAINDER}};
 
     struct sql_expr **args = call->args.items;
     size_t count = call->args.count;
     for (size_t i = 0; i < sizeof operators / sizeof *operators; i++) {
-        bool fits_count = operators[i].count == 0 ? count > 0 : count == operators[i].count;
+        bool fits_count = operators[i].count == ONE_OR_MORE ? count > 0 : count == operators[i].count;
         if (fits_count && sql_is_call(call, operators[i].name)) {
             call->op = operators[i].op;
             call->name = NULL;
@@ -299,7 +306,7 @@ static struct sql_expr *read_interval_parts(struct sql_parser *parser) {
         if (amount->type.kind == SQL_DECIMAL && strcmp(unit, "secs") != 0) {
             sql_stop(parser, amount->place, "make_interval takes a fraction only for secs (error 42883)");
         }
-        sum = append(parser, SQL_ADD, sum, times(parser, amount, unit));
+        sum = append(parser, SQL_ADD, sum, interval_of(parser, amount, unit));
     } while (sql_accept(parser, ","));
     return sum;
 }
@@ -465,9 +472,11 @@ static struct sql_expr *read_named(struct sql_parser *parser) {
         sql_reject_note_call(parser, parser->at - 1);
         return read_call(parser, expr->place, expr->name);
     }
+    /* Oracle writes sequence.NEXTVAL. */
     if (expr->table != NULL && sql_same_name(expr->name, "nextval")) {
         return next_value(parser, expr->place, expr->table);
     }
+    /* The alias of MySQL's VALUES (..) AS new means the proposed row of an upsert. */
     if (sql_same_name(expr->table, parser->new_row)) {
         expr->table = "excluded";
     }
@@ -524,6 +533,7 @@ static struct sql_expr *read_clock(struct sql_parser *parser) {
 static struct sql_expr *read_typed_literal(struct sql_parser *parser) {
     enum sql_token_kind next = parser->at[1].kind;
     bool precedes_value = next == SQL_TOKEN_STRING || next == SQL_TOKEN_NUMBER || next == SQL_TOKEN_VARIABLE;
+    /* Outside MySQL, a column may have the name interval. */
     bool may_be_interval = precedes_value || sql_is_innodb(parser->written);
     if (may_be_interval && sql_accept(parser, "interval")) {
         return read_interval(parser);
@@ -581,6 +591,7 @@ static struct sql_expr *read_keyword(struct sql_parser *parser) {
     if (sql_sees(parser, "current_timestamp|localtimestamp|localtime|sysdate|systimestamp|current_date|current_time")) {
         return read_clock(parser);
     }
+    /* MySQL's VALUES(column) is a call, although the word is reserved. */
     if (sql_sees(parser, "values (")) {
         return read_named(parser);
     }

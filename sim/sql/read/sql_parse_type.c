@@ -69,7 +69,8 @@ static void read_user_type(struct sql_parser *parser, struct sql_column_definiti
     const char *name = sql_read_label(parser);
 
     sql_enum_use(parser, name, column);
-    if (column->type.kind != SQL_UNKNOWN) {
+    bool is_enum = column->type.kind != SQL_UNKNOWN;
+    if (is_enum) {
         return;
     }
     if (parser->running == SQL_SQLITE || parser->written == SQL_SQLITE) {
@@ -180,6 +181,7 @@ void sql_set_collation(const struct sql_parser *parser, const char *name, struct
         type->collation |= SQL_OTHER_PUNCTUATION;
     }
 
+    /* ccsim models the letters beyond ASCII for only one family of collations. */
     const char *known_family = parser->running == SQL_MYSQL && !pads ? "mb4_0900_ai_ci" : "_general_";
     bool is_utf8 = strstr(name, "utf8") == name;
     if (!is_utf8 || strstr(name, known_family) == NULL) {
@@ -233,9 +235,11 @@ static void adapt_to_innodb(const struct sql_parser *parser, const struct sql_to
 
 /* The same name means different things in different products. */
 static void adapt_type(const struct sql_parser *parser, const struct sql_token *name, struct sql_type *type) {
-    if (type->keeps_case) {
+    bool is_binary_string = type->keeps_case;
+    if (is_binary_string) {
         sql_set_collation(parser, "binary", type);
     } else if (type->is_fixed && !sql_ignores_case(parser->running)) {
+        /* char(n) ignores blanks at the end, unlike the other texts of this product. */
         type->collation = SQL_OTHER_PADDING;
     }
 
@@ -248,6 +252,7 @@ static void adapt_type(const struct sql_parser *parser, const struct sql_token *
 
     bool is_single_character = type->is_fixed && type->length == 0 && !sql_token_is(name, "bpchar");
     if (parser->running == SQL_SQLITE) {
+        /* SQLite ignores sizes, has no booleans, and stores decimals in binary. */
         *type = (struct sql_type){.kind = type->kind == SQL_BOOLEAN ? SQL_INTEGER : type->kind,
                                   .labels = type->labels,
                                   .is_float = type->kind == SQL_DECIMAL};
@@ -260,6 +265,7 @@ static void adapt_type(const struct sql_parser *parser, const struct sql_token *
     } else if (parser->written == SQL_SQLSERVER) {
         type->is_unsigned |= sql_token_is(name, "tinyint");
     } else if (parser->written == SQL_ORACLE) {
+        /* Oracle's integers have no width in bits, and its DATE includes the time of day. */
         type->bits = 0;
         if (type->kind == SQL_DATE) {
             type->kind = SQL_TIMESTAMP;
@@ -305,6 +311,7 @@ void sql_read_type(struct sql_parser *parser, struct sql_column_definition *colu
     }
 
     column->is_serial = sql_sees(parser, "serial|bigserial|smallserial|serial2|serial4|serial8");
+    /* In SQLite, a primary key numbers itself only if its type is spelt INTEGER. */
     column->is_rowid = sql_sees(parser, "integer");
     column->type = accept_known_type(parser);
     if (column->type.kind == SQL_UNKNOWN) {
@@ -332,6 +339,7 @@ void sql_read_type(struct sql_parser *parser, struct sql_column_definition *colu
 
     adapt_type(parser, name, &column->type);
     if (column->type.kind == SQL_TEXT && !column->type.keeps_case) {
+        /* A text inherits the default collation of its table. */
         column->type.keeps_case = parser->table_text.keeps_case;
         column->type.collation |= parser->table_text.collation;
     }

@@ -94,6 +94,7 @@ static void add_tokens(struct sql_lexer lexer, bool is_body, struct text *out) {
         bool holds_code = is_quoted && *token.start == '$' && follows_as_or_do;
 
         if (is_quoted && is_apostrophe(&before, &token)) {
+            /* It was no string, so read on right behind the apostrophe. */
             lexer.at = token.start + 1;
         } else if (holds_code && !is_body) {
             size_t quote_length = strlen("$$") + strcspn(token.start + 1, "$"); /* of $tag$ */
@@ -114,6 +115,7 @@ static void add_tokens(struct sql_lexer lexer, bool is_body, struct text *out) {
             done = lexer.at;
         } else if (has_data && sql_token_is(&token, ";")) {
             has_data = false;
+            /* The rows of COPY stay as they are, up to the line \. that ends them. */
             const char *stop = strstr(lexer.at, "\n\\.");
             if (stop != NULL) {
                 const char *data = strchr(lexer.at, '\n');
@@ -134,6 +136,7 @@ static void add_tokens(struct sql_lexer lexer, bool is_body, struct text *out) {
 static bool has_sql(const char *at, const char *end) {
     struct sql_lexer lexer = {.at = at, .end = end};
     struct sql_token first = sql_token_next(&lexer);
+    /* Prose also begins with a capital, so test the second letter. */
     bool is_keyword_in_capitals = sql_parse_begins(&first) && isupper((unsigned char)first.start[1]);
     if (first.kind == SQL_TOKEN_COMMAND || is_keyword_in_capitals) {
         return true;
@@ -160,16 +163,16 @@ static void comment_prose(struct text *text) {
     }
 
     SCOPED_TEXT(out);
-    bool is_inside = false;
+    bool is_in_fence = false;
     bool has_fence = false;
     const char *end = text->bytes + text->length;
     for (const char *line = text->bytes; line < end; line = sql_next_line(line, end)) {
         const char *word = sql_behind_blanks(line);
         const char *stop = sql_line_end(line, end);
         if (sql_begins_with(word, "```")) {
-            is_inside = !is_inside;
+            is_in_fence = !is_in_fence;
             has_fence = true;
-        } else if (!is_inside && word < stop && !sql_begins_with(word, "--")) {
+        } else if (!is_in_fence && word < stop && !sql_begins_with(word, "--")) {
             if (has_sql(word, stop)) {
                 return;
             }
@@ -178,7 +181,7 @@ static void comment_prose(struct text *text) {
         text_add_bytes(&out, line, (size_t)(sql_next_line(line, end) - line));
     }
 
-    if (has_fence && !is_inside) {
+    if (has_fence && !is_in_fence) {
         text_clear(text);
         text_add_bytes(text, out.bytes, out.length);
     }
@@ -196,11 +199,11 @@ static bool is_ascii(const struct text *text) {
 }
 
 void sql_plain_add(const char *bytes, size_t length, struct text *out) {
-    SCOPED_TEXT(narrow);
+    SCOPED_TEXT(from_utf16);
     SCOPED_TEXT(lines);
-    if (encoding_add_utf16(bytes, length, &narrow)) {
-        bytes = text_string(&narrow);
-        length = narrow.length;
+    if (encoding_add_utf16(bytes, length, &from_utf16)) {
+        bytes = text_string(&from_utf16);
+        length = from_utf16.length;
     }
     add_lines(bytes + encoding_mark_length(bytes, length), bytes + length, &lines);
     comment_prose(&lines);

@@ -42,7 +42,7 @@ static bool is_in_own_dialect(const struct sql_parser *parser) {
     return parser->written == parser->running || (sql_is_innodb(parser->written) && sql_is_innodb(parser->running));
 }
 
-static const struct sql_token *find(const struct sql_parser *parser, const struct rejection *rejection) {
+static const struct sql_token *find_rejected_token(const struct sql_parser *parser, const struct rejection *rejection) {
     const struct sql_token *token = parser->tokens;
     if (rejection->start != NULL && sql_phrase_at(token, rejection->start) == 0) {
         return NULL;
@@ -52,6 +52,7 @@ static const struct sql_token *find(const struct sql_parser *parser, const struc
         if (rejection->phrase == NULL || sql_phrase_at(token, rejection->phrase)) {
             return token;
         }
+        /* A rule for one kind of statement does not apply to its subqueries. */
         if (rejection->start != NULL && sql_token_is(token, "(")) {
             token = sql_behind_brackets(token);
         } else if (sql_token_is(token, ".")) {
@@ -130,7 +131,7 @@ void sql_reject_note_forms(const struct sql_parser *parser) {
     }
     for (size_t i = 0; i < sizeof foreign_forms / sizeof *foreign_forms; i++) {
         const struct rejection *where = &foreign_forms[i].where;
-        if (runs_on(parser, where->products) && find(parser, where) != NULL) {
+        if (runs_on(parser, where->products) && find_rejected_token(parser, where) != NULL) {
             parser->statement->foreign_form = foreign_forms[i].name;
         }
     }
@@ -169,7 +170,7 @@ const char *sql_reject_find(const struct sql_parser *parser) {
             continue;
         }
 
-        const struct sql_token *token = find(parser, rejection);
+        const struct sql_token *token = find_rejected_token(parser, rejection);
         if (token != NULL) {
             return sql_arena_string(parser->arena, token->start, token->length);
         }

@@ -41,11 +41,12 @@ struct sql_expr *sql_rewrite_row_in(struct sql_parser *parser, const struct sql_
     struct sql_expr *all = sql_expr_new(parser->arena, SQL_AND, row->place);
     struct sql_expr *equal = sql_expr_new(parser->arena, SQL_AND, row->place);
 
-    bool has_columns = query->items.count == row->args.count && row->args.count > 1;
+    bool columns_match_row = query->items.count == row->args.count && row->args.count > 1;
     for (size_t i = 0; i < query->items.count; i++) {
-        has_columns &= query->items.items[i].expr->op != SQL_STAR;
+        columns_match_row &= query->items.items[i].expr->op != SQL_STAR;
     }
-    if (parser->head == NULL || !has_columns || sql_is_innodb(parser->running)) {
+    bool is_outside_query = parser->head == NULL;
+    if (is_outside_query || !columns_match_row || sql_is_innodb(parser->running)) {
         sql_stop_unmodelled(parser, row->place,
                             "ccsim does not model a row IN a subquery of this form; write EXISTS or a join");
         return all;
@@ -84,7 +85,7 @@ static bool has_counter(const struct sql_expr *expr, const char *name) {
 }
 
 /* The last number of SELECT 1 UNION ALL SELECT i + 1 FROM s WHERE i < 9. NULL if the query has another form. */
-static struct sql_expr *last_of(struct sql_parser *parser, const struct sql_with *with, const char *name) {
+static struct sql_expr *last_number_of(struct sql_parser *parser, const struct sql_with *with, const char *counter) {
     const struct sql_query *first = with->query->arms.items[0];
     const struct sql_query *rest = with->query->arms.items[1];
     bool starts_with_number =
@@ -96,7 +97,7 @@ static struct sql_expr *last_of(struct sql_parser *parser, const struct sql_with
 
     const struct sql_expr *next = rest->items.items[0].expr;
     const struct sql_expr *test = rest->where;
-    if (!has_counter(next, name) || !has_counter(test, name)) {
+    if (!has_counter(next, counter) || !has_counter(test, counter)) {
         return NULL;
     }
     struct sql_expr *step = next->args.items[1];
@@ -129,16 +130,17 @@ void sql_rewrite_recursion(struct sql_parser *parser, struct sql_with *with) {
     }
 
     const struct sql_query *first = query->arms.items[0];
-    const char *name = NULL;
+    const char *counter = NULL;
     if (with->columns.count == 1) {
-        name = with->columns.items[0];
+        counter = with->columns.items[0];
     } else if (first->items.count == 1) {
-        name = first->items.items[0].name;
+        counter = first->items.items[0].name;
     }
 
     struct sql_expr *last = NULL;
-    if (query == with->query && query->arms.count == 2 && name != NULL) {
-        last = last_of(parser, with, name);
+    bool is_plain_union_all = query == with->query;
+    if (is_plain_union_all && query->arms.count == 2 && counter != NULL) {
+        last = last_number_of(parser, with, counter);
     }
     if (last == NULL) {
         sql_stop_unmodelled(
@@ -154,5 +156,5 @@ void sql_rewrite_recursion(struct sql_parser *parser, struct sql_with *with) {
     with->query =
         select_from(parser, sql_expr_new(parser->arena, SQL_STAR, query->place), sql_series_source(parser, call));
     with->columns = (struct sql_names){0};
-    sql_push(parser->arena, &with->columns, name);
+    sql_push(parser->arena, &with->columns, counter);
 }

@@ -60,9 +60,10 @@ static void split_block(struct sql_reader *reader, struct sql_lexer block, int s
     struct sql_lexer start = block;
     const char *end = NULL; /* of the statement's last token so far. NULL between statements */
     while (!reader->mistake->found) {
+        bool is_in_statement = end != NULL;
         struct sql_token token = sql_token_next(&block);
-        if (end != NULL) {
-            sql_token_find_hash(&token, &block);
+        if (is_in_statement) {
+            sql_token_make_hash_symbol(&token, &block);
         }
         if (token.kind == SQL_TOKEN_COMMENT) {
             continue;
@@ -70,7 +71,7 @@ static void split_block(struct sql_reader *reader, struct sql_lexer block, int s
 
         bool ends_statement = token.kind == SQL_TOKEN_END || sql_token_is(&token, ";");
         if (!ends_statement) {
-            if (end == NULL) {
+            if (!is_in_statement) {
                 sql_lexer_skip(&start, token.start);
             }
             end = block.at;
@@ -78,7 +79,7 @@ static void split_block(struct sql_reader *reader, struct sql_lexer block, int s
         }
 
         struct sql_statement *statement = NULL;
-        if (end != NULL) {
+        if (is_in_statement) {
             statement = sql_reader_parse(reader, start, end);
         }
         if (statement != NULL) {
@@ -149,10 +150,11 @@ static void read_session(struct sql_reader *reader) {
     struct sql_script *script = reader->script;
     struct sql_lexer *lexer = &reader->lexer;
     struct sql_place place = peek(*lexer).place;
-    size_t known = script->sessions.count;
+    size_t sessions_before = script->sessions.count;
     const char *name = take_name(reader, "session");
     int number = sql_reader_session(reader, name, place);
-    if (script->sessions.count == known) {
+    bool is_duplicate = script->sessions.count == sessions_before;
+    if (is_duplicate) {
         sql_refuse(reader->mistake, place, "two sessions have the name %s", name);
     }
 
@@ -160,11 +162,11 @@ static void read_session(struct sql_reader *reader) {
         read_block(reader, number, &script->sessions.items[number].setup);
     }
 
-    size_t steps = script->spec_steps.count;
+    size_t steps_before = script->spec_steps.count;
     while (!reader->mistake->found && take(lexer, "step")) {
         read_step(reader, number);
     }
-    if (script->spec_steps.count == steps) {
+    if (script->spec_steps.count == steps_before) {
         sql_refuse(reader->mistake, place, "the session %s has no step", name);
     }
 
@@ -225,10 +227,10 @@ void sql_spec_read(struct sql_reader *reader) {
     struct sql_script *script = reader->script;
     struct sql_lexer *lexer = &reader->lexer;
     while (!reader->mistake->found && take(lexer, "setup")) {
-        read_block(reader, /*session=*/-1, &script->setup);
+        read_block(reader, SQL_NO_SESSION, &script->setup);
     }
     if (take(lexer, "teardown")) {
-        read_block(reader, /*session=*/-1, &script->teardown);
+        read_block(reader, SQL_NO_SESSION, &script->teardown);
     }
 
     while (!reader->mistake->found && take(lexer, "session")) {

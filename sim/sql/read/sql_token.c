@@ -86,28 +86,28 @@ struct quote {
 /* Reads the opening quote, with a prefix such as E or _utf8. `body` is NULL if there is none. */
 static struct quote quote_open(const char *at, const char *end, enum sql_dialect dialect) {
     struct quote quote = {0};
-    const char *mark = at;
+    const char *behind_prefix = at;
     if (*at == '_') {
-        mark = word_end(at, end);
+        behind_prefix = word_end(at, end);
     } else if (lower(*at) == 'e' || lower(*at) == 'n' || lower(*at) == 'x' || lower(*at) == 'b') {
-        mark = at + 1;
+        behind_prefix = at + 1;
     }
-    if (mark == end) {
+    if (behind_prefix == end) {
         return quote;
     }
 
-    char straight = sql_token_curly(mark, end);
+    char straight = sql_token_curly(behind_prefix, end);
     quote.is_curly = straight != '\0';
-    char opener = (char)(quote.is_curly ? straight : *mark);
+    char opener = (char)(quote.is_curly ? straight : *behind_prefix);
     bool is_only_for_names = opener == '`' || opener == '[';
-    bool has_prefix = mark != at;
+    bool has_prefix = behind_prefix != at;
     bool opens_name = !has_prefix && (opener == '"' || is_only_for_names);
     if (opener != '\'' && !opens_name) {
         return quote;
     }
 
     quote.closer = (char)(opener == '[' ? ']' : opener);
-    quote.body = quote.is_curly ? mark + CURLY_QUOTE_BYTES : mark + 1;
+    quote.body = quote.is_curly ? behind_prefix + CURLY_QUOTE_BYTES : behind_prefix + 1;
     quote.has_codes = lower(*at) == 'e';
     bool has_mysql_escapes = sql_is_innodb(dialect) && !is_only_for_names;
     quote.escapes = quote.has_codes || has_mysql_escapes;
@@ -163,7 +163,7 @@ static bool is_whole_character(struct code_form form, uint32_t code, size_t digi
 }
 
 /* Decodes what follows a backslash in E'..', and moves *at to its last character. Returns the end of the output. */
-static char *decode(const char **at, const char *end, char *out) {
+static char *decode_escape(const char **at, const char *end, char *out) {
     static const char digits[] = "0123456789abcdef";
     struct code_form form = code_form_of(**at);
     const char *number = form.has_letter ? *at + 1 : *at;
@@ -201,7 +201,7 @@ static const char *quote_close(const struct quote *quote, const char *end, char 
         if (*at == '\\' && quote->escapes && at + 1 < end) {
             at++;
             if (out != NULL && quote->has_codes) {
-                out = decode(&at, end, out);
+                out = decode_escape(&at, end, out);
             } else if (out != NULL) {
                 out = unescape(*at, out);
             }
@@ -401,6 +401,7 @@ static const char *scan(const struct sql_lexer *lexer, bool joined, enum sql_tok
     }
 
     struct quote quote = quote_open(at, end, lexer->dialect);
+    /* SQL Server quotes a name as [a]. In a[i] and [1, 2], the bracket is a symbol. */
     bool is_array_bracket = *at == '[' && (follows_operand || !begins_word(at + 1, end));
     if (quote.body != NULL && !is_array_bracket) {
         *kind = quote.closer == '\'' ? SQL_TOKEN_STRING : SQL_TOKEN_NAME;
@@ -470,7 +471,7 @@ struct sql_token sql_token_next(struct sql_lexer *lexer) {
     return token;
 }
 
-void sql_token_find_hash(struct sql_token *token, struct sql_lexer *lexer) {
+void sql_token_make_hash_symbol(struct sql_token *token, struct sql_lexer *lexer) {
     if (token->kind == SQL_TOKEN_COMMENT && *token->start == '#' && !sql_is_innodb(lexer->dialect)) {
         token->kind = SQL_TOKEN_SYMBOL;
         token->length = 1;
@@ -520,7 +521,7 @@ char *sql_token_text(struct sql_arena *arena, const struct sql_token *token, enu
         at += tag;
         end -= tag;
     } else if (token->kind == SQL_TOKEN_STRING || token->kind == SQL_TOKEN_NAME) {
-        char *text = sql_arena_new(arena, 1, token->length);
+        char *text = sql_arena_new(arena, 1, token->length); /* the dropped quotes leave room for the terminator */
         struct quote quote = quote_open(at, end, dialect);
         if (quote.body != NULL) {
             quote_close(&quote, end, text);

@@ -51,7 +51,7 @@ static inline bool sql_token_read(struct sql_lexer *lexer, struct sql_token *tok
     return token->kind != SQL_TOKEN_END;
 }
 /* For the latest token of `lexer` inside a statement: outside MySQL, turns a comment that begins with # into a symbol. */
-void sql_token_find_hash(struct sql_token *token, struct sql_lexer *lexer);
+void sql_token_make_hash_symbol(struct sql_token *token, struct sql_lexer *lexer);
 /* Moves forward to `to`, and keeps `place` right. */
 void sql_lexer_skip(struct sql_lexer *lexer, const char *to);
 /* Whether the token is this word, symbol or command. `text` is in lower case; the token may be in any case. */

@@ -22,11 +22,12 @@ static bool continues_sentence(const char *name) {
 /* A query has a table, a function or a value. If it has only one word after SELECT, it goes on in the next line. */
 static bool looks_like_query(const char *query) {
     size_t length = strlen(query);
-    if (strchr(".!?", query[length - 1]) != NULL || strstr(query, "...") != NULL) {
+    bool ends_like_sentence = strchr(".!?", query[length - 1]) != NULL;
+    if (ends_like_sentence || strstr(query, "...") != NULL) {
         return false;
     }
 
-    bool is_with_in_prose = strncasecmp(query, "with", 4) == 0 && strcasestr(query, " as") == NULL;
+    bool is_with_in_prose = strncasecmp(query, "with", strlen("with")) == 0 && strcasestr(query, " as") == NULL;
     bool has_article = strcasestr(query, " from the ") != NULL || strcasestr(query, " from an ") != NULL;
     if (is_with_in_prose || has_article) {
         return false;
@@ -34,11 +35,12 @@ static bool looks_like_query(const char *query) {
 
     const char *rest = query + strcspn(query, " \t");
     rest += strspn(rest, " \t");
-    if (strncasecmp(rest, "for ", 4) == 0 || strncasecmp(rest, "the ", 4) == 0) {
+    if (strncasecmp(rest, "for ", strlen("for ")) == 0 || strncasecmp(rest, "the ", strlen("the ")) == 0) {
         return false;
     }
-    bool has_value = !isalpha((unsigned char)*rest) || strchr(rest, ' ') == NULL;
-    return has_value || strchr(rest, '(') != NULL || strcasestr(rest, " from") != NULL;
+    bool has_value = !isalpha((unsigned char)*rest);
+    bool is_one_word = strchr(rest, ' ') == NULL;
+    return has_value || is_one_word || strchr(rest, '(') != NULL || strcasestr(rest, " from") != NULL;
 }
 
 bool sql_watch_is_prose(const char *name, const char *colon, const char *end) {

@@ -11,7 +11,7 @@
 #include "sim/sql/session/sql_stage.h"
 
 static struct sql_metadata *metadata_of(const struct sql_session *session) { return &session->server->metadata; }
-static bool says(const struct sql_session *session, const char *word) {
+static bool function_name_has(const struct sql_session *session, const char *word) {
     return strstr(session->machine.question->name, word) != NULL;
 }
 
@@ -24,8 +24,10 @@ static enum sql_yield send(struct sql_session *session, struct sql_ticket ticket
     struct step step = {.kind = STEP_LOCK_TABLE,
                         .table = session->server->blank,
                         .operand = ticket.mode == SQL_METADATA_READ ? TABLE_S : TABLE_X};
-    struct part part = {
-        .impatient = says(session, "try"), .advisory = action, .name = ticket.name, .session = session->number};
+    struct part part = {.impatient = function_name_has(session, "try"),
+                        .advisory = action,
+                        .name = ticket.name,
+                        .session = session->number};
     return sql_send_part(session, step, part, then);
 }
 
@@ -37,7 +39,7 @@ static enum sql_yield after_lock(struct sql_session *session) {
     if (session->part.answer == 0) {
         sql_metadata_release(metadata_of(session), session, ticket->serial, ticket->serial, /*all=*/true);
     }
-    if (says(session, "try")) {
+    if (function_name_has(session, "try")) {
         return sql_answer(session, session->part.answer);
     }
     return answer_void(session);
@@ -56,7 +58,8 @@ static enum sql_yield unlock(struct sql_session *session, const struct sql_ticke
 
         bool matches = like == NULL || (own.name == like->name && own.mode == like->mode);
         if (matches) {
-            sql_metadata_release(metadata_of(session), session, own.serial, own.serial, /*all=*/true);
+            sql_metadata_release(metadata_of(session), session, /*first=*/own.serial, /*last=*/own.serial,
+                                 /*all=*/true);
             return send(session, own, PART_UNLOCKS, then);
         }
     }
@@ -73,14 +76,15 @@ static enum sql_yield unlock_all(struct sql_session *session) { return unlock(se
 
 /* Takes or releases the lock that the function's arguments name. A pair of keys is stored as a text, so that it
  * never equals a single key. */
-static enum sql_yield advise(struct sql_session *session) {
+static enum sql_yield lock_or_unlock(struct sql_session *session) {
     struct sql_values *values = sql_values_of(session);
-    size_t count = session->machine.question->args.count;
+    size_t key_count = session->machine.question->args.count;
     int64_t keys[2] = {0};
-    for (size_t i = 0; i < count; i++) {
+    for (size_t i = 0; i < key_count; i++) {
         keys[i] = sql_convert(values, session->machine.arguments[i], (struct sql_type){.kind = SQL_INTEGER});
     }
 
+    /* A failed conversion gives NULL too, and leaves its failure in `values`. */
     struct sql_failure failure = values->failure;
     values->failure = (struct sql_failure){0};
     if (keys[0] == SQL_NULL || keys[1] == SQL_NULL) {
@@ -93,25 +97,26 @@ static enum sql_yield advise(struct sql_session *session) {
     char pair[48];
     int length = snprintf(pair, sizeof pair, "%" PRId64 ", %" PRId64, keys[0], keys[1]);
     int64_t name = keys[0];
-    if (count != 1) {
+    if (key_count != 1) {
         name = sql_text(values, pair, (size_t)length);
     }
     struct sql_ticket request = {.session = session,
                                  .statement = session->statement,
                                  .name = name,
-                                 .mode = says(session, "shared") ? SQL_METADATA_READ : SQL_METADATA_EXCLUSIVE,
+                                 .mode =
+                                     function_name_has(session, "shared") ? SQL_METADATA_READ : SQL_METADATA_EXCLUSIVE,
                                  .is_advisory = true,
                                  .serial = ++metadata_of(session)->serial};
 
-    if (says(session, "unlock")) {
-        if (count == 0) {
+    if (function_name_has(session, "unlock")) {
+        if (key_count == 0) {
             return unlock_all(session);
         }
         return unlock(session, &request, after_unlock);
     }
 
     vector_push(&metadata_of(session)->tickets, request);
-    return send(session, request, says(session, "xact") ? PART_LOCKS : PART_LOCKS_FOR_SESSION, after_lock);
+    return send(session, request, function_name_has(session, "xact") ? PART_LOCKS : PART_LOCKS_FOR_SESSION, after_lock);
 }
 
 static enum sql_yield finish_queue(struct sql_session *session) {
@@ -177,5 +182,5 @@ enum sql_yield sql_advisory_call(struct sql_session *session) {
     }
     /* The statement takes its snapshot before it waits. */
     return sql_send_part(session, (struct step){.kind = STEP_SELECT, .table = session->server->blank}, (struct part){0},
-                         advise);
+                         lock_or_unlock);
 }

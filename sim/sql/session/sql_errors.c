@@ -189,29 +189,33 @@ static bool meets_deletion(const struct sql_session *session) {
     return is_absent;
 }
 
-static bool asks_for_numbers(const struct step *step) {
+static bool asks_for_auto_increment(const struct step *step) {
     return step->kind == STEP_SELECT && (step->flags & STEP_PART) != 0 && step->extra->part->numbers != PART_NO_NUMBERS;
 }
 
 /* The error for SQL_FAILS_IN_ENGINE, or NULL. A product without an error for the reason gets PostgreSQL's. */
 static const struct engine_error *find_engine_error(const struct sql_session *session, enum reason reason) {
-    static const struct engine_error counter = {.code = "1467",
-                                                .text = "Failed to read auto-increment value from storage engine"};
-    static const struct engine_error statement = {.code = "57014",
-                                                  .text = "canceling statement due to statement timeout"};
-    static const struct engine_error table = {.code = "55P03", .text = "could not obtain lock on relation \"{table}\""};
+    static const struct engine_error auto_increment_error = {
+        .code = "1467", .text = "Failed to read auto-increment value from storage engine"};
+    static const struct engine_error statement_timeout = {.code = "57014",
+                                                          .text = "canceling statement due to statement timeout"};
+    static const struct engine_error table_is_locked = {.code = "55P03",
+                                                        .text = "could not obtain lock on relation \"{table}\""};
     const struct sql_settings *settings = &session->settings;
 
-    if (sql_dialect_of(session) == SQL_MARIADB && reason == REASON_DEADLOCK && asks_for_numbers(&session->step)) {
-        return &counter;
+    if (sql_dialect_of(session) == SQL_MARIADB && reason == REASON_DEADLOCK &&
+        asks_for_auto_increment(&session->step)) {
+        return &auto_increment_error;
     }
     if (sql_is_like_postgres(session)) {
-        bool ends_first = settings->lock_timeout_ns < 0 || settings->statement_timeout_ns <= settings->lock_timeout_ns;
-        if (reason == REASON_TIMEOUT && settings->statement_timeout_ns > 0 && ends_first) {
-            return &statement;
+        bool lock_timeout_is_unset = settings->lock_timeout_ns < 0;
+        bool statement_expires_first =
+            lock_timeout_is_unset || settings->statement_timeout_ns <= settings->lock_timeout_ns;
+        if (reason == REASON_TIMEOUT && settings->statement_timeout_ns > 0 && statement_expires_first) {
+            return &statement_timeout;
         }
         if (reason == REASON_NOWAIT && session->step.kind == STEP_LOCK_TABLE) {
-            return &table;
+            return &table_is_locked;
         }
         if (reason == REASON_WRITE_CONFLICT && meets_deletion(session)) {
             return &dialect_postgres_deleted;
@@ -268,7 +272,7 @@ static void add_values(const struct sql_session *session, const struct sql_relat
             text_add(out, "%s", separator);
         }
         if (value == SQL_NULL) {
-            text_add(out, "null");
+            text_add(out, "null"); /* sql_value_add adds nothing for NULL */
         }
         sql_value_add(values, value, relation->columns.items[columns->items[i]].type.kind, out);
     }
@@ -337,6 +341,7 @@ static void add_key_field(const struct sql_session *session, const char *at, str
     }
 }
 
+/* Adds the value of the field that begins at `at`, such as {table}. */
 static void add_field(const struct sql_session *session, const char *at, struct text *out) {
     const struct sql_failure *failure = &session->result.failure;
     const struct sql_reference *reference = failure->reference;
@@ -362,7 +367,9 @@ static void add_field(const struct sql_session *session, const char *at, struct 
         sql_value_add(sql_values_of(session), failure->row, SQL_UNKNOWN, out);
     } else if (is_field(at, "{target}")) {
         if (failure->name != NULL) {
-            text_add(out, " for column '%s' at row %lld", failure->name, (long long)session->machine.count + 1);
+            /* The machine counts the rows that it has changed so far. */
+            long long failing_row = (long long)session->machine.count + 1;
+            text_add(out, " for column '%s' at row %lld", failure->name, failing_row);
         }
     } else if (relation == NULL) {
         return;
@@ -404,7 +411,7 @@ void sql_errors_describe(struct sql_session *session) {
     if (result->failure.kind == SQL_FAILS_IN_ENGINE) {
         refusal = find_engine_error(session, reason);
     }
-    result->code = refusal != NULL ? refusal->code : "40001";
+    result->code = refusal != NULL ? refusal->code : "40001"; /* the SQLSTATE of a serialization failure */
 
     bool is_textbook_abort = sql_dialect_of(session) == SQL_STANDARD && (int)reason < REASON_COUNT;
     if (refusal != NULL && !is_textbook_abort) {

@@ -94,6 +94,7 @@ static uint64_t draw_zipfian(struct sql_session *session, uint64_t count, double
 /* Draws one of the `count` numbers from `low` on. The third argument is the parameter of the distribution. */
 static inline enum sql_yield draw_skewed(struct sql_session *session, int64_t low, uint64_t count) {
     const char *name = session->machine.question->name;
+    /* `scaled` returns an integer, so read the parameter in millionths. */
     double parameter = (double)scaled(session, session->machine.arguments[2], 1000000) / 1e6;
 
     uint64_t rank;
@@ -117,12 +118,14 @@ static inline enum sql_yield draw_skewed(struct sql_session *session, int64_t lo
 }
 
 static enum sql_yield draw_between(struct sql_session *session) {
-    int64_t low = scaled(session, session->machine.arguments[0], 1);
-    int64_t high = scaled(session, session->machine.arguments[1], 1);
+    int64_t low = scaled(session, session->machine.arguments[0], /*factor=*/1);
+    int64_t high = scaled(session, session->machine.arguments[1], /*factor=*/1);
     uint64_t count = (uint64_t)high - (uint64_t)low + 1;
     bool is_range = low != SQL_NULL && low <= high;
 
-    bool is_uniform = session->machine.question->args.count == 2 && session->draws == NULL;
+    /* The host may choose the numbers itself, through session->draws. */
+    bool uses_own_stream = session->draws == NULL;
+    bool is_uniform = session->machine.question->args.count == 2 && uses_own_stream;
     if (is_uniform) {
         if (!is_range) {
             return refuse(session, "two integers, the lower one first");
@@ -133,7 +136,7 @@ static enum sql_yield draw_between(struct sql_session *session) {
     if (!is_range || count > (UINT64_C(1) << 52)) {
         return refuse(session, "two integers, the lower one first, that are less than 2^52 apart");
     }
-    if (session->draws != NULL) {
+    if (!uses_own_stream) {
         return sql_answer(session, session->draws(session, low, high));
     }
     return draw_skewed(session, low, count);
@@ -210,7 +213,7 @@ void sql_functions_note_step(struct sql_session *session, const struct step *ste
         return;
     }
     if (sql_dialect_of(session) == SQL_SQLITE) {
-        session->last_insert_id = step->first;
+        session->last_insert_id = step->first; /* the key of the new row is its rowid */
         return;
     }
 
@@ -239,6 +242,7 @@ static struct sql_sequence *named_sequence(struct sql_session *session) {
     return NULL;
 }
 
+/* Answers nextval() and currval(). Both return the value that the session has drawn last. */
 static enum sql_yield use_sequence(struct sql_session *session) {
     struct sql_sequence *sequence = named_sequence(session);
     if (sequence == NULL) {

@@ -166,7 +166,7 @@ static int weight_of(const struct sql_ticket *ticket) {
 static void break_deadlocks(struct sql_metadata *metadata, struct sql_ticket *request) {
     while (request->state == SQL_TICKET_WAITS) {
         struct sql_metadata_search search = {.path = {request}, .length = 1};
-        metadata->searches++;
+        metadata->searches++; /* a new number makes all sessions unvisited */
         if (!find_cycle(metadata, &search)) {
             return;
         }
@@ -184,6 +184,7 @@ static void break_deadlocks(struct sql_metadata *metadata, struct sql_ticket *re
         }
         victim->state = SQL_TICKET_VICTIM;
         victim->session->mysql_locks.losses++;
+        /* The requester is still running. Any other victim must be woken. */
         if (victim != request) {
             vector_push(&metadata->ready, victim->session);
         }
@@ -205,6 +206,8 @@ enum sql_ticket_state sql_metadata_request(struct sql_metadata *metadata, struct
     return added->state;
 }
 
+/* Releases the session's tickets with a serial from `first` to `last`. `all` includes those that outlive a
+ * transaction. */
 void sql_metadata_release(struct sql_metadata *metadata, const struct sql_session *session, size_t first, size_t last,
                           bool all) {
     size_t kept = 0;
@@ -218,6 +221,7 @@ void sql_metadata_release(struct sql_metadata *metadata, const struct sql_sessio
     }
     metadata->tickets.count = kept;
 
+    /* Grant the requests that are no longer blocked. The algorithm grants the advisory locks itself. */
     for (size_t i = 0; i < kept; i++) {
         struct sql_ticket *ticket = &metadata->tickets.items[i];
         if (ticket->state == SQL_TICKET_WAITS && !ticket->is_advisory && !must_wait(metadata, ticket)) {

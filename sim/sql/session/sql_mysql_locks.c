@@ -38,9 +38,10 @@ static enum sql_yield acquire_next(struct sql_session *session);
 
 /* Handles a request that has become the victim of a deadlock. If the session held no lock before this statement and
  * asks for a weak mode, it acquires its list again from the start. Otherwise the statement fails. */
-static enum sql_yield lose(struct sql_session *session, struct sql_ticket request) {
+static enum sql_yield handle_victim(struct sql_session *session, struct sql_ticket request) {
     release_new(session);
-    if (request.relation == NULL) {
+    bool is_get_lock = request.relation == NULL;
+    if (is_get_lock) {
         if (is_mysql(session)) {
             return sql_raise(session, "3058",
                              "Deadlock found when trying to get user-level lock; try "
@@ -69,7 +70,7 @@ static enum sql_yield take_state(struct sql_session *session, enum sql_ticket_st
     CHECK(session->mysql_locks.next < session->mysql_locks.wanted.count);
     struct sql_ticket request = session->mysql_locks.wanted.items[session->mysql_locks.next++];
     if (state == SQL_TICKET_VICTIM) {
-        return lose(session, request);
+        return handle_victim(session, request);
     }
     if (state == SQL_TICKET_EXPIRED) {
         release_new(session);
@@ -154,7 +155,8 @@ static void want_neighbours(struct sql_session *session, const struct sql_relati
 
 /* A lock that the session holds on the table through LOCK TABLES, or NULL. If `relation` is NULL, any table will do.
  * All such locks come from one statement, because each LOCK TABLES releases the locks of the one before it. */
-static const struct sql_ticket *locked(const struct sql_session *session, const struct sql_relation *relation) {
+static const struct sql_ticket *held_table_lock(const struct sql_session *session,
+                                                const struct sql_relation *relation) {
     const struct sql_metadata *metadata = metadata_of(session);
     for (size_t i = 0; i < metadata->tickets.count; i++) {
         const struct sql_ticket *ticket = &metadata->tickets.items[i];
@@ -166,15 +168,20 @@ static const struct sql_ticket *locked(const struct sql_session *session, const 
     return NULL;
 }
 
-static inline bool has_locked_tables(const struct sql_session *session) { return locked(session, NULL) != NULL; }
+static inline bool has_locked_tables(const struct sql_session *session) {
+    return held_table_lock(session, NULL) != NULL;
+}
 
-/* The strongest mode in which LOCK TABLES names the table, or TABLE_MODES. */
+/* In place of a mode: LOCK TABLES does not name the table. */
+#define NOT_NAMED TABLE_MODES
+
+/* The strongest mode in which LOCK TABLES names the table, or NOT_NAMED. */
 static enum table_mode named_mode(const struct sql_session *session, const struct sql_ticket *lock) {
     if (lock == NULL) {
-        return TABLE_MODES;
+        return NOT_NAMED;
     }
 
-    enum table_mode mode = TABLE_MODES;
+    enum table_mode mode = NOT_NAMED;
     for (size_t i = 0; i < lock->statement->tables.count; i++) {
         const struct sql_table_lock *named = &lock->statement->tables.items[i];
         if (sql_tables_find(session, named) == lock->relation && mode != TABLE_AX) {
@@ -185,15 +192,15 @@ static enum table_mode named_mode(const struct sql_session *session, const struc
 }
 
 bool sql_mysql_locks_is_write_locked(const void *session, const struct sql_relation *relation) {
-    return named_mode(session, locked(session, relation)) == TABLE_AX;
+    return named_mode(session, held_table_lock(session, relation)) == TABLE_AX;
 }
 
 const struct sql_statement *sql_mysql_locks_locker(const struct sql_session *session) {
-    const struct sql_ticket *lock = locked(session, NULL);
+    const struct sql_ticket *lock = held_table_lock(session, NULL);
     return lock != NULL ? lock->statement : NULL;
 }
 
-/* The mode in which LOCK TABLES names the table under the alias of the use, or TABLE_MODES. */
+/* The mode in which LOCK TABLES names the table under the alias of the use, or NOT_NAMED. */
 static enum table_mode alias_mode(const struct sql_session *session, struct sql_table_use *use) {
     const struct sql_statement *locker = sql_mysql_locks_locker(session);
     for (size_t i = 0; i < locker->tables.count; i++) {
@@ -204,7 +211,7 @@ static enum table_mode alias_mode(const struct sql_session *session, struct sql_
             return named->mode;
         }
     }
-    return TABLE_MODES;
+    return NOT_NAMED;
 }
 
 static enum sql_yield fail_read_locked(struct sql_session *session, const char *name) {
@@ -224,14 +231,15 @@ static bool repeats_alias(const struct sql_uses *uses, size_t position) {
     return false;
 }
 
-/* Under LOCK TABLES a session takes no further lock. The statement itself names the first `named` wanted tables. */
-static enum sql_yield use_locked(struct sql_session *session, size_t named, sql_stage *then) {
+/* Under LOCK TABLES a session takes no further lock, so it must hold all that it wants. The statement itself
+ * names the first `named_count` wanted tables. Foreign keys lead to the others. */
+static enum sql_yield check_locked_tables(struct sql_session *session, size_t named_count, sql_stage *then) {
     const struct sql_ticket *wanted = session->mysql_locks.wanted.items;
     for (size_t i = 0; i < session->mysql_locks.wanted.count; i++) {
-        const struct sql_ticket *lock = locked(session, wanted[i].relation);
+        const struct sql_ticket *lock = held_table_lock(session, wanted[i].relation);
         bool is_missing = lock == NULL;
-        if (i < named) {
-            is_missing = named_mode(session, lock) == TABLE_MODES;
+        if (i < named_count) {
+            is_missing = named_mode(session, lock) == NOT_NAMED;
         }
         bool is_engine_lock = wanted[i].mode == SQL_METADATA_SOME_ROWS || wanted[i].mode == SQL_METADATA_ALL_ROWS;
         if (is_missing && !is_engine_lock) {
@@ -242,7 +250,7 @@ static enum sql_yield use_locked(struct sql_session *session, size_t named, sql_
     for (size_t i = 0; i < session->uses.count; i++) { /* a lock covers one use of its table, under its alias */
         struct sql_table_use *use = &session->uses.items[i];
         enum table_mode mode = alias_mode(session, use);
-        if (mode == TABLE_MODES || repeats_alias(&session->uses, i)) {
+        if (mode == NOT_NAMED || repeats_alias(&session->uses, i)) {
             return sql_raise(session, "1100", "Table '%s' was not locked with LOCK TABLES", use->source->alias);
         }
         if (mode == TABLE_S && needs_write_lock(use)) {
@@ -250,9 +258,9 @@ static enum sql_yield use_locked(struct sql_session *session, size_t named, sql_
         }
     }
 
-    for (size_t i = 0; i < named; i++) {
+    for (size_t i = 0; i < named_count; i++) {
         if (wanted[i].mode != SQL_METADATA_READ &&
-            named_mode(session, locked(session, wanted[i].relation)) == TABLE_S) {
+            named_mode(session, held_table_lock(session, wanted[i].relation)) == TABLE_S) {
             return fail_read_locked(session, wanted[i].relation->name);
         }
     }
@@ -292,7 +300,7 @@ static inline const struct sql_relation *want_uses(struct sql_session *session) 
 enum sql_yield sql_mysql_locks_query(struct sql_session *session, sql_stage *then) {
     open_list(session);
     const struct sql_relation *target = want_uses(session);
-    size_t named = session->mysql_locks.wanted.count;
+    size_t named_count = session->mysql_locks.wanted.count;
 
     const struct sql_query *query = session->statement->query;
     struct sql_effects effects = {.inserts = query->verb == SQL_INSERT,
@@ -304,18 +312,19 @@ enum sql_yield sql_mysql_locks_query(struct sql_session *session, sql_stage *the
 
     /* Only MariaDB's ALTER waits for InnoDB's table locks. */
     if (!is_mysql(session)) {
-        for (size_t i = 0; i < named; i++) {
+        for (size_t i = 0; i < named_count; i++) {
             if (locks_rows(session, &session->uses.items[i])) {
                 want(session, session->mysql_locks.wanted.items[i].relation, SQL_METADATA_SOME_ROWS);
             }
         }
         if (effects.deletes && target != NULL) {
-            want_neighbours(session, target, effects, SQL_METADATA_SOME_ROWS, SQL_METADATA_SOME_ROWS);
+            want_neighbours(session, target, effects, /*read=*/SQL_METADATA_SOME_ROWS,
+                            /*write=*/SQL_METADATA_SOME_ROWS);
         }
     }
 
     if (has_locked_tables(session)) {
-        return use_locked(session, named, then);
+        return check_locked_tables(session, named_count, then);
     }
     return acquire(session, then);
 }
@@ -367,7 +376,7 @@ static enum sql_yield lock_tables(struct sql_session *session) {
     bool mysql = is_mysql(session);
     enum sql_metadata_mode read_mode = mysql ? SQL_METADATA_LOCK_READ : SQL_METADATA_READ;
     enum sql_metadata_mode cascade_mode = mysql ? SQL_METADATA_LOCK_WRITE : SQL_METADATA_WRITE;
-    sql_mysql_locks_unlock(session);
+    sql_mysql_locks_unlock(session); /* each LOCK TABLES ends the one before it */
     open_list(session);
 
     for (size_t i = 0; i < statement->tables.count; i++) {
@@ -473,12 +482,14 @@ static enum sql_yield after_truncate(struct sql_session *session) {
     for (size_t i = 0; i < relation->indexes.count; i++) {
         struct sql_index *index = relation->indexes.items[i];
         const struct table *old = index->table;
-        index->table = store_add_table(store, old->name, 0, 0, 0, true);
+        index->table =
+            store_add_table(store, old->name, /*first_key=*/0, /*rows=*/0, /*initial_value=*/0, /*absent=*/true);
         index->table->has_labels = old->has_labels;
+        /* The first index holds the rows, and its new table owns those of the other indexes. */
         index->table->owner = i == 0 ? NULL : relation->indexes.items[0]->table;
     }
 
-    store->stamp++;
+    store->stamp++; /* makes all existing snapshots older than the new table */
     rebuild(session, relation);
     if (sql_serial_of(relation) >= 0) {
         relation->columns.items[sql_serial_of(relation)].sequence->next = 1;
@@ -535,7 +546,7 @@ static enum sql_yield change_table(struct sql_session *session) {
     bool truncates = definition == NULL;
     want(session, relation, truncates ? SQL_METADATA_EXCLUSIVE : SQL_METADATA_ALTER);
     if (has_locked_tables(session)) {
-        return use_locked(session, 1, truncates ? empty_table : define);
+        return check_locked_tables(session, /*named_count=*/1, truncates ? empty_table : define);
     }
 
     if (truncates) {
@@ -597,8 +608,8 @@ enum sql_yield sql_mysql_locks_get_lock(struct sql_session *session) {
     }
 
     open_list(session);
-    want(session, NULL, SQL_METADATA_EXCLUSIVE);
-    struct sql_ticket *ticket = session->mysql_locks.wanted.items;
+    want(session, /*relation=*/NULL, SQL_METADATA_EXCLUSIVE);
+    struct sql_ticket *ticket = &session->mysql_locks.wanted.items[0];
     ticket->name = name_of(session);
     ticket->lasts = true;
 
@@ -606,7 +617,7 @@ enum sql_yield sql_mysql_locks_get_lock(struct sql_session *session) {
     session->mysql_locks.may_wait = timeout_sign != 0;
     session->mysql_locks.timeout_ns = INT64_MAX;
     if (timeout_sign > 0) {
-        session->mysql_locks.timeout_ns = sql_functions_duration_ns(session, arguments[1], 1000000000);
+        session->mysql_locks.timeout_ns = sql_functions_duration_ns(session, arguments[1], /*unit_ns=*/1000000000);
     }
     return acquire(session, answer_granted);
 }

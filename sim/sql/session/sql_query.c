@@ -189,13 +189,15 @@ static enum sql_yield run_machine(struct sql_session *session) {
     machine->values->clock = session->clock;
 
     enum sql_status status;
+    /* A host passes each step to the algorithm. The set-up and the invariants work directly on the store. */
     if (sql_has_host(session)) {
         status = sql_machine_next(machine, &session->reply, &session->step);
     } else {
         status = sql_machine_run(machine, session->server->store);
     }
     bool has_ended = status == SQL_DONE || status == SQL_FAILED;
-    if (has_ended && machine->first_id != 0) {
+    bool has_generated_id = machine->first_id != 0;
+    if (has_ended && has_generated_id) {
         session->last_insert_id = machine->first_id;
     }
 
@@ -206,7 +208,7 @@ static enum sql_yield run_machine(struct sql_session *session) {
     case SQL_AGAIN: return sql_send(session, (struct step){.kind = STEP_UNDO}, start_again);
     case SQL_FAILED: break;
     }
-    machine->deferred.count = session->deferred;
+    machine->deferred.count = session->deferred; /* drops the checks that the failed statement has deferred */
     return sql_raise_with(session, machine->failure);
 }
 
@@ -241,6 +243,7 @@ enum sql_yield sql_query_delete_all(struct sql_session *session, struct sql_rela
                               .target = source};
     prepare(session);
 
+    /* TRUNCATE does not check foreign keys row by row, so compile the DELETE without them. */
     bool checks = session->settings.checks_references;
     session->settings.checks_references = false;
     const struct sql_program *program = program_of(session, &query);
@@ -299,7 +302,9 @@ static enum sql_yield store_variables(struct sql_session *session) {
         store_last_row(session, width);
         return conclude(session);
     }
-    if (rows->count > width && sql_is_innodb(dialect)) {
+    /* The buffer counts values, and each row has `width` of them. */
+    bool has_several_rows = rows->count > width;
+    if (has_several_rows && sql_is_innodb(dialect)) {
         return sql_raise(session, "1172", "Result consisted of more than one row");
     }
 
@@ -329,7 +334,7 @@ static enum sql_yield take_result(struct sql_session *session) {
 
     int64_t value = result->rows.count > 0 ? result->rows.items[0] : SQL_NULL;
     switch (session->statement->command) {
-    case SQL_SLEEP: return sql_sleep(session, sql_functions_duration_ns(session, value, 1000), conclude);
+    case SQL_SLEEP: return sql_sleep(session, sql_functions_duration_ns(session, value, /*unit_ns=*/1000), conclude);
     case SQL_IF:
     case SQL_ELIF:
         if (sql_functions_is_true(session, value)) {
@@ -356,7 +361,7 @@ static const char *find_unset(const struct sql_session *session, const struct sq
     return NULL;
 }
 
-static enum sql_yield reject_value(struct sql_session *session, const char *column) {
+static enum sql_yield reject_generated_column(struct sql_session *session, const char *column) {
     enum sql_dialect dialect = sql_dialect_of(session);
     bool inserts = session->statement->query->verb == SQL_INSERT;
     if (sql_is_innodb(dialect)) {
@@ -385,12 +390,13 @@ enum sql_yield sql_query_run(struct sql_session *session) {
     if (result->program == NULL) {
         result->program = program_of(session, session->statement->query);
     }
-    if (result->program == NULL) {
+    if (result->program == NULL) { /* the compiler has recorded a mistake */
         return sql_done(session);
     }
 
-    if (result->program->computed != NULL && sql_has_host(session)) { /* the set-up may be a dump of all columns */
-        return reject_value(session, result->program->computed->name);
+    bool writes_generated_column = result->program->computed != NULL;
+    if (writes_generated_column && sql_has_host(session)) { /* the set-up may be a dump of all columns */
+        return reject_generated_column(session, result->program->computed->name);
     }
 
     const char *unset = find_unset(session, result->program);
@@ -439,7 +445,8 @@ enum sql_yield sql_query_start(struct sql_session *session) {
     }
     bool forbids_snapshot =
         sql_dialect_of(session) == SQL_SQLSERVER && session->server->modes.allows_snapshot == SQL_OFF;
-    if (forbids_snapshot && transaction->traits.level == LEVEL_SI && session->uses.count > 0) {
+    bool uses_tables = session->uses.count > 0;
+    if (forbids_snapshot && transaction->traits.level == LEVEL_SI && uses_tables) {
         return sql_raise(session, "3952",
                          "Snapshot isolation transaction failed accessing the database because snapshot isolation is "
                          "not allowed in this database. Use ALTER DATABASE to allow snapshot isolation.");
@@ -448,6 +455,7 @@ enum sql_yield sql_query_start(struct sql_session *session) {
     /* PostgreSQL takes a transaction's snapshot before the table locks of its first query, even of SELECT 1. */
     bool takes_snapshot =
         sql_dialect_of(session) == SQL_POSTGRES && !transaction->has_queried && transaction->traits.level > LEVEL_RC;
+    /* In the other products, only a query on a table counts. sql_tables_lock notes that. */
     transaction->has_queried |= sql_is_like_postgres(session);
     if (takes_snapshot) {
         return sql_touch(session, LOCKING_NONE, sql_tables_lock);

@@ -289,7 +289,7 @@ void sql_session_take_branch(struct sql_session *session) {
     session->branches.items[session->branches.count - 1] = BRANCH_RUNS;
 }
 
-static enum sql_yield branch(struct sql_session *session) {
+static enum sql_yield run_branch_command(struct sql_session *session) {
     enum sql_command command = session->statement->command;
     if (command == SQL_IF) {
         bool skips = sql_session_skips(session);
@@ -376,7 +376,7 @@ static enum sql_yield reject(struct sql_session *session) {
 static enum sql_yield dispatch(struct sql_session *session) {
     enum sql_command command = session->statement->command;
     if (sql_command_branches(command)) {
-        return branch(session);
+        return run_branch_command(session);
     }
     if (sql_session_skips(session)) {
         return skip(session);
@@ -388,10 +388,10 @@ static enum sql_yield dispatch(struct sql_session *session) {
         return sql_query_start(session);
     }
 
-    enum reason killed = session->killed;
+    enum reason pending_abort = session->killed;
     session->killed = REASON_NONE;
-    if (killed != REASON_NONE && command != SQL_ROLLBACK) {
-        take_abort(session, killed);
+    if (pending_abort != REASON_NONE && command != SQL_ROLLBACK) {
+        take_abort(session, pending_abort);
         return SQL_YIELD_STAGE;
     }
     bool may_recover = command == SQL_COMMIT || command == SQL_ROLLBACK || command == SQL_ROLLBACK_TO;
@@ -400,7 +400,8 @@ static enum sql_yield dispatch(struct sql_session *session) {
         return sql_done(session);
     }
 
-    /* A timed run compares products, so it takes a locking clause for its nearest match in each. */
+    /* Syntax that the product lacks is an error. A timed run accepts it, because it compares products on the
+ * same SQL. */
     if (session->statement->rejected != NULL && sql_has_host(session) && !session->server->is_timed) {
         return reject(session);
     }
@@ -437,6 +438,7 @@ void sql_session_start(struct sql_session *session, const struct sql_statement *
     session->stage = dispatch;
     session->step_count = 0;
 
+    /* The host may set the clock itself, and the server never sees a command such as \set. */
     if (!session->keeps_clock && !statement->is_meta) {
         read_clock(session);
     }

@@ -73,19 +73,19 @@ static const char *const harmless[] = {"application_name",
                                        NULL};
 
 /* These are harmless only with the value 0. */
-static const char *const unused[] = {"idle_in_transaction_session_timeout",
-                                     "transaction_timeout",
-                                     "idle_session_timeout",
-                                     "max_execution_time",
-                                     "max_statement_time",
-                                     "read_uncommitted",
-                                     "defer_foreign_keys",
-                                     "innodb_rollback_on_timeout",
-                                     "sql_safe_updates",
-                                     NULL};
+static const char *const harmless_if_zero[] = {"idle_in_transaction_session_timeout",
+                                               "transaction_timeout",
+                                               "idle_session_timeout",
+                                               "max_execution_time",
+                                               "max_statement_time",
+                                               "read_uncommitted",
+                                               "defer_foreign_keys",
+                                               "innodb_rollback_on_timeout",
+                                               "sql_safe_updates",
+                                               NULL};
 
 /* The planner's switches ask for index scans and nested loops, which ccsim uses anyway. */
-static const char *const switched_off[] = {
+static const char *const planner_switches[] = {
     "enable_seqscan", "enable_bitmapscan", "enable_indexonlyscan", "enable_hashjoin", "enable_mergejoin",
     "enable_hashagg", "enable_material",   "enable_memoize",       "enable_sort",     NULL};
 
@@ -164,22 +164,24 @@ struct sql_settings sql_settings_default(enum sql_dialect dialect) {
 /* Returns false if the statement sets no timeout. */
 static bool apply_timeout(struct sql_settings *settings, const struct sql_server *server,
                           const struct sql_statement *statement) {
-    enum { MS = 1000000, S = 1000 * MS };
+    enum { MILLISECOND_NS = 1000000, SECOND_NS = 1000 * MILLISECOND_NS };
     if (is_named(statement, "lock_timeout") || is_named(statement, "busy_timeout")) {
-        int64_t timeout_ns = read_duration_ns(statement, MS, server->mistake);
+        int64_t timeout_ns = read_duration_ns(statement, MILLISECOND_NS, server->mistake);
         enum sql_dialect dialect = server->script->values.dialect;
+        /* In SQLite and SQL Server, 0 means that a request does not wait at all. */
         bool is_unlimited = timeout_ns == 0 && dialect != SQL_SQLITE && dialect != SQL_SQLSERVER;
         settings->lock_timeout_ns = is_unlimited ? INT64_MAX : timeout_ns;
     } else if (is_named(statement, "innodb_lock_wait_timeout")) {
-        settings->lock_timeout_ns = read_duration_ns(statement, S, server->mistake);
+        settings->lock_timeout_ns = read_duration_ns(statement, SECOND_NS, server->mistake);
     } else if (is_named(statement, "lock_wait_timeout") && sql_is_innodb(server->script->values.dialect)) {
-        int64_t timeout_ns = read_duration_ns(statement, S, server->mistake);
+        int64_t timeout_ns = read_duration_ns(statement, SECOND_NS, server->mistake);
         if (timeout_ns == 0 && server->script->values.dialect == SQL_MYSQL) {
-            timeout_ns = S; /* MySQL's minimum */
+            timeout_ns = SECOND_NS; /* MySQL's minimum */
         }
-        settings->metadata_timeout_ns = timeout_ns < 0 ? INT64_MAX : timeout_ns;
+        bool is_default = timeout_ns < 0;
+        settings->metadata_timeout_ns = is_default ? INT64_MAX : timeout_ns;
     } else if (is_named(statement, "statement_timeout")) {
-        int64_t timeout_ns = read_duration_ns(statement, MS, server->mistake);
+        int64_t timeout_ns = read_duration_ns(statement, MILLISECOND_NS, server->mistake);
         bool is_limited = timeout_ns > 0 && timeout_ns < INT64_MAX;
         settings->statement_timeout_ns = is_limited ? timeout_ns : 0;
     } else {
@@ -191,7 +193,7 @@ static bool apply_timeout(struct sql_settings *settings, const struct sql_server
 /* The model has one value for all sessions. */
 static void check_snapshot_isolation(const struct sql_server *server, const struct sql_statement *statement) {
     enum sql_switch value = read_switch(statement, server->mistake) ? SQL_ON : SQL_OFF;
-    bool differs = statement->session >= 0 && value != server->modes.snapshot_isolation;
+    bool differs = statement->session != SQL_NO_SESSION && value != server->modes.snapshot_isolation;
     if (server->script->values.dialect != SQL_MARIADB) {
         sql_refuse(server->mistake, statement->place, "only MariaDB has the setting %s; add -a mariadb",
                    statement->name);
@@ -220,13 +222,13 @@ void sql_settings_apply(struct sql_settings *settings, const struct sql_server *
     } else if (is_named(statement, "xact_abort")) {
         settings->errors_roll_back = read_switch(statement, mistake);
     } else if (is_named(statement, "user_version") || is_named(statement, "application_id")) {
-        if (statement->session >= 0) {
+        if (statement->session != SQL_NO_SESSION) {
             sql_refuse_unmodelled(mistake, statement->place, "ccsim models a change of %s only in the set-up",
                                   statement->name);
         }
     } else if (is_named(statement, "innodb_snapshot_isolation")) {
         check_snapshot_isolation(server, statement);
-    } else if (is_among(statement, unused) || is_among(statement, switched_off)) {
+    } else if (is_among(statement, harmless_if_zero) || is_among(statement, planner_switches)) {
         if (!is_off(statement) && strcmp(value_of(statement), "default") != 0) {
             sql_refuse_unmodelled(mistake, statement->place, "ccsim models the setting %s only when it is off",
                                   statement->name);
@@ -308,7 +310,7 @@ static void note_modes(const struct sql_script *script, const struct sql_stateme
         if (is_named(statement, "journal_mode") && *value_of(statement) != '\0') {
             modes->wal = strcmp(statement->setting, "wal") == 0 ? SQL_ON : SQL_OFF;
         }
-        if (is_named(statement, "innodb_snapshot_isolation") && statement->session < 0) {
+        if (is_named(statement, "innodb_snapshot_isolation") && statement->session == SQL_NO_SESSION) {
             modes->snapshot_isolation = read_switch(statement, mistake) ? SQL_ON : SQL_OFF;
         }
 

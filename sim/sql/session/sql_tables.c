@@ -46,6 +46,7 @@ static enum sql_yield begin_query(struct sql_session *session) { return sql_begi
 
 enum sql_yield sql_tables_lock(struct sql_session *session) {
     enum sql_dialect dialect = sql_dialect_of(session);
+    /* This stage runs again after each lock, until all tables of the query are locked. */
     if (dialect == SQL_POSTGRES && session->next_use < session->uses.count) {
         struct sql_table_use *use = &session->uses.items[session->next_use++];
         return lock(session, sql_use_relation(session, use), use->mode, sql_tables_lock);
@@ -54,7 +55,8 @@ enum sql_yield sql_tables_lock(struct sql_session *session) {
     if (breaks_read_only(session)) {
         return sql_raise_for(session, REASON_READ_ONLY);
     }
-    if (session->uses.count == 0 && !session->statement->reads_header) {
+    bool reads_no_data = session->uses.count == 0 && !session->statement->reads_header;
+    if (reads_no_data) {
         return sql_query_run(session);
     }
 
@@ -267,6 +269,7 @@ enum sql_yield sql_tables_command(struct sql_session *session) {
         return change_table(session);
     }
 
+    /* Several statements in one message form a transaction block too. */
     if (!transaction->in_block && !session->has_sequel) {
         return sql_raise(session, "25P01", "LOCK TABLE can only be used in transaction blocks");
     }

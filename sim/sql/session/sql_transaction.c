@@ -140,6 +140,7 @@ static enum sql_yield end_block(struct sql_session *session) {
     struct sql_transaction *transaction = &session->transaction;
     bool commits = session->statement->command == SQL_COMMIT;
     enum sql_dialect dialect = sql_dialect_of(session);
+    /* Even outside a block, the statement drops the traits that MySQL has kept for the next transaction. */
     session->stays_read_only = false;
     session->has_next_traits = false;
 
@@ -156,7 +157,9 @@ static enum sql_yield end_block(struct sql_session *session) {
         session->result.warning = "there is no transaction in progress";
     }
 
-    if (commits && transaction->depth > 0) {
+    /* SQL Server counts nested BEGINs, and only the outermost COMMIT commits. */
+    bool is_nested = transaction->depth > 0;
+    if (commits && is_nested) {
         transaction->depth--;
         return sql_done(session);
     }
@@ -227,14 +230,14 @@ static void remove_savepoint_of_same_name(struct sql_session *session) {
 
 static enum sql_yield set_savepoint(struct sql_session *session) {
     enum sql_dialect dialect = sql_dialect_of(session);
-    bool begins = !session->transaction.in_block && session->settings.autocommit;
-    if (begins && sql_is_like_postgres(session)) {
+    bool is_outside_block = !session->transaction.in_block && session->settings.autocommit;
+    if (is_outside_block && sql_is_like_postgres(session)) {
         return fail_outside_block(session);
     }
-    if (begins && dialect == SQL_SQLSERVER) {
+    if (is_outside_block && dialect == SQL_SQLSERVER) {
         return sql_raise(session, "628", "Cannot issue SAVE TRANSACTION when there is no active transaction.");
     }
-    if (begins && sql_is_innodb(dialect)) {
+    if (is_outside_block && sql_is_innodb(dialect)) {
         return sql_done(session);
     }
 
@@ -247,12 +250,13 @@ static enum sql_yield set_savepoint(struct sql_session *session) {
     struct sql_savepoint savepoint = {.name = session->statement->name,
                                       .slot = take_slot(session),
                                       .is_early = sql_is_innodb(dialect) && !session->is_open,
-                                      .begins = begins && dialect == SQL_SQLITE,
+                                      .begins = is_outside_block && dialect == SQL_SQLITE,
                                       .deferred = session->machine.deferred.count,
                                       .counters = session->counters.count,
                                       .mark = session->server->metadata.serial};
     vector_push(&session->savepoints, savepoint);
     struct step step = {.kind = STEP_SAVEPOINT, .savepoint = (uint8_t)savepoint.slot};
+    /* The engine has no transaction yet. A rollback to this savepoint will roll all of that transaction back. */
     if (savepoint.is_early) {
         return sql_done(session);
     }
@@ -378,12 +382,14 @@ static enum sql_yield open_block(struct sql_session *session) {
     merge(session, traits, traits_of_begin(session));
     session->result.level = (enum level)traits->level;
 
+    /* These forms lock at once, which can fail. So the block opens only after the lock is granted. */
     if (dialect == SQL_SQLITE && (traits->immediate || traits->exclusive)) {
         return sql_begin(session, traits->exclusive ? exclude_readers : enter_block);
     }
 
     session->transaction.in_block = true;
     if (dialect == SQL_ORACLE && (traits->level == LEVEL_SER || traits->read_only)) {
+        /* A read of no rows makes the engine take its snapshot now. */
         return sql_touch(session, LOCKING_NONE, sql_done);
     }
     if (traits->snapshot || dialect == SQL_STANDARD) {

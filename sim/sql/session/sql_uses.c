@@ -4,6 +4,8 @@
  * deadlocks can occur. It is PostgreSQL's order: WITH, the target of a change, FROM, and then the subqueries. */
 #include "sim/sql/session/sql_stage.h"
 
+static const struct sql_locking no_locking = {.strength = SQL_UNLOCKED};
+
 /* The queries of WITH that a name can refer to. */
 struct scope {
     const struct sql_query *query;
@@ -14,7 +16,7 @@ struct scope {
 static void list_query(const struct sql_query *query, const struct scope *outer, struct sql_locking inherited,
                        struct sql_uses *out);
 
-static bool is_with(const struct scope *scope, const struct sql_source *source) {
+static bool names_with_query(const struct scope *scope, const struct sql_source *source) {
     if (source->schema != NULL) {
         return false;
     }
@@ -38,7 +40,7 @@ static void list_expr(const struct sql_expr *expr, const struct scope *scope, st
         list_expr(expr->args.items[i], scope, out);
     }
     if (expr->query != NULL) {
-        list_query(expr->query, scope, (struct sql_locking){0}, out);
+        list_query(expr->query, scope, no_locking, out);
     }
 }
 
@@ -97,7 +99,7 @@ static void list_query(const struct sql_query *query, const struct scope *outer,
     /* Each query of WITH sees only the earlier ones. */
     struct scope scope = {.query = query, .count = 0, .outer = outer};
     for (; scope.count < query->with.count; scope.count++) {
-        list_query(query->with.items[scope.count].query, &scope, (struct sql_locking){0}, out);
+        list_query(query->with.items[scope.count].query, &scope, no_locking, out);
     }
 
     const struct sql_source *target = target_of(query);
@@ -111,7 +113,7 @@ static void list_query(const struct sql_query *query, const struct scope *outer,
         struct sql_locking locking = locking_of(source, clause);
         if (source->query != NULL) {
             list_query(source->query, &scope, locking, out);
-        } else if (source != target && !is_with(&scope, source)) {
+        } else if (source != target && !names_with_query(&scope, source)) {
             struct sql_table_use use = {.source = source,
                                         .mode = locking.strength != SQL_UNLOCKED ? TABLE_RS : TABLE_AS,
                                         .strength = locking.strength,
@@ -121,17 +123,15 @@ static void list_query(const struct sql_query *query, const struct scope *outer,
     }
 
     if (query->input != NULL) {
-        list_query(query->input, &scope, (struct sql_locking){0}, out);
+        list_query(query->input, &scope, no_locking, out);
     }
     for (size_t i = 0; i < query->arms.count; i++) {
-        list_query(query->arms.items[i], &scope, (struct sql_locking){0}, out);
+        list_query(query->arms.items[i], &scope, no_locking, out);
     }
     list_subqueries(query, &scope, out);
 }
 
-void sql_uses_list(const struct sql_query *query, struct sql_uses *out) {
-    list_query(query, NULL, (struct sql_locking){0}, out);
-}
+void sql_uses_list(const struct sql_query *query, struct sql_uses *out) { list_query(query, NULL, no_locking, out); }
 
 struct sql_relation *sql_use_relation(const struct sql_session *session, struct sql_table_use *use) {
     const char *qualifier = use->source->schema != NULL ? use->source->schema : session->settings.database;

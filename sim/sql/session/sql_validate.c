@@ -71,14 +71,14 @@ static const struct sql_reference *tested_reference(const struct sql_session *se
         return NULL;
     }
 
-    /* The new keys are the last ones of the table. */
-    size_t remaining = 0;
+    /* The statement has appended its keys to the table's list in order, so count back from the end. */
+    size_t keys_from_here = 0;
     for (size_t i = session->next_use; i < definition->alterations.count; i++) {
         if (definition->alterations.items[i].constraint.kind == SQL_FOREIGN_KEY) {
-            remaining++;
+            keys_from_here++;
         }
     }
-    return remaining <= keys->count ? keys->items[keys->count - remaining] : NULL;
+    return keys_from_here <= keys->count ? keys->items[keys->count - keys_from_here] : NULL;
 }
 
 static enum sql_yield take_orphans(struct sql_session *session) {

@@ -32,7 +32,9 @@ static bool is_plain_insert(const struct sql_query *query) {
 
 /* Whether `later` may discard a value that `earlier` has written. */
 static bool overwrites(const struct sql_query *later, const struct sql_query *earlier) {
-    if (later->changes.count > 0 || earlier->changes.count > 0) {
+    /* The changes inside WITH are not compared, so any later change may overwrite. */
+    bool has_change_in_with = later->changes.count > 0 || earlier->changes.count > 0;
+    if (has_change_in_with) {
         return sql_query_changes(later) || later->changes.count > 0;
     }
     if (later->target == NULL || earlier->target == NULL || later->target->relation != earlier->target->relation) {
@@ -45,6 +47,7 @@ static bool overwrites(const struct sql_query *later, const struct sql_query *ea
     for (size_t i = 0; i < later->assignments.count; i++) {
         const struct sql_assignment *own = &later->assignments.items[i];
         for (size_t k = 0; k < earlier->assignments.count; k++) {
+            /* An assignment such as n = n + 1 builds on the earlier value, and does not discard it. */
             if (own->column == earlier->assignments.items[k].column &&
                 !sql_expr_uses_column(own->expr, later->target, own->column)) {
                 return true;
@@ -84,15 +87,16 @@ static bool differ_only_in_values(const struct sql_play_rows *first, const struc
 static bool rereads(const struct sql_play *play) {
     for (size_t i = 0; i < play->events.count; i++) {
         const struct sql_play_statement *second = ended_by(play, i);
-        bool is_read = second != NULL && !second->has_count && second->program->loops.count > 0;
+        bool is_read = second != NULL && !sql_record_is_change(second) && second->program->loops.count > 0;
         if (!is_read || second->rows.count == 0) {
             continue;
         }
 
         uint32_t number = play->events.items[i].statement;
-        for (uint32_t k = sql_words_before(play, number); k != SQL_PLAY_NONE; k = sql_words_before(play, k)) {
+        for (uint32_t k = sql_words_previous_in_txn(play, number); k != SQL_PLAY_NONE;
+             k = sql_words_previous_in_txn(play, k)) {
             const struct sql_play_statement *first = sql_words_statement(play, k);
-            if (first->has_count) {
+            if (sql_record_is_change(first)) {
                 break;
             }
             bool is_same_query = strcmp(first->statement->text, second->statement->text) == 0;
@@ -177,6 +181,7 @@ static void begin_note(size_t start, struct text *out) {
 }
 
 void sql_anomaly_add_notes(const struct sql_play *play, size_t start, struct text *out) {
+    /* The notes of a dry run must hold for every order, but a verdict concerns only one. */
     if (play->is_dry_run) {
         return;
     }

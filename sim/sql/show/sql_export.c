@@ -107,7 +107,7 @@ static void add_session(const struct export *export, int session, bool has_deadl
     const struct sql_play *play = export->play;
     struct text *out = export->out;
     text_add(out, "\nsession ");
-    add_session_name(export, session, 0);
+    add_session_name(export, session, /*step=*/0);
     text_add(out, "\nsetup\n{\n  SET default_transaction_isolation = '%s';", level_sql_names[play->level]);
     if (has_deadlock) {
         text_add(out, " SET deadlock_timeout = '1ms';");

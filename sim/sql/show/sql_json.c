@@ -9,7 +9,7 @@
 #include "sim/sql/show/sql_words.h"
 
 /* Turns the text into a JSON string, or into null if it is empty. Frees the text. */
-static json_t *take(struct text *words) {
+static json_t *move_to_json(struct text *words) {
     json_t *value = words->length > 0 ? sql_show_string(text_string(words)) : json_null();
     text_free(words);
     return value;
@@ -61,7 +61,7 @@ static json_t *locks_json(const struct sql_play *play, const struct sql_play_mom
 
         json_t *object = json_object();
         json_object_set_new(object, "session", session_json(play, lock->session));
-        json_object_set_new(object, "on", take(&target));
+        json_object_set_new(object, "on", move_to_json(&target));
         json_object_set_new(object, "mode", string_or_null(lock->mode));
         json_object_set_new(object, "gap", json_boolean(lock->gap));
         json_object_set_new(object, "waits", json_boolean(lock->waits));
@@ -99,17 +99,18 @@ static json_t *step_json(const struct sql_play *play, uint32_t number) {
     json_object_set_new(object, "outcome", json_string(outcomes[step->outcome]));
     json_object_set_new(object, "code", string_or_null(step->code));
     json_object_set_new(object, "message", string_or_null(step->message));
-    json_object_set_new(object, "why", take(&why));
+    json_object_set_new(object, "why", move_to_json(&why));
     json_object_set_new(object, "waited", json_boolean(step->waited));
     json_object_set_new(object, "resumed_after", number_or_null(step->resumed_after));
 
     bool has_count = step->outcome == SQL_PLAY_OK && step->has_count;
-    bool has_rows = step->outcome == SQL_PLAY_OK && step->rows.columns.count > 0;
+    bool has_rows = step->outcome == SQL_PLAY_OK && sql_record_has_result(step);
     json_object_set_new(object, "count", has_count ? json_integer(step->count) : json_null());
     json_object_set_new(object, "columns", has_rows ? columns_json(&step->rows) : json_null());
     json_object_set_new(object, "rows", has_rows ? rows_json(play, &step->rows) : json_null());
-    json_object_set_new(object, "plan", take(&plan));
-    if (play->moments != NULL) {
+    json_object_set_new(object, "plan", move_to_json(&plan));
+    bool has_recorded_locks = play->moments != NULL;
+    if (has_recorded_locks) {
         json_object_set_new(object, "locks", locks_json(play, &play->moments[step->step]));
     }
     return object;
@@ -126,7 +127,7 @@ static json_t *event_json(const struct sql_play *play, const struct sql_play_eve
     json_object_set_new(object, "kind", json_string(kinds[event->kind]));
     json_object_set_new(object, "step", number_or_null(event->statement));
     json_object_set_new(object, "session", session_json(play, event->session));
-    json_object_set_new(object, "sentence", take(&words));
+    json_object_set_new(object, "sentence", move_to_json(&words));
 
     if (event->kind == SQL_PLAY_WAITS) {
         const struct sql_play_wait *wait = &play->waits.items[event->first];
@@ -139,7 +140,7 @@ static json_t *event_json(const struct sql_play *play, const struct sql_play_eve
         json_t *cycle = json_array();
         for (uint32_t i = 0; i < event->count; i++) {
             (void)sql_why_add_edge(play, event, i, &words);
-            json_array_append_new(cycle, take(&words));
+            json_array_append_new(cycle, move_to_json(&words));
         }
         json_object_set_new(object, "cycle", cycle);
     }
@@ -189,7 +190,7 @@ json_t *sql_show_json(const struct sql_play *play) {
     }
 
     struct text note = {0};
-    if (play->server == NULL) {
+    if (!sql_is_real_play(play)) {
         sql_notes_add_unmeasured(play, &note);
     }
 
@@ -201,7 +202,7 @@ json_t *sql_show_json(const struct sql_play *play) {
     json_object_set_new(object, "events", events);
     json_object_set_new(object, "final", sql_show_final(play));
     json_object_set_new(object, "broken", broken);
-    json_object_set_new(object, "note", take(&note));
+    json_object_set_new(object, "note", move_to_json(&note));
     json_object_set_new(object, "anomalies", anomalies);
     json_object_set_new(object, "serializable", play->judged ? json_boolean(play->serializable) : json_null());
     return object;

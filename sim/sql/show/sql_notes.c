@@ -40,19 +40,20 @@ bool sql_notes_plan_matters(const struct sql_play *play, const struct sql_play_s
     return locks && !is_plain;
 }
 
+/* Adds "no index on a, b: " for the columns that a scan of the whole table tests. */
 static void add_missing_index(const struct sql_loop *loop, struct text *out) {
     const struct sql_relation *relation = loop->source->relation;
-    bool *is_used = mem_new(relation->columns.count + 1, sizeof *is_used);
+    bool *is_tested = mem_new(relation->columns.count + 1, sizeof *is_tested);
     for (size_t i = 0; i < loop->conditions.count; i++) {
         for (int k = 0; k < (int)relation->columns.count; k++) {
-            is_used[k] |= sql_expr_uses_column(loop->conditions.items[i], loop->source, k);
+            is_tested[k] |= sql_expr_uses_column(loop->conditions.items[i], loop->source, k);
         }
     }
 
     bool has_index = false;
     for (size_t i = 0; i < relation->indexes.count; i++) {
         const struct sql_index *index = relation->indexes.items[i];
-        if (!index->is_pending && is_used[index->columns.items[0]]) {
+        if (!index->is_pending && is_tested[index->columns.items[0]]) {
             has_index = true;
         }
     }
@@ -60,7 +61,7 @@ static void add_missing_index(const struct sql_loop *loop, struct text *out) {
     const char *prefix = has_index ? "no index is used for " : "no index on ";
     size_t start = out->length;
     for (size_t i = 0; i < relation->columns.count; i++) {
-        if (is_used[i]) {
+        if (is_tested[i]) {
             text_add(out, "%s%s", prefix, relation->columns.items[i].name);
             prefix = ", ";
         }
@@ -68,9 +69,10 @@ static void add_missing_index(const struct sql_loop *loop, struct text *out) {
     if (out->length > start) {
         text_add(out, ": ");
     }
-    mem_free(is_used);
+    mem_free(is_tested);
 }
 
+/* Describes how one search reads its table, as in "uses the index by_num". */
 static void add_loop(const struct sql_play *play, const struct sql_play_statement *statement,
                      const struct sql_loop *loop, struct text *out) {
     if (loop->index != NULL && loop->way != SQL_BY_ALL) {
@@ -85,10 +87,10 @@ static void add_loop(const struct sql_play *play, const struct sql_play_statemen
         return;
     }
 
-    bool keeps_all = sql_is_innodb(play->script->values.dialect) && statement->level >= LEVEL_RR;
+    bool keeps_all_locks = sql_is_innodb(play->script->values.dialect) && statement->level >= LEVEL_RR;
     bool is_locking = locks_rows(loop) || statement->program->query->verb != SQL_SELECT;
     add_missing_index(loop, out);
-    text_add(out, "it %s every row", keeps_all && is_locking ? "locks" : "reads");
+    text_add(out, "it %s every row", keeps_all_locks && is_locking ? "locks" : "reads");
     if (statement->program->query->limit != NULL) {
         text_add(out, " that it passes");
     }
@@ -107,7 +109,8 @@ void sql_notes_add_plan(const struct sql_play *play, const struct sql_play_state
             if (out->length > start) {
                 text_add(out, "; ");
             }
-            if (program->loops.count > 1 || program->query->verb == SQL_INSERT) {
+            bool is_table_unclear = program->loops.count > 1 || program->query->verb == SQL_INSERT;
+            if (is_table_unclear) {
                 text_add(out, "%s: ", loop->source->relation->name);
             }
             add_loop(play, statement, loop, out);
@@ -125,7 +128,7 @@ enum construct {
     TABLE_LOCKS,
     /* No model was measured for the rest. */
     GROUPS,
-    SPECIAL_INDEXES,
+    EXPRESSION_INDEXES,
     WIDE_REFERENCES,
     DEFERRED_REFERENCES,
     CONSTRUCTS
@@ -133,14 +136,16 @@ enum construct {
 
 static unsigned constructs_of_relation(const struct sql_relation *relation) {
     unsigned found = 0;
+    /* The index 0 holds the rows themselves. */
     for (size_t i = 1; i < relation->indexes.count; i++) {
         const struct sql_index *index = relation->indexes.items[i];
         if (!index->primary) {
             found |= 1u << SECONDARY_INDEXES;
         }
         for (size_t k = 0; k < index->declared; k++) {
-            if (relation->columns.items[index->columns.items[k]].is_internal) {
-                found |= 1u << SPECIAL_INDEXES;
+            bool is_expression = relation->columns.items[index->columns.items[k]].is_internal;
+            if (is_expression) {
+                found |= 1u << EXPRESSION_INDEXES;
             }
         }
     }
@@ -201,6 +206,7 @@ static void add_constructs(const struct sql_play *play, struct text *out) {
         return;
     }
 
+    /* Only a model that was never measured has a caveat. The text below continues that sentence. */
     bool was_measured = !product_add_caveat(play->product, out);
     unsigned found = constructs_of(play);
     if (was_measured) {
@@ -292,7 +298,7 @@ static void add_caveats(const struct sql_play *play, struct text *out) {
                                     .has_product = play->product != NULL};
     for (size_t i = 0; i < play->statements.count; i++) {
         const struct sql_play_statement *record = &play->statements.items[i];
-        size_t rows = record->has_count ? (size_t)record->count : record->rows.count;
+        size_t rows = sql_record_is_change(record) ? (size_t)record->count : record->rows.count;
         struct sql_sample sample = {.statement = record->statement,
                                     .program = record->program,
                                     .level = record->level,
@@ -332,12 +338,12 @@ void sql_notes_add_unmeasured(const struct sql_play *play, struct text *out) {
 
 /* ---- What the file may lack ---- */
 
-static bool is_change(const struct sql_play_statement *statement) {
-    return statement->outcome == SQL_PLAY_OK && statement->program != NULL && statement->has_count;
+static bool is_successful_change(const struct sql_play_statement *statement) {
+    return statement->outcome == SQL_PLAY_OK && statement->program != NULL && sql_record_is_change(statement);
 }
 
 /* Whether an UPDATE, a DELETE or a locking read of a table has met no row. */
-static bool misses(const struct sql_play_statement *statement) {
+static bool finds_no_row(const struct sql_play_statement *statement) {
     const struct sql_program *program = statement->program;
     if (statement->outcome != SQL_PLAY_OK || program == NULL) {
         return false;
@@ -345,7 +351,7 @@ static bool misses(const struct sql_play_statement *statement) {
     if (program->query->verb == SQL_INSERT || program->query->locking.patience == SQL_SKIP_LOCKED) {
         return false;
     }
-    if (is_change(statement)) {
+    if (is_successful_change(statement)) {
         return statement->count == 0;
     }
     return program->query->locking.strength != SQL_UNLOCKED && statement->rows.count == 0;
@@ -354,7 +360,8 @@ static bool misses(const struct sql_play_statement *statement) {
 /* Whether another session has changed a table that the statement searches. */
 static bool follows_change(const struct sql_play *play, const struct sql_play_statement *statement) {
     for (const struct sql_play_statement *other = play->statements.items; other < statement; other++) {
-        if (other->statement->session == statement->statement->session || !is_change(other) || other->count == 0) {
+        if (other->statement->session == statement->statement->session || !is_successful_change(other) ||
+            other->count == 0) {
             continue;
         }
         const struct sql_source *target = other->program->query->target;
@@ -371,18 +378,19 @@ static bool follows_change(const struct sql_play *play, const struct sql_play_st
     return false;
 }
 
+/* Names a second session, a row or a BEGIN that the file may lack, because the lack hides conflicts. */
 void sql_notes_add_omission(const struct sql_play *play, struct text *out) {
     const struct sql_play_statement *miss = NULL;
-    bool has_transaction = false, has_pair = false;
+    bool has_transaction = false, session_changes_twice = false;
     size_t changes[SQL_SESSIONS_MAX] = {0};
     for (size_t i = 0; i < play->statements.count; i++) {
         const struct sql_play_statement *statement = &play->statements.items[i];
         has_transaction |= statement->stays_open;
-        if (is_change(statement)) {
+        if (is_successful_change(statement)) {
             changes[statement->statement->session]++;
-            has_pair |= changes[statement->statement->session] > 1;
+            session_changes_twice |= changes[statement->statement->session] > 1;
         }
-        if (miss == NULL && misses(statement) && !follows_change(play, statement)) {
+        if (miss == NULL && finds_no_row(statement) && !follows_change(play, statement)) {
             miss = statement;
         }
     }
@@ -391,8 +399,8 @@ void sql_notes_add_omission(const struct sql_play *play, struct text *out) {
         text_add(out, "the file has only one session, so nothing competes with it. Add a second one");
     } else if (miss != NULL) {
         text_add(out, "the statement in line %" PRIu32 " %s no row. If it needs one, add that row to the set-up",
-                 miss->statement->place.line, miss->has_count ? "changes" : "finds");
-    } else if (has_pair && !has_transaction) {
+                 miss->statement->place.line, sql_record_is_change(miss) ? "changes" : "finds");
+    } else if (session_changes_twice && !has_transaction) {
         text_add(out, "no session has a BEGIN, so each statement commits by itself");
     }
 }

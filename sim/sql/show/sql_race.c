@@ -60,17 +60,19 @@ static bool loses_place(const struct sql_play *play, const struct sql_waiters *w
     return false;
 }
 
+/* Whether a server may resume the two woken waits in either order, and that order matters. */
 static bool compete(const struct sql_play *play, const struct sql_waiters *woken, const struct sql_play_wait *a,
                     const struct sql_play_wait *b) {
     const struct sql_play_statement *one = &play->statements.items[a->statement];
     const struct sql_play_statement *other = &play->statements.items[b->statement];
     enum sql_dialect dialect = play->script->values.dialect;
     bool both_fail = one->outcome == SQL_PLAY_FAILED && other->outcome == SQL_PLAY_FAILED;
-    if (both_fail || (blockers_of(a) & blockers_of(b)) == 0) {
+    bool share_blocker = (blockers_of(a) & blockers_of(b)) != 0;
+    if (both_fail || !share_blocker) {
         return false;
     }
-    if (dialect == SQL_SQLITE) { /* it has no queue */
-        return one->rows.columns.count == 0 || other->rows.columns.count == 0;
+    if (dialect == SQL_SQLITE) { /* SQLite has no queue, so they race unless both are reads */
+        return !sql_record_has_result(one) || !sql_record_has_result(other);
     }
     bool both_are_queries = one->program != NULL && other->program != NULL;
     bool both_wait_in_tables = a->lock.target.index != NULL && b->lock.target.index != NULL;
@@ -94,7 +96,8 @@ static bool compete(const struct sql_play *play, const struct sql_waiters *woken
         return b->lock.target.index->relation == relation;
     }
     if (!is_same_key(a, b)) { /* they may meet at a further row */
-        return b->lock.target.index->relation == relation && one->count > 1 && other->count > 1;
+        bool both_change_several_rows = one->count > 1 && other->count > 1;
+        return b->lock.target.index->relation == relation && both_change_several_rows;
     }
 
     bool both_insert = one->program->query->verb == SQL_INSERT && other->program->query->verb == SQL_INSERT;
@@ -102,7 +105,7 @@ static bool compete(const struct sql_play *play, const struct sql_waiters *woken
     return dialect == SQL_POSTGRES || one_insert_wins;
 }
 
-static bool add_pair(const struct sql_play *play, const struct sql_waiters *woken, struct text *out) {
+static bool add_note_if_racing(const struct sql_play *play, const struct sql_waiters *woken, struct text *out) {
     for (size_t i = 0; i < play->script->sessions.count; i++) {
         const struct sql_play_wait *a = woken->of[i];
         if (a == NULL) {
@@ -143,6 +146,7 @@ static void mark_woken(const struct sql_play *play, const struct sql_waiters *wa
 }
 
 void sql_race_add_note(const struct sql_play *play, struct text *out) {
+    /* A textbook algorithm has no server, a dry run stands for all orders, and paces fix the order. */
     if (play->product == NULL || play->is_dry_run || play->paces.count > 0) {
         return;
     }
@@ -150,7 +154,8 @@ void sql_race_add_note(const struct sql_play *play, struct text *out) {
     struct sql_waiters waiting = {0}, woken = {0};
     for (size_t i = 0; i < play->events.count; i++) {
         const struct sql_play_event *event = &play->events.items[i];
-        if (i > 0 && event->during != play->events.items[i - 1].during) {
+        bool begins_step = i > 0 && event->during != play->events.items[i - 1].during;
+        if (begins_step) {
             woken = (struct sql_waiters){0};
         }
         if (event->kind != SQL_PLAY_WAITS && event->kind != SQL_PLAY_RESUMED) {
@@ -158,7 +163,7 @@ void sql_race_add_note(const struct sql_play *play, struct text *out) {
         }
 
         mark_woken(play, &waiting, waiting.of[event->session], &woken);
-        if (add_pair(play, &woken, out)) {
+        if (add_note_if_racing(play, &woken, out)) {
             return;
         }
 

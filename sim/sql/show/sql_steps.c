@@ -60,6 +60,7 @@ static void split_words(struct text *cell, size_t width) {
         size_t length = strcspn(at, " ");
         size_t piece = length;
         if (length > width) {
+            /* Leave room for the blank that indents a continued word. */
             piece = encoding_prefix_length(at, length, width - 1);
             const char *comma = memrchr(at, ',', piece);
             if (comma != NULL) {
@@ -111,10 +112,10 @@ void sql_show_start(struct sql_show_view *view, struct text *out) {
     const struct sql_play *play = view->play;
     struct text heading = {0};
     text_add(&heading, "%s", text_string(&play->heading));
-    add_line(0, "", &heading, view->width, out);
+    add_line(/*indent=*/0, "", &heading, view->width, out);
     if (view->remarks != NULL && !view->remarks->has_prediction) {
         text_add(&heading, "%s", view->remarks->note);
-        add_line(0, "no prediction: ", &heading, SIZE_MAX, out);
+        add_line(/*indent=*/0, "no prediction: ", &heading, /*width=*/SIZE_MAX, out);
     }
     text_add(out, "\n");
 
@@ -125,10 +126,10 @@ void sql_show_start(struct sql_show_view *view, struct text *out) {
         longest = MAX(longest, plain_width(statement->text));
     }
 
-    size_t others = STEP_WIDTH + view->session_width + RESULT_WIDTH + (size_t)(CELL_COUNT - 1) * GUTTER;
+    size_t other_columns_width = STEP_WIDTH + view->session_width + RESULT_WIDTH + (size_t)(CELL_COUNT - 1) * GUTTER;
     size_t available = MIN(view->width, TABLE_WIDTH_MAX);
-    size_t table_width = MAX(available, others + STATEMENT_WIDTH_MIN);
-    view->statement_width = MIN(longest, table_width - others);
+    size_t table_width = MAX(available, other_columns_width + STATEMENT_WIDTH_MIN);
+    view->statement_width = MIN(longest, table_width - other_columns_width);
     if (!view->as_story) {
         add_cells(view, (const char *[]){"step", "", "statement", "result"}, out);
     }
@@ -138,8 +139,10 @@ static bool delays_statement(const struct sql_play_event *event) {
     return event->kind == SQL_PLAY_WAITS || event->kind == SQL_PLAY_POSTPONED || event->kind == SQL_PLAY_PAUSES;
 }
 
-/* The kind of the statement's event before this one, or -1. */
-static int earlier_kind(const struct sql_play *play, size_t number) {
+enum { NOT_DELAYED = -1 };
+
+/* The kind of the latest event that has delayed the statement before this event, or NOT_DELAYED. */
+static int earlier_delay(const struct sql_play *play, size_t number) {
     const struct sql_play_event *event = &play->events.items[number];
     uint32_t issued = sql_words_statement(play, event->statement)->step;
     for (size_t i = number; i-- > 0;) {
@@ -151,7 +154,7 @@ static int earlier_kind(const struct sql_play *play, size_t number) {
             return (int)earlier->kind;
         }
     }
-    return -1;
+    return NOT_DELAYED;
 }
 
 /* Returns true if the result is the statement's only row. */
@@ -167,8 +170,8 @@ static bool add_result(const struct sql_play *play, const struct sql_play_event 
         return false;
     }
 
-    if (statement->outcome == SQL_PLAY_OK && statement->rows.count == 1 && !statement->has_count) {
-        sql_words_add_row(play, &statement->rows, 0, out);
+    if (statement->outcome == SQL_PLAY_OK && statement->rows.count == 1 && !sql_record_is_change(statement)) {
+        sql_words_add_row(play, &statement->rows, /*row=*/0, out);
         if (out->length > 0 && out->length <= RESULT_WIDTH) {
             return true;
         }
@@ -179,36 +182,35 @@ static bool add_result(const struct sql_play *play, const struct sql_play_event 
 }
 
 /* Returns true if the line shows the statement's rows. */
-static bool add_table_line(const struct sql_show_view *view, const struct sql_play_event *event, int earlier,
+static bool add_table_line(const struct sql_show_view *view, const struct sql_play_event *event, int delay,
                            struct text *out) {
     const struct sql_statement *statement = sql_words_statement(view->play, event->statement)->statement;
     SCOPED_TEXT(step);
     SCOPED_TEXT(words);
     SCOPED_TEXT(result);
-    if (earlier < 0) {
+    if (delay == NOT_DELAYED) {
         text_add(&step, "%" PRIu32, event->statement + 1);
         text_add(&words, "%s", statement->text);
     } else {
-        text_add(&words, "step %" PRIu32 " %s", event->statement + 1,
-                 earlier == SQL_PLAY_POSTPONED ? "runs" : "resumes");
+        text_add(&words, "step %" PRIu32 " %s", event->statement + 1, delay == SQL_PLAY_POSTPONED ? "runs" : "resumes");
     }
 
-    bool has_rows = add_result(view->play, event, &result);
+    bool are_rows_shown = add_result(view->play, event, &result);
     add_cells(view,
               (const char *[]){text_string(&step), sql_words_session(view->play, statement->session),
                                text_string(&words), text_string(&result)},
               out);
-    return has_rows;
+    return are_rows_shown;
 }
 
-static void add_story_line(const struct sql_show_view *view, const struct sql_play_event *event, int earlier,
+static void add_story_line(const struct sql_show_view *view, const struct sql_play_event *event, int delay,
                            struct text *out) {
     const struct sql_statement *statement = sql_words_statement(view->play, event->statement)->statement;
     struct text words = {0};
-    if (earlier < 0) {
+    if (delay == NOT_DELAYED) {
         text_add(out, "%*" PRIu32 "  ", STEP_WIDTH, event->statement + 1);
         text_add(&words, "%s sends: %s", sql_words_session(view->play, statement->session), statement->text);
-        add_line(0, "", &words, view->width, out);
+        add_line(/*indent=*/0, "", &words, view->width, out);
     }
     sql_why_add_event(view->play, event, &words);
     add_line(STEP_WIDTH + GUTTER, "", &words, view->width, out);
@@ -228,7 +230,7 @@ static void add_rows(const struct sql_show_view *view, const struct sql_play_row
     }
 }
 
-static void add_outcome(const struct sql_show_view *view, uint32_t number, bool has_rows, struct text *out) {
+static void add_outcome(const struct sql_show_view *view, uint32_t number, bool are_rows_shown, struct text *out) {
     const struct sql_play_statement *statement = sql_words_statement(view->play, number);
     struct text words = {0};
     if (statement->warning != NULL) {
@@ -244,7 +246,7 @@ static void add_outcome(const struct sql_show_view *view, uint32_t number, bool 
         add_note(view, "error: ", &words, out);
         sql_why_add_failure(view->play, number, &words);
         add_note(view, "why: ", &words, out);
-    } else if (!has_rows) {
+    } else if (!are_rows_shown) {
         add_rows(view, &statement->rows, out);
     }
 }
@@ -253,16 +255,16 @@ static void add_statement(const struct sql_show_view *view, size_t number, struc
     const struct sql_play *play = view->play;
     const struct sql_play_event *event = &play->events.items[number];
     const struct sql_play_statement *statement = sql_words_statement(play, event->statement);
-    int earlier = earlier_kind(play, number);
-    bool has_rows = false;
+    int delay = earlier_delay(play, number);
+    bool are_rows_shown = false;
     if (view->as_story) {
-        add_story_line(view, event, earlier, out);
+        add_story_line(view, event, delay, out);
     } else {
-        has_rows = add_table_line(view, event, earlier, out);
+        are_rows_shown = add_table_line(view, event, delay, out);
     }
 
     struct text words = {0};
-    bool begins_now = earlier != SQL_PLAY_WAITS && earlier != SQL_PLAY_PAUSES && event->kind != SQL_PLAY_POSTPONED;
+    bool begins_now = delay != SQL_PLAY_WAITS && delay != SQL_PLAY_PAUSES && event->kind != SQL_PLAY_POSTPONED;
     bool wants_plan = view->as_story || sql_notes_plan_matters(play, statement);
     if (begins_now && wants_plan) {
         sql_notes_add_plan(play, statement, &words);
@@ -270,14 +272,14 @@ static void add_statement(const struct sql_show_view *view, size_t number, struc
     }
 
     bool stops = event->kind == SQL_PLAY_WAITS || event->kind == SQL_PLAY_PAUSES;
-    if (stops && !view->as_story && play->server == NULL) {
+    if (stops && !view->as_story && !sql_is_real_play(play)) {
         sql_why_add_event(play, event, &words);
         add_note(view, event->kind == SQL_PLAY_WAITS ? "why: " : "", &words, out);
     } else if (event->kind == SQL_PLAY_WAITS && play->waits.items[event->first].hidden_table != NULL) {
         text_add(&words, "the statement needs a lock in the table %s", play->waits.items[event->first].hidden_table);
         add_note(view, "why: ", &words, out);
     } else if (event->kind == SQL_PLAY_DONE || event->kind == SQL_PLAY_RESUMED) {
-        add_outcome(view, event->statement, has_rows, out);
+        add_outcome(view, event->statement, are_rows_shown, out);
     }
 }
 
@@ -298,7 +300,7 @@ static void add_locks(const struct sql_show_view *view, const struct sql_play_mo
     bool *is_shown = mem_new(moment->count + 1, sizeof *is_shown);
     struct text words = {0};
     size_t places = 0;
-    size_t left = moment->count;
+    size_t unshown_locks = moment->count;
     for (size_t i = 0; i < moment->count && places < PLACES_SHOWN; i++) {
         const struct sql_play_lock *first = &play->locks.items[moment->first + i];
         if (is_shown[i]) {
@@ -313,22 +315,22 @@ static void add_locks(const struct sql_show_view *view, const struct sql_play_mo
                 text_add(&words, "%s %s %s ", k == i ? ":" : ",", sql_words_session(play, lock->session), verb);
                 sql_words_add_mode(play, lock, &words);
                 is_shown[k] = true;
-                left--;
+                unshown_locks--;
             }
         }
         add_note(view, places == 0 ? "locks: " : "       ", &words, out);
         places++;
     }
 
-    if (left > 0) {
-        text_add(&words, "and %zu more, which --json prints", left);
+    if (unshown_locks > 0) {
+        text_add(&words, "and %zu more, which --json prints", unshown_locks);
         add_note(view, "       ", &words, out);
     }
     mem_free(is_shown);
 }
 
 /* The statement that closes a cycle may fail without waiting. Its line then comes before the deadlock. */
-static bool shows_closer(const struct sql_play *play, size_t number) {
+static bool swaps_with_next(const struct sql_play *play, size_t number) {
     if (number + 1 >= play->events.count || play->events.items[number].kind != SQL_PLAY_DEADLOCK) {
         return false;
     }
@@ -358,11 +360,12 @@ static void add_event(const struct sql_show_view *view, size_t number, struct te
     }
 
     for (uint32_t i = 0; i < event->count; i++) {
-        uint32_t taker = sql_why_add_edge(view->play, event, i, &words);
+        uint32_t locking_statement = sql_why_add_edge(view->play, event, i, &words);
         add_note(view, "  - ", &words, out);
-        if (taker != SQL_PLAY_NONE) {
-            text_add(&words, "step %" PRIu32 ": ", taker + 1);
-            encoding_add_short(sql_words_statement(view->play, taker)->statement->text, STATEMENT_SHOWN, &words);
+        if (locking_statement != SQL_PLAY_NONE) {
+            text_add(&words, "step %" PRIu32 ": ", locking_statement + 1);
+            encoding_add_short(sql_words_statement(view->play, locking_statement)->statement->text, STATEMENT_SHOWN,
+                               &words);
             add_note(view, "    ", &words, out);
         }
     }
@@ -373,9 +376,9 @@ void sql_show_event(const struct sql_show_view *view, size_t number, struct text
     const struct sql_play *play = view->play;
 
     /* A deadlock swaps places with the next event if that shows the statement that closed the cycle. */
-    if (shows_closer(play, number)) {
+    if (swaps_with_next(play, number)) {
         add_event(view, number + 1, out);
-    } else if (number > 0 && shows_closer(play, number - 1)) {
+    } else if (number > 0 && swaps_with_next(play, number - 1)) {
         add_event(view, number - 1, out);
     } else {
         add_event(view, number, out);
@@ -384,7 +387,8 @@ void sql_show_event(const struct sql_show_view *view, size_t number, struct text
 
     uint32_t step = play->events.items[number].during;
     bool ends_step = number + 1 == play->events.count || play->events.items[number + 1].during != step;
-    if (play->moments != NULL && step < play->step_count && ends_step) {
+    bool has_recorded_locks = play->moments != NULL;
+    if (has_recorded_locks && step < play->step_count && ends_step) {
         add_locks(view, &play->moments[step], out);
     }
 }
@@ -394,7 +398,7 @@ void sql_show_event(const struct sql_show_view *view, size_t number, struct text
 static void add_fact(const struct sql_show_view *view, const char *label, struct text *words, struct text *out) {
     SCOPED_TEXT(padded);
     text_add(&padded, "%-*s", LABEL_WIDTH, label);
-    add_line(0, text_string(&padded), words, view->width, out);
+    add_line(/*indent=*/0, text_string(&padded), words, view->width, out);
 }
 
 static bool shares_name(const struct sql_play *play, const struct sql_relation *relation) {
@@ -438,9 +442,9 @@ static void add_table(const struct sql_play *play, const struct sql_play_table *
     }
 }
 
-static bool is_used(const struct sql_play *play, const struct sql_play_table *table) {
+static bool is_worth_showing(const struct sql_play *play, const struct sql_play_table *table) {
     enum { FEW_TABLES = 3 };
-    bool exists = play->server != NULL || table->relation->indexes.items[0]->table != NULL;
+    bool exists = sql_is_real_play(play) || table->relation->indexes.items[0]->table != NULL;
     bool is_worth_a_line = table->rows.count > 0 || play->tables.count <= FEW_TABLES;
     return exists && is_worth_a_line;
 }
@@ -481,7 +485,7 @@ void sql_show_end(const struct sql_show_view *view, struct text *out) {
 
     const char *label = "final rows:";
     for (size_t i = 0; i < play->tables.count; i++) {
-        if (is_used(play, &play->tables.items[i])) {
+        if (is_worth_showing(play, &play->tables.items[i])) {
             add_table(play, &play->tables.items[i], &words);
             add_fact(view, label, &words, out);
             label = "";
@@ -493,7 +497,8 @@ void sql_show_end(const struct sql_show_view *view, struct text *out) {
         add_fact(view, "invariant:", &words, out);
     }
 
-    if (view->remarks != NULL) {
+    bool is_of_real_server = view->remarks != NULL;
+    if (is_of_real_server) {
         add_prediction(view, out);
         return;
     }

@@ -53,6 +53,7 @@ static bool next_order(int *turns, size_t count) {
     return true;
 }
 
+/* If the spec has no permutation, gives it all orders of its steps. Returns false after a mistake. */
 bool sql_tester_complete(struct sql_script *script, struct sql_mistake *mistake) {
     size_t count = script->spec_steps.count;
     if (script->permutations.count > 0 || count == 0) {
@@ -98,7 +99,8 @@ static void add_step(struct sql_play_step *steps, size_t *count, const struct sq
 
 bool sql_tester_play(struct sql_tester_run *run, struct sql_play_request request, struct sql_mistake *mistake) {
     const struct sql_script *script = request.script;
-    struct sql_play_step *steps = mem_new(2 * script->sessions.count + run->permutation->count, sizeof *steps);
+    size_t setups_and_teardowns = 2 * script->sessions.count;
+    struct sql_play_step *steps = mem_new(setups_and_teardowns + run->permutation->count, sizeof *steps);
     size_t count = 0;
     for (size_t i = 0; i < script->sessions.count; i++) {
         if (script->sessions.items[i].setup.count > 0) {

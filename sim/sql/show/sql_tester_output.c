@@ -10,9 +10,11 @@
 #include "sim/sql/show/sql_tester.h"
 #include "sim/sql/show/sql_words.h"
 
+#define NEVER_ENDS SIZE_MAX
+
 struct tester_step {
     size_t first, count; /* its statements */
-    size_t end;          /* the event with which it ends, or SIZE_MAX */
+    size_t end;          /* the event with which it ends, or NEVER_ENDS */
     bool waited, is_active;
 };
 
@@ -135,7 +137,7 @@ static void add_warnings(const struct tester *tester, size_t step) {
 }
 
 /* Of a set-up or a teardown, the tester prints only the last result. */
-static void add_block(const struct tester *tester, size_t step) {
+static void add_setup_or_teardown(const struct tester *tester, size_t step) {
     add_warnings(tester, step);
     for (size_t i = 0; i < tester->steps[step].count; i++) {
         const struct sql_play_statement *statement = statement_of(tester, step, i);
@@ -147,7 +149,7 @@ static void add_block(const struct tester *tester, size_t step) {
             } else {
                 sql_refuse(tester->mistake, place, "this statement of a setup or teardown waits");
             }
-        } else if (i + 1 == tester->steps[step].count && statement->rows.columns.count > 0) {
+        } else if (i + 1 == tester->steps[step].count && sql_record_has_result(statement)) {
             add_rows(tester, statement);
         }
     }
@@ -191,7 +193,8 @@ static bool is_held_back(const struct tester *tester, size_t step, bool is_retry
 /* Reports the step if it is complete. Returns whether it is. */
 static bool try_step(struct tester *tester, size_t step, bool is_retry) {
     const struct sql_spec_step *spec = spec_of(tester, step);
-    if (tester->steps[step].end >= tester->now || is_held_back(tester, step, is_retry)) {
+    bool is_unfinished = tester->steps[step].end >= tester->now;
+    if (is_unfinished || is_held_back(tester, step, is_retry)) {
         if (!is_retry) {
             text_add(tester->out, "step %s: %s <waiting ...>\n", spec->name, spec->text);
         }
@@ -204,7 +207,7 @@ static bool try_step(struct tester *tester, size_t step, bool is_retry) {
         const struct sql_play_statement *statement = statement_of(tester, step, i);
         if (statement->outcome == SQL_PLAY_FAILED) {
             text_add(tester->out, "ERROR:  %s\n", statement->message);
-        } else if (statement->rows.columns.count > 0) {
+        } else if (sql_record_has_result(statement)) {
             add_rows(tester, statement);
         }
     }
@@ -237,7 +240,7 @@ static void settle(struct tester *tester, size_t step) {
 /* Waits for a step that was sent before the step `next`. */
 static void await(struct tester *tester, size_t step, size_t next) {
     size_t end = tester->steps[step].end;
-    if (end != SIZE_MAX && tester->play->events.items[end].during < next) {
+    if (end != NEVER_ENDS && tester->play->events.items[end].during < next) {
         tester->now = MAX(tester->now, end + 1);
         settle(tester, next - 1);
         (void)try_step(tester, step, /*is_retry=*/true);
@@ -251,6 +254,7 @@ static void await(struct tester *tester, size_t step, size_t next) {
     }
 }
 
+/* Sends a step, after the earlier step of its session has completed. */
 static void send(struct tester *tester, size_t step) {
     for (size_t i = 0; i < tester->waiting.count; i++) {
         size_t old = tester->waiting.items[i];
@@ -259,7 +263,8 @@ static void send(struct tester *tester, size_t step) {
         }
     }
 
-    if (!tester->steps[step].waited && tester->steps[step].end != SIZE_MAX) { /* it may sleep while timers fire */
+    /* A step that waits for no lock runs to its end, even if it sleeps and timers fire meanwhile. */
+    if (!tester->steps[step].waited && tester->steps[step].end != NEVER_ENDS) {
         tester->now = MAX(tester->now, tester->steps[step].end + 1);
     }
     settle(tester, step);
@@ -309,6 +314,8 @@ static void check_deadlock(const struct tester *tester, const struct sql_play_ev
     }
 }
 
+/* Finds the statements and the last event of each step, and refuses a deadlock whose victim depends on
+ * timing. */
 static void find_steps(struct tester *tester) {
     const struct sql_play *play = tester->play;
     for (size_t i = 0; i < play->events.count; i++) {
@@ -329,7 +336,7 @@ static void find_steps(struct tester *tester) {
         step->count++;
         step->waited |= statement->waited;
         if (statement->outcome == SQL_PLAY_HANGS || statement->outcome == SQL_PLAY_NOT_RUN) {
-            step->end = SIZE_MAX;
+            step->end = NEVER_ENDS;
         }
     }
 }
@@ -344,7 +351,7 @@ bool sql_tester_add_run(const struct sql_tester_run *run, struct text *out, stru
     sql_tester_add_names(run, out);
     text_add(out, "\n");
     for (size_t step = 0; step < run->first; step++) {
-        add_block(&tester, step);
+        add_setup_or_teardown(&tester, step);
     }
     for (size_t step = run->first; step < teardown && !mistake->found; step++) {
         send(&tester, step);
@@ -358,7 +365,7 @@ bool sql_tester_add_run(const struct sql_tester_run *run, struct text *out, stru
     }
 
     for (size_t step = teardown; step < run->play.step_count; step++) {
-        add_block(&tester, step);
+        add_setup_or_teardown(&tester, step);
     }
 
     vector_free(&tester.waiting);
@@ -372,7 +379,7 @@ static int compare_names(const void *left, const void *right) {
     return strcmp(*(const char *const *)left, *(const char *const *)right);
 }
 
-static void check_silent(const struct sql_statements *block, struct sql_mistake *mistake) {
+static void refuse_final_query(const struct sql_statements *block, struct sql_mistake *mistake) {
     const struct sql_statement *last = block->count > 0 ? block->items[block->count - 1] : NULL;
     if (last != NULL && last->command == SQL_QUERY && last->query->items.count > 0) {
         sql_refuse(mistake, last->place, "the rows of a query that ends the spec's setup or teardown are not modelled");
@@ -404,7 +411,7 @@ bool sql_tester_add_start(const struct sql_script *script, struct text *out, str
     vector_free(&unused);
     mem_free(is_used);
 
-    check_silent(&script->setup, mistake);
-    check_silent(&script->teardown, mistake);
+    refuse_final_query(&script->setup, mistake);
+    refuse_final_query(&script->teardown, mistake);
     return !mistake->found;
 }

@@ -21,13 +21,14 @@ static void add_contested(const struct sql_play *play, const struct sql_play_wai
     }
 }
 
+/* Adds words such as "its insert of num = 40 must check the unique index by_num". */
 static void add_new_key(const struct sql_play *play, const struct sql_play_wait *wait, struct text *out) {
     const struct sql_access *access = wait->access;
     const struct sql_query *query = sql_words_statement(play, wait->statement)->statement->query;
     bool updates = query != NULL && query->verb == SQL_UPDATE;
     text_add(out, updates ? "its update to " : "its insert of ");
 
-    /* A check has not read a row yet, but its target has the same key. */
+    /* During a check of uniqueness, wait->row is not filled yet. The contested record has the same key. */
     const struct sql_play_target *target = &wait->lock.target;
     bool is_on_gap = target->scope == SQL_PLAY_ON_KEY && wait->lock.gap;
     bool is_on_record = target->scope == SQL_PLAY_ON_KEY && !wait->lock.gap;
@@ -215,7 +216,7 @@ static void add_conflict(const struct sql_play *play, const struct sql_play_wait
 static void add_wait(const struct sql_play *play, const struct sql_play_wait *wait, struct text *out) {
     text_add(out, "%s waits for ", NAME(wait->session));
     sql_words_add_blockers(play, wait, out);
-    if (play->server == NULL) {
+    if (!sql_is_real_play(play)) {
         text_add(out, ": ");
         add_conflict(play, wait, out);
     }
@@ -269,7 +270,7 @@ static uint32_t find_key_check(const struct sql_play *play, const struct sql_pla
 
     const struct sql_relation *relation = edge->target.index->relation;
     uint32_t found = SQL_PLAY_NONE;
-    for (uint32_t i = edge->statement; i != SQL_PLAY_NONE; i = sql_words_before(play, i)) {
+    for (uint32_t i = edge->statement; i != SQL_PLAY_NONE; i = sql_words_previous_in_txn(play, i)) {
         const struct sql_program *program = sql_words_statement(play, i)->program;
         if (program == NULL) {
             continue;
@@ -289,7 +290,8 @@ static uint32_t find_key_check(const struct sql_play *play, const struct sql_pla
     return found;
 }
 
-/* Returns false if the algorithm has reported no such edge. */
+/* Describes the latest read-write conflict among the causes before `before`. A negative reader or writer
+ * matches any session. Returns false if the algorithm has reported no such conflict. */
 static bool add_missed_write(const struct sql_play *play, uint32_t before, int reader, int writer, struct text *out) {
     static const char *const extents[] = {[SCOPE_ROW] = "read a row",
                                           [SCOPE_RANGE] = "searched a range",
@@ -299,9 +301,9 @@ static bool add_missed_write(const struct sql_play *play, uint32_t before, int r
                                           [SCOPE_INDEX] = "searched an index"};
     for (uint32_t i = before; i-- > 0;) {
         const struct sql_play_cause *edge = &play->causes.items[i];
-        bool has_reader = reader < 0 || edge->session == reader;
-        bool has_writer = writer < 0 || edge->other == writer;
-        if (edge->kind != CAUSE_EDGE || !has_reader || !has_writer) {
+        bool reader_matches = reader < 0 || edge->session == reader;
+        bool writer_matches = writer < 0 || edge->other == writer;
+        if (edge->kind != CAUSE_EDGE || !reader_matches || !writer_matches) {
             continue;
         }
 
@@ -331,7 +333,7 @@ static void add_pivot(const struct sql_play *play, uint32_t number, struct text 
 }
 
 /* What the other transaction did, as in "T1 needs the row, which T2 ...". */
-static const char *deed_of(enum cause_kind kind) {
+static const char *action_of_other(enum cause_kind kind) {
     switch (kind) {
     case CAUSE_READ:
     case CAUSE_BOUND_READER:
@@ -378,9 +380,10 @@ static void add_outdated(const struct sql_play *play, const struct sql_play_wait
 /* SQLite does not wait for the write lock in a transaction that has only read, because that could deadlock. */
 static void add_earlier_read(const struct sql_play *play, const struct sql_play_wait *wait, struct text *out) {
     uint32_t read = SQL_PLAY_NONE;
-    for (uint32_t i = sql_words_before(play, wait->statement); i != SQL_PLAY_NONE; i = sql_words_before(play, i)) {
+    for (uint32_t i = sql_words_previous_in_txn(play, wait->statement); i != SQL_PLAY_NONE;
+         i = sql_words_previous_in_txn(play, i)) {
         const struct sql_play_statement *earlier = sql_words_statement(play, i);
-        if (earlier->has_count) {
+        if (sql_record_is_change(earlier)) {
             return;
         }
         if (earlier->outcome == SQL_PLAY_OK && earlier->program != NULL && earlier->program->loops.count > 0) {
@@ -398,7 +401,7 @@ static void add_earlier_read(const struct sql_play *play, const struct sql_play_
 /* PostgreSQL takes the snapshot when the first query begins, so a lock that this query waits for comes too late. */
 static void add_early_snapshot(const struct sql_play *play, uint32_t failed, struct text *out) {
     uint32_t first = failed;
-    for (uint32_t at = failed; at != SQL_PLAY_NONE; at = sql_words_before(play, at)) {
+    for (uint32_t at = failed; at != SQL_PLAY_NONE; at = sql_words_previous_in_txn(play, at)) {
         if (sql_words_statement(play, at)->statement->command == SQL_QUERY) {
             first = at;
         }
@@ -411,6 +414,8 @@ static void add_early_snapshot(const struct sql_play *play, uint32_t failed, str
     }
 }
 
+/* Explains why the algorithm has failed the statement. `wait` is the request that was refused or timed out,
+ * and `cause` is the algorithm's latest report on the transaction. */
 static void add_refusal(const struct sql_play *play, const struct sql_play_statement *statement, struct text *out) {
     enum reason reason = (enum reason)statement->failure.reason;
     const struct sql_play_cause *cause =
@@ -436,7 +441,7 @@ static void add_refusal(const struct sql_play *play, const struct sql_play_state
     } else if (cause != NULL && cause->kind != CAUSE_PIVOT) {
         text_add(out, "%s relies on ", name);
         add_subject(play, cause, out);
-        text_add(out, ", which %s %s", NAME(cause->other), deed_of(cause->kind));
+        text_add(out, ", which %s %s", NAME(cause->other), action_of_other(cause->kind));
         sql_words_add_step(play, cause->other_statement, out);
     } else if (reason == REASON_WRITE_CONFLICT) {
         text_add(out, "%s met a row that a concurrent transaction has written", name);
@@ -481,7 +486,7 @@ static void add_earlier_error(const struct sql_play *play, uint32_t number, stru
 void sql_why_add_failure(const struct sql_play *play, uint32_t number, struct text *out) {
     const struct sql_play_statement *statement = sql_words_statement(play, number);
     const struct sql_failure *failure = &statement->failure;
-    if (play->server != NULL) { /* a server gives only its message */
+    if (sql_is_real_play(play)) { /* a server gives only its message */
         return;
     }
     if (failure->reason == REASON_EARLIER_ERROR) {
@@ -532,11 +537,12 @@ static const char *verb_of_access(const struct sql_play_wait *pause) {
     return pause->access->form.locking != LOCKING_NONE ? "locks" : "reads";
 }
 
+/* Completes the sentence "T1 pauses before it ...". */
 static void add_next_access(const struct sql_play *play, const struct sql_play_wait *pause, struct text *out) {
     const struct sql_access *access = pause->access;
     const struct sql_index *index = access->index;
     const struct sql_play_target *target = &pause->lock.target;
-    bool is_row = index == index->relation->indexes.items[0] || index->primary;
+    bool is_row = sql_holds_rows(index) || index->primary;
     const char *noun = is_row ? "row" : "entry";
     if (access->reference != NULL && pause->kind == STEP_SELECT) {
         text_add(out, "checks the foreign key %s in %s", access->reference->name, index->relation->name);

@@ -80,7 +80,7 @@ void sql_words_add_target(const struct sql_play *play, const struct sql_play_tar
         if (target->scope == SQL_PLAY_ON_PAGE) {
             text_add(out, "a page of ");
         }
-        if (index == index->relation->indexes.items[0]) {
+        if (sql_holds_rows(index)) {
             text_add(out, "the table %s", index->relation->name);
         } else {
             text_add(out, "the index %s", index->name);
@@ -88,6 +88,7 @@ void sql_words_add_target(const struct sql_play *play, const struct sql_play_tar
         break;
     case SQL_PLAY_ON_NAME:
         text_add(out, "the name ");
+        /* For a named lock, `row` holds the name. */
         sql_literal_add(&play->script->values, target->row, SQL_UNKNOWN, out);
         break;
     case SQL_PLAY_ON_DATABASE: text_add(out, "the database"); break;
@@ -136,7 +137,7 @@ void sql_words_add_mode(const struct sql_play *play, const struct sql_play_lock 
 void sql_words_add_blockers(const struct sql_play *play, const struct sql_play_wait *wait, struct text *out) {
     enum { BLOCKERS_SHOWN = 8 };
     if (wait->blockers.count == 0) {
-        text_add(out, play->server != NULL ? "a lock" : "its turn");
+        text_add(out, sql_is_real_play(play) ? "a lock" : "its turn");
         return;
     }
 
@@ -156,8 +157,8 @@ void sql_words_add_result(const struct sql_play_statement *statement, struct tex
         text_add(out, "ERROR %s", statement->code);
     } else if (statement->outcome != SQL_PLAY_OK) {
         text_add(out, statement->outcome == SQL_PLAY_SKIPPED ? "skipped" : "never ends");
-    } else if (statement->has_count || statement->rows.columns.count > 0) {
-        size_t count = statement->has_count ? (size_t)statement->count : statement->rows.count;
+    } else if (sql_record_is_change(statement) || sql_record_has_result(statement)) {
+        size_t count = sql_record_is_change(statement) ? (size_t)statement->count : statement->rows.count;
         text_add(out, "%zu row%s", count, text_plural(count));
     } else if (command == SQL_ROLLBACK || statement->rolls_back) {
         text_add(out, "rolled back");
@@ -212,7 +213,7 @@ void sql_words_add_invariant(const struct sql_play *play, size_t invariant, stru
     }
 }
 
-uint32_t sql_words_before(const struct sql_play *play, uint32_t number) {
+uint32_t sql_words_previous_in_txn(const struct sql_play *play, uint32_t number) {
     int session = sql_words_statement(play, number)->statement->session;
     while (number-- > 0) {
         const struct sql_play_statement *earlier = sql_words_statement(play, number);

@@ -13,6 +13,15 @@ static inline const struct sql_play_statement *sql_words_statement(const struct 
     return &play->statements.items[number];
 }
 
+/* Whether a real server has played the steps. Its record has no programs, locks, causes or verdict. */
+static inline bool sql_is_real_play(const struct sql_play *play) { return play->server != NULL; }
+/* Whether the statement is an INSERT, UPDATE, DELETE or REPLACE. */
+static inline bool sql_record_is_change(const struct sql_play_statement *record) { return record->has_count; }
+/* Whether the statement has a result set, even an empty one. */
+static inline bool sql_record_has_result(const struct sql_play_statement *record) {
+    return record->rows.columns.count > 0;
+}
+
 /* ---- sql_words.c: things ---- */
 
 /* " (step 3)", or nothing for SQL_PLAY_NONE. */
@@ -66,7 +75,7 @@ void sql_race_add_note(const struct sql_play *play, struct text *out);
  * sessions have run one after the other. */
 void sql_notes_add_omission(const struct sql_play *play, struct text *out);
 /* The previous statement of the same transaction, or SQL_PLAY_NONE. */
-uint32_t sql_words_before(const struct sql_play *play, uint32_t number);
+uint32_t sql_words_previous_in_txn(const struct sql_play *play, uint32_t number);
 
 /* sql_anomaly.c: the best-known name of the anomaly of a play that is not serializable, or NULL. */
 const char *sql_anomaly_name(const struct sql_play *play);
