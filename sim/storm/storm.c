@@ -42,7 +42,7 @@ struct score {
     uint64_t worlds, commits, aborts, anomalies, repeated, violations;
     uint64_t cut_off;                       /* worlds of the canary that took too long to certify */
     uint64_t caught, first_caught;          /* worlds in which a check failed: their count, and the first one */
-    uint64_t site_worlds, real_time_worlds; /* worlds with several sites; those that contradict real time */
+    uint64_t site_worlds, real_time_breaks; /* worlds with several sites; those that contradict real time */
     double first_seconds;
 };
 
@@ -55,6 +55,7 @@ struct storm {
     bool shows_progress, progress_shown;
 };
 
+/* A canary is unsafe on purpose. The checks must catch it, which shows that they work. */
 static bool is_canary(const struct cc_ops *algorithm) { return (algorithm->flags & CC_NO_CERTIFICATE) != 0; }
 
 static const struct cc_ops *algorithm_of(const struct storm *storm, size_t job) {
@@ -72,6 +73,7 @@ static uint64_t world_of(const struct storm *storm, size_t job) {
 
 static double seconds_since_start(const struct storm *storm) { return progress_seconds_since(&storm->began); }
 
+/* Adds the command that runs this job again. */
 static void add_replay(const struct storm *storm, size_t job, struct text *out) {
     text_add(out, "ccsim storm --seed %" PRIu64 " --world %" PRIu64 " --algorithm %s", storm->request->seed,
              world_of(storm, job), algorithm_of(storm, job)->name);
@@ -83,7 +85,8 @@ static void add_replay(const struct storm *storm, size_t job, struct text *out) 
     if (storm->request->sql) {
         text_add(out, " --sql");
     }
-    if (storm->request->sites != STORM_SITES_SOME) {
+    bool has_sites_flag = storm->request->sites != STORM_SITES_SOME;
+    if (has_sites_flag) {
         text_add(out, " --sites %s", storm->request->sites == STORM_SITES_ONLY ? "only" : "never");
     }
     if (storm->request->settings == NULL) {
@@ -209,7 +212,7 @@ static void run_job(void *context, size_t job, struct text *answer) {
     struct found found = {0};
     SCOPED_TEXT(wrong);
 
-    alarm(WORLD_SECONDS_MAX); /* kills a hung worker; take_loss reports it */
+    alarm(WORLD_SECONDS_MAX); /* kills a hung worker; on_worker_death reports it */
     if (seconds_since_start(storm) >= storm->request->seconds) {
         found.late = true;
     } else if (storm->request->sql) {
@@ -274,7 +277,7 @@ static void count_world(const struct storm *storm, struct score *score, const st
         score->site_worlds++;
     }
     if (found->breaks_real_time) {
-        score->real_time_worlds++;
+        score->real_time_breaks++;
     }
 
     if (found->broken) {
@@ -304,19 +307,20 @@ static bool take_answer(void *context, size_t job, const char *answer, size_t le
     return storm->violations < VIOLATIONS_MAX;
 }
 
-static void take_loss(void *context, size_t job, int wait_status) {
+static void on_worker_death(void *context, size_t job, int wait_status) {
     struct storm *storm = context;
     int signal_number = WIFSIGNALED(wait_status) ? WTERMSIG(wait_status) : 0;
     struct score *score = score_of(storm, job);
     score->worlds++;
-    if (signal_number == SIGALRM && is_canary(algorithm_of(storm, job))) {
+    bool timed_out = signal_number == SIGALRM;
+    if (timed_out && is_canary(algorithm_of(storm, job))) {
         /* Not a violation: without concurrency control, the dependency graph can be too dense to certify in time. */
         score->cut_off++;
         return;
     }
 
     SCOPED_TEXT(wrong);
-    if (signal_number == SIGALRM) {
+    if (timed_out) {
         text_add(&wrong, "was not done after %d seconds\n", WORLD_SECONDS_MAX);
     } else if (signal_number != 0) {
         text_add(&wrong, "crashed: %s\n", strsignal(signal_number));
@@ -360,7 +364,8 @@ static void show_world(const struct storm *storm) {
 static void show_table(const struct storm *storm) {
     static const char *const headings[] = {"algorithm", "promises",  "worlds",    "transactions",
                                            "aborts",    "anomalies", "violations"};
-    struct grid_rows table = {.columns = sizeof headings / sizeof headings[0], .text_column = 1};
+    enum { PROMISES_COLUMN = 1 };
+    struct grid_rows table = {.columns = sizeof headings / sizeof headings[0], .text_column = PROMISES_COLUMN};
     SCOPED_TEXT(text);
     for (size_t i = 0; i < table.columns; i++) {
         grid_rows_add(&table, headings[i]);
@@ -396,11 +401,11 @@ static void add_totals(const struct storm *storm, struct text *out) {
 }
 
 /* Returns false if the check of real time has missed a canary in too many worlds. */
-static bool add_real_time(const char *name, const struct score *score, struct text *out) {
-    if (score->real_time_worlds > 0) {
+static bool add_real_time_catches(const char *name, const struct score *score, struct text *out) {
+    if (score->real_time_breaks > 0) {
         text_add(out,
                  "%s contradicted real time, as expected, in %" PRIu64 " of %" PRIu64 " worlds with several sites\n",
-                 name, score->real_time_worlds, score->site_worlds);
+                 name, score->real_time_breaks, score->site_worlds);
     } else if (score->site_worlds >= SITE_WORLDS_ENOUGH) {
         text_add(out, "%s was NOT caught by the check of real time in any of %" PRIu64 " worlds with several sites\n",
                  name, score->site_worlds);
@@ -421,7 +426,8 @@ static bool add_catches(const struct storm_request *request, const char *name, c
         return true;
     }
 
-    if (request->world > 0) {
+    bool replays_one_world = request->world > 0;
+    if (replays_one_world) {
         return true;
     }
     if (request->workload.name != NULL) {
@@ -453,7 +459,8 @@ static bool add_canaries(const struct storm *storm, struct text *out) {
         if (!add_catches(request, name, score, out)) {
             good = false;
         }
-        if (request->workload.name == NULL && !add_real_time(name, score, out)) {
+        bool has_random_workloads = request->workload.name == NULL;
+        if (has_random_workloads && !add_real_time_catches(name, score, out)) {
             good = false;
         }
     }
@@ -543,7 +550,7 @@ enum exit_code storm_run(const struct storm_request *request) {
                                   .context = &storm,
                                   .run = run_job,
                                   .done = take_answer,
-                                  .lost = take_loss,
+                                  .lost = on_worker_death,
                                   .tick = show_progress};
     enum workers_end end = workers_run(&order);
     clear_progress(&storm);

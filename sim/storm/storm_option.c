@@ -98,6 +98,7 @@ static const char *draw_choice(const struct option *option, struct stream *strea
     return choice;
 }
 
+/* Draws a choice and its arguments: `period(duration)` may give `period(40us)`, and a bare `duration` gives `40us`. */
 static void draw_call(const struct option *option, struct stream *stream, struct text *out) {
     const char *choice = draw_choice(option, stream);
     if (strcmp(choice, "duration") == 0 || strcmp(choice, "distribution") == 0) {
@@ -122,13 +123,14 @@ static void draw_call(const struct option *option, struct stream *stream, struct
     }
 }
 
+/* Adds a random value as text. Returns false if the option keeps its default. */
 bool storm_option_draw(const struct option *option, struct stream *stream, struct text *out) {
-    bool without_end = storm_chance(stream, 0.5);
+    bool wants_unlimited = storm_chance(stream, 0.5);
     if (option->flags & OPTION_OPTIONAL) {
         return false;
     }
-    bool may_be_endless = (option->flags & (OPTION_MAY_BE_UNLIMITED | OPTION_MAY_BE_NEVER)) != 0;
-    if (without_end && may_be_endless) {
+    bool may_be_unlimited = (option->flags & (OPTION_MAY_BE_UNLIMITED | OPTION_MAY_BE_NEVER)) != 0;
+    if (wants_unlimited && may_be_unlimited) {
         text_add(out, "%s", unlimited_word(option));
         return true;
     }
@@ -168,6 +170,7 @@ static void tell_distribution(const struct distribution *distribution, struct te
     text_add(out, "lognormal");
 }
 
+/* Prints a choice with its arguments: `period(duration)` may give `period(40000ns)`. */
 static void tell_call(const struct option *option, const struct option_call *call, struct text *out) {
     char copy[CHOICE_BYTES];
     snprintf(copy, sizeof copy, "%s", option->choices[call->choice]);

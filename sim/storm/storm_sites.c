@@ -31,6 +31,7 @@ static void add_network(struct stream *stream, int64_t sites, struct text *out) 
     text_add(out, " inside=");
     add_latency(stream, 500, out);
 
+    /* Sites 2 and 3 may get a link of their own to an earlier site, as in links=s1-s2:40us/s2-s3:0. */
     const char *separator = " links=";
     for (int64_t site = 2; site <= sites && site <= 3; site++) {
         if (storm_chance(stream, 0.4)) {
@@ -105,20 +106,22 @@ static bool adapt_algorithm(struct storm_world *world, const char *settings) {
 void storm_sites_draw(struct storm_world *world, const struct storm_subject *subject) {
     struct sites_settings *sites = &world->spec.sites;
     options_default(&sites_options, sites);
-    if (subject->sites == STORM_SITES_NEVER || (subject->algorithm->flags & CC_SITES) == 0) {
+    bool needs_single_site = (subject->algorithm->flags & CC_SITES) == 0;
+    if (subject->sites == STORM_SITES_NEVER || needs_single_site) {
         return;
     }
 
     struct stream stream;
     storm_stream_open(&stream, subject, STORM_STREAM_SITES);
     bool wanted = storm_chance(&stream, 0.33) || subject->sites == STORM_SITES_ONLY;
+    /* The count is set first, because adapt_algorithm checks the spec with it. */
     int64_t count_max = storm_chance(&stream, 0.9) ? 5 : 30;
     sites->count = storm_between(&stream, 2, count_max);
 
     if (!wanted || !adapt_algorithm(world, subject->settings)) {
         sites->count = 0;
     } else if (world->point != NULL) {
-        *sites = world->point->spec.sites; /* the workload may name sites, so they cannot be random */
+        *sites = world->point->spec.sites; /* a config's workload may name sites, so they cannot be random */
     } else {
         SCOPED_TEXT(settings);
         add_network(&stream, sites->count, &settings);
@@ -127,7 +130,8 @@ void storm_sites_draw(struct storm_world *world, const struct storm_subject *sub
         storm_set_valid(&sites_options, text_string(&settings), sites);
     }
 
-    if (sites->count > 0 || subject->algorithm->distributed != NULL) {
+    bool is_distributed_database = subject->algorithm->distributed != NULL;
+    if (sites->count > 0 || is_distributed_database) {
         draw_readers(world, &stream);
     }
 }

@@ -48,9 +48,12 @@ static void add_schema(struct stream *stream, struct text *out) {
         text_add(out, "CREATE INDEX by_team ON member (team);\n");
     }
 
+    /* Each team starts with one member. Every second id and seat stays free. */
     for (int id = 1; id <= TEAMS; id++) {
         text_add(out, "INSERT INTO team VALUES (%d, 0);\n", id);
-        text_add(out, "INSERT INTO member VALUES (%d, 'a', %d, %d, 0);\n", 2 * id - 1, id, 2 * id);
+        int member = 2 * id - 1;
+        int seat = 2 * id;
+        text_add(out, "INSERT INTO member VALUES (%d, 'a', %d, %d, 0);\n", member, id, seat);
     }
     text_add(out, "-- invariant no_orphan: SELECT count(*) = 0 FROM member WHERE team IS NOT NULL AND team NOT IN "
                   "(SELECT id FROM team)\n");
@@ -92,7 +95,8 @@ static const char *dialect_statement(struct stream *stream, enum sql_dialect dia
     bool locks = storm_chance(stream, 0.4);
     uint64_t choice = stream_below(stream, 2);
     if (dialect == SQL_SQLSERVER) {
-        return choice == 0 ? "SELECT points FROM member WITH (UPDLOCK) WHERE id = $m" : queries[0];
+        const char *plain_read = queries[0];
+        return choice == 0 ? "SELECT points FROM member WITH (UPDLOCK) WHERE id = $m" : plain_read;
     }
     bool has_for_update = dialect != SQL_SQLITE;
     if (dialect == SQL_ORACLE) {
@@ -116,6 +120,7 @@ enum session_state { SESSION_IDLE, SESSION_BEGUN, SESSION_SAVED };
 
 static const char *next_statement(struct stream *stream, enum sql_dialect dialect, enum session_state *state) {
     bool is_microsoft = dialect == SQL_SQLSERVER;
+    /* One draw serves all tests below, so their thresholds are cumulative. */
     double choice = stream_unit(stream);
     if (*state == SESSION_IDLE && choice < 0.8) {
         *state = SESSION_BEGUN;
@@ -140,6 +145,7 @@ static const char *next_statement(struct stream *stream, enum sql_dialect dialec
     return PICK(stream, queries);
 }
 
+/* Adds a schema and the interleaved statements of several sessions. A comment such as `-- T2` names the session. */
 static void add_file(const struct storm_subject *subject, enum sql_dialect dialect, struct text *out) {
     struct stream stream;
     stream_open(&stream,
@@ -230,7 +236,8 @@ static bool breaks_foreign_key(const struct sql_play *play) {
  * algorithm. */
 static struct storm_sql_outcome judge(const struct sql_play *play, const void *options, struct text *wrong) {
     struct storm_sql_outcome outcome = count_outcomes(play);
-    bool must_keep_foreign_key = play->algorithm->engine != NULL || cc_level(play->algorithm, options) == LEVEL_SER;
+    bool models_real_engine = play->algorithm->engine != NULL;
+    bool must_keep_foreign_key = models_real_engine || cc_level(play->algorithm, options) == LEVEL_SER;
     bool has_orphan = must_keep_foreign_key && breaks_foreign_key(play);
     bool is_wrong_index = play->audit.length > 0;
     outcome.broken = play->promise_broken || has_orphan || is_wrong_index;
@@ -238,7 +245,9 @@ static struct storm_sql_outcome judge(const struct sql_play *play, const void *o
     if (play->lost_wake.length > 0) {
         text_add(wrong, "loses a wake-up in SQL: %s\n", text_string(&play->lost_wake));
     }
-    if ((play->algorithm->flags & CC_NO_CERTIFICATE) != 0 || cc_is_unrecoverable(play->algorithm, options)) {
+    bool is_unsafe_on_purpose =
+        (play->algorithm->flags & CC_NO_CERTIFICATE) != 0 || cc_is_unrecoverable(play->algorithm, options);
+    if (is_unsafe_on_purpose) {
         return outcome;
     }
 
@@ -266,6 +275,7 @@ struct storm_sql_outcome storm_sql_play(const struct storm_subject *subject, str
     struct storm_sql_outcome outcome = {0};
     if (sql_script_read(&script, text_string(&file), file.length, dialect, &mistake)) {
         struct sql_play play;
+        /* The engine's purge keeps up in every second world, and lags behind in the others. */
         struct sql_play_request request = {.script = &script,
                                            .algorithm = subject->algorithm,
                                            .options = world.algorithm_options,

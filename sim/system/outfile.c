@@ -27,6 +27,7 @@ static char *joined(const char *folder, const char *name) {
     return path.bytes;
 }
 
+/* Deletes the temporary files that dead processes left behind. A live process holds a lock on its file. */
 void outfile_sweep(const char *folder) {
     DIR *list = opendir(folder);
     if (list == NULL) {
@@ -67,7 +68,7 @@ static int create_locked(struct outfile *file) {
 }
 
 bool outfile_open(struct outfile *file, const char *folder, const char *name) {
-    static unsigned number;
+    static unsigned number; /* counts the temporary names of this process */
     const char *extension = strrchr(name, '.');
     if (extension == NULL) {
         extension = "";
@@ -282,9 +283,11 @@ static int make_prefix(const char *path, size_t length, bool *created) {
 bool outfile_make_folder(const char *folder, bool *created) {
     size_t length = strlen(folder);
     *created = false;
+    /* Like mkdir -p: for a/b/c, create a, a/b and a/b/c. */
     for (size_t end = 1; end <= length; end++) {
         bool ends_parent = folder[end] == '/' && end + 1 < length;
-        if (!ends_parent && end < length) {
+        bool ends_path = end == length;
+        if (!ends_parent && !ends_path) {
             continue;
         }
 
@@ -295,6 +298,7 @@ bool outfile_make_folder(const char *folder, bool *created) {
         }
     }
 
+    /* The name may have existed already as a file. */
     struct stat facts;
     if (stat(folder, &facts) != 0) {
         return false;

@@ -63,14 +63,16 @@ static bool is_manifest(const char *path) {
 }
 
 bool ownership_holds(const char *path, enum ownership_kind kind) {
-    static const struct ownership_mark damaged = {OWNERSHIP_MANIFEST, "{\n  \"program\": \"ccsim\"", "", HEAD_BYTES};
+    static const struct ownership_mark manifest_start = {OWNERSHIP_MANIFEST, "{\n  \"program\": \"ccsim\"", "",
+                                                         HEAD_BYTES};
     struct stat facts;
     if (stat(path, &facts) != 0 || !S_ISREG(facts.st_mode)) {
         return false;
     }
 
     if (kind == OWNERSHIP_MANIFEST) {
-        return has_mark(path, (size_t)facts.st_size, &damaged) || is_manifest(path);
+        /* A damaged manifest is no valid JSON, but its start still identifies it. */
+        return has_mark(path, (size_t)facts.st_size, &manifest_start) || is_manifest(path);
     }
     if (kind == OWNERSHIP_EXAMPLE) {
         return seal_is_intact(path);

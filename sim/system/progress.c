@@ -75,7 +75,8 @@ void progress_show(struct progress *progress, size_t settled) {
     fprintf(stderr, " (%zu%%)", 100 * settled / progress->total);
 
     double rest = estimate_rest_seconds(progress, seconds);
-    if (settled > 0 || rest > 0) {
+    bool has_estimate = settled > 0 || rest > 0;
+    if (has_estimate) {
         fprintf(stderr, ", about ");
         print_duration(rest > 0 ? rest : 0);
         fprintf(stderr, " to go");

@@ -46,6 +46,7 @@ static void add_png_comment(const struct text *words, struct text *out) {
     add_big_endian(crc32_of(out->bytes + from, out->length - from), out);
 }
 
+/* Adds the body's checksum as a comment in the syntax of the format. */
 static void add_tail(const char *format, const char *body, size_t length, struct text *out) {
     SCOPED_TEXT(words);
     text_add(&words, "ccsim checksum %016" PRIx64, outfile_digest_bytes(0, body, length));
@@ -63,7 +64,7 @@ static void add_tail(const char *format, const char *body, size_t length, struct
         text_add(out, "\n-- %s\n", words.bytes);
     } else if (strcmp(format, "txt") == 0) {
         text_add(out, "\n# %s\n", words.bytes);
-    } else {
+    } else { /* ini */
         text_add(out, "\n; %s\n", words.bytes);
     }
 }

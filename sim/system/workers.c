@@ -63,6 +63,8 @@ static void note_interruption(int signal_number) {
     interrupted = 1;
 }
 
+static bool is_running(const struct worker *worker) { return worker->process != 0; }
+
 static bool write_all(int descriptor, const char *bytes, size_t count) {
     while (count > 0) {
         ssize_t written = write(descriptor, bytes, count);
@@ -114,7 +116,7 @@ static _Noreturn void worker_main(const struct workers_order *order, int orders,
  * terminal, timeout or Slurm sends them to the whole process group. */
 static void worker_prepare(struct worker_pool *pool, const struct worker *self, pid_t parent) {
     prctl(PR_SET_PDEATHSIG, SIGKILL);
-    if (getppid() != parent) {
+    if (getppid() != parent) { /* the parent died before prctl took effect */
         _exit(0);
     }
 
@@ -126,7 +128,7 @@ static void worker_prepare(struct worker_pool *pool, const struct worker *self, 
 
     for (int i = 0; i < pool->order->workers; i++) { /* an inherited pipe would keep another worker from exiting */
         const struct worker *other = &pool->workers[i];
-        if (other != self && other->process != 0) {
+        if (other != self && is_running(other)) {
             close(other->orders);
             close(other->answers);
         }
@@ -147,7 +149,7 @@ static void worker_start(struct worker_pool *pool, struct worker *worker) {
         return;
     }
 
-    fflush(NULL);
+    fflush(NULL); /* the child must not inherit buffered output */
     pid_t parent = getpid();
     pid_t process = fork();
     if (process == 0) {
@@ -210,7 +212,7 @@ static bool has_work(const struct worker_pool *pool) {
 
 /* Sends a batch to the worker if it is idle. A write error is ignored, because poll detects a dead worker. */
 static void assign_batch(struct worker_pool *pool, struct worker *worker) {
-    if (worker->process != 0 && worker->batch.count == 0 && has_work(pool)) {
+    if (is_running(worker) && worker->batch.count == 0 && has_work(pool)) {
         worker->batch = next_batch(pool);
         write_all(worker->orders, (const char *)&worker->batch, sizeof worker->batch);
     }
@@ -223,7 +225,8 @@ static void take_answers(struct worker_pool *pool, struct worker *worker) {
     while (!pool->stopped && worker->inbox.length - at >= sizeof head) {
         memcpy(&head, worker->inbox.bytes + at, sizeof head);
         size_t body_at = at + sizeof head;
-        if (worker->inbox.length - body_at < head.length) {
+        bool is_incomplete = worker->inbox.length - body_at < head.length;
+        if (is_incomplete) {
             break;
         }
 
@@ -276,8 +279,8 @@ static bool poll_workers(struct worker_pool *pool, struct pollfd *descriptors) {
     int count = pool->order->workers;
     bool has_worker = false;
     for (int i = 0; i < count; i++) {
-        descriptors[i] = (struct pollfd){.fd = -1, .events = POLLIN};
-        if (pool->workers[i].process != 0) {
+        descriptors[i] = (struct pollfd){.fd = -1, .events = POLLIN}; /* ppoll skips a negative fd */
+        if (is_running(&pool->workers[i])) {
             descriptors[i].fd = pool->workers[i].answers;
             has_worker = true;
         }
@@ -333,7 +336,7 @@ static void drain_answers(struct worker_pool *pool, struct worker *worker) {
 
 static void end_workers(struct worker_pool *pool, bool at_once) {
     for (int i = 0; i < pool->order->workers; i++) {
-        if (pool->workers[i].process != 0) {
+        if (is_running(&pool->workers[i])) {
             if (at_once) {
                 kill(pool->workers[i].process, SIGKILL);
                 drain_answers(pool, &pool->workers[i]);
@@ -351,6 +354,7 @@ struct signal_state {
     sigset_t mask;
 };
 
+/* Catches and blocks the interrupting signals. `waiting_mask` unblocks them during ppoll (invariant 3). */
 static void signals_install(struct signal_state *before, sigset_t *waiting_mask) {
     sigset_t ours;
     sigemptyset(&ours);
@@ -366,11 +370,12 @@ static void signals_install(struct signal_state *before, sigset_t *waiting_mask)
     *waiting_mask = before->mask;
     for (int i = 0; i < INTERRUPTION_COUNT; i++) {
         sigdelset(waiting_mask, interruptions[i]);
-        bool nohup = interruptions[i] == SIGHUP && before->interruptions[i].sa_handler == SIG_IGN;
-        if (!nohup) {
+        bool runs_under_nohup = interruptions[i] == SIGHUP && before->interruptions[i].sa_handler == SIG_IGN;
+        if (!runs_under_nohup) {
             sigaction(interruptions[i], &noting, NULL);
         }
     }
+    /* A write to a dead worker must not kill this process. */
     sigaction(SIGPIPE, &ignoring, &before->broken_pipe);
 }
 

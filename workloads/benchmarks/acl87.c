@@ -126,12 +126,13 @@ static void acl87_next(void *raw_state, const void *raw_arguments, void *raw_reg
     const struct acl87_arguments *arguments = raw_arguments;
     struct acl87_registers *registers = raw_registers;
 
-    if (registers->at > 0 && reply->status == REPLY_ERROR) {
+    bool has_reply = registers->at > 0;
+    if (has_reply && reply->status == REPLY_ERROR) {
         step_end_rollback(step);
         return;
     }
 
-    bool follows_read = registers->at > 0 && registers->at <= arguments->reads;
+    bool follows_read = has_reply && registers->at <= arguments->reads;
     if (follows_read) {
         registers->seen[registers->at - 1] = reply_value(reply);
     }
@@ -140,7 +141,11 @@ static void acl87_next(void *raw_state, const void *raw_arguments, void *raw_reg
         step_select(step, state->pages, access_key(arguments->accesses[registers->at]), LOCKING_NONE);
         registers->at++;
         step->last_lock = registers->at == arguments->reads && arguments->writes == 0;
-    } else if (!next_write(state, arguments, registers, step)) {
+        return;
+    }
+
+    bool has_write = next_write(state, arguments, registers, step);
+    if (!has_write) {
         step_end(step, arguments->rollback);
     }
 }

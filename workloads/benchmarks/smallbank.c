@@ -238,13 +238,14 @@ static int64_t row_gain(const struct smallbank_arguments *arguments, const struc
     case TYPE_DEPOSIT:
     case TYPE_TRANSACT: gain = arguments->amount; break;
     case TYPE_AMALGAMATE:
-        if (statement->customer == 0) {
+        if (statement->customer == 0) { /* the first customer gives all to the second */
             gain = -row_balance(registers->seen[statement->account]);
         } else {
             gain = seen_total(registers);
         }
         break;
     case TYPE_CHECK:
+        /* With write_check = promote, the savings are written too, but keep their balance. */
         if (statement->account == CHECKING) {
             int penalty = seen_total(registers) < arguments->amount ? OVERDRAFT_PENALTY : 0;
             gain = -(arguments->amount + penalty);
@@ -279,7 +280,8 @@ static void smallbank_next(void *raw_state, const void *raw_arguments, void *raw
     struct smallbank_registers *registers = raw_registers;
     const struct script *script = script_of(state, arguments);
 
-    if (registers->at > 0) {
+    bool has_reply = registers->at > 0;
+    if (has_reply) {
         if (reply->status == REPLY_ERROR) {
             step_end_rollback(step);
             return;
@@ -290,6 +292,7 @@ static void smallbank_next(void *raw_state, const void *raw_arguments, void *raw
         }
     }
 
+    /* transact_savings has read the balance in its first statement, and refuses an overdraft. */
     bool is_about_to_transact = arguments->type == TYPE_TRANSACT && registers->at == 1;
     if (is_about_to_transact && row_balance(registers->seen[SAVINGS]) + arguments->amount < 0) {
         step_end_rollback(step);
@@ -412,7 +415,7 @@ static void smallbank_audit(const void *raw_state, const struct store *store, st
                  "the savings accounts hold %" PRId64 " more than was put into them, the checking accounts %" PRId64,
                  row_balance(savings_surplus), row_balance(checking_surplus));
         audit->verdict = AUDIT_BROKEN;
-        audit->level = LEVEL_RR;
+        audit->level = LEVEL_RR; /* the level that invariant 1 needs */
     }
 }
 

@@ -101,16 +101,18 @@ static void add_tables(struct tpcc_state *state, struct store *store) {
     int64_t next_order = state->customers + 1; /* each customer of a district has one initial order */
 
     state->warehouse = add_table(store, "warehouse", warehouses, TPCC_DISTRICTS * TPCC_DISTRICT_YTD);
+    /* A district's value packs its next order number above its year-to-date takings. */
     state->district = add_table(store, "district", districts, next_order * TPCC_ORDER_ONE + TPCC_DISTRICT_YTD);
     state->customer = add_table(store, "customer", customers, TPCC_BALANCE);
     state->item = add_table(store, "item", state->items, 0);
     state->stock = add_table(store, "stock", warehouses * state->items, 0);
     state->orders = add_table(store, "orders", customers, 0);
-    state->customer_orders = add_table(store, "customer_orders", 0, 0);
-    state->new_orders = add_table(store, "new_orders", 0, 0);
+    state->customer_orders = add_table(store, "customer_orders", /* rows */ 0, /* value */ 0);
+    state->new_orders = add_table(store, "new_orders", /* rows */ 0, /* value */ 0);
     state->order_lines = add_table(store, "order_lines", customers * TPCC_LOADED_LINES, 0);
-    state->history = add_table(store, "history", 0, 0);
+    state->history = add_table(store, "history", /* rows */ 0, /* value */ 0);
 
+    /* The latest orders of each district start as undelivered. */
     for (int64_t district = 0; district < districts; district++) {
         for (int64_t order = next_order - state->undelivered; order < next_order; order++) {
             store_set_initial(store, state->new_orders, tpcc_queue_key(district, order), 0, /* absent */ false);
@@ -306,6 +308,7 @@ static void tpcc_committed(void *raw_state, const void *raw_arguments, const voi
         break;
     case TPCC_PAYMENT:
         books->paid += arguments->amount;
+        /* D_YTD shares a value with the next order number, whose bits begin at TPCC_ORDER_ONE. */
         CHECK_MSG(books->paid < TPCC_ORDER_ONE / 2, "a district's D_YTD has run out of room");
         break;
     case TPCC_DELIVERY:

@@ -79,7 +79,7 @@ static int64_t first_committed(const struct tpcc_state *state, struct table *tab
 }
 
 /* Whether the district's highest order number is next - 1. */
-static bool ends_with_next(const struct tpcc_state *state, int64_t district, int64_t next) {
+static bool last_order_precedes(const struct tpcc_state *state, int64_t district, int64_t next) {
     int64_t last = TPCC_NEW + tpcc_queue_key(district, 0);
     if (!tpcc_is_loaded(state, next - 1)) {
         last += next - 1;
@@ -109,9 +109,9 @@ static void audit_numbers(const struct tpcc_state *state, struct workload_audit 
     bool has_reported = false;
     for (int64_t i = 0; i < state->options.warehouses * TPCC_DISTRICTS; i++) {
         int64_t next = tpcc_next_order(district_value(state, i));
-        orders += next - 1;
+        orders += next - 1; /* order numbers start at 1 */
         queued += queue_span(state, i, next);
-        if (!ends_with_next(state, i, next) && !has_reported) {
+        if (!last_order_precedes(state, i, next) && !has_reported) {
             has_reported = true;
             begin_finding(audit, LEVEL_RC);
             text_add(&audit->message,

@@ -88,6 +88,7 @@ size_t tpcc_footprint(const void *raw_state, const void *raw_arguments, struct f
     const struct tpcc_state *state = raw_state;
     const struct tpcc_arguments *arguments = raw_arguments;
     struct footprint footprint = {.items = out, .capacity = capacity};
+    /* The other types learn some of their keys from the rows that they read. */
     if (arguments->type != TPCC_PAYMENT) {
         return FOOTPRINT_UNKNOWN;
     }
@@ -95,12 +96,13 @@ size_t tpcc_footprint(const void *raw_state, const void *raw_arguments, struct f
     footprint_add_row(&footprint, state->warehouse, tpcc_warehouse_key(arguments->warehouse), FOOTPRINT_WRITE);
     footprint_add_row(&footprint, state->district, tpcc_district_key(arguments->district), FOOTPRINT_WRITE);
 
+    /* `customer` is a place in the order of last names, or with by_name the number of a last name. */
     int64_t place = arguments->customer;
     if (arguments->by_name) {
         int64_t first = state->first_of_name[arguments->customer];
         int64_t last = state->first_of_name[arguments->customer + 1] - 1;
         bool locked = state->options.access == TPCC_FOR_UPDATE;
-        place = (first + last) / 2;
+        place = (first + last) / 2; /* the middle customer with that name pays */
         footprint_add(&footprint,
                       (struct footprint_item){.table = state->customer,
                                               .key = tpcc_customer_key(state, arguments->customer_district, first),
@@ -163,6 +165,7 @@ void tpcc_order_status(const struct tpcc_run *run) {
         if (run->reply->count > 0) {
             registers->order = run->reply->rows[0].value;
         } else {
+            /* The customer has only the initial order. The array counts orders from 0. */
             registers->order = 1 + state->order_of_customer[registers->customer];
         }
         registers->stage = STATUS_ORDER;

@@ -7,6 +7,8 @@ static enum step_locking locking_of(const struct tpcc_run *run) {
     return run->state->options.access == TPCC_FOR_UPDATE ? LOCKING_UPDATE : LOCKING_NONE;
 }
 
+static bool found_no_row(const struct tpcc_run *run) { return run->reply->count == 0; }
+
 static bool is_returning(const struct tpcc_run *run) { return run->state->options.access == TPCC_RETURNING; }
 
 static void insert(const struct tpcc_run *run, struct table *table, int64_t key, int64_t value) {
@@ -61,7 +63,7 @@ static void read_district(const struct tpcc_run *run) {
     }
 }
 
-static void take_number(const struct tpcc_run *run) {
+static void take_order_number(const struct tpcc_run *run) {
     run->registers->order = tpcc_next_order(reply_value(run->reply));
     CHECK_MSG(run->registers->order < TPCC_ORDER_END, "a district has run out of order numbers");
 }
@@ -83,7 +85,7 @@ static void read_item(const struct tpcc_run *run) {
 }
 
 static void read_stock(const struct tpcc_run *run) {
-    if (run->reply->count == 0) {
+    if (found_no_row(run)) {
         step_end_rollback(run->step);
     } else if (is_returning(run)) {
         run->registers->stage = NEW_STOCKED;
@@ -121,13 +123,13 @@ void tpcc_new_order(const struct tpcc_run *run) {
         break;
     case NEW_CUSTOMER: read_district(run); break;
     case NEW_DISTRICT:
-        take_number(run);
+        take_order_number(run);
         registers->stage = NEW_COUNTED;
         step_update(run->step, state->district, tpcc_district_key(arguments->district), VALUE_ADD, TPCC_ORDER_ONE);
         break;
     case NEW_COUNTED:
-        if (is_returning(run)) {
-            take_number(run);
+        if (is_returning(run)) { /* the UPDATE has returned the old value of the district */
+            take_order_number(run);
         }
         insert_order(run);
         break;
@@ -143,6 +145,7 @@ void tpcc_new_order(const struct tpcc_run *run) {
     case NEW_LINE: read_item(run); break;
     case NEW_ITEM: read_stock(run); break;
     case NEW_STOCK:
+        /* The stock row packs two counters: it gains one order, and the quantity. */
         registers->seen = reply_value(run->reply);
         registers->stage = NEW_STOCKED;
         step_update(run->step, state->stock, stock_key(run), VALUE_SET,
@@ -211,7 +214,7 @@ static void read_order(const struct tpcc_run *run) {
 }
 
 static void find_and_delete(const struct tpcc_run *run) {
-    if (run->reply->count == 0) {
+    if (found_no_row(run)) {
         next_district(run);
         return;
     }
@@ -268,14 +271,14 @@ void tpcc_delivery(const struct tpcc_run *run) {
     case DELIVERY_BEGIN: find_oldest(run); break;
     case DELIVERY_FOUND: find_and_delete(run); break;
     case DELIVERY_DELETED:
-        if (run->reply->count == 0) {
+        if (found_no_row(run)) {
             next_district(run);
         } else {
             read_order(run);
         }
         break;
     case DELIVERY_ORDER:
-        if (run->reply->count == 0) {
+        if (found_no_row(run)) {
             next_district(run);
             break;
         }
@@ -285,11 +288,11 @@ void tpcc_delivery(const struct tpcc_run *run) {
                     VALUE_ADD, run->arguments->carrier);
         break;
     case DELIVERY_CARRIER:
-        if (run->reply->count == 0) {
+        if (found_no_row(run)) {
             next_district(run);
             break;
         }
-        if (is_returning(run)) {
+        if (is_returning(run)) { /* the UPDATE of the carrier has returned the order */
             take_customer(run);
         }
         deliver_lines(run);

@@ -188,7 +188,7 @@ static void draw_requests(const struct ycsb_state *state, struct stream *stream,
     const struct kind_limits limits = state->limits;
     size_t count = (size_t)options->requests;
 
-    uint64_t ranks[REQUESTS_MAX];
+    uint64_t ranks[REQUESTS_MAX]; /* the rows, counted from 0, which is the most popular */
     draw_ranks(state, stream, ranks, count);
     arguments->rollback = stream_chance(stream, options->rollback);
 
@@ -219,7 +219,7 @@ static void ycsb_draw(void *raw_state, const struct draw *draw, void *raw_argume
     size_t count = (size_t)options->requests;
 
     draw_requests(state, draw->stream, arguments);
-    arguments->blind_value = (int64_t)draw->number;
+    arguments->blind_value = (int64_t)draw->number; /* a blind update writes the transaction's number */
     if (options->order == ORDER_BY_KEY) {
         sort_requests(arguments->requests, count);
     }
@@ -285,6 +285,10 @@ static void next_of_update(const struct ycsb_state *state, const struct ycsb_arg
     }
 }
 
+static inline bool is_read_or_increment(const struct ycsb_state *state, enum kind kind) {
+    return kind <= state->last_plain;
+}
+
 static void ycsb_next(void *raw_state, const void *raw_arguments, void *raw_registers, const struct reply *reply,
                       struct step *step) {
     struct ycsb_state *state = raw_state;
@@ -298,8 +302,8 @@ static void ycsb_next(void *raw_state, const void *raw_arguments, void *raw_regi
         step_end_rollback(step);
     } else if (__builtin_expect(request == NO_REQUEST, 0)) {
         step_end(step, arguments->rollback);
-    } else if (__builtin_expect(kind <= state->last_plain, 1)) {
-        step_read_or_increment(step, usertable, request_key(request), kind == KIND_UPDATE);
+    } else if (__builtin_expect(is_read_or_increment(state, kind), 1)) {
+        step_read_or_increment(step, usertable, request_key(request), /* increments */ kind == KIND_UPDATE);
         finish_request(arguments, registers, step);
     } else if (kind == KIND_UPDATE) {
         next_of_update(state, arguments, registers, reply, step);
@@ -393,7 +397,7 @@ static void ycsb_audit(const void *raw_state, const struct store *store, struct 
 
     audit->verdict = AUDIT_OK;
     audit->level = LEVEL_RC;
-    if (options->update != UPDATE_BLIND) {
+    if (options->update != UPDATE_BLIND) { /* blind writes leave no sum to check */
         audit_increments(audit, state->usertable, state->updates,
                          options->update == UPDATE_INCREMENT ? LEVEL_RC : LEVEL_SI);
     }

@@ -64,7 +64,7 @@ static void check_invariant(const struct mix_invariant *invariant, const struct 
     }
 
     struct condition wanted = {.operator= invariant->operator, .constant = invariant->constant };
-    if (!condition_holds(&wanted, 0, total)) {
+    if (!condition_holds(&wanted, /* id */ 0, total)) {
         audit->verdict = AUDIT_BROKEN;
         audit_separate_finding(audit);
 text_add(&audit->message, "%s: %s is %" PRId64 ", not %s %" PRId64,

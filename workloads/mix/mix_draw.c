@@ -18,9 +18,9 @@ static int64_t draw_one(const struct mix_variable *variable, struct stream *stre
     case MIX_ZIPF: return variable->low + (int64_t)zipf_draw(&variable->zipf, stream);
     case MIX_HOT:
         if (stream_chance(stream, variable->share)) {
-            return draw_between(stream, variable->low, variable->middle);
+            return draw_between(stream, variable->low, variable->last_hot);
         }
-        return draw_between(stream, variable->middle + 1, variable->high);
+        return draw_between(stream, variable->last_hot + 1, variable->high);
     case MIX_CHANCE: return stream_chance(stream, variable->share) ? 1 : 0;
     case MIX_CONSTANT:
     case MIX_SEQUENCE:
@@ -91,8 +91,8 @@ static int by_value(const void *left, const void *right) {
     return *first < *second ? -1 : 1;
 }
 
-/* Draws a set of distinct values. A uniform set with no excluded rows uses stream_distinct, so it gets the same rows
- * as in the built-in workloads. */
+/* Draws a set. Rows are distinct, but numbers may repeat. A uniform set with no excluded rows uses stream_distinct,
+ * so it gets the same rows as in the built-in workloads. */
 static void draw_set(const struct mix_variable *variable, struct stream *stream, int64_t *values) {
     uint64_t ranks[MIX_VALUES_MAX];
     uint64_t rows = (uint64_t)(variable->high - variable->low) + 1;

@@ -26,7 +26,7 @@ static bool unknown_variable(struct mix_scope *scope, const char *at, const char
 static bool read_index(struct mix_reader *reader, const struct mix_variable *set, int64_t *element) {
     const char *at = reader->at;
     int64_t index;
-    if (!mix_integer(reader, "an index into the set", &index) || !mix_expect(reader, "]")) {
+    if (!mix_read_integer(reader, "an index into the set", &index) || !mix_expect(reader, "]")) {
         return false;
     }
     if (index < 1 || index > (int64_t)set->count) {
@@ -42,9 +42,9 @@ static bool read_index(struct mix_reader *reader, const struct mix_variable *set
 static bool read_variable(struct mix_scope *scope, int *variable, int64_t *element, bool *of_set) {
     struct mix_reader *reader = scope->reader;
     char name[MIX_NAME_MAX + 1];
-    mix_blanks(reader);
+    mix_skip_blanks(reader);
     const char *at = reader->at;
-    if (!mix_name(reader, "a variable", name)) {
+    if (!mix_read_name(reader, "a variable", name)) {
         return false;
     }
 
@@ -62,7 +62,7 @@ static bool read_variable(struct mix_scope *scope, int *variable, int64_t *eleme
     }
 
     *of_set = found->count > 0;
-    bool matches_loop = found->count == scope->round;
+    bool matches_loop = found->count == scope->loop_count;
     if (*of_set && !matches_loop) {
         return mix_fail(reader, at, "`%s` is a set of %zu: name one, `%s[1]`, or go through all with `each %s (..)`",
                         name, found->count, name, name);
@@ -88,7 +88,7 @@ static const struct mix_memory *find_memory(struct mix_scope *scope, int table, 
 /* Reports a `$` of a row that no step has read. */
 static bool fail_unread(struct mix_scope *scope, const char *at, const char *name, int table) {
     struct mix_reader *reader = scope->reader;
-    if (scope->skipped) {
+    if (scope->has_skipped_step) {
         reader->failed = true; /* no message: this follows from an error that was already reported */
         return false;
     }
@@ -103,13 +103,13 @@ static bool fail_unread(struct mix_scope *scope, const char *at, const char *nam
 static bool read_seen(struct mix_scope *scope, struct mix_term *term) {
     struct mix_reader *reader = scope->reader;
     const char *at = reader->at;
-    int table = -1;
+    int table = -1; /* any table */
     bool names_table = at[mix_name_length(at)] == '.';
     if (names_table) {
-        if (!mix_table_name(reader, &table)) {
+        if (!mix_read_table_name(reader, &table)) {
             return false;
         }
-        reader->at++;
+        reader->at++; /* the dot */
     }
 
     int variable;
@@ -218,10 +218,10 @@ static bool read_variable_term(struct mix_scope *scope, struct mix_term *term) {
 
 static bool read_term(struct mix_scope *scope, struct mix_term *term) {
     struct mix_reader *reader = scope->reader;
-    mix_blanks(reader);
+    mix_skip_blanks(reader);
     if (isdigit((unsigned char)*reader->at)) {
         term->kind = MIX_TERM_CONSTANT;
-        return mix_integer(reader, "a whole number", &term->constant);
+        return mix_read_integer(reader, "a whole number", &term->constant);
     }
     if (mix_take(reader, "$")) {
         return read_seen(scope, term);
@@ -233,11 +233,12 @@ static bool read_term(struct mix_scope *scope, struct mix_term *term) {
     }
     if (mix_take_word(reader, "sum")) {
         term->kind = MIX_TERM_SUM;
-        scope->type->sums = true;
+        scope->type->uses_sum = true;
         return true;
     }
     if (mix_sees_word(reader, "round")) {
-        if (scope->round == 0) {
+        bool is_outside_loop = scope->loop_count == 0;
+        if (is_outside_loop) {
             return mix_fail(reader, reader->at, "`round` is allowed only inside `each`");
         }
         mix_take_word(reader, "round");
@@ -286,6 +287,7 @@ bool mix_read_sum(struct mix_scope *scope, struct mix_sum *sum) {
     return read_terms(scope, sum, negative ? -1 : 1);
 }
 
+/* Parses the value of a write. In `@b+1`, the statement itself reads row b: `source` gets b, and `sum` gets +1. */
 bool mix_read_value(struct mix_scope *scope, struct mix_sum *sum, struct mix_sum *source) {
     *source = (struct mix_sum){0};
     if (!mix_take(scope->reader, "@")) {
@@ -302,10 +304,10 @@ bool mix_read_value(struct mix_scope *scope, struct mix_sum *sum, struct mix_sum
 
     *sum = (struct mix_sum){.first = (uint32_t)scope->type->terms.count};
     if (mix_take(scope->reader, "+")) {
-        return read_terms(scope, sum, 1);
+        return read_terms(scope, sum, /* sign */ 1);
     }
     if (mix_take(scope->reader, "-")) {
-        return read_terms(scope, sum, -1);
+        return read_terms(scope, sum, /* sign */ -1);
     }
     return true;
 }
@@ -324,8 +326,8 @@ bool mix_read_tests(struct mix_scope *scope, struct mix_tests *tests) {
     struct mix_reader *reader = scope->reader;
     do {
         struct mix_test test = {0};
-        bool is_read =
-            mix_read_sum(scope, &test.left) && mix_operator(reader, &test.operator) && mix_read_sum(scope, &test.right);
+        bool is_read = mix_read_sum(scope, &test.left) && mix_read_operator(reader, &test.operator) &&
+                       mix_read_sum(scope, &test.right);
         if (!is_read || !add_test(reader, tests, &test)) {
             return false;
         }
@@ -349,8 +351,8 @@ static bool set_bound(struct mix_scope *scope, struct mix_instruction *statement
         return mix_fail(reader, at, "ids are tested with = <= >=, or by their remainder (id%%2=0)");
     }
 
-    bool repeats_low = low && statement->low.count > 0;
-    bool repeats_high = high && statement->high.count > 0;
+    bool repeats_low = low && mix_is_given(statement->low);
+    bool repeats_high = high && mix_is_given(statement->high);
     if (repeats_low || repeats_high) {
         return mix_fail(reader, at, "the ids are bounded on this side already");
     }
@@ -364,10 +366,11 @@ static bool set_bound(struct mix_scope *scope, struct mix_instruction *statement
     return true;
 }
 
+/* Parses one test of a predicate, such as `v>0`, `id<=b` or `id%2=0`. */
 static bool read_row_test(struct mix_scope *scope, struct mix_instruction *statement) {
     struct mix_reader *reader = scope->reader;
     struct mix_test test = {0};
-    mix_blanks(reader);
+    mix_skip_blanks(reader);
     const char *at = reader->at;
     test.of_id = mix_take_word(reader, "id");
     if (!test.of_id && !mix_take_word(reader, "v")) {
@@ -376,18 +379,19 @@ static bool read_row_test(struct mix_scope *scope, struct mix_instruction *state
 
     if (mix_take(reader, "%")) {
         const char *number = reader->at;
-        if (!mix_integer(reader, "a divisor", &test.modulus)) {
+        if (!mix_read_integer(reader, "a divisor", &test.modulus)) {
             return false;
         }
         if (test.modulus < 1) {
             return mix_fail(reader, number, "a divisor must be 1 or more");
         }
     }
-    if (!mix_operator(reader, &test.operator) || !mix_read_sum(scope, &test.right)) {
+    if (!mix_read_operator(reader, &test.operator) || !mix_read_sum(scope, &test.right)) {
         return false;
     }
 
-    if (test.of_id && test.modulus == 0) {
+    bool is_id_bound = test.of_id && test.modulus == 0;
+    if (is_id_bound) {
         return set_bound(scope, statement, &test, at);
     }
     if (statement->tests.count == MIX_ROW_TESTS_MAX) {

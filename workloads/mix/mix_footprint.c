@@ -93,9 +93,9 @@ static void add_range(struct footprint_builder *builder, const struct mix_instru
     struct footprint_item range = {
         .table = builder->tables[instruction->table], .use = use_of(&instruction->form), .scan = true};
     const struct mix_table *table = &builder->mix->tables.items[instruction->table];
-    int64_t low = instruction->low.count > 0 ? value_of(builder, instruction->low) : PROGRAM_FIRST_KEY;
+    int64_t low = mix_is_given(instruction->low) ? value_of(builder, instruction->low) : PROGRAM_FIRST_KEY;
     range.key = MAX(low, PROGRAM_FIRST_KEY);
-    range.last = instruction->high.count > 0 ? value_of(builder, instruction->high) : mix_last_id(table);
+    range.last = mix_is_given(instruction->high) ? value_of(builder, instruction->high) : mix_last_id(table);
 
     if (instruction->tests.count == 1 && is_drawn(builder->type, instruction->tests.items[0].right)) {
         const struct mix_test *test = &instruction->tests.items[0];
@@ -135,7 +135,7 @@ size_t mix_list_footprint(const struct mix *mix, const struct mix_type *type, st
         if (instruction->code != MIX_STATEMENT) {
             continue;
         }
-        uint32_t rounds = MAX(instruction->loop_count, 1);
+        uint32_t rounds = MAX(instruction->loop_count, 1); /* loop_count is 0 outside a loop */
         for (builder.round = 0; builder.round < rounds; builder.round++) {
             add_statement(&builder, instruction);
         }
@@ -169,8 +169,9 @@ static bool may_write(const struct footprint_builder *builder, const struct mix_
         if (!is_known(builder, instruction->low) || !is_known(builder, instruction->high)) {
             return false;
         }
+        /* An omitted lower bound has the value 0, which is below every key. */
         bool is_below = key < value_of(builder, instruction->low);
-        bool is_above = instruction->high.count > 0 && key > value_of(builder, instruction->high);
+        bool is_above = mix_is_given(instruction->high) && key > value_of(builder, instruction->high);
         return !is_below && !is_above;
     }
 
@@ -210,14 +211,14 @@ bool mix_writes_again(const void *raw_state, const void *raw_arguments, const vo
                                         .round = registers->round};
 
     uint32_t at = registers->at;
-    uint32_t open_until = 0; /* the instructions before this one may be skipped by a branch */
+    uint32_t skippable_until = 0; /* the instructions before this one may be skipped by a branch */
     while (at < type->program.count) {
         const struct mix_instruction *instruction = &type->program.items[at];
         if (may_write(&builder, instruction, table, key)) {
             return true;
         }
 
-        bool is_certain = at >= open_until;
+        bool is_certain = at >= skippable_until;
         if (is_certain && ends_transaction(instruction->code)) {
             return false;
         }
@@ -231,7 +232,7 @@ bool mix_writes_again(const void *raw_state, const void *raw_arguments, const vo
             at = pass_loop_end(&builder, instruction, at);
         } else {
             if (is_branch(instruction->code)) {
-                open_until = MAX(open_until, instruction->target);
+                skippable_until = MAX(skippable_until, instruction->target);
             }
             at++;
         }

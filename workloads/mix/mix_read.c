@@ -32,6 +32,7 @@ struct invariant_settings {
 };
 
 #define VALUE_MAX 1e15
+enum { INDEX_NONE, INDEX_ON_VALUE };
 static const char *const index_names[] = {"none", "v", NULL};
 static const char *const place_names[] = {"hash", "range", NULL};
 static const struct option table_rows[] = {
@@ -206,17 +207,19 @@ static void read_options(struct mix_reading *reading, size_t header, const char 
     }
 }
 
-/* Returns the index of the section's entry with this key, or 0 if there is none. */
+enum { NO_ENTRY = 0 }; /* entry 0 is a section's header, so no key has this index */
+
+/* Returns the index of the section's entry with this key, or NO_ENTRY. */
 static size_t find_key(const struct mix_reading *reading, size_t header, const char *key) {
     for (size_t i = header + 1; i < section_end(reading, header); i++) {
         if (strcmp(reading->entries[i].key, key) == 0) {
             return i;
         }
     }
-    return 0;
+    return NO_ENTRY;
 }
 
-static bool name_is_good(struct mix_reading *reading, size_t header, const char *name) {
+static bool check_name(struct mix_reading *reading, size_t header, const char *name) {
     size_t length = mix_name_length(name);
     if (length == 0 || length > MIX_NAME_MAX || name[length] != '\0') {
         return mix_fail(open_entry(reading, header), NULL,
@@ -232,7 +235,7 @@ static void read_table(struct mix_reading *reading, size_t header, const char *n
     struct mix *mix = reading->reader.mix;
     struct table_settings settings = {.rows = 1000}; /* lets parsing continue if `rows` is missing */
     read_options(reading, header, "table", &table_table, &settings);
-    if (!name_is_good(reading, header, name)) {
+    if (!check_name(reading, header, name)) {
         return;
     }
     if (mix->tables.count == MIX_TABLES_MAX) {
@@ -240,20 +243,20 @@ static void read_table(struct mix_reading *reading, size_t header, const char *n
         return;
     }
 
-    size_t value = find_key(reading, header, "value");
-    if (find_key(reading, header, "rows") == 0) {
+    size_t value_entry = find_key(reading, header, "value");
+    if (find_key(reading, header, "rows") == NO_ENTRY) {
         mix_fail(open_entry(reading, header), NULL, "[table %s] needs `rows`", name);
     }
     bool is_whole = settings.value == (double)(int64_t)settings.value;
-    if (value > 0 && !is_whole) {
-        struct mix_reader *reader = open_entry(reading, value);
+    if (value_entry != NO_ENTRY && !is_whole) {
+        struct mix_reader *reader = open_entry(reading, value_entry);
         mix_fail(reader, reader->text, "value: expected a whole number");
     }
 
     struct mix_table table = {.name = mem_string(name),
                               .rows = settings.rows,
                               .value = (int64_t)settings.value,
-                              .indexed = settings.index != 0};
+                              .indexed = settings.index != INDEX_NONE};
     memcpy(table.place, settings.place, sizeof table.place);
     vector_push(&mix->tables, table);
 }
@@ -284,16 +287,16 @@ static void set_requests(const struct type_settings *settings, struct mix_type *
 static void set_type(struct mix_reading *reading, size_t header, const struct type_settings *settings,
                      struct mix_type *type) {
     type->rules = settings->rules;
-    type->rules.has_start = find_key(reading, header, "at") > 0;
-    type->rules.has_lock_timeout = find_key(reading, header, "lock_timeout") > 0;
+    type->rules.has_start = find_key(reading, header, "at") != NO_ENTRY;
+    type->rules.has_lock_timeout = find_key(reading, header, "lock_timeout") != NO_ENTRY;
     type->weight = type->rules.has_start ? 0 : settings->weight;
     type->rollback = settings->rollback;
-    type->draws_rollback = find_key(reading, header, "rollback") > 0;
+    type->draws_rollback = find_key(reading, header, "rollback") != NO_ENTRY;
     memcpy(type->site, settings->site, sizeof type->site);
     set_requests(settings, type);
 
     type->delay = settings->delay;
-    type->has_delay = find_key(reading, header, "delay") > 0;
+    type->has_delay = find_key(reading, header, "delay") != NO_ENTRY;
     type->retry.max_attempts = settings->max_attempts;
 }
 
@@ -301,7 +304,7 @@ static void check_declaration(struct mix_reading *reading, size_t header, const 
     const char *key = type->staleness_ns > 0 ? "read" : "declares";
     size_t entry = find_key(reading, header, key);
     bool is_read_only = (type->declares & (DECLARES_READ_ONLY | DECLARES_DEFERRABLE)) != 0;
-    if (is_read_only && type->writes && entry > 0) {
+    if (is_read_only && type->writes && entry != NO_ENTRY) {
         struct mix_reader *reader = open_entry(reading, entry);
         mix_fail(reader, reader->text, "%s: the steps of `%s` write or lock rows", key, type->name);
     }
@@ -311,7 +314,7 @@ static void read_type(struct mix_reading *reading, size_t header, const char *na
     struct mix *mix = reading->reader.mix;
     struct type_settings settings = {0};
     read_options(reading, header, "transaction", &type_table, &settings);
-    if (!name_is_good(reading, header, name)) {
+    if (!check_name(reading, header, name)) {
         return;
     }
     if (mix->types.count == MIX_TYPES_MAX) {
@@ -330,7 +333,7 @@ static void read_type(struct mix_reading *reading, size_t header, const char *na
     }
 
     size_t steps = find_key(reading, header, "steps");
-    if (steps > 0) {
+    if (steps != NO_ENTRY) {
         mix_read_steps(open_entry(reading, steps), type);
     } else {
         mix_fail(open_entry(reading, header), NULL, "[transaction %s] needs `steps`", name);
@@ -349,9 +352,9 @@ static bool read_type_name(struct mix_reader *reader, int *type) {
     char name[MIX_NAME_MAX + 1], suggestion[SUGGESTION_BYTES];
     const char *names[MIX_TYPES_MAX];
     size_t count = reader->mix->types.count;
-    mix_blanks(reader);
+    mix_skip_blanks(reader);
     const char *at = reader->at;
-    if (!mix_name(reader, "a transaction", name)) {
+    if (!mix_read_name(reader, "a transaction", name)) {
         return false;
     }
 
@@ -370,16 +373,17 @@ static bool read_measured_name(struct mix_reader *reader, struct mix_invariant_t
     if (term->measure == MIX_COMMITS) {
         return read_type_name(reader, &term->of);
     }
-    return mix_table_name(reader, &term->of);
+    return mix_read_table_name(reader, &term->of);
 }
 
 static bool read_measure(struct mix_reader *reader, struct mix_invariant_term *term) {
+    /* In the order of enum mix_measure. */
     static const char *const words[] = {"sum", "count", "min", "max", "commits"};
     enum { WORDS = sizeof words / sizeof words[0] };
     char word[MIX_NAME_MAX + 1], suggestion[SUGGESTION_BYTES];
-    mix_blanks(reader);
+    mix_skip_blanks(reader);
     const char *at = reader->at;
-    if (!mix_name(reader, "sum(T), count(T), min(T), max(T) or commits(TRANSACTION)", word)) {
+    if (!mix_read_name(reader, "sum(T), count(T), min(T), max(T) or commits(TRANSACTION)", word)) {
         return false;
     }
 
@@ -424,11 +428,12 @@ static bool read_relation(struct mix_reader *reader, struct mix_invariant *invar
         invariant->constant = at_start(reader->mix, invariant);
         return true;
     }
-    mix_blanks(reader);
+    mix_skip_blanks(reader);
     if (strchr("=<>!", *reader->at) == NULL || *reader->at == '\0') {
         return mix_fail(reader, reader->at, "expected `constant`, or one of = != < <= > >= and a number");
     }
-    return mix_operator(reader, &invariant->operator) && mix_integer(reader, "a whole number", &invariant->constant);
+    return mix_read_operator(reader, &invariant->operator) &&
+           mix_read_integer(reader, "a whole number", &invariant->constant);
 }
 
 static bool read_invariant(struct mix_reader *reader, struct mix_invariant *invariant) {
@@ -448,7 +453,7 @@ static bool read_invariant(struct mix_reader *reader, struct mix_invariant *inva
     SCOPED_TEXT(text);
     text_add_bytes(&text, reader->text, (size_t)(reader->at - reader->text));
     invariant->text = mem_string(text_trim(text.bytes));
-    return read_relation(reader, invariant) && mix_at_end(reader);
+    return read_relation(reader, invariant) && mix_expect_end(reader);
 }
 
 static void read_invariants(struct mix_reading *reading, size_t header) {
@@ -508,8 +513,9 @@ struct mix *mix_read(const struct workload_entry *entries, size_t count, const s
 
     for (size_t i = 0; i < mix->types.count; i++) {
         struct mix_type *type = &mix->types.items[i];
+        /* Only now is this pointer safe: the types move while their vector grows. */
         type->retry.delay = type->has_delay ? &type->delay : NULL;
-        mix_complete(mix, type);
+        mix_analyze_flow(mix, type);
         type->plannable = mix_is_plannable(type);
     }
     return mix;

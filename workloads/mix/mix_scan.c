@@ -31,14 +31,14 @@ bool mix_fail(struct mix_reader *reader, const char *at, const char *format, ...
     return false;
 }
 
-void mix_blanks(struct mix_reader *reader) {
+void mix_skip_blanks(struct mix_reader *reader) {
     while (*reader->at == ' ' || *reader->at == '\t') {
         reader->at++;
     }
 }
 
 bool mix_sees(struct mix_reader *reader, const char *sign) {
-    mix_blanks(reader);
+    mix_skip_blanks(reader);
     return strncmp(reader->at, sign, strlen(sign)) == 0;
 }
 
@@ -51,7 +51,7 @@ bool mix_take(struct mix_reader *reader, const char *sign) {
 }
 
 bool mix_sees_word(struct mix_reader *reader, const char *word) {
-    mix_blanks(reader);
+    mix_skip_blanks(reader);
     size_t length = strlen(word);
     return mix_name_length(reader->at) == length && strncmp(reader->at, word, length) == 0;
 }
@@ -72,11 +72,11 @@ bool mix_expect(struct mix_reader *reader, const char *sign) {
 }
 
 bool mix_is_at_end(struct mix_reader *reader) {
-    mix_blanks(reader);
+    mix_skip_blanks(reader);
     return *reader->at == '\0';
 }
 
-bool mix_at_end(struct mix_reader *reader) {
+bool mix_expect_end(struct mix_reader *reader) {
     if (!mix_is_at_end(reader)) {
         return mix_fail(reader, reader->at, "expected nothing more here");
     }
@@ -93,8 +93,8 @@ size_t mix_name_length(const char *at) {
     return length;
 }
 
-bool mix_name(struct mix_reader *reader, const char *what, char name[MIX_NAME_MAX + 1]) {
-    mix_blanks(reader);
+bool mix_read_name(struct mix_reader *reader, const char *what, char name[MIX_NAME_MAX + 1]) {
+    mix_skip_blanks(reader);
     size_t length = mix_name_length(reader->at);
     if (length == 0) {
         return mix_fail(reader, reader->at, "expected %s", what);
@@ -127,8 +127,8 @@ static const char *integer_end(const char *at) {
     return continues ? NULL : at;
 }
 
-bool mix_integer(struct mix_reader *reader, const char *what, int64_t *value) {
-    mix_blanks(reader);
+bool mix_read_integer(struct mix_reader *reader, const char *what, int64_t *value) {
+    mix_skip_blanks(reader);
     const char *end = integer_end(reader->at);
     if (end == NULL) {
         return mix_fail(reader, reader->at, "expected %s", what);
@@ -146,7 +146,8 @@ bool mix_integer(struct mix_reader *reader, const char *what, int64_t *value) {
     return true;
 }
 
-bool mix_value(struct mix_reader *reader, const char *at, const struct option *option, const char *text, void *value) {
+bool mix_parse_option(struct mix_reader *reader, const char *at, const struct option *option, const char *text,
+                      void *value) {
     SCOPED_TEXT(error);
     if (!option_parse(option, text, value, &error)) {
         return mix_fail(reader, at, "%s", text_string(&error));
@@ -154,8 +155,8 @@ bool mix_value(struct mix_reader *reader, const char *at, const struct option *o
     return true;
 }
 
-bool mix_operator(struct mix_reader *reader, enum condition_operator *operator) {
-    mix_blanks(reader);
+bool mix_read_operator(struct mix_reader *reader, enum condition_operator *operator) {
+    mix_skip_blanks(reader);
     size_t length = condition_read_sign(reader->at, strlen(reader->at), operator);
     if (length == 0) {
         return mix_fail(reader, reader->at, "expected one of = != < <= > >=");
@@ -164,7 +165,7 @@ bool mix_operator(struct mix_reader *reader, enum condition_operator *operator) 
     return true;
 }
 
-bool mix_until_bracket(struct mix_reader *reader, char *buffer, size_t size) {
+bool mix_read_until_bracket(struct mix_reader *reader, char *buffer, size_t size) {
     size_t length = 0, depth = 0;
     while (depth > 0 || reader->at[length] != ')') {
         switch (reader->at[length]) {
@@ -190,12 +191,12 @@ int mix_find_table(const struct mix *mix, const char *name) {
     return -1;
 }
 
-bool mix_table_name(struct mix_reader *reader, int *table) {
+bool mix_read_table_name(struct mix_reader *reader, int *table) {
     char name[MIX_NAME_MAX + 1], suggestion[SUGGESTION_BYTES];
     const char *names[MIX_TABLES_MAX];
-    mix_blanks(reader);
+    mix_skip_blanks(reader);
     const char *at = reader->at;
-    if (!mix_name(reader, "a table", name)) {
+    if (!mix_read_name(reader, "a table", name)) {
         return false;
     }
 

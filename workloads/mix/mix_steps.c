@@ -16,7 +16,7 @@
 
 #include "sim/core/base/table_mode.h"
 
-enum { DEPTH_MAX = 16, SUGGESTION_BYTES = 160 };
+enum { NO_SLOT = -1, DEPTH_MAX = 16, SUGGESTION_BYTES = 160 };
 
 /* Flags for the arguments and modifiers that a statement accepts. */
 enum { ROW = 1, ROWS = 2, PREDICATE = 4, VALUE = 8, CHANGE = 16, PATIENCE = 32, LIMIT = 64 };
@@ -42,12 +42,12 @@ static bool read_steps(struct mix_scope *scope, int depth);
 static size_t emit(struct mix_scope *scope, const struct mix_instruction *instruction) {
     vector_push(&scope->type->program, *instruction);
     struct mix_instruction *added = &scope->type->program.items[scope->type->program.count - 1];
-    added->loop_count = (uint32_t)scope->round;
+    added->loop_count = (uint32_t)scope->loop_count;
     return scope->type->program.count - 1;
 }
 
 static size_t emit_code(struct mix_scope *scope, enum mix_code code) {
-    return emit(scope, &(struct mix_instruction){.code = code, .found = -1});
+    return emit(scope, &(struct mix_instruction){.code = code, .found = NO_SLOT});
 }
 
 /* Points the jump at index `from` to the next instruction that will be emitted. */
@@ -93,7 +93,7 @@ static bool read_value(struct mix_scope *scope, struct mix_instruction *statemen
         return true;
     }
 
-    mix_blanks(reader);
+    mix_skip_blanks(reader);
     const char *at = reader->at;
     bool subtracts = mix_take(reader, "-=");
     if (!subtracts && !mix_take(reader, "+=")) {
@@ -125,7 +125,7 @@ static bool read_condition(struct mix_scope *scope, struct mix_instruction *stat
     if (!mix_take_word(reader, "if")) {
         return mix_fail(reader, at, "expected a condition, such as if=3");
     }
-    if (!mix_operator(reader, &test.operator) || !mix_read_sum(scope, &test.right)) {
+    if (!mix_read_operator(reader, &test.operator) || !mix_read_sum(scope, &test.right)) {
         return false;
     }
 
@@ -161,12 +161,12 @@ static bool read_duration(struct mix_reader *reader, struct distribution *durati
         return false;
     }
 
-    mix_blanks(reader);
+    mix_skip_blanks(reader);
     const char *at = reader->at;
-    if (!mix_until_bracket(reader, buffer, sizeof buffer) || !mix_expect(reader, ")")) {
+    if (!mix_read_until_bracket(reader, buffer, sizeof buffer) || !mix_expect(reader, ")")) {
         return false;
     }
-    return mix_value(reader, at, &(struct option){.type = OPTION_DISTRIBUTION}, buffer, duration);
+    return mix_parse_option(reader, at, &(struct option){.type = OPTION_DISTRIBUTION}, buffer, duration);
 }
 
 /* Parses a lock hint: `key` for an s step, `nokey` for a u step, or `range` for any read. */
@@ -199,7 +199,7 @@ static bool take_patience(struct mix_reader *reader, struct step *form) {
 static bool read_limit(struct mix_reader *reader, struct step *form, unsigned takes) {
     const char *at = reader->at;
     int64_t limit;
-    if (!mix_integer(reader, "a limit of rows", &limit)) {
+    if (!mix_read_integer(reader, "a limit of rows", &limit)) {
         return false;
     }
 
@@ -231,12 +231,12 @@ static bool read_modifier(struct mix_scope *scope, struct mix_instruction *state
         if (!ends_with_statement(scope->type)) {
             return mix_fail(reader, at, "a step with `:joined` must directly follow a statement");
         }
-        statement->form.flags |= STEP_NO_TRIP;
+        statement->form.flags |= STEP_NO_TRIP; /* it shares the previous statement's round trip */
         return true;
     }
 
     if (mix_take_word(reader, "cost")) {
-        statement->form.flags |= STEP_NO_COST;
+        statement->form.flags |= STEP_NO_COST; /* the given time replaces cost.statement */
         return read_duration(reader, &statement->think);
     }
 
@@ -254,7 +254,7 @@ static bool read_modifier(struct mix_scope *scope, struct mix_instruction *state
 
 static void remember_rows(struct mix_scope *scope, struct mix_instruction *statement) {
     for (size_t i = 0; i < statement->row_count; i++) {
-        statement->seen[i] = -1;
+        statement->seen[i] = NO_SLOT;
         if (statement->form.kind == STEP_SELECT) {
             mix_remember(scope, statement->table, &statement->rows[i], &statement->seen[i], &statement->seen_of_set[i]);
         }
@@ -269,9 +269,9 @@ static bool read_binding(struct mix_scope *scope, struct mix_instruction *statem
         return true;
     }
 
-    mix_blanks(reader);
+    mix_skip_blanks(reader);
     const char *at = reader->at;
-    if (!mix_name(reader, "a name for the row", name)) {
+    if (!mix_read_name(reader, "a name for the row", name)) {
         return false;
     }
     if (statement->form.kind != STEP_SELECT || !statement->form.scan) {
@@ -290,6 +290,7 @@ static bool read_binding(struct mix_scope *scope, struct mix_instruction *statem
     }
 
     statement->found = variable->slot;
+    /* Reserve the slot for the row's value, so that later steps can use $NAME. */
     struct mix_term id = {.kind = MIX_TERM_HELD, .slot = variable->slot, .sign = 1};
     struct mix_sum row = add_single_term(scope->type, id);
     mix_remember(scope, statement->table, &row, &statement->seen[0], &statement->seen_of_set[0]);
@@ -299,7 +300,7 @@ static bool read_binding(struct mix_scope *scope, struct mix_instruction *statem
 /* Parses the brackets of a statement, such as `(account a, -=n, if>=n)`. */
 static bool read_arguments(struct mix_scope *scope, struct mix_instruction *statement, unsigned takes) {
     struct mix_reader *reader = scope->reader;
-    if (!mix_expect(reader, "(") || !mix_table_name(reader, &statement->table)) {
+    if (!mix_expect(reader, "(") || !mix_read_table_name(reader, &statement->table)) {
         return false;
     }
     if (!read_target(scope, statement, takes)) {
@@ -319,8 +320,8 @@ static bool read_statement(struct mix_scope *scope, size_t kind) {
     struct mix_reader *reader = scope->reader;
     unsigned takes = statements[kind].takes;
     struct mix_instruction statement = {.code = MIX_STATEMENT,
-                                        .found = -1,
-                                        .seen = {-1},
+                                        .found = NO_SLOT,
+                                        .seen = {NO_SLOT},
                                         .form = {.kind = statements[kind].kind, .locking = statements[kind].locking}};
     if (!read_arguments(scope, &statement, takes)) {
         return false;
@@ -353,8 +354,8 @@ static bool read_statement(struct mix_scope *scope, size_t kind) {
 /* Parses the rest of `l(account, AX)`. */
 static bool read_lock_table(struct mix_scope *scope) {
     struct mix_reader *reader = scope->reader;
-    struct mix_instruction lock = {.code = MIX_LOCK_TABLE, .found = -1, .form = {.kind = STEP_LOCK_TABLE}};
-    if (!mix_expect(reader, "(") || !mix_table_name(reader, &lock.table) || !mix_expect(reader, ",")) {
+    struct mix_instruction lock = {.code = MIX_LOCK_TABLE, .found = NO_SLOT, .form = {.kind = STEP_LOCK_TABLE}};
+    if (!mix_expect(reader, "(") || !mix_read_table_name(reader, &lock.table) || !mix_expect(reader, ",")) {
         return false;
     }
 
@@ -369,7 +370,7 @@ static bool read_lock_table(struct mix_scope *scope) {
 }
 
 static bool read_think(struct mix_scope *scope) {
-    struct mix_instruction think = {.code = MIX_THINK, .found = -1};
+    struct mix_instruction think = {.code = MIX_THINK, .found = NO_SLOT};
     if (!read_duration(scope->reader, &think.think)) {
         return false;
     }
@@ -386,15 +387,16 @@ static bool read_then(struct mix_scope *scope, const char *at, int depth) {
     return true;
 }
 
+/* Parses the rest of `p(NAME)`, which sets a savepoint, or of `f(NAME)`, which rolls back to it. */
 static bool read_savepoint(struct mix_scope *scope, enum mix_code code) {
     struct mix_reader *reader = scope->reader;
     char name[MIX_NAME_MAX + 1];
     if (!mix_expect(reader, "(")) {
         return false;
     }
-    mix_blanks(reader);
+    mix_skip_blanks(reader);
     const char *at = reader->at;
-    if (!mix_name(reader, "the name of a savepoint", name) || !mix_expect(reader, ")")) {
+    if (!mix_read_name(reader, "the name of a savepoint", name) || !mix_expect(reader, ")")) {
         return false;
     }
 
@@ -414,12 +416,12 @@ static bool read_savepoint(struct mix_scope *scope, enum mix_code code) {
         snprintf(scope->savepoints[number].name, MIX_NAME_MAX + 1, "%s", name);
         scope->savepoint_count++;
     }
-    emit(scope, &(struct mix_instruction){.code = code, .found = -1, .savepoint = (int)number});
+    emit(scope, &(struct mix_instruction){.code = code, .found = NO_SLOT, .savepoint = (int)number});
     return true;
 }
 
 static bool read_tests_of(struct mix_scope *scope, enum mix_code code) {
-    struct mix_instruction test = {.code = code, .found = -1};
+    struct mix_instruction test = {.code = code, .found = NO_SLOT};
     if (!mix_expect(scope->reader, "(") || !mix_read_tests(scope, &test.tests) || !mix_expect(scope->reader, ")")) {
         return false;
     }
@@ -491,9 +493,9 @@ static bool read_if(struct mix_scope *scope, int depth) {
 static bool read_each(struct mix_scope *scope, int depth) {
     struct mix_reader *reader = scope->reader;
     char name[MIX_NAME_MAX + 1];
-    mix_blanks(reader);
+    mix_skip_blanks(reader);
     const char *at = reader->at;
-    if (!mix_name(reader, "a set", name)) {
+    if (!mix_read_name(reader, "a set", name)) {
         return false;
     }
 
@@ -502,16 +504,17 @@ static bool read_each(struct mix_scope *scope, int depth) {
     if (count == 0) {
         return mix_fail(reader, at, "`%s` is not a set: `let %s[3] = ..` would make it one", name, name);
     }
-    if (scope->round > 0) {
+    bool is_in_loop = scope->loop_count > 0;
+    if (is_in_loop) {
         return mix_fail(reader, at, "`each` loops cannot be nested");
     }
 
-    scope->round = count;
+    scope->loop_count = count;
     size_t loop = emit_code(scope, MIX_EACH);
     bool good = read_action(scope, depth);
     size_t again = emit_code(scope, MIX_AGAIN);
-    scope->type->program.items[again].target = (uint32_t)loop + 1;
-    scope->round = 0;
+    scope->type->program.items[again].target = (uint32_t)loop + 1; /* the first instruction of the body */
+    scope->loop_count = 0;
     patch_jump(scope, loop);
     return good;
 }
@@ -575,9 +578,9 @@ static bool read_step_after_word(struct mix_scope *scope, const char *word, cons
 static bool read_step(struct mix_scope *scope, int depth, bool *ends) {
     struct mix_reader *reader = scope->reader;
     char word[MIX_NAME_MAX + 1];
-    mix_blanks(reader);
+    mix_skip_blanks(reader);
     const char *at = reader->at;
-    if (!mix_name(reader, "a step", word)) {
+    if (!mix_read_name(reader, "a step", word)) {
         return false;
     }
     for (char *letter = word; *letter != '\0'; letter++) {
@@ -616,18 +619,19 @@ static bool looks_like_step(const char *at) {
 /* Recovers from an error by skipping to the next top-level step. */
 static void skip_step(struct mix_reader *reader, const char *from) {
     int depth = 0;
-    const char *previous = from;
-    reader->failed = false;
+    const char *previous_word = from;
+    reader->failed = false; /* the next error is reported again */
 
     for (reader->at = from + 1; *reader->at != '\0'; reader->at++) {
         bool starts_word = reader->at[-1] == ' ' && *reader->at != ' ';
         if (depth == 0 && starts_word) {
             /* The action behind an `else` or an `if` is still a part of the faulty step. */
-            bool is_action = strncmp(previous, "else ", 5) == 0 || strncmp(previous, "if(", 3) == 0;
+            bool is_action = strncmp(previous_word, "else ", strlen("else ")) == 0 ||
+                             strncmp(previous_word, "if(", strlen("if(")) == 0;
             if (!is_action && looks_like_step(reader->at)) {
                 return;
             }
-            previous = reader->at;
+            previous_word = reader->at;
         }
 
         if (*reader->at == '(') {
@@ -652,25 +656,25 @@ static bool read_steps(struct mix_scope *scope, int depth) {
         return mix_fail(reader, reader->at, "there is no step in the brackets");
     }
 
-    bool ends = false;
+    bool has_ended = false;
     while (!mix_is_at_end(reader)) {
         if (is_in_brackets && mix_sees(reader, ")")) {
             break;
         }
 
         const char *from = reader->at;
-        if (ends) {
+        if (has_ended) {
             return mix_fail(reader, from, "this step is never reached: the transaction has ended before it");
         }
-        if (!read_step(scope, depth, &ends)) {
+        if (!read_step(scope, depth, &has_ended)) {
             if (is_in_brackets) {
                 return false;
             }
             skip_step(reader, from);
-            scope->skipped = true;
+            scope->has_skipped_step = true;
         }
 
-        if (!is_in_brackets && !ends) {
+        if (!is_in_brackets && !has_ended) {
             imply_connect(scope);
         }
     }

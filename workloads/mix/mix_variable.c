@@ -46,7 +46,7 @@ static bool read_bound(struct mix_reader *reader, struct mix_variable *variable)
     }
 
     const char *at = reader->at;
-    if (!mix_operator(reader, &bound.operator) || !mix_integer(reader, "an id", &bound.constant)) {
+    if (!mix_read_operator(reader, &bound.operator) || !mix_read_integer(reader, "an id", &bound.constant)) {
         return false;
     }
     if (!condition_narrow(&bound, &variable->low, &variable->high)) {
@@ -57,9 +57,9 @@ static bool read_bound(struct mix_reader *reader, struct mix_variable *variable)
 
 /* Parses a table with optional bounds: `T` or `T id>5 & id<=10`. */
 static bool read_rows(struct mix_reader *reader, struct mix_variable *variable) {
-    mix_blanks(reader);
+    mix_skip_blanks(reader);
     const char *at = reader->at;
-    if (!mix_table_name(reader, &variable->table)) {
+    if (!mix_read_table_name(reader, &variable->table)) {
         return false;
     }
 
@@ -87,7 +87,7 @@ static int64_t rows_of(const struct mix_variable *variable) { return variable->h
 /* ---- One parser for each kind of draw. Each starts after the opening bracket ---- */
 
 static bool read_uniform(struct mix_reader *reader, struct mix_variable *variable) {
-    mix_blanks(reader);
+    mix_skip_blanks(reader);
     if (mix_name_length(reader->at) > 0) {
         variable->source = MIX_ROW;
         return read_rows(reader, variable);
@@ -95,8 +95,8 @@ static bool read_uniform(struct mix_reader *reader, struct mix_variable *variabl
 
     variable->source = MIX_BETWEEN;
     const char *at = reader->at;
-    if (!mix_integer(reader, "a table, or the smallest number", &variable->low) || !mix_expect(reader, ",") ||
-        !mix_integer(reader, "the largest number", &variable->high)) {
+    if (!mix_read_integer(reader, "a table, or the smallest number", &variable->low) || !mix_expect(reader, ",") ||
+        !mix_read_integer(reader, "the largest number", &variable->high)) {
         return false;
     }
     if (variable->low > variable->high) {
@@ -113,12 +113,12 @@ static bool read_zipf(struct mix_reader *reader, struct mix_variable *variable) 
         return false;
     }
 
-    mix_blanks(reader);
+    mix_skip_blanks(reader);
     const char *at = reader->at;
-    if (!mix_until_bracket(reader, text, sizeof text)) {
+    if (!mix_read_until_bracket(reader, text, sizeof text)) {
         return false;
     }
-    if (!mix_value(reader, at, &(struct option){.type = OPTION_NUMBER, .max = ZIPF_THETA_MAX}, text, &theta)) {
+    if (!mix_parse_option(reader, at, &(struct option){.type = OPTION_NUMBER, .max = ZIPF_THETA_MAX}, text, &theta)) {
         return false;
     }
 
@@ -129,16 +129,17 @@ static bool read_zipf(struct mix_reader *reader, struct mix_variable *variable) 
 /* Parses a share that ends before any of the characters in `ends`. */
 static bool read_share(struct mix_reader *reader, const char *ends, double *share) {
     char text[64];
-    mix_blanks(reader);
+    mix_skip_blanks(reader);
     size_t length = strcspn(reader->at, ends);
     snprintf(text, sizeof text, "%.*s", (int)length, reader->at);
-    if (!mix_value(reader, reader->at, &(struct option){.type = OPTION_SHARE, .max = 1}, text, share)) {
+    if (!mix_parse_option(reader, reader->at, &(struct option){.type = OPTION_SHARE, .max = 1}, text, share)) {
         return false;
     }
     reader->at += length;
     return true;
 }
 
+/* Parses the arguments of hot(T, 90%, 1%): 90% of the draws go to the first 1% of the rows. */
 static bool read_hot(struct mix_reader *reader, struct mix_variable *variable) {
     variable->source = MIX_HOT;
     if (!read_rows(reader, variable) || !mix_expect(reader, ",")) {
@@ -148,7 +149,7 @@ static bool read_hot(struct mix_reader *reader, struct mix_variable *variable) {
         return false;
     }
 
-    mix_blanks(reader);
+    mix_skip_blanks(reader);
     const char *at = reader->at;
     double share_of_rows;
     if (!read_share(reader, ")", &share_of_rows)) {
@@ -157,7 +158,7 @@ static bool read_hot(struct mix_reader *reader, struct mix_variable *variable) {
 
     int64_t rows = rows_of(variable);
     int64_t hot = (int64_t)(share_of_rows * (double)rows + 0.5);
-    variable->middle = variable->low + hot - 1;
+    variable->last_hot = variable->low + hot - 1;
     if (hot < 1 || hot >= rows) {
         return mix_fail(reader, at,
                         "of %" PRId64 " rows this share selects %" PRId64 ": at least one row must be hot and one cold",
@@ -173,12 +174,12 @@ static bool read_chance(struct mix_reader *reader, struct mix_variable *variable
 
 static bool read_sequence(struct mix_reader *reader, struct mix_variable *variable) {
     variable->source = MIX_SEQUENCE;
-    return mix_table_name(reader, &variable->table);
+    return mix_read_table_name(reader, &variable->table);
 }
 
 static bool read_last(struct mix_reader *reader, struct mix_variable *variable) {
     variable->source = MIX_LAST;
-    return mix_table_name(reader, &variable->table);
+    return mix_read_table_name(reader, &variable->table);
 }
 
 static const struct {
@@ -191,16 +192,17 @@ enum { SOURCES = sizeof sources / sizeof sources[0] };
 static bool read_source(struct mix_reader *reader, struct mix_variable *variable) {
     char word[MIX_NAME_MAX + 1], suggestion[SUGGESTION_BYTES];
     const char *words[SOURCES];
-    mix_blanks(reader);
+    mix_skip_blanks(reader);
     const char *at = reader->at;
-    if (mix_name_length(at) == 0) {
+    bool is_number = mix_name_length(at) == 0;
+    if (is_number) {
         variable->source = MIX_CONSTANT;
-        return mix_integer(reader,
-                           "uniform(..), zipf(..), hot(..), chance(..), sequence(..), last(..), or a whole number",
-                           &variable->low);
+        return mix_read_integer(reader,
+                                "uniform(..), zipf(..), hot(..), chance(..), sequence(..), last(..), or a whole number",
+                                &variable->low);
     }
 
-    if (!mix_name(reader, "a draw", word)) {
+    if (!mix_read_name(reader, "a draw", word)) {
         return false;
     }
     for (size_t i = 0; i < SOURCES; i++) {
@@ -222,9 +224,9 @@ static bool can_exclude(const struct mix_variable *variable, const struct mix_va
 
 static bool read_excluded(struct mix_reader *reader, const struct mix_type *type, struct mix_variable *variable) {
     char name[MIX_NAME_MAX + 1];
-    mix_blanks(reader);
+    mix_skip_blanks(reader);
     const char *at = reader->at;
-    if (!mix_name(reader, "a variable to exclude", name)) {
+    if (!mix_read_name(reader, "a variable to exclude", name)) {
         return false;
     }
 
@@ -240,7 +242,7 @@ static bool read_excluded(struct mix_reader *reader, const struct mix_type *type
     return true;
 }
 
-static bool read_rest(struct mix_reader *reader, const struct mix_type *type, struct mix_variable *variable) {
+static bool read_not_and_sorted(struct mix_reader *reader, const struct mix_type *type, struct mix_variable *variable) {
     const char *at = reader->at;
     while (mix_take_word(reader, "not")) {
         if (!mix_is_row_draw(variable)) {
@@ -250,13 +252,14 @@ static bool read_rest(struct mix_reader *reader, const struct mix_type *type, st
             if (!read_excluded(reader, type, variable)) {
                 return false;
             }
-            mix_blanks(reader);
+            mix_skip_blanks(reader);
         } while (mix_name_length(reader->at) > 0 && !mix_sees_word(reader, "sorted"));
     }
 
     if (mix_take_word(reader, "sorted")) {
         variable->sorted = true;
-        if (variable->count == 0) {
+        bool is_single_value = variable->count == 0;
+        if (is_single_value) {
             return mix_fail(reader, reader->at, "only a set can be sorted");
         }
     }
@@ -327,8 +330,8 @@ void mix_read_variable(struct mix_reader *reader, struct mix_type *type, const c
     }
 
     variable->count = count;
-    if (read_source(reader, variable) && read_rest(reader, type, variable)) {
-        mix_at_end(reader);
+    if (read_source(reader, variable) && read_not_and_sorted(reader, type, variable)) {
+        mix_expect_end(reader);
     }
 
     /* Assign a slot even after an error. Otherwise the variable would share another variable's slot. */

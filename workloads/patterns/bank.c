@@ -47,6 +47,7 @@ struct bank_arguments {
     uint32_t account[2]; /* the two accounts, in the order in which the transfer accesses them */
 };
 
+enum { FIRST_ACCOUNT, SECOND_ACCOUNT }; /* in the order of access */
 enum stage { STAGE_BEGIN, STAGE_READ, STAGE_DECIDE, STAGE_WRITE, STAGE_WRITE_NEXT, STAGE_AUDIT, STAGE_END };
 
 struct bank_registers {
@@ -168,7 +169,7 @@ static void write_account(const struct bank_state *state, const struct bank_argu
     } else {
         step_update(step, state->accounts, arguments->account[which], VALUE_SET, registers->seen[which] + gain);
     }
-    step->last_lock = which == 1;
+    step->last_lock = which == SECOND_ACCOUNT;
 }
 
 static void begin(const struct bank_state *state, const struct bank_arguments *arguments,
@@ -183,10 +184,10 @@ static void begin(const struct bank_state *state, const struct bank_arguments *a
                               .last_lock = true};
     } else if (state->options.access == ACCESS_INCREMENT) {
         registers->stage = STAGE_WRITE_NEXT;
-        write_account(state, arguments, registers, 0, step);
+        write_account(state, arguments, registers, FIRST_ACCOUNT, step);
     } else {
         registers->stage = STAGE_READ;
-        read_account(state, arguments, 0, step);
+        read_account(state, arguments, FIRST_ACCOUNT, step);
     }
 }
 
@@ -201,13 +202,13 @@ static void decide(const struct bank_state *state, const struct bank_arguments *
         step_think(step, &options->app_time);
     } else {
         registers->stage = STAGE_WRITE_NEXT;
-        write_account(state, arguments, registers, 0, step);
+        write_account(state, arguments, registers, FIRST_ACCOUNT, step);
     }
 }
 
 /* Whether the last update skipped the payer's account because its balance was too low. */
-static bool was_refused(const struct bank_state *state, const struct bank_arguments *arguments, int which,
-                        const struct reply *reply) {
+static bool overdraft_was_refused(const struct bank_state *state, const struct bank_arguments *arguments, int which,
+                                  const struct reply *reply) {
     const struct bank_options *options = &state->options;
     bool tests_balance = options->access == ACCESS_INCREMENT && options->overdraft == OVERDRAFT_REFUSED &&
                          which == arguments->payer_index;
@@ -230,7 +231,7 @@ static void bank_next(void *raw_state, const void *raw_arguments, void *raw_regi
     case STAGE_READ:
         registers->seen[0] = reply_value(reply);
         registers->stage = STAGE_DECIDE;
-        read_account(state, arguments, 1, step);
+        read_account(state, arguments, SECOND_ACCOUNT, step);
         break;
     case STAGE_DECIDE:
         registers->seen[1] = reply_value(reply);
@@ -238,21 +239,23 @@ static void bank_next(void *raw_state, const void *raw_arguments, void *raw_regi
         break;
     case STAGE_WRITE:
         registers->stage = STAGE_WRITE_NEXT;
-        write_account(state, arguments, registers, 0, step);
+        write_account(state, arguments, registers, FIRST_ACCOUNT, step);
         break;
     case STAGE_WRITE_NEXT:
-        if (was_refused(state, arguments, 0, reply)) {
+        if (overdraft_was_refused(state, arguments, FIRST_ACCOUNT, reply)) {
             step_end_rollback(step);
             break;
         }
         registers->stage = STAGE_END;
-        write_account(state, arguments, registers, 1, step);
+        write_account(state, arguments, registers, SECOND_ACCOUNT, step);
         break;
     case STAGE_AUDIT:
-        registers->seen[0] = reply_sum(reply);
+        registers->seen[0] = reply_sum(reply); /* bank_committed checks this total */
         step_end(step, arguments->rollback);
         break;
-    case STAGE_END: step_end(step, arguments->rollback || was_refused(state, arguments, 1, reply)); break;
+    case STAGE_END:
+        step_end(step, arguments->rollback || overdraft_was_refused(state, arguments, SECOND_ACCOUNT, reply));
+        break;
     }
 }
 

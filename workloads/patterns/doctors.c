@@ -36,7 +36,7 @@ struct doctors_state {
     struct table *doctors;
     struct zipf zipf;        /* popularity of the shifts */
     bool *off_call;          /* the committed state of each doctor */
-    int64_t *absent;         /* for each shift: number of doctors off call */
+    int64_t *off_call_count; /* for each shift: number of doctors off call */
     uint64_t abandoned;      /* number of commits that left a shift with no doctor on call */
     int64_t first_abandoned; /* the first shift that was left with no doctor on call */
 };
@@ -81,13 +81,13 @@ static void doctors_load(void *raw_state, const void *raw_options, struct store 
     state->doctors = store_add_table(store, "doctors", PROGRAM_FIRST_KEY, rows, ON_CALL, /* absent */ false);
     zipf_init(&state->zipf, (uint64_t)shifts, state->options.theta);
     state->off_call = mem_new((size_t)rows, sizeof *state->off_call);
-    state->absent = mem_new((size_t)shifts, sizeof *state->absent);
+    state->off_call_count = mem_new((size_t)shifts, sizeof *state->off_call_count);
 }
 
 static void doctors_unload(void *raw_state) {
     struct doctors_state *state = raw_state;
     mem_free(state->off_call);
-    mem_free(state->absent);
+    mem_free(state->off_call_count);
 }
 
 static void doctors_draw(void *raw_state, const struct draw *draw, void *raw_arguments) {
@@ -230,13 +230,14 @@ static void doctors_committed(void *raw_state, const void *raw_arguments, const 
     int64_t doctors = state->options.doctors;
     bool *off_call = &state->off_call[arguments->shift * doctors + arguments->doctor];
     if (arguments->leaves && !*off_call) {
-        state->absent[arguments->shift]++;
+        state->off_call_count[arguments->shift]++;
     } else if (!arguments->leaves && *off_call) {
-        state->absent[arguments->shift]--;
+        state->off_call_count[arguments->shift]--;
     }
     *off_call = arguments->leaves;
 
-    if (arguments->leaves && state->absent[arguments->shift] == doctors) {
+    bool leaves_nobody_on_call = arguments->leaves && state->off_call_count[arguments->shift] == doctors;
+    if (leaves_nobody_on_call) {
         if (state->abandoned == 0) {
             state->first_abandoned = arguments->shift;
         }

@@ -41,7 +41,7 @@ struct edit_form_options {
 
 /* The transaction types. Their order must match type_names. */
 enum kind { KIND_EDIT, KIND_READ, KIND_SAVE, KIND_COUNT };
-enum next { NEXT_ANOTHER, NEXT_SAVE, NEXT_AGAIN };
+enum next { NEXT_OTHER_DOCUMENT, NEXT_SAVE, NEXT_READ_AGAIN };
 
 /* What a user has on the screen between two transactions. */
 struct user {
@@ -67,7 +67,7 @@ struct edit_form_arguments {
 };
 
 enum stage { STAGE_BEGIN, STAGE_READ, STAGE_EDITED, STAGE_SAVED };
-enum outcome { OUTCOME_OPEN, OUTCOME_CONFLICT, OUTCOME_CANCELLED };
+enum outcome { OUTCOME_NONE, OUTCOME_CONFLICT, OUTCOME_CANCELLED };
 
 struct edit_form_registers {
     int64_t seen;
@@ -132,12 +132,13 @@ static void edit_form_draw(void *raw_state, const struct draw *draw, void *raw_a
     const struct user *user = user_of(state, draw->terminal);
 
     uint64_t rank;
-    draw_distinct(&state->zipf, draw->stream, &rank, 1);
+    draw_distinct(&state->zipf, draw->stream, &rank, /* count */ 1);
+    /* The shift picks one of the other contents, so that a save always changes the document. */
     arguments->shift = (uint32_t)stream_below(draw->stream, (uint64_t)options->contents - 1);
     arguments->rollback = stream_chance(draw->stream, options->rollback);
 
     arguments->terminal = (uint32_t)draw->terminal;
-    arguments->row = user->next == NEXT_ANOTHER ? (uint32_t)(rank + PROGRAM_FIRST_KEY) : user->row;
+    arguments->row = user->next == NEXT_OTHER_DOCUMENT ? (uint32_t)(rank + PROGRAM_FIRST_KEY) : user->row;
     arguments->seen = user->seen;
 
     bool is_arrival = draw->terminal == 0;
@@ -187,7 +188,7 @@ static void end_save(const struct edit_form_arguments *arguments, struct edit_fo
         registers->outcome = OUTCOME_CANCELLED;
         step_end_rollback(step);
     } else {
-        registers->outcome = OUTCOME_OPEN;
+        registers->outcome = OUTCOME_NONE;
         step_end_commit(step);
     }
 }
@@ -199,7 +200,7 @@ static void edit_form_next(void *raw_state, const void *raw_arguments, void *raw
     struct edit_form_registers *registers = raw_registers;
 
     if (registers->stage != STAGE_BEGIN && reply->status == REPLY_ERROR) {
-        registers->outcome = OUTCOME_OPEN;
+        registers->outcome = OUTCOME_NONE;
         step_end_rollback(step);
         return;
     }
@@ -223,7 +224,7 @@ static void edit_form_next(void *raw_state, const void *raw_arguments, void *raw
         }
         break;
     case STAGE_EDITED: save_document(state, arguments, registers, step); break;
-    case STAGE_SAVED: end_save(arguments, registers, reply->count > 0, step); break;
+    case STAGE_SAVED: end_save(arguments, registers, /* found */ reply->count > 0, step); break;
     }
 }
 
@@ -281,7 +282,7 @@ static void edit_form_committed(void *raw_state, const void *raw_arguments, cons
 }
 
 /* Sets the user's next action. After a conflict, the user reads the same document again. A save that failed for
- * another reason is repeated. */
+ * another reason is repeated. Returns the user's pause before that action, or NULL. */
 static const struct distribution *edit_form_ended(void *raw_state, const void *raw_arguments, const void *raw_registers,
                                                   bool committed) {
     struct edit_form_state *state = raw_state;
@@ -297,9 +298,9 @@ static const struct distribution *edit_form_ended(void *raw_state, const void *r
     }
 
     if (committed || registers->outcome == OUTCOME_CANCELLED) {
-        user->next = NEXT_ANOTHER;
+        user->next = NEXT_OTHER_DOCUMENT;
     } else if (arguments->kind != KIND_SAVE || registers->outcome == OUTCOME_CONFLICT) {
-        user->next = NEXT_AGAIN;
+        user->next = NEXT_READ_AGAIN;
     }
     return NULL;
 }

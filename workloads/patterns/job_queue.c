@@ -62,8 +62,8 @@ struct job_queue_state {
     VECTOR(struct job_worker) workers; /* one entry for each client */
     int64_t next_id;
     uint64_t posted, done;
-    uint64_t repeated;   /* jobs that a worker finished after they had been deleted or freed */
-    uint64_t taken_away; /* jobs whose lease expired although their worker had not crashed */
+    uint64_t repeated;       /* jobs that a worker finished after they had been deleted or freed */
+    uint64_t expired_leases; /* jobs whose lease expired although their worker had not crashed */
 };
 
 /* The transaction types. Their order must match type_names. */
@@ -84,7 +84,7 @@ struct job_queue_registers {
     int64_t job;
     int64_t count; /* number of jobs deleted; KIND_GIVE_BACK: jobs taken from live workers */
     int32_t stage;
-    bool empty; /* the claim found no waiting job */
+    bool found_queue_empty; /* the claim found no waiting job */
 };
 
 /* The periodic lease check (give_back) flags a claimed job by subtracting SEEN from its token, and frees the job if
@@ -214,6 +214,7 @@ static void job_queue_draw(void *raw_state, const struct draw *draw, void *raw_a
     arguments->terminal = (uint32_t)draw->terminal;
     arguments->kind = (uint8_t)kind;
     arguments->crash = crash && claims_job;
+    /* Without producers, the workers replace the jobs that they delete. */
     arguments->refill = is_client && options->producers == 0;
 
     if (kind == KIND_FINISH) {
@@ -270,7 +271,7 @@ static void claim_first(struct job_queue_state *state, const struct job_queue_ar
     case CLAIM_UPDATE_RETURNING:
         step->kind = STEP_UPDATE;
         step->operand = arguments->token;
-        step->last_lock = arguments->kind == KIND_CLAIM;
+        step->last_lock = arguments->kind == KIND_CLAIM; /* KIND_WORK still has to delete the job */
         break;
     case CLAIM_OPTIMISTIC: registers->stage = STAGE_FOUND; break;
     }
@@ -336,7 +337,7 @@ static void begin(struct job_queue_state *state, const struct job_queue_argument
 static void after_optimistic_read(const struct job_queue_state *state, const struct job_queue_arguments *arguments,
                                   struct job_queue_registers *registers, const struct reply *reply, struct step *step) {
     if (reply->count == 0) {
-        registers->empty = true;
+        registers->found_queue_empty = true;
         step_end_rollback(step);
         return;
     }
@@ -351,7 +352,7 @@ static void after_claim(const struct job_queue_state *state, const struct job_qu
                         struct job_queue_registers *registers, const struct reply *reply, struct step *step) {
     if (reply->count == 0) {
         /* If an optimistic read has found a job, the queue was not empty: another worker was faster. */
-        registers->empty = registers->job == 0;
+        registers->found_queue_empty = registers->job == 0;
         step_end_rollback(step);
         return;
     }
@@ -370,7 +371,7 @@ static void after_claim(const struct job_queue_state *state, const struct job_qu
 }
 
 /* Counts the freed jobs whose worker had not crashed. */
-static int64_t count_alive(const struct reply *reply) {
+static int64_t count_jobs_of_live_workers(const struct reply *reply) {
     int64_t alive = 0;
     for (int64_t i = 0; i < reply->count; i++) {
         if ((reply->rows[i].value & TOKEN_CRASHES) == 0) {
@@ -412,7 +413,7 @@ static void job_queue_next(void *raw_state, const void *raw_arguments, void *raw
         }
         break;
     case STAGE_SEEN:
-        registers->count = count_alive(reply);
+        registers->count = count_jobs_of_live_workers(reply);
         mark_as_seen(state, registers, step);
         break;
     case STAGE_END: step_end_commit(step); break;
@@ -448,7 +449,7 @@ static uint64_t job_queue_remaining(const void *raw_state, const void *raw_argum
     case KIND_FINISH: return stage == STAGE_REMOVED ? new_jobs : 1 + new_jobs;
     case KIND_CLAIM: return stage == STAGE_MARKED ? 0 : 1;
     case KIND_POST: return 1;
-    case KIND_GIVE_BACK: return stage == STAGE_BEGIN ? 2 * all_jobs : all_jobs;
+    case KIND_GIVE_BACK: return stage == STAGE_BEGIN ? 2 * all_jobs : all_jobs; /* it has two scans */
     case KIND_COUNT: break;
     }
     return 0;
@@ -490,7 +491,7 @@ static void job_queue_committed(void *raw_state, const void *raw_arguments, cons
     } else if (arguments->kind == KIND_POST) {
         state->posted++;
     } else if (arguments->kind == KIND_GIVE_BACK) {
-        state->taken_away += (uint64_t)registers->count;
+        state->expired_leases += (uint64_t)registers->count;
     }
 }
 
@@ -502,6 +503,7 @@ static const struct distribution *end_claim(struct job_queue_state *state, const
     return &state->options.work_time;
 }
 
+/* Returns the client's pause before its next transaction, or NULL for none. */
 static const struct distribution *job_queue_ended(void *raw_state, const void *raw_arguments, const void *raw_registers,
                                                   bool committed) {
     struct job_queue_state *state = raw_state;
@@ -525,7 +527,7 @@ static const struct distribution *job_queue_ended(void *raw_state, const void *r
     if (committed || registers->stage == STAGE_WORKED) { /* the worker finished or crashed: no pause */
         return NULL;
     }
-    return registers->empty ? &state->options.poll : &state->options.retry_delay;
+    return registers->found_queue_empty ? &state->options.poll : &state->options.retry_delay;
 }
 
 static void job_queue_audit(const void *raw_state, const struct store *store, struct workload_audit *audit) {
@@ -541,11 +543,11 @@ static void job_queue_audit(const void *raw_state, const struct store *store, st
     }
 
     if (state->repeated > 0) {
-        bool by_lease = audit->verdict == AUDIT_OK && state->repeated <= state->taken_away;
+        bool is_due_to_leases = audit->verdict == AUDIT_OK && state->repeated <= state->expired_leases;
         audit->verdict = AUDIT_BROKEN;
         audit_separate_finding(audit);
         text_add(&audit->message, "%" PRIu64 " jobs were worked on twice", state->repeated);
-        if (by_lease) {
+        if (is_due_to_leases) {
             audit->level = LEVEL_COUNT; /* no level prevents an expired lease */
             text_add(&audit->message, ": their lease ended before their work did");
         }

@@ -41,7 +41,7 @@ enum stage { STAGE_BEGIN, STAGE_AGAIN, STAGE_PAUSE, STAGE_END };
 
 struct phantom_registers {
     int64_t sum, rows; /* result of the first scan */
-    int32_t times;     /* number of scans so far, including the current one */
+    int32_t scans;     /* number of scans so far, including the current one */
     bool changed;
     uint8_t stage;
 };
@@ -119,8 +119,8 @@ static void add_up(const struct phantom_state *state, const struct phantom_argum
     step_select(step, state->items, first_of_group(state, arguments), LOCKING_NONE);
     step->last += state->options.keys - 1;
     step->scan = true;
-    registers->times++;
-    step->last_lock = registers->times == state->options.repeats;
+    registers->scans++;
+    step->last_lock = registers->scans == state->options.repeats;
     registers->stage = STAGE_AGAIN;
 }
 
@@ -139,7 +139,7 @@ static void begin(const struct phantom_state *state, const struct phantom_argume
 
 static void compare_sum(struct phantom_registers *registers, const struct reply *reply) {
     int64_t sum = reply_sum(reply);
-    if (registers->times == 1) {
+    if (registers->scans == 1) {
         registers->sum = sum;
         registers->rows = reply->count;
     } else if (sum != registers->sum || reply->count != registers->rows) {
@@ -162,7 +162,7 @@ static void phantom_next(void *raw_state, const void *raw_arguments, void *raw_r
     case STAGE_BEGIN: begin(state, arguments, registers, step); break;
     case STAGE_AGAIN:
         compare_sum(registers, reply);
-        if (registers->times == state->options.repeats) {
+        if (registers->scans == state->options.repeats) {
             step_end(step, arguments->rollback);
         } else if (!distribution_is_zero(&state->options.pause)) {
             registers->stage = STAGE_PAUSE;
@@ -172,7 +172,11 @@ static void phantom_next(void *raw_state, const void *raw_arguments, void *raw_r
         }
         break;
     case STAGE_PAUSE: add_up(state, arguments, registers, step); break;
-    case STAGE_END: step_end(step, arguments->rollback || reply->count == 0); break;
+    case STAGE_END: {
+        bool changed_no_row = reply->count == 0;
+        step_end(step, arguments->rollback || changed_no_row);
+        break;
+    }
     }
 }
 
@@ -181,7 +185,7 @@ static uint64_t phantom_remaining(const void *raw_state, const void *raw_argumen
     const struct phantom_arguments *arguments = raw_arguments;
     const struct phantom_registers *registers = raw_registers;
     if (arguments->type == TYPE_SUM) {
-        return (uint64_t)((state->options.repeats - registers->times) * state->options.keys);
+        return (uint64_t)((state->options.repeats - registers->scans) * state->options.keys);
     }
     return registers->stage == STAGE_BEGIN ? 1 : 0;
 }

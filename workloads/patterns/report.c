@@ -47,10 +47,11 @@ struct report_arguments {
     uint32_t account[2];
 };
 
+enum { FIRST_ACCOUNT, SECOND_ACCOUNT }; /* in the order of access */
 enum stage { STAGE_BEGIN, STAGE_READ, STAGE_PAUSE, STAGE_SECOND, STAGE_END };
 
 struct report_registers {
-    int64_t sum, read; /* total and number of the accounts read so far */
+    int64_t sum, rows_read; /* total and number of the accounts read so far */
     int64_t stage;
 };
 
@@ -111,7 +112,8 @@ static void report_draw(void *raw_state, const struct draw *draw, void *raw_argu
 
     arguments->rollback = stream_chance(draw->stream, options->rollback);
     bool arrives_as_report = stream_chance(draw->stream, options->report_fraction);
-    if (draw->terminal > 0) {
+    bool is_closed_system = draw->terminal > 0;
+    if (is_closed_system) {
         arguments->is_report = draw->terminal <= (uint64_t)options->reporters;
     } else {
         arguments->is_report = arrives_as_report;
@@ -125,23 +127,23 @@ static int64_t last_of_chunk(const struct report_options *options, int64_t read)
 }
 
 static void read_next_chunk(const struct report_state *state, struct report_registers *registers, struct step *step) {
-    int64_t last = last_of_chunk(&state->options, registers->read);
+    int64_t last = last_of_chunk(&state->options, registers->rows_read);
     *step = (struct step){.kind = STEP_SELECT,
                           .table = state->accounts,
-                          .first = PROGRAM_FIRST_KEY + registers->read,
+                          .first = PROGRAM_FIRST_KEY + registers->rows_read,
                           .last = last,
                           .scan = true};
 
-    registers->read = last - PROGRAM_FIRST_KEY + 1;
-    step->last_lock = registers->read == state->options.rows;
+    registers->rows_read = last - PROGRAM_FIRST_KEY + 1;
+    step->last_lock = registers->rows_read == state->options.rows;
     registers->stage = STAGE_READ;
 }
 
 static void change_account(const struct report_state *state, const struct report_arguments *arguments, int which,
                            struct step *step) {
     step_update(step, state->accounts, arguments->account[which], VALUE_ADD,
-                which == 0 ? arguments->gain : -arguments->gain);
-    step->last_lock = which == 1;
+                which == FIRST_ACCOUNT ? arguments->gain : -arguments->gain);
+    step->last_lock = which == SECOND_ACCOUNT;
 }
 
 static void report_next(void *raw_state, const void *raw_arguments, void *raw_registers, const struct reply *reply,
@@ -161,12 +163,12 @@ static void report_next(void *raw_state, const void *raw_arguments, void *raw_re
             read_next_chunk(state, registers, step);
         } else {
             registers->stage = STAGE_SECOND;
-            change_account(state, arguments, 0, step);
+            change_account(state, arguments, FIRST_ACCOUNT, step);
         }
         break;
     case STAGE_READ:
         registers->sum += reply_sum(reply);
-        if (registers->read == state->options.rows) {
+        if (registers->rows_read == state->options.rows) {
             step_end(step, arguments->rollback);
         } else if (!distribution_is_zero(&state->options.pause)) {
             registers->stage = STAGE_PAUSE;
@@ -178,7 +180,7 @@ static void report_next(void *raw_state, const void *raw_arguments, void *raw_re
     case STAGE_PAUSE: read_next_chunk(state, registers, step); break;
     case STAGE_SECOND:
         registers->stage = STAGE_END;
-        change_account(state, arguments, 1, step);
+        change_account(state, arguments, SECOND_ACCOUNT, step);
         break;
     case STAGE_END: step_end(step, arguments->rollback); break;
     }
@@ -189,7 +191,7 @@ static uint64_t report_remaining(const void *raw_state, const void *raw_argument
     const struct report_arguments *arguments = raw_arguments;
     const struct report_registers *registers = raw_registers;
     if (arguments->is_report) {
-        return (uint64_t)(state->options.rows - registers->read);
+        return (uint64_t)(state->options.rows - registers->rows_read);
     }
     if (registers->stage == STAGE_BEGIN) {
         return 2;

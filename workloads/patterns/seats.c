@@ -169,6 +169,7 @@ static void seats_next(void *raw_state, const void *raw_arguments, void *raw_reg
     switch ((enum stage)registers->stage) {
     case STAGE_BEGIN: read_train(state, arguments, registers, step); break;
     case STAGE_DECIDE:
+        /* A snapshot may return the outdated version again and again. read_train then switches to a locking read. */
         if (reply_value(reply) == registers->seen) {
             registers->stale_reads++;
         } else {
@@ -178,13 +179,15 @@ static void seats_next(void *raw_state, const void *raw_arguments, void *raw_reg
         decide(state, arguments, registers, step);
         break;
     case STAGE_WRITE: write_train(state, arguments, registers, step); break;
-    case STAGE_END:
-        if (reply->count == 0 && state->options.booking == BOOKING_VERSION) {
+    case STAGE_END: {
+        bool condition_failed = reply->count == 0;
+        if (condition_failed && state->options.booking == BOOKING_VERSION) {
             read_train(state, arguments, registers, step);
         } else {
-            step_end(step, arguments->rollback || reply->count == 0);
+            step_end(step, arguments->rollback || condition_failed);
         }
         break;
+    }
     }
 }
 

@@ -100,10 +100,12 @@ static void add_row_or_gap(struct sql_blame *blame, const struct sql_server *ser
     add_owner(index, out);
 }
 
+/* Describes what the client waits for, such as "the table orders", in terminal->waiter. */
 static void name_awaited(struct sql_blame *blame, struct sql_terminal *terminal, struct awaited awaited) {
     const struct sql_server *server = terminal->session.server;
     struct text *out = &terminal->waiter.awaited;
-    if (terminal->is_blocked) { /* the run does not know MySQL's GET_LOCK */
+    bool waits_for_get_lock = terminal->is_blocked;
+    if (waits_for_get_lock) { /* the run does not know this lock, so `awaited` does not name it */
         awaited = (struct awaited){.kind = AWAITS_ADVISORY, .key = terminal->session.mysql_locks.wanted.items[0].name};
     }
 

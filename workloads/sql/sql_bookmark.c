@@ -20,6 +20,8 @@ void sql_bookmark_free(struct sql_bookmark *bookmark) {
     free_checkpoint(&bookmark->latest);
 }
 
+/* Saves the state to which the client returns after an abort. The state at the type's start is kept apart, because
+ * \retry returns there. */
 void sql_bookmark_set(struct sql_bookmark *bookmark, const struct sql_session *session, size_t position) {
     bookmark->is_at_start = position == 0;
     struct sql_checkpoint *saved = bookmark->is_at_start ? &bookmark->start : &bookmark->latest;

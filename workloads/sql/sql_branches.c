@@ -38,8 +38,9 @@ static void disable(struct sql_statement *statement) {
                                         .traits.level = LEVEL_OWN};
 }
 
-/* Handles the first `count` statements of the set-up. */
-static void follow(struct sql_session *session, size_t count) {
+/* Runs the \set and \if commands among the first `count` statements of the set-up. Disables the branch commands, and
+ * the statements that they skip. */
+static void decide_branches(struct sql_session *session, size_t count) {
     const struct sql_script *script = session->server->script;
     struct sql_mistake *mistake = session->server->mistake;
     bool knows_variables = true;
@@ -55,7 +56,8 @@ static void follow(struct sql_session *session, size_t count) {
         if (depends_on_sql(statement)) {
             knows_variables = false;
         }
-        if (branches && statement->query != NULL && !knows_variables) {
+        bool has_condition = branches && statement->query != NULL;
+        if (has_condition && !knows_variables) {
             sql_refuse_unmodelled(
                 mistake, statement->place,
                 "ccsim does not model an \\if in the set-up after a query or a random number has set a variable");
@@ -69,6 +71,7 @@ static void follow(struct sql_session *session, size_t count) {
 }
 
 void sql_branches_decide(struct sql_script *script, struct sql_mistake *mistake) {
+    /* Only the statements up to the last branch command matter. */
     size_t count = script->setup.count;
     while (count > 0 && !sql_command_branches(script->setup.items[count - 1]->command)) {
         count--;
@@ -81,8 +84,8 @@ void sql_branches_decide(struct sql_script *script, struct sql_mistake *mistake)
     struct sql_schema schema = {.values = &script->values};
     struct sql_server server = sql_server_without_tables(script, &schema, mistake);
     struct sql_session session;
-    sql_session_init(&session, &server, 0);
-    follow(&session, count);
+    sql_session_init(&session, &server, /* number */ 0);
+    decide_branches(&session, count);
     script->setup_branches = true;
 
     sql_session_free(&session);

@@ -49,6 +49,7 @@ static bool read_bytes(const char *path, struct text *out, struct text *error) {
 
     char block[4096];
     size_t count = sizeof block;
+    /* A short block means the end of the file, or an error. */
     while (count == sizeof block && out->length <= SQL_FILE_BYTES_MAX) {
         count = fread(block, 1, sizeof block, stream);
         text_add_bytes(out, block, count);
@@ -87,7 +88,7 @@ static bool draws_random_number(const char *line) {
     return is_set && memmem(line, strcspn(line, "\n"), "random", strlen("random")) != NULL;
 }
 
-static bool marks_types(const char *text) {
+static bool has_type_marks(const char *text) {
     bool follows_draw = false;
     const char *line = text;
     while (*line != '\0') {
@@ -117,7 +118,7 @@ static const char *file_name_of(const char *path) {
 }
 
 /* Adds the line that makes a script a transaction type, which is named after the file. `weight` is @N or empty. */
-static void add_mark(struct sql_bundle *bundle, const char *path, const char *weight) {
+static void add_type_mark(struct sql_bundle *bundle, const char *path, const char *weight) {
     struct text *out = &bundle->source.text;
     const char *name = file_name_of(path);
     const char *extension = strrchr(name, '.');
@@ -148,6 +149,8 @@ static void append_file(struct sql_bundle *bundle, const char *path, const struc
     bundle->lines++;
 }
 
+/* Appends the file that `word` names: PATH or PATH@WEIGHT. The first file has the set-up. A later file is a pgbench
+ * script, unless it has lines `-- transaction NAME`. */
 bool sql_bundle_add(struct workload_source *source, const char *word, struct text *error) {
     struct sql_bundle *bundle = (struct sql_bundle *)source;
     CHECK(!source->is_embedded && bundle->outlines == NULL); /* an outline would miss the new file */
@@ -164,9 +167,9 @@ bool sql_bundle_add(struct workload_source *source, const char *word, struct tex
     /* A server may have the tables already. There, a weight turns the first file into a script too. */
     bool is_weighted_for_server = source->is_verbatim && has_weight;
     bool may_be_script = bundle->files.count > 0 || is_weighted_for_server;
-    bool is_script = may_be_script && !marks_types(text_string(&plain));
+    bool is_script = may_be_script && !has_type_marks(text_string(&plain));
     if (is_script) {
-        add_mark(bundle, text_string(&path), weight);
+        add_type_mark(bundle, text_string(&path), weight);
     }
     append_file(bundle, text_string(&path), &plain, is_script);
 
@@ -220,7 +223,7 @@ void sql_bundle_free(struct workload_source *source) {
     text_free(&bundle->source.arguments);
 }
 
-/* Returns the file of a line of the joined text. The line that add_mark puts above a script belongs to that script. */
+/* Returns the file of a line of the joined text. The type mark above a script belongs to that script. */
 static const struct sql_bundle_file *file_at(const struct sql_bundle *bundle, uint32_t line) {
     for (size_t i = bundle->files.count - 1; i > 0; i--) {
         const struct sql_bundle_file *file = &bundle->files.items[i];
@@ -261,7 +264,7 @@ void sql_bundle_tell(const struct sql_bundle *bundle, const struct sql_mistake *
         uint32_t line = mistake->place.line - file->lines_before + file->lines_above;
         if (line > 0) {
             text_add(out, "%s:%u:%u: ", file->path, line, mistake->place.column);
-        } else { /* the mistake is in the line that add_mark has put above the file */
+        } else { /* the mistake is in the line that add_type_mark has put above the file */
             text_add(out, "%s:1:1: ", file->path);
         }
     }
@@ -299,7 +302,9 @@ void sql_bundle_check_setting(const struct sql_script *script, const struct sql_
 
     const char *value = statement->setting != NULL ? statement->setting : "";
     bool is_off = strcmp(value, "0") == 0 && !sql_is_innodb(script->values.dialect);
-    bool is_for_clients = statement->session >= 0 || strncasecmp(statement->text, "alter", 5) == 0;
+    bool is_in_type = statement->session >= 0;
+    /* In the set-up, only an ALTER reaches the sessions of the clients. */
+    bool is_for_clients = is_in_type || strncasecmp(statement->text, "alter", strlen("alter")) == 0;
 
     if (strstr(statement->name, "timeout") != NULL && !is_off) {
         sql_refuse_unmodelled(mistake, statement->place, "a timed run does not model the setting %s", statement->name);
@@ -672,13 +677,15 @@ void sql_bundle_read(const struct sql_bundle *bundle, enum sql_dialect dialect, 
             sql_refuse(mistake, (struct sql_place){0}, "variables.%s: the SQL has no such variable", given->name);
             return;
         }
+        /* The config's value overrides the defaults that the SQL assigns. */
         replace_assignments(script, &script->setup, variable, given->value);
         replace_assignments(script, &script->steps, variable, given->value);
         assign_first(script, variable, given->value);
     }
     assign_defaults(script);
 
-    if (bundle->source.is_verbatim) {
+    bool runs_on_real_server = bundle->source.is_verbatim;
+    if (runs_on_real_server) {
         sql_script_divide_variables(script, mistake);
     } else {
         sql_branches_decide(script, mistake);

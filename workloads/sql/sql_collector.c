@@ -95,7 +95,7 @@ static void sweep_labels(struct sql_values *values, struct sql_index *index) {
     sql_labels_sweep(values, index->labels, index->table->sparse);
 }
 
-static void rest(struct sql_collection *collector) {
+static void schedule_next_collection(struct sql_collection *collector) {
     CHECK(collector->stage == SQL_RESTS || collector->stage == SQL_AWAITS_CERTIFIER);
     const struct store *store = collector->server->store;
     collector->stage = SQL_RESTS;
@@ -129,10 +129,13 @@ static inline bool grace_period_has_ended(struct sql_collection *collector) {
     return true;
 }
 
+/* Advances a mark-and-sweep collection of values by at most one stage. Running attempts may hold copies of unmarked
+ * values, so the stages wait for grace periods. One ends when all attempts that ran at its start have ended. */
 void sql_collector_advance(struct sql_collection *collector) {
     const struct sql_schema *schema = collector->server->schema;
-    if (collector->due_bytes == 0) {
-        rest(collector);
+    bool is_first_call = collector->due_bytes == 0;
+    if (is_first_call) {
+        schedule_next_collection(collector);
     }
 
     switch (collector->stage) {
@@ -145,27 +148,31 @@ void sql_collector_advance(struct sql_collection *collector) {
         break;
     case SQL_AWAITS_WRITERS:
         if (grace_period_has_ended(collector)) {
+            /* Each unmarked write is now in the store, or is undone. */
             visit_indexes(schema, keep_versions);
             enter(collector, SQL_AWAITS_READERS);
         }
         break;
     case SQL_AWAITS_READERS:
         if (grace_period_has_ended(collector)) {
+            /* No running attempt has read an unmarked value. */
             enter(collector, SQL_AWAITS_OVERLAPS);
         }
         break;
     case SQL_AWAITS_OVERLAPS:
         if (grace_period_has_ended(collector)) {
+            /* No running attempt overlaps one that has read such a value. */
             enter(collector, SQL_AWAITS_CERTIFIER);
         }
         break;
     case SQL_AWAITS_CERTIFIER:
         if (!collector->run->remembers(collector->run, collector->since_ns)) {
+            /* The certifier has dropped those attempts too. */
             keep_clients(collector);
             visit_indexes(schema, keep_sequences);
             visit_indexes(schema, sweep_labels);
             sql_values_sweep(schema->values);
-            rest(collector);
+            schedule_next_collection(collector);
         }
         break;
     }

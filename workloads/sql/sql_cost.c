@@ -8,7 +8,7 @@
 
 static const struct option cost_option = {"cost", OPTION_DISTRIBUTION, 0, "0", 0, 0, NULL, 0, "cost of a statement"};
 
-/* `statement` is NULL if the comment stands behind none. */
+/* Parses a comment such as `-- cost: exp(2ms)`. `statement` is the statement before it on its line, or NULL. */
 static void read_cost(struct sql_script *script, const struct sql_token *comment, const struct sql_statement *statement,
                       struct sql_cost *costs, struct sql_mistake *mistake) {
     const char *rest = sql_plain_after_key(comment->start, "cost:");
@@ -31,6 +31,7 @@ static void read_cost(struct sql_script *script, const struct sql_token *comment
     costs[statement->place.line] = (struct sql_cost){.statement = statement, .time = time};
 }
 
+/* Returns the costs from the comments `-- cost:`, indexed by line. Returns NULL if there are none. */
 struct sql_cost *sql_cost_read(struct sql_script *script, const struct text *text, struct sql_mistake *mistake) {
     if (mistake->found || strcasestr(text->bytes, "cost") == NULL) {
         return NULL;

@@ -78,6 +78,7 @@ static void refuse_kept_lock(const struct sql_terminal *terminal) {
                           unlock);
 }
 
+/* Wraps sql_terminal_next for a client that may hold session-level locks. */
 void sql_kept_next(struct sql_terminal *terminal, const struct reply *reply, struct step *step) {
     const struct sql_session *session = &terminal->session;
     struct sql_metadata *metadata = &session->server->metadata;
@@ -92,7 +93,8 @@ void sql_kept_next(struct sql_terminal *terminal, const struct reply *reply, str
     if (step->kind == STEP_HOLD) {
         begin_wait(terminal);
     } else if (ends_type && has_failed) {
-        sql_metadata_release(metadata, session, 0, SIZE_MAX, /* all */ true);
+        /* Release all locks, as an application's error handler does. */
+        sql_metadata_release(metadata, session, /* first */ 0, /* last */ SIZE_MAX, /* all */ true);
         sql_kept_begin(terminal); /* tells the engine that the session holds no lock now */
     } else if (ends_type && sql_metadata_count_lasting(metadata, session) > 0) {
         refuse_kept_lock(terminal);

@@ -100,6 +100,7 @@ static bool add_given(struct sql_load_options *options, const struct workload_en
     return true;
 }
 
+/* Parses the entries of [variables], [weights], [clients] and [rates], and reports each faulty one. */
 static bool compile(void *values, const struct workload_entry *entries, size_t count,
                     const struct workload_faults *faults) {
     struct sql_load_options *options = values;
@@ -176,6 +177,7 @@ static uint64_t weight_sum(const struct source_types *types) {
     return sum;
 }
 
+/* Applies [weights], [clients] and [rates] to the types, and checks the load that results. */
 static void divide_load(struct sql_load_options *options, struct run_spec *spec, struct sql_mistake *mistake) {
     struct system_settings *system = &spec->system;
     apply_section(options, "weights", &options->weights, mistake);
@@ -369,6 +371,7 @@ static void add_key(const struct run_spec *spec, struct text *key) {
     }
 }
 
+/* Reads the SQL, and runs its set-up to fill the tables. Several runs may share the result. */
 static void fill(void *state, const struct run_spec *spec, struct store *store) {
     const struct sql_load_options *options = spec->workload_options;
     struct sql_load *load = mem_new(1, sizeof *load);
@@ -387,6 +390,7 @@ static void fill(void *state, const struct run_spec *spec, struct store *store) 
 
     for (size_t i = 0; i < script->steps.count; i++) {
         struct sql_statement *statement = script->steps.items[i];
+        /* Each type is one session of the script. */
         sql_push(&script->arena, &load->types[statement->session], statement);
     }
     load->client_id = sql_script_client_id(script);
@@ -427,8 +431,9 @@ static uint64_t step_work_of(const struct store *store) {
 static void join(void *state, struct runtime *run) { load_of(state)->run = run; }
 
 /* The length of load->finds. Lines count from 1, and one more line follows the last line break. */
-static size_t find_count(const struct sql_load *load) { return (size_t)load->options->bundle->lines + 2; }
+static size_t finds_length(const struct sql_load *load) { return (size_t)load->options->bundle->lines + 2; }
 
+/* Prepares one run on the tables that `fill` has made. */
 static void open_load(void *state, const void *options, struct store *store, struct stream *stream) {
     (void)stream;
     struct sql_load *load = load_of(state);
@@ -450,8 +455,9 @@ static void open_load(void *state, const void *options, struct store *store, str
         check_timeouts(load, &load->script.steps);
     }
 
-    if (load->options->miss != NULL) {
-        load->finds = mem_new(find_count(load), sizeof *load->finds);
+    bool reports_misses = load->options->miss != NULL;
+    if (reports_misses) {
+        load->finds = mem_new(finds_length(load), sizeof *load->finds);
     }
     if (load->options->is_trial) {
         find_false_invariants(load);
@@ -462,7 +468,7 @@ static void open_load(void *state, const void *options, struct store *store, str
 /* Reports the statements that have run, but never found a row. */
 static void report_misses(const struct sql_load *load) {
     const struct sql_load_options *options = load->options;
-    for (size_t line = 1; line < find_count(load); line++) {
+    for (size_t line = 1; line < finds_length(load); line++) {
         if (load->finds[line] == SQL_FIND_NO_ROW) {
             options->miss(options->miss_context, line + options->bundle->files.items[0].lines_above);
         }
@@ -528,8 +534,10 @@ static void draw(void *state, const struct draw *draw, void *arguments) {
     bool is_arrival = draw->terminal == 0;
     sql_terminal_start(own->terminal, &load->types[own->type], draw, /* is_new */ is_arrival);
 
-    if (load->client_id != SIZE_MAX) {
+    bool uses_client_id = load->client_id != SIZE_MAX;
+    if (uses_client_id) {
         struct sql_session *session = &own->terminal->session;
+        /* pgbench's client_id counts from 0, and terminals from 1. */
         session->variables[load->client_id] = is_arrival ? session->number : (int64_t)draw->terminal - 1;
     }
 }

@@ -7,7 +7,8 @@
 #include "workloads/sql/sql_cost.h"
 #include "workloads/sql/sql_fixed_keys.h"
 
-static void describe(struct sql_outline *outline, const struct sql_script *script, const struct sql_givens *variables) {
+static void fill_outline(struct sql_outline *outline, const struct sql_script *script,
+                         const struct sql_givens *variables) {
     CHECK(script->sessions.count > 0 && script->sessions.count <= SQL_SESSIONS_MAX);
     for (size_t i = 0; i < script->sessions.count; i++) {
         const struct sql_script_session *type = &script->sessions.items[i];
@@ -21,7 +22,8 @@ static void describe(struct sql_outline *outline, const struct sql_script *scrip
         }
     }
     for (size_t i = 0; i < script->setup.count; i++) {
-        if (script->setup.items[i]->traits.level != LEVEL_OWN) {
+        bool names_level = script->setup.items[i]->traits.level != LEVEL_OWN;
+        if (names_level) {
             outline->set_up_has_level = true;
         }
     }
@@ -42,6 +44,7 @@ static void describe(struct sql_outline *outline, const struct sql_script *scrip
     }
 }
 
+/* Reading a dump takes long, so the bundle caches an outline for each dialect and list of variable names. */
 const struct sql_outline *sql_outline_find(struct sql_bundle *bundle, enum sql_dialect dialect,
                                            const struct sql_givens *variables, struct sql_mistake *mistake) {
     struct sql_outline *outline = mem_new(1, sizeof *outline);
@@ -67,7 +70,7 @@ const struct sql_outline *sql_outline_find(struct sql_bundle *bundle, enum sql_d
         sql_outline_free(outline);
         outline = NULL;
     } else {
-        describe(outline, &script, variables);
+        fill_outline(outline, &script, variables);
         outline->digest = sql_bundle_digest(&bundle->source, 0);
         outline->next = bundle->outlines;
         bundle->outlines = outline;

@@ -4,6 +4,9 @@
 #include "workloads/sql/sql_trial.h"
 #include <string.h>
 
+/* This file reuses a value of enum sql_yield to note in terminal->yield that an idle client has begun its sleep. */
+#define YIELD_SLEPT SQL_YIELD_STAGE
+
 void sql_terminal_init(struct sql_terminal *terminal, struct sql_server *server, int number, struct runtime *run) {
     *terminal = (struct sql_terminal){.run = run};
     sql_session_init(&terminal->session, server, number);
@@ -48,7 +51,7 @@ static void return_to_bookmark(struct sql_terminal *terminal) {
 
 /* ---- Statements ---- */
 
-static const struct sql_statement *latest(const struct sql_terminal *terminal) {
+static const struct sql_statement *latest_statement(const struct sql_terminal *terminal) {
     return terminal->statements->items[terminal->position - 1];
 }
 
@@ -87,7 +90,7 @@ static bool has_sequel(const struct sql_terminal *terminal) {
 /* Notes what a statement that has run still has to pay, and how it has ended its transaction. */
 static inline void account_statement(struct sql_terminal *terminal) {
     const struct sql_session *session = &terminal->session;
-    enum sql_command command = latest(terminal)->command;
+    enum sql_command command = latest_statement(terminal)->command;
     if (terminal->trip_is_due) {
         if (command == SQL_BEGIN && !session->is_open) {
             terminal->has_begin = true;
@@ -105,7 +108,7 @@ static inline void account_statement(struct sql_terminal *terminal) {
 }
 
 static void record_find(struct sql_terminal *terminal) {
-    uint8_t *find = &terminal->finds[latest(terminal)->place.line];
+    uint8_t *find = &terminal->finds[latest_statement(terminal)->place.line];
     if (terminal->session.result.count > 0) {
         *find = SQL_FIND_ROW;
     } else if (*find == SQL_FIND_NOT_RUN) {
@@ -122,9 +125,10 @@ static void end_statement(struct sql_terminal *terminal) {
         }
     }
     if (terminal->samples != NULL) {
-        sql_trial_record(terminal->samples, session, latest(terminal));
+        sql_trial_record(terminal->samples, session, latest_statement(terminal));
     }
 
+    /* The bookmark, to which the client returns after an abort, moves only between transactions. */
     if (session->transaction.in_block) {
         return;
     }
@@ -154,7 +158,8 @@ static inline void start_next_statement(struct sql_terminal *terminal) {
 static enum sql_yield advance(struct sql_terminal *terminal, const struct reply *reply, struct step *step) {
     struct sql_session *session = &terminal->session;
     while (!session->server->mistake->found) {
-        if (session->statement == NULL) {
+        bool is_between_statements = session->statement == NULL;
+        if (is_between_statements) {
             if (terminal->position == terminal->statements->count) {
                 break;
             }
@@ -170,6 +175,7 @@ static enum sql_yield advance(struct sql_terminal *terminal, const struct reply 
         }
 
         end_statement(terminal);
+        /* A statement that sent no step still costs a round trip. */
         if (terminal->trips_owed > 0 && session->is_open) {
             pay_trip(terminal, step);
             return SQL_YIELD_STEP;
@@ -192,8 +198,9 @@ static void resume(struct sql_terminal *terminal) {
     } else if (state == SQL_TERMINAL_ENDED) {
         sql_session_ended(&terminal->session, REASON_NONE);
         terminal->bookmark_is_due = true;
-        if (latest(terminal)->command == SQL_BEGIN) { /* in InnoDB, BEGIN has committed the open transaction */
-            set_bookmark(terminal, terminal->position - 1);
+        /* In InnoDB, a BEGIN commits the open transaction. */
+        if (latest_statement(terminal)->command == SQL_BEGIN) {
+            set_bookmark(terminal, terminal->position - 1); /* a restart repeats the BEGIN */
         }
     }
 
@@ -209,12 +216,13 @@ void sql_terminal_start(struct sql_terminal *terminal, const struct sql_statemen
         bool is_done = session->statement == NULL && session->result.code == NULL && !session->transaction.in_block;
         terminal->state = is_done ? SQL_TERMINAL_READY : SQL_TERMINAL_RUNNING;
     }
+    /* The previous type did not reach its end. */
     if (terminal->state == SQL_TERMINAL_RUNNING) {
         terminal->bookmark_serial = 0; /* the type has given up, and releases its locks */
         return_to_bookmark(terminal);
     }
 
-    if (is_new) {
+    if (is_new) { /* a new client starts with the variables and settings of the set-up */
         memcpy(session->variables, session->server->variables,
                session->server->script->variables.count * sizeof(int64_t));
         session->settings = session->server->settings;
@@ -242,7 +250,7 @@ static inline void declare_idle(struct sql_terminal *terminal) {
 
 /* The walker charges the round trip of BEGIN, if the transaction has one. */
 static inline void declare_transaction(struct sql_terminal *terminal) {
-    if (latest(terminal)->command == SQL_BEGIN) {
+    if (latest_statement(terminal)->command == SQL_BEGIN) {
         terminal->has_begin = true;
         terminal->trip_is_due = false;
     }
@@ -278,7 +286,7 @@ void sql_terminal_begin(struct sql_terminal *terminal) {
 static void handle_failure(struct sql_terminal *terminal, struct step *step) {
     const struct sql_result *result = &terminal->session.result;
     int reason = result->failure.reason;
-    if (terminal->session.has_retried) {
+    if (terminal->session.has_retried) { /* \retry repeats the whole type */
         sql_bookmark_rewind(&terminal->bookmark);
         terminal->has_rolled_back = false;
         *step = (struct step){.kind = STEP_RETRY, .flags = STEP_FROM_START};
@@ -290,14 +298,15 @@ static void handle_failure(struct sql_terminal *terminal, struct step *step) {
 
     bool is_from_engine = result->failure.kind == SQL_FAILS_IN_ENGINE;
     if (!is_from_engine && !sql_failure_is_constraint(result->failure.kind)) {
-        sql_refuse_as(terminal->session.server->mistake, SQL_MISTAKE_FAILED, latest(terminal)->place,
+        sql_refuse_as(terminal->session.server->mistake, SQL_MISTAKE_FAILED, latest_statement(terminal)->place,
                       "this statement fails: %s", text_string(&result->message));
     }
 
     bool is_conflict = is_from_engine && reason != REASON_DUPLICATE && reason < REASON_COUNT;
-    bool needs_trip =
-        terminal->trip_is_due || latest(terminal)->command == SQL_COMMIT || terminal->session.transaction.in_block;
-    sql_functions_restore_counters(&terminal->session, 0);
+    bool needs_trip = terminal->trip_is_due || latest_statement(terminal)->command == SQL_COMMIT ||
+                      terminal->session.transaction.in_block;
+    /* Roll the counters of ids back before the rollback releases the lock of the database. */
+    sql_functions_restore_counters(&terminal->session, /* kept */ 0);
     *step = (struct step){.kind = is_conflict ? STEP_RETRY : STEP_ROLLBACK};
     if (!needs_trip) {
         step->flags = STEP_NO_TRIP;
@@ -313,13 +322,13 @@ static void start_sleep(struct sql_terminal *terminal, struct step *step) {
 }
 
 static void refuse_open_end(struct sql_terminal *terminal) {
-    sql_refuse(terminal->session.server->mistake, latest(terminal)->place,
+    sql_refuse(terminal->session.server->mistake, latest_statement(terminal)->place,
                "the type ends in an open transaction. Add a COMMIT");
 }
 
 static void hold(struct sql_terminal *terminal, struct step *step) {
     if (!terminal->holds_waits) {
-        sql_refuse_unmodelled(terminal->session.server->mistake, latest(terminal)->place,
+        sql_refuse_unmodelled(terminal->session.server->mistake, latest_statement(terminal)->place,
                               "a timed run does not model a wait for a metadata lock");
     }
     terminal->is_held = true;
@@ -328,10 +337,10 @@ static void hold(struct sql_terminal *terminal, struct step *step) {
 
 /* Fills a step that accesses no data: a step of an idle attempt, or a round trip that is still owed. */
 static void next_idle(struct sql_terminal *terminal, struct step *step) {
-    if (terminal->is_held) {
+    if (terminal->is_held) { /* a wait for a metadata lock has ended */
         terminal->is_held = false;
         terminal->yield = advance(terminal, &(struct reply){0}, step);
-    } else if (terminal->trips_owed == 0 && terminal->yield == SQL_YIELD_STAGE) { /* the client has slept */
+    } else if (terminal->trips_owed == 0 && terminal->yield == YIELD_SLEPT) {
         terminal->bookmark_is_due = true;
         terminal->yield = advance(terminal, &(struct reply){0}, step);
     }
@@ -340,7 +349,7 @@ static void next_idle(struct sql_terminal *terminal, struct step *step) {
         pay_trip(terminal, step);
     } else if (terminal->yield == SQL_YIELD_SLEEP) {
         start_sleep(terminal, step);
-        terminal->yield = SQL_YIELD_STAGE; /* tells the next call that the sleep is over */
+        terminal->yield = YIELD_SLEPT; /* the next call comes after the sleep */
     } else if (terminal->yield == SQL_YIELD_WAIT) {
         hold(terminal, step);
     } else if (terminal->yield == SQL_YIELD_BEGIN) {
@@ -358,7 +367,7 @@ static void next_idle(struct sql_terminal *terminal, struct step *step) {
 
 /* One step of each statement pays its round trip and its cost. The table locks of a query come before that step. */
 static void assign_trip(struct sql_terminal *terminal, struct step *step) {
-    bool is_query_table_lock = step->kind == STEP_LOCK_TABLE && latest(terminal)->query != NULL;
+    bool is_query_table_lock = step->kind == STEP_LOCK_TABLE && latest_statement(terminal)->query != NULL;
     bool is_inner = step->kind == STEP_FINISH || step->kind == STEP_UNDO || is_query_table_lock;
     if (terminal->trip_is_due && !is_inner) {
         step->flags &= (uint8_t)~STEP_NO_TRIP;
@@ -377,7 +386,7 @@ static inline void end_attempt(struct sql_terminal *terminal, struct step *step)
 
     if (step->kind == STEP_ROLLBACK) {
         /* In InnoDB, a return to a savepoint from before the first access also ends the attempt. */
-        terminal->has_rolled_back = latest(terminal)->command != SQL_ROLLBACK_TO;
+        terminal->has_rolled_back = latest_statement(terminal)->command != SQL_ROLLBACK_TO;
         terminal->state = SQL_TERMINAL_ENDED;
     } else {
         terminal->has_rolled_back = false;
@@ -394,7 +403,7 @@ static void next_step(struct sql_terminal *terminal, const struct reply *reply, 
     terminal->is_held = false;
     enum sql_yield yield = advance(terminal, reply, step);
     if (yield == SQL_YIELD_STEP) {
-        if (step->kind != STEP_THINK) {
+        if (step->kind != STEP_THINK) { /* the pause from pay_trip is a round trip itself */
             assign_trip(terminal, step);
         }
         if (step->kind == STEP_COMMIT || step->kind == STEP_ROLLBACK) {

@@ -19,10 +19,12 @@ void sql_trial_record(struct sql_sample *samples, const struct sql_session *sess
         return;
     }
 
-    size_t width = result->program->query->items.count;
+    /* Count the rows that the statement returned, or without result columns those that it changed. result->rows
+     * holds single values, row after row. */
+    size_t columns = result->program->query->items.count;
     size_t rows = (size_t)result->count;
-    if (width > 0) {
-        rows = result->rows.count / width;
+    if (columns > 0) {
+        rows = result->rows.count / columns;
     }
 
     for (size_t i = 0; i < session->server->script->steps.count; i++) {

@@ -72,7 +72,7 @@ static const struct option_table option_table = OPTION_TABLE(option_rows, struct
 
 struct action {
     struct step step;
-    bool last_seen; /* the step writes the value last read plus its operand */
+    bool adds_last_seen; /* the step writes the value last read plus its operand */
 };
 
 struct wild_state {
@@ -133,6 +133,7 @@ static void wild_load(void *raw_state, const void *raw_options, struct store *st
 
     state->table = store_add_table(store, "wild", state->first_row, options->rows, UNTOUCHED_VALUE, /* absent */ false);
     state->table->has_value_index = options->index;
+    /* About half of the rows keep UNTOUCHED_VALUE. The others get a random value, or are left out. */
     for (int64_t i = 0; i < options->rows; i++) {
         bool absent = stream_chance(stream, 0.2);
         int64_t value = between(stream, 0, WILD_VALUES - 1);
@@ -189,9 +190,9 @@ static void draw_written_value(const struct wild_options *options, struct stream
                                struct action *action) {
     struct step *step = &action->step;
     bool uses_last_seen = stream_chance(stream, options->last_seen);
-    action->last_seen = uses_last_seen && step->kind == STEP_UPDATE;
+    action->adds_last_seen = uses_last_seen && step->kind == STEP_UPDATE;
 
-    bool overwrites = blind || action->last_seen || step->kind == STEP_INSERT;
+    bool overwrites = blind || action->adds_last_seen || step->kind == STEP_INSERT;
     step->value = overwrites ? VALUE_SET : VALUE_ADD;
     step->operand = between(stream, 1, WILD_VALUES);
 }
@@ -331,6 +332,7 @@ static void wild_draw(void *raw_state, const struct draw *draw, void *raw_argume
     bool asks_for_level = stream_chance(draw->stream, state->options.other_level);
     arguments->level = asks_for_level ? state->options.level : LEVEL_OWN;
     arguments->staleness_ns = 0;
+    /* With readers = 0, no random number is used. */
     arguments->is_reader = state->options.readers > 0 && stream_chance(draw->stream, state->options.readers);
     if (arguments->is_reader) {
         make_reader(&state->options, draw->stream, arguments);
@@ -362,7 +364,8 @@ static void wild_next(void *raw_state, const void *raw_arguments, void *raw_regi
     const struct wild_arguments *arguments = raw_arguments;
     struct wild_registers *registers = raw_registers;
 
-    if (registers->next > 0 && reply->count > 0) {
+    bool has_reply = registers->next > 0;
+    if (has_reply && reply->count > 0) {
         registers->last_seen = reply->rows[0].value;
     }
     if (registers->next == arguments->count) {
@@ -372,7 +375,7 @@ static void wild_next(void *raw_state, const void *raw_arguments, void *raw_regi
 
     const struct action *action = &arguments->actions[registers->next++];
     *step = action->step;
-    if (action->last_seen) {
+    if (action->adds_last_seen) {
         step->operand += registers->last_seen;
     }
 }

@@ -27,6 +27,7 @@ const struct canvas canvas_default = {.width = 1280,
 /* Makes a canvas from a size in pixels. Text grows with the area, from 8 points in print and 14 pixels on a screen.
  * It is smaller only if the graph would otherwise have no room. */
 static struct canvas canvas_of(double width, double height, bool is_print) {
+    /* The scale is the number of pixels per unit of the layout. */
     double scale = sqrt(width * height / (canvas_default.width * canvas_default.height));
     double scale_min = is_print ? 0.5 : 0.64;
     double scale_max = fmin(width / UNITS_WIDE_MIN, height / UNITS_HIGH_MIN);
@@ -90,7 +91,7 @@ static bool pixels_parse(const char *size, double *width, double *height, bool *
     }
 
     /* A width without a unit has that of the height, as in 12x8cm. */
-    double height_unit = unit_cut(height_text, 1);
+    double height_unit = unit_cut(height_text, /* otherwise */ 1);
     double width_unit = unit_cut(width_text, height_unit);
     if (!text_parse_number(width_text, width) || !text_parse_number(height_text, height)) {
         return false;
@@ -98,7 +99,7 @@ static bool pixels_parse(const char *size, double *width, double *height, bool *
 
     *width *= width_unit;
     *height *= height_unit;
-    *is_print = height_unit > 1;
+    *is_print = height_unit > 1; /* in, cm and mm are larger than a pixel */
     return true;
 }
 
@@ -109,7 +110,7 @@ bool canvas_parse(const char *size, struct canvas *canvas, struct text *error) {
         canvas->height = 720;
         canvas->font = 28;
         canvas->is_slide = true;
-        canvas->png_pixels = 1.5;
+        canvas->png_pixels = 1.5; /* gives 1920x1080 */
         canvas->pdf_inches = 1.0 / PIXELS_PER_INCH;
         return true;
     }

@@ -25,7 +25,7 @@ static bool is_between(unsigned code, unsigned first, unsigned last) { return co
 
 /* The width in font sizes, close to that in DejaVu Sans. */
 static double character_width(const struct character *character) {
-    if (character->columns != 1) {
+    if (character->columns != 1) { /* a combining mark has no width, and a Chinese character is about square */
         return 0.51 * (double)character->columns;
     }
 
@@ -97,7 +97,8 @@ static const char *line_end(const char *start, double width) {
             between_words = here;
         } else if (left.code != ' ' && !are_joined(&left, &right)) {
             in_word = here;
-            if (left.columns == 2 || right.columns == 2) {
+            bool is_beside_wide_character = left.columns == 2 || right.columns == 2;
+            if (is_beside_wide_character) {
                 between_words = here;
             }
         }
@@ -142,8 +143,8 @@ static bool is_right_to_left(const char *words) {
 
 int canvas_wrap(const char *words, double font, double width, struct text *out) {
     /* U+202B and U+202C. Without them, SVG viewers order the parts of a mixed line from left to right. */
-    static const char embed[] = {'\xE2', '\x80', '\xAB', 0};
-    static const char pop[] = {'\xE2', '\x80', '\xAC', 0};
+    static const char begin_right_to_left[] = {'\xE2', '\x80', '\xAB', 0};
+    static const char end_right_to_left[] = {'\xE2', '\x80', '\xAC', 0};
     bool is_reversed = is_right_to_left(words);
 
     int lines = 0;
@@ -154,10 +155,11 @@ int canvas_wrap(const char *words, double font, double width, struct text *out) 
         }
         lines++;
 
-        const char *end = line_end(words, width / font);
+        double width_in_font_sizes = width / font;
+        const char *end = line_end(words, width_in_font_sizes);
         int length = (int)(end - words);
         if (is_reversed) {
-            text_add(out, "%s%.*s%s", embed, length, words, pop);
+            text_add(out, "%s%.*s%s", begin_right_to_left, length, words, end_right_to_left);
         } else {
             text_add(out, "%.*s", length, words);
         }

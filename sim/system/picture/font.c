@@ -100,14 +100,15 @@ static bool coverage_read(bool *covered) {
     return pclose(list) == 0;
 }
 
-/* Returns true if the fonts cover the script. Each missing character is reported and then marked in `covered`, so
- * that it is reported only once. */
+/* Returns true if the fonts cover the text of a gnuplot or dot script.
+ * Each missing character is reported and then marked in `covered`, so that it is reported only once. */
 static bool covers_script(bool *covered, const char *script, struct text *error) {
     SCOPED_TEXT(packages);
     size_t missing = 0;
     for (const char *at = script; *at != '\0';) {
         bool begins_line = at == script || at[-1] == '\n';
-        if (begins_line && *at == '#') {
+        bool is_comment = begins_line && *at == '#';
+        if (is_comment) {
             at += strcspn(at, "\n");
             continue;
         }
@@ -115,7 +116,8 @@ static bool covers_script(bool *covered, const char *script, struct text *error)
         const char *start = at;
         unsigned code = font_next_character(&at);
         const char *package = package_of(code);
-        if (covered[code] || package == NULL) {
+        bool is_invisible = package == NULL;
+        if (covered[code] || is_invisible) {
             continue;
         }
 

@@ -61,6 +61,7 @@ static const char data_note[] = "if (!exists('data')) data = '";
 /* The factors cancel the differences between gnuplot's terminals. Cairo draws text a third larger than SVG does, and
  * PDF lines half as wide. Its dashes are shorter, and its points do not grow with the font. */
 static void add_terminals(const struct canvas *canvas, struct text *out) {
+    /* The length of one unit of the layout in each format. */
     double svg = canvas->svg_pixels;
     double png = canvas->png_pixels;
     double pdf = 72 * canvas->pdf_inches; /* in points */
@@ -319,12 +320,13 @@ static void execute(enum picture_program program, const char *script, const char
 }
 
 /* Runs the script in its folder. Returns the program's exit status, or -1 on failure. */
-static int run(enum picture_program program, const char *folder, const char *script, const char *format,
-               const char *temporary) {
+static int run_script(enum picture_program program, const char *folder, const char *script, const char *format,
+                      const char *temporary) {
     fflush(NULL);
     pid_t child = fork();
     if (child == 0) {
         if (chdir(folder) == 0) {
+            /* This call returns only if the program cannot be started. */
             execute(program, script, format, temporary);
             /* A missing program gives EACCES if PATH has a folder that the user may not search. */
             _exit(errno == ENOENT || errno == EACCES ? STATUS_NOT_FOUND : EXIT_FAILURE);
@@ -441,7 +443,7 @@ static bool make_room(struct outfile *file) {
 
 /* Checks that the installed fonts cover the picture's text. SVG always passes, because the viewer draws its text. */
 static bool has_fonts(enum picture_program program, const char *folder, const char *name, const char *format,
-                      const char *again) {
+                      const char *retry_command) {
     if (strcmp(format, "svg") == 0) {
         return true;
     }
@@ -454,7 +456,7 @@ static bool has_fonts(enum picture_program program, const char *folder, const ch
 
     if (coverage == FONT_MISSING) {
         fprintf(stderr, "ccsim: %s/%s.%s was not drawn: %s; then: %s\n", folder, name, format, text_string(&error),
-                again);
+                retry_command);
     } else if (coverage == FONT_UNKNOWN) {
         fprintf(stderr,
                 "ccsim: warning: the fonts for %s/%s.%s were not checked, because fc-list could not be run "
@@ -526,7 +528,7 @@ bool picture_draw(const struct picture_job *job) {
     int status = -1;
     if (outfile_open(&file, job->folder, file_name.bytes)) {
         const char *temporary_name = strrchr(file.temporary, '/') + 1;
-        status = run(job->program, job->folder, script.bytes, job->format, temporary_name);
+        status = run_script(job->program, job->folder, script.bytes, job->format, temporary_name);
     }
     if (status != 0 || !publish(job, script.bytes, &file)) {
         report_failure(job, script.bytes, &file, status);
