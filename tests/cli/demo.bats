@@ -21,7 +21,10 @@ matches_reference() {
         cmp - "results/$1/summary.csv"
 }
 
-warns_only_of_collapse() { absent -vE '^$|starve or outlast.*algorithm=occ clients=(64|128)' <<<"$stderr"; }
+# With random work times, occ also leads before its collapse, because the luckiest attempt commits.
+warns_only_of_collapse() {
+    absent -vE '^$|starve or outlast.*algorithm=occ clients=(64|128)|note: mainly short attempts.*algorithm=occ' <<<"$stderr"
+}
 
 @test "each workload of the demo states its finding without a warning, and matches its reference (else: make reference)" {
     diff <(printf '%s\n' "${names[@]/#/workload_}" "${names[@]/#/lecture_}" sql_hot_row | sort) <(ls "$root/results/reference" | sort)

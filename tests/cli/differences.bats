@@ -134,6 +134,10 @@ mix() {
     says 'short attempts commit' simulate in.ini
     mix occ 1 'r(t 1) think(5ms) w(t 1, +=1)'
     omits 'short attempts commit' simulate in.ini
+
+    printf '%s\n' 'CREATE TABLE t (id int PRIMARY KEY, v int);' 'INSERT INTO t VALUES (1, 0);' '-- transaction a' \
+        'UPDATE t SET v = v + 1 WHERE id = 1; -- cost: exp(10ms)' >in.sql
+    says 'short attempts commit' simulate in.sql -a occ
 }
 
 @test "MariaDB: a queue with SKIP LOCKED" {

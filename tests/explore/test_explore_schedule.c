@@ -244,6 +244,10 @@ static bool shows(const struct play *play, const struct explore_finding *finding
         play_add_serial(play, &words);
         found = strstr(text_string(&words), "no:") != NULL && strstr(text_string(&words), "but view") == NULL;
         found |= play->verdict.anomalies[ANOMALY_G1A].found || play->verdict.anomalies[ANOMALY_G1B].found;
+    } else if (finding->kind == EXPLORE_CAVEAT) {
+        for (size_t i = 0; i < play->verdict.caveats.count; i++) {
+            found |= strcmp(text_string(&play->verdict.caveats.items[i].sentence), finding->name) == 0;
+        }
     }
     for (size_t i = 0; i < play->step_count + play->killed.count; i++) {
         bool is_step = i < play->step_count;

@@ -57,7 +57,7 @@ static inline int64_t term_value(const struct footprint_builder *builder, const 
     case MIX_TERM_DRAWN: return builder->values[term->slot];
     case MIX_TERM_DRAWN_OF_SET: return builder->values[term->slot + builder->round];
     case MIX_TERM_ROUND: return builder->round + INT64_C(1);
-    case MIX_TERM_HELD: return builder->registers->held[term->slot];
+    case MIX_TERM_HELD: CHECK(builder->registers != NULL); return builder->registers->held[term->slot];
     default: return term->constant;
     }
 }

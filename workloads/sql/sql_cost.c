@@ -65,6 +65,15 @@ struct sql_cost *sql_cost_read(struct sql_script *script, const struct text *tex
     return found ? costs : NULL;
 }
 
+bool sql_cost_is_any_spread(const struct sql_cost *costs, const struct sql_script *script) {
+    for (size_t i = 0; i < script->steps.count; i++) {
+        if (distribution_is_spread(&costs[script->steps.items[i]->place.line].time)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 void sql_cost_raise(struct sql_cost *costs, const struct sql_script *script, double share) {
     if (costs == NULL || share == 0) {
         return;

@@ -24,6 +24,7 @@ struct sql_charges {
 
 /* Returns an entry for each line of the text, in the script's arena. Returns NULL if no statement has a cost. */
 struct sql_cost *sql_cost_read(struct sql_script *script, const struct text *text, struct sql_mistake *mistake);
+bool sql_cost_is_any_spread(const struct sql_cost *costs, const struct sql_script *script);
 /* Raises each cost by this share. `costs` may be NULL. */
 void sql_cost_raise(struct sql_cost *costs, const struct sql_script *script, double share);
 

@@ -231,6 +231,12 @@ static struct source_facts facts(const void *values) {
                                  .watch_count = sql->outline->watches.count};
 }
 
+/* A random \sleep does not count, because a retry draws the same values. */
+static bool has_spread_times(const void *values) {
+    const struct sql_load_options *options = values;
+    return options->outline != NULL && options->outline->has_spread_costs;
+}
+
 static void raise_costs(void *values, double cost_share, double sleep_share) {
     struct sql_load_options *options = values;
     options->cost_surcharge = cost_share;
@@ -671,7 +677,8 @@ const struct workload_ops workload_sql = {
     .requests = {.handles_errors = true,
                  .declares = declares,
                  .isolation = sql_terminal_isolation,
-                 .lock_timeout = sql_terminal_lock_timeout},
+                 .lock_timeout = sql_terminal_lock_timeout,
+                 .has_spread_times = has_spread_times},
     .config = {.sections = sections, .section_option = section_option, .compile = compile, .discard = discard},
     .files = {.source_size = sizeof(struct sql_bundle),
               .is_file = sql_bundle_is_file,

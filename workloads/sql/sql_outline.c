@@ -63,7 +63,9 @@ const struct sql_outline *sql_outline_find(struct sql_bundle *bundle, enum sql_d
     struct sql_script script;
     sql_bundle_read(bundle, dialect, variables, &script, mistake);
     if (script.steps.count > 0) {
-        outline->has_costs = sql_cost_read(&script, &bundle->source.text, mistake) != NULL;
+        const struct sql_cost *costs = sql_cost_read(&script, &bundle->source.text, mistake);
+        outline->has_costs = costs != NULL;
+        outline->has_spread_costs = costs != NULL && sql_cost_is_any_spread(costs, &script);
     }
 
     if (mistake->found) {

@@ -56,6 +56,10 @@ ALWAYS_INLINE int64_t distribution_draw(const struct distribution *d, struct str
 
 /* The squared coefficient of variation (variance / mean^2), or 0 if the mean is 0. */
 double distribution_cv2(const struct distribution *d);
+/* Whether the standard deviation is at least a quarter of the mean. */
+static inline bool distribution_is_spread(const struct distribution *time) {
+    return distribution_cv2(time) >= 1.0 / 16;
+}
 /* The same shape with `factor` times the mean. */
 struct distribution distribution_scaled(const struct distribution *time, double factor);
 
