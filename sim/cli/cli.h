@@ -104,7 +104,7 @@ void cli_add_algorithms(const char *command, const char *list, struct cli_algori
 bool cli_explain_algorithm(const char *word, struct text *out);
 
 /* Returns `text`, or exits with the usage error "WHAT name is empty". An example of `what` is "-o: the folder's". */
-const char *cli_named(const char *command, const char *what, const char *text);
+const char *cli_require_name(const char *command, const char *what, const char *text);
 
 /* The arguments that all commands with configs share. Their argp keys are these constants and letters. Each command
  * lists the flags that it accepts in its own table. */

@@ -286,7 +286,7 @@ static void read_short(struct command_line *line, char *word) {
 }
 
 /* Calls the command's own parser with the flag's value in the standard spelling. */
-static error_t deliver(int key, char *text, struct argp_state *state) {
+static error_t call_command_parser(int key, char *text, struct argp_state *state) {
     struct command_line *line = state->input;
     state->hook = NULL;
     if (line->delivered < line->flags.count && line->flags.items[line->delivered].option->key == key) {
@@ -323,7 +323,7 @@ void cli_parse(const struct argp *argp, int argc, char **argv, void *input) {
     vector_push(&line.words, NULL);
 
     struct argp wrapped = *argp;
-    wrapped.parser = argp->parser != NULL ? deliver : NULL;
+    wrapped.parser = argp->parser != NULL ? call_command_parser : NULL;
     if (argp_parse(&wrapped, count, line.words.items, 0, NULL, &line) != 0) {
         exit(EXIT_CODE_USAGE);
     }

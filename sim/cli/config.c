@@ -14,7 +14,7 @@
 #include "sim/experiments/run/runner.h"
 #include "sim/experiments/sweep/sweep_sql.h"
 
-const char *cli_named(const char *command, const char *what, const char *text) {
+const char *cli_require_name(const char *command, const char *what, const char *text) {
     if (text[0] == '\0') {
         cli_bad_usage(command, "%s name is empty", what);
     }
@@ -156,7 +156,7 @@ static void take_key(struct cli_config *config, const char *word) {
 
 error_t cli_take_config(struct cli_config *config, int key, char *text) {
     switch (key) {
-    case 'o': config->folder = cli_named(config->command, "-o: the folder's", text); break;
+    case 'o': config->folder = cli_require_name(config->command, "-o: the folder's", text); break;
     case 'a': take_key(config, "algorithm"); break;
     case 'c': take_key(config, "clients"); break;
     case 'R': take_key(config, "rate"); break;

@@ -19,7 +19,7 @@
 #define SLOT_START "<script type=\"application/json\" id=\"content\">"
 #define SLOT_EMPTY SLOT_START "null"
 
-const char *html_named(const char *command, const char *flag, const char *path) {
+const char *html_require_extension(const char *command, const char *flag, const char *path) {
     const char *dot = strrchr(path, '.');
     const char *extension = dot != NULL ? dot : "";
     if (strcasecmp(extension, ".html") != 0 && strcasecmp(extension, ".htm") != 0) {
@@ -140,8 +140,8 @@ int html_write_schedule(const char *path, const struct html_schedule *schedule) 
 
     SCOPED_TEXT(text);
     if (schedule->sql != NULL) {
-        size_t byte_order_mark = encoding_mark_length(schedule->sql, strlen(schedule->sql));
-        text_add(&text, "%s", schedule->sql + byte_order_mark);
+        size_t byte_order_mark_length = encoding_mark_length(schedule->sql, strlen(schedule->sql));
+        text_add(&text, "%s", schedule->sql + byte_order_mark_length);
     } else {
         schedule_override_text(schedule->book, &schedule->header, &text);
     }

@@ -10,7 +10,7 @@
 
 /* Returns the argument of `flag`. A name that does not end in .html is a usage error, so that a misplaced argument
  * cannot overwrite a schedule or a config. */
-const char *html_named(const char *command, const char *flag, const char *path);
+const char *html_require_extension(const char *command, const char *flag, const char *path);
 
 struct html_schedule {
     const char *source; /* names the text in messages */

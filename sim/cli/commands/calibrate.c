@@ -88,7 +88,7 @@ static const struct argp_option options[] = {
 
 struct log_file {
     const char *path;
-    size_t report; /* index in `ones` */
+    size_t report; /* index in `one_client_runs` */
 };
 
 /* A pgbench report that the command line names, with the values of --busy and --tps that follow it. */
@@ -134,7 +134,7 @@ static size_t count_reports(const struct calibrate_arguments *arguments, int key
 }
 
 static void take_report(struct calibrate_arguments *arguments, int key, const char *what, const char *path) {
-    struct report_file file = {.key = key, .path = cli_named(arguments->command, what, path)};
+    struct report_file file = {.key = key, .path = cli_require_name(arguments->command, what, path)};
     vector_push(&arguments->reports, file);
 }
 
@@ -201,9 +201,9 @@ static error_t parse(int key, char *text, struct argp_state *state) {
 
     switch (key) {
     case ON_TARGET: on_flags_take(&arguments->order, key, text); break;
-    case KEY_FROM: arguments->from_folder = cli_named(command, "--from: the folder's", text); break;
+    case KEY_FROM: arguments->from_folder = cli_require_name(command, "--from: the folder's", text); break;
     case 'o':
-        arguments->output = cli_named(command, "-o: the file's", text);
+        arguments->output = cli_require_name(command, "-o: the file's", text);
         if (strcmp(text, "-") == 0) {
             arguments->output = NULL; /* standard output */
         }
@@ -218,7 +218,7 @@ static error_t parse(int key, char *text, struct argp_state *state) {
         arguments->calibration.drivers = cli_whole(command, "--drivers", text, 1, SYSTEM_DRIVERS_MAX);
         break;
     case KEY_CPUS: arguments->calibration.cpus = cli_whole(command, "--cpus", text, 1, CPUS_MAX); break;
-    case KEY_LOG: take_logs(arguments, cli_named(command, "--log: the file's", text), state); break;
+    case KEY_LOG: take_logs(arguments, cli_require_name(command, "--log: the file's", text), state); break;
     case KEY_MANY:
         if (count_reports(arguments, key) > 0) {
             cli_bad_usage(command, "--many is given twice; give further runs as --test");
@@ -226,7 +226,9 @@ static error_t parse(int key, char *text, struct argp_state *state) {
         take_report(arguments, key, "--many: the file's", text);
         break;
     case KEY_TEST: take_report(arguments, key, "--test: the file's", text); break;
-    case KEY_SCHEMA: arguments->calibration.schema_path = cli_named(command, "--schema: the file's", text); break;
+    case KEY_SCHEMA:
+        arguments->calibration.schema_path = cli_require_name(command, "--schema: the file's", text);
+        break;
     case KEY_ROWS: vector_push(&arguments->calibration.rows, text); break;
     case KEY_ISOLATION: arguments->calibration.level = parse_level(command, "--isolation", text); break;
     case KEY_LEVEL: arguments->calibration.level = parse_level(command, "--level", text); break;
@@ -391,7 +393,7 @@ static bool is_input(const struct calibrate_arguments *arguments, const char *pa
 
 static struct pgbench_report *add_report(struct calibration *calibration, int key) {
     switch (key) {
-    case KEY_ONE: return vector_add(&calibration->ones);
+    case KEY_ONE: return vector_add(&calibration->one_client_runs);
     case KEY_LOADED: return vector_add(&calibration->loaded);
     case KEY_PING: return vector_add(&calibration->pings);
     case KEY_TEST: return vector_add(&calibration->tests);
@@ -429,7 +431,7 @@ static bool read_files(struct calibrate_arguments *arguments) {
     for (size_t i = 0; i < arguments->logs.count && errors->length == 0; i++) {
         const struct log_file *file = &arguments->logs.items[i];
         if (!is_report(arguments, file->path)) { /* one.* also matches one.txt */
-            pgbench_report_add_log(&calibration->ones.items[file->report], file->path, errors);
+            pgbench_report_add_log(&calibration->one_client_runs.items[file->report], file->path, errors);
         }
     }
 
@@ -439,7 +441,7 @@ static bool read_files(struct calibrate_arguments *arguments) {
     read_reports(arguments, KEY_PING);
 
     return calibration_read(calibration) && calibration_match(calibration) &&
-           calibration_set_up(calibration, calibration->ones.items[0].scale);
+           calibration_set_up(calibration, calibration->one_client_runs.items[0].scale);
 }
 
 /* Replaces the file atomically. If `content` is NULL, only checks that the file can be created. */

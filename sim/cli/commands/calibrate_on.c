@@ -115,11 +115,11 @@ enum exit_code calibrate_on(struct calibration *calibration, struct server_order
         end = server_experiment_admit(experiment, &target);
     }
 
-    struct probe_calibration_order wanted = {
+    struct probe_calibration_order probe_order = {
         .target = &target, .experiment = request, .folder = folder.bytes, .seconds = seconds, .fresh = true};
     struct probe_calibration result = {0};
     if (end == EXIT_CODE_DONE) {
-        end = probe_calibrate(&wanted, &result);
+        end = probe_calibrate(&probe_order, &result);
     }
     if (end == EXIT_CODE_DONE) {
         end = take_result(calibration, &result, config);

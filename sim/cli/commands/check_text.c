@@ -496,8 +496,8 @@ static void add_brief_locks(struct text *out, const struct schedule *schedule, c
     lock_steps_judge(&locks, schedule);
 
     for (int rule = LOCK_RULE_LEGAL; rule < count_rules(schedule); rule++) {
-        bool holds_locks_to_end = rule == LOCK_RULE_STRICT || rule == LOCK_RULE_RIGOROUS;
-        if (holds_locks_to_end && !rule_holds(&locks, rule - 1)) {
+        bool requires_locks_to_end = rule == LOCK_RULE_STRICT || rule == LOCK_RULE_RIGOROUS;
+        if (requires_locks_to_end && !rule_holds(&locks, rule - 1)) {
             continue; /* the weaker rule before it is broken already */
         }
 
@@ -517,7 +517,7 @@ static void add_brief_locks(struct text *out, const struct schedule *schedule, c
         }
         const struct schedule_step *step = step_numbered(schedule, locks.broken_at[rule]);
         text_add(out, " (%.*s, step %" PRIu32 ")", (int)step->length, step->text, step->number);
-        if (holds_locks_to_end && caveats_have_added_commits(&verdict->caveats)) {
+        if (requires_locks_to_end && caveats_have_added_commits(&verdict->caveats)) {
             text_add(out, ", assuming that the commits come last");
         }
     }

@@ -42,7 +42,7 @@ static error_t parse(int key, char *text, struct argp_state *state) {
     if (arguments->name == NULL) {
         arguments->name = text;
     } else if (arguments->target == NULL) {
-        arguments->target = cli_named(arguments->command, "the copy's", text);
+        arguments->target = cli_require_name(arguments->command, "the copy's", text);
     } else {
         cli_bad_usage(arguments->command, "unexpected argument `%s'. Copy one file at a time", text);
     }
@@ -65,7 +65,7 @@ const struct argp cli_copy_parser = {
            "`ccsim run hot_row' in the same folder reads the copy. If an experiment and a schedule share a name, "
            "NAME.txt selects the schedule."};
 
-static _Noreturn void unknown_name(const struct copy_arguments *arguments, const struct shipped_list *list) {
+static _Noreturn void exit_for_unknown_name(const struct copy_arguments *arguments, const struct shipped_list *list) {
     const char *nearest = shipped_nearest(list, arguments->name);
     if (nearest != NULL) {
         cli_bad_usage(arguments->command, "there is no experiment or schedule `%s'; did you mean %s?", arguments->name,
@@ -186,7 +186,7 @@ int cli_copy(int argc, char **argv) {
     }
 
     if (file == NULL) {
-        unknown_name(&arguments, &list);
+        exit_for_unknown_name(&arguments, &list);
         return EXIT_CODE_USAGE;
     }
 

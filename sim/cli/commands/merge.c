@@ -35,7 +35,7 @@ static error_t parse(int key, char *text, struct argp_state *state) {
     }
 
     switch (key) {
-    case 'o': arguments->folder = cli_named(arguments->command, "-o: the folder's", text); break;
+    case 'o': arguments->folder = cli_require_name(arguments->command, "-o: the folder's", text); break;
     case TABLE_KEY_FORMAT:
     case TABLE_KEY_JSON:
     case TABLE_KEY_METRICS: table_flags_take(arguments->command, key, text, &arguments->table); break;

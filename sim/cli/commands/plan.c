@@ -160,7 +160,7 @@ static error_t parse(int key, char *text, struct argp_state *state) {
     case KEY_P50: take_percentile(arguments, 50, text); break;
     case KEY_P95: take_percentile(arguments, 95, text); break;
     case KEY_P99: take_percentile(arguments, 99, text); break;
-    case KEY_VARY: arguments->key = cli_named(arguments->command, "--vary: the key's", text); break;
+    case KEY_VARY: arguments->key = cli_require_name(arguments->command, "--vary: the key's", text); break;
     case KEY_FROM: arguments->from = text; break;
     case KEY_TO: arguments->to = text; break;
     case KEY_JSON: arguments->json = true; break;

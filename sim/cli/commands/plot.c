@@ -53,7 +53,7 @@ static void take_set(struct plot_arguments *arguments, const char *text) {
 }
 
 /* Returns the key with this name. A new key has an empty value. */
-static struct plot_key *key_named(struct plot_arguments *arguments, const char *name) {
+static struct plot_key *find_or_add_key(struct plot_arguments *arguments, const char *name) {
     for (size_t i = 0; i < arguments->keys.count; i++) {
         if (strcmp(arguments->keys.items[i].name, name) == 0) {
             return &arguments->keys.items[i];
@@ -64,12 +64,12 @@ static struct plot_key *key_named(struct plot_arguments *arguments, const char *
 }
 
 static void take_log_axis(struct plot_arguments *arguments, const char *axis, const char *other) {
-    struct plot_key *key = key_named(arguments, "log");
+    struct plot_key *key = find_or_add_key(arguments, "log");
     bool has_other = strstr(key->value, other) != NULL;
     key->value = has_other ? "xy" : axis;
 }
 
-static void note_counts(const char *metrics) {
+static void warn_of_count_metrics(const char *metrics) {
     char *rest = cli_keep("%s", metrics);
     while (rest != NULL) {
         const char *word = strsep(&rest, ", ");
@@ -88,18 +88,18 @@ static error_t parse(int key, char *text, struct argp_state *state) {
     }
 
     switch (key) {
-    case KEY_X: key_named(arguments, "x")->value = text; break;
+    case KEY_X: find_or_add_key(arguments, "x")->value = text; break;
     case KEY_Y:
-        key_named(arguments, "y")->value = text;
-        note_counts(text);
+        find_or_add_key(arguments, "y")->value = text;
+        warn_of_count_metrics(text);
         break;
-    case KEY_TITLE: key_named(arguments, "title")->value = text; break;
-    case KEY_KIND: key_named(arguments, "kind")->value = text; break;
+    case KEY_TITLE: find_or_add_key(arguments, "title")->value = text; break;
+    case KEY_KIND: find_or_add_key(arguments, "kind")->value = text; break;
     case KEY_LOG:
         if (text[0] == '-') {
             cli_bad_usage(arguments->command, "--log needs its axes: --log x, --log y or --log xy");
         }
-        key_named(arguments, "log")->value = text;
+        find_or_add_key(arguments, "log")->value = text;
         break;
     case KEY_LOG_X: take_log_axis(arguments, "x", "y"); break;
     case KEY_LOG_Y: take_log_axis(arguments, "y", "x"); break;

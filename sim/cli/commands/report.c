@@ -22,7 +22,7 @@ struct report_command {
 static error_t parse(int key, char *text, struct argp_state *state) {
     struct report_command *arguments = state->input;
     switch (key) {
-    case 'o': arguments->output = html_named(arguments->command, "-o", text); break;
+    case 'o': arguments->output = html_require_extension(arguments->command, "-o", text); break;
     case TABLE_KEY_FORMAT:
     case TABLE_KEY_JSON:
     case TABLE_KEY_METRICS: table_flags_take(arguments->command, key, text, &arguments->table); break;
@@ -30,7 +30,7 @@ static error_t parse(int key, char *text, struct argp_state *state) {
         if (arguments->folder != NULL) {
             cli_bad_usage(arguments->command, "one folder at a time: %s or %s", arguments->folder, text);
         }
-        arguments->folder = shipped_results(cli_named(arguments->command, "the folder's", text));
+        arguments->folder = shipped_results(cli_require_name(arguments->command, "the folder's", text));
         break;
     case ARGP_KEY_NO_ARGS: cli_bad_usage(arguments->command, "no results folder given");
     default: return ARGP_ERR_UNKNOWN;

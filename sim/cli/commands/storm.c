@@ -89,7 +89,9 @@ static error_t take(int key, char *text, struct argp_state *state) {
     case KEY_JSON: arguments->json = true; return 0;
     case KEY_SQL: arguments->sql = true; return 0;
     case KEY_SET: take_setting(arguments, text); return 0;
-    case KEY_WORKLOAD: arguments->workload.name = cli_named(arguments->command, "--workload: the", text); return 0;
+    case KEY_WORKLOAD:
+        arguments->workload.name = cli_require_name(arguments->command, "--workload: the", text);
+        return 0;
     case KEY_SITES: take_sites(arguments, text); return 0;
     case ARGP_KEY_ARG:
         cli_bad_usage(arguments->command, "unexpected argument `%s'. This command takes only flags", text);

@@ -79,7 +79,7 @@ static error_t parse(int key, char *text, struct argp_state *state) {
     const char *command = arguments->command;
     switch (key) {
     case KEY_JSON: arguments->json = true; return 0;
-    case KEY_MARK: arguments->sheet = cli_named(command, "--mark: the sheet's", text); return 0;
+    case KEY_MARK: arguments->sheet = cli_require_name(command, "--mark: the sheet's", text); return 0;
     case ARGP_KEY_ARG: vector_push(&arguments->answer_files, text); return 0;
     case KEY_TOPIC:
         while (text != NULL) {
@@ -91,7 +91,7 @@ static error_t parse(int key, char *text, struct argp_state *state) {
     case KEY_STEPS: request->accesses = (int)cli_whole(command, "--steps", text, 1, 1000); break;
     case KEY_SEED: request->seed = (uint64_t)cli_whole(command, "--seed", text, 0, INT64_MAX); break;
     case KEY_FORMAT: arguments->format = format_named(command, text); break;
-    case 'o': arguments->folder = cli_named(command, "-o: the folder's", text); break;
+    case 'o': arguments->folder = cli_require_name(command, "-o: the folder's", text); break;
     default: return ARGP_ERR_UNKNOWN;
     }
     arguments->has_sheet_flag = true; /* the cases that also suit --mark have returned above */

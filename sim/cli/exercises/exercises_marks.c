@@ -99,18 +99,18 @@ static void report(const struct exercise_sheet *sheet, const struct exercise_sol
         }
     }
 
-    json_t *file = json_pack("{soso}", "file", jsonout_string(path), "answers", list);
+    json_t *file_marks = json_pack("{soso}", "file", jsonout_string(path), "answers", list);
     for (int mark = 0; mark < MARK_KINDS; mark++) {
-        json_object_set_new(file, exercise_mark_names[mark], json_integer(totals[mark]));
+        json_object_set_new(file_marks, exercise_mark_names[mark], json_integer(totals[mark]));
     }
 
     if (marks != NULL) {
-        json_array_append(marks, file);
+        json_array_append(marks, file_marks);
     } else {
         print_totals(path, totals, sheet->count);
         fputs(text_string(&lines), stdout);
     }
-    json_decref(file);
+    json_decref(file_marks);
 }
 
 static bool mark_file(const struct exercise_sheet *sheet, const struct exercise_solution *solutions, const char *path,

@@ -98,9 +98,9 @@ static error_t take(int key, char *text, struct argp_state *state) {
             arguments->example = (size_t)cli_whole(command, "--example", text, 1, INT16_MAX);
         }
         return 0;
-    case KEY_SAVE: arguments->folder = cli_named(command, "--save: the folder's", text); return 0;
+    case KEY_SAVE: arguments->folder = cli_require_name(command, "--save: the folder's", text); return 0;
     case KEY_FIX: arguments->fixes = true; return 0;
-    case KEY_COSTS: arguments->costs = cli_named(command, "--costs: the config's", text); return 0;
+    case KEY_COSTS: arguments->costs = cli_require_name(command, "--costs: the config's", text); return 0;
     case KEY_JSON: arguments->json = true; return 0;
     case 'q': arguments->quiet = true; return 0;
     case ARGP_KEY_ARG: vector_push(&play->arguments, text); return 0;

@@ -49,7 +49,7 @@ static void raise_status(struct explore_command *command, int status) {
 /* ---- What to search ---- */
 
 /* A name without .sql is a schedule, but some SQL examples have the same name. */
-static void note_namesake(const struct play_request *play) {
+static void mention_sql_of_same_name(const struct play_request *play) {
     struct shipped_list examples = shipped_list(SHIPPED_SQL);
     SCOPED_TEXT(name);
     text_add(&name, "%s.sql", play->argument);
@@ -70,7 +70,7 @@ static bool choose_algorithms(struct explore_command *command) {
         return true;
     }
 
-    note_namesake(play);
+    mention_sql_of_same_name(play);
     struct schedule_book book = {0};
     schedule_parse(&book, play_request_source(play), text_string(input), input->length, &(struct schedule_header){0});
     bool is_valid = book.mistake_count == 0;
@@ -175,14 +175,14 @@ static void report_problems(struct explore_command *command, const struct explor
     struct text line = {0};
     if (explore_show_is_refused(result)) {
         add_mistake(command, result, &line);
-        play_sessions_print_line(stderr, &line, "");
+        play_sessions_flush_line(stderr, &line, "");
     }
 
     const struct explore_answer *answer = &result->answer;
     for (size_t i = 0; i < answer->findings.count && answer->findings.items[i].kind == EXPLORE_BUG; i++) {
         text_add(&line, "%s: %s: %s", command->arguments.play.command, play_request_source(&command->arguments.play),
                  answer->findings.items[i].name);
-        play_sessions_print_line(stderr, &line, "");
+        play_sessions_flush_line(stderr, &line, "");
         raise_status(command, EXIT_CODE_BROKEN);
     }
 }
@@ -378,7 +378,7 @@ static void print_further_notes(const struct explore_command *command, const str
         if (is_new) {
             text_add(&said, "%s", note.bytes);
             text_add(&line, "note on %s: %s", result->label, note.bytes);
-            play_sessions_print_line(stderr, &line, "");
+            play_sessions_flush_line(stderr, &line, "");
         }
     }
 }
@@ -428,7 +428,7 @@ static void print_text(struct explore_command *command, const struct explore_res
     print_block(&out);
     explore_files_add_starts(&arguments->files, &out);
     if (out.length > 0) {
-        play_sessions_print_line(stdout, &out, "");
+        play_sessions_flush_line(stdout, &out, "");
     }
     print_further_notes(command, focus);
     print_hint(command, focus);

@@ -11,7 +11,7 @@
 struct explore_piece {
     struct text text;
     bool has_sessions;
-    bool has_unmarked; /* it has statements that belong to no session */
+    bool has_sessionless_sql; /* it has statements that belong to no session */
 };
 
 static void read_piece(struct play_request *request, size_t number, struct explore_piece *piece) {
@@ -37,7 +37,7 @@ static void read_piece(struct play_request *request, size_t number, struct explo
         cli_bad_usage(request->command, "%s is a spec, so it must be the only file", argument);
     }
     piece->has_sessions = script.sessions.count > 0;
-    piece->has_unmarked = script.setup.count > 0;
+    piece->has_sessionless_sql = script.setup.count > 0;
     sql_script_free(&script);
     text_free(&mistake.message);
 }
@@ -80,7 +80,7 @@ static void add_piece(const struct text *text, struct server_file *file, struct 
     }
 }
 
-static void add_current(struct explore_files *files, const struct play_request *request) {
+static void add_opened_file(struct explore_files *files, const struct play_request *request) {
     vector_push(files, (struct server_file){.path = mem_string(play_request_source(request))});
     text_add(&files->arguments, "%s%s", files->count > 1 ? " " : "", request->argument);
 }
@@ -90,14 +90,14 @@ bool explore_files_read(struct explore_files *files, struct play_request *reques
     size_t count = request->arguments.count;
     if (count == 1) {
         bool is_sql = play_request_open(request, 0, input);
-        add_current(files, request);
+        add_opened_file(files, request);
         return is_sql;
     }
 
     struct explore_piece *pieces = mem_new(count, sizeof *pieces);
     for (size_t i = 0; i < count; i++) {
         read_piece(request, i, &pieces[i]);
-        add_current(files, request);
+        add_opened_file(files, request);
     }
 
     /* The set-up ends in the first file with sessions. If no file has any, it is the first file. */
@@ -111,7 +111,7 @@ bool explore_files_read(struct explore_files *files, struct play_request *reques
 
     for (size_t i = 0; i < count; i++) {
         struct server_file *file = &files->items[i];
-        if (i > last_of_setup && pieces[i].has_unmarked) {
+        if (i > last_of_setup && pieces[i].has_sessionless_sql) {
             if (pieces[i].has_sessions) {
                 cli_bad_usage(request->command,
                               "%s has a set-up, but follows the sessions of %s. Give the set-up first", file->path,

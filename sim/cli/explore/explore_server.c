@@ -146,9 +146,9 @@ static void play_cures(struct explore_server *server, struct server_explorer *ex
         input.bytes = text_string(&cure.source);
         input.length = cure.source.length;
         input.options = options;
-        bool fails = play_and_overrule(server, explorer, &input, text_string(&cure.title), &cure.answer);
+        bool fails_on_server = play_and_overrule(server, explorer, &input, text_string(&cure.title), &cure.answer);
         mem_free(options);
-        if (!fails) {
+        if (!fails_on_server) {
             return;
         }
 

@@ -78,7 +78,7 @@ struct explore_sample explore_server_describe(const struct server_survey *survey
 static void print_line(const char *start, const char *end) {
     struct text line = {0};
     text_add(&line, "%s%s", start, end);
-    play_sessions_print_line(stdout, &line, "");
+    play_sessions_flush_line(stdout, &line, "");
 }
 
 static void print_limits(const struct explore_server *server, bool lacks_cure) {
@@ -138,7 +138,7 @@ int explore_server_print_answer(const struct explore_server *server, const struc
         text_add(&line, " at %s", server->level);
     }
     text_add(&line, ": %s.", sample->sentence.bytes);
-    play_sessions_print_line(stdout, &line, "");
+    play_sessions_flush_line(stdout, &line, "");
     if (arguments->requires_safe && !sample->is_unsafe) {
         print_line("--require safe fails, ", "because a server alone cannot show that the file is safe.");
     }
@@ -159,7 +159,7 @@ int explore_server_print_answer(const struct explore_server *server, const struc
     explore_show_advice(result, &line);
     if (line.length > 0) {
         printf("\n");
-        play_sessions_print_line(stdout, &line, "");
+        play_sessions_flush_line(stdout, &line, "");
     }
 
     print_limits(server, arguments->fixes && explore_needs_cure(&result->answer));
@@ -207,7 +207,7 @@ void explore_server_print_tests(const struct explore_server *server, bool quiet)
             add_rounds(replay->played.rounds, &line);
             text_add(&line, ".");
         }
-        play_sessions_print_line(stdout, &line, "  ");
+        play_sessions_flush_line(stdout, &line, "  ");
     }
 
     for (size_t i = 0; i < server->samples.count; i++) {
@@ -219,7 +219,7 @@ void explore_server_print_tests(const struct explore_server *server, bool quiet)
             text_add(&line, sample->cure.length > 0 ? "The first cure" : "The file");
         }
         text_add(&line, ": %s.", sample->sentence.bytes);
-        play_sessions_print_line(stdout, &line, "  ");
+        play_sessions_flush_line(stdout, &line, "  ");
     }
 }
 

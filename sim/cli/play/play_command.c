@@ -132,18 +132,18 @@ static bool play_one(struct play_request *request, const struct lesson *lesson, 
         printf("\n%s", text_string(&out));
     }
 
-    bool sound = true;
+    bool has_all_wake_ups = true;
     for (size_t i = 0; i < played; i++) {
         bool has_lost_wake = plays[i].lost_wake.length > 0;
         if (has_lost_wake) {
             fflush(stdout);
             fprintf(stderr, "ccsim play: %s\n", text_string(&plays[i].lost_wake));
-            sound = false;
+            has_all_wake_ups = false;
         }
         play_free(&plays[i]);
     }
     mem_free(plays);
-    return sound;
+    return has_all_wake_ups;
 }
 
 static int play_all(struct play_request *request, const struct lesson *lesson) {
@@ -223,7 +223,7 @@ static error_t take(int key, char *argument, struct argp_state *state) {
         request->show.step = true;
         return 0;
     case KEY_EXPECT: request->expect = true; return 0;
-    case KEY_HTML: request->html = html_named(request->command, "--html", argument); return 0;
+    case KEY_HTML: request->html = html_require_extension(request->command, "--html", argument); return 0;
     case KEY_TESTER: request->as_tester = true; return 0;
     case KEY_EXPORT:
         if (strcmp(argument, "spec") != 0) {
@@ -294,12 +294,12 @@ static void check_flags(const struct play_request *request) {
     if (show->sql && has_no_sql) {
         cli_bad_usage(request->command, "--dot and --show-input print no SQL. Use --sql without them");
     }
-    bool is_for_program = show->json || show->dot;
-    if (request->show_input && is_for_program) {
+    bool is_machine_readable = show->json || show->dot;
+    if (request->show_input && is_machine_readable) {
         cli_bad_usage(request->command, "--show-input plays nothing. Use it without --json and --dot");
     }
 
-    bool replaces_table = is_for_program || request->show_input;
+    bool replaces_table = is_machine_readable || request->show_input;
     if (show->events && replaces_table) {
         cli_bad_usage(request->command,
                       "--events and --step print sentences. Use them without --json, --dot and --show-input");

@@ -63,7 +63,7 @@ static void check_flags(const struct play_request *request) {
 
 /* ---- Output ---- */
 
-void play_sessions_print_line(FILE *stream, struct text *words, const char *before) {
+void play_sessions_flush_line(FILE *stream, struct text *words, const char *before) {
     SCOPED_TEXT(line);
     text_add(&line, "%s", before);
     encoding_add_plain(text_string(words), &line);
@@ -79,7 +79,7 @@ void play_sessions_print_title(const struct play_request *request) {
         if (request->argument != request->arguments.items[0]) {
             putchar('\n');
         }
-        play_sessions_print_line(stdout, &line, "");
+        play_sessions_flush_line(stdout, &line, "");
     }
 }
 
@@ -114,7 +114,7 @@ void play_sessions_report(const struct play_request *request, const struct cc_op
                    json_pack("{ss so}", "algorithm", algorithm->name, "error", sql_show_string(text_string(&line))));
     }
     fflush(stdout);
-    play_sessions_print_line(stderr, &line, "");
+    play_sessions_flush_line(stderr, &line, "");
 }
 
 static void report_bugs(struct played_file *file, const struct sql_play *play) {
@@ -124,7 +124,7 @@ static void report_bugs(struct played_file *file, const struct sql_play *play) {
             struct text line = {0};
             text_add(&line, "ccsim play: %s: %s", play_request_source(file->request), text_string(bugs[i]));
             fflush(stdout);
-            play_sessions_print_line(stderr, &line, "");
+            play_sessions_flush_line(stderr, &line, "");
             file->is_broken = true;
         }
     }
@@ -154,7 +154,7 @@ static void print_note_on_stderr(const struct sql_play *play) {
         sql_notes_add_unmeasured(play, &note);
     }
     if (note.length > 0) {
-        play_sessions_print_line(stderr, &note, "note: ");
+        play_sessions_flush_line(stderr, &note, "note: ");
     }
 }
 
@@ -188,7 +188,7 @@ static void print_permutation(struct played_file *file, const struct sql_tester_
     struct text line = {0};
     if (is_summary && is_first) {
         text_add(&line, "%s", text_string(&run->play.heading));
-        play_sessions_print_line(stdout, &line, "");
+        play_sessions_flush_line(stdout, &line, "");
         putchar('\n');
     }
 
@@ -199,12 +199,12 @@ static void print_permutation(struct played_file *file, const struct sql_tester_
             putchar('\n');
         }
         text_add(&line, "permutation%s", text_string(&names));
-        play_sessions_print_line(stdout, &line, "");
+        play_sessions_flush_line(stdout, &line, "");
     }
 
     if (is_summary) {
         sql_tester_add_summary(run, &line);
-        play_sessions_print_line(stdout, &line, "  ");
+        play_sessions_flush_line(stdout, &line, "  ");
     } else {
         const char *without_first_blank = names.length > 0 ? names.bytes + 1 : "";
         play_sessions_print(file->request, &run->play, without_first_blank, NULL);

@@ -8,7 +8,7 @@
 /* Plays the request's current source, whose text is `input`. Returns the exit code. */
 int play_sessions(struct play_request *request, const struct text *input);
 /* Prints `before` and `words` as one wrapped line that is safe for a terminal, and frees `words`. */
-void play_sessions_print_line(FILE *stream, struct text *words, const char *before);
+void play_sessions_flush_line(FILE *stream, struct text *words, const char *before);
 /* Names the current source, if there are several. */
 void play_sessions_print_title(const struct play_request *request);
 /* Prints a play in the form that the flags select. `permutation` has the names of a spec's steps. It and `remarks` may

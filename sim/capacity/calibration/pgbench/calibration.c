@@ -101,8 +101,8 @@ static void add_measured_script(struct calibration *calibration, struct pgbench_
 static void match_one_client_runs(struct calibration *calibration) {
     size_t wanted = calibration->sources.count;
     size_t count = 0;
-    for (size_t r = 0; r < calibration->ones.count; r++) {
-        struct pgbench_report *report = &calibration->ones.items[r];
+    for (size_t r = 0; r < calibration->one_client_runs.count; r++) {
+        struct pgbench_report *report = &calibration->one_client_runs.items[r];
         compare_log(calibration, report, r + 1);
         for (size_t t = 0; t < report->timings.count; t++) {
             if (count < wanted) {
@@ -143,10 +143,10 @@ static void match_concurrent(struct calibration *calibration, const struct pgben
     if (report->clients == 1) {
         text_add(&calibration->errors, "%s:%zu: one client never waits; measure with several, such as -c 16\n",
                  report->name, report->clients_line);
-    } else if (report->clients > 0 && strcmp(report->mode, calibration->ones.items[0].mode) != 0) {
+    } else if (report->clients > 0 && strcmp(report->mode, calibration->one_client_runs.items[0].mode) != 0) {
         text_add(&calibration->errors,
                  "%s:%zu: the query mode differs from the run with one client; measure with -M %s\n", report->name,
-                 report->mode_line, calibration->ones.items[0].mode);
+                 report->mode_line, calibration->one_client_runs.items[0].mode);
     } else if (report->timings.count > 0 && report->timings.count != calibration->sources.count) {
         text_add(&calibration->errors, "%s:%zu: the run had another number of scripts; measure all scripts together\n",
                  report->name, report->timings.items[0].line);
@@ -185,9 +185,9 @@ static void check_busy(struct calibration *calibration, const struct pgbench_rep
 
 static void match_loaded(struct calibration *calibration, size_t index) {
     const struct pgbench_report *loaded = &calibration->loaded.items[index];
-    const char *mode = calibration->ones.items[index].mode;
+    const char *mode = calibration->one_client_runs.items[index].mode;
     struct text *errors = &calibration->errors;
-    check_busy(calibration, &calibration->ones.items[index]);
+    check_busy(calibration, &calibration->one_client_runs.items[index]);
     check_busy(calibration, loaded);
 
     if (loaded->clients == 1 || loaded->timings.count > 1 || strcmp(loaded->mode, mode) != 0) {
@@ -217,7 +217,7 @@ static bool may_be_ping(const struct pgbench_report *report) {
 /* Checks the runs that --cpus needs, and takes the latency of SELECT 1 from its run with one client. */
 static void match_cpu_runs(struct calibration *calibration) {
     size_t count = calibration->sources.count;
-    if (calibration->ones.count != count || calibration->loaded.count != count) {
+    if (calibration->one_client_runs.count != count || calibration->loaded.count != count) {
         text_add(&calibration->errors, "--cpus: give one --one and one --loaded for each script, in the same order\n");
         return;
     }
@@ -273,8 +273,8 @@ bool calibration_match(struct calibration *calibration) {
 }
 
 void calibration_free(struct calibration *calibration) {
-    for (size_t i = 0; i < calibration->ones.count; i++) {
-        pgbench_report_free(&calibration->ones.items[i]);
+    for (size_t i = 0; i < calibration->one_client_runs.count; i++) {
+        pgbench_report_free(&calibration->one_client_runs.items[i]);
     }
     for (size_t i = 0; i < calibration->tests.count; i++) {
         pgbench_report_free(&calibration->tests.items[i]);
@@ -303,7 +303,7 @@ void calibration_free(struct calibration *calibration) {
     vector_free(&calibration->server_tables);
     vector_free(&calibration->arguments);
     vector_free(&calibration->rows);
-    vector_free(&calibration->ones);
+    vector_free(&calibration->one_client_runs);
     vector_free(&calibration->tests);
     vector_free(&calibration->scripts);
     text_free(&calibration->sentence);

@@ -23,7 +23,7 @@ struct server_table {
 };
 
 struct calibration_script {
-    struct pgbench_timing *timing; /* the script's measurements with one client; points into `ones` */
+    struct pgbench_timing *timing; /* the script's measurements with one client; points into `one_client_runs` */
     double spread, think_ms;
 };
 
@@ -50,7 +50,7 @@ struct calibration {
     VECTOR(struct server_table) server_tables;
     bool has_server_schema;
     int64_t deadlock_ms; /* 0: unknown */
-    VECTOR(struct pgbench_report) ones, tests;
+    VECTOR(struct pgbench_report) one_client_runs, tests;
     VECTOR(struct pgbench_report) loaded, pings; /* only with `cpus`: each script alone under load, and SELECT 1 */
     int64_t server;                              /* the process whose CPU time is measured, or 0 */
     struct pgbench_report many;                  /* the run with many clients; 0 clients: not measured */

@@ -101,7 +101,8 @@ static void write_system(const struct calibration *calibration, const struct cal
         write_costs(calibration, group, out);
     }
 
-    int64_t tries = calibration_has_many_run(calibration) ? calibration->many.tries : calibration->ones.items[0].tries;
+    int64_t tries =
+        calibration_has_many_run(calibration) ? calibration->many.tries : calibration->one_client_runs.items[0].tries;
     bool limits_tries = tries > 0;
     if (limits_tries) {
         text_add(out,

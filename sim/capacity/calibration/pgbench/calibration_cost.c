@@ -200,7 +200,7 @@ static void count_command(const struct pgbench_script *script, size_t index, dou
 
 struct cpu_script calibration_cpu_script(const struct calibration *calibration, size_t index) {
     const struct pgbench_script *script = &calibration->sources.items[index];
-    const struct pgbench_report *one = &calibration->ones.items[index];
+    const struct pgbench_report *one = &calibration->one_client_runs.items[index];
     const struct pgbench_report *loaded = &calibration->loaded.items[index];
     struct cpu_script result = {.weight = (double)script->weight,
                                 .one = {.clients = 1, .tps = one->tps, .busy = one->busy},

@@ -309,9 +309,9 @@ static void fit_cpu_costs(struct calibration *calibration) {
     }
 
     const struct pgbench_report *ping = calibration_loaded_ping(calibration);
-    struct cpu_run unit = {.clients = ping->clients, .tps = ping->tps, .busy = ping->busy};
+    struct cpu_run ping_run = {.clients = ping->clients, .tps = ping->tps, .busy = ping->busy};
     struct cpu_fit fit = {.cpus = calibration->cpus,
-                          .unit_ms = cpu_run_time_ms(&unit, calibration->cpus),
+                          .unit_ms = cpu_run_time_ms(&ping_run, calibration->cpus),
                           .is_queue = calibration->uses.has_queue,
                           .scripts = scripts,
                           .count = count,
@@ -332,7 +332,7 @@ static double fit_cpu_time(struct calibration *calibration) {
     }
     /* compare_run simulates all scripts together, but these two runs measured one script alone. */
     if (calibration->scripts.count == 1) {
-        error = fmax(error, compare_run(calibration, &calibration->ones.items[0]));
+        error = fmax(error, compare_run(calibration, &calibration->one_client_runs.items[0]));
         error = fmax(error, compare_run(calibration, &calibration->loaded.items[0]));
     } else {
         text_add(&calibration->notes,

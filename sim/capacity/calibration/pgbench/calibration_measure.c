@@ -87,7 +87,7 @@ static bool measure_ping(struct calibration *calibration, struct pgbench_process
 }
 
 static void add_repeat(struct calibration *calibration, size_t script, const struct pgbench_report *repeat) {
-    struct pgbench_report *first = &calibration->ones.items[script];
+    struct pgbench_report *first = &calibration->one_client_runs.items[script];
     double drift = fabs(repeat->tps / first->tps - 1);
     if (drift > .05) {
         text_add(&calibration->notes,
@@ -111,7 +111,7 @@ static bool measure_one_client(struct calibration *calibration, struct pgbench_p
 
 /* Measures each script with one client. The second call averages its results with those of the first. */
 static bool measure_costs(struct calibration *calibration, struct pgbench_process *process, int seconds) {
-    bool is_repeat = calibration->ones.count > 0;
+    bool is_repeat = calibration->one_client_runs.count > 0;
     for (size_t i = 0; i < calibration->sources.count; i++) {
         const struct pgbench_script *script = &calibration->sources.items[i];
         SCOPED_TEXT(title);
@@ -132,7 +132,7 @@ static bool measure_costs(struct calibration *calibration, struct pgbench_proces
             add_repeat(calibration, i, &report);
             pgbench_report_free(&report);
         } else {
-            vector_push(&calibration->ones, report);
+            vector_push(&calibration->one_client_runs, report);
         }
     }
     return true;

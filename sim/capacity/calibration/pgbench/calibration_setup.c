@@ -155,13 +155,13 @@ static void set_rows(struct calibration *calibration, const char *setting) {
     int64_t rows = 0;
     bool has_number = parse_rows(setting, &rows);
 
-    SCOPED_TEXT(known);
+    SCOPED_TEXT(table_names);
     bool is_applied = false;
     for (size_t i = 0; i < calibration->uses.tables.count; i++) {
         struct table_use *table = &calibration->uses.tables.items[i];
         SCOPED_TEXT(full_name);
         table_add_name(table->schema, table->name, &full_name);
-        text_add(&known, " %s", full_name.bytes);
+        text_add(&table_names, " %s", full_name.bytes);
 
         bool is_named = sql_same_name(name, table->name) || sql_same_name(name, full_name.bytes);
         if (has_number && is_named) {
@@ -173,7 +173,7 @@ static void set_rows(struct calibration *calibration, const char *setting) {
 
     if (!is_applied) {
         text_add(&calibration->errors, "--rows %s: expected TABLE=NUMBER with one of the tables%s\n", setting,
-                 text_string(&known));
+                 text_string(&table_names));
     }
 }
 

@@ -100,8 +100,8 @@ static bool is_folded(const struct pgbench_script *script, const struct table_us
 }
 
 /* Adds a \set for each key of the command that must wrap around, because its table got fewer rows. */
-static void add_folds(const struct script_uses *uses, const struct pgbench_script *script,
-                      const struct pgbench_command *command, struct text *out) {
+static void add_key_wrapping(const struct script_uses *uses, const struct pgbench_script *script,
+                             const struct pgbench_command *command, struct text *out) {
     for (size_t t = 0; t < uses->tables.count; t++) {
         const struct table_use *table = &uses->tables.items[t];
         for (size_t i = 0; i < table->uses.count; i++) {
@@ -123,7 +123,7 @@ static void add_script(const struct calibration *calibration, size_t index, stru
     size_t counted_bytes = 0;
     for (size_t i = 0; i < script->commands.count; i++) {
         struct pgbench_command *command = &script->commands.items[i];
-        add_folds(&calibration->uses, script, command, out);
+        add_key_wrapping(&calibration->uses, script, command, out);
 
         /* This line number leads from an error in the config back to the command. */
         line += count_lines(out->bytes + counted_bytes, out->length - counted_bytes);

@@ -91,7 +91,7 @@ static struct script_value compute(enum sql_operator op, const struct script_val
     return value;
 }
 
-static struct script_value range_below(const struct script_value *limit) {
+static struct script_value range_from_zero_below(const struct script_value *limit) {
     struct script_value value = script_value_between(0, limit->high - 1);
     value.is_bounded = limit->is_bounded && limit->low >= 1;
     value.mean = NAN;
@@ -136,7 +136,7 @@ static struct script_value value_of_call(const char *name, size_t arguments, con
         return compute(SQL_DIVIDE, first, second);
     }
     if (strcmp(name, "permute") == 0) {
-        return range_below(second);
+        return range_from_zero_below(second);
     }
     return (struct script_value){.kind = result_kind(name)};
 }
@@ -202,7 +202,7 @@ struct script_value script_value_of(struct sql_script *script, const struct scri
     case SQL_SUBTRACT:
     case SQL_MULTIPLY:
     case SQL_DIVIDE: return compute(expr->op, &first, &second);
-    case SQL_REMAINDER: return range_below(&second);
+    case SQL_REMAINDER: return range_from_zero_below(&second);
     case SQL_CONCAT: return concatenate(&first, &second);
     case SQL_CAST: first.kind = expr->type.kind; return first;
     case SQL_FUNCTION: return value_of_call(expr->name, expr->args.count, &first, &second);

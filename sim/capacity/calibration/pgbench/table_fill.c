@@ -257,7 +257,7 @@ static struct script_value digit_range(const struct table_use *table, const stru
 
 /* Adds the expression for one column of a composite key. From row to row, the columns advance like the digits of a
  * counter. The last column whose range is unknown is the highest digit, and has no upper bound. */
-static void add_key_number(const struct table_use *table, const struct sql_index *key, size_t place, struct text *out) {
+static void add_key_number(const struct table_use *table, const struct sql_index *key, size_t digit, struct text *out) {
     size_t highest = 0;
     for (size_t i = 0; i < key->declared; i++) {
         if (!sought_range(table, column_of(key, i)->name).is_bounded) {
@@ -271,16 +271,16 @@ static void add_key_number(const struct table_use *table, const struct sql_index
         if (i == highest) {
             continue;
         }
-        bool is_lower_digit = place == highest || i > place;
+        bool is_lower_digit = digit == highest || i > digit;
         if (is_lower_digit) {
             struct script_value lower = digit_range(table, key, i);
             stride *= count_of(&lower);
         }
     }
 
-    struct script_value range = digit_range(table, key, place);
+    struct script_value range = digit_range(table, key, digit);
     double first = key->declared == 1 ? (double)table->first_key : range.low;
-    double count = place == highest ? NO_MODULO : count_of(&range);
+    double count = digit == highest ? NO_MODULO : count_of(&range);
     add_number(first, stride, count, out);
 }
 

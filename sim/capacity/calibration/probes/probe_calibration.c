@@ -210,8 +210,8 @@ static double describe_points(const struct probe_fitting *fitting, struct rate_c
 
 static bool write_config(const struct probe_fitting *fitting, const struct rate_fit *fit) {
     SCOPED_TEXT(config);
-    SCOPED_TEXT(points);
-    bool has_failed = describe_points(fitting, fit->cpus, &points) > MARGIN_MIN_PERCENT;
+    SCOPED_TEXT(fitted_to);
+    bool is_poor_fit = describe_points(fitting, fit->cpus, &fitted_to) > MARGIN_MIN_PERCENT;
     /* The head ends with "measured for ". Both branches below leave the section [experiment] open. */
     text_add(&config, "%s%" PRId64 " s.\n", fitting->head.bytes, fitting->order.seconds);
     if (sweep_sql_is_alone(&fitting->order.experiment)) {
@@ -222,9 +222,9 @@ static bool write_config(const struct probe_fitting *fitting, const struct rate_
 
     text_add(&config, "fitted_sql = %016" PRIx64 "\n", experiment_sql_digest(fitting->model[RATE_OWN].experiment));
     text_add(&config, "measured_cpus = %" PRId64 "\n", fit->cpus.count);
-    text_add(&config, "price_error = %d%%\n", has_failed ? MARGIN_FAILED_PERCENT : MARGIN_MIN_PERCENT);
+    text_add(&config, "price_error = %d%%\n", is_poor_fit ? MARGIN_FAILED_PERCENT : MARGIN_MIN_PERCENT);
     text_add(&config, "measured_clients = %" PRId64 "\n", fitting->clients);
-    text_add(&config, "fitted_to = %s", points.bytes);
+    text_add(&config, "fitted_to = %s", fitted_to.bytes);
     if (fit->us[RATE_LOG_FORCE] > 0) {
         text_add(&config, ". Commits wait for a disk, which makes predictions unreliable");
     }
@@ -251,11 +251,11 @@ static const char *fitted_points(const struct probe_fitting *fitting, const char
 }
 
 /* Makes the stored config the last file of the result's experiment, if fitted_points accepts it. */
-static bool adopt_config(const struct probe_fitting *fitting, int64_t seconds) {
+static bool adopt_config(const struct probe_fitting *fitting, int64_t measured_seconds_min) {
     struct probe_calibration *result = fitting->result;
     text_add(&result->path, "%s/costs.ini", fitting->folder.bytes);
     char *config = outfile_load(result->path.bytes);
-    const char *points = fitted_points(fitting, config, seconds);
+    const char *points = fitted_points(fitting, config, measured_seconds_min);
     if (points == NULL) {
         text_clear(&result->path);
         mem_free(config);
@@ -285,19 +285,19 @@ static bool clear_folder(const char *folder, bool is_quiet) {
         return false;
     }
 
-    SCOPED_TEXT(place);
+    SCOPED_TEXT(backup_folder);
     for (size_t i = 0; i < sizeof names / sizeof *names; i++) {
         SCOPED_TEXT(path);
         text_add(&path, "%s/%s", folder, names[i]);
-        if (outfile_exists(folder, names[i]) && !outfile_set_aside(path.bytes, &place)) {
+        if (outfile_exists(folder, names[i]) && !outfile_set_aside(path.bytes, &backup_folder)) {
             fprintf(stderr, "ccsim: %s: %s\n", folder, strerror(errno));
             return false;
         }
     }
 
-    bool has_moved_files = place.length > 0;
+    bool has_moved_files = backup_folder.length > 0;
     if (has_moved_files && !is_quiet) {
-        fprintf(stderr, "ccsim: the earlier calibration is now in %s\n", place.bytes);
+        fprintf(stderr, "ccsim: the earlier calibration is now in %s\n", backup_folder.bytes);
     }
     return true;
 }

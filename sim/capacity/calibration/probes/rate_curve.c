@@ -93,7 +93,7 @@ static enum sql_dialect dialect_of(const struct point *point) {
 }
 
 /* A type with its own clients or rate gets its weight from the file instead, so that all clients run the same mix. */
-static void share_clients(struct sql_load_options *options) {
+static void replace_own_loads_by_weights(struct sql_load_options *options) {
     for (size_t i = 0; i < options->types.count; i++) {
         struct source_type *type = &options->types.items[i];
         if (type->load.is_own) {
@@ -121,7 +121,7 @@ bool rate_curve_load(struct rate_curve *curve, const struct experiment_request *
         if (curve->setting.spec.workload == &workload_sql &&
             dialect_of(&curve->setting) == dialect_of(&probe->setting)) {
             curve->experiment = experiment;
-            share_clients(curve->setting.workload_options);
+            replace_own_loads_by_weights(curve->setting.workload_options);
             return true;
         }
         point_free(&curve->setting);

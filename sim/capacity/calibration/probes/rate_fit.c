@@ -276,7 +276,7 @@ static void solve(struct rate_problem *problem) {
 /* ---- The two steps ---- */
 
 /* The time from one transaction's end to the next. */
-static double gap_us(struct rate_fit *fit, const struct rate_curve *curve, int clients) {
+static double cycle_us(struct rate_fit *fit, const struct rate_curve *curve, int clients) {
     double rate = rate_curve_at(curve, clients);
     if (rate < 1 && fit->end == EXIT_CODE_DONE) {
         text_add(fit->errors, "the fit needs at least one transaction a second from the curve `%s` with %d client%s\n",
@@ -293,8 +293,8 @@ static double guess_message_us(struct rate_fit *fit) {
     const struct rate_curve *ping = &fit->probes[RATE_PING];
     const struct rate_curve *cold = &fit->probes[RATE_COLD];
     double cpus = (double)fit->cpus.count;
-    double us = gap_us(fit, ping, 1);
-    us = fmin(us, cpus * gap_us(fit, ping, 8));
+    double us = cycle_us(fit, ping, 1);
+    us = fmin(us, cpus * cycle_us(fit, ping, 8));
     for (size_t i = 0; i < cold->points.count; i++) {
         us = fmin(us, cpus * 1e6 / fmax(1, PROBE_MESSAGES * cold->points.items[i].measured));
     }
@@ -305,33 +305,33 @@ static double guess_message_us(struct rate_fit *fit) {
 static void guess_costs(struct rate_fit *fit) {
     const struct rate_curve *probes = fit->probes;
     /* The times of one client: SELECT 1, an update that commits, and an update that rolls back. */
-    double ping = gap_us(fit, &probes[RATE_PING], 1);
-    double cold = gap_us(fit, &probes[RATE_COLD], 1);
-    double undo = gap_us(fit, &probes[RATE_UNDO], 1);
-    double unit = guess_message_us(fit);
+    double ping = cycle_us(fit, &probes[RATE_PING], 1);
+    double cold = cycle_us(fit, &probes[RATE_COLD], 1);
+    double undo = cycle_us(fit, &probes[RATE_UNDO], 1);
+    double message_us = guess_message_us(fit);
 
     double *us = fit->us;
     if (probes[RATE_PING].is_remote) {
-        us[RATE_ROUND_TRIP] = ping - .7 * unit;
+        us[RATE_ROUND_TRIP] = ping - .7 * message_us;
     } else {
-        us[RATE_CPU_CLIENT] = .3 * unit;
+        us[RATE_CPU_CLIENT] = .3 * message_us;
     }
-    us[RATE_CPU_MESSAGE] = .55 * unit;
-    us[RATE_CPU_WAKE] = .55 * unit;
-    us[RATE_WAKE] = .3 * unit;
-    us[RATE_CPU_MOVE] = unit;
-    us[RATE_CPU_RESUME] = unit;
-    us[RATE_CPU_ABORT] = .2 * unit;
-    us[RATE_CPU_CROWD] = .015 * unit;
-    us[RATE_CPU_WAITER] = .03 * unit;
-    us[RATE_CPU_ACCESS] = .01 * unit;
+    us[RATE_CPU_MESSAGE] = .55 * message_us;
+    us[RATE_CPU_WAKE] = .55 * message_us;
+    us[RATE_WAKE] = .3 * message_us;
+    us[RATE_CPU_MOVE] = message_us;
+    us[RATE_CPU_RESUME] = message_us;
+    us[RATE_CPU_ABORT] = .2 * message_us;
+    us[RATE_CPU_CROWD] = .015 * message_us;
+    us[RATE_CPU_WAITER] = .03 * message_us;
+    us[RATE_CPU_ACCESS] = .01 * message_us;
 
-    us[RATE_CPU_STATEMENT] = fmax(unit, undo - PROBE_MESSAGES * ping);
+    us[RATE_CPU_STATEMENT] = fmax(message_us, undo - PROBE_MESSAGES * ping);
     bool has_deadlock_probe = probes[RATE_CLASH].points.count > 0;
     us[RATE_DEADLOCK] = has_deadlock_probe ? 200 : 0;
     bool commits_wait_for_disk = cold > 1.5 * undo;
     us[RATE_LOG_FORCE] = commits_wait_for_disk ? cold - undo : 0;
-    double oversleep = gap_us(fit, &probes[RATE_NAP], 1) - cold - RATE_NAP_US;
+    double oversleep = cycle_us(fit, &probes[RATE_NAP], 1) - cold - RATE_NAP_US;
     us[RATE_OVERSLEEP] = fmin(300, fmax(0, oversleep));
 }
 
@@ -371,7 +371,7 @@ void rate_fit_server(struct rate_fit *fit) {
 }
 
 void rate_fit_workload(struct rate_fit *fit, struct rate_curve *curve) {
-    gap_us(fit, curve, 1); /* fails if the SQL never commits */
+    cycle_us(fit, curve, 1); /* fails if the SQL never commits */
 
     struct rate_problem problem = {.fit = fit, .pull = .3};
     add_single(&problem, RATE_CPU_STATEMENT);

@@ -14,7 +14,7 @@ struct plan_curve {
 const struct probe *plan_find(const struct plan *plan, size_t point, uint64_t replication, double value);
 /* Returns true for exactly one probe of each value that all replications of the point have tried. So a loop over the
  * probes can visit each such value once. */
-bool plan_is_tried(const struct plan *plan, size_t point, const struct probe *probe);
+bool plan_represents_tried_value(const struct plan *plan, size_t point, const struct probe *probe);
 
 bool probe_has_failed(const struct probe *probe);
 /* The mean over the replications in which the metric is defined. */

@@ -54,7 +54,7 @@ double plan_margin(const struct plan *plan, const struct probe_outcome *outcome)
     return min;
 }
 
-bool plan_asks_for_more(const struct plan *plan) {
+bool plan_has_lower_limit(const struct plan *plan) {
     for (size_t i = 0; i < plan->request->objective_count; i++) {
         if (!plan->request->objectives[i].below) {
             return true;

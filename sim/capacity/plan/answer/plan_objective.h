@@ -12,7 +12,7 @@ bool plan_meets(const struct plan *plan, const struct probe_outcome *outcome);
 /* Returns the smallest objective_margin of the run, or minus infinity if the system did not keep up. */
 double plan_margin(const struct plan *plan, const struct probe_outcome *outcome);
 /* Is there an objective with > or >=? */
-bool plan_asks_for_more(const struct plan *plan);
+bool plan_has_lower_limit(const struct plan *plan);
 /* Whether an objective sets its own limit on gave_up. */
 bool plan_allows_giving_up(const struct plan *plan);
 /* Returns true if an earlier objective has the same metric, as with a lower and an upper limit. */

@@ -55,7 +55,7 @@ static void add_steps(struct plan_costs *costs, const struct mix *mix) {
 }
 
 static struct plan_costs costs_of(struct point *point) {
-    static const char *const application[] = {"app_time", "work_time", "pause", "think"};
+    static const char *const application_time_keys[] = {"app_time", "work_time", "pause", "think"};
     const struct workload_ops *workload = point->spec.workload;
     struct plan_costs costs = {0};
     for (size_t i = 0; i < cost_options.count; i++) {
@@ -63,8 +63,9 @@ static struct plan_costs costs_of(struct point *point) {
     }
 
     if (workload->options != NULL) {
-        for (size_t i = 0; i < sizeof application / sizeof application[0]; i++) {
-            add_option(&costs, "workload.", option_find(workload->options, application[i]), point->workload_options);
+        for (size_t i = 0; i < sizeof application_time_keys / sizeof application_time_keys[0]; i++) {
+            add_option(&costs, "workload.", option_find(workload->options, application_time_keys[i]),
+                       point->workload_options);
         }
     }
     if (workload == workload_find("mix")) {

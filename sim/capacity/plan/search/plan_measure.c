@@ -37,7 +37,7 @@ void plan_find_failures(const struct plan *plan, struct answer *answer) {
     /* One failed run leaves the point without an answer. */
     if (answer->failed != NULL) {
         answer->found = false;
-        answer->open_end = false;
+        answer->stopped_at_bound = false;
         answer->fitted = false;
         answer->other_end = 0;
     }

@@ -129,7 +129,7 @@ static void judge_types(const struct plan *plan, const struct run_spec *spec, co
     }
 }
 
-void plan_copy_name(char *buffer, size_t size, const char *name) {
+void plan_copy_truncated(char *buffer, size_t size, const char *name) {
     size_t length = encoding_prefix_length(name, strlen(name), size - sizeof "...");
     const char *ending = name[length] != '\0' ? "..." : "";
     snprintf(buffer, size, "%.*s%s", (int)length, name, ending);
@@ -138,7 +138,7 @@ void plan_copy_name(char *buffer, size_t size, const char *name) {
 void plan_name_hot_row(const struct blames *blames, struct probe_outcome *outcome) {
     const struct blame_entry *row = blames_next_of(blames, NULL, BLAME_ROW);
     if (row != NULL) {
-        plan_copy_name(outcome->hot_row, sizeof outcome->hot_row, row->words[BLAME_CAUSE]);
+        plan_copy_truncated(outcome->hot_row, sizeof outcome->hot_row, row->words[BLAME_CAUSE]);
         outcome->hot_row_ns = row->wait_ns;
     }
 }
@@ -161,7 +161,7 @@ static struct slow_type find_slow_type(const struct plan *plan, const struct run
             double margin = objective_margin(objective, value);
             if (!isnan(value) && margin < slow.margin) {
                 slow = (struct slow_type){.objective = i, .value = value, .margin = margin};
-                plan_copy_name(slow.name, sizeof slow.name, spec->workload->types.name(spec->workload_options, t));
+                plan_copy_truncated(slow.name, sizeof slow.name, spec->workload->types.name(spec->workload_options, t));
             }
         }
     }
@@ -182,7 +182,7 @@ static void describe_mix(const struct run_spec *spec, const struct run_result *r
         const char *name = spec->workload->types.name(spec->workload_options, t);
         text_add(&mix, "%s %.0f%%", name, 100 * (double)commits / (double)result->commits);
     }
-    plan_copy_name(outcome->mix, sizeof outcome->mix, text_string(&mix));
+    plan_copy_truncated(outcome->mix, sizeof outcome->mix, text_string(&mix));
 }
 
 static enum probe_end end_of(const struct run_result *result) {

@@ -11,7 +11,7 @@ double plan_total_rate(const struct run_spec *spec);
  * the arrival rate times the longest plausible response time (at most 10 s), plus a reserve. */
 uint64_t plan_live_max(const struct plan *plan, const struct run_spec *spec);
 
-void plan_copy_name(char *buffer, size_t size, const char *name); /* a long name ends with ... */
+void plan_copy_truncated(char *buffer, size_t size, const char *name); /* a long name ends with ... */
 void plan_name_hot_row(const struct blames *blames, struct probe_outcome *outcome);
 void plan_summarize(const struct plan *plan, const struct run_spec *spec, const struct run_result *result,
                     struct probe_outcome *outcome);

@@ -20,7 +20,7 @@ static struct value_summary pick_pool(const struct plan *plan, const struct answ
     struct value_summary best = {.value = answer->value, .throughput = -1}; /* any candidate beats it */
     for (size_t i = 0; i < plan->probes.count; i++) {
         const struct probe *probe = &plan->probes.items[i];
-        if (!plan_is_tried(plan, answer->point, probe)) {
+        if (!plan_represents_tried_value(plan, answer->point, probe)) {
             continue;
         }
         struct value_summary candidate = plan_summary_at(plan, answer->point, probe->value);
@@ -44,7 +44,7 @@ static double halfway(const struct plan *plan, size_t point, double size, enum e
     for (size_t i = 0; i < plan->probes.count; i++) {
         const struct probe *probe = &plan->probes.items[i];
         double distance = side == EDGE_UPPER ? probe->value - size : size - probe->value;
-        if (distance > 0 && distance < gap && plan_is_tried(plan, point, probe)) {
+        if (distance > 0 && distance < gap && plan_represents_tried_value(plan, point, probe)) {
             gap = distance;
         }
     }
@@ -72,6 +72,6 @@ bool plan_size_pool(struct plan *plan, struct answer *answer) {
         return false;
     }
 
-    plan_ask_all(plan, answer->point, next);
+    plan_request_replications(plan, answer->point, next);
     return true;
 }

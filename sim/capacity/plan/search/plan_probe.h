@@ -17,9 +17,9 @@ struct probe_runner {
 };
 
 /* Requests a probe, unless the same probe exists already. */
-void plan_ask(struct plan *plan, size_t point, uint64_t replication, double value);
+void plan_request_probe(struct plan *plan, size_t point, uint64_t replication, double value);
 /* Requests a probe of the value in every replication. */
-void plan_ask_all(struct plan *plan, size_t point, double value);
+void plan_request_replications(struct plan *plan, size_t point, double value);
 /* Computes the requested probes. Returns EXIT_CODE_DONE, EXIT_CODE_INTERRUPTED or EXIT_CODE_INCOMPLETE. */
 enum exit_code plan_compute(struct probe_runner *runner);
 

@@ -467,8 +467,8 @@ static void run_round(struct confirmation *search, const struct confirm_server *
                       double enough) {
     for (struct pool_candidate *pool = pools->items; pool < pools->items + pools->count; pool++) {
         bool is_promising = is_eligible(pool) && pool->median >= enough;
-        bool stays = pool->runs < POOL_RUNS_MIN || is_promising;
-        if (!stays || has_spent(search, COMPARING)) {
+        bool gets_another_run = pool->runs < POOL_RUNS_MIN || is_promising;
+        if (!gets_another_run || has_spent(search, COMPARING)) {
             continue;
         }
         const struct confirm_run *run = measure_briefly(search, server, pool->size, POOL_RUN);
@@ -540,9 +540,9 @@ static void compare_pools(struct confirmation *search, const struct confirm_serv
 static void search_pool(struct confirmation *search, const struct confirm_server *server, double start) {
     struct pool_candidates pools = {0};
     /* Double and halve the size up to the bounds. add_pool ignores the repeats there. */
-    for (int doublings = 0; doublings < SIZES_MAX; doublings++) {
-        add_pool(&pools, nearest_allowed(search, ldexp(start, doublings)));
-        add_pool(&pools, nearest_allowed(search, ldexp(start, -doublings)));
+    for (int exponent = 0; exponent < SIZES_MAX; exponent++) {
+        add_pool(&pools, nearest_allowed(search, ldexp(start, exponent)));
+        add_pool(&pools, nearest_allowed(search, ldexp(start, -exponent)));
     }
     compare_pools(search, server, &pools);
 

@@ -66,7 +66,7 @@ static void name_statement(const struct run_result *result, struct plan_reading 
         text_add(&name, "%s, `", blame->words[BLAME_PLACE]);
         encoding_add_short(blame->words[BLAME_TEXT], STATEMENT_BYTES, &name);
         text_add(&name, "`");
-        plan_copy_name(reading->statement, sizeof reading->statement, name.bytes);
+        plan_copy_truncated(reading->statement, sizeof reading->statement, name.bytes);
     }
 }
 
@@ -114,7 +114,7 @@ static void take_reading(struct plan_measurement *measurement, const struct run_
         }
     }
     const struct text *message = result.status == RUN_OK ? &remarks.warnings : &result.message;
-    plan_copy_name(reading->message, sizeof reading->message, text_string(message));
+    plan_copy_truncated(reading->message, sizeof reading->message, text_string(message));
     memcpy(reading->settings, remarks.settings, sizeof reading->settings);
 
     for (size_t i = 0; i < plan->request->objective_count; i++) {

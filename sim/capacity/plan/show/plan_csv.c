@@ -117,12 +117,12 @@ void plan_add_answers_csv(const struct plan *plan, struct text *out) {
     add_header(plan, "met,search_ended,near_overload,edge,low,high", out);
     for (size_t i = 0; i < plan->answers.count; i++) {
         const struct answer *answer = &plan->answers.items[i];
-        bool has_edge = answer->found && !answer->open_end;
+        bool has_edge = answer->found && !answer->stopped_at_bound;
         bool has_interval = has_edge && plan->facts->replications > 1;
 
         begin_row(plan, answer->point, answer->value, out);
         add_truth(answer->found, out);
-        add_truth(answer->open_end, out);
+        add_truth(answer->stopped_at_bound, out);
         add_truth(answer->is_near_overload, out);
         rows_cell_number(out, has_edge ? answer->estimate : (double)NAN);
         rows_cell_number(out, has_interval ? answer->low : (double)NAN);

@@ -71,7 +71,7 @@ static void collect_curve(const struct plan *plan, const struct answer *answer, 
         const struct probe *probe = &plan->probes.items[i];
         /* Whole numbers get a logarithmic axis, which has room for all values. */
         bool is_in_view = plan_is_whole(plan) || probe->value <= 2 * answer->value;
-        if (!is_in_view || !plan_is_tried(plan, answer->point, probe)) {
+        if (!is_in_view || !plan_represents_tried_value(plan, answer->point, probe)) {
             continue;
         }
 

@@ -31,7 +31,7 @@ static size_t run_at(const struct confirmation *search, double value) {
 
 /* Returns the run that shows the bottleneck: the nearest run that missed the objectives, or else the run at the
  * answer. */
-static size_t limited_run(const struct confirmation *search) {
+static size_t bottleneck_run(const struct confirmation *search) {
     if (has_missed_check(search)) {
         return run_at(search, search->missed);
     }
@@ -127,7 +127,7 @@ static void add_lock_waits(const struct plan *plan, size_t run, struct text *out
 
 static void add_limit(const struct plan *plan, struct text *out) {
     const struct confirmation *search = &plan->confirm;
-    size_t run = limited_run(search);
+    size_t run = bottleneck_run(search);
     if (search->goal != GOAL_BEST && is_confirmed(search) && run == search->check) {
         text_add(out, "The search did not reach the limit.");
         return;
@@ -191,7 +191,7 @@ static void add_certainty(const struct plan *plan, struct text *out) {
     add_run(plan, has_check ? search->check : search->runs.count - 1, out);
     if (is_confirmed(search) && has_missed_check(search)) {
         text_add(out, ", and ");
-        add_run(plan, limited_run(search), out);
+        add_run(plan, bottleneck_run(search), out);
     }
     text_add(out, ".");
 
@@ -233,7 +233,7 @@ static void add_doubts(const struct plan *plan, struct text *out) {
     }
 
     double bound = plan_wants_min(plan) ? search->min : search->max;
-    bool can_extend = search->value != 1 && !plan->nothing_beyond;
+    bool can_extend = search->value != 1 && !plan->is_bound_final;
     if (search->value == bound && can_extend) {
         text_add(out, " The range ends there: extend it with %s.", plan_wants_min(plan) ? "--from" : "--to");
     }
@@ -260,7 +260,7 @@ void plan_word_verdict(const struct plan *plan, struct plan_words *words) {
         add_doubts(plan, &words->certainty);
     }
     if (!is_confirmed(search) || has_missed_check(search)) {
-        add_warnings(plan, limited_run(search), &words->notes);
+        add_warnings(plan, bottleneck_run(search), &words->notes);
     }
 
     if (plan->request->server->facts.has_existing_tables) {
