@@ -187,7 +187,8 @@ static void imply_value(const struct command_line *line, struct cli_flag *flag) 
     if (has_value(line)) {
         return;
     }
-    /* The value is missing. If there is a hint, the user probably meant another flag, so the hint is printed. */
+    /* The value is missing. If the word resembles another flag, the user probably meant that one, so it is reported
+     * as an unknown flag with a hint. Both calls exit. */
     if (option != NULL && unknown_flag_hint(line->argp, flag->typed) == NULL) {
         cli_bad_usage(line->command, "%s needs a value. `ccsim help %s' explains the key", flag->typed, option->name);
     }
@@ -301,6 +302,8 @@ static error_t call_command_parser(int key, char *text, struct argp_state *state
     return result;
 }
 
+/* Parses in two passes. The first checks the flags, and rewrites them into words that argp knows. Then argp parses
+ * these words. A mistake exits with a usage error. */
 void cli_parse(const struct argp *argp, int argc, char **argv, void *input) {
     password_refuse(argp, argc, argv);
 

@@ -121,7 +121,8 @@ static void take_only(struct cli_config *config, const char *text) {
     vector_push(&config->onlys, flag->setting);
 }
 
-/* Handles --KEY VALUE. Algorithms and workloads add up, like the algorithms of `play`. For other keys, the last flag wins. */
+/* Handles --KEY VALUE. Repeated algorithms and workloads are joined into a list: `-a 2pl -a occ` means `-a 2pl,occ`.
+ * For other keys, the last flag wins. */
 static void take_key(struct cli_config *config, const char *word) {
     struct experiment_flag *flag = current_flag(config);
     const char *key = setting_key(word);
@@ -215,7 +216,9 @@ static _Noreturn void refuse_without_config(const struct cli_config *config) {
     cli_bad_usage(config->command, "no config given. Name a file, an experiment, or a workload: --workload hot_row");
 }
 
-/* Replaces the settings of workload.name by those that a shared config needs. These come first, so --title wins. */
+/* Removes the user's settings of workload.name, because the preset has chosen the config. A config that several
+ * workloads share needs the name and a title as settings. These go before the user's, so that --title overrides the
+ * title. */
 static void complete_preset(struct cli_config *config, const struct preset *preset) {
     const char **given = config->sets.items;
     size_t count = config->sets.count;

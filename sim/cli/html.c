@@ -101,7 +101,8 @@ static int write_page(const char *path, json_t *content, const char *text) {
         return EXIT_CODE_USAGE;
     }
 
-    /* Copy the page, with the JSON in place of the slot's `null`. */
+    /* The page has a placeholder for its content, SLOT_EMPTY, which load_page has checked. Copy the page, with the
+     * JSON in place of the placeholder's `null`. */
     const char *slot = strstr(page, SLOT_EMPTY);
     SCOPED_TEXT(copy);
     json_object_set_new(content, "text", json_string(text));

@@ -254,6 +254,7 @@ static void explain_unknown(const char *command, enum shipped_kind kind, const c
     bool looks_like_path = strpbrk(word, "./") != NULL;
     const char *noun = kind_words[kind].noun;
     if (of_other_kind != NULL) {
+        /* explore reads SQL too, so its user is not sent to the file's usual command. */
         bool explores = of_other_kind->kind == SHIPPED_SQL && strcmp(command, "ccsim explore") == 0;
         text_add(out, "`%s' is one of the %ss. Use: ccsim %s %s", word, kind_words[of_other_kind->kind].noun,
                  explores ? "explore" : of_other_kind->command, of_other_kind->name);
@@ -295,7 +296,8 @@ static const char *find_by_name(enum shipped_kind kind, const char *word) {
     return path;
 }
 
-/* Returns the path for a name such as hot_row. Other words stay as they are, and the caller reports a missing file. */
+/* Returns the path for a name such as hot_row. Exits with a usage error if the name is unknown. Other words, such as
+ * `-`, a written schedule or a wrong path, are returned unchanged, and the caller reports a missing file. */
 const char *shipped_resolve(const char *command, enum shipped_kind kind, const char *word) {
     if (word[0] == '\0' || strcmp(word, "-") == 0 || is_own_file(word)) {
         return word;

@@ -20,6 +20,7 @@ static enum export_format format_named(const char *command, const char *name) {
     cli_bad_usage(command, "--table: `%s' is not one of md, latex, csv, text", name);
 }
 
+/* Returns the metric's full name. A name with a type stays as it is. Exits if the metric is unknown. */
 static const char *metric_named(const char *command, const char *name) {
     size_t count;
     const struct metric *metrics = metrics_all(&count);

@@ -172,6 +172,7 @@ static const char *owner_of(const char *name) {
     return NULL;
 }
 
+/* Returns the text that follows the message about an unknown flag, with its leading punctuation, or NULL. */
 const char *unknown_flag_hint(const struct argp *argp, const char *flag) {
     bool takes_keys = cli_flag_of_key(argp, CLI_KEY) != NULL;
     if (foreign_advice(argp, flag) != NULL) {

@@ -401,6 +401,7 @@ static struct pgbench_report *add_report(struct calibration *calibration, int ke
     }
 }
 
+/* Reads the reports that were given with the flag `key`, such as KEY_ONE for --one. */
 static void read_reports(struct calibrate_arguments *arguments, int key) {
     struct calibration *calibration = &arguments->calibration;
     for (size_t i = 0; i < arguments->reports.count; i++) {
@@ -463,6 +464,7 @@ static bool save(const char *path, const struct text *content, struct text *erro
     return saved;
 }
 
+/* Returns false with an error if the file of -o must not or cannot be written. */
 static bool check_output(struct calibrate_arguments *arguments) {
     const char *path = arguments->output;
     struct stat status;

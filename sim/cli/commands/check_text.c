@@ -93,8 +93,8 @@ static void add_cycle(const struct verdict *verdict, struct text *out) {
 
 static void add_reason(const struct verdict *verdict, enum judge_property property, struct text *out) {
     enum judge_answer answer = verdict_answer(verdict, property);
-    /* If the judge added missing commits, this says how others would change the answer: "yes if T1 commits before
-     * T2". */
+    /* The judge adds the commits that a schedule omits. `otherwise` says how another placing of them would change
+     * the answer, such as "yes if T1 commits before T2". */
     const struct text *otherwise = &verdict->otherwise[property];
     bool may_rest_on_assumption = answer == JUDGE_YES || otherwise->length > 0;
     if (may_rest_on_assumption) {
@@ -309,7 +309,8 @@ static void add_definition(struct text *out, const struct verdict *verdict, cons
     }
 }
 
-/* Names the weakest level whose locks would have stopped the schedule, and the levels that earlier commits would add. */
+/* Names the weakest level whose locks would have stopped the schedule. Then lists the levels that would allow it if
+ * each transaction committed right after its last step. */
 static void add_lock_reason(struct text *out, const struct verdict *verdict) {
     SCOPED_TEXT(with_early_commits);
     bool is_explained = false;
@@ -357,6 +358,7 @@ static void add_levels(struct text *out, const struct verdict *verdict, int requ
         text_add(&lines, " SNAPSHOT ISOLATION forbids reading or overwriting a concurrent transaction's write.");
     }
 
+    /* Without a required level there is nothing to report, just as with a level that allows the schedule. */
     enum judge_answer answer =
         required == CHECK_NO_LEVEL ? JUDGE_YES : check_level_answer(verdict, (enum judge_level)required);
     if (answer == JUDGE_NO) {
@@ -449,7 +451,8 @@ static void add_brief_order(struct text *out, const struct verdict *verdict) {
     vector_free(&orders.numbers);
 }
 
-/* Each class implies the one before it, so the list ends at the first "not". Returns that class, or JUDGE_PROPERTIES. */
+/* Lists the classes from `recoverable` upwards, and stops at the first that the schedule fails, because it fails all
+ * stricter ones too. Returns that class, or JUDGE_PROPERTIES if it fails none. */
 static enum judge_property add_brief_rollbacks(struct text *out, const struct verdict *verdict) {
     enum judge_property broken = JUDGE_PROPERTIES;
     bool depends_on_commits = false;

@@ -167,6 +167,7 @@ int cli_copy(int argc, char **argv) {
 
     struct shipped_list list = shipped_list(SHIPPED_ANY);
     const struct shipped_file *file = shipped_find(&list, arguments.name);
+    /* The name may also mean a workload, whose config is called workload_NAME. */
     const char *workload = arguments.workload != NULL ? arguments.workload : preset_meant(arguments.name);
     if (file == NULL && workload != NULL) {
         file = shipped_find(&list, cli_keep("workload_%s", workload));

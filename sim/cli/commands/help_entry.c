@@ -142,6 +142,7 @@ static void add_experiment(const char *word, struct text *out) {
     shipped_list_free(&experiments);
 }
 
+/* Adds all entries for the word to the empty text `out`. Returns whether there is any. */
 bool help_entry_add(const char *word, struct text *out) {
     bool is_flag = word[0] == '-';
     if (is_flag) {

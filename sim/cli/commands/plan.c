@@ -221,8 +221,8 @@ static void check_arguments(const struct plan_arguments *arguments) {
     }
 }
 
-/* Adds algorithm=NAME for the only model of the server among the points, or else for the server's default. Returns
- * false if several points model the server. */
+/* Adds algorithm=NAME to `set`. NAME is the experiment's algorithm that models this server, or the server's default
+ * if there is none. Returns false with a message if several points model the server. */
 static bool choose_algorithm(const struct experiment *preview, const struct server_target *target, struct text *set) {
     size_t models = 0;
     for (size_t i = 0; i < experiment_facts(preview)->points; i++) {
@@ -254,7 +254,7 @@ static enum exit_code calibrate_and_plan(struct planner_request request, const s
     enum exit_code end = EXIT_CODE_DONE;
     text_add(&folder, "results/%s", facts->stem);
 
-    /* The model has no watches, so only the server can test an objective about one. */
+    /* A watch is a metric that only a server measures, so an objective about one cannot be simulated. */
     bool simulates = !request.skips_simulation && !planner_watches(&request);
     /* SQL without a config has only default costs. */
     bool needs_costs = sweep_sql_is_alone(request.experiment) || facts->calibrates;

@@ -171,7 +171,7 @@ int cli_plot(int argc, char **argv) {
     struct measured_folders folders = measured_folders(arguments.folder);
     enum exit_code end = EXIT_CODE_DONE;
 
-    /* A measured figure also shows the prediction, so it is the one that -o writes. */
+    /* -o writes only one figure. Take it from the last folder, because a measured figure also shows the prediction. */
     size_t first = arguments.output != NULL ? folders.count - 1 : 0;
     for (size_t i = first; i < folders.count; i++) {
         end = plot_draw(&(struct plot_request){.folder = folders.items[i],

@@ -110,7 +110,8 @@ const struct argp cli_exercises_parser = {
            "accepted."};
 
 static void complete_request(const char *command, struct exercise_request *request) {
-    /* A request for all topics skips an impossible topic. It is an error only among topics that were named. */
+    /* `topics` has one bit for each topic, and is 0 without --topic. Snapshots are impossible with 2 transactions. A
+     * request for all topics skips them, but naming them is an error. */
     unsigned impossible = request->txns == 2 ? 1U << EXERCISE_SNAPSHOTS : 0;
     unsigned all = EXERCISE_DEFAULT_TOPICS;
     bool wants_all = request->topics == 0 || (request->topics & all) == all;

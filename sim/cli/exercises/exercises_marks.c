@@ -113,6 +113,7 @@ static void report(const struct exercise_sheet *sheet, const struct exercise_sol
     json_decref(file_marks);
 }
 
+/* Marks one student's answers. Returns false if they cannot be read. */
 static bool mark_file(const struct exercise_sheet *sheet, const struct exercise_solution *solutions, const char *path,
                       json_t *marks) {
     SCOPED_TEXT(content);

@@ -135,6 +135,7 @@ static void add_other_levels(struct explore_command *command, struct explore_res
     }
 }
 
+/* Adds one main search for each algorithm. A single algorithm may also get further searches at its other levels. */
 static void add_results(struct explore_command *command) {
     struct play_request *play = &command->arguments.play;
     if (play->level != NULL) {
@@ -192,6 +193,7 @@ static void conclude(struct explore_command *command) {
     const struct explore_result *results = command->results.items;
     size_t refused = 0;
     bool is_safe = true;
+    /* The main searches are those that the user asked for. The results after them are for further levels. */
     for (size_t i = 0; i < command->main_count; i++) {
         if (explore_show_is_refused(&results[i])) {
             refused++;
@@ -364,7 +366,8 @@ static void print_further_notes(const struct explore_command *command, const str
             continue;
         }
 
-        /* The further levels are only a hint, so they get only the differences from a server. */
+        /* A main search gets its whole note. A search at a further level gets only the part that says how the model
+         * differs from a server. */
         SCOPED_TEXT(note);
         struct text line = {0};
         if (i < command->main_count) {
@@ -373,7 +376,7 @@ static void print_further_notes(const struct explore_command *command, const str
             text_add(&note, "%s", text_string(&result->subject->note));
         }
 
-        /* An empty note is never new. */
+        /* strstr always finds an empty note, so that is never printed. */
         bool is_new = strstr(text_string(&said), text_string(&note)) == NULL;
         if (is_new) {
             text_add(&said, "%s", note.bytes);
@@ -528,7 +531,7 @@ static void answer(struct explore_command *command) {
         if (command->status != EXIT_CODE_DONE && !has_partial_answer) {
             return;
         }
-        focus = focus_of(command);
+        focus = focus_of(command); /* the server may have replaced the model's answer */
     }
 
     SCOPED_TEXT(commands);

@@ -146,7 +146,8 @@ static void add_command(const struct explore_arguments *arguments, const struct 
         text_add_shell_word(out, request.settings.items[i]);
     }
 
-    /* A server cannot follow a pace, because it does not pause inside a statement. */
+    /* A `-- pace:` comment pauses a session inside a statement. A server cannot do that, so such a file gets no
+     * --on. */
     bool has_pace = strstr(text_string(file->content), "\n-- pace: ") != NULL;
     const char *target = arguments->play.on.word;
     if (target != NULL && !has_pace) {
@@ -219,7 +220,8 @@ int explore_examples_save(const struct explore_arguments *arguments, const struc
                           struct text *cure_commands) {
     struct explore_saves files = {0};
 
-    /* Scripts pair the commands with `findings` and `warnings` of the JSON, so the queues come last. */
+    /* Users' scripts match the commands by position with `findings` and `warnings` of the JSON. The examples of
+     * queues come last, so that they do not shift these positions. */
     list_examples(arguments, result, EXAMPLES_OF_FAULTS, example_commands, &files);
     list_examples(arguments, result, EXAMPLES_OF_QUEUES, example_commands, &files);
     /* Only the safe cures are saved. They come first in the list. */

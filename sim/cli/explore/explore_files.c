@@ -14,6 +14,7 @@ struct explore_piece {
     bool has_sessionless_sql; /* it has statements that belong to no session */
 };
 
+/* Reads one of several arguments. Exits unless it is a file of SQL. */
 static void read_piece(struct play_request *request, size_t number, struct explore_piece *piece) {
     const char *argument = request->arguments.items[number];
     bool is_file = access(argument, F_OK) == 0 || play_request_names_sql(argument) || strcmp(argument, "-") == 0;

@@ -54,8 +54,8 @@ double explore_runner_now(const struct explore_runner *runner) {
     return progress_seconds_since(&runner->progress.began);
 }
 
-/* Whether this process uses a quarter of the memory that it can get. A growing graph doubles its arrays, and workers copy
- * the pages that they change. */
+/* Whether this process uses more than a quarter of the memory that it can get. The rest is needed as a reserve,
+ * because a growing graph doubles its arrays, and workers copy the pages that they change. */
 static bool is_memory_short(void) {
     FILE *file = fopen("/proc/self/statm", "re");
     if (file == NULL) {
@@ -132,7 +132,8 @@ static void lose_share(void *context, size_t share, int wait_status) {
     ((struct explore_round *)context)->has_failed = true;
 }
 
-/* Lets each worker play about `playouts` playouts. Returns false if workers are of no further use. */
+/* Lets each worker play about `playouts` playouts. Returns false if workers are of no further use. A playout plays
+ * one order. A share is the part of the search's branches that one job gets. */
 static bool play_round(const struct explore_runner *runner, struct explore *search, double playouts) {
     size_t branches = explore_progress(search).branches;
     size_t shares = MIN(branches, (size_t)runner->workers * SHARES_PER_WORKER);

@@ -84,7 +84,8 @@ int explore_server_prepare(struct explore_arguments *arguments, const struct tex
 
 /* ---- On the server ---- */
 
-/* Plays the orders of the file or a cure. Returns whether the server's answer has replaced `answer`. */
+/* Plays the orders of the input on the server. `cure` is the title of a cure, or "" for the user's file. The
+ * server's answer replaces `answer` if it is unsafe, or if the model has refused the file. Returns whether it did. */
 static bool play_and_overrule(struct explore_server *server, struct server_explorer *explorer,
                               const struct explore_input *input, const char *cure, struct explore_answer *answer) {
     bool model_refuses = server->refusal.length > 0;

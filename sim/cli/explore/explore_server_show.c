@@ -27,6 +27,7 @@ static void add_rounds(uint64_t rounds, struct text *out) {
     text_add(out, "%" PRIu64 " round%s with the sessions at the same time", rounds, text_plural(rounds));
 }
 
+/* Describes the survey in the empty text `out`. A round runs all sessions at the same time, in no fixed order. */
 static void add_sentence(const struct server_survey *survey, struct text *out) {
     const struct explore_answer *answer = &survey->answer;
     if (answer->orders == 0) {
@@ -86,6 +87,7 @@ static void print_limits(const struct explore_server *server, bool lacks_cure) {
     bool model_refuses = server->refusal.length > 0;
 
     printf("\n");
+    /* The server gives the answer only if the model has refused the file, or has missed a fault. */
     if (model_refuses) {
         print_line("The server played the orders, because the model refuses ", server->refusal.bytes);
     } else if (of_file->rounds > 0) {

@@ -327,8 +327,8 @@ static void find_reasons(const char *word, struct text *out) {
     }
 }
 
-/* Finds an engine's error by its code or its text. The algorithms of one engine follow each other in the registry,
- * so skipping the last table avoids repeated entries. */
+/* Finds an engine's error by its code or its text. The algorithms of one engine share a table of errors, and are
+ * neighbours in the registry. A table that was just searched is skipped, so that no entry appears twice. */
 static void find_errors(const char *word, struct text *out) {
     const struct engine_error *last_table = NULL;
     for (size_t i = 0; i < cc_registry_count; i++) {

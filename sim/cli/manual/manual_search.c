@@ -48,6 +48,7 @@ static bool mentions(const char *name, const char *query) {
     return found;
 }
 
+/* Lists the titles of the entries that mention the word. Returns whether there is any. */
 bool manual_search(const char *word, struct text *out) {
     struct text query = words_of(word);
     if (query.length < QUERY_BYTES_MIN) {

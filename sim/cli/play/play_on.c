@@ -140,7 +140,7 @@ static int play_file(struct play_request *request, const struct play_input *inpu
      * does. MySQL's plans depend on the moment of its background analysis, unless it gets the statistics first. */
     struct server_script on_server = {.target = target, .skips_statistics = !sql_is_innodb(target->driver->dialect)};
     struct server_play play = {0};
-    /* The note says why there is no prediction. It stays only with --existing-tables. */
+    /* The note says why there is no prediction. It is cleared below, unless the user gave --existing-tables. */
     struct sql_remarks remarks = {.note = "ccsim does not know the rows of existing tables"};
     int status = EXIT_CODE_INTERRUPTED;
     play_sessions_print_title(request);
@@ -214,6 +214,7 @@ static int play_inputs(struct play_request *request, const struct play_input *in
             algorithm = play_on_default_algorithm(request, &inputs[i].text, target.driver->dialect);
         }
         int end = play_file(request, &inputs[i], &target, algorithm);
+        /* The highest exit code of all files is returned. */
         status = MAX(status, end);
     }
     server_close(&target);

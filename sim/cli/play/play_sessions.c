@@ -229,7 +229,8 @@ static void show_run(struct played_file *file, struct sql_tester_run *run, bool 
     }
 }
 
-/* The tester's output is printed only if it is complete. */
+/* Plays each permutation of a spec. The output of --isolationtester is collected in `deferred`, and is printed only
+ * if no mistake occurs. */
 static void play_spec(struct played_file *file, const struct sql_play_request *what) {
     const struct play_request *request = file->request;
     struct sql_mistake *mistake = &file->mistake;

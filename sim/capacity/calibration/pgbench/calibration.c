@@ -229,6 +229,7 @@ static void match_cpu_runs(struct calibration *calibration) {
     check_busy(calibration, calibration_loaded_ping(calibration));
     for (size_t i = 0; i < calibration->pings.count; i++) {
         const struct pgbench_report *ping = &calibration->pings.items[i];
+        /* A report without timings passes this test, so items[0] exists below. */
         if (!may_be_ping(ping)) {
             text_add(&calibration->errors, "%s:%zu: --ping needs a run of SELECT 1\n", ping->name,
                      ping->timings.items[0].line);
@@ -242,12 +243,14 @@ static void match_cpu_runs(struct calibration *calibration) {
     }
 }
 
+/* Checks that the reports belong to the scripts. Returns false if there is an error. */
 bool calibration_match(struct calibration *calibration) {
     match_one_client_runs(calibration);
     if (calibration_models_cpu(calibration)) {
         match_cpu_runs(calibration);
     }
 
+    /* `many` is the run of --many. Without that flag, it has 0 clients. */
     match_concurrent(calibration, &calibration->many);
     for (size_t i = 0; i < calibration->tests.count; i++) {
         const struct pgbench_report *test = &calibration->tests.items[i];

@@ -80,6 +80,7 @@ static void write_log(const struct calibration *calibration, struct text *out) {
     }
 }
 
+/* Ends the section [experiment], which the caller has opened, and adds the sections from [system] to [restart]. */
 static void write_system(const struct calibration *calibration, const struct calibration_group *group,
                          struct text *out) {
     char cost[CALIBRATION_COST_BYTES];

@@ -135,7 +135,8 @@ void calibration_add_cost(const struct calibration *calibration, size_t script, 
         spread = CALIBRATION_SLEEP_SPREAD;
     }
 
-    /* The requested time of a sleep is constant, so all its variation goes into the extra cost. */
+    /* A spread is a standard deviation divided by its mean. The requested time of a sleep is constant, so the extra
+     * cost must vary enough for both. For example, 9 ms of sleep and 1 ms of cost need 10 times the spread. */
     double overrun_spread = fmin(overrun_spread_max, spread * (cost_ms + command->sleep_ms) / cost_ms);
     char cost[CALIBRATION_COST_BYTES];
     text_add(out, " -- cost: %s", calibration_format_cost(cost, cost_ms, fmax(spread, overrun_spread)));
@@ -171,7 +172,8 @@ static void count_command(const struct pgbench_script *script, size_t index, dou
                           struct cpu_script *totals) {
     const struct pgbench_command *command = &script->commands.items[index];
 
-    /* A command that is charged no CPU time is a pause as a whole. Any other pauses only in its pg_sleep. */
+    /* The whole latency counts as a pause if the command is charged no CPU time. Of any other command, only the time
+     * in pg_sleep counts. */
     bool is_sql_without_cpu = pgbench_is_sql(command) && !is_message(command);
     if (is_sleep(command) || is_sql_without_cpu) {
         totals->pause_ms += latency_ms;
@@ -182,6 +184,7 @@ static void count_command(const struct pgbench_script *script, size_t index, dou
         return;
     }
 
+    /* Keep the lowest latency with a log flush (forcing_ms), and the lowest without one (plain_ms). */
     if (forces_log(script, index)) {
         totals->forces++;
         totals->forcing_ms = fmin(totals->forcing_ms, latency_ms);

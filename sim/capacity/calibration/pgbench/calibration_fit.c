@@ -94,8 +94,9 @@ static void check_run(struct calibration *calibration, const char *config, const
     }
 }
 
-/* Repeats the config's run until it has enough transactions. One longer run could empty a job queue. pgbench counts a
- * script that rolls back as a transaction. */
+/* Repeats the config's run until `wanted` transactions have ended. It repeats the run instead of lengthening it,
+ * because a long run could empty a job queue. Rollbacks count too, as they do in pgbench. Also sets failed_share and
+ * busy_share of the calibration. */
 static double mean_throughput(struct calibration *calibration, const char *config, struct run_spec *spec,
                               double wanted) {
     enum { REPLICATIONS_MAX = 50 };
@@ -230,6 +231,7 @@ static double choose_waiter_ms(struct calibration *calibration, const struct cal
     if (!clients_wait) {
         return waiter_typical_ms;
     }
+    /* If the simulation is too fast even with the highest cost, the server lost its throughput for another reason. */
     bool can_explain_loss = tps_with_waiter_cost(calibration, all, waiter_max_ms) < many->tps;
     if (!can_explain_loss) {
         return waiter_typical_ms;

@@ -169,7 +169,8 @@ static bool measure_load(struct calibration *calibration, struct pgbench_process
     return true;
 }
 
-/* The test runs in two halves, whose difference shows the noise of the measurement. */
+/* Measures one run for the fit, and tests with another number of clients. The test runs twice, before and after the
+ * fit's run, so that the difference shows the noise of the measurement. */
 static bool measure_concurrency(struct calibration *calibration, struct pgbench_process *process, int seconds) {
     struct pgbench_job fit = {.title = "the cost of a waiter",
                               .clients = FIT_CLIENTS,

@@ -93,7 +93,7 @@ static const char *read_tables(struct calibration *calibration, char *answer) {
 
 static bool ask_tables(struct calibration *calibration, struct pgbench_process *process) {
     SCOPED_TEXT(block);
-    /* The declarations end with `names text[] = `. The names of the tables complete them. */
+    /* The constant `declarations` is PL/pgSQL that ends with `names text[] = `. Append the array of table names. */
     text_add(&block, "%sARRAY[", declarations);
     for (size_t i = 0; i < calibration->uses.tables.count; i++) {
         if (i > 0) {

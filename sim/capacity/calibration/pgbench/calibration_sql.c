@@ -209,7 +209,8 @@ void calibration_report_error(struct calibration *calibration, const char *confi
         return;
     }
 
-    /* The schema's first line is number 1. A negative number wraps around, and so fails the test below. */
+    /* The schema's line 1 is line `ddl_line` of the config. For a line far above it, the unsigned result wraps
+     * around to a huge number, which is not in the schema. */
     size_t schema_line = line + 1 - calibration->ddl_line;
     bool is_in_schema = schema_line <= count_lines(calibration->ddl.bytes, calibration->ddl.length);
     if (is_in_schema && calibration->schema_path != NULL) {

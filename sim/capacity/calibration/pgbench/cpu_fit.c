@@ -32,7 +32,8 @@ static double cheapest_message_ms(const struct cpu_fit *fit, const struct cpu_sc
     return script->cpu_ms * fmin(1 / script->messages, fmax(0, share));
 }
 
-/* A config has one cost for each kind of work, so several scripts get their mean. */
+/* A config has one cost for each kind of work, so several scripts get their mean. `crowd` and the constants *_units
+ * are multiples of fit->unit_ms, the CPU time of SELECT 1. */
 static struct cpu_costs costs_of(const struct cpu_fit *fit, size_t first, size_t count, double crowd) {
     struct cpu_script sum = {0};
     double message_ms = fit->unit_ms;
@@ -87,7 +88,8 @@ static void improve(const struct cpu_fit *fit, size_t index, double crowd) {
         return;
     }
 
-    /* The run under load corrects the CPU time. */
+    /* The run under load corrects the CPU time. `script->loaded` is measured, and `loaded` is simulated. If both
+     * saturate the CPUs, the CPU time is inversely proportional to the throughput. */
     double factor;
     if (script->loaded.busy >= saturated && loaded.busy >= saturated) {
         factor = loaded.tps / script->loaded.tps;
@@ -97,7 +99,8 @@ static void improve(const struct cpu_fit *fit, size_t index, double crowd) {
     double added_cpu_ms = (factor - 1) * script->cpu_ms;
     script->cpu_ms *= factor;
 
-    /* The time that one client still lacks is time without a CPU. */
+    /* With one client, the measured and the simulated transaction may still differ in length. That gap is time
+     * without a CPU. It goes into the waits at the server if there are any, or else into the round trips. */
     double gap_ms = 1e3 / script->one.tps - 1e3 / one.tps - added_cpu_ms;
     if (script->waits_ms > 0) {
         script->waits_ms = fmax(0, script->waits_ms + gap_ms);

@@ -146,6 +146,8 @@ static struct script_value value_of(struct use_finder *finder, const struct sql_
     return script_value_of(finder->sql, finder->variables, expr);
 }
 
+/* Records the columns that the expression mentions, and its time in pg_sleep (NaN if unknown). The parser stores a
+ * slice such as a[1:2] as a call of the function "[:]". */
 static void visit_expr(struct use_finder *finder, const struct sql_expr *expr, const struct use_scope *scope) {
     if (expr == NULL) {
         return;
@@ -174,7 +176,8 @@ static void record_test(struct use_finder *finder, const struct use_scope *scope
     use_column(finder, scope, column, (struct column_use){.kind = USE_TEST, .op = op, .value = value});
 }
 
-/* Records each part of a condition that has the form `column op value`, or can be read in this form. */
+/* Records each part of a condition that has the form `column op value`, or can be read in this form. For example,
+ * `WHERE done` is read as `done = true`, and `a IN (1, 2)` as `a = 1` and `a = 2`. */
 static void visit_tests(struct use_finder *finder, const struct sql_expr *expr, const struct use_scope *scope) {
     /* `a < b` is also a test of b: `b > a`. */
     static const enum sql_operator mirrored[] = {[SQL_EQ] = SQL_EQ, [SQL_NE] = SQL_NE, [SQL_LT] = SQL_GT,
@@ -427,6 +430,7 @@ static void visit_command(struct use_finder *finder, struct pgbench_command *com
     finder->command = command;
     command->sleep_ms = 0;
 
+    /* The parser stores the expression of \set or \sleep as the only item of a query. */
     if (statement->command == SQL_QUERY) {
         visit_query(finder, statement->query, NULL);
     } else if (statement->command == SQL_ASSIGN || statement->command == SQL_SLEEP) {
@@ -436,7 +440,8 @@ static void visit_command(struct use_finder *finder, struct pgbench_command *com
         command->sleep_ms = value.is_bounded ? value.mean / 1e3 : NAN; /* the value is in microseconds */
     }
 
-    /* After an assignment inside \if, the variable may have its old or its new value. */
+    /* `stores` lists the variables that the command assigns. After an assignment inside \if, a variable may have its
+     * old or its new value. */
     for (size_t i = 0; i < statement->stores.count; i++) {
         struct script_value *variable = &finder->variables[statement->stores.items[i]];
         if (may_be_skipped && variable->is_bounded) {

@@ -132,6 +132,7 @@ static struct script_value value_of_call(const char *name, size_t arguments, con
         return value;
     }
 
+    /* pgbench's own division is stored as a call of the function "/". */
     if (strcmp(name, "/") == 0) {
         return compute(SQL_DIVIDE, first, second);
     }

@@ -274,7 +274,8 @@ void table_assume(const struct table_use *table, struct text *out) {
         text_add(&columns, "id bigint");
     }
 
-    /* pgbench would stop at a duplicate key. So if the scripts insert the same key repeatedly, it cannot be unique. */
+    /* Scripts that insert keys of their own and never delete rows are assumed to repeat a key. pgbench would stop at
+     * a duplicate in a unique index, so the key then gets an ordinary index. */
     bool has_duplicates = inserts_of(table, key) == INSERTS_GIVE_KEY && !table->deletes;
     if (key != NULL && !has_duplicates) {
         begin_definition(&columns);

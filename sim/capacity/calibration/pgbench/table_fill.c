@@ -152,7 +152,8 @@ static void place_keys(struct table_use *table, const char *column, const struct
     }
 }
 
-/* Places the keys, and adds the number of rows as SQL. */
+/* Sets the table's first key, and adds its number of rows as SQL. A large table may be folded: it gets only
+ * :rows_most rows, and the scripts' keys wrap around. */
 static void add_size(struct table_use *table, const struct sql_index *key, int64_t scale, struct text *size) {
     const char *column = NULL;
     struct script_value range = {0};
@@ -219,7 +220,8 @@ static void add_named_texts(const struct table_use *table, const struct sql_colu
     }
 }
 
-/* Turns distinct numbers into distinct values. The first rows get the texts that the scripts name. */
+/* Turns distinct numbers into distinct values. The first rows get the texts that the scripts name. `number` is an
+ * SQL expression, such as `n`. */
 static void add_distinct(const struct table_use *table, const struct sql_column *column, const char *number,
                          struct text *out) {
     const char *prefix = sought_range(table, column->name).prefix;
@@ -435,6 +437,7 @@ static void add_value(const struct script_uses *uses, const struct table_use *ta
     add_unique_number(table, column, &number);
     bool must_be_distinct = number.length > 0;
     if (must_be_distinct) {
+        /* In the generated INSERT, `n` is the row's number: 1, 2, 3 and so on. */
         bool sequence_gives_same = column->sequence != NULL && strcmp(number.bytes, "n") == 0;
         if (!sequence_gives_same) {
             add_distinct(table, column, number.bytes, out);

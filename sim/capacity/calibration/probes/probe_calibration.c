@@ -51,6 +51,7 @@ static bool load_curves(struct probe_fitting *fitting, bool is_on_server, struct
         return true;
     }
 
+    /* Load with the server's default algorithm. It is the first setting, so that the user's settings override it. */
     SCOPED_TEXT(choice);
     VECTOR(const char *) sets = {0};
     text_add(&choice, "algorithm=%s", fitting->server);
@@ -212,7 +213,8 @@ static bool write_config(const struct probe_fitting *fitting, const struct rate_
     SCOPED_TEXT(config);
     SCOPED_TEXT(fitted_to);
     bool is_poor_fit = describe_points(fitting, fit->cpus, &fitted_to) > MARGIN_MIN_PERCENT;
-    /* The head ends with "measured for ". Both branches below leave the section [experiment] open. */
+    /* fitting->head is the config's opening comment, up to the words "measured for ". Both branches below end inside
+     * the section [experiment], to which the keys after them belong. */
     text_add(&config, "%s%" PRId64 " s.\n", fitting->head.bytes, fitting->order.seconds);
     if (sweep_sql_is_alone(&fitting->order.experiment)) {
         text_add(&config, "%salgorithm = %s\n", sweep_sql_default_runs(), fitting->server);
@@ -250,7 +252,8 @@ static const char *fitted_points(const struct probe_fitting *fitting, const char
     return line + strlen(key);
 }
 
-/* Makes the stored config the last file of the result's experiment, if fitted_points accepts it. */
+/* Makes the stored config the last file of the result's experiment. Returns false if there is none for this server
+ * and SQL, or if it was measured too briefly. */
 static bool adopt_config(const struct probe_fitting *fitting, int64_t measured_seconds_min) {
     struct probe_calibration *result = fitting->result;
     text_add(&result->path, "%s/costs.ini", fitting->folder.bytes);
@@ -328,6 +331,7 @@ static enum exit_code measure(struct probe_fitting *fitting) {
     return EXIT_CODE_DONE;
 }
 
+/* A failed fit also returns EXIT_CODE_DONE. The result then has no path, and its sentence says why. */
 static enum exit_code fit_costs(struct probe_fitting *fitting) {
     SCOPED_TEXT(errors);
     struct rate_fit fit = {.probes = fitting->model, .errors = &errors, .cpus.count = stated_cpus(fitting)};
@@ -420,6 +424,7 @@ enum exit_code probe_calibrate(const struct probe_calibration_order *order, stru
                                     .server = server_algorithm(order->target),
                                     .clients = PROBE_CALIBRATION_CLIENTS};
     fitting.order.seconds = order->seconds > 0 ? order->seconds : PROBE_CALIBRATION_SECONDS;
+    /* `room` is the number of clients that the server admits. */
     while (fitting.clients > order->target->room) {
         fitting.clients /= 2;
     }
@@ -433,7 +438,7 @@ enum exit_code probe_calibrate(const struct probe_calibration_order *order, stru
         calibration->is_refused = true;
         text_add(&calibration->sentence, "%.*s", (int)strcspn(text_string(&errors), "\n"), text_string(&errors));
     } else {
-        /* All curves run with the system of the first probe. */
+        /* rate_curve_spec takes the [system] of every curve from RATE_PING. So copy the user's drivers there. */
         int64_t drivers = fitting.model[RATE_OWN].setting.spec.system.drivers;
         fitting.model[RATE_PING].setting.spec.system.drivers = drivers;
         fitting.on_server[RATE_PING].setting.spec.system.drivers = drivers;

@@ -159,7 +159,7 @@ enum exit_code probe_survey(const struct server_target *target, const struct rat
     text_add(own, RATE_HEADER "\n");
 
     for (uint64_t round = 1; round <= ROUNDS; round++) {
-        /* The user's SQL comes first, so that its mistakes show at once. */
+        /* Count down from the last kind, the user's SQL, so that its mistakes show at once. */
         for (int kind = RATE_OWN; kind >= 0; kind--) {
             const struct rate_curve *curve = &curves[kind];
             int64_t duration_ns = kind == RATE_OWN ? 2 * window_ns : window_ns;

@@ -12,7 +12,8 @@ enum {
 };
 
 struct rate_cpus rate_cpus_count(const struct rate_curve *probes) {
-    /* The measurements of 0.4.0 lack the probe that computes. Updates of many rows come closest to it. */
+    /* RATE_BURN is the probe that only uses CPU time. Measurements saved by 0.4.0 lack it. RATE_COLD, which updates
+     * many rows, comes closest to it. */
     bool has_burn = rate_curve_at(&probes[RATE_BURN], 1) > 0;
     const struct rate_curve *curve = &probes[has_burn ? RATE_BURN : RATE_COLD];
     double one_client_tps = fmax(1, rate_curve_at(curve, 1));
@@ -24,7 +25,8 @@ struct rate_cpus rate_cpus_count(const struct rate_curve *probes) {
         cpu_seconds -= 1 / ping_tps;
     }
 
-    /* A point that leaves CPUs idle gives a lower bound. Each full point gives an estimate. */
+    /* While the throughput grows almost in proportion to the clients, CPUs are left idle, and the busy CPUs are only
+     * a lower bound. Any other point is "full": all CPUs are busy, so it estimates their number. */
     double count = 1;
     VECTOR(double) estimates = {0};
     for (size_t i = 0; i < curve->points.count; i++) {

@@ -93,6 +93,7 @@ static void simulate_run(void *context, size_t job, struct text *answer) {
     const struct rate_run *run = &problem->runs.items[job];
     struct run_spec spec =
         rate_curve_spec(run->curve, problem->fit->probes, run->point->clients, (int64_t)run->ms * 1000000);
+    /* Set each cost by parsing it as the text of a config. */
     char value[VALUE_BYTES];
     for (enum rate_cost cost = 0; cost < RATE_COSTS; cost++) {
         bool parses = option_parse(option_find(&cost_options, names[cost]), format_cost(value, problem->fit, cost),
@@ -229,8 +230,9 @@ static bool try_step(struct rate_problem *problem, const gsl_vector *step, gsl_v
     return is_better;
 }
 
-/* One step of Levenberg's method. The noise of simulations needs wide differences and bounded moves, so GSL solves the
- * linear problem of each step, and does not drive the search. */
+/* Makes one step of Levenberg's method. GSL solves only the linear problem of the step. Its nonlinear solver is not
+ * used, because simulations are noisy: the slopes must be measured over a wide `difference`, and the length of a
+ * step must be limited. */
 static void improve(struct rate_problem *problem, double difference, gsl_vector *x, gsl_vector *errors) {
     gsl_matrix *slopes = gsl_matrix_alloc(errors->size, x->size);
     gsl_multifit_linear_workspace *work = gsl_multifit_linear_alloc(errors->size, x->size);

@@ -74,7 +74,8 @@ static const char *find_fault(const struct rate_score *score, const struct csv *
     return NULL;
 }
 
-/* Leaving a variant or a server out of the other two files is the way to score only a part. */
+/* Prints a note on the rows of curves.csv whose variant or server is missing from variants.csv or probes.csv. This
+ * is no error, because users omit them there to score only a part. */
 static void note_unused_curves(const struct rate_score *score) {
     const struct cells *runs = &score->curves.cells;
     size_t first = 0, count = 0;
@@ -283,6 +284,7 @@ static enum exit_code fit_and_score(struct rate_score *score, struct rate_curve 
         fprintf(stderr, "The predictions for hot rows are uncertain: " ADVICE_INNODB_LOCKS_TEXT "\n");
     }
 
+    /* Row 0 is the header. After a failure, fit.end makes score_base skip the remaining variants. */
     for (size_t row = 1; row < score->variants.cells.rows; row++) {
         const char *ending = strrchr(cells_named(&score->variants.cells, row, "variant"), '.');
         if (ending != NULL && strcmp(ending, ".base") == 0) {
@@ -356,6 +358,7 @@ enum exit_code rate_score(const char *folder, const char *sql_folder, int64_t st
     enum exit_code end = score_servers(&score);
     fflush(stdout);
     if (end == EXIT_CODE_DONE) {
+        /* Compare the fit with a naive prediction, which copies the base workload's curve. */
         print_hits("fit", score.fitted, score.points);
         print_hits("base's curve", score.copied, score.points);
     }

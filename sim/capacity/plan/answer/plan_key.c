@@ -148,6 +148,8 @@ static double read_at(const struct grid_position *position, const struct axis *k
     if (setting != NULL) {
         return read_text(option, setting->value, shape, &ignored);
     }
+    /* The config does not set the key. rates.TYPE and clients.TYPE then count as 0, and other keys have their
+     * default. */
     if (plan_is_type_key(key->key)) {
         return 0;
     }
@@ -275,6 +277,7 @@ static bool point_with(const struct grid_position *position, const struct axis *
         axis = copy.axes.count++;
     }
     copy.axes.items[axis] = *key;
+    /* Select the key's only value. position_of has allocated one spare index for a new axis. */
     position->indexes[axis] = 0;
 
     bool is_valid = build_point(&copy, position->indexes, point, error);
@@ -282,6 +285,7 @@ static bool point_with(const struct grid_position *position, const struct axis *
     return is_valid;
 }
 
+/* Builds the point `number` with the varied key set to `value`. Returns false if that value is invalid there. */
 bool plan_point(const struct plan *plan, size_t number, double value, struct point *point) {
     bool is_system_key = plan->request->vary != PLANNER_OTHER;
     if (is_system_key) {

@@ -107,7 +107,8 @@ static bool type_keeps_up(const struct plan *plan, const struct run_result *own,
     return !gives_up(plan, own) && ended_of(own) >= ended_min;
 }
 
-/* A frequent type hides a rare one in the totals. So a type with its own load or objective is also judged alone. */
+/* The totals can look good while a rare transaction type falls behind. So a type with its own load or objective is
+ * also judged alone. */
 static void judge_types(const struct plan *plan, const struct run_spec *spec, const struct run_result *result,
                         struct probe_outcome *outcome) {
     const struct workload_types *types = &spec->workload->types;
@@ -143,8 +144,8 @@ void plan_name_hot_row(const struct blames *blames, struct probe_outcome *outcom
     }
 }
 
-/* Returns the type that misses a limit for all types by the most: its margin is the most negative. The name stays
- * empty if no type misses a limit. */
+/* Applies each overall limit on the response time to the single transaction types. Returns the type with the worst
+ * miss, which is the most negative margin. The name stays empty if no type misses a limit. */
 static struct slow_type find_slow_type(const struct plan *plan, const struct run_spec *spec,
                                        const struct run_result *result) {
     struct slow_type slow = {0};
@@ -225,8 +226,9 @@ void plan_summarize(const struct plan *plan, const struct run_spec *spec, const 
     outcome->piles_up = demand_of(spec).is_open && result->live_change >= PILE_MIN && backlog_has_doubled;
 }
 
-/* Response times cover only commits. If a limit is missed once the unfinished transactions that are older than the
- * limit count too, that worse value replaces the metric. */
+/* Response times cover only commits, so they omit transactions that are stuck. This judges each latency objective
+ * again, and includes the unfinished transactions that are already older than its limit. If the objective then
+ * fails, the worse value replaces the metric. */
 void plan_count_overdue(const struct plan *plan, const struct run_spec *spec, const struct run_result *result,
                         struct probe_outcome *outcome) {
     for (size_t i = 0; i < plan->request->objective_count; i++) {

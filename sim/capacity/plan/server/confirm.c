@@ -205,11 +205,13 @@ static bool overloads_server(struct confirmation *search, const struct confirm_s
     }
 
     bool may_repeat = run->duration_s < CHECK_MIN * search->budget_s && !has_spent(search, BRACKETING);
+    /* is_beyond means that the run missed because of too much load or too few resources. */
     bool may_be_stall = run->is_beyond && run->keeps_up;
     if (!may_be_stall || !may_repeat) {
         return run->is_beyond;
     }
 
+    /* The first run has missed, so both further runs must pass. */
     for (int i = 0; i < 2; i++) {
         run = measure_briefly(search, server, value, SHORT_RUN);
         if (run == NULL || run->is_beyond) {
@@ -289,7 +291,8 @@ static double next_in_bracket(const struct confirmation *search, struct bracket 
     return latest->value;
 }
 
-/* Narrows the bracket with short runs, starting at `value`. Until both ends are known, the steps grow from `factor`. */
+/* Narrows the bracket with short runs, starting at `value`. Until both ends are known, the steps grow from `factor`.
+ * `edge.inside` has passed, and `edge.outside` overloads the server. An unknown end is 0. */
 static struct bracket narrow_bracket(struct confirmation *search, const struct confirm_server *server,
                                      struct bracket edge, double value, double factor) {
     while (goes_on(search)) {
@@ -324,6 +327,8 @@ static struct bracket narrow_bracket(struct confirmation *search, const struct c
 /* Checks that the server cannot carry much more than the accepted value. If it can, returns a harder value to check,
  * and otherwise 0. */
 static double check_neighbour(struct confirmation *search, const struct confirm_server *server) {
+    /* NEIGHBOUR, RESERVE and NARROW are factors by which `step` makes a value harder. search->missed is a value that
+     * failed its check, or 0. */
     double next = step(search, search->value, NEIGHBOUR);
     bool is_at_bound = next == search->value;
     if (is_at_bound || next == search->missed) {
@@ -381,8 +386,9 @@ static void search_edge(struct confirmation *search, const struct confirm_server
     double value = value_to_check(search, edge);
     int failures = 0;
 
+    /* The value 0 means that nothing is left to check. */
     while (value > 0) {
-        /* A check that is cut short could pass between two stalls. */
+        /* Do not start a shortened check. It could fall between two stalls of the server, and pass by luck. */
         if (left_s(search) < CHECK_RUN * search->budget_s) {
             search->is_late = true;
             return;
@@ -463,6 +469,7 @@ static struct pool_candidate *pick_pool(struct pool_candidates *pools, double en
 
 static struct pool_candidate *fastest(struct pool_candidates *pools) { return pick_pool(pools, (double)INFINITY); }
 
+/* Measures each pool once more. After POOL_RUNS_MIN runs, a pool needs the throughput `enough` to take part. */
 static void run_round(struct confirmation *search, const struct confirm_server *server, struct pool_candidates *pools,
                       double enough) {
     for (struct pool_candidate *pool = pools->items; pool < pools->items + pools->count; pool++) {
@@ -499,6 +506,7 @@ static void find_equal_pools(struct confirmation *search, const struct pool_cand
             search->is_late = true; /* the time ran out before this pool had its runs */
         }
 
+        /* The noise is two standard errors of the difference, but at most the gap at which run_round drops a pool. */
         double noise_max = (1 - KEEP_SHARE) * best->median;
         double noise = fmin(2 * hypot(error_of(pool), error_of(best)), noise_max);
         bool is_as_fast = pool->median >= fmin(EQUAL * best->median, best->median - noise);
@@ -602,6 +610,8 @@ static double find_shortest_undecided(struct confirmation *search) {
             continue;
         }
 
+        /* A check needs enough transactions (min_s), and enough cycles of think time (cycles_s). more_s estimates
+         * the further time that would decide it. That estimate may be infinite, so it is capped. */
         double shortest_s = fmax(run->min_s, search->cycles_s);
         double longest_s = GROWTH_MAX * fmax(run->judged_s, shortest_s);
         double needed_s = fmin(run->judged_s + run->more_s, longest_s);

@@ -126,6 +126,7 @@ void plan_judge(const struct plan *plan, const struct latency_sample *samples, s
     /* Read this before the test below sets is_overloaded for a load that was not served. */
     bool is_missed = judgement.is_overloaded || judgement.lacks_throughput;
     run->served_share = served_share(plan, reading, run);
+    /* Among the whole-numbered keys, only the number of clients can have a served share below 1. */
     bool has_too_many_clients = plan_is_whole(plan) && run->served_share < 1;
     run->keeps_up = outcome->keeps_up && !has_too_many_clients;
 

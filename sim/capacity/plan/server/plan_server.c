@@ -36,6 +36,7 @@ struct plan_measurement {
     enum exit_code end;
 };
 
+/* Returns false with a message if --on cannot confirm this plan. */
 bool plan_suits_server(const struct plan *plan) {
     const struct experiment *sweep = plan->experiment;
     const struct planner_request *request = plan->request;
@@ -194,6 +195,7 @@ static enum exit_code run_worker(struct plan_measurement *measurement) {
     return EXIT_CODE_DONE;
 }
 
+/* Measures and judges one run. Returns false after a failure, whose exit code is in measurement->end. */
 static bool measure(void *context, struct confirm_run *run) {
     struct plan_measurement *measurement = context;
     struct plan *plan = measurement->plan;

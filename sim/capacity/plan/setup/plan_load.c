@@ -54,7 +54,8 @@ static const char *replaced_key(const struct plan *plan) {
     }
 }
 
-/* Returns false with a message if a flag sets the key that the varied key replaces. */
+/* A system has either clients or an arrival rate. Returns false with a message if the plan varies one of them, and a
+ * flag sets the other. */
 static bool sets_agree(const struct plan *plan) {
     const struct experiment_request *request = plan->request->experiment;
     for (size_t i = 0; i < request->set_count; i++) {
@@ -119,7 +120,7 @@ static struct experiment *load(const struct plan *plan, const char *set, bool is
     request.onlys = onlys.items;
     request.only_count = onlys.count;
     request.is_on_server = is_on_server;
-    /* This stays true while the configs of a plan with --on are loaded for the model. */
+    /* has_server says that the user gave --on. Unlike is_on_server, it is also true when loading for the model. */
     request.has_server = plan->request->experiment->is_on_server;
     struct experiment *experiment = experiment_load(&request, errors);
 

@@ -59,6 +59,7 @@ static bool overrides_key(const struct plan *plan, const struct point *point) {
     return vary != PLANNER_OTHER && !is_printed_alike(plan_value_of(vary, &point->spec), plan->start);
 }
 
+/* Creates an empty answer for each point. Returns false with a message if the sweep cannot be planned. */
 bool plan_open_answers(struct plan *plan) {
     if (plan->facts->points > PLAN_POINTS_MAX) {
         fprintf(stderr, "ccsim: the sweep has %zu points, and a plan can compare at most %d. Pick some with --only\n",

@@ -219,6 +219,7 @@ static void add_warnings(const struct plan *plan, size_t run, struct text *out) 
     }
 }
 
+/* Adds the reservations about a confirmed answer. */
 static void add_doubts(const struct plan *plan, struct text *out) {
     const struct confirmation *search = &plan->confirm;
     const struct probe_outcome *checked = &plan->readings.items[search->check].outcome;

@@ -194,6 +194,7 @@ static void add_path(const struct pgbench_process *process, const struct pgbench
 /* A job of 0 seconds runs its script once. */
 static void build_command(const struct pgbench_process *process, const struct pgbench_job *job,
                           struct pgbench_words *words) {
+    /* -n skips the vacuum, and -r reports the latency of each command. */
     const char *const fixed[] = {process->program, "-n", "-r", "-M", "prepared"};
     for (size_t i = 0; i < sizeof fixed / sizeof fixed[0]; i++) {
         ADD_WORD(words, "%s", fixed[i]);
@@ -277,7 +278,8 @@ static int start(const struct pgbench_process *process, const struct pgbench_job
     }
     int error = *child < 0 ? errno : 0;
 
-    /* A successful exec closes the pipe, so that nothing is read. */
+    /* If exec fails, the child writes its errno to the pipe and exits. A successful exec closes the pipe, so that
+     * nothing is read and `error` stays 0. */
     close(error_pipe[1]);
     if (read(error_pipe[0], &error, sizeof error) > 0) {
         waitpid(*child, NULL, 0);
@@ -419,7 +421,9 @@ bool pgbench_process_ask(struct pgbench_process *process, const char *query, int
     return true;
 }
 
-/* pgbench prints the server's messages of the level INFO, whatever client_min_messages says. */
+/* Runs a block of PL/pgSQL, and adds the value of its variable `answer` to `answer`. Returns false if pgbench fails.
+ * The value is sent between two tags in a message of the level INFO, which pgbench prints whatever
+ * client_min_messages says. */
 bool pgbench_process_ask_text(struct pgbench_process *process, const char *declarations, const char *body,
                               struct text *answer, struct text *errors) {
     static const char start[] = "<ccsim>", end[] = "</ccsim>";

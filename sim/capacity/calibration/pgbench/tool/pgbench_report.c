@@ -199,7 +199,7 @@ static const char *begin_table(struct pgbench_report_reader *reader) {
     return NULL;
 }
 
-/* Lines with an unknown label are skipped. */
+/* Lines with an unknown label are skipped. Returns a description of the line's problem, or NULL. */
 static const char *take_labelled_line(struct pgbench_report_reader *reader, char *at) {
     struct pgbench_report *report = reader->report;
     take_label(&at, "-"); /* the lines about one of several scripts begin with a dash */
@@ -229,6 +229,7 @@ static const char *take_labelled_line(struct pgbench_report_reader *reader, char
     return NULL;
 }
 
+/* Returns a description of the line's problem, or NULL. The line is not empty. */
 static const char *take_report_line(struct pgbench_report_reader *reader, char *at) {
     /* A command that ends with a backslash goes on in the next line, which has no latency of its own. */
     bool is_continuation = reader->continued;
@@ -268,7 +269,8 @@ bool pgbench_report_read(struct pgbench_report *report, const char *path, const 
     return true;
 }
 
-/* A line begins with the client, the number of the transaction, its time, and the number of its script. */
+/* A line begins with the client, the number of the transaction, its time, and the number of its script. Returns a
+ * description of the line's problem, or NULL. */
 static const char *take_log_line(struct pgbench_report_reader *reader, char *at) {
     static const char invalid[] =
         "this is not a line of a transaction log; give the files of pgbench -l, without --aggregate-interval";
