@@ -67,6 +67,7 @@ static void offer_placeholder(struct completion *completion, const char *placeho
     }
     bool takes_list = strchr(placeholder, ',') != NULL;
     if (takes_list) {
+        /* Only the last item of the list is completed. */
         completion_skip_items(completion);
     }
 
@@ -208,8 +209,8 @@ static const struct argp_option *flag_with_value(const struct completion *comple
     return cli_flag_with_value(command->parser, cli_keep("ccsim %s", command->name), word);
 }
 
-/* `pending` is the flag that still needs a value, or NULL. `flag` is the previous word. */
-static void offer_last_word(struct completion *completion, const struct argp_option *pending, const char *flag) {
+/* `pending` is the flag that still needs a value, or NULL. `flag_word` is the previous word. */
+static void offer_last_word(struct completion *completion, const struct argp_option *pending, const char *flag_word) {
     /* In --FLAG=VALUE, the last word has both the flag and the value. */
     const char *word = completion->word;
     const char *equals = strchr(word, '=');
@@ -217,7 +218,7 @@ static void offer_last_word(struct completion *completion, const struct argp_opt
         pending = flag_with_value(completion, word);
         if (pending != NULL) {
             completion->typed = equals + 1;
-            flag = word;
+            flag_word = word;
         }
     }
 
@@ -225,7 +226,7 @@ static void offer_last_word(struct completion *completion, const struct argp_opt
     bool is_key = pending != NULL && pending->key == CLI_KEY;
     /* A yes/no key needs no value, so a dash after a key begins the next flag. */
     if (is_key && completion->typed[0] != '-') {
-        const char *key = flag + strlen("--");
+        const char *key = flag_word + strlen("--");
         completion_offer_key_values(completion, cli_keep("%.*s", (int)strcspn(key, "="), key));
     } else if (pending != NULL && !is_key) {
         offer_value(completion, pending);

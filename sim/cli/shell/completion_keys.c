@@ -69,6 +69,7 @@ static void offer_if_valid(const struct keys *keys, const struct option *option,
 
 static void offer_values(const struct keys *keys, const struct option *option) {
     if (option->type == OPTION_TEXT) {
+        /* The default shows what the text names: an algorithm, a metric or a workload. */
         offer_names_like(keys, option->fallback);
     } else if (option->type == OPTION_BOOL) {
         completion_offer(keys->completion, "yes", "");
@@ -110,6 +111,8 @@ static void offer_option(const struct keys *keys, const char *header, const stru
     }
 
     bool is_typing_section = strlen(keys->completion->typed) < key.length;
+
+    /* finished_key is the KEY of a typed KEY=, whose value is being completed. */
     if (keys->finished_key != NULL) {
         text_add(&key, "%s", option->name);
         if (strcmp(key.bytes, keys->finished_key) == 0) {
@@ -221,6 +224,7 @@ static void offer_short_keys(const struct keys *keys) {
     catalog_names_free(&words);
 }
 
+/* Offers all keys. If the user has typed a whole key (finished_key), offers its values instead. */
 static void offer_config_keys(const struct keys *keys) {
     if (keys->finished_key == NULL) {
         offer_short_keys(keys);
@@ -229,7 +233,8 @@ static void offer_config_keys(const struct keys *keys) {
     }
 
     for (size_t i = 0; i < catalog_section_count; i++) {
-        if (!keys->is_for_vary || catalog_sections[i].area != AREA_EXPERIMENT) {
+        bool cannot_be_varied = keys->is_for_vary && catalog_sections[i].area == AREA_EXPERIMENT;
+        if (!cannot_be_varied) {
             offer_section(keys, catalog_sections[i].name, catalog_sections[i].options);
         }
     }
@@ -247,6 +252,7 @@ static void offer_config_keys(const struct keys *keys) {
     offer_named_sections(keys, AREA_FIGURE);
 }
 
+/* Offers the keys that the config sweeps. If the user has typed a whole key (finished_key), offers its values instead. */
 static void offer_swept_keys(const struct keys *keys) {
     if (keys->experiment == NULL) {
         offer_config_keys(keys);
@@ -280,6 +286,8 @@ static struct experiment *load_configs(const struct completion *completion) {
     }
 
     const char *workload = completion->workload != NULL ? preset_workload(completion->workload) : NULL;
+
+    /* A workload that compiles programs needs a config that contains them. */
     bool runs_without_config = workload != NULL && workload_find(workload)->config.compile == NULL;
     if (runs_without_config) {
         vector_push(&config.sets, cli_keep("workload.name=%s", workload));

@@ -95,6 +95,7 @@ static struct btree_page *add(struct btree *tree, struct btree_page *page, struc
 
     struct btree_page *upper = NULL;
     if (page->count == BTREE_FANOUT) {
+        /* The page keeps the entries before the slot, within these limits. The rest moves to `upper`. */
         page->count = MIN(MAX(slot, KEPT_MIN), KEPT_MAX);
         upper = new_page(tree, page->height, page->entries + page->count, BTREE_FANOUT - page->count);
         if (slot > page->count) {

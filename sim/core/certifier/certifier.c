@@ -209,10 +209,11 @@ void certifier_read(struct certifier *certifier, struct node *txn, uint32_t stat
     uint64_t writer = read->writer;
     bool dirty = false;
     if (read->dirty) {
+        /* The read counts as dirty only if its writer is another attempt that still runs. */
         dirty = note_dirty(certifier, txn, writer);
     }
 
-    /* The store no longer knows which transaction deleted the row, so the writer is looked up in the chains. */
+    /* With `anew`, the store no longer knows which transaction deleted the row, so the writer is looked up in the chains. */
     if (read->anew) {
         writer = find_deleter(certifier, read);
     }
@@ -434,6 +435,7 @@ void certifier_install(struct certifier *certifier, struct node *txn, const stru
     entry->before_absent = install->before_absent;
     entry->after_absent = install->after_absent;
 
+    /* `behind` is the writer of the previous version, and `under` the writer of the next newer one, or 0. */
     bool has_unknown_predecessor = install->behind == 0 && install->before_absent;
     bool is_beneath_another = install->under != 0;
     if (is_beneath_another || has_unknown_predecessor) {

@@ -140,6 +140,7 @@ static void found_cycle(struct certifier *certifier, struct node *closer, struct
     }
     count(certifier, closer, flaw, violation);
     if (nickname != FLAW_COUNT) {
+        /* The call above has counted the violation. This one adds only the second name. */
         count(certifier, closer, nickname, VIOLATES_NOTHING);
     }
 
@@ -269,7 +270,7 @@ ALWAYS_INLINE void match_read(struct certifier *certifier, struct node *node, co
     struct graph *graph = &certifier->graph;
     struct install *seen, *after;
 
-    /* This lookup also takes a note, so it runs even for a read that gives no edge here. */
+    /* `seen` is the version that was read, and `after` the next one. A large transaction caches the result for later searches (notes.h), so the lookup runs even for a read that gives no edge here. */
     if (node->has_notes) {
         after = notes_look_up(graph, node, access, &seen);
     } else {
@@ -282,6 +283,8 @@ ALWAYS_INLINE void match_read(struct certifier *certifier, struct node *node, co
     if (after != NULL) {
         note_rw_target(neighbours, after->writer);
     }
+
+    /* may_close_cycle uses the sources only of a node without writes. */
     if (seen != NULL && node->installs.count == 0) {
         note_source(neighbours, seen->writer->seq);
     }
@@ -309,6 +312,8 @@ static void match_reads(struct certifier *certifier, struct node *node, struct n
         if (read_counts(access) && next_install < install_count &&
             install_is_of(&installs[next_install], access->table, access->key)) {
             const struct install *own = &installs[next_install++];
+
+            /* `behind` is the writer of the previous version. `under` is 0 if there is no newer version. */
             bool replaced_by_own_newest = own->behind == access->writer && own->under == 0;
             if (replaced_by_own_newest) {
                 continue;
@@ -440,12 +445,12 @@ static void decide(struct certifier *certifier, struct install *install) {
 
     /* This search must not see the new edges, so `undecided` is cleared only after it. */
     bool was_cyclic = cycle_find(graph, install->writer, CYCLE_ANY, &certifier->cycle);
-    bool gained = false;
+    bool gained_edge = false;
     install->undecided = 0;
     for (; scanner != NULL; scanner = scanner->scan_next) {
-        gained |= graph_index_again(graph, install, scanner);
+        gained_edge |= graph_index_again(graph, install, scanner);
     }
-    if (gained && !was_cyclic) {
+    if (gained_edge && !was_cyclic) {
         search_from(certifier, /* closer */ install->writer, /* start */ install->writer);
     }
 }
@@ -530,7 +535,7 @@ static bool place(struct certifier *certifier, struct node *node, struct neighbo
 }
 
 /* Whether a node with a backward edge can be on a cycle. It cannot if all its sources committed before all its
- * targets, and only forward edges leave the commits since then. That spares a long reader the search. */
+ * targets, and only forward edges leave the commits since then. That spares a long reader the search. A source has an edge to the node, and a target has an edge from it. */
 static bool may_close_cycle(struct graph *graph, const struct node *node, struct neighbours neighbours) {
     if (node->installs.count > 0 || graph->has_late_edges || graph->latest_backward_seq >= neighbours.first_target) {
         return true;
@@ -602,6 +607,8 @@ void certifier_commit(struct certifier *certifier, struct node *txn) {
     if (txn->reads_dirty) {
         resolve_dirty(certifier, txn);
     }
+
+    /* A dead version was superseded before its reader began. */
     if (txn->reads_dead) {
         match_dead(certifier, txn);
     }

@@ -65,14 +65,15 @@ static inline int step_apart(const struct search *search, int state, enum edge_k
 static int step(const struct search *search, int state, const struct edge *edge) {
     enum edge_kind kind = edge->kind;
     switch (search->sort) {
-    case CYCLE_OWED: return is_owed(edge) ? STATE_PLAIN : STATE_NONE;
+    case CYCLE_OWED: /* only the edges that count at the requested levels */
+        return is_owed(edge) ? STATE_PLAIN : STATE_NONE;
     case CYCLE_SERIAL: return is_serial(edge) ? STATE_PLAIN : STATE_NONE;
     case CYCLE_ANY: return STATE_PLAIN;
     case CYCLE_WRITES: return kind == EDGE_WW ? STATE_PLAIN : STATE_NONE;
     case CYCLE_FLOW: return is_rw(kind) ? STATE_NONE : STATE_PLAIN;
     case CYCLE_ITEMS: return kind == EDGE_RW_PREDICATE ? STATE_NONE : STATE_PLAIN;
     case CYCLE_SINGLE: return step_single(state, kind);
-    case CYCLE_APART: break;
+    case CYCLE_APART: /* no two rw edges in a row */ break;
     case CYCLE_APART_OWED:
         if (is_rw(kind) && edge->from->level < CERTIFIER_SI) {
             return STATE_NONE;
@@ -144,6 +145,7 @@ static void follow_parents(const struct search *search, struct cycle *cycle) {
     }
 }
 
+/* Searches breadth first for a cycle through search->start. Returns whether it has found one and stored it in `cycle`. */
 static bool run(struct search *search, struct cycle *cycle) {
     struct graph *graph = search->graph;
     graph_index(graph);

@@ -211,7 +211,7 @@ void graph_add(struct graph *graph, struct node *node, bool is_linked) {
     }
     recent_add(&graph->recent, node->id, node->seq);
 
-    node->first_target = node->seq;
+    node->first_target = node->seq; /* no edge to an earlier commit is known yet */
     node_list_append(&graph->committed, node);
     graph->kept++;
     if (node->seq - node->begin_seq > graph->span_max) {
@@ -439,7 +439,7 @@ static void mark_closed(struct graph *graph, struct node *first_open, uint64_t c
 }
 
 /* Marks the open nodes and the nodes that they reach. Returns the number of open nodes. An open node reaches a closed
- * node only through a backward edge. */
+ * node only through a backward edge. A node is open if it committed after closed_seq. */
 static size_t mark_from_open(struct graph *graph, uint64_t closed_seq) {
     graph->search++; /* a node is marked if marks[0] has this number */
     graph->visits.count = 0;

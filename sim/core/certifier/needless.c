@@ -125,7 +125,7 @@ static int by_begin(const void *left, const void *right) {
     return 0;
 }
 
-/* Follows the edges backwards from each node, in the order of their begins. The first visit of a node is final. */
+/* Gives each node the earliest begin among the nodes that it reaches, itself included. Follows the edges backwards from each node, in the order of their begins. The first visit of a node is final. */
 static void find_earliest_begins(struct graph *graph) {
     VECTOR(struct node *) nodes = {0};
     for (struct node *node = graph->committed.first; node != NULL; node = node->next) {
@@ -154,6 +154,8 @@ static void find_earliest_begins(struct graph *graph) {
             }
 
             node->earliest_begin_seq = nodes.items[i]->begin_seq;
+
+            /* store_incoming has linked the edges into this node through `parent`. */
             for (size_t at = node->last_incoming; at != SIZE_MAX; at = graph->visits.items[at].parent) {
                 vector_push(&stack, graph->visits.items[at].by.from);
             }
@@ -187,6 +189,7 @@ static void reach(void *context, const struct edge *edge) {
     }
 }
 
+/* Whether a path through committed nodes leads from the refused attempt back to it. */
 static bool is_on_cycle(struct needless_search *search, struct node *refused) {
     struct graph *graph = search->graph;
     search->refused = refused;

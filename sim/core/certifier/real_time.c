@@ -163,6 +163,7 @@ static bool find_reverse(struct certifier *certifier, struct node *node, bool on
         graph_edges(graph, reached, traversal_add, &traversal);
     }
 
+    /* Find the reached node whose client got the answer to its commit first. */
     size_t earliest_at = earliest_answer(graph);
     bool reaches_earlier_answer = earliest_at != 0;
     if (!reaches_earlier_answer) {
@@ -190,30 +191,28 @@ static bool find_reverse(struct certifier *certifier, struct node *node, bool on
 static void judge_reverse(struct certifier *certifier, struct node *node) {
     bool is_strict = certifier->real_time == CERTIFIER_STRICT;
     const struct witness *witness = &certifier->real_time_witness;
-    bool only_serializable = false;
+
     bool any_reverse_breaks = is_strict && !certifier->mixed;
     bool needs_path = witness_is_wanted(witness, any_reverse_breaks);
-    if (!find_reverse(certifier, node, only_serializable, needs_path)) {
+    if (!find_reverse(certifier, node, /*only_serializable=*/false, needs_path)) {
         return;
     }
 
     certifier->counts.causal_reverses++;
-    bool breaks = false;
-    witness_causal_reverse(certifier, breaks);
+    witness_causal_reverse(certifier, /*breaks=*/false);
     if (!is_strict) {
         return;
     }
 
     /* With mixed levels, only a path of SER transactions breaks the promise. */
-    breaks = true;
     if (certifier->mixed) {
-        only_serializable = true;
-        if (!find_reverse(certifier, node, only_serializable, witness_is_wanted(witness, breaks))) {
+        bool needs_breaking_path = witness_is_wanted(witness, /*breaks=*/true);
+        if (!find_reverse(certifier, node, /*only_serializable=*/true, needs_breaking_path)) {
             return;
         }
     }
     certifier->counts.broken_real_time++;
-    witness_causal_reverse(certifier, breaks);
+    witness_causal_reverse(certifier, /*breaks=*/true); /* replaces a witness that breaks no promise */
 }
 
 void real_time_judge(struct certifier *certifier, struct node *node, bool has_backward_edge) {

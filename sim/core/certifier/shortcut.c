@@ -72,6 +72,8 @@ bool shortcut_applies(const struct certifier *certifier, const struct node *node
     }
 
     bool checks_snapshot = node->level == CERTIFIER_SI;
+
+    /* A version that the node has replaced itself gives no rw edge. */
     bool updates_all_reads = list->updates.count == list->count;
     if (updates_all_reads && !checks_snapshot) {
         return true;
@@ -105,6 +107,7 @@ static bool holds_none_up_to(const struct graph *graph, uint64_t seq) {
     return true;
 }
 
+/* Whether the committing node respects its snapshot, and no node that can join a cycle will ever have an edge to it. */
 bool shortcut_is_unreachable(const struct certifier *certifier, const struct node *node) {
     const struct graph *graph = &certifier->graph;
     const struct node *oldest = certifier->active.first;

@@ -38,6 +38,7 @@ int64_t arrivals_next_ns(struct arrivals *arrivals, int64_t from_ns) {
         if (is_last_period || at_ns <= arrivals->period_end_ns) {
             bool some_type_has_own_rate = arrivals->own_per_second > 0;
             if (some_type_has_own_rate) {
+                /* A uniform point in the total rate chooses the type. */
                 arrivals->only_type = demand_type_of_arrival(arrivals->spec, stream_unit(&arrivals->stream) * rate);
             }
             return at_ns;

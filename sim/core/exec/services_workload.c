@@ -37,7 +37,7 @@ static void take_request(void *context, const struct engine_lock *lock) {
 /* Finds what the actor waits for. Asks the engine first, then the lock table, and then infers it from the actor's
  * phase. */
 struct awaited services_awaited(struct world *world, const struct actor *actor) {
-    struct awaited awaited = {.kind = AWAITS_RUN};
+    struct awaited awaited = {.kind = AWAITS_RUN}; /* the default, if no lock is found */
     if (advisory_of(actor) != NULL) {
         awaited = (struct awaited){.kind = AWAITS_ADVISORY, .key = *advisory_of(actor)};
     } else if (world->engine.each_request != NULL) {

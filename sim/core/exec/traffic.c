@@ -56,6 +56,8 @@ void traffic_arrival(struct world *world) {
     }
 
     if (world->traffic.has_own_load) { /* some transaction type has its own clients or rate */
+
+        /* The actor is an arrival and no client, which terminal 0 stands for. */
         actor_set_terminal(world, actor, /*terminal=*/0);
         actor->only_type = (uint16_t)world->traffic.arrivals.only_type;
     }
@@ -116,7 +118,7 @@ static void start_timed_types(struct world *world) {
 
         terminal++;
         actor_set_terminal(world, actor, terminal);
-        world->traffic.burst_left++;
+        world->traffic.burst_left++;             /* a burst lasts until this transaction has ended too */
         actor->only_type = (uint16_t)(type + 1); /* 0 would mean any type */
         open_streams(world, actor, terminal, /*number=*/0);
         actor->phase = PHASE_SUBMIT;
@@ -139,7 +141,7 @@ void traffic_start(struct world *world) {
 static bool stalls(struct world *world, struct actor *actor, uint32_t repeats) {
     struct traffic *traffic = &world->traffic;
 
-    /* After the first stall of a run, every such retry stalls at once. */
+    /* After the first stall of a run, every such retry stalls at once. Until then, STILL_MAX retries may run without a pause. */
     if (repeats < STILL_MAX && !world->result->restarts_stalled) {
         return false;
     }
@@ -265,6 +267,7 @@ static bool count_still_transaction(struct world *world, struct actor *client, b
     return true;
 }
 
+/* Draws the actor's next transaction. Returns true if the actor continues in the same instant. */
 bool traffic_submit(struct world *world, struct actor *actor) {
     bool is_client = actor->terminal > 0;
     if (is_client && has_finished(world, actor)) {
@@ -442,6 +445,7 @@ static int64_t restart_delay_ns(struct world *world, struct actor *actor, const 
     return backoff_draw_ns(&backoff, &actor->restart);
 }
 
+/* Schedules the retry after an abort, or gives up. Returns true if the actor continues in the same instant. */
 bool traffic_restart(struct world *world, struct actor *actor) {
     const struct restart_settings *restart = &world->spec->restart;
     const struct retry *own = own_retry(world, actor);

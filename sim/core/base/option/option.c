@@ -95,6 +95,7 @@ static bool parse_count(const struct option *option, const char *text, void *fie
     if (!option_value_count(text, &value, error)) {
         double number;
         if (no_limit != NULL && !text_parse_number(text, &number)) {
+            /* This continues the message that option_value_count has added. */
             text_add(error, ", nor `%s`", no_limit);
         }
         return false;
@@ -457,6 +458,7 @@ static void column_trimmed(const struct option *option, const char *text, struct
     default: break;
     }
 
+    /* The quotes keep a spreadsheet from evaluating the cell. */
     if (option->type == OPTION_WORDS && is_formula(text)) {
         text_add(out, "'%s'", text);
     } else {

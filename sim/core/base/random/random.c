@@ -197,6 +197,8 @@ double exact_log(double x) {
     double odd = 1.0 / 3 + zz * (1.0 / 7 + zz * (1.0 / 11 + zz * (1.0 / 15 + zz * (1.0 / 19))));
     double tail = s * z * (odd + z * even);
     double e = (double)exponent;
+
+    /* log x = e log 2 + log m. For precision, log 2 has two parts, and the small terms are added first. */
     return e * LN2_HIGH + (2 * s + (2 * tail + e * LN2_LOW));
 }
 

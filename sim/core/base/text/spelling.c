@@ -215,7 +215,7 @@ static const char *add_exponent(const char *at, struct text *out) {
     return add_digits(digits, out);
 }
 
-/* For example, `1_500.5k tps` becomes `1500500/s`. */
+/* For example, `1_500.5k tps` becomes `1500500/s`. Returns the text behind the number and its unit. */
 static const char *add_number(const char *at, struct text *out) {
     SCOPED_TEXT(digits);
     at = add_digits(at, &digits);

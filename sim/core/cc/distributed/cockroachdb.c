@@ -173,6 +173,7 @@ static __attribute__((noinline)) enum cc_status repeat_statement(struct cc *cc, 
         cc->counts.uncertain_reads++;
     }
 
+    /* SERIALIZABLE refreshes its reads for each repeat, and has its own limit for that. */
     int64_t repeats_max = is_serializable ? limits->refresh_attempts : limits->statement_retries;
     bool refresh_would_fail = is_too_old && has_scanned_before_lock(cc, txn);
     if (tail->repeats >= repeats_max || refresh_would_fail) {

@@ -96,6 +96,7 @@ static bool may_close_cycle(const struct txn *txn) {
     return false;
 }
 
+/* The tag names the step that is due. TAG_ASK: a blocked read asks for the holder's transaction record. TAG_ANSWER: the answer arrives from another site. TAG_BREAK: a deadlock that was found earlier is broken. */
 void cockroachdb_timer(struct cc *cc, struct txn *txn, int tag) {
     struct cockroachdb_txn *tail = txn->tail;
     struct txn *holder = tail->waits.waits_for; /* NULL unless a plain read waits */
@@ -225,7 +226,8 @@ enum cc_status cockroachdb_pass_lock(struct cc *cc, struct txn *txn, const struc
     }
 
     timestamp_wait_for(txn, holder);
-    return start_wait(cc, txn, holder->id, asks_now ? 0 : cockroachdb_options(cc)->push_after_ns);
+    int64_t ask_after_ns = asks_now ? 0 : cockroachdb_options(cc)->push_after_ns;
+    return start_wait(cc, txn, holder->id, ask_after_ns);
 }
 
 /* ---- Writers ---- */

@@ -249,7 +249,8 @@ static __attribute__((noinline)) enum cc_status read_newest(struct cc *cc, struc
                                                             enum patience patience, const struct version *newest) {
     struct current_statement statement = current_statement(cc, txn);
     bool applies = applies_to(&statement, row->key, newest);
-    if (txn->locks.queued != NULL) {
+    bool still_waits = txn->locks.queued != NULL;
+    if (still_waits) {
         return CC_WAIT;
     }
 

@@ -20,7 +20,7 @@ void innodb_cursor_open(struct cc *cc, struct txn *txn) {
 
     bool is_forward_range = !backwards && !part->looks_up;
 
-    /* In this case, MySQL does not lock the record beyond the range. */
+    /* In a forward range scan of the clustered index, MySQL does not lock the record beyond the range. */
     bool stops_early = innodb_is_mysql(cc) && is_clustered && innodb_locks_gaps(txn) && is_forward_range;
 
     /* The previous part has ended on the upper bound, so the rest of the range is empty. */
@@ -168,13 +168,15 @@ static inline bool needs_gap(const struct cc *cc, const struct txn *txn, const s
     if (part->checks) {
         return !is_live;
     }
+
+    /* MySQL locks only the record if a unique search finds its row. */
     if (cursor->unique && is_live && innodb_is_mysql(cc)) {
         return false;
     }
 
     /* If a search of the clustered index starts exactly on a row, the gap before that row is outside its range. */
-    bool is_first_row =
-        place->table->owner == NULL && !cursor->backwards && place->key == innodb_txn(txn)->statement.first;
+    bool is_clustered = place->table->owner == NULL;
+    bool is_first_row = is_clustered && !cursor->backwards && place->key == innodb_txn(txn)->statement.first;
     if (!is_first_row) {
         return true;
     }
@@ -246,7 +248,7 @@ static inline void note_visit(struct txn *txn, const struct innodb_place *place,
     }
 }
 
-/* Takes the locks at one record, and releases them if it does not match. CC_SKIP: SKIP LOCKED leaves it out. */
+/* Takes the locks at one record, and releases them if it does not match. CC_SKIP: SKIP LOCKED leaves it out. `is_beyond`: the record lies outside the searched range. */
 static enum cc_status visit(struct cc *cc, struct txn *txn, const struct innodb_place *place, bool is_beyond) {
     struct innodb_cursor *cursor = cursor_of(txn);
     const struct part *part = txn->current.part;
@@ -267,6 +269,7 @@ static enum cc_status visit(struct cc *cc, struct txn *txn, const struct innodb_
         return status;
     }
 
+    /* A search of a secondary index may test the entry first, and then does not lock the row of a rejected entry. */
     bool entry_is_rejected = false;
     if (part->tests_entry) {
         entry_is_rejected = is_beyond || !matches(txn, place, newest);
@@ -281,6 +284,7 @@ static enum cc_status visit(struct cc *cc, struct txn *txn, const struct innodb_
 
     bool keeps_locks;
     if (is_live && is_beyond) {
+        /* Only a backward search keeps the locks of the record that ends it. */
         keeps_locks = cursor->backwards && !entry_is_rejected;
     } else {
         keeps_locks = matches(txn, place, newest);
@@ -346,7 +350,8 @@ static bool advance(struct cc *cc, struct txn *txn, struct innodb_place *place, 
         return false;
     }
 
-    if (place->key != cursor->from) { /* the record that the search waited for may be gone */
+    /* `fresh` and `insists` describe the record at `from`, which may have vanished during a wait. */
+    if (place->key != cursor->from) {
         cursor->fresh = 0;
         cursor->insists = false;
     }
@@ -411,6 +416,7 @@ static inline void leave_record(struct innodb_cursor *cursor) {
     }
 }
 
+/* Locks the next record of the range, and sets *key to it. Returns CC_SKIP at the end of the search. */
 enum cc_status innodb_cursor_next(struct cc *cc, struct txn *txn, int64_t *key) {
     struct innodb_cursor *cursor = cursor_of(txn);
     struct innodb_place place;
@@ -429,7 +435,7 @@ enum cc_status innodb_cursor_next(struct cc *cc, struct txn *txn, int64_t *key) 
             return status;
         }
 
-        /* Take the answer first, because leave_record clears `fresh`. */
+        /* The answer tells the statement that it got an old version without a lock, or else which locks are new (`fresh`). It is taken before leave_record clears `fresh`. */
         unsigned answer = cursor->is_old ? PART_OLD : cursor->fresh;
         cursor->is_skipped = status == CC_SKIP;
         leave_record(cursor);
@@ -455,6 +461,8 @@ enum cc_status innodb_cursor_read(struct cc *cc, struct txn *txn, const struct i
     if (!innodb_txn(txn)->statement.scan) {
         int64_t key;
         enum cc_status status = innodb_cursor_next(cc, txn, &key);
+
+        /* After a skipped or deleted record, the search takes one more step, which may lock the gap behind it. */
         bool may_reach_next_gap = status == CC_OK && (cursor->is_skipped || (*seen)->absent);
         if (may_reach_next_gap) {
             status = innodb_cursor_next(cc, txn, &key);
@@ -464,6 +472,7 @@ enum cc_status innodb_cursor_read(struct cc *cc, struct txn *txn, const struct i
         }
     }
 
+    /* A semi-consistent read has passed the record without a lock. */
     if (cursor->is_old) {
         *seen = innodb_committed(cc, place);
     }

@@ -97,6 +97,8 @@ static inline struct innodb_struct *find_struct(struct cc *cc, struct innodb_own
                                                 uint64_t order) {
     struct innodb_struct *root = owner->structs;
     struct innodb_struct **link = &owner->structs;
+
+    /* The structs form a binary tree. The tag's bits, from the highest down, choose the child at each level. */
     for (uint64_t path = tag; *link != NULL; path <<= 1) {
         if ((*link)->tag == tag) {
             return *link;
@@ -107,6 +109,8 @@ static inline struct innodb_struct *find_struct(struct cc *cc, struct innodb_own
 
     struct innodb_struct *added = pool_get(&locks_of(cc)->structs);
     *added = (struct innodb_struct){.tag = tag, .order = order};
+
+    /* All structs are also in a list that begins at the root. */
     if (root != NULL) {
         added->next = root->next;
         root->next = added;
@@ -129,7 +133,10 @@ static void assign_structs(struct cc *cc, struct txn *txn) {
 
     while (locks->stack.count > 0) {
         struct innodb_lock *lock = locks->stack.items[--locks->stack.count];
-        uint64_t order = find_struct(cc, owner, struct_tag(cc, &lock->place, lock->type), lock->order)->order;
+        uint64_t tag = struct_tag(cc, &lock->place, lock->type);
+
+        /* A new struct takes the order of this lock. An existing struct passes its own order to the lock. */
+        uint64_t order = find_struct(cc, owner, tag, lock->order)->order;
         bool is_new_struct = order == lock->order;
         if (is_new_struct) {
             owner->struct_count++;
@@ -379,6 +386,7 @@ void innodb_lock_make_explicit(struct cc *cc, const struct innodb_place *place, 
 
 enum innodb_answer innodb_lock_try(struct cc *cc, struct txn *txn, const struct innodb_place *place, unsigned type,
                                    uint64_t writer) {
+    /* The running writer of a record holds an implicit X lock on it, which does not cover the gap. */
     bool is_own_write = writer == txn->id;
     bool stays_implicit = is_own_write && !innodb_is_mysql(cc);
     bool has_running_writer = writer != 0;
@@ -397,7 +405,7 @@ enum innodb_answer innodb_lock_try(struct cc *cc, struct txn *txn, const struct 
     }
 
     unsigned held = held_types(txn, place->head);
-    unsigned mode = type & INNODB_X;
+    unsigned mode = type & INNODB_X; /* INNODB_X, or INNODB_S if that bit is clear */
     bool needs_only_gap = type == (mode | INNODB_NEXT_KEY) && covers(held, mode | INNODB_RECORD);
     if (needs_only_gap) {
         type = mode | INNODB_GAP;

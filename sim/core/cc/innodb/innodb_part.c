@@ -96,6 +96,8 @@ static enum cc_status lock_for_check(struct cc *cc, struct txn *txn, const struc
 static enum cc_status check_twins(struct cc *cc, struct txn *txn, struct table *index) {
     const struct part *part = txn->current.part;
     struct innodb_place entry = innodb_row_from(cc, index, part->first_twin);
+
+    /* The entries with this value have the keys first_twin .. last_twin. INT64_MAX is the end of the index. */
     bool value_has_no_entry = entry.key > part->last_twin || entry.key == INT64_MAX;
     if (value_has_no_entry) {
         return CC_OK;
@@ -123,6 +125,7 @@ static enum cc_status lock_for_insert(struct cc *cc, struct txn *txn, const stru
     enum cc_status status = CC_OK;
     bool is_clustered = place->table->owner == NULL;
     if (is_clustered && has_record) {
+        /* The key may be a duplicate. The test for that locks the existing record. */
         innodb_owner(txn)->checks = true;
         status = innodb_lock_row(cc, txn, place, innodb_owner(txn)->upserts ? INNODB_X : INNODB_S, BLOCK);
     } else if (txn->current.part->has_twins) {
@@ -336,6 +339,8 @@ enum cc_status innodb_part_read(struct cc *cc, struct txn *txn, struct row *row,
     if (status == CC_OK && will_write(&innodb_txn(txn)->statement, *seen)) {
         note_write(cc, txn, &place);
     }
+
+    /* A locking read has done all that a claim would do, so the walker skips that call. */
     bool is_claimed = status == CC_OK && txn->intent != SEE;
     row->claimed = is_claimed ? CLAIMED : CLAIMED_NOT;
     return status;

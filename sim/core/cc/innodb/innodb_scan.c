@@ -58,6 +58,8 @@ static bool is_semi_consistent(const struct cc *cc, const struct txn *txn) {
 static enum cc_status lock_in_scan(struct cc *cc, struct txn *txn, const struct innodb_place *row,
                                    struct version **seen) {
     struct innodb_txn *own = innodb_txn(txn);
+
+    /* After such a scan, the real MariaDB may choose another deadlock victim (note_uncertain_weight). */
     if (own->statement.kind == STATEMENT_UPDATE && own->statement.source_table == row->table) {
         innodb_owner(txn)->has_subquery_scan = true;
     }
@@ -84,6 +86,7 @@ static enum cc_status lock_in_scan(struct cc *cc, struct txn *txn, const struct 
         return CC_OK;
     }
 
+    /* The row is locked. A semi-consistent read tests it without the lock, and waits only if it matches. */
     struct version *tested = innodb_of(cc)->checks_snapshot ? *seen : innodb_committed(cc, row);
     if (is_semi_consistent(cc, txn) && !scan_wants(statement, row->key, tested)) {
         *seen = tested;
@@ -128,6 +131,7 @@ static enum cc_status lock_beyond(struct cc *cc, struct txn *txn, int64_t key) {
     return CC_SKIP;
 }
 
+/* *key arrives as the walker's next key, or as INT64_MAX at the end of the table. CC_SKIP ends the scan. */
 enum cc_status innodb_scan_next_row(struct cc *cc, struct txn *txn, int64_t *key) {
     struct innodb_txn *own = innodb_txn(txn);
     enum cc_status status = innodb_resume(txn);

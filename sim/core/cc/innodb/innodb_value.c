@@ -182,9 +182,9 @@ void innodb_value_open(struct cc *cc, struct txn *txn) {
     }
 
     int64_t low = INT64_MIN, high = INT64_MAX;
-    bool answers_first = narrow_values(&statement->condition, &low, &high);
-    bool answers_second = narrow_values(&statement->also, &low, &high);
-    scan->uses_index = answers_first || answers_second;
+    bool condition_gives_range = narrow_values(&statement->condition, &low, &high);
+    bool also_gives_range = narrow_values(&statement->also, &low, &high);
+    scan->uses_index = condition_gives_range || also_gives_range;
     scan->first_entry = first_entry(table, low);
     int64_t entries_per_value = 2 * key_span(table); /* with the spare bit */
     scan->last_entry = first_entry(table, high) + entries_per_value - 1;
@@ -334,9 +334,10 @@ enum cc_status innodb_value_next_row(struct cc *cc, struct txn *txn, int64_t *ke
                                       .last = own->scan.last_entry,
                                       .patience = own->statement.patience};
 
-    /* Between the two swaps, `other` holds the user's statement. */
+    /* The first swap makes the index scan the current statement, and leaves the user's statement in `other`. The second swap reverses that. */
     swap_part(cc, txn, &part, &other);
-    enum cc_status status = collect_matches(cc, txn, &other);
+    const struct current_statement *user_statement = &other;
+    enum cc_status status = collect_matches(cc, txn, user_statement);
     swap_part(cc, txn, NULL, &other);
     if (status != CC_OK) {
         return status;
@@ -353,11 +354,14 @@ enum cc_status innodb_value_next_row(struct cc *cc, struct txn *txn, int64_t *ke
 
 enum entry_change { ENTRY_INSERT, ENTRY_DELETE };
 
+/* Inserts or deletes the entry for (value, key) in the index on the value. */
 static enum cc_status change_entry(struct cc *cc, struct txn *txn, int64_t value, int64_t key,
                                    enum entry_change change) {
     bool deletes = change == ENTRY_DELETE;
     struct part part = {0};
     struct current_statement other = {.kind = deletes ? STATEMENT_DELETE : STATEMENT_INSERT};
+
+    /* From here on, the current statement is this change, and the current table is the index. */
     swap_part(cc, txn, &part, &other);
 
     struct table *index = txn->current.table;

@@ -168,6 +168,7 @@ enum cc_status innodb_wait(struct cc *cc, struct txn *txn, const struct innodb_p
         return txn_fail(txn, REASON_NOWAIT);
     }
     if (patience == SKIP_LOCKED) {
+        /* Above RC, the real MariaDB can skip much more slowly than the model. A timed run reports that. */
         if (!cc->timeless && !innodb_is_mysql(cc) && innodb_owner(txn)->level > INNODB_RC) {
             cc->differences |= DIFFERENCE_SLOW_SKIPS;
         }
@@ -212,7 +213,7 @@ enum cc_status innodb_wait_to_change(struct cc *cc, struct txn *txn, const struc
             return status;
         }
 
-        /* A victim has left the queue. MySQL then grants an insert although other requests for the gap still wait. */
+        /* CC_OK means that the request was granted because a deadlock victim left the queue. MySQL grants an insert even while other requests for the gap still wait, so the insert must test the gap again. */
         bool must_test_again = kind == INNODB_INSERT && innodb_is_mysql(cc);
         if (!must_test_again) {
             break;

@@ -165,7 +165,7 @@ static enum cc_status conflict(struct cc *cc, struct txn *txn) {
         return decide_between_waiters_and_blockers(cc, txn);
     }
 
-    find_waiting_holders(cc, txn);
+    find_waiting_holders(cc, txn); /* fills cc->search */
     struct txn_list *list = &cc->search;
     size_t holders = list->count;
     for (size_t i = 0; i < holders; i++) {

@@ -228,6 +228,8 @@ static enum cc_status place_writes(const struct cc *cc, struct txn *txn) {
         }
 
         bool absent = row->record->newest->absent;
+
+        /* row->note records whether the transaction found the row present or absent. */
         enum seen opposite = absent ? SEEN_PRESENT : SEEN_ABSENT;
         bool presence_changed = (row->note & opposite) != 0;
         if (presence_changed) {

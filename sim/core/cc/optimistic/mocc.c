@@ -130,10 +130,10 @@ static void heat(struct cc *cc, const struct txn *txn, const struct row *row) {
     if (mocc->temperatures == NULL) {
         mocc->temperatures = mem_map(TEMPERATURES, 1);
     }
-    uint32_t place = place_of(cc, row);
-    uint8_t *temperature = &mocc->temperatures[place];
+    uint32_t slot = place_of(cc, row);
+    uint8_t *temperature = &mocc->temperatures[slot];
     if (*temperature == 0) {
-        vector_push(&mocc->warm, place);
+        vector_push(&mocc->warm, slot);
     }
 
     /* The temperature t rises with probability 1 / 2^t (rule 1). */
@@ -273,6 +273,8 @@ static enum cc_status lock_in_order(struct cc *cc, struct txn *txn, const struct
     }
 
     uint32_t number = txn_row_number(txn, row);
+
+    /* A request that may wait first takes the earlier locks on the transaction's list, to keep the order. */
     if (patience == BLOCK) {
         enum cc_status status = lock_listed_before(cc, txn, row);
         if (status != CC_OK) {

@@ -186,6 +186,8 @@ static enum cc_status lock_or_wait(struct cc *cc, struct txn *txn, struct row *r
     }
 
     count_request(txn);
+
+    /* The first call is only a fast path for a row without locks. */
     if (lock_acquire_free(cc, txn, row, MODE_X) || lock_acquire(cc, txn, row, MODE_X)) {
         return CC_OK;
     }
@@ -201,6 +203,7 @@ static enum cc_status lock_or_wait(struct cc *cc, struct txn *txn, struct row *r
     lock_enqueue(cc, txn, row, MODE_X);
     bool is_new_wait = txn->state != TXN_WAITING;
     if (is_new_wait) {
+        /* Only SELECT FOR UPDATE can have a timeout. */
         session->wait_left_ns = txn->intent == SEE_WRITE ? OPTION_UNLIMITED : chosen->for_update_wait_ns;
         set_timer(cc, txn);
     }
@@ -269,7 +272,7 @@ static enum cc_status lock_key(struct cc *cc, struct txn *txn, struct row *row, 
         return CC_OK;
     }
 
-    /* The key is gone. SERIALIZABLE fails, and RC restarts the statement under the next statement number. */
+    /* The key is gone. Oracle's SERIALIZABLE, which is LEVEL_SI, fails, and RC restarts the statement under the next statement number. */
     if (txn->level == LEVEL_SI) {
         return txn_fail(txn, REASON_WRITE_CONFLICT);
     }

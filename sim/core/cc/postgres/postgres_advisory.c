@@ -72,7 +72,7 @@ enum cc_status postgres_advisory_run(struct cc *cc, struct txn *txn, enum table_
         /* The kept lock replaces the request that this statement has made for the transaction. */
         const struct postgres_request *newest = own->requests;
         if (newest != NULL && newest->queue == queue && newest->statement == txn->statement) {
-            postgres_queue_release(cc, txn);
+            postgres_queue_release(cc, txn); /* releases `newest` */
         }
     } else if (!has_request(txn, queue, mode)) {
         /* Only the session holds this mode. The transaction needs its own lock, because the session may unlock. */

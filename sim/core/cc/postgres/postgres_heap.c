@@ -481,6 +481,7 @@ static inline int64_t next_physical_key(struct cc *cc, const struct txn *txn, st
     return page->rows[page->visited++].key;
 }
 
+/* Sets *key to the scan's next key, or to INT64_MAX at its end. */
 void postgres_heap_next_row(struct cc *cc, struct txn *txn, int64_t *key) {
     struct postgres_txn *own = postgres_txn_of(txn);
     bool is_new_scan = own->scan_statement != txn->statement;

@@ -115,7 +115,7 @@ bool serial_read_past(struct serial_graph *graph, struct serial_txn *reader, str
         return true;
     }
 
-    /* A read-only Tin is in danger only if the writer's Tout came before its snapshot. */
+    /* A dangerous structure is two rw edges, Tin -> pivot -> Tout. With a read-only reader as Tin and the writer as the pivot, it matters only if Tout came before the reader's snapshot. */
     bool is_harmless = reader->read_only && is_committed(writer) && reader->begun < writer->earliest_out;
     if (is_harmless || has_edge(reader, writer)) {
         return true;
@@ -124,7 +124,7 @@ bool serial_read_past(struct serial_graph *graph, struct serial_txn *reader, str
     CAUSE_REPORT(graph->cc, .kind = CAUSE_EDGE, .txn = reader->id, .other = writer->id, .table = table, .key = key,
                  .scope = current_statement(graph->cc, reader->txn).scan ? SCOPE_RANGE : SCOPE_ROW);
 
-    /* A dangerous structure aborts the writer, unless the writer has prepared already. */
+    /* A dangerous structure aborts the writer, unless the writer has prepared already. `in` is the Tin of the structure that the new edge completes, or NULL. */
     const struct serial_txn *in = writer_is_pivot(reader, writer) ? reader : find_in(reader, writer);
     if (in != NULL) {
         report_structure(graph->cc, in, reader, writer);
@@ -229,7 +229,7 @@ bool serial_prepare(struct serial_graph *graph, struct serial_txn *serial) {
      * first. */
     for (struct serial_edge *edge = TAILQ_FIRST(&serial->ins); edge != NULL; edge = TAILQ_NEXT(edge, in)) {
         struct serial_txn *pivot = edge->reader;
-        const struct serial_txn *in = endangered_by(pivot);
+        const struct serial_txn *in = endangered_by(pivot); /* Tin, or NULL */
         if (in != NULL) {
             const struct serial_txn *victim = is_prepared(pivot) ? serial : pivot;
             CAUSE_REPORT(graph->cc, .kind = CAUSE_PIVOT, .txn = victim->id, .other = in->id, .pivot = pivot->id,
@@ -375,6 +375,8 @@ static void commit(struct serial_graph *graph, struct serial_txn *serial) {
 /* Frees the committed transactions that overlap no active one. */
 static void forget(struct serial_graph *graph) {
     uint64_t oldest = SERIAL_NEVER;
+
+    /* There is one list for each state except SERIAL_SAFE, with its oldest transaction first. */
     for (int state = 0; state < SERIAL_SAFE; state++) {
         const struct serial_txn *first = TAILQ_FIRST(&graph->active[state]);
         if (first != NULL) {

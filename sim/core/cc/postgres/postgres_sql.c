@@ -178,6 +178,8 @@ static bool check_search(struct cc *cc, struct txn *txn) {
 
 enum cc_status postgres_sql_statement(struct cc *cc, struct txn *txn) {
     const struct part *part = txn->current.part;
+
+    /* The first part of an SQL statement notes its own number and the latest commit. */
     if (!txn->current.continues) {
         postgres_txn_of(txn)->first_part = txn->statement;
         postgres_txn_of(txn)->recent = cc->store->stamp;
@@ -192,7 +194,9 @@ enum cc_status postgres_sql_statement(struct cc *cc, struct txn *txn) {
         return status;
     }
 
-    bool searches_index = txn->current.table->owner != NULL && txn->intent == SEE && !part->latest;
+    bool is_index = txn->current.table->owner != NULL;
+    bool reads_snapshot = txn->intent == SEE && !part->latest;
+    bool searches_index = is_index && reads_snapshot;
     bool scans_heap = part->physical;
     bool searches = scans_heap || searches_index;
     if (searches && is_tracked(cc, txn)) {
@@ -260,6 +264,8 @@ enum cc_status postgres_sql_read(struct cc *cc, struct txn *txn, struct row *row
     if (intent == SEE_WRITE && current_statement(cc, txn).kind == STATEMENT_INSERT) {
         return read_for_insert(cc, txn, row, seen);
     }
+
+    /* A probe tests whether a unique key is free. It arbitrates if it looks for the conflict of an upsert. */
     if (part->probes) {
         enum cc_status status = check_unique(cc, txn, row, seen);
         if (status == CC_OK && part->arbitrates) {
@@ -276,8 +282,10 @@ enum cc_status postgres_sql_read(struct cc *cc, struct txn *txn, struct row *row
 
     *seen = postgres_sql_version(cc, txn, row->key, row->record);
     if (!is_entry(row)) {
+        /* Tell the statement whether this transaction wrote the version. */
         part->answer = origin_of(txn, *seen);
     } else if (!part->latest) {
+        /* If the transaction has reinserted a key that was deleted after its snapshot, it sees both entries. */
         *seen = with_twin(cc, txn, row, *seen);
     }
 
@@ -306,7 +314,8 @@ enum cc_status postgres_sql_claim(struct cc *cc, struct txn *txn, struct row *ro
     }
 
     bool builds_on_version = txn_change_writes(change) && !part->truncates;
-    if (part->arbitrates || builds_on_version) {
+    bool locks_upsert_conflict = part->arbitrates;
+    if (locks_upsert_conflict || builds_on_version) {
         status = refuse_if_unseen(txn, *base);
     }
     if (status == CC_OK && txn->level == LEVEL_SER) {

@@ -29,7 +29,7 @@ static inline bool is_strongest_conflict(const struct postgres_request *granted,
 }
 
 /* Lists each blocker once. For a search from `start`, it omits the requests ahead that cannot lead to further blockers.
- * This keeps the search linear in a long queue of equal requests. */
+ * This keeps the search linear in a long queue of equal requests. `start` is NULL outside a search. */
 static void list_blockers(const struct txn *waiting, const struct txn *start, struct txn_list *out, size_t max_count) {
     const struct postgres_txn *own = postgres_txn_of(waiting);
     const struct postgres_request *request = own->queued;
@@ -127,7 +127,7 @@ static int list_moves(struct txn *const *cycle, size_t length, struct move moves
 /* Moves requests ahead in their queues until no cycle is left, beginning with the wait that is farthest from the
  * start. If that fails, it restores the queues and returns false. */
 static bool reorder(struct cc *cc, struct txn *start, struct reordering *order) {
-    size_t begin;
+    size_t begin; /* where the cycle starts in cc->search */
     size_t length = find_cycle(cc, start, order, &begin);
     if (length == 0) {
         return true;
@@ -268,15 +268,16 @@ void postgres_wait_cancel(struct txn *txn) {
     }
 }
 
-/* The woken transactions race for the row. A hash chooses the first, because a fixed order would either be fairer than
+/* Wakes the waiters for the row locks that `txn` took from statement `mark` on. The woken transactions race for the row. A hash chooses the first, because a fixed order would either be fairer than
  * the engine or starve a waiter for ever. */
 void postgres_wait_wake(struct cc *cc, struct txn *txn, uint32_t mark) {
     struct txn_list *woken = &postgres_of(cc)->woken;
     woken->count = 0;
-    for (struct txn *at = postgres_txn_of(txn)->sleepers; at != NULL; at = postgres_txn_of(at)->next_sleeper) {
-        if (postgres_txn_of(at)->awaited->statement >= mark) {
-            postgres_wait_cancel(at);
-            vector_push(woken, at);
+    for (struct txn *waiter = postgres_txn_of(txn)->sleepers; waiter != NULL;
+         waiter = postgres_txn_of(waiter)->next_sleeper) {
+        if (postgres_txn_of(waiter)->awaited->statement >= mark) {
+            postgres_wait_cancel(waiter);
+            vector_push(woken, waiter);
         }
     }
 

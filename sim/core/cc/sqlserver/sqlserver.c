@@ -140,7 +140,9 @@ static bool uses_rcsi(const struct cc *cc, const struct txn *txn) {
 static enum cc_status begin_statement(struct cc *cc, struct txn *txn, enum intent intent) {
     struct sqlserver_txn *own = sqlserver_txn_of(txn);
     int64_t escalation = sqlserver_options_of(cc)->escalation;
-    bool reads_plainly = intent == SEE;
+    bool may_read_snapshot = intent == SEE;
+
+    /* Each SQL statement counts its key locks anew. The setting 0 turns escalation off. */
     if (!txn->current.continues) {
         own->until_escalation = escalation > 0 ? escalation : INT64_MAX;
     }
@@ -153,15 +155,15 @@ static enum cc_status begin_statement(struct cc *cc, struct txn *txn, enum inten
         own->inserts = statement.kind == STATEMENT_INSERT;
         own->holds_range |= statement.holds_range;
         own->uses_index = statement.scan && txn->current.table->has_value_index && !own->holds_range;
-        reads_plainly |= statement.source_table != NULL;
+        may_read_snapshot |= statement.source_table != NULL;
     }
     if (txn->current.part != NULL) {
         /* The first part takes the statement's snapshot, because a later part may read. */
-        reads_plainly = !txn->current.continues;
+        may_read_snapshot = !txn->current.continues;
     }
 
     /* Under RCSI, the first snapshot stays open, because the engine keeps its versions until the transaction ends. */
-    bool needs_statement_snapshot = reads_plainly && uses_rcsi(cc, txn);
+    bool needs_statement_snapshot = may_read_snapshot && uses_rcsi(cc, txn);
     if (txn->level == LEVEL_SI || needs_statement_snapshot) {
         snapshot_open(cc, txn);
         own->stamp = cc->store->stamp;

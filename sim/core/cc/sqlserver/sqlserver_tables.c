@@ -125,6 +125,8 @@ static void enter_intentions(struct cc *cc, struct txn *txn, const struct table 
 
 void sqlserver_escalate(struct cc *cc, struct txn *txn, const struct table *table) {
     enum lock_mode mode = lock_covers(held_mode(txn, table), MODE_IX) ? MODE_X : MODE_S;
+
+    /* If this try fails, the next one comes after escalation_retry further key locks. */
     sqlserver_txn_of(txn)->until_escalation = sqlserver_options_of(cc)->escalation_retry;
     enter_intentions(cc, txn, table);
     txn->work.locks++;

@@ -149,6 +149,8 @@ static enum cc_status validate(struct cc *cc, struct txn *txn, struct row *row) 
 
     txn->work.validated++;
     struct version *visible = timestamp_visible(cc, txn, row);
+
+    /* The read has stored the writer of its version in row->mark. */
     bool read_is_outdated = was_read(row) && row->mark != visible->writer;
     if (read_is_outdated) {
         return refuse_outdated(cc, txn, row, visible);

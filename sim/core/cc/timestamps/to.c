@@ -170,8 +170,10 @@ static enum cc_status raw_claim(struct cc *cc, struct txn *txn, struct row *row,
         return CC_OK; /* raw_read has just checked the row */
     }
 
-    if (timestamp_mark_of(row->record)->read > txn->id) {
-        return timestamp_refuse(cc, txn, timestamp_mark_of(row->record)->read, CAUSE_READ, row);
+    /* A transaction's id is its timestamp, so a larger id is younger. */
+    uint64_t youngest_reader = timestamp_mark_of(row->record)->read;
+    if (youngest_reader > txn->id) {
+        return timestamp_refuse(cc, txn, youngest_reader, CAUSE_READ, row);
     }
     if ((*base)->writer > txn->id) {
         return timestamp_refuse(cc, txn, (*base)->writer, CAUSE_WROTE, row);

@@ -200,6 +200,8 @@ static bool event_scan(struct reader_state *state) {
     }
 
     bool breaks_order = attempt->descends && !scan.unordered;
+
+    /* A statement that has failed or was rolled back cannot end as a scan either. */
     if (attempt->undone || breaks_order) {
         return reader_fail(state, "a scan's reads must come in ascending order of their keys");
     }

@@ -32,6 +32,8 @@ ALWAYS_INLINE struct record *next_record(const struct world *world, const struct
  * their release, and the rest of the actor for the commit and the next begin. */
 ALWAYS_INLINE void fetch_second_stage(const struct world *world, const struct actor *actor) {
     const struct txn *txn = &actor->txn;
+
+    /* The 1 asks for write access. mem_prefetch uses its second argument only if the first is NULL. */
     __builtin_prefetch(&txn->id, 1);
     mem_prefetch(actor->reported, txn);
 
@@ -57,6 +59,8 @@ ALWAYS_INLINE void fetch_second_stage(const struct world *world, const struct ac
  * release. */
 ALWAYS_INLINE void fetch_third_stage(const struct world *world, const struct actor *actor) {
     const struct txn *txn = &actor->txn;
+
+    /* The 1 of a prefetch asks for write access. mem_prefetch uses its second argument only if the first is NULL. */
     if (txn->last_lock) {
         bool is_client = actor->terminal > 0;
         if (is_client) {

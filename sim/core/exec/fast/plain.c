@@ -98,6 +98,7 @@ bool plain_read_again(struct world *world, struct actor *actor) {
     return plain_use_row(world, actor, actor->row, seen, change, /*answers=*/true, /*silent=*/true);
 }
 
+/* Starts actor->step on the fast path, if it can. Returns true if the actor continues in the same instant. */
 bool plain_begin(struct world *world, struct actor *actor) {
     const struct step *step = &actor->step;
     struct table *table = step->table;

@@ -123,6 +123,7 @@ ALWAYS_INLINE bool plain_claim(struct world *world, struct actor *actor, uint32_
     return plain_use_row(world, actor, number, base, change, answers, /*silent=*/false);
 }
 
+/* Asks the algorithm for the row. The plain_leave functions hand the access over to the slow path. With `answers`, the program gets a reply. Returns true if the actor continues in the same instant. */
 ALWAYS_INLINE bool plain_read(struct world *world, struct actor *actor, struct row *row, struct plain_change change,
                               bool answers, bool silent) {
     struct txn *txn = &actor->txn;
@@ -148,7 +149,8 @@ ALWAYS_INLINE bool plain_read(struct world *world, struct actor *actor, struct r
     }
     certify_read(world, actor, row, seen, /*wanted=*/true, /*plain=*/true);
 
-    if (silent || is_granted) { /* a silent access is granted here; the constant saves the test */
+    /* A silent access that gets here is always granted. `silent` is a constant, so the compiler then drops the test. */
+    if (silent || is_granted) {
         return plain_use_row(world, actor, row_number, seen, change, answers, silent);
     }
     return plain_claim(world, actor, row_number, seen, change, answers);

@@ -331,6 +331,7 @@ static void pay_for_local_branch(struct world *world, struct actor *coordinator)
     }
 }
 
+/* Rolls the branch back, and notifies its coordinator. Returns true if that takes no time. */
 static bool abort_branch(struct world *world, struct actor *branch) {
     struct txn *txn = &branch->txn;
     struct actor *coordinator = coordinator_of(branch);
@@ -347,7 +348,7 @@ static bool abort_branch(struct world *world, struct actor *branch) {
         coordinator->txn.search.victim_count = txn->search.victim_count;
     }
 
-    /* If the abort takes time, the news leaves only after that time. */
+    /* If the abort takes time, the message to the coordinator is only written here, and is sent after that time. */
     if (coordinator != NULL && service_ns > 0) {
         sites_write_notice(world, branch);
     } else {

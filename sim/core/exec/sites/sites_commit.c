@@ -94,7 +94,7 @@ static bool answer_client(struct world *world, struct actor *actor) {
 
 /* ---- The decision ---- */
 
-/* Runs at the coordinator or at the recorder, depending on the protocol. */
+/* Runs at the coordinator or at the recorder, depending on the protocol. Returns true if the actor continues in the same instant. */
 static bool pass_commit_point(struct world *world, struct actor *actor) {
     if (!sites_coordinate(world, actor, MOMENT_FORCED)) {
         return false;
@@ -220,6 +220,7 @@ static enum protocol choose_protocol(struct world *world, struct actor *actor) {
     return one_phase ? PROTOCOL_RECORDER_COUNTS : PROTOCOL_TWO_PHASE;
 }
 
+/* Sends PREPARE to the voters. Returns true if the coordinator continues in the same instant. */
 static bool ask_for_votes(struct world *world, struct actor *actor) {
     struct attempt *attempt = attempt_of(actor);
     if (!sites_coordinate(world, actor, MOMENT_COMMIT)) {
@@ -229,7 +230,7 @@ static bool ask_for_votes(struct world *world, struct actor *actor) {
     attempt->protocol = choose_protocol(world, actor);
     for (struct actor *branch = first_branch(actor); branch != NULL; branch = next_branch(branch)) {
         if (branch->member->votes) {
-            sites_pass_stream(actor, branch);
+            sites_pass_stream(actor, branch); /* seeds the branch's random service times */
             sites_send(world, actor, branch, MESSAGE_PREPARE, ROUTE_LEADER, prepare);
             attempt->pending++;
         } else if (!attempt->family.doomed) {

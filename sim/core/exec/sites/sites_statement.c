@@ -227,6 +227,7 @@ static bool has_distant_source(const struct step *step) {
     return step->scan && place_span(step->table, step->first, step->last) > 1;
 }
 
+/* Starts a statement at a coordinator, or its fragment at a branch. Returns true if the actor continues in the same instant. */
 bool sites_statement(struct world *world, struct actor *actor) {
     if (txn_is_branch(&actor->txn)) {
         return begin_fragment(world, actor);
@@ -370,6 +371,7 @@ static bool change_found_rows(struct world *world, struct actor *actor) {
     return send_statement(world, actor);
 }
 
+/* Runs after all replies are merged. The source is the row of a subquery. Returns true if the actor continues in the same instant. */
 static bool finish_statement(struct world *world, struct actor *actor) {
     struct attempt *attempt = attempt_of(actor);
     actor->reply.rows = actor->reply_rows.items;
@@ -401,6 +403,7 @@ static bool finish_statement(struct world *world, struct actor *actor) {
     return true;
 }
 
+/* Merges the replies of one round of fragments. Returns true if the coordinator continues in the same instant. */
 static bool take_replies(struct world *world, struct actor *actor) {
     const struct attempt *attempt = attempt_of(actor);
     const struct step *step = &attempt->step;
@@ -441,22 +444,23 @@ static bool take_replies(struct world *world, struct actor *actor) {
 
 /* ---- Savepoints ---- */
 
+/* Rolls back to a savepoint. Returns true if the actor continues in the same instant. */
 bool sites_rollback_to(struct world *world, struct actor *actor) {
     if (txn_is_branch(&actor->txn)) {
         return walker_phases[PHASE_ROLLBACK_TO](world, actor);
     }
 
-    uint32_t mark = actor->savepoints[actor->step.savepoint];
+    uint32_t first_undone = actor->savepoints[actor->step.savepoint];
     for (struct actor *branch = first_branch(actor); branch != NULL; branch = next_branch(branch)) {
-        bool has_run_since_savepoint = branch->member->statement >= mark;
+        bool has_run_since_savepoint = branch->member->statement >= first_undone;
         if (has_run_since_savepoint) {
             branch->step = actor->step;
-            branch->savepoints[actor->step.savepoint] = mark;
+            branch->savepoints[actor->step.savepoint] = first_undone;
             sites_request(world, branch, ROUTE_LEADER, execute);
         } else if (branch->txn.site == actor->txn.site && branch->txn.state == TXN_ACTIVE && !branch->txn.doomed) {
-            /* There is nothing to undo. But as at one site, the algorithm may recount its locks, and unpaid work is due. */
+            /* The local branch has nothing to undo. To behave as in a run with one site, it still calls the algorithm, which may recount its locks, and its work so far is charged. */
             if (world->ops->distributed == NULL) {
-                cc_rollback(world->ops, &world->cc, &branch->txn, mark);
+                cc_rollback(world->ops, &world->cc, &branch->txn, first_undone);
             }
             actor->owed_undo_ns += charge_work(world, branch);
         }
