@@ -26,7 +26,7 @@ enum violation {
 };
 
 /* Counts an anomaly, at most once per commit. FLAW_COUNT stands for an anomaly without a name. */
-static void count(struct certifier *certifier, struct node *node, enum flaw flaw, enum violation violation) {
+static void count_anomaly(struct certifier *certifier, struct node *node, enum flaw flaw, enum violation violation) {
     struct certifier_counts *counts = &certifier->counts;
     if (!node->counted) {
         node->counted = true;
@@ -60,7 +60,7 @@ static void found_read(struct certifier *certifier, struct node *node, const str
                        bool rolled_back) {
     bool is_excused = rolled_back && certifier->excuses_aborted;
     bool breaks = node->level >= CERTIFIER_RC && !is_excused;
-    count(certifier, node, flaw, breaks ? VIOLATES_PROMISE : VIOLATES_NOTHING);
+    count_anomaly(certifier, node, flaw, breaks ? VIOLATES_PROMISE : VIOLATES_NOTHING);
     witness_read(certifier, node, access, flaw_texts[flaw].title, breaks);
 }
 
@@ -74,7 +74,7 @@ static void found_aborted_read(struct certifier *certifier, struct node *reader,
 static void found_nameless(struct certifier *certifier, struct node *node, const struct read *access,
                            const char *what) {
     bool breaks = true;
-    count(certifier, node, FLAW_COUNT, VIOLATES_PROMISE);
+    count_anomaly(certifier, node, FLAW_COUNT, VIOLATES_PROMISE);
     witness_read(certifier, node, access, what, breaks);
 }
 
@@ -138,10 +138,10 @@ static void found_cycle(struct certifier *certifier, struct node *closer, struct
     } else if (breaks_promise(certifier, start, flaw)) {
         violation = VIOLATES_PROMISE;
     }
-    count(certifier, closer, flaw, violation);
+    count_anomaly(certifier, closer, flaw, violation);
     if (nickname != FLAW_COUNT) {
         /* The call above has counted the violation. This one adds only the second name. */
-        count(certifier, closer, nickname, VIOLATES_NOTHING);
+        count_anomaly(certifier, closer, nickname, VIOLATES_NOTHING);
     }
 
     /* The witness shows the violating cycle, which may be of another class than the simplest one. */
@@ -276,7 +276,7 @@ ALWAYS_INLINE void match_read(struct certifier *certifier, struct node *node, co
     } else {
         after = chains_after(&graph->chains, access, &seen);
     }
-    if (!read_counts(access)) {
+    if (!read_gives_edges(access)) {
         return;
     }
 
@@ -305,11 +305,11 @@ static void match_reads(struct certifier *certifier, struct node *node, struct n
     size_t next_install = 0;
     for (size_t i = 0; i < access_count; i++) {
         const struct read *access = &accesses[i];
-        if (!read_counts(access) && !node->has_notes) {
+        if (!read_gives_edges(access) && !node->has_notes) {
             continue;
         }
 
-        if (read_counts(access) && next_install < install_count &&
+        if (read_gives_edges(access) && next_install < install_count &&
             install_is_of(&installs[next_install], access->table, access->key)) {
             const struct install *own = &installs[next_install++];
 
@@ -510,7 +510,7 @@ ALWAYS_INLINE void prune(struct certifier *certifier) {
 }
 
 /* Inserts the node into the graph. Returns true if this adds a backward edge, so that a cycle may have formed. */
-static bool place(struct certifier *certifier, struct node *node, struct neighbours *neighbours) {
+static bool insert_node(struct certifier *certifier, struct node *node, struct neighbours *neighbours) {
     graph_link_all(&certifier->graph);
     graph_unfold(node);
     bool has_dirty_readers = node->waiting.count > 0;
@@ -568,7 +568,7 @@ static bool may_close_cycle(struct graph *graph, const struct node *node, struct
 /* Adds a committing node to the graph, and searches for the anomalies that it completes. */
 static __attribute__((noinline)) void judge(struct certifier *certifier, struct node *node) {
     struct neighbours neighbours = {.first_target = UINT64_MAX};
-    bool backward = place(certifier, node, &neighbours);
+    bool backward = insert_node(certifier, node, &neighbours);
     node->leads_back = backward;
     node->first_target = MIN(node->first_target, neighbours.first_target);
 

@@ -214,7 +214,7 @@ uint64_t chains_writer_beneath(struct chains *chains, uint32_t table, int64_t ke
 /* ---- Changes ---- */
 
 /* Makes `older`, which may be NULL, the predecessor of `install`. */
-static inline void follow(struct chains *chains, struct install *install, struct install *older) {
+static inline void set_predecessor(struct chains *chains, struct install *install, struct install *older) {
     install->older = older;
     if (install->follows_gap) {
         install->follows_gap = false;
@@ -232,7 +232,7 @@ static inline void follow(struct chains *chains, struct install *install, struct
 }
 
 /* Extends the bounds of `install` to include those of `older`. */
-static inline void widen(struct install *install, const struct install *older) {
+static inline void widen_value_bounds(struct install *install, const struct install *older) {
     install->low = MIN(install->low, older->low);
     install->high = MAX(install->high, older->high);
 }
@@ -241,17 +241,17 @@ static inline void widen(struct install *install, const struct install *older) {
 static void link_beneath(struct chains *chains, struct install *install, struct install *above,
                          struct install *newest) {
     install->is_beneath = true;
-    follow(chains, install, above->older);
+    set_predecessor(chains, install, above->older);
     above->behind = install->writer_id;
-    follow(chains, above, install);
+    set_predecessor(chains, above, install);
 
     if (install->older == NULL) {
         newest->oldest = install;
     } else {
-        widen(install, install->older);
+        widen_value_bounds(install, install->older);
     }
     for (struct install *newer = above; newer != NULL; newer = newer->newer) {
-        widen(newer, install);
+        widen_value_bounds(newer, install);
     }
 
     /* All versions beneath a hashed version must be hashed. */
@@ -299,8 +299,8 @@ bool chains_link(struct chains *chains, struct install *install) {
     }
 
     /* The version replaces `newest` in the hash table. */
-    follow(chains, install, newest);
-    widen(install, newest);
+    set_predecessor(chains, install, newest);
+    widen_value_bounds(install, newest);
     install->oldest = newest->oldest;
     install->next_in_bucket = newest->next_in_bucket;
     *place = install;
@@ -314,7 +314,7 @@ void chains_unlink(struct chains *chains, struct install *install) {
 
     if (install->newer != NULL) {
         unhash(chains, install);
-        follow(chains, install->newer, install->older);
+        set_predecessor(chains, install->newer, install->older);
         struct install *newest = *place_of_row(chains, install->table, install->key);
         if (newest != NULL && newest->oldest == install) {
             newest->oldest = install->newer;

@@ -337,7 +337,7 @@ ALWAYS_INLINE void edges_of_reads(struct graph *graph, struct node *node, uint64
         const struct read *access = &node->accesses.items[i];
 
         /* A version that the node has replaced itself gives no rw edge. */
-        if (!read_counts(access) || graph_own_after(graph, node, access, &next_install) != NULL) {
+        if (!read_gives_edges(access) || graph_own_after(graph, node, access, &next_install) != NULL) {
             continue;
         }
 

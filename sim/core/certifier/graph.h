@@ -277,7 +277,7 @@ void graph_unfold(struct node *node);
 
 /* Whether the access counts as a direct read when edges are computed. predicate.c handles the rows that a scan
  * visited but did not return. */
-static inline bool read_counts(const struct read *access) {
+static inline bool read_gives_edges(const struct read *access) {
     return access->kind <= READ_ABSENT && !access->pending && !access->gone;
 }
 

@@ -84,7 +84,7 @@ static bool is_overwritten(struct graph *graph, const struct node *node, const s
     for (size_t i = 0; i < node->accesses.count; i++) {
         const struct read *access = &node->accesses.items[i];
         const struct install *own = own_of(refused, access->table, access->key);
-        if (own != NULL && read_counts(access) && !chains_is_above(&graph->chains, access, own->behind)) {
+        if (own != NULL && read_gives_edges(access) && !chains_is_above(&graph->chains, access, own->behind)) {
             return true;
         }
     }
@@ -175,7 +175,7 @@ struct needless_search {
     size_t visited;    /* the visits that the searches for the earlier attempts made */
 };
 
-static void reach(void *context, const struct edge *edge) {
+static void queue_target(void *context, const struct edge *edge) {
     struct needless_search *search = context;
     if (search->knows_begins && edge->to->earliest_begin_seq >= search->refused->seq) {
         return;
@@ -203,13 +203,13 @@ static bool is_on_cycle(struct needless_search *search, struct node *refused) {
 
     graph->search++; /* a new number unmarks all nodes */
     graph->visits.count = 0;
-    graph_edges(graph, refused, reach, search);
+    graph_edges(graph, refused, queue_target, search);
     for (size_t i = 0; i < graph->visits.count; i++) {
         struct node *node = graph->visits.items[i].by.to;
         if (leads_to(graph, node, refused)) {
             return true;
         }
-        graph_edges(graph, node, reach, search);
+        graph_edges(graph, node, queue_target, search);
     }
     return false;
 }

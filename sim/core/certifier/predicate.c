@@ -170,7 +170,8 @@ static bool keeps_match(const struct graph_scan *scan, const struct install *ins
 
 /* Whether this version lowered the value of a row that an index search missed, although the row matched throughout.
  * The search saw the old entry deleted, but not the new entry. So it has edges from and to the writer. */
-static bool moved_behind(const struct node *node, const struct graph_scan *scan, const struct install *install) {
+static bool moved_behind_index_scan(const struct node *node, const struct graph_scan *scan,
+                                    const struct install *install) {
     if (!scan->uses_index || !in_range(scan, install)) {
         return false;
     }
@@ -286,7 +287,7 @@ static void edges_of_missed(struct graph *graph, struct node *node, const struct
         }
 
         bool is_missed_change = predicate_changes(scan, install) && was_missed(node, scan, install);
-        if (is_missed_change || moved_behind(node, scan, install)) {
+        if (is_missed_change || moved_behind_index_scan(node, scan, install)) {
             struct edge edge = {.from = node,
                                 .to = install->writer,
                                 .kind = EDGE_RW_PREDICATE,
@@ -379,7 +380,8 @@ bool predicate_passed_over(struct graph *graph, const struct node *node, const s
 
 /* Whether this version is the last change before the scan that stopped its row from matching. Only for rows that the
  * scan did not visit. */
-static bool left_by(const struct node *scanner, const struct graph_scan *scan, const struct install *install) {
+static bool took_row_out_of_scan(const struct node *scanner, const struct graph_scan *scan,
+                                 const struct install *install) {
     if (install->undecided > 0 || !in_range(scan, install) || !predicate_changes(scan, install)) {
         return false;
     }
@@ -400,7 +402,7 @@ static bool left_by(const struct node *scanner, const struct graph_scan *scan, c
 
 bool predicate_saw_leave(const struct node *node, const struct install *install) {
     for (size_t i = 0; i < node->scans.count; i++) {
-        if (left_by(node, &node->scans.items[i], install)) {
+        if (took_row_out_of_scan(node, &node->scans.items[i], install)) {
             return true;
         }
     }
@@ -483,7 +485,7 @@ static void seen_in_span(struct node *node, size_t first, struct node *scanner, 
             if (!in_range(scan, install)) {
                 continue;
             }
-            if (left_by(scanner, scan, install) || moved_behind(scanner, scan, install)) {
+            if (took_row_out_of_scan(scanner, scan, install) || moved_behind_index_scan(scanner, scan, install)) {
                 struct edge edge = {
                     .from = node, .to = scanner, .kind = EDGE_WR, .table = scan->table, .key = install->key};
                 visit(context, &edge);

@@ -99,7 +99,7 @@ static void index_node(struct graph *graph, struct node *node) {
     size_t next_install = 0;
     for (size_t i = 0; i < node->accesses.count; i++) {
         const struct read *access = &node->accesses.items[i];
-        if (!notes_may_have_source(graph, node, i) || !read_counts(access)) {
+        if (!notes_may_have_source(graph, node, i) || !read_gives_edges(access)) {
             continue;
         }
 
@@ -142,7 +142,7 @@ void graph_index_late(struct graph *graph, struct node *node, size_t number) {
     if (!node->indexed) {
         return;
     }
-    if (read_counts(access)) {
+    if (read_gives_edges(access)) {
         index_read(graph, node, access);
         return;
     }
@@ -170,7 +170,7 @@ static void remove_reader(struct graph *graph, struct install *install, const st
 bool graph_is_read_by(struct graph *graph, const struct install *install, const struct node *node) {
     for (size_t i = 0; i < node->accesses.count; i++) {
         const struct read *access = &node->accesses.items[i];
-        if (read_is_of(access, install->table, install->key, install->writer->id) && read_counts(access)) {
+        if (read_is_of(access, install->table, install->key, install->writer->id) && read_gives_edges(access)) {
             return true;
         }
     }

@@ -54,7 +54,7 @@ static struct edge find_stale_read(struct graph *graph, struct node *node) {
         if (access->dead && real_time_is_beyond_lookback(graph, access)) {
             return (struct edge){.from = node, .table = access->table, .key = access->key};
         }
-        if (read_counts(access)) {
+        if (read_gives_edges(access)) {
             const struct graph_scan *no_scan = NULL;
             note_newer(graph, node, access, no_scan, &stale);
         }

@@ -98,7 +98,7 @@ bool shortcut_applies(const struct certifier *certifier, const struct node *node
 
 /* Whether the graph has no node up to `seq` that is the target of a backward edge. The next graph_prune removes the
  * nodes that this loop passes, because the caller has checked that they are closed. */
-static bool holds_none_up_to(const struct graph *graph, uint64_t seq) {
+static bool has_no_backward_target_up_to(const struct graph *graph, uint64_t seq) {
     for (const struct node *node = graph->committed.first; node != NULL && node->seq <= seq; node = node->next) {
         if (node->held) {
             return false;
@@ -130,5 +130,5 @@ bool shortcut_is_unreachable(const struct certifier *certifier, const struct nod
             return false; /* the scan can depend on a writer that none of its reads names */
         }
     }
-    return holds_none_up_to(graph, node->begin_seq) && saw_only_up_to(graph, node, node->begin_seq);
+    return has_no_backward_target_up_to(graph, node->begin_seq) && saw_only_up_to(graph, node, node->begin_seq);
 }

@@ -12,7 +12,7 @@ bool witness_is_wanted(const struct witness *witness, bool breaks) {
 
 /* Whether to describe this anomaly. If so, clears the stored description. Only one anomaly is described: the first
  * that violates the promised level, or else the first of all. */
-static bool is_wanted(struct witness *witness, bool breaks) {
+static bool try_start_witness(struct witness *witness, bool breaks) {
     if (!witness_is_wanted(witness, breaks)) {
         return false;
     }
@@ -63,7 +63,7 @@ static void add_edge(const struct certifier *certifier, struct text *text, const
 
 /* Describes certifier->cycle, which the commit of `closer` has closed. `breaks`: the cycle violates the promised level. */
 void witness_cycle(struct certifier *certifier, const struct node *closer, enum flaw flaw, bool breaks) {
-    if (!is_wanted(&certifier->witness, breaks)) {
+    if (!try_start_witness(&certifier->witness, breaks)) {
         return;
     }
 
@@ -86,7 +86,7 @@ void witness_cycle(struct certifier *certifier, const struct node *closer, enum 
 
 void witness_read(struct certifier *certifier, const struct node *reader, const struct read *access, const char *what,
                   bool breaks) {
-    if (!is_wanted(&certifier->witness, breaks)) {
+    if (!try_start_witness(&certifier->witness, breaks)) {
         return;
     }
     struct text *text = &certifier->witness.text;
@@ -103,7 +103,7 @@ static void add_precedence(struct text *text, const struct node *earlier, const 
 }
 
 void witness_stale_read(struct certifier *certifier, const struct edge *edge, bool breaks) {
-    if (!is_wanted(&certifier->real_time_witness, breaks)) {
+    if (!try_start_witness(&certifier->real_time_witness, breaks)) {
         return;
     }
 
@@ -121,7 +121,7 @@ void witness_stale_read(struct certifier *certifier, const struct edge *edge, bo
 }
 
 void witness_causal_reverse(struct certifier *certifier, bool breaks) {
-    if (!is_wanted(&certifier->real_time_witness, breaks)) {
+    if (!try_start_witness(&certifier->real_time_witness, breaks)) {
         return;
     }
 

@@ -417,7 +417,7 @@ static bool is_formula(const char *text) {
 }
 
 /* Adds a valid value as a cell of a CSV file, as a plain number if possible: 2s gives 2000, and 25% gives 0.25. */
-static void column_trimmed(const struct option *option, const char *text, struct text *out) {
+static void add_csv_cell(const struct option *option, const char *text, struct text *out) {
     char buffer[32];
     double share, per_second;
     int64_t bytes;
@@ -468,7 +468,7 @@ static void column_trimmed(const struct option *option, const char *text, struct
 
 void option_column(const struct option *option, const char *text, struct text *out) {
     char *copy = option_spelling(option, text);
-    column_trimmed(option, text_trim(copy), out);
+    add_csv_cell(option, text_trim(copy), out);
     mem_free(copy);
 }
 

@@ -103,7 +103,7 @@ static enum cc_status maat_begin(struct cc *cc, struct txn *txn) {
     return active_begin(cc, txn);
 }
 
-static void follow(struct txn *txn, struct stamp stamp, enum cause_kind cause, const struct row *row) {
+static void order_after(struct txn *txn, struct stamp stamp, enum cause_kind cause, const struct row *row) {
     if (tail_of(txn)->lower.time <= stamp.time) {
         tail_of(txn)->lower =
             (struct bound){.time = stamp.time + 1, .other = stamp.txn, .table = row->table, .key = row->key};
@@ -111,7 +111,7 @@ static void follow(struct txn *txn, struct stamp stamp, enum cause_kind cause, c
     }
 }
 
-static void precede(struct txn *txn, const struct txn *writer, const struct row *row) {
+static void order_before(struct txn *txn, const struct txn *writer, const struct row *row) {
     if (tail_of(txn)->upper.time >= maat_commit_time(writer)) {
         tail_of(txn)->upper = (struct bound){
             .time = maat_commit_time(writer) - 1, .other = writer->id, .table = row->table, .key = row->key};
@@ -148,12 +148,12 @@ static inline void rely_on_newest(const struct cc *cc, struct txn *txn, const st
     const struct txn *installer = active_head(row->record)->installer;
     struct stamp written = {.time = stamps_of(newest)->written, .txn = newest->writer};
 
-    follow(txn, written, CAUSE_BOUND_WRITER, row);
+    order_after(txn, written, CAUSE_BOUND_WRITER, row);
     if (newest->absent) {
-        follow(txn, absence_of(cc, row)->deleted, CAUSE_BOUND_TABLE, row);
+        order_after(txn, absence_of(cc, row)->deleted, CAUSE_BOUND_TABLE, row);
     }
     if (installer != NULL) {
-        precede(txn, installer, row);
+        order_before(txn, installer, row);
     }
 }
 
@@ -185,7 +185,7 @@ static void precede_validated_inserts(const struct active_state *running, struct
         for (size_t i = 0; i < other->writes.count; i++) {
             const struct row *written = txn_written_row(other, i);
             if (inserts_into_scan(written, txn)) {
-                precede(txn, other, written);
+                order_before(txn, other, written);
             }
         }
     }
@@ -205,7 +205,7 @@ static enum cc_status maat_range(struct cc *cc, struct txn *txn, const struct ra
     }
     tail_of(txn)->scan_statement = txn->statement;
 
-    follow(txn, absence_of(cc, range->row)->deleted, CAUSE_BOUND_TABLE, range->row);
+    order_after(txn, absence_of(cc, range->row)->deleted, CAUSE_BOUND_TABLE, range->row);
     return refuse_if_empty(cc, txn);
 }
 
@@ -239,7 +239,7 @@ static enum cc_status place_writes(const struct cc *cc, struct txn *txn) {
 
         rely_on_newest(cc, txn, row);
         if (row->own != NULL) {
-            follow(txn, *read_stamp_of(cc, row), absent ? CAUSE_BOUND_TABLE : CAUSE_BOUND_READER, row);
+            order_after(txn, *read_stamp_of(cc, row), absent ? CAUSE_BOUND_TABLE : CAUSE_BOUND_READER, row);
         }
     }
     return refuse_if_empty(cc, txn);
@@ -341,7 +341,7 @@ static enum cc_status maat_prepare(struct cc *cc, struct txn *txn) {
     }
 
     for (size_t i = 0; i < state->readers.count; i++) {
-        precede(state->readers.items[i].txn, txn, state->readers.items[i].written);
+        order_before(state->readers.items[i].txn, txn, state->readers.items[i].written);
     }
     txn->work.validated += (uint32_t)state->readers.count;
 

@@ -83,7 +83,7 @@ struct mocc {
 
 /* ---- Temperatures ---- */
 
-static uint32_t place_of(const struct cc *cc, const struct row *row) {
+static uint32_t temperature_slot(const struct cc *cc, const struct row *row) {
     int64_t page = row->table->has_labels ? 0 : granule_page(cc, row->key);
     return (uint32_t)((random_mix((uint64_t)row->table->index) + (uint64_t)page) % TEMPERATURES);
 }
@@ -115,7 +115,7 @@ static inline bool is_hot(struct cc *cc, const struct row *row) {
         return chosen->threshold == 0;
     }
     cool_if_due(cc);
-    return mocc->temperatures[place_of(cc, row)] >= chosen->threshold;
+    return mocc->temperatures[temperature_slot(cc, row)] >= chosen->threshold;
 }
 
 /* Counts a failed validation in the temperature of the row's page. */
@@ -130,7 +130,7 @@ static void heat(struct cc *cc, const struct txn *txn, const struct row *row) {
     if (mocc->temperatures == NULL) {
         mocc->temperatures = mem_map(TEMPERATURES, 1);
     }
-    uint32_t slot = place_of(cc, row);
+    uint32_t slot = temperature_slot(cc, row);
     uint8_t *temperature = &mocc->temperatures[slot];
     if (*temperature == 0) {
         vector_push(&mocc->warm, slot);

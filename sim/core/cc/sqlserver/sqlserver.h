@@ -88,8 +88,8 @@ void sqlserver_rollback(struct cc *cc, struct txn *txn, uint32_t mark);
 
 enum cc_status sqlserver_begin(struct cc *cc, struct txn *txn);
 /* Takes the intention lock on the table that a key lock in `mode` needs. */
-enum cc_status sqlserver_announce(struct cc *cc, struct txn *txn, const struct table *table, enum lock_mode mode,
-                                  enum patience patience);
+enum cc_status sqlserver_lock_intention(struct cc *cc, struct txn *txn, const struct table *table, enum lock_mode mode,
+                                        enum patience patience);
 /* Tries to replace all locks of the transaction in the table by one. Never waits. */
 void sqlserver_escalate(struct cc *cc, struct txn *txn, const struct table *table);
 enum cc_status sqlserver_lock_table(struct cc *cc, struct txn *txn, struct table *table, enum table_mode mode);

@@ -109,7 +109,7 @@ static bool table_covers(struct txn *txn, uint32_t number, enum lock_mode mode) 
 
 enum cc_status sqlserver_lock_key(struct cc *cc, struct txn *txn, uint32_t number, enum lock_mode mode,
                                   enum patience patience) {
-    enum cc_status status = sqlserver_announce(cc, txn, txn->rows.items[number].table, mode, patience);
+    enum cc_status status = sqlserver_lock_intention(cc, txn, txn->rows.items[number].table, mode, patience);
     if (status != CC_OK || table_covers(txn, number, mode)) {
         return status;
     }
@@ -121,7 +121,7 @@ enum cc_status sqlserver_lock_range(struct cc *cc, struct txn *txn, uint32_t num
                                     enum patience patience) {
     enum cc_status status;
     if (patience == SKIP_LOCKED) {
-        status = sqlserver_announce(cc, txn, txn->rows.items[number].table, mode, patience);
+        status = sqlserver_lock_intention(cc, txn, txn->rows.items[number].table, mode, patience);
     } else {
         status = sqlserver_lock_key(cc, txn, number, mode, patience);
     }
@@ -169,7 +169,7 @@ static enum cc_status wait_for_gap(struct cc *cc, struct txn *txn, struct row *b
 }
 
 enum cc_status sqlserver_lock_new_key(struct cc *cc, struct txn *txn, uint32_t number, enum patience patience) {
-    enum cc_status status = sqlserver_announce(cc, txn, txn->rows.items[number].table, MODE_X, patience);
+    enum cc_status status = sqlserver_lock_intention(cc, txn, txn->rows.items[number].table, MODE_X, patience);
     if (status != CC_OK) {
         return status;
     }

@@ -91,8 +91,8 @@ static enum cc_status take(struct cc *cc, struct txn *txn, const struct table *t
 }
 
 /* READPAST does not skip a locked table. */
-enum cc_status sqlserver_announce(struct cc *cc, struct txn *txn, const struct table *table, enum lock_mode mode,
-                                  enum patience patience) {
+enum cc_status sqlserver_lock_intention(struct cc *cc, struct txn *txn, const struct table *table, enum lock_mode mode,
+                                        enum patience patience) {
     const struct sqlserver_sets *own = sqlserver_sets_of(txn, table);
     uint64_t announced = mode == MODE_S ? own->with_is : own->with_ix;
     if ((announced & sqlserver_bit(table)) != 0) {

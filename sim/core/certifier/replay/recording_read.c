@@ -63,7 +63,7 @@ static bool event_level(struct reader_state *state) {
 static bool event_statement(struct reader_state *state) {
     struct recorded_attempt *attempt = reader_take_member(state, READER_RUNNING);
     uint32_t statement = 0;
-    if (attempt == NULL || !reader_take_small(state, &statement)) {
+    if (attempt == NULL || !reader_take_uint32(state, &statement)) {
         return false;
     }
     if (statement <= attempt->statement) {
@@ -130,7 +130,7 @@ static bool event_read(struct reader_state *state, enum certifier_sight sight) {
     if (!take_row(state, &read.table, &read.key) || !reader_take_writer(state, &read.writer)) {
         return false;
     }
-    if (!reader_take_small(state, &read.number) || !take_flags(state, &read)) {
+    if (!reader_take_uint32(state, &read.number) || !take_flags(state, &read)) {
         return false;
     }
 
@@ -253,7 +253,7 @@ static bool event_skip_locked(struct reader_state *state) {
 static bool event_fail(struct reader_state *state) {
     struct recorded_attempt *attempt = reader_take_member(state, READER_RUNNING);
     uint32_t statement = 0;
-    if (attempt == NULL || !reader_take_small(state, &statement)) {
+    if (attempt == NULL || !reader_take_uint32(state, &statement)) {
         return false;
     }
     if (statement == 0 || statement < attempt->statement) {
@@ -273,7 +273,7 @@ static bool event_fail(struct reader_state *state) {
 static bool event_rollback(struct reader_state *state, void (*report)(struct certifier *, struct node *, uint32_t)) {
     struct recorded_attempt *attempt = reader_take_member(state, READER_RUNNING);
     uint32_t mark = 0;
-    if (attempt == NULL || !reader_take_small(state, &mark)) {
+    if (attempt == NULL || !reader_take_uint32(state, &mark)) {
         return false;
     }
 
@@ -292,7 +292,7 @@ static bool event_install(struct reader_state *state) {
         return false;
     }
     if (!reader_take_writer(state, &install.behind) || !reader_take_writer(state, &install.under) ||
-        !reader_take_small(state, &install.number)) {
+        !reader_take_uint32(state, &install.number)) {
         return false;
     }
     if (!reader_take_image(state, &install.before, &install.before_absent) ||
@@ -417,8 +417,8 @@ static bool event_set(struct reader_state *state) {
         !take_row(state, &set.table, &set.key)) {
         return false;
     }
-    if (!reader_take_small(state, &set.changed) || !reader_take_small(state, &set.replaced) ||
-        !reader_take_small(state, &set.informed_before)) {
+    if (!reader_take_uint32(state, &set.changed) || !reader_take_uint32(state, &set.replaced) ||
+        !reader_take_uint32(state, &set.informed_before)) {
         return false;
     }
 
@@ -441,7 +441,7 @@ static bool event_withdrawn(struct reader_state *state) {
     uint32_t from = 0, to = 0;
     uint16_t table = 0;
     int64_t key = 0;
-    if (attempt == NULL || !reader_take_small(state, &from) || !reader_take_small(state, &to)) {
+    if (attempt == NULL || !reader_take_uint32(state, &from) || !reader_take_uint32(state, &to)) {
         return false;
     }
     if (!take_row(state, &table, &key)) {
@@ -459,7 +459,7 @@ static bool event_resumed(struct reader_state *state) {
     if (attempt == NULL || !reader_take_statement(state, attempt, &statement)) {
         return false;
     }
-    if (!reader_take_small(state, &from) || !reader_take_table(state, &table)) {
+    if (!reader_take_uint32(state, &from) || !reader_take_table(state, &table)) {
         return false;
     }
     if (from <= attempt->resumed_in || from >= statement) {

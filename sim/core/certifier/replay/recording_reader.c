@@ -44,7 +44,7 @@ bool reader_take_number(struct reader_state *state, uint64_t *value, uint64_t ma
     return true;
 }
 
-bool reader_take_small(struct reader_state *state, uint32_t *value) {
+bool reader_take_uint32(struct reader_state *state, uint32_t *value) {
     uint64_t wide = 0;
     bool good = reader_take_number(state, &wide, UINT32_MAX);
     *value = (uint32_t)wide;
@@ -149,7 +149,7 @@ struct recorded_attempt *reader_take_member(struct reader_state *state, enum rea
         return attempt;
     }
 
-    if (!reader_take_small(state, &site)) {
+    if (!reader_take_uint32(state, &site)) {
         return NULL;
     }
     struct recorded_attempt *branch = reader_find_branch(attempt, site);
@@ -160,7 +160,7 @@ struct recorded_attempt *reader_take_member(struct reader_state *state, enum rea
 }
 
 bool reader_take_statement(struct reader_state *state, const struct recorded_attempt *attempt, uint32_t *statement) {
-    if (!reader_take_small(state, statement)) {
+    if (!reader_take_uint32(state, statement)) {
         return false;
     }
     if (*statement == 0 || *statement != attempt->statement) {

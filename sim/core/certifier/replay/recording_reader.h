@@ -58,7 +58,7 @@ bool reader_fail(struct reader_state *state, const char *sentence);
 const char *reader_next_word(struct reader_state *state);
 bool reader_take_integer(struct reader_state *state, int64_t *value);
 bool reader_take_number(struct reader_state *state, uint64_t *value, uint64_t max);
-bool reader_take_small(struct reader_state *state, uint32_t *value);
+bool reader_take_uint32(struct reader_state *state, uint32_t *value);
 bool reader_take_table(struct reader_state *state, uint16_t *table);
 bool reader_take_image(struct reader_state *state, int64_t *value, bool *absent);
 bool reader_take_end(struct reader_state *state);

@@ -35,7 +35,7 @@ static bool event_branch(struct reader_state *state) {
     }
     struct recorded_attempt *attempt = reader_take_whole(state, READER_RUNNING);
     uint32_t site = 0;
-    if (attempt == NULL || !reader_take_small(state, &site)) {
+    if (attempt == NULL || !reader_take_uint32(state, &site)) {
         return false;
     }
     if (reader_find_branch(attempt, site) != NULL) {
