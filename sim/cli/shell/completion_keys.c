@@ -252,7 +252,8 @@ static void offer_config_keys(const struct keys *keys) {
     offer_named_sections(keys, AREA_FIGURE);
 }
 
-/* Offers the keys that the config sweeps. If the user has typed a whole key (finished_key), offers its values instead. */
+/* Offers the keys that the config sweeps. If the user has typed a whole key (finished_key), offers its values
+ * instead. */
 static void offer_swept_keys(const struct keys *keys) {
     if (keys->experiment == NULL) {
         offer_config_keys(keys);

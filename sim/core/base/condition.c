@@ -20,7 +20,8 @@ size_t condition_read_sign(const char *text, size_t length, enum condition_opera
     return longest;
 }
 
-/* Shrinks *first .. *last to the values that can satisfy the condition. Returns false if the condition gives no interval. */
+/* Shrinks *first .. *last to the values that can satisfy the condition. Returns false if the condition gives no
+ * interval. */
 bool condition_narrow(const struct condition *condition, int64_t *first, int64_t *last) {
     /* A test of a remainder gives no interval. A call has no modulus, because its `test` shares that field. */
     if (condition->operator!= CONDITION_CALL && condition->modulus> 0) {

@@ -50,7 +50,8 @@ void histogram_record(struct histogram *histogram, int64_t value_ns) {
 
     int shift = block > 0 ? block - 1 : 0; /* a bin of this block is 2^shift wide */
 
-    /* Incrementing this value's bin now would wait for a cache miss. So the bin is only prefetched and remembered in `owed`, and the next call increments it. */
+    /* Incrementing this value's bin now would wait for a cache miss. So the bin is only prefetched and remembered in
+     * `owed`, and the next call increments it. */
     if (histogram->owed != NULL) {
         ++*histogram->owed;
     }

@@ -213,7 +213,8 @@ void certifier_read(struct certifier *certifier, struct node *txn, uint32_t stat
         dirty = note_dirty(certifier, txn, writer);
     }
 
-    /* With `anew`, the store no longer knows which transaction deleted the row, so the writer is looked up in the chains. */
+    /* With `anew`, the store no longer knows which transaction deleted the row, so the writer is looked up in the
+     * chains. */
     if (read->anew) {
         writer = find_deleter(certifier, read);
     }

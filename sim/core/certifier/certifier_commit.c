@@ -270,7 +270,8 @@ ALWAYS_INLINE void match_read(struct certifier *certifier, struct node *node, co
     struct graph *graph = &certifier->graph;
     struct install *seen, *after;
 
-    /* `seen` is the version that was read, and `after` the next one. A large transaction caches the result for later searches (notes.h), so the lookup runs even for a read that gives no edge here. */
+    /* `seen` is the version that was read, and `after` the next one. A large transaction caches the result for later
+     * searches (notes.h), so the lookup runs even for a read that gives no edge here. */
     if (node->has_notes) {
         after = notes_look_up(graph, node, access, &seen);
     } else {
@@ -534,8 +535,9 @@ static bool insert_node(struct certifier *certifier, struct node *node, struct n
     return backward || has_rw_edge;
 }
 
-/* Whether a node with a backward edge can be on a cycle. It cannot if all its sources committed before all its
- * targets, and only forward edges leave the commits since then. That spares a long reader the search. A source has an edge to the node, and a target has an edge from it. */
+/* Whether a node with a backward edge can be on a cycle. It cannot if all its sources committed before all its targets,
+ * and only forward edges leave the commits since then. That spares a long reader the search. A source has an edge to
+ * the node, and a target has an edge from it. */
 static bool may_close_cycle(struct graph *graph, const struct node *node, struct neighbours neighbours) {
     if (node->installs.count > 0 || graph->has_late_edges || graph->latest_backward_seq >= neighbours.first_target) {
         return true;

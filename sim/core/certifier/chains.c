@@ -168,7 +168,8 @@ struct install *chains_after(struct chains *chains, const struct read *access, s
         install = install->older;
     }
 
-    /* The chain is long, so the hash table is asked, unless the version is known to lie just before the oldest one. A version that is not found is older than the whole chain. */
+    /* The chain is long, so the hash table is asked, unless the version is known to lie just before the oldest one. A
+     * version that is not found is older than the whole chain. */
     if (newest->oldest->behind != access->writer) {
         *seen = hashed_version(chains, install, access->writer);
     }

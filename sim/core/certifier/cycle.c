@@ -145,7 +145,8 @@ static void follow_parents(const struct search *search, struct cycle *cycle) {
     }
 }
 
-/* Searches breadth first for a cycle through search->start. Returns whether it has found one and stored it in `cycle`. */
+/* Searches breadth first for a cycle through search->start. Returns whether it has found one and stored it in
+ * `cycle`. */
 static bool run(struct search *search, struct cycle *cycle) {
     struct graph *graph = search->graph;
     graph_index(graph);

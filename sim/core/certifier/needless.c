@@ -125,7 +125,8 @@ static int by_begin(const void *left, const void *right) {
     return 0;
 }
 
-/* Gives each node the earliest begin among the nodes that it reaches, itself included. Follows the edges backwards from each node, in the order of their begins. The first visit of a node is final. */
+/* Gives each node the earliest begin among the nodes that it reaches, itself included. Follows the edges backwards from
+ * each node, in the order of their begins. The first visit of a node is final. */
 static void find_earliest_begins(struct graph *graph) {
     VECTOR(struct node *) nodes = {0};
     for (struct node *node = graph->committed.first; node != NULL; node = node->next) {

@@ -278,7 +278,8 @@ static void edges_of_missed(struct graph *graph, struct node *node, const struct
     for (size_t i = 0; i < graph->in_span.count; i++) {
         const struct install *install = graph->in_span.items[i];
 
-        /* A fleeting row entered the range during the scan, and was deleted again. It is unknown when the scan passed its key, so the counts are reported as incomplete. */
+        /* A fleeting row entered the range during the scan, and was deleted again. It is unknown when the scan passed
+         * its key, so the counts are reported as incomplete. */
         if (scan->distributed && node->level < CERTIFIER_SI && is_fleeting(node, scan, install)) {
             graph->has_fleeting_rows = true;
         }

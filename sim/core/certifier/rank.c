@@ -94,7 +94,8 @@ static inline void drop_old_steps(struct graph *graph) {
     }
 }
 
-/* rank_steps is a rising step function, from which rank_before reads an upper bound for the ranks of earlier commits. Adds a step if the node's new rank exceeds that bound. */
+/* rank_steps is a rising step function, from which rank_before reads an upper bound for the ranks of earlier commits.
+ * Adds a step if the node's new rank exceeds that bound. */
 static void add_step(struct graph *graph, const struct node *node) {
     bool is_already_bounded = node->rank <= rank_before(graph, node->seq + 1);
     if (is_already_bounded) {

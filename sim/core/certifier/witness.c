@@ -61,7 +61,8 @@ static void add_edge(const struct certifier *certifier, struct text *text, const
     add_row(certifier, text, edge->table, edge->key);
 }
 
-/* Describes certifier->cycle, which the commit of `closer` has closed. `breaks`: the cycle violates the promised level. */
+/* Describes certifier->cycle, which the commit of `closer` has closed. `breaks`: the cycle violates the promised
+ * level. */
 void witness_cycle(struct certifier *certifier, const struct node *closer, enum flaw flaw, bool breaks) {
     if (!try_start_witness(&certifier->witness, breaks)) {
         return;

@@ -141,7 +141,8 @@ void traffic_start(struct world *world) {
 static bool stalls(struct world *world, struct actor *actor, uint32_t repeats) {
     struct traffic *traffic = &world->traffic;
 
-    /* After the first stall of a run, every such retry stalls at once. Until then, STILL_MAX retries may run without a pause. */
+    /* After the first stall of a run, every such retry stalls at once. Until then, STILL_MAX retries may run without a
+     * pause. */
     if (repeats < STILL_MAX && !world->result->restarts_stalled) {
         return false;
     }

@@ -186,7 +186,8 @@ void waits_check_cycles(struct world *world) {
         return; /* the algorithm may still break a cycle */
     }
 
-    /* Each walk marks the transactions that it passes with a new number. It stops at a transaction that this call has marked already. If that mark is the walk's own, the walk has gone around a cycle. */
+    /* Each walk marks the transactions that it passes with a new number. It stops at a transaction that this call has
+     * marked already. If that mark is the walk's own, the walk has gone around a cycle. */
     uint64_t last_old_mark = world->cc.search_count;
     for (struct txn *from = world->cc.waiting_first; from != NULL; from = from->wait_next) {
         uint64_t mark = ++world->cc.search_count;

@@ -96,7 +96,8 @@ static bool may_close_cycle(const struct txn *txn) {
     return false;
 }
 
-/* The tag names the step that is due. TAG_ASK: a blocked read asks for the holder's transaction record. TAG_ANSWER: the answer arrives from another site. TAG_BREAK: a deadlock that was found earlier is broken. */
+/* The tag names the step that is due. TAG_ASK: a blocked read asks for the holder's transaction record. TAG_ANSWER: the
+ * answer arrives from another site. TAG_BREAK: a deadlock that was found earlier is broken. */
 void cockroachdb_timer(struct cc *cc, struct txn *txn, int tag) {
     struct cockroachdb_txn *tail = txn->tail;
     struct txn *holder = tail->waits.waits_for; /* NULL unless a plain read waits */

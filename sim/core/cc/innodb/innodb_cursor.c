@@ -248,7 +248,8 @@ static inline void note_visit(struct txn *txn, const struct innodb_place *place,
     }
 }
 
-/* Takes the locks at one record, and releases them if it does not match. CC_SKIP: SKIP LOCKED leaves it out. `is_beyond`: the record lies outside the searched range. */
+/* Takes the locks at one record, and releases them if it does not match. CC_SKIP: SKIP LOCKED leaves it out.
+ * `is_beyond`: the record lies outside the searched range. */
 static enum cc_status visit(struct cc *cc, struct txn *txn, const struct innodb_place *place, bool is_beyond) {
     struct innodb_cursor *cursor = cursor_of(txn);
     const struct part *part = txn->current.part;
@@ -435,7 +436,8 @@ enum cc_status innodb_cursor_next(struct cc *cc, struct txn *txn, int64_t *key) 
             return status;
         }
 
-        /* The answer tells the statement that it got an old version without a lock, or else which locks are new (`fresh`). It is taken before leave_record clears `fresh`. */
+        /* The answer tells the statement that it got an old version without a lock, or else which locks are new
+         * (`fresh`). It is taken before leave_record clears `fresh`. */
         unsigned answer = cursor->is_old ? PART_OLD : cursor->fresh;
         cursor->is_skipped = status == CC_SKIP;
         leave_record(cursor);

@@ -114,7 +114,8 @@ static inline void undo_write(struct cc *cc, struct txn *txn, const struct write
     }
 }
 
-/* Removes the records that statement `mark` and later ones inserted, and returns whether there were any. The store still shows the undone rows. They are removed in key order, so that no lock moves to a removed record. */
+/* Removes the records that statement `mark` and later ones inserted, and returns whether there were any. The store
+ * still shows the undone rows. They are removed in key order, so that no lock moves to a removed record. */
 bool innodb_rows_undo(struct cc *cc, struct txn *txn, uint32_t mark) {
     struct innodb *innodb = innodb_of(cc);
     innodb->undone.count = 0;

@@ -334,7 +334,8 @@ enum cc_status innodb_value_next_row(struct cc *cc, struct txn *txn, int64_t *ke
                                       .last = own->scan.last_entry,
                                       .patience = own->statement.patience};
 
-    /* The first swap makes the index scan the current statement, and leaves the user's statement in `other`. The second swap reverses that. */
+    /* The first swap makes the index scan the current statement, and leaves the user's statement in `other`. The second
+     * swap reverses that. */
     swap_part(cc, txn, &part, &other);
     const struct current_statement *user_statement = &other;
     enum cc_status status = collect_matches(cc, txn, user_statement);

@@ -213,7 +213,8 @@ enum cc_status innodb_wait_to_change(struct cc *cc, struct txn *txn, const struc
             return status;
         }
 
-        /* CC_OK means that the request was granted because a deadlock victim left the queue. MySQL grants an insert even while other requests for the gap still wait, so the insert must test the gap again. */
+        /* CC_OK means that the request was granted because a deadlock victim left the queue. MySQL grants an insert
+         * even while other requests for the gap still wait, so the insert must test the gap again. */
         bool must_test_again = kind == INNODB_INSERT && innodb_is_mysql(cc);
         if (!must_test_again) {
             break;

@@ -336,7 +336,8 @@ static void decide(struct cc *cc, struct txn *txn) {
     reserve_ranges(state, txn, &found);
     tail->verdict = verdict_of(cc, txn, &found);
 
-    /* A member that read a row which an earlier member writes (RAW) must precede that writer. So such members get the times up to `middle`, in reverse order. If 2 and 4 of four members have RAW, the serial order is 4, 2, 1, 3. */
+    /* A member that read a row which an earlier member writes (RAW) must precede that writer. So such members get the
+     * times up to `middle`, in reverse order. If 2 and 4 of four members have RAW, the serial order is 4, 2, 1, 3. */
     uint64_t middle = state->clock + state->members.count;
     if (found.raw.other != NULL) {
         tail->commit_time = middle + 1 - tail->number;

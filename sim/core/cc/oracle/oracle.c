@@ -272,7 +272,8 @@ static enum cc_status lock_key(struct cc *cc, struct txn *txn, struct row *row, 
         return CC_OK;
     }
 
-    /* The key is gone. Oracle's SERIALIZABLE, which is LEVEL_SI, fails, and RC restarts the statement under the next statement number. */
+    /* The key is gone. Oracle's SERIALIZABLE, which is LEVEL_SI, fails, and RC restarts the statement under the next
+     * statement number. */
     if (txn->level == LEVEL_SI) {
         return txn_fail(txn, REASON_WRITE_CONFLICT);
     }

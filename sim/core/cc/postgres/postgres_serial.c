@@ -115,7 +115,8 @@ bool serial_read_past(struct serial_graph *graph, struct serial_txn *reader, str
         return true;
     }
 
-    /* A dangerous structure is two rw edges, Tin -> pivot -> Tout. With a read-only reader as Tin and the writer as the pivot, it matters only if Tout came before the reader's snapshot. */
+    /* A dangerous structure is two rw edges, Tin -> pivot -> Tout. With a read-only reader as Tin and the writer as the
+     * pivot, it matters only if Tout came before the reader's snapshot. */
     bool is_harmless = reader->read_only && is_committed(writer) && reader->begun < writer->earliest_out;
     if (is_harmless || has_edge(reader, writer)) {
         return true;
@@ -124,7 +125,8 @@ bool serial_read_past(struct serial_graph *graph, struct serial_txn *reader, str
     CAUSE_REPORT(graph->cc, .kind = CAUSE_EDGE, .txn = reader->id, .other = writer->id, .table = table, .key = key,
                  .scope = current_statement(graph->cc, reader->txn).scan ? SCOPE_RANGE : SCOPE_ROW);
 
-    /* A dangerous structure aborts the writer, unless the writer has prepared already. `in` is the Tin of the structure that the new edge completes, or NULL. */
+    /* A dangerous structure aborts the writer, unless the writer has prepared already. `in` is the Tin of the structure
+     * that the new edge completes, or NULL. */
     const struct serial_txn *in = writer_is_pivot(reader, writer) ? reader : find_in(reader, writer);
     if (in != NULL) {
         report_structure(graph->cc, in, reader, writer);

@@ -268,8 +268,9 @@ void postgres_wait_cancel(struct txn *txn) {
     }
 }
 
-/* Wakes the waiters for the row locks that `txn` took from statement `mark` on. The woken transactions race for the row. A hash chooses the first, because a fixed order would either be fairer than
- * the engine or starve a waiter for ever. */
+/* Wakes the waiters for the row locks that `txn` took from statement `mark` on. The woken transactions race for the
+ * row. A hash chooses the first, because a fixed order would either be fairer than the engine or starve a waiter for
+ * ever. */
 void postgres_wait_wake(struct cc *cc, struct txn *txn, uint32_t mark) {
     struct txn_list *woken = &postgres_of(cc)->woken;
     woken->count = 0;

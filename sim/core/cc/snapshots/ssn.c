@@ -215,7 +215,8 @@ static void examine_scan(struct cc *cc, struct ssn_witness *witness, const struc
     }
 }
 
-/* Reports the accesses that have set the transaction's two bounds. `current` is the row of an unfinished access, or NULL. `writes`: that access is a write. */
+/* Reports the accesses that have set the transaction's two bounds. `current` is the row of an unfinished access, or
+ * NULL. `writes`: that access is a write. */
 static __attribute__((cold)) void report_bounds(struct cc *cc, const struct txn *txn, struct bounds bounds,
                                                 const struct row *current, bool writes) {
     struct ssn_witness witness = {.bounds = bounds, .high = {.kind = CAUSE_AFTER_UNKNOWN, .txn = txn->id}};

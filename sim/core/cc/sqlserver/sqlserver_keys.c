@@ -212,7 +212,8 @@ void sqlserver_unlock_key(struct cc *cc, struct txn *txn, struct row *row) {
     }
 }
 
-/* Table locks stay. From REPEATABLE READ up, the reads that still count keep their locks too (cc.h, law 7). `mark` is the first statement to undo. */
+/* Table locks stay. From REPEATABLE READ up, the reads that still count keep their locks too (cc.h, law 7). `mark` is
+ * the first statement to undo. */
 void sqlserver_rollback(struct cc *cc, struct txn *txn, uint32_t mark) {
     bool keeps_reads = txn->level == LEVEL_SER || txn->level == LEVEL_RR;
     bool to_savepoint = !txn->in_statement;

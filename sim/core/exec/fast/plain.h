@@ -123,7 +123,8 @@ ALWAYS_INLINE bool plain_claim(struct world *world, struct actor *actor, uint32_
     return plain_use_row(world, actor, number, base, change, answers, /*silent=*/false);
 }
 
-/* Asks the algorithm for the row. The plain_leave functions hand the access over to the slow path. With `answers`, the program gets a reply. Returns true if the actor continues in the same instant. */
+/* Asks the algorithm for the row. The plain_leave functions hand the access over to the slow path. With `answers`, the
+ * program gets a reply. Returns true if the actor continues in the same instant. */
 ALWAYS_INLINE bool plain_read(struct world *world, struct actor *actor, struct row *row, struct plain_change change,
                               bool answers, bool silent) {
     struct txn *txn = &actor->txn;

@@ -94,7 +94,8 @@ static bool answer_client(struct world *world, struct actor *actor) {
 
 /* ---- The decision ---- */
 
-/* Runs at the coordinator or at the recorder, depending on the protocol. Returns true if the actor continues in the same instant. */
+/* Runs at the coordinator or at the recorder, depending on the protocol. Returns true if the actor continues in the
+ * same instant. */
 static bool pass_commit_point(struct world *world, struct actor *actor) {
     if (!sites_coordinate(world, actor, MOMENT_FORCED)) {
         return false;

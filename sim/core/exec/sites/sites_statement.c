@@ -227,7 +227,8 @@ static bool has_distant_source(const struct step *step) {
     return step->scan && place_span(step->table, step->first, step->last) > 1;
 }
 
-/* Starts a statement at a coordinator, or its fragment at a branch. Returns true if the actor continues in the same instant. */
+/* Starts a statement at a coordinator, or its fragment at a branch. Returns true if the actor continues in the same
+ * instant. */
 bool sites_statement(struct world *world, struct actor *actor) {
     if (txn_is_branch(&actor->txn)) {
         return begin_fragment(world, actor);
@@ -371,7 +372,8 @@ static bool change_found_rows(struct world *world, struct actor *actor) {
     return send_statement(world, actor);
 }
 
-/* Runs after all replies are merged. The source is the row of a subquery. Returns true if the actor continues in the same instant. */
+/* Runs after all replies are merged. The source is the row of a subquery. Returns true if the actor continues in the
+ * same instant. */
 static bool finish_statement(struct world *world, struct actor *actor) {
     struct attempt *attempt = attempt_of(actor);
     actor->reply.rows = actor->reply_rows.items;
@@ -458,7 +460,8 @@ bool sites_rollback_to(struct world *world, struct actor *actor) {
             branch->savepoints[actor->step.savepoint] = first_undone;
             sites_request(world, branch, ROUTE_LEADER, execute);
         } else if (branch->txn.site == actor->txn.site && branch->txn.state == TXN_ACTIVE && !branch->txn.doomed) {
-            /* The local branch has nothing to undo. To behave as in a run with one site, it still calls the algorithm, which may recount its locks, and its work so far is charged. */
+            /* The local branch has nothing to undo. To behave as in a run with one site, it still calls the algorithm,
+             * which may recount its locks, and its work so far is charged. */
             if (world->ops->distributed == NULL) {
                 cc_rollback(world->ops, &world->cc, &branch->txn, first_undone);
             }
