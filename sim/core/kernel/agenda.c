@@ -193,14 +193,14 @@ static void compute_inner_nodes(agenda_key *node, uint32_t width, uint32_t leave
     }
 }
 
-/* Moves the tree into a new array for `room` leaves, in which the first leaf has the number `width`. Initialises
+/* Moves the tree into a new array for `leaf_capacity` leaves, in which the first leaf has the number `width`. Initialises
  * only the nodes that these leaves need. */
-static void rebuild(struct agenda *agenda, uint32_t width, uint32_t room) {
-    void *block = mem_map(extent(width, room), NODE);
+static void rebuild(struct agenda *agenda, uint32_t width, uint32_t leaf_capacity) {
+    void *block = mem_map(extent(width, leaf_capacity), NODE);
     uintptr_t aligned = ((uintptr_t)block + CACHE_LINE - 1) / CACHE_LINE * CACHE_LINE;
     agenda_key *node = (agenda_key *)aligned;
 
-    clear_nodes(node, width, room);
+    clear_nodes(node, width, leaf_capacity);
     for (uint32_t i = 0; i < agenda->used; i++) {
         node[width + i] = agenda->node[agenda->width + i];
     }
@@ -221,7 +221,9 @@ static void rebuild(struct agenda *agenda, uint32_t width, uint32_t room) {
     if (is_first_build) {
         agenda->span = ARITY;
     }
-    agenda->root = width / agenda->span * NODE; /* the common ancestor of the first `span` leaves */
+    /* The root is the common ancestor of the first `span` leaves. Each step up divides a node's number by ARITY, so
+     * the steps from the first leaf divide it by `span` in all. */
+    agenda->root = width / agenda->span * NODE;
 }
 
 void agenda_reserve(struct agenda *agenda, uint32_t slots) {
@@ -237,7 +239,8 @@ void agenda_reserve(struct agenda *agenda, uint32_t slots) {
         width *= ARITY;
     }
 
-    /* rebuild needs a tree in which each event has a leaf, and each leaf an event. */
+    /* rebuild needs a tree in which each event has a leaf, and each leaf an event. The hole is a leaf without an
+     * event. The line is a FIFO queue of events without leaves. */
     remove_hole(agenda);
     bool line_is_in_use = agenda->aside != 0;
     if (line_is_in_use) {

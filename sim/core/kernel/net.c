@@ -83,6 +83,7 @@ struct net *net_open(const struct net_shape *shape, const struct stream_key *key
     net->mask = RING_FIRST - 1;
 
     net->channels = mem_new((size_t)net->sites * net->sites, sizeof *net->channels);
+    /* A channel's round_trip is an index into this array. Link i has the index i + 1. */
     net->round_trips = mem_new(shape->link_count + 1, sizeof *net->round_trips);
     net->round_trips[0] = shape->round_trip; /* the default, to which the zeroed channels refer */
     for (size_t i = 0; i < shape->link_count; i++) {

@@ -74,9 +74,9 @@ static int by_size(const struct blame_node *a, const struct blame_node *b) {
 
 /* Keeps the largest rows, and adds the others to one entry. uthash's sort keeps equal entries in their order. */
 static void keep_rows(struct blames *blames, size_t rows_max) {
-    struct blame_entry *rest = NULL;
+    struct blame_entry *other_rows = NULL;
     if (blames->rows > rows_max) {
-        rest = &rest_of(blames)->blame;
+        other_rows = &rest_of(blames)->blame;
     }
     HASH_SORT(blames->nodes, by_size);
 
@@ -86,18 +86,19 @@ static void keep_rows(struct blames *blames, size_t rows_max) {
         if (node->blame.kind != BLAME_ROW || node->is_rest) {
             continue;
         }
-        if (rest == NULL || blames->rows < rows_max) {
+        if (other_rows == NULL || blames->rows < rows_max) {
             blames->rows++;
             continue;
         }
 
-        /* A dropped row may be added again. The floor is the most waiting time that it can have lost. */
+        /* A dropped row may be added again, without its earlier waiting time. floor_ns is an upper bound of that
+         * lost time. error_ns is what this row may have lost before it was added. */
         double bound_ns = node->blame.wait_ns + node->error_ns;
         if (bound_ns > blames->floor_ns) {
             blames->floor_ns = bound_ns;
         }
-        rest->count += node->blame.count;
-        rest->wait_ns += node->blame.wait_ns;
+        other_rows->count += node->blame.count;
+        other_rows->wait_ns += node->blame.wait_ns;
         HASH_DEL(blames->nodes, node);
         free_node(node);
     }

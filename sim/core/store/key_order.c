@@ -107,15 +107,17 @@ struct key_node *key_order_find(const struct key_order *order, int64_t key) {
 
 /* ---- The order ---- */
 
+/* Returns the node with the largest key below `key`, or NULL. */
 struct key_node *key_order_before(const struct key_order *order, int64_t key) {
     if (is_behind_all(order, key)) {
-        return order->ends.previous;
+        return order->ends.previous; /* the last node, or NULL if there is none */
     }
     struct key_node *first = order->ends.next;
     if (key <= first->key) {
         return NULL;
     }
 
+    /* Two shortcuts: the node that was last added or found (the finger), and a hash lookup of the adjacent key. */
     if (follows_finger(order, key)) {
         return order->finger;
     }

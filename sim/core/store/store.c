@@ -120,7 +120,8 @@ static inline void free_place(const struct store *store, struct record *record, 
 
 /* ---- Loading ---- */
 
-/* Makes `key` the last dense key. The array of records has the capacity of table->loaded. */
+/* Appends a row to the dense keys. table->dense (the records) always has the same capacity as table->loaded (the
+ * initial values), so both grow together. */
 static void append_dense(struct table *table, int64_t key, int64_t value) {
     size_t old_capacity = table->loaded.capacity;
     vector_push(&table->loaded, value);
@@ -128,7 +129,7 @@ static void append_dense(struct table *table, int64_t key, int64_t value) {
         char *dense = mem_map(table->loaded.capacity, table->stride);
         for (size_t i = 0; i < old_capacity; i++) {
             const struct record *record = store_dense_record(table, table->first_key + (int64_t)i);
-            if (record->newest != NULL) { /* the other pages stay untouched */
+            if (record->newest != NULL) { /* copying an unused record would make the system allocate its page */
                 memcpy(dense + i * table->stride, record, table->stride);
             }
         }
@@ -346,8 +347,9 @@ static struct key_node *search_sparse(const struct table *table, int64_t first, 
     return NULL;
 }
 
-/* Like search_sparse, but hides the vacant records that it passes from later searches (invariant 7). Short runs stay
- * shown, because hiding them costs more than passing them. */
+/* Returns the first sparse key from `first` to `last` that bounds a gap, like search_sparse. It also hides the
+ * vacant records that it passes, so that later searches skip them (invariant 7). The first SHORT_RUN records are
+ * not hidden, because hiding so few costs more than passing them. */
 static struct key_node *next_sparse(const struct store *store, struct table *table, int64_t first, int64_t last,
                                     bool (*is_bound)(const struct record *)) {
     enum { SHORT_RUN = 8 };
@@ -360,6 +362,7 @@ static struct key_node *next_sparse(const struct store *store, struct table *tab
     uint64_t passed = 0;
     while (node != NULL && node->key <= last && !node_bounds_gap(table, node, is_bound)) {
         struct key_node *next = key_order_shown_after(table->sparse, node);
+        /* A record is vacant if it is not pinned, and bounds no gap by the store's own test either. */
         if (passed >= SHORT_RUN && node->pins == 0 && !node_bounds_gap(table, node, store->bounds_gap)) {
             key_order_hide(table->sparse, node);
         }
@@ -419,6 +422,7 @@ struct record *store_next(struct store *store, struct table *table, int64_t key,
 /* Returns the last record at or before `key` that bounds a gap. */
 struct record *store_previous(struct table *table, int64_t key, bool (*is_bound)(const struct record *),
                               int64_t *found) {
+    /* key_order_before excludes its argument, so it gets the next key, unless that would overflow. */
     struct key_node *node = key_order_before(table->sparse, key < INT64_MAX ? key + 1 : INT64_MAX);
     while (node != NULL && !node_bounds_gap(table, node, is_bound)) {
         node = node->links.previous;
@@ -606,11 +610,14 @@ static __attribute__((noinline)) void install_anywhere(struct store *store, stru
         update_totals(table, superseded, version);
     }
 
+    /* Queues the row for garbage collection. */
     bool leaves_tombstone = store->keeps_tombstones && version->absent;
     if (store->keeps_versions || leaves_tombstone) {
         struct dead entry = {.table = table, .key = key, .stamp = stamp};
         if (store->keeps_versions && is_newest_committed) {
-            entry.version = version; /* any other version may be freed before its entry */
+            /* A version that commits out of order gets no pointer, because it may be freed before the entry is
+             * used. */
+            entry.version = version;
         }
         note_dead(store, entry);
     }
@@ -618,7 +625,7 @@ static __attribute__((noinline)) void install_anywhere(struct store *store, stru
     if (store->keeps_versions) {
         store->extra_versions++;
     } else {
-        collapse(store, record);
+        collapse(store, record); /* frees the superseded versions */
     }
 }
 
@@ -723,15 +730,15 @@ void store_vacuum(struct store *store) {
 
     /* Debris is the space that rolled-back versions still occupy. */
     for (size_t i = 0; i < store->debris.count; i++) {
-        struct dead place = store->debris.items[i];
+        struct dead debris = store->debris.items[i];
         struct key_node *node;
-        struct record *record = find_again(&place, &node);
+        struct record *record = find_again(&debris, &node);
         CHECK(record != NULL && *store_places(store, record) > 0); /* occupied space keeps a record alive */
-        --*store_places(store, record);
+        (*store_places(store, record))--; /* the number of the record's versions that occupy space */
         store->extra_versions--;
         store->removed++;
         if (node != NULL) {
-            forget_if_empty(store, place.table, node);
+            forget_if_empty(store, debris.table, node);
         }
     }
     store->debris.count = 0;

@@ -174,12 +174,14 @@ ALWAYS_INLINE struct version *store_new_version(struct store *store, uint64_t wr
     version->writer = writer;
     version->word = word;
 
+    /* Zeroes the tail, which holds the algorithm's own data. */
     size_t size = store->version_tail;
     char *tail = version_tail(version);
     if (size > 3 * sizeof word) {
         memset(tail, 0, size);
     } else if (size > 0) {
-        /* Clearing the first, the middle and the last word needs no call. They overlap in a shorter tail. */
+        /* A memset of variable size is a library call, but these three compile to one store each. They cover the
+         * first, the middle and the last word, and overlap if the tail has fewer than three. */
         memset(tail, 0, sizeof word);
         memset(tail + size / 2 - sizeof word / 2, 0, sizeof word);
         memset(tail + size - sizeof word, 0, sizeof word);

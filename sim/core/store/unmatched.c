@@ -54,12 +54,13 @@ static struct unmatched_set *take_set(struct table *table) {
 /* Remembers that the row fails the condition, if it has only one version. */
 void unmatched_note(const struct store *store, struct table *table, const struct condition *condition, int64_t key,
                     struct record *record) {
-    uint64_t place = place_of(table, key);
-    uint64_t place_max = (uint64_t)table->rows + 2 * (uint64_t)table->committed_rows;
-    if (place > place_max) {
+    uint64_t bit = place_of(table, key);
+    uint64_t bit_max = (uint64_t)table->rows + 2 * (uint64_t)table->committed_rows;
+    if (bit > bit_max) {
         return; /* a set has a bit for each key, so distant keys would make it too large */
     }
 
+    /* In a heap, dead versions that still occupy space (bloat) count as further versions. */
     const struct version *only = record_newest(record);
     bool has_one_version = only != NULL && only->older == NULL && version_is_live(only);
     if (!has_one_version || store_bloat(store, record, only) > 0 || condition_holds(condition, key, only->value)) {
@@ -71,16 +72,15 @@ void unmatched_note(const struct store *store, struct table *table, const struct
         set = take_set(table);
     }
     if (set == NULL) {
-        return;
+        return; /* all sets serve other conditions, and it is too early to replace one */
     }
 
     /* A set that was just taken has size 0. Like a set that the table has outgrown, it starts empty. */
-    if (place >= set->size) {
+    if (bit >= set->size) {
         key_set_free(set->places);
-        *set = (struct unmatched_set){
-            .condition = *condition, .places = key_set_new(2 * place_max), .size = 2 * place_max};
+        *set = (struct unmatched_set){.condition = *condition, .places = key_set_new(2 * bit_max), .size = 2 * bit_max};
     }
-    key_set_add(set->places, place);
+    key_set_add(set->places, bit);
 }
 
 int64_t unmatched_count(const struct table *table, const struct condition *condition, int64_t key) {

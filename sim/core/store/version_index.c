@@ -60,7 +60,9 @@ static void add(struct version_index *index, const struct dead *entry) {
     vector_push(&row->commits, commit);
 }
 
-/* Adds all new entries if the credit suffices. The index starts afresh when most of its entries are useless. */
+/* Adds the new entries of store->dead to the index, for one unit of credit each. Returns false, without a change,
+ * if the credit is too low. The index starts afresh when no snapshot needs most of its entries. A position counts
+ * all entries that the ring store->dead has ever had, including those taken out. */
 static bool try_catch_up(struct store *store) {
     struct version_index *index = store->version_index;
     uint64_t first_needed = store->dead.taken + store->retired; /* the first position that a snapshot may need */
@@ -123,6 +125,8 @@ static bool are_equal(struct sighting a, struct sighting b) {
     return a.version == b.version && a.above == b.above && a.passed == b.passed;
 }
 
+/* Finds the version that a snapshot at `stamp` sees, and counts the newer versions. `descend` walks towards that
+ * version until the count reaches its last argument. */
 struct sighting version_index_search(struct store *store, const struct table *table, int64_t key,
                                      struct version *newest, uint64_t stamp) {
     const uint32_t no_limit = UINT32_MAX;
@@ -149,7 +153,8 @@ struct sighting version_index_search(struct store *store, const struct table *ta
     } else {
         found = descend(at, stamp, no_limit);
     }
-    /* Each hop beyond the short walk, made or saved, pays for one later entry of the index. */
+    /* Long searches earn the credit that try_catch_up spends: one unit for each version beyond the short walk. So
+     * the index never gets more entries than plain walks would have taken hops. */
     store->version_index->credit += found.passed - at.passed;
     return found;
 }

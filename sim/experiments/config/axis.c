@@ -269,7 +269,7 @@ static bool range_make(const char *text, const char *from, const char *to, const
         return false;
     }
 
-    size_t parts_with_unit = range->multiplies ? PARTS - 1 : PARTS;
+    size_t parts_with_unit = range->multiplies ? PARTS - 1 : PARTS; /* a factor, the last part, has none */
     range->unit = common_unit(parts, parts_with_unit);
     if (range->unit == NULL) {
         text_add(error, "the units of the range `%s` do not go together", text);

@@ -42,7 +42,8 @@ static double fail_here(struct finding_reader *reader, const char *what) {
     return fail(reader, what, rest, strlen(rest));
 }
 
-/* Returns the metric's mean at a point such as `occ, 8`, or NaN unless exactly one row matches. */
+/* Returns the metric's mean at a point such as `occ, 8`, or NaN unless exactly one row matches. Also leaves the
+ * mean and its half-width in the reader. The caller has checked that the reader has not failed. */
 static double value_at(struct finding_reader *reader, const char *metric, const char *point) {
     const struct cells *summary = reader->summary;
     struct selection selection = {0};
@@ -101,6 +102,8 @@ static double read_metric(struct finding_reader *reader) {
 
     SCOPED_TEXT(point);
     read_point(reader, &point);
+    /* After a failure above, take() matches nothing, so the function returns here. Only the first error is
+     * reported. */
     if (!take(reader, ")")) {
         return fail_here(reader, "expected ) at");
     }
@@ -198,7 +201,8 @@ static bool read_condition(struct finding_reader *reader) {
     double right_width;
     double right = read_side(reader, &right_width);
     double difference = left - right;
-    /* The squared half-widths of two means add up. If a side has no half-width (NaN), this is false. */
+    /* The half-width of the difference is sqrt(left_width^2 + right_width^2). A side without a confidence interval
+     * has the width NaN, which makes the comparison false. */
     bool is_within_noise = difference * difference < left_width * left_width + right_width * right_width;
     if (is_within_noise && !accepts_equal) {
         reader->is_noise = true;

@@ -24,7 +24,7 @@ struct ini_input {
     bool ended;           /* reading has stopped: the file has ended or is not text */
     bool continues;       /* the line is indented and continues the previous value */
     bool has_key;         /* the current section header has been followed by a key */
-    bool expects_call;    /* libinih should call the handler for this line */
+    bool expects_entry;   /* libinih should call the handler for this line */
     bool is_key_rejected; /* the key was rejected, so its continuation lines are ignored */
     bool in_sql;          /* the line is below the header [sql] */
     size_t column;        /* the column at which the line's value starts */
@@ -131,11 +131,13 @@ static void cut_comment(char *line) {
     const char *value = line + column_of_value(line) - 1; /* columns count from 1 */
     const char *quotes_end = value + spelling_quoted_length(value);
     const char *after_quotes = quotes_end + strspn(quotes_end, " \t");
+    /* For a value without quotes, the range from `value` to `quotes_end` is empty. */
     bool is_quoted = *after_quotes == '\0' || *after_quotes == ';';
 
     bool is_section_header = *first == '[';
     const char *marks = is_section_header ? ";#" : ";";
     for (char *at = strpbrk(first, marks); at != NULL; at = strpbrk(at + 1, marks)) {
+        /* A comment starts only after a blank. at[-1] exists, because a mark at `first` was handled above. */
         bool is_in_quotes = is_quoted && at >= value && at < quotes_end;
         if (is_blank(at[-1]) && !is_in_quotes) {
             *at = '\0';
@@ -221,14 +223,14 @@ static bool take_line(struct ini_input *reader, const char *line) {
     }
 
     reader->continues = false;
-    reader->expects_call = false;
+    reader->expects_entry = false;
     if (*text == '\0') {
         return true;
     }
 
     bool is_indented = text > line;
     if (is_indented && reader->has_key) {
-        reader->expects_call = true;
+        reader->expects_entry = true;
         reader->column = (size_t)(text - line) + 1;
         return take_continuation(reader, text);
     }
@@ -239,17 +241,17 @@ static bool take_line(struct ini_input *reader, const char *line) {
         return good;
     }
 
-    reader->expects_call = true;
+    reader->expects_entry = true;
     reader->column = column_of_value(line);
     return true;
 }
 
 /* Reports the last line if the library found no `key = value` in it. */
 static void report_missing_equals(struct ini_input *reader) {
-    if (reader->expects_call) {
+    if (reader->expects_entry) {
         mistakes_add(reader->mistakes, here(reader), "the line has no `=`: expected `key = value` or `[section]`");
     }
-    reader->expects_call = false;
+    reader->expects_entry = false;
 }
 
 /* Removes byte order marks. Before the value, it also removes the other invisible characters of web pages, and turns
@@ -260,6 +262,7 @@ static void clean_line(char *line) {
     char *to = line;
     for (const char *from = line; from < end;) {
         size_t rest = (size_t)(end - from);
+        /* The length in bytes of the character at `from` if it is of that kind, or else 0. */
         size_t invisible = encoding_mark_length(from, rest);
         size_t blank = 0;
         if (from <= value) {
@@ -335,7 +338,8 @@ static bool next_line(struct ini_input *reader) {
     reader->line++;
     take_sql_line(reader);
 
-    /* A comment may have any bytes but zero. A line with a zero byte is therefore checked with its comment. */
+    /* A comment may have any bytes but zero. So a line is normally checked after strip_line has removed its
+     * comment, but a line with a zero byte is checked before. */
     const char *problem = encoding_problem(line->bytes, line->length);
     bool has_zero_byte = strlen(line->bytes) < line->length;
     int bad_byte = -1; /* none */
@@ -369,7 +373,7 @@ static bool next_line(struct ini_input *reader) {
 /* libinih's reader, like fgets. The library gets only as much of the line as its buffer holds. */
 static char *read_line(char *buffer, int size, void *user) {
     struct ini_input *reader = user;
-    report_missing_equals(reader);
+    report_missing_equals(reader); /* in the previous line, which libinih has parsed by now */
     if (reader->ended || !next_line(reader)) {
         reader->ended = true;
         return NULL;
@@ -383,7 +387,7 @@ static char *read_line(char *buffer, int size, void *user) {
         usable = take_line(reader, reader->text.bytes);
     }
     if (!usable) {
-        reader->expects_call = false;
+        reader->expects_entry = false;
         reader->continues = false;
     }
 
@@ -456,7 +460,7 @@ static int take_entry(void *user, const char *section, const char *key, const ch
     struct ini_input *reader = user;
     const char *value = text_trim(reader->text.bytes + reader->column - 1); /* columns count from 1 */
     struct ini *ini = reader->ini;
-    reader->expects_call = false;
+    reader->expects_entry = false;
 
     if (reader->continues) {
         if (!reader->is_key_rejected) {

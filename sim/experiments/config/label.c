@@ -165,7 +165,8 @@ static struct label_meaning meaning_of(const char *column, const char *workload)
         return metric_meaning(column);
     }
 
-    /* Each part is tried as the section, because an algorithm's name may precede a full key: `2pl.restart.delay`. */
+    /* Each part is tried as the section, because an algorithm's name may precede a full key: `2pl.restart.delay`.
+     * The last try counts, unless an earlier one finds a key of the form SECTION.SUBJECT.KEY. */
     struct label_meaning meaning = {.unit = ""};
     const char *rest = column;
     while (meaning.subject == NULL && strchr(rest, '.') != NULL) {

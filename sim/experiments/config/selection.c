@@ -41,7 +41,8 @@ static bool names_column(const struct cells *data, const char *key, const char *
     return short_key_describes(key, name);
 }
 
-/* Returns the number of axes that have the value. `key` restricts the search unless it is NULL. */
+/* Returns the number of axes that have the value `word`, and sets *term to the last match. `key` restricts the
+ * search unless it is NULL. */
 static size_t term_find(const struct cells *data, const char *key, const char *word, struct selection_term *term) {
     if (data->rows == 0 || *word == '\0') {
         return 0;
@@ -120,6 +121,8 @@ static void report_value(const char *key, const char *value, size_t axes, struct
     }
 }
 
+/* Adds a term for each value in a list such as `occ, cpus=4,8`. Returns false if a value is not on exactly one
+ * axis. The other values are still added. */
 bool selection_add(struct selection *selection, const struct cells *data, const char *words, struct text *error) {
     char *copy = mem_string(words);
     close_up_equals(copy);

@@ -96,7 +96,8 @@ static bool is_reached_by_doubling(double from, double to) {
     return from == to;
 }
 
-/* Adds the range with a step. Returns false if that step is only an example. */
+/* Adds the range as FROM..TO with a step, which it guesses if `numbers` has none. Returns false if no step is
+ * obvious. The text then serves only as an example in the error message. */
 static bool add_range(const struct option *option, const double *numbers, size_t count, struct text *out) {
     double from = numbers[0];
     double to = numbers[1];

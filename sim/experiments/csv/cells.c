@@ -85,7 +85,7 @@ size_t *cells_number_values(const struct cells *data, const size_t *columns, siz
         text_clear(&value->key);
         for (size_t i = 0; i < count; i++) {
             const char *cell = cells_at(data, row, columns[i]);
-            text_add_bytes(&value->key, cell, strlen(cell) + 1);
+            text_add_bytes(&value->key, cell, strlen(cell) + 1); /* the terminator separates the cells */
         }
 
         struct cells_value *found;

@@ -119,9 +119,8 @@ static bool has_other_mark(const char *cell, unsigned mark) {
     return strchr(cell, other) != NULL;
 }
 
-/* Adds the number as ccsim writes it, or nothing for an empty cell or NA. `file_marks` is the set of decimal marks that
- * the file uses. It decides for a cell that has two readings. The reading with thousands also needs NUMERAL_GROUPS,
- * because one cell may have been typed with the other decimal mark. */
+/* Adds the number as ccsim writes it, or nothing for an empty cell or NA. A cell such as `1,234` has two readings,
+ * and `file_marks`, the set of decimal marks that the file uses, decides between them. */
 static enum numeral_result numeral_add(const char *cell, unsigned file_marks, struct text *out) {
     static const struct {
         const char *found, *written;
@@ -150,6 +149,8 @@ static enum numeral_result numeral_add(const char *cell, unsigned file_marks, st
         if (!is_one_mark(mark)) {
             return NUMERAL_AMBIGUOUS;
         }
+        /* In a file with decimal points, `1,234` means 1234 only if the file is known to group thousands. Otherwise
+         * this one cell may have been typed with a decimal comma. */
         if (has_other_mark(cell, mark) && (file_marks & NUMERAL_GROUPS) == 0) {
             return NUMERAL_AMBIGUOUS;
         }
@@ -250,7 +251,7 @@ static bool take_record(struct csv_reader *reader) {
         reader->next = skip_line_end(at);
         reader->next_line++;
 
-        size_t terminators = reader->starts.count;
+        size_t terminators = reader->starts.count; /* `record` has a zero byte after each cell */
         bool has_content = reader->record.length > terminators;
         if (has_content) {
             return true;
@@ -361,7 +362,8 @@ static bool columns_choose(struct csv_reader *reader) {
 
 /* ---- The rows ---- */
 
-/* A row may end early only if it lacks no wanted column. Cells beyond the header mean that the columns have shifted. */
+/* Keeps the wanted cells of all rows. Returns false after an error message. A row may be shorter than the header if
+ * it lacks no wanted column. It may be longer only by empty cells. */
 static bool rows_take(struct csv_reader *reader) {
     size_t width = reader->starts.count; /* the current record is still the header */
     while (take_record(reader)) {
@@ -380,6 +382,7 @@ static bool rows_take(struct csv_reader *reader) {
             return false;
         }
 
+        /* `kept` starts with the wanted headings, each with a terminator. `sources` has their columns in the file. */
         const char *first_heading = reader->kept.bytes;
         if (strcasecmp(cell_of(reader, reader->sources.items[0]), first_heading) == 0) {
             continue; /* a repeated header */
@@ -399,8 +402,8 @@ static bool rows_take(struct csv_reader *reader) {
     return true;
 }
 
-/* Returns the decimal marks of the numbers that have only one reading. A program that separates cells with commas
- * and writes decimal points has no decimal commas. */
+/* Returns the set of decimal marks that the file uses, judged by numbers with only one reading, such as `0,5`. The
+ * set includes NUMERAL_GROUPS if a number also groups its thousands, such as `1.234,5`. */
 static unsigned marks_find(const struct csv_reader *reader, const struct cells *cells) {
     unsigned marks = 0;
     for (size_t row = 1; row < cells->rows; row++) {
@@ -421,6 +424,7 @@ static unsigned marks_find(const struct csv_reader *reader, const struct cells *
         }
     }
 
+    /* A comma-separated file that shows no decimal comma is taken to write numbers like `1,234.5`. */
     if (reader->separator == ',' && (marks & NUMERAL_COMMA) == 0) {
         return NUMERAL_POINT | NUMERAL_GROUPS;
     }
@@ -432,6 +436,7 @@ static const char *push_clean(const struct csv_reader *reader, size_t column, co
                               struct text *clean) {
     enum csv_type type = reader->types.items[column];
     if (type == CSV_TEXT) {
+        /* R writes NA for an empty cell. In the first column, NA is taken as a name. */
         bool is_missing = column > 0 && strcmp(cell, "NA") == 0;
         csv_push(clean, is_missing ? "" : cell);
         return NULL;

@@ -53,6 +53,8 @@ static bool take_length(const char **at, const char *end, size_t *length) {
     return count > 0;
 }
 
+/* Parses a status word, the lengths of the sections, a colon and the sections, as in `ok 3 2:abcde`. The last
+ * section is the sentence, and the others are tables. Returns false if the text is malformed. */
 bool outcome_read(const char *bytes, size_t length, struct outcome *outcome) {
     const char *at = bytes;
     const char *end = bytes + length;

@@ -248,6 +248,7 @@ static void metric_cells(const struct rows_run *rows, size_t count, const struct
     mem_free(values);
 }
 
+/* Adds the line of summary.csv for one point. `runs` are its lines of runs.csv. */
 void rows_summary_row(const char *const *runs, size_t count, const struct rows_batches *batches, struct text *row) {
     CHECK(count >= 1);
     size_t metric_count;
@@ -265,7 +266,8 @@ void rows_summary_row(const char *const *runs, size_t count, const struct rows_b
         digest = digest_add(digest, strtoull(rows[r].cells[digest_cell], NULL, 16));
     }
 
-    double *values = mem_new(count, sizeof *values);
+    double *values = mem_new(count, sizeof *values); /* scratch space for mean_of */
+    /* A run on a real server has no digest. */
     bool is_measured = rows[0].cells[digest_cell][0] == '\0';
     const char *point_cells = rows[0].bytes;
     text_add(row, "%s,%zu,%s", point_cells, count, rows[0].cells[ROWS_RUN_SEED]);

@@ -16,7 +16,8 @@ static bool same_cell(const struct chart *chart, size_t column, size_t row, size
     return strcmp(cells_at(chart->data, row, column), cells_at(chart->data, other, column)) == 0;
 }
 
-/* Collects the values of x. Words have no order and get bars. Numbers and "unlimited" get lines. */
+/* Collects a row for each value of x, and chooses the chart's form. Words have no order and get bars or dots.
+ * Numbers and "unlimited" keep the default, which is lines. */
 static void form_choose(struct chart *chart) {
     const struct figure *figure = chart->figure;
     if (figure->source == FIGURE_SUMMARY) {
@@ -45,7 +46,8 @@ static void form_choose(struct chart *chart) {
     if (figure_is_stacked(figure->kind)) {
         chart->form = CHART_STACKS;
     } else if (has_words || figure->kind == FIGURE_BARS) {
-        chart->form = figure->log_y || is_measured ? CHART_DOTS : CHART_BARS;
+        bool needs_dots = figure->log_y || is_measured;
+        chart->form = needs_dots ? CHART_DOTS : CHART_BARS;
     } else if (is_measured && chart->x_rows.count == 1 && x_is_axis) {
         chart->form = CHART_DOTS; /* a line through one predicted value would be invisible */
     }
@@ -323,7 +325,8 @@ static void looks_choose(struct chart *chart) {
         if (by_metric) {
             curve->look = looks[curve->metric];
         } else {
-            /* `repeat` counts the earlier uses of the colour. Each group uses it once for each metric. */
+            /* `repeat` counts the earlier uses of the colour, and is converted here from groups to curves. With 3
+             * metrics, the curves of the second group of a colour get 3, 4 and 5. */
             curve->look = looks[curve->group];
             curve->look.repeat = curve->look.repeat * metrics + curve->metric;
         }
@@ -350,12 +353,12 @@ static void marks_choose(struct chart *chart) {
     /* Dashes normally tell the curves of one colour apart. A row of charts does not merge curves that coincide, so
      * there the dashes let the lower curve show through. */
     bool has_symbols = chart->figure->source == FIGURE_SUMMARY;
-    bool has_own_dashes = !has_symbols || (chart->is_in_row && !repeats_colours);
-    bool has_own_symbol = chart->groups.count == 1 || chart->form == CHART_DOTS;
+    bool dashes_by_curve = !has_symbols || (chart->is_in_row && !repeats_colours);
+    bool symbol_by_curve = chart->groups.count == 1 || chart->form == CHART_DOTS;
     for (size_t i = 0; i < chart->curves.count; i++) {
         struct chart_curve *curve = &chart->curves.items[i];
-        curve->symbol = (has_own_symbol ? i : curve->group) % CHART_SYMBOLS;
-        curve->dashes = (has_own_dashes ? i : curve->look.repeat) % CHART_DASHES;
+        curve->symbol = (symbol_by_curve ? i : curve->group) % CHART_SYMBOLS;
+        curve->dashes = (dashes_by_curve ? i : curve->look.repeat) % CHART_DASHES;
         for (int tries = 1; tries < CHART_DASHES && looks_like_earlier_curve(chart, curve); tries++) {
             curve->dashes = (curve->dashes + 1) % CHART_DASHES;
         }
@@ -383,7 +386,7 @@ static void curve_add(struct chart *chart, size_t group, size_t metric) {
 }
 
 void chart_read(struct chart *chart) {
-    /* Only a summary has its values of x numbered. Without a column, all rows get the same place. */
+    /* In a summary, x_places numbers the distinct values of x. Other sources pass no column, so all rows get 0. */
     size_t numbered_columns = chart->figure->source == FIGURE_SUMMARY ? 1 : 0;
     chart->x_column = cells_column(chart->data, drawing_x_column(chart->figure));
     chart->x_places = cells_number_values(chart->data, &chart->x_column, numbered_columns);

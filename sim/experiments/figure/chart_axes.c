@@ -97,7 +97,7 @@ static struct chart_box extremes(const struct chart *chart) {
 
     bool is_empty = box.left > box.right;
     if (is_empty) {
-        box.left = box.right = 1;
+        box.left = box.right = 1; /* any x that is valid on a logarithmic axis too */
     }
     return box;
 }
@@ -253,7 +253,8 @@ static bool has_full_name(const struct chart *chart, const char *cell) {
 static bool add_numbered_label(const struct chart *chart, size_t row, bool is_brief, struct text *label) {
     const char *cell = cells_at(chart->data, row, chart->x_column);
     if (!is_brief && has_full_name(chart, cell)) {
-        drawing_add_label(chart->figure, chart->data, &chart->x_column, 1, row, is_brief, label);
+        drawing_add_label(chart->figure, chart->data, &chart->x_column, /* count */ 1, row, is_brief, label);
+        /* A bracketed addition to the name gets a second line. */
         char *before_bracket = strstr(text_string(label), " (");
         if (before_bracket != NULL) {
             *before_bracket = '\n';
@@ -413,10 +414,12 @@ static void add_group_names(struct chart *chart, struct text *out) {
     for (size_t g = 0; g < chart->groups.count; g++) {
         size_t positions_per_group = chart->x_rows.count + 1; /* its stacks and a gap */
         double group_middle = ((double)g + 0.5) * (double)positions_per_group;
+        /* A centred name may extend beyond the graph's right edge by half a font size. */
         double x_max = width + font / 2 - canvas_text_width(text_string(&names[g]), size) / 2;
         double x = fmin(width * chart_fraction(&chart->x, group_middle), x_max);
         size_t line_from_top = g % lines;
-        double y = chart->graph.bottom + line_height * ((double)(lines - line_from_top) - 0.4);
+        const double top_to_text_middle = 0.4; /* in lines */
+        double y = chart->graph.bottom + line_height * ((double)(lines - line_from_top) - top_to_text_middle);
         chart_add_label(chart, text_string(&names[g]), chart->graph.left + x, y, size, out);
         text_add(out, " center\n");
         text_free(&names[g]);
@@ -492,22 +495,23 @@ static void add_brief_axis(struct chart *chart, double font, double pitch, struc
     add_axis(&chart->x, 'x', unrotated_style(chart), font, out);
 }
 
-/* Adds the tics of a numbered axis. They get full names if these fit in a readable font. */
+/* Adds the tics of an axis whose values stand at 1, 2, 3, ... They get full names if these fit in a readable font. */
 static void add_numbered_axis(struct chart *chart, double font, struct text *out) {
     bool is_named_in_legend = chart->is_in_row && chart->x_column == DRAWING_ALGORITHM_COLUMN;
+    /* Creates the tics in chart->x, and learns whether their labels are numbers. */
     bool are_numbers = numbered_tics(chart, /* is_brief */ is_named_in_legend);
-    double pitch = (chart->graph.right - chart->graph.left) / (chart->x.to - chart->x.from);
-    if (chart->is_in_row && widest_tic(&chart->x, font) > pitch) {
+    double tic_distance = (chart->graph.right - chart->graph.left) / (chart->x.to - chart->x.from);
+    if (chart->is_in_row && widest_tic(&chart->x, font) > tic_distance) {
         tics_break(&chart->x);
     }
 
     double width_in_fonts = fmax(widest_tic(&chart->x, /* font */ 1), 1);
-    double label_room = 0.92 * pitch;
+    double label_room = 0.92 * tic_distance;
     double fitting_font = label_room / width_in_fonts;
     bool is_readable = fitting_font >= 0.62 * font;
     if (are_numbers || !is_readable) {
         tics_free(&chart->x);
-        add_brief_axis(chart, font, pitch, out);
+        add_brief_axis(chart, font, tic_distance, out);
         return;
     }
 

@@ -64,6 +64,7 @@ static void legend_lay_out(const struct chart *chart, struct legend *legend, str
     double sample_width = chart->form == CHART_LINES ? 2.1 * chart->data->canvas.font : 0.85 * font;
     double indent = sample_width + 0.4 * font;
 
+    /* The next entry's offset from the legend's top left corner, rightwards and downwards. */
     double x = 0, row_top = 0;
     legend->width = legend->height = 0;
     for (size_t i = 0; i < chart->curves.count; i++) {
@@ -250,6 +251,7 @@ static double add_rows(const struct chart *chart, struct chart_box room, struct 
     return legend.height;
 }
 
+/* Adds one legend for a row of charts, and returns its height. */
 double chart_add_shared_legend(const struct chart *chart, struct chart_box room, struct text *out) {
     if (!chart_has_algorithm_bars(chart) || chart->x_rows.count > CHART_CURVES_FEW) {
         return add_rows(chart, room, out);
@@ -267,7 +269,7 @@ double chart_add_shared_legend(const struct chart *chart, struct chart_box room,
         drawing_looks(chart->figure, chart->data, chart->x_rows.items, copy.curves.count, by_algorithm);
     for (size_t i = 0; i < copy.curves.count; i++) {
         bars[i] = (struct chart_curve){.leader = i, .look.hue = looks[i].hue};
-        drawing_add_label(chart->figure, chart->data, &chart->x_column, 1, chart->x_rows.items[i], is_brief,
+        drawing_add_label(chart->figure, chart->data, &chart->x_column, /* count */ 1, chart->x_rows.items[i], is_brief,
                           &bars[i].name);
     }
 

@@ -18,6 +18,7 @@ static double range_end(const struct chart *chart, const struct chart_curve *cur
     return rows_value(cells_named(&chart->overlay->ranges.csv.cells, row, text_string(&name)));
 }
 
+/* Lets each error bar reach from the lowest to the highest measured run, and reads the curve's predicted points. */
 void chart_read_measured(struct chart *chart, struct chart_curve *curve) {
     if (curve->points.count == 0) {
         return;
@@ -57,6 +58,7 @@ void chart_shift_measured(struct chart *chart) {
     const struct chart_axis *x = &chart->x;
     bool is_logarithmic = x->log_base > 0;
     double gaps = (double)chart->curves.count - 1;
+    /* The distance between neighbouring curves, as a share of the axis. */
     double step = fmin(SHIFT * canvas->font / canvas->width, SPREAD_MAX / fmax(gaps, 1));
     for (size_t c = 0; c < chart->curves.count; c++) {
         struct chart_curve *curve = &chart->curves.items[c];
@@ -115,7 +117,7 @@ double chart_add_key(const struct chart *chart, const char *unit, double top, st
     }
 
     /* The piece of line, three gaps, the point and "simulated" have a fixed width. The words of the first entry
-     * name the server if there is room. */
+     * name the server if there is room. The point is 1 font size wide. */
     double fixed_width = (KEY_SAMPLE + 3 * KEY_GAP + 1) * font + canvas_text_width("simulated", font);
     SCOPED_TEXT(with_server);
     text_add(&with_server, "measured on %s", text_string(&chart->overlay->measured->server));
@@ -134,6 +136,7 @@ double chart_add_key(const struct chart *chart, const char *unit, double top, st
     double y = top - extra_height - CANVAS_LINE / 2 * font;
     double point_and_gaps = (1 + 2 * KEY_GAP) * font;
     add_measured_entry(chart, words, left, y, out);
-    add_simulated_entry(chart, left + width - fixed_width + point_and_gaps, y, out);
+    double measured_entry_end = left + width - fixed_width + point_and_gaps;
+    add_simulated_entry(chart, measured_entry_end, y, out);
     return extra_height;
 }

@@ -144,7 +144,8 @@ static double last_lead(const struct chart *chart, const struct chart_curve *a, 
     return a->points.items[a->points.count - 1].y - b->points.items[b->points.count - 1].y;
 }
 
-/* Returns false if the curve has no name or does not end near the right edge. */
+/* Inserts the curve's name into `names`, which is sorted from the lowest curve up. Returns false if the name cannot
+ * stand at the end of its curve. The caller then gives up all the names. */
 static bool name_insert(const struct chart *chart, const struct chart_curve *curve, struct curve_names *names) {
     if (curve->points.count == 0 || curve->name.length == 0 || names->count == CHART_CURVES_MAX) {
         return false;
@@ -159,7 +160,7 @@ static bool name_insert(const struct chart *chart, const struct chart_curve *cur
                         .end_y = chart_y(chart, end->y),
                         .height = LINE * names->font * (double)chart_line_count(&wrapped)};
 
-    /* Insertion sort: the names of higher curves move up by one place. */
+    /* Insertion sort. last_lead(a, b) is how far curve a ends above curve b. */
     size_t place = names->count;
     while (place > 0 && last_lead(chart, names->items[place - 1].curve, curve) >= 0) {
         names->items[place] = names->items[place - 1];
@@ -205,7 +206,8 @@ static bool names_spread(const struct chart *chart, struct curve_names *names) {
     double high = chart->graph.top + overhang;
     for (size_t i = 0; i < names->count; i++) {
         struct name *last = &names->items[i];
-        /* The block starts as this name alone, and takes in each name below that it overlaps. */
+        /* The block starts as this name alone, and takes in each name below that it overlaps. block_place sets the
+         * y of the names from its first to its second argument, and returns their lower edge. */
         double bottom = block_place(last, last, low, high);
         for (size_t first = i; first > 0; first--) {
             struct name *below = &names->items[first - 1];

@@ -60,7 +60,8 @@ static const struct chart_point *selected_point(const struct chart *chart, const
     return found;
 }
 
-/* In a series or a distribution, the last value of note_at is x, and the nearest point counts. */
+/* Returns the point that the figure's note refers to, or NULL. note_at selects it by a list of values. In a series
+ * or a distribution, the last value is an x, and the point nearest to it is chosen. */
 const struct chart_point *chart_note_point(const struct chart *chart) {
     if (chart->figure->note == NULL || chart->figure->note_at == NULL) {
         return NULL;
@@ -103,7 +104,8 @@ static bool line_is_free(const struct chart *chart, const struct note *note) {
     return true;
 }
 
-/* Lets the line end at the nearest side of the box, and adds its cost. The best line is short, level or upright, and
+/* Chooses where the line from the data point (note->x, note->y) meets the note's box, and adds the line's penalty
+ * to note->cost. `is_beside`: the point is left or right of the box. The best line is short, level or upright, and
  * meets the middle of the left or right side. */
 static void line_choose(struct note *note, bool is_beside) {
     struct chart_box box = note->box;
@@ -218,8 +220,10 @@ static struct chart_axis axis_grown(struct chart_axis axis, double growth) {
     return axis;
 }
 
-/* Tries longer y axes, and keeps the one with the lowest cost for the place of the note and for the growth. */
+/* Extends the y axis if that gives the note a better place. Each extension has a cost, which the better place must
+ * outweigh. */
 void chart_make_room_for_note(struct chart *chart) {
+    /* Shares of the axis's length. A negative one extends the axis downwards. */
     static const double growths[] = {0, 0.12, -0.12, 0.25, -0.25, 0.4, -0.4};
     const double growth_step = 0.12;
     const struct chart_point *point = chart_note_point(chart);
@@ -261,7 +265,8 @@ static void add_ring_and_line(const struct chart *chart, const struct note *note
 }
 
 static void add_note_text(const struct chart *chart, const struct note *note, struct text *out) {
-    /* The viewer's font may be narrower than the estimate, so the text is aligned at the side of the line. */
+    /* The text is aligned towards the data point (note->x). It then still touches the line to that point if the
+     * viewer's font is narrower than estimated. */
     const char *alignment = "center";
     double x = (note->box.left + note->box.right) / 2;
     if (note->x > note->box.right) {

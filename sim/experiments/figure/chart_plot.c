@@ -174,6 +174,7 @@ static void add_y_functions(const struct chart *chart, struct text *out) {
         }
         text_add(out, "\nheight(n) = layers(n)");
         if (chart->figure->kind == FIGURE_SHARES) {
+            /* Continues the line to `height(n) = layers(n) > 0 ? ...`, which divides by the sum of all layers. */
             text_add(out, " > 0 ? layers(n) / layers(%zu) : 0", chart->metrics.count);
         }
         text_add(out, "\n");
@@ -193,6 +194,7 @@ static void add_using(const struct chart *chart, const struct chart_curve *curve
         /* column(0) is the row's number. A row that is not in the list gets no x. */
         text_add(out, "strstrt(' %s', sprintf(' %%d ', int(column(0)))) == 0 ? NaN : ", rows);
     }
+    /* The script defines x_1(offset), x_2(offset), ..., which give the x of the rows of each group. */
     text_add(out, "x_%zu(%g)", curve->group + 1, chart_offset(chart, curve));
     /* Measured points are shifted sideways, by a factor on a logarithmic axis. Their prediction is not. */
     if (curve->shift != 0 && strcmp(file, "prediction") != 0) {

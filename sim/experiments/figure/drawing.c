@@ -211,12 +211,13 @@ static void add_x_axes(struct panels *panels, struct drawing_room room, struct t
 static void add_stack(struct panels *panels, struct drawing_room room, struct text *commands) {
     struct text draft[FIGURE_UNITS_MAX] = {0};
     for (struct chart *chart = panels->charts; chart < panels->charts + panels->count; chart++) {
-        chart->graph.left = 5 * chart->data->canvas.font;
-        chart->graph.right = chart->data->canvas.width - 1.5 * chart->data->canvas.font;
+        const double left_margin_fonts = 5, right_margin_fonts = 1.5; /* first estimates */
+        chart->graph.left = left_margin_fonts * chart->data->canvas.font;
+        chart->graph.right = chart->data->canvas.width - right_margin_fonts * chart->data->canvas.font;
     }
-    add_x_axes(panels, room, draft);
-    add_y_axes(panels, draft);
-    add_x_axes(panels, room, draft);
+    add_x_axes(panels, room, draft); /* the heights, from the estimated margins */
+    add_y_axes(panels, draft);       /* the margins, from these heights */
+    add_x_axes(panels, room, draft); /* the heights, from the better margins */
 
     chart_make_room_for_note(&panels->charts[0]);
     add_y_axes(panels, commands);
@@ -336,7 +337,8 @@ static bool panels_fill(struct panels *panels, const struct figure *figure, cons
             continue;
         }
 
-        /* A missing column is an error only in a figure that the config defines. */
+        /* A standard figure omits a metric without a column. In a figure from the config, require_column reports
+         * it. */
         bool lacks_column = figure->is_standard && cells_column(data, metric) == data->width;
         bool lacks_values = is_measured && cells_are_empty(data, metric);
         if (lacks_column || lacks_values) {

@@ -71,7 +71,8 @@ static void add_key_as_words(const char *key, struct text *out) {
     }
 }
 
-/* Adds the row's values in the columns, such as "occ, clients 8". */
+/* Adds the row's values in the columns, such as "occ, clients 8". Twins are columns for the same option with the
+ * same values. They are named once, by the short key. */
 void drawing_add_label(const struct figure *figure, const struct cells *data, const size_t *columns, size_t count,
                        size_t row, bool is_brief, struct text *label) {
     for (size_t k = 0; k < count; k++) {
@@ -171,6 +172,7 @@ static void try_algorithm_hue(struct palette *palette, size_t group, enum palett
         return;
     }
     enum look_hue hue = look_of(algorithm).hue;
+    /* In a chart from the config, an algorithm keeps its own hue even if another one has it too. */
     bool may_share = round == ROUND_ALGORITHMS && figure->kind != FIGURE_MAP && !figure->is_standard;
     if (may_share || palette->uses[hue] == 0) {
         hue_assign(palette, group, hue);

@@ -100,7 +100,8 @@ static bool is_tie(const struct map *map, size_t best, size_t second) {
     return apart == 0 || is_within_intervals;
 }
 
-/* Adds the winner's lead, such as "+12%", or a tie, such as "= occ". */
+/* Adds the winner's lead, such as "+12%", or a tie, such as "= occ". `best` and `second` are rows of the data.
+ * `second` is 0 if there is no runner-up. */
 static void add_lead(const struct map *map, size_t best, size_t second, struct text *out) {
     bool has_no_rival = second == 0;
     if (has_no_rival) {
@@ -250,7 +251,8 @@ static void add_layout(struct map *map, struct drawing_room room, struct text *o
 
     double y_label_height = drawing_add_unit(canvas, map->figure->y_label, top, out);
     double x_label_height = drawing_add_x_label(canvas, map->figure->x_label, right, bottom, out);
-    top -= y_label_height - 0.3 * canvas->font;
+    double label_overlap = 0.3 * canvas->font; /* the map extends this far into the label's room */
+    top -= y_label_height - label_overlap;
     bottom += x_label_height + DRAWING_TICS_FONTS * canvas->font;
     top = fmax(top, bottom + canvas->font);
 

@@ -102,16 +102,17 @@ static double block_font(const struct canvas *canvas, const struct block *block,
     return font;
 }
 
-/* Adds a label at the left margin, which starts at `y` and runs down, or ends there. Returns its height. */
+/* Adds a block of text at the left margin, and returns its height. `y` is its top, or with ends_at_y its bottom. */
 static double add_block(const struct canvas *canvas, struct block block, double y, struct text *out) {
     double width = text_room(canvas);
     if (block.is_title) {
         width /= CANVAS_BOLD; /* bold text is wider by this factor */
     }
 
-    /* The text takes up to twice its share before it shrinks below note_font_min. */
-    double share = block.share * canvas->height;
-    double height_max = fmin(fmax(share, note_height_min(canvas, block.words)), 2 * share);
+    /* The block normally gets its share of the canvas's height. It gets up to twice as much if its font would
+     * otherwise shrink below note_font_min. */
+    double usual_height = block.share * canvas->height;
+    double height_max = fmin(fmax(usual_height, note_height_min(canvas, block.words)), 2 * usual_height);
     double font = block_font(canvas, &block, width, height_max);
 
     text_add(out, "set label ");
@@ -246,7 +247,8 @@ struct caption_parts {
     bool is_measured;
 };
 
-/* The server and the warnings come first on a slide, which has room for little else. */
+/* The server and the warnings come first on a slide, which has room for little else. For measured results,
+ * parts->explanation starts with the server's name. parts->own is the config's caption. */
 static void add_slide_caption(const struct figure *figure, const struct canvas *canvas,
                               const struct caption_parts *parts, struct text *out) {
     bool has_config_caption = parts->own[0] != '\0';

@@ -157,7 +157,8 @@ static void set_keys(struct plot *plot, const struct figure *figure) {
     }
 }
 
-/* Loads the config with the request's changes. Its keys need a second load, because the first one finds their figure. */
+/* Loads the config with the request's changes. Flags such as --x change the first figure, whose name is known only
+ * after a load. With such flags, the config is therefore loaded twice. */
 static bool config_change(struct plot *plot, struct text *errors) {
     const struct plot_request *request = plot->request;
     changes_read(&plot->changes, plot->manifest.command);

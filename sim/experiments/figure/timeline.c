@@ -180,7 +180,8 @@ static void add_box_style(const struct trace_edge *edge, bool is_queued, struct 
     text_add(out, "];\n");
 }
 
-/* The first wait for a box continues to the blocker. Later waits end at the box. */
+/* Adds a wait to the Graphviz graph. Waiters may share a box, so only the first of them adds the box and its arrow
+ * to the blocker. */
 static void add_edge(const struct trace_edge *edge, bool is_on_cycle, bool is_queued, struct text *out) {
     /* A wait is drawn as waiter -> box -> blocker. The box names the awaited row. */
     SCOPED_TEXT(box);
@@ -210,7 +211,9 @@ static void add_edge(const struct trace_edge *edge, bool is_on_cycle, bool is_qu
     text_add(out, "color=\"%s\"];\n", colour_of(&edge->from));
 }
 
-/* Pins a cycle that follows the edge to a ring. A box is on the left, so that further waiters fill the sides. */
+/* Fixes the positions of a deadlock's nodes on an ellipse. The cycle is found by following the waits from `edge`. A
+ * node's `cycle` is its outgoing wait on a cycle. The leftmost place gets a box, so that further waiters fill the
+ * sides. */
 static void add_ring(const struct timeline_node *nodes, uint32_t lanes, const struct trace_edge *edge,
                      struct text *out) {
     for (uint32_t i = 0; i < lanes; i++) { /* a path of `lanes` waits must have entered a cycle */
@@ -246,7 +249,8 @@ static const struct trace_edge *add_edges(const struct trace *trace, struct time
     const struct trace_edge *cycle = NULL;
     bool *is_on_cycle = mem_new(trace->edges.count + 1, sizeof *is_on_cycle);
 
-    /* Cycles come first, because only the first wait for a box continues to the blocker. */
+    /* The waits on cycles come first. The first wait for a box draws the arrow from the box to the blocker, and
+     * that arrow must be bold on a cycle. */
     for (size_t i = 0; i < trace->edges.count; i++) {
         struct timeline_node *waiter = &nodes[edges[i].from.lane];
         bool is_queued = blocker_is_queued(nodes, &edges[i]);
@@ -291,7 +295,7 @@ static void add_node_style(const struct trace_name *name, struct text *out) {
 void timeline_graph(const struct trace *trace, struct text *out) {
     enum { RING_NODES_MAX = 8 }; /* a larger graph is easier to read in layers */
     uint32_t lanes = (uint32_t)trace->open.count;
-    struct timeline_node *nodes = mem_new(lanes + 1, sizeof *nodes);
+    struct timeline_node *nodes = mem_new(lanes + 1, sizeof *nodes); /* indexed by lane, from 1 */
     for (size_t i = 0; i < trace->edges.count; i++) {
         const struct trace_edge *edge = &trace->edges.items[i];
         nodes[edge->from.lane] = (struct timeline_node){.name = &edge->from, .wait = edge};

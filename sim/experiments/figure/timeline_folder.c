@@ -81,6 +81,8 @@ bool timeline_store(const struct trace *trace, const struct timeline_words *word
 static bool view_read(json_t *root, struct timeline_view *view, json_error_t *error) {
     json_t *names, *counts;
     int closed;
+    /* Each `s:X` takes a key and a target. X is its type: s string, F number, i integer, b boolean, o any JSON
+     * value. */
     if (json_unpack_ex(root, error, 0, "{s:s, s:s, s:s, s:s, s:F, s:F, s:F, s:i, s:b, s:o, s:o}", "title",
                        &view->words.title, "changes", &view->words.changes, "algorithm", &view->words.algorithm,
                        "graph", &view->graph, "from_ms", &view->from_ms, "to_ms", &view->to_ms, "at_ms", &view->at_ms,
@@ -155,15 +157,15 @@ enum exit_code timeline_reload(const char *folder) {
                                 .restore = "run ccsim trace again",
                                 .may_be_empty = true};
 
-    enum exit_code end = csv_read(&csv, text_string(&path), &layout);
-    if (end == EXIT_CODE_DONE) {
+    enum exit_code status = csv_read(&csv, text_string(&path), &layout);
+    if (status == EXIT_CODE_DONE) {
         csv_add(&csv.cells, &content);
         if (!picture_write_data(folder, "timeline", "trace", &content)) {
-            end = EXIT_CODE_INCOMPLETE;
+            status = EXIT_CODE_INCOMPLETE;
         }
     }
     csv_free(&csv);
-    return end;
+    return status;
 }
 
 static unsigned formats_of(const struct picture_style *style) {
@@ -180,6 +182,7 @@ bool timeline_may_store(const char *folder) {
            ownership_check(folder, "trace.json", OWNERSHIP_TRACE_VIEW);
 }
 
+/* Draws the timeline and the wait-for graph in each wanted format. `again` is the command that redraws them. */
 bool timeline_draw(const char *folder, const struct picture_style *style, const char *again, FILE *list) {
     bool all_drawn = true;
     for (unsigned i = 0; i < PICTURE_FORMATS; i++) {

@@ -72,8 +72,9 @@ static void add_message_names(const struct timeline_view *view, struct text *out
         {">", "1 - 0.38 / down", "right offset -0.8, 0"}, /* falling */
     };
 
-    /* In the script, `down` is the number of lanes by which the arrow falls. Both values of `part` put the name
-     * into the gap above the lower lane. */
+    /* In the script, `down` is the number of lanes by which the arrow falls, and is negative if it rises. The name
+     * stands at the fraction `part` of the arrow: 0.62 lanes above the start of a rising arrow, or 0.38 lanes above
+     * the end of a falling one. */
     double font = fmin(small_font(view), view->canvas.width / 55);
     for (size_t i = 0; i < sizeof directions / sizeof directions[0]; i++) {
         text_add(out,
@@ -167,7 +168,7 @@ static double add_lanes(const struct timeline_view *view, int lanes, double lane
         double number_height = 1.1 * view->canvas.font;
         double lanes_per_tic = ceil(number_height / lane_height);
         if (lanes_per_tic > 2) {
-            lanes_per_tic = 5 * ceil(lanes_per_tic / 5);
+            lanes_per_tic = 5 * ceil(lanes_per_tic / 5); /* rounds up to a multiple of 5 */
         }
         text_add(out, "set ytics %g scale 0 font ',%g'\n", lanes_per_tic, round(0.9 * view->canvas.font));
         double number_width = 1.2 * view->canvas.font;
@@ -213,7 +214,8 @@ static void add_time_axis(const struct timeline_view *view, double left, double 
 /* Whether these lines of the wait-for graph have a thick edge that starts at a waiter. */
 static bool shows_deadlock(const char *graph) { return strstr(graph, ", penwidth=4]") != NULL; }
 
-/* Marks the lanes of the deadlocked clients. An edge starts with its waiter, which is "T3.17" for client 3. */
+/* Marks the lanes of the deadlocked clients. It finds them in the Graphviz text view->graph, where the line of an
+ * edge starts with its waiter, such as "T3.17" for client 3. */
 static void add_deadlock_marks(const struct timeline_view *view, int lanes, bool is_in_right_half, struct text *out) {
     const char *words = lanes <= LANES_NAMED ? "deadlocked" : "";
     const char *box = lanes <= LANES_NAMED ? "boxed" : "";

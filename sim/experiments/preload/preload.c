@@ -95,7 +95,8 @@ static int wait_for_copy(pid_t copy) {
     return status;
 }
 
-/* Returns false if the system cannot make a copy. */
+/* Simulates the run in a forked copy of this process, so that the image stays unchanged. Returns false if the pipe
+ * or the fork fails. */
 static bool simulate_in_copy(struct run_image *image, const struct run_spec *spec, struct run_result *result) {
     enum { READ_END, WRITE_END };
     int ends[2];
@@ -107,7 +108,7 @@ static bool simulate_in_copy(struct run_image *image, const struct run_spec *spe
     pid_t parent = getpid();
     pid_t copy = fork();
     if (copy == 0) {
-        run_as_copy(image, spec, ends[WRITE_END], parent);
+        run_as_copy(image, spec, ends[WRITE_END], parent); /* does not return */
     }
     close(ends[WRITE_END]);
     if (copy < 0) {

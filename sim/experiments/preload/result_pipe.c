@@ -118,7 +118,8 @@ static void read_blames(struct result_pipe *pipe, struct blames *blames) {
     }
 }
 
-/* Passes everything that run_result_free frees. */
+/* Writes or reads, as pipe->reads says, all memory that the result points to. These are the members that
+ * run_result_free frees. */
 static void pass_members(struct result_pipe *pipe, struct run_result *result) {
     pass_text(pipe, &result->message);
     pass_text(pipe, &result->audit_message);
@@ -132,6 +133,7 @@ static void pass_members(struct result_pipe *pipe, struct run_result *result) {
 
     pass_samples(pipe, &result->samples);
     pass_samples(pipe, &result->batches);
+    /* The reader allocates only `count` items. */
     result->watched.capacity = result->watched.count;
     result->watched.items = pass_array(pipe, result->watched.items, result->watched.count, sizeof(struct run_watched));
 

@@ -228,6 +228,7 @@ static void add_latex(const struct summary_table *table, const char *caption, st
         }
         text_add(out, "\\end{table}\n");
 
+        /* LaTeX can hold only a limited number of unplaced floats. A page break places them. */
         if (floats % FLOATS_PENDING == 0) {
             text_add(out, "\\clearpage\n");
         }

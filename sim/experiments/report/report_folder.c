@@ -24,14 +24,16 @@ static void table_add_points(const struct report_folder *folder, const struct ce
     for (size_t row = 1; row < summary->rows; row++) {
         bool is_unknown_point = points[row].number == SIZE_MAX;
         if (is_unknown_point && has_all_points) {
-            points[row].number = row - 1; /* the user has renamed the row's algorithm */
+            /* The user may have renamed the row's algorithm. No row is missing, so its position identifies the
+             * point. */
+            points[row].number = row - 1;
         }
 
         if (comparison.row < compare->rows && cells_same_point(compare, comparison.row, summary, row, keys)) {
             summary_rows_add(table, &points[row], &comparison);
             comparison.row++;
         } else {
-            summary_rows_add(table, &points[row], NULL);
+            summary_rows_add(table, &points[row], /* comparison */ NULL);
         }
     }
     mem_free(points);
@@ -47,6 +49,7 @@ static void table_make(struct report_folder *folder, const struct cells *runs) {
     }
     bool has_comparison = folder->compare.cells.rows > 0;
     if (has_comparison) {
+        /* Each row names the baseline, so the first row after the header is used. */
         table.baseline = cells_named(&folder->compare.cells, 1, "compared_to");
     }
     bool has_prediction = folder->prediction.cells.rows > 0;
@@ -55,7 +58,7 @@ static void table_make(struct report_folder *folder, const struct cells *runs) {
     }
 
     struct advice_point header = {.means = {.file = &folder->summary.cells, .row = 0}};
-    summary_rows_add(&table, &header, NULL);
+    summary_rows_add(&table, &header, /* comparison */ NULL);
     table_add_points(folder, runs, &table);
     csv_take(&folder->table, &table.content, table.count);
 
@@ -140,9 +143,9 @@ static bool manifest_open(struct report_folder *folder) {
 
 static enum exit_code tables_load(struct report_folder *folder, struct csv *runs) {
     struct reload_source source = {folder->path, &folder->manifest, folder->experiment};
-    enum exit_code end = reload_table(&folder->summary, &source, "summary");
-    if (end != EXIT_CODE_DONE) {
-        return end;
+    enum exit_code status = reload_table(&folder->summary, &source, "summary");
+    if (status != EXIT_CODE_DONE) {
+        return status;
     }
 
     const struct {
@@ -161,9 +164,9 @@ static enum exit_code tables_load(struct report_folder *folder, struct csv *runs
         if (!optional[i].is_wanted) {
             continue;
         }
-        end = reload_optional(optional[i].csv, &source, optional[i].name);
-        if (end != EXIT_CODE_DONE) {
-            return end;
+        status = reload_optional(optional[i].csv, &source, optional[i].name);
+        if (status != EXIT_CODE_DONE) {
+            return status;
         }
     }
     return EXIT_CODE_DONE;

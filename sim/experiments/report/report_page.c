@@ -415,9 +415,9 @@ static enum exit_code add_page(const struct report_folder *folder, struct text *
     add_description(folder, out);
     add_section("Verdict", report_folder_verdict(folder), out);
 
-    enum exit_code end = add_figures(folder, out);
-    if (end != EXIT_CODE_DONE) {
-        return end;
+    enum exit_code status = add_figures(folder, out);
+    if (status != EXIT_CODE_DONE) {
+        return status;
     }
 
     add_table(folder, out);

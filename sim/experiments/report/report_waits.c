@@ -102,6 +102,7 @@ static void add_heading(const struct cells *summary, size_t point, struct text *
         text_add(out, " in %s and ", has_causes(summary, point) ? "lock waits" : "waits");
     }
 
+    /* Only simulated results divide their time by cause. For measured results, the aborts are counted instead. */
     if (has_causes(summary, point)) {
         add_ms(aborted_ms(summary, point), out);
         text_add(out, " in aborts.");

@@ -11,7 +11,8 @@ static double number_at(const struct cells *watches, size_t row, const char *col
     return cells_number(watches, row, cells_column(watches, column));
 }
 
-/* `groups` numbers the combinations of point and watch. `highest` is the row with its group's highest value. */
+/* Adds a watch's first, highest and last value in the run that contains the row `highest`. `groups` gives rows the
+ * same number if they have the same point and watch. */
 static void add_line(const struct cells *watches, const size_t *groups, size_t highest, struct text *out) {
     size_t replication = cells_column(watches, "replication");
     size_t first = highest, last = highest;

@@ -46,15 +46,18 @@ const char *geography_check(const struct run_spec *spec, struct text *error) {
     const struct sites_settings *sites = &spec->sites;
     struct geography geography;
     const char *invalid_option = geography_read(spec, &geography, error);
-    geography_free(&geography); /* geography.sites stays valid */
+    geography_free(&geography); /* geography.sites is only their number, and stays valid */
     if (invalid_option != NULL || geography.sites == 1) {
         return invalid_option;
     }
 
     for (size_t i = 0; i < sites_options.count; i++) {
         const struct option *option = &sites_options.options[i];
-        if (option->type == OPTION_NAME &&
-            !geography_accepts(spec, option, (const char *)sites + option->offset, error)) {
+        if (option->type != OPTION_NAME) {
+            continue;
+        }
+        const char *site_name = (const char *)sites + option->offset;
+        if (!geography_accepts(spec, option, site_name, error)) {
             return option->name;
         }
     }
@@ -243,7 +246,7 @@ uint64_t geography_digest(const struct run_spec *spec, uint64_t digest) {
     digest = digest_add(digest, links_digest(&geography));
     geography_free(&geography);
 
-    /* The lists and the count have entered the digest above. */
+    /* Adds the remaining options. sites.count and the lists (OPTION_WORDS) were added above, in parsed form. */
     for (size_t i = 0; i < sites_options.count; i++) {
         const struct option *option = &sites_options.options[i];
         if (option->type == OPTION_NAME) {

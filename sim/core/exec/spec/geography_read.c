@@ -173,10 +173,11 @@ static char *next_value(const struct run_spec *spec, const char **rest) {
 
     /* Looks two words ahead, without consuming them. */
     const char *end = *rest;
-    struct word unit = next_word(&end);
+    struct word maybe_unit = next_word(&end);
     const char *ahead = end;
     struct word after_unit = next_word(&ahead);
-    bool starts_next_entry = site_of(spec, unit) >= 0 && after_unit.length > 0 && site_of(spec, after_unit) < 0;
+    /* An entry is the name of a site, followed by a word that names no site. */
+    bool starts_next_entry = site_of(spec, maybe_unit) >= 0 && after_unit.length > 0 && site_of(spec, after_unit) < 0;
 
     char *with_unit = standard_value(start, end);
     int64_t ns;

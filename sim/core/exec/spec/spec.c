@@ -119,6 +119,7 @@ static bool set_one(struct spec *spec, char *assignment, struct text *error) {
         return true;
     }
 
+    /* A general key with an invalid value also gets here. It has no dot. */
     char *dot = strchr(assignment, '.');
     if (dot == NULL) {
         text_add(error, "`%s=%s` has an unknown key or an invalid value", assignment, value);

@@ -48,24 +48,25 @@ static void would_install(struct world *world, struct actor *actor, const struct
     certifier_would_install(world->certifier, actor->reported, &install);
 }
 
-/* Reports a write that commits. It was made on top of `base`, and replaces `behind` (version_behind). `under` is the
- * writer of the committed version above it, or 0. */
+/* Reports a write that commits. From new to old, the row's chain has: the write, `base` on which it was made, and
+ * `replaced`, which may be `base` itself (version_behind). If a newer version has committed first, `newer_writer`
+ * is its writer. Otherwise it is 0. */
 void certify_install(struct world *world, struct actor *actor, const struct write *write, const struct version *base,
-                     const struct version *behind, uint64_t under) {
+                     const struct version *replaced, uint64_t newer_writer) {
     const struct row *row = &actor->txn.rows.items[write->row];
     struct certifier_install install = {.key = row->key,
-                                        .behind = certify_writer(row, behind),
-                                        .under = under,
-                                        .before = behind->value,
+                                        .behind = certify_writer(row, replaced),
+                                        .under = newer_writer,
+                                        .before = replaced->value,
                                         .after = write_value(write),
                                         .number = write->statement & VERSION_STATEMENT_MAX,
                                         .table = (uint16_t)row->table->index,
-                                        .before_absent = behind->absent,
+                                        .before_absent = replaced->absent,
                                         .after_absent = write_deletes(write)};
     certifier_install(world->certifier, actor->reported, &install);
 
-    /* The write also overwrites the uncommitted versions between the two. */
-    for (; base != behind; base = base->older) {
+    /* The write also overwrites the uncommitted versions from `base` down to `replaced`. */
+    for (; base != replaced; base = base->older) {
         if (base->writer != actor->txn.id) {
             certifier_overwrite(world->certifier, actor->reported, certify_writer(row, base));
         }
@@ -92,9 +93,8 @@ ALWAYS_INLINE bool describe_update(const struct row *row, const struct write *wr
     return true;
 }
 
-/* The usual case, for speed: a write updates a version that the attempt has read. Records such writes in the access
- * list, up to the first one that does not fit, and returns their number. A read usually has the same index as its
- * row. */
+/* A fast path for the usual write, which updates a version that the attempt has read. Appends such writes to
+ * list->updates, each with the index of its read. Stops at the first other write, and returns the number appended. */
 static size_t note_updates(const struct txn *txn, struct read_list *list) {
     read_list_reserve(&list->updates, txn->writes.count);
     const struct write *write = txn->writes.items;
@@ -105,7 +105,7 @@ static size_t note_updates(const struct txn *txn, struct read_list *list) {
 
     size_t found = 0; /* each search starts at the result of the previous one */
     for (; write < end; write++, update++) {
-        size_t read = write->row; /* a guess at the index in `reads` */
+        size_t read_index = write->row; /* a guess: a read usually has the same index as its row */
         const struct row *row = &rows[write->row];
         uint64_t writer;
         if (!describe_update(row, write, update, &writer)) {
@@ -113,16 +113,16 @@ static size_t note_updates(const struct txn *txn, struct read_list *list) {
         }
 
         uint16_t table = (uint16_t)row->table->index;
-        bool has_same_index = read < reads.count && read_is_of(&reads.items[read], table, row->key, writer);
+        bool has_same_index = read_index < reads.count && read_is_of(&reads.items[read_index], table, row->key, writer);
         if (__builtin_expect(!has_same_index, false)) {
             found = read_list_find(&reads, found, table, row->key, writer);
-            read = found;
-            bool was_not_read = read == reads.count;
+            read_index = found;
+            bool was_not_read = read_index == reads.count;
             if (was_not_read) {
                 break;
             }
         }
-        update->read = (uint32_t)read;
+        update->read = (uint32_t)read_index;
     }
 
     list->updates.count = (size_t)(update - list->updates.items);
@@ -144,9 +144,9 @@ static void publishing(void *context, struct txn *txn) {
         const struct row *row = &txn->rows.items[write->row];
         if (write_is_last(row, write) && !table_is_value_index(row->table)) {
             const struct version *base = write_base(&world->store, row, write);
-            const struct version *behind = version_behind(world, txn, base);
-            uint64_t under = writer_or_none(row, write_committed_above(row, write));
-            certify_install(world, actor, write, base, behind, under);
+            const struct version *replaced = version_behind(world, txn, base);
+            uint64_t newer_writer = writer_or_none(row, write_committed_above(row, write));
+            certify_install(world, actor, write, base, replaced, newer_writer);
         }
     }
 }
@@ -159,7 +159,8 @@ static void publishing_at_site(void *context, struct txn *txn) {
     }
 }
 
-/* A certifier_newest_writer. It skips sparse keys, because their records take a search. */
+/* Tells the certifier which transaction wrote the row's newest committed version. Answers `unknown` for a sparse
+ * key, because finding its record would take a search. */
 static uint64_t newest_writer(void *context, uint16_t table_index, int64_t key) {
     const uint64_t unknown = UINT64_MAX;
     struct store *store = context;
@@ -171,6 +172,7 @@ static uint64_t newest_writer(void *context, uint16_t table_index, int64_t key) 
     struct record *record = store_dense_record(table, key);
     int64_t value;
     uint64_t writer;
+    /* A settled record has no chain of versions, and holds its writer itself. */
     if (store_peek(table, record, &value, &writer)) {
         return writer;
     }
@@ -231,6 +233,8 @@ static bool shows_real_time(const struct certifier_counts *counts) {
     return counts->broken_real_time > 0 || counts->anomalies == 0;
 }
 
+/* Copies the certifier's findings to the result, and frees it. The counts leave out the warm-up. A waiver is a
+ * known case in which an engine does not keep the promise of its isolation level. */
 void certify_close(struct world *world) {
     struct run_result *result = world->result;
     result->differences |= world->cc.differences;
@@ -253,7 +257,8 @@ void certify_close(struct world *world) {
     result->causal_reverses = counts->causal_reverses - before->causal_reverses;
 
     result->anomalies = counts->anomalies - before->anomalies;
-    if (result->promise_waived) { /* an engine may depart from its snapshot without a cycle */
+    if (result->promise_waived) {
+        /* Counts only the anomalies that have a name. The others merely depart from a snapshot, which is waived. */
         result->anomalies = counts->named - before->named;
     }
 
@@ -262,7 +267,7 @@ void certify_close(struct world *world) {
         result->waivers = world->cc.waivers;
     }
 
-    /* These two differences warn that the count of anomalies may be too high. */
+    /* These two flags warn that the count of anomalies may be too high, which a count of 0 cannot be. */
     if (result->anomalies == 0) {
         result->differences &= ~(unsigned)(DIFFERENCE_EARLY_ENTRY | DIFFERENCE_DOUBLE_READ);
     }
@@ -323,6 +328,7 @@ static bool is_dead(const struct actor *actor, const struct row *row, const stru
     return above != NULL && above->stamp <= actor->begin_stamp;
 }
 
+/* Reports to the certifier that the current statement has read the version `seen` of the row. */
 static void report_version(struct world *world, struct actor *actor, const struct row *row, const struct version *seen,
                            enum certifier_sight sight) {
     bool own = seen->writer == actor->txn.id;
@@ -330,6 +336,7 @@ static void report_version(struct world *world, struct actor *actor, const struc
         return; /* an own version adds no dependency; only a scan must list all its rows */
     }
 
+    /* The read of a duplicate key is `kept`: it counts although the insert fails. */
     bool meets_duplicate = actor->step.kind == STEP_INSERT && !seen->absent && actor->phase != PHASE_SOURCE;
     struct certifier_read read = {.key = row->key,
                                   .writer = certify_writer(row, seen),
@@ -341,6 +348,7 @@ static void report_version(struct world *world, struct actor *actor, const struc
                                   .kept = meets_duplicate};
     bool is_absent_without_known_deleter = seen->writer == 0 && seen->absent;
     if (is_absent_without_known_deleter) {
+        /* No writer identifies this version, so the writer of the committed version above it gives its position. */
         read.anew = true;
         read.under = writer_or_none(row, store_committed_above(row->record, seen));
     }
@@ -438,8 +446,9 @@ static inline bool checks_existence(const struct step *step, const struct part *
     return step->kind == STEP_INSERT;
 }
 
-/* Returns true if it has reported the read. A check learns only whether a row exists, and a search learns only which
- * row an entry leads to. So both read a predicate. */
+/* Handles the special reads of a part, which is one step of an SQL statement. Returns false if the caller must
+ * still report an ordinary read. A check learns only whether a row exists, and an index search (part->finds) learns
+ * only which row an entry leads to. So both count as reads of a predicate, not of the row's value. */
 static __attribute__((noinline)) bool read_in_part(struct world *world, struct actor *actor, const struct row *row,
                                                    const struct version *seen, bool wanted) {
     const struct step *step = &actor->step;
@@ -457,6 +466,8 @@ static __attribute__((noinline)) bool read_in_part(struct world *world, struct a
     if (reads_index_entry) {
         actor->parts.entry_read = actor->txn.statement;
     }
+    /* An earlier part may have found the row in an older version. That read is withdrawn, unless the row has
+     * changed in a way that a recheck does not notice. Then both reads count, and the result gets a warning. */
     bool changed_during_statement = is_newer_than(seen, actor->parts.stamp);
     if (changed_during_statement) {
         note_early_entry(world, actor, row);
@@ -473,6 +484,7 @@ static __attribute__((noinline)) bool read_in_part(struct world *world, struct a
         if (is_check && actor_has_savepoint(actor)) {
             world->cc.differences |= DIFFERENCE_UNDONE_CHECK;
         }
+        /* The part looks beyond its snapshot on purpose, so the read is recorded without a dependency. */
         certifier_pass(world->certifier, actor->reported, actor->txn.statement, (uint16_t)row->table->index, row->key);
         return true;
     }
@@ -497,7 +509,8 @@ void certify_peek_now(struct world *world, struct actor *actor) {
     actor->has_peeked = false;
 }
 
-/* The usual case has a shorter report: the row is wanted, and `seen` is its newest version and committed. */
+/* Reports a read. `wanted`: the statement uses the row. The last call handles the usual case, a wanted row whose
+ * newest version is committed and was seen. */
 void certify_read_now(struct world *world, struct actor *actor, const struct row *row, const struct version *seen,
                       bool wanted) {
     if (!wanted && !actor->plain) {
@@ -580,8 +593,9 @@ void certify_write_now(struct world *world, struct actor *actor, const struct ro
         assignment.replaced = part->replaced;
     }
 
-    /* The program may have computed the value from its earlier reads. This is assumed only for its first write of
-     * the row, because that write reads the row too, but not for the program. */
+    /* The program may have computed the value from its reads before this statement. This is assumed only for the
+     * first write of a row. A write reads the row too, and a second write would mistake that for a read by the
+     * program. */
     bool is_first_write = row->own == NULL;
     if (is_first_write) {
         assignment.informed_before = part != NULL ? actor->parts.first : actor->txn.statement;
@@ -611,11 +625,13 @@ static void report_twin(struct world *world, struct actor *actor, const struct p
 void certify_skip_now(struct world *world, struct actor *actor, const struct row *row) {
     const struct part *part = actor->plain ? NULL : step_part(&actor->step);
     if (part != NULL && part->has_twins) {
+        /* InnoDB has skipped the insert of an index entry because a duplicate exists. That counts as a read of it. */
         report_twin(world, actor, part);
         return;
     }
 
     if (!actor->plain && actor->step.patience == PATIENCE_SKIP_LOCKED) {
+        /* The statement does not see a locked row, so an earlier read that found the row no longer counts. */
         actor->has_peeked = false;
         withdraw_finding(world, actor, row);
     }
@@ -632,7 +648,8 @@ void certify_skip_now(struct world *world, struct actor *actor, const struct row
     }
 }
 
-/* A physical scan can take several parts. Returns true if this part completes such a scan. */
+/* A scan may pause at its row limit, and go on in a later part of the SQL statement. part->scan identifies it.
+ * Remembers the first pause. If this part completes the paused scan, tells the certifier and returns true. */
 static bool resume_scan(struct world *world, struct actor *actor) {
     const struct step *step = &actor->step;
     const struct part *part = step_part(step);
@@ -658,6 +675,7 @@ static bool resume_scan(struct world *world, struct actor *actor) {
     return true;
 }
 
+/* Reports the range and the condition of a finished scan, so that the certifier can find phantoms. */
 void certify_scan_now(struct world *world, struct actor *actor) {
     const struct step *step = &actor->step;
     struct certifier_scan scan = {.first = step->first,
@@ -683,7 +701,7 @@ void certify_scan_now(struct world *world, struct actor *actor) {
     scan.unordered = scan.snapshot || has_index;
     scan.stepwise = scan.unordered && step->kind == STEP_DELETE && world->engine.deletes_stepwise;
     if (has_index && step->extra != NULL) {
-        scan.also = step->extra->also;
+        scan.also = step->extra->also; /* a second condition that the rows must meet */
     }
     certifier_scan(world->certifier, actor->reported, actor->txn.statement, &scan);
 }
@@ -766,11 +784,15 @@ void certify_commit_now(struct world *world, struct actor *actor) {
 
     certifier_commit(world->certifier, actor->reported);
     if (world->ops->distributed != NULL) {
+        /* A distributed algorithm has the answer to the client and the end as separate events. At one site, both
+         * are reported with the commit. */
         certifier_answer(world->certifier, actor->reported);
         certifier_end(world->certifier, actor->reported);
     }
     actor->reported = NULL;
 
+    /* A starved attempt makes the certifier keep old commits. If it has read nothing yet, its start can be moved to
+     * the present. */
     uint64_t commits = certifier_counts(world->certifier)->commits;
     if (commits % RENEWAL_COMMITS == 0) {
         renew_starved(world, commits / RENEWAL_COMMITS);

@@ -68,24 +68,25 @@ static void restore(struct world *world, struct actor *actor, size_t index) {
     }
 }
 
-/* The target statement has a checkpoint, because the attempt has started it and has not undone it. */
+/* Rolls the attempt back to the start of statement txn->back_to. That statement has a checkpoint, because it was
+ * started and not undone. Always returns false: the actor does not continue in this call. */
 bool checkpoint_go_back(struct world *world, struct actor *actor) {
     struct txn *txn = &actor->txn;
-    uint32_t mark = txn->back_to;
+    uint32_t target_statement = txn->back_to;
     size_t index = actor->checkpoints.count;
-    while (index > 0 && actor->checkpoints.items[index - 1].statement >= mark) {
+    while (index > 0 && actor->checkpoints.items[index - 1].statement >= target_statement) {
         index--;
     }
-    CHECK(index < actor->checkpoints.count && actor->checkpoints.items[index].statement == mark);
+    CHECK(index < actor->checkpoints.count && actor->checkpoints.items[index].statement == target_statement);
 
     uint32_t writes_before = txn->writes.count;
     walker_end_wait(world, actor);
-    world->ops->back(&world->cc, txn, mark);
-    certify_back(world, actor, mark);
-    txn_undo(txn, &world->store, mark, world_is_private(world));
-    forget(txn, mark, actor->checkpoints.items[index].rows);
+    world->ops->back(&world->cc, txn, target_statement);
+    certify_back(world, actor, target_statement);
+    txn_undo(txn, &world->store, target_statement, world_is_private(world));
+    forget(txn, target_statement, actor->checkpoints.items[index].rows);
     world->tally.partial_rollbacks++;
-    world->tally.statements_kept += index;
+    world->tally.statements_kept += index; /* each earlier checkpoint stands for one statement */
 
     restore(world, actor, index);
     txn->doomed = false;
@@ -102,8 +103,8 @@ bool checkpoint_go_back(struct world *world, struct actor *actor) {
     checkpoint_take(world, actor);
     actor->phase = PHASE_STATEMENT;
     int64_t service_ns = charge_undo(world, actor, writes_before - txn->writes.count);
-    bool is_free = charge_cpu(world, actor, service_ns);
-    if (is_free) {
+    bool takes_no_time = charge_cpu(world, actor, service_ns);
+    if (takes_no_time) {
         /* Schedule an event even without a cost, so that the transactions woken by the rollback run first. */
         agenda_schedule(&world->agenda, txn->slot, world->agenda.now_ns);
     }

@@ -80,7 +80,8 @@ bool part_finish(struct world *world, struct actor *actor) {
     return ask_program(actor);
 }
 
-/* Runs STEP_UNDO: undoes the parts of the open statement, either all or those since the latest STEP_MARK. */
+/* Runs STEP_UNDO: undoes the parts of the open statement, either all or those since the latest STEP_MARK. Returns
+ * true if the actor continues in the same instant. */
 bool part_undo(struct world *world, struct actor *actor) {
     struct txn *txn = &actor->txn;
     if (!is_open(actor)) {
@@ -88,17 +89,17 @@ bool part_undo(struct world *world, struct actor *actor) {
     }
 
     bool only_since_mark = actor->step.operand != 0;
-    uint32_t mark = only_since_mark ? actor->parts.mark : actor->parts.first;
+    uint32_t first_undone = only_since_mark ? actor->parts.mark : actor->parts.first;
     txn->in_statement = true;
-    cc_rollback(world->ops, &world->cc, txn, mark);
+    cc_rollback(world->ops, &world->cc, txn, first_undone);
     if (world->certifier != NULL) {
         if (only_since_mark) {
             certify_undo_marked_now(world, actor);
         } else {
-            certifier_fail(world->certifier, actor->reported, mark);
+            certifier_fail(world->certifier, actor->reported, first_undone);
         }
     }
-    txn_undo(txn, &world->store, mark, world_is_private(world));
+    txn_undo(txn, &world->store, first_undone, world_is_private(world));
     txn->in_statement = false;
     return ask_program(actor);
 }
@@ -162,7 +163,8 @@ static enum cc_status protect_gap(struct world *world, struct actor *actor, int6
     return world->ops->range(&world->cc, &actor->txn, &range, (enum intent)actor->txn.intent, patience_of(step));
 }
 
-/* Makes the next lower row the current row, or ends the scan. actor->tail means that no row of the range is left. */
+/* Makes the next lower row the current row, or ends the scan. actor->tail means that no row of the range is left.
+ * The key INT64_MAX means that there is no lower row. Returns true if the actor continues in the same instant. */
 bool part_locate_backwards(struct world *world, struct actor *actor) {
     const struct step *step = &actor->step;
     int64_t key = previous_key(world, actor);

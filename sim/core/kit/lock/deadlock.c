@@ -138,6 +138,8 @@ static bool has_marked_blockers(struct cc *cc, const struct txn *visited) {
 static inline bool queue_new_blockers(struct cc *cc, const struct txn *start, struct txn *visited) {
     struct txn_list *list = &cc->search;
     size_t first = list->count;
+    /* Both branches append blockers to the list. If the search has already seen the requests ahead in the lock's
+     * queue, only the holders that wait ("sleep") can be new. */
     CHECK_SLOW(follows_all(cc, visited));
     if (cc->knows_sleepers && is_queue_seen(cc, visited)) {
         lock_sleeping_holders(visited, list);
@@ -145,7 +147,7 @@ static inline bool queue_new_blockers(struct cc *cc, const struct txn *start, st
         follow(cc, visited);
     }
 
-    /* The blockers were appended to the queue. Filter them in place. */
+    /* The blockers were appended to the list. Filter them in place. */
     size_t end = list->count;
     size_t kept = first;
     for (size_t i = first; i < end; i++) {
@@ -241,7 +243,8 @@ static void push_frame(struct cc *cc, struct periodic_search *periodic, struct t
     vector_push(&cc->frames, frame);
 }
 
-/* Charges and forgets the visits from that of `first` on, or all visits if `first` is NULL. */
+/* Ends a round, which is the search for one cycle. Forgets the visit of `first` and all later visits, or all visits
+ * if `first` is NULL. The earlier visits are reused by the next round. */
 static void end_round(struct cc *cc, struct periodic_search *periodic, const struct txn *first) {
     periodic->round++;
     if (first == NULL) {
@@ -251,12 +254,13 @@ static void end_round(struct cc *cc, struct periodic_search *periodic, const str
     while (periodic->visits.count > 0) {
         struct search_visit visit = periodic->visits.items[--periodic->visits.count];
         if (is_blocked(cc, visit.txn)) {
+            /* The simulated search starts afresh in each round, so a reused visit is charged once for each round. */
             uint32_t rounds_with_visit = periodic->round - visit.round;
             visit.txn->work.searched += rounds_with_visit;
         }
 
         if (state_of(periodic, visit.txn) == ON_PATH) {
-            cc->frames.count--;
+            cc->frames.count--; /* pops it from the depth-first path */
         }
         set_state(periodic, visit.txn, UNSEEN);
         if (visit.txn == first) {
@@ -389,10 +393,10 @@ static const struct txn *waiter_of(const struct cc *cc, size_t begin, size_t len
  * If `holder` is only ahead in the queue, this is its current statement. */
 static uint32_t first_blocking_statement(const struct txn *holder, const struct txn *waiter) {
     const struct lock *request = waiter->locks.queued;
-    uint32_t mark = holder->statement;
+    uint32_t earliest = holder->statement;
     bool waits_for_predicate = request == NULL;
     if (waits_for_predicate) {
-        return predicate_lock_mark(holder, waiter, mark);
+        return predicate_lock_mark(holder, waiter, earliest);
     }
 
     for (const struct lock *lock = holder->locks.held; lock != NULL; lock = lock->held_next) {
@@ -401,14 +405,15 @@ static uint32_t first_blocking_statement(const struct txn *holder, const struct 
         }
 
         for (enum lock_mode mode = MODE_S; mode <= MODE_X; mode++) {
+            /* since[mode] is the statement in which the lock reached that mode, or 0. */
             bool was_reached = lock->since[mode] != 0;
             bool conflicts = request->gap || lock_conflict((enum lock_mode)request->mode, mode);
             if (was_reached && conflicts) {
-                mark = MIN(mark, lock->since[mode]);
+                earliest = MIN(earliest, lock->since[mode]);
             }
         }
     }
-    return mark;
+    return earliest;
 }
 
 /* The statement to which the victim rolls back, or 0 if it must abort. */
@@ -477,7 +482,8 @@ static bool break_cycles(struct cc *cc, const struct deadlock_options *options, 
         if (!requester_is_victim) {
             roll_back_victim(cc, victim);
         } else if (victim != txn) {
-            /* All cycles pass through the requester, so the other victims are spared. */
+            /* All cycles pass through the requester, so its rollback is enough. The choice of this victim is
+             * undone. */
             victim->search.victim_count--;
             victim->back_to = 0;
         }
@@ -579,8 +585,10 @@ bool deadlock_search_now(struct cc *cc, const struct deadlock_options *options, 
     return search_now(cc, options, txn);
 }
 
+/* Searches for a deadlock now or sets a timer, as the option `detect` says. search_now returns true if `txn` itself
+ * is the victim. */
 enum cc_status deadlock_on_wait(struct cc *cc, const struct deadlock_options *options, struct txn *txn) {
-    int64_t delay_ns = options->detect.integer[0];
+    int64_t delay_ns = options->detect.integer[0]; /* the argument of `period` or `after` */
     bool is_new_wait = txn->state != TXN_WAITING;
 
     switch ((enum detect)options->detect.choice) {

@@ -66,6 +66,8 @@ bool lock_acquire_relaxed(struct cc *cc, struct txn *txn, struct row *row, enum 
     return lock_overtake(cc, txn, row, mode);
 }
 
+/* Queues a request in a relaxed queue, where readers may overtake requests with which they do not conflict. A "new"
+ * request is one that is no upgrade. */
 void lock_enqueue_relaxed(struct cc *cc, struct txn *txn, struct row *row, enum lock_mode mode) {
     lock_enqueue(cc, txn, row, mode);
     struct lock *request = txn->locks.queued;
@@ -141,7 +143,8 @@ void lock_grant_relaxed(struct cc *cc, struct lock_queue *queue) {
         grant_upgrades(cc, queue);
     }
 
-    /* Bit sets of modes: those that new requests wait for, and those of them that may still overtake. */
+    /* These are bit sets of modes. A new request (no upgrade) may overtake if it only reads, and conflicts neither
+     * with the strongest granted lock nor with a waiting upgrade. */
     unsigned waiting = modes_of(queue->new_by_mode);
     unsigned readers = waiting & (mode_bit(MODE_S) | mode_bit(MODE_IS));
     unsigned barred = lock_conflicts[queue->granted->mode] | conflicts_of(modes_of(queue->upgrades_by_mode));

@@ -34,16 +34,17 @@ static bool strengthen(struct cc *cc, struct txn *txn, struct row *row, enum loc
         return true;
     }
 
-    uintptr_t owner = lock_sole_owner(txn);
-    bool is_shared = lock_thin_owners(head) != owner;
+    uintptr_t only_this_owner = lock_sole_owner(txn);
+    bool is_shared = lock_thin_owners(head) != only_this_owner;
     bool was_upgraded = weaker_of(head) != MODE_NONE;
     bool statement_fits = txn->statement < (1u << STATEMENT_BITS);
     if (is_shared || was_upgraded || !statement_fits) {
         return false;
     }
 
-    /* A rollback may need the previous mode and its statement, so both stay beside the new ones. */
-    head->word = lock_thin_word(owner, mode) + ((uintptr_t)held << LOCK_WEAKER_SHIFT);
+    /* A rollback may need the previous mode and its statement. So the word keeps that mode in a second field.
+     * lock_statements keeps that statement in its low bits, and gets the current one in its high bits. */
+    head->word = lock_thin_word(only_this_owner, mode) + ((uintptr_t)held << LOCK_WEAKER_SHIFT);
     row->lock_statements |= txn->statement << STATEMENT_BITS;
     cc->lock_upgrades++;
     return true;
@@ -93,8 +94,9 @@ void lock_inflate(struct cc *cc, struct txn *txn, struct row *row) {
     /* Reserve a grant number for each possible owner. The loop starts with the newest owner, which gets the highest
      * number. */
     cc->placements += LOCK_OWNERS_MAX;
-    uint64_t placed = cc->placements;
+    uint64_t grant_number = cc->placements;
 
+    /* `owners` packs all owners into one word. Each round takes the newest one, and drops it from the word. */
     struct lock *newer = NULL;
     for (uintptr_t owners = lock_thin_owners(&thin); owners != 0; owners = lock_older_owners(owners)) {
         struct txn *owner = lock_thin_owner(cc, owners);
@@ -104,7 +106,7 @@ void lock_inflate(struct cc *cc, struct txn *txn, struct row *row) {
         struct lock *lock = lock_new(cc, owner, owner_row, lock_thin_mode(&thin));
         note_statements(lock, weaker_of(&thin), owner_row->lock_statements);
         lock->order = owner_row->lock_order;
-        lock->placed = placed--;
+        lock->placed = grant_number--;
         lock->upgrades = NULL;
         lock->aside = false;
 

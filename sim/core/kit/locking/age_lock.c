@@ -111,10 +111,13 @@ static struct txn *find_younger(struct age_locks *locks, const struct age_lock *
         return queue->first;
     }
 
+    /* The queue is sorted, oldest first. Walks from its end towards the front while the waiters are younger. */
     struct txn *found = queue->last;
     for (size_t steps = 1; found != queue->first && tail_of(found)->previous->age > txn->age; steps++) {
         found = tail_of(found)->previous;
-        if (steps % AGE_INDEX_STRIDE == 0) { /* a long walk leaves signposts in the index, and jumps along them */
+        if (steps % AGE_INDEX_STRIDE == 0) {
+            /* A long walk jumps ahead to the oldest indexed waiter (a signpost) that is younger than `txn`. If
+             * there is none ahead, the current waiter becomes a signpost for later walks. */
             struct age_signpost at = {.list = queue_key(lock), .age = found->age, .item = found};
             found = age_index_skip(&locks->index, at, txn->age);
             tail_of(found)->is_signpost = true;
@@ -123,6 +126,8 @@ static struct txn *find_younger(struct age_locks *locks, const struct age_lock *
     return found;
 }
 
+/* Inserts the request into the lock's queue, which is sorted with the oldest transaction first. Always returns
+ * CC_WAIT. */
 enum cc_status age_lock_enqueue(struct age_locks *locks, struct txn *txn, const struct row *row, struct age_lock *lock,
                                 bool owns) {
     struct age_lock_txn *request = tail_of(txn);

@@ -124,6 +124,7 @@ enum cc_status granule_lock(struct cc *cc, struct granules *granules, struct txn
         path[level + 1] = granule_above(cc, granules, txn, path[level]);
     }
 
+    /* Locks from the database downwards. */
     for (enum granule level = GRANULE_DATABASE;; level--) {
         struct row *row = &txn->rows.items[path[level]];
         if (granule_grants(row, mode)) {
@@ -222,6 +223,7 @@ bool granule_escalate(struct cc *cc, struct txn *txn, uint32_t number) {
 static void note_reads(struct txn *txn) {
     for (size_t i = 0; i < txn->rows.count; i++) {
         const struct row *row = &txn->rows.items[i];
+        /* row->mark is 1 + the index of the enclosing granule, or 0. */
         bool is_in_no_granule = row->mark == 0;
         if (granule_level(row) != GRANULE_ROW || row->lock != NULL || is_in_no_granule) {
             continue;
@@ -235,7 +237,7 @@ static void note_reads(struct txn *txn) {
             notes |= WAS_KEPT;
         }
 
-        /* row->mark is 1 + the index of the enclosing granule. */
+        /* Climbs through the enclosing granules. */
         while (row->mark != 0) {
             struct row *above = &txn->rows.items[row->mark - 1];
             above->note |= (uint8_t)notes;
@@ -292,7 +294,8 @@ static enum lock_mode needed_intention(const struct row *row) {
     return (row->note & NEEDS_IS) != 0 ? MODE_IS : MODE_NONE;
 }
 
-/* Weakens each lock to the mode that `kept_mode` returns, plus the intention that the remaining locks inside need. */
+/* Weakens each lock to the mode that `kept_mode` returns, plus the intention that the remaining locks inside need.
+ * `mark` is a statement's number, and is only passed on to `kept_mode`. */
 static void weaken_locks(struct cc *cc, struct granules *granules, struct txn *txn, uint32_t mark,
                          enum lock_mode (*kept_mode)(struct lock *lock, uint32_t mark)) {
     note_reads(txn);
@@ -309,6 +312,7 @@ static void weaken_locks(struct cc *cc, struct granules *granules, struct txn *t
         }
     }
 
+    /* Clears the temporary flags that note_reads and note_intention have set. */
     for (size_t i = 0; i < txn->rows.count; i++) {
         txn->rows.items[i].note &= (uint8_t) ~(unsigned)SCRATCH;
     }

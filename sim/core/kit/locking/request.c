@@ -119,7 +119,8 @@ static bool can_grant(const struct request *request) {
     return !request->exclusive && !ahead->exclusive && ahead->granted;
 }
 
-/* Appends a new request to the member's list, and to `queue` unless that is NULL. */
+/* Appends a new request to the member's list, and to `queue` unless that is NULL. The request is granted unless one
+ * ahead of it blocks it. member->missing counts the blocked requests. */
 ALWAYS_INLINE struct request *add_request(struct cc *cc, struct requester *member, struct request_queue *queue,
                                           bool exclusive) {
     struct request *request = pool_get(&table_of(cc)->requests);
@@ -284,7 +285,8 @@ void request_leave(struct cc *cc, struct txn *txn) {
         pool_put_chain(&table->requests, member->first, member->last);
     }
 
-    /* A transaction watches the latest earlier one with which it has a conflict over a range. */
+    /* A transaction with conflicts over ranges waits for ("watches") only the latest earlier rival. So the watchers
+     * of the leaving transaction need their next rival. */
     hand_on_watchers(cc, member);
     if (member->watched != NULL) {
         list_remove(&member->watched->watchers, REQUEST_WATCHERS, member);

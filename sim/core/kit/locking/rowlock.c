@@ -71,7 +71,8 @@ static __attribute__((noinline)) enum cc_status claim_slowly(struct cc *cc, cons
             return status;
         }
     } else if (row->own == NULL && rowlock_changed_since(cc, txn, row)) {
-        /* The row was changed during the wait for the lock. */
+        /* The call is repeated after a wait, with the lock granted and the row not yet written. The previous holder
+         * has committed a change. */
         return txn_refuse(txn, REASON_WRITE_CONFLICT);
     }
 

@@ -115,7 +115,9 @@ struct row *txn_search_row(struct txn *txn, const struct table *table, int64_t k
     return NULL;
 }
 
-/* The last rows that are in key order stay outside the hash index. This function indexes all rows before them. */
+/* Updates the hash index after a row was appended, once there are more than TXN_INDEX_FROM rows. Despite its name,
+ * it never indexes the last row. The final run of rows in key order is searched directly, and only the rows before
+ * that run are indexed. Of the keys 7 2 5 9, only 7 is indexed. */
 void txn_index_last(struct txn *txn) {
     uint32_t last = txn->rows.count - 1;
     uint32_t first_ordered = last;
@@ -126,7 +128,7 @@ void txn_index_last(struct txn *txn) {
             first_ordered--;
         }
     } else if (follows(&txn->rows.items[last])) {
-        return;
+        return; /* the new row extends the run */
     }
     bool are_all_ordered = first_ordered == 0;
     if (are_all_ordered) {
@@ -237,8 +239,8 @@ static void drop_overwritten(const struct txn *txn, struct store *store) {
     }
 }
 
-/* Commits the linked and the noted writes. `overwritten_are_freed`: the overwritten versions are already freed. `keeps_versions` is
- * that of the store, as a constant. */
+/* Commits the last write of each row. `overwritten_are_freed`: the versions of the earlier writes are freed
+ * already. `keeps_versions` equals store->keeps_versions, and is a constant at each call. */
 ALWAYS_INLINE void install_all(const struct txn *txn, struct store *store, uint64_t stamp, bool overwritten_are_freed,
                                bool keeps_versions) {
     const struct write *end = txn->writes.items + txn->writes.count;
@@ -246,7 +248,7 @@ ALWAYS_INLINE void install_all(const struct txn *txn, struct store *store, uint6
 
     for (const struct write *write = txn->writes.items; write < end; write++) {
         const struct row *row = &rows[write->row];
-        /* A noted write has no version. Its value goes straight into the record. */
+        /* A write without a version has only noted its value, which goes straight into the record. */
         if (!keeps_versions && write->version == NULL) {
             store_settle(store, row->table, row->record, txn->id, write->statement, write->after);
             continue;
@@ -254,7 +256,7 @@ ALWAYS_INLINE void install_all(const struct txn *txn, struct store *store, uint6
 
         if (!write_is_last(row, write)) {
             if (!overwritten_are_freed) {
-                drop_overwritten(txn, store);
+                drop_overwritten(txn, store); /* for all rows at once */
                 overwritten_are_freed = true;
             }
             continue;

@@ -89,13 +89,13 @@ static inline bool outdates_scan(struct txn *txn, const struct scan *scan, int64
 
 /* Whether the scanned range is unchanged. This finds phantoms, which the validation of single rows misses. */
 static bool scan_is_current(struct cc *cc, struct txn *txn, const struct scan *scan, bool by_version,
-                            bool (*is_others)(const struct txn *, struct record *)) {
+                            bool (*is_locked_by_other)(const struct txn *, struct record *)) {
     int64_t key;
     struct record *record = store_next(cc->store, scan->table, scan->first, has_versions, &key);
     while (record != scan->table->end && key <= scan->last) {
         validation_count(txn, record);
         /* A record that another transaction has locked may be about to change. */
-        if (is_others != NULL && is_others(txn, record)) {
+        if (is_locked_by_other != NULL && is_locked_by_other(txn, record)) {
             return false;
         }
         if (outdates_scan(txn, scan, key, record->newest, by_version)) {

@@ -16,25 +16,26 @@ static void append(struct safe_time_list *list, struct txn *txn) {
     list->last = txn;
 }
 
+/* Removes the transaction from the list in which it waits, if any. */
 static void leave(struct txn *txn) {
-    struct safe_time_txn *tail = tail_of(txn);
-    if (tail->list == NULL) {
+    struct safe_time_txn *waiter = tail_of(txn);
+    if (waiter->list == NULL) {
         return;
     }
 
-    if (tail->previous != NULL) {
-        tail_of(tail->previous)->next = tail->next;
+    if (waiter->previous != NULL) {
+        tail_of(waiter->previous)->next = waiter->next;
     } else {
-        tail->list->first = tail->next;
+        waiter->list->first = waiter->next;
     }
-    if (tail->next != NULL) {
-        tail_of(tail->next)->previous = tail->previous;
+    if (waiter->next != NULL) {
+        tail_of(waiter->next)->previous = waiter->previous;
     } else {
-        tail->list->last = tail->previous;
+        waiter->list->last = waiter->previous;
     }
 
-    tail->list = NULL;
-    tail->awaited = NULL;
+    waiter->list = NULL;
+    waiter->awaited = NULL;
 }
 
 void safe_time_prepare(struct safe_time_list *prepared, struct txn *writer, int64_t ts) {

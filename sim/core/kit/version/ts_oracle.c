@@ -66,6 +66,7 @@ int64_t ts_oracle_fetch(struct cc *cc, struct ts_oracle *oracle, uint32_t gatewa
 
     if (request->stage == TS_SENT) {
         if (!take_from_tick(oracle, now_ns)) {
+            /* The oracle has used up the timestamps of this tick. */
             return oracle->tick_end_ns - now_ns;
         }
         *ts = ts_oracle_issue(cc, oracle);
