@@ -36,7 +36,7 @@ static bool is_measured(const json_t *manifest) { return json_object_get(manifes
 enum action { ACTION_DELETE, ACTION_SET_ASIDE };
 
 /* Deletes a file or sets it aside. The name comes from a manifest, so it is checked: it must not lead out of the
- * folder. */
+ * folder. A failure sets folder->failed, after which further calls do nothing. */
 static void clear_file(struct folder *folder, const char *file, enum action action) {
     const char *path = path_of(folder, file);
     if (folder->failed || strchr(file, '/') != NULL || access(path, F_OK) != 0) {
@@ -157,6 +157,7 @@ static bool is_reserved(const char *manifest, const char *file) {
     return is_listed || is_kept_folder || is_working_file;
 }
 
+/* Whether `path` is the results folder `name`, a folder above it, or a name inside it that is reserved for results. */
 bool folder_needs(const char *name, const char *manifest, const char *path) {
     /* With a final slash, a path is a prefix only of itself and of the paths below it. */
     SCOPED_TEXT(folder);
@@ -351,6 +352,7 @@ bool folder_prepare(const char *name, const char *manifest, const char *summary_
     add_config_path(folder.next, &next_config);
 
     bool same_config = json_equal(json_object_get(folder.previous, "config"), json_object_get(folder.next, "config"));
+    /* Two config files with the same name, such as a/shop.ini and b/shop.ini, can get the same default folder. */
     bool is_other_experiment = !same_config && share_a_name(text_string(&previous_config), text_string(&next_config));
     /* A measurement cannot be computed again, so it is never overwritten. */
     if (is_measured(folder.previous) || is_other_experiment) {

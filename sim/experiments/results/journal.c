@@ -241,6 +241,8 @@ static void take_words(struct rest found, struct text *out) {
     add_unescaped(out, found.at, (size_t)(found.end - found.at));
 }
 
+/* Reads a header line. Each header adds a writer, and the latest one becomes journal->header. A damaged one is
+ * skipped. */
 static void take_header(struct journal *journal, struct rest rest) {
     struct journal_header header = {0};
     if (!parse_hexadecimal(next_field(&rest), &header.build) || !parse_hexadecimal(next_field(&rest), &header.sweep) ||

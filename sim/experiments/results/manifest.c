@@ -354,6 +354,7 @@ static enum figure_kind kind_of(const json_t *object) {
     return FIGURE_CURVES;
 }
 
+/* Returns whether the object has all required members. The caller frees the figure's strings in either case. */
 static bool figure_read(const json_t *object, struct figure *figure) {
     *figure = (struct figure){.name = words_of(object, "name"),
                               .title = words_of(object, "title"),

@@ -13,6 +13,7 @@ static struct starvation_type *types_average(const struct cells *types, size_t *
 
     struct starvation_type *means = mem_new(types->rows, sizeof *means);
     double *runs = mem_new(types->rows, sizeof *runs);
+    /* Number the distinct values of this one column from 0 on. `means` holds sums until the division below. */
     size_t *type_of_row = cells_number_values(types, &column, 1);
     for (size_t row = 1; row < types->rows; row++) {
         struct starvation_type *sum = &means[type_of_row[row]];

@@ -166,6 +166,7 @@ static bool convert_tables(const struct outcome *outcome, char *from, char *to, 
     return true;
 }
 
+/* `from` lists the columns with which the outcome was stored, and `to` the wanted ones. */
 bool outcome_convert(const struct outcome *outcome, const char *from, const char *to, struct text *out,
                      struct text *lacking) {
     bool journal_names_columns = from[0] != '\0';

@@ -99,7 +99,7 @@ static void points_make(struct reload_points *points, const struct experiment *e
     qsort(points->keys, count, sizeof *points->keys, by_text);
     for (size_t i = 1; i < count; i++) {
         if (strcmp(points->keys[i - 1].text, points->keys[i].text) == 0) {
-            points->has_twins = true;
+            points->has_twins = true; /* two points have the same cells */
         }
     }
 }
@@ -170,6 +170,7 @@ static bool ranks_find(const struct csv *csv, const struct reload_points *points
     for (size_t row = 1; row < cells->rows; row++) {
         size_t point = point_of(points, cells, row);
         bool is_unknown = point == points->table.cells.rows;
+        /* A user may have renamed an algorithm for the legend. Such a row is accepted, and ranks behind all points. */
         if (is_unknown && !is_renamed(points, cells, row)) {
             fprintf(stderr, "ccsim: %s:%zu: the experiment has no point with", path, csv->lines[row]);
             for (size_t column = 0; column < points->table.cells.width; column++) {
@@ -215,7 +216,8 @@ static bool rows_order(struct csv *csv, const struct reload_source *source, cons
     bool good = ranks_find(csv, &points, path, source->manifest->restore, ranks);
     if (good) {
         spelling_restore(csv, &points, ranks);
-        /* This also sorts `ranks`: spelling_restore needs them unsorted, and is_each_once sorted. */
+        /* csv_sorted also sorts `ranks`. So it must follow spelling_restore, which needs them in the file's order,
+         * and precede is_each_once, which needs them sorted. */
         char **sorted = csv_sorted(&csv->cells, ranks);
         mem_free(csv->cells.cells);
         csv->cells.cells = sorted;
@@ -271,8 +273,9 @@ enum exit_code reload_table(struct csv *csv, const struct reload_source *source,
     SCOPED_TEXT(header);
     text_add(&path, "%s/%s.csv", source->folder, name);
     kind->header((const char *const *)manifest->axes.items, manifest->axes.count, &header);
+    /* A file must have the columns that name a point (algorithm, workload and axes), and at least one more. */
     struct csv_layout layout = {.header = text_string(&header),
-                                .required = CELLS_FIRST_AXIS + manifest->axes.count + 1, /* the point and one more */
+                                .required = CELLS_FIRST_AXIS + manifest->axes.count + 1,
                                 .type_of = type_of,
                                 .context = manifest,
                                 .restore = manifest->restore};

@@ -211,15 +211,16 @@ static void place_add(const struct results *results, size_t job, struct text *pl
 
 bool results_row(struct results *results, size_t job, const struct outcome *outcome, struct text *error) {
     CHECK(results->slots[job].state == SLOT_OPEN);
-    SCOPED_TEXT(place);
-    place_add(results, job, &place);
+    /* Each row begins with the cells that identify its run. */
+    SCOPED_TEXT(leading_cells);
+    place_add(results, job, &leading_cells);
 
     /* Jobs finish in any order. The slot holds the rows until all earlier jobs are written. */
     struct results_slot slot = {.state = SLOT_HELD};
     struct text rows = {0};
     for (int i = 0; i < OUTCOME_TABLES; i++) {
         size_t before = rows.length;
-        rows_add_lines(&place, outcome->tables[i].bytes, outcome->tables[i].length, &rows);
+        rows_add_lines(&leading_cells, outcome->tables[i].bytes, outcome->tables[i].length, &rows);
         CHECK(rows.length - before <= UINT32_MAX);
         slot.lengths[i] = (uint32_t)(rows.length - before);
     }

@@ -26,7 +26,8 @@ static void point_rows_free(struct point_rows *rows) {
     mem_free(rows->items);
 }
 
-/* Writes the point's row of compare.csv, and returns it below its header. Returns no rows if the point has no baseline. */
+/* Writes the point's row of compare.csv. Returns a table of two rows: the header and that row. The table is empty if
+ * the point has no baseline. */
 static struct csv compare(struct results *results, size_t point, const struct point_rows *rows) {
     const char *baseline = experiment_facts(results->experiment)->compare;
     struct csv comparison = {0};
@@ -72,7 +73,8 @@ static void point_write(struct results *results, size_t number, const struct poi
     SCOPED_TEXT(row);
     rows_summary_row((const char *const *)rows->items, rows->count, batches, &row);
     struct csv means = results_split(results->experiment, rows_summary_header, &row.bytes, 1);
-    struct advice_point point = {.number = number, .means = {&means.cells, 1}, .batches = batches};
+    struct advice_point point = {.number = number, .means = {.file = &means.cells, .row = 1}, .batches = batches};
+    /* Judge whether transactions starved at this point, and add the result to the row. */
     point_mark(results, rows, &point);
     rows_summary_mark(&point.starvation, &row);
     outfile_write(&results->summary, row.bytes, row.length);

@@ -112,8 +112,8 @@ static void add_word(const struct sql_token *previous, const struct sql_token *t
     sql_lower_case(out->bytes + start);
 }
 
-/* Adds the words of the SQL, each between blanks. CHAIN follows if a comparison and a test meet in one condition, as in
- * `a = b IS NULL`. */
+/* Adds the words of the SQL, each between blanks. It also adds the marker word CHAIN where one condition has both a
+ * comparison (such as =) and a test (IN, LIKE, BETWEEN or IS), as in `a = b IS NULL`. */
 static void add_words(const char *sql, enum sql_dialect dialect, struct text *out) {
     struct sql_lexer lexer = {.at = sql, .end = sql + strlen(sql), .dialect = dialect};
     struct sql_token previous = {0};

@@ -58,6 +58,7 @@ static bool read_variable(const char *name, int64_t *value, struct text *error) 
     return true;
 }
 
+/* Reads the shard from the launcher's environment variables. launcher->number, ->count and ->first are their names. */
 static bool take_launcher(const struct launcher *launcher, struct shard *shard, struct text *source,
                           struct text *error) {
     text_add(error, "--shard auto: found %s, but ", launcher->name); /* each failure completes this sentence */

@@ -48,6 +48,7 @@ FILE *runner_history_open(struct runner_history *history, const char *path) {
     return history->stream;
 }
 
+/* Any error ends the process: fail() does not return. */
 void runner_history_close(struct runner_history *history, bool is_complete) {
     if (history->stream == NULL) {
         return;

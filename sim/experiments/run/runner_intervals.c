@@ -69,6 +69,8 @@ static void record(const struct runner_intervals *intervals, const struct run_re
     runner_record_interval(intervals->runner, intervals->job, &whole);
 }
 
+/* Records and prints the intervals since the last report. done_ns, samples_done and watched_done say where that
+ * report ended. */
 void runner_observe_interval(void *context, const struct run_result *result) {
     static const struct run_sample run_start = {0};
     struct runner_intervals *intervals = context;

@@ -44,12 +44,12 @@ void runner_alternate(struct runner *runner) {
     for (size_t i = 0; i < runner->round.count; i++) {
         size_t point = runner_point_of(runner, jobs[i]);
         size_t replication = jobs[i] / points;
-        size_t place = replication % 2 == 0 ? point : points - 1 - point;
+        size_t turn = replication % 2 == 0 ? point : points - 1 - point;
         size_t base;
         experiment_compared_to(runner->experiment, point, &base);
 
-        /* The rank orders by baseline, then by replication, then by place. */
-        order[i] = (struct ranked_job){.rank = base * runner->jobs + replication * points + place, .job = jobs[i]};
+        /* The rank orders by baseline, then by replication, then by turn. */
+        order[i] = (struct ranked_job){.rank = base * runner->jobs + replication * points + turn, .job = jobs[i]};
     }
 
     qsort(order, runner->round.count, sizeof *order, by_rank);
@@ -144,6 +144,7 @@ size_t runner_take_remarks(struct runner *runner, size_t job, const char *answer
         line = newline + 1;
     }
 
+    /* head.protocol is a sentence about the use of prepared statements, or is empty. */
     bool has_note_on_prepared = head.protocol[0] != '\0';
     if (has_note_on_prepared) {
         const bool is_note = true;

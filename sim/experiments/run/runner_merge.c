@@ -93,7 +93,7 @@ static bool read_parts(const struct merge_request *request, struct journals *par
 
         SCOPED_TEXT(error);
         size_t before = parts->count;
-        if (!journal_read_folder(folder, NULL, parts, &error)) {
+        if (!journal_read_folder(folder, /* file to skip */ NULL, parts, &error)) {
             fprintf(stderr, "ccsim: %s\n", text_string(&error));
             return false;
         }

@@ -130,6 +130,7 @@ static bool restore(struct runner *runner, const struct journal *journal, size_t
     bool is_finished = false;
     for (size_t skip = 0; journal_find(journal, key_of(runner, job), skip, &entry); skip++) {
         if (outcome_read(entry.outcome.bytes, entry.outcome.length, &outcome)) {
+            /* A measurement's journal stores the kind of each record in the field `revision`. */
             const char *record_kind = text_string(&entry.revision);
             is_finished = strcmp(record_kind, RECORD_RUN) == 0;
             take_record(tables, &outcome, is_finished);
@@ -185,6 +186,7 @@ static const char *string_at(const json_t *facts, const char *key) {
     return string != NULL ? string : "";
 }
 
+/* Writes the result files from the journal. A failure leaves its message in runner->error. */
 static void write_recovered(struct runner *runner, const struct journal *journal, const json_t *facts) {
     if (strcmp(journal->header.columns, text_string(&runner->columns)) != 0) {
         text_add(&runner->error, "another version of ccsim has recorded it");

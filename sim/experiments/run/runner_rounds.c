@@ -113,7 +113,8 @@ enum workers_end runner_run_pilots(struct runner *runner) {
 
 /* --- precision --- */
 
-/* `values` has the metric of the point's `count` replications so far, `stride` elements apart. */
+/* `values` has the metric of the point's `count` replications so far, `stride` elements apart. Returns the wanted
+ * total, which is `count` if no more are needed. */
 uint32_t runner_replications_wanted(const struct experiment_facts *facts, const double *values, size_t stride,
                                     uint32_t count) {
     double *known = mem_new(count, sizeof *known);
@@ -140,6 +141,8 @@ uint32_t runner_replications_wanted(const struct experiment_facts *facts, const 
     return (uint32_t)fmin(fmax(needed, count + 1.0), limit);
 }
 
+/* Requests further replications for the points that are not precise enough, and sets `*more` if there are any.
+ * Returns false on a write error. */
 bool runner_extend(struct runner *runner, bool *more) {
     *more = false;
     if (!runner_seeks_precision(runner)) {

@@ -197,8 +197,8 @@ static bool run_done(void *context, size_t number, const char *bytes, size_t len
     return settle(runner, job, &outcome);
 }
 
-/* A failed server leaves the run missing. A server that stays away, or a mistake in the SQL of the first run, ends the
- * experiment, because the other runs would fail too. */
+/* Takes a worker's answer, and returns whether the experiment goes on. If the server failed, only this run is
+ * missing. But if the outage lasts, or the SQL of the first run has a mistake, the other runs would fail too. */
 static bool measurement_done(void *context, size_t number, const char *bytes, size_t length) {
     struct runner *runner = context;
     size_t job = runner->todo.items[runner->round.first + number];
@@ -213,7 +213,7 @@ static bool measurement_done(void *context, size_t number, const char *bytes, si
     if (good && !outcome.refused) {
         good = runner_record_run(runner, job, bytes + outcome_offset, length - outcome_offset);
     }
-    if (is_lost) { /* settle has counted the run as refused */
+    if (is_lost) { /* settle has counted it as refused, but the server failed */
         runner->refused--;
         runner->lost = true;
     }
@@ -269,6 +269,7 @@ static bool is_own_job(const struct runner *runner, const uint32_t *shards, size
     return shards == NULL || runner_shard_of(runner, shards, job) == runner->request->shard.number;
 }
 
+/* Takes the stored runs from the journals, and lists the other jobs in runner->todo. Returns false on a write error. */
 bool runner_look_up(struct runner *runner, const uint32_t *shards) {
     size_t points = runner->facts->points;
     bool has_one_replication = runner->request->only_replication > 0;

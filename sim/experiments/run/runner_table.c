@@ -80,7 +80,7 @@ static void print_method(const struct runner *runner) {
         add_products(runner, &out);
     }
     text_add(&out, "\n");
-    print_at_table_width(text_string(&out), 0);
+    print_at_table_width(text_string(&out), /* indent */ 0);
 }
 
 static int by_value(const void *left, const void *right) {
@@ -166,7 +166,7 @@ static void print_simulated(const struct runner *runner) {
     SCOPED_TEXT(warning);
     bool calibration_has_failed = advice_add_failed_test(runner->facts, &warning);
     if (calibration_has_failed) {
-        print_at_table_width(warning.bytes, 0);
+        print_at_table_width(warning.bytes, /* indent */ 0);
         text_add(&table, "\n");
     }
 

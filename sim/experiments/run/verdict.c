@@ -91,20 +91,21 @@ void verdict_note(struct runner_verdict *verdict, size_t point, const char *requ
     const struct experiment *experiment = verdict->results->experiment;
     SCOPED_TEXT(words);
     experiment_tell(experiment, point, &words);
-    const char *place = text_trim(words.bytes);
+    const char *point_name = text_trim(words.bytes);
 
     if (experiment_facts(experiment)->points > 1) {
-        text_add(&verdict->lines, "%s: ", place);
+        text_add(&verdict->lines, "%s: ", point_name);
     }
     text_add(&verdict->lines, "%s is %s: %s.\n", requirement, result_names[result], reason);
 
     bool affects_verdict = !is_old_version(verdict->request, experiment, point);
+    /* The enum lists the results from the best to the worst. */
     bool is_worse = result > verdict->result;
     if (affects_verdict && is_worse) {
         verdict->result = result;
     }
     json_array_append_new(json_object_get(verdict->json, "requirements"),
-                          json_pack("{so so ss so sb}", "point", jsonout_string(place), "requirement",
+                          json_pack("{so so ss so sb}", "point", jsonout_string(point_name), "requirement",
                                     jsonout_string(requirement), "result", result_names[result], "reason",
                                     jsonout_string(reason), "counts", affects_verdict));
 }

@@ -47,6 +47,7 @@ static struct verdict_difference compare_runs(const struct cells *runs, const st
                                             .change = pair.ratio - 1,
                                             .half_width = pair.ratio_ci95};
     if (values.count > 1) {
+        /* Widen the interval, so that all comparisons together have a confidence of 95%, not only each one alone. */
         size_t degrees_of_freedom = values.count - 1;
         double widening = statistics_t95_of_all(degrees_of_freedom, comparisons) / statistics_t95(degrees_of_freedom);
         difference.half_width *= widening;

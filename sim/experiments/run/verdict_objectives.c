@@ -139,7 +139,8 @@ static enum verdict_result judge_latency(const struct objective *objective, stru
         return VERDICT_UNDECIDED;
     }
     double mean_run_s = sample->seconds / (double)evidence->values.count;
-    if (mean_run_s < estimate.run_s) {
+    double needed_run_s = estimate.run_s;
+    if (mean_run_s < needed_run_s) {
         text_add(reason, ", but the runs are too short for their slowest transactions. Set a longer --duration");
         return VERDICT_UNDECIDED;
     }

@@ -114,18 +114,20 @@ struct latency_estimate latency_judge(const struct latency_sample *sample, struc
     double count_needed = 0;
     double value_ms;
 
-    /* For a quantile, it matters only whether an unfinished transaction passes the limit. A mean needs its whole time. */
+    /* The limit applies to the mean, the maximum or a quantile. */
     if (limit.quantile == LATENCY_MEAN) {
         value_ms = moments.mean_ms;
         count_needed = count_for_mean(moments, limit.ms);
     } else if (limit.quantile == QUANTILE_OF_MAX) {
         value_ms = to_ms(times->max_ns);
+        /* A limit on the maximum needs as many transactions as a limit on the quantile MAX_IMPLIES. */
         count_min = count_for_quantile(MAX_IMPLIES, none_slow);
     } else {
         value_ms = to_ms(histogram_quantile_ns(times, limit.quantile));
         count_min = fmax(count_min, count_for_quantile(limit.quantile, none_slow));
         count_needed =
             fmax(count_for_quantile(limit.quantile, moments.slow_share), count_for_tail(times, limit, value_ms));
+        /* For a quantile, it matters only whether an unfinished transaction exceeds the limit, and not by how much. */
         unfinished_age_ms = fmin(unfinished_age_ms, limit.ms);
     }
 

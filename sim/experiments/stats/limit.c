@@ -73,6 +73,7 @@ static void add_lock_waits(const struct limit_evidence *evidence, struct limits 
         return;
     }
 
+    /* If one row causes enough of the waits, rename the limit after that row. */
     const struct hotspots_row *row = hotspots_worst_row(hotspots);
     /* waited_ns is an estimate that may be too high by error_ns. */
     double certain_ns = (double)(row->waited_ns - row->error_ns);

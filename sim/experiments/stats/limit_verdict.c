@@ -98,7 +98,8 @@ static struct limit_verdict limit_by_station(const struct limit_evidence *eviden
     double aborted_share = aborted_ms / (aborted_ms + limit_metric(evidence, "time_useful_ms"));
 
     if (station.cause == CAUSE_CPUS) {
-        /* Work that a program rolled back is uncommitted too, but is no waste. The share of the aborts then caps it. */
+        /* Uncommitted CPU time includes the rollbacks that a program asks for, which are no waste. If there are any,
+         * count at most the share of the time that aborted attempts took. */
         double uncommitted_cpu_share =
             1 - limit_metric(evidence, "cpu_useful") / limit_metric(evidence, "cpu_utilization");
         bool has_rollbacks = limit_metric(evidence, "rollbacks") > 0;
@@ -174,7 +175,8 @@ static struct limit_verdict limit_by_rows(const struct limit_evidence *evidence,
     if (hot_ns < MAJORITY * all_ns || evidence->rows_change) { /* no rows dominate, or not the same in each run */
         return verdict_of(CAUSE_MANY_ROWS, share);
     }
-    if (worst_ns < ALONE_FROM * hot_ns) {
+    bool has_several_hot_rows = worst_ns < ALONE_FROM * hot_ns;
+    if (has_several_hot_rows) {
         return verdict_of(CAUSE_HOT_ROWS, share * hot_ns / all_ns);
     }
 
@@ -211,8 +213,9 @@ static struct limit_verdict limit_by_conflict(const struct limit_evidence *evide
     return verdict_of(kind == LIMIT_VALIDATION ? CAUSE_VALIDATION : CAUSE_OTHER_WAITS, share);
 }
 
-/* Applies rules 3 and 4 of the opening comment. Shares refer to the time in which a transaction has a connection,
- * because the queue for a connection is only an effect of the limit. */
+/* The limit is the largest loss to conflicts, if that is large. With small losses and idle stations, it is the pool
+ * or the number of clients. Shares refer to the time in which a transaction has a connection, because the queue for
+ * a connection is only an effect of the limit. */
 static struct limit_verdict judge_losses(const struct limit_evidence *evidence, const struct run_spec *spec,
                                          double utilization_max) {
     const struct system_settings *system = &spec->system;

@@ -16,8 +16,8 @@
 
 /* ---- Watches ---- */
 
-/* A queue that keeps up returns to its usual level. So no value of the last quarter may be as low as the mean of the
- * first half. A value that has only filled up at the start no longer rises in the second half. One jump is no growth. */
+/* Whether the series grows without settling. All values of its last quarter must lie above the mean of its first
+ * half, because a queue that keeps up returns to its usual level. */
 static bool keeps_growing(const double *values, size_t count) {
     if (count < VALUES_MIN) {
         return false;
@@ -42,7 +42,9 @@ static bool keeps_growing(const double *values, size_t count) {
 
     double late_mean = statistics_mean(last_quarter, quarter);
     double middle_mean = statistics_mean(values + quarter, count - 2 * quarter);
+    /* The rise must exceed the noise, and must not come from a single jump. */
     bool has_risen = late_mean - early_mean > fmax(RISE_STEPS * usual_step, largest_step);
+    /* This excludes a queue that has only filled up at the start. */
     bool still_rises = late_mean - middle_mean > usual_step;
     return has_risen && still_rises;
 }

@@ -48,8 +48,9 @@ static int derivatives(const gsl_vector *at, void *data, gsl_matrix *out) {
     return GSL_SUCCESS;
 }
 
-/* Computes the initial guess by a linear fit. Each row is weighted by X/N, so that relative errors of X count
- * equally. */
+/* Computes the initial guess by a linear fit, and returns whether it is usable. For N clients and the throughput X,
+ * the law is N/X = 1/c + (a/c)(N - 1) + (b/c)N(N - 1). Each equation is multiplied by X/N, so that its left side is
+ * 1 and relative errors of X count equally. */
 static bool make_initial_guess(const struct sample *sample, gsl_vector *guess) {
     enum { ONE_BY_C, A_BY_C, B_BY_C }; /* the unknowns of the linear fit */
     gsl_matrix *rows = gsl_matrix_alloc(sample->count, PARAMETERS);
@@ -171,6 +172,8 @@ bool usl_misses(const struct usl *fit, const struct usl_point *point) {
     return fabs(usl_at(fit, point->n) - point->throughput) > USL_TOLERANCE * point->throughput;
 }
 
+/* Sets `*n` to the load at which the fitted curve peaks. Returns true only if the measured points on both sides
+ * confirm the curve. */
 bool usl_peak(const struct usl *fit, const struct usl_point *points, size_t count, double *n) {
     /* The curve falls again only if the interference b is significantly above 0, and rises first only if the
      * contention a is below 1. */

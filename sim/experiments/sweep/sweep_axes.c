@@ -231,6 +231,7 @@ static void add_algorithms(struct experiment *experiment) {
         return;
     }
 
+    /* Both sections name algorithms. [sweep] overrides a single name in [experiment], but a list there is a mistake. */
     struct axis_values values = {0};
     SCOPED_TEXT(error);
     if (axis_parse(listed->value, &values, &error) && values.total > 1) {
@@ -477,6 +478,7 @@ static void take_only(struct experiment *experiment, char *only, struct place pl
         return;
     }
 
+    /* `found` is const, so get the same axis again for writing. */
     size_t index = (size_t)(found - experiment->axes.items);
     struct axis *axis = &experiment->axes.items[index];
     axis->restricted = true;

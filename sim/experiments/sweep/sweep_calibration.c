@@ -112,11 +112,12 @@ void sweep_keep_old_calibration(struct experiment *experiment) {
         return;
     }
 
-    size_t calibration = fitted->place.source;
+    /* place.source numbers the files in the order in which they are read. */
+    size_t calibration_file = fitted->place.source;
     /* Version 0.4.0 lacked these keys. To keep its results, a calibration inherits none from an earlier file. */
     for (size_t i = 0; i < sizeof newer_keys / sizeof *newer_keys; i++) {
         struct setting *setting = sweep_find(experiment, newer_keys[i].section, newer_keys[i].key);
-        bool is_from_earlier_file = setting != NULL && setting->place.source < calibration;
+        bool is_from_earlier_file = setting != NULL && setting->place.source < calibration_file;
         if (is_from_earlier_file) {
             sweep_drop(experiment, setting);
         }

@@ -77,7 +77,8 @@ static void check_name(struct experiment *experiment, const struct source_types 
                  text_string(&names));
 }
 
-/* A type's clients and rate exclude each other, so a --set of one removes the other. Returns whether it has one. */
+/* A type's clients and rate exclude each other, so a --set of one removes the other. Returns whether the type has
+ * its own clients or its own rate. */
 static bool choose_own_load(struct experiment *experiment, const char *type) {
     struct setting *clients = find(experiment, "clients", type);
     struct setting *rate = find(experiment, "rates", type);

@@ -194,7 +194,9 @@ static bool key_is(const struct effect_context *context, enum area area, const c
     return option_is(table_in(context, target.area), values_in(context, target.area), target.option->name, value);
 }
 
-/* Splits `term` in place. If it holds, adds it to `reason` with only the value that applies. */
+/* Whether one term of a condition holds at the point. The term is a fixed phrase, or is like `KEY = A or B`, and is
+ * split in place. If it holds, `reason` gets it with only the value that applies: `KEY = B`. Otherwise the caller
+ * must discard `reason`. */
 static bool term_holds(const struct effect_context *context, enum area area, char *term, struct text *reason) {
     /* The caller will change the key `varied`, so no note may rely on its value. */
     if (context->varied != NULL && mentions(term, label_short(context->varied))) {
@@ -302,7 +304,8 @@ static void judge_point(const struct experiment *experiment, const size_t *posit
 
     SCOPED_TEXT(reason);
     struct effect_context context = {.experiment = experiment, .spec = &point.spec, .varied = verdict->varied};
-    if (!is_valid || !is_without_effect(&context, area, option, &reason)) {
+    bool is_ignored = is_valid && is_without_effect(&context, area, option, &reason);
+    if (!is_ignored) {
         verdict->has_effect = true;
     } else if (changes_default(&context, candidate, area, option)) {
         add_reason_once(&verdict->reasons, reason.bytes);

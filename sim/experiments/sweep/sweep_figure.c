@@ -376,10 +376,12 @@ static const char *value_named(const struct experiment *experiment, const char *
     return key;
 }
 
-/* Checks one key of `names`. Numbers, algorithms and metrics may be absent from this figure. */
+/* Reports a key of a figure's `names` that names nothing. Any number, algorithm or metric is accepted, even if this
+ * figure does not show it. */
 static void check_key_of_names(struct experiment *experiment, struct place place, const char *key) {
-    /* Another file or an argument may have replaced the values that the key refers to. */
-    size_t seed_source = experiment->sources.count - 1; /* --seed is always listed, and replaces none */
+    /* A later file or argument may have replaced the values that the key refers to, so the key is then not checked.
+     * The last source is always --seed, which does not count here. */
+    size_t seed_source = experiment->sources.count - 1;
     bool has_later_source = place.source + 1 < seed_source;
     if (has_later_source || isfinite(rows_value(key)) || cc_find(key) != NULL) {
         return;
@@ -492,7 +494,7 @@ static void add_figure(struct experiment *experiment, const char *section, const
         bool has_several_metrics = figure.y != NULL && strchr(figure.y, ' ') != NULL;
         bool derives_label = has_several_metrics || figure.kind == FIGURE_SHARES;
         if (figure.y_label == NULL && derives_label) {
-            figure.y_label = mem_string(""); /* each graph derives an empty label from its metrics */
+            figure.y_label = mem_string(""); /* each graph then takes its label from its metrics */
         }
     }
 

@@ -36,7 +36,7 @@ void sweep_default_series(struct experiment *experiment) {
 
     int64_t interval_seconds = (run_seconds + WANTED_INTERVALS - 1) / WANTED_INTERVALS;
     if (interval_seconds > INTERVAL_SECONDS_MAX) {
-        /* The second term keeps a very long run within the limit on intervals. */
+        /* Only a very long run gets longer intervals, so that it has at most INTERVALS_MAX of them. */
         interval_seconds = INTERVAL_SECONDS_MAX + run_seconds / INTERVALS_MAX;
     }
 

@@ -203,6 +203,8 @@ static bool has_round_trip(const struct experiment *experiment, const struct can
     return !distribution_is_zero(&cost.round_trip) || sweep_varies(experiment, candidate, option);
 }
 
+/* The default that the candidate's algorithm has for a general option, as text. NULL means that the option's usual
+ * default applies. */
 const char *sweep_own_default(const struct experiment *experiment, const struct candidate *candidate,
                               const struct option *option) {
     if (experiment->assumes_costs) {
@@ -225,7 +227,7 @@ const char *sweep_own_default(const struct experiment *experiment, const struct 
     }
     if (option == option_find(&cost_options, "wake") && engine->wake != NULL) {
         /* Without a round trip, the transaction that has released a lock would request it again at once, and always
-         * overtake the waiters. */
+         * overtake the waiters while they wake up. So a wake-up then takes no time. */
         return has_round_trip(experiment, candidate) ? engine->wake : "0";
     }
     return NULL;
@@ -354,6 +356,8 @@ static void lengthen_for_many_clients(struct run_spec *spec, int64_t above_clien
     }
 }
 
+/* `positions` has the index of the point's value on each axis. Returns false if the point is invalid. Free the point
+ * in either case. */
 bool sweep_point(const struct experiment *experiment, const size_t *positions, struct point *point,
                  struct text *error) {
     const struct candidate *candidate = &experiment->candidates.items[positions[experiment->algorithm_axis]];
@@ -511,11 +515,11 @@ void sweep_make_candidates(struct experiment *experiment) {
     }
 
     /* A mistake in the load does not prevent the checks of the workload. Any earlier mistake does. */
-    bool is_sound = experiment->mistakes.count == 0;
+    bool has_earlier_mistakes = experiment->mistakes.count > 0;
     if (!experiment->malformed) { /* a syntax error may have dropped the line that sets the load */
         check_loads(experiment);
     }
-    if (!is_sound) {
+    if (has_earlier_mistakes) {
         return;
     }
 

@@ -162,6 +162,7 @@ static void write_script(const struct experiment *experiment, const struct candi
     for (size_t i = 0; i < experiment->sections.count; i++) {
         const struct sweep_section *section = &experiment->sections.items[i];
         const struct workload_section *kind;
+        /* Take only the sections that define this workload, such as [transaction NAME]. */
         if (section->area != AREA_PROGRAM || catalog_program(section->header, &kind) != experiment->workload) {
             continue;
         }

@@ -336,7 +336,7 @@ static bool resolve_program_key(const struct experiment *experiment, const char 
     return option != NULL;
 }
 
-/* A variant may have the name of a fixed section, such as `restart`. The section's keys then take precedence. */
+/* Finds the option that a full key such as `system.cpus` names. Returns false with a message if there is none. */
 bool sweep_key(const struct experiment *experiment, const char *key, struct target *target, struct text *error) {
     if (resolve_program_key(experiment, key, target)) {
         return true;
@@ -354,6 +354,7 @@ bool sweep_key(const struct experiment *experiment, const char *key, struct targ
     snprintf(section, sizeof section, "%.*s", (int)(dot - key), key);
     const char *rest = dot + 1;
 
+    /* Try the fixed sections first. They take precedence over a variant of the same name, such as `restart`. */
     const char *unused;
     if (resolve_fixed_key(experiment, catalog_area(section, &unused), rest, target)) {
         return true;

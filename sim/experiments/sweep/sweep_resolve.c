@@ -238,9 +238,9 @@ static void refuse_unknown(const struct experiment *experiment, const char *word
         text_add(error, "unknown key `%s`", word);
     }
 
-    const char *labelled = option_labelled(experiment->workload, word);
-    if (labelled != NULL) {
-        text_add(error, "; did you mean %s?", labelled);
+    const char *key_with_that_label = option_labelled(experiment->workload, word);
+    if (key_with_that_label != NULL) {
+        text_add(error, "; did you mean %s?", key_with_that_label);
     } else if (flag != NULL && flag->hint != NULL) {
         text_add(error, "%s", flag->hint);
     } else {
@@ -348,7 +348,8 @@ void sweep_note_hidden_key(struct experiment *experiment, const struct experimen
         SCOPED_TEXT(quoted);
         text_add(&set, "%s=%s", keys.items[0], flag->value);
         text_add_shell_word(&quoted, set.bytes);
-        /* A note begins with the name of its source, so the flag becomes a source. */
+        /* A note is printed behind the name of its source, such as a file. Add the flag to the sources, so that it
+         * stands there. */
         vector_push(&experiment->sources, mem_string(flag->typed));
         mistakes_add(&experiment->notes, (struct place){.source = experiment->sources.count - 1},
                      "note: this sets %s. For the key of the same name, write --set %s", flag->meaning, quoted.bytes);

@@ -87,6 +87,8 @@ static void set_key(struct experiment *experiment, const char *full_key, const c
 
     const char *axis_key = strcmp(full_key, "experiment.algorithm") == 0 ? "algorithm" : full_key;
     bool is_axis = sweep_find(experiment, "sweep", axis_key) != NULL;
+    /* A list of values makes a key an axis. A list of algorithms may stay in [experiment], where it is an axis
+     * anyway. */
     bool may_become_axis = strcmp(axis_key, "algorithm") != 0 && target.option != NULL;
     if (!is_axis && may_become_axis) {
         is_axis = sweep_is_list(target.option, value);
@@ -299,6 +301,7 @@ static void take_set(struct experiment *experiment, const char *word, const char
     struct catalog_names keys = {0};
     if (!set_is_sound(value, &error) || !sweep_resolve(experiment, word, flag, &keys, &error)) {
         if (flag != NULL && flag->is_key) { /* omit the value from the message: it may be a password */
+            /* The message begins with the argument as it was typed, so cut that behind the key. */
             char *typed = experiment->sources.items[place.source];
             typed[strcspn(typed, " =")] = '\0';
         }

@@ -126,6 +126,8 @@ void sweep_choose_workload(struct experiment *experiment, const char *chosen) {
     }
 }
 
+/* Applies `--only workload=VALUES` by setting experiment->left_out. Returns false if a value is no workload of the
+ * experiment. */
 bool sweep_keep_workload(struct experiment *experiment, const char *values, struct text *error) {
     const struct setting *name = sweep_find(experiment, "workload", "name");
     const char *own = name != NULL ? name->value : "";

@@ -44,8 +44,10 @@ static struct sweep_probe evaluate_probe(const struct run_result *result, int64_
     };
 }
 
-/* The warm-up must outlast the longest transaction. The trial finds a slow type even if the probe never draws it. */
+/* Simulates the start of a run, to find its work per simulated time and the shortest duration that is enough. */
 static struct sweep_probe probe(struct run_spec spec) {
+    /* The warm-up must outlast the longest transaction. The start of a run may lack a rare type, so first run each
+     * type once. */
     struct run_result trial = sweep_sql_try(&spec, /* rounds */ 1, /* miss */ NULL, /* context */ NULL);
     int64_t slowest_type_ns = run_longest_ns(&trial);
     run_result_free(&trial);
@@ -61,6 +63,7 @@ static struct sweep_probe probe(struct run_spec spec) {
     spec.work_max = PROBE_WORK;
 
     struct sweep_probe found = {.duration_min_ns = WARMUP_DIVISOR * (double)slowest_type_ns};
+    /* Repeat with a higher limit of work, until the probe covers enough of the duration that it suggests. */
     while (can_shorten(found)) {
         struct run_result result;
         preload_simulate(&spec, &result);
@@ -98,6 +101,7 @@ static uint64_t grid_size(const struct experiment *experiment) {
 
 /* Probes a point of the whole grid. Only the points that --only keeps are known to be valid. */
 static struct sweep_probe probe_point(const struct experiment *experiment, uint64_t number) {
+    /* Split the number into a position on each axis. The last axis changes fastest. */
     size_t *positions = mem_new(experiment->axes.count, sizeof *positions);
     for (size_t i = experiment->axes.count; i-- > 0;) {
         size_t values = experiment->axes.items[i].values.count;
@@ -192,6 +196,7 @@ void sweep_shorten(struct experiment *experiment) {
         vector_push(&experiment->work, one.work_per_ns);
     }
 
+    /* experiment->work is looked up by point, so it is kept only if every point was probed. */
     bool has_work_of_each_point = can_shorten(all) && probes == grid_points && probes == experiment->points;
     if (!has_work_of_each_point) {
         vector_free(&experiment->work);

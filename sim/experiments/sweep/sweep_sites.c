@@ -28,6 +28,7 @@ bool sweep_check_sites(struct experiment *experiment, const size_t *positions, c
         return false;
     }
 
+    /* This mistake is reported once for each algorithm, and does not stop the other checks. */
     if (!candidate->sites_reported && !spec_fits_sites(&point->spec, &error)) {
         candidate->sites_reported = true;
         mistakes_add(&experiment->mistakes, *origin_of_sites(experiment, candidate), "%s", text_string(&error));

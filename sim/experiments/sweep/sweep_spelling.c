@@ -90,7 +90,7 @@ void sweep_fold_key(const struct experiment *experiment, const char *section, ch
     while (!is_users_key(owner.bytes, word, value)) {
         size_t length = strcspn(word, ". \t");
         if (word[length] != '.') {
-            fold_word(NULL, word, length); /* the last word is an option, never a variant */
+            fold_word(/* experiment */ NULL, word, length); /* the last word is an option, never a variant */
             return;
         }
 

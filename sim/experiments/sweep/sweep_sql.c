@@ -225,7 +225,8 @@ void sweep_sql_read(struct experiment *experiment, const struct experiment_reque
                      "SQL needs the workload sql, but another workload is named");
     }
 
-    /* A refusal of the SQL repeats the arguments when it suggests --on. */
+    /* Keep the file arguments. If the model refuses the SQL, its message suggests a command with these files and
+     * --on. */
     if (!request->has_server) {
         text_add(&experiment->sql->arguments, "%s", request->files[0]);
         for (size_t i = 1; i < request->file_count; i++) {
@@ -267,6 +268,7 @@ void sweep_sql_read_variants(struct experiment *experiment, const struct experim
     }
 }
 
+/* Gives the variant the experiment's SQL files, with `path` in place of the last one. */
 void sweep_sql_replace_last(struct experiment *experiment, struct variant *variant, const char *path) {
     add_own_source(experiment, variant);
     SCOPED_TEXT(paths);
@@ -285,6 +287,7 @@ void sweep_sql_replace_last(struct experiment *experiment, struct variant *varia
 
         /* The new script keeps the @weight of the old one, unless it has its own. */
         if (strchr(path, '@') == NULL) {
+            /* `word` is like `old.sql@3`, so the weight is what follows the path. */
             const char *weight = text_string(&word) + strlen(sweep_sql_last_path(experiment));
             text_add(&last, "%s", weight);
         }
@@ -331,7 +334,7 @@ static bool report_in(struct experiment *experiment, const struct workload_sourc
             continue;
         }
 
-        /* PATH:LINE becomes the name of a new source of mistakes. */
+        /* A mistake is printed behind the name of its source. So split the error, and add PATH:LINE to the sources. */
         size_t last_colon = path_length + strspn(error + path_length, ":0123456789") - 1;
         struct text name = {0};
         text_add_bytes(&name, error, last_colon);

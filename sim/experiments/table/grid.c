@@ -216,7 +216,8 @@ static void add_paragraphs(const struct grid *grid, size_t width, struct text *o
 
 void grid_add(const struct grid *grid, size_t width, struct text *out) {
     struct layout layout = layout_new(grid, /* compact */ false);
-    if (panel_count(&layout, width) != 1) {
+    bool fits_in_one_panel = panel_count(&layout, width) == 1;
+    if (!fits_in_one_panel) {
         layout_free(&layout);
         layout = layout_new(grid, /* compact */ true);
 

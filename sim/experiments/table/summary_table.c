@@ -87,10 +87,11 @@ static bool any_filled(const struct sheet *sheet, size_t cell) {
     return false;
 }
 
-static int decimals_of(const struct sheet *sheet, size_t cell) {
+/* The number of decimals for a column of the summary. Its largest value decides. */
+static int decimals_of(const struct sheet *sheet, size_t column) {
     double largest = 0;
     for (size_t row = FIRST_DATA_ROW; row < sheet->rows; row++) {
-        double value = fabs(rows_value(cell_of(sheet, row, cell)));
+        double value = fabs(rows_value(cell_of(sheet, row, column)));
         if (isfinite(value) && value > largest) {
             largest = value;
         }
@@ -158,8 +159,10 @@ static char **column_show(const struct sheet *sheet, size_t cell, enum kind kind
     return cells;
 }
 
-static void column_add(struct sheet *sheet, size_t cell, const char *heading, const char *unit, enum kind kind) {
-    bool filled = any_filled(sheet, cell);
+/* Shows the summary's column `source` as the next column of the table. A column of numbers is omitted if it is
+ * empty. */
+static void column_add(struct sheet *sheet, size_t source, const char *heading, const char *unit, enum kind kind) {
+    bool filled = any_filled(sheet, source);
     if (!filled && kind != KIND_TEXT) {
         return;
     }
@@ -172,23 +175,24 @@ static void column_add(struct sheet *sheet, size_t cell, const char *heading, co
 
     /* A half-width has the format of its mean, which is the previous column. */
     bool is_spread = kind == KIND_SPREAD;
-    size_t mean_cell = is_spread ? cell - 1 : cell;
-    if (is_spread && label_is_share(cell_of(sheet, HEADER_ROW, mean_cell), workload_of(sheet))) {
+    size_t mean_source = is_spread ? source - 1 : source;
+    if (is_spread && label_is_share(cell_of(sheet, HEADER_ROW, mean_source), workload_of(sheet))) {
         kind = KIND_PERCENT;
     }
 
-    bool marks_starved = kind == KIND_NUMBER && starvation_distorts(cell_of(sheet, HEADER_ROW, cell)) &&
+    bool marks_starved = kind == KIND_NUMBER && starvation_distorts(cell_of(sheet, HEADER_ROW, source)) &&
                          any_filled(sheet, sheet->starvation);
     if (marks_starved) {
         sheet->has_marks = true;
     }
 
     struct grid_column column = {.heading = title.bytes,
-                                 .cells = column_show(sheet, cell, kind, decimals_of(sheet, mean_cell), marks_starved),
-                                 .words = cell == ALGORITHM_COLUMN || !filled || any_word(sheet, cell),
+                                 .cells =
+                                     column_show(sheet, source, kind, decimals_of(sheet, mean_source), marks_starved),
+                                 .words = source == ALGORITHM_COLUMN || !filled || any_word(sheet, source),
                                  .attached = is_spread};
     vector_push(&sheet->grid.columns, column);
-    vector_push(&sheet->sources, cell);
+    vector_push(&sheet->sources, source);
 }
 
 /* Adds the prediction of the metric in `cell`, in the format of its measured values. */
@@ -277,6 +281,7 @@ static void keys_choose(struct sheet *sheet) {
     for (size_t i = CELLS_FIRST_AXIS; i < key_columns; i++) {
         const char *name = cell_of(sheet, HEADER_ROW, i);
         if (sheet->is_for_document) {
+            /* The second kind applies if the column is a share. */
             column_add_in_words(sheet, i, KIND_TEXT, KIND_EXACT_PERCENT);
         } else {
             const char *heading = label_distinct(name, sheet->summary->cells, key_columns);
@@ -556,16 +561,16 @@ struct summary_table summary_table_new(const struct cells *summary, const struct
     keys_choose(&sheet);
 
     for (size_t i = 0; i < columns->count; i++) {
-        size_t cell = cell_named(&sheet, columns->items[i]);
+        size_t column = cell_named(&sheet, columns->items[i]);
         if (strstr(columns->items[i], SUMMARY_SPREAD) != NULL) {
-            column_add(&sheet, cell, "±", "", KIND_SPREAD);
-            if (any_filled(&sheet, cell)) {
+            column_add(&sheet, column, "±", "", KIND_SPREAD);
+            if (any_filled(&sheet, column)) {
                 table.has_spread = true;
             }
-            size_t mean_cell = cell - 1; /* a half-width follows its mean */
-            simulated_add(&sheet, mean_cell);
+            size_t mean_column = column - 1; /* a half-width follows its mean */
+            simulated_add(&sheet, mean_column);
         } else {
-            column_add_in_words(&sheet, cell, KIND_NUMBER, KIND_PERCENT);
+            column_add_in_words(&sheet, column, KIND_NUMBER, KIND_PERCENT);
         }
     }
 

@@ -80,13 +80,15 @@ static void add_accessor(struct explore_accessors *accessors, struct explore_acc
     }
 }
 
-/* Returns whether the table needs a lock on groups: a writer reads it, and a row can enter or leave what it has read. */
+/* Lists the writing transactions that use the table. Returns whether they need a lock on groups of rows: one of them
+ * reads the table, and some statement can add a row to the result of that read, or remove one. */
 static bool find_accessors(struct explore_draft *draft, const struct sql_relation *relation,
                            struct explore_accessors *accessors) {
     *accessors = (struct explore_accessors){.draft = draft, .relation = relation};
     for (size_t i = 0; i < draft->blocks.count; i++) {
         const struct explore_block *block = &draft->blocks.items[i];
-        if (block->late_begin != NULL) { /* these reads and the next block count as one transaction */
+        bool reads_before_writer = block->late_begin != NULL;
+        if (reads_before_writer) { /* both blocks count as one transaction, so go on to the writer's */
             i++;
         }
         if (draft->blocks.items[i].writes) {
@@ -94,6 +96,7 @@ static bool find_accessors(struct explore_draft *draft, const struct sql_relatio
         }
     }
 
+    /* Every kind of read ranks above a write, and widest_kind is the highest kind found. */
     bool is_never_read = accessors->widest_kind == EXPLORE_ACCESS_WRITE;
     if (is_never_read) {
         return false;
@@ -127,7 +130,8 @@ static const struct explore_term *value_of(const struct explore_accessors *acces
     for (size_t i = 0; i < accessor->count; i++) {
         const struct explore_access *access = &accessor->items[i];
         const struct explore_term *own = explore_terms_find(&access->values, column);
-        /* Only the accesses of the widest kind define the group, so the others need not name the column. */
+        /* Only the accesses of the widest kind define the group. If there are scans, for example, a write need not
+         * name the column. */
         if (own == NULL && access->kind < accessors->widest_kind) {
             continue;
         }
@@ -138,6 +142,7 @@ static const struct explore_term *value_of(const struct explore_accessors *acces
         value = own;
     }
 
+    /* The lock's name uses the value, so its variables must be set before the lock is taken. */
     bool is_known =
         value != NULL && explore_term_is_known(accessors->draft, accessor->last, value, latest_place(accessor));
     return is_known ? value : NULL;
@@ -269,6 +274,7 @@ static void add_advisory_lock(const struct explore_accessors *accessors, const s
 
     const struct explore_statement *place = place_of(accessors, accessor, columns);
     if (draft->dialect == SQL_POSTGRES) {
+        /* This lock ends with its transaction, so the block must be one transaction. */
         explore_edits_wrap(draft, edits, accessor->block);
         explore_edits_insert(draft, edits, place, EXPLORE_SPOT_LOCK,
                              explore_draft_format(draft, "SELECT pg_advisory_xact_lock(hashtext(%s))", name));

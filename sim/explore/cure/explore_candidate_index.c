@@ -27,6 +27,7 @@ static const struct sql_column *compared_column(const struct sql_loop *loop, con
     const struct sql_column *column = NULL;
     for (size_t i = 0; i < condition->args.count; i++) {
         const struct sql_expr *argument = condition->args.items[i];
+        /* In a compiled condition, a column is a register that knows its table and its column number. */
         bool is_column = argument->op == SQL_REGISTER && argument->source == loop->source;
         bool uses_table = (argument->uses & loop->source->bit) != 0;
         if (is_column && column == NULL) {
@@ -183,6 +184,7 @@ void explore_candidate_indexes(struct explore_draft *draft, struct explore_candi
         if (is_setup_ddl) {
             last_ddl = statement; /* a new index goes behind it */
         }
+        /* fills_gap: the session inserts into a gap that this statement locks, which can deadlock with any index. */
         if (last_ddl == NULL || statement->program == NULL || fills_gap(draft, statement)) {
             continue;
         }
@@ -195,6 +197,7 @@ void explore_candidate_indexes(struct explore_draft *draft, struct explore_candi
             if (loop->source->relation != NULL && is_full_scan) {
                 propose_index(draft, loop, last_ddl, &all_indexes, out);
             } else if (is_first_loop && locks_one_table && loop->index != NULL) {
+                /* The primary index holds the rows, and is not forced here. force_index ignores NULL. */
                 const struct sql_index *secondary = sql_holds_rows(loop->index) ? NULL : loop->index;
                 force_index(draft, statement, secondary, &force_own);
                 force_index(draft, statement, loop->rival, &force_rival);
@@ -220,6 +223,7 @@ void explore_candidate_wider_indexes(struct explore_draft *draft, struct explore
         if (is_setup_ddl) {
             last_ddl = statement; /* a new index goes behind it */
         }
+        /* fills_gap: the session inserts into a gap that this statement locks, which can deadlock with any index. */
         if (last_ddl == NULL || statement->program == NULL || fills_gap(draft, statement)) {
             continue;
         }

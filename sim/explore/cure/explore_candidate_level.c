@@ -31,6 +31,7 @@ static void rename_level(struct explore_draft *draft, const struct explore_state
     } else if (draft->dialect != SQL_ORACLE) {
         name = explore_draft_format(draft, "'%s'", name);
     }
+    /* A quoted level is one token. An unquoted READ COMMITTED is two. */
     size_t level_words = sql_token_is(statement->stop - 2, "read") ? 2 : 1;
     explore_edits_replace(draft, edits, statement, statement->stop - level_words, statement->stop, name);
 }
@@ -74,13 +75,16 @@ static void add_level(struct explore_draft *draft, int session, enum level level
 
         if (begin == NULL || !begin_takes_level) {
             const struct explore_statement *start = begin != NULL ? begin : block->first;
-            while (start->branch != NULL) { /* the later transactions need the setting too */
+            /* Move in front of the outermost \if, so that the setting always runs. The later transactions need it
+             * too. */
+            while (start->branch != NULL) {
                 start = start->branch;
             }
             explore_edits_insert(draft, edits, start, EXPLORE_SPOT_SETTING,
                                  explore_draft_join(draft, command, " ", level_sql_names[level]));
             return; /* the setting lasts for the rest of the session */
         }
+        /* Replacing the empty range at the end of BEGIN appends the words. */
         explore_edits_replace(draft, edits, begin, begin->stop, begin->stop,
                               explore_draft_join(draft, "ISOLATION LEVEL", " ", level_sql_names[level]));
     }
@@ -106,7 +110,8 @@ static bool is_among(const struct explore_draft *draft, int session, int model) 
     return session >= 0 && (model == ALL_SESSIONS || draft->sessions[session].model == model);
 }
 
-/* The kinds of the change to this level. It both lowers and raises if the sessions have higher and lower levels. */
+/* Whether `level` is a step down (EXPLORE_CURE_LOWER_LEVEL), a step up (EXPLORE_CURE_RAISE_LEVEL) or both for the
+ * chosen sessions. These are the sessions with the same code as session `model`, or all with ALL_SESSIONS. */
 static unsigned kinds_of(const struct explore_draft *draft, int model, enum level level) {
     unsigned present = 0; /* a bit for each level */
     for (size_t i = 0; i < draft->statements.count; i++) {
@@ -120,13 +125,13 @@ static unsigned kinds_of(const struct explore_draft *draft, int model, enum leve
         present = 1u << product_default_level(draft->input->algorithm, draft->input->options);
     }
 
-    unsigned higher = present >> (level + 1);
-    unsigned lower = present & ((1u << level) - 1);
+    unsigned levels_above = present >> (level + 1);
+    unsigned levels_below = present & ((1u << level) - 1);
     unsigned kinds = 0;
-    if (higher != 0) {
+    if (levels_above != 0) {
         kinds |= EXPLORE_CURE_LOWER_LEVEL;
     }
-    if (lower != 0) {
+    if (levels_below != 0) {
         kinds |= EXPLORE_CURE_RAISE_LEVEL;
     }
     return kinds;
@@ -164,6 +169,7 @@ static bool uses_default_level(const struct explore_draft *draft) {
     return draft->blocks.count == 0; /* a schedule has no blocks */
 }
 
+/* A title such as "run a and b at SERIALIZABLE". It names the sessions with the same code as session `model`. */
 static const char *title_of(struct explore_draft *draft, int model, enum level level, bool joins_statements) {
     const char *subject = NULL;
     if (model == ALL_SESSIONS) {
@@ -186,6 +192,8 @@ static const char *title_of(struct explore_draft *draft, int model, enum level l
     return title;
 }
 
+/* Proposes `level` for the sessions with the same code as session `model`, or for ALL_SESSIONS. `kind` says whether
+ * the change must only raise levels or only lower them. */
 static void propose(struct explore_draft *draft, int model, enum level level, unsigned kind,
                     struct explore_candidates *out) {
     const struct explore_input *input = draft->input;

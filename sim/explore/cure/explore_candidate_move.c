@@ -55,7 +55,8 @@ static bool may_run_before(struct explore_draft *draft, const struct explore_sta
     return true;
 }
 
-/* An insertion sort by table and key. A statement stops at the first one that it depends on. */
+/* Sorts the block's statements by table and key, with an insertion sort. No statement moves in front of one that it
+ * depends on. order[k] is the original position of the statement that now comes k-th. */
 static void sort_block(struct explore_draft *draft, const struct explore_block *block, struct explore_edits *edits) {
     size_t count = (size_t)(block->last - block->first) + 1;
     size_t *order = sql_arena_new(&draft->arena, count, sizeof *order);
@@ -79,7 +80,8 @@ static void sort_block(struct explore_draft *draft, const struct explore_block *
         is_moved[i] = place < i;
     }
 
-    /* A moved statement goes before the next one that stays. */
+    /* A moved statement goes before the next one that stays. There always is one, because statements move only
+     * towards the front. */
     for (size_t i = 0; i < count; i++) {
         size_t next = i;
         while (is_moved[order[next]]) {

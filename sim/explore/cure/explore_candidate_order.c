@@ -32,7 +32,8 @@ static void order_in_subquery(struct explore_draft *draft, const struct explore_
     explore_edits_replace(draft, edits, statement, outline->where, outline->end, where);
 }
 
-/* With `by_tested`, a statement that lists the values of another unique key takes the order of that key. */
+/* Adds an ORDER BY, so that the statement locks its rows in the order of the table's key. With `by_tested`, it
+ * prefers the unique key that WHERE tests: `WHERE email IN (...)` gets `ORDER BY email`. */
 static void order_scan(struct explore_draft *draft, const struct explore_block *block,
                        const struct explore_statement *statement, bool by_tested, struct explore_edits *edits) {
     const struct explore_outline *outline = statement->outline;
@@ -113,7 +114,8 @@ static int position_of(const struct sql_query *insert, const struct sql_relation
     return position;
 }
 
-/* The sort key: the positions in a row of VALUES that hold only literals, and belong to a unique index. */
+/* Returns the positions by which the rows of an INSERT's VALUES are sorted. A position counts if its column is in a
+ * unique index, and every row has a literal there. */
 static struct sql_numbers key_of(struct explore_draft *draft, const struct sql_query *insert) {
     const struct sql_relation *relation = explore_draft_relation(draft, insert->target);
     struct sql_numbers key = {0};

@@ -19,7 +19,8 @@ static bool is_known(struct explore_draft *draft, const struct explore_block *bl
     return true;
 }
 
-/* Adds the values of a key with one column, or the condition on a longer key. */
+/* Adds the words that select the statement's rows to `rows`, unless they are listed already. They are like `1, 2`
+ * for a key of one column, and like `a = 1 AND b = 2` for a longer key. */
 static void add_rows(struct explore_draft *draft, const struct explore_statement *statement, struct sql_names *rows) {
     const struct sql_index *key = statement->outline->key;
     const char *words = NULL;
@@ -93,9 +94,10 @@ static const struct explore_statement *find_rows(struct explore_draft *draft, co
     return first;
 }
 
+/* Starts the block with one locking SELECT for each table, in the order of draft->relations. */
 static void lock_rows(struct explore_draft *draft, const struct explore_block *block, struct explore_edits *edits) {
     struct explore_edits locks = {0};
-    const struct explore_statement *expected = block->first; /* locks the next table, if the block is in order */
+    const struct explore_statement *expected = block->first;
     bool is_needed = false;
     for (const struct sql_relation **relation = draft->relations; *relation != NULL; relation++) {
         struct sql_names rows = {0};
@@ -108,7 +110,8 @@ static void lock_rows(struct explore_draft *draft, const struct explore_block *b
         explore_edits_insert(draft, &locks, block->first, EXPLORE_SPOT_LOCK,
                              select_of(draft, block, first->outline->key, &rows, is_one_row));
 
-        /* A block that begins by locking these rows in this order needs no further statement. */
+        /* The SELECTs are needless if the block's first statement already locks the only row of the first table, its
+         * second statement that of the second table, and so on. */
         if (!is_one_row || first != expected) {
             is_needed = true;
         }

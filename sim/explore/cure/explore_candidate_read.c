@@ -31,14 +31,15 @@ static void find_in_expr(void *context, struct sql_expr *expr) {
     find_in_query(context, expr->query);
 }
 
-/* It skips the arms of a UNION, which cannot be locked. */
+/* Adds each SELECT of a table in the query and its subqueries to `reads`. It skips the arms of a UNION, which cannot
+ * be locked. */
 static void find_in_query(struct explore_reads *reads, const struct sql_query *query) {
     if (query == NULL) {
         return;
     }
 
     if (query->verb == SQL_SELECT && query->sources.count > 0) {
-        struct explore_read read = reads->at;
+        struct explore_read read = reads->at; /* has the current block and statement */
         read.query = query;
         read.relation = explore_draft_relation(reads->draft, query->sources.items[0]);
         if (read.relation != NULL) {
@@ -116,6 +117,7 @@ static void lock_in_subquery(struct explore_draft *draft, const struct explore_r
 /* SQL Server locks with a hint behind the table: `FROM t WITH (UPDLOCK)`. READPAST is its SKIP LOCKED. */
 static void add_hint(struct explore_draft *draft, const struct explore_read *read, bool skips_locked,
                      struct explore_edits *edits) {
+    /* Find the token behind the table and its alias. The bars separate alternatives; `WITH (` begins existing hints. */
     const struct sql_token *at =
         explore_token_find(explore_statement_token(read->statement, read->query->sources.items[0]->place),
                            "with (|where|,|join|inner|left|cross|group by|order by");
@@ -144,6 +146,7 @@ static bool has_left_join(const struct sql_query *query) {
     return false;
 }
 
+/* Gives the read a locking clause such as FOR UPDATE, or changes the one that it has. */
 static void add_clause(struct explore_draft *draft, const struct explore_read *read, bool skips_locked,
                        struct explore_edits *edits) {
     const struct sql_query *query = read->query;
@@ -155,9 +158,10 @@ static void add_clause(struct explore_draft *draft, const struct explore_read *r
         skips_locked ? "FOR UPDATE" : explore_candidate_lock_clause(draft, read->block, read->relation);
 
     /* Replace a lock that is too weak, or a FOR UPDATE that needlessly blocks the checks of foreign keys. */
-    bool blocks_children = read->relation->children.count > 0 && strcmp(clause, "FOR UPDATE") != 0;
-    size_t replaced_tokens = sql_phrase_at(old_clause, blocks_children ? "for share|for key share|for update"
-                                                                       : "for share|for key share|lock in share mode");
+    bool prefers_no_key_update = read->relation->children.count > 0 && strcmp(clause, "FOR UPDATE") != 0;
+    size_t replaced_tokens =
+        sql_phrase_at(old_clause, prefers_no_key_update ? "for share|for key share|for update"
+                                                        : "for share|for key share|lock in share mode");
     if (replaced_tokens > 0) {
         explore_edits_replace(draft, edits, read->statement, old_clause, old_clause + replaced_tokens, clause);
     }
@@ -210,6 +214,7 @@ static bool makes_test_fail(struct explore_draft *draft, const struct explore_st
                             const struct explore_statement *write, const struct explore_term *test) {
     struct explore_outline update = *write->outline;
     update.relation = explore_draft_relation(draft, write->parsed->query->sources.items[0]);
+    /* Look for a column of the test that the UPDATE assigns. `SET n = 1` does not count for the test `n = 1`. */
     for (const struct sql_token *token = test->from; token < test->to; token++) {
         const struct explore_term *set =
             explore_terms_find(&update.sets, explore_token_column(draft, update.relation, token));
@@ -220,6 +225,7 @@ static bool makes_test_fail(struct explore_draft *draft, const struct explore_st
 
         bool is_equality = test->column >= 0;
         struct explore_term value = {.from = set->value, .to = set->to};
+        /* The new value may name an assigned column (`n - 1`), or a variable that comes from the read. */
         bool uses_old_value = explore_outline_sets(draft, &update, &value) ||
                               explore_tokens_depend(draft, write, value.from, value.to, read);
         if (is_equality || !uses_old_value) {
@@ -229,8 +235,8 @@ static bool makes_test_fail(struct explore_draft *draft, const struct explore_st
     return false;
 }
 
-/* Whether the read takes the first rows that match, and its transaction makes them stop matching. A session that waited
- * for such a row would skip it too. */
+/* Whether the read claims rows as a job queue does: it takes the first rows that match, and its transaction makes
+ * them stop matching. SKIP LOCKED then fits, because waiting for such a row would not get it either. */
 static bool is_claim(struct explore_draft *draft, const struct explore_read *read) {
     const struct sql_query *query = read->query;
     struct explore_outline outline = explore_outline_of_read(draft, read->statement, query->sources.items[0]);
@@ -345,6 +351,7 @@ static void propose_groups(struct explore_draft *draft, int first_group, int las
         }
     }
 
+    /* Reads of one group give equal candidates, of which explore_candidates_add keeps one. */
     for (int group = first_group; group <= last_group; group++) {
         for (size_t i = 0; i < reads.count; i++) {
             propose(&reads, (enum explore_group)group, &reads.items[i], out);

@@ -40,7 +40,7 @@ static enum explore_use block_use(struct explore_draft *draft, const struct expl
     return strongest;
 }
 
-/* Tables that no session changes need no lock. */
+/* Starts the block with a LOCK TABLE of the tables that it uses. Tables that no session changes need no lock. */
 static void lock_in_postgres(struct explore_draft *draft, const struct explore_block *block,
                              const struct explore_tables *all, struct explore_edits *edits) {
     const char *tables = NULL;

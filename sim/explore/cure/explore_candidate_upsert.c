@@ -20,7 +20,7 @@ static bool tests_only_key(const struct explore_outline *outline) {
     return outline->is_one_row && outline->tests.count == outline->key->declared;
 }
 
-/* Whether the probe tests the inserted key and nothing else. */
+/* Whether the statement `probe` looks for the row that the INSERT adds: it tests the inserted key and nothing else. */
 static bool is_probe_for(struct explore_draft *draft, const struct explore_outline *probe,
                          const struct explore_outline *insert) {
     if (probe->relation != insert->relation || !tests_only_key(probe)) {
@@ -78,6 +78,8 @@ static void advise_on_conflicts(const struct explore_upsert *upsert, bool keeps_
     }
 }
 
+/* The clause that makes the INSERT an upsert. `sets` has the assignments for an existing row, or is NULL if that row
+ * stays as it is. */
 static const char *clause_of(const struct explore_upsert *upsert, const char *sets, bool has_returning) {
     struct explore_draft *draft = upsert->draft;
     int key_column = upsert->key->columns.items[0];
@@ -133,17 +135,19 @@ static bool overwrites(const struct explore_statement *insert, int column) {
     return false;
 }
 
-/* A DELETE that can reach the rows of another table must stay. */
+/* Turns a DELETE (upsert->probe) and an INSERT of the same key into one upsert. */
 static void replace_delete(const struct explore_upsert *upsert) {
     const struct sql_relation *relation = upsert->key->relation;
     const struct explore_statement *insert = upsert->insert;
     bool has_returning = upsert->probe->parsed->query->items.count > 0;
     bool is_referenced = relation->children.count > 0;
+    /* The DELETE must stay if it can cascade, runs under another condition than the INSERT, or returns values. */
     if (is_referenced || upsert->probe->branch != insert->branch || has_returning) {
         return;
     }
 
     const char *sets = NULL;
+    /* An INSERT that is an upsert already keeps its clause, unless that misses a column. */
     bool needs_clause = insert->parsed->query->conflict != SQL_CONFLICT_UPDATES;
     for (size_t i = 0; i < relation->shown.count; i++) {
         int number = relation->shown.items[i];
@@ -218,12 +222,15 @@ static bool tests_only_probe(const struct explore_upsert *upsert, const struct e
         if (is_count || origin == probe) {
             continue;
         }
+        /* The variable may come from an assignment behind the probe that uses no table. That assignment must pass
+         * the same test. */
         bool is_computed_later = origin != NULL && origin >= probe && origin->uses.count == 0;
         if (!is_computed_later || !tests_only_probe(upsert, origin)) {
             return false;
         }
     }
-    return has_variable; /* a constant stands for an input of the application */
+    /* A condition without variables, such as `\if true`, stands for an input of the application. */
+    return has_variable;
 }
 
 /* The code around the INSERT that the upsert can replace. */
@@ -241,6 +248,8 @@ static bool read_test(const struct explore_upsert *upsert, const struct explore_
     bool probe_uses_one_table = upsert->probe->uses.count == 1;
     replaced->may_drop = probe_uses_one_table && tests_only_probe(upsert, test);
 
+    /* Note the removal of all statements up to \endif, except the INSERT. The caller applies them only if may_drop
+     * still holds. */
     for (const struct explore_statement *statement = test;; statement++) {
         if (statement == upsert->insert) {
             continue;
@@ -294,6 +303,7 @@ static void replace_test(const struct explore_upsert *upsert, bool drops_probe) 
     if (replaced.update != NULL) {
         sets = sets_of(upsert, replaced.update);
         bool has_returning = replaced.update->parsed->query->items.count > 0;
+        /* The upsert takes over the UPDATE's work, so it must be possible to remove that UPDATE. */
         if (sets == NULL || !replaced.may_drop || has_returning) {
             return;
         }
@@ -305,6 +315,8 @@ static void replace_test(const struct explore_upsert *upsert, bool drops_probe) 
 
     bool wants_drop = drops_probe || replaced.update != NULL;
     if (wants_drop && replaced.may_drop) {
+        /* Remove the probe too, unless its result is still used. A probe that sets variables for an \if is not
+         * removed here. */
         if (!sets_variables(probe) || test == NULL) {
             explore_candidate_drop_unused(upsert->draft, probe, &replaced.removals);
         }
@@ -346,13 +358,14 @@ static bool asks_for_key(const struct explore_draft *draft, const struct explore
     return false;
 }
 
-/* The upsert does the probe's work later. So a statement between the two must neither change the row, nor see the
- * probe's change. */
+/* Whether a statement between the probe and the INSERT forbids merging the two. The upsert does the probe's work
+ * later, so such a statement must neither change the row, nor see the probe's change. */
 static bool is_interrupted(const struct explore_upsert *upsert) {
     struct explore_draft *draft = upsert->draft;
     const struct explore_statement *probe = upsert->probe, *insert = upsert->insert;
     const struct sql_relation *relation = upsert->key->relation;
     for (const struct explore_statement *statement = probe + 1; statement < insert; statement++) {
+        /* read_test judges the statements inside the INSERT's \if. */
         bool is_in_test =
             statement->branch != probe->branch && statement->branch == explore_statement_condition(insert);
         bool has_other_row =
@@ -383,6 +396,7 @@ static void add_upsert(struct explore_upsert upsert, bool drops_probe) {
     /* Of several probes, the last one before the INSERT counts. */
     for (const struct explore_statement *statement = explore_session_of(upsert.draft, insert)->first;
          statement < insert; statement++) {
+        /* The INSERT is in an \else, and this statement in the \if part, so they never both run. */
         bool is_other_branch = statement->branch != insert->branch && statement->branch != NULL &&
                                statement->branch == explore_statement_condition(insert);
         if (!is_other_branch && statement->outline->verb != SQL_INSERT &&

@@ -25,7 +25,8 @@ static bool sets_read_column(struct explore_draft *draft, const struct explore_o
     return false;
 }
 
-/* Whether the statement can change what the read has returned, also with other rows than those of the file. */
+/* Whether the statement can change what the read has returned. Only the SQL decides, and not the rows of the file's
+ * set-up, because the application's tables may have other rows. */
 static bool may_outdate(struct explore_draft *draft, const struct explore_statement *statement,
                         const struct explore_statement *read) {
     const struct sql_relation *relation = read->outline->relation;
@@ -144,8 +145,9 @@ static bool may_create_row(struct explore_draft *draft, const struct explore_sta
     return false;
 }
 
-/* Without a row, \gset fails, but INTO and \aset keep the variables' old values. Returns whether the UPDATE can then
- * still change a row. With `rechecks`, the UPDATE gets the read's tests of the columns that it sets. */
+/* Whether the UPDATE can change a row although the read has found none. It would then use old values: without a row,
+ * \gset fails, but INTO and \aset leave the variables unchanged. With `rechecks`, assume that the UPDATE repeats the
+ * read's tests of the columns that it sets. */
 static bool may_use_old_values(struct explore_draft *draft, const struct explore_statement *read,
                                const struct explore_statement *write, bool rechecks) {
     const struct sql_statement *parsed = read->parsed;
@@ -154,6 +156,7 @@ static bool may_use_old_values(struct explore_draft *draft, const struct explore
         return false;
     }
 
+    /* A row that fails a test of the read can still match an UPDATE that lacks this test. */
     for (size_t i = 0; i < read->outline->tests.count; i++) {
         const struct explore_term *test = &read->outline->tests.items[i];
         bool is_rechecked = rechecks && explore_outline_sets(draft, write->outline, test);
@@ -250,10 +253,12 @@ static const char *recheck_of(struct explore_draft *draft, const struct explore_
         const char *words = explore_tokens_on_row(draft, read, test->from, test->to, read, /*prefix=*/"");
         if (words != NULL && explore_outline_sets(draft, write->outline, test) &&
             !explore_terms_have(draft, &write->outline->tests, test)) {
-            recheck = join_test(draft, recheck, words, explore_token_find(test->from, "or") < test->to);
+            bool has_or = explore_token_find(test->from, "or") < test->to;
+            recheck = join_test(draft, recheck, words, has_or);
         }
     }
 
+    /* If an \if tests what the read has returned, repeat its condition with columns in place of the variables. */
     const struct explore_statement *test = explore_statement_condition(write);
     if (is_same_row && test != NULL && explore_tokens_depend(draft, test, test->tokens, test->stop, read)) {
         const struct sql_token *condition = test->tokens + 1; /* behind the \if */
@@ -263,7 +268,8 @@ static const char *recheck_of(struct explore_draft *draft, const struct explore_
             if (is_in_else) {
                 words = explore_draft_format(draft, "(%s) IS NOT TRUE", words);
             }
-            recheck = join_test(draft, recheck, words, explore_token_find(test->tokens, "or") < test->stop);
+            bool has_or = explore_token_find(test->tokens, "or") < test->stop;
+            recheck = join_test(draft, recheck, words, has_or);
         }
     }
     return recheck;

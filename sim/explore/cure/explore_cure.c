@@ -144,7 +144,8 @@ static void advise_on_copies(struct explore_cure *cure, enum explore_kind kind, 
     }
 }
 
-/* Returns false if the file is refused. A search ends at its first fault, so it is repeated if that fault is tolerable. */
+/* Searches the changed file, and fills cure->answer. Returns false if the file is refused. A search stops at its
+ * first fault. If that fault is tolerable, a second search looks for the other faults. */
 static bool search(const struct explore_trials *trials, const struct explore_candidate *candidate,
                    const struct explore_input *input, struct explore_cure *cure) {
     struct explore_request request = trials->request;
@@ -312,6 +313,7 @@ static void try_candidate(struct explore_trials *trials, struct explore_candidat
     }
 
     bool has_fault = explore_cure_has_fault(&cure);
+    /* With only_retries, the user's file is safe already, and a cure must remove its need for retries. */
     bool still_needs_retry = !has_fault && trials->only_retries && explore_find(&cure.answer, EXPLORE_RETRY) != NULL;
     bool is_safe = !still_needs_retry && explore_is_cured(&cure.answer);
     bool has_failed = has_fault || still_needs_retry;
@@ -419,8 +421,9 @@ static struct explore_candidate combine(struct explore_draft *draft, const struc
     return both;
 }
 
-/* Tries `some` with each choice of `more` failed candidates from the number `next` on, until one is safe. Two candidates
- * of the same kind are combined only if that kind is EXPLORE_CURE_ORDER. */
+/* Extends the candidate `some` by `more` further ones from trials->failed, in every way, until a combination is
+ * safe. Only the indexes from `next` on are used, so no combination is tried twice. Two candidates of the same kind
+ * are combined only if that kind is EXPLORE_CURE_ORDER. */
 static void try_combined(struct explore_trials *trials, const struct explore_candidate *some, size_t next, int more) {
     for (size_t i = next; i < trials->failed.count; i++) {
         if (trials->safe.count > 0 || trials->tried.count >= TRIALS_MAX) {
@@ -476,6 +479,7 @@ static void try_all(struct explore_trials *trials) {
     }
 
     if (!trials->only_retries) {
+        /* fall_back and try_combined do nothing once a cure is safe. A higher level is tried in any case. */
         fall_back(trials, explore_candidate_wider_indexes, ~needless);
         fall_back(trials, explore_candidate_advisory_groups, ~needless);
         fall_back(trials, explore_candidate_advisory_tables, ~needless);
@@ -490,7 +494,8 @@ static void try_all(struct explore_trials *trials) {
     }
 }
 
-/* An open transaction leaves no rows, so the cures are compared with the file that has its COMMIT. */
+/* Tries all cures. If the user's file leaves a transaction open, its writes are missing from the final rows. So the
+ * cures are compared with a version of the file that has the missing COMMITs (trials->before). */
 static void try_with_commits(struct explore_trials *trials) {
     struct explore_cure committed = {0};
     struct explore_draft before = {0};

@@ -38,7 +38,8 @@ static void read_tokens(struct explore_draft *draft, struct explore_statement *s
 
     struct sql_token token;
     do {
-        /* The statement's place is that of its first token, although a hint may precede that token. */
+        /* parsed->place is the line and column of the first token, but the text may begin with a hint. So skip to
+         * that token before setting the lexer's place. */
         if (tokens.count == 0) {
             struct sql_lexer ahead = lexer;
             lexer.at = sql_token_next(&ahead).start;
@@ -189,6 +190,7 @@ bool explore_statement_cascades(const struct explore_draft *draft, const struct 
         const struct sql_relation *changed = explore_draft_relation(draft, use->source);
         bool is_main = use->source == outline->source;
         bool is_insert = is_main && sql_token_is(statement->tokens, "insert");
+        /* INSERT, UPDATE and DELETE lock their table in the mode ROW EXCLUSIVE. */
         bool is_change = use->mode == TABLE_RX;
         if (changed == NULL || !is_change || is_insert) {
             continue;
@@ -242,7 +244,8 @@ static int64_t draw_low(void *context, struct sql_client *client, int64_t low, i
 
 /* Returns false after a mistake. Free the play in either case. */
 static bool play_alone(struct explore_draft *draft, int session, struct sql_play *play) {
-    bool is_second = true; /* draw_low flips it first, so the first draw gives the lowest value */
+    /* The state of draw_low, which flips it before each draw. So the first draw gives the lowest value. */
+    bool is_second = true;
     const struct sql_watcher watcher = {.context = &is_second, .draws = draw_low};
     struct {
         SQL_LIST(struct sql_play_step);
@@ -305,12 +308,13 @@ static const struct explore_statement *branch_after(const struct explore_stateme
     return NULL;
 }
 
-/* The session has the statements from `statement` to `end`. Its play shows their plans and levels. */
+/* Adds the session with the statements from `statement` to `end`, and plays it alone to learn their plans and
+ * levels. Returns false if that play finds a mistake. */
 static bool add_session(struct explore_draft *draft, int number, struct explore_statement *statement,
                         const struct explore_statement *end) {
     struct explore_session *session = &draft->sessions[number];
     *session = (struct explore_session){.first = statement, .end = end};
-    /* The model is the first session with equal code. That is this session itself at the latest. */
+    /* Find the first session with equal code, from number 0 on. The loop ends, because this session equals itself. */
     while (!have_equal_code(&draft->sessions[session->model], session)) {
         session->model++;
     }
@@ -444,6 +448,7 @@ static const struct explore_statement *read_block(struct explore_block *block, c
     }
 
     block->is_open = !block->is_autocommit && !has_ended && statement == end;
+    /* No COMMIT ends such a block, so the loop may have read beyond its last statement. */
     if (block->is_autocommit && block->last != NULL) {
         return block->last + 1;
     }

@@ -173,6 +173,7 @@ static void place_removal(const struct explore_draft *draft, struct explore_edit
 static void place_insertion(struct explore_draft *draft, struct explore_edit *edit) {
     const char *bytes = draft->bytes.bytes;
     const struct explore_statement *statement = edit->statement;
+    /* The enum lists the spots in the order of the text: before the statement, inside it, and behind it. */
     bool is_before = edit->spot < EXPLORE_SPOT_INSIDE;
     bool gets_own_line = has_own_lines(draft, statement);
 
@@ -262,6 +263,7 @@ struct explore_hunk {
     const char *old, *new; /* each line has its \n */
 };
 
+/* The whole lines that the edit touches. hunk.number is the number of the first line. */
 static struct explore_hunk hunk_around(const struct explore_draft *draft, const struct explore_edit *edit) {
     const char *bytes = draft->bytes.bytes;
     struct explore_hunk hunk = {.start = line_start(bytes, edit->from), .end = line_end(bytes, edit->to), .number = 1};
@@ -337,6 +339,7 @@ static void add_difference(struct explore_cure_lines *lines, const struct explor
     /* The old lines stay, with new statements before or behind them. */
     added.follows = added.number - 1;
     add_lines(lines, added, hunk->new, kept);
+    /* Count past the old lines. `follows` is the number of the line behind which the new ones go. */
     for (const char *line = hunk->old; *line != '\0'; line = next_line(line)) {
         added.follows = added.number;
         added.number++;
@@ -354,7 +357,9 @@ static void write_source(struct explore_draft *draft, const struct explore_edits
         text_add_bytes(&cure->source, bytes + done, hunk.start - done);
 
         SCOPED_TEXT(lines);
-        for (done = hunk.start; i < edits->count && edits->items[i].from <= hunk.end; i++) {
+        /* Apply all edits that begin in this hunk. This advances the outer loop too. */
+        done = hunk.start;
+        for (; i < edits->count && edits->items[i].from <= hunk.end; i++) {
             const struct explore_edit *edit = &edits->items[i];
             text_add(&lines, "%.*s%s", (int)(edit->from - done), bytes + done, edit->text);
             if (edit->spot == EXPLORE_SPOT_LEAVE) {
@@ -365,7 +370,7 @@ static void write_source(struct explore_draft *draft, const struct explore_edits
         text_add_bytes(&lines, bytes + done, hunk.end - done);
         done = bytes[hunk.end] == '\n' ? hunk.end + 1 : hunk.end;
 
-        /* A removed statement leaves no empty line. */
+        /* End the new lines with a newline, and skip the empty lines that a removed statement leaves at their start. */
         if (lines.length > 0 && lines.bytes[lines.length - 1] != '\n') {
             text_add(&lines, "\n");
         }
@@ -377,6 +382,7 @@ static void write_source(struct explore_draft *draft, const struct explore_edits
     text_add_bytes(&cure->source, bytes + done, draft->bytes.length - done);
 }
 
+/* Writes the changed file and its diff into `cure`. Returns false if two edits overlap. */
 bool explore_edits_apply(struct explore_draft *draft, const struct explore_edits *edits, struct explore_cure *cure) {
     struct explore_edits sorted = {0}, all = {0};
     explore_edits_add_all(draft, &sorted, edits);
@@ -391,13 +397,14 @@ bool explore_edits_apply(struct explore_draft *draft, const struct explore_edits
         }
 
         /* The text of a moved statement already has the edits inside it. */
-        struct explore_edit leave = {.statement = edit.statement, .spot = EXPLORE_SPOT_LEAVE, .text = ""};
-        bool is_in_moved = edit.spot == EXPLORE_SPOT_INSIDE && has_edit(edits, leave);
+        struct explore_edit move_away = {.statement = edit.statement, .spot = EXPLORE_SPOT_LEAVE, .text = ""};
+        bool is_in_moved = edit.spot == EXPLORE_SPOT_INSIDE && has_edit(edits, move_away);
         if (!is_in_moved) {
             sql_push(&draft->arena, &all, placed(draft, edit));
         }
     }
 
+    /* A statement needs its semicolon if a new one is inserted behind it. */
     for (size_t i = 0; i < edits->count; i++) {
         const struct explore_statement *statement = edits->items[i].statement;
         bool is_behind = edits->items[i].spot == EXPLORE_SPOT_COMMIT || edits->items[i].spot == EXPLORE_SPOT_BEHIND;

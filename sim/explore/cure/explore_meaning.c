@@ -152,7 +152,8 @@ struct explore_series {
     size_t work;
 };
 
-/* Draws one of the values that the search tries. Both versions get the same value, whatever they have drawn before. */
+/* Draws one of the values that the search tries. The user's file and the cured file get the same value, whatever
+ * they have drawn before. */
 static int64_t draw(void *context, struct sql_client *client, int64_t low, int64_t high) {
     struct explore_series *series = context;
     const struct sql_statement *statement = client->session.statement;
@@ -191,7 +192,9 @@ static void send_session(struct sql_player *player, const struct explore_draft *
     }
 }
 
-/* Returns whether the order has no error. The empty order reads the keys of the ranges. Free the play in either case. */
+/* Plays the sessions of series->order one after the other, and returns whether none has an error. With
+ * series->length 0, it only runs the set-up and reads the existing keys into series->ranges. Free the play in either
+ * case. */
 static bool play_order(struct explore_series *series, const struct explore_version *version, struct sql_play *play) {
     struct explore_draft *draft = version->draft;
     const struct sql_watcher watcher = {.context = series, .draws = draw};
@@ -316,6 +319,7 @@ bool explore_meaning_holds_in_series(struct explore_draft *before, struct explor
     find_ranges(&series);
 
     bool holds = true;
+    /* Compare both files in the serial orders of one session, then of two, and so on. */
     for (series.length = 1; series.length <= LENGTH_MAX; series.length++) {
         if (!keeps_orders(&series, /*count=*/0, /*used=*/0)) {
             holds = false;

@@ -88,7 +88,8 @@ static void add_tests(struct explore_draft *draft, struct explore_outline *outli
         return;
     }
 
-    bool is_conjunction = explore_token_find(from, "or|case") >= to;
+    bool has_alternatives = explore_token_find(from, "or|case") < to;
+    bool is_conjunction = !has_alternatives;
     const struct sql_token *next_and = explore_token_find(from, "and");
     bool belongs_to_between = next_and < to && explore_token_find(from, "between") < next_and;
     if (belongs_to_between) {
@@ -100,6 +101,7 @@ static void add_tests(struct explore_draft *draft, struct explore_outline *outli
         return;
     }
 
+    /* This is a single test. Its column stays -1 unless it is `column = value` or `column IN (values)`. */
     const struct sql_token *name = skip_qualifiers(from);
     struct explore_term term = {.from = from, .to = to, .column = -1, .value = name};
     if (is_conjunction) {
@@ -395,7 +397,9 @@ static bool is_whole_value(const struct explore_statement *statement, const stru
     return is_last && sql_token_is(token - 1, "=");
 }
 
-/* The expression that gave a variable its value, as explore_tokens_on_row writes it; or NULL. */
+/* The expression that gave a variable its value, in terms of the columns of the row of `read`; or NULL. After
+ * `SELECT n ... \gset` and `\set m :n + 1`, it is `n + 1` for :m. The caller has checked that the variable comes
+ * from `read`, so it has an origin. */
 static const char *definition_of(struct explore_draft *draft, const struct explore_statement *statement,
                                  const struct sql_token *variable, const struct explore_statement *read,
                                  const char *prefix) {
@@ -429,6 +433,8 @@ static const char *definition_of(struct explore_draft *draft, const struct explo
     return explore_draft_format(draft, "(%s)", words);
 }
 
+/* Rewrites the tokens with columns in place of the variables that come from `read`: `:n - 1` becomes `n - 1`. Each
+ * column gets `prefix`. Returns NULL if the row does not give the value. */
 const char *explore_tokens_on_row(struct explore_draft *draft, const struct explore_statement *statement,
                                   const struct sql_token *from, const struct sql_token *to,
                                   const struct explore_statement *read, const char *prefix) {

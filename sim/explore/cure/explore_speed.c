@@ -227,6 +227,8 @@ static void take_script(struct explore_rounds *rounds, bool copies_clients) {
 
 /* ---- The rounds ---- */
 
+/* Simulates rounds in which each client runs once, and fills `speed`. sql_refuse notes a failure in rounds->mistake,
+ * here without a line. */
 static void run_rounds(struct explore_rounds *rounds, struct run_spec *spec, struct explore_speed *speed) {
     uint64_t events = 0, retries = 0, ended_clients = 0;
     double seconds = 0;

@@ -36,7 +36,8 @@ static bool are_similar(const struct sql_statement *a, const struct sql_statemen
     }
 }
 
-/* A statement of a type with the same name is preferred, because each type has its own COMMIT. */
+/* Returns the cost of a similar statement in the config's SQL, or NULL. `costs` is indexed by line. Several
+ * transaction types may have such a statement, such as COMMIT, so the type called `name` is preferred. */
 static const struct sql_cost *find_similar(const struct sql_script *config, const struct sql_cost *costs,
                                            const struct sql_statement *statement, const char *name) {
     if (costs == NULL) {

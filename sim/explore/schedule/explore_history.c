@@ -84,13 +84,14 @@ static void update_queue(struct history *history, const struct play_event *event
 static void take_step(struct history *history, uint32_t step, enum explore_merging merging) {
     const struct play *play = history->play;
     uint64_t step_hash = hash_of_step(history, step);
-    uint64_t events = digest_add(history->events + history->private_steps, step_hash);
+    /* This becomes history->events if the order of the step matters. It absorbs the private steps so far. */
+    uint64_t extended_hash = digest_add(history->events + history->private_steps, step_hash);
 
     /* A private step finishes at once, on rows that no other transaction has named. The order of such steps does not
  * matter, so their hashes are summed. */
     bool has_only_own_rows = claim_rows(history, &play->schedule->steps[step]);
     bool is_private = has_only_own_rows && !play->steps[step].begins;
-    bool is_seen = false; /* by the algorithm, which sees no postponed or skipped step */
+    bool reaches_algorithm = false; /* a postponed or skipped step does not */
 
     for (; history->next_event < play->events.count; history->next_event++) {
         const struct play_event *event = &play->events.items[history->next_event];
@@ -99,23 +100,25 @@ static void take_step(struct history *history, uint32_t step, enum explore_mergi
         }
         update_queue(history, event);
         if (event->kind != PLAY_PUT_OFF && event->outcome != PLAY_SKIP) {
-            events = digest_add(digest_add(events, hash_of_step(history, event->step)), event->kind);
+            extended_hash = digest_add(digest_add(extended_hash, hash_of_step(history, event->step)), event->kind);
             if (event->kind != PLAY_DONE || event->outcome != PLAY_OK) {
                 is_private = false;
             }
-            is_seen = true;
+            reaches_algorithm = true;
         }
     }
 
     history->sent += step_hash;
-    if (is_seen && is_private && merging == EXPLORE_MERGES_PRIVATE) {
+    if (reaches_algorithm && is_private && merging == EXPLORE_MERGES_PRIVATE) {
         history->private_steps += step_hash;
-    } else if (is_seen) {
-        history->events = events;
+    } else if (reaches_algorithm) {
+        history->events = extended_hash;
         history->private_steps = 0;
     }
 }
 
+/* Sets states[i + 1] to a hash of the state after step i. The caller sets states[0]. Within the first `merged_steps`
+ * steps, equivalent orders get the same hash. */
 void explore_history_states(const struct explore_order *order, const struct play *play, enum explore_merging merging,
                             uint32_t merged_steps, uint64_t *states) {
     struct history history = {.order = order, .play = play, .events = states[0]};

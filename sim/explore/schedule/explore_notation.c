@@ -50,7 +50,8 @@ static void add_predicate(const struct schedule_predicate *predicate, struct tex
     struct schedule_predicate implied = SCHEDULE_ALL_ROWS;
     text_add(out, "pred %s: ", predicate->name);
 
-    size_t count = predicate->also.operator== CONDITION_TRUE ? 1 : 2;
+    bool has_second_test = predicate->also.operator!= CONDITION_TRUE;
+    size_t count = has_second_test ? 2 : 1;
     for (size_t i = 0; i < count; i++) {
         if (i > 0) {
             text_add(out, " & ");

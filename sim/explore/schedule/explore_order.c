@@ -112,10 +112,12 @@ void explore_order_follow(struct explore_order *order, const uint8_t *path, size
     int txn = 0;
     while (unfinished != 0) {
         /* Unless the path chooses, a transaction runs until it finishes. Then the lowest unfinished one follows. */
-        if ((unfinished >> txn & 1) == 0) {
+        bool can_continue = (unfinished >> txn & 1) != 0;
+        if (!can_continue) {
             txn = __builtin_ctzll(unfinished);
         }
 
+        /* If more than one bit is set, there is a choice: a fork. path[i] is the transaction that runs at fork i. */
         bool has_several = (unfinished & (unfinished - 1)) != 0;
         if (has_several) {
             if (order->forks.count < path_count) {

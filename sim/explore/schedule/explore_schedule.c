@@ -237,7 +237,8 @@ static bool report_states(struct explore_schedule *self, struct explore_playout 
     /* If woken waiters race, this play shows only one winner. Orders that are equal here may differ with another
      * winner. So a pass that tries other winners merges states only before the first race. */
     bool tries_wakes = playout->rules.grain != EXPLORE_ORDERS;
-    uint32_t merged_steps = tries_wakes ? contests.calm_steps : UINT32_MAX;
+    uint32_t steps_before_race = contests.calm_steps;
+    uint32_t merged_steps = tries_wakes ? steps_before_race : UINT32_MAX;
     self->states[0] = digest_add(0, assumption->purge);
     explore_history_states(&self->order, play, self->merging, merged_steps, self->states);
     if (!choose_order(self, playout)) {
@@ -253,7 +254,8 @@ static bool report_states(struct explore_schedule *self, struct explore_playout 
     return explore_ends(playout, state);
 }
 
-/* Plays the order that the playout's path chooses. The first `choices_made` entries of the path were about purge. */
+/* Plays the order that the playout's path chooses. The first `choices_made` entries of the path have already chosen
+ * when purge runs, and are skipped. */
 static void playout_orders(struct explore_schedule *self, struct explore_playout *playout,
                            struct driver_assumption assumption, size_t choices_made) {
     if (playout->path_count > choices_made) {

@@ -60,6 +60,7 @@ static uint32_t add_node(struct explore_graph *graph, struct explore_node node, 
     for (uint32_t i = 0; i < node.count; i++) {
         vector_push(&graph->links, is_leaf ? facts[i] : 0);
     }
+    /* Queue a branch for each set bit of `options`, from the lowest on. */
     for (uint64_t remaining_options = node.options; remaining_options != 0;
          remaining_options &= remaining_options - 1) {
         explore_graph_queue(

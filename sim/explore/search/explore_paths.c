@@ -5,6 +5,7 @@
 /* The number of the node's links that lead to other nodes. It is 0 for a leaf, whose links are the numbers of facts. */
 static uint32_t exits_of(const struct explore_node *node) { return node->options != 0 ? node->count : 0; }
 
+/* Returns the numbers of the nodes in topological order (Kahn's algorithm). */
 uint32_t *explore_paths_sort(const struct explore_graph *graph) {
     uint32_t *in_degree = mem_new(graph->nodes.count, sizeof *in_degree);
     for (size_t at = 0; at < graph->nodes.count; at++) {
@@ -16,7 +17,7 @@ uint32_t *explore_paths_sort(const struct explore_graph *graph) {
 
     /* The root, node 0, comes first. The nodes to which no link leads follow it (explore_graph.h, invariant 2). */
     uint32_t *sorted = mem_new(graph->nodes.count, sizeof *sorted);
-    size_t count = 1;
+    size_t count = 1; /* sorted[0] is 0 already */
     for (uint32_t i = 1; i < graph->nodes.count; i++) {
         if (in_degree[i] == 0) {
             sorted[count++] = i;
@@ -96,6 +97,7 @@ static uint32_t cost_of(const struct explore_graph *graph, uint32_t number, cons
     return number != 0 ? best_way(&graph->nodes.items[number], costs, session).switches : UNREACHABLE;
 }
 
+/* Finds the path to a goal with the fewest switches between sessions, and returns their number. */
 uint32_t explore_paths_simplest(const struct explore_graph *graph, const uint32_t *sorted, const bool *is_goal,
                                 struct explore_path *path) {
     /* From the leaves back to the root: the fewest switches that are needed after each link. */
@@ -103,9 +105,11 @@ uint32_t explore_paths_simplest(const struct explore_graph *graph, const uint32_
     for (size_t at = graph->nodes.count; at-- > 0;) {
         const struct explore_node *node = &graph->nodes.items[sorted[at]];
         uint32_t link = node->first;
-        for (uint64_t left = node->options; left != 0; left &= left - 1, link++) {
-            /* An option is the session that moves next. The choice of a value keeps the session. */
-            uint8_t mover = node->is_value ? node->session : (uint8_t)__builtin_ctzll(left);
+        /* The node has one link for each set bit of `options`, from the lowest bit on. */
+        for (uint64_t remaining = node->options; remaining != 0; remaining &= remaining - 1, link++) {
+            /* An option is usually the session that moves next. At a node that chooses a value, the same session
+             * goes on. */
+            uint8_t mover = node->is_value ? node->session : (uint8_t)__builtin_ctzll(remaining);
             costs[link] = cost_of(graph, graph->links.items[link], is_goal, costs, mover);
         }
     }

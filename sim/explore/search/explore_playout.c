@@ -114,14 +114,17 @@ static bool arrive(struct explore_chooser *chooser, uint64_t state, uint64_t opt
     return explore_graph_find(&chooser->search->graph, report->to) == 0;
 }
 
-/* Makes the playout's next choice. While the playout follows its given path, the states are not looked up in the graph.
- * The reason is that two playouts may share a state and still get different digests later. */
+/* Returns the playout's next choice among the bits of `options`, or -1 if the playout can end. The options are
+ * sessions, or values with `is_value`. */
 static int choose(struct explore_playout *playout, uint64_t state, uint64_t options, bool is_value) {
     struct explore_chooser *chooser = playout->chooser;
+    /* By default, the running session goes on if it can. Otherwise the lowest option is taken. */
     bool keeps_session = !is_value && chooser->session >= 0 && (options >> chooser->session & 1) != 0;
     int choice = keeps_session ? chooser->session : __builtin_ctzll(options);
 
     if (chooser->depth < playout->path_count) {
+        /* Follow the given path without a look at the graph. The graph may lack this state's digest, because two
+         * playouts that share a state can still get different digests later. */
         choice = playout->path[chooser->depth];
         /* A repeated path must offer the same options (laws 1 and 2 in explore_subject.h). */
         CHECK((options >> choice & 1) != 0);
@@ -131,6 +134,7 @@ static int choose(struct explore_playout *playout, uint64_t state, uint64_t opti
         if (!is_new) {
             choice = -1; /* ends the playout: its rest is known */
         }
+        /* The next report describes the link that leaves this state. */
         chooser->report.from = chooser->report.to;
         chooser->report.choice = (uint8_t)choice;
     }
@@ -198,7 +202,8 @@ bool explore_is_marked(const struct explore_playout *playout, uint64_t mark) {
     return playout->chooser->search->request.is_plain || (marker != NULL && !marker->is_fresh);
 }
 
-/* Plays one playout that begins with `path`. The last choice of `path` is that of `branch`. */
+/* Plays one playout that begins with `path`. The last choice of `path` is that of `branch`. Returns false if the
+ * input has a mistake. */
 static bool play(struct explore *search, struct explore_branch branch, const struct explore_path *path,
                  struct explore_playout *playout) {
     enum { PLAYOUT_WORK = 30 }; /* setting up a playout takes as long as this many steps */

@@ -78,6 +78,9 @@ static bool is_variant_due(const struct explore *search, struct explore_rules ru
            explore_has_mark(search, EXPLORE_MARK_VARIANTS + rules.variant);
 }
 
+/* Whether the stage's pass should run. Its grain says what it varies: the order of statements, also that of
+ * wake-ups, or also the steps inside statements. rules.bound limits the switches inside statements, and 0 means no
+ * limit. */
 static bool is_due(const struct explore *search, const struct explore_stage *stage) {
     const struct explore_answer *answer = &search->answer;
     struct explore_rules rules = stage->rules;
@@ -85,7 +88,7 @@ static bool is_due(const struct explore *search, const struct explore_stage *sta
         return is_variant_due(search, rules);
     }
 
-    /* A stage is repeated only with at least twice the work that was not enough. */
+    /* A stage with `work` 0 repeats one that ran out of work. It runs only if it gets at least twice as much. */
     bool is_repetition = stage->work == 0;
     if (is_repetition && work_of(search, stage) < 2 * search->spent_work) {
         return false;
@@ -133,7 +136,8 @@ static void note_reach(struct explore *search, bool is_whole) {
     } else if (rules.grain == EXPLORE_ORDERS) {
         answer->has_all_orders = is_whole;
     } else if (!is_whole) {
-        /* The larger passes would run out of work too. But after the steps without a bound, smaller passes follow. */
+        /* Give up, because the later passes are larger and would run out of work too. The exception is the pass over
+         * steps with any number of switches (bound 0): the passes with a bound follow it, and are smaller. */
         search->has_given_up = rules.grain == EXPLORE_WAKES || rules.bound > 0;
     } else if (rules.grain == EXPLORE_WAKES && has_steps(search)) {
         answer->has_all_wakes = true;
@@ -165,6 +169,8 @@ static bool begin_next_stage(struct explore *search) {
     return false;
 }
 
+/* Ends the running pass, and returns whether another one follows. `is_whole`: the pass has ended within its limit of
+ * work. */
 bool explore_stage_end(struct explore *search, bool is_whole) {
     struct explore_answer *answer = &search->answer;
     struct explore_rules *rules = &search->rules;
@@ -178,6 +184,7 @@ bool explore_stage_end(struct explore *search, bool is_whole) {
             search->largest_work = MIN(search->work, EXPLORE_WORK_ALONE);
         }
 
+        /* If a playout has left garbage that purge could remove, the same stage runs again with purge. */
         bool repeats_with_purge =
             rules->grain != EXPLORE_ORDERS && !rules->purges && explore_has_mark(search, EXPLORE_MARK_GARBAGE);
         if (repeats_with_purge) {

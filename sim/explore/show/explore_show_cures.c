@@ -161,7 +161,8 @@ static void add_outcome(const struct explore_cure *cure, struct text *out) {
         text_add(out, "nothing found in %" PRIu64 " orders, not complete", answer->orders);
     } else {
         add_proof(answer, out);
-        if (!add_retry(cure, "; the application must ", out)) {
+        bool needs_retry = add_retry(cure, "; the application must ", out);
+        if (!needs_retry) {
             text_add(out, "; no retry is needed");
         }
     }
@@ -224,6 +225,7 @@ static void flush(struct text *words, size_t indent, size_t width, struct text *
     text_free(words);
 }
 
+/* Describes the first cure. Each flush wraps `words` into `out`, and frees them. */
 static void add_best(const struct explore_cures *cures, size_t width, struct text *out) {
     const struct explore_cure *cure = cures->list.items;
     struct text words = {0};

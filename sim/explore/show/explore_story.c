@@ -41,6 +41,7 @@ static void note_write(void *context, struct sql_client *client, const struct re
 
     struct text *out = &replay->written[client->current];
     int64_t row[SQL_COLUMNS_MAX + 2 * SQL_KEY_COLUMNS_MAX];
+    /* The step has the row's key in `first`, and its new packed value in `operand`. */
     sql_row_unpack(&replay->script.values, relation, step->first, step->operand, row);
     text_clear(out);
     for (size_t i = 0; i < program->query->assignments.count; i++) {
@@ -124,7 +125,8 @@ static void add_padding(const struct text *cell, size_t column, struct text *out
     text_add(out, "%*s", (int)column - (int)terminal_text_width(text_string(cell)), "");
 }
 
-/* Adds the lines in aligned columns, from the last line to the first. Long statements are cut. */
+/* Adds the lines in aligned columns, and cuts long statements. `lines` has the latest step first, so it is read
+ * backwards. */
 static void add_table(const struct explore_cells *lines, size_t count, size_t width, struct text *out) {
     size_t session_width = 0;
     size_t statement_width = 0;
@@ -261,7 +263,8 @@ static size_t find_same_key(const struct sql_play_table *table, const int64_t *r
     return others->count;
 }
 
-/* Names the first value of a row that the example has left differently. */
+/* Adds words such as `balance = 80, not 90` for the first column that differs. It compares row `number` of `table`,
+ * from the serial play, with `wrong`, the rows that the faulty order has left. */
 static void add_row_difference(const struct sql_play *serial, const struct sql_play_table *table, size_t number,
                                const struct sql_play_rows *wrong, struct text *out) {
     size_t width = table->rows.columns.count;
@@ -373,7 +376,8 @@ static size_t commit_of(const struct sql_play *play, size_t statement) {
     return play->events.count;
 }
 
-/* The session that commits a change of the read's result before the dependent write commits, or -1. */
+/* Returns the session that makes the read stale, or -1. That session changes what was read, and commits after the
+ * read but before the write that depends on the read commits. */
 static int find_outdating_session(const struct sql_play *play, size_t read,
                                   const struct explore_dependency *dependency) {
     if (!dependency->is_contested) {
@@ -395,7 +399,8 @@ static int find_outdating_session(const struct sql_play *play, size_t read,
     return -1;
 }
 
-/* Names a write that depends on a read which another session's change has outdated. Returns whether it loses an update. */
+/* Explains the first write that relies on a stale read: another session has changed the data in between. Returns
+ * whether that write is a lost update. */
 static bool add_stale_read(struct explore_story_replay *replay, struct text *out) {
     const struct sql_play *play = &replay->play;
     struct explore_dependency *dependencies = explore_unit_dependencies(play);
