@@ -175,7 +175,7 @@ bool sweep_algorithm_key(const struct experiment *experiment, const char *scope,
 const char *target_section(const struct target *target);
 /* May the key differ from point to point, or from algorithm to algorithm? */
 bool target_may_differ(const struct target *target);
-struct place sweep_whole(void); /* the place for mistakes without a line: the first file */
+struct place sweep_default_place(void); /* the place for mistakes without a line: the first file */
 
 /* --- sweep_resolve.c: keys without a section --- */
 

@@ -52,14 +52,14 @@ static void add_variant(struct experiment *experiment, const char *name, const c
     struct text header = {0};
     text_add(&header, "algorithm %s", name);
 
-    struct sweep_section section = {.area = AREA_VARIANT, .header = header.bytes, .place = sweep_whole()};
+    struct sweep_section section = {.area = AREA_VARIANT, .header = header.bytes, .place = sweep_default_place()};
     struct variant variant = {.name = header.bytes + strlen("algorithm "),
                               .section = header.bytes,
                               .ops = sweep_algorithm(experiment, algorithm)};
     vector_push(&experiment->sections, section);
     vector_push(&experiment->variants, variant);
 
-    sweep_put(experiment, header.bytes, "type", variant.ops->name, sweep_whole());
+    sweep_put(experiment, header.bytes, "type", variant.ops->name, sweep_default_place());
     for (size_t i = 0; i < experiment->settings.count; i++) {
         struct setting setting = experiment->settings.items[i]; /* a copy, because sweep_put may move the array */
         if (strcmp(setting.section, original_section) == 0) {
@@ -73,13 +73,13 @@ static void set_method(struct experiment *experiment, const char *base, const ch
     SCOPED_TEXT(both);
     text_add(&both, "%s %s", base, other);
     bool is_swept = sweep_find(experiment, "sweep", "algorithm") != NULL;
-    sweep_put(experiment, is_swept ? "sweep" : "experiment", "algorithm", both.bytes, sweep_whole());
-    sweep_put(experiment, "experiment", "compare", base, sweep_whole());
+    sweep_put(experiment, is_swept ? "sweep" : "experiment", "algorithm", both.bytes, sweep_default_place());
+    sweep_put(experiment, "experiment", "compare", base, sweep_default_place());
 
     if (sweep_find(experiment, "experiment", "title") == NULL) {
         SCOPED_TEXT(title);
         text_add(&title, "%s against %s", other, base);
-        sweep_put(experiment, "experiment", "title", title.bytes, sweep_whole());
+        sweep_put(experiment, "experiment", "title", title.bytes, sweep_default_place());
     }
 
     /* A generated config has three replications. Three pairs of runs give a wide interval, so use five. */
@@ -87,7 +87,7 @@ static void set_method(struct experiment *experiment, const char *base, const ch
     bool is_config_generated = experiment->assumes_costs || sweep_find(experiment, "experiment", "fitted_to") != NULL;
     bool is_from_config = replications != NULL && sweep_is_in_file(experiment, replications->place);
     if (is_config_generated && is_from_config && strcmp(replications->value, "3") == 0) {
-        sweep_put(experiment, "experiment", "replications", "5", sweep_whole());
+        sweep_put(experiment, "experiment", "replications", "5", sweep_default_place());
     }
 }
 
@@ -97,7 +97,7 @@ static void add_variants(struct experiment *experiment, const struct experiment_
     SCOPED_TEXT(other);
     choose_names(experiment, against->file, &base, &other);
     if (sweep_variant(experiment, base.bytes) != NULL || sweep_variant(experiment, other.bytes) != NULL) {
-        mistakes_add(&experiment->mistakes, sweep_whole(),
+        mistakes_add(&experiment->mistakes, sweep_default_place(),
                      "--against needs the names %s and %s, but a variant has one of them", base.bytes, other.bytes);
         return;
     }
@@ -118,7 +118,7 @@ void sweep_take_against(struct experiment *experiment, const struct experiment_a
         return;
     }
     if (!sweep_sql_is_used(experiment)) {
-        mistakes_add(&experiment->mistakes, sweep_whole(),
+        mistakes_add(&experiment->mistakes, sweep_default_place(),
                      "--against compares SQL, and this experiment has none. To compare algorithms, add --compare NAME");
         return;
     }
@@ -126,13 +126,13 @@ void sweep_take_against(struct experiment *experiment, const struct experiment_a
     struct catalog_names algorithms = {0};
     sweep_add_algorithms(experiment, &algorithms);
     if (sweep_sql_differs_by_variant(experiment)) {
-        mistakes_add(&experiment->mistakes, sweep_whole(),
+        mistakes_add(&experiment->mistakes, sweep_default_place(),
                      "--against cannot be used with variants that have their own files");
     } else if (algorithms.count == 1) {
         add_variants(experiment, against, algorithms.items[0]);
     } else if (algorithms.count > 1) {
-        mistakes_add(&experiment->mistakes, sweep_whole(), "--against needs one algorithm. Choose it, as in -a %s",
-                     algorithms.items[0]);
+        mistakes_add(&experiment->mistakes, sweep_default_place(),
+                     "--against needs one algorithm. Choose it, as in -a %s", algorithms.items[0]);
     }
     catalog_names_free(&algorithms);
 }

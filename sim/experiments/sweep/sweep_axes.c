@@ -546,7 +546,7 @@ static struct place sweep_place(const struct experiment *experiment) {
             return experiment->sections.items[i].place;
         }
     }
-    return sweep_whole();
+    return sweep_default_place();
 }
 
 static void check_count(struct experiment *experiment) {
@@ -554,7 +554,7 @@ static void check_count(struct experiment *experiment) {
     uint64_t points = count_points(experiment);
     uint64_t runs = multiply_saturating(points, (uint64_t)replications);
     if (points == 0) {
-        mistakes_add(&experiment->mistakes, sweep_whole(), "--only leaves no point of the sweep");
+        mistakes_add(&experiment->mistakes, sweep_default_place(), "--only leaves no point of the sweep");
     } else if (runs > EXPERIMENT_POINTS_MAX) {
         mistakes_add(&experiment->mistakes, sweep_place(experiment),
                      "the sweep has %" PRIu64 " points; with %" PRId64 " replications each that is more than %d runs",

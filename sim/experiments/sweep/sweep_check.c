@@ -253,7 +253,8 @@ static void report_missing(struct experiment *experiment, const char *header, co
             return;
         }
     }
-    mistakes_add(&experiment->mistakes, sweep_whole(), "the section [%s] is missing; it needs %s", header, needs);
+    mistakes_add(&experiment->mistakes, sweep_default_place(), "the section [%s] is missing; it needs %s", header,
+                 needs);
 }
 
 static void check_presence(struct experiment *experiment) {

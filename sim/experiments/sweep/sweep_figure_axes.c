@@ -84,9 +84,9 @@ static void scales_put(struct experiment *experiment, const char *section, struc
         return;
     }
     if (scales.is_log_x) {
-        sweep_put(experiment, section, "log", scales.is_log_y ? "xy" : "x", sweep_whole());
+        sweep_put(experiment, section, "log", scales.is_log_y ? "xy" : "x", sweep_default_place());
     } else {
-        sweep_put(experiment, section, "log", scales.is_log_y ? "y" : "none", sweep_whole());
+        sweep_put(experiment, section, "log", scales.is_log_y ? "y" : "none", sweep_default_place());
     }
 }
 
@@ -144,7 +144,7 @@ static void replace_x(struct experiment *experiment, const char *section) {
     }
 
     struct figure_x x = sweep_choose_x(experiment);
-    sweep_put(experiment, section, "x", x.key, sweep_whole());
+    sweep_put(experiment, section, "x", x.key, sweep_default_place());
 
     /* Words get bars, and a bar needs an axis that starts at zero. */
     bool is_log_y = scales_of(experiment, section).is_log_y && !x.has_words;

@@ -17,7 +17,7 @@ int64_t sweep_replications_max(const struct experiment *experiment) {
 /* Returns the place where a key of [experiment] is set, or the whole file if it is not set. */
 static struct place place_of(const struct experiment *experiment, const char *key) {
     const struct setting *setting = sweep_find(experiment, "experiment", key);
-    return setting != NULL ? setting->place : sweep_whole();
+    return setting != NULL ? setting->place : sweep_default_place();
 }
 
 /* A long run on a real server gets a time series, unless the user has set experiment.series. */
@@ -42,7 +42,7 @@ void sweep_default_series(struct experiment *experiment) {
 
     char value[32];
     snprintf(value, sizeof value, "%" PRId64 "s", interval_seconds);
-    sweep_put(experiment, "experiment", "series", value, sweep_whole());
+    sweep_put(experiment, "experiment", "series", value, sweep_default_place());
     experiment->own.series_ns = interval_seconds * SECOND_NS;
 }
 

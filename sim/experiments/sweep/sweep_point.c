@@ -302,7 +302,7 @@ static struct place place_of_arrival_rate(const struct experiment *experiment) {
     if (rate == NULL) {
         rate = sweep_find(experiment, "system", "arrival_rate");
     }
-    return rate != NULL ? rate->place : sweep_whole();
+    return rate != NULL ? rate->place : sweep_default_place();
 }
 
 /* Checks that exactly one of terminals and arrival_rate is set for the candidate. */
@@ -319,7 +319,8 @@ static bool check_load(struct experiment *experiment, const struct candidate *ca
         return false;
     }
     if (!has_terminals && !has_rate) {
-        mistakes_add(&experiment->mistakes, sweep_whole(), "neither system.terminals nor system.arrival_rate is given");
+        mistakes_add(&experiment->mistakes, sweep_default_place(),
+                     "neither system.terminals nor system.arrival_rate is given");
         return false;
     }
     return true;

@@ -10,7 +10,7 @@
 
 enum { SUGGESTION_BYTES = 160, KEY_BYTES = 200 };
 
-struct place sweep_whole(void) {
+struct place sweep_default_place(void) {
     return (struct place){.source = 0, .line = 0};
 }
 
@@ -448,7 +448,7 @@ static bool is_section_used(const struct experiment *experiment, const struct ex
 static void add_section_if_used(struct experiment *experiment, const struct experiment_request *request,
                                 const char *name) {
     if (is_section_used(experiment, request, name) && sweep_variant(experiment, name) == NULL) {
-        add_section(experiment, name, sweep_whole());
+        add_section(experiment, name, sweep_default_place());
     }
 }
 
@@ -464,8 +464,8 @@ void sweep_read(struct experiment *experiment, const struct experiment_request *
     sweep_take_sets(experiment, request, PASS_WORKLOAD);
     sweep_choose_workload(experiment, workload);
     if (sweep_sql_is_used(experiment)) { /* a key of these sections can be set or swept without their header */
-        add_section(experiment, "variables", sweep_whole());
-        add_section(experiment, "weights", sweep_whole());
+        add_section(experiment, "variables", sweep_default_place());
+        add_section(experiment, "weights", sweep_default_place());
         add_section_if_used(experiment, request, "clients");
         add_section_if_used(experiment, request, "rates");
     }

@@ -155,13 +155,13 @@ static int64_t choose_duration(const struct experiment *experiment, struct sweep
 static void put_time(struct experiment *experiment, const char *key, int64_t ns) {
     SCOPED_TEXT(value);
     text_add(&value, "%" PRId64 "ms", ns / MS);
-    sweep_put(experiment, "experiment", key, value.bytes, sweep_whole());
+    sweep_put(experiment, "experiment", key, value.bytes, sweep_default_place());
 }
 
 static void take_duration(struct experiment *experiment, int64_t duration_ns) {
     int64_t full_seconds = experiment->own.duration_ns / MS / 1000;
     mistakes_add(
-        &experiment->notes, sweep_whole(),
+        &experiment->notes, sweep_default_place(),
         "note: each run is shortened from %" PRId64 " s to %g s, because this SQL takes long to simulate. Short "
         "runs can miss rare events, such as deadlocks. For full runs, add --set experiment.duration=%" PRId64 "s",
         full_seconds, (double)duration_ns / 1e9, full_seconds);

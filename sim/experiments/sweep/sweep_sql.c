@@ -176,7 +176,7 @@ bool sweep_sql_needs_files(const struct experiment *experiment) {
 
 static struct place place_of_file_key(const struct experiment *experiment) {
     const struct setting *named = sweep_find(experiment, "workload", "file");
-    return named != NULL ? named->place : sweep_whole();
+    return named != NULL ? named->place : sweep_default_place();
 }
 
 /* `paths` lists the SQL files among the arguments. If there are none, reads the files that workload.file names. Then
@@ -280,7 +280,7 @@ void sweep_sql_replace_last(struct experiment *experiment, struct variant *varia
         SCOPED_TEXT(word);
         const char *rest = take_path(sweep_find(experiment, "workload", "file")->value, &word);
         while (*rest != '\0') {
-            add_file(experiment, variant->sql, text_string(&word), sweep_whole(), &paths);
+            add_file(experiment, variant->sql, text_string(&word), sweep_default_place(), &paths);
             text_clear(&word);
             rest = take_path(rest, &word);
         }
@@ -293,8 +293,8 @@ void sweep_sql_replace_last(struct experiment *experiment, struct variant *varia
         }
     }
 
-    add_file(experiment, variant->sql, last.bytes, sweep_whole(), &paths);
-    set_own_files(experiment, variant, &paths, sweep_whole());
+    add_file(experiment, variant->sql, last.bytes, sweep_default_place(), &paths);
+    set_own_files(experiment, variant, &paths, sweep_default_place());
 }
 
 const char *sweep_sql_last_path(const struct experiment *experiment) {

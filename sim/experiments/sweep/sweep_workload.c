@@ -136,7 +136,7 @@ static bool passes_trial(struct experiment *experiment, const struct point *poin
     if (has_mistake) {
         text_add(error, "%s", text_string(&trial.message));
     } else if (trial.audit_message.length > 0) {
-        mistakes_add(&experiment->notes, sweep_whole(), "note: %s", text_string(&trial.audit_message));
+        mistakes_add(&experiment->notes, sweep_default_place(), "note: %s", text_string(&trial.audit_message));
     }
 
     run_result_free(&trial);
@@ -225,7 +225,7 @@ static void note_unmeasured_products(struct experiment *experiment) {
     for (size_t i = 0; i < experiment->candidates.count; i++) {
         SCOPED_TEXT(note);
         if (product_add_caveat(product_name(experiment->candidates.items[i].spec.algorithm, NULL), &note)) {
-            mistakes_add(&experiment->notes, sweep_whole(), "note: %s", note.bytes);
+            mistakes_add(&experiment->notes, sweep_default_place(), "note: %s", note.bytes);
         }
     }
 }
