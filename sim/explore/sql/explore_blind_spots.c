@@ -61,7 +61,8 @@ static const struct sql_play_statement *next_write(const struct sql_play *play, 
     return NULL;
 }
 
-/* Names the first statement that commits by itself, and forms no unit with its session's next write. */
+/* Warns of the first autocommit statement that its session follows with a write, although no write visibly depends on
+ * it. The application may still rely on the two running together, which the search cannot know. */
 static void add_separate_statements(const struct sql_play *play, struct text *out) {
     struct explore_dependency *dependencies = explore_unit_dependencies(play);
     for (size_t i = 0; i < play->statements.count; i++) {

@@ -74,7 +74,7 @@ const struct sql_play_wait *explore_ddl_ahead(const struct sql_play *play, const
     }
 
     /* MySQL and MariaDB do not name the blocker of a metadata lock. */
-    const struct sql_play_wait *wait = &play->waits.items[event->first];
+    const struct sql_play_wait *wait = &play->waits.items[event->first]; /* `first` is the index of its wait */
     bool is_real_server = play->server != NULL;
     bool hides_blocker = is_real_server && wait->blockers.count == 0;
     for (int session = 0; session < (int)play->script->sessions.count; session++) {

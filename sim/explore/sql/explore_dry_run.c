@@ -95,15 +95,17 @@ static void begin_clause(struct text *out) {
 
 /* Names the first session whose last statement leaves a transaction open. The search never sees its changes. */
 static void note_missing_commit(const struct sql_play *play, struct text *out) {
-    uint64_t seen = 0;
+    uint64_t seen_sessions = 0;
     const char *name = NULL;
+    /* The loop runs backwards, so it meets each session's last statement first. The earliest match sets `name`
+     * last. */
     for (size_t i = play->statements.count; i-- > 0;) {
         const struct sql_play_statement *record = &play->statements.items[i];
         int session = record->statement->session;
         const struct sql_script_session *own = &play->script->sessions.items[session];
-        bool is_last_of_session = record->outcome != SQL_PLAY_SKIPPED && (seen >> session & 1) == 0;
+        bool is_last_of_session = record->outcome != SQL_PLAY_SKIPPED && (seen_sessions >> session & 1) == 0;
         if (is_last_of_session) {
-            seen |= UINT64_C(1) << session;
+            seen_sessions |= UINT64_C(1) << session;
             if (record->outcome == SQL_PLAY_OK && record->stays_open && own->teardown.count == 0) {
                 name = own->name;
             }

@@ -93,7 +93,7 @@ static void add_with_margin(const char *from, const char *to, const char *margin
  * is added after each line break. */
 static void add_text(const struct example_file *file, const char *text, const char *margin) {
     /* A line break inside a token gets the margin without its blanks, which would change a string literal. */
-    bool is_inside_comment = *margin == '-';
+    bool is_inside_comment = *margin == '-'; /* the margin is "--  " */
     const char *token_margin = is_inside_comment ? "--" : "";
     struct sql_lexer lexer = lexer_of(file, text);
     bool follows_comment = false;
@@ -221,6 +221,7 @@ static void add_setup(const struct example_file *file, const char *bytes, size_t
 
     for (size_t i = 0; i < script->invariants.count; i++) {
         const struct sql_invariant *invariant = &script->invariants.items[i];
+        /* The name of an unnamed invariant points to its SQL. */
         bool has_own_name = invariant->name != invariant->statement->text;
         text_add(file->out, "-- invariant %s: ", has_own_name ? invariant->name : "");
         add_text(file, invariant->statement->text, "--  ");
@@ -250,25 +251,26 @@ static void begin_step(struct example_file *file, const struct sql_statement *st
 }
 
 /* Adds the COMMIT or ROLLBACK that ends a step of several statements. It must follow the lines that resume a paused
- * statement, because it would end the pause. `pace` is the index of the next pause or resumption. */
-static void end_step(struct example_file *file, int number, size_t pace, size_t position) {
+ * statement, because it would end the pause. `pace` is the index of the next pause or resumption. `position` is the
+ * index of the play's next statement. */
+static void end_step(struct example_file *file, int session_number, size_t pace, size_t position) {
     const struct sql_play *play = file->play;
-    struct example_session *session = &file->sessions[number];
+    struct example_session *session = &file->sessions[session_number];
     if (session->end == NULL) {
         return;
     }
 
     /* The end comes later if the session is resumed before its next statement. */
-    while (position < play->statements.count && play->statements.items[position].statement->session != number) {
+    while (position < play->statements.count && play->statements.items[position].statement->session != session_number) {
         position++;
     }
     for (; pace < play->paces.count && play->paces.items[pace].position <= position; pace++) {
-        if (play->paces.items[pace].session == number && play->paces.items[pace].goes_on) {
+        if (play->paces.items[pace].session == session_number && play->paces.items[pace].goes_on) {
             return;
         }
     }
 
-    add_line(file, number, session->end);
+    add_line(file, session_number, session->end);
     session->end = NULL;
     session->in_block = false;
     session->is_wrapped = false;
@@ -344,11 +346,11 @@ static void add_statement(struct example_file *file, const struct sql_play_state
 
 static void add_steps(struct example_file *file) {
     const struct sql_play *play = file->play;
-    size_t pace = 0;
+    size_t pace = 0; /* the next entry of play->paces, which lists the pauses and resumptions */
     for (size_t i = 0; i < play->statements.count; i++) {
         const struct sql_play_statement *record = &play->statements.items[i];
         struct example_session *session = &file->sessions[record->statement->session];
-        bool has_successor = i + 1 < play->statements.count && play->statements.items[i + 1].step == record->step;
+        bool step_has_more = i + 1 < play->statements.count && play->statements.items[i + 1].step == record->step;
         size_t first_pace = pace;
         pace = add_resumptions(file, pace, i);
 
@@ -358,17 +360,18 @@ static void add_steps(struct example_file *file) {
             continue;
         }
 
-        begin_step(file, record->statement, has_successor);
+        begin_step(file, record->statement, step_has_more);
         /* add_resumptions has left out the pauses, which stand directly before their statement. */
         for (size_t k = first_pace; k < pace; k++) {
-            if (!play->paces.items[k].goes_on) {
+            bool is_pause = !play->paces.items[k].goes_on;
+            if (is_pause) {
                 add_pace(file, &play->paces.items[k]);
             }
         }
         add_statement(file, record);
 
         bool has_failed = record->outcome == SQL_PLAY_FAILED;
-        bool ends_step = has_failed || !has_successor;
+        bool ends_step = has_failed || !step_has_more;
         if (session->is_wrapped && ends_step) {
             session->end = has_failed ? "ROLLBACK;" : "COMMIT;";
             end_step(file, record->statement->session, pace, i + 1);

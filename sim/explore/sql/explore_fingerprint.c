@@ -102,8 +102,10 @@ static inline bool mark_contested(struct explore_playout *playout, const struct 
     return is_contested;
 }
 
-/* Two overlapping touches contest if one writes. Sets the marks of both sides of each contest of the next action.
- * Returns whether there is a contest in a place below `places`. */
+/* Compares the key ranges that the next action touches with those that other sessions have touched. Two ranges
+ * *contest* if they overlap and one is written. Both actions are then marked, so that the search tries a switch of
+ * sessions before them. Returns whether a contested range lies in a place (such as a table) whose number is below
+ * `places`. */
 bool explore_fingerprint_contest(struct explore_fingerprint *fingerprint, int session, uint64_t mark, int places) {
     bool is_contested = false;
     bool is_contested_in_places = false;

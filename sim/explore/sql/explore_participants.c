@@ -200,6 +200,7 @@ void explore_participants_init(struct explore_participants *participants, struct
         }
     }
 
+    /* A transaction type gets a twin: a second session with the same lines, so that it can run against itself. */
     int written_sessions = (int)script->sessions.count; /* add_twin appends further ones */
     for (int i = 0; i < written_sessions; i++) {
         if (script->sessions.items[i].is_type) {

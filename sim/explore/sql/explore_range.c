@@ -52,29 +52,30 @@ static bool has_key(const struct sql_buffer *keys, int64_t key) {
 static struct sql_buffer read_column(const struct explore_finder *finder, const struct sql_relation *relation,
                                      int column) {
     struct table *table = sql_rows_of(relation)->table;
-    struct sql_buffer keys = {0};
+    struct sql_buffer in_range = {0};
     if (table == NULL) {
-        return keys;
+        return in_range;
     }
 
     int64_t row[SQL_COLUMNS_MAX + 2 * SQL_KEY_COLUMNS_MAX];
-    int64_t value;
+    int64_t packed_row;
     /* sql_audit_next advances `key` to the next committed row. */
-    for (int64_t key = INT64_MIN + 1; sql_audit_next(finder->player->server.store, table, &key, &value); key++) {
-        sql_row_unpack(&finder->player->play->script->values, relation, key, value, row);
+    for (int64_t key = INT64_MIN + 1; sql_audit_next(finder->player->server.store, table, &key, &packed_row); key++) {
+        sql_row_unpack(&finder->player->play->script->values, relation, key, packed_row, row);
         if (sql_is_integer(row[column]) && finder->range->low <= row[column] && row[column] <= finder->range->high) {
-            vector_push(&keys, row[column]);
+            vector_push(&in_range, row[column]);
         }
     }
 
-    if (keys.count > 1) {
-        qsort(keys.items, keys.count, sizeof *keys.items, sort_by_int64);
+    if (in_range.count > 1) {
+        qsort(in_range.items, in_range.count, sizeof *in_range.items, sort_by_int64);
     }
-    return keys;
+    return in_range;
 }
 
 /* Takes the variable's keys from a column. If the variable names rows of several tables, it takes the keys that the
- * tables share, provided that they share at least two. */
+ * tables share, provided that they share at least two. Otherwise it takes the longer list: this column's values, or
+ * the keys found so far. */
 static void take_column(const struct explore_finder *finder, const struct sql_relation *relation, int column) {
     struct explore_range *range = finder->range;
     struct sql_buffer all = read_column(finder, relation, column);
@@ -189,6 +190,7 @@ static void find_in_query(struct explore_finder finder, const struct sql_query *
     }
 
     finder.query = query;
+    /* sql_query_visit does not visit `where`. */
     if (query->where != NULL) {
         find_in_expr(&finder, query->where);
     }
@@ -277,27 +279,28 @@ static bool may_take(const struct explore_range *range, int64_t value) {
     return range->low <= value && value <= range->high;
 }
 
-/* Adds the values at which the range can meet the other one. Returns the new count. */
+/* Adds to `values` some values that both random variables can take, so that their sessions can use the same row.
+ * Returns the new count. */
 static int add_shared_values(const struct explore_range *range, const struct explore_range *other, int64_t *values,
                              int count) {
     enum { LOWEST, HIGHEST };
     int64_t other_low = value_from_ends(other, LOWEST);
     int64_t other_high = value_from_ends(other, HIGHEST);
     bool are_keys = range->is_key && other->is_key;
-    bool ends_alike = other_high == value_from_ends(range, HIGHEST);
+    bool has_same_high = other_high == value_from_ends(range, HIGHEST);
 
     /* Two variables need one common value, and equal upper ends already give one. Two keys need both ends of their
      * overlap, because a deadlock takes two rows. */
-    bool needs_low = are_keys || !ends_alike;
+    bool needs_low = are_keys || !has_same_high;
     if (needs_low && may_take(range, other_low)) {
         count = add_value(values, count, other_low);
     }
-    bool needs_high = are_keys && !ends_alike;
+    bool needs_high = are_keys && !has_same_high;
     if (needs_high && may_take(range, other_high)) {
         count = add_value(values, count, other_high);
     }
 
-    /* One type may insert the key that another searches. */
+    /* `absent` is a key that no row has. One transaction type may insert it while another searches for it. */
     bool has_same_bounds = other->low == range->low && other->high == range->high;
     if (other->has_absent && range->keys.count == 0 && has_same_bounds) {
         count = add_value(values, count, other->absent);
@@ -316,6 +319,7 @@ int explore_ranges_values(const struct explore_ranges *ranges, const struct expl
     if (range->keys.count > 0) {
         last_index = range->keys.count - 1;
     }
+    /* Take the lowest value, the highest, the second lowest, and so on. */
     size_t wanted_count = (size_t)ranges->values;
     for (size_t i = 0; i < wanted_count && i <= last_index; i++) {
         count = add_value(values, count, value_from_ends(range, i));

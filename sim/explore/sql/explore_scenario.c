@@ -13,7 +13,9 @@ static int choose(struct explore_scenario *scenario, struct explore_playout *pla
     return choice;
 }
 
-/* Chooses two or three types in ascending order. A type's second run takes its twin, and a third the spare session. */
+/* Chooses the two or three transaction types that run together, in ascending order and with repetition. The second run
+ * of a type uses its twin session. A third run uses the spare session, as a copy of the twin. Returns false if the
+ * search already knows the rest of the playout. */
 static bool choose_types(struct explore_scenario *scenario, const struct sql_script *script,
                          struct explore_playout *playout) {
     const struct explore_participants *participants = scenario->participants;
@@ -21,6 +23,7 @@ static bool choose_types(struct explore_scenario *scenario, const struct sql_scr
     size_t at = 0;
     int runs = 0; /* how often the type at `at` was chosen */
     for (size_t i = 0; i < count; i++) {
+        /* 0 repeats the type at `at`, 1 takes the next type, and so on. */
         int advance = choose(scenario, playout, participants->types.count - at);
         if (advance < 0) {
             return false;
@@ -32,7 +35,7 @@ static bool choose_types(struct explore_scenario *scenario, const struct sql_scr
         runs++;
 
         int type = participants->types.items[at];
-        int twin = participants->roles[type].twin;
+        int twin = participants->roles[type].twin; /* negative: none */
         int session = runs > 1 && twin >= 0 ? twin : type;
         scenario->sessions |= UINT64_C(1) << session;
         bool needs_spare_session = runs == 3;
@@ -56,7 +59,8 @@ static bool choose_copy(struct explore_scenario *scenario, const struct sql_scri
     return choice >= 0;
 }
 
-/* Chooses the statements that use their other query plan: either a single statement, or all of them. */
+/* Chooses the statements that use their other query plan: either a single statement, or all of them. Returns false if
+ * the search already knows the rest of the playout. */
 static bool choose_plans(struct explore_scenario *scenario, struct explore_playout *playout) {
     uint64_t choices[EXPLORE_HINTS_MAX + 1];
     uint64_t all = 0;
@@ -69,7 +73,7 @@ static bool choose_plans(struct explore_scenario *scenario, struct explore_playo
             all |= hint;
         }
     }
-    if (count != 1) { /* a single hint already equals `all` */
+    if (count != 1) { /* with exactly one hint, `all` would repeat choices[0] */
         choices[count++] = all;
     }
 

@@ -106,7 +106,8 @@ static bool has_run(const struct sql_play_statement *record, int session) {
            (record->outcome == SQL_PLAY_OK || record->outcome == SQL_PLAY_FAILED);
 }
 
-/* The columns of its result that a statement must repeat. 0: a serial play leaves the statement out. */
+/* Returns the bit set of the result's columns that must have the same values in a serial play. 0 means that the serial
+ * play leaves the statement out. */
 static uint64_t compared_columns(const struct serial_search *search, size_t number) {
     const struct sql_play_statement *record = &search->play->statements.items[number];
     const struct explore_dependency *dependency = &search->dependencies[number];
@@ -124,11 +125,13 @@ static uint64_t compared_columns(const struct serial_search *search, size_t numb
         return 0;
     }
 
-    /* A blind write that has missed another transaction's row is no stale read: the row stays unchanged. */
+    /* A blind miss is a write inside a transaction that depends on no read, and has found no row. If a serial play
+     * finds a row, that is a different write and not merely a stale read. So its result is compared. */
     bool is_blind_miss = record->has_count && record->stays_open && !dependency->depends && !search->play->serializable;
     if (is_blind_miss || dependency->is_ignored) {
         return ALL_COLUMNS;
     }
+    /* A read matters only if another session changes a value of it that a later write needs. */
     return dependency->is_contested ? dependency->needed : 0;
 }
 
@@ -161,7 +164,7 @@ static void extend_segment(const struct serial_search *search, struct serial_seg
     bool is_ddl = command == SQL_TRUNCATE || command == SQL_DEFINE;
     bool may_use_tables = is_ddl || command == SQL_QUERY || command == SQL_ASSIGN;
     if (may_use_tables && compared_columns(search, number) != 0) {
-        segment->has_turn = true;
+        segment->has_turn = true; /* its position in the serial order matters */
     }
 
     const struct explore_dependency *dependency = &search->dependencies[number];
@@ -171,10 +174,11 @@ static void extend_segment(const struct serial_search *search, struct serial_seg
     }
     bool is_dependent_miss = !has_written && dependency->depends;
     if (is_dependent_miss && !dependency->is_ignored) {
-        segment->has_lost = true;
+        segment->has_lost = true; /* as the loser under optimistic locking does */
     }
 }
 
+/* Divides the session's statements into segments, one for each transaction. */
 static void find_segments(struct serial_search *search, int session) {
     const struct sql_play *play = search->play;
     struct serial_segment segment = {.commits = true};
@@ -218,7 +222,8 @@ static void join_segments(struct serial_search *search, int session) {
             }
         }
 
-        /* A segment without a turn runs right before the session's next turn. */
+        /* A turn is a position in the serial order. A segment without one runs right before its session's next turn,
+         * so removing its turn joins it to that later segment. */
         bool unit_has_later_turn = false;
         for (size_t k = i + 1; k < own->segments.count && own->segments.items[k].first <= unit_end; k++) {
             unit_has_later_turn |= own->segments.items[k].has_turn;
@@ -289,6 +294,7 @@ static bool replay_segment(struct sql_player *player, const struct serial_search
             continue;
         }
         uint64_t columns = compared_columns(search, i);
+        /* Such a statement is not run again, but later statements may need the variables that it has set. */
         if (!segment->commits || columns == 0) {
             copy_variables(record, session);
             continue;
@@ -387,8 +393,9 @@ static const struct serial_segment *next_turn(const struct serial_search *search
     return first;
 }
 
-/* Tries the orders that begin with the first `depth` turns, until one fits or one of these turns differs. Returns as
- * play_order does. */
+/* Tries the serial orders that keep the first `depth` turns of search->order. Returns turn_count + 1 if an order gives
+ * the play's results. A result below `depth` is the index of a kept turn whose results differ, so that no order with
+ * this beginning can fit. Otherwise returns `depth`. */
 static size_t try_orders(struct serial_search *search, size_t depth) {
     if (depth == search->turn_count) {
         if (search->plays >= EXPLORE_SERIAL_ORDERS_MAX) {
@@ -398,14 +405,15 @@ static size_t try_orders(struct serial_search *search, size_t depth) {
         return play_order(search);
     }
 
+    /* Try each session's next turn at this depth, in the order in which these turns ended in the play. */
     for (const struct serial_segment *segment = next_turn(search, 0); segment != NULL;
          segment = next_turn(search, segment->last + 1)) {
         search->order[depth] = search->play->statements.items[segment->last].statement->session;
         struct serial_session *own = &search->sessions[search->order[depth]];
-        size_t before = own->next;
+        size_t saved_next = own->next;
         own->next = (size_t)(segment - own->segments.items) + 1;
         size_t reached = try_orders(search, depth + 1);
-        own->next = before;
+        own->next = saved_next;
 
         bool differs_earlier = reached < depth;
         bool fits = reached > search->turn_count;

@@ -27,6 +27,8 @@ struct explore_search {
     uint64_t tested, used;
 };
 
+/* Sums up how the program's loops search one table: whether all go by key, whether any locks, and which columns they
+ * test and use. */
 static struct explore_search search_of(const struct sql_program *program, const struct sql_relation *relation) {
     struct explore_search search = {0};
     for (size_t i = 0; i < program->loops.count; i++) {
@@ -265,6 +267,9 @@ struct explore_overlap {
     uint64_t retested;    /* the write both tests and assigns them */
 };
 
+/* Relates the change `query` of a write to an earlier read of its session. All sets are bit sets: an *item* is a
+ * column of the read's result, and items_from maps the table's columns to items. `claimed` has the table's columns
+ * that the read tested and the session has changed since. */
 static struct explore_overlap overlap_of(const struct sql_play_statement *read, const struct sql_play_statement *write,
                                          const struct sql_query *query, uint64_t claimed) {
     const struct sql_relation *relation = query->target->relation;
@@ -283,8 +288,8 @@ static struct explore_overlap overlap_of(const struct sql_play_statement *read, 
     uint64_t deciding = computed != 0 ? search.used : search.tested;
     overlap.decisive = (change.constant | change.inserted) & deciding;
 
-    /* If the read returned a list of candidate rows, the list may shrink without harm. So the columns that the read
-     * tested do not count as overwritten. */
+    /* Overwriting a timestamp or a claimed column is harmless. So is overwriting a tested column if the read returned
+     * a list of candidate rows, because such a list may shrink. */
     uint64_t harmless = change.times | claimed;
     bool is_one_plain_row = read->rows.count == 1 && computed == 0;
     if (!is_one_plain_row || overlap.is_upsert) {
@@ -325,18 +330,19 @@ static uint64_t deciding_items(const struct explore_overlap *overlap, struct exp
     return items;
 }
 
-/* Records what the write `to` needs from the read `from`. */
-static void link_to_read(struct explore_dependency *dependencies, size_t from, uint32_t to,
+/* Records what the write `write_index` needs from the read `read_index`. `flow` has the columns of the read's result
+ * that reach the write through variables: as values, or through the condition of an \if. */
+static void link_to_read(struct explore_dependency *dependencies, size_t read_index, uint32_t write_index,
                          const struct explore_overlap *overlap, struct explore_flow flow) {
-    struct explore_dependency *dependency = &dependencies[from];
+    struct explore_dependency *of_read = &dependencies[read_index];
     bool depends = (flow.values | flow.branches | overlap->decisive | overlap->overwritten) != 0;
-    dependencies[to].depends |= depends;
+    dependencies[write_index].depends |= depends;
     if (overlap->is_upsert) {
-        dependency->retested |= overlap->retested;
+        of_read->retested |= overlap->retested;
     }
     if (!explore_unit_has_written(overlap->write)) {
         if (depends) {
-            dependency->miss = to;
+            of_read->miss = write_index;
         }
         return;
     }
@@ -344,7 +350,7 @@ static void link_to_read(struct explore_dependency *dependencies, size_t from, u
     /* A session claims a row by changing a column that it has tested, as a worker claims a job. Its further work on
      * that row is no part of the unit. */
     const struct explore_change *change = &overlap->change;
-    bool is_claimed = dependency->claimed != 0;
+    bool is_claimed = of_read->claimed != 0;
     uint64_t needed = is_claimed ? 0 : flow.values;
     if (!is_read_again(overlap->read, overlap->write, overlap->relation, change->assigned | change->inserted)) {
         if (!is_claimed) {
@@ -352,17 +358,17 @@ static void link_to_read(struct explore_dependency *dependencies, size_t from, u
         }
         if (overlap->overwritten != 0) {
             needed |= overlap->overwritten;
-            dependency->is_overwritten = true;
+            of_read->is_overwritten = true;
         }
     }
-    add_need(dependencies, dependency, to, needed);
-    dependency->retested |= overlap->retested & flow.branches;
+    add_need(dependencies, of_read, write_index, needed);
+    of_read->retested |= overlap->retested & flow.branches;
 
     /* Note the columns that this write claims, for the later writes of the session. */
     uint64_t changed_items = items_from(overlap->read->program, overlap->relation, change->assigned);
     bool changes_branch = (changed_items & flow.branches) != 0;
     uint64_t claiming = changes_branch ? overlap->search.used : overlap->search.tested;
-    dependency->claimed |= change->assigned & claiming;
+    of_read->claimed |= change->assigned & claiming;
 }
 
 /* ---- The flow of variables ---- */
@@ -404,22 +410,25 @@ static bool pass_command(struct explore_slice *slice, enum sql_command command) 
     return is_condition && affects_write;
 }
 
-/* Adds the wanted variables that the statement sets to `flow`. Their earlier values are no longer wanted. */
+/* One step of the walk back from a write. A variable is *wanted* if its value reaches that write. If the statement
+ * stores a column of its result in a wanted variable, the column is added to `flow`. The variable is then no longer
+ * wanted, because its earlier value was overwritten here. */
 static void pass_stores(struct explore_slice *slice, const struct sql_script *script,
                         const struct sql_statement *statement, struct explore_flow *flow) {
     for (size_t i = 0; i < statement->stores.count; i++) {
-        uint8_t *how = &slice->wanted[statement->stores.items[i]];
-        if ((*how & FEEDS_VALUE) != 0) {
+        uint8_t *uses = &slice->wanted[statement->stores.items[i]];
+        if ((*uses & FEEDS_VALUE) != 0) {
             flow->values |= explore_unit_bit(i);
         }
-        if ((*how & FEEDS_BRANCH) != 0) {
+        if ((*uses & FEEDS_BRANCH) != 0) {
             flow->branches |= explore_unit_bit(i);
         }
+        /* A closed branch is an \if that ends before the write. Its condition matters if it sets a wanted variable. */
         bool assigns_in_closed_branch = slice->closed_depth > 0 && statement->command == SQL_ASSIGN;
-        if (*how != 0 && assigns_in_closed_branch) {
+        if (*uses != 0 && assigns_in_closed_branch) {
             slice->closed_matter = true;
         }
-        *how = 0;
+        *uses = 0;
     }
 
     bool uses_row_count_variable = script->row_count != SIZE_MAX;
@@ -450,31 +459,33 @@ static struct explore_flow pass_statement(struct explore_slice *slice, const str
     return flow;
 }
 
-/* Goes back from the write `to` through its session. `wanted` is room for a byte for each variable. */
-static void follow_back(const struct sql_play *play, struct explore_dependency *dependencies, uint32_t to,
+/* Goes back from the write `write_index` through its session. `wanted` is room for a byte for each variable. */
+static void follow_back(const struct sql_play *play, struct explore_dependency *dependencies, uint32_t write_index,
                         const struct sql_query *query, uint8_t *wanted) {
-    const struct sql_play_statement *write = &play->statements.items[to];
+    const struct sql_play_statement *write = &play->statements.items[write_index];
     memset(wanted, 0, play->script->variables.count);
     want_inputs(write, FEEDS_VALUE, wanted);
 
     struct explore_slice slice = {.wanted = wanted};
-    for (size_t from = to; from-- > 0;) {
-        const struct sql_play_statement *record = &play->statements.items[from];
+    for (size_t earlier = write_index; earlier-- > 0;) {
+        const struct sql_play_statement *record = &play->statements.items[earlier];
         if (record->statement->session != write->statement->session) {
             continue;
         }
         struct explore_flow flow = pass_statement(&slice, play->script, record);
         bool reaches_write = (flow.values | flow.branches) != 0;
+        /* An earlier write counts too if its result reaches this write. A statement is a write if it has a first
+         * change. */
         bool is_used_write = reaches_write && change_at(record, 0) != NULL;
         if (!is_used_write && !is_read(record)) {
             continue;
         }
 
-        struct explore_overlap overlap = overlap_of(record, write, query, dependencies[from].claimed);
+        struct explore_overlap overlap = overlap_of(record, write, query, dependencies[earlier].claimed);
         if (is_used_write) {
-            link_to_write(dependencies, from, to, &overlap, flow);
+            link_to_write(dependencies, earlier, write_index, &overlap, flow);
         } else {
-            link_to_read(dependencies, from, to, &overlap, flow);
+            link_to_read(dependencies, earlier, write_index, &overlap, flow);
         }
     }
 }

@@ -104,6 +104,7 @@ static struct actor *first_woken(const struct driver *driver) {
     return first;
 }
 
+/* Returns the woken transaction that runs next, or NULL. */
 static struct actor *next_woken(struct driver *driver) {
     uint32_t count = count_woken(driver, DRIVER_PLACES_MAX);
     if (count == 0) {
@@ -131,7 +132,7 @@ static struct actor *next_woken(struct driver *driver) {
         candidates = count;
         driver->races++;
     }
-    driver->width = MAX(driver->width, candidates);
+    driver->width = MAX(driver->width, candidates); /* the size of the largest race */
 
     if (assumption->follows_wakes && place == 0) {
         return first_woken(driver);
@@ -291,9 +292,10 @@ bool driver_fire_timer(struct driver *driver, int64_t until_ns) {
 
     agenda_take_out(&world->agenda, slot);
     services_run_timer(world);
-    driver->timer_work += world->tally.blocked; /* the work of a timer is counted in waiters */
+    driver->timer_work += world->tally.blocked; /* one unit for each waiting transaction */
 
-    /* Without this test, a periodic deadlock search that finds nothing would repeat forever. */
+    /* Return true only if a transaction can run or still has its own timer. Otherwise the caller would forever repeat
+     * a periodic deadlock search that finds nothing. */
     return driver_has_next(driver) || has_waiter_with_timer(world);
 }
 

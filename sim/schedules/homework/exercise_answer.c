@@ -89,20 +89,21 @@ static bool take_verdict(struct answer_reader *reader, const char *word, size_t 
     if (is_short_yes || exercise_is_among(word, length, WORDS("yes", "true"))) {
         answer->says_yes = true;
     } else if (is_negation && !opens_answer) {
-        reader->denies = true;
+        reader->denies = true; /* becomes a no at the end, unless the line says yes */
         reader->was_negation = true;
     } else if (is_short_no || exercise_is_among(word, length, WORDS("no", "not", "false"))) {
         answer->says_no = true;
         reader->was_negation = true;
     } else if (exercise_is_among(word, length, WORDS("cycle"))) {
         answer->says_cycle |= !follows_negation;
+        /* "no cycle" is ambiguous, unless a "no" has already been taken as the verdict. */
         answer->says_no_cycle |= follows_negation && !answer->says_no;
     } else if (exercise_is_among(word, length, WORDS("deadlock", "deadlocked"))) {
         answer->says_cycle |= !follows_negation;
     } else if (exercise_is_among(word, length, WORDS("isn", "non"))) { /* "isn't", "non-serializable" */
         reader->denies = true;
     } else if (follows_negation && names_fault) {
-        answer->denies_fault = true;
+        answer->denies_fault = true; /* as in "no aborts" or "no one" */
     } else {
         return false;
     }
@@ -155,6 +156,7 @@ static void follow_list(struct answer_reader *reader, const char *word, size_t l
     } else if (exercise_is_among(word, length, WORDS("then", "before", "to", "rightarrow", "waits"))) {
         answer->is_unordered = false;
     }
+    /* These words can stand between two transactions of a list. Any other word ends it. */
     reader->in_list = exercise_is_among(word, length,
                                         WORDS("and", "then", "before", "first", "followed", "by", "finally", "commits",
                                               "to", "rightarrow", "waits", "for", "rw", "wr", "ww"));
@@ -466,11 +468,11 @@ static struct exercise_answer read_answer(const struct exercise *exercise, const
 /* If an answer is missing, names the first line that has a yes or a no but no number. */
 static void note_stray(const struct exercise_sheet *sheet, const char *source, const struct answer_lines *lines,
                        const struct exercise_answer *answers, struct text *notes) {
-    bool is_missing = false;
+    bool lacks_answer = false;
     for (size_t k = 0; k < sheet->count; k++) {
-        is_missing |= answers[k].line == 0;
+        lacks_answer |= answers[k].line == 0; /* lines count from 1 */
     }
-    if (!is_missing) {
+    if (!lacks_answer) {
         return;
     }
 

@@ -55,10 +55,12 @@ static bool has_step(const struct exercise *exercise, enum exercise_action actio
     return exercise_find_step(exercise, (struct exercise_step){(uint8_t)action, (uint8_t)txn, item}) >= 0;
 }
 
-/* Random transactions seldom allow a long cycle or a deadlock. So those with a `place` below `ring` form a ring: each
- * begins with the item of the next place, and ends with a write of its own item. For write skew, a transaction writes
- * only its own item, so that all commit. No transaction accesses an item after it has written it. */
-static void draw_accesses(struct drawing *drawing, struct exercise *program, int txn, int count, int place, int ring) {
+/* Draws `count` accesses for one transaction, which never accesses an item after writing it. Random accesses seldom
+ * allow a long cycle or a deadlock, so the transactions at the first `ring_size` places form a ring. The transaction at
+ * place p owns item p. It begins with item p + 1, and ends with a write of item p. For write skew, a transaction
+ * writes only its own item, so that all commit. */
+static void draw_accesses(struct drawing *drawing, struct exercise *program, int txn, int count, int place,
+                          int ring_size) {
     int item_count = drawing->request->txns;
     bool has_long_txns = drawing->request->accesses > 3 * drawing->request->txns;
     if (has_long_txns) {
@@ -78,12 +80,12 @@ static void draw_accesses(struct drawing *drawing, struct exercise *program, int
         } else {
             index = draw_below(drawing, item_count);
         }
-        if (place < ring && program->count == 0) {
-            index = (place + 1) % ring;
+        if (place < ring_size && program->count == 0) {
+            index = (place + 1) % ring_size;
             if (is_skew) {
                 writes = false;
             }
-        } else if (place < ring && program->count == count - 1) {
+        } else if (place < ring_size && program->count == count - 1) {
             index = place;
             writes = true;
         }
@@ -108,7 +110,7 @@ static void draw_table_locks(struct drawing *drawing, struct exercise *program, 
     enum exercise_action mode = modes[draw_below(drawing, sizeof modes / sizeof modes[0])];
     append(program, mode, txn, table_names[table]);
 
-    bool is_intention = mode >= ACT_IS;
+    bool is_intention = mode >= ACT_IS; /* IS, IX or SIX */
     bool locks_both_rows = false;
     if (is_intention) {
         locks_both_rows = draw_below(drawing, 4) == 0;
@@ -162,7 +164,7 @@ static void draw_serial(struct drawing *drawing, struct exercise *exercise) {
     for (int left = drawing->request->accesses - txns * EXERCISE_ACCESSES_MIN; left > 0;) {
         int *chosen = &extra[draw_below(drawing, txns)];
         if (EXERCISE_ACCESSES_MIN + *chosen < EXERCISE_ACCESSES_MAX) {
-            ++*chosen;
+            *chosen += 1;
             left--;
         }
     }
@@ -176,6 +178,7 @@ static void draw_serial(struct drawing *drawing, struct exercise *exercise) {
     }
     uint64_t order[EXERCISE_TXNS_MAX], ring_places[EXERCISE_TXNS_MAX];
     drawing->first_item = draw_below(drawing, txns);
+    /* Two random permutations of 0 .. txns - 1. */
     stream_distinct(&drawing->stream, (uint64_t)txns, ring_places, (uint64_t)txns);
     stream_distinct(&drawing->stream, (uint64_t)txns, order, (uint64_t)txns);
 
@@ -386,8 +389,9 @@ static bool is_harmless(const struct exercise *exercise) {
     return exercise->kind == ASK_DEADLOCK ? !yes : yes;
 }
 
-/* `move` makes the harmless `exercise` harmful. Changes the exercise to the schedule with the wanted answer.
- * Returns false if the near miss, the schedule with the other answer, is ambiguous under the conventions. */
+/* `move` is a series of exchanges of neighbouring steps that makes the harmless `exercise` harmful. Finds the exchange
+ * at which the answer changes, and sets the exercise to the side with the wanted answer. Returns false if the schedule
+ * on the other side, the near miss, is ambiguous under the conventions. */
 static bool bisect_move(struct drawing *drawing, struct exercise *exercise, const struct exercise_move *move) {
     int harmless_count = 0, harmful_count = move->count;
     while (harmful_count - harmless_count > 1) {
@@ -402,6 +406,7 @@ static bool bisect_move(struct drawing *drawing, struct exercise *exercise, cons
     struct exercise harmless = moved(exercise, move, harmless_count);
     struct exercise harmful = moved(exercise, move, harmful_count);
 
+    /* Only for "is there a deadlock?" does yes mean harmful. */
     if (exercise->kind == ASK_DEADLOCK) {
         *exercise = drawing->wants_yes ? harmful : harmless;
         return exercise_is_fit(drawing->wants_yes ? &harmless : &harmful);
@@ -418,7 +423,8 @@ static bool bisect_move(struct drawing *drawing, struct exercise *exercise, cons
     return true;
 }
 
-/* Returns false if this walk finds no exercise. */
+/* Starts from a serial schedule, and exchanges random steps until the answer changes. Returns false if that gives no
+ * good exercise. */
 static bool search(struct drawing *drawing, struct exercise *exercise) {
     do {
         draw_serial(drawing, exercise);
@@ -434,6 +440,7 @@ static bool search(struct drawing *drawing, struct exercise *exercise) {
             *exercise = next;
             length = 2 * move.count;
         } else if (i < MIXING_MOVES || !all_overlap(exercise, drawing->request->txns)) {
+            /* The transactions are not yet mixed well enough, so discard this harmful move. */
             length = move.count / 2 + 1;
         } else {
             return bisect_move(drawing, exercise, &move) && is_worth_asking(drawing, exercise);
@@ -442,6 +449,7 @@ static bool search(struct drawing *drawing, struct exercise *exercise) {
     return false;
 }
 
+/* Returns false if no search finds an exercise. Only the first STRICT_SEARCHES insist on the drawn preferences. */
 static bool draw_one(struct drawing *drawing, struct exercise *exercise) {
     const struct exercise_question *question = &exercise_questions[exercise->kind];
     bool has_cycle = question->if_yes == EVIDENCE_CYCLE || question->if_no == EVIDENCE_CYCLE;
@@ -521,7 +529,7 @@ bool exercise_draw(const struct exercise_request *request, struct exercise_sheet
         if ((request->topics >> topic & 1) == 0) {
             continue;
         }
-        int share = (exercises_left + topics_left - 1) / topics_left;
+        int share = (exercises_left + topics_left - 1) / topics_left; /* rounded up */
         exercises_left -= share;
         topics_left--;
 

@@ -134,11 +134,12 @@ static bool take_word(struct fates *fates, const char *word, size_t length) {
 
     if (exercise_is_among(word, length, WORDS("not", "cannot"))) {
         fates->is_negated = true;
+        /* "T1 does not commit" is clear, but "not all commit" and "all do not commit" are not. */
         bool names_some_txns = fates->subject != 0 && fates->subject != fates->all;
         return names_some_txns && fates->pending_verb == FATE_UNKNOWN;
     }
 
-    /* The transactions after these two words fail. */
+    /* T2 fails both in "T1 wounds T2" and in "all commit except T2". pending_verb applies to the names that follow. */
     if (exercise_is_among(word, length, WORDS("wounds")) && fates->pending_verb == FATE_UNKNOWN) {
         fates->subject = 0;
         fates->pending_verb = FATE_FAILS;
@@ -175,8 +176,9 @@ static size_t take_wait(struct fates *fates, const char *word, size_t length) {
 /* Takes the word, phrase or sign at `at`, where a word has `length` bytes. Returns the bytes taken, or 0 if the
  * sentence becomes unclear. */
 static size_t take_token(struct fates *fates, enum exercise_kind kind, const char *at, size_t length) {
-    bool is_sign = length == 0;
-    if (is_sign) {
+    bool is_punctuation = length == 0;
+    if (is_punctuation) {
+        /* After "T1 aborts?" or a final colon, the real answer is still to come. */
         bool answer_follows = *at == '?' || strcmp(at, ":") == 0;
         return answer_follows ? 0 : 1;
     }

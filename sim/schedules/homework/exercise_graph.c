@@ -44,6 +44,7 @@ static const char *item_in(const char *cause) {
     return bracket != NULL ? bracket + 1 : cause;
 }
 
+/* Draws an arrow with its label. The transactions stand at the corners of a regular polygon. */
 static void add_edge(const struct exercise_solution *solution, int from, int to, int txns, bool is_svg,
                      struct text *out) {
     /* For 2 to 6 corners: the distances from a corner to the following ones. */
@@ -55,7 +56,8 @@ static void add_edge(const struct exercise_solution *solution, int from, int to,
     struct graph_point end = place_of(to, txns);
     double dx = end.x - start.x, dy = end.y - start.y;
 
-    /* The first side is level, and an edge turns by 180 / txns degrees for each corner that one of its ends advances. */
+    /* The edge from T1 to T2 is horizontal. Moving one end of an edge to the next corner turns it by 180 / txns
+     * degrees. To get this edge, both ends move by from - 1 corners, and the head by ahead - 1 more. */
     int advances = 2 * (from - 1) + (ahead - 1);
     double degrees = 180.0 * advances / txns;
     double half_length = length / 2 - NODE_RADIUS - 1;

@@ -30,6 +30,7 @@ static void check_names(const struct exercise *exercise, const struct exercise_t
     }
 }
 
+/* Adds the first fault of the student's order `txns` to `why`. edges[a][b] has the reason for an edge, or is empty. */
 static void check_order(const struct exercise_solution *solution, const struct exercise_txns *txns, struct text *why) {
     for (int i = 0; i < solution->txns.count; i++) {
         if (place_of(txns, solution->txns.items[i]) < 0) {
@@ -38,7 +39,8 @@ static void check_order(const struct exercise_solution *solution, const struct e
         }
     }
     for (int i = 0; i < txns->count; i++) {
-        if (place_of(txns, txns->items[i]) != i) {
+        bool occurs_earlier = place_of(txns, txns->items[i]) != i;
+        if (occurs_earlier) {
             text_add(why, "The order has T%d twice.", txns->items[i]);
             return;
         }
@@ -124,6 +126,7 @@ static void check_step(const struct exercise *exercise, const struct exercise_so
     }
 }
 
+/* Adds to `why` what is wrong with the answer's evidence. Adds nothing if it is right. */
 static void check_evidence(const struct exercise *exercise, const struct exercise_solution *solution,
                            const struct exercise_answer *answer, struct text *why) {
     static const char *const names[] = {[EVIDENCE_ORDER] = "serial order",
@@ -151,6 +154,7 @@ static void check_evidence(const struct exercise *exercise, const struct exercis
         return;
     }
 
+    /* "A cycle between T1, T2 and T3" gives no order, so any order of them may form the cycle. */
     bool can_be_reordered = answer->txns.count > 2 && answer->txns.count <= EXERCISE_TXNS_MAX;
     bool is_set = answer->is_unordered && can_be_reordered && !returns_to_start(&answer->txns);
     if (solution->evidence == EVIDENCE_CYCLE && is_set) {

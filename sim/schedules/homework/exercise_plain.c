@@ -44,12 +44,14 @@ size_t exercise_read_number(const char *text, long *number) {
         exponent = strtoul(after + 1, &end, 10);
         length = (size_t)(end - text);
     } else if (text[whole_digits] == '.' && strspn(fraction, "0") == fraction_digits) {
+        /* Only zeros follow the point, as in 213.0. */
         length = (size_t)(after - text);
     } else {
         fraction_digits = 0; /* as in `1.2 1 3', which answers exercise 1 */
     }
 
     bool is_too_large = exponent > DIGITS_MAX || whole_digits + exponent > DIGITS_MAX;
+    /* A digit other than 0 remains behind the point after the exponent is applied, as in 2.135e+2. */
     bool keeps_fraction = fraction_digits > exponent && strspn(fraction + exponent, "0") < fraction_digits - exponent;
     if (whole_digits == 0 || is_too_large || keeps_fraction) {
         return 0;
@@ -272,7 +274,7 @@ static void add_row(const struct answer_table *table, const char *line, struct t
     long value;
     size_t length = exercise_read_number(number, &value);
     const char *after = number + length + strspn(number + length, ". ");
-    bool number_fills_cell = strchr(",;\t|\"", *after) != NULL;
+    bool number_fills_cell = strchr(",;\t|\"", *after) != NULL; /* also true at the end of the line */
     if (length > 0 && rest.length > 0 && number_fills_cell) {
         text_add(out, "%ld %s", value, rest.bytes);
     } else {

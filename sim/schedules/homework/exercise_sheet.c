@@ -219,6 +219,7 @@ static struct exercise_writer begin(const struct exercise_sheet *sheet, enum exe
     enum { CODE_MIN = 1000, CODE_COUNT = 9000 };
     bool has_solutions = document == DOCUMENT_SOLUTIONS;
     struct exercise_writer writer = {.style = &styles[format], .out = out};
+    /* The code is a hash of all schedules. writer.words serves as scratch space for them, and then takes the title. */
     for (size_t i = 0; i < sheet->count; i++) {
         exercise_add_steps(&sheet->items[i], sheet->items[i].count, &writer.words);
     }

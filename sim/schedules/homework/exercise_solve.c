@@ -255,6 +255,8 @@ int exercise_play(const struct exercise *exercise, struct schedule_book *book, s
     return added_begins;
 }
 
+/* Lists the aborted transactions, but under timestamp ordering only the first. The play has `added_begins` begin steps
+ * before the steps of the exercise. */
 static void take_aborts(const struct exercise *exercise, const struct play *play, int added_begins,
                         struct exercise_solution *solution) {
     for (size_t i = 0; i < play->events.count; i++) {
@@ -268,7 +270,8 @@ static void take_aborts(const struct exercise *exercise, const struct play *play
         push(&solution->txns, step.txn);
 
         const struct play_grounds *grounds = &event->grounds;
-        if (event->reason == REASON_TS_LATE) { /* the player's cause speaks of the added begin steps */
+        if (event->reason == REASON_TS_LATE) {
+            /* event->cause is not used here, because it refers to begin steps that the student does not see. */
             const char *wanted = step.action == ACT_WRITE ? "write" : "read";
             const char *done = grounds->rival_wrote ? "wrote" : "read";
             text_add(&solution->reason, "T%d wants to %s %c, which T%d %s with a larger timestamp", step.txn, wanted,
@@ -343,16 +346,19 @@ static void take_waits(const struct exercise *exercise, const struct play *play,
         const struct play_event *event = &play->events.items[i];
         struct exercise_step step = exercise->steps[event->step];
         if (event->kind == PLAY_WAITS || event->kind == PLAY_LATE_WAITS) {
-            solution->is_unfit |= memchr(awaited, step.item, sizeof awaited) != NULL;
+            bool item_has_waiter = memchr(awaited, step.item, sizeof awaited) != NULL;
+            solution->is_unfit |= item_has_waiter;
             awaited[step.txn] = step.item;
             add_wait(step, &event->waits_for, solution);
         } else if (event->kind == PLAY_RESUMED) {
             resumed_since_commit++;
             solution->is_unfit |= resumed_since_commit > 1;
             awaited[step.txn] = 0;
+            /* Remove the wait-for edges that start at this transaction. */
             memset(solution->edges[step.txn], 0, sizeof solution->edges[0]);
         } else if (event->kind != PLAY_PUT_OFF && step.action == ACT_COMMIT) {
             resumed_since_commit = 0;
+            /* Remove the wait-for edges that lead to it. */
             for (int waiter = 1; waiter <= EXERCISE_TXNS_MAX; waiter++) {
                 solution->edges[waiter][step.txn][0] = '\0';
             }
@@ -365,7 +371,7 @@ static void take_waits(const struct exercise *exercise, const struct play *play,
     if (!solution->yes && solution->has_wait) {
         text_add(&solution->reason, ". The waits form no cycle, and the transactions commit in the order given");
     }
-    take_first_deadlock(play, &solution->txns);
+    take_first_deadlock(play, &solution->txns); /* its cycle, if any, replaces the order of commits */
 }
 
 /* Textbooks differ on whether a waiter blocks later requests. A schedule is unfit if it requests an awaited item. */

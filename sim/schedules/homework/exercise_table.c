@@ -139,12 +139,12 @@ static int list_items(const struct play *play, char *items) {
     return count;
 }
 
-/* A row for each time that a step is tried, up to step `last`. `added` begin steps stand before the exercise's. */
-static void add_steps(const struct exercise *exercise, const struct play *play, int added, int last,
+/* A row for each time that a step is tried, up to step `last_step`. `added_begins` begin steps stand before the exercise's. */
+static void add_steps(const struct exercise *exercise, const struct play *play, int added_begins, int last_step,
                       struct exercise_table *table) {
     struct text *out = &table->rows;
     bool has_stamps = exercise->kind == ASK_TIMESTAMPS;
-    char items['z' - 'A' + 1];
+    char items['z' - 'A' + 1]; /* each item is one letter */
     table->items = list_items(play, items);
 
     bool has_short_titles = has_stamps || play->schedule->row_count > 4;
@@ -153,14 +153,14 @@ static void add_steps(const struct exercise *exercise, const struct play *play, 
         text_add(out, has_short_titles ? "|%c" : "|locks on %c", items[k]);
     }
 
-    for (size_t i = (size_t)added; i < play->events.count; i++) {
+    for (size_t i = (size_t)added_begins; i < play->events.count; i++) {
         const struct play_event *event = &play->events.items[i];
-        int latest_issued = (int)event->during - added;
+        int latest_issued = (int)event->during - added_begins;
         bool is_stuck = event->kind == PLAY_TIMER;
-        if (is_stuck || latest_issued > last) {
+        if (is_stuck || latest_issued > last_step) {
             break;
         }
-        int index = (int)event->step - added;
+        int index = (int)event->step - added_begins;
         if (exercise->kind == ASK_TWO_PHASE && exercise->steps[index].action <= ACT_WRITE) { /* a read or a write */
             continue;
         }
@@ -168,8 +168,9 @@ static void add_steps(const struct exercise *exercise, const struct play *play, 
         text_add(out, "\n%d|", index + 1);
         exercise_add_step(exercise->steps[index], out);
         text_add(out, "|");
-        /* The last step breaks a rule. If its lock has no conflict, that is the rule of two phases. */
-        if (exercise->kind == ASK_TWO_PHASE && index == last && event->outcome == PLAY_OK) {
+        /* For this question, the table ends at the step that breaks a rule. If the play has granted that step's lock,
+         * the fault is no conflict, but a lock after an unlock. */
+        if (exercise->kind == ASK_TWO_PHASE && index == last_step && event->outcome == PLAY_OK) {
             text_add(out, "<too late>: after a release");
         } else {
             add_outcome(exercise->kind, exercise->steps[index], play, i, out);

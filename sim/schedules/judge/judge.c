@@ -272,7 +272,7 @@ static void add_steps(const struct operations *history, const struct pair *pair,
     for (; pair < end; pair++) {
         const struct schedule_step *first = &history->schedule->steps[history->ops[pair->first].step];
         const struct schedule_step *second = &history->schedule->steps[history->ops[pair->second].step];
-        /* Two steps may conflict in several ways. */
+        /* Two steps may conflict in several ways, but are listed once. The address of its text identifies a step. */
         bool is_repeat = first->text == previous_first && second->text == previous_second;
         previous_first = first->text;
         previous_second = second->text;

@@ -25,14 +25,15 @@ static struct operations_life *commit_early(const struct operations *history) {
 }
 
 /* Judges again with each commit right after its last step, and notes the answers that change. */
-static void judge_early(const struct judge_graph *late, struct verdict *verdict) {
-    struct operations history = *late->history;
-    struct judge_graph graph = *late;
+static void judge_early(const struct judge_graph *late_graph, struct verdict *verdict) {
+    struct operations history = *late_graph->history;
+    struct judge_graph graph = *late_graph;
     struct verdict early = {0};
-    history.lives = commit_early(late->history);
+    history.lives = commit_early(late_graph->history);
     graph.history = &history;
     judge_sweep(&history, &early);
 
+    /* Cascadeless, strict and rigorous. */
     for (enum judge_property p = JUDGE_CASCADELESS; p <= JUDGE_RIGOROUS; p++) {
         if (verdict->properties[p] == JUDGE_NO && early.properties[p] == JUDGE_YES) {
             text_add(&verdict->otherwise[p], "yes if each transaction commits right after its last step");
@@ -79,6 +80,7 @@ static bool add_sources(struct judge_graph *sources) {
             }
             sources->edges[sources->edge_count++] =
                 (struct judge_edge){.from = sources->nodes[write->life], .to = sources->nodes[op->life]};
+            /* For now, begin[n + 1] counts the edges of node n. */
             sources->begin[sources->nodes[write->life] + 1]++;
         }
     }

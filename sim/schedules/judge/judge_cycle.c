@@ -28,27 +28,27 @@ static inline bool is_reached(const struct judge_search *search, uint32_t node) 
  * reverse order. */
 static bool close_cycle(struct judge_search *search, uint32_t edge, size_t longest, struct judge_cycle *cycle) {
     const struct judge_graph *graph = search->graph;
-    uint32_t from = graph->edges[edge].from;
-    uint32_t start = graph->edges[edge].to;
+    uint32_t edge_source = graph->edges[edge].from;
+    uint32_t edge_target = graph->edges[edge].to;
     size_t head = 0, tail = 0;
-    search->round++; /* makes all nodes unreached */
-    search->stamp[start] = search->round;
-    search->queue[tail++] = start;
+    search->round++; /* a node counts as reached only if its stamp is the current round */
+    search->stamp[edge_target] = search->round;
+    search->queue[tail++] = edge_target;
 
-    /* Search breadth-first for a way back to `from`. Each level of the search adds an edge to the cycle. */
+    /* Search breadth-first for a way back to `edge_source`. Each level of the search adds an edge to the cycle. */
     size_t level_end = tail;
     size_t length = 1;
-    while (head < tail && length < longest && !is_reached(search, from)) {
+    while (head < tail && length < longest && !is_reached(search, edge_source)) {
         uint32_t node = search->queue[head++];
         for (size_t e = graph->begin[node]; e < graph->begin[node + 1]; e++) {
             uint32_t to = graph->edges[e].to;
             search->work++; /* beyond WORK_MAX, judge_cycle_find stops looking for a shorter cycle */
             bool is_allowed = (graph->edges[e].kind & search->path_kinds) != 0;
-            if (!is_allowed || is_reached(search, to) || search->component[to] != search->component[from]) {
+            if (!is_allowed || is_reached(search, to) || search->component[to] != search->component[edge_source]) {
                 continue;
             }
             search->stamp[to] = search->round;
-            search->by[to] = (uint32_t)e;
+            search->by[to] = (uint32_t)e; /* the edge by which it was reached */
             search->queue[tail++] = to;
         }
         if (head == level_end) {
@@ -56,12 +56,12 @@ static bool close_cycle(struct judge_search *search, uint32_t edge, size_t longe
             length++;
         }
     }
-    if (!is_reached(search, from)) {
+    if (!is_reached(search, edge_source)) {
         return false;
     }
 
     cycle->count = 0;
-    for (uint32_t node = from; node != start; node = graph->edges[search->by[node]].from) {
+    for (uint32_t node = edge_source; node != edge_target; node = graph->edges[search->by[node]].from) {
         vector_push(cycle, search->by[node]);
     }
     vector_push(cycle, edge);
@@ -110,6 +110,7 @@ static uint32_t first_on_cycle(const struct judge_graph *graph, const uint32_t *
         reached[component[graph->edges[edges[i]].to]] |= UINT64_C(1) << i;
     }
 
+    /* The components are visited in topological order, so one pass carries each bit along all paths. */
     for (size_t i = 0; i < graph->node_count; i++) {
         uint32_t node = order[i];
         uint64_t bits = reached[component[node]];
@@ -187,7 +188,8 @@ bool judge_cycle_find(const struct judge_graph *graph, unsigned need, unsigned p
     open_search(&search, graph, path);
     judge_graph_components(graph, need | path, search.component);
 
-    /* If find_single finds no edge, it returns OPERATIONS_NONE, which skips the loop. */
+    /* If the sets share no kind, the cycle has exactly one needed edge, and find_single finds the first candidate. If
+     * there is none, `start` becomes OPERATIONS_NONE, which exceeds every index and so skips the loop. */
     uint32_t start = 0;
     bool needs_exactly_one = (need & path) == 0;
     if (needs_exactly_one) {

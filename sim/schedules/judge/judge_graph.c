@@ -202,7 +202,8 @@ static void follow_scan(struct building *building, uint32_t index) {
     vector_push(now, ((struct judge_reader){.node = building->graph->nodes[op->life], .op = index}));
 }
 
-/* Finds each transaction's final write of each row, and the final write that precedes it. */
+/* Finds each transaction's final write of each row, and the final write that precedes it. A *touch* is a pair of an
+ * attempt and a row. Only committed writes count. */
 static void find_versions(struct building *building) {
     const struct operations *history = building->history;
     uint32_t *newest = mem_new(history->schedule->row_count, sizeof *newest);
@@ -314,7 +315,7 @@ void judge_graph_build(struct judge_graph *graph, const struct operations *histo
     for (uint32_t i = 0; i < history->op_count; i++) {
         const struct operation *op = &history->ops[i];
         if (op->kind == OPERATION_WRITE) {
-            building.rows[op->row].top = i;
+            building.rows[op->row].top = i; /* the newest write, even if it never commits */
         }
         if (!operations_counts(history, op)) {
             continue;
@@ -384,6 +385,7 @@ static uint32_t heap_pop(uint32_t *heap, size_t *count) {
     return top;
 }
 
+/* Sorts the nodes topologically. Returns false if the graph has a cycle. */
 bool judge_graph_order(const struct judge_graph *graph, uint32_t *order) {
     size_t *in_degree = mem_new(graph->node_count, sizeof *in_degree); /* each node's edges from unplaced nodes */
     uint32_t *heap = mem_new(graph->node_count + 1, sizeof *heap);     /* the nodes that can be placed next */
@@ -452,6 +454,8 @@ static void leave(struct tarjan *tarjan, uint32_t node, uint32_t *component) {
     }
 }
 
+/* Tarjan's algorithm for strongly connected components, on the edges whose kind is in `mask`. `path` replaces the
+ * recursion. Returns the number of components. */
 uint32_t judge_graph_components(const struct judge_graph *graph, unsigned mask, uint32_t *component) {
     size_t count = graph->node_count;
     struct tarjan tarjan = {.number = mem_new(count, sizeof *tarjan.number),

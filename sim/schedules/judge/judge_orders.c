@@ -51,6 +51,7 @@ bool verdict_has_order(const struct verdict *verdict, const int64_t *numbers, si
 
 /* Whether an arrow leads from each of these transactions to the next, and from the last to the first. */
 bool verdict_has_cycle(const struct verdict *verdict, const int64_t *numbers, size_t count) {
+    /* For each committed transaction: its place in `numbers`, from 1, or 0 if it is not named. */
     size_t *places = find_places(verdict, numbers, count);
     if (places == NULL) {
         return false;
@@ -64,7 +65,8 @@ bool verdict_has_cycle(const struct verdict *verdict, const int64_t *numbers, si
         if (!is_named || is_linked[from]) {
             continue;
         }
-        int64_t successor = numbers[from % count]; /* places count from 1, so `from` is the next index */
+        size_t index = from - 1;
+        int64_t successor = numbers[(index + 1) % count];
         if (successor == verdict->arrows.items[i].to) {
             is_linked[from] = true;
             links++;
@@ -82,6 +84,7 @@ struct order_search {
     size_t *obstacles;       /* for each member: its arrows from unplaced members, plus 1 if it is placed itself */
 };
 
+/* Groups the arrows by their source. obstacles[m] counts the arrows that lead to member m. */
 static struct order_search begin_search(const struct verdict *verdict) {
     size_t count = verdict->committed;
     struct order_search search = {.begin = mem_new(count + 1, sizeof *search.begin),
@@ -139,7 +142,8 @@ void verdict_list_orders(const struct verdict *verdict, size_t count_max, struct
             next = path[depth] + 1;
             continue;
         }
-        if (search.obstacles[next] > 0) {
+        bool is_placed_or_blocked = search.obstacles[next] > 0;
+        if (is_placed_or_blocked) {
             next++;
             continue;
         }
@@ -151,6 +155,7 @@ void verdict_list_orders(const struct verdict *verdict, size_t count_max, struct
             continue;
         }
 
+        /* The path is a whole order. No member is left to place, so the next rounds backtrack. */
         if (orders->count == count_max) {
             orders->has_more = true;
             break;

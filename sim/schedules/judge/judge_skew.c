@@ -66,12 +66,13 @@ static bool is_listed(const struct skew *skew, const struct operation *op, enum 
     return filter == SKEW_ALL || can_skew(skew, op);
 }
 
-/* Counting sort by row. The counts are shifted by two places: begin[r + 1] is first the place for the next operation
- * of row r, and so ends up as the start of row r + 1. */
+/* Groups the operations by row with a counting sort. In the end, row r has the entries from begin[r] up to begin[r +
+ * 1]. */
 static void collect(const struct skew *skew, enum operation_kind kind, enum skew_filter filter, struct rows *rows) {
     const struct operations *history = skew->history;
     size_t count = history->schedule->row_count;
     rows->begin = mem_new(count + 2, sizeof *rows->begin);
+    /* Count row r in begin[r + 2]. The running sums then leave the start of row r in begin[r + 1]. */
     for (size_t i = 0; i < history->op_count; i++) {
         const struct operation *op = &history->ops[i];
         if (is_listed(skew, op, kind, filter)) {
@@ -82,6 +83,7 @@ static void collect(const struct skew *skew, enum operation_kind kind, enum skew
         rows->begin[i] += rows->begin[i - 1];
     }
 
+    /* Entering the operations advances begin[r + 1] to the end of row r, which is the start of row r + 1. */
     rows->ops = mem_new(rows->begin[count + 1], sizeof *rows->ops);
     for (uint32_t i = 0; i < history->op_count; i++) {
         const struct operation *op = &history->ops[i];
@@ -162,7 +164,9 @@ struct returned {
     uint32_t first, last;
 };
 
-static void judge_update(struct skew *skew, const size_t *next, uint32_t write, struct returned returned) {
+/* Checks a write for a lost update or a stale read. `returned` has the first and the last read that gave this row to
+ * the writer's client, each as its index + 1, or 0 if there is none. */
+static void judge_update(struct skew *skew, const size_t *next_by_other, uint32_t write, struct returned returned) {
     const struct operations *history = skew->history;
     const struct operation *op = &history->ops[write];
 
@@ -175,19 +179,19 @@ static void judge_update(struct skew *skew, const size_t *next, uint32_t write, 
         read = OPERATIONS_NONE;
     }
 
-    uint32_t other = OPERATIONS_NONE;
+    uint32_t rival_write = OPERATIONS_NONE;
     bool rests_on_earlier_read = read < write; /* OPERATIONS_NONE exceeds every index */
     if (rests_on_earlier_read) {
-        other = write_between(skew, next, read, write);
+        rival_write = write_between(skew, next_by_other, read, write);
     }
-    if (other != OPERATIONS_NONE) {
-        judge_found_lost_update(history, skew->verdict, read, other, write);
+    if (rival_write != OPERATIONS_NONE) {
+        judge_found_lost_update(history, skew->verdict, read, rival_write, write);
     } else if (returned.first != 0) {
         /* No update is lost, but the client may have seen a value that was stale by the time of its write. */
         uint32_t first_returned = returned.first - 1;
-        other = write_between(skew, next, first_returned, write);
-        if (other != OPERATIONS_NONE && committed(history, history->ops[other].life)) {
-            judge_found_stale_read(history, skew->verdict, first_returned, other, write);
+        rival_write = write_between(skew, next_by_other, first_returned, write);
+        if (rival_write != OPERATIONS_NONE && committed(history, history->ops[rival_write].life)) {
+            judge_found_stale_read(history, skew->verdict, first_returned, rival_write, write);
         }
     }
 }
@@ -198,16 +202,17 @@ static void find_lost_updates(struct skew *skew) {
     size_t rows = history->schedule->row_count;
 
     /* For each place in all_writes: the place of the row's next write by another life. */
-    size_t *next = mem_new(writes->begin[rows], sizeof *next);
+    size_t *next_by_other = mem_new(writes->begin[rows], sizeof *next_by_other);
     for (size_t row = 0; row < rows; row++) {
         for (size_t at = writes->begin[row + 1]; at-- > writes->begin[row];) {
             bool is_last_of_row = at + 1 == writes->begin[row + 1];
             bool has_same_writer_next =
                 !is_last_of_row && history->ops[writes->ops[at]].life == history->ops[writes->ops[at + 1]].life;
-            next[at] = has_same_writer_next ? next[at + 1] : at + 1;
+            next_by_other[at] = has_same_writer_next ? next_by_other[at + 1] : at + 1;
         }
     }
 
+    /* For each attempt and row: the first and last read that the client saw, as index + 1. 0 means none. */
     struct returned *returned = mem_new(history->touch_count, sizeof *returned);
     for (uint32_t i = 0; i < history->op_count; i++) {
         const struct operation *op = &history->ops[i];
@@ -217,12 +222,12 @@ static void find_lost_updates(struct skew *skew) {
             }
             returned[op->touch].last = i + 1;
         } else if (op->kind == OPERATION_WRITE && operations_counts(history, op)) {
-            judge_update(skew, next, i, returned[op->touch]);
+            judge_update(skew, next_by_other, i, returned[op->touch]);
         }
     }
 
     mem_free(returned);
-    mem_free(next);
+    mem_free(next_by_other);
 }
 
 /* --- pairs --- */
@@ -256,34 +261,35 @@ static const struct skew_span *selected_span(const struct skew *skew, uint32_t t
 
 static bool both_exist(uint32_t a, uint32_t b) { return a != OPERATIONS_NONE && b != OPERATIONS_NONE; }
 
-/* Among the rows that `second` wrote after the selected life had read them, finds the two that were read first.
- * `earliest` receives touches of `second`, or OPERATIONS_NONE. */
+/* T1 is the selected attempt, and T2 is `second`. Among the rows that T2 wrote after T1 had read them, finds the two
+ * that T1 read first. `earliest` receives T2's records for these rows (indices of history->touches), or
+ * OPERATIONS_NONE. */
 static void find_overwritten_reads(const struct skew *skew, uint32_t second, uint32_t earliest[2]) {
     const struct operations *history = skew->history;
     uint32_t reads[2] = {OPERATIONS_NONE, OPERATIONS_NONE}; /* OPERATIONS_NONE exceeds every time */
     earliest[0] = earliest[1] = OPERATIONS_NONE;
 
     for (uint32_t t = history->lives[second].touches; t != OPERATIONS_NONE; t = history->touches[t].next_of_life) {
-        const struct skew_span *mine = selected_span(skew, t);
-        uint32_t write = skew->spans[t].last_write;
-        if (mine == NULL || !both_exist(mine->first_read, write) || mine->first_read >= write) {
+        const struct skew_span *t1_span = selected_span(skew, t);
+        uint32_t t2_write = skew->spans[t].last_write;
+        if (t1_span == NULL || !both_exist(t1_span->first_read, t2_write) || t1_span->first_read >= t2_write) {
             continue;
         }
 
-        if (mine->first_read < reads[0]) {
+        if (t1_span->first_read < reads[0]) {
             earliest[1] = earliest[0];
             reads[1] = reads[0];
             earliest[0] = t;
-            reads[0] = mine->first_read;
-        } else if (mine->first_read < reads[1]) {
+            reads[0] = t1_span->first_read;
+        } else if (t1_span->first_read < reads[1]) {
             earliest[1] = t;
-            reads[1] = mine->first_read;
+            reads[1] = t1_span->first_read;
         }
     }
 }
 
-/* Looks for this pattern: the selected life reads x, `second` writes x and y and commits, the selected life reads y.
- * For x it takes the earliest read of a row other than y. */
+/* Looks for r1(x) w2(x) w2(y) c2 r1(y), where T1 is the selected attempt and T2 is `second`. For x it takes T1's
+ * earliest read of a row other than y. Returns whether it has recorded a read skew. */
 static bool record_read_skew(struct skew *skew, uint32_t second) {
     const struct operations *history = skew->history;
     uint32_t commit = history->lives[second].end;
@@ -291,22 +297,23 @@ static bool record_read_skew(struct skew *skew, uint32_t second) {
     find_overwritten_reads(skew, second, earliest);
 
     for (uint32_t y = history->lives[second].touches; y != OPERATIONS_NONE; y = history->touches[y].next_of_life) {
-        const struct skew_span *mine_y = selected_span(skew, y);
-        const struct skew_span *its_y = &skew->spans[y];
+        const struct skew_span *t1_y = selected_span(skew, y);
+        const struct skew_span *t2_y = &skew->spans[y];
         bool reads_after_commit =
-            mine_y != NULL && both_exist(mine_y->last_read, its_y->last_write) && mine_y->last_read >= commit;
+            t1_y != NULL && both_exist(t1_y->last_read, t2_y->last_write) && t1_y->last_read >= commit;
         uint32_t x = earliest[0] == y ? earliest[1] : earliest[0];
         if (!reads_after_commit || x == OPERATIONS_NONE) {
             continue;
         }
 
-        const struct skew_span *mine_x = selected_span(skew, x);
-        if (mine_x->first_read < its_y->last_write) {
-            judge_found_pair(history, &skew->verdict->anomalies[ANOMALY_A5A], mine_x->first_read, its_y->last_write,
+        const struct skew_span *t1_x = selected_span(skew, x);
+        if (t1_x->first_read < t2_y->last_write) {
+            /* Each placeholder takes an operation: %T prints its transaction, %R its row and %S its step. */
+            judge_found_pair(history, &skew->verdict->anomalies[ANOMALY_A5A], t1_x->first_read, t2_y->last_write,
                              "%T read %R (%S), then %T wrote it (%S) and %R (%S) and committed, then %T read that (%S)",
-                             mine_x->first_read, mine_x->first_read, mine_x->first_read, skew->spans[x].last_write,
-                             skew->spans[x].last_write, its_y->last_write, its_y->last_write, mine_y->last_read,
-                             mine_y->last_read);
+                             t1_x->first_read, t1_x->first_read, t1_x->first_read, skew->spans[x].last_write,
+                             skew->spans[x].last_write, t2_y->last_write, t2_y->last_write, t1_y->last_read,
+                             t1_y->last_read);
             return true;
         }
     }
@@ -333,6 +340,8 @@ static void find_read_skews(struct skew *skew, uint32_t life) {
             continue;
         }
 
+        /* Try the attempts that wrote the row between this read and the reader's last read. claim_pair accepts each
+         * other committed attempt only once. */
         size_t end = skew->writes.begin[row + 1];
         for (size_t at = place_after(&skew->writes, row, first_read); at < end && skew->writes.ops[at] < last_read;
              at++) {
@@ -352,27 +361,27 @@ static void find_read_skews(struct skew *skew, uint32_t life) {
  * touch of T2. */
 static bool record_write_skew_on(struct skew *skew, uint32_t second, uint32_t y) {
     const struct operations *history = skew->history;
-    const struct skew_span *mine_y = selected_span(skew, y);
-    const struct skew_span *its_y = &skew->spans[y];
-    if (mine_y == NULL || !both_exist(mine_y->last_write, its_y->first_read) ||
-        mine_y->last_write < its_y->first_read) {
+    const struct skew_span *t1_y = selected_span(skew, y);
+    const struct skew_span *t2_y = &skew->spans[y];
+    if (t1_y == NULL || !both_exist(t1_y->last_write, t2_y->first_read) || t1_y->last_write < t2_y->first_read) {
         return false;
     }
 
     for (uint32_t x = history->lives[second].touches; x != OPERATIONS_NONE; x = history->touches[x].next_of_life) {
-        const struct skew_span *mine_x = selected_span(skew, x);
-        const struct skew_span *its_x = &skew->spans[x];
-        if (x == y || mine_x == NULL || !both_exist(mine_x->first_read, its_x->last_write)) {
+        const struct skew_span *t1_x = selected_span(skew, x);
+        const struct skew_span *t2_x = &skew->spans[x];
+        if (x == y || t1_x == NULL || !both_exist(t1_x->first_read, t2_x->last_write)) {
             continue;
         }
 
-        uint32_t later_read = MAX(mine_x->first_read, its_y->first_read);
-        if (later_read < mine_y->last_write && later_read < its_x->last_write) {
-            judge_found_pair(history, &skew->verdict->anomalies[ANOMALY_A5B], mine_x->first_read, its_x->last_write,
+        uint32_t later_read = MAX(t1_x->first_read, t2_y->first_read);
+        if (later_read < t1_y->last_write && later_read < t2_x->last_write) {
+            /* Each placeholder takes an operation: %T prints its transaction, %R its row and %S its step. */
+            judge_found_pair(history, &skew->verdict->anomalies[ANOMALY_A5B], t1_x->first_read, t2_x->last_write,
                              "%T read %R (%S) and %T read %R (%S), then %T wrote %R (%S) and %T wrote %R (%S)",
-                             mine_x->first_read, mine_x->first_read, mine_x->first_read, its_y->first_read,
-                             its_y->first_read, its_y->first_read, mine_y->last_write, mine_y->last_write,
-                             mine_y->last_write, its_x->last_write, its_x->last_write, its_x->last_write);
+                             t1_x->first_read, t1_x->first_read, t1_x->first_read, t2_y->first_read, t2_y->first_read,
+                             t2_y->first_read, t1_y->last_write, t1_y->last_write, t1_y->last_write, t2_x->last_write,
+                             t2_x->last_write, t2_x->last_write);
             return true;
         }
     }
@@ -402,6 +411,8 @@ static void find_write_skews(struct skew *skew, uint32_t life) {
             continue;
         }
 
+        /* Try the attempts that read the row between the writer's start and this write. claim_pair accepts each other
+         * committed attempt only once. */
         size_t begin = place_after(&skew->reads, row, history->lives[life].first);
         size_t end = skew->reads.begin[row + 1];
         for (size_t at = begin; at < end && skew->reads.ops[at] < last_write; at++) {

@@ -90,10 +90,11 @@ static void record_breach(struct sweep *sweep, enum judge_property property, con
 
 /* --- reads --- */
 
-/* Checks how and when the writer of the value that was read ends. This decides cascadeless, recoverable and G1a. */
-static void judge_source(struct sweep *sweep, uint32_t index) {
+/* Checks how and when the writer of the value that was read ends. This decides cascadeless, recoverable and G1a. In
+ * the messages, %T, %R and %S each take an operation, and print its transaction, row and step. */
+static void judge_source(struct sweep *sweep, uint32_t read) {
     const struct operations *history = sweep->history;
-    const struct operation *op = &history->ops[index];
+    const struct operation *op = &history->ops[read];
     if (op->seen == OPERATIONS_NONE || history->ops[op->seen].life == op->life) {
         return;
     }
@@ -101,10 +102,10 @@ static void judge_source(struct sweep *sweep, uint32_t index) {
     const struct operation *write = &history->ops[op->seen];
     const struct operations_life *reader = &history->lives[op->life];
     const struct operations_life *writer = &history->lives[write->life];
-    bool is_dirty_read = writer->end > index;
+    bool is_dirty_read = writer->end > read;
     if (is_dirty_read) {
-        record_breach(sweep, JUDGE_CASCADELESS, "%T read %R from %T, which had not committed (%S)", index, index,
-                      op->seen, index);
+        record_breach(sweep, JUDGE_CASCADELESS, "%T read %R from %T, which had not committed (%S)", read, read,
+                      op->seen, read);
     }
 
     if (reader->state != OPERATIONS_COMMITTED) {
@@ -116,20 +117,20 @@ static void judge_source(struct sweep *sweep, uint32_t index) {
         record_breach(sweep, JUDGE_RECOVERABLE,
                       is_full_rollback ? "%T read %R from %T and committed, but %T was rolled back"
                                        : "%T read %R from %T and committed, but %T undid that write",
-                      index, index, op->seen, op->seen);
+                      read, read, op->seen, op->seen);
         judge_found(history, sweep->verdict, ANOMALY_G1A,
-                    "%T committed after reading %R (%S) as written by %T (%S), a write that was rolled back", index,
-                    index, index, op->seen, op->seen);
+                    "%T committed after reading %R (%S) as written by %T (%S), a write that was rolled back", read,
+                    read, read, op->seen, op->seen);
     } else if (writer->state == OPERATIONS_ACTIVE) {
-        record_breach(sweep, JUDGE_RECOVERABLE, "%T read %R from %T and committed, but %T never did", index, index,
+        record_breach(sweep, JUDGE_RECOVERABLE, "%T read %R from %T and committed, but %T never did", read, read,
                       op->seen, op->seen);
         judge_found(history, sweep->verdict, ANOMALY_G1A,
                     "%T committed after reading %R (%S) as written by %T (%S), which never ended and is taken as "
                     "rolled back",
-                    index, index, index, op->seen, op->seen);
+                    read, read, read, op->seen, op->seen);
     } else if (writer->end > reader->end) {
-        record_breach(sweep, JUDGE_RECOVERABLE, "%T read %R from %T and committed before %T did", index, index,
-                      op->seen, op->seen);
+        record_breach(sweep, JUDGE_RECOVERABLE, "%T read %R from %T and committed before %T did", read, read, op->seen,
+                      op->seen);
     }
 }
 
@@ -181,6 +182,7 @@ static void judge_phantom(struct sweep *sweep, uint32_t index) {
     struct operations_image before = operations_image_of(history, op->row, op->seen);
     for (size_t i = 0; i < sweep->scanned_count && !sweep->verdict->anomalies[ANOMALY_P3].found; i++) {
         uint32_t predicate = sweep->scanned[i];
+        /* In `objects`, the predicates follow the rows. */
         uint32_t head = sweep->objects[history->schedule->row_count + predicate].readers;
         uint32_t scanner = find_other(sweep, head, op->life, SWEEP_READERS);
         if (scanner == OPERATIONS_NONE) {
@@ -198,6 +200,7 @@ static void judge_phantom(struct sweep *sweep, uint32_t index) {
     }
 }
 
+/* Checks a write against the other unfinished transactions that have written or read its row. */
 static void judge_write(struct sweep *sweep, uint32_t index) {
     const struct operation *op = &sweep->history->ops[index];
     struct object *object = &sweep->objects[op->row];

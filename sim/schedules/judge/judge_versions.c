@@ -80,6 +80,8 @@ static void insert_version(struct versions *versions, uint32_t write) {
     chain->items[place] = write;
 }
 
+/* Lists the committed versions of each row. A version's *place* in this chain counts from 1, and 0 is the initial
+ * row. */
 static void build_chains(struct versions *versions) {
     versions->chains = mem_new(versions->input->schedule->row_count, sizeof *versions->chains);
     versions->places = mem_new(versions->input->op_count, sizeof *versions->places);
@@ -99,11 +101,12 @@ static void build_chains(struct versions *versions) {
         }
     }
 
-    /* Give each read the place of the version that it saw, which the life `other` wrote. place_of needs a sorted
-     * list. */
+    /* place_of needs a sorted list. */
     if (versions->written.count > 0) {
         qsort(versions->written.items, versions->written.count, sizeof *versions->written.items, by_row_and_life);
     }
+
+    /* Give each read the place of the version that it saw. op->other is the writer of that version. */
     for (uint32_t i = 0; i < versions->input->op_count; i++) {
         const struct versions_op *op = op_at(versions, i);
         if (!op->write && op->other != VERSIONS_NONE) {
@@ -324,6 +327,7 @@ static void judge_source(struct versions *versions, uint32_t read) {
                                  : "%T saw a version of %R (%S) whose writer never ended and is taken as rolled back";
         judge_found(&versions->history, versions->verdict, ANOMALY_G1A, format, read, read, read);
     } else if (saw_discarded(versions, read)) {
+        /* The place is 0 if the writer has committed no version of this row at all. */
         bool was_replaced = versions->places[read] > 0;
         enum anomaly_name name = was_replaced ? ANOMALY_G1B : ANOMALY_G1A;
         judge_found(&versions->history, versions->verdict, name,
@@ -380,11 +384,12 @@ static bool are_concurrent(const struct versions *versions, uint32_t a, uint32_t
     return left->first < right->end && right->first < left->end;
 }
 
-/* T1 read x (`read`), and T2 wrote a later version of x (`other`). It is a read skew if T1 then read T2's write of
- * y. It is a write skew if T2 read y and T1 wrote a later version of y. */
-static void find_skews(struct versions *versions, const uint32_t *next_ops, uint32_t read, uint32_t other) {
+/* T1 read x (`read`), and T2 wrote a later version of x (`overwrite`). It is a read skew if T1 then read T2's write of
+ * y. It is a write skew if T2 read y and T1 wrote a later version of y. A place is the number of a version of a row,
+ * from 1. place_of returns 0 if the transaction wrote none. */
+static void find_skews(struct versions *versions, const uint32_t *next_ops, uint32_t read, uint32_t overwrite) {
     const struct versions_op *t1_read = op_at(versions, read);
-    const struct versions_op *t2_write = op_at(versions, other);
+    const struct versions_op *t2_write = op_at(versions, overwrite);
 
     /* Visit the operations of T1 and T2 in the order of the history. VERSIONS_NONE exceeds every index. */
     uint32_t next_of_reader = next_ops[read];
@@ -405,20 +410,20 @@ static void find_skews(struct versions *versions, const uint32_t *next_ops, uint
             uint32_t place = place_of(versions, op->row, t2_write->life);
             bool t1_saw_write_of_t2 = place > 0 && versions->places[i] >= place;
             if (t1_saw_write_of_t2) {
-                judge_found_pair(&versions->history, &versions->verdict->anomalies[ANOMALY_A5A], read, other,
+                judge_found_pair(&versions->history, &versions->verdict->anomalies[ANOMALY_A5A], read, overwrite,
                                  "%T read %R (%S) from before and %R (%S) from after %T wrote both", read, read, read,
-                                 i, i, other);
+                                 i, i, overwrite);
             }
         } else if (life_at(versions, t1_read->life)->committed) {
             uint32_t place = place_of(versions, op->row, t1_read->life);
             bool t2_missed_write_of_t1 = place > versions->places[i];
             if (t2_missed_write_of_t1) {
-                uint32_t mine = versions->chains[op->row].items[place - 1];
+                uint32_t t1_write = versions->chains[op->row].items[place - 1];
                 judge_found_pair(
-                    &versions->history, &versions->verdict->anomalies[ANOMALY_A5B], read, other,
+                    &versions->history, &versions->verdict->anomalies[ANOMALY_A5B], read, overwrite,
                     "%T read %R (%S) and wrote %R (%S), %T read %R (%S) and wrote %R (%S): neither saw what the "
                     "other wrote",
-                    read, read, read, mine, mine, i, i, i, other, other);
+                    read, read, read, t1_write, t1_write, i, i, i, overwrite, overwrite);
             }
         }
     }
@@ -477,7 +482,7 @@ static uint32_t *find_earliest_writers(const struct versions *versions) {
 
 static void judge_skew(struct versions *versions) {
     uint32_t *next_ops = link_operations(versions);
-    uint32_t *earliest = find_earliest_writers(versions);
+    uint32_t *earliest_begin = find_earliest_writers(versions);
     bool *may_skew = find_skew_candidates(versions);
     for (uint32_t i = 0; i < versions->input->op_count; i++) {
         const struct versions_op *op = op_at(versions, i);
@@ -489,10 +494,11 @@ static void judge_skew(struct versions *versions) {
             continue;
         }
 
-        /* Visit the later versions, until all remaining writers began after the reader's end. */
+        /* Visit the later versions, until all remaining writers began after the reader's end. Places count from 1, so
+         * the place of the version that was read is the index of the next one. */
         const struct chain *chain = &versions->chains[op->row];
         uint32_t reader_end = life_at(versions, op->life)->end;
-        for (size_t k = versions->places[i]; k < chain->count && earliest[chain->items[k]] < reader_end; k++) {
+        for (size_t k = versions->places[i]; k < chain->count && earliest_begin[chain->items[k]] < reader_end; k++) {
             uint32_t other = op_at(versions, chain->items[k])->life;
             if (other != op->life && are_concurrent(versions, op->life, other)) {
                 find_skews(versions, next_ops, i, chain->items[k]);
@@ -501,7 +507,7 @@ static void judge_skew(struct versions *versions) {
     }
 
     mem_free(may_skew);
-    mem_free(earliest);
+    mem_free(earliest_begin);
     mem_free(next_ops);
 }
 
@@ -555,10 +561,10 @@ static bool place_next(struct view *view, size_t placed) {
         return rows_fit(view);
     }
 
-    uint32_t *before = mem_new(rows, sizeof *before);
+    uint32_t *saved_versions = mem_new(rows, sizeof *saved_versions);
     bool found = false;
     if (rows > 0) {
-        memcpy(before, view->now, rows * sizeof *before);
+        memcpy(saved_versions, view->now, rows * sizeof *saved_versions);
     }
     for (uint32_t node = 0; node < graph->node_count && !found; node++) {
         if (view->used[node] || !life_fits(view, graph->lives[node])) {
@@ -567,17 +573,18 @@ static bool place_next(struct view *view, size_t placed) {
 
         view->used[node] = true;
         for (uint32_t row = 0; row < rows; row++) {
-            uint32_t place = place_of(view->versions, row, graph->lives[node]);
-            if (place > 0) {
-                view->now[row] = place;
+            uint32_t version = place_of(view->versions, row, graph->lives[node]);
+            bool writes_row = version > 0;
+            if (writes_row) {
+                view->now[row] = version;
             }
         }
         found = place_next(view, placed + 1);
         view->used[node] = false;
-        memcpy(view->now, before, rows * sizeof *before);
+        memcpy(view->now, saved_versions, rows * sizeof *saved_versions);
     }
 
-    mem_free(before);
+    mem_free(saved_versions);
     return found;
 }
 

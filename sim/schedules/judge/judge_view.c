@@ -93,8 +93,9 @@ static void clear_writes(uint32_t *writes, size_t count) {
 static void collect(struct view_search *view) {
     const struct operations *history = view->history;
     size_t rows = history->schedule->row_count;
-    uint32_t *own = mem_new(rows * view->count, sizeof *own); /* for each member and row: its last write so far */
-    clear_writes(own, rows * view->count);
+    /* For each member and row: its last write so far. */
+    uint32_t *member_writes = mem_new(rows * view->count, sizeof *member_writes);
+    clear_writes(member_writes, rows * view->count);
 
     for (uint32_t i = 0; i < history->op_count; i++) {
         const struct operation *op = &history->ops[i];
@@ -105,18 +106,21 @@ static void collect(struct view_search *view) {
         if (op->kind == OPERATION_READ) {
             collect_read(view, op, member);
         } else if (op->kind == OPERATION_WRITE) {
+            /* The write is now the latest of its row. Reads look up a member's own write by touch, and scans by
+             * row. */
             view->now[op->row] = i;
             view->own[op->touch] = i;
-            own[member * rows + op->row] = i;
+            member_writes[member * rows + op->row] = i;
         } else if (op->kind == OPERATION_SCAN) {
-            collect_scan(view, op, member, own + member * rows);
+            collect_scan(view, op, member, member_writes + member * rows);
         }
     }
 
     for (size_t m = 0; m < view->count; m++) {
         for (uint32_t row = 0; row < rows; row++) {
-            if (own[m * rows + row] != OPERATIONS_NONE) {
-                vector_push(&view->members[m].results, ((struct result){.row = row, .write = own[m * rows + row]}));
+            if (member_writes[m * rows + row] != OPERATIONS_NONE) {
+                vector_push(&view->members[m].results,
+                            ((struct result){.row = row, .write = member_writes[m * rows + row]}));
             }
         }
     }
@@ -124,7 +128,7 @@ static void collect(struct view_search *view) {
     /* Keep the final writes of the schedule. The search for an order then starts from the initial rows. */
     memcpy(view->last, view->now, rows * sizeof *view->last);
     clear_writes(view->now, rows);
-    mem_free(own);
+    mem_free(member_writes);
 }
 
 /* Whether the transaction can run after the set `placed`. It must read from the right writers, and it must not

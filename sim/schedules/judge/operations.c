@@ -105,10 +105,11 @@ static uint32_t touch(struct builder *builder, uint32_t life, uint32_t object) {
             history->touches = mem_vector_grow(history->touches, &history->touch_capacity, sizeof *history->touches);
         }
         struct operations_life *owner = &history->lives[life];
-        history->touches[history->touch_count++] =
+        uint32_t index = (uint32_t)history->touch_count++;
+        history->touches[index] =
             (struct operations_touch){.life = life, .object = object, .next_of_life = owner->touches};
-        *slot = (uint32_t)history->touch_count;
-        owner->touches = *slot - 1;
+        *slot = index + 1;
+        owner->touches = index;
     }
     return *slot - 1;
 }
@@ -210,9 +211,9 @@ static void undo_writes(struct builder *builder, uint32_t life, uint32_t op, uin
 static bool is_held(struct builder *builder, uint32_t life, uint32_t row, bool exclusive) {
     const struct operations *history = builder->history;
     struct row_state *state = &builder->rows[row];
-    uint32_t top = top_of(builder, row);
-    if (top != OPERATIONS_NONE) {
-        uint32_t writer = history->ops[top].life;
+    uint32_t newest_write = top_of(builder, row);
+    if (newest_write != OPERATIONS_NONE) {
+        uint32_t writer = history->ops[newest_write].life;
         if (writer != life && history->lives[writer].state == OPERATIONS_ACTIVE) {
             return true;
         }
@@ -297,7 +298,7 @@ static void change_row(struct builder *builder, uint32_t life, const struct sche
 }
 
 /* Records that the current step left out rows, at most once per step. */
-static void omit(struct builder *builder, uint32_t life, enum caveat_kind kind) {
+static void note_omission(struct builder *builder, uint32_t life, enum caveat_kind kind) {
     struct operations *history = builder->history;
     size_t count = history->omissions.count;
     if (count == 0 || history->omissions.items[count - 1].step != builder->step) {
@@ -316,7 +317,7 @@ static bool visit(struct builder *builder, uint32_t life, const struct schedule_
     bool locks = step->kind == SCHEDULE_UPDATE_LOCK || step->kind == SCHEDULE_SHARE_LOCK;
     if (is_skipped(builder, life, step, row)) {
         if (step->skip) { /* only SKIP LOCKED leaves the row out silently; NOWAIT reports an error */
-            omit(builder, life, CAVEAT_SKIPPED_ROWS);
+            note_omission(builder, life, CAVEAT_SKIPPED_ROWS);
         }
         return false;
     }
@@ -347,45 +348,46 @@ static bool may_match_again(const struct builder *builder, uint32_t predicate, u
 /* Whether the row would match the predicate if uncommitted changes of its last writer were undone. */
 static bool is_missed(struct builder *builder, uint32_t life, uint32_t predicate, uint32_t row) {
     const struct operations *history = builder->history;
-    uint32_t top = top_of(builder, row);
-    if (top == OPERATIONS_NONE) {
+    uint32_t newest_write = top_of(builder, row);
+    if (newest_write == OPERATIONS_NONE) {
         return false;
     }
-    uint32_t writer = history->ops[top].life;
+    uint32_t writer = history->ops[newest_write].life;
     if (writer == life || history->lives[writer].state != OPERATIONS_ACTIVE) {
         return false;
     }
 
-    uint32_t below = top;
-    while (below != OPERATIONS_NONE) {
-        bool survives_rollback = history->ops[below].gone == OPERATIONS_NONE && history->ops[below].life != writer;
+    /* Go back through the row's writes, to the one that a rollback of the writer would restore. */
+    uint32_t write = newest_write;
+    while (write != OPERATIONS_NONE) {
+        bool survives_rollback = history->ops[write].gone == OPERATIONS_NONE && history->ops[write].life != writer;
         if (survives_rollback) {
             break;
         }
-        if (may_match_again(builder, predicate, below)) {
+        if (may_match_again(builder, predicate, write)) {
             return true;
         }
-        below = history->ops[below].seen; /* the write that it overwrote */
+        write = history->ops[write].seen; /* the write that it overwrote */
         builder->work++;                  /* counts towards WORK_MAX */
     }
-    return operations_match(history, predicate, row, operations_image_of(history, row, below)) != OPERATIONS_NO;
+    return operations_match(history, predicate, row, operations_image_of(history, row, write)) != OPERATIONS_NO;
 }
 
 /* Whether the scan is complete: it skips no locked row and does not reach its limit. Otherwise records that rows
  * were left out. A row that another transaction is changing counts as skipped, even if its new value does not match. */
 static bool check_scan_complete(struct builder *builder, uint32_t life, const struct schedule_step *step) {
     const struct operations *history = builder->history;
-    uint32_t matches = 0, passed = 0;
+    uint32_t matches = 0, rows_examined = 0;
     for (size_t i = 0; i < history->schedule->row_count; i++) {
         uint32_t row = history->by_id[i];
         if (history->schedule->rows[row].table == step->table) {
-            passed++;
+            rows_examined++;
         }
 
         bool match = operations_match(history, step->predicate, row, current_image(builder, row)) != OPERATIONS_NO;
         if (is_skipped(builder, life, step, row) && (match || is_missed(builder, life, step->predicate, row))) {
             if (step->skip) {
-                omit(builder, life, CAVEAT_SKIPPED_ROWS);
+                note_omission(builder, life, CAVEAT_SKIPPED_ROWS);
             }
             return false;
         }
@@ -395,9 +397,10 @@ static bool check_scan_complete(struct builder *builder, uint32_t life, const st
 
         matches++;
         if (matches == step->limit) {
-            bool has_rejected_rows = matches < passed;
+            /* Only the returned rows will count as read. A caveat is needed if the scan has also examined others. */
+            bool has_rejected_rows = matches < rows_examined;
             if (has_rejected_rows) {
-                omit(builder, life, CAVEAT_LIMITED_SCAN);
+                note_omission(builder, life, CAVEAT_LIMITED_SCAN);
             }
             return false;
         }
@@ -604,6 +607,7 @@ bool operations_build(struct operations *history, const struct schedule *schedul
             return false;
         }
     }
+    /* In a schedule without any commit or rollback, all transactions are taken to commit. */
     if (!has_ends) {
         commit_all(&builder);
     }

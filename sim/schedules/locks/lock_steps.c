@@ -357,6 +357,7 @@ static void visit_rows(struct lock_replay *replay, void (*visit)(struct lock_rep
 
         struct lock_owner *owner = &replay->owners[step->txn];
         if (step->kind == SCHEDULE_BEGIN && owner->has_ended) {
+            /* The transaction restarts. */
             release_rest(replay, owner);
             vector_free(&owner->claims);
             *owner = (struct lock_owner){.attempt = owner->attempt + 1, .is_listed = owner->is_listed};
@@ -366,6 +367,7 @@ static void visit_rows(struct lock_replay *replay, void (*visit)(struct lock_rep
             release_rest(replay, owner);
         }
 
+        /* w1(x,@y) also reads y, which is not among the step's rows. Only the pass with replay_row checks accesses. */
         bool value_reads_row = step->value.form == SCHEDULE_INSIDE;
         bool checks_rules = visit == replay_row;
         if (value_reads_row && checks_rules) {
@@ -412,6 +414,7 @@ static bool holds_with_early_commits(const struct lock_replay *replay, int rule)
     return is_two_phase && !replay->has_ends && !replay->works_after_release[rule];
 }
 
+/* Completes the reason for each rule. broken_at is the first offending step, or 0 if the rule holds. */
 static void explain(const struct lock_replay *replay) {
     static const char *const reasons_if_kept[LOCK_RULES] = {
         "each read and write has its lock, and only held locks are released",
@@ -428,6 +431,7 @@ static void explain(const struct lock_replay *replay) {
         /* This begins the reason. The loop below completes it, unless `inherit` replaces it with an offence. */
         add_assumed_unlock(replay, &verdict->reasons[LOCK_RULE_LEGAL]);
     }
+    /* In each pair, an offence against the second rule also breaks the first. */
     inherit(verdict, LOCK_RULE_LEGAL, LOCK_RULE_WELL_FORMED);
     inherit(verdict, LOCK_RULE_LEGAL, LOCK_RULE_NO_CONFLICT);
     inherit(verdict, LOCK_RULE_STRICT, LOCK_RULE_TWO_PHASE);

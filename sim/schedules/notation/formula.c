@@ -26,6 +26,7 @@ static int64_t product(int64_t a, int64_t b, bool *overflows) {
 
 /* Sets *value to `a operation b`. Returns NULL, or a problem. */
 static const char *apply(char operation, struct fraction a, struct fraction b, struct fraction *value) {
+    /* Turn a division into a multiplication, and a subtraction into an addition. */
     if (operation == '/') {
         if (b.numerator == 0) {
             return "divides by zero";

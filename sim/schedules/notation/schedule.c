@@ -239,7 +239,7 @@ static void reset_schedule_state(struct schedule_parser *parser) {
     parser->adjoins_previous = false;
     parser->has_txn_prefix = false;
     parser->is_across_table = false;
-    parser->has_ends = false;
+    parser->has_e_steps = false;
     parser->has_lock_steps = false;
     parser->has_validation = false;
 }
@@ -316,11 +316,12 @@ static struct schedule_marks *marks_of(struct schedule_parser *parser, uint32_t 
 }
 
 /* Resolves a rollback to the newest savepoint with the step's name, and discards later savepoints. */
-static void resolve_rollback(struct schedule_parser *parser, struct schedule_marks *marks, struct schedule_step *step) {
-    for (size_t i = marks->count; i-- > 0;) {
-        if (marks->items[i].name == step->savepoint) {
-            step->target = marks->items[i].step;
-            marks->count = i + 1;
+static void resolve_rollback(struct schedule_parser *parser, struct schedule_marks *own_savepoints,
+                             struct schedule_step *step) {
+    for (size_t i = own_savepoints->count; i-- > 0;) {
+        if (own_savepoints->items[i].name == step->savepoint) {
+            step->target = own_savepoints->items[i].step;
+            own_savepoints->count = i + 1;
             return;
         }
     }
@@ -329,8 +330,8 @@ static void resolve_rollback(struct schedule_parser *parser, struct schedule_mar
     VECTOR(const char *) candidates = {0};
     char suggestion[SCHEDULE_NAME_MAX + 32];
     const char *name = parser->savepoints.items[step->savepoint];
-    for (size_t i = 0; i < marks->count; i++) {
-        vector_push(&candidates, parser->savepoints.items[marks->items[i].name]);
+    for (size_t i = 0; i < own_savepoints->count; i++) {
+        vector_push(&candidates, parser->savepoints.items[own_savepoints->items[i].name]);
     }
     text_suggestion(suggestion, sizeof suggestion, name, candidates.items, candidates.count);
     schedule_mistake(parser->book, parser->source, step->line, step->column, "T%s has no savepoint %s here%s",
@@ -376,7 +377,8 @@ void schedule_read_steps(struct schedule_parser *parser) {
     for (bool first = true; parser->at < parser->end; first = false) {
         bool allows_only_one_step = parser->joins_lines && !parser->is_script && !parser->in_cell;
         if (!first && allows_only_one_step) {
-            /* This ends the trial of has_one_step_per_line. */
+            /* has_one_step_per_line parses the text on trial, with joins_lines set. This flag gives it the answer
+             * no. */
             parser->has_line_of_several_steps = true;
             return;
         }
@@ -493,7 +495,7 @@ void schedule_parse(struct schedule_book *book, const char *source, const char *
     for (size_t i = schedules_before; i < book->count; i++) {
         steps += book->schedules[i].step_count;
     }
-    const char *kept_text = book->texts[texts_before];
+    const char *kept_text = book->texts[texts_before]; /* the copy that read_text has made first */
     schedule_sum_up_foreign(book, source, kept_text, mistakes_before, steps);
 }
 

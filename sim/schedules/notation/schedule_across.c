@@ -74,7 +74,8 @@ static void add_time(struct across_times *times, struct cell word, int64_t time)
     times->letter = letter_of_time(word);
 }
 
-/* Splits the line into words at any delimiter, because only the order of the times matters. */
+/* Reads a heading such as `Time | t1 | t2`. The result is not `present` if the line is none. Any delimiter separates
+ * the words, because only the order of the times matters. */
 static struct across_times read_times(const struct schedule_line *line) {
     const struct across_times none = {0};
     struct across_times times = {0};
@@ -87,7 +88,7 @@ static struct across_times read_times(const struct schedule_line *line) {
         int64_t time;
         if (cell_is_time(word, &time)) {
             if (times.count == 0) {
-                times.has_corner = at > first_cell;
+                times.has_corner = at > first_cell; /* a title or an empty cell precedes the times */
             }
             add_time(&times, word, time);
         } else if (cell_names_time(word)) {
@@ -150,16 +151,17 @@ static const char *after_filler(const char *at, const char *end) {
     return at;
 }
 
-/* An aligned cell also ends before a mark for an empty cell, or between two steps with brackets. */
+/* Returns the end of a cell in a table that is aligned with blanks. A tab or two blanks end the cell. A single blank
+ * ends it only after `)`, or before a mark for an empty cell. */
 static const char *aligned_end(const char *at, const char *line_end) {
     const char *end = at;
-    bool bracketed = false;
+    bool in_expression = false;
     for (; end < line_end; end++) {
         /* As in brackets, a single blank does not end the cell in an assignment such as `A = A + 1`. */
         if (schedule_one_of(*end, "([=")) {
-            bracketed = true;
+            in_expression = true;
         } else if (schedule_one_of(*end, ")]")) {
-            bracketed = false;
+            in_expression = false;
         }
         if (!schedule_blank(*end)) {
             continue;
@@ -169,7 +171,7 @@ static const char *aligned_end(const char *at, const char *line_end) {
         if (is_wide_gap) {
             break;
         }
-        if (bracketed) {
+        if (in_expression) {
             continue;
         }
         bool precedes_empty_mark = after_filler(end, line_end) > end + 1;
@@ -210,7 +212,7 @@ static void add_row(struct across_table *table, const struct schedule_line *line
         } else {
             start = at;
             end = cell_end(start, line->end, table->delimiter);
-            follows_gap = index > filled_cells;
+            follows_gap = index > filled_cells; /* an earlier cell was empty */
             at = end + 1;
         }
 
@@ -222,6 +224,8 @@ static void add_row(struct across_table *table, const struct schedule_line *line
             cell.at++;
         }
 
+        /* `from` and `until` give the cell's time: its index, or its columns on the screen if the cells are
+         * aligned. */
         struct across_cell item = {.cell = cell, .line = *line, .txn = txn, .from = index, .until = index + 1};
         if (aligned) {
             item.from = cell_advance(position, measured, start);
@@ -257,7 +261,8 @@ static bool is_remark(const struct schedule_line *line, char delimiter) {
         }
     }
 
-    bool has_value = false; /* A and C can be steps, or the titles of values */
+    /* The title A or C could also mean abort or commit. A number in the line shows that it names an item. */
+    bool has_value = false;
     for (const char *end; at < line->end; at = end + 1) {
         end = cell_end(at, line->end, delimiter);
         struct cell cell = cell_trimmed(at, end);
@@ -299,6 +304,7 @@ static void collect(struct across_table *table, struct schedule_line line) {
             }
         }
 
+        /* Keep the T or t of a title such as T1. A title such as `Txn 1` has no such letter. */
         bool is_long_title = schedule_letter(title.at[1]);
         table->letter = (char)(is_long_title ? 0 : *title.at);
         table->last = line;
@@ -391,6 +397,8 @@ static bool adjoins_list(const struct schedule_parser *parser, const struct acro
     return schedule_begins_step(schedule_after_blanks(next.start, next.end), next.end);
 }
 
+/* Whether lines such as `T1: r(x)`, with no line of times above them, are a table whose time runs from left to right.
+ * A long row has several steps, a gap is an empty cell before a step, and a clash is two steps in one column. */
 static bool is_across_without_times(const struct schedule_parser *parser, const struct across_table *table) {
     if (table->rows < 2 || schedule_in_column_table(parser)) {
         return false;
@@ -417,6 +425,7 @@ static bool is_across_without_times(const struct schedule_parser *parser, const 
     return !adjoins_list(parser, table) && find_clash(table) == NULL;
 }
 
+/* Whether the collected lines are a table whose time runs from left to right. */
 static bool is_across(const struct schedule_parser *parser, const struct across_table *table) {
     /* With T1 T2 above the table and t1 t2 at its left, the columns are the transactions. */
     bool runs_down = table->times.letter == 'T' && table->letter == 't';
@@ -424,6 +433,7 @@ static bool is_across(const struct schedule_parser *parser, const struct across_
         return false;
     }
 
+    /* The top and the left use the same letter, as in T1 T2 and T1 T2, so only the layout shows the direction. */
     if (is_symmetric(table)) {
         if (!table->times.has_corner || table->repeats || is_diagonal(table)) {
             return false;
@@ -449,6 +459,7 @@ static bool find_table(const struct schedule_parser *parser, struct schedule_lin
                        const char **tried) {
     const char *rest;
     struct across_times times = read_times(&line);
+    /* A table begins with a line of times, or else with the title of a transaction. */
     if (times.present) {
         if (!schedule_next_line(&line)) {
             return false;
@@ -492,8 +503,8 @@ bool schedule_across_begins(const struct schedule_line *line) {
 
 /* Reads the steps in the order of time. First it reports a table that leaves this order in doubt. */
 static void read_cells(struct schedule_parser *parser, struct across_table *table) {
-    const struct across_cell *stray = sort_columns(table);
-    const struct across_cell *clash = find_clash(table);
+    const struct across_cell *stray = sort_columns(table); /* a cell that overlaps two columns */
+    const struct across_cell *clash = find_clash(table);   /* a cell that shares its column with another */
     bool may_run_down = table->times.unordered || clash != NULL || !table->has_long_row;
     bool has_either_direction = titles_may_be_times(table) || (is_symmetric(table) && may_run_down);
     bool may_be_wrapped = clash != NULL || (table->times.count == 0 && goes_upwards(table));

@@ -91,9 +91,10 @@ bool schedule_begins_script(struct schedule_parser *parser) {
     return true;
 }
 
-/* Removes each e1 that precedes a c1 or a1, which then ends the transaction. */
+/* The step e1 ("end") normally commits T1. If T1's next step is c1 or a1, that step decides instead, and e1 is
+ * removed. */
 void schedule_merge_ends(struct schedule_parser *parser) {
-    if (!parser->has_ends) {
+    if (!parser->has_e_steps) {
         return;
     }
 

@@ -52,7 +52,8 @@ struct doubt_span {
     bool read_first;
 };
 
-/* Returns, for each entry of the row list, the span that it belongs to. */
+/* Each entry of the row list is an access of a transaction to a row. Returns its span for each entry: the first and
+ * the last step of that transaction on that row. */
 static struct doubt_span *find_spans(const struct schedule *schedule, size_t entries) {
     struct names pairs = {0};
     uint32_t *numbers = mem_new(entries, sizeof *numbers);
@@ -60,6 +61,7 @@ static struct doubt_span *find_spans(const struct schedule *schedule, size_t ent
     for (size_t i = 0; i < schedule->step_count; i++) {
         const struct schedule_step *step = &schedule->steps[i];
         for (uint32_t k = step->first_row; k < step->first_row + step->row_count; k++) {
+            /* A table of names numbers the pairs of transaction and row. */
             char key[KEY_BYTES];
             int length = snprintf(key, sizeof key, "%" PRIu32 " %" PRIu32, step->txn, schedule->row_list[k]);
             size_t known = pairs.count;
@@ -131,7 +133,8 @@ static size_t stem_length(const char *name) {
     return length;
 }
 
-/* In a multiversion history, each transaction Ti writes only names that end in i, and x0 and x1 are the same row. */
+/* Warns if the schedule looks like a multiversion history, such as r1(x0) w1(x1): each Ti writes only names that end
+ * in i, and two names have the same stem (here x). */
 static void warn_of_versions(struct schedule_parser *parser, const struct schedule *schedule) {
     const struct schedule_step *first_write = NULL;
     for (size_t i = 0; i < schedule->step_count; i++) {
@@ -154,6 +157,7 @@ static void warn_of_versions(struct schedule_parser *parser, const struct schedu
     struct names stems = {0};
     for (size_t i = 0; i < schedule->row_count; i++) {
         const char *name = schedule->rows[i].name;
+        /* Until a stem repeats, each row adds one, so the number of a stem is also the index of its row. */
         uint32_t first = names_add(&stems, name, stem_length(name));
         bool repeats_stem = first < i;
         if (repeats_stem) {
@@ -210,6 +214,8 @@ void schedule_raise_doubts(struct schedule_parser *parser, const struct schedule
         warn_of_versions(parser, schedule);
     }
 
+    /* The remaining checks concern schedules in consecutive lines, which may be meant as one. Any other schedule
+     * starts a new series. */
     if (!parser->adjoins_previous) {
         names_free(&parser->earlier_txns);
         parser->unended.count = 0;

@@ -31,6 +31,7 @@ bool schedule_skip_caption(struct schedule_parser *parser) {
         return false;
     }
 
+    /* Without its first letter, the word matches in both cases. */
     bool continues = memmem(at, (size_t)(line.end - at), "ontinued", strlen("ontinued")) != NULL;
     bool follows_table = schedule_in_column_table(parser) || parser->is_across_table;
     if (follows_table && !continues) {

@@ -36,6 +36,7 @@ static bool is_among(const struct schedule_step *step, const char *letters) {
 
 static bool takes_limit(const struct schedule_step *step) { return is_among(step, "qus"); }
 
+/* Reports an unknown flag, and lists the flags that the step allows. Always returns false. */
 static bool refuse_flag(struct schedule_parser *parser, const struct schedule_step *step) {
     const char *start = parser->at;
     const char *end = schedule_find_any(start, parser->end, ": \t\r");
@@ -71,7 +72,7 @@ static bool take_limit(struct schedule_parser *parser, struct schedule_step *ste
     const char *start = parser->at;
     int64_t limit = 0;
     const char *name = parser->rows.items[parser->row_list.items[step->first_row]];
-    bool names_rows = step->row_count > 1 || !schedule_upper(name[0]);
+    bool names_rows = step->row_count > 1 || !schedule_upper(name[0]); /* a predicate begins with a capital */
     if (names_rows) {
         return schedule_fail(parser, start, "a limit needs a predicate, but this step names rows. Remove the limit");
     }

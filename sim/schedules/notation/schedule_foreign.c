@@ -43,11 +43,12 @@ static uint32_t line_number_of(const char *text, const char *place) {
 }
 
 /* Returns the name of the text's format, or NULL. Sets *number to the first line that shows it. */
-static const char *format_of(const char *text, uint32_t *number) {
+static const char *format_of(const char *text, uint32_t *line_number) {
+    /* Each of these formats is recognized by two strings that must both occur. */
     for (size_t i = 0; i < sizeof formats / sizeof formats[0]; i++) {
         const char *mark = strstr(text, formats[i].mark);
         if (mark != NULL && strstr(text, formats[i].also) != NULL) {
-            *number = line_number_of(text, mark);
+            *line_number = line_number_of(text, mark);
             return formats[i].name;
         }
     }
@@ -56,7 +57,7 @@ static const char *format_of(const char *text, uint32_t *number) {
     struct schedule_line line = schedule_before_lines(text, strlen(text));
     while (schedule_next_line(&line)) {
         const char *at = schedule_after_blanks(line.start, line.end);
-        *number = line.number;
+        *line_number = line.number;
         if (is_dbcop_line(at, line.end)) {
             return "a history in dbcop's text format";
         }

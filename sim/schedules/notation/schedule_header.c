@@ -274,14 +274,14 @@ static bool read_tests(struct schedule_parser *parser, struct schedule_predicate
         }
 
         schedule_skip_blanks(parser);
-        size_t joint_length = schedule_name_length(parser);
-        if (!schedule_word_is(parser->at, parser->at + joint_length, "and")) {
-            joint_length = strspn(parser->at, "&");
+        size_t conjunction_length = schedule_name_length(parser);
+        if (!schedule_word_is(parser->at, parser->at + conjunction_length, "and")) {
+            conjunction_length = strspn(parser->at, "&");
         }
-        if (joint_length == 0) {
+        if (conjunction_length == 0) {
             return true;
         }
-        parser->at += joint_length;
+        parser->at += conjunction_length;
     }
 }
 
@@ -383,7 +383,7 @@ bool schedule_at_timestamps(const struct schedule_parser *parser) {
            take_stamped_txn(&trial, &(int64_t){0});
 }
 
-static bool read_timestamp(struct schedule_parser *parser, int64_t number) {
+static bool read_timestamp(struct schedule_parser *parser, int64_t txn_number) {
     const char *start = parser->at;
     char digits[32];
     int64_t value;
@@ -405,7 +405,7 @@ static bool read_timestamp(struct schedule_parser *parser, int64_t number) {
         }
     }
 
-    size_t length = (size_t)snprintf(digits, sizeof digits, "%" PRId64, number);
+    size_t length = (size_t)snprintf(digits, sizeof digits, "%" PRId64, txn_number);
     uint32_t index = names_add(&parser->stamped, digits, length);
     bool is_repeated_txn = index < parser->timestamps.count;
     if (is_repeated_txn) {
@@ -415,7 +415,8 @@ static bool read_timestamp(struct schedule_parser *parser, int64_t number) {
     return true;
 }
 
-/* The lines above one schedule add up. A bare `ts` removes the timestamps. */
+/* Reads a line such as `ts T1=150 T2=200`. The first such line above a schedule discards the earlier timestamps, and
+ * further lines add to it. So a bare `ts` removes the timestamps. */
 void schedule_timestamp_line(struct schedule_parser *parser) {
     const char *start = parser->at;
     bool is_first_ts_line = parser->unused_ts_line == 0;
@@ -423,14 +424,14 @@ void schedule_timestamp_line(struct schedule_parser *parser) {
         names_free(&parser->stamped);
         parser->timestamps.count = 0;
     }
-    parser->unused_ts_line = parser->line;
+    parser->unused_ts_line = parser->line; /* reset to 0 when a schedule uses the timestamps */
 
     int64_t number;
     while (take_stamped_txn(parser, &number)) {
         if (read_timestamp(parser, number)) {
             parser->at = schedule_after_separators(parser->at, parser->end);
         } else {
-            parser->at = parser->end;
+            parser->at = parser->end; /* skip the rest of the line after a mistake */
         }
     }
 

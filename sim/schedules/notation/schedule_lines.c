@@ -41,6 +41,7 @@ static bool at_short_predicate(const struct schedule_parser *parser) {
         bool compares = schedule_one_of(*schedule_after_blanks(at, parser->end), "=!<>%");
         return compares || !begins_step;
     }
+    /* Any other subject is a mistake. It is reported as a bad predicate, unless the line can be steps or cells. */
     return !schedule_in_column_table(parser) && !begins_step;
 }
 
@@ -80,7 +81,8 @@ static bool read_header(struct schedule_parser *parser, const struct schedule_li
     return true;
 }
 
-/* A line that begins with an unknown word is probably a misspelled header line. It gets a single message. */
+/* A line that begins with an unknown word is probably a misspelled header line. It gets a single message. Returns
+ * whether it has reported the line. */
 static bool refuse_word(struct schedule_parser *parser) {
     struct schedule_head head = schedule_read_head(parser->at, parser->end, SCHEDULE_TXN_UNKNOWN);
     bool is_step = head.letter != 0 || head.prefix != SCHEDULE_NO_TXN;
@@ -218,6 +220,7 @@ static void read_line(struct schedule_parser *parser, const struct schedule_line
         }
     }
 
+    /* Skip an ordinal such as `1.` and a label such as `S1:`. */
     const char *label = schedule_after_ordinal(first, parser->end);
     parser->at = schedule_after_label(label, parser->end);
     bool has_ordinal = label != first;
@@ -256,6 +259,8 @@ bool schedule_next_line(struct schedule_line *line) {
         return false;
     }
 
+    /* A line break of LaTeX ends a line within a line of the file. The number then stays, and `offset` counts the
+     * bytes before the new line. */
     bool follows_latex_break = line->number > 0 && at[-1] != '\n';
     if (follows_latex_break) {
         line->offset += (uint32_t)(at - line->start);
@@ -313,6 +318,7 @@ void schedule_read_lines(struct schedule_parser *parser, char *text, size_t size
     }
     schedule_remove_step_numbers(parser, text, line);
 
+    /* The flag stops only the trial parse that tests whether the text has one step on each line. */
     while (!parser->has_line_of_several_steps && schedule_next_line(&line)) {
         struct schedule_line first = line;
         if (schedule_in_column_table(parser)) {

@@ -136,7 +136,8 @@ static void warn_of_first_ul(struct schedule_parser *parser, const struct schedu
         (int)ul->length, ul->text);
 }
 
-/* Decides what u1(x), s1(x) and ul1(x) mean in a schedule with lock steps. */
+/* Decides what u1(x), s1(x) and ul1(x) mean in a schedule with lock steps. s1(x) takes a shared lock, and u1(x)
+ * unlocks. ul1(x) takes an update lock if the schedule unlocks with u. Otherwise ul1(x) is the unlock. */
 static void resolve_spellings(struct schedule_parser *parser, struct schedule *schedule) {
     struct schedule_step *end = schedule->steps + schedule->step_count;
     bool unlocks_with_u = false;
@@ -182,7 +183,8 @@ static bool survey_steps(struct schedule_parser *parser, const struct schedule *
     return true;
 }
 
-/* Moves the lock steps to schedule->locks. Without accesses, each lock leaves the read or write that it implies. */
+/* Moves the lock steps to schedule->locks. If the schedule has no reads or writes, a write takes the place of each
+ * exclusive lock, and a read that of each shared lock. */
 static void move_locks(struct schedule *schedule, bool has_accesses) {
     uint32_t *places = mem_new(schedule->step_count, sizeof *places); /* the new index of each step */
     uint32_t kept = 0;
@@ -202,7 +204,7 @@ static void move_locks(struct schedule *schedule, bool has_accesses) {
         }
 
         places[i] = kept;
-        if (step.target != SCHEDULE_NONE) {
+        if (step.target != SCHEDULE_NONE) { /* the step of its savepoint may have moved */
             step.target = places[step.target];
         }
         schedule->steps[kept++] = step;

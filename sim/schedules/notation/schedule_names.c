@@ -47,6 +47,8 @@ static bool has_lower_case_name(const struct names *names) {
     return false;
 }
 
+/* Decides for each name whether it is a row, which is the default, or a predicate. ROLE_INFERRED is an undeclared
+ * predicate: a name in upper case among rows in lower case. */
 static void assign_roles(struct schedule_parser *parser, struct meaning *meanings) {
     bool case_decides = !parser->has_lock_steps && has_lower_case_name(&parser->rows);
     for (size_t i = 0; i < parser->rows.count; i++) {
@@ -80,7 +82,7 @@ static void assign_roles(struct schedule_parser *parser, struct meaning *meaning
     }
 }
 
-/* Renumbers a name that must be a row. */
+/* Replaces *row, the number of a name, with the number of its row. Reports a mistake if the name is no row. */
 static void need_row(struct schedule_parser *parser, const struct schedule_step *step, struct meaning *meanings,
                      uint32_t *row) {
     struct meaning *meaning = &meanings[*row];

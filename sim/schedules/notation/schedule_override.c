@@ -62,7 +62,8 @@ void schedule_override_text(const struct schedule_book *book, const struct sched
         struct schedule_parser line = first_word(at, at + strcspn(at, "#\r\n"));
         bool overridden = is_overridden(line, header);
 
-        /* A header line also ends the schedule above it, so a later one is replaced instead of removed. */
+        /* The new header goes before the first content. It also replaces each overridden line below the first
+         * schedule: such a line separates two schedules, which must not merge. */
         bool is_replaced = overridden && line_number > book->schedules[0].line;
         bool is_first_content = !has_header && line.at < line.end;
         if (is_first_content || is_replaced) {

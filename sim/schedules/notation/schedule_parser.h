@@ -105,7 +105,7 @@ struct schedule_parser {
     bool in_output;                 /* the lines are a script's expected output */
     bool is_judged;                 /* as in schedule_header */
     bool has_lock_words;            /* the text has a lock step, so names may be like B4.2 or `Table Item` */
-    bool has_ends;                  /* a step has is_end */
+    bool has_e_steps;               /* a step is spelled e1 or end(T1), and so has is_end */
     bool new_block;                 /* a formula of LaTeX has begun since the last step */
     const char *tried_across;       /* no table whose time runs across begins before this place */
     bool warned[SCHEDULE_WARNINGS];

@@ -186,6 +186,8 @@ static void pad_with_blanks(struct latex_pass *pass) {
     pass->to = pass->from;
 }
 
+/* Replaces the LaTeX command at pass->from with its plain form. Returns false if it leaves the text as it is. A
+ * command that WRAPS keeps the text between its braces. */
 static bool take_command(struct latex_pass *pass) {
     char *name = pass->from + 1;
     char *end = name;
@@ -207,7 +209,7 @@ static bool take_command(struct latex_pass *pass) {
     }
 
     if (command->groups == WRAPS) {
-        pass->braces = pass->braces << 1 | 1; /* push a brace whose partner must be removed too */
+        pass->braces = pass->braces << 1 | 1; /* a stack of bits; 1: remove the closing brace too */
         end++;
     }
     if (command->plain != 0) {
@@ -217,7 +219,8 @@ static bool take_command(struct latex_pass *pass) {
     return true;
 }
 
-/* Removes the brace or the dollar sign at pass->from if it is markup. */
+/* Removes the brace or the dollar sign at pass->from if it is markup. Returns whether it did. pass->braces is a stack
+ * with a bit for each open brace, which is 1 if that brace was removed. */
 static bool take_mark(struct latex_pass *pass, bool begins_line) {
     const char *at = pass->from;
     bool removed = false;
@@ -233,7 +236,7 @@ static bool take_mark(struct latex_pass *pass, bool begins_line) {
         pass->from++;
         removed = true;
     } else if (*at == '$' && (pass->in_index || at[1] == '_')) {
-        pass->in_index = !pass->in_index;
+        pass->in_index = !pass->in_index; /* the $_1$ of T$_1$ */
         removed = true;
     }
 
@@ -265,6 +268,7 @@ static void remove_latex(char *text, size_t size) {
         bool is_own_comment = c == '#' || (c == '/' && pass.from[1] == '/');
 
         if (is_own_comment) {
+            /* A comment of the schedule notation stays in place, unchanged. */
             pad_with_blanks(&pass);
             pass.from += strcspn(pass.from, "\n");
             pass.to = pass.from;

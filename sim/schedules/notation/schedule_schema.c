@@ -39,7 +39,7 @@ static bool take_table(struct schedule_parser *parser, uint8_t *table) {
     }
 
     *table = find_table(parser, name, length);
-    bool is_new = *table == 0;
+    bool is_new = *table == 0; /* not found: table 0 is the default table, which has no name */
     if (is_new) {
         if (parser->named_tables == SCHEDULE_TABLES_MAX - 1) {
             return schedule_fail(parser, name, "at most %d tables can be declared", SCHEDULE_TABLES_MAX - 1);

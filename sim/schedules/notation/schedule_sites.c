@@ -85,10 +85,10 @@ void schedule_assign_sites(struct schedule_parser *parser, struct schedule *sche
     bool uses_site_besides_a = false;
     for (size_t i = 0; i < schedule->row_count; i++) {
         schedule->rows[i].site = schedule_group_of(parser, &parser->places, schedule->rows[i].name);
-        uses_site_besides_a |= schedule->rows[i].site > 0;
+        uses_site_besides_a |= schedule->rows[i].site > 0; /* in a row, site A is 0 */
     }
     for (size_t i = 0; i < schedule->step_count; i++) {
-        uses_site_besides_a |= schedule->steps[i].site > 1; /* in a step, site A is 1 */
+        uses_site_besides_a |= schedule->steps[i].site > 1; /* in a step, site A is 1, because 0 means none */
     }
 
     for (size_t i = 0; i < schedule->predicate_count; i++) {

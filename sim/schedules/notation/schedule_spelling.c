@@ -130,7 +130,8 @@ static char take_operation(const char **from, const char *end) {
     return 0;
 }
 
-/* Takes the transaction of `Abort T1`, `commit 1`, `r 1 (A)`, `R_T1(A)`, `commit(T1)` or `read(T1, x)`. */
+/* Takes the transaction of `Abort T1`, `commit 1`, `r 1 (A)`, `R_T1(A)`, `commit(T1)` or `read(T1, x)`. `implied` says
+ * that a column or a prefix such as `T1:` already gives the transaction. */
 static void take_later_txn(struct schedule_head *head, const char *end, bool implied) {
     bool has_rows = !schedule_one_of(head->letter, "bcav"); /* begin, commit, abort, validate */
     const char *at = schedule_after_blanks(head->end, end);
@@ -139,6 +140,7 @@ static void take_later_txn(struct schedule_head *head, const char *end, bool imp
     (void)take(&at, end, "_");
     at = schedule_after_blanks(at, end);
     if (!schedule_take_txn(&at, end, &number)) {
+        /* A bare number will do too, except in `read(1`, where a row is expected. */
         bool is_place_of_row = bracket && has_rows;
         if (is_place_of_row || !schedule_take_number(&at, end, &number)) {
             return;
@@ -161,7 +163,7 @@ static void take_later_txn(struct schedule_head *head, const char *end, bool imp
     head->in_brackets = bracket && has_rows;
 }
 
-/* Some operations depend on the text after the head. */
+/* Corrects the operation of a head that no bracket follows. */
 static void read_context(struct schedule_head *head, const char *end) {
     const char *next = schedule_after_blanks(head->end, end);
     if (head->in_brackets || schedule_begins_with(next, end, "([")) {
@@ -169,15 +171,16 @@ static void read_context(struct schedule_head *head, const char *end) {
     }
 
     enum lock_mode mode = schedule_lock_modes[head->lock];
-    bool is_intention_lock = mode != lock_direct(mode);
-    if (is_intention_lock) { /* the words "is" and "six" in a remark */
+    bool is_intention_lock = mode != lock_direct(mode); /* lock_direct strips the intention */
+    if (is_intention_lock) { /* without a row, "is" and "six" are English words, and no step */
         head->letter = 0;
         head->number = SCHEDULE_NO_TXN;
         head->end = head->word_end;
     } else if (head->letter == 's' && head->number != SCHEDULE_NO_TXN && schedule_after_name(next, end) != next + 1) {
-        head->letter = 'b'; /* s1 without a row starts T1 */
+        head->letter = 'b'; /* no row of one letter follows, so s1 means "start T1" */
     } else if (schedule_one_of(head->letter, "vwc") && take(&next, end, "?")) {
-        if (head->letter == 'w') { /* WRITE? is the write phase */
+        /* VALIDATE?, WRITE? or COMMIT?. WRITE? is the write phase after a validation, and so the commit. */
+        if (head->letter == 'w') {
             head->letter = 'c';
         }
         head->end = next;
@@ -305,7 +308,7 @@ const char *schedule_after_label(const char *start, const char *end) {
         has_ampersand |= *at == '&';
     }
     bool has_usual_name = *start == 'S' || *start == 'H';
-    bool is_own_cell = has_usual_name && has_ampersand;
+    bool is_own_cell = has_usual_name && has_ampersand; /* as in LaTeX's `S_1 & r_1(x)` */
     bool has_sign = take(&at, end, ":=") || take(&at, end, ":") || take(&at, end, "=");
     if (!has_sign && !is_own_cell) {
         return start;

@@ -334,10 +334,11 @@ static bool take_brackets(struct reading *reading, bool opened) {
         closing = *at == '[' ? ']' : ')';
         parser->at = at + 1;
     }
+    /* respell copies the text from `inside` to `inside_end` into the step's standard spelling. */
     reading->inside = opened ? schedule_after_blanks(parser->at, parser->end) : parser->at;
     schedule_skip_blanks(parser);
 
-    if (reading->may_name_variable) {
+    if (reading->may_name_variable) { /* the t of READ(A,t) */
         parser->step_variable = find_variable(parser);
     }
     if (parser->step_variable != NULL) {
@@ -428,13 +429,14 @@ static bool take_head(struct reading *reading, const struct schedule_head *head)
         return false;
     }
 
+    /* SCHEDULE_LETTERS has the order of enum schedule_kind. */
     reading->step->kind = (enum schedule_kind)(strchr(SCHEDULE_LETTERS, head->letter) - SCHEDULE_LETTERS);
     reading->letter = head->letter;
     reading->step->is_end = schedule_one_of(*head->word, "eE"); /* e1 or end(T1) */
     parser->has_validation |= reading->step->kind == SCHEDULE_VALIDATE;
-    parser->has_ends |= reading->step->is_end;
+    parser->has_e_steps |= reading->step->is_end;
 
-    /* RepCRec's beginRO starts a read-only transaction. */
+    /* beginRO, of the RepCRec notation, starts a read-only transaction. No other word for a begin ends in O. */
     reading->says_read_only = head->letter == 'b' && schedule_one_of(head->word_end[-1], "oO");
     reading->step->read_only = reading->says_read_only;
 
@@ -452,7 +454,8 @@ static bool take_head(struct reading *reading, const struct schedule_head *head)
     return true;
 }
 
-/* Sets the step's text to the standard notation. Its flags extend from `flags` to the place read. */
+/* Sets the step's text to the standard notation, such as r1(x) for `read(T1, x)`. Its flags are the text from `flags`
+ * to parser->at. */
 static void respell(const struct reading *reading, const struct schedule_head *head, const char *flags) {
     struct schedule_parser *parser = reading->parser;
     struct schedule_step *step = reading->step;

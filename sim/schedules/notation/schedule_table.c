@@ -36,6 +36,7 @@ static bool title_is_step(struct cell title) {
     return names_operation && title.end - title.at > 1 && !cell_names_lock_manager(title);
 }
 
+/* Adds a column to the table for each title in the current line. */
 static void split_heading(const struct schedule_parser *parser, struct schedule_table *table) {
     bool aligned = table->delimiter == ' ';
     const char *measured = parser->line_start;
@@ -56,6 +57,7 @@ static void split_heading(const struct schedule_parser *parser, struct schedule_
         }
 
         int64_t txn = cell_txn(cell);
+        /* A title such as t1 could also be a time. */
         if (txn != SCHEDULE_NO_TXN && *cell.at == 't' && !schedule_letter(cell.at[1])) {
             table->lower_case = true;
         }
@@ -135,15 +137,16 @@ static int64_t first_time(const struct schedule_table *table, struct schedule_li
 /* Begins a schedule with the table. If a page break has only repeated the titles, the open schedule continues. */
 void schedule_table_open(struct schedule_parser *parser, struct schedule_table *table, struct schedule_line line) {
     struct schedule_table *above = &parser->table;
-    bool follows = above->count > 0 || parser->is_across_table;
-    bool repeats = has_same_txns(above, table);
-    int64_t time = CELL_CLOCK_TIME; /* unknown; it is below every real time */
+    bool follows_table = above->count > 0 || parser->is_across_table;
+    bool repeats_titles = has_same_txns(above, table);
+    const int64_t unknown_time = CELL_CLOCK_TIME; /* below every real time */
+    int64_t start_time = unknown_time;
     bool above_has_times = above->last_time > 0;
-    if (repeats && above_has_times) {
-        time = first_time(table, line);
+    if (repeats_titles && above_has_times) {
+        start_time = first_time(table, line);
     }
 
-    bool continues = time > above->last_time;
+    bool continues = start_time > above->last_time;
     if (continues) {
         for (size_t i = 0; i < table->count; i++) {
             table->items[i].used = above->items[i].used;
@@ -153,13 +156,13 @@ void schedule_table_open(struct schedule_parser *parser, struct schedule_table *
         table->last_time = above->last_time;
         vector_free(above);
     } else {
-        bool restarts = time != CELL_CLOCK_TIME && time < above->last_time;
-        if (repeats && !restarts && schedule_has_running_txn(parser)) {
+        bool restarts = start_time != unknown_time && start_time < above->last_time;
+        if (repeats_titles && !restarts && schedule_has_running_txn(parser)) {
             schedule_mistake_at(parser, parser->line_start, SCHEDULE_REPEATED_TITLES);
         }
         schedule_close(parser);
         schedule_open(parser);
-        parser->adjoins_previous = follows && !restarts;
+        parser->adjoins_previous = follows_table && !restarts;
     }
     parser->table = *table;
 }
@@ -216,9 +219,10 @@ static bool skip_number(struct schedule_parser *parser, const struct schedule_co
         return false;
     }
 
+    /* Below the titles t1 and t2, a cell T1 may name a transaction instead of a time. */
     bool may_be_txn = table->lower_case && *cell.at == 'T';
-    bool of_times = column != NULL && column->of_times && !may_be_txn;
-    if (of_times && time != CELL_CLOCK_TIME) {
+    bool in_time_column = column != NULL && column->of_times && !may_be_txn;
+    if (in_time_column && time != CELL_CLOCK_TIME) {
         if (time < table->last_time) {
             schedule_mistake_at(parser, cell.at, "this time is earlier than the time above it. Sort the lines by time");
         }
@@ -227,7 +231,8 @@ static bool skip_number(struct schedule_parser *parser, const struct schedule_co
 
     bool has_txn = column != NULL && column->txn != SCHEDULE_NO_TXN;
     bool in_margin = is_first && (table->delimiter == ' ' || !has_txn);
-    return of_times || schedule_digit(*cell.at) || (*cell.at == 't' && in_margin);
+    /* Outside a column of times, a bare number is always skipped, but t1 only in the left margin. */
+    return in_time_column || schedule_digit(*cell.at) || (*cell.at == 't' && in_margin);
 }
 
 /* Returns whether the cell held steps. `is_first`: the line has no earlier cell with content. */

@@ -83,7 +83,8 @@ void schedule_add_ancestors(struct schedule_parser *parser) {
         }
 
         size_t known = parser->rows.count;
-        bool is_new = names_add(&parser->rows, parent, strlen(parent)) == known;
+        names_add(&parser->rows, parent, strlen(parent));
+        bool is_new = parser->rows.count > known;
         if (is_new && names_find(&parser->predicates, parent, strlen(parent)) != NAMES_NONE) {
             schedule_mistake(parser->book, parser->source, parser->first_line, /*column=*/1,
                              "%s was read as a predicate, but a `tree' line names it as a parent. Rename one of them",

@@ -33,9 +33,11 @@ static bool take_places(struct untitled_table *table, size_t from, size_t until)
     return true;
 }
 
-/* Returns false if the line has no step, or a cell whose place is taken. */
+/* Marks the places that the line's cells occupy. A place is the index of a cell, or a column of the screen if blanks
+ * align the cells. Returns false if the line has no step, or if an earlier line occupies one of its places. */
 static bool add_line(struct untitled_table *table, const struct schedule_line *line, char delimiter) {
     bool is_indented = schedule_blank(*line->start) || *line->start == '&';
+    /* In a plain list of steps, a continuation line is indented. */
     bool follows_other_line = table->until > 0;
     if (follows_other_line && !is_indented) {
         table->is_no_list = true;

@@ -19,7 +19,8 @@ void schedule_follow_validations(struct schedule_parser *parser, struct schedule
             continue;
         }
 
-        /* Each write commits, until a further step shows that it is not the last. */
+        /* The last write after a validation also commits the transaction. So each write gets `commits`, and loses it
+         * here when another step follows. */
         before->commits = false;
         if (step->kind == SCHEDULE_WRITE && step->predicate == SCHEDULE_NONE) {
             step->is_validated = true;

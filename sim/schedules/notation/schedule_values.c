@@ -210,6 +210,7 @@ static void add_print(struct schedule_parser *parser, uint32_t formula, struct c
     vector_push(&parser->values.prints, print);
 }
 
+/* Reads an assignment or a print. Returns false, without advancing, if there is none. */
 static bool read_formula(struct schedule_parser *parser) {
     struct formula_reader reader = {.parser = parser, .at = parser->at, .end = parser->end};
     struct cell rest = {parser->at, parser->end};
@@ -221,7 +222,7 @@ static bool read_formula(struct schedule_parser *parser) {
 
     uint32_t formula = take_formula(&reader);
     if (reader.failed) { /* an assignment such as `A := A mod 2` is skipped, unless that could lose a step */
-        bool has_second_statement = cell_end(rest.at, rest.end, ';') < rest.end - 1;
+        bool has_second_statement = cell_end(rest.at, rest.end, ';') < rest.end - 1; /* text follows a `;` */
         bool could_lose_step = has_second_statement || cell_may_hold_step(rest) || cell_has_bracket(rest);
         if (!assigns || could_lose_step) {
             return false;
@@ -267,6 +268,8 @@ bool schedule_read_formula(struct schedule_parser *parser) {
 
 /* --- steps --- */
 
+/* Each transaction has a variable for each row, which holds a formula. A read sets the variable, and a write without a
+ * value of its own writes it. */
 void schedule_follow_variables(struct schedule_parser *parser, struct schedule_step *step) {
     /* Beside lock steps, u1(x) and s1(x) unlock and lock, and read nothing. */
     bool is_locking_read = step->kind == SCHEDULE_UPDATE_LOCK || step->kind == SCHEDULE_SHARE_LOCK;

@@ -194,7 +194,8 @@ static void take_count(struct player *player, uint32_t number, struct play_step 
 void player_step_over(struct player *player, uint32_t number, const struct reply *reply) {
     struct player_txn *txn = &player->txns[number];
     if (txn->early_write != PLAY_NONE) {
-        /* A validation has made a later write in advance. The validation itself is not over yet. */
+        /* A validation runs the transaction's later writes in advance. This reply belongs to such a write, so the
+         * current step, the validation, stays open. */
         take_count(player, number, &player->play->steps[txn->early_write], reply);
         return;
     }
@@ -222,7 +223,8 @@ void player_step_over(struct player *player, uint32_t number, const struct reply
         player_undo_reads(player, &txn->actor->txn, index);
         break;
     case SCHEDULE_SAVEPOINT:
-        player->marks[index].statement = txn->actor->savepoints[0]; /* all savepoints share slot 0 */
+        /* Every savepoint uses the actor's slot 0, so save its value before the next one overwrites it. */
+        player->marks[index].statement = txn->actor->savepoints[0];
         txn->savepoint = index;
         break;
     default: break;
@@ -230,7 +232,7 @@ void player_step_over(struct player *player, uint32_t number, const struct reply
     close_step(player, number, PLAY_OK);
 }
 
-/* Resets a step so that it can run again. It keeps its any_value. */
+/* Resets a step so that it can run again. A write without a given value keeps the value that was chosen for it. */
 static void reset_step(struct player *player, uint32_t index) {
     struct play_step *step = &player->play->steps[index];
     step->outcome = PLAY_WAIT;
@@ -243,6 +245,8 @@ static void reset_step(struct player *player, uint32_t index) {
     step->resumed_after = PLAY_NONE;
     step->ran_after = player->now;
 
+    /* Mark the events of the step's earlier run as undone. `during` is the step that was issued last before an
+     * event. */
     for (size_t i = player->play->events.count; i-- > 0;) {
         struct play_event *event = &player->play->events.items[i];
         bool precedes_step = event->during < index;
@@ -341,6 +345,7 @@ static void note_wait(struct player *player, uint32_t number) {
 
     bool was_postponed = step->ran_after != PLAY_NONE;
     note(player, was_postponed ? PLAY_LATE_WAITS : PLAY_WAITS, txn->current, number);
+    /* The event lists the wounded blockers separately, unless the list of blockers is incomplete. */
     struct play_event *event = last_event(player);
     event->waits_for.is_cut = step->waits_for.is_cut;
     for (size_t i = 0; i < step->waits_for.count; i++) {
@@ -456,8 +461,8 @@ static void run_step(struct player *player, uint32_t index, uint32_t ran_after) 
         begin(player, number);
     }
 
-    bool is_written_step = index < player->schedule->step_count;
-    if (is_written_step) {
+    bool is_in_schedule = index < player->schedule->step_count; /* and is no appended commit */
+    if (is_in_schedule) {
         player->marks[index].outer = txn->savepoint;
     }
     /* A begin step has no statement for the walker. */

@@ -193,8 +193,8 @@ struct play_grounds player_cause_add(struct player *player, uint32_t number, enu
 
     /* SSI marks a pivot long before it refuses it. Other errors can come between. */
     bool is_pivot = notes->has_diagnosis && notes->diagnosis.kind == CAUSE_PIVOT;
-    bool is_for_later = is_pivot && reason != REASON_SSI_PIVOT;
-    if (notes->has_diagnosis && !is_for_later) {
+    bool explains_later_error = is_pivot && reason != REASON_SSI_PIVOT;
+    if (notes->has_diagnosis && !explains_later_error) {
         cause_add_diagnosis(player, &notes->diagnosis, reason, out);
     } else if (notes->locks.length > 0) {
         add_locks(&notes->locks, reason, name.text, out);
@@ -208,6 +208,7 @@ struct play_grounds player_cause_add(struct player *player, uint32_t number, enu
         cause_add_access(player, life, reason, out);
     }
 
+    /* The grounds are the text so far, without the conclusion that is added below. */
     struct play_grounds grounds = {.length = out->length};
     bool knows_rival = notes->diagnosis.other < player->lives.count;
     if (reason == REASON_TS_LATE && notes->has_diagnosis && knows_rival) {

@@ -40,7 +40,8 @@ static void take_request(void *context, const struct engine_lock *lock) {
     }
 }
 
-/* If `other` is not known, takes the first owner of a conflicting entry. */
+/* Called for each entry of a lock's queue. Notes whether conflict->other waits there, or holds a lock that blocks the
+ * request. If conflict->other is still NULL, the owner of the first conflicting entry becomes it. */
 static void compare_lock(void *context, const struct lock *lock) {
     struct conflict *conflict = context;
     if (lock->owner == conflict->txn || lock->gap != conflict->place.gap) {
@@ -104,6 +105,7 @@ static void add_table(const struct player *player, int64_t index, struct text *o
     }
 }
 
+/* Names what the lock covers: the database, a table, a page, a gap or a row. */
 static void add_place(const struct player *player, const struct conflict *conflict, struct text *out) {
     const struct engine_lock *place = &conflict->place;
     uint32_t row = player_find_row(player, place->table, place->key);
@@ -287,6 +289,7 @@ void cause_add_request(struct player *player, const struct cause *cause, struct 
     } else {
         bool is_gap = cause->mode == MODE_NONE;
         set_row(&conflict, row, cause->mode, is_gap);
+        /* Both visitors look for the rival in the row's queue, and set conflict.other. */
         lock_each(cc, row->record, cause->kind == CAUSE_REQUEST ? compare_lock : find_older_insert, &conflict);
     }
     if (conflict.other == NULL) {
@@ -353,14 +356,16 @@ static bool add_wound(struct player *player, const struct txn *waiter, const str
     return true;
 }
 
-/* Adds the chain "first waits for middle, which waits too", if it includes the victim. If the victim is at its end, the
- * same request may just have doomed `first`. */
+/* Explains a refusal by the chain "first waits for middle, which waits for last". Returns false, and adds nothing, if
+ * the victim is no part of such a chain. */
 static bool add_chain_through(struct player *player, const struct txn *first, const struct txn *middle,
                               const struct txn *victim, struct text *out) {
     if (!is_queued(middle)) {
         return false;
     }
 
+    /* If the victim is one of the two waiters, any blocker can be `last`. Otherwise `last` must be the victim. Only in
+     * such a chain may `first` be doomed already, because one request can doom both. */
     bool victim_waits = is_same(first, victim) || is_same(middle, victim);
     bool may_end_anywhere = victim_waits && !first->doomed;
     const struct txn *last = find_blocker(player, middle, victim, may_end_anywhere ? ANY_AGE : ONLY_WANTED);
@@ -421,6 +426,7 @@ void cause_add_waits(struct player *player, const struct txn *victim, enum reaso
         return;
     }
 
+    /* Under wait-die, only an older blocker explains the abort. An older transaction has a smaller `age`. */
     uint64_t age_limit = reason == REASON_WAIT_DIE ? victim->age : ANY_AGE;
     const struct txn *blocker = find_blocker(player, victim, /*wanted=*/NULL, age_limit);
     if (blocker == NULL) {

@@ -33,7 +33,8 @@ static const struct history_event *find_read(const struct player *player, uint32
     return read != NULL ? read : find_event(player, HISTORY_OWN, life, row);
 }
 
-/* The latest committed change of the row, or NULL. With `of_presence`, updates do not count. */
+/* The latest committed change of the row, or NULL. With `of_presence`, updates do not count. Sets *verb to the word
+ * for that change. */
 static const struct history_event *find_change(const struct player *player, uint32_t row, bool of_presence,
                                                const char **verb) {
     const struct history_event *found = NULL;
@@ -41,7 +42,8 @@ static const struct history_event *find_change(const struct player *player, uint
     for (size_t i = player_first_install(player, row); i != HISTORY_NO_EVENT;
          i = player->history.items[i].next_install) {
         const struct history_event *event = &player->history.items[i];
-        if (of_presence && event->absent == was_absent) {
+        bool keeps_presence = event->absent == was_absent;
+        if (of_presence && keeps_presence) {
             continue;
         }
 
@@ -89,10 +91,11 @@ static const char *verb_of_step(const struct player *player, uint32_t life) {
     uint32_t number = player->lives.items[life].txn;
     uint32_t step = player->txns[number].current;
     const struct cause_txn *notes = &player->causes->txns[number];
+    /* A commit has no row of its own, so the row is one of an earlier step. */
     if (is_ending(player, life)) {
         return "used";
     }
-    if (notes->at_source && notes->step == step) {
+    if (notes->at_source && notes->step == step) { /* it is at the y of w1(x,@y) */
         return "wants to read";
     }
     if (player->schedule->steps[step].predicate != SCHEDULE_NONE) {
@@ -192,6 +195,7 @@ static void add_pivot(const struct player *player, const struct diagnosis *diagn
     }
     text_add(out, "; ");
 
+    /* A transaction without a commit compares as the latest. The <= covers a reader that is the writer itself. */
     size_t commit = commit_of(player, writer);
     bool writer_committed_first = commit < commit_of(player, pivot) && commit <= commit_of(player, reader);
     if (writer_committed_first) {
@@ -209,7 +213,7 @@ static uint32_t add_edge_chain(const struct player *player, uint32_t start, uint
     uint32_t end = start;
     size_t length = 0;
     while (end != goal) {
-        const struct diagnosis *edge = find_edge(player, end, PLAY_NONE);
+        const struct diagnosis *edge = find_edge(player, end, PLAY_NONE); /* to any writer */
         if (edge == NULL) {
             break;
         }

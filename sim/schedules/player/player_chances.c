@@ -208,7 +208,8 @@ static void add_condition(const struct replay *replay, const struct play *other,
     }
 }
 
-/* Plays under the assumption, unless the outcome is already known to depend on this chance. */
+/* Plays the schedule again under another assumption about a chance, such as the time of purge. If the outcome differs,
+ * describes both outcomes. One such description for each chance is enough. */
 static void try_assumption(const struct replay *replay, enum play_chance chance, struct player_assumption assumption) {
     static const char *const beginnings[PLAY_CHANCES] = {[PLAY_PACE] = "Without pauses",
                                                          [PLAY_PURGE] = "If purge runs after each step",
@@ -301,15 +302,16 @@ static void try_wake_orders(const struct replay *replay, struct player_choices m
 
 void play_record(struct play *play, const struct schedule *schedule, const struct cc_ops *algorithm,
                  const void *options, unsigned records) {
-    struct player_choices met = player_play(play, schedule, algorithm, options, records,
-                                            &(struct player_assumption){.verdict = PLAYER_WHOLE_VERDICT});
+    struct player_choices choices = player_play(play, schedule, algorithm, options, records,
+                                                &(struct player_assumption){.verdict = PLAYER_WHOLE_VERDICT});
     struct replay replay = {.first = play, .options = options, .is_short = schedule->step_count <= SHORT_STEPS_MAX};
     bool has_lost_wake = play->lost_wake.length > 0;
     if ((records & PLAY_RECORD_CHANCES) == 0 || has_lost_wake) {
         return;
     }
 
-    if (met.has_timer && has_pace(algorithm)) {
+    /* Play again under other assumptions, to see whether the outcome depends on timing. */
+    if (choices.has_timer && has_pace(algorithm)) {
         try_paces(&replay);
     }
     if (player_has_purge(schedule, play->algorithm)) {
@@ -318,7 +320,7 @@ void play_record(struct play *play, const struct schedule *schedule, const struc
             try_assumption(&replay, PLAY_PURGE, (struct player_assumption){.driver.purge = PURGE_AT_ONCE});
         }
     }
-    if (met.races > 0) {
-        try_wake_orders(&replay, met);
+    if (choices.races > 0) {
+        try_wake_orders(&replay, choices);
     }
 }

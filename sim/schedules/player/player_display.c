@@ -166,16 +166,17 @@ void player_display_access(struct player *player, const struct txn *txn, const s
     struct text *out = &player->display->txns[player_number(actor_seen(txn))].remarks;
     const char *name = player->schedule->rows[player_row(player, row->table, row->key)].name;
     struct version *newest = store_newest(&player->driver.world.store, row->table, row->key, row->record);
+    /* With several versions, the access concerns the newest one that is not younger than the transaction. */
     struct version *base = newest;
     while (shows_each_version(player) && base->writer > txn->id) {
         base = base->older;
     }
-    uint64_t reader = player->ops.display->read_stamp(row->record, base);
+    uint64_t read_stamp = player->ops.display->read_stamp(row->record, base);
 
     if (status == CC_ABORT) {
-        if (writes && reader > txn->id) {
+        if (writes && read_stamp > txn->id) {
             text_add(out, "The write comes too late: ");
-            add_comparison(player, txn, "R-TS", name, base, reader, out);
+            add_comparison(player, txn, "R-TS", name, base, read_stamp, out);
             text_add(out, ".\n");
         } else if (base->writer > txn->id) {
             text_add(out, "The %s comes too late: ", writes ? "write" : "read");
@@ -189,7 +190,7 @@ void player_display_access(struct player *player, const struct txn *txn, const s
             bool is_final = status == CC_SKIP;
             add_obsolete(player, txn, name, newest, is_final, out);
         }
-    } else if (status == CC_OK && row->own != NULL && reader < txn->id) {
+    } else if (status == CC_OK && row->own != NULL && read_stamp < txn->id) {
         text_add(out, "A read of the transaction's own write does not change R-TS(%s).\n", name);
     }
 }
@@ -329,7 +330,7 @@ void player_display_note(struct player *player) {
     }
 }
 
-void player_display_open(struct player *player, bool records) {
+void player_display_open(struct player *player, bool is_wanted) {
     const struct schedule *schedule = player->schedule;
     const struct display *display = player->ops.display;
     if (display == NULL) {
@@ -337,8 +338,8 @@ void player_display_open(struct player *player, bool records) {
     }
 
     bool is_too_large = schedule->step_count > PLAY_DISPLAY_STEPS_MAX || schedule->row_count > PLAY_DISPLAY_ROWS_MAX;
-    player->play->is_too_large_to_display = records && is_too_large;
-    if (records && !is_too_large) {
+    player->play->is_too_large_to_display = is_wanted && is_too_large;
+    if (is_wanted && !is_too_large) {
         player->display = mem_new(1, sizeof *player->display);
         player->display->txns = mem_new(schedule->txn_count, sizeof *player->display->txns);
         if (schedule->timestamps != NULL && display->timestamp != DISPLAY_NO_TIMESTAMP) {
@@ -348,6 +349,8 @@ void player_display_open(struct player *player, bool records) {
         }
     }
 
+    /* Here the id of an attempt is its timestamp. So all transactions begin now, in the order of the given timestamps,
+     * even if nothing is displayed. */
     if (schedule->timestamps != NULL && display->timestamp == DISPLAY_ATTEMPT) {
         begin_all(player);
     }

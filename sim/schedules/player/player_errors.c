@@ -72,7 +72,7 @@ static bool will_recover(const struct player *player, uint32_t number) {
 }
 
 /* Replaces PHASE_ABORT. If the client will recover, it cancels the abort and undoes only the work since the latest
- * savepoint. */
+ * savepoint. Like every phase, it returns whether the actor continues at once. */
 bool player_abort_or_fail(struct world *world, struct actor *actor) {
     struct player *player = world->harness.world;
     uint32_t number = player_number(actor);
@@ -86,7 +86,8 @@ bool player_abort_or_fail(struct world *world, struct actor *actor) {
     actor->txn.reason = REASON_NONE;
     statement_undo(world, actor);
 
-    actor->step.savepoint = 0; /* all savepoints share slot 0 */
+    /* Load the latest savepoint into the actor's slot 0, and roll back to that slot. */
+    actor->step.savepoint = 0;
     actor->savepoints[0] = player->marks[player->txns[number].savepoint].statement;
     bool continues = walker_phases[PHASE_ROLLBACK_TO](world, actor);
 

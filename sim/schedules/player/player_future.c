@@ -81,7 +81,8 @@ void player_future_open(struct player *player) {
     future->holds = mem_new(schedule->row_count, sizeof *future->holds);
     future->ends = mem_new(schedule->step_count, sizeof *future->ends);
 
-    /* The loop runs backwards, because a step takes its end from the next step of its transaction. */
+    /* ends[i] is the next commit or rollback of step i's transaction. It follows from the entry of the transaction's
+     * next step, so the loop runs backwards. */
     for (uint32_t i = (uint32_t)schedule->step_count; i-- > 0;) {
         uint32_t next = player->links[i].next;
         future->ends[i] = PLAY_NONE;
@@ -158,8 +159,9 @@ static bool take_rows(struct player *player, const struct schedule_step *step) {
     return is_new;
 }
 
-/* Looks at the steps between the two rollbacks to savepoints that surround step `index`. Such a rollback may release
- * any lock, so the first statement after it needs a new one. A statement that READ ONLY forbids takes no lock. */
+/* Finds the transaction's last step that needs a new lock, as seen from step `index`. A ROLLBACK TO may release any
+ * lock. So the search starts at the previous ROLLBACK TO, and ends at the first statement after the next one, which
+ * always needs a lock. A statement that READ ONLY forbids takes no lock. */
 static struct player_outlook look_ahead(struct player *player, const struct player_txn *txn, uint32_t index) {
     const struct schedule_step *steps = player->schedule->steps;
     uint32_t at = index;
@@ -169,7 +171,7 @@ static struct player_outlook look_ahead(struct player *player, const struct play
     }
 
     struct player_outlook outlook = {.from = index, .until = end};
-    player->future->look++; /* invalidates all holds */
+    player->future->look++; /* forgets the locks that take_rows has noted in earlier calls */
     for (; at < end && at < player->schedule->step_count; at = player->links[at].next) {
         if (steps[at].kind == SCHEDULE_ROLLBACK_TO && at > index) {
             outlook.until = MIN(outlook.until, at);

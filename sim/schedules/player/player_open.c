@@ -109,7 +109,8 @@ static void open_rows(struct player *player) {
     player->keys = mem_new(row_list_length, sizeof *player->keys);
     for (size_t i = 0; i < schedule->step_count; i++) {
         const struct schedule_step *step = &schedule->steps[i];
-        /* A step with a predicate leaves an unused entry in row_list, which is not the number of a row. */
+        /* Go by the steps, not through all of row_list: a step with a predicate leaves an entry there that is no
+         * row. */
         for (uint32_t k = step->first_row; k < step->first_row + step->row_count; k++) {
             player->keys[k] = schedule->rows[schedule->row_list[k]].id;
         }

@@ -216,7 +216,7 @@ void player_states_note_deadlock(struct player *player, struct txn *const *cycle
 void player_states_close(struct player *player);
 
 /* player_display.c: applies the given timestamps, and records what the algorithm's `display` offers. */
-void player_display_open(struct player *player, bool records);
+void player_display_open(struct player *player, bool is_wanted);
 void player_display_close(struct player *player);
 /* Call it when an attempt or one of its branches begins. */
 void player_display_begin(struct player *player, struct txn *txn);

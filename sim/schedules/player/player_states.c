@@ -211,7 +211,9 @@ static uint32_t link_behind(struct topic *topic, uint32_t previous, const struct
     return topic->links.items[previous].next;
 }
 
-/* Continues the spans that are still in states->current, in the same order. Ends the others and begins the new ones. */
+/* A span is a fact, such as a held lock, with the range of events during which it is true. Compares the facts that are
+ * true at `event` (states->current) with the open spans. A span that is found again, in the same order, stays open.
+ * The other spans end, and each new fact begins one. */
 static void merge(struct player_states *states, enum play_topic name, int32_t event) {
     struct topic *topic = &states->topics[name];
     struct indices old = topic->open;
@@ -223,21 +225,21 @@ static void merge(struct player_states *states, enum play_topic name, int32_t ev
         topic->links.items[old.items[i]].span.until = event;
     }
 
-    uint32_t link = 0; /* the link of the previous span, or the head of the list */
-    size_t first = 0;  /* the place in `old` behind the latest match */
+    uint32_t link = 0;      /* the link of the previous span, or the head of the list */
+    size_t search_from = 0; /* the place in `old` behind the latest match */
     for (size_t i = 0; i < states->current.count && states->work <= WORK_MAX; i++) {
         const struct play_span *span = &states->current.items[i];
-        size_t at = first;
+        size_t at = search_from;
         while (at < old.count && !is_same(name, span, &topic->links.items[old.items[at]].span)) {
             at++;
         }
-        size_t comparisons = at - first;
+        size_t comparisons = at - search_from;
         states->work += VISIT_WORK + comparisons;
 
         bool is_old_span = at < old.count;
         if (is_old_span) {
             link = old.items[at];
-            first = at + 1;
+            search_from = at + 1;
         } else {
             link = link_behind(topic, link, span, event);
             states->span_count++;
@@ -255,6 +257,7 @@ static void finish(struct player *player, int32_t end) {
 
     for (enum play_topic name = 0; name < PLAY_TOPICS; name++) {
         struct topic *topic = &states->topics[name];
+        /* Link 0 is the head of the list, and holds no span. */
         for (uint32_t i = topic->links.items[0].next; i != 0; i = topic->links.items[i].next) {
             struct play_span span = topic->links.items[i].span;
             span.until = MIN(span.until, end);
@@ -324,7 +327,8 @@ void player_states_note_deadlock(struct player *player, struct txn *const *cycle
     for (size_t i = count; i-- > 0;) {
         struct txn_list blockers = {0};
         cc_blockers(world->ops, &world->cc, cycle[i], &blockers, SIZE_MAX); /* all of them */
-        /* PostgreSQL can find a cycle before it queues the request, which then has no blockers. */
+        /* Each member of the cycle waits for the previous one. Add that edge in any case: PostgreSQL can find a cycle
+         * before it queues the request, and cc_blockers then lists nothing. */
         size_t previous = i > 0 ? i - 1 : count - 1;
         vector_push(&blockers, cycle[previous]);
 

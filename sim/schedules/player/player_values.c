@@ -23,7 +23,7 @@ void play_add_fraction(struct fraction value, struct text *out) {
     }
     int64_t numerator = imaxabs(value.numerator);
 
-    /* SCHEDULE_CONSTANT_MAX is a power of ten. */
+    /* The decimal digits end if the denominator divides a power of ten, which SCHEDULE_CONSTANT_MAX is. */
     bool has_short_decimal_form = SCHEDULE_CONSTANT_MAX % value.denominator == 0;
     if (!has_short_decimal_form) {
         text_add(out, "%" PRId64 "/%" PRId64, numerator, value.denominator);
@@ -87,8 +87,8 @@ static bool waits_before(const struct play *play, const struct schedule_print *p
     return false;
 }
 
-/* A print runs at its written place, or later when the step above it in its column has finished. Returns the event
- * after which it runs, or PLAY_NONE if its transaction never gets there. */
+/* Returns the event after which a print runs, or PLAY_NONE if its transaction never gets there. A print runs where the
+ * schedule has it. If its transaction's previous step still waits then, it runs after that step. */
 static uint32_t event_of(const struct play *play, const struct schedule_print *print) {
     uint32_t last_before = 0;
     bool is_reached = true;
@@ -104,7 +104,8 @@ static uint32_t event_of(const struct play *play, const struct schedule_print *p
             }
             last_before = i;
         } else if (i == last_before + 1 && precedes(play, event->during, print)) {
-            /* The print also follows the next events, as long as steps above it have caused them. */
+            /* This event comes directly next, and happened while a step above the print was the latest. So it precedes
+             * the print too. */
             if (is_own && event->kind == PLAY_KILLED) {
                 is_reached = false;
             }

@@ -63,31 +63,34 @@ bool player_is_undone(const struct player *player, uint32_t write, uint32_t unti
     return false;
 }
 
-/* Whether the installed value was computed from the version that it follows, possibly in several steps. */
+/* Whether the installed value was computed from the version that it follows, possibly in several steps. Walks back
+ * through the attempt's events on the row: from a write to the read that gave its value, and, if that read saw the
+ * attempt's own write, on to that write. */
 static bool builds_on_predecessor(const struct player *player, size_t index) {
     const struct history_event *history = player->history.items;
     const struct history_event *install = &history[index];
-    uint32_t writer = install->step; /* the step whose source is sought; PLAY_NONE: the attempt's previous write */
+    uint32_t write_step = install->step; /* the step whose source is sought; PLAY_NONE: the attempt's previous write */
     for (size_t i = install->earlier_on_row; i != HISTORY_NO_EVENT; i = history[i].earlier_on_row) {
         const struct history_event *event = &history[i];
-        if (writer == PLAY_NONE) {
+        if (write_step == PLAY_NONE) {
             if (event->kind == HISTORY_WRITE && !player_is_undone(player, event->step, install->step)) {
-                writer = event->step;
+                write_step = event->step;
             }
             continue;
         }
 
-        bool ignores_old_value = judge_source_of(&player->schedule->steps[writer], install->row) == SCHEDULE_ANY;
+        bool ignores_old_value = judge_source_of(&player->schedule->steps[write_step], install->row) == SCHEDULE_ANY;
         if (ignores_old_value) {
             return false;
         }
 
-        if (history_is_read(event) && event->step <= writer && is_source(player->schedule, event, writer)) {
+        if (history_is_read(event) && event->step <= write_step && is_source(player->schedule, event, write_step)) {
             if (event->kind == HISTORY_READ) {
-                return event->other ==
-                       install->other; /* the version read and the version overwritten have one writer */
+                uint32_t writer_of_read = event->other;
+                uint32_t writer_of_predecessor = install->other;
+                return writer_of_read == writer_of_predecessor;
             }
-            writer = PLAY_NONE; /* the source is the attempt's own version */
+            write_step = PLAY_NONE; /* the source is the attempt's own version */
         }
     }
     return false;
@@ -214,35 +217,37 @@ static void swap_findings(struct judge_finding *a, struct judge_finding *b) {
     *b = other;
 }
 
-/* Replaces the phenomena and the properties from "recoverable" on with those of play->ran. */
+/* Judges the steps in the order in which they ran (play->ran). Takes from that verdict the phenomena, and the
+ * properties from "recoverable" to "rigorous". Returns false if the schedule is too large to judge. */
 static bool take_from_order(struct play *play) {
-    struct verdict order;
+    struct verdict as_ran;
     struct verdict *verdict = &play->verdict;
-    if (!judge_order(play, &order, /*conflicts=*/NULL)) {
+    if (!judge_order(play, &as_ran, /*conflicts=*/NULL)) {
         return false;
     }
 
     for (enum judge_property p = JUDGE_RECOVERABLE; p < JUDGE_PROPERTIES; p++) {
-        verdict->properties[p] = order.properties[p];
+        verdict->properties[p] = as_ran.properties[p];
         text_clear(&verdict->reasons[p]);
-        text_add(&verdict->reasons[p], "%s", text_string(&order.reasons[p]));
-        verdict->otherwise[p] = order.otherwise[p];
-        order.otherwise[p] = (struct text){0};
+        text_add(&verdict->reasons[p], "%s", text_string(&as_ran.reasons[p]));
+        verdict->otherwise[p] = as_ran.otherwise[p];
+        as_ran.otherwise[p] = (struct text){0};
     }
 
-    /* play->ran shows a private write as a constant. Only the versions tell whether it built on the old value. */
+    /* play->ran shows a private write as a constant, and so hides whether it built on the old value. A lost update
+     * (P4) then counts only if the verdict on the versions has found one too. */
     bool shows_sources = (play->algorithm->flags & CC_PRIVATE_WRITES) == 0;
     for (enum anomaly_name name = ANOMALY_P0; name < ANOMALY_G0; name++) { /* the phenomena */
         bool is_ruled_out = name == ANOMALY_P4 && !shows_sources && !verdict->anomalies[name].found;
         if (!is_ruled_out) {
-            swap_findings(&verdict->anomalies[name], &order.anomalies[name]);
+            swap_findings(&verdict->anomalies[name], &as_ran.anomalies[name]);
         }
     }
     if (shows_sources) {
-        swap_findings(&verdict->stale_read, &order.stale_read);
+        swap_findings(&verdict->stale_read, &as_ran.stale_read);
     }
 
-    verdict_free(&order);
+    verdict_free(&as_ran);
     return true;
 }
 

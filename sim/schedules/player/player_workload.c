@@ -116,8 +116,8 @@ static void set_rows(struct player *player, uint32_t number, const struct schedu
         step->first = predicate->first;
         step->last = predicate->last;
         step->condition = predicate->condition;
-        /* With if=, the second test is at most a bound on the id, which the range implies. So if= can take its
-         * place. */
+        /* A step has room for two tests, and if= takes the second. Nothing is lost: the parser allows if= only if the
+         * predicate's second test is at most a bound on the id, which `first` and `last` enforce. */
         extra->also = written->conditional ? expected : predicate->also;
         return;
     }
@@ -172,7 +172,8 @@ static bool writes_again(const void *state, const void *arguments, const void *r
 }
 
 static void set_step(struct player *player, uint32_t number, uint32_t index, struct step *step) {
-    /* An appended commit, or the last write of a validated transaction. */
+    /* Two steps commit without saying so: a step that was appended to the schedule, and the last write of a validated
+     * (sealed) transaction, whose validation has already made that write. */
     if (index >= player->schedule->step_count || player->txns[number].actor->txn.state == TXN_SEALED) {
         *step = (struct step){.kind = STEP_COMMIT};
         return;
@@ -228,6 +229,7 @@ static void next(void *state, const void *arguments, void *memory, const struct 
     struct player_txn *txn = &player->txns[number];
     struct player_registers *registers = memory;
 
+    /* A begin step gives the walker nothing to execute, so it is over as soon as the walker asks for a step. */
     if (registers->is_executing || is_begin(player, txn->current)) {
         registers->is_executing = false;
         player_step_over(player, number, reply);
