@@ -56,7 +56,8 @@ static void add_choice(struct lesson_reader *reader, const char *words) {
     text_add(&reader->lesson->question, "  (%u) %s", reader->choices, words);
 }
 
-/* Returns false if the line begins with no key. */
+/* Reads a line such as "predict: ...". Returns false if it begins with no key. The blank or "\n\n" separates the
+ * new words from those that the section already has. */
 static bool read_key(struct lesson_reader *reader, const char *line) {
     struct lesson *lesson = reader->lesson;
     const char *rest;
@@ -119,7 +120,7 @@ static void read_comment(struct lesson_reader *reader, char *comment) {
     struct lesson *lesson = reader->lesson;
     bool is_indented = strspn(comment, " ") > 2;
     const char *words = text_trim(comment);
-    const char *gap = advance_gap(reader, words, is_indented);
+    const char *separator = advance_gap(reader, words, is_indented);
     if (read_expectation(reader, words)) {
         return;
     }
@@ -135,14 +136,14 @@ static void read_comment(struct lesson_reader *reader, char *comment) {
     } else if (!reader->in_heading) {
         bool precedes_schedule = reader->next_schedule < lesson->book->count;
         struct text *target = precedes_schedule ? &lesson->remarks[reader->next_schedule] : &lesson->explanation;
-        append(target, gap, words);
+        append(target, separator, words);
     } else {
         bool began_section = false;
         if (!reader->is_explaining) {
             began_section = read_key(reader, words);
         }
         if (!began_section) {
-            append(reader->target, gap, words);
+            append(reader->target, separator, words);
         }
     }
 }

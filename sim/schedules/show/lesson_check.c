@@ -97,6 +97,7 @@ static void check_facts(struct checker *checker, const struct play *play, char *
 
 /* Checks `ALGORITHM KEY=VALUE: FACT; FACT`. Fills the empty text `error` if the line is unusable. */
 static void check_line(struct checker *checker, const struct schedule *schedule, char *words, struct text *error) {
+    /* Each strsep cuts off the front. That leaves the facts in `words`, and the KEY=VALUE pairs in `settings`. */
     char *settings = squeeze(strsep(&words, ":"));
     char *name = strsep(&settings, " ");
     spelling_lower(name, strlen(name));

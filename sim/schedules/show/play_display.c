@@ -185,7 +185,7 @@ static size_t panel_end(const struct stamp_table *table, size_t first, size_t wi
     return table->columns.count;
 }
 
-static void add_stamps(const struct play *play, size_t width, struct text *out) {
+static void add_stamps(const struct play *play, size_t line_width, struct text *out) {
     /* The timestamps are sorted. A column of numbers is at least as wide as its title, "W-TS". */
     int64_t largest = play->timestamps.items[play->timestamps.count - 1].value;
     struct stamp_table table = {.play = play, .number_width = snprintf(NULL, 0, "%4" PRId64, largest)};
@@ -200,9 +200,10 @@ static void add_stamps(const struct play *play, size_t width, struct text *out) 
         }
     }
 
+    /* A table that is wider than the line is split into several panels. */
     size_t first = 0;
     while (first < table.columns.count) {
-        size_t end = panel_end(&table, first, width);
+        size_t end = panel_end(&table, first, line_width);
         add_panel(&table, first, end, out);
         first = end;
     }

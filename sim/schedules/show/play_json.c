@@ -41,7 +41,7 @@ static json_t *json_lock(const struct play *play, const struct play_lock *lock) 
         row = json_string(play->schedule->rows[lock->row].name);
     }
 
-    bool table_has_name = lock->table > 0;
+    bool table_has_name = lock->table > 0; /* table 0 is the unnamed one */
     if (table_has_name && lock->level != PLAY_ON_DATABASE) {
         json_object_set_new(object, "table", json_string(play->schedule->tables[lock->table]));
     }
@@ -285,6 +285,7 @@ static void set_outcome(const struct play *play, const struct play_event *event,
     }
 }
 
+/* `scratch` is an empty text to work in. move_text empties it again. */
 static json_t *json_event(const struct play *play, const struct play_event *event, struct text *scratch) {
     static const char *const kinds[] = {
         [PLAY_DONE] = "done",       [PLAY_WAITS] = "waits", [PLAY_PUT_OFF] = "put_off",
@@ -321,6 +322,7 @@ static json_t *json_event(const struct play *play, const struct play_event *even
     return object;
 }
 
+/* `scratch` is an empty text to work in. move_text empties it again. */
 static json_t *json_span(const struct play *play, enum play_topic topic, const struct play_span *span,
                          struct text *scratch) {
     json_t *object = topic == PLAY_TOPIC_LOCKS ? json_lock(play, &span->lock) : json_object();
@@ -470,6 +472,7 @@ void play_json_add_sql(const struct play *play, json_t *object) {
         return;
     }
     text_clear(&sql);
+    /* A story also has the array "program". move_text clears `sql` after each step. */
     for (uint32_t i = 0; i < play->step_count; i++) {
         play_sql_add_step(play, i, &sql);
         move_text(json_array_get(json_object_get(object, "program"), i), "sql", &sql);

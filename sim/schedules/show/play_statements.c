@@ -272,7 +272,9 @@ static int64_t id_at(const struct play_sql_writer *writer, uint32_t position) {
 
 static void add_where(const struct play_sql_writer *writer) {
     const struct schedule_step *step = writer->step;
-    const char *joint = step->predicate != SCHEDULE_NONE ? "WHERE" : "AND"; /* the word before the next test */
+    /* The word before the next test. Without a predicate, the code below writes "WHERE id ..." itself, so a further
+     * test begins with AND. */
+    const char *joint = step->predicate != SCHEDULE_NONE ? "WHERE" : "AND";
     if (step->predicate != SCHEDULE_NONE) {
         const struct schedule_predicate *predicate = &writer->schedule->predicates[step->predicate];
         add_test(writer, &joint, predicate->condition);
@@ -317,6 +319,7 @@ static void add_value(const struct play_sql_writer *writer) {
         }
         return;
     case SCHEDULE_ADD: text_add(writer->out, "v"); break;
+    /* As in w1(x,@y+1), where the statement itself reads y. */
     case SCHEDULE_INSIDE: add_subquery(writer, &writer->schedule->rows[value->row]); break;
     }
 
@@ -485,8 +488,8 @@ static void add_session(const struct play_sql_writer *writer) {
     int64_t unit_ms = timeouts[writer->dialect].unit_ms;
     bool has_changed_timeout = timeout_ms >= 0;
     if (has_changed_timeout) {
-        text_add(writer->out, "%s %" PRId64 "; ", timeouts[writer->dialect].statement,
-                 (timeout_ms + unit_ms - 1) / unit_ms);
+        int64_t units_rounded_up = (timeout_ms + unit_ms - 1) / unit_ms;
+        text_add(writer->out, "%s %" PRId64 "; ", timeouts[writer->dialect].statement, units_rounded_up);
     }
 
     if (has_option(writer->play, "snapshot_isolation", "yes") && sql_is_innodb(writer->dialect)) {

@@ -97,7 +97,8 @@ void play_add_serial(const struct play *play, struct text *out) {
         return;
     }
 
-    if (caveats_add_assumption(&verdict->caveats, out)) {
+    bool has_added_assumption = caveats_add_assumption(&verdict->caveats, out);
+    if (has_added_assumption) {
         text_add(out, ": ");
     }
     if (play_read_uncommitted_value(play)) {

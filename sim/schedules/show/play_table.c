@@ -189,17 +189,17 @@ static void close_queue(const struct play_lock *last, struct text *out) {
     }
 }
 
-/* Adds one lock or request to the line of a lock table. `last` is the previous entry, or NULL. */
-static void add_lock(const struct play *play, const struct play_lock *lock, const struct play_lock *last,
+/* Adds one lock or request to a line such as "x: T1 S, T2 S (queue: T3 X)". `previous` is NULL for the first. */
+static void add_lock(const struct play *play, const struct play_lock *lock, const struct play_lock *previous,
                      const char *separator, struct text *out) {
-    bool continues_resource = last != NULL && is_same_resource(last, lock);
-    bool continues_queue = continues_resource && last->waits && lock->waits;
+    bool continues_resource = previous != NULL && is_same_resource(previous, lock);
+    bool continues_queue = continues_resource && previous->waits && lock->waits;
     if (!continues_queue) {
-        close_queue(last, out);
+        close_queue(previous, out);
     }
 
     if (!continues_resource) {
-        if (last != NULL) {
+        if (previous != NULL) {
             text_add(out, "%s", separator);
         }
         play_add_resource(play, lock, out);
@@ -349,10 +349,10 @@ static void measure(struct play_chart *chart) {
 }
 
 /* Adds the row with `cell` in the column of `txn`, or the titles if `txn` is PLAY_NONE. */
-static void add_row(const struct play_chart *chart, const char *head, uint32_t txn, const char *cell) {
+static void add_row(const struct play_chart *chart, const char *step_label, uint32_t txn, const char *cell) {
     const struct schedule *schedule = chart->play->schedule;
     struct text cells[1 + TXN_COLUMNS_MAX] = {0};
-    text_add(&cells[NUMBER_COLUMN], "%*s", chart->step_width, head);
+    text_add(&cells[NUMBER_COLUMN], "%*s", chart->step_width, step_label);
     for (uint32_t i = 0; i < schedule->txn_count; i++) {
         struct text *target = &cells[column_of(schedule, i)];
         if (txn == PLAY_NONE) {
@@ -360,7 +360,7 @@ static void add_row(const struct play_chart *chart, const char *head, uint32_t t
         } else if (i == txn) {
             text_add(target, "%s", cell);
         } else if (chart->waiting[i]) {
-            text_add(target, ":");
+            text_add(target, ":"); /* the colons form a dotted line below a step that waits */
         }
     }
 
@@ -521,26 +521,28 @@ static void add_notes(const struct play_chart *chart, size_t index) {
     play_add_prints(chart->play, index, "      ", "\n", chart->out);
 }
 
-static void add_events(struct play_chart *chart, bool locks) {
+static void add_events(struct play_chart *chart, bool shows_locks) {
     const struct play *play = chart->play;
-    const struct play_event *deferred = NULL; /* a deadlock is printed after the step during which it was found */
+    /* A deadlock is recorded before the step that closes the cycle begins to wait. It is held back for one event,
+     * so that it is printed below that step. */
+    const struct play_event *deferred_deadlock = NULL;
     for (size_t i = 0; i < play->events.count; i++) {
         const struct play_event *event = &play->events.items[i];
         bool is_last_of_step = i + 1 == play->events.count || play->events.items[i + 1].during != event->during;
         bool step_closes_cycle = event->kind == PLAY_DEADLOCK && event->closing != PLAY_NONE;
-        if (step_closes_cycle && deferred == NULL && !is_last_of_step) {
-            deferred = event;
+        if (step_closes_cycle && deferred_deadlock == NULL && !is_last_of_step) {
+            deferred_deadlock = event;
             continue;
         }
 
         add_event(chart, event);
-        if (deferred != NULL) {
-            add_event(chart, deferred);
-            deferred = NULL;
+        if (deferred_deadlock != NULL) {
+            add_event(chart, deferred_deadlock);
+            deferred_deadlock = NULL;
         }
 
         add_notes(chart, i);
-        if (locks && is_last_of_step) {
+        if (shows_locks && is_last_of_step) {
             add_moment(chart, event->during);
         }
     }

@@ -63,7 +63,7 @@ static bool begin_list_item(size_t index, size_t count, const char *last_separat
     return true;
 }
 
-/* ---- Steps. `ending` completes each verb: "s" gives "reads", and "" gives the infinitive. ---- */
+/* ---- Steps. `verb_ending` completes each verb: "s" gives "reads", and "" gives the infinitive. ---- */
 
 static void add_target(const struct schedule *schedule, const struct schedule_step *step, struct text *out) {
     if (step->predicate == SCHEDULE_NONE) {
@@ -96,12 +96,14 @@ static void add_value(const struct schedule *schedule, const struct schedule_val
     }
 }
 
-static void add_write(const struct schedule *schedule, const struct schedule_step *step, const char *ending,
+/* Adds words such as "sets x to 5". `verb_ending` is "s" or empty. */
+static void add_write(const struct schedule *schedule, const struct schedule_step *step, const char *verb_ending,
                       struct text *out) {
     const struct schedule_value *value = &step->value;
     bool inserts = step->kind == SCHEDULE_INSERT;
     if (value->form == SCHEDULE_ADD && !inserts) {
-        text_add(out, value->constant < 0 ? "subtract%s %jd from " : "add%s %jd to ", ending, imaxabs(value->constant));
+        text_add(out, value->constant < 0 ? "subtract%s %jd from " : "add%s %jd to ", verb_ending,
+                 imaxabs(value->constant));
         add_target(schedule, step, out);
         return;
     }
@@ -112,7 +114,7 @@ static void add_write(const struct schedule *schedule, const struct schedule_ste
     } else if (value->form == SCHEDULE_ANY) {
         verb = "write";
     }
-    text_add(out, "%s%s ", verb, ending);
+    text_add(out, "%s%s ", verb, verb_ending);
     add_target(schedule, step, out);
     if (value->form != SCHEDULE_ANY) {
         text_add(out, inserts ? " = " : " to ");
@@ -120,7 +122,7 @@ static void add_write(const struct schedule *schedule, const struct schedule_ste
     }
 }
 
-static void add_lock_step(const struct schedule *schedule, const struct schedule_step *step, const char *ending,
+static void add_lock_step(const struct schedule *schedule, const struct schedule_step *step, const char *verb_ending,
                           struct text *out) {
     enum lock_mode mode = schedule_lock_modes[step->lock];
     const char *verb = "unlock";
@@ -130,7 +132,7 @@ static void add_lock_step(const struct schedule *schedule, const struct schedule
         verb = "downgrade";
     }
 
-    text_add(out, "%s%s ", verb, ending);
+    text_add(out, "%s%s ", verb, verb_ending);
     add_target(schedule, step, out);
     if (mode != MODE_NONE) {
         text_add(out, " in mode %s", lock_mode_names[mode]);
@@ -166,25 +168,27 @@ static void add_modifiers(const struct schedule_step *step, struct text *out) {
     }
 }
 
-static void add_step(const struct play *play, uint32_t index, const char *ending, struct text *out) {
+static void add_step(const struct play *play, uint32_t index, const char *verb_ending, struct text *out) {
     if (play_step_kind(play, index) == SCHEDULE_COMMIT) {
-        text_add(out, "commit%s", ending);
+        text_add(out, "commit%s", verb_ending);
         return;
     }
 
     const struct schedule *schedule = play->schedule;
     const struct schedule_step *step = &schedule->steps[index];
     switch (step->kind) {
-    case SCHEDULE_BEGIN: text_add(out, "begin%s", ending); break;
-    case SCHEDULE_ROLLBACK: text_add(out, "roll%s back", ending); break;
-    case SCHEDULE_SAVEPOINT: text_add(out, "set%s savepoint %s", ending, schedule->savepoints[step->savepoint]); break;
-    case SCHEDULE_ROLLBACK_TO:
-        text_add(out, "roll%s back to savepoint %s", ending, schedule->savepoints[step->savepoint]);
+    case SCHEDULE_BEGIN: text_add(out, "begin%s", verb_ending); break;
+    case SCHEDULE_ROLLBACK: text_add(out, "roll%s back", verb_ending); break;
+    case SCHEDULE_SAVEPOINT:
+        text_add(out, "set%s savepoint %s", verb_ending, schedule->savepoints[step->savepoint]);
         break;
-    case SCHEDULE_VALIDATE: text_add(out, "validate%s", ending); break;
-    case SCHEDULE_LOCK_STEP: add_lock_step(schedule, step, ending, out); break;
+    case SCHEDULE_ROLLBACK_TO:
+        text_add(out, "roll%s back to savepoint %s", verb_ending, schedule->savepoints[step->savepoint]);
+        break;
+    case SCHEDULE_VALIDATE: text_add(out, "validate%s", verb_ending); break;
+    case SCHEDULE_LOCK_STEP: add_lock_step(schedule, step, verb_ending, out); break;
     case SCHEDULE_LOCK_TABLE:
-        text_add(out, "lock%s the table", ending);
+        text_add(out, "lock%s the table", verb_ending);
         bool table_has_name = step->table > 0;
         if (table_has_name) {
             text_add(out, " %s", schedule->tables[step->table]);
@@ -192,19 +196,19 @@ static void add_step(const struct play *play, uint32_t index, const char *ending
         text_add(out, " in %s mode", table_mode_sql[step->table_mode]);
         break;
     case SCHEDULE_WRITE:
-    case SCHEDULE_INSERT: add_write(schedule, step, ending, out); break;
+    case SCHEDULE_INSERT: add_write(schedule, step, verb_ending, out); break;
     case SCHEDULE_UPDATE_LOCK:
-        text_add(out, "read%s and lock%s ", ending, ending);
+        text_add(out, "read%s and lock%s ", verb_ending, verb_ending);
         add_target(schedule, step, out);
         break;
     default:
-        text_add(out, "%s%s ", step->kind == SCHEDULE_DELETE ? "delete" : "read", ending);
+        text_add(out, "%s%s ", step->kind == SCHEDULE_DELETE ? "delete" : "read", verb_ending);
         add_target(schedule, step, out);
     }
 
     add_modifiers(step, out);
     if (step->commits) {
-        text_add(out, " and commit%s", ending);
+        text_add(out, " and commit%s", verb_ending);
     }
     if (step->site != 0) { /* the step holds its site + 1, or 0 for none */
         text_add(out, " at site %s", schedule->sites[step->site - 1]);
@@ -397,6 +401,7 @@ void play_add_sentence(const struct play *play, const struct play_event *event, 
 static void add_aborted(const struct play *play, struct text *out) {
     bool *aborted = mem_new(play->schedule->txn_count, sizeof *aborted);
     VECTOR(int64_t) numbers = {0};
+    /* A later end of the same transaction overwrites an earlier one. */
     for (size_t i = 0; i < play->ends.count; i++) {
         aborted[play->ends.items[i].txn] = play->ends.items[i].kind == PLAY_ABORTED;
     }
@@ -407,6 +412,7 @@ static void add_aborted(const struct play *play, struct text *out) {
     }
 
     if (numbers.count > 0) {
+        /* begin_list_item adds the separator. It returns false at the end, or after it has cut a long list short. */
         for (size_t i = 0; begin_list_item(i, numbers.count, " and ", out); i++) {
             text_add(out, "T%" PRId64, numbers.items[i]);
         }
