@@ -64,7 +64,8 @@ static void read_option(struct server_cnf *cnf, char *line, const char *path, si
     char *name = text_trim(line + strspn(line, "-"));
     struct server_cnf_option option = {0};
 
-    /* The place names only the first word, because a malformed line may have a value behind it. */
+    /* `place` appears in messages. It has only the first word of the name, because in a line without =, such as
+     * "password secret", the name includes the value. */
     text_add(&option.place, "%.*s in %s:%zu", (int)strcspn(name, " \t:"), name, path, line_number);
 
     /* Remove the prefixes: enable-ssl means ssl, and skip-ssl means ssl=0. */

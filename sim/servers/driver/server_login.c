@@ -102,7 +102,7 @@ static bool read_url(struct server_login *login, struct text *error) {
         login->values[SERVER_LOGIN_SOCKET] = url->host;
     }
 
-    /* Backwards, so that the last value of a field counts. */
+    /* A field keeps the first value that it gets. So go backwards, to let the last one in the URL win. */
     for (size_t i = url->parameters.count; i > 0; i--) {
         if (!take_parameter(login, &url->parameters.items[i - 1], error)) {
             return false;

@@ -131,20 +131,20 @@ static void connect_to(struct server_link *link, const struct server_login *logi
     const char *host = choose_route(link->handle, login);
     MYSQL *connected = NULL;
     link->stage = QUERY; /* not IDLE, so that close_link does not block if connecting is cut short */
-    int waits = my.mysql_real_connect_start(&connected, link->handle, host, login->values[SERVER_LOGIN_USER],
-                                            login->values[SERVER_LOGIN_PASSWORD], database, login->port,
-                                            login->values[SERVER_LOGIN_SOCKET], CLIENT_MULTI_RESULTS);
-    while (waits != 0) {
+    int awaited_events = my.mysql_real_connect_start(&connected, link->handle, host, login->values[SERVER_LOGIN_USER],
+                                                     login->values[SERVER_LOGIN_PASSWORD], database, login->port,
+                                                     login->values[SERVER_LOGIN_SOCKET], CLIENT_MULTI_RESULTS);
+    while (awaited_events != 0) {
         link->descriptor = my.mysql_get_socket(link->handle);
-        set_events(link, waits);
+        set_events(link, awaited_events);
         if (!server_link_wait(link)) {
             break;
         }
-        waits = my.mysql_real_connect_cont(&connected, link->handle, ready_flags(link));
+        awaited_events = my.mysql_real_connect_cont(&connected, link->handle, ready_flags(link));
     }
 
     server_handshake_end();
-    bool has_finished = waits == 0;
+    bool has_finished = awaited_events == 0;
     if (has_finished) {
         take_status(link);
     }
@@ -295,15 +295,15 @@ static void take_rows(struct server_link *link, MYSQL_RES *result) {
     my.mysql_free_result(result);
 }
 
-/* Reads results until the library must wait. `waits` is the return value of the current stage's call: the events that
- * it waits for, or 0 if it has finished. Returns true if the answer is complete. */
-static bool proceed(struct server_link *link, int waits, MYSQL_RES *result) {
+/* Reads results until the library must wait. `awaited_events` is the return value of the current stage's call: the
+ * events that it waits for, or 0 if it has finished. Returns true if the answer is complete. */
+static bool proceed(struct server_link *link, int awaited_events, MYSQL_RES *result) {
     int unused;
-    while (waits == 0 && my.mysql_errno(link->handle) == 0) {
+    while (awaited_events == 0 && my.mysql_errno(link->handle) == 0) {
         bool has_rows_to_fetch = link->stage != STORE && my.mysql_field_count(link->handle) > 0;
         if (has_rows_to_fetch) {
             link->stage = STORE;
-            waits = my.mysql_store_result_start(&result, link->handle);
+            awaited_events = my.mysql_store_result_start(&result, link->handle);
             continue;
         }
 
@@ -318,14 +318,14 @@ static bool proceed(struct server_link *link, int waits, MYSQL_RES *result) {
             break;
         }
         link->stage = NEXT;
-        waits = my.mysql_next_result_start(&unused, link->handle);
+        awaited_events = my.mysql_next_result_start(&unused, link->handle);
     }
 
-    set_events(link, waits);
-    if (waits == 0) {
+    set_events(link, awaited_events);
+    if (awaited_events == 0) {
         take_status(link);
     }
-    return waits == 0;
+    return awaited_events == 0;
 }
 
 static bool start(struct server_link *link, const char *sql) {

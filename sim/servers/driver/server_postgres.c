@@ -50,7 +50,8 @@ static bool names_schema(const struct server_parameter *parameter) {
            server_url_same_name(name, "search_path") || server_url_same_name(name, "schema_search_path");
 }
 
-/* Adds the parameter to `url`, or raises `strictest`, or skips it. */
+/* Adds an ordinary parameter to `url`. A parameter about TLS only raises `strictest` to its mode. Returns false and
+ * fills `error` if the parameter is refused. */
 static bool translate_parameter(const struct server_parameter *parameter, struct text *url,
                                 enum server_tls_mode *strictest, struct text *error) {
     /* Only libpq has the mode `allow`, so it is passed on like an ordinary parameter. */
@@ -300,7 +301,7 @@ static bool take_end(struct server_link *link) {
 
     link->answer.in_block = pq.PQtransactionStatus(link->handle) != PQTRANS_IDLE;
     if (pq.PQstatus(link->handle) != CONNECTION_OK) {
-        return lose(link);
+        return lose(link); /* true: nothing more can arrive */
     }
 
     /* If these results only answered the preparation of a call, the call itself must follow. */

@@ -48,12 +48,13 @@ static bool await_stop(const struct server_thread *self, int within_ms) {
 
 static int on_progress(void *self) { return await_stop(self, 0); }
 
-/* Sleeps as SQLite's own handler does. Returns 0 to give up. */
-static int on_busy(void *context, int tries) {
+/* Sleeps as SQLite's own handler does. Returns 0 to give up. `earlier_calls` counts the calls for this lock, and
+ * self->tries those for all locks. */
+static int on_busy(void *context, int earlier_calls) {
     static const int delays_ms[] = {1, 2, 5, 10, 15, 20, 25, 25, 25, 50, 50, 100};
     enum { LAST_DELAY = sizeof delays_ms / sizeof *delays_ms - 1 };
     struct server_thread *self = context;
-    if (tries == 0) {
+    if (earlier_calls == 0) {
         self->slept_ms = 0;
     }
     int rest_ms = self->timeout_ms - self->slept_ms;
@@ -61,7 +62,7 @@ static int on_busy(void *context, int tries) {
         return 0;
     }
 
-    int delay_ms = delays_ms[MIN(tries, LAST_DELAY)];
+    int delay_ms = delays_ms[MIN(earlier_calls, LAST_DELAY)];
     delay_ms = MIN(delay_ms, rest_ms);
     self->slept_ms += delay_ms;
     self->tries++;
@@ -125,6 +126,7 @@ static void run_statement(struct server_thread *self, sqlite3_stmt *statement) {
     int columns = lite.sqlite3_column_count(statement);
     answer->columns = (size_t)columns;
     answer->cells.count = 0;
+    /* Row 0 of an answer has the names of the columns. */
     for (int i = 0; i < columns; i++) {
         server_add_cell(answer, lite.sqlite3_column_name(statement, i), /* is_number */ false);
     }
@@ -152,6 +154,7 @@ static void run_text(struct server_thread *self, const char *sql) {
     }
 
     while (*sql != '\0' && !server_answer_is_error(&self->answer)) {
+        /* This compiles the first statement, and advances `sql` behind it. */
         if (lite.sqlite3_prepare_v2(self->database, sql, -1, &statement, &sql) != SQLITE_OK) {
             take_error(self);
         } else if (statement != NULL) { /* NULL: only blanks or a comment */

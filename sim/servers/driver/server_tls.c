@@ -65,6 +65,7 @@ static const struct server_tls_switch *switch_named(const char *name) {
 
 bool server_tls_is_switch(const char *name) { return switch_named(name) != NULL; }
 
+/* Sets *mode from an option such as ssl-mode=REQUIRED. Returns false if the name or the value is unknown. */
 bool server_tls_read(const char *name, const char *value, enum server_tls_mode *mode) {
     const struct server_tls_switch *option = switch_named(name);
     if (option == NULL) {

@@ -106,7 +106,8 @@ static void split_query(struct server_url *url, char *query) {
     }
 }
 
-/* Cuts a copy of USER:PASSWORD@HOST:PORT/DATABASE?QUERY from the right. Each cut shortens the text in url.bytes. */
+/* Splits a copy of USER:PASSWORD@HOST:PORT/DATABASE?QUERY, beginning with the query. `cut` ends its text at the
+ * given character, and returns what stood behind it, or NULL. So url.bytes gets shorter with each cut. */
 struct server_url server_url_split(const char *text) {
     struct server_url url = {.bytes = mem_string(behind_scheme(text))};
     char *query = cut(url.bytes, '?');

@@ -128,6 +128,7 @@ static bool restore_without_triggers(const struct server_backup *backup, size_t 
     return create_triggers(backup->link, triggers);
 }
 
+/* Returns whether the object now has the contents of the backup. */
 static bool restore_if_changed(const struct server_backup *backup, size_t object) {
     uint64_t digest;
     if (!probe(backup, object, &digest)) {

@@ -81,8 +81,9 @@ static bool seek_in_round(const struct server_rounds *rounds, struct sql_play *p
     return sought->is_shown;
 }
 
-/* A real server cannot pause inside a statement, as the example may demand. The whole statements may still show the
- * finding, or a round may meet the right moment. */
+/* Tries to reproduce a finding on the server. The example may demand a pause inside a statement, which a real
+ * server cannot make. So it is first played with whole statements. If that does not show the finding, it is
+ * repeated in rounds with overlapping statements, one of which may meet the right moment. */
 struct server_replay server_explore_example(struct server_explorer *explorer, const struct explore_input *input,
                                             const struct explore_finding *finding, uint64_t rounds_max) {
     struct server_replay replay = {.proof = SERVER_NOT_PLAYED};
@@ -209,7 +210,9 @@ static void count_play(struct server_search *search, struct sql_play *play, uint
     /* The model refuses a statement that needs the column of DDL which has timed out. */
     if (search->compares && !has_kind[EXPLORE_DDL_TIMEOUT]) {
         SCOPED_TEXT(example);
-        play->was_patient = false; /* this example must keep the order of the record */
+        /* With this flag, the example would list the steps in the order in which they ran. The comparison needs
+         * them in the order of the record. */
+        play->was_patient = false;
         server_facts_add_example(play, &example);
         if (!server_facts_are_predicted(play, search->input, &example)) {
             search->survey->differences++;
@@ -217,31 +220,33 @@ static void count_play(struct server_search *search, struct sql_play *play, uint
     }
 }
 
+/* Plays the order once, and counts its findings. Returns false if the play has failed. */
 static bool play_order(struct server_search *search, struct server_interleaving *order) {
     struct sql_script *script = &search->instance.script;
-    const struct sql_script written = *script; /* the order replaces its sessions and steps during the play */
+    const struct sql_script original = *script; /* the order replaces its sessions and steps during the play */
     struct server_play play = {.is_explored = true,
                                .skips_tables = !search->compares,
                                .is_ddl = explore_ddl_is_migration,
                                .draws = server_values_draw,
                                .host = &search->values};
 
-    /* Select this play's random values. Each draw multiplies `combinations` by its number of candidates. */
+    /* `digits` is a number that encodes this play's random values (server_values_draw), so each play of the order
+     * gets another one. Each draw multiplies `combinations` by its number of candidates. */
     search->values.digits = order->seed + order->plays * STRIDE;
     search->values.combinations = 1;
     server_orders_arrange(&search->orders, order, &search->arena);
 
-    bool good = server_play_run(&play, &search->instance, search->input->algorithm);
-    if (good) {
+    bool is_played = server_play_run(&play, &search->instance, search->input->algorithm);
+    if (is_played) {
         order->plays++;
         order->combinations = MAX(order->combinations, search->values.combinations);
         count_play(search, &play.record, order->switches);
     }
 
     sql_play_free(&play.record);
-    script->sessions = written.sessions;
-    script->steps = written.steps;
-    return good;
+    script->sessions = original.sessions;
+    script->steps = original.steps;
+    return is_played;
 }
 
 /* Whether the time limit allows another order. After a fault, no time is reserved for rounds. */

@@ -121,16 +121,17 @@ static size_t possible_switches(const struct server_orders *orders, const struct
     return count;
 }
 
-/* Lists the orders that begin with `length` turns of the path, and have exactly `switches` further switches. */
+/* Lists the orders that begin with `length` turns of the path, and have exactly `switches_left` further switches. A
+ * switch leaves a role that still has turns. */
 /* NOLINTNEXTLINE(misc-no-recursion): SQL_STEPS_MAX limits the depth */
-static void extend(struct server_orders *orders, struct server_group *group, size_t length, uint32_t switches) {
-    if (length == group->order.count && switches == 0) {
+static void extend(struct server_orders *orders, struct server_group *group, size_t length, uint32_t switches_left) {
+    if (length == group->order.count && switches_left == 0) {
         add_order(orders, group);
     }
 
     size_t latest_role = length > 0 ? group->path[length - 1] : 0;
-    bool is_unfinished = length > 0 && group->left[latest_role] > 0;
-    if (switches > possible_switches(orders, group, is_unfinished)) {
+    bool is_latest_unfinished = length > 0 && group->left[latest_role] > 0;
+    if (switches_left > possible_switches(orders, group, is_latest_unfinished)) {
         return;
     }
 
@@ -141,15 +142,15 @@ static void extend(struct server_orders *orders, struct server_group *group, siz
             return;
         }
 
-        bool is_switch = is_unfinished && role != latest_role;
-        bool exceeds_switches = is_switch && switches == 0;
+        bool is_switch = is_latest_unfinished && role != latest_role;
+        bool exceeds_switches = is_switch && switches_left == 0;
         if (group->left[role] == 0 || exceeds_switches) {
             continue;
         }
 
         group->path[length] = (uint8_t)role;
         group->left[role]--;
-        extend(orders, group, length + 1, is_switch ? switches - 1 : switches);
+        extend(orders, group, length + 1, is_switch ? switches_left - 1 : switches_left);
         group->left[role]++;
     }
 }
@@ -228,7 +229,8 @@ void server_orders_free(struct server_orders *orders) {
 
 /* ---- Playing ---- */
 
-/* The very first order is a serial one, because it shows the mistakes of the file. */
+/* Returns the order with the lowest cost, which is its weight times its plays, or NULL if all are played out. The
+ * very first play takes order 0, a serial one, because it shows the mistakes of the file. */
 struct server_interleaving *server_orders_next(const struct server_orders *orders) {
     struct server_interleaving *best = NULL;
     uint64_t best_cost = 0;

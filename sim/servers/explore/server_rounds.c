@@ -110,7 +110,11 @@ void server_rounds_play(struct server_rounds *rounds) {
     }
 
     int64_t until_ns = server_now_ns() + (int64_t)rounds->rounds_max * ROUND_NS;
-    while (arrange_and_play(rounds) && rounds->count < rounds->rounds_max) {
+    while (true) {
+        bool needs_further_round = arrange_and_play(rounds);
+        if (!needs_further_round || rounds->count >= rounds->rounds_max) {
+            break;
+        }
         if (server_now_ns() >= until_ns || !server_script_goes_on(instance) || !restore_rows(rounds)) {
             break;
         }

@@ -55,13 +55,14 @@ static void collect_definitions(struct server_routines *routines, const struct s
         struct server_routine routine = {.parts = server_parts_of(&words)};
         collect_temporary_tables(routines, &routine.parts);
 
-        size_t kind = server_words_object_kind(&words);
+        size_t kind_at = server_words_object_kind(&words);
         if (SERVER_HAS(&words, 0, "prepare")) {
             routine.name = name_at(&words, 1);
-        } else if (SERVER_HAS(&words, kind, "function", "procedure")) {
-            routine.name = name_at(&words, kind + 1);
-        } else if (SERVER_HAS(&words, kind, "trigger")) {
-            routine.name = name_at(&words, SERVER_FIND(&words, kind, "on") + 1);
+        } else if (SERVER_HAS(&words, kind_at, "function", "procedure")) {
+            routine.name = name_at(&words, kind_at + 1);
+        } else if (SERVER_HAS(&words, kind_at, "trigger")) {
+            /* A trigger is listed under the name of its table. */
+            routine.name = name_at(&words, SERVER_FIND(&words, kind_at, "on") + 1);
             routine.is_trigger = true;
         } else {
             continue;

@@ -115,7 +115,8 @@ int64_t server_values_draw(struct sql_session *session, int64_t low, int64_t hig
     int count = list_candidates(values, is_key, low, high, list);
     describe(values, variable, list, count);
 
-    /* The lowest digit in base `count` selects the value. */
+    /* `digits` encodes all choices of this play. This draw uses up its lowest digit in base `count`, and leaves the
+     * rest to later draws. */
     int64_t value = list[values->digits % (uint64_t)count];
     values->digits /= (uint64_t)count;
     values->combinations = MIN(values->combinations * (uint64_t)count, UINT32_MAX);

@@ -56,12 +56,14 @@ static const char postgres_routines[] =
 static const char mysql_routines[] = "SELECT routine_name, coalesce(routine_definition, '') "
                                      "FROM information_schema.routines WHERE routine_schema = database()";
 
-/* Finds out what SQL can reach from the scratch. Neighbours are the user's objects that a mere name can reach. */
+/* Finds out what SQL can reach from the scratch. Neighbours are the user's objects that a mere name can reach.
+ * Returns false after an error of the server. */
 static bool read_surroundings(struct server_catalog *catalog, const struct server_target *target,
                               struct server_link *link) {
     enum { DATABASE_COLUMN, NEIGHBOURS_COLUMN, PUBLISHED_COLUMN };
     bool is_postgres = target->driver == &server_postgres;
     const char *query = is_postgres ? postgres_surroundings : mysql_surroundings;
+    /* The last argument replaces the @ in the query. */
     if (!server_ask(link, query, target->order.existing_tables ? "true" : "false")) {
         return false;
     }

@@ -125,8 +125,8 @@ static bool drops(const struct server_catalog *catalog, const struct server_part
         return alter_drops(catalog, part);
     }
     if (SERVER_HAS(words, 0, "create or replace table", "create or replace sequence")) { /* MariaDB drops the old one */
-        size_t name = skip_qualifiers(words, server_words_object_kind(words) + 1);
-        return part->is_template || may_exist(catalog, words, name);
+        size_t name_at = skip_qualifiers(words, server_words_object_kind(words) + 1);
+        return part->is_template || may_exist(catalog, words, name_at);
     }
     if (SERVER_HAS(words, 0, "truncate")) {
         return part->is_template || lists_existing(catalog, words, 1);
@@ -135,12 +135,12 @@ static bool drops(const struct server_catalog *catalog, const struct server_part
         return false;
     }
 
-    size_t kind = server_words_object_kind(words);
+    size_t kind_at = server_words_object_kind(words);
 
     /* The catalog lists only these kinds. An object of another kind must be assumed to exist. */
-    bool is_catalogued = SERVER_HAS(words, kind, "table", "tables", "view", "index", "sequence", "function",
+    bool is_catalogued = SERVER_HAS(words, kind_at, "table", "tables", "view", "index", "sequence", "function",
                                     "procedure", "type", "domain", "trigger", "schema");
-    return part->is_template || !is_catalogued || lists_existing(catalog, words, kind + 1);
+    return part->is_template || !is_catalogued || lists_existing(catalog, words, kind_at + 1);
 }
 
 /* ---- Writes ---- */

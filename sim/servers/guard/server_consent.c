@@ -82,7 +82,8 @@ static struct server_words words_of(const struct server_consent *consent, const 
 
 /* ---- In a scratch ---- */
 
-/* Prints one doubt for each statement that has any. Returns the place of the first one, or the line 0. */
+/* Prints one doubt for each statement that has any. Returns the place of the first one, whose line is 0 if there is
+ * none. */
 static struct sql_place list_doubts(const struct server_consent *consent, const struct server_catalog *catalog) {
     struct sql_statements sent = server_fence_sent(consent->target, consent->script);
     struct sql_place first = {0};
@@ -147,6 +148,8 @@ struct server_skipped {
     bool defines, loads, draws; /* it has DDL; it has INSERT or COPY; it has a \set with a random number */
 };
 
+/* Sums up the statements of the file that --existing-tables skips. Only `draws` is about the others: whether a
+ * command such as \set draws a random number. */
 static struct server_skipped find_skipped(const struct server_consent *consent, const struct server_file *file) {
     struct server_skipped skipped = {0};
     for (size_t i = 0; i < consent->script->setup.count; i++) {

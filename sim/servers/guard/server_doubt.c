@@ -72,19 +72,21 @@ static bool is_known_to_mysql(const struct server_words *words) {
         return SERVER_HAS(words, words->count - 2, "one phase");
     }
 
+    /* SERVER_FIND returns words->count if the word is missing. */
     bool loads_library = SERVER_FIND(words, 0, "soname") < words->count;
     if (!SERVER_HAS(words, 0, "create", "alter", "drop") || loads_library) {
         return false;
     }
 
-    size_t kind = server_words_object_kind(words);
-    size_t engine = SERVER_FIND(words, kind, "engine");
-    bool is_column_named_engine = SERVER_HAS(words, engine - 1, "add", "column", "drop", "modify", "change", "after");
-    bool chooses_engine = engine < words->count && !is_column_named_engine;
-    if (SERVER_HAS(words, kind, "table") && chooses_engine) {
-        return server_words_is_among(words, SERVER_SKIP(words, engine + 1, "="), local_engines);
+    size_t kind_at = server_words_object_kind(words);
+    size_t engine_at = SERVER_FIND(words, kind_at, "engine");
+    bool is_column_named_engine =
+        SERVER_HAS(words, engine_at - 1, "add", "column", "drop", "modify", "change", "after");
+    bool chooses_engine = engine_at < words->count && !is_column_named_engine;
+    if (SERVER_HAS(words, kind_at, "table") && chooses_engine) {
+        return server_words_is_among(words, SERVER_SKIP(words, engine_at + 1, "="), local_engines);
     }
-    return server_words_match(words, kind, schema_objects) > 0 || SERVER_HAS(words, kind, "event");
+    return server_words_match(words, kind_at, schema_objects) > 0 || SERVER_HAS(words, kind_at, "event");
 }
 
 static bool is_known_extension(const struct server_words *words, bool has_neighbours) {

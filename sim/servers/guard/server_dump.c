@@ -48,7 +48,8 @@ static bool changes_owner(const struct server_words *words, size_t at) {
     return SERVER_HAS(words, at, "owner to") && ends_action && !renames;
 }
 
-/* Returns whether the statement concerns rights or owners. OWNER TO may be one of several actions. */
+/* Blanks out what concerns rights or owners, and returns whether there was any. An ALTER loses only its OWNER TO if
+ * it has other actions. */
 static bool blank_rights(const struct sql_statement *statement, const struct server_words *words) {
     if (SERVER_HAS(words, 0, "grant", "revoke", "alter default privileges")) {
         blank_statement(statement);
@@ -241,6 +242,8 @@ static void blank_database(const struct server_target *target, struct sql_script
     }
 }
 
+/* If the set-up creates a database of its own, this blanks out its mentions, so that the scratch takes its place.
+ * Returns whether it did. */
 bool server_dump_skip_database(const struct server_target *target, struct sql_script *script) {
     if (target->order.existing_tables || target->is_schema || target->driver == &server_sqlite) {
         return false;

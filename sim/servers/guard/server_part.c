@@ -183,12 +183,13 @@ static size_t skip_characteristics(const struct server_words *words, size_t at) 
     }
 }
 
-/* Returns the position of a statement that stands inside this one without quotes, or a position behind the end. */
+/* Returns the position of a statement that stands inside this one without quotes, or a position behind the end. An
+ * example is the body of a MySQL trigger. SERVER_FIND returns words->count if it finds nothing. */
 static size_t find_inner_statement(const struct server_words *words) {
     if (SERVER_HAS(words, 0, "create schema", "grant")) { /* CREATE SCHEMA may end with several GRANTs */
-        size_t grant = SERVER_FIND(words, 1, "grant");
-        size_t option_length = server_words_match(words, grant, SERVER_PHRASES("grant option"));
-        return grant + option_length; /* WITH GRANT OPTION still belongs to this statement */
+        size_t grant_at = SERVER_FIND(words, 1, "grant");
+        size_t option_length = server_words_match(words, grant_at, SERVER_PHRASES("grant option"));
+        return grant_at + option_length; /* WITH GRANT OPTION still belongs to this statement */
     }
     if (!sql_is_innodb(words->dialect)) {
         return defines_routine(words) ? SERVER_FIND(words, 0, "begin atomic") : words->count;
@@ -200,21 +201,21 @@ static size_t find_inner_statement(const struct server_words *words) {
         return words->count;
     }
 
-    size_t kind = server_words_object_kind(words);
-    if (SERVER_HAS(words, kind, "event")) {
-        return SERVER_FIND(words, kind, "do") + 1;
+    size_t kind_at = server_words_object_kind(words);
+    if (SERVER_HAS(words, kind_at, "event")) {
+        return SERVER_FIND(words, kind_at, "do") + 1;
     }
-    if (SERVER_HAS(words, kind, "trigger")) {
-        size_t behind_for_each_row = SERVER_FIND(words, kind, "for each row") + 3;
+    if (SERVER_HAS(words, kind_at, "trigger")) {
+        size_t behind_for_each_row = SERVER_FIND(words, kind_at, "for each row") + 3;
         return skip_characteristics(words, behind_for_each_row);
     }
 
-    size_t parameters = SERVER_FIND(words, kind, "(") + 1;
-    size_t behind_parameters = SERVER_FIND(words, parameters, ")") + 1;
-    if (SERVER_HAS(words, kind, "procedure")) {
+    size_t parameters_at = SERVER_FIND(words, kind_at, "(") + 1;
+    size_t behind_parameters = SERVER_FIND(words, parameters_at, ")") + 1;
+    if (SERVER_HAS(words, kind_at, "procedure")) {
         return skip_characteristics(words, behind_parameters);
     }
-    if (SERVER_HAS(words, kind, "function")) {
+    if (SERVER_HAS(words, kind_at, "function")) {
         return SERVER_FIND(words, behind_parameters, "begin", "return", "if", "case", "while", "loop", "repeat");
     }
     return words->count;
@@ -265,7 +266,8 @@ static bool is_assignment(const struct server_words *words) {
     return server_words_is_name(words, 0) && SERVER_HAS(words, 1, ":=", "=", ".", "[");
 }
 
-/* Adds the first part of words that have no semicolon. Returns its length. */
+/* `words` is the code between two semicolons. Adds its first part, such as `IF x THEN` or a statement, and returns
+ * the number of words to skip. */
 static size_t take_part(struct server_code *code, const struct server_words *words) {
     if (words->dialect == SQL_POSTGRES && SERVER_HAS(words, 0, "declare")) {
         code->is_declaring = true;
@@ -287,9 +289,9 @@ static size_t take_part(struct server_code *code, const struct server_words *wor
     struct server_words part = server_words_slice(words, 0, length);
     add(code, kind, part);
 
-    size_t dynamic_sql = find_dynamic_sql(code, &part);
-    bool has_dynamic_sql = dynamic_sql > 0;
-    if (has_dynamic_sql && !divide_dynamic_sql(code, &part, dynamic_sql)) {
+    size_t dynamic_sql_at = find_dynamic_sql(code, &part);
+    bool has_dynamic_sql = dynamic_sql_at > 0;
+    if (has_dynamic_sql && !divide_dynamic_sql(code, &part, dynamic_sql_at)) {
         add(code, SERVER_PART_UNREADABLE, part);
     }
 

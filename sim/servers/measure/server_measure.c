@@ -81,7 +81,7 @@ static void take_report(struct server_collector *collector, size_t driver) {
         sql_refuse(&instance->mistake, report.head.place, "%s", message);
     }
 
-    if (driver == 0) {
+    if (driver == 0) { /* the first driver's head describes the interval for all */
         collector->latest_head = report.head;
     }
     run_result_free(&report.counts);
@@ -176,6 +176,7 @@ static uint64_t template_key(const struct run_spec *spec) {
     return key;
 }
 
+/* Reads the SQL and runs its set-up. Returns false after a failure, which is in bench->instance.mistake. */
 static bool load(struct server_bench *bench) {
     const struct run_spec *spec = bench->spec;
     struct server_script *instance = &bench->instance;

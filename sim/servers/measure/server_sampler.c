@@ -16,14 +16,16 @@
 
 void server_sampler_open(struct server_bench *bench) {
     struct server_sampler *sampler = &bench->sampler;
-    const struct server_driver *driver = bench->instance.target->driver;
-    *sampler = (struct server_sampler){.works = true, .query = driver->waiters};
+    const struct server_driver *sql_driver = bench->instance.target->driver;
+    *sampler = (struct server_sampler){.works = true, .query = sql_driver->waiters};
     stream_open(&sampler->stream, &(struct stream_key){.seed = bench->spec->seed, .purpose = STREAM_SERVICE});
-    bool needs_query = driver->is_waiting == NULL; /* SQLite's links know themselves whether they wait */
+    bool needs_query = sql_driver->is_waiting == NULL; /* SQLite's links know themselves whether they wait */
     if (!needs_query) {
         return;
     }
 
+    /* bench->driver numbers the processes that drive the load. Only the first asks the server, and shares the
+     * answer. */
     bool is_first_process = bench->driver == 0;
     if (!is_first_process) {
         sampler->due_ns = SERVER_NEVER;
@@ -37,7 +39,7 @@ void server_sampler_open(struct server_bench *bench) {
 
     /* The set-up or the user's defaults may have chosen a role that cannot see the clients, or a limit on rows. */
     const char *settings = "SET sql_select_limit = 1000000";
-    if (driver == &server_postgres) {
+    if (sql_driver == &server_postgres) {
         settings = "RESET SESSION AUTHORIZATION; SET ROLE NONE";
     }
     if (!server_run(sampler->link, settings)) {
@@ -45,10 +47,10 @@ void server_sampler_open(struct server_bench *bench) {
     }
 
     /* Try the usual query once, because the user may lack the right to run it. */
-    if (driver->fallback_waiters != NULL && !server_run(sampler->link, driver->waiters)) {
-        sampler->query = driver->fallback_waiters;
+    if (sql_driver->fallback_waiters != NULL && !server_run(sampler->link, sql_driver->waiters)) {
+        sampler->query = sql_driver->fallback_waiters;
     }
-    if (sql_is_innodb(driver->dialect)) {
+    if (sql_is_innodb(sql_driver->dialect)) {
         sampler->probes = server_innodb_begin(sampler->link);
     }
 }
@@ -175,6 +177,7 @@ void server_sampler_advance(struct server_bench *bench) {
     }
 
     sampler->samples++;
+    /* With `probes`, the query also tests whether the list of waiters is fresh, and then returns this mark. */
     bool is_list_stale = sampler->probes && !server_answer_lists(&sampler->link->answer, SERVER_FRESH_MARK);
     if (is_list_stale) {
         sampler->stale_samples++;
@@ -189,7 +192,7 @@ void server_sampler_advance(struct server_bench *bench) {
     if (asks_server) {
         publish_waiters(bench);
     }
-    server_sampler_charge(bench);
+    server_sampler_charge(bench); /* it also sets previous_ns to the present */
 
     int64_t pause_ns = bench->instance.target->driver->sample_ns;
     int64_t jitter_ns = (int64_t)stream_below(&sampler->stream, (uint64_t)pause_ns / 2 + 1);

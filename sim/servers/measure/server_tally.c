@@ -107,7 +107,8 @@ static char *describe_cause(enum reason reason, const char *message) {
     return cause.bytes;
 }
 
-/* A server's message may name a value, so each statement keeps only its first one. */
+/* Counts a failed statement. Its messages may differ only in a value, such as a duplicate key, so only the first is
+ * kept. */
 void server_tally_error(struct server_bench *bench, const struct server_user *user, const char *message,
                         int64_t now_ns) {
     server_tally_catch_up(bench, now_ns);
@@ -124,7 +125,7 @@ void server_tally_error(struct server_bench *bench, const struct server_user *us
     entry->count++;
 
     if (is_abort) {
-        for (int i = 0; i < result_count(bench); i++) {
+        for (int i = 0; i < result_count(bench); i++) { /* the total, and the type's own result if it has one */
             result_of(bench, user->type, i)->aborts_by_reason[user->reason]++;
         }
     }
@@ -190,7 +191,7 @@ void server_tally_end(struct server_bench *bench, struct server_user *user, enum
         return;
     }
 
-    for (int i = 0; i < result_count(bench); i++) {
+    for (int i = 0; i < result_count(bench); i++) { /* the total, and the type's own result if it has one */
         count_end(bench, user, end, now_ns, result_of(bench, user->type, i));
     }
     if (end == SERVER_COMMITTED) {
@@ -199,7 +200,8 @@ void server_tally_end(struct server_bench *bench, struct server_user *user, enum
     }
 }
 
-/* The sampler's answer may arrive after the waiter's transaction has ended. That transaction counts as committed. */
+/* Counts a sampled wait. The sampler's answer may arrive after the waiter's transaction has ended. The wait is then
+ * counted as if that transaction had committed. */
 void server_tally_wait(struct server_bench *bench, const struct server_execution *waiter, int64_t from_ns,
                        int64_t to_ns) {
     struct server_user *user = waiter->user;
@@ -218,7 +220,7 @@ void server_tally_wait(struct server_bench *bench, const struct server_execution
         struct blame_entry *entry = blame_of(bench, BLAME_STATEMENT, waiter->statement, /* cause */ 0);
         entry->count = (double)NAN; /* samples do not tell the number of waits */
         entry->wait_ns += (double)counted_ns;
-        for (int i = 0; i < result_count(bench); i++) {
+        for (int i = 0; i < result_count(bench); i++) { /* the total, and the type's own result if it has one */
             result_of(bench, type, i)->blocked_area_ns += (double)counted_ns;
         }
     }

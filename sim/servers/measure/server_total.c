@@ -163,12 +163,14 @@ static void complete(const struct run_spec *spec, const struct server_report_hea
     }
 }
 
+/* Makes the result valid up to the end of the reported interval. Returns whether the time series has a new sample. */
 bool server_total_close_interval(struct server_total *total, const struct server_report_head *head) {
     const struct run_spec *spec = total->spec;
     struct run_result *result = total->result;
     int64_t end_ns = head->interval_end_ns;
 
     struct run_sample sample = take_sample(result, end_ns);
+    /* The interval ends at a boundary if that is the next one, seen from 1 ns earlier. */
     int64_t just_before_end_ns = end_ns - 1;
     bool ends_batch = next_batch_ns(spec, just_before_end_ns) == end_ns;
     if (ends_batch) {

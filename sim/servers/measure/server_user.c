@@ -137,6 +137,7 @@ static void finish(struct server_bench *bench, struct server_user *user, enum se
     const struct distribution *think = &bench->spec->system.think_time;
     server_tally_end(bench, user, end, now_ns);
     release_connection(bench, user, now_ns);
+    /* The user rests without a time limit, unless the last two branches below set one. */
     pause_user(user, SERVER_RESTING, SERVER_NEVER);
 
     if (server_user_takes_arrivals(user)) {
@@ -209,7 +210,7 @@ static void await_answer(struct server_bench *bench, struct server_user *user, b
     }
 }
 
-static void fail(struct server_bench *bench, struct server_user *user, int64_t now_ns) {
+static void fail_attempt(struct server_bench *bench, struct server_user *user, int64_t now_ns) {
     const struct server_answer *answer = &user->connection->link->answer;
     if (!user->repeats_as_text) {
         server_tally_error(bench, user, text_string(&answer->message), now_ns);
@@ -256,7 +257,7 @@ static void take_error(struct server_bench *bench, struct server_user *user, int
     if (is_lock_wait_timeout && strcasestr(server_user_statement(bench, user)->text, "nowait") != NULL) {
         user->reason = REASON_NOWAIT; /* MariaDB reports it as a timeout */
     }
-    fail(bench, user, now_ns);
+    fail_attempt(bench, user, now_ns);
 }
 
 static void take_answer(struct server_bench *bench, struct server_user *user, int64_t now_ns) {
@@ -307,7 +308,7 @@ static void run_next(struct server_bench *bench, struct server_user *user, int64
         return;
     }
 
-    user->position++;
+    user->position++; /* it counts the begun steps, so the calls below refer to the new one */
     const struct sql_statement *statement = server_user_statement(bench, user);
     bool prepares = bench->instance.target->order.prepares;
     if (prepares &&
@@ -329,7 +330,7 @@ static void run_next(struct server_bench *bench, struct server_user *user, int64
     case SERVER_RETRIES: /* \retry counts as a conflict, and restarts the whole type */
         user->reason = REASON_VALIDATION;
         sql_bookmark_rewind(&user->bookmark);
-        fail(bench, user, now_ns);
+        fail_attempt(bench, user, now_ns);
         break;
     case SERVER_DONE:
     case SERVER_SKIPPED: break;

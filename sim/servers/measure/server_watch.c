@@ -58,18 +58,19 @@ void server_watch_open(struct server_watch *watch) {
 
     /* Try each query once, so that a mistake shows before the run. */
     for (size_t i = 0; i < instance->script.watches.count && !instance->mistake.found; i++) {
-        const struct sql_invariant *mark = &instance->script.watches.items[i];
-        const char *query = make_query(watch, mark);
+        const struct sql_invariant *watched = &instance->script.watches.items[i];
+        const char *query = make_query(watch, watched);
         if (instance->mistake.found) {
             return;
         }
 
         double value;
+        /* read_value also reports an error of the query. */
         server_run(watch->link, query);
         const char *fault = read_value(&watch->link->answer, &value);
         if (fault != NULL) {
             instance->is_lost = server_link_blames_system(watch->link);
-            sql_refuse(&instance->mistake, mark->statement->place, "the watch `%s` fails: %s", mark->name, fault);
+            sql_refuse(&instance->mistake, watched->statement->place, "the watch `%s` fails: %s", watched->name, fault);
         }
     }
 }

@@ -189,6 +189,7 @@ static bool take_answers(struct server_backends *backends, int timeout_ms) {
     struct pollfd descriptors[SQL_SESSIONS_MAX];
     for (size_t i = 0; i < backends->count; i++) {
         const struct server_backend *backend = &backends->items[i];
+        /* poll ignores the descriptor -1. */
         descriptors[i] = (struct pollfd){.fd = backend->is_running ? backend->link->descriptor : -1,
                                          .events = backend->link->events};
     }
@@ -207,35 +208,36 @@ static bool take_answers(struct server_backends *backends, int timeout_ms) {
     return has_answer;
 }
 
+/* Updates backend->is_blocked and backend->blockers. The queries run on ccsim's own connection, `observer`. */
 static void ask_blockers(struct server_backends *backends, struct server_backend *backend) {
-    const struct server_link *link = backends->instance->link;
+    const struct server_link *observer = backends->instance->link;
     backend->blockers = 0;
-    bool polls_for_locks = link->driver->is_waiting != NULL;
+    bool polls_for_locks = observer->driver->is_waiting != NULL;
     if (polls_for_locks) {
         /* SQLite's waiter must have failed twice since another session last ran. The first of these tries may have
          * begun before that session released its lock. */
         backend->is_blocked =
-            link->driver->is_waiting(backend->link) && link->driver->tries(backend->link) > backend->tries + 1;
+            observer->driver->is_waiting(backend->link) && observer->driver->tries(backend->link) > backend->tries + 1;
         return;
     }
 
     if (backends->hides_blockers) {
-        backend->is_blocked = ask_server(backends->instance, link->driver->waiters, backend->link) &&
-                              server_answer_lists(&link->answer, backend->link->id);
+        backend->is_blocked = ask_server(backends->instance, observer->driver->waiters, backend->link) &&
+                              server_answer_lists(&observer->answer, backend->link->id);
         return;
     }
 
-    if (!ask_server(backends->instance, link->driver->blockers, backend->link)) {
+    if (!ask_server(backends->instance, observer->driver->blockers, backend->link)) {
         return;
     }
     for (size_t i = 0; i < backends->count; i++) {
-        if (&backends->items[i] != backend && server_answer_lists(&link->answer, backends->items[i].link->id)) {
+        if (&backends->items[i] != backend && server_answer_lists(&observer->answer, backends->items[i].link->id)) {
             backend->blockers |= UINT64_C(1) << i;
         }
     }
 
     /* A statement that waits only for other users of the server is merely slow. The id 0 stands for an unknown one. */
-    backend->is_blocked = backend->blockers != 0 || server_answer_lists(&link->answer, "0");
+    backend->is_blocked = backend->blockers != 0 || server_answer_lists(&observer->answer, "0");
 }
 
 /* Removes the sessions that wait for no remaining session. Only cycles and their waiters are left. */
@@ -274,10 +276,10 @@ static bool update_waits(struct server_backends *backends) {
     return has_changed;
 }
 
-/* Whether all running sessions wait, and have done so long enough. At `moved_ns`, a lock may have been released. */
-static bool looks_quiet(const struct server_backends *backends, int64_t moved_ns) {
+/* Whether all running sessions wait, and have done so long enough. At `released_ns`, a lock may have been released. */
+static bool looks_quiet(const struct server_backends *backends, int64_t released_ns) {
     int64_t now_ns = server_now_ns();
-    bool is_move_recent = now_ns - moved_ns < WAKE_MS * MILLISECOND_NS;
+    bool is_release_recent = now_ns - released_ns < WAKE_MS * MILLISECOND_NS;
     for (size_t i = 0; i < backends->count; i++) {
         const struct server_backend *backend = &backends->items[i];
         if (!backend->is_running) {
@@ -285,7 +287,7 @@ static bool looks_quiet(const struct server_backends *backends, int64_t moved_ns
         }
 
         /* If the server names no blocker, a woken session looks blocked until its thread has run. */
-        bool may_be_waking = backend->blockers == 0 && is_move_recent;
+        bool may_be_waking = backend->blockers == 0 && is_release_recent;
         if (!backend->is_blocked || may_be_waking) {
             return false;
         }
@@ -300,7 +302,7 @@ static bool looks_quiet(const struct server_backends *backends, int64_t moved_ns
 }
 
 /* Notes that a session may have released a lock just now. Returns the number of running sessions. */
-static int note_move(struct server_backends *backends, int64_t *moved_ns) {
+static int note_possible_release(struct server_backends *backends, int64_t *released_ns) {
     int running = 0;
     for (size_t i = 0; i < backends->count; i++) {
         struct server_backend *backend = &backends->items[i];
@@ -312,18 +314,19 @@ static int note_move(struct server_backends *backends, int64_t *moved_ns) {
         }
     }
 
-    *moved_ns = server_now_ns();
+    *released_ns = server_now_ns();
     return running;
 }
 
-/* With several waiters, the server is asked twice. One waiter can wake another between the queries about them. */
+/* Waits until each session has its answer or is blocked. With several waiters, the server must look quiet twice in
+ * a row: they are queried one by one, and one can wake another between two queries. */
 void server_backends_settle(struct server_backends *backends) {
-    int64_t moved_ns;
-    int running = note_move(backends, &moved_ns);
+    int64_t released_ns;
+    int running = note_possible_release(backends, &released_ns);
     int quiet_looks = 0;
     while (quiet_looks < MIN(running, 2) && goes_on(backends)) {
         if (take_answers(backends, LOOK_MS)) {
-            running = note_move(backends, &moved_ns);
+            running = note_possible_release(backends, &released_ns);
             quiet_looks = 0;
             continue;
         }
@@ -332,7 +335,7 @@ void server_backends_settle(struct server_backends *backends) {
             backends->changed_ns = server_now_ns();
             quiet_looks = 0;
         }
-        if (looks_quiet(backends, moved_ns)) {
+        if (looks_quiet(backends, released_ns)) {
             quiet_looks++;
         } else {
             quiet_looks = 0;

@@ -299,23 +299,23 @@ static void add_missing_rows(const struct sql_play *predicted, const struct sql_
 static void add_row_difference(const struct server_comparison *comparison, const struct sql_play_rows *real,
                                const struct sql_play_rows *model, bool is_ordered, struct text *out) {
     /* For both lists, the last argument is the server's rows, which show the binary columns. */
-    struct server_row *seen = normal_rows(comparison, comparison->measured, real, real);
-    struct server_row *wanted = normal_rows(comparison, comparison->predicted, model, real);
+    struct server_row *real_rows = normal_rows(comparison, comparison->measured, real, real);
+    struct server_row *model_rows = normal_rows(comparison, comparison->predicted, model, real);
     bool has_same_count = real->count == model->count;
-    bool has_same_order = has_same_count && are_equal(seen, wanted, model->count);
+    bool has_same_order = has_same_count && are_equal(real_rows, model_rows, model->count);
 
-    qsort(seen, real->count, sizeof *seen, by_text);
-    qsort(wanted, model->count, sizeof *wanted, by_text);
-    bool has_same_rows = has_same_count && are_equal(seen, wanted, model->count);
+    qsort(real_rows, real->count, sizeof *real_rows, by_text);
+    qsort(model_rows, model->count, sizeof *model_rows, by_text);
+    bool has_same_rows = has_same_count && are_equal(real_rows, model_rows, model->count);
     if (!has_same_rows) {
         text_add(out, "%zu row%s", model->count, text_plural(model->count));
-        add_missing_rows(comparison->predicted, model, wanted, seen, real->count, out);
+        add_missing_rows(comparison->predicted, model, model_rows, real_rows, real->count, out);
     } else if (is_ordered && !has_same_order) {
         text_add(out, "these rows in another order");
     }
 
-    free_rows(seen, real->count);
-    free_rows(wanted, model->count);
+    free_rows(real_rows, real->count);
+    free_rows(model_rows, model->count);
 }
 
 /* ---- Steps ---- */
@@ -372,7 +372,8 @@ static void compare_waits(struct server_comparison *comparison, uint32_t step) {
     const struct sql_play_wait *real = wait_of(measured, wait_event);
     const struct sql_play_wait *model = wait_of(predicted, first_wait(predicted, step));
 
-    /* The remark stands below the real wait. Without one, it stands below the step's last event. */
+    /* If the step has really waited, the remark about the wait goes below that event. Otherwise it stays in
+     * `words`, and goes below the last event of the step. An empty text adds no remark. */
     SCOPED_TEXT(words);
     add_wait_difference(predicted, real, model, &words);
     if (real != NULL) {

@@ -457,7 +457,8 @@ static void issue(struct server_player *player, const struct sql_statement *stat
         }
     }
     if (player->is_explored && may_time_out(client)) {
-        /* Record that the play has gone on without waiting for this timeout. */
+        /* The session's timeout has not been allowed to fire, so its statement keeps waiting. The record calls such
+         * a play patient. */
         play->was_patient = true;
     }
 
@@ -599,6 +600,7 @@ static void await_timeouts(struct server_player *player) {
     }
 }
 
+/* Returns whether the play has reached its end. goes_on is false from the first failure on. */
 bool server_play_run(struct server_play *play, struct server_script *instance, const struct cc_ops *algorithm) {
     begin_record(play, instance, algorithm);
     sql_truth_begin(&play->record, instance->starts_false);

@@ -48,7 +48,8 @@ static bool is_writing_verb(const struct sql_token *token) {
     return sql_phrase_at(token, "insert|update|delete|replace|merge") > 0;
 }
 
-/* The verb is the first word. After WITH, it is the first verb outside of brackets. */
+/* Whether the statement's verb is one that writes rows. The verb is the first word. After WITH, it is the first
+ * verb outside of brackets. */
 static bool changes_rows(const struct sql_play *play, const char *text) {
     struct sql_lexer lexer = {.at = text, .end = text + strlen(text), .dialect = play->script->values.dialect};
     struct sql_token token = sql_token_next(&lexer);
@@ -130,6 +131,7 @@ void server_record_tables(struct sql_play *play, struct server_script *instance)
     }
 
     for (size_t i = 0; i < quoted.count; i++) {
+        /* server_ask puts the name in place of the @. */
         bool is_read = server_ask(link, "SELECT * FROM @ ORDER BY 1", quoted.items[i]);
         if (!is_read) { /* some types, such as PostgreSQL's json, have no order */
             is_read = server_ask(link, "SELECT * FROM @", quoted.items[i]);

@@ -316,20 +316,21 @@ static int64_t value_in_last_row(struct sql_values *values, const struct server_
 /* Stores each column in the variable whose name is the prefix of \gset and the column's name. */
 static void store_last_row(struct sql_session *session, const char *prefix, const struct server_answer *answer) {
     struct sql_script *script = session->server->script;
-    size_t length = strlen(prefix);
+    size_t prefix_length = strlen(prefix);
     server_answer_note_losses(answer);
-    for (size_t k = 0; k < script->variables.count; k++) {
-        const char *name = script->variables.items[k];
-        if (strncasecmp(name, prefix, length) != 0) {
+    for (size_t variable = 0; variable < script->variables.count; variable++) {
+        const char *name = script->variables.items[variable];
+        if (strncasecmp(name, prefix, prefix_length) != 0) {
             continue;
         }
 
         for (size_t column = 0; column < answer->columns; column++) {
-            if (!sql_same_name(name + length, server_cell(answer, 0, column))) {
+            if (!sql_same_name(name + prefix_length, server_cell(answer, 0, column))) {
                 continue;
             }
-            session->variables[k] = value_in_last_row(&script->values, answer, column);
-            bool overwrites_row_count_variable = k == script->row_count;
+            session->variables[variable] = value_in_last_row(&script->values, answer, column);
+            /* script->row_count is the number of the variable that gets the row counts, or SIZE_MAX for none. */
+            bool overwrites_row_count_variable = variable == script->row_count;
             if (overwrites_row_count_variable) {
                 script->row_count = SIZE_MAX; /* from now on, it is the user's own variable */
             }

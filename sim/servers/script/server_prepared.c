@@ -131,13 +131,17 @@ static void point_to_values(const struct server_prepared_statement *statement, c
     }
 }
 
+/* Fills `call` with the step and the session's values. Returns false if the step is not to be sent as a prepared
+ * statement, so that server_client_start must handle it. */
 bool server_prepared_bind(const struct server_prepared *prepared, size_t step, const struct sql_session *session,
                           struct server_call *call) {
     if (sql_command_is_client(prepared->script->steps.items[step]->command) || sql_session_skips(session)) {
         return false;
     }
     struct server_prepared_use *use = &prepared->uses[step];
-    if (!use->is_sent) { /* a store each time would move the cache line between the drivers */
+    /* All drivers share `use`. Setting the flag without this test would move its cache line between their CPUs at
+     * each call. */
+    if (!use->is_sent) {
         use->is_sent = true;
     }
     if (use->needs_text) {

@@ -139,7 +139,7 @@ static void run_setup_and_inherit(struct server_script *instance, struct server_
         server_script_take_error(instance, instance->link, (struct sql_place){0});
     }
 
-    run_setup(instance, memo);
+    run_setup(instance, memo); /* it runs no statement after an error */
     if (instance->mistake.found) {
         server_state_free(&start);
         return;
@@ -187,7 +187,7 @@ static void fill_scratch(struct server_script *instance, const struct cc_ops *al
     }
 
     int64_t start_ns = server_now_ns();
-    instance->link = connect_bare(instance);
+    instance->link = connect_bare(instance); /* NULL also after the failure above */
     if (instance->link != NULL) {
         server_options_apply(instance, algorithm, options);
         instance->is_lost = instance->link->answer.is_lost;

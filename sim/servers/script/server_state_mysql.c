@@ -155,26 +155,28 @@ static bool read_system_changes(struct server_link *link, const struct server_st
     return true;
 }
 
+/* Adds the system and user variables that the set-up has changed since `start`. Returns false if it cannot read
+ * them. */
 static bool read_changes(struct server_link *link, const struct sql_script *script, const struct server_state *start,
                          struct server_state *changes) {
     /* The set-up may have left tables locked, or autocommit off. The clients must not inherit the latter. */
     if (!server_run(link, "UNLOCK TABLES") || !server_run(link, "SET autocommit = 1")) {
         return false;
     }
-    struct server_state changed = {0};
-    if (!read_system_changes(link, start, &changed)) {
+    struct server_state candidates = {0};
+    if (!read_system_changes(link, start, &candidates)) {
         return false;
     }
 
     /* Skip the variables that no session can set, such as counters. All values must be read before this test, because
      * setting a character set also resets the collation. */
-    for (size_t i = 0; i < changed.count; i++) {
-        const struct server_setting *setting = &changed.items[i];
+    for (size_t i = 0; i < candidates.count; i++) {
+        const struct server_setting *setting = &candidates.items[i];
         if (server_run(link, setting->sql)) {
             server_state_add(changes, setting->name, setting->value, setting->sql);
         }
     }
-    server_state_free(&changed);
+    server_state_free(&candidates);
 
     for (size_t i = 0; server_state_script_text(script, i) != NULL; i++) {
         read_user_variables(link, server_state_script_text(script, i), changes);

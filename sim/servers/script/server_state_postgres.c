@@ -102,25 +102,27 @@ static void find_permitted(struct server_link *link, const struct server_state *
     }
 }
 
+/* Adds the settings that the set-up has changed since `start`. Returns false if it cannot read them. */
 static bool read_changes(struct server_link *link, const struct sql_script *script, const struct server_state *start,
                          struct server_state *changes) {
     struct server_state restrictions = {0};
-    struct server_state made = {0};
-    bool good = read_end(link, script, &restrictions, &made);
+    struct server_state at_end = {0};
+    bool is_read = read_end(link, script, &restrictions, &at_end);
 
-    /* A new connection must make the changes in this order, because some settings need the rights of the set-up's role. */
+    /* Each call adds the settings of its last argument that differ from its second. A new connection must make the
+     * changes in this order, because some settings need the rights of the set-up's role. */
     struct server_state permitted = {0};
-    if (good) {
-        find_permitted(link, &made, &permitted);
+    if (is_read) {
+        find_permitted(link, &at_end, &permitted);
     }
     server_state_add_changes(changes, start, &permitted);    /* what the login user may set */
     server_state_add_changes(changes, start, &restrictions); /* the role and the limits */
-    server_state_add_changes(changes, &permitted, &made);    /* the rest, which only that role may set */
+    server_state_add_changes(changes, &permitted, &at_end);  /* the rest, which only that role may set */
 
     server_state_free(&permitted);
-    server_state_free(&made);
+    server_state_free(&at_end);
     server_state_free(&restrictions);
-    return good;
+    return is_read;
 }
 
 const struct server_state_reader server_state_postgres = {read_start, read_changes};

@@ -307,21 +307,21 @@ static bool await_readiness(struct server_process *server, const char *url, stru
 
 bool server_process_start(struct server_process *server, size_t connections, struct text *url, struct text *error) {
     const struct server_product *product = &products[server->driver->dialect];
-    char prepare[PATH_MAX], serve[PATH_MAX];
-    if (!find_program(product, product->prepare, prepare, error) ||
-        !find_program(product, product->serve, serve, error)) {
+    char prepare_path[PATH_MAX], serve_path[PATH_MAX];
+    if (!find_program(product, product->prepare, prepare_path, error) ||
+        !find_program(product, product->serve, serve_path, error)) {
         return false;
     }
     make_url(server, url);
 
     struct server_deadline deadline = {.until_ns = server_now_ns() + START_SECONDS * SERVER_SECOND_NS};
-    if (!spawn(server, prepare, product->prepare, /* connections */ 0) || !await_success(server, deadline)) {
-        explain_failure(server, prepare, error);
+    if (!spawn(server, prepare_path, product->prepare, /* connections */ 0) || !await_success(server, deadline)) {
+        explain_failure(server, prepare_path, error);
         return false;
     }
 
-    if (!spawn(server, serve, product->serve, connections) || !await_readiness(server, url->bytes, deadline)) {
-        explain_failure(server, serve, error);
+    if (!spawn(server, serve_path, product->serve, connections) || !await_readiness(server, url->bytes, deadline)) {
+        explain_failure(server, serve_path, error);
         return false;
     }
     return true;

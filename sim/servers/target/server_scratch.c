@@ -180,6 +180,7 @@ static bool create_and_record(struct server_target *target) {
     return good;
 }
 
+/* Returns false after an error, which is in the answer of target->control. */
 static bool create_in_mysql(struct server_target *target) {
     struct server_link *link = target->control;
     if (!server_run(link, "SELECT current_user()")) {
@@ -201,7 +202,8 @@ static bool create_in_mysql(struct server_target *target) {
         return false;
     }
 
-    /* This lock tells another ccsim that the scratch is in use, and no leftover. */
+    /* This lock, whose name (@) is that of the scratch, tells another ccsim that the scratch is in use, and no
+     * leftover. */
     if (!server_ask(link, "DO get_lock('@', 0)", target->scratch)) {
         return false;
     }

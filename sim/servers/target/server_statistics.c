@@ -31,10 +31,13 @@ static bool is_true(const struct server_answer *tables, size_t row, size_t colum
     return strcmp(server_cell(tables, row, column), "t") == 0;
 }
 
+/* Updates the statistics of the table in this row of `tables`. Returns false after an error. server_ask puts its
+ * last argument in place of the @. */
 static bool update_in_postgres(struct server_link *link, const struct server_answer *tables, size_t row) {
     const char *name = server_cell(tables, row, TABLE_NAME);
 
-    /* The size decides if the table cannot be read, such as a materialized view WITH NO DATA. */
+    /* Try to read a row. If that fails, as for a materialized view WITH NO DATA, a table with pages counts as
+     * filled. */
     bool has_rows = is_true(tables, row, TABLE_HAS_PAGES);
     if (server_ask(link, first_row, name)) {
         has_rows = server_rows(&link->answer) > 0;

@@ -48,10 +48,13 @@ static const char mysql_basics[] = "SET NAMES utf8mb4, autocommit = 1";
 static const char postgres_basics[] =
     "SELECT set_config('extra_float_digits', '3', false) WHERE current_setting('extra_float_digits')::int < 1";
 
+/* Returns NULL after an error. run_or_close passes a NULL link on, so the first failure skips all later statements.
+ * It replaces @ by the scratch's name. */
 struct server_link *server_connect(const struct server_target *target, bool in_scratch, struct text *error) {
     bool enters_scratch = in_scratch && !target->order.existing_tables;
     const char *database = enters_scratch && !target->is_schema ? target->scratch : NULL;
-    struct server_link *link = open_link(target, database, " client", (struct server_deadline){0}, error);
+    struct server_link *link =
+        open_link(target, database, /* name_suffix */ " client", (struct server_deadline){0}, error);
     if (target->driver == &server_postgres) {
         link = run_or_close(target, link, postgres_basics, error);
     }
@@ -165,25 +168,25 @@ static bool is_pooler(struct server_link *link) {
 /* Identifies the server, and refuses a connection pooler. */
 static bool identify(struct server_target *target, struct text *error) {
     struct server_link *link = target->control;
-    const struct server_driver *driver = target->driver;
+    const struct server_driver *assumed_driver = target->driver;
     if (is_pooler(link)) {
         text_add(error, "this is a connection pooler, such as PgBouncer. Give the address of the server itself");
         target->is_bad_usage = true;
         return false;
     }
 
-    if (!server_run(link, driver->version) || server_rows(&link->answer) != 1) {
+    if (!server_run(link, assumed_driver->version) || server_rows(&link->answer) != 1) {
         return fail(target, "read the server's version", error);
     }
     text_add(&target->version, "%s", server_first_value(&link->answer));
 
-    if (sql_is_innodb(driver->dialect)) {
+    if (sql_is_innodb(assumed_driver->dialect)) {
         bool is_mariadb = strstr(target->version.bytes, "MariaDB") != NULL;
         target->driver = is_mariadb ? &server_mariadb : &server_mysql;
         link->driver = target->driver;
     }
     bool is_temporary = target->server.process != 0;
-    bool is_other_product = target->driver != driver;
+    bool is_other_product = target->driver != assumed_driver;
     if (is_temporary && is_other_product) {
         text_add(error, "the installed server is %s. Write --on %s", target->version.bytes, server_algorithm(target));
         return false;

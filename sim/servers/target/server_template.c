@@ -138,6 +138,7 @@ static bool save(const struct server_target *target, uint64_t key, const struct 
     return true;
 }
 
+/* Saves a copy of the loaded tables if the set-up was slow. If that is impossible, it says so once. */
 void server_template_offer(const struct server_target *target, uint64_t key, const struct text *memo,
                            int64_t setup_ns) {
     struct server_templates *templates = target->templates;
