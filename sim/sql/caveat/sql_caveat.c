@@ -114,7 +114,8 @@ static void compile_skipped(struct sql_evidence *evidence, struct sql_arena *are
 
 /* ---- Notes on the whole file ---- */
 
-/* `mode` is the text of a statement from the word sql_mode on. */
+/* Whether the new sql_mode differs from the model: it has an unmodelled flag, or is not strict. `mode` is the text
+ * of a statement from the word sql_mode on. */
 static bool changes_rules(const char *mode) {
     static const char *const unmodelled[] = {"ansi",
                                              "no_auto_value_on_zero",

@@ -118,6 +118,7 @@ static double dirty_pages(const struct sql_evidence *evidence, const struct sql_
     return pages_per_index * (double)relation->indexes.count + literal_pages;
 }
 
+/* Whether a transaction may change more pages than SQLite's cache holds. */
 static bool may_spill(const struct sql_evidence *evidence) {
     const struct sql_script *script = evidence->server->script;
     enum { DEFAULT_PAGE_SIZE = 4096, DEFAULT_CACHE_SIZE = -2000 };

@@ -61,6 +61,8 @@ static void add_index_merge(const struct sql_doubt *doubt, struct text *out) {
     const struct sql_relation *relation = chosen->relation;
     for (size_t i = 0; i < relation->indexes.count; i++) {
         const struct sql_index *other = relation->indexes.items[i];
+        /* Collect the columns that only the other index has. `declared` counts the columns that its definition
+         * names. */
         SCOPED_TEXT(extra_columns);
         for (size_t k = 0; k < other->declared; k++) {
             if (!sql_numbers_have(&chosen->columns, chosen->declared, other->columns.items[k])) {
@@ -101,7 +103,8 @@ static bool is_wide(const struct sql_doubt *doubt) {
     size_t rows = doubt->sample->rows;
 
     if (loop->way == SQL_BY_ORDER) {
-        if (loop->extreme || sql_plan_covers(loop->index, doubt->source)) {
+        bool is_min_or_max = loop->extreme;
+        if (is_min_or_max || sql_plan_covers(loop->index, doubt->source)) {
             return false;
         }
         bool finds_large_share = rows > 1 && is_much(doubt, rows);
@@ -256,6 +259,7 @@ static bool has_long_text(const struct sql_values *values, const struct sql_expr
     return is_text && (int64_t)strlen(sql_text_of(values, expr->value)) >= length;
 }
 
+/* Warns about an index such as KEY (path(3)), whose `prefix` is 3. The model indexes the whole column. */
 static void add_prefix(const struct sql_doubt *doubt, struct text *out) {
     const struct sql_index *index = doubt->loop->index;
     if (index == NULL || index->prefix == 0 || !sql_doubt_locks_path(doubt)) {

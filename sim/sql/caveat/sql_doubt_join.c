@@ -16,7 +16,7 @@ static bool has_own_start(const struct sql_source *source, const struct sql_expr
 
     for (size_t i = 0; i < conditions->count; i++) {
         const struct sql_expr *test = conditions->items[i];
-        bool tests_missing_row = source->left && test->op == SQL_IS_NULL;
+        bool tests_missing_row = source->left && test->op == SQL_IS_NULL; /* LEFT JOIN t ... WHERE t.id IS NULL */
         if (!sql_expr_uses_only(test, source) || test->args.count == 0 || tests_missing_row) {
             continue;
         }
@@ -47,13 +47,14 @@ static void add_join_order(const struct sql_doubt *doubt, struct text *out) {
     const struct sql_query *query = doubt->query;
     const struct sql_loop *loop = doubt->loop;
     bool is_first_of_join = query->sources.count > 1 && query->sources.items[0] == doubt->source;
-    bool is_searched_later = !sql_query_is_correlated(query) && is_inner(loop);
-    if (!is_first_of_join || is_searched_later || loop->way == SQL_BY_KEY) {
+    bool takes_key_from_other_table = !sql_query_is_correlated(query) && is_inner(loop);
+    if (!is_first_of_join || takes_key_from_other_table || loop->way == SQL_BY_KEY) {
         return;
     }
 
     bool keeps_all_rows = loop->way == SQL_BY_ALL && loop->conditions.count == 0;
-    bool filters_only_others = keeps_all_rows && query->where != NULL && !query->sources.items[1]->left;
+    bool is_left_join = query->sources.items[1]->left;
+    bool filters_only_others = keeps_all_rows && query->where != NULL && !is_left_join;
     const struct sql_loop *second = sql_doubt_loop_of(doubt, query, 1);
     bool may_begin_elsewhere = scans_parent(doubt, second);
     if (sql_doubt_locks_path(doubt)) {

@@ -272,7 +272,8 @@ static bool has_other_join(const struct sql_doubt *doubt) {
     }
 
     bool limits_after_sort = doubt->query->limit != NULL && plan->sorts;
-    if (first->equal.count == 0 || limits_after_sort) {
+    bool begins_without_equality = first->equal.count == 0;
+    if (begins_without_equality || limits_after_sort) {
         return true;
     }
     bool has_fixed_order = is_constant(first) && plan->loops.count == 2;

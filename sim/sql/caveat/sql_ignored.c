@@ -109,7 +109,7 @@ static void add_new_table(const struct sql_evidence *evidence, const struct sql_
     for (size_t i = 0; i < evidence->samples.count; i++) {
         const struct sql_sample *other = &evidence->samples.items[i];
         may_be_undone |= other->statement->command == SQL_ROLLBACK || other->statement->command == SQL_ROLLBACK_TO;
-        bool runs_earlier = other < sample;
+        bool runs_earlier = other < sample; /* both point into evidence->samples */
         bool may_miss_table = runs_earlier || other->statement->session != sample->statement->session || may_be_undone;
         if (may_miss_table && uses_table(other, name)) {
             text_add(out,
@@ -122,7 +122,8 @@ static void add_new_table(const struct sql_evidence *evidence, const struct sql_
 
 /* ---- DDL in InnoDB ---- */
 
-/* The model knows two methods: a change of the definition alone, and the online build of an index. */
+/* Whether the server runs this DDL by one of the two methods that the model knows: a change of the definition
+ * alone, or the online build of an index. */
 static bool has_known_method(const struct sql_definition *definition, struct sql_lexer lexer) {
     bool is_mysql = lexer.dialect == SQL_MYSQL;
     bool adds_index = false;
@@ -317,8 +318,10 @@ static bool locks_several_tables(const struct sql_schema *schema, const struct s
     return statement->tables.count > 1 || has_foreign_key(sql_relation_find(schema, first->schema, first->name));
 }
 
-/* A server takes the locks of a statement one by one, and starts again after some deadlocks. Woken sessions do so at
- * the same time, but the model lets one finish first. MySQL's DDL also locks parents against other DDL. */
+/* Whether the statement may compete with another session for the locks of several tables. A server takes these
+ * locks one by one, and starts again after some deadlocks. Sessions that wake up together take theirs at the same
+ * time, whereas the model lets one session finish first. MySQL's DDL also locks the parent tables of foreign keys
+ * against other DDL. */
 static bool may_race(const struct sql_evidence *evidence, const struct sql_sample *sample) {
     if (!locks_table(sample->statement) || !locks_several_tables(evidence->server->schema, sample->statement)) {
         return false;
@@ -369,7 +372,8 @@ void sql_ignored_add(const struct sql_evidence *evidence, const struct sql_sampl
         add_other_victim(evidence, sample, out);
     }
 
-    if (out->length == 0 && sql_is_innodb(dialect) && may_race(evidence, sample)) {
+    bool has_no_note_yet = out->length == 0;
+    if (has_no_note_yet && sql_is_innodb(dialect) && may_race(evidence, sample)) {
         text_add(out,
                  "sessions compete for the locks of several tables. On the server, another session may go first, and "
                  "deadlocks may differ. Check it with --on");

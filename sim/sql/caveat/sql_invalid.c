@@ -121,12 +121,16 @@ static bool is_mistyped(const struct sql_values *values, const struct sql_expr *
 
     switch (expr->op) {
     case SQL_LIKE:
-    case SQL_ILIKE: return needs_cast_to(expr, FAMILY_TEXT) || expr->args.items[0]->type.labels != 0;
+    case SQL_ILIKE: {
+        bool is_enum = expr->args.items[0]->type.labels != 0;
+        return needs_cast_to(expr, FAMILY_TEXT) || is_enum;
+    }
     case SQL_CONCAT: return !has_argument(expr, FAMILY_TEXT) && !has_argument(expr, FAMILY_UNKNOWN);
     case SQL_CASE:
     case SQL_COALESCE: return is_mistyped_choice(values, expr);
     case SQL_IN_QUERY: return clash(first, family_of(expr->query->items.items[0].expr));
     case SQL_FUNCTION: return is_mistyped_call(values, expr);
+    /* A function that the session answers, such as pg_advisory_lock. */
     case SQL_ASK: return strstr(expr->name, "_advisory_") != NULL && needs_cast_to(expr, FAMILY_NUMBER);
     default: return false;
     }
@@ -151,9 +155,9 @@ static bool stores_mistyped(const struct sql_query *change) {
     }
 
     for (size_t i = 0; i < relation->columns.count; i++) {
-        int place = change->inserted[i];
-        bool is_in_input = place >= 0;
-        if (is_in_input && misfits(change->input->items.items[place].expr, &relation->columns.items[i])) {
+        int input_column = change->inserted[i];
+        bool is_in_input = input_column >= 0;
+        if (is_in_input && misfits(change->input->items.items[input_column].expr, &relation->columns.items[i])) {
             return true;
         }
     }

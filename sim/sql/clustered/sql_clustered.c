@@ -51,40 +51,41 @@ static void start(struct sql_unit *unit) {
 }
 
 /* A join may find a row twice. The statement's own cascades may have changed a row that it found earlier. */
-static void refresh_target(struct sql_unit *unit, const struct sql_plan *plan, int skip) {
+static void refresh_target(struct sql_unit *unit, const struct sql_plan *plan, int skip_label) {
     const struct sql_source *target = plan->query->target;
     int key = sql_row_key(target->relation, target->row);
     if (target->left) {
         const struct sql_index *rows = sql_rows_of(target->relation);
-        sql_unless(unit, sql_row_has_all(unit, rows->columns.items, 1, target->row), skip);
+        sql_unless(unit, sql_row_has_all(unit, rows->columns.items, 1, target->row), skip_label);
     }
     if (plan->loops.count > 1) {
-        sql_remember(unit, sql_buffer_new(unit), key, 1, skip);
+        sql_remember(unit, sql_buffer_new(unit), key, 1, skip_label);
     }
 
     bool may_be_stale = plan->loops.count > 1 || plan->buffers || plan->sorts;
     if (target->relation->children.count > 0 && may_be_stale) {
-        sql_step(unit, sql_search_fetch(unit, target->relation, target->row, LOCKING_UPDATE, SQL_TO_CHANGE), skip);
+        sql_step(unit, sql_search_fetch(unit, target->relation, target->row, LOCKING_UPDATE, SQL_TO_CHANGE),
+                 skip_label);
     }
 }
 
-/* A loop over the rows of an UPDATE. Sets *after to the registers of the new row. If an assignment reads the
- * table, all new rows are computed before the first is written. */
-static int each_assigned(struct sql_unit *unit, struct sql_plan *plan, int *after, int done) {
+/* A loop over the rows of an UPDATE. Sets *after to the registers of the new row. If an assignment reads the table,
+ * all new rows are computed before the first is written. Returns the label of the loop's next round. */
+static int each_assigned(struct sql_unit *unit, struct sql_plan *plan, int *after, int done_label) {
     const struct sql_source *target = plan->query->target;
     /* Only the subqueries in SET count, so the test gets a query without the other clauses. */
     bool computes_first =
         sql_search_reads_target(unit, &(struct sql_query){.assignments = plan->query->assignments}, target->relation);
-    int all_found = done;
+    int all_found_label = done_label;
     if (computes_first) {
-        all_found = sql_label(unit);
+        all_found_label = sql_label(unit);
     }
 
-    int next = sql_find(unit, plan, all_found);
-    refresh_target(unit, plan, next);
+    int next_label = sql_find(unit, plan, all_found_label);
+    refresh_target(unit, plan, next_label);
     *after = sql_row_assign(unit, plan->query, /*in_sequence=*/true);
     if (!computes_first) {
-        return next;
+        return next_label;
     }
 
     /* The first loop buffers each old row with its new row. The caller gets a second loop over these pairs. */
@@ -93,16 +94,18 @@ static int each_assigned(struct sql_unit *unit, struct sql_plan *plan, int *afte
     int old_and_new = sql_registers(unit, 2 * width);
     sql_append(unit, buffer, target->row, width);
     sql_append(unit, buffer, *after, width);
-    sql_jump(unit, next);
+    sql_jump(unit, next_label);
 
-    sql_place(unit, all_found);
-    next = sql_each(unit, buffer, old_and_new, 2 * width, done);
+    sql_place(unit, all_found_label);
+    next_label = sql_each(unit, buffer, old_and_new, 2 * width, done_label);
     sql_copy(unit, target->row, old_and_new, width);
     *after = old_and_new + width;
-    return next;
+    return next_label;
 }
 
-static int change(struct sql_unit *unit, struct sql_query *query, int done) {
+/* Emits the loop of an UPDATE or a DELETE, which jumps to `done_label` at its end. Returns the label of its next
+ * round. */
+static int change(struct sql_unit *unit, struct sql_query *query, int done_label) {
     const struct sql_source *target = query->target;
     struct sql_plan *plan = sql_plan_of(unit, query);
     bool has_ignore = query->conflict != SQL_CONFLICT_FAILS;
@@ -110,16 +113,16 @@ static int change(struct sql_unit *unit, struct sql_query *query, int done) {
         sql_refuse_unmodelled(unit->mistake, query->place, "UPDATE IGNORE and DELETE IGNORE are not modelled");
     }
 
-    int count_match = sql_label(unit);
-    int next;
+    int count_match_label = sql_label(unit);
+    int next_label;
     if (query->verb == SQL_DELETE) {
-        next = sql_find(unit, plan, done);
-        refresh_target(unit, plan, next);
+        next_label = sql_find(unit, plan, done_label);
+        refresh_target(unit, plan, next_label);
         sql_entry_delete_row(unit, target->relation, target->row);
     } else {
-        int after = 0;
-        next = each_assigned(unit, plan, &after, done);
-        sql_entry_update_row(unit, target->relation, target->row, after, query, count_match);
+        int after = 0; /* the first register of the new row */
+        next_label = each_assigned(unit, plan, &after, done_label);
+        sql_entry_update_row(unit, target->relation, target->row, after, query, count_match_label);
         bool has_returning = query->items.count > 0;
         if (has_returning) {
             sql_copy(unit, target->row, after, sql_row_width(target->relation));
@@ -128,12 +131,12 @@ static int change(struct sql_unit *unit, struct sql_query *query, int done) {
 
     /* A row that stays the same counts as matched, but not as changed. */
     sql_count(unit, query, 1);
-    sql_place(unit, count_match);
+    sql_place(unit, count_match_label);
     if (!unit->context->is_timed) { /* only the record of a play reads the number of matched rows */
         const int matched_rows = 1;
         sql_emit(unit, (struct sql_op){.code = SQL_OP_COUNT, .b = matched_rows});
     }
-    return next;
+    return next_label;
 }
 
 const struct sql_executor sql_clustered_executor = {.start = start,

@@ -16,14 +16,17 @@
 enum { RESERVED_NEXT, RESERVED_END, RESERVED_BATCHES, RESERVED_ROWS, RESERVED_WIDTH };
 enum { BATCH_MAX = 65535 }; /* MySQL's AUTO_INC_DEFAULT_NB_MAX */
 enum { DOUBLINGS_MAX = 16 };
+enum { UNDO_TO_MARK = 1 }; /* the operand with which STEP_UNDO returns to the latest STEP_MARK */
 
 struct inserter {
     struct sql_unit *unit;
     struct sql_query *query;
     struct sql_relation *relation;
-    int serial;                   /* the column, or -1 */
+    int serial_column;            /* the auto-increment column, or -1 */
     int row, reserved, generated; /* registers */
-    int retry, stored, next;      /* labels: try the row again; the target's registers have the result; the next row */
+    int retry_label;              /* tries the row again */
+    int stored_label;             /* the target's registers have the result */
+    int next_label;               /* goes on with the next row */
 };
 
 static bool has_query(const struct inserter *inserter) { return inserter->query->input->verb != SQL_ROWS; }
@@ -41,14 +44,17 @@ static bool has_reserved(struct sql_frame *frame, const struct sql_op *op) {
     return frame->registers[op->a + RESERVED_NEXT] < frame->registers[op->a + RESERVED_END];
 }
 
-/* VALUES reserves a number for each of its b rows at once. A query reserves 1, 2, 4, ... numbers at a time. If an
- * explicit value has passed these numbers, the statement reserves again for the remaining rows. */
+/* Reserves auto-increment numbers at run time. INSERT ... VALUES reserves one for each of its rows at once. INSERT
+ * ... SELECT reserves 1, 2, 4, ... numbers at a time. If a row with an explicit, higher value has made these
+ * numbers useless, the statement reserves again for the remaining rows. Returns true, so the instruction never
+ * jumps. */
 static bool reserve(struct sql_frame *frame, const struct sql_op *op) {
     struct sql_sequence *counter = op->subject;
     int64_t *reserved = &frame->registers[op->a];
     int listed_rows = op->b; /* 0 for a query */
     int64_t batches = reserved[RESERVED_BATCHES];
-    if (reserved[RESERVED_ROWS] == 0) {
+    bool expects_no_more_rows = reserved[RESERVED_ROWS] == 0;
+    if (expects_no_more_rows) {
         if (listed_rows != 0 && batches == 0) {
             reserved[RESERVED_ROWS] = listed_rows;
         } else if (batches < DOUBLINGS_MAX) {
@@ -91,35 +97,38 @@ static bool use_reserved(struct sql_frame *frame, const struct sql_op *op) {
 static void lock_counter(const struct inserter *inserter) {
     struct sql_unit *unit = inserter->unit;
     if (unit->dialect == SQL_MARIADB) {
-        int done = sql_label(unit);
+        int done_label = sql_label(unit);
         struct sql_access *access =
             sql_access_new(unit, STEP_SELECT, sql_rows_of(inserter->relation), sql_registers(unit, 1),
                            sql_row_new(unit, inserter->relation), SQL_TO_INSERT);
         access->form.locking = LOCKING_UPDATE;
         access->part.numbers = has_query(inserter) ? PART_UNKNOWN_NUMBERS : PART_KNOWN_NUMBERS;
-        sql_step(unit, access, done);
-        sql_place(unit, done);
+        sql_step(unit, access, done_label);
+        sql_place(unit, done_label);
     }
 }
 
-/* NULL and 0 ask for the next number. */
+/* Emits code that gives the auto-increment column the next number, if the row has NULL or 0 there. */
 static void draw_serial(const struct inserter *inserter) {
     struct sql_unit *unit = inserter->unit;
-    const struct sql_column *column = &inserter->relation->columns.items[inserter->serial];
-    int value = inserter->row + inserter->serial;
-    int reserve_more = sql_label(unit);
-    int take_number = sql_label(unit);
-    int done = sql_label(unit);
+    const struct sql_column *column = &inserter->relation->columns.items[inserter->serial_column];
+    int value_register = inserter->row + inserter->serial_column;
+    int reserve_more_label = sql_label(unit);
+    int take_number_label = sql_label(unit);
+    int done_label = sql_label(unit);
 
+    /* The register `generated` becomes 1 if the row takes a number, and stays 0 if it has its own value. */
     sql_fill(unit, inserter->generated, /*count=*/1, /*value=*/0);
-    sql_if(unit, sql_expr_of(unit->arena, SQL_NE, sql_register(unit, value), sql_constant(unit, 0)), done);
+    sql_if(unit, sql_expr_of(unit->arena, SQL_NE, sql_register(unit, value_register), sql_constant(unit, 0)),
+           done_label);
     sql_fill(unit, inserter->generated, /*count=*/1, /*value=*/1);
 
     /* The instruction jumps to its target if has_reserved returns false. */
-    sql_emit(unit, (struct sql_op){
-                       .code = SQL_OP_FUNCTION, .run = has_reserved, .a = inserter->reserved, .target = reserve_more});
-    sql_jump(unit, take_number);
-    sql_place(unit, reserve_more);
+    sql_emit(unit,
+             (struct sql_op){
+                 .code = SQL_OP_FUNCTION, .run = has_reserved, .a = inserter->reserved, .target = reserve_more_label});
+    sql_jump(unit, take_number_label);
+    sql_place(unit, reserve_more_label);
     lock_counter(inserter);
     int listed_rows = has_query(inserter) ? 0 : (int)inserter->query->input->rows.count;
     sql_emit(unit, (struct sql_op){.code = SQL_OP_FUNCTION,
@@ -128,39 +137,40 @@ static void draw_serial(const struct inserter *inserter) {
                                    .b = listed_rows,
                                    .subject = column->sequence});
 
-    sql_place(unit, take_number);
+    sql_place(unit, take_number_label);
     sql_row_check_drawn(unit, column->type, inserter->reserved + RESERVED_NEXT);
-    sql_set(unit, value, sql_cast(unit, sql_register(unit, inserter->reserved + RESERVED_NEXT), column->type));
-    sql_place(unit, done);
+    sql_set(unit, value_register, sql_cast(unit, sql_register(unit, inserter->reserved + RESERVED_NEXT), column->type));
+    sql_place(unit, done_label);
 }
 
 /* Marks the row's auto-increment number as used, and raises the table's counter above an explicit number. If a row
  * does not get here, the next row receives the same number. */
 static void use_serial(const struct inserter *inserter) {
     struct sql_unit *unit = inserter->unit;
-    if (inserter->serial < 0) {
+    if (inserter->serial_column < 0) {
         return;
     }
-    int done = sql_label(unit);
+    int done_label = sql_label(unit);
     sql_emit(unit, (struct sql_op){.code = SQL_OP_FUNCTION,
                                    .run = use_reserved,
                                    .a = inserter->reserved,
-                                   .b = inserter->row + inserter->serial});
+                                   .b = inserter->row + inserter->serial_column});
 
-    sql_if(unit, sql_register(unit, inserter->generated), done);
+    sql_if(unit, sql_register(unit, inserter->generated), done_label);
     lock_counter(inserter);
-    sql_row_raise(unit, inserter->relation->columns.items[inserter->serial].sequence, inserter->row + inserter->serial);
-    sql_place(unit, done);
+    sql_row_raise(unit, inserter->relation->columns.items[inserter->serial_column].sequence,
+                  inserter->row + inserter->serial_column);
+    sql_place(unit, done_label);
 }
 
 /* LAST_INSERT_ID counts only a generated number whose row is stored. */
 static void report_serial(const struct inserter *inserter) {
     struct sql_unit *unit = inserter->unit;
-    if (inserter->serial >= 0) {
-        int done = sql_label(unit);
-        sql_unless(unit, sql_register(unit, inserter->generated), done);
-        sql_emit(unit, (struct sql_op){.code = SQL_OP_NEW_ID, .a = inserter->row + inserter->serial});
-        sql_place(unit, done);
+    if (inserter->serial_column >= 0) {
+        int done_label = sql_label(unit);
+        sql_unless(unit, sql_register(unit, inserter->generated), done_label);
+        sql_emit(unit, (struct sql_op){.code = SQL_OP_NEW_ID, .a = inserter->row + inserter->serial_column});
+        sql_place(unit, done_label);
     }
 }
 
@@ -175,9 +185,10 @@ static void fetch_duplicate(const struct inserter *inserter, struct sql_index *i
     struct sql_access *access = sql_search_step(unit, index, cursor, (int)index->declared, old, SQL_TO_LOCK);
     access->form.locking = LOCKING_UPDATE;
     access->part.needs_row = !sql_holds_rows(index);
-    sql_step(unit, access, inserter->retry);
+    sql_step(unit, access, inserter->retry_label);
     if (access->part.needs_row) {
-        sql_step(unit, sql_search_fetch(unit, inserter->relation, old, LOCKING_UPDATE, SQL_TO_LOCK), inserter->retry);
+        sql_step(unit, sql_search_fetch(unit, inserter->relation, old, LOCKING_UPDATE, SQL_TO_LOCK),
+                 inserter->retry_label);
     }
 }
 
@@ -185,47 +196,49 @@ static void fetch_duplicate(const struct inserter *inserter, struct sql_index *i
 static void overwrite(const struct inserter *inserter, int after, const struct sql_query *assigner, int amount) {
     struct sql_unit *unit = inserter->unit;
     int old = inserter->query->target->row;
-    int same = sql_label(unit);
-    sql_entry_update_row(unit, inserter->relation, old, after, assigner, same);
+    int same_label = sql_label(unit);
+    sql_entry_update_row(unit, inserter->relation, old, after, assigner, same_label);
     count(inserter, amount);
     sql_copy(unit, old, after, sql_row_width(inserter->relation));
-    sql_place(unit, same);
-    sql_jump(unit, inserter->stored);
+    sql_place(unit, same_label);
+    sql_jump(unit, inserter->stored_label);
 }
 
-/* REPLACE updates the row if no further duplicate can follow and no foreign key refers to the table. */
+/* REPLACE updates the row if no further duplicate can follow and no foreign key refers to the table. Otherwise it
+ * deletes the old row, and tries the insert again. `position` is that of the index with the duplicate. */
 static void replace(const struct inserter *inserter, size_t position) {
     struct sql_unit *unit = inserter->unit;
     struct sql_relation *relation = inserter->relation;
-    int old = inserter->query->target->row;
+    int old_row = inserter->query->target->row;
     bool deletes = relation->children.count > 0;
     for (size_t i = position + 1; i < relation->indexes.count; i++) {
         deletes |= relation->indexes.items[i]->unique && !relation->indexes.items[i]->is_pending;
     }
 
-    count(inserter, 1);
+    count(inserter, 1); /* the old row counts as a changed row too */
     if (deletes) {
-        sql_entry_delete_row(unit, relation, old);
-        sql_jump(unit, inserter->retry);
+        sql_entry_delete_row(unit, relation, old_row);
+        sql_jump(unit, inserter->retry_label);
         return;
     }
 
     bool has_hidden_row_id = relation->row_id >= 0;
     if (has_hidden_row_id) {
-        sql_copy(unit, inserter->row + relation->row_id, old + relation->row_id, 1);
+        sql_copy(unit, inserter->row + relation->row_id, old_row + relation->row_id, 1);
     }
     report_serial(inserter);
     overwrite(inserter, inserter->row, /*assigner=*/NULL, /*amount=*/1);
 }
 
-/* `update` is the label of the upsert's UPDATE. */
-static void handle_duplicate(const struct inserter *inserter, size_t position, int update) {
+/* Emits the code for a duplicate in the index at `position`. The indexes before it already have their entries of
+ * the new row. `update_label` leads to the upsert's UPDATE. */
+static void handle_duplicate(const struct inserter *inserter, size_t position, int update_label) {
     struct sql_unit *unit = inserter->unit;
     struct sql_index *index = inserter->relation->indexes.items[position];
     enum sql_conflict conflict = inserter->query->conflict;
-    bool is_in_earlier_index = position > 0;
-    if (is_in_earlier_index) {
-        sql_control(unit, STEP_UNDO, 1, NULL); /* back to the latest STEP_MARK */
+    bool has_inserted_entries = position > 0;
+    if (has_inserted_entries) {
+        sql_control(unit, STEP_UNDO, UNDO_TO_MARK, /*index=*/NULL);
     }
     /* In these statements, even a duplicate uses up its auto-increment number. */
     if (has_query(inserter) || conflict == SQL_CONFLICT_REPLACES) {
@@ -233,12 +246,12 @@ static void handle_duplicate(const struct inserter *inserter, size_t position, i
     }
 
     if (conflict == SQL_CONFLICT_IGNORES) {
-        sql_jump(unit, inserter->next);
+        sql_jump(unit, inserter->next_label);
     } else if (conflict == SQL_CONFLICT_FAILS || !index->unique) {
         sql_entry_fail_duplicate(unit, index, inserter->row);
     } else if (conflict == SQL_CONFLICT_UPDATES) {
         fetch_duplicate(inserter, index);
-        sql_jump(unit, update);
+        sql_jump(unit, update_label);
     } else {
         fetch_duplicate(inserter, index);
         replace(inserter, position);
@@ -282,21 +295,21 @@ static void validate(const struct inserter *inserter) {
         replace_nulls(inserter);
     }
 
-    unit->ignore = ignores ? inserter->next : 0;
+    unit->ignore = ignores ? inserter->next_label : 0;
 
     sql_row_validate(unit, inserter->relation, inserter->row, /*spares_serial=*/true);
     unit->ignore = 0;
 }
 
 /* Inserts the row into one index. Returns a new label, to which it jumps at a duplicate. If INSERT IGNORE finds no
- * parent, it skips the row, and jumps to `undo` if an earlier index has got the row. */
-static int insert_entry(const struct inserter *inserter, size_t position, int undo) {
+ * parent, it skips the row, and jumps to `undo_label` if an earlier index has got the row. */
+static int insert_entry(const struct inserter *inserter, size_t position, int undo_label) {
     struct sql_unit *unit = inserter->unit;
     struct sql_index *index = inserter->relation->indexes.items[position];
     enum sql_conflict conflict = inserter->query->conflict;
 
-    int skip = position > 0 ? undo : inserter->next;
-    unit->ignore = conflict == SQL_CONFLICT_IGNORES ? skip : 0;
+    int skip_label = position > 0 ? undo_label : inserter->next_label;
+    unit->ignore = conflict == SQL_CONFLICT_IGNORES ? skip_label : 0;
     sql_entry_check_parents(unit, index, inserter->row, /*cause=*/NULL);
     unit->ignore = 0;
 
@@ -305,53 +318,55 @@ static int insert_entry(const struct inserter *inserter, size_t position, int un
         access->form.flags |= STEP_MARK;
     }
     access->part.replaces = conflict == SQL_CONFLICT_UPDATES || conflict == SQL_CONFLICT_REPLACES;
-    int duplicate = sql_label(unit);
-    sql_step(unit, access, duplicate);
-    return duplicate;
+    int duplicate_label = sql_label(unit);
+    sql_step(unit, access, duplicate_label);
+    return duplicate_label;
 }
 
 static void insert_row(const struct inserter *inserter) {
     struct sql_unit *unit = inserter->unit;
     struct sql_query *query = inserter->query;
     struct sql_relation *relation = inserter->relation;
-    int *duplicates = sql_arena_new(unit->arena, relation->indexes.count, sizeof *duplicates);
-    int undo = sql_label(unit);
-    int update = sql_label(unit);
+    int *duplicate_labels = sql_arena_new(unit->arena, relation->indexes.count, sizeof *duplicate_labels);
+    int undo_label = sql_label(unit);
+    int update_label = sql_label(unit);
 
-    sql_place(unit, inserter->retry);
+    sql_place(unit, inserter->retry_label);
     sql_emit(unit, (struct sql_op){.code = SQL_OP_FUNCTION, .run = count_attempt, .a = inserter->reserved});
     for (size_t i = 0; i < relation->indexes.count; i++) {
-        duplicates[i] = insert_entry(inserter, i, undo);
+        duplicate_labels[i] = insert_entry(inserter, i, undo_label);
     }
 
     use_serial(inserter);
     report_serial(inserter);
     count(inserter, 1);
     sql_copy(unit, query->target->row, inserter->row, sql_row_width(relation));
-    sql_jump(unit, inserter->stored);
+    sql_jump(unit, inserter->stored_label);
 
     /* INSERT IGNORE jumps here if a parent is missing. */
-    sql_place(unit, undo);
-    sql_control(unit, STEP_UNDO, 1, NULL); /* back to the latest STEP_MARK */
-    sql_jump(unit, inserter->next);
+    sql_place(unit, undo_label);
+    sql_control(unit, STEP_UNDO, UNDO_TO_MARK, /*index=*/NULL);
+    sql_jump(unit, inserter->next_label);
 
     for (size_t i = 0; i < relation->indexes.count; i++) {
-        sql_place(unit, duplicates[i]);
-        handle_duplicate(inserter, i, update);
+        sql_place(unit, duplicate_labels[i]);
+        handle_duplicate(inserter, i, update_label);
     }
 
-    sql_place(unit, update);
+    sql_place(unit, update_label);
     if (query->conflict == SQL_CONFLICT_UPDATES) {
-        int after = sql_row_assign(unit, query, /*in_sequence=*/true);
-        overwrite(inserter, after, query, 2); /* the server counts an updated row twice */
+        int updated_row = sql_row_assign(unit, query, /*in_sequence=*/true);
+        overwrite(inserter, updated_row, query, 2); /* the server counts an updated row twice */
     }
 }
 
-int sql_clustered_insert(struct sql_unit *unit, struct sql_query *query, int done) {
+/* Emits a loop that inserts the rows, and jumps to `done_label` after the last. Returns the label of its next
+ * round. */
+int sql_clustered_insert(struct sql_unit *unit, struct sql_query *query, int done_label) {
     CHECK(query->sources.count == (query->conflict == SQL_CONFLICT_UPDATES ? 2 : 1)); /* the second is the new row */
     struct sql_relation *relation = query->target->relation;
 
-    int row;
+    int row; /* the first register of the new row */
     if (query->conflict == SQL_CONFLICT_UPDATES) {
         row = query->sources.items[1]->row;
     } else {
@@ -360,12 +375,12 @@ int sql_clustered_insert(struct sql_unit *unit, struct sql_query *query, int don
     struct inserter inserter = {.unit = unit,
                                 .query = query,
                                 .relation = relation,
-                                .serial = sql_serial_of(relation),
+                                .serial_column = sql_serial_of(relation),
                                 .row = row,
                                 .reserved = sql_registers(unit, RESERVED_WIDTH),
                                 .generated = sql_registers(unit, 1),
-                                .retry = sql_label(unit),
-                                .stored = sql_label(unit)};
+                                .retry_label = sql_label(unit),
+                                .stored_label = sql_label(unit)};
 
     /* An input that reads the target table must be complete before the first row is inserted. */
     bool buffers_input;
@@ -374,10 +389,10 @@ int sql_clustered_insert(struct sql_unit *unit, struct sql_query *query, int don
     } else {
         buffers_input = sql_search_reads_target(unit, query->input, relation);
     }
-    inserter.next = sql_each_proposal(unit, query, inserter.row, /*draws=*/false, buffers_input, done);
+    inserter.next_label = sql_each_proposal(unit, query, inserter.row, /*draws=*/false, buffers_input, done_label);
 
     validate(&inserter);
-    bool has_auto_increment = inserter.serial >= 0;
+    bool has_auto_increment = inserter.serial_column >= 0;
     if (has_auto_increment) {
         draw_serial(&inserter);
     }
@@ -387,10 +402,10 @@ int sql_clustered_insert(struct sql_unit *unit, struct sql_query *query, int don
     }
 
     insert_row(&inserter);
-    sql_place(unit, inserter.stored);
+    sql_place(unit, inserter.stored_label);
     bool has_returning = query->items.count > 0;
     if (has_returning) {
         sql_count(unit, query, 1);
     }
-    return inserter.next;
+    return inserter.next_label;
 }

@@ -70,33 +70,36 @@ void sql_entry_check_parents(struct sql_unit *unit, struct sql_index *index, int
             continue;
         }
 
-        int done = sql_label(unit);
-        int missing = sql_label(unit);
+        int done_label = sql_label(unit);
+        int missing_label = sql_label(unit);
         /* A foreign key with a NULL needs no parent. */
-        sql_unless(unit, sql_row_has_all(unit, columns->items, columns->count, row), done);
+        sql_unless(unit, sql_row_has_all(unit, columns->items, columns->count, row), done_label);
         int cursor = sql_search_cursor(unit, parent, columns->items, columns->count, row);
-        sql_step(unit, related(unit, reference, parent, cursor, SQL_TO_CHECK_PARENT), missing);
-        sql_jump(unit, done);
+        sql_step(unit, related(unit, reference, parent, cursor, SQL_TO_CHECK_PARENT), missing_label);
+        sql_jump(unit, done_label);
 
-        sql_place(unit, missing);
+        sql_place(unit, missing_label);
         sql_fail(unit, (struct sql_failure){.kind = SQL_FAILS_NO_PARENT, .relation = relation, .reference = reference},
                  row);
-        sql_place(unit, done);
+        sql_place(unit, done_label);
     }
 }
 
-/* Changes a child as the foreign key's action says. `parent` is the parent's new row, or 0 after its deletion. */
-static void cascade(struct sql_unit *unit, const struct sql_reference *reference, int child, int parent, int next) {
+/* Changes a child as the foreign key's action says. A row is given by its first register. `new_parent_row` is 0 if
+ * the parent was deleted. Jumps to `next_label` if the child is gone. */
+static void cascade(struct sql_unit *unit, const struct sql_reference *reference, int child_row, int new_parent_row,
+                    int next_label) {
     struct sql_relation *relation = reference->child;
-    bool is_parent_deleted = parent == 0;
+    bool is_parent_deleted = new_parent_row == 0;
     enum sql_action action = is_parent_deleted ? reference->on_delete : reference->on_update;
     CHECK(sql_action_cascades(action));
-    struct sql_access *lock = sql_search_fetch(unit, relation, child, LOCKING_UPDATE, SQL_TO_CHANGE);
+    struct sql_access *lock = sql_search_fetch(unit, relation, child_row, LOCKING_UPDATE, SQL_TO_CHANGE);
     lock->reference = reference;
-    sql_step(unit, lock, next);
+    sql_step(unit, lock, next_label);
 
     bool *may_differ = sql_arena_new(unit->arena, relation->columns.count, sizeof *may_differ);
-    struct row_change change = {.relation = relation, .before = child, .may_differ = may_differ, .cause = reference};
+    struct row_change change = {
+        .relation = relation, .before = child_row, .may_differ = may_differ, .cause = reference};
     bool deletes_child = is_parent_deleted && action != SQL_SET_NULL;
     if (deletes_child) {
         change_row(unit, &change);
@@ -104,12 +107,13 @@ static void cascade(struct sql_unit *unit, const struct sql_reference *reference
     }
 
     change.after = sql_row_new(unit, relation);
-    sql_copy(unit, change.after, child, sql_row_width(relation));
+    sql_copy(unit, change.after, child_row, sql_row_width(relation));
     for (size_t i = 0; i < reference->columns.count; i++) {
         int column = reference->columns.items[i];
         may_differ[column] = true;
         if (action == SQL_CASCADE) {
-            sql_set(unit, change.after + column, sql_register(unit, parent + reference->parent_columns.items[i]));
+            sql_set(unit, change.after + column,
+                    sql_register(unit, new_parent_row + reference->parent_columns.items[i]));
         } else {
             sql_set(unit, change.after + column, sql_constant(unit, SQL_NULL));
         }
@@ -117,45 +121,46 @@ static void cascade(struct sql_unit *unit, const struct sql_reference *reference
     change_row(unit, &change);
 }
 
-/* A routine. Its arguments are the parent's old row and, if it `updates`, the new row. An update does not cascade
- * within one table. */
+/* Emits the routine that finds the children of a changed parent, and cascades to them or fails. `subject` is the
+ * foreign key. `updates` is 1 for an update of the parent, and 0 for its deletion. The routine's registers begin
+ * with the parent's old row, followed by the new row of an update. An update does not cascade within one table. */
 static void visit_children(struct sql_unit *unit, const void *subject, int updates) {
     const struct sql_reference *reference = subject;
     const struct sql_numbers *columns = &reference->parent_columns;
     enum sql_action action = updates ? reference->on_update : reference->on_delete;
-    int before = 1; /* the first register of a routine */
-    int after = updates ? before + sql_row_width(reference->parent) : 0;
+    int old_parent_row = 1; /* the first register of a routine */
+    int new_parent_row = updates ? old_parent_row + sql_row_width(reference->parent) : 0;
     struct sql_index *index = index_on(unit, reference->child, &reference->columns);
     if (index == NULL) {
         return;
     }
 
-    int start = sql_place(unit, sql_label(unit));
-    int none = sql_label(unit);
-    int done = sql_label(unit);
-    int cursor = sql_search_cursor(unit, index, columns->items, columns->count, before);
+    int start_label = sql_place(unit, sql_label(unit));
+    int no_child_label = sql_label(unit);
+    int done_label = sql_label(unit);
+    int cursor = sql_search_cursor(unit, index, columns->items, columns->count, old_parent_row);
     struct sql_access *access = related(unit, reference, index, cursor, SQL_TO_CHECK_CHILDREN);
     access->form.scan = true; /* it also locks the gap behind the only child */
     access->form.limit = 1;
     access->answer = sql_registers(unit, 1);
 
-    int next = sql_place(unit, sql_label(unit));
-    sql_step(unit, access, none);
+    int next_label = sql_place(unit, sql_label(unit));
+    sql_step(unit, access, no_child_label);
     bool updates_own_table = updates && reference->child == reference->parent;
     if (sql_action_cascades(action) && !updates_own_table) {
-        cascade(unit, reference, access->row, after, next);
-        sql_jump(unit, next);
+        cascade(unit, reference, access->row, new_parent_row, next_label);
+        sql_jump(unit, next_label);
     } else {
         struct sql_failure failure = {
             .kind = SQL_FAILS_HAS_CHILD, .relation = reference->parent, .reference = reference};
-        sql_fail(unit, failure, before);
+        sql_fail(unit, failure, old_parent_row);
     }
 
-    sql_place(unit, none);
+    sql_place(unit, no_child_label);
     /* A check that has waited starts again. */
-    sql_unless_answer(unit, access->answer, PART_AGAIN, done);
-    sql_jump(unit, start);
-    sql_place(unit, done);
+    sql_unless_answer(unit, access->answer, PART_AGAIN, done_label);
+    sql_jump(unit, start_label);
+    sql_place(unit, done_label);
 }
 
 /* Calls visit_children for each foreign key that refers to this index, unless the old key has a NULL or stays the
@@ -176,17 +181,17 @@ static void follow_children(struct sql_unit *unit, const struct row_change *chan
             continue;
         }
 
-        int done = sql_label(unit);
-        int arguments = sql_registers(unit, argument_count);
-        sql_unless(unit, sql_row_has_all(unit, columns->items, columns->count, change->before), done);
-        sql_copy(unit, arguments, change->before, width);
+        int done_label = sql_label(unit);
+        int argument_registers = sql_registers(unit, argument_count);
+        sql_unless(unit, sql_row_has_all(unit, columns->items, columns->count, change->before), done_label);
+        sql_copy(unit, argument_registers, change->before, width);
         if (is_update) {
             sql_unless(unit, sql_rows_differ(unit, columns->items, columns->count, change->before, change->after),
-                       done);
-            sql_copy(unit, arguments + width, change->after, width);
+                       done_label);
+            sql_copy(unit, argument_registers + width, change->after, width);
         }
-        sql_call(unit, SQL_NOW, visit_children, reference, is_update, arguments, argument_count);
-        sql_place(unit, done);
+        sql_call(unit, SQL_NOW, visit_children, reference, is_update, argument_registers, argument_count);
+        sql_place(unit, done_label);
     }
 }
 
@@ -249,38 +254,38 @@ void sql_entry_fail_duplicate(struct sql_unit *unit, struct sql_index *index, in
 }
 
 static void write_record(struct sql_unit *unit, const struct row_change *change, struct sql_access *access) {
-    int done = sql_label(unit);
+    int done_label = sql_label(unit);
     access->reference = change->cause;
-    sql_step(unit, access, done);
-    sql_place(unit, done);
+    sql_step(unit, access, done_label);
+    sql_place(unit, done_label);
 }
 
-/* Marks the old entry as deleted, and inserts the new one. */
+/* Marks the old entry as deleted. Unless the change is a deletion, it then inserts the new entry. */
 static void move_entry(struct sql_unit *unit, const struct row_change *change, struct sql_index *index) {
-    int key;
+    int key_register;
     if (sql_holds_rows(index)) {
-        key = sql_row_key(change->relation, change->before);
+        key_register = sql_row_key(change->relation, change->before);
     } else {
-        key = sql_row_key_in(unit, index, change->before);
+        key_register = sql_row_key_in(unit, index, change->before);
     }
-    write_record(unit, change, sql_access_new(unit, STEP_DELETE, index, key, change->before, SQL_TO_CHANGE));
+    write_record(unit, change, sql_access_new(unit, STEP_DELETE, index, key_register, change->before, SQL_TO_CHANGE));
     follow_children(unit, change, index);
     bool is_deletion = change->after == 0;
     if (is_deletion) {
         return;
     }
 
-    int duplicate = sql_label(unit);
-    int done = sql_label(unit);
+    int duplicate_label = sql_label(unit);
+    int done_label = sql_label(unit);
     sql_entry_check_parents(unit, index, change->after, change->cause);
     struct sql_access *insertion = sql_entry_insertion(unit, index, change->after);
     insertion->reference = change->cause;
-    sql_step(unit, insertion, duplicate);
-    sql_jump(unit, done);
+    sql_step(unit, insertion, duplicate_label);
+    sql_jump(unit, done_label);
 
-    sql_place(unit, duplicate);
+    sql_place(unit, duplicate_label);
     sql_entry_fail_duplicate(unit, index, change->after);
-    sql_place(unit, done);
+    sql_place(unit, done_label);
 }
 
 static void update_in_place(struct sql_unit *unit, const struct row_change *change) {
@@ -313,22 +318,22 @@ static void change_row(struct sql_unit *unit, const struct row_change *change) {
             continue;
         }
 
-        int stays = sql_label(unit);
-        int done = sql_label(unit);
+        int same_key_label = sql_label(unit);
+        int done_label = sql_label(unit);
         if (may_move(change, index)) {
             sql_unless(unit,
                        sql_rows_differ(unit, index->columns.items, index->columns.count, change->before, change->after),
-                       stays);
+                       same_key_label);
             move_entry(unit, change, index);
-            sql_jump(unit, done);
+            sql_jump(unit, done_label);
         }
 
-        sql_place(unit, stays);
+        sql_place(unit, same_key_label);
         bool index_holds_rows = i == 0;
         if (index_holds_rows) {
             update_in_place(unit, change);
         }
-        sql_place(unit, done);
+        sql_place(unit, done_label);
     }
 }
 
@@ -336,8 +341,10 @@ void sql_entry_delete_row(struct sql_unit *unit, struct sql_relation *relation, 
     change_row(unit, &(struct row_change){.relation = relation, .before = row});
 }
 
+/* `before` and `after` are the first registers of the old and the new row. Jumps to `same_label` if they do not
+ * differ. */
 void sql_entry_update_row(struct sql_unit *unit, struct sql_relation *relation, int before, int after,
-                          const struct sql_query *query, int same) {
+                          const struct sql_query *query, int same_label) {
     bool *may_differ = sql_arena_new(unit->arena, relation->columns.count, sizeof *may_differ);
     struct sql_numbers columns = {0};
     for (size_t i = 0; i < relation->columns.count; i++) {
@@ -348,17 +355,17 @@ void sql_entry_update_row(struct sql_unit *unit, struct sql_relation *relation, 
     }
 
     sql_row_validate(unit, relation, after, /*spares_serial=*/false);
-    sql_unless(unit, sql_rows_differ(unit, columns.items, columns.count, before, after), same);
+    sql_unless(unit, sql_rows_differ(unit, columns.items, columns.count, before, after), same_label);
     change_row(unit,
                &(struct row_change){
                    .relation = relation, .before = before, .after = after, .may_differ = may_differ, .update = query});
 
     /* A higher value in the auto-increment column raises the table's counter. */
-    int serial = sql_serial_of(relation);
-    int done = sql_label(unit);
-    if (serial >= 0 && may_differ[serial]) {
-        sql_unless(unit, sql_differ(unit, before + serial, after + serial), done);
-        sql_row_raise(unit, relation->columns.items[serial].sequence, after + serial);
+    int serial_column = sql_serial_of(relation);
+    int done_label = sql_label(unit);
+    if (serial_column >= 0 && may_differ[serial_column]) {
+        sql_unless(unit, sql_differ(unit, before + serial_column, after + serial_column), done_label);
+        sql_row_raise(unit, relation->columns.items[serial_column].sequence, after + serial_column);
     }
-    sql_place(unit, done);
+    sql_place(unit, done_label);
 }

@@ -13,12 +13,12 @@ void sql_entry_fail_duplicate(struct sql_unit *unit, struct sql_index *index, in
 
 /* Deletes a locked row. */
 void sql_entry_delete_row(struct sql_unit *unit, struct sql_relation *relation, int row);
-/* Validates `after`, and replaces the locked row `before` with it. Jumps to `same` if they do not differ. `query` has
- * the assignments, or is NULL if any column may differ. */
+/* Validates `after`, and replaces the locked row `before` with it. Jumps to `same_label` if they do not differ.
+ * `query` has the assignments, or is NULL if any column may differ. */
 void sql_entry_update_row(struct sql_unit *unit, struct sql_relation *relation, int before, int after,
-                          const struct sql_query *query, int same);
+                          const struct sql_query *query, int same_label);
 
 /* sql_clustered_insert.c */
-int sql_clustered_insert(struct sql_unit *unit, struct sql_query *query, int done);
+int sql_clustered_insert(struct sql_unit *unit, struct sql_query *query, int done_label);
 
 #endif

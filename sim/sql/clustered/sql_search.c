@@ -119,14 +119,16 @@ static struct sql_filter *filter_of(const struct searcher *searcher) {
     return sql_filter_new(searcher->unit, &searcher->loop->filters, source->relation, source->row);
 }
 
-/* Whether an entry is enough to test a condition. An entry may spell a text in another case than its row. */
-static bool fits_entry(const struct searcher *searcher, const struct sql_expr *expr, bool is_compared) {
+/* Whether an index entry is enough to evaluate `expr`, without its row. An entry may have 'abc' where its row has
+ * 'ABC'. So a text column fits only if the operator above it ignores that difference. */
+static bool fits_entry(const struct searcher *searcher, const struct sql_expr *expr, bool parent_ignores_spelling) {
     const struct sql_numbers *columns = &searcher->search->index->columns;
-    if (expr->op == SQL_REGISTER && expr->source == searcher->loop->source) {
-        bool needs_spelling = expr->type.kind == SQL_TEXT && !is_compared;
+    bool is_own_column = expr->op == SQL_REGISTER && expr->source == searcher->loop->source;
+    if (is_own_column) {
+        bool needs_spelling = expr->type.kind == SQL_TEXT && !parent_ignores_spelling;
         return sql_numbers_have(columns, columns->count, expr->column) && !needs_spelling;
     }
-    if (expr->waits) {
+    if (expr->waits) { /* it has a subquery, or a call that only the session can answer */
         return false;
     }
 
@@ -193,7 +195,8 @@ static struct sql_access *next_record(const struct searcher *searcher) {
     const struct sql_loop *loop = searcher->loop;
     struct sql_access *access = sql_search_step(searcher->unit, search->index, searcher->cursor, searcher->width,
                                                 loop->source->row, SQL_TO_SEARCH);
-    /* Save these two facts, because search->part overwrites the whole part below. */
+    /* `part` tells the engine how to search. Most of it is copied from the plan below, but these two flags come
+     * from sql_search_step. */
     bool equal = access->part.equal;
     bool unique = access->part.unique;
     for (size_t i = 0; i < loop->equal.count; i++) {
@@ -238,8 +241,9 @@ static void note_key(const struct searcher *searcher, const struct sql_access *a
                                              .c = offset});
 }
 
-/* Goes from an entry to its row. A dirty read skips a row that its writer has changed before the entry. */
-static void fetch_row(const struct searcher *searcher, int unmatched, int moved) {
+/* Goes from an entry of a secondary index to its row. A dirty read can meet a row that its writer has already
+ * changed, while the entry still has the old key. It then jumps to `moved_label`. */
+static void fetch_row(const struct searcher *searcher, int unmatched_label, int moved_label) {
     struct sql_unit *unit = searcher->unit;
     const struct sql_search *search = searcher->search;
     const struct sql_source *source = searcher->loop->source;
@@ -257,9 +261,9 @@ static void fetch_row(const struct searcher *searcher, int unmatched, int moved)
     access->loop = searcher->loop;
     name_assigned(searcher, access);
 
-    sql_step(unit, access, unmatched);
+    sql_step(unit, access, unmatched_label);
     if (reads_dirty(searcher)) {
-        unless_same(unit, sql_row_key_in(unit, search->index, source->row), search->key, moved);
+        unless_same(unit, sql_row_key_in(unit, search->index, source->row), search->key, moved_label);
     }
 }
 
@@ -272,10 +276,11 @@ static void release_row(const struct searcher *searcher) {
         return;
     }
 
-    /* The fields of a step are fixed at compile time, so each possible answer gets its own step. */
-    int done = sql_label(unit);
+    /* At run time, the register search->answer says which locks the search has newly taken: on the row, the entry
+     * or both. The fields of a step are fixed at compile time, so each of these answers gets its own step. */
+    int done_label = sql_label(unit);
     for (size_t i = 0; i < sizeof fresh_locks / sizeof fresh_locks[0]; i++) {
-        int try_next = sql_label(unit);
+        int try_next_label = sql_label(unit);
         struct sql_access *access =
             sql_access_new(unit, STEP_SELECT, search->index, search->key, searcher->loop->source->row, SQL_TO_SEARCH);
         access->form.locking = search->locking;
@@ -285,11 +290,11 @@ static void release_row(const struct searcher *searcher) {
         sql_unless(
             unit,
             sql_expr_of(unit->arena, SQL_EQ, sql_register(unit, search->answer), sql_constant(unit, fresh_locks[i])),
-            try_next);
-        sql_step(unit, access, done);
-        sql_place(unit, try_next);
+            try_next_label);
+        sql_step(unit, access, done_label);
+        sql_place(unit, try_next_label);
     }
-    sql_place(unit, done);
+    sql_place(unit, done_label);
 }
 
 void sql_search_skip(struct sql_unit *unit, struct sql_plan *plan) {
@@ -308,104 +313,109 @@ void sql_search_skip(struct sql_unit *unit, struct sql_plan *plan) {
 
 /* Continues a semi-consistent read whose committed version has matched. The inner loops of the join first run for
  * that version, and take their locks. Then the search reads the row again, and this time waits for its lock. */
-static void insist(const struct searcher *searcher, int found, int none) {
+static void reread_with_lock(const struct searcher *searcher, int found_label, int none_label) {
     CHECK(sql_holds_rows(searcher->search->index) && !sql_locks_gaps(searcher->unit));
     struct sql_unit *unit = searcher->unit;
-    int is_new = sql_label(unit);
-    int joined = sql_label(unit);
-    sql_unless_answer(unit, searcher->search->answer, PART_OLD, is_new);
-    sql_unless_all(unit, &searcher->loop->after, joined);
-    sql_jump(unit, sql_join(unit, searcher->plan, searcher->depth + 1, joined));
+    int is_new_label = sql_label(unit);
+    int joined_label = sql_label(unit);
+    sql_unless_answer(unit, searcher->search->answer, PART_OLD, is_new_label);
+    sql_unless_all(unit, &searcher->loop->after, joined_label);
+    sql_jump(unit, sql_join(unit, searcher->plan, searcher->depth + 1, joined_label));
 
-    sql_place(unit, joined);
+    sql_place(unit, joined_label);
     struct sql_access *access = next_record(searcher);
     access->part.insists = true;
     sql_copy(unit, searcher->cursor + (access->part.backwards ? SQL_LAST : SQL_FIRST), searcher->search->key, 1);
-    sql_step(unit, access, none);
-    sql_jump(unit, found);
-    sql_place(unit, is_new);
+    sql_step(unit, access, none_label);
+    sql_jump(unit, found_label);
+    sql_place(unit, is_new_label);
 }
 
-/* A loop over the rows of the interval. They pass the filters, unless the search is a lookup that may run again. */
-static int each_row(const struct searcher *searcher, int done) {
+/* A loop over the rows of the interval. They pass the filters, unless the search is a lookup that may run again.
+ * Returns the label of the loop's next round. */
+static int each_row(const struct searcher *searcher, int done_label) {
     struct sql_unit *unit = searcher->unit;
     const struct sql_search *search = searcher->search;
     struct sql_access *access = next_record(searcher);
-    int found = sql_label(unit);
-    int unmatched = sql_label(unit);
-    int none = sql_label(unit);
-    int matched = sql_label(unit);
-    if (!access->form.scan) { /* the cursor is not one key if the value does not fit the key's type */
-        unless_same(unit, searcher->cursor + SQL_FIRST, searcher->cursor + SQL_LAST, done);
+    int found_label = sql_label(unit);
+    int unmatched_label = sql_label(unit);
+    int none_label = sql_label(unit);
+    int matched_label = sql_label(unit);
+    if (!access->form.scan) {
+        /* The step reads a single key. If the value does not fit the key's type, the two ends of the cursor differ,
+         * and no row can match. */
+        unless_same(unit, searcher->cursor + SQL_FIRST, searcher->cursor + SQL_LAST, done_label);
     }
 
-    int step = sql_place(unit, sql_label(unit));
-    int next = access->part.unique ? done : step;
-    sql_step(unit, access, none);
+    int step_label = sql_place(unit, sql_label(unit));
+    int next_label = access->part.unique ? done_label : step_label;
+    sql_step(unit, access, none_label);
 
-    sql_place(unit, found);
+    sql_place(unit, found_label);
     if (releases(searcher) || reads_dirty(searcher)) {
         note_key(searcher, access);
     }
-    fetch_row(searcher, unmatched, step);
-    bool tests_filters_here = search->lookup == 0;
+    fetch_row(searcher, unmatched_label, step_label);
+    bool tests_filters_here = search->lookup == 0; /* otherwise look_up tests them */
     if (tests_filters_here) {
-        sql_unless_all(unit, &searcher->loop->filters, unmatched);
+        sql_unless_all(unit, &searcher->loop->filters, unmatched_label);
     }
-    if (access->part.takes_old) {
-        insist(searcher, found, none);
+    bool is_semi_consistent = access->part.takes_old;
+    if (is_semi_consistent) {
+        reread_with_lock(searcher, found_label, none_label);
     }
-    sql_jump(unit, matched);
+    sql_jump(unit, matched_label);
 
-    sql_place(unit, unmatched);
+    sql_place(unit, unmatched_label);
     release_row(searcher);
-    sql_jump(unit, next);
+    sql_jump(unit, next_label);
 
-    sql_place(unit, none);
+    sql_place(unit, none_label);
     /* The search fails if the index is younger than the snapshot. */
-    sql_unless_answer(unit, search->answer, PART_TOO_NEW, done);
+    sql_unless_answer(unit, search->answer, PART_TOO_NEW, done_label);
     sql_fail(unit,
              (struct sql_failure){
                  .kind = SQL_FAILS_TABLE_CHANGED, .relation = search->index->relation, .index = search->index},
              /*row=*/0);
 
-    sql_place(unit, matched);
-    return next;
+    sql_place(unit, matched_label);
+    return next_label;
 }
 
-/* A lookup does not search the same key twice in a row. It releases an unused row when it searches the next key. */
-static void look_up(const struct searcher *searcher, int done) {
+/* Emits a lookup by a unique key. If the key is that of the previous lookup, it reuses the saved result. Otherwise
+ * it first releases the previous row, unless that row has passed the filters (SQL_LOOKUP_USED). */
+static void look_up(const struct searcher *searcher, int done_label) {
     CHECK(searcher->loop->way == SQL_BY_KEY); /* so one saved row is enough */
     struct sql_unit *unit = searcher->unit;
     const struct sql_source *source = searcher->loop->source;
-    int state = searcher->search->lookup;
+    int state_registers = searcher->search->lookup;
     int width = sql_row_width(source->relation);
-    int other_key = sql_label(unit);
-    int new_search = sql_label(unit);
-    int test_row = sql_label(unit);
+    int other_key_label = sql_label(unit);
+    int new_search_label = sql_label(unit);
+    int test_row_label = sql_label(unit);
 
     /* The same key as in the last search has the same result. */
-    sql_unless(unit, sql_register(unit, state + SQL_LOOKUP_SEARCHED), new_search);
-    unless_same(unit, state + SQL_LOOKUP_KEY, searcher->cursor + SQL_FIRST, other_key);
-    sql_unless(unit, sql_register(unit, state + SQL_LOOKUP_FOUND), done);
+    sql_unless(unit, sql_register(unit, state_registers + SQL_LOOKUP_SEARCHED), new_search_label);
+    unless_same(unit, state_registers + SQL_LOOKUP_KEY, searcher->cursor + SQL_FIRST, other_key_label);
+    sql_unless(unit, sql_register(unit, state_registers + SQL_LOOKUP_FOUND), done_label);
     sql_copy(unit, source->row, searcher->search->saved, width);
-    sql_jump(unit, test_row);
+    sql_jump(unit, test_row_label);
 
-    sql_place(unit, other_key);
-    sql_if(unit, sql_register(unit, state + SQL_LOOKUP_USED), new_search);
+    sql_place(unit, other_key_label);
+    sql_if(unit, sql_register(unit, state_registers + SQL_LOOKUP_USED), new_search_label);
     release_row(searcher);
 
-    sql_place(unit, new_search);
-    sql_fill(unit, state, SQL_LOOKUP_WIDTH, 0);
-    sql_fill(unit, state + SQL_LOOKUP_SEARCHED, /*count=*/1, /*value=*/1);
-    sql_copy(unit, state + SQL_LOOKUP_KEY, searcher->cursor + SQL_FIRST, 1);
-    each_row(searcher, done);
-    sql_fill(unit, state + SQL_LOOKUP_FOUND, /*count=*/1, /*value=*/1);
+    sql_place(unit, new_search_label);
+    sql_fill(unit, state_registers, SQL_LOOKUP_WIDTH, 0);
+    sql_fill(unit, state_registers + SQL_LOOKUP_SEARCHED, /*count=*/1, /*value=*/1);
+    sql_copy(unit, state_registers + SQL_LOOKUP_KEY, searcher->cursor + SQL_FIRST, 1);
+    each_row(searcher, done_label); /* there is at most one row, so nothing jumps back for another */
+    sql_fill(unit, state_registers + SQL_LOOKUP_FOUND, /*count=*/1, /*value=*/1);
     sql_copy(unit, searcher->search->saved, source->row, width);
 
-    sql_place(unit, test_row);
-    sql_unless_all(unit, &searcher->loop->filters, done);
-    sql_fill(unit, state + SQL_LOOKUP_USED, /*count=*/1, /*value=*/1);
+    sql_place(unit, test_row_label);
+    sql_unless_all(unit, &searcher->loop->filters, done_label);
+    sql_fill(unit, state_registers + SQL_LOOKUP_USED, /*count=*/1, /*value=*/1);
 }
 
 /* ---- All intervals ---- */
@@ -414,7 +424,7 @@ static void look_up(const struct searcher *searcher, int done) {
 static void search_nulls(struct searcher searcher, int prefix, int width) {
     struct sql_unit *unit = searcher.unit;
     int values = sql_registers(unit, width + 1);
-    int done = sql_label(unit);
+    int done_label = sql_label(unit);
     sql_copy(unit, values, prefix, width);
     sql_fill(unit, values + width, 1, SQL_NULL);
     searcher.cursor = sql_cursor_new(unit, searcher.search->index, values, width + 1, /*skips_null=*/false);
@@ -423,27 +433,27 @@ static void search_nulls(struct searcher searcher, int prefix, int width) {
     struct sql_access *access = next_record(&searcher);
     access->part.equal = true;
     access->filter = NULL;
-    sql_step(unit, access, done);
-    sql_place(unit, done);
+    sql_step(unit, access, done_label);
+    sql_place(unit, done_label);
 }
 
 /* MariaDB searches a constant table even for the key NULL. */
-static int each_interval(const struct searcher *searcher, struct sql_interval *interval, int done) {
+static int each_interval(const struct searcher *searcher, struct sql_interval *interval, int done_label) {
     struct sql_unit *unit = searcher->unit;
     if (unit->dialect != SQL_MARIADB || !searcher->search->is_constant || searcher->loop->source->left) {
-        return sql_each_interval(unit, searcher->loop, /*as_found=*/true, interval, done);
+        return sql_each_interval(unit, searcher->loop, /*as_found=*/true, interval, done_label);
     }
 
-    int none = sql_label(unit);
-    int found = sql_label(unit);
-    sql_each_interval(unit, searcher->loop, /*as_found=*/true, interval, none);
-    sql_jump(unit, found);
+    int none_label = sql_label(unit);
+    int found_label = sql_label(unit);
+    sql_each_interval(unit, searcher->loop, /*as_found=*/true, interval, none_label);
+    sql_jump(unit, found_label);
 
-    sql_place(unit, none);
+    sql_place(unit, none_label);
     search_nulls(*searcher, /*prefix=*/0, /*width=*/0);
-    sql_jump(unit, done);
-    sql_place(unit, found);
-    return done;
+    sql_jump(unit, done_label);
+    sql_place(unit, found_label);
+    return done_label;
 }
 
 /* Whether the bounds in the registers a and b, compared with the operator c, leave room for a value of the column. Only
@@ -467,8 +477,9 @@ static bool leaves_room(struct sql_frame *frame, const struct sql_op *op) {
     return order < 0;
 }
 
-/* The optimizer drops a range whose bounds contradict each other. */
-static void skip_empty_range(struct sql_unit *unit, const struct sql_loop *loop, int next) {
+/* The optimizer drops a range whose bounds contradict each other. For such a range, as in `a > 5 AND a < 3`, the
+ * emitted code jumps to `next_label`. */
+static void skip_empty_range(struct sql_unit *unit, const struct sql_loop *loop, int next_label) {
     const struct sql_bounds *range = &loop->range;
     for (size_t i = 0; i < range->count; i++) {
         const struct sql_bound *low = &range->items[i];
@@ -491,26 +502,27 @@ static void skip_empty_range(struct sql_unit *unit, const struct sql_loop *loop,
                                            .b = high_register,
                                            .c = is_closed ? SQL_LE : SQL_LT,
                                            .subject = &loop->source->relation->columns.items[low->column],
-                                           .target = next});
+                                           .target = next_label});
         }
     }
 }
 
-static int read_table(struct searcher *searcher, int done) {
+/* Emits a loop over the table's rows, which jumps to `done_label` at its end. Returns the label of its next round. */
+static int read_table(struct searcher *searcher, int done_label) {
     struct sql_unit *unit = searcher->unit;
     const struct sql_search *search = searcher->search;
     const struct sql_loop *loop = searcher->loop;
     struct sql_interval interval = {0};
     /* IS NULL on a NOT NULL column finds nothing. The code below is still emitted, but never runs. */
     if (search->is_empty) {
-        sql_jump(unit, done);
+        sql_jump(unit, done_label);
     }
 
-    int next = done;
+    int next_interval_label = done_label;
     if (loop->index != NULL) {
-        next = each_interval(searcher, &interval, done);
+        next_interval_label = each_interval(searcher, &interval, done_label);
     }
-    skip_empty_range(unit, loop, next);
+    skip_empty_range(unit, loop, next_interval_label);
     bool starts_behind_nulls = search->skips_nulls && loop->range.count == 0;
     if (loop->index == NULL || starts_behind_nulls) {
         interval.cursor = sql_cursor_new(unit, search->index, interval.prefix, interval.width, search->skips_nulls);
@@ -521,31 +533,32 @@ static int read_table(struct searcher *searcher, int done) {
     searcher->width = interval.is_exact ? interval.width : 0;
     bool is_repeated_lookup = search->lookup != 0;
     if (is_repeated_lookup) {
-        look_up(searcher, next);
-        return next;
+        look_up(searcher, next_interval_label);
+        return next_interval_label;
     }
     if (!starts_behind_nulls) {
-        return each_row(searcher, next);
+        return each_row(searcher, next_interval_label);
     }
 
-    int none = sql_label(unit);
-    int found = sql_label(unit);
-    int next_row = each_row(searcher, none);
-    sql_jump(unit, found);
-    sql_place(unit, none); /* there is no other value, so min() looks for a NULL after all */
+    int none_label = sql_label(unit);
+    int found_label = sql_label(unit);
+    int next_row_label = each_row(searcher, none_label);
+    sql_jump(unit, found_label);
+    sql_place(unit, none_label); /* there is no other value, so min() looks for a NULL after all */
     search_nulls(*searcher, interval.prefix, interval.width);
-    sql_jump(unit, next);
-    sql_place(unit, found);
-    return next_row;
+    sql_jump(unit, next_interval_label);
+    sql_place(unit, found_label);
+    return next_row_label;
 }
 
-int sql_search_read(struct sql_unit *unit, struct sql_plan *plan, size_t depth, int done) {
+int sql_search_read(struct sql_unit *unit, struct sql_plan *plan, size_t depth, int done_label) {
     struct sql_loop *loop = plan->loops.items[depth];
     if (loop->source->relation != NULL) {
         return read_table(
-            &(struct searcher){.unit = unit, .plan = plan, .depth = depth, .loop = loop, .search = loop->own}, done);
+            &(struct searcher){.unit = unit, .plan = plan, .depth = depth, .loop = loop, .search = loop->own},
+            done_label);
     }
-    int next = sql_each_derived(unit, loop->source, /*streams=*/false, done);
-    sql_unless_all(unit, &loop->filters, next);
-    return next;
+    int next_label = sql_each_derived(unit, loop->source, /*streams=*/false, done_label);
+    sql_unless_all(unit, &loop->filters, next_label);
+    return next_label;
 }

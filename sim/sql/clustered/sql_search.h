@@ -44,7 +44,7 @@ void sql_search_extend(struct sql_unit *unit, struct sql_loop *loop);
 
 /* ---- sql_search.c ---- */
 
-int sql_search_read(struct sql_unit *unit, struct sql_plan *plan, size_t depth, int done);
+int sql_search_read(struct sql_unit *unit, struct sql_plan *plan, size_t depth, int done_label);
 /* At RU and RC, MySQL releases a row that OFFSET skips, if the search still stands at that row. */
 void sql_search_skip(struct sql_unit *unit, struct sql_plan *plan);
 /* A part that returns the next record at a cursor. `width` is the number of leading columns that equalities fix. It

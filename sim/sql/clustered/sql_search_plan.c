@@ -19,8 +19,8 @@ struct search_planner {
     struct sql_query *query;
     struct sql_sources sources;
     struct sql_exprs conditions;
-    struct sql_exprs joined; /* the conditions with subqueries that the server runs as joins */
-    bool is_simple;          /* an UPDATE or a DELETE that the server runs without a join */
+    struct sql_exprs joined;     /* the conditions with subqueries that the server runs as joins */
+    bool is_single_table_change; /* an UPDATE or a DELETE that the server runs without a join */
 };
 
 static bool is_change(const struct sql_query *query) { return query->verb == SQL_UPDATE || query->verb == SQL_DELETE; }
@@ -134,7 +134,8 @@ static void move_to_front(struct sql_sources *sources, size_t position) {
     sources->items[0] = source;
 }
 
-/* The subquery becomes a source if it has at most one row for each outer row. That of IN becomes the outer loop. */
+/* Joins the subquery's table to the outer query, if it has at most one row for each outer row. Returns whether it
+ * did. For `x IN (SELECT ...)`, that table becomes the outermost loop. */
 static bool merge_subquery(struct search_planner *planner, struct sql_expr *subquery) {
     struct sql_unit *unit = planner->unit;
     struct sql_query *query = subquery->query;
@@ -160,7 +161,8 @@ static bool merge_subquery(struct search_planner *planner, struct sql_expr *subq
     return true;
 }
 
-/* MariaDB makes joins only of IN, and only in a SELECT. */
+/* Fills the planner's sources and conditions, and turns subqueries into joins where the server does. MariaDB does
+ * so only for IN, and only in a SELECT. */
 static void flatten(struct search_planner *planner) {
     struct sql_unit *unit = planner->unit;
     const struct sql_query *query = planner->query;
@@ -184,7 +186,7 @@ static void flatten(struct search_planner *planner) {
             sql_push(unit->arena, &planner->conditions, condition);
         }
     }
-    planner->is_simple = is_change(query) && !changes_join(query) && planner->joined.count == 0;
+    planner->is_single_table_change = is_change(query) && !changes_join(query) && planner->joined.count == 0;
 }
 
 /* The server first reads a table whose unique key is given by constants, wherever an inner join names it. */
@@ -192,7 +194,7 @@ static void put_constant_first(struct search_planner *planner) {
     struct sql_sources *sources = &planner->sources;
     for (size_t i = 0; i < sources->count; i++) {
         struct sql_source *source = sources->items[i];
-        if (source->relation == NULL || source->left) {
+        if (source->relation == NULL || source->left) { /* no stored table, or a LEFT JOIN */
             return;
         }
 
@@ -201,7 +203,8 @@ static void put_constant_first(struct search_planner *planner) {
         sql_expr_split(planner->unit->arena, source->on, &all);
         for (size_t k = 0; k < all.count; k++) {
             /* A condition with a subquery can keep the first table in front, but moves no other table there. */
-            bool is_usable = i == 0 || !all.items[k]->waits;
+            bool may_have_subquery = all.items[k]->waits;
+            bool is_usable = i == 0 || !may_have_subquery;
             if (sql_expr_uses_only(all.items[k], source) && is_usable) {
                 sql_push(planner->unit->arena, &own, all.items[k]);
             }
@@ -310,7 +313,7 @@ static bool reads_backwards(const struct sql_plan *plan, const struct sql_loop *
 /* Whether a unique search finds its row from constants and constant tables. */
 static bool is_constant(const struct search_planner *planner, const struct sql_plan *plan, size_t depth) {
     const struct sql_loop *loop = plan->loops.items[depth];
-    if (loop->way != SQL_BY_KEY || planner->is_simple || has_bound(&loop->equal, SQL_IN_QUERY)) {
+    if (loop->way != SQL_BY_KEY || planner->is_single_table_change || has_bound(&loop->equal, SQL_IN_QUERY)) {
         return false;
     }
 
@@ -339,7 +342,8 @@ static struct part part_of(const struct search_planner *planner, const struct sq
     bool is_mysql = planner->unit->dialect == SQL_MYSQL;
     struct part part = {.backwards = reads_backwards(plan, loop, search->index),
                         .consistent = search->locking == LOCKING_NONE,
-                        .looks_up = !planner->is_simple && loop->range.count == 0 && !has_bound(&loop->equal, SQL_IN),
+                        .looks_up = !planner->is_single_table_change && loop->range.count == 0 &&
+                                    !has_bound(&loop->equal, SQL_IN),
                         .built_at = &search->index->built_at};
 
     if (!sql_holds_rows(search->index)) {
@@ -352,7 +356,7 @@ static struct part part_of(const struct search_planner *planner, const struct sq
 
     if (plan->query->verb == SQL_UPDATE && search->patience == PATIENCE_BLOCK) {
         bool is_sorted = depth == 0 && plan->sorts;
-        bool may_be_semi_consistent = planner->is_simple || (is_mysql && depth == 0);
+        bool may_be_semi_consistent = planner->is_single_table_change || (is_mysql && depth == 0);
         part.tests_first = may_be_semi_consistent && !is_sorted;
     }
     return part;
@@ -404,13 +408,15 @@ static void plan_search(const struct search_planner *planner, struct sql_plan *p
 /* Adds IS NOT NULL to the filters of an outer table for each of its columns that this loop uses as a key. */
 static void reject_nulls(struct sql_unit *unit, struct sql_plan *plan, size_t depth) {
     const struct sql_loop *loop = plan->loops.items[depth];
-    if (loop->source->left) {
+    bool is_left_joined = loop->source->left;
+    if (is_left_joined) {
         return;
     }
 
     for (size_t i = 0; i < loop->equal.count; i++) {
         const struct sql_bound *bound = &loop->equal.items[i];
-        if (bound->op != SQL_EQ || bound->args.items[0]->op != SQL_REGISTER) {
+        bool equals_column = bound->op == SQL_EQ && bound->args.items[0]->op == SQL_REGISTER;
+        if (!equals_column) {
             continue;
         }
 
@@ -496,11 +502,11 @@ static void plan_change(struct sql_unit *unit, struct sql_plan *plan) {
         plan->buffers |= query->order.count > 0 || may_meet_row_again;
     } else if (plan->buffers && query->order.count == 0) {
         /* The rows of a join are deleted in the order of their keys. */
-        const struct sql_index *rows = sql_rows_of(query->target->relation);
+        const struct sql_index *clustered_index = sql_rows_of(query->target->relation);
         plan->order = (struct sql_orders){0};
         plan->sorts = true;
-        for (size_t i = 0; i < rows->columns.count; i++) {
-            struct sql_order order = {.expr = sql_column_of(unit, query->target, rows->columns.items[i])};
+        for (size_t i = 0; i < clustered_index->columns.count; i++) {
+            struct sql_order order = {.expr = sql_column_of(unit, query->target, clustered_index->columns.items[i])};
             sql_push(unit->arena, &plan->order, order);
         }
     }

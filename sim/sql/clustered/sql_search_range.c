@@ -18,7 +18,8 @@ static bool is_one_value(const struct sql_expr *low, const struct sql_expr *high
 
 /* Turns `x = a OR x = b` into `x IN (a, b)`. Returns any other condition as it is. */
 static struct sql_expr *as_list(struct sql_unit *unit, struct sql_expr *condition) {
-    if (condition->op != SQL_OR || condition->waits) {
+    bool may_have_subquery = condition->waits;
+    if (condition->op != SQL_OR || may_have_subquery) {
         return condition;
     }
 
@@ -28,6 +29,7 @@ static struct sql_expr *as_list(struct sql_unit *unit, struct sql_expr *conditio
         if (choice->op != SQL_EQ && choice->op != SQL_IN) {
             return condition;
         }
+        /* A column is an SQL_REGISTER, whose `value` is the register's number. All choices must test the same one. */
         struct sql_expr *column = choice->args.items[0];
         if (column->op != SQL_REGISTER) {
             return condition;
@@ -46,6 +48,7 @@ static struct sql_expr *as_list(struct sql_unit *unit, struct sql_expr *conditio
 }
 
 void sql_search_simplify(struct sql_unit *unit, struct sql_exprs *conditions, struct sql_exprs *constants) {
+    /* Turn `x >= a AND x <= a` into `x = a`. */
     for (size_t i = 0; i < conditions->count; i++) {
         for (size_t j = 0; j < conditions->count; j++) {
             struct sql_expr *low = conditions->items[i];
@@ -59,7 +62,8 @@ void sql_search_simplify(struct sql_unit *unit, struct sql_exprs *conditions, st
     size_t kept = 0;
     for (size_t i = 0; i < conditions->count; i++) {
         struct sql_expr *condition = as_list(unit, conditions->items[i]);
-        if (!sql_expr_needs_row(condition) && !condition->waits) {
+        bool is_constant = !sql_expr_needs_row(condition) && !condition->waits;
+        if (is_constant) {
             sql_push(unit->arena, constants, condition);
         } else {
             conditions->items[kept++] = condition;
@@ -92,7 +96,9 @@ static struct sql_bounds bounds_on(struct sql_unit *unit, const struct sql_loop 
 
 /* With `a IN (1, 2) AND b > 5` and an index on (a, b), the list joins the equalities, and b gives the range. */
 void sql_search_extend(struct sql_unit *unit, struct sql_loop *loop) {
-    if (loop->extreme || loop->listed.count > 0) {
+    bool has_keys_from_or = loop->listed.count > 0;
+    bool is_min_or_max = loop->extreme;
+    if (is_min_or_max || has_keys_from_or) {
         return;
     }
 
