@@ -60,7 +60,7 @@ static void send_written(struct page_game *game, const char *order) {
     const struct sql_script *script = &game->script;
     if (script->paces.count > 0) {
         sql_player_become_paced(&game->player);
-        game->player.written = script->paces;
+        game->player.prescribed_paces = script->paces;
     }
 
     /* Each click sends the next turn of the file, whichever session it names. */

@@ -93,8 +93,8 @@ static const struct sql_scope *declaring_scope(const struct sql_scope *scope, co
 }
 
 /* Binds the query of WITH that the source names. Returns false if there is none. */
-static bool find_named(const struct sql_scope *user, struct sql_source *source) {
-    const struct sql_scope *scope = declaring_scope(user, source->name);
+static bool bind_with_query(const struct sql_scope *use_scope, struct sql_source *source) {
+    const struct sql_scope *scope = declaring_scope(use_scope, source->name);
     if (scope == NULL || source->schema != NULL) {
         return false;
     }
@@ -102,9 +102,9 @@ static bool find_named(const struct sql_scope *user, struct sql_source *source) 
     source->query = use_named(scope, source);
     source->query->emitted->readers++;
     /* Record the queries around this use. If one is correlated, the result may be read several times. */
-    for (; user != NULL; user = user->outer) {
-        if (user->query != NULL) {
-            sql_push(scope->unit->arena, &source->query->emitted->around, user->query);
+    for (; use_scope != NULL; use_scope = use_scope->outer) {
+        if (use_scope->query != NULL) {
+            sql_push(scope->unit->arena, &source->query->emitted->around, use_scope->query);
         }
     }
 
@@ -142,7 +142,7 @@ static struct sql_source *add_source(struct sql_scope *scope, const struct sql_s
     } else if (source->query != NULL) {
         bind_derived(scope, source);
     } else if (source->relation == NULL) {
-        bool is_of_with = !is_target && find_named(scope, source);
+        bool is_of_with = !is_target && bind_with_query(scope, source);
         if (!is_of_with) {
             find_relation(unit, source);
         }
@@ -153,6 +153,7 @@ static struct sql_source *add_source(struct sql_scope *scope, const struct sql_s
         source->patience = scope->query->locking.patience;
     }
     if (source->query != NULL) {
+        /* A query depends on all the outer sources that its subqueries in FROM use. */
         scope->query->outer |= source->query->outer;
     }
 
@@ -346,7 +347,8 @@ static void bind_clauses(struct sql_scope *scope, const struct sql_query *writte
         scope->sources.count = 1; /* RETURNING does not see the row `excluded` */
     }
 
-    /* Each flag of the scope says what the clauses that are bound after it may use. */
+    /* The order matters from here on: has_aggregates and has_aliases allow aggregates and the items' aliases in all
+     * clauses that are bound later. */
     scope->has_aggregates = query->verb == SQL_SELECT;
     bind_items(scope, written);
 
@@ -388,7 +390,7 @@ static struct sql_expr *bind_value(const struct sql_scope *scope, const struct s
 }
 
 /* Call it for each column that gets another value than DEFAULT. */
-static void note_given(struct sql_unit *unit, const struct sql_query *change, int number) {
+static void note_write_if_computed(struct sql_unit *unit, const struct sql_query *change, int number) {
     const struct sql_column *column = &change->target->relation->columns.items[number];
     bool is_always = unit->dialect == SQL_POSTGRES && column->sequence != NULL && column->sequence->is_always;
     bool is_protected = is_always && !change->overrides;
@@ -423,7 +425,8 @@ static void bind_assignments(const struct sql_scope *scope, const struct sql_que
         if (query->target == NULL) { /* in an UPDATE of a join, the first assignment decides */
             query->target = owner;
         }
-        if (owner == NULL) { /* binding the name reports an unknown column, and only the first mistake counts */
+        if (owner == NULL) {
+            /* This call reports the unknown column. Only the first mistake is kept, so it wins over the one below. */
             sql_scope_bind(scope, named(scope->unit, assignment.table, assignment.name, assignment.place));
         }
         if (owner == NULL || owner != query->target) {
@@ -440,7 +443,7 @@ static void bind_assignments(const struct sql_scope *scope, const struct sql_que
 
         assignment.expr = bind_value(scope, assignment.expr);
         if (assignment.expr->op != SQL_DEFAULT) {
-            note_given(scope->unit, query, assignment.column);
+            note_write_if_computed(scope->unit, query, assignment.column);
         }
         sql_push(scope->unit->arena, &query->assignments, assignment);
     }
@@ -463,7 +466,8 @@ static bool is_always_default(const struct sql_unit *unit, const struct sql_quer
     return true;
 }
 
-/* Fills insert->inserted for an input with `given` values in each row. */
+/* Fills insert->inserted: for each column of the table, the position of its value in a row of the input. Each such
+ * row has `given` values. */
 static void map_columns(struct sql_unit *unit, struct sql_query *insert, size_t given) {
     const struct sql_relation *relation = insert->target->relation;
     insert->inserted = sql_arena_new(unit->arena, relation->columns.count, sizeof(int));
@@ -473,7 +477,8 @@ static void map_columns(struct sql_unit *unit, struct sql_query *insert, size_t 
     bool has_names = insert->columns.count > 0;
     size_t wanted = has_names ? insert->columns.count : relation->shown.count;
     bool fills_with_defaults = given == 0 || sql_has_postgres_values(unit->dialect);
-    size_t required = !has_names && fills_with_defaults ? 0 : wanted;
+    bool may_omit_values = !has_names && fills_with_defaults;
+    size_t required = may_omit_values ? 0 : wanted;
     if (given < required || given > wanted) {
         sql_refuse(unit->mistake, insert->place, "the INSERT has %zu value%s for %zu column%s of %s", given,
                    text_plural(given), wanted, text_plural(wanted), relation->name);
@@ -494,7 +499,7 @@ static void map_columns(struct sql_unit *unit, struct sql_query *insert, size_t 
 
         insert->inserted[column] = (int)i;
         if (!is_always_default(unit, insert->input, i)) {
-            note_given(unit, insert, column);
+            note_write_if_computed(unit, insert, column);
         }
     }
 }
@@ -540,7 +545,8 @@ static size_t bind_input(struct sql_scope *scope, const struct sql_query *writte
     struct sql_query input = *written->input;
     bool is_plain_select = input.verb == SQL_SELECT && input.group.count == 0 && !input.distinct;
     if (sql_is_innodb(unit->dialect) && is_plain_select) {
-        input.items.capacity = input.items.count; /* a push then copies the parser's list */
+        /* The array still belongs to `written`. Marking it as full makes the first push copy it. */
+        input.items.capacity = input.items.count;
         for (size_t i = 0; i < written->assignments.count; i++) {
             add_foreign_columns(scope, written->assignments.items[i].expr, &input);
         }
@@ -578,6 +584,7 @@ static void bind_insert(struct sql_scope *scope, const struct sql_query *written
 
     if (query->conflict == SQL_CONFLICT_UPDATES) {
         struct sql_source excluded = {.place = query->place, .alias = "excluded", .relation = relation};
+        /* The proposed row is a second row of the target's table. */
         const bool is_target = true;
         add_source(scope, &excluded, is_target);
         query->sources = scope->sources;

@@ -55,9 +55,9 @@ static void check_operands(const struct sql_program *program, const struct sql_o
     CHECK(op->code != SQL_OP_NEXT || (op->a > 0 && op->a < program->buffers && op->d + op->c <= program->registers));
 }
 
-/* Replaces the labels by addresses, and lets each instruction lead past the jumps behind it. */
+/* Replaces the labels by addresses. An instruction that leads to a jump then leads straight to that jump's target. */
 static void close_unit(struct sql_unit *unit) {
-    CHECK(unit->ignore == 0);
+    CHECK(unit->ignore == 0); /* INSERT IGNORE has reset its label for failures */
     struct sql_program *program = unit->program;
     int end = (int)program->code.count;
     sql_emit(unit, (struct sql_op){.code = SQL_OP_END});
@@ -122,18 +122,19 @@ static struct sql_program *compile_query(struct sql_arena *arena, const struct s
         context->executor->start(&unit);
     }
 
-    int done = sql_label(&unit);
-    int next = sql_select(&unit, top, done);
+    int done_label = sql_label(&unit);
+    int next_label = sql_select(&unit, top, done_label);
     bool returns_rows = top->items.count > 0;
     if (returns_rows) {
+        /* Return the row: c registers, from register b on. */
         sql_emit(&unit, (struct sql_op){.code = SQL_OP_RESULT, .b = top->row, .c = (int)top->items.count});
     }
-    sql_jump(&unit, next);
-    sql_place(&unit, done);
+    sql_jump(&unit, next_label);
+    sql_place(&unit, done_label);
 
     /* The changes in WITH that nothing has read run last, in reverse order. */
     for (size_t i = top->changes.count; i-- > 0;) {
-        sql_materialize(&unit, top->changes.items[i], 0);
+        sql_materialize(&unit, top->changes.items[i], /*max_rows=*/0);
     }
     close_unit(&unit);
     return mistake->found ? NULL : unit.program;

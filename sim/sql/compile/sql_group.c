@@ -13,6 +13,7 @@ enum aggregate { AGGREGATE_COUNT, AGGREGATE_SUM, AGGREGATE_AVERAGE, AGGREGATE_MI
 
 static struct sql_type type_of(enum sql_dialect dialect, const struct sql_expr *call) {
     enum aggregate kind = (enum aggregate)call->value;
+    /* 0 bits means that the type declares no width. */
     struct sql_type bigint = {.kind = SQL_INTEGER, .bits = dialect == SQL_POSTGRES ? 64 : 0};
     if (kind == AGGREGATE_COUNT) {
         return bigint;
@@ -143,7 +144,8 @@ static void add_group(struct sql_frame *frame, const struct sql_op *op, size_t f
     }
 }
 
-/* Collapses buffer a, whose rows have c values. Without GROUP BY there is always one group. */
+/* Replaces the sorted rows of the buffer op->a with one row for each group. A row has op->c values. Without GROUP BY
+ * there is always one group. Returns true, so the instruction never jumps. */
 static bool run_collapse(struct sql_frame *frame, const struct sql_op *op) {
     const struct sql_query *query = op->subject;
     size_t keys = query->group.count;
@@ -168,17 +170,17 @@ static bool run_collapse(struct sql_frame *frame, const struct sql_op *op) {
     return true;
 }
 
-/* If an index gives min() or max(), the loop ends at the first value that is not NULL. InnoDB's search returns NULL only
- * if there is no other value, so there the first row always ends it. */
-static void stop_at_extreme(struct sql_unit *unit, int value, int done) {
+/* If an index gives min() or max(), the loop ends at the first value that is not NULL. InnoDB's search returns NULL
+ * only if there is no other value, so there the first row always ends it. */
+static void stop_at_extreme(struct sql_unit *unit, int value, int done_label) {
     if (sql_is_innodb(unit->dialect)) {
-        sql_jump(unit, done);
+        sql_jump(unit, done_label);
     } else {
-        sql_if(unit, sql_present(unit, sql_register(unit, value)), done);
+        sql_if(unit, sql_present(unit, sql_register(unit, value)), done_label);
     }
 }
 
-int sql_each_group(struct sql_unit *unit, struct sql_plan *plan, int done) {
+int sql_each_group(struct sql_unit *unit, struct sql_plan *plan, int done_label) {
     struct sql_query *query = plan->query;
     int keys = (int)query->group.count;
     /* A stored row has the keys, the sources, a spare value that keeps it from being empty, and the aggregates. */
@@ -188,9 +190,9 @@ int sql_each_group(struct sql_unit *unit, struct sql_plan *plan, int done) {
 
     /* Store the joined rows. */
     int buffer = sql_buffer_fresh(unit);
-    int joined = sql_label(unit);
+    int joined_label = sql_label(unit);
     struct sql_orders order = {0};
-    int next = sql_join(unit, plan, /*depth=*/0, joined);
+    int next_label = sql_join(unit, plan, /*depth=*/0, joined_label);
     for (int i = 0; i < keys; i++) {
         sql_set(unit, row + i, query->group.items[i]);
         sql_push(unit->arena, &order, (struct sql_order){0}); /* ascending */
@@ -202,11 +204,12 @@ int sql_each_group(struct sql_unit *unit, struct sql_plan *plan, int done) {
         sql_set(unit, row + results_offset + (int)i, args->count > 0 ? args->items[0] : sql_constant(unit, 1));
     }
     sql_append(unit, buffer, row, width);
+    /* If an index gives the order for min() or max(), the first value that is not NULL is enough. */
     if (plan->loops.count > 0 && plan->loops.items[0]->extreme) {
-        stop_at_extreme(unit, row + results_offset, joined);
+        stop_at_extreme(unit, row + results_offset, joined_label);
     }
-    sql_jump(unit, next);
-    sql_place(unit, joined);
+    sql_jump(unit, next_label);
+    sql_place(unit, joined_label);
 
     /* Turn them into one row for each group. */
     if (keys > 0) {
@@ -216,11 +219,12 @@ int sql_each_group(struct sql_unit *unit, struct sql_plan *plan, int done) {
              (struct sql_op){.code = SQL_OP_FUNCTION, .run = run_collapse, .a = buffer, .c = width, .subject = query});
 
     /* Loop over the groups. */
-    next = sql_each(unit, buffer, row, width, done);
+    next_label = sql_each(unit, buffer, row, width, done_label);
     sql_sources_restore(unit, plan, row + keys);
     for (size_t i = 0; i < query->aggregates.count; i++) {
+        /* The `column` of an aggregate is the register of its result. */
         sql_copy(unit, query->aggregates.items[i]->column, row + results_offset + (int)i, 1);
     }
-    sql_unless(unit, query->having, next);
-    return next;
+    sql_unless(unit, query->having, next_label);
+    return next_label;
 }

@@ -28,13 +28,14 @@ static bool run_prefix(struct sql_frame *frame, const struct sql_op *op) {
     return true;
 }
 
-/* Narrows the cursor by one bound, whose operator is op->d. */
+/* Narrows the cursor in the registers from op->a on by one bound on the index op->subject. The bound has the
+ * operator op->d, and op->c values from register op->b on. Returns true, so the instruction never jumps. */
 static bool run_narrow(struct sql_frame *frame, const struct sql_op *op) {
     struct sql_range range =
         sql_key_bound(frame->values, op->subject, frame->registers + op->b, (size_t)op->c, (enum sql_operator)op->d);
     int64_t *cursor = frame->registers + op->a;
 
-    /* The tighter bound wins at each end. */
+    /* The tighter bound wins at each end. on_first and on_last say that the bound names exactly that key. */
     if (range.first > cursor[SQL_FIRST]) {
         cursor[SQL_FIRST] = range.first;
         cursor[SQL_ON_FIRST] = range.on_first;
@@ -87,40 +88,41 @@ static bool meets_descending(const struct sql_loop *loop, int position) {
     return loop->backwards ? !descends : descends;
 }
 
-static void skip_if_null(struct sql_unit *unit, int value, int next) {
-    sql_unless(unit, sql_present(unit, sql_register(unit, value)), next);
+static void skip_if_null(struct sql_unit *unit, int value, int next_label) {
+    sql_unless(unit, sql_present(unit, sql_register(unit, value)), next_label);
 }
 
 static void append_once(struct sql_unit *unit, int list, int set, int row, int width) {
-    int known = sql_label(unit);
-    sql_remember(unit, set, row, width, known);
+    int known_label = sql_label(unit);
+    sql_remember(unit, set, row, width, known_label);
     sql_append(unit, list, row, width);
-    sql_place(unit, known);
+    sql_place(unit, known_label);
 }
 
 /* A loop over the distinct values of IN that are not NULL, in the register `value`. */
 static int each_choice(struct sql_unit *unit, const struct sql_bound *bound, bool as_found, bool descends, int value,
-                       int done) {
+                       int done_label) {
     int seen = sql_buffer_fresh(unit), list = sql_buffer_fresh(unit);
 
     /* With `as_found`, the subquery's values are used in their own order. Otherwise they are collected and sorted. */
     if (bound->op == SQL_IN_QUERY) {
-        int ended = done;
+        int ended_label = done_label;
         if (!as_found) {
-            ended = sql_label(unit);
+            ended_label = sql_label(unit);
         }
         int results = sql_materialize(unit, bound->condition->query, /*max_rows=*/0);
-        int next = sql_each(unit, results, value, /*width=*/1, ended);
-        skip_if_null(unit, value, next);
-        sql_remember(unit, seen, value, /*width=*/1, next);
+        int next_label = sql_each(unit, results, value, /*width=*/1, ended_label);
+        skip_if_null(unit, value, next_label);
+        sql_remember(unit, seen, value, /*width=*/1, next_label);
         if (as_found) {
-            return next;
+            return next_label;
         }
         sql_append(unit, list, value, /*width=*/1);
-        sql_jump(unit, next);
-        sql_place(unit, ended);
+        sql_jump(unit, next_label);
+        sql_place(unit, ended_label);
     }
 
+    /* Collect the values of a written list, as in IN (1, 2). */
     for (size_t i = 0; i < bound->args.count; i++) {
         sql_set(unit, value, bound->args.items[i]);
         append_once(unit, list, seen, value, /*width=*/1);
@@ -128,13 +130,13 @@ static int each_choice(struct sql_unit *unit, const struct sql_bound *bound, boo
 
     struct sql_order by_value = {.descending = descends};
     sql_sort(unit, list, /*width=*/1, &(struct sql_orders){.items = &by_value, .count = 1});
-    int next = sql_each(unit, list, value, /*width=*/1, done);
-    skip_if_null(unit, value, next);
-    return next;
+    int next_label = sql_each(unit, list, value, /*width=*/1, done_label);
+    skip_if_null(unit, value, next_label);
+    return next_label;
 }
 
 /* A loop over the distinct keys of an OR that have no NULL, in the registers from `key` on. */
-static int each_key(struct sql_unit *unit, const struct sql_loop *loop, int key, int done) {
+static int each_key(struct sql_unit *unit, const struct sql_loop *loop, int key, int done_label) {
     int seen = sql_buffer_fresh(unit);
     int list = sql_buffer_fresh(unit);
     /* `range` has the values of the keys' first column, and `listed` has those of the further columns. */
@@ -155,11 +157,11 @@ static int each_key(struct sql_unit *unit, const struct sql_loop *loop, int key,
     }
     sql_sort(unit, list, width, &order);
 
-    int next = sql_each(unit, list, key, width, done);
+    int next_label = sql_each(unit, list, key, width, done_label);
     for (int k = 0; k < width; k++) {
-        skip_if_null(unit, key + k, next);
+        skip_if_null(unit, key + k, next_label);
     }
-    return next;
+    return next_label;
 }
 
 /* The bound as a condition on a register. */
@@ -181,41 +183,42 @@ static const struct sql_bound *list_of(const struct sql_bounds *range) {
 }
 
 /* A loop over the values of the loop's equalities, in the registers from `prefix` on. */
-static int each_prefix(struct sql_unit *unit, const struct sql_loop *loop, bool as_found, int prefix, int done) {
-    int next = done;
+static int each_prefix(struct sql_unit *unit, const struct sql_loop *loop, bool as_found, int prefix, int done_label) {
+    int next_label = done_label;
     for (int i = 0; i < (int)loop->equal.count; i++) {
         const struct sql_bound *bound = &loop->equal.items[i];
         if (bound->op == SQL_IN_QUERY || bound->op == SQL_IN) {
-            next = each_choice(unit, bound, as_found, meets_descending(loop, i), prefix + i, next);
+            next_label = each_choice(unit, bound, as_found, meets_descending(loop, i), prefix + i, next_label);
         } else if (bound->op == SQL_IS_NULL) {
             sql_fill(unit, prefix + i, 1, SQL_NULL);
         } else {
             sql_set(unit, prefix + i, bound->args.items[0]);
-            skip_if_null(unit, prefix + i, next);
+            skip_if_null(unit, prefix + i, next_label);
         }
     }
-    return next;
+    return next_label;
 }
 
 int sql_each_interval(struct sql_unit *unit, const struct sql_loop *loop, bool as_found, struct sql_interval *interval,
-                      int done) {
+                      int done_label) {
     struct sql_index *index = loop->index != NULL ? loop->index : sql_rows_of(loop->source->relation);
     const struct sql_bound *list = list_of(&loop->range);
-    int equal = (int)loop->equal.count;
-    int listed = (int)loop->listed.count;
-    int prefix = sql_registers(unit, equal + 1 + listed);
-    int range_value = prefix + equal; /* the register for the column behind the equalities */
+    int equal_count = (int)loop->equal.count;
+    int listed_count = (int)loop->listed.count;
+    /* These registers hold the key: the equalities, one column with a range or list, and further listed columns. */
+    int prefix = sql_registers(unit, equal_count + 1 + listed_count);
+    int range_value = prefix + equal_count; /* the register for the column behind the equalities */
 
-    int next = each_prefix(unit, loop, as_found, prefix, done);
+    int next_label = each_prefix(unit, loop, as_found, prefix, done_label);
     if (sql_loop_has_keys(loop)) {
-        next = each_key(unit, loop, range_value, next);
+        next_label = each_key(unit, loop, range_value, next_label);
     } else if (list != NULL) {
         const bool keeps_order = false;
-        next = each_choice(unit, list, keeps_order, meets_descending(loop, equal), range_value, next);
+        next_label = each_choice(unit, list, keeps_order, meets_descending(loop, equal_count), range_value, next_label);
     }
 
     /* Each value of a list acts as one more equality. */
-    int width = equal + listed;
+    int width = equal_count + listed_count;
     if (list != NULL) {
         width++;
     }
@@ -230,11 +233,11 @@ int sql_each_interval(struct sql_unit *unit, const struct sql_loop *loop, bool a
         const struct sql_bound *bound = &loop->range.items[i];
         if (list == NULL) {
             sql_set(unit, range_value, bound->args.items[0]);
-            skip_if_null(unit, range_value, next);
+            skip_if_null(unit, range_value, next_label);
             narrow(unit, index, interval, bound->op);
         } else if (bound != list) {
-            sql_unless(unit, test_of(unit, bound, range_value), next);
+            sql_unless(unit, test_of(unit, bound, range_value), next_label);
         }
     }
-    return next;
+    return next_label;
 }

@@ -145,6 +145,7 @@ static bool suits_operator(const struct sql_unit *unit, const struct sql_expr *c
     return true;
 }
 
+/* Turns a condition such as `id > 5` into a bound on a column of the source. Returns false if it gives none. */
 bool sql_bound_of(struct sql_unit *unit, struct sql_expr *condition, const struct sql_source *source,
                   struct sql_bound *bound) {
     enum sql_operator op = condition->op;
@@ -202,7 +203,8 @@ static bool fixes(struct sql_unit *unit, struct sql_expr *condition, const struc
     return bound->op == SQL_EQ && bound->column == column && value_is_constant;
 }
 
-/* The value that each choice of an OR gives to the column, as a bound of SQL_IN. Returns false if a choice gives none. */
+/* The value that each choice of an OR gives to the column, as a bound of SQL_IN. Returns false if a choice gives
+ * none. */
 static bool bound_of_choices(struct sql_unit *unit, struct sql_expr *choices, const struct sql_source *source,
                              int column, struct sql_bound *list) {
     *list = (struct sql_bound){.column = column, .op = SQL_IN, .condition = choices};
@@ -321,7 +323,8 @@ static bool lists_keys(const struct sql_loop *loop) {
 
 /* Adds the first equality on the column to the path, and returns true. If there is none, all bounds on the column
  * become the path's range. */
-static bool bound_column(struct sql_unit *unit, int column, const struct sql_bounds *bounds, struct sql_loop *path) {
+static bool add_column_bounds(struct sql_unit *unit, int column, const struct sql_bounds *bounds,
+                              struct sql_loop *path) {
     struct sql_bounds range = {0};
     for (size_t i = 0; i < bounds->count; i++) {
         struct sql_bound bound = bounds->items[i];
@@ -350,7 +353,7 @@ static size_t score_of(enum sql_dialect dialect, const struct sql_loop *path) {
     if (path->way == SQL_BY_KEY) {
         return SCORE_ONE_KEY + primary_bonus;
     }
-    if (path->way == SQL_BY_ORDER) {
+    if (path->way == SQL_BY_ORDER) { /* a scan of the whole index */
         bool is_partial_or_hinted = path->index->where != NULL || path->source->index_hint != NULL;
         return is_partial_or_hinted ? SCORE_WHOLE_INDEX : 0;
     }
@@ -371,8 +374,8 @@ static void try_index(struct sql_unit *unit, struct sql_index *index, const stru
                       struct sql_loop *path) {
     path->index = index;
     for (size_t i = 0; i < sql_searched_width(index, unit->dialect); i++) {
-        if (!bound_column(unit, index->columns.items[i], bounds, path)) {
-            break;
+        if (!add_column_bounds(unit, index->columns.items[i], bounds, path)) {
+            break; /* the column has no equality, so the later columns cannot narrow the search */
         }
     }
     /* IS NULL does not give one row, because a unique index may have many NULLs. */
@@ -387,10 +390,11 @@ static void try_index(struct sql_unit *unit, struct sql_index *index, const stru
         }
     }
     bool has_bounds = path->equal.count > 0 || path->range.count > 0;
+    /* SQL_BY_ORDER scans the whole index. */
     path->way = has_bounds ? SQL_BY_RANGE : SQL_BY_ORDER;
 }
 
-static bool answers(const struct sql_bounds *bounds, const struct sql_expr *condition) {
+static bool has_condition(const struct sql_bounds *bounds, const struct sql_expr *condition) {
     for (size_t i = 0; i < bounds->count; i++) {
         if (bounds->items[i].condition == condition) {
             return true;
@@ -416,10 +420,10 @@ static void find_rival(struct sql_loop *loop, const struct sql_bounds *bounds) {
 
         for (size_t k = 0; k < bounds->count; k++) {
             const struct sql_bound *bound = &bounds->items[k];
-            if (bound->column != index->columns.items[0] || answers(&loop->equal, bound->condition)) {
+            if (bound->column != index->columns.items[0] || has_condition(&loop->equal, bound->condition)) {
                 continue;
             }
-            if (sql_holds_rows(index) || !answers(&loop->range, bound->condition)) {
+            if (sql_holds_rows(index) || !has_condition(&loop->range, bound->condition)) {
                 loop->rival = index;
                 return;
             }
@@ -467,7 +471,7 @@ static bool needs_filter(const struct sql_unit *unit, const struct sql_loop *loo
     if (condition->op == SQL_OR || is_wider || mixes_cases(unit, condition)) {
         return true;
     }
-    return !answers(&loop->equal, condition) && !answers(&loop->range, condition);
+    return !has_condition(&loop->equal, condition) && !has_condition(&loop->range, condition);
 }
 
 static void choose_index(struct sql_unit *unit, struct sql_loop *loop) {
@@ -516,7 +520,7 @@ struct sql_index *sql_plan_covering(const struct sql_source *source) {
 /* ---- Conditions for which only a server has a plan ---- */
 
 /* Whether a bound on the column would narrow the search, or offer an index to a search without equalities. */
-static bool is_open(const struct sql_loop *loop, int column) {
+static bool would_use_bound_on(const struct sql_loop *loop, int column) {
     size_t fixed = fixed_width(loop);
     for (size_t i = 0; i < loop->source->relation->indexes.count; i++) {
         const struct sql_index *index = loop->source->relation->indexes.items[i];
@@ -535,7 +539,7 @@ static bool may_bound(const struct sql_loop *loop, const struct sql_expr *test, 
 
 /* An OR that the loop does not search yet needs a bound in each argument. Otherwise one bound is enough. */
 static bool arguments_may_bound(const struct sql_loop *loop, const struct sql_expr *logical, enum sql_dialect dialect) {
-    if (logical->op == SQL_OR && !answers(&loop->range, logical)) {
+    if (logical->op == SQL_OR && !has_condition(&loop->range, logical)) {
         for (size_t i = 0; i < logical->args.count; i++) {
             const struct sql_expr *choice = logical->args.items[i];
             bool is_parameter = !sql_expr_needs_row(choice) && !choice->waits; /* as in `:id IS NULL OR id = :id` */
@@ -557,7 +561,7 @@ static bool arguments_may_bound(const struct sql_loop *loop, const struct sql_ex
 /* Whether a server may turn the test into bounds on an index. */
 static bool may_bound(const struct sql_loop *loop, const struct sql_expr *test, enum sql_dialect dialect) {
     if (test->op == SQL_REGISTER) { /* MySQL reads `WHERE flag` as `flag <> 0` */
-        return is_open(loop, column_of(test, loop->source));
+        return would_use_bound_on(loop, column_of(test, loop->source));
     }
 
     bool is_not_in = test->op == SQL_NOT && test->args.items[0]->op == SQL_IN;
@@ -573,7 +577,7 @@ static bool may_bound(const struct sql_loop *loop, const struct sql_expr *test, 
     }
 
     for (size_t i = 0; i < test->args.count; i++) {
-        if (is_open(loop, column_of(test->args.items[i], loop->source))) {
+        if (would_use_bound_on(loop, column_of(test->args.items[i], loop->source))) {
             return true;
         }
     }
@@ -589,7 +593,7 @@ bool sql_loop_is_doubtful(const struct sql_loop *loop, enum sql_dialect dialect)
         const struct sql_expr *test = loop->conditions.items[i];
         bool is_flag = test->op == SQL_REGISTER && dialect == SQL_MYSQL;
         bool has_doubtful_form = test->op == SQL_OR || test->op == SQL_NOT || test->op == SQL_NE || is_flag;
-        if (!has_doubtful_form || !sql_expr_needs_row(test) || answers(&loop->equal, test)) {
+        if (!has_doubtful_form || !sql_expr_needs_row(test) || has_condition(&loop->equal, test)) {
             continue;
         }
         if (may_bound(loop, test, dialect)) {
@@ -658,7 +662,8 @@ static bool mysql_reads_backwards(const struct sql_loop *loop, const struct sql_
     return !is_range || !has_descending(index, loop->equal.count, end);
 }
 
-/* If the index gives the order, the loop takes it. In InnoDB, each index ends with the key of the rows. */
+/* If the index gives the order, makes the loop use it and returns true. In InnoDB, the key of the rows follows the
+ * declared columns of each index, and counts for the order. */
 static bool take_order(const struct sql_unit *unit, struct sql_loop *loop, struct sql_index *index,
                        const struct sql_orders *order) {
     if (!can_be_ordered(unit->dialect, loop, index, order)) {
@@ -820,6 +825,7 @@ static void choose_order(struct sql_unit *unit, struct sql_plan *plan) {
         return;
     }
 
+    /* No index gives the order. ORDER BY then needs a sort, but min() and max() do not. */
     plan->sorts = !is_extreme;
     if (index_may_help && plan->sorts && query->limit != NULL) {
         find_ordered_rival(unit, loop, &order);
@@ -842,7 +848,7 @@ static void take_ready(struct sql_unit *unit, struct sql_exprs *pending, uint64_
     pending->count = kept;
 }
 
-static bool is_read_first(const struct sql_source *source) { return source->query != NULL && !source->left; }
+static bool is_inner_joined_subquery(const struct sql_source *source) { return source->query != NULL && !source->left; }
 
 /* The ON condition of a LEFT JOIN belongs to its loop. That of an inner join is treated like WHERE. */
 static void add_loop(struct sql_unit *unit, struct sql_plan *plan, struct sql_source *source,
@@ -860,12 +866,12 @@ struct sql_plan *sql_plan_new(struct sql_unit *unit, struct sql_query *query, co
 
     struct sql_exprs pending = {0}; /* the conditions that have no loop yet */
     for (size_t i = 0; i < sources->count; i++) {
-        if (is_read_first(sources->items[i])) {
+        if (is_inner_joined_subquery(sources->items[i])) {
             add_loop(unit, plan, sources->items[i], &pending);
         }
     }
     for (size_t i = 0; i < sources->count; i++) {
-        if (!is_read_first(sources->items[i])) {
+        if (!is_inner_joined_subquery(sources->items[i])) {
             add_loop(unit, plan, sources->items[i], &pending);
         }
     }
@@ -880,6 +886,8 @@ struct sql_plan *sql_plan_new(struct sql_unit *unit, struct sql_query *query, co
     for (size_t i = 0; i < plan->loops.count; i++) {
         struct sql_loop *loop = plan->loops.items[i];
         later &= ~loop->source->bit;
+        /* A condition goes to the first loop that has all its sources. A LEFT JOIN tests it after the match, so that
+         * it also applies to the row of NULLs. */
         take_ready(unit, &pending, later, loop->source->left ? &loop->after : &loop->conditions);
         sql_simplify_push_down(unit, loop);
         choose_index(unit, loop);

@@ -1,9 +1,8 @@
-/* sql_plan.h - chooses how each source of a query is read. The rule is fixed, as for large tables:
- *  1. the primary key, or else a unique index, if all its columns are bound, by one key or else by a list of keys;
- *  2. the index with the longest prefix of equalities, plus one range or the keys of an OR. The order breaks a tie;
- *  3. an index that gives the ORDER BY, min or max;
- *  4. the whole table.
- * Joins are nested loops in the written order. Queries in FROM or WITH come first. An executor may reorder the sources. */
+/* sql_plan.h - chooses how each source of a query is read. The rule is fixed, as for large tables:  1. the primary
+ * key, or else a unique index, if all its columns are bound, by one key or else by a list of keys;  2. the index
+ * with the longest prefix of equalities, plus one range or the keys of an OR. The order breaks a tie;  3. an index
+ * that gives the ORDER BY, min or max;  4. the whole table. Joins are nested loops in the written order. Queries in
+ * FROM or WITH come first. An executor may reorder the sources. */
 #ifndef CCSIM_SQL_COMPILE_SQL_PLAN_H
 #define CCSIM_SQL_COMPILE_SQL_PLAN_H
 
@@ -101,7 +100,7 @@ struct sql_interval {
 /* A loop over the intervals of loop->index, in the direction of the search. A comparison with NULL leaves none. The
  * values of an IN subquery keep their order if `as_found` is set. Without an index, the interval is the whole table. */
 int sql_each_interval(struct sql_unit *unit, const struct sql_loop *loop, bool as_found, struct sql_interval *interval,
-                      int done);
+                      int done_label);
 /* Returns a new cursor for the entries whose first `width` columns equal the registers from `prefix` on. With
  * `skips_null`, their next column is not NULL. */
 int sql_cursor_new(struct sql_unit *unit, struct sql_index *index, int prefix, int width, bool skips_null);

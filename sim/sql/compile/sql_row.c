@@ -131,7 +131,8 @@ struct sql_filter *sql_filter_new(struct sql_unit *unit, const struct sql_exprs 
                                   .row = row};
     note_registers(unit, filter, all);
 
-    /* The machine also builds the step's tuple in the scratch registers. */
+    /* The scratch space must fit a copy of the registers, and a tuple of the filter's inputs: the values from
+     * outside the row, and the clock. */
     size_t tuple_width = filter->others.count + sizeof(struct sql_clock) / sizeof(int64_t);
     size_t count = (size_t)unit->program->registers + tuple_width;
     filter->scratch = sql_arena_new(unit->arena, count, sizeof(int64_t));
@@ -305,45 +306,47 @@ static void store_given(struct sql_unit *unit, const struct sql_query *insert, i
 
 /* Stores the given value or the default. If a row of VALUES says DEFAULT, the program chooses for each row. */
 static void store_proposed(struct sql_unit *unit, const struct sql_query *insert, int row, int column, bool draws) {
-    int place = insert->inserted[column];
-    bool is_in_input = place >= 0;
-    struct sql_expr *default_marker = is_in_input ? default_mark(unit, insert->input, place) : NULL;
-    int given = sql_label(unit), stored = sql_label(unit);
+    int input_position = insert->inserted[column];
+    bool is_in_input = input_position >= 0;
+    /* The marker is the value that stands for DEFAULT in this column of VALUES. It is NULL if no row says DEFAULT. */
+    struct sql_expr *default_marker = is_in_input ? default_mark(unit, insert->input, input_position) : NULL;
+    int given_label = sql_label(unit), stored_label = sql_label(unit);
 
     if (default_marker != NULL) {
-        int mark_register = sql_fresh(unit, default_marker);
-        sql_if(unit, sql_differ(unit, insert->input->row + place, mark_register), given);
+        int marker_register = sql_fresh(unit, default_marker);
+        sql_if(unit, sql_differ(unit, insert->input->row + input_position, marker_register), given_label);
     }
     if (!is_in_input || default_marker != NULL) {
         store_default(unit, insert->target->relation, row, column, draws);
-        sql_jump(unit, stored);
+        sql_jump(unit, stored_label);
     }
 
-    sql_place(unit, given);
+    sql_place(unit, given_label);
     if (is_in_input) {
         store_given(unit, insert, row, column);
     }
-    sql_place(unit, stored);
+    sql_place(unit, stored_label);
 }
 
-int sql_each_proposal(struct sql_unit *unit, struct sql_query *insert, int row, bool draws, bool buffers, int done) {
+int sql_each_proposal(struct sql_unit *unit, struct sql_query *insert, int row, bool draws, bool buffers,
+                      int done_label) {
     struct sql_query *input = insert->input;
     if (buffers && unit->context->is_direct && reads_only_series(unit, input)) {
         buffers = false; /* the input cannot see the new rows */
     }
 
-    int next;
+    int next_label;
     if (buffers) {
         int width = MAX((int)input->items.count, 1);
-        next = sql_each(unit, sql_materialize(unit, input, /*max_rows=*/0), input->row, width, done);
+        next_label = sql_each(unit, sql_materialize(unit, input, /*max_rows=*/0), input->row, width, done_label);
     } else {
-        next = sql_select(unit, input, done);
+        next_label = sql_select(unit, input, done_label);
     }
 
     for (int i = 0; i < (int)insert->target->relation->columns.count; i++) {
         store_proposed(unit, insert, row, i, draws);
     }
-    return next;
+    return next_label;
 }
 
 bool sql_query_assigns(const struct sql_query *query, int column) {
@@ -369,40 +372,42 @@ static void stamp_row(struct sql_unit *unit, const struct sql_query *query, int 
     for (int i = 0; i < (int)relation->columns.count; i++) {
         const struct sql_expr *stamp = relation->columns.items[i].on_update;
         if (stamp != NULL && !sql_query_assigns(query, i)) {
-            int same = sql_label(unit);
+            int same_label = sql_label(unit);
             sql_unless(unit,
                        sql_rows_differ(unit, relation->shown.items, relation->shown.count, query->target->row, row),
-                       same);
+                       same_label);
             store(unit, relation, row, i, sql_bind_to_row(unit, stamp, relation, row));
-            sql_place(unit, same);
+            sql_place(unit, same_label);
         }
     }
 }
 
+/* Emits the assignments of SET, and returns the first register of the new row. With `in_sequence`, each assignment
+ * sees the earlier ones, as in MySQL. */
 int sql_row_assign(struct sql_unit *unit, struct sql_query *query, bool in_sequence) {
     struct sql_relation *relation = query->target->relation;
-    int old = query->target->row;
+    int target_row = query->target->row;
     int width = sql_row_width(relation);
     int copy = sql_row_new(unit, relation);
-    sql_copy(unit, copy, old, width);
+    sql_copy(unit, copy, target_row, width);
 
     /* The expressions read the target's registers. Only an assignment to those is seen by the later assignments. */
-    int assigned = in_sequence ? old : copy;
-    const bool draws = true;
+    int assigned_row = in_sequence ? target_row : copy;
+    const bool draws_from_sequence = true;
     for (size_t i = 0; i < query->assignments.count; i++) {
         const struct sql_assignment *assignment = &query->assignments.items[i];
         if (assignment->expr->op == SQL_DEFAULT) {
-            store_default(unit, relation, assigned, assignment->column, draws);
+            store_default(unit, relation, assigned_row, assignment->column, draws_from_sequence);
         } else {
-            store(unit, relation, assigned, assignment->column, assignment->expr);
+            store(unit, relation, assigned_row, assignment->column, assignment->expr);
         }
     }
 
     int row = copy;
     if (in_sequence) { /* move the new row out, and restore the target's registers */
         row = sql_row_new(unit, relation);
-        sql_copy(unit, row, old, width);
-        sql_copy(unit, old, copy, width);
+        sql_copy(unit, row, target_row, width);
+        sql_copy(unit, target_row, copy, width);
     }
     stamp_row(unit, query, row);
     return row;
@@ -417,6 +422,8 @@ static void fail_if_null(struct sql_unit *unit, const struct sql_relation *relat
     sql_fail_if(unit, is_null, failure, row);
 }
 
+/* Emits code that computes the generated columns, and then tests NOT NULL and the CHECKs. With `spares_serial`, a
+ * column with a sequence may still be NULL. */
 void sql_row_validate(struct sql_unit *unit, struct sql_relation *relation, int row, bool spares_serial) {
     for (int i = 0; i < (int)relation->columns.count; i++) {
         const struct sql_expr *generated = relation->columns.items[i].generated;
@@ -464,7 +471,7 @@ static const struct sql_expr *without_true(const struct sql_expr *test) {
     return is_true ? test->args.items[0] : test;
 }
 
-/* Whether `given` repeats each part of `needed` between the ANDs. */
+/* Whether each conjunct of `needed` also occurs in `given`. For example, `a AND b AND c` repeats `c AND a`. */
 static bool repeats(const struct sql_expr *given, const struct sql_expr *needed) {
     if (needed->op == SQL_AND) {
         for (size_t i = 0; i < needed->args.count; i++) {

@@ -23,13 +23,16 @@ void sql_row_raise(struct sql_unit *unit, struct sql_sequence *sequence, int val
 /* A loop over the rows that an INSERT proposes, converted and with their defaults. If it `draws`, sequences fill the
  * columns that have no value. Otherwise these are NULL. The row id is NULL in either case. If it `buffers`, the
  * INSERT's query runs to its end first. */
-int sql_each_proposal(struct sql_unit *unit, struct sql_query *insert, int row, bool draws, bool buffers, int done);
-/* Returns a new row: the target's row after the query's assignments. If they run `in_sequence`, each sees the earlier ones. */
+int sql_each_proposal(struct sql_unit *unit, struct sql_query *insert, int row, bool draws, bool buffers,
+                      int done_label);
+/* Returns a new row: the target's row after the query's assignments. If they run `in_sequence`, each sees the
+ * earlier ones. */
 int sql_row_assign(struct sql_unit *unit, struct sql_query *query, bool in_sequence);
 bool sql_query_assigns(const struct sql_query *query, int column);
 /* Whether an UPDATE can change a column of its target. With NULL for the query, every column can change. */
 bool sql_query_may_change(const struct sql_query *query, int column);
-/* Computes the generated columns, and tests NOT NULL and CHECK. A column with a sequence may be NULL if `spares_serial`. */
+/* Computes the generated columns, and tests NOT NULL and CHECK. A column with a sequence may be NULL if
+ * `spares_serial`. */
 void sql_row_validate(struct sql_unit *unit, struct sql_relation *relation, int row, bool spares_serial);
 /* Whether an index is one that ON CONFLICT watches. */
 bool sql_is_arbiter(const struct sql_query *insert, const struct sql_index *index);

@@ -124,6 +124,7 @@ static void refuse_column(const struct sql_scope *scope, const struct sql_expr *
     }
 
     for (const struct sql_scope *outer = scope; outer != NULL; outer = outer->outer) {
+        /* The subquery of `(a, b) IN (SELECT ..)` has moved into WITH, where it cannot see the outer query. */
         if (outer->is_of_in) {
             sql_refuse_unmodelled(
                 scope->unit->mistake, expr->place,
@@ -266,6 +267,7 @@ static struct sql_expr *bind_function(const struct sql_scope *scope, struct sql_
         return bind_aggregate(scope, call);
     }
 
+    /* The call keeps the function's number, which is negative if no pure function has this name. */
     call->value = sql_function_find(call->name, call->args.count);
     bool is_pure_function = call->value >= 0;
     if (is_pure_function) {
@@ -407,6 +409,7 @@ static struct sql_expr *bind_operation(const struct sql_scope *scope, const stru
     for (size_t i = 0; i < written->args.count; i++) {
         sql_expr_add(unit->arena, expr, sql_scope_bind(&inner, written->args.items[i]));
         if (expr->args.items[i]->type.is_float && expr->op != SQL_IS_NULL) {
+            /* ccsim computes with decimals, so note that the server's result may differ. */
             sql_values_guess(unit->values, SQL_GUESSES_FLOATS);
         }
     }

@@ -31,55 +31,57 @@ static struct sql_expr *compared(struct sql_unit *unit, int number, enum sql_ope
 /* ---- Joins ---- */
 
 /* Emits the loop of a LEFT JOIN. If it finds no row, it runs its body once with a row of NULLs. */
-static int left_join(struct sql_unit *unit, struct sql_plan *plan, size_t depth, int done) {
-    enum { NOT_MATCHED, MATCHED, MISSING };
+static int left_join(struct sql_unit *unit, struct sql_plan *plan, size_t depth, int done_label) {
+    enum { NOT_MATCHED, MATCHED, GAVE_NULL_ROW };
     const struct sql_source *source = plan->loops.items[depth]->source;
-    int state = sql_fresh(unit, sql_constant(unit, NOT_MATCHED));
-    int ended = sql_label(unit);
-    int body = sql_label(unit);
-    int resume = sql_label(unit);
+    int state_register = sql_fresh(unit, sql_constant(unit, NOT_MATCHED));
+    int ended_label = sql_label(unit);
+    int body_label = sql_label(unit);
+    int resume_label = sql_label(unit);
 
-    int next = unit->context->executor->read(unit, plan, depth, ended);
-    sql_set(unit, state, sql_constant(unit, MATCHED));
-    sql_jump(unit, body);
+    int next_label = unit->context->executor->read(unit, plan, depth, ended_label);
+    sql_set(unit, state_register, sql_constant(unit, MATCHED));
+    sql_jump(unit, body_label);
 
     /* After the body, the search goes on unless the row was the one of NULLs. */
-    sql_place(unit, resume);
-    sql_if(unit, compared(unit, state, SQL_EQ, MATCHED), next);
+    sql_place(unit, resume_label);
+    sql_if(unit, compared(unit, state_register, SQL_EQ, MATCHED), next_label);
 
-    sql_place(unit, ended);
-    sql_unless(unit, compared(unit, state, SQL_EQ, NOT_MATCHED), done);
-    sql_set(unit, state, sql_constant(unit, MISSING));
+    sql_place(unit, ended_label);
+    sql_unless(unit, compared(unit, state_register, SQL_EQ, NOT_MATCHED), done_label);
+    sql_set(unit, state_register, sql_constant(unit, GAVE_NULL_ROW));
     sql_fill(unit, source->row, source->width, SQL_NULL);
 
-    sql_place(unit, body);
-    return resume;
+    sql_place(unit, body_label);
+    return resume_label;
 }
 
-int sql_join(struct sql_unit *unit, struct sql_plan *plan, size_t depth, int done) {
+/* Emits the nested loops from `depth` inwards, and returns the label that fetches the next joined row. Each `read`
+ * falls through with a row, and jumps to its last argument when it has no more. */
+int sql_join(struct sql_unit *unit, struct sql_plan *plan, size_t depth, int done_label) {
     if (depth == 0) {
-        sql_unless_all(unit, &plan->before, done);
+        sql_unless_all(unit, &plan->before, done_label);
     }
 
-    int next = done;
+    int next_label = done_label;
     for (; depth < plan->loops.count; depth++) {
         const struct sql_loop *loop = plan->loops.items[depth];
         if (loop->join == SQL_LEFT) {
-            next = left_join(unit, plan, depth, next);
+            next_label = left_join(unit, plan, depth, next_label);
         } else if (loop->join == SQL_ANTI) { /* a match skips the outer row */
-            int none = sql_label(unit);
-            unit->context->executor->read(unit, plan, depth, none);
-            sql_jump(unit, next);
-            sql_place(unit, none);
+            int none_label = sql_label(unit);
+            unit->context->executor->read(unit, plan, depth, none_label);
+            sql_jump(unit, next_label);
+            sql_place(unit, none_label);
             sql_fill(unit, loop->source->row, loop->source->width, SQL_NULL);
         } else if (loop->join == SQL_SEMI) { /* one match is enough, so the next round is that of the outer loop */
-            unit->context->executor->read(unit, plan, depth, next);
+            unit->context->executor->read(unit, plan, depth, next_label);
         } else {
-            next = unit->context->executor->read(unit, plan, depth, next);
+            next_label = unit->context->executor->read(unit, plan, depth, next_label);
         }
-        sql_unless_all(unit, &loop->after, next);
+        sql_unless_all(unit, &loop->after, next_label);
     }
-    return next;
+    return next_label;
 }
 
 /* ---- From joined rows to found rows ---- */
@@ -125,46 +127,47 @@ static void restore_found(struct sql_unit *unit, const struct sql_plan *plan, in
     }
 }
 
-static int each_joined(struct sql_unit *unit, struct sql_plan *plan, int done) {
+static int each_joined(struct sql_unit *unit, struct sql_plan *plan, int done_label) {
     const struct sql_query *query = plan->query;
     bool having_makes_group = query->having != NULL && !sql_is_innodb(unit->dialect);
     if (query->aggregates.count > 0 || query->group.count > 0 || having_makes_group) {
-        return sql_each_group(unit, plan, done);
+        return sql_each_group(unit, plan, done_label);
     }
-    int next = sql_join(unit, plan, /*depth=*/0, done);
-    sql_unless(unit, query->having, next); /* without groups, MySQL's HAVING tests each row */
-    return next;
+    int next_label = sql_join(unit, plan, /*depth=*/0, done_label);
+    sql_unless(unit, query->having, next_label); /* without groups, MySQL's HAVING tests each row */
+    return next_label;
 }
 
-/* Stores all joined rows, or only the first `max_rows` if that is a register, before the loop begins. */
-static int each_stored(struct sql_unit *unit, struct sql_plan *plan, int max_rows, int done) {
+/* Stores the joined rows, and then loops over them. `max_rows_register` limits their number. Pass 0 instead of a
+ * register to store all rows. */
+static int each_stored(struct sql_unit *unit, struct sql_plan *plan, int max_rows_register, int done_label) {
     int keys = plan->sorts ? (int)plan->order.count : 0;
     /* One spare value keeps the row from being empty. */
     int width = keys + sql_sources_width(plan) + (int)plan->query->aggregates.count + 1;
     int row = sql_registers(unit, width);
     int buffer = sql_buffer_fresh(unit);
-    int all_stored = sql_label(unit);
+    int all_stored_label = sql_label(unit);
 
-    int next = each_joined(unit, plan, all_stored);
+    int next_label = each_joined(unit, plan, all_stored_label);
     for (int i = 0; i < keys; i++) {
         sql_set(unit, row + i, plan->order.items[i].expr);
     }
     save_found(unit, plan, row + keys);
     sql_append(unit, buffer, row, width);
-    if (max_rows != 0) {
-        decrement(unit, max_rows);
-        sql_if(unit, compared(unit, max_rows, SQL_LE, 0), all_stored);
+    if (max_rows_register != 0) {
+        decrement(unit, max_rows_register);
+        sql_if(unit, compared(unit, max_rows_register, SQL_LE, 0), all_stored_label);
     }
-    sql_jump(unit, next);
-    sql_place(unit, all_stored);
+    sql_jump(unit, next_label);
+    sql_place(unit, all_stored_label);
 
     if (keys > 0) {
-        next = sql_each_sorted(unit, buffer, &row, width, &plan->order, done);
+        next_label = sql_each_sorted(unit, buffer, &row, width, &plan->order, done_label);
     } else {
-        next = sql_each(unit, buffer, row, width, done);
+        next_label = sql_each(unit, buffer, row, width, done_label);
     }
     restore_found(unit, plan, row + keys);
-    return next;
+    return next_label;
 }
 
 static void evaluate_items(struct sql_unit *unit, const struct sql_query *query) {
@@ -186,23 +189,24 @@ static bool locks_rows(const struct sql_query *query) {
 }
 
 /* Ends the loop when its body has run as often as the register says. NULL is no limit. */
-static int limit_loop(struct sql_unit *unit, int limit, int next, int done) {
-    int body = sql_label(unit), again = sql_label(unit);
-    sql_jump(unit, body);
-    sql_place(unit, again);
+static int limit_loop(struct sql_unit *unit, int limit, int next_label, int done_label) {
+    int body_label = sql_label(unit), again_label = sql_label(unit);
+    sql_jump(unit, body_label);
+    sql_place(unit, again_label);
     decrement(unit, limit);
-    sql_if(unit, compared(unit, limit, SQL_EQ, 0), done);
-    sql_jump(unit, next);
-    sql_place(unit, body);
-    return again;
+    sql_if(unit, compared(unit, limit, SQL_EQ, 0), done_label);
+    sql_jump(unit, next_label);
+    sql_place(unit, body_label);
+    return again_label;
 }
 
-/* Computes the items, and jumps to `next` if the set `seen` has the row already. DISTINCT ON compares only its keys. */
-static void skip_duplicates(struct sql_unit *unit, const struct sql_query *query, int seen, int next) {
+/* Computes the items, and jumps to `next_label` if the set `seen` has the row already. DISTINCT ON compares only its
+ * keys. */
+static void skip_duplicates(struct sql_unit *unit, const struct sql_query *query, int seen, int next_label) {
     int key_count = (int)query->distinct_on.count;
     if (key_count == 0) {
         evaluate_items(unit, query);
-        sql_remember(unit, seen, query->row, (int)query->items.count, next);
+        sql_remember(unit, seen, query->row, (int)query->items.count, next_label);
         return;
     }
 
@@ -211,64 +215,64 @@ static void skip_duplicates(struct sql_unit *unit, const struct sql_query *query
     for (int i = 0; i < key_count; i++) {
         sql_set(unit, keys + i, query->distinct_on.items[i]);
     }
-    sql_remember(unit, seen, keys, key_count, next);
+    sql_remember(unit, seen, keys, key_count, next_label);
 }
 
-/* Jumps to `next` for as many rows as the register `offset` says. */
-static void skip_offset(struct sql_unit *unit, struct sql_plan *plan, int offset, int next) {
+/* Jumps to `next_label` for as many rows as the register `offset` says. */
+static void skip_offset(struct sql_unit *unit, struct sql_plan *plan, int offset, int next_label) {
     decrement(unit, offset);
-    int kept = sql_label(unit);
-    sql_unless(unit, compared(unit, offset, SQL_GE, 0), kept);
+    int kept_label = sql_label(unit);
+    sql_unless(unit, compared(unit, offset, SQL_GE, 0), kept_label);
     if (unit->context->executor->skip != NULL) {
         unit->context->executor->skip(unit, plan);
     }
-    sql_jump(unit, next);
-    sql_place(unit, kept);
+    sql_jump(unit, next_label);
+    sql_place(unit, kept_label);
 }
 
-int sql_find(struct sql_unit *unit, struct sql_plan *plan, int done) {
+int sql_find(struct sql_unit *unit, struct sql_plan *plan, int done_label) {
     const struct sql_query *query = plan->query;
-    int offset = sql_registers(unit, 1); /* it holds 0 without OFFSET */
+    int offset_register = sql_registers(unit, 1); /* it holds 0 without OFFSET */
     if (query->offset != NULL) {
-        sql_set(unit, offset, query->offset);
+        sql_set(unit, offset_register, query->offset);
     }
 
-    int limit = 0, max_stored = 0; /* registers, or 0 for none */
+    int limit_register = 0, max_stored_register = 0; /* registers, or 0 for none */
     if (query->limit != NULL) {
-        limit = sql_fresh(unit, query->limit);
-        sql_if(unit, compared(unit, limit, SQL_EQ, 0), done);
+        limit_register = sql_fresh(unit, query->limit);
+        sql_if(unit, compared(unit, limit_register, SQL_EQ, 0), done_label);
         /* Without a sort or DISTINCT, only the first LIMIT + OFFSET rows need to be stored. */
         if (plan->buffers && !plan->sorts && !query->distinct) {
-            struct sql_expr *sum =
-                sql_expr_of(unit->arena, SQL_ADD, sql_register(unit, limit), sql_register(unit, offset));
-            max_stored = sql_fresh(unit, sum);
+            struct sql_expr *sum = sql_expr_of(unit->arena, SQL_ADD, sql_register(unit, limit_register),
+                                               sql_register(unit, offset_register));
+            max_stored_register = sql_fresh(unit, sum);
         }
     }
-    int seen = 0;
+    int seen_buffer = 0;
     if (query->distinct) {
-        seen = sql_buffer_fresh(unit);
+        seen_buffer = sql_buffer_fresh(unit);
     }
 
-    int next;
+    int next_label;
     if (plan->sorts || plan->buffers) {
-        next = each_stored(unit, plan, max_stored, done);
+        next_label = each_stored(unit, plan, max_stored_register, done_label);
     } else {
-        next = each_joined(unit, plan, done);
+        next_label = each_joined(unit, plan, done_label);
     }
 
     if (unit->context->executor->lock != NULL && locks_rows(query)) {
-        unit->context->executor->lock(unit, plan, next);
+        unit->context->executor->lock(unit, plan, next_label);
     }
     if (query->distinct) {
-        skip_duplicates(unit, query, seen, next);
+        skip_duplicates(unit, query, seen_buffer, next_label);
     }
     if (query->offset != NULL) {
-        skip_offset(unit, plan, offset, next);
+        skip_offset(unit, plan, offset_register, next_label);
     }
     if (query->limit != NULL) {
-        next = limit_loop(unit, limit, next, done);
+        next_label = limit_loop(unit, limit_register, next_label, done_label);
     }
-    return next;
+    return next_label;
 }
 
 /* ---- Queries without sources ---- */
@@ -285,35 +289,36 @@ static void evaluate_row(struct sql_unit *unit, const struct sql_query *query, c
 }
 
 /* VALUES and UNION have several pieces of code that lead to one body. A register says where to go on. */
-static int each_piece(struct sql_unit *unit, struct sql_query *query, int done) {
-    int resume = sql_registers(unit, 1);
-    int body = sql_label(unit);
-    int next = sql_label(unit);
+static int each_piece(struct sql_unit *unit, struct sql_query *query, int done_label) {
+    int return_register = sql_registers(unit, 1);
+    int body_label = sql_label(unit);
+    int next_label = sql_label(unit);
 
     size_t count = query->verb == SQL_UNION ? query->arms.count : query->rows.count;
     for (size_t i = 0; i < count; i++) {
-        int ended = sql_label(unit);
-        int after_body = ended;
+        int ended_label = sql_label(unit);
+        int after_body_label = ended_label;
         if (query->verb == SQL_UNION) {
-            after_body = sql_select(unit, query->arms.items[i], ended);
+            after_body_label = sql_select(unit, query->arms.items[i], ended_label);
             sql_copy(unit, query->row, query->arms.items[i]->row, (int)query->items.count);
         } else {
             evaluate_row(unit, query, &query->rows.items[i]);
         }
         /* Call the body like a subroutine: REMIND stores the address to which RETURN jumps. */
-        sql_emit(unit, (struct sql_op){.code = SQL_OP_REMIND, .a = resume, .target = after_body});
-        sql_jump(unit, body);
-        sql_place(unit, ended);
+        sql_emit(unit, (struct sql_op){.code = SQL_OP_REMIND, .a = return_register, .target = after_body_label});
+        sql_jump(unit, body_label);
+        sql_place(unit, ended_label);
     }
-    sql_jump(unit, done);
+    sql_jump(unit, done_label);
 
-    sql_place(unit, next);
-    sql_emit(unit, (struct sql_op){.code = SQL_OP_RETURN, .a = resume});
-    sql_place(unit, body);
-    return next;
+    sql_place(unit, next_label);
+    sql_emit(unit, (struct sql_op){.code = SQL_OP_RETURN, .a = return_register});
+    sql_place(unit, body_label);
+    return next_label;
 }
 
-/* The registers from a on are the next value, the last value and the step. Register b gets the value. */
+/* Puts the next value of generate_series into the register op->b, or returns false if none is left. The three
+ * registers from op->a on hold the next value, the last value and the step. */
 static bool run_series(struct sql_frame *frame, const struct sql_op *op) {
     int64_t *series = frame->registers + op->a;
     int64_t value = series[0];
@@ -345,39 +350,39 @@ static bool run_series(struct sql_frame *frame, const struct sql_op *op) {
     return true;
 }
 
-static int each_of_series(struct sql_unit *unit, const struct sql_query *query, int done) {
+static int each_of_series(struct sql_unit *unit, const struct sql_query *query, int done_label) {
     const struct sql_exprs *arguments = &query->rows.items[0];
     int series = sql_registers(unit, 3);
     for (size_t i = 0; i < 3; i++) {
         sql_set(unit, series + (int)i, i < arguments->count ? arguments->items[i] : sql_constant(unit, 1));
     }
-    int next = sql_place(unit, sql_label(unit));
-    sql_emit(unit,
-             (struct sql_op){.code = SQL_OP_FUNCTION, .run = run_series, .a = series, .b = query->row, .target = done});
-    return next;
+    int next_label = sql_place(unit, sql_label(unit));
+    sql_emit(unit, (struct sql_op){
+                       .code = SQL_OP_FUNCTION, .run = run_series, .a = series, .b = query->row, .target = done_label});
+    return next_label;
 }
 
-int sql_select(struct sql_unit *unit, struct sql_query *query, int done) {
+int sql_select(struct sql_unit *unit, struct sql_query *query, int done_label) {
     const struct sql_executor *executor = unit->context->executor;
     if (query->verb == SQL_ROWS || query->verb == SQL_UNION) {
-        return each_piece(unit, query, done);
+        return each_piece(unit, query, done_label);
     }
     if (query->verb == SQL_SERIES) {
-        return each_of_series(unit, query, done);
+        return each_of_series(unit, query, done_label);
     }
 
-    int next;
+    int next_label;
     if (query->verb == SQL_SELECT) {
-        next = sql_find(unit, sql_plan_of(unit, query), done);
+        next_label = sql_find(unit, sql_plan_of(unit, query), done_label);
     } else if (query->verb == SQL_INSERT) {
-        next = executor->insert(unit, query, done);
+        next_label = executor->insert(unit, query, done_label);
     } else {
-        next = executor->change(unit, query, done);
+        next_label = executor->change(unit, query, done_label);
     }
 
     /* With DISTINCT, sql_find has computed the items. */
     if (!query->distinct) {
         evaluate_items(unit, query);
     }
-    return next;
+    return next_label;
 }

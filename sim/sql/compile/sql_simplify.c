@@ -86,6 +86,7 @@ void sql_simplify_fold(struct sql_unit *unit, struct sql_expr *condition, struct
     }
 
     if (rest->args.count != 1) {
+        /* If all choices are false, the OR stays as it was written. */
         bool is_shortened = rest->args.count > 0 && rest->args.count < condition->args.count;
         sql_push(unit->arena, out, is_shortened ? rest : condition);
         return;
@@ -169,6 +170,7 @@ static bool test_implies(const struct sql_expr *test, const struct sql_expr *nee
     if (!names_values || needed->op != SQL_IN || !sql_expr_equal(needed->args.items[0], column)) {
         return false;
     }
+    /* The arguments behind the column are the test's values. `needed` must list each of them. */
     for (size_t i = 1; i < test->args.count; i++) {
         if (!lists(needed, test->args.items[i])) {
             return false;

@@ -13,8 +13,8 @@ static int width_of(const struct sql_query *query) { return query->items.count >
 
 static void emit_subroutine(struct sql_unit *unit, struct sql_query *query, int max_rows) {
     struct sql_emitted *emitted = query->emitted;
-    int behind = sql_label(unit);
-    int done = sql_label(unit);
+    int behind_label = sql_label(unit);
+    int done_label = sql_label(unit);
     /* INSERT IGNORE does not skip a failure inside the subquery. */
     int saved_ignore = unit->ignore;
     unit->ignore = 0;
@@ -22,25 +22,27 @@ static void emit_subroutine(struct sql_unit *unit, struct sql_query *query, int 
     emitted->resume = sql_registers(unit, 1);
 
     /* The subroutine stands amid the code of its first caller, which jumps over it. */
-    sql_jump(unit, behind);
+    sql_jump(unit, behind_label);
     emitted->entry = sql_place(unit, sql_label(unit));
     /* The result is the same for each outer row, so later calls reuse the buffer. */
     if (!sql_query_is_correlated(query)) {
-        sql_if(unit, sql_register(unit, emitted->has_run), done);
+        sql_if(unit, sql_register(unit, emitted->has_run), done_label);
         sql_set(unit, emitted->has_run, sql_constant(unit, 1));
     }
 
-    /* The loop stops early when `left` drops to 0. So a start at 0 means no limit. */
+    /* The loop counts down, and stops at exactly 0. With max_rows = 0, the count is -1 after the first row, so there
+     * is no limit. */
     sql_buffer_clear(unit, emitted->buffer);
-    int left = sql_fresh(unit, sql_constant(unit, max_rows));
-    int next = sql_select(unit, query, done);
+    int countdown_register = sql_fresh(unit, sql_constant(unit, max_rows));
+    int next_label = sql_select(unit, query, done_label);
     sql_append(unit, emitted->buffer, query->row, width_of(query));
-    sql_set(unit, left, sql_expr_of(unit->arena, SQL_SUBTRACT, sql_register(unit, left), sql_constant(unit, 1)));
-    sql_if(unit, sql_register(unit, left), next);
+    sql_set(unit, countdown_register,
+            sql_expr_of(unit->arena, SQL_SUBTRACT, sql_register(unit, countdown_register), sql_constant(unit, 1)));
+    sql_if(unit, sql_register(unit, countdown_register), next_label);
 
-    sql_place(unit, done);
+    sql_place(unit, done_label);
     sql_emit(unit, (struct sql_op){.code = SQL_OP_RETURN, .a = emitted->resume});
-    sql_place(unit, behind);
+    sql_place(unit, behind_label);
     unit->ignore = saved_ignore;
 }
 
@@ -49,23 +51,24 @@ int sql_materialize(struct sql_unit *unit, struct sql_query *query, int max_rows
     if (emitted->entry == 0) {
         emit_subroutine(unit, query, max_rows);
     }
-    int back = sql_label(unit);
-    sql_emit(unit, (struct sql_op){.code = SQL_OP_REMIND, .a = emitted->resume, .target = back});
+    int back_label = sql_label(unit);
+    sql_emit(unit, (struct sql_op){.code = SQL_OP_REMIND, .a = emitted->resume, .target = back_label});
     sql_jump(unit, emitted->entry);
-    sql_place(unit, back);
+    sql_place(unit, back_label);
     return emitted->buffer;
 }
 
-/* A query of WITH runs only once, unless it is correlated. A change must also run to its end. */
+/* Whether the reader can take the subquery's rows one by one, without a buffer. It cannot if that would run an
+ * uncorrelated query of WITH twice, or stop a change before its end. */
 static bool can_stream(const struct sql_unit *unit, const struct sql_source *source) {
     const struct sql_query *query = source->query;
-    const struct sql_query *home = source->home;
+    const struct sql_query *reader = source->home;
     const struct sql_query *top = unit->top;
     if (sql_query_changes(query)) {
-        if (query->emitted->readers != 1 || home->limit != NULL) {
+        if (query->emitted->readers != 1 || reader->limit != NULL) {
             return false;
         }
-        bool is_read_by_statement = home == top || home == top->input;
+        bool is_read_by_statement = reader == top || reader == top->input;
         return is_read_by_statement;
     }
     /* SQL Server runs a query of WITH anew for each use. */
@@ -82,7 +85,7 @@ static bool can_stream(const struct sql_unit *unit, const struct sql_source *sou
     return query->emitted->readers <= 1;
 }
 
-int sql_each_derived(struct sql_unit *unit, struct sql_source *source, bool streams, int done) {
+int sql_each_derived(struct sql_unit *unit, struct sql_source *source, bool streams, int done_label) {
     struct sql_query *query = source->query;
     if (!streams || !can_stream(unit, source)) {
         bool locks_all_rows = query->locking.strength != SQL_UNLOCKED && query->limit == NULL;
@@ -93,7 +96,7 @@ int sql_each_derived(struct sql_unit *unit, struct sql_source *source, bool stre
                 "ccsim does not model a LIMIT on %s, which locks rows and is read several times; move the LIMIT into WITH",
                 source->name);
         }
-        return sql_each(unit, sql_materialize(unit, query, /*max_rows=*/0), source->row, source->width, done);
+        return sql_each(unit, sql_materialize(unit, query, /*max_rows=*/0), source->row, source->width, done_label);
     }
 
     bool is_query_of_with = query->emitted->readers > 0;
@@ -101,9 +104,9 @@ int sql_each_derived(struct sql_unit *unit, struct sql_source *source, bool stre
         /* A later sql_materialize must not run the query again. */
         sql_set(unit, query->emitted->has_run, sql_constant(unit, 1));
     }
-    int next = sql_select(unit, query, done);
+    int next_label = sql_select(unit, query, done_label);
     sql_copy(unit, source->row, query->row, source->width);
-    return next;
+    return next_label;
 }
 
 /* ---- The value of a subquery. Register b gets it from buffer a, whose rows have c values. ---- */
@@ -159,6 +162,7 @@ static void settle_subquery(struct sql_unit *unit, struct sql_expr *expr, int re
 
 /* ---- Operators that skip arguments ---- */
 
+/* Emits OR, AND or COALESCE into the register `result`. The code stops at the first argument that decides it. */
 static void settle_chain(struct sql_unit *unit, struct sql_expr *expr, int result) {
     struct sql_expr *so_far = sql_register(unit, result);
     struct sql_expr *is_decided;
@@ -174,27 +178,27 @@ static void settle_chain(struct sql_unit *unit, struct sql_expr *expr, int resul
         is_decided = sql_present(unit, so_far);
     }
 
-    int done = sql_label(unit);
+    int done_label = sql_label(unit);
     sql_set(unit, result, sql_constant(unit, initial));
     for (size_t i = 0; i < expr->args.count; i++) {
         sql_set(unit, result, sql_expr_of(unit->arena, expr->op, so_far, sql_settle(unit, expr->args.items[i])));
-        sql_if(unit, is_decided, done);
+        sql_if(unit, is_decided, done_label);
     }
-    sql_place(unit, done);
+    sql_place(unit, done_label);
 }
 
 static void settle_case(struct sql_unit *unit, struct sql_expr *expr, int result) {
     CHECK(expr->args.count % 2 == 1); /* the parser adds ELSE NULL where it is missing */
-    int done = sql_label(unit);
+    int done_label = sql_label(unit);
     for (size_t i = 0; i + 1 < expr->args.count; i += 2) {
-        int otherwise = sql_label(unit);
-        sql_unless(unit, expr->args.items[i], otherwise);
+        int otherwise_label = sql_label(unit);
+        sql_unless(unit, expr->args.items[i], otherwise_label);
         sql_set(unit, result, expr->args.items[i + 1]);
-        sql_jump(unit, done);
-        sql_place(unit, otherwise);
+        sql_jump(unit, done_label);
+        sql_place(unit, otherwise_label);
     }
     sql_set(unit, result, expr->args.items[expr->args.count - 1]);
-    sql_place(unit, done);
+    sql_place(unit, done_label);
 }
 
 static void settle_question(struct sql_unit *unit, struct sql_expr *expr, int result) {

@@ -66,11 +66,13 @@ void sql_typing_adapt(struct sql_unit *unit, struct sql_expr *literal, struct sq
     }
 
     int64_t converted;
-    if (is_mysql && type.labels != 0) {
+    bool is_enum = type.labels != 0;
+    if (is_mysql && is_enum) {
         converted = sql_enum_find(unit->values, literal->value, type);
     } else {
         converted = convert_early(unit, literal->value, type);
     }
+    /* A failed conversion gives NULL, and leaves the literal alone. Only Oracle's empty text really is NULL. */
     bool means_null = unit->dialect == SQL_ORACLE && *sql_text_of(unit->values, literal->value) == '\0';
     if (converted != SQL_NULL || means_null) {
         literal->value = converted;
@@ -191,7 +193,8 @@ static int scale_of(const struct sql_unit *unit, const struct sql_expr *expr) {
     return widest;
 }
 
-/* Gives the numbers of a choice the same digits behind the point. Adding 0.00 never drops a digit, as a cast could. */
+/* Gives all numbers in a call such as coalesce(1, 2.50) the same scale. It adds a zero such as 0.00 to them, because
+ * a cast could drop digits. */
 static void align_scales(struct sql_unit *unit, struct sql_expr *choice) {
     enum { SCALE_MAX = 30 };
     int widest = 0;
@@ -251,7 +254,8 @@ void sql_typing_match(struct sql_unit *unit, const struct sql_expr *value, struc
 
 /* ---- PostgreSQL ---- */
 
-/* Only the type of a column, a constant or a cast is sure to be that of the server. */
+/* Whether PostgreSQL surely rejects the value for a column of the type `to`. ccsim knows the server's type only for
+ * a column, a constant or a cast. A type has `labels` only if it is an enum. */
 static bool is_mismatch(const struct sql_expr *value, struct sql_type to) {
     struct sql_type from = value->type;
     bool is_column = value->source != NULL && value->source->relation != NULL;
@@ -294,7 +298,8 @@ static void check_input(struct sql_unit *unit, const struct sql_query *input, in
     }
 }
 
-/* The statements of the set-up are not checked, so that one file can serve several products. */
+/* Checks the types of the values that a change stores. The set-up (`is_direct`) is not checked, so that one file can
+ * serve several products. */
 void sql_typing_check(struct sql_unit *unit, const struct sql_query *query) {
     if (unit->dialect != SQL_POSTGRES || unit->context->is_direct || !sql_query_changes(query)) {
         return;
@@ -310,10 +315,10 @@ void sql_typing_check(struct sql_unit *unit, const struct sql_query *query) {
         return;
     }
     for (size_t i = 0; i < relation->columns.count; i++) {
-        int place = query->inserted[i];
-        bool is_in_input = place >= 0;
+        int input_position = query->inserted[i];
+        bool is_in_input = input_position >= 0;
         if (is_in_input) {
-            check_input(unit, query->input, place, &relation->columns.items[i]);
+            check_input(unit, query->input, input_position, &relation->columns.items[i]);
         }
     }
 }

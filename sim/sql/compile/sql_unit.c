@@ -146,8 +146,8 @@ void sql_fail(struct sql_unit *unit, struct sql_failure failure, int row) {
 }
 
 void sql_fail_if(struct sql_unit *unit, struct sql_expr *condition, struct sql_failure failure, int row) {
-    int good = sql_label(unit);
-    sql_unless(unit, condition, good);
+    int good_label = sql_label(unit);
+    sql_unless(unit, condition, good_label);
     sql_fail(unit, failure, row);
-    sql_place(unit, good);
+    sql_place(unit, good_label);
 }

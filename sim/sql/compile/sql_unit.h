@@ -1,14 +1,15 @@
 /* sql_unit.h - emits the instructions of one program.
  *
- * A *loop* is code that falls through once for each row. The function that emits it takes the label `done`, to which
+ * A *loop* is code that falls through once for each row. The function that emits it takes `done_label`, to which
  * the loop jumps after its last row, and returns the label of its next round:
  *
- *     int done = sql_label(unit), next = sql_each(unit, buffer, row, width, done);
+ *     int done_label = sql_label(unit);
+ *     int next_label = sql_each(unit, buffer, row, width, done_label);
  *     ... the body ...
- *     sql_jump(unit, next);
- *     sql_place(unit, done);
+ *     sql_jump(unit, next_label);
+ *     sql_place(unit, done_label);
  *
- * A body may also jump to `done`, or to any label outside the loop. */
+ * A body may also jump to `done_label`, or to any label outside the loop. */
 #ifndef CCSIM_SQL_COMPILE_SQL_UNIT_H
 #define CCSIM_SQL_COMPILE_SQL_UNIT_H
 
@@ -71,11 +72,12 @@ int sql_buffer_fresh(struct sql_unit *unit); /* a new buffer, which the code emp
 void sql_buffer_clear(struct sql_unit *unit, int buffer);
 void sql_append(struct sql_unit *unit, int buffer, int row, int width);
 /* A loop over a buffer, also over rows that its body appends. */
-int sql_each(struct sql_unit *unit, int buffer, int row, int width, int done);
+int sql_each(struct sql_unit *unit, int buffer, int row, int width, int done_label);
 /* A stable sort. The first columns of a row are the keys, one for each entry of `order`. It ignores their `expr`. */
 void sql_sort(struct sql_unit *unit, int buffer, int width, const struct sql_orders *order);
 /* A loop over the rows in that order. It sorts only as far as the loop runs. Sets *row to the registers of the row. */
-int sql_each_sorted(struct sql_unit *unit, int buffer, int *row, int width, const struct sql_orders *order, int done);
+int sql_each_sorted(struct sql_unit *unit, int buffer, int *row, int width, const struct sql_orders *order,
+                    int done_label);
 /* Treats the buffer as a set of rows, which no loop can read. Adds a row, or jumps if the set has it already. */
 void sql_remember(struct sql_unit *unit, int buffer, int row, int width, int known);
 /* The same at run time. Returns false if the set has the row already. */
@@ -86,7 +88,7 @@ bool sql_set_add(struct sql_values *values, struct sql_buffer *set, const int64_
 /* A part on an index. The caller may change it before sql_step. */
 struct sql_access *sql_access_new(struct sql_unit *unit, enum step_kind kind, struct sql_index *index, int cursor,
                                   int row, enum sql_purpose purpose);
-void sql_step(struct sql_unit *unit, struct sql_access *access, int none);
+void sql_step(struct sql_unit *unit, struct sql_access *access, int none_label);
 /* Makes a filter from the leading conditions, up to the first one that can wait. Returns NULL if there are none. The
  * caller must still test the row that the step returns, because an error in a condition must fail the statement. */
 struct sql_filter *sql_filter_new(struct sql_unit *unit, const struct sql_exprs *conditions,

@@ -10,7 +10,7 @@
 #include "sim/sql/data/sql_object.h"
 
 /* A number that needs a decimal is converted in two halves of 32 bits. This is the weight of the upper half. */
-#define HALF (INT64_C(1) << 32)
+#define TWO_TO_THE_32 (INT64_C(1) << 32)
 
 enum { HEX_PREFIX_BYTES = 2, HEX_DIGITS_MAX = 16 }; /* the prefix is \x */
 
@@ -21,8 +21,8 @@ int64_t sql_bits_value(struct sql_values *values, uint64_t bits, bool is_unsigne
     }
 
     int64_t high = is_unsigned ? (int64_t)(bits >> 32) : (int64_t)bits >> 32;
-    int64_t upper = sql_decimal_apply(values, SQL_MULTIPLY, high, HALF);
-    return sql_decimal_apply(values, SQL_ADD, upper, (int64_t)(bits % HALF));
+    int64_t upper = sql_decimal_apply(values, SQL_MULTIPLY, high, TWO_TO_THE_32);
+    return sql_decimal_apply(values, SQL_ADD, upper, (int64_t)(bits % TWO_TO_THE_32));
 }
 
 /* The 64 bits of argument `i`, as a whole number. */
@@ -42,8 +42,10 @@ static uint64_t operand(const struct sql_invocation *call, size_t i) {
         return (uint64_t)sql_value_limit(values, "ccsim does not model the bits of a number beyond 64 bits");
     }
 
-    int64_t low = sql_decimal_apply(values, SQL_REMAINDER, number, HALF);
-    int64_t high = sql_decimal_apply(values, SQL_DIVIDE, sql_decimal_apply(values, SQL_SUBTRACT, number, low), HALF);
+    /* The number is stored as a decimal, so convert it in two halves of 32 bits. */
+    int64_t low = sql_decimal_apply(values, SQL_REMAINDER, number, TWO_TO_THE_32);
+    int64_t high =
+        sql_decimal_apply(values, SQL_DIVIDE, sql_decimal_apply(values, SQL_SUBTRACT, number, low), TWO_TO_THE_32);
     return ((uint64_t)sql_decimal_whole(values, high, SQL_HALF_AWAY) << 32) +
            (uint64_t)sql_decimal_whole(values, low, SQL_HALF_AWAY);
 }

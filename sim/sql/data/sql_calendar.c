@@ -59,7 +59,8 @@ static int scale_of_seconds(const struct sql_invocation *call, enum sql_kind kin
     return scale;
 }
 
-/* With one argument, the function has the name of its field. The epoch of an interval counts 365.25 days in a year. */
+/* Computes extract(field FROM x), or a call such as year(x) whose name is the field. The epoch of an interval counts
+ * 365.25 days in a year, and 30 in a month. */
 int64_t sql_calendar_extract(const struct sql_invocation *call) {
     const char *field = call->count == 1 ? call->expr->name : sql_text_of(call->values, call->args[0]);
     enum sql_kind kind = sql_kind_of(call->values, call->args[call->count - 1]);

@@ -28,6 +28,7 @@ int sql_collation_weigh(enum sql_dialect dialect, int collation, char c) {
     }
 
     bool has_unicode_order = dialect == SQL_MYSQL;
+    /* The flag means the opposite of the product's default order. */
     if ((collation & SQL_OTHER_PUNCTUATION) != 0) {
         has_unicode_order = !has_unicode_order;
     }
@@ -64,9 +65,11 @@ static inline int two_byte_code(const unsigned char *bytes) {
 }
 
 static struct letter look_up_letter(enum sql_dialect dialect, int collation, int code) {
-    /* Unlike MySQL's default, its older collations pad, so the padding tells them apart. */
+    /* MySQL's default collation counts blanks at the end. A collation with the other padding is an older one. */
     bool is_modern = dialect == SQL_MYSQL && (collation & SQL_OTHER_PADDING) == 0;
     const char *letters = is_modern ? modern : general;
+    /* An entry is a digit (the number of a pair of letters), an ASCII letter of the same weight, `.` (the character
+     * weighs its own code) or `+` (a capital that weighs as its small letter). */
     char entry = letters[code - FIRST_LETTER];
 
     if (sql_char_is_digit(entry)) {
@@ -151,6 +154,7 @@ size_t sql_collation_unpadded(const struct sql_object *text) {
 
 int sql_collation_compare(const struct sql_values *values, const struct sql_object *a, const struct sql_object *b) {
     enum sql_dialect dialect = values->dialect;
+    /* The `detail` of a text holds the flags of its collation. A flag of either text applies. */
     int collation = a->detail | b->detail;
     bool ignores_case = sql_collation_folds(dialect, a->kind, collation);
     bool ignores_final_blanks = sql_collation_pads(dialect, a->kind, collation);
@@ -186,7 +190,8 @@ int sql_collation_compare(const struct sql_values *values, const struct sql_obje
     return sql_integer_order((int64_t)x_size, (int64_t)y_size);
 }
 
-/* The collation plus 1, and the first seven bytes. Only ASCII is abbreviated. */
+/* Packs the start of a text into an integer for fast sorting. The top byte is the collation (`detail`) plus 1, and
+ * the rest are the weights of the first seven bytes. Returns 0 unless the value is a text that begins in ASCII. */
 int64_t sql_abbreviate(const struct sql_values *values, int64_t value) {
     if (sql_kind_of(values, value) != SQL_TEXT) {
         return 0;

@@ -84,7 +84,7 @@ static inline void append_digit(struct sql_digits *n, uint8_t digit) {
 }
 
 /* Compares only the digits, without the signs and the scales. */
-static int compare_sizes(const struct sql_digits *a, const struct sql_digits *b) {
+static int compare_magnitudes(const struct sql_digits *a, const struct sql_digits *b) {
     if (a->count != b->count) {
         return a->count - b->count;
     }
@@ -97,7 +97,7 @@ static int compare_sizes(const struct sql_digits *a, const struct sql_digits *b)
 }
 
 /* Adds b's digits times `sign` to a's digits. The result must not be negative. */
-static void add_sizes(struct sql_digits *a, const struct sql_digits *b, int sign) {
+static void add_magnitudes(struct sql_digits *a, const struct sql_digits *b, int sign) {
     int count = MAX(a->count, b->count) + 1;
     int carry = 0;
     for (int i = 0; i < count; i++) {
@@ -134,7 +134,7 @@ static void rescale(struct sql_digits *n, int scale, enum sql_rounding rounding)
     shift(n, -dropped);
     if (away) {
         struct sql_digits one = {.count = 1, .digit = {1}};
-        add_sizes(n, &one, 1);
+        add_magnitudes(n, &one, 1);
     }
 
     if (scale < 0) { /* zeros replace the dropped digits before the point */
@@ -205,6 +205,7 @@ static int64_t store(struct sql_values *values, struct sql_digits *n, enum resul
     uint8_t bytes[1 + SQL_DIGITS_MAX] = {0};
     bytes[0] = n->negative && n->count > 0; /* zero has no sign */
     memcpy(bytes + 1, n->digit, (size_t)n->count);
+    /* The object's detail packs two numbers: the scale, and how many of its digits MySQL does not print. */
     return sql_object_intern(values, SQL_DECIMAL, n->scale + HIDDEN_FACTOR * n->hidden, bytes, (size_t)n->count + 1);
 }
 
@@ -237,6 +238,7 @@ int64_t sql_decimal_read(struct sql_values *values, const char *text, const char
         } else if (!sql_char_is_digit(*at)) {
             break;
         }
+        /* The rest of an overlong number is still scanned, so that *end lies behind it. */
         if (n.count > SQL_DIGITS_MAX || n.scale > SQL_DIGITS_MAX) {
             is_too_long = true;
         }
@@ -290,7 +292,7 @@ static int compare(struct sql_digits *a, struct sql_digits *b) {
         return a->negative ? -1 : 1;
     }
     align(a, b);
-    return a->negative ? compare_sizes(b, a) : compare_sizes(a, b);
+    return a->negative ? compare_magnitudes(b, a) : compare_magnitudes(a, b);
 }
 
 int sql_decimal_compare(const struct sql_values *values, int64_t a, int64_t b) {
@@ -318,15 +320,15 @@ static struct sql_digits multiply(const struct sql_digits *a, const struct sql_d
 }
 
 /* Replaces a's digits with the quotient, and returns the remainder with a's sign and scale. */
-static struct sql_digits divide_sizes(struct sql_digits *a, const struct sql_digits *b) {
+static struct sql_digits divide_magnitudes(struct sql_digits *a, const struct sql_digits *b) {
     CHECK(b->count > 0); /* the caller has handled a division by zero */
 
     struct sql_digits rest = {.scale = a->scale, .hidden = a->hidden, .negative = a->negative};
     for (int i = a->count - 1; i >= 0; i--) {
         append_digit(&rest, a->digit[i]);
         a->digit[i] = 0;
-        while (compare_sizes(&rest, b) >= 0) {
-            add_sizes(&rest, b, -1);
+        while (compare_magnitudes(&rest, b) >= 0) {
+            add_magnitudes(&rest, b, -1);
             a->digit[i]++;
         }
     }
@@ -377,7 +379,7 @@ static int scale_for_precision(const struct sql_digits *a, const struct sql_digi
     }
 
     int digits_before_point = (a->count - a->scale) - (b->count - b->scale);
-    if (compare_sizes(&x, &y) >= 0) {
+    if (compare_magnitudes(&x, &y) >= 0) {
         digits_before_point++;
     }
     return MAX(precision - digits_before_point, 0);
@@ -401,14 +403,16 @@ static int quotient_scale(enum sql_dialect dialect, const struct sql_digits *a, 
 
 static inline int64_t quotient_of(struct sql_values *values, struct sql_digits *x, const struct sql_digits *y) {
     int scale = quotient_scale(values->dialect, x, y);
+    /* MySQL computes with more digits than it prints. `hidden` counts the unprinted ones. */
     int mysql_printed_scale = x->scale - x->hidden + MYSQL_QUOTIENT_DIGITS;
     if (scale > SQL_DIGITS_MAX) {
         return too_many_digits(values);
     }
 
-    /* One more digit decides the rounding. */
+    /* Scale x up, so that the integer division gives scale + 1 digits behind the point. The extra digit decides the
+     * rounding. */
     shift(x, scale + 1 + y->scale - x->scale);
-    divide_sizes(x, y);
+    divide_magnitudes(x, y);
     x->scale = scale + 1;
     if (y->negative) {
         x->negative = !x->negative;
@@ -427,11 +431,11 @@ static inline int64_t quotient_of(struct sql_values *values, struct sql_digits *
 static inline int64_t sum_of(struct sql_values *values, struct sql_digits *x, struct sql_digits *y) {
     align(x, y);
     int sign = x->negative == y->negative ? 1 : -1;
-    if (compare_sizes(x, y) < 0) {
-        add_sizes(y, x, sign);
+    if (compare_magnitudes(x, y) < 0) {
+        add_magnitudes(y, x, sign);
         return store(values, y, AS_DECIMAL);
     }
-    add_sizes(x, y, sign);
+    add_magnitudes(x, y, sign);
     return store(values, x, AS_DECIMAL);
 }
 
@@ -446,7 +450,7 @@ int64_t sql_decimal_apply(struct sql_values *values, enum sql_operator op, int64
     }
     if (op == SQL_REMAINDER) {
         align(&x, &y);
-        struct sql_digits rest = divide_sizes(&x, &y);
+        struct sql_digits rest = divide_magnitudes(&x, &y);
         return store(values, &rest, AS_DECIMAL);
     }
 
@@ -490,7 +494,7 @@ bool sql_decimal_fits(const struct sql_values *values, int64_t number, struct sq
     struct sql_digits n = load(values, number);
     struct sql_digits bound = digits_of(n.negative ? max_negative : max_positive, n.negative);
     align(&n, &bound);
-    return compare_sizes(&n, &bound) <= 0;
+    return compare_magnitudes(&n, &bound) <= 0;
 }
 
 int sql_decimal_scale(const struct sql_values *values, int64_t number) {

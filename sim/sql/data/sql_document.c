@@ -184,6 +184,8 @@ static bool read_pair(struct json_reader reader, const char **at, int depth, str
     return read_value(reader, at, depth, &pair->value);
 }
 
+/* Reads the pairs of an object, and writes them sorted by key. Of equal keys, the last one wins. Returns whether the
+ * JSON is valid. */
 static bool read_object(struct json_reader reader, const char **at, int depth, struct text *out) {
     VECTOR(struct json_pair) pairs = {0};
     bool is_valid;

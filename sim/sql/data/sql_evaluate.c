@@ -78,7 +78,7 @@ static int64_t compute(struct sql_values *values, enum sql_operator op, int64_t 
         sql_values_note(values, "SQLite's % drops the fractions of its operands, and ccsim keeps them");
     }
     bool divides = op == SQL_DIVIDE || op == SQL_REMAINDER;
-    bool divides_by_zero = divides && !sql_value_holds(values, b);
+    bool divides_by_zero = divides && !sql_value_holds(values, b); /* only zero counts as false */
     if (divides_by_zero) {
         return divide_by_zero(values, op, a);
     }
@@ -116,7 +116,8 @@ static inline bool match_literal(const struct sql_values *values, const struct s
 
     bool matches;
     if (ignores_case && !sql_chars_are_ascii(*given, *wanted)) {
-        matches = sql_collation_match(values, text->detail | pattern->detail, &given, &wanted);
+        int collation = text->detail | pattern->detail;
+        matches = sql_collation_match(values, collation, &given, &wanted); /* advances both pointers */
     } else {
         matches = ignores_case ? sql_char_lower(*given) == sql_char_lower(*wanted) : *given == *wanted;
         given++;
@@ -201,6 +202,7 @@ static inline int64_t compare(struct sql_values *values, enum sql_operator op, i
 int64_t sql_apply(struct sql_values *values, enum sql_operator op, int64_t a, int64_t b) {
     if (a == SQL_NULL || b == SQL_NULL) {
         if (op == SQL_CONCAT && values->dialect == SQL_ORACLE) {
+            /* Oracle concatenates NULL as the empty text. */
             return sql_value_spell(values, a == SQL_NULL ? b : a);
         }
         /* SQL_SAME is IS NOT DISTINCT FROM, for which two NULLs are equal. */
@@ -545,6 +547,7 @@ struct sql_type sql_result_type(enum sql_dialect dialect, const struct sql_expr 
     case SQL_CASE: return sql_common_type(&expr->args, /*first=*/1, /*step=*/2); /* each THEN, and the ELSE */
     case SQL_COALESCE: return sql_common_type(&expr->args, /*first=*/0, /*step=*/1);
     case SQL_FUNCTION: {
+        /* A call without a name carries the number of its function. An unknown name gives a negative number. */
         int number = expr->name != NULL ? sql_function_find(expr->name, expr->args.count) : (int)expr->value;
         return number < 0 ? expr->type : sql_function_type(dialect, number, expr);
     }

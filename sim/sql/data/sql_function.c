@@ -60,6 +60,7 @@ static int64_t length(const struct sql_invocation *call) {
     }
 
     const struct sql_object *text = sql_object_of(call->values, value);
+    /* A binary string has a case-sensitive type, and is kept in its hexadecimal spelling. */
     bool is_binary = call->expr->args.items[0]->type.keeps_case && sql_bits_is_hex(text->bytes);
     if (is_binary) {
         return (int64_t)sql_bits_size(text->bytes);
@@ -94,7 +95,7 @@ static int64_t substring(const struct sql_invocation *call) {
     const struct sql_object *text = text_at(call, 0);
     enum sql_dialect dialect = call->values->dialect;
     int64_t start = call->args[1];
-    const int64_t unlimited = INT64_MAX / 2;
+    const int64_t unlimited = INT64_MAX / 2; /* longer than any text */
     int64_t count = call->count > 2 ? call->args[2] : unlimited;
 
     if (sql_has_postgres_values(dialect) || dialect == SQL_SQLSERVER) {
@@ -233,7 +234,7 @@ static int64_t pad(const struct sql_invocation *call) {
     if (call->variant == AT_END) {
         add_filling(fill, missing, &out);
     }
-    return sql_object_take(call->values, &out, text->detail);
+    return sql_object_take(call->values, &out, /*collation=*/text->detail);
 }
 
 static int64_t hash_text(const struct sql_invocation *call) {
@@ -274,6 +275,7 @@ static int64_t slice_array(const struct sql_invocation *call) {
     for (int64_t number = 1; is_flat && *at != '}'; number++) {
         const char *start = sql_skip_blanks(at + 1); /* behind the brace or the comma */
         at = end_of_element(start);
+        /* Any other character behind an element ends the loop, and the array is refused below. */
         is_flat = *at == ',' || *at == '}';
         if (number < first || number > last) {
             continue;
@@ -759,7 +761,8 @@ static bool is_selected(const struct sql_exprs *exprs, size_t i, size_t first, s
     return (i - first) % step == 0 || i + 1 == exprs->count;
 }
 
-/* Gives a mix of integers the widest of their types, if all widths are known. A constant alone decides nothing. */
+/* If all selected expressions are integer constants or integers with a declared width (bits != 0), gives `common`
+ * the largest width. At least one width must be declared. */
 static void set_common_width(struct sql_type *common, const struct sql_exprs *exprs, size_t first, size_t step) {
     uint8_t bits = 0;
     bool is_unsigned = true, has_declared = false;
@@ -838,6 +841,7 @@ struct sql_type sql_function_type(enum sql_dialect dialect, int number, const st
         return type;
     }
     if (function->run == sql_document_build) {
+        /* The plain form means that the product returns JSON as an ordinary text. */
         uint8_t form = sql_document_form(dialect, strstr(call->name, "jsonb") != NULL);
         return (struct sql_type){.kind = form == SQL_FORM_PLAIN ? SQL_TEXT : SQL_OPAQUE, .form = form};
     }

@@ -142,7 +142,8 @@ static uint32_t hash_of(enum sql_kind kind, int detail, const unsigned char *byt
     return (uint32_t)(digest_add(hash, word) >> 16);
 }
 
-/* Builds the hash table anew, without the freed objects. */
+/* Builds the hash table anew with `count` slots, without the freed objects. A slot holds a hash and an object's
+ * number, which counts from 1. An empty slot is 0. */
 static void rehash(struct sql_objects *objects, size_t count) {
     uint64_t *old = objects->slots;
     size_t old_count = objects->mask + 1;
@@ -153,7 +154,7 @@ static void rehash(struct sql_objects *objects, size_t count) {
         if (old[i] == 0) {
             continue;
         }
-        /* Without spare numbers, no object is freed, so the look-up can be skipped. */
+        /* `spare` lists the numbers of the freed objects. Testing it first saves the look-up when there are none. */
         bool is_freed = objects->spare.count > 0 && objects->all.items[slot_number(old[i]) - 1] == NULL;
         if (is_freed) {
             continue;
@@ -168,7 +169,8 @@ static void rehash(struct sql_objects *objects, size_t count) {
     mem_unmap(old, old_count, sizeof *old);
 }
 
-/* Returns the number of a new object. */
+/* Returns the number of a new object, which is its position in `all` plus 1. It reuses the numbers of freed objects,
+ * which are in `spare`. */
 static uint32_t add_object(struct sql_values *values, struct sql_object prototype) {
     struct sql_objects *objects = values->objects;
     size_t words = words_of(prototype.size, prototype.kind == SQL_TUPLE);
@@ -208,6 +210,8 @@ static inline bool has_content(const struct sql_object *object, enum sql_kind ki
     return size == 0 || memcmp(object->bytes, bytes, size) == 0;
 }
 
+/* Returns the handle of the object with this content, and creates the object if it is new. A handle is SQL_NULL plus
+ * the object's number. */
 int64_t sql_object_intern(struct sql_values *values, enum sql_kind kind, int detail, const void *bytes, size_t size) {
     struct sql_objects *objects = values->objects;
     uint32_t hash = hash_of(kind, detail, bytes, size);
@@ -219,7 +223,7 @@ int64_t sql_object_intern(struct sql_values *values, enum sql_kind kind, int det
         uint32_t number = slot_number(objects->slots[slot]);
         struct sql_object *old = objects->all.items[number - 1];
         if (old != NULL && has_content(old, kind, detail, bytes, size)) {
-            /* The object must live at least as long as a new one would. */
+            /* A higher `use` means a longer life. The object must live at least as long as a new one would. */
             if (old->use < values->use) { /* avoid a needless write: a forked run would copy the page */
                 old->use = (uint8_t)values->use;
             }
@@ -282,7 +286,7 @@ void sql_value_keep(struct sql_values *values, int64_t value) {
     }
 }
 
-static void keep_items(struct sql_objects *objects, const struct sql_object *object) {
+static void mark_tuple_items(struct sql_objects *objects, const struct sql_object *object) {
     if (object->kind != SQL_TUPLE) {
         return;
     }
@@ -292,7 +296,7 @@ static void keep_items(struct sql_objects *objects, const struct sql_object *obj
         struct sql_object *item = find_object(objects, items[i]);
         if (item != NULL && item->use == SQL_UNUSED) {
             item->use = SQL_USED;
-            keep_items(objects, item);
+            mark_tuple_items(objects, item);
         }
     }
 }
@@ -303,7 +307,7 @@ void sql_values_sweep(struct sql_values *values) {
     struct sql_object **all = objects->all.items;
     for (size_t i = 0; i < objects->all.count; i++) {
         if (all[i] != NULL && all[i]->use != SQL_UNUSED) {
-            keep_items(objects, all[i]);
+            mark_tuple_items(objects, all[i]);
         }
     }
 
@@ -312,7 +316,7 @@ void sql_values_sweep(struct sql_values *values) {
         if (all[i] != NULL && all[i]->use == SQL_UNUSED) {
             free_object(values, all[i]);
             all[i] = NULL;
-            vector_push(&objects->spare, (uint32_t)i + 1);
+            vector_push(&objects->spare, (uint32_t)i + 1); /* the numbers count from 1 */
         }
     }
 

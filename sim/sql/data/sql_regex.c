@@ -110,7 +110,8 @@ static const char *add_set(const char *at, struct text *out) {
     return at + 1;
 }
 
-/* A repetition: {2}, {2,} or {2,5}. It raises the estimate of the copies that the C library makes. */
+/* Copies a repetition such as {2}, {2,} or {2,5}, and returns its end, or NULL if it is invalid. The C library
+ * expands a repetition into copies of its operand, so *copies estimates the expanded size of the pattern. */
 static const char *add_bounds(const char *at, int64_t *copies, struct text *out) {
     if (!sql_char_is_digit(at[1])) {
         return NULL;
@@ -156,6 +157,7 @@ static const char *add_token(const char *at, int64_t *copies, struct text *out) 
 
 /* Writes the pattern in the syntax of POSIX. Returns false if it is not modelled. */
 static bool translate(const char *at, struct text *out) {
+    /* An estimate of the pattern's size after the C library has expanded its repetitions. */
     int64_t copies = (int64_t)strlen(at);
     int depth = 0;
     bool follows_atom = false;
@@ -221,7 +223,8 @@ int64_t sql_regex_match(const struct sql_invocation *call) {
 
     bool ignores_case = call->variant == SQL_REGEX_IGNORES_CASE;
     if (call->variant == SQL_REGEX_BY_COLLATION) {
-        ignores_case = sql_collation_folds(values->dialect, SQL_TEXT, text->detail | pattern->detail);
+        int collation = text->detail | pattern->detail;
+        ignores_case = sql_collation_folds(values->dialect, SQL_TEXT, collation);
     }
     regex_t compiled;
     if (!compile(pattern, ignores_case, &compiled)) {

@@ -37,7 +37,7 @@ static const struct sql_time_unit {
     {{"year", "y", "yr"}, {12, 0, 0}},
 };
 
-static int64_t size_of(int64_t number) { return number < 0 ? -number : number; }
+static int64_t magnitude_of(int64_t number) { return number < 0 ? -number : number; }
 
 static bool is_leap_year(int64_t year) { return year % 100 == 0 ? year % 400 == 0 : year % 4 == 0; }
 
@@ -93,8 +93,8 @@ int64_t sql_time_moment(struct sql_values *values, enum sql_kind kind, int64_t u
 }
 
 static bool is_in_range(struct sql_span span) {
-    return size_of(span.months) <= MONTHS_MAX && size_of(span.days) <= DAYS_MAX &&
-           size_of(span.us) <= DAYS_MAX * DAY_US;
+    return magnitude_of(span.months) <= MONTHS_MAX && magnitude_of(span.days) <= DAYS_MAX &&
+           magnitude_of(span.us) <= DAYS_MAX * DAY_US;
 }
 
 static int64_t new_interval(struct sql_values *values, struct sql_span span) {
@@ -170,14 +170,14 @@ static int64_t new_time(struct sql_values *values, struct sql_span span, int sca
     if (sql_is_innodb(values->dialect)) {
         duration.us += span.days * DAY_US;
         detail += scale;
-        if (size_of(duration.us) >= MYSQL_TIME_END_US) {
+        if (magnitude_of(duration.us) >= MYSQL_TIME_END_US) {
             return sql_value_limit(values, "ccsim does not model a TIME of 839 hours or more");
         }
     }
     return sql_object_intern(values, SQL_INTERVAL, detail, &duration, sizeof duration);
 }
 
-static int64_t wrapped(int64_t us) { return (us % DAY_US + DAY_US) % DAY_US; }
+static int64_t time_of_day_us(int64_t us) { return (us % DAY_US + DAY_US) % DAY_US; }
 
 /* ---- Arithmetic ---- */
 
@@ -203,7 +203,7 @@ static int64_t sum_of(struct sql_values *values, int64_t a, int64_t b, struct sq
     }
 
     if (!sql_is_innodb(values->dialect)) {
-        sum.us = wrapped(sum.us);
+        sum.us = time_of_day_us(sum.us);
     }
     int scale = sql_object_of(values, a_is_time ? a : b)->detail - 1;
     return new_time(values, sum, scale);
@@ -228,7 +228,8 @@ static int64_t scale_member(struct sql_values *values, int64_t member, enum sql_
     return sql_decimal_round(values, sum, KEPT_SCALE, SQL_HALF_AWAY);
 }
 
-/* Multiplies or divides by a number. The fraction of a month becomes days, and that of a day becomes time. */
+/* Multiplies or divides by a number. The fraction of a month becomes days, and that of a day becomes time. Returns
+ * false if the result is out of range. */
 static bool span_scale(struct sql_values *values, struct sql_span *span, enum sql_operator op, int64_t number) {
     const struct {
         int64_t *count;
@@ -284,7 +285,7 @@ static int64_t move(struct sql_values *values, int64_t moment, struct sql_span b
 static int64_t apply_to_moment(struct sql_values *values, int64_t moment, int64_t sign, int64_t b) {
     enum sql_kind kind = sql_kind_of(values, b);
     if (kind == SQL_INTERVAL) {
-        struct sql_span by = span_sum((struct sql_span){0}, span_of(values, b), sign);
+        struct sql_span by = span_sum((struct sql_span){0}, span_of(values, b), sign); /* sign * b */
         bool keeps_date = sql_is_innodb(values->dialect);
         return move(values, moment, by, keeps_date);
     }
@@ -435,7 +436,8 @@ static int64_t read_fraction_us(const char **at) {
 
 #define BAD_CLOCK (INT64_MAX / 2)
 
-/* hours:minutes[:seconds[.fraction]]. A field out of range gives BAD_CLOCK. */
+/* Reads hours:minutes[:seconds[.fraction]], or returns false for another spelling. A field out of range still counts
+ * as read, but sets *us to BAD_CLOCK. */
 static bool read_clock(const struct sql_values *values, const char **at, int64_t *us) {
     int64_t hours, minutes;
     if (!read_digits(at, /*max_digits=*/8, &hours) || !accept(at, ":") || !read_digits(at, 2, &minutes)) {
@@ -460,7 +462,8 @@ static bool read_clock(const struct sql_values *values, const char **at, int64_t
     return **at != '.'; /* the products disagree about 10:30.5 */
 }
 
-/* Reads a name of UTC, or an offset such as +02 or -03:30. A missing zone is UTC too. */
+/* Reads a name of UTC, or an offset such as +02 or -03:30. A missing zone is UTC too. Returns false for an invalid
+ * offset. */
 static bool read_zone(const char **at, int64_t *us) {
     *us = 0;
     if (accept(at, "z") || accept(at, "utc") || accept(at, "gmt")) {
@@ -591,6 +594,7 @@ static enum reading read_time(const struct sql_values *values, const char *at, i
     }
 
     if (*at == 0 && values->dialect == SQL_MYSQL && values->strictness == SQL_STRICT) {
+        /* MySQL stores the empty text as 00:00:00. */
         *us = 0;
         return READ;
     }
@@ -600,7 +604,7 @@ static enum reading read_time(const struct sql_values *values, const char *at, i
         return UNREAD;
     }
     *us *= sign;
-    return size_of(*us) < MYSQL_TIME_END_US ? READ : BAD_FIELD;
+    return magnitude_of(*us) < MYSQL_TIME_END_US ? READ : BAD_FIELD;
 }
 
 /* PostgreSQL's names of moments. SQLite knows 'now'. */
@@ -614,6 +618,7 @@ static size_t find_name(const char *text) {
 
 bool sql_time_is_named(const char *text) { return find_name(text) < NAME_COUNT; }
 
+/* Reads a named moment, such as 'now' or 'tomorrow'. Returns false if the product knows no such name. */
 static bool read_name(struct sql_values *values, const char *text, int64_t *us) {
     if (sql_is_innodb(values->dialect) || !sql_time_is_named(text)) {
         return false;
@@ -714,9 +719,10 @@ static bool read_term(struct sql_values *values, const char **at, struct sql_spa
 
     *term = *unit;
     bool is_in_bounds = span_scale(values, term, SQL_MULTIPLY, number);
+    /* The server rounds a fraction of a year to whole months. ccsim refuses a term that needs this. */
     bool has_whole_months = term->days == 0 && term->us == 0;
     bool is_year = unit->months == 12;
-    bool needs_rounding = is_year && !has_whole_months; /* a fraction of a year is rounded to months */
+    bool needs_rounding = is_year && !has_whole_months;
     return is_in_bounds && !needs_rounding;
 }
 
@@ -768,7 +774,7 @@ static int64_t convert_text(struct sql_values *values, int64_t value, struct sql
     bool knows_all_names = !wants_time && values->dialect != SQL_SQLITE;
     bool may_be_name = knows_all_names || sql_same_name(text, "now");
     if (may_be_name && read_name(values, text, &us)) {
-        return fit_to_type(values, wants_time ? wrapped(us) : us, type);
+        return fit_to_type(values, wants_time ? time_of_day_us(us) : us, type);
     }
 
     enum reading reading;
@@ -810,7 +816,7 @@ int64_t sql_time_convert(struct sql_values *values, int64_t value, struct sql_ty
 
     int64_t us = span_of(values, value).us;
     if (wants_time && !is_time_of_day(values, value)) {
-        us = wrapped(us);
+        us = time_of_day_us(us);
     }
     return fit_to_type(values, us, type);
 }
@@ -862,7 +868,7 @@ static void add_interval(struct sql_span span, int digits, struct text *out) {
     } else if (follows_negative) {
         text_add(out, "+");
     }
-    add_clock(size_of(span.us), digits, out);
+    add_clock(magnitude_of(span.us), digits, out);
 }
 
 void sql_time_add(const struct sql_values *values, int64_t value, struct text *out) {

@@ -57,7 +57,7 @@ static int64_t reject_number(struct sql_values *values, int64_t text, struct sql
     return sql_value_fail(values, is_cut ? SQL_FAILS_TRUNCATED : SQL_FAILS_BAD_VALUE, text);
 }
 
-/* The start of a word is enough, unless it is the `o` of both on and off. */
+/* A prefix of a word is enough, such as 't' or 'fal'. But 'o' is ambiguous, so on and off need two letters. */
 static int64_t read_boolean(struct sql_values *values, int64_t text) {
     static const struct {
         const char *word;
@@ -109,7 +109,7 @@ static int64_t read_uuid(struct sql_values *values, int64_t text) {
     if (strcmp(at, closing) != 0) {
         return sql_value_fail(values, SQL_FAILS_BAD_VALUE, text);
     }
-    return sql_object_intern(values, SQL_UUID, 0, spelling, length);
+    return sql_object_intern(values, SQL_UUID, /*detail=*/0, spelling, length);
 }
 
 enum { INTEGER_BYTES = 20 };
@@ -144,7 +144,8 @@ int64_t sql_value_spell(struct sql_values *values, int64_t value) {
     }
     if (sql_kind_of(values, value) == SQL_TEXT) {
         const struct sql_object *own = sql_object_of(values, value);
-        /* `detail` holds the collation's flags, by which PostgreSQL's char(n) is marked. */
+        /* `detail` holds the flags of the collation. In PostgreSQL, they mark a char(n), whose final blanks are
+         * dropped here. */
         bool is_padded = own->detail != 0 && sql_has_postgres_values(values->dialect);
         if (is_padded) {
             return sql_text(values, own->bytes, sql_collation_unpadded(own));
@@ -189,6 +190,7 @@ static inline int64_t fit_text(struct sql_values *values, int64_t value, const s
     size_t size = text->size;
     bool has_max_length = type.kind == SQL_TEXT && type.length > 0 && values->dialect != SQL_SQLITE;
     if (has_max_length && size > type.length) {
+        /* type.length counts characters. Find how many bytes they take. */
         size = sql_object_skip(text, 0, type.length);
         size_t blanks = strspn((const char *)text->bytes + size, " ");
         bool cuts_more_than_blanks = size + blanks < text->size;
@@ -366,6 +368,7 @@ static int64_t to_affinity(struct sql_values *values, int64_t value, struct sql_
     }
 
     int64_t whole = sql_decimal_whole(values, number, SQL_TOWARDS_ZERO);
+    /* A decimal such as 2.0 stays one in a REAL column. Elsewhere, a whole number becomes an integer. */
     bool is_real = type.kind == SQL_DECIMAL && !type.has_scale && kind == SQL_DECIMAL;
     bool becomes_integer = !is_real && sql_decimal_compare(values, whole, number) == 0;
     return becomes_integer ? whole : number;

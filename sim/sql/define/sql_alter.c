@@ -64,6 +64,7 @@ static struct sql_sequence *named_sequence(struct sql_draft *draft, const char *
 static struct sql_column column_of(struct sql_draft *draft, struct sql_relation *relation,
                                    const struct sql_column_definition *definition) {
     bool is_serial = definition->is_serial;
+    /* `is_rowid` says only that the type is spelt INTEGER. */
     if (is_serial && draft->dialect == SQL_SQLITE && !definition->is_rowid) {
         sql_values_note(
             draft->schema->values,
@@ -140,6 +141,7 @@ static void add_column(struct sql_draft *draft, struct sql_relation *relation,
     }
 
     struct sql_column column = column_of(draft, relation, definition);
+    /* `fallback` is the column's DEFAULT. */
     bool has_value = column.fallback != NULL || column.sequence != NULL || column.generated != NULL;
     if (column.not_null && !has_value && sql_reveal_is_late(draft, relation)) {
         sql_refuse_unmodelled(draft->mistake, alteration->place,

@@ -97,7 +97,8 @@ static void add_index(struct sql_draft *draft, struct sql_relation *relation, co
     }
     for (size_t i = 0; i < index->declared && !draft->mistake->found; i++) {
         const struct sql_expr *key = constraint->keys.items[i];
-        bool is_prefix = key->op == SQL_FUNCTION && index->columns.items[i] >= 0; /* left(column, length) */
+        /* The parser stores the prefix key `name(10)` as left(name, 10). Any other call has a negative column. */
+        bool is_prefix = key->op == SQL_FUNCTION && index->columns.items[i] >= 0;
         if (is_prefix) {
             index->prefix = key->args.items[1]->value;
         }
@@ -152,6 +153,7 @@ static void add_reference(struct sql_draft *draft, struct sql_relation *relation
         .serial = draft->references++,
         .is_hidden = sql_reveal_is_late(draft, relation),
     };
+    /* The reference is the first member of the draft, so the copy serves as both. */
     struct sql_reference *reference = sql_arena_copy(draft->arena, &made, sizeof made);
     sql_push(draft->arena, &relation->parents, reference);
 }
@@ -214,6 +216,7 @@ void sql_constraint_add(struct sql_draft *draft, struct sql_relation *relation,
     } else if (!has_index(relation, name)) {
         add_index(draft, relation, alteration, name);
     } else if (!alteration->is_optional && !draft->statement->definition->is_optional) {
+        /* Neither the clause nor the statement says IF NOT EXISTS. */
         sql_refuse(draft->mistake, alteration->place, "the table %s has an index %s already", relation->name, name);
     }
 }
@@ -228,6 +231,7 @@ static void forget_check(struct sql_schema *schema, const struct sql_expr *expr)
     }
 }
 
+/* Returns false if the table has no constraint or index of this name. */
 bool sql_constraint_drop(struct sql_draft *draft, struct sql_relation *relation, const char *name) {
     /* In InnoDB, the index of a foreign key has the key's name, and stays when the key is dropped. */
     for (size_t i = 0; i < relation->parents.count; i++) {
@@ -269,6 +273,8 @@ static bool mentions(const struct sql_expr *expr, const char *name) {
     return expr->op == SQL_COLUMN && sql_same_name(expr->name, name);
 }
 
+/* The name of an index, a constraint or a generated column that uses the column, or NULL. With `only_expressions`, a
+ * use as a plain key column does not count. */
 const char *sql_constraint_using(const struct sql_relation *relation, int column, bool only_expressions) {
     const char *name = relation->columns.items[column].name;
     for (size_t i = 0; i < relation->indexes.count; i++) {

@@ -174,6 +174,7 @@ static void apply(struct sql_draft *draft, const struct sql_statement *statement
         }
         break;
     case SQL_CREATE_SEQUENCE:
+        /* With IF NOT EXISTS, an existing sequence stays as it is. */
         if (!definition->is_optional || sql_sequence_find(draft->schema, definition->name) == NULL) {
             sql_alter_add_sequence(draft, definition->name, definition->start, definition->step);
         }
@@ -216,7 +217,7 @@ bool sql_define(struct sql_schema *schema, struct sql_script *script, struct sql
     *schema = (struct sql_schema){.values = &script->values};
     struct sql_draft draft = {
         .schema = schema, .arena = &schema->arena, .dialect = script->values.dialect, .mistake = mistake};
-    /* A mistake in an object of the set-up then counts only if a step uses that object. */
+    /* With may_skip, an object of the set-up that has a mistake is skipped. It is reported only if a step uses it. */
     draft.may_skip = script->steps.count > 0 && !script->is_spec;
 
     apply_all(&draft, &script->setup);

@@ -31,6 +31,7 @@ static bool is_taken(const struct sql_relation *relation, const char *name) {
     return found;
 }
 
+/* Builds table_middle_label. Like PostgreSQL, it shortens the longer of the first two parts until the name fits. */
 const char *sql_naming_join(struct sql_draft *draft, const char *table, const char *middle, const char *label) {
     size_t table_length = strlen(table);
     size_t middle_length = strlen(middle);
@@ -160,6 +161,7 @@ static const char *innodb_name(struct sql_draft *draft, struct sql_relation *rel
 
     /* An index is named after its first column: email, email_2, email_3. */
     const struct sql_expr *key = constraint->keys.items[0];
+    /* The parser stores the prefix key `name(10)` as the call left(name, 10). */
     bool is_prefix = key->op == SQL_FUNCTION && sql_same_name(key->name, "left");
     bool is_column = key->op == SQL_COLUMN || is_prefix;
     const char *stem = is_column ? only_column(key) : "functional_index";

@@ -72,8 +72,9 @@ static bool mentions(const char *text, const char *word) {
     return false;
 }
 
-/* A program may change each table that it names, and by a cascade each child with rows. */
-static void spoil(struct sql_draft *draft, const struct sql_skipped *cause, const char *text, int depth) {
+/* ccsim does not run the stored program `text`, so it skips each table whose rows the program may change: the tables
+ * that it names, and through a cascade each child table with rows. */
+static void skip_changed_tables(struct sql_draft *draft, const struct sql_skipped *cause, const char *text, int depth) {
     static const char *const unbounded_commands[] = {"execute",     "alter type", "alter database", "alter sequence",
                                                      "alter index", "drop index", "setval"};
     for (size_t i = 0; i < sizeof unbounded_commands / sizeof *unbounded_commands; i++) {
@@ -105,7 +106,7 @@ static void spoil(struct sql_draft *draft, const struct sql_skipped *cause, cons
         const char *name = other->table != NULL ? other->table : other->name;
         bool is_other_program = other->program != text;
         if (has_code && is_other_program && mentions(text, name)) {
-            spoil(draft, cause, other->program, depth + 1);
+            skip_changed_tables(draft, cause, other->program, depth + 1);
         }
     }
 }
@@ -113,6 +114,7 @@ static void spoil(struct sql_draft *draft, const struct sql_skipped *cause, cons
 /* Applies DROP, DISABLE or ENABLE. An object without a name stands for all of its kind on its table. */
 static void switch_objects(struct sql_draft *draft, const struct sql_skipped *change) {
     struct sql_skips *skips = &draft->schema->skips;
+    /* Going backwards leaves out the entries that this loop appends. */
     for (size_t i = skips->count; i-- > 0;) {
         struct sql_skipped *known = &skips->items[i];
         bool fits_name = change->name == NULL || sql_same_name(known->name, change->name);
@@ -145,7 +147,7 @@ void sql_obstacle_add(struct sql_draft *draft, struct sql_skipped object) {
         sql_push(draft->arena, &draft->schema->skips, object);
     }
     if (object.action == SQL_SKIP_RUNS) {
-        spoil(draft, &object, object.program, /*depth=*/0);
+        skip_changed_tables(draft, &object, object.program, /*depth=*/0);
     }
 }
 
@@ -369,11 +371,12 @@ static bool is_used(const struct obstacle_search *search, const struct sql_skipp
 
     unsigned uses = common_uses(object, access);
     if (search->is_setup) {
-        /* The rows of the set-up are taken to be valid, so only a wholly skipped table stops it. */
+        /* The set-up's rows are taken to be valid, so a skipped constraint does not matter. Only a wholly skipped
+         * table does, and only such an object affects reads. */
         return (uses & SQL_USE_READ) != 0;
     }
 
-    /* A type may have a default and checks of its own, so each INSERT uses the column. */
+    /* A skipped column has an unknown type, which may have a default and checks. So each INSERT uses it. */
     bool is_filled = (access->uses & SQL_USE_INSERT) != 0 && strcmp(object->kind, "column") == 0;
     if (uses != 0 || is_filled) {
         return true;
@@ -555,7 +558,7 @@ void sql_define_add_note(const struct sql_schema *schema, const char *separator,
     for (size_t i = 0; i < schema->skips.count; i++) {
         const struct sql_skipped *object = &schema->skips.items[i];
         /* A foreign key has adjacent entries for its child and its parent, which share one reason. */
-        bool is_second_entry = i > 0 && object->reason == object[-1].reason;
+        bool is_second_entry = i > 0 && object->reason == schema->skips.items[i - 1].reason;
         if (has_ended(object) || is_second_entry) {
             continue;
         }

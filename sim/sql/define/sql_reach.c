@@ -121,6 +121,7 @@ static void reach_by_change(struct reach *reach, struct sql_relation *relation, 
         return;
     }
 
+    /* Foreign keys may form cycles, so each way from a relation is followed only once. */
     unsigned *followed = &reach->followed[sql_rows_of(relation)->table->index];
     unsigned new_ways = ways & ~*followed;
     if (new_ways == 0) {

@@ -32,38 +32,39 @@ static bool assigns_unique(const struct sql_query *query) {
     return false;
 }
 
-/* Locks and rechecks the newest version of a row after a write has missed. An algorithm without locks may return the
- * same old version again, so the write would miss forever. In that case the register `insists` is set: the next
- * write does not test the row's value, and is the last attempt. */
-static void follow_row(struct sql_unit *unit, const struct sql_plan *plan, int insists, int skip) {
+/* After a write has missed its row, locks and rechecks the newest version, and sets `insist_register` for the next
+ * write. PostgreSQL (`locks_late`) always sets it. Other algorithms set it only if they return the same version
+ * again, which would make the write miss forever. Their next write then does not test the row's value, and is the
+ * last attempt. */
+static void follow_row(struct sql_unit *unit, const struct sql_plan *plan, int insist_register, int skip_label) {
     const struct sql_source *target = plan->query->target;
     bool locks_late = sql_heap_facts_of(unit)->locks_late;
-    int value = sql_row_value(target->relation, target->row);
-    int missed_value = sql_fresh(unit, sql_register(unit, value));
+    int value_register = sql_row_value(target->relation, target->row);
+    int missed_value_register = sql_fresh(unit, sql_register(unit, value_register));
     if (!locks_late) {
-        sql_if(unit, sql_register(unit, insists), skip);
+        sql_if(unit, sql_register(unit, insist_register), skip_label);
     }
 
     struct sql_access *lock = sql_heap_latest_lock(unit, target->relation, target->row, SQL_FOR_NO_KEY_UPDATE);
     lock->part.located = true;
     lock->part.displaces = sql_heap_displacement(unit, plan, target);
-    sql_step(unit, lock, skip);
+    sql_step(unit, lock, skip_label);
 
     /* Skip a row that this statement has written itself. */
-    sql_if(unit, sql_heap_answer_has(unit, lock->answer, PART_IS_NEW), skip);
-    sql_heap_recheck(unit, plan, skip);
+    sql_if(unit, sql_heap_answer_has(unit, lock->answer, PART_IS_NEW), skip_label);
+    sql_heap_recheck(unit, plan, skip_label);
     if (locks_late) {
-        sql_set(unit, insists, sql_constant(unit, 1));
+        sql_set(unit, insist_register, sql_constant(unit, 1));
     } else {
-        sql_set(unit, insists, sql_not(unit, sql_differ(unit, missed_value, value)));
+        sql_set(unit, insist_register, sql_not(unit, sql_differ(unit, missed_value_register, value_register)));
     }
 }
 
-/* Runs the loop that goes on at `next` to its end at `ended`. Then it loops over the same rows again, each with its new
- * row in `after`. The caller has emptied the buffer before the first loop. */
-static int each_again(struct sql_unit *unit, const struct sql_plan *plan, int after, int buffer, int next, int ended,
-                      int done) {
-    CHECK(after != 0 && ended != done); /* only an UPDATE has two passes */
+/* Runs the loop that goes on at `next_label` to its end at `ended_label`. Then it loops over the same rows again,
+ * each with its new row in `after`. The caller has emptied the buffer before the first loop. */
+static int each_again(struct sql_unit *unit, const struct sql_plan *plan, int after, int buffer, int next_label,
+                      int ended_label, int done_label) {
+    CHECK(after != 0 && ended_label != done_label); /* only an UPDATE has two passes */
     int width = sql_row_width(plan->query->target->relation);
     int total = width + sql_sources_width(plan);
     int saved = sql_registers(unit, total);
@@ -71,13 +72,13 @@ static int each_again(struct sql_unit *unit, const struct sql_plan *plan, int af
     sql_copy(unit, saved, after, width);
     sql_sources_save(unit, plan, saved + width);
     sql_append(unit, buffer, saved, total);
-    sql_jump(unit, next);
+    sql_jump(unit, next_label);
 
-    sql_place(unit, ended);
-    next = sql_each(unit, buffer, saved, total, done);
+    sql_place(unit, ended_label);
+    next_label = sql_each(unit, buffer, saved, total, done_label);
     sql_copy(unit, after, saved, width);
     sql_sources_restore(unit, plan, saved + width);
-    return next;
+    return next_label;
 }
 
 /* Whether a subquery in SET could see a row that the statement has changed. */
@@ -97,7 +98,7 @@ static bool may_find_twice(const struct sql_plan *plan) {
 }
 
 /* A loop over the rows to change. An UPDATE has each new row in write->after. */
-static int each_computed(struct sql_unit *unit, struct sql_plan *plan, struct sql_heap_write *write, int done) {
+static int each_computed(struct sql_unit *unit, struct sql_plan *plan, struct sql_heap_write *write, int done_label) {
     /* Unless the engine skips a row that the statement has changed, the statement remembers the keys. */
     bool remembers_keys = may_find_twice(plan) && sql_heap_sees_own_writes(unit);
     int seen_keys = 0;
@@ -107,67 +108,67 @@ static int each_computed(struct sql_unit *unit, struct sql_plan *plan, struct sq
 
     bool has_two_passes = computes_first(unit, plan->query);
     int buffer = 0;
-    int search_ended = done;
+    int search_ended_label = done_label;
     if (has_two_passes) {
         buffer = sql_buffer_fresh(unit);
-        search_ended = sql_label(unit);
+        search_ended_label = sql_label(unit);
     }
 
-    int next = sql_find(unit, plan, search_ended);
+    int next_label = sql_find(unit, plan, search_ended_label);
     if (remembers_keys) {
-        sql_remember(unit, seen_keys, sql_row_key(write->relation, write->before), /*width=*/1, next);
+        sql_remember(unit, seen_keys, sql_row_key(write->relation, write->before), /*width=*/1, next_label);
     }
 
-    write->after = 0;
+    write->after = 0; /* a DELETE has no new row */
     if (plan->query->verb == SQL_UPDATE) {
         write->after = sql_row_assign(unit, plan->query, /*in_sequence=*/false);
     }
     if (has_two_passes) {
-        return each_again(unit, plan, write->after, buffer, next, search_ended, done);
+        return each_again(unit, plan, write->after, buffer, next_label, search_ended_label, done_label);
     }
-    return next;
+    return next_label;
 }
 
 /* A loop over the rows whose change has begun (sql_heap_write_begin). */
-static int each_begun(struct sql_unit *unit, struct sql_plan *plan, struct sql_heap_write *write, int done) {
-    int next = each_computed(unit, plan, write, done);
-    int insists = sql_fresh(unit, sql_constant(unit, 0)); /* a flag that follow_row sets after a miss */
-    int attempt = sql_place(unit, sql_label(unit));
-    int missed = sql_label(unit);
-    int begun = sql_label(unit);
+static int each_begun(struct sql_unit *unit, struct sql_plan *plan, struct sql_heap_write *write, int done_label) {
+    int next_label = each_computed(unit, plan, write, done_label);
+    int insist_register = sql_fresh(unit, sql_constant(unit, 0)); /* a flag that follow_row sets after a miss */
+    int attempt_label = sql_place(unit, sql_label(unit));
+    int missed_label = sql_label(unit);
+    int begun_label = sql_label(unit);
 
     if (sql_heap_has_new_row(write)) {
         sql_row_validate(unit, write->relation, write->after, /*spares_serial=*/false);
     }
-    sql_heap_write_begin(unit, write, insists, missed);
-    sql_jump(unit, begun);
+    sql_heap_write_begin(unit, write, insist_register, missed_label);
+    sql_jump(unit, begun_label);
 
-    sql_place(unit, missed);
-    follow_row(unit, plan, insists, next);
+    sql_place(unit, missed_label);
+    follow_row(unit, plan, insist_register, next_label);
     if (sql_heap_has_new_row(write)) {
         int recomputed = sql_row_assign(unit, plan->query, /*in_sequence=*/false);
         sql_copy(unit, write->after, recomputed, sql_row_width(write->relation));
     }
-    sql_jump(unit, attempt);
+    sql_jump(unit, attempt_label);
 
-    sql_place(unit, begun);
-    return next;
+    sql_place(unit, begun_label);
+    return next_label;
 }
 
-int sql_heap_change(struct sql_unit *unit, struct sql_query *query, int done) {
+int sql_heap_change(struct sql_unit *unit, struct sql_query *query, int done_label) {
     struct sql_heap_write write = {.relation = query->target->relation, .before = query->target->row, .update = query};
     struct sql_plan *plan = sql_plan_of(unit, query);
     write.displaces = sql_heap_displacement(unit, plan, query->target);
 
-    int next;
+    int next_label;
     if (sql_heap_facts_of(unit)->checks_unique_at_end && assigns_unique(query)) {
         /* The first pass removes all old entries, so that no new key conflicts with one of them. */
         int buffer = sql_buffer_fresh(unit);
-        int ended = sql_label(unit);
-        next = each_begun(unit, plan, &write, ended);
-        next = each_again(unit, plan, write.after, buffer, next, ended, done);
+        int ended_label = sql_label(unit);
+        next_label = each_begun(unit, plan, &write, ended_label);
+        next_label = each_again(unit, plan, write.after, buffer, next_label, ended_label, done_label);
     } else {
-        next = each_begun(unit, plan, &write, done);
+        next_label = each_begun(unit, plan, &write, done_label);
     }
 
     sql_heap_write_end(unit, &write);
@@ -176,5 +177,5 @@ int sql_heap_change(struct sql_unit *unit, struct sql_query *query, int done) {
         sql_copy(unit, write.before, write.after, sql_row_width(write.relation));
     }
     sql_count(unit, query, /*amount=*/1);
-    return next;
+    return next_label;
 }

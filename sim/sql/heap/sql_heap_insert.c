@@ -67,24 +67,24 @@ static void replace_existing(const struct upsert *upsert, int after) {
     if (after != 0) {
         write.update = upsert->query;
     }
-    sql_heap_write_begin(upsert->unit, &write, /*insists=*/0, upsert->again);
+    sql_heap_write_begin(upsert->unit, &write, /*insist_register=*/0, upsert->again);
     sql_heap_write_end(upsert->unit, &write);
 }
 
 /* Falls through if no row has the proposed key in the index. */
 static void search_arbiter(const struct upsert *upsert, struct sql_index *index) {
     struct sql_unit *unit = upsert->unit;
-    int vacant = sql_label(unit);
+    int vacant_label = sql_label(unit);
     /* A key with NULL cannot conflict, nor can a row that a partial index leaves out. */
-    sql_unless(unit, sql_row_has_all(unit, index->columns.items, index->declared, upsert->proposed), vacant);
-    sql_unless(unit, sql_row_is_in(unit, index, upsert->proposed), vacant);
+    sql_unless(unit, sql_row_has_all(unit, index->columns.items, index->declared, upsert->proposed), vacant_label);
+    sql_unless(unit, sql_row_is_in(unit, index, upsert->proposed), vacant_label);
 
     int key = sql_row_key_in(unit, index, upsert->proposed);
     struct sql_access *probe = sql_heap_access(unit, STEP_SELECT, index, key, upsert->existing, SQL_TO_CHECK_UNIQUE);
     probe->part.probes = true;
     probe->part.latest = true;
     probe->part.located = true; /* an earlier attempt may have found no row */
-    sql_step(unit, probe, vacant);
+    sql_step(unit, probe, vacant_label);
 
     if (upsert->query->conflict == SQL_CONFLICT_IGNORES) {
         ignore_existing(upsert);
@@ -95,7 +95,7 @@ static void search_arbiter(const struct upsert *upsert, struct sql_index *index)
         lock_existing(upsert, index, key);
         replace_existing(upsert, /*after=*/0); /* REPLACE deletes the conflicting row */
     }
-    sql_place(unit, vacant);
+    sql_place(unit, vacant_label);
 }
 
 /* Places the label `again`. */
@@ -145,7 +145,7 @@ static void update_existing(const struct upsert *upsert) {
     sql_copy(unit, upsert->existing, after, sql_row_width(upsert->relation));
 }
 
-int sql_heap_insert(struct sql_unit *unit, struct sql_query *query, int done) {
+int sql_heap_insert(struct sql_unit *unit, struct sql_query *query, int done_label) {
     struct sql_relation *relation = query->target->relation;
     bool updates = query->conflict == SQL_CONFLICT_UPDATES;
     CHECK(query->sources.count == (updates ? 2 : 1)); /* the second source is `excluded`, the proposed row */
@@ -158,7 +158,8 @@ int sql_heap_insert(struct sql_unit *unit, struct sql_query *query, int done) {
     upsert.again = sql_label(unit);
     upsert.update = sql_label(unit);
 
-    upsert.skip = sql_each_proposal(unit, query, upsert.proposed, /*draws=*/true, sql_heap_sees_own_writes(unit), done);
+    upsert.skip = sql_each_proposal(unit, query, upsert.proposed, /*draws=*/true,
+                                    /*buffers=*/sql_heap_sees_own_writes(unit), done_label);
     sql_row_validate(unit, relation, upsert.proposed, /*spares_serial=*/false);
     if (query->conflict != SQL_CONFLICT_FAILS) {
         search_arbiters(&upsert);
@@ -172,10 +173,11 @@ int sql_heap_insert(struct sql_unit *unit, struct sql_query *query, int done) {
     sql_copy(unit, upsert.existing, upsert.proposed, sql_row_width(relation));
 
     if (updates) {
-        int written = sql_label(unit);
-        sql_jump(unit, written);
+        int written_label = sql_label(unit);
+        /* An inserted row jumps over the code of DO UPDATE, which only a conflict enters. */
+        sql_jump(unit, written_label);
         update_existing(&upsert);
-        sql_place(unit, written);
+        sql_place(unit, written_label);
     }
     sql_count(unit, query, /*amount=*/1);
     return upsert.skip;

@@ -48,22 +48,22 @@ static void lock_table(struct sql_unit *unit, const struct sql_relation *relatio
 }
 
 /* A loop over the result of a query. The caller has locked its table. */
-static int each_result(struct sql_unit *unit, const struct sql_query *query, int done) {
+static int each_result(struct sql_unit *unit, const struct sql_query *query, int done_label) {
     sql_control(unit, STEP_FINISH, 1, NULL); /* the statement goes on */
-    return sql_select(unit, sql_bind(unit, query), done);
+    return sql_select(unit, sql_bind(unit, query), done_label);
 }
 
 /* Locks the first matching row FOR KEY SHARE, and jumps if there is one. */
-static void jump_if_found(struct sql_unit *unit, const struct key_match *match, int found) {
+static void jump_if_found(struct sql_unit *unit, const struct key_match *match, int found_label) {
     struct sql_query *query = query_new(unit, SQL_SELECT, match);
     struct sql_item one = {.expr = sql_constant(unit, 1)};
     sql_push(unit->arena, &query->items, one);
     query->locking.strength = SQL_FOR_KEY_SHARE;
 
-    int none = sql_label(unit);
-    each_result(unit, query, none);
-    sql_jump(unit, found);
-    sql_place(unit, none);
+    int none_label = sql_label(unit);
+    each_result(unit, query, none_label);
+    sql_jump(unit, found_label);
+    sql_place(unit, none_label);
 }
 
 static void set_cause(struct sql_unit *unit, struct sql_heap_cause cause) {
@@ -72,8 +72,8 @@ static void set_cause(struct sql_unit *unit, struct sql_heap_cause cause) {
 
 /* ---- Routines ---- */
 
-/* A child needs its parent, unless the transaction has changed the child again. A key with NULL needs no parent, but
- * PostgreSQL locks the parent's table for a moment. */
+/* Emits the check that a written child row has a parent. A key with NULL needs no parent, but PostgreSQL still locks
+ * the parent's table for a moment. */
 static void check_child(struct sql_unit *unit, const void *subject, int variant) {
     (void)variant;
     const struct sql_reference *reference = subject;
@@ -82,39 +82,39 @@ static void check_child(struct sql_unit *unit, const void *subject, int variant)
     set_cause(unit, (struct sql_heap_cause){.reference = reference, .purpose = SQL_TO_CHECK_PARENT});
     int written_row = ARGUMENTS + sql_row_width(child); /* the second argument */
     int current_row = sql_row_new(unit, child);
-    int end = sql_label(unit);
-    int has_key = sql_label(unit);
+    int end_label = sql_label(unit);
+    int has_key_label = sql_label(unit);
 
     /* The check ends if the child has been deleted since, or now has another foreign key. */
     sql_copy(unit, current_row, written_row, sql_row_width(child));
     struct sql_access *access = sql_heap_row_access(unit, STEP_SELECT, child, current_row, SQL_TO_SEARCH);
     access->part.latest = true;
-    access->form.flags |= STEP_MARK;
-    sql_step(unit, access, end);
-    sql_if(unit, sql_rows_differ(unit, columns->items, columns->count, written_row, current_row), end);
+    access->form.flags |= STEP_MARK; /* the STEP_UNDO below returns to this point */
+    sql_step(unit, access, end_label);
+    sql_if(unit, sql_rows_differ(unit, columns->items, columns->count, written_row, current_row), end_label);
 
     lock_table(unit, reference->parent, TABLE_RS);
-    sql_if(unit, sql_row_has_all(unit, columns->items, columns->count, written_row), has_key);
+    sql_if(unit, sql_row_has_all(unit, columns->items, columns->count, written_row), has_key_label);
     /* The key has a NULL, so the table lock is released again. */
     sql_control(unit, STEP_UNDO, SQL_HEAP_UNDO_TO_MARK, /*index=*/NULL);
-    sql_jump(unit, end);
+    sql_jump(unit, end_label);
 
-    sql_place(unit, has_key);
+    sql_place(unit, has_key_label);
     struct key_match parent = {.relation = reference->parent,
                                .columns = &reference->parent_columns,
                                .row = written_row,
                                .row_columns = columns};
-    jump_if_found(unit, &parent, end);
+    jump_if_found(unit, &parent, end_label);
     sql_fail(unit, (struct sql_failure){.kind = SQL_FAILS_NO_PARENT, .relation = child, .reference = reference},
              written_row);
-    sql_place(unit, end);
+    sql_place(unit, end_label);
 }
 
 /* NO ACTION passes if another parent has the key by now. RESTRICT does not look for one. */
 static void refuse_children(struct sql_unit *unit, const struct sql_reference *reference,
                             const struct key_match *children, enum sql_action action) {
-    int end = sql_label(unit);
-    int found = sql_label(unit);
+    int end_label = sql_label(unit);
+    int found_label = sql_label(unit);
     lock_table(unit, reference->child, TABLE_RS);
     if (action == SQL_NO_ACTION) {
         lock_table(unit, reference->parent, TABLE_RS);
@@ -123,18 +123,18 @@ static void refuse_children(struct sql_unit *unit, const struct sql_reference *r
                                          .columns = children->row_columns,
                                          .row = children->row,
                                          .row_columns = children->row_columns};
-        jump_if_found(unit, &other_parent, end);
+        jump_if_found(unit, &other_parent, end_label);
     }
 
-    jump_if_found(unit, children, found);
-    sql_jump(unit, end);
-    sql_place(unit, found);
+    jump_if_found(unit, children, found_label);
+    sql_jump(unit, end_label);
+    sql_place(unit, found_label);
     sql_fail(unit,
              (struct sql_failure){.kind = action == SQL_RESTRICT ? SQL_FAILS_RESTRICTED : SQL_FAILS_HAS_CHILD,
                                   .relation = reference->parent,
                                   .reference = reference},
              children->row);
-    sql_place(unit, end);
+    sql_place(unit, end_label);
 }
 
 /* Adds the SET of a cascade: the child's foreign key becomes the parent's new key, or NULL. */
@@ -166,16 +166,17 @@ static void act_on_children(struct sql_unit *unit, const void *subject, int verb
         return;
     }
 
+    /* CASCADE repeats the parent's verb on the children. SET NULL and SET DEFAULT update them. */
     struct sql_query *query = query_new(unit, action == SQL_CASCADE ? (enum sql_verb)verb : SQL_UPDATE, &children);
-    int done = sql_label(unit);
+    int done_label = sql_label(unit);
     if (query->verb == SQL_UPDATE) {
         assign_foreign_key(unit, query, reference, action);
     }
 
     lock_table(unit, reference->child, TABLE_RX);
-    int next_child = each_result(unit, query, done);
-    sql_jump(unit, next_child); /* the query changes the children, so the loop needs no body */
-    sql_place(unit, done);
+    int next_child_label = each_result(unit, query, done_label);
+    sql_jump(unit, next_child_label); /* the query changes the children, so the loop needs no body */
+    sql_place(unit, done_label);
 }
 
 /* ---- What a change makes due ---- */
@@ -205,15 +206,15 @@ static void schedule_as_parent(struct sql_unit *unit, const struct sql_heap_writ
                                const struct sql_reference *reference) {
     const struct sql_numbers *columns = &reference->parent_columns;
     enum sql_action action = sql_heap_has_new_row(write) ? reference->on_update : reference->on_delete;
-    int end = sql_label(unit);
-    sql_unless(unit, sql_row_has_all(unit, columns->items, columns->count, write->before), end);
+    int end_label = sql_label(unit);
+    sql_unless(unit, sql_row_has_all(unit, columns->items, columns->count, write->before), end_label);
     if (sql_heap_has_new_row(write)) {
-        sql_unless(unit, sql_heap_write_changes(unit, write, columns), end);
+        sql_unless(unit, sql_heap_write_changes(unit, write, columns), end_label);
     }
 
     call(unit, write, moment_of(unit, reference, action), act_on_children, reference,
          sql_heap_has_new_row(write) ? SQL_UPDATE : SQL_DELETE);
-    sql_place(unit, end);
+    sql_place(unit, end_label);
 }
 
 /* Queues the check that the row has a parent. An update that keeps the foreign key usually needs none. It does need
@@ -222,26 +223,26 @@ static void schedule_as_parent(struct sql_unit *unit, const struct sql_heap_writ
 static void schedule_as_child(struct sql_unit *unit, const struct sql_heap_write *write,
                               const struct sql_reference *reference) {
     const struct sql_numbers *columns = &reference->columns;
-    int end = sql_label(unit);
-    int due = sql_label(unit);
+    int end_label = sql_label(unit);
+    int due_label = sql_label(unit);
 
     /* PostgreSQL checks even an inserted key with NULL: see check_child. */
     bool checks_nulls =
         !sql_heap_has_old_row(write) && sql_heap_facts_of(unit)->locks_tables && !unit->context->is_direct;
     if (!checks_nulls) {
-        sql_unless(unit, sql_row_has_all(unit, columns->items, columns->count, write->after), end);
+        sql_unless(unit, sql_row_has_all(unit, columns->items, columns->count, write->after), end_label);
     }
 
     if (sql_heap_has_old_row(write)) {
         const struct sql_relation *child = write->relation;
-        sql_if(unit, sql_heap_answer_has(unit, write->answer, PART_IS_OWN), due);
-        sql_if(unit, sql_differ(unit, sql_row_key(child, write->before), sql_row_key(child, write->after)), due);
-        sql_unless(unit, sql_heap_write_changes(unit, write, columns), end);
+        sql_if(unit, sql_heap_answer_has(unit, write->answer, PART_IS_OWN), due_label);
+        sql_if(unit, sql_differ(unit, sql_row_key(child, write->before), sql_row_key(child, write->after)), due_label);
+        sql_unless(unit, sql_heap_write_changes(unit, write, columns), end_label);
     }
 
-    sql_place(unit, due);
+    sql_place(unit, due_label);
     call(unit, write, moment_of(unit, reference, SQL_NO_ACTION), check_child, reference, /*variant=*/0);
-    sql_place(unit, end);
+    sql_place(unit, end_label);
 }
 
 void sql_heap_reference_schedule(struct sql_unit *unit, const struct sql_heap_write *write) {

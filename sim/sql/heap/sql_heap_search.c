@@ -43,6 +43,7 @@ static struct sql_access *access_new(const struct source_read *search, struct sq
         access->filter = sql_filter_new(unit, search->tests, source->relation, source->row);
         strength = search->changes ? SQL_FOR_UPDATE : source->strength;
     }
+    /* PostgreSQL locks a row in a later step. The other algorithms lock it during this read. */
     if (!sql_heap_facts_of(unit)->locks_late) {
         access->form.patience = (enum step_patience)source->patience;
         sql_heap_set_strength(access, strength);
@@ -60,7 +61,7 @@ static bool run_unpack(struct sql_frame *frame, const struct sql_op *op) {
 
 /* Reads the table in one step, because only the engine knows the physical order. If the scan resumes, the engine
  * remembers its place. */
-static int each_by_place(const struct source_read *search, int cursor, int done) {
+static int each_by_place(const struct source_read *search, int cursor, int done_label) {
     CHECK(search->loop->index == NULL);
     struct sql_unit *unit = search->unit;
     struct sql_relation *relation = search->source->relation;
@@ -69,12 +70,13 @@ static int each_by_place(const struct source_read *search, int cursor, int done)
     access->part.physical = true;
     access->form.limit = search->rows_max;
 
-    int after_batch = done;
+    /* After the rows of one batch, a resuming scan jumps back here to read the next batch. */
+    int after_batch_label = done_label;
     if (search->resumes) {
-        after_batch = sql_place(unit, sql_label(unit));
+        after_batch_label = sql_place(unit, sql_label(unit));
     }
     access->batch = sql_buffer_fresh(unit);
-    sql_step(unit, access, done);
+    sql_step(unit, access, done_label);
     if (search->resumes) {
         /* The address identifies the scan whose place the engine remembers. */
         access->part.scan = access;
@@ -82,71 +84,71 @@ static int each_by_place(const struct source_read *search, int cursor, int done)
     }
 
     enum { BATCH_WIDTH = 2 }; /* the key and the value of each row */
-    int next = sql_each(unit, access->batch, sql_row_key(relation, access->row), BATCH_WIDTH, after_batch);
+    int next_label = sql_each(unit, access->batch, sql_row_key(relation, access->row), BATCH_WIDTH, after_batch_label);
     sql_emit(unit, (struct sql_op){.code = SQL_OP_FUNCTION, .run = run_unpack, .a = access->row, .subject = relation});
-    return next;
+    return next_label;
 }
 
 /* The rows or entries of an interval. The step that returns them is `access`. */
 static int each_key(const struct source_read *search, const struct sql_interval *interval, struct sql_access *access,
-                    int done) {
+                    int done_label) {
     struct sql_unit *unit = search->unit;
     if (search->loop->way == SQL_BY_KEY) {
         /* The interval is empty if no value of the key's type equals the bound. */
-        sql_if(unit, sql_differ(unit, interval->cursor + SQL_FIRST, interval->cursor + SQL_LAST), done);
-        sql_step(unit, access, done);
-        return done;
+        sql_if(unit, sql_differ(unit, interval->cursor + SQL_FIRST, interval->cursor + SQL_LAST), done_label);
+        sql_step(unit, access, done_label);
+        return done_label;
     }
 
     access->form.scan = true;
     access->form.limit = 1;
     access->part.equal = interval->is_exact;
     access->part.backwards = search->loop->backwards;
-    int next = sql_place(unit, sql_label(unit));
-    sql_step(unit, access, done);
-    return next;
+    int next_label = sql_place(unit, sql_label(unit));
+    sql_step(unit, access, done_label);
+    return next_label;
 }
 
 /* Reads the row of each entry. An entry may name a second row in its answer (sim/core/store/part.h). */
-static int each_row_of_entry(const struct source_read *search, int answer, int next_entry) {
+static int each_row_of_entry(const struct source_read *search, int answer, int next_entry_label) {
     struct sql_unit *unit = search->unit;
     const struct sql_relation *relation = search->source->relation;
     int key = sql_row_key(relation, search->source->row);
-    int next = sql_label(unit);
-    int fetch = sql_label(unit);
-    sql_jump(unit, fetch);
+    int next_label = sql_label(unit);
+    int fetch_label = sql_label(unit);
+    sql_jump(unit, fetch_label);
 
-    sql_place(unit, next);
-    sql_unless(unit, sql_register(unit, answer), next_entry);
+    sql_place(unit, next_label);
+    sql_unless(unit, sql_register(unit, answer), next_entry_label);
     sql_copy(unit, key, answer, /*count=*/1);
     sql_fill(unit, answer, /*count=*/1, /*value=*/0);
 
-    sql_place(unit, fetch);
-    sql_step(unit, access_new(search, sql_rows_of(relation), key), next);
-    return next;
+    sql_place(unit, fetch_label);
+    sql_step(unit, access_new(search, sql_rows_of(relation), key), next_label);
+    return next_label;
 }
 
 /* A loop over the rows of a table: in physical order, by the key of the rows, or through a secondary index. */
-static int each_stored(const struct source_read *search, int done) {
+static int each_stored(const struct source_read *search, int done_label) {
     struct sql_unit *unit = search->unit;
     struct sql_index *rows = sql_rows_of(search->source->relation);
     struct sql_index *index = search->loop->index != NULL ? search->loop->index : rows;
     struct sql_interval interval;
-    int next_interval = sql_each_interval(unit, search->loop, /*as_found=*/false, &interval, done);
+    int next_interval_label = sql_each_interval(unit, search->loop, /*as_found=*/false, &interval, done_label);
     if (search->loop->index == NULL && sql_heap_facts_of(unit)->scans_by_place) {
-        return each_by_place(search, interval.cursor, next_interval);
+        return each_by_place(search, interval.cursor, next_interval_label);
     }
 
     struct sql_access *access = access_new(search, index, interval.cursor);
     if (index == rows) {
-        return each_key(search, &interval, access, next_interval);
+        return each_key(search, &interval, access, next_interval_label);
     }
 
     access->part.finds = search->finds;
     access->part.finds_alone = search->finds_alone;
     access->answer = sql_registers(unit, 1);
-    int next_entry = each_key(search, &interval, access, next_interval);
-    return each_row_of_entry(search, access->answer, next_entry);
+    int next_entry_label = each_key(search, &interval, access, next_interval_label);
+    return each_row_of_entry(search, access->answer, next_entry_label);
 }
 
 static void sort_by_first_value(struct sql_unit *unit, int buffer, int width) {
@@ -154,42 +156,43 @@ static void sort_by_first_value(struct sql_unit *unit, int buffer, int width) {
     sql_sort(unit, buffer, width, &(struct sql_orders){.items = &ascending, .count = 1, .capacity = 1});
 }
 
-/* PostgreSQL searches the keys of an OR with a bitmap scan, which returns the rows in the order of their places. */
-static int each_of_bitmap(const struct source_read *search, int done) {
+/* PostgreSQL searches the keys of an OR with a bitmap scan, which returns the rows in physical order. A row's
+ * physical position is in its column `position_register`, or else is its key. */
+static int each_of_bitmap(const struct source_read *search, int done_label) {
     struct sql_unit *unit = search->unit;
     const struct sql_source *source = search->source;
-    int place = sql_heap_has_place_column(source->relation) ? source->row + source->relation->place
-                                                            : sql_row_key(source->relation, source->row);
+    int position_register = sql_heap_has_place_column(source->relation) ? source->row + source->relation->place
+                                                                        : sql_row_key(source->relation, source->row);
 
     /* The buffer has the place of each row, and then the row. */
     int width = source->width + 1;
     int entry = sql_registers(unit, width);
     int row_in_entry = entry + 1;
     int buffer = sql_buffer_fresh(unit);
-    int all_found = sql_label(unit);
-    int next = each_stored(search, all_found);
+    int all_found_label = sql_label(unit);
+    int next_label = each_stored(search, all_found_label);
 
-    sql_copy(unit, entry, place, /*count=*/1);
+    sql_copy(unit, entry, position_register, /*count=*/1);
     sql_copy(unit, row_in_entry, source->row, source->width);
     sql_append(unit, buffer, entry, width);
-    sql_jump(unit, next);
+    sql_jump(unit, next_label);
 
-    sql_place(unit, all_found);
+    sql_place(unit, all_found_label);
     sort_by_first_value(unit, buffer, width);
-    next = sql_each(unit, buffer, entry, width, done);
+    next_label = sql_each(unit, buffer, entry, width, done_label);
     sql_copy(unit, source->row, row_in_entry, source->width);
-    return next;
+    return next_label;
 }
 
 /* ---- Queries ---- */
 
-static int each_distinct(struct sql_unit *unit, const struct sql_source *source, int done) {
+static int each_distinct(struct sql_unit *unit, const struct sql_source *source, int done_label) {
     int values = sql_materialize(unit, source->query, 0);
     int known = sql_buffer_fresh(unit);
     sort_by_first_value(unit, values, 1);
-    int next = sql_each(unit, values, source->row, 1, done);
-    sql_remember(unit, known, source->row, /*width=*/1, next);
-    return next;
+    int next_label = sql_each(unit, values, source->row, 1, done_label);
+    sql_remember(unit, known, source->row, /*width=*/1, next_label);
+    return next_label;
 }
 
 /* ---- Joins ---- */
@@ -245,8 +248,9 @@ static int32_t sure_limit(const struct sql_plan *plan) {
     return constant_limit(query);
 }
 
-static int each_match(struct sql_unit *unit, const struct sql_plan *plan, size_t depth, int done) {
+static int each_match(struct sql_unit *unit, const struct sql_plan *plan, size_t depth, int done_label) {
     const struct sql_loop *loop = plan->loops.items[depth];
+    /* `filters` are only those conditions that the index does not answer. */
     struct source_read search = {.unit = unit,
                                  .loop = loop,
                                  .source = loop->source,
@@ -257,7 +261,8 @@ static int each_match(struct sql_unit *unit, const struct sql_plan *plan, size_t
     /* Under load, a LIMIT must not cost a whole scan. The scan reads a first batch, and resumes if that is too few. */
     bool is_under_load = unit->context->is_timed && !unit->context->is_direct;
     bool may_end_early = depth == 0 && plan->query->verb == SQL_SELECT && ends_early(plan->query);
-    if (search.rows_max == 0 && is_under_load && may_end_early) {
+    bool reads_all_rows = search.rows_max == 0;
+    if (reads_all_rows && is_under_load && may_end_early) {
         int32_t limit = plan->loops.count == 1 ? constant_limit(plan->query) : 0;
         search.resumes = true;
         search.rows_max = MAX(limit, 1);
@@ -267,26 +272,26 @@ static int each_match(struct sql_unit *unit, const struct sql_plan *plan, size_t
     search.finds = sql_heap_facts_of(unit)->locks_late && (search.changes || is_locked(loop->source));
     search.finds_alone = search.finds && plan->query == unit->top && depth == 0;
 
-    int next;
+    int next_label;
     if (sql_heap_facts_of(unit)->scans_by_place && sql_loop_has_keys(loop)) {
-        next = each_of_bitmap(&search, done);
+        next_label = each_of_bitmap(&search, done_label);
     } else if (loop->source->relation != NULL) {
-        next = each_stored(&search, done);
+        next_label = each_stored(&search, done_label);
     } else if (sql_heap_is_distinct(loop)) {
-        next = each_distinct(unit, loop->source, done);
+        next_label = each_distinct(unit, loop->source, done_label);
     } else {
         bool streams = depth == 0;
-        next = sql_each_derived(unit, loop->source, streams, done);
+        next_label = sql_each_derived(unit, loop->source, streams, done_label);
     }
-    sql_unless_all(unit, search.tests, next);
-    return next;
+    sql_unless_all(unit, search.tests, next_label);
+    return next_label;
 }
 
 /* A lock may replace an outer row with a newer version. An inner loop therefore restores the outer rows before each
  * round, so that it joins them as the snapshot has shown them. */
-int sql_heap_read(struct sql_unit *unit, struct sql_plan *plan, size_t depth, int done) {
+int sql_heap_read(struct sql_unit *unit, struct sql_plan *plan, size_t depth, int done_label) {
     if (depth == 0 || !replaces_rows(plan)) {
-        return each_match(unit, plan, depth, done);
+        return each_match(unit, plan, depth, done_label);
     }
 
     struct sql_plan outer = *plan;
@@ -294,36 +299,36 @@ int sql_heap_read(struct sql_unit *unit, struct sql_plan *plan, size_t depth, in
     int width = sql_sources_width(&outer);
     int saved = sql_registers(unit, width);
     sql_sources_save(unit, &outer, saved);
-    int next = each_match(unit, plan, depth, done);
-    int restore = sql_label(unit);
-    int body = sql_label(unit);
-    sql_jump(unit, body);
+    int next_label = each_match(unit, plan, depth, done_label);
+    int restore_label = sql_label(unit);
+    int body_label = sql_label(unit);
+    sql_jump(unit, body_label);
 
-    sql_place(unit, restore);
+    sql_place(unit, restore_label);
     sql_sources_restore(unit, &outer, saved);
-    sql_jump(unit, next);
-    sql_place(unit, body);
-    return restore;
+    sql_jump(unit, next_label);
+    sql_place(unit, body_label);
+    return restore_label;
 }
 
 /* ---- Locking clauses ---- */
 
 /* A partner that no longer fits drops the row, or becomes NULL in a LEFT JOIN. NOT EXISTS stays true. */
-void sql_heap_recheck(struct sql_unit *unit, const struct sql_plan *plan, int skip) {
+void sql_heap_recheck(struct sql_unit *unit, const struct sql_plan *plan, int skip_label) {
     for (size_t i = 0; i < plan->loops.count; i++) {
         const struct sql_loop *loop = plan->loops.items[i];
         if (loop->join == SQL_LEFT) {
-            int missing = sql_label(unit);
-            int tested = sql_label(unit);
-            sql_unless_all(unit, &loop->conditions, missing);
-            sql_jump(unit, tested);
-            sql_place(unit, missing);
+            int missing_label = sql_label(unit);
+            int tested_label = sql_label(unit);
+            sql_unless_all(unit, &loop->conditions, missing_label);
+            sql_jump(unit, tested_label);
+            sql_place(unit, missing_label);
             sql_fill(unit, loop->source->row, loop->source->width, SQL_NULL);
-            sql_place(unit, tested);
+            sql_place(unit, tested_label);
         } else if (loop->join != SQL_ANTI) {
-            sql_unless_all(unit, &loop->conditions, skip);
+            sql_unless_all(unit, &loop->conditions, skip_label);
         }
-        sql_unless_all(unit, &loop->after, skip);
+        sql_unless_all(unit, &loop->after, skip_label);
     }
 }
 
@@ -393,20 +398,21 @@ const struct row_test *sql_heap_displacement(struct sql_unit *unit, const struct
     if (test.columns.count == 0 || !sql_heap_facts_of(unit)->locks_late) {
         return NULL;
     }
+    /* Room to unpack both versions of the row. */
     test.rows = sql_arena_new(unit->arena, 2 * source->relation->columns.count, sizeof(int64_t));
     return sql_arena_copy(unit->arena, &test, sizeof test);
 }
 
-/* Sets the register `needs_recheck` if the locked version is not the one that was found. */
+/* Sets the register `recheck_register` if the locked version is not the one that was found. */
 static void lock_source(struct sql_unit *unit, const struct sql_plan *plan, const struct sql_source *source,
-                        int needs_recheck, int skip) {
+                        int recheck_register, int skip_label) {
     CHECK(is_locked(source) && sql_heap_facts_of(unit)->locks_late);
     const struct sql_relation *relation = source->relation;
-    int value = sql_row_value(relation, source->row);
-    int end = sql_label(unit);
+    int value_register = sql_row_value(relation, source->row);
+    int end_label = sql_label(unit);
     /* A LEFT JOIN without a partner has a NULL key, and no row to lock. */
-    sql_unless(unit, sql_present(unit, sql_register(unit, sql_row_key(relation, source->row))), end);
-    int found_value = sql_fresh(unit, sql_register(unit, value));
+    sql_unless(unit, sql_present(unit, sql_register(unit, sql_row_key(relation, source->row))), end_label);
+    int found_value_register = sql_fresh(unit, sql_register(unit, value_register));
 
     struct sql_access *access = sql_heap_row_access(unit, STEP_SELECT, relation, source->row, SQL_TO_LOCK);
     sql_heap_set_strength(access, source->strength);
@@ -419,32 +425,32 @@ static void lock_source(struct sql_unit *unit, const struct sql_plan *plan, cons
         }
     }
 
-    sql_step(unit, access, skip);
-    sql_unless(unit, sql_differ(unit, found_value, value), end);
-    sql_fill(unit, needs_recheck, /*count=*/1, /*value=*/1);
-    sql_place(unit, end);
+    sql_step(unit, access, skip_label);
+    sql_unless(unit, sql_differ(unit, found_value_register, value_register), end_label);
+    sql_fill(unit, recheck_register, /*count=*/1, /*value=*/1);
+    sql_place(unit, end_label);
 }
 
 /* Locks the rows of a join in the order of OF, or else of FROM. Earlier locks stay if the row is skipped. */
-void sql_heap_lock(struct sql_unit *unit, struct sql_plan *plan, int skip) {
+void sql_heap_lock(struct sql_unit *unit, struct sql_plan *plan, int skip_label) {
     const struct sql_query *query = plan->query;
     if (!sql_heap_facts_of(unit)->locks_late || query->verb != SQL_SELECT || !replaces_rows(plan)) {
         return;
     }
-    int needs_recheck = sql_fresh(unit, sql_constant(unit, 0));
-    int end = sql_label(unit);
+    int recheck_register = sql_fresh(unit, sql_constant(unit, 0));
+    int end_label = sql_label(unit);
 
     /* A source that OF does not name has the position of.count. */
     for (size_t position = 0; position <= query->locking.of.count; position++) {
         for (size_t i = 0; i < query->sources.count; i++) {
             const struct sql_source *source = query->sources.items[i];
             if (is_locked(source) && sql_names_find(&query->locking.of, source->alias) == position) {
-                lock_source(unit, plan, source, needs_recheck, skip);
+                lock_source(unit, plan, source, recheck_register, skip_label);
             }
         }
     }
 
-    sql_unless(unit, sql_register(unit, needs_recheck), end);
-    sql_heap_recheck(unit, plan, skip);
-    sql_place(unit, end);
+    sql_unless(unit, sql_register(unit, recheck_register), end_label);
+    sql_heap_recheck(unit, plan, skip_label);
+    sql_place(unit, end_label);
 }

@@ -57,10 +57,10 @@ struct sql_expr *sql_heap_answer_has(struct sql_unit *unit, int answer, int bit)
 struct sql_plan *sql_heap_plan(struct sql_unit *unit, struct sql_query *query);
 /* Whether the loop reads an IN subquery to its end first, and then takes each value once, in order. */
 static inline bool sql_heap_is_distinct(const struct sql_loop *loop) { return loop->own != NULL; }
-int sql_heap_read(struct sql_unit *unit, struct sql_plan *plan, size_t depth, int done);
-void sql_heap_lock(struct sql_unit *unit, struct sql_plan *plan, int skip);
+int sql_heap_read(struct sql_unit *unit, struct sql_plan *plan, size_t depth, int done_label);
+void sql_heap_lock(struct sql_unit *unit, struct sql_plan *plan, int skip_label);
 /* Tests a joined row again after the row of one of its tables has got a newer version. It searches no table. */
-void sql_heap_recheck(struct sql_unit *unit, const struct sql_plan *plan, int skip);
+void sql_heap_recheck(struct sql_unit *unit, const struct sql_plan *plan, int skip_label);
 /* The test part.displaces for the rows of a source, or NULL. */
 const struct row_test *sql_heap_displacement(struct sql_unit *unit, const struct sql_plan *plan,
                                              const struct sql_source *source);
@@ -84,19 +84,20 @@ struct sql_expr *sql_heap_write_changes(struct sql_unit *unit, const struct sql_
                                         const struct sql_numbers *columns);
 /* Whether a change of the column is a change of the key, which conflicts with FOR KEY SHARE. */
 bool sql_heap_is_key(const struct sql_relation *relation, int column);
-/* The first half of an update or a delete: writes the row and removes its old entries. Jumps to `missed` if the row is
- * no longer as in `before`. The register `insists` is true in an attempt after a miss. It is 0 if the statement has
- * locked the newest version already. */
-void sql_heap_write_begin(struct sql_unit *unit, struct sql_heap_write *write, int insists, int missed);
+/* The first half of an update or a delete: writes the row and removes its old entries. Jumps to `missed_label` if
+ * the row is no longer as in `before`. `insist_register` is true in an attempt after a miss. It is 0 if the
+ * statement has locked the newest version already. */
+void sql_heap_write_begin(struct sql_unit *unit, struct sql_heap_write *write, int insist_register, int missed_label);
 /* The second half: adds the new entries, and schedules the work of the foreign keys. */
 void sql_heap_write_end(struct sql_unit *unit, const struct sql_heap_write *write);
-/* Stores the row that an INSERT proposes. If an arbiter has its key, it withdraws the row and jumps to `withdrawn`. */
-void sql_heap_write_new(struct sql_unit *unit, const struct sql_query *insert, int row, int withdrawn);
+/* Stores the row that an INSERT proposes. If an arbiter has its key, it withdraws the row and jumps to
+ * `withdrawn_label`. */
+void sql_heap_write_new(struct sql_unit *unit, const struct sql_query *insert, int row, int withdrawn_label);
 
 /* ---- sql_heap_change.c, sql_heap_insert.c and sql_heap_reference.c ---- */
 
-int sql_heap_change(struct sql_unit *unit, struct sql_query *query, int done);
-int sql_heap_insert(struct sql_unit *unit, struct sql_query *query, int done);
+int sql_heap_change(struct sql_unit *unit, struct sql_query *query, int done_label);
+int sql_heap_insert(struct sql_unit *unit, struct sql_query *query, int done_label);
 /* Schedules the checks and actions that a change makes due: first those of the row as a parent, then as a child. */
 void sql_heap_reference_schedule(struct sql_unit *unit, const struct sql_heap_write *write);
 

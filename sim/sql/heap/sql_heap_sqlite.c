@@ -11,15 +11,15 @@
 
 /* ---- Uniqueness ---- */
 
-/* Jumps to `vacant` unless a row has the key of `row` in the index. Otherwise it sets the key of `found`. */
-static void probe(struct sql_unit *unit, struct sql_index *index, int row, int found, int vacant) {
+/* Jumps to `vacant_label` unless a row has the key of `row` in the index. Otherwise it sets the key of `found`. */
+static void probe(struct sql_unit *unit, struct sql_index *index, int row, int found, int vacant_label) {
     CHECK(index->unique && !index->is_pending);
-    sql_unless(unit, sql_row_has_all(unit, index->columns.items, index->declared, row), vacant);
-    sql_unless(unit, sql_row_is_in(unit, index, row), vacant);
+    sql_unless(unit, sql_row_has_all(unit, index->columns.items, index->declared, row), vacant_label);
+    sql_unless(unit, sql_row_is_in(unit, index, row), vacant_label);
     struct sql_access *access =
         sql_heap_access(unit, STEP_SELECT, index, sql_row_key_in(unit, index, row), found, SQL_TO_CHECK_UNIQUE);
     access->part.probes = true;
-    sql_step(unit, access, vacant);
+    sql_step(unit, access, vacant_label);
 }
 
 /* `before` is the row that `row` replaces, or 0. */
@@ -31,32 +31,33 @@ static void refuse_duplicates(struct sql_unit *unit, struct sql_relation *relati
             continue;
         }
 
-        int vacant = sql_label(unit);
-        probe(unit, index, row, found, vacant);
+        int vacant_label = sql_label(unit);
+        probe(unit, index, row, found, vacant_label);
         if (before != 0) {
-            sql_unless(unit, sql_differ(unit, sql_row_key(relation, found), sql_row_key(relation, before)), vacant);
+            sql_unless(unit, sql_differ(unit, sql_row_key(relation, found), sql_row_key(relation, before)),
+                       vacant_label);
         }
         sql_fail(unit, (struct sql_failure){.kind = SQL_FAILS_DUPLICATE, .relation = relation, .index = index}, row);
-        sql_place(unit, vacant);
+        sql_place(unit, vacant_label);
     }
 }
 
 /* ---- UPDATE and DELETE ---- */
 
 /* Reads the row whose key is in its registers. */
-static void fetch(struct sql_unit *unit, const struct sql_relation *relation, int row, int gone) {
-    sql_step(unit, sql_heap_row_access(unit, STEP_SELECT, relation, row, SQL_TO_CHANGE), gone);
+static void fetch(struct sql_unit *unit, const struct sql_relation *relation, int row, int gone_label) {
+    sql_step(unit, sql_heap_row_access(unit, STEP_SELECT, relation, row, SQL_TO_CHANGE), gone_label);
 }
 
 static void write_row(struct sql_unit *unit, struct sql_relation *relation, int before, int after) {
     struct sql_heap_write write = {.relation = relation, .before = before, .after = after};
-    int end = sql_label(unit);
+    int end_label = sql_label(unit);
     if (after != 0) {
-        sql_unless(unit, sql_rows_differ(unit, relation->shown.items, relation->shown.count, before, after), end);
+        sql_unless(unit, sql_rows_differ(unit, relation->shown.items, relation->shown.count, before, after), end_label);
     }
-    sql_heap_write_begin(unit, &write, /*insists=*/0, end);
+    sql_heap_write_begin(unit, &write, /*insist_register=*/0, end_label);
     sql_heap_write_end(unit, &write);
-    sql_place(unit, end);
+    sql_place(unit, end_label);
 }
 
 /* Applies the query's assignments to its target. */
@@ -77,50 +78,50 @@ static void update_target(struct sql_unit *unit, struct sql_query *query) {
 
 /* Finds all rows, and then loops over them in the order of the table. The buffer has the columns of the target's key,
  * then the rows of all sources. */
-static int each_found(struct sql_unit *unit, struct sql_query *query, int done) {
-    const struct sql_index *rows = sql_rows_of(query->target->relation);
+static int each_found(struct sql_unit *unit, struct sql_query *query, int done_label) {
+    const struct sql_index *rows_index = sql_rows_of(query->target->relation);
     int buffer = sql_buffer_fresh(unit);
     int seen_keys = sql_buffer_fresh(unit);
-    int all_found = sql_label(unit);
-    int next = sql_find(unit, sql_plan_of(unit, query), all_found);
-    int width = (int)rows->declared;
+    int all_found_label = sql_label(unit);
+    int next_label = sql_find(unit, sql_plan_of(unit, query), all_found_label);
+    int width = (int)rows_index->declared;
     /* A join may find a row twice. */
-    sql_remember(unit, seen_keys, sql_row_key(rows->relation, query->target->row), /*width=*/1, next);
+    sql_remember(unit, seen_keys, sql_row_key(rows_index->relation, query->target->row), /*width=*/1, next_label);
 
     struct sql_orders order = {0};
-    for (size_t i = 0; i < rows->declared; i++) {
+    for (size_t i = 0; i < rows_index->declared; i++) {
         struct sql_order ascending = {0};
         sql_push(unit->arena, &order, ascending);
-        sql_append(unit, buffer, query->target->row + rows->columns.items[i], 1);
+        sql_append(unit, buffer, query->target->row + rows_index->columns.items[i], 1);
     }
     for (size_t i = 0; i < query->sources.count; i++) {
         sql_append(unit, buffer, query->sources.items[i]->row, query->sources.items[i]->width);
         width += query->sources.items[i]->width;
     }
-    sql_jump(unit, next);
+    sql_jump(unit, next_label);
 
-    sql_place(unit, all_found);
+    sql_place(unit, all_found_label);
     sql_sort(unit, buffer, width, &order);
     int entry = sql_registers(unit, width);
-    int at = entry + (int)rows->declared;
-    next = sql_each(unit, buffer, entry, width, done);
+    int source_register = entry + (int)rows_index->declared;
+    next_label = sql_each(unit, buffer, entry, width, done_label);
     for (size_t i = 0; i < query->sources.count; i++) {
-        sql_copy(unit, query->sources.items[i]->row, at, query->sources.items[i]->width);
-        at += query->sources.items[i]->width;
+        sql_copy(unit, query->sources.items[i]->row, source_register, query->sources.items[i]->width);
+        source_register += query->sources.items[i]->width;
     }
-    return next;
+    return next_label;
 }
 
-static int change(struct sql_unit *unit, struct sql_query *query, int done) {
-    int next = each_found(unit, query, done);
-    fetch(unit, query->target->relation, query->target->row, next); /* a cascade may have changed it */
+static int change(struct sql_unit *unit, struct sql_query *query, int done_label) {
+    int next_label = each_found(unit, query, done_label);
+    fetch(unit, query->target->relation, query->target->row, next_label); /* a cascade may have changed it */
     if (query->verb == SQL_UPDATE) {
         update_target(unit, query);
     } else {
         write_row(unit, query->target->relation, query->target->row, /*after=*/0);
     }
     sql_count(unit, query, /*amount=*/1);
-    return next;
+    return next_label;
 }
 
 /* ---- INSERT ---- */
@@ -143,28 +144,29 @@ static bool run_number(struct sql_frame *frame, const struct sql_op *op) {
 static void number_row(struct sql_unit *unit, struct sql_relation *relation, int row) {
     struct sql_index *rows = sql_rows_of(relation);
     int column = rows->columns.items[0];
-    int last = sql_row_new(unit, relation);
-    int numbered = sql_label(unit);
-    int searched = sql_label(unit);
-    sql_if(unit, sql_present(unit, sql_register(unit, row + column)), numbered);
+    int last_row = sql_row_new(unit, relation);
+    int numbered_label = sql_label(unit);
+    int searched_label = sql_label(unit);
+    sql_if(unit, sql_present(unit, sql_register(unit, row + column)), numbered_label);
     /* An empty table leaves this 0, so its first row gets 1. */
-    sql_fill(unit, last + column, /*count=*/1, /*value=*/0);
+    sql_fill(unit, last_row + column, /*count=*/1, /*value=*/0);
 
     int cursor = sql_cursor_new(unit, rows, /*prefix=*/0, /*width=*/0, /*skips_null=*/false);
-    struct sql_access *access = sql_heap_access(unit, STEP_SELECT, rows, cursor, last, SQL_TO_INSERT);
+    struct sql_access *access = sql_heap_access(unit, STEP_SELECT, rows, cursor, last_row, SQL_TO_INSERT);
     access->form.scan = true;
     access->part.backwards = true;
     access->part.checks = true;
     access->form.limit = 1;
-    sql_step(unit, access, searched);
-    sql_place(unit, searched);
+    sql_step(unit, access, searched_label);
+    sql_place(unit, searched_label);
 
+    /* run_number sets the new rowid (register a) from the largest one (register b). */
     sql_emit(unit, (struct sql_op){.code = SQL_OP_FUNCTION,
                                    .run = run_number,
                                    .a = row + column,
-                                   .b = last + column,
+                                   .b = last_row + column,
                                    .subject = key_sequence(relation)});
-    sql_place(unit, numbered);
+    sql_place(unit, numbered_label);
 }
 
 /* REPLACE stores the default of a NOT NULL column instead of NULL. */
@@ -172,35 +174,36 @@ static void replace_nulls(struct sql_unit *unit, struct sql_relation *relation, 
     for (int i = 0; i < (int)relation->columns.count; i++) {
         const struct sql_column *column = &relation->columns.items[i];
         if (column->not_null && column->fallback != NULL) {
-            int kept = sql_label(unit);
-            sql_if(unit, sql_present(unit, sql_register(unit, row + i)), kept);
+            int kept_label = sql_label(unit);
+            sql_if(unit, sql_present(unit, sql_register(unit, row + i)), kept_label);
             sql_set(unit, row + i,
                     sql_cast(unit, sql_bind_to_row(unit, column->fallback, relation, row), column->type));
-            sql_place(unit, kept);
+            sql_place(unit, kept_label);
         }
     }
 }
 
-/* Jumps to `conflict` with the first conflicting row in the target's registers. REPLACE deletes them all instead. */
-static void search_arbiters(struct sql_unit *unit, const struct sql_query *query, int proposed, int conflict) {
+/* Jumps to `conflict_label` with the first conflicting row in the target's registers. REPLACE deletes them all
+ * instead. */
+static void search_arbiters(struct sql_unit *unit, const struct sql_query *query, int proposed, int conflict_label) {
     struct sql_relation *relation = query->target->relation;
     for (size_t i = 0; i < relation->indexes.count; i++) {
         if (!sql_is_arbiter(query, relation->indexes.items[i])) {
             continue;
         }
-        int vacant = sql_label(unit);
-        probe(unit, relation->indexes.items[i], proposed, query->target->row, vacant);
-        fetch(unit, relation, query->target->row, vacant);
+        int vacant_label = sql_label(unit);
+        probe(unit, relation->indexes.items[i], proposed, query->target->row, vacant_label);
+        fetch(unit, relation, query->target->row, vacant_label);
         if (query->conflict == SQL_CONFLICT_REPLACES) {
             write_row(unit, relation, query->target->row, /*after=*/0);
         } else {
-            sql_jump(unit, conflict);
+            sql_jump(unit, conflict_label);
         }
-        sql_place(unit, vacant);
+        sql_place(unit, vacant_label);
     }
 }
 
-static int insert(struct sql_unit *unit, struct sql_query *query, int done) {
+static int insert(struct sql_unit *unit, struct sql_query *query, int done_label) {
     struct sql_relation *relation = query->target->relation;
     struct sql_sequence *sequence = key_sequence(relation);
     bool updates = query->conflict == SQL_CONFLICT_UPDATES;
@@ -210,13 +213,14 @@ static int insert(struct sql_unit *unit, struct sql_query *query, int done) {
     } else {
         proposed = sql_row_new(unit, relation);
     }
-    bool draws = sequence == NULL; /* a rowid comes from number_row instead */
-    int next = sql_each_proposal(unit, query, proposed, draws, /*buffers=*/true, done);
-    int conflict = sql_label(unit);
-    int written = sql_label(unit);
+    bool draws_from_sequence = sequence == NULL; /* a rowid comes from number_row instead */
+    int next_label = sql_each_proposal(unit, query, proposed, draws_from_sequence, /*buffers=*/true, done_label);
+    int conflict_label = sql_label(unit);
+    int written_label = sql_label(unit);
 
     if (sequence != NULL) {
         number_row(unit, relation, proposed);
+        /* The sequence must not fall behind the row's rowid. */
         sql_row_raise(unit, sequence, proposed + sql_rows_of(relation)->columns.items[0]);
     }
     if (query->conflict == SQL_CONFLICT_REPLACES) {
@@ -224,26 +228,26 @@ static int insert(struct sql_unit *unit, struct sql_query *query, int done) {
     }
 
     /* With OR IGNORE, a failed NOT NULL or CHECK jumps to the next row. */
-    unit->ignore = query->is_lenient ? next : 0;
+    unit->ignore = query->is_lenient ? next_label : 0;
     sql_row_validate(unit, relation, proposed, /*spares_serial=*/false);
     unit->ignore = 0;
-    search_arbiters(unit, query, proposed, updates ? conflict : next);
+    search_arbiters(unit, query, proposed, updates ? conflict_label : next_label);
     refuse_duplicates(unit, relation, proposed, /*before=*/0);
 
     /* The conflicts are settled, so the write needs no ON CONFLICT clause. */
     struct sql_query plain_insert = {.target = query->target};
-    sql_heap_write_new(unit, &plain_insert, proposed, next);
+    sql_heap_write_new(unit, &plain_insert, proposed, next_label);
     sql_copy(unit, query->target->row, proposed, sql_row_width(relation));
-    sql_jump(unit, written);
+    sql_jump(unit, written_label);
 
-    sql_place(unit, conflict);
+    sql_place(unit, conflict_label);
     if (updates) {
-        sql_unless(unit, query->where, next);
+        sql_unless(unit, query->where, next_label);
         update_target(unit, query);
     }
-    sql_place(unit, written);
+    sql_place(unit, written_label);
     sql_count(unit, query, /*amount=*/1);
-    return next;
+    return next_label;
 }
 
 const struct sql_executor sql_sqlite_executor = {

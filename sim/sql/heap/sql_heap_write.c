@@ -135,28 +135,28 @@ static struct sql_access *insertion(struct sql_unit *unit, struct sql_index *ind
 static void insert_or_fail(struct sql_unit *unit, struct sql_access *access) {
     const struct sql_index *index = access->index;
     struct sql_failure failure = {.kind = SQL_FAILS_DUPLICATE, .relation = index->relation, .index = index};
-    int duplicate = sql_label(unit);
-    int inserted = sql_label(unit);
+    int duplicate_label = sql_label(unit);
+    int inserted_label = sql_label(unit);
     bool may_fail = index->unique || sql_holds_rows(index);
-    sql_step(unit, access, may_fail ? duplicate : inserted);
-    sql_jump(unit, inserted);
-    sql_place(unit, duplicate);
+    sql_step(unit, access, may_fail ? duplicate_label : inserted_label);
+    sql_jump(unit, inserted_label);
+    sql_place(unit, duplicate_label);
     sql_fail(unit, failure, access->row);
-    sql_place(unit, inserted);
+    sql_place(unit, inserted_label);
 }
 
 static void remove_entries(struct sql_unit *unit, const struct sql_heap_write *write) {
     for (size_t i = 1; i < write->relation->indexes.count; i++) {
         struct sql_index *index = write->relation->indexes.items[i];
-        int removed = sql_label(unit);
+        int removed_label = sql_label(unit);
         sql_unless(unit, sql_both(unit, moves_in(unit, write, index), sql_row_is_in(unit, index, write->before)),
-                   removed);
+                   removed_label);
 
         int key = sql_row_key_in(unit, index, write->before);
         struct sql_access *access = sql_heap_access(unit, STEP_DELETE, index, key, write->before, SQL_TO_CHANGE);
         access->part.latest = true;
-        sql_step(unit, access, removed);
-        sql_place(unit, removed);
+        sql_step(unit, access, removed_label);
+        sql_place(unit, removed_label);
     }
 }
 
@@ -168,29 +168,29 @@ static void draw_place(struct sql_unit *unit, const struct sql_relation *relatio
 }
 
 /* Emits the write twice, because the fields of a step are fixed at compile time: for the first attempt, and for an
- * attempt after a miss. The register `insists` chooses between them. If the search locks as it goes, both write the
+ * attempt after a miss. `insist_register` chooses between them. If the search locks as it goes, both write the
  * newest version, and the second no longer tests the row's value. */
-static void write_row(struct sql_unit *unit, struct sql_access *access, int insists, int missed) {
+static void emit_write(struct sql_unit *unit, struct sql_access *access, int insist_register, int missed_label) {
     bool locks_late = sql_heap_facts_of(unit)->locks_late;
-    int written = sql_label(unit);
-    int again = sql_label(unit);
+    int written_label = sql_label(unit);
+    int again_label = sql_label(unit);
     struct sql_access *insisting = sql_arena_copy(unit->arena, access, sizeof *access);
     access->part.latest = !locks_late;
     insisting->part.latest = true;
     insisting->unchanged = locks_late;
 
-    if (insists != 0) {
-        sql_if(unit, sql_register(unit, insists), again);
-        sql_step(unit, access, missed);
-        sql_jump(unit, written);
+    if (insist_register != 0) {
+        sql_if(unit, sql_register(unit, insist_register), again_label);
+        sql_step(unit, access, missed_label);
+        sql_jump(unit, written_label);
     }
-    sql_place(unit, again);
-    bool uses_insisting = insists != 0 || locks_late;
-    sql_step(unit, uses_insisting ? insisting : access, missed);
-    sql_place(unit, written);
+    sql_place(unit, again_label);
+    bool uses_insisting = insist_register != 0 || locks_late;
+    sql_step(unit, uses_insisting ? insisting : access, missed_label);
+    sql_place(unit, written_label);
 }
 
-static struct sql_access *row_write(struct sql_unit *unit, const struct sql_heap_write *write, enum step_kind kind) {
+static struct sql_access *access_for(struct sql_unit *unit, const struct sql_heap_write *write, enum step_kind kind) {
     int row = kind == STEP_UPDATE ? write->after : write->before;
     struct sql_access *access = sql_heap_row_access(unit, kind, write->relation, row, SQL_TO_CHANGE);
     access->unchanged = true;
@@ -204,65 +204,69 @@ static struct sql_access *row_write(struct sql_unit *unit, const struct sql_heap
 /* The places of the rows must be in the order of their writes. So a write that has waited draws a new place. */
 static void renew_place(struct sql_unit *unit, const struct sql_heap_write *write) {
     const struct sql_relation *relation = write->relation;
-    int placed = sql_label(unit);
+    int placed_label = sql_label(unit);
     struct sql_numbers place = {.items = &write->relation->place, .count = 1, .capacity = 1};
-    sql_unless(unit, sql_heap_write_changes(unit, write, &place), placed);
-    sql_unless(unit, sql_heap_answer_has(unit, write->answer, PART_WAITED), placed);
+    sql_unless(unit, sql_heap_write_changes(unit, write, &place), placed_label);
+    sql_unless(unit, sql_heap_answer_has(unit, write->answer, PART_WAITED), placed_label);
 
     draw_place(unit, relation, write->after);
     struct sql_access *access = sql_heap_row_access(unit, STEP_UPDATE, relation, write->after, SQL_TO_CHANGE);
     access->part.latest = true;
     sql_assigned_describe(write->update, &access->part);
-    sql_step(unit, access, placed);
-    sql_place(unit, placed);
+    sql_step(unit, access, placed_label);
+    sql_place(unit, placed_label);
 }
 
-static void update_row(struct sql_unit *unit, const struct sql_heap_write *write, int insists, int missed) {
+/* Emits three writes, of which each row takes one: for a new primary key, for another changed unique key, and for
+ * unchanged keys. A write that misses its row jumps to `missed_label`. */
+static void update_row(struct sql_unit *unit, const struct sql_heap_write *write, int insist_register,
+                       int missed_label) {
     const struct sql_relation *relation = write->relation;
-    int placed = sql_label(unit);
-    int keeps_key = sql_label(unit);
-    int keeps_record = sql_label(unit);
-    int written = sql_label(unit);
+    int positioned_label = sql_label(unit);
+    int plain_update_label = sql_label(unit);
+    int key_update_label = sql_label(unit);
+    int written_label = sql_label(unit);
 
     if (sql_heap_has_place_column(relation)) {
+        /* The row gets a new physical position if an indexed column changes. */
         struct sql_numbers indexed = indexed_columns(unit, relation);
-        sql_unless(unit, sql_heap_write_changes(unit, write, &indexed), placed);
+        sql_unless(unit, sql_heap_write_changes(unit, write, &indexed), positioned_label);
         draw_place(unit, relation, write->after);
     }
 
-    sql_place(unit, placed);
-    sql_unless(unit, sets_key(unit, write), keeps_key);
+    sql_place(unit, positioned_label);
+    sql_unless(unit, sets_key(unit, write), plain_update_label);
 
     /* A new primary key deletes the row here. sql_heap_write_end inserts it again. */
     if (!sql_heap_has_row_id(relation)) {
-        sql_unless(unit, moves_in(unit, write, sql_rows_of(relation)), keeps_record);
-        write_row(unit, row_write(unit, write, STEP_DELETE), insists, missed);
-        sql_jump(unit, written);
+        sql_unless(unit, moves_in(unit, write, sql_rows_of(relation)), key_update_label);
+        emit_write(unit, access_for(unit, write, STEP_DELETE), insist_register, missed_label);
+        sql_jump(unit, written_label);
     }
 
     /* A unique key changes. Unlike other updates, this one conflicts with FOR KEY SHARE. */
-    sql_place(unit, keeps_record);
-    struct sql_access *key_update = row_write(unit, write, STEP_UPDATE);
+    sql_place(unit, key_update_label);
+    struct sql_access *key_update = access_for(unit, write, STEP_UPDATE);
     key_update->part.sets_key = true;
-    write_row(unit, key_update, insists, missed);
-    sql_jump(unit, written);
+    emit_write(unit, key_update, insist_register, missed_label);
+    sql_jump(unit, written_label);
 
-    sql_place(unit, keeps_key);
-    write_row(unit, row_write(unit, write, STEP_UPDATE), insists, missed);
+    sql_place(unit, plain_update_label);
+    emit_write(unit, access_for(unit, write, STEP_UPDATE), insist_register, missed_label);
 
-    sql_place(unit, written);
+    sql_place(unit, written_label);
     if (sql_heap_has_place_column(relation)) {
         renew_place(unit, write);
     }
 }
 
-void sql_heap_write_begin(struct sql_unit *unit, struct sql_heap_write *write, int insists, int missed) {
+void sql_heap_write_begin(struct sql_unit *unit, struct sql_heap_write *write, int insist_register, int missed_label) {
     CHECK(sql_heap_has_old_row(write)); /* an insert uses sql_heap_write_new */
     write->answer = sql_registers(unit, 1);
     if (sql_heap_has_new_row(write)) {
-        update_row(unit, write, insists, missed);
+        update_row(unit, write, insist_register, missed_label);
     } else {
-        write_row(unit, row_write(unit, write, STEP_DELETE), insists, missed);
+        emit_write(unit, access_for(unit, write, STEP_DELETE), insist_register, missed_label);
     }
     remove_entries(unit, write);
 }
@@ -272,10 +276,11 @@ static void add_entries(struct sql_unit *unit, const struct sql_heap_write *writ
     size_t first = sql_heap_has_row_id(relation) ? 1 : 0; /* a row with a row id keeps its record in index 0 */
     for (size_t i = first; i < relation->indexes.count; i++) {
         struct sql_index *index = relation->indexes.items[i];
-        int added = sql_label(unit);
-        sql_unless(unit, sql_both(unit, moves_in(unit, write, index), sql_row_is_in(unit, index, write->after)), added);
+        int added_label = sql_label(unit);
+        sql_unless(unit, sql_both(unit, moves_in(unit, write, index), sql_row_is_in(unit, index, write->after)),
+                   added_label);
         insert_or_fail(unit, insertion(unit, index, write->after));
-        sql_place(unit, added);
+        sql_place(unit, added_label);
     }
 }
 
@@ -291,26 +296,27 @@ void sql_heap_write_end(struct sql_unit *unit, const struct sql_heap_write *writ
 
 /* The insert into an index that ON CONFLICT watches does not wait. If it meets another writer of its key, the row is
  * withdrawn only after the remaining indexes have got their entries. Those inserts may wait. */
-void sql_heap_write_new(struct sql_unit *unit, const struct sql_query *insert, int row, int withdrawn) {
+void sql_heap_write_new(struct sql_unit *unit, const struct sql_query *insert, int row, int withdrawn_label) {
     struct sql_relation *relation = insert->target->relation;
     bool speculates = insert->conflict != SQL_CONFLICT_FAILS;
-    int has_no_rival = sql_fresh(unit, sql_constant(unit, 1)); /* true until an arbiter meets a rival */
-    int withdraw = sql_label(unit);
-    int stored = sql_label(unit);
+    int no_rival_register = sql_fresh(unit, sql_constant(unit, 1)); /* true until an arbiter meets a rival */
+    int undo_label = sql_label(unit);
+    int stored_label = sql_label(unit);
 
     /* SQLite's executor has numbered its row already. */
     if (sql_heap_has_row_id(relation) && !relation->has_named_row_id) {
         sql_row_draw(unit, relation->columns.items[relation->row_id].sequence, row + relation->row_id);
     }
     if (sql_heap_has_place_column(relation)) {
+        /* A new row's physical position is its row id. */
         sql_copy(unit, row + relation->place, row + relation->row_id, /*count=*/1);
     }
 
     for (size_t i = 0; i < relation->indexes.count; i++) {
         struct sql_index *index = relation->indexes.items[i];
-        int next_index = sql_label(unit);
-        int rival = sql_label(unit);
-        sql_unless(unit, sql_row_is_in(unit, index, row), next_index);
+        int next_index_label = sql_label(unit);
+        int rival_label = sql_label(unit);
+        sql_unless(unit, sql_row_is_in(unit, index, row), next_index_label);
 
         struct sql_access *access = insertion(unit, index, row);
         bool holds_rows = i == 0;
@@ -319,22 +325,23 @@ void sql_heap_write_new(struct sql_unit *unit, const struct sql_query *insert, i
         }
         access->part.speculates = speculates && sql_is_arbiter(insert, index);
         if (access->part.speculates) {
-            sql_step(unit, access, holds_rows ? withdraw : rival);
-            sql_jump(unit, next_index);
-            sql_place(unit, rival);
-            sql_fill(unit, has_no_rival, /*count=*/1, /*value=*/0);
+            /* The step jumps if it meets a rival. If the row itself was not stored, it needs no further entries. */
+            sql_step(unit, access, holds_rows ? undo_label : rival_label);
+            sql_jump(unit, next_index_label);
+            sql_place(unit, rival_label);
+            sql_fill(unit, no_rival_register, /*count=*/1, /*value=*/0);
         } else {
             insert_or_fail(unit, access);
         }
-        sql_place(unit, next_index);
+        sql_place(unit, next_index_label);
     }
 
     if (speculates) {
-        sql_if(unit, sql_register(unit, has_no_rival), stored);
-        sql_place(unit, withdraw);
+        sql_if(unit, sql_register(unit, no_rival_register), stored_label);
+        sql_place(unit, undo_label);
         sql_control(unit, STEP_UNDO, SQL_HEAP_UNDO_TO_MARK, /*index=*/NULL);
-        sql_jump(unit, withdrawn);
-        sql_place(unit, stored);
+        sql_jump(unit, withdrawn_label);
+        sql_place(unit, stored_label);
     }
     sql_heap_reference_schedule(unit, &(struct sql_heap_write){.relation = relation, .after = row});
 }

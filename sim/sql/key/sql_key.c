@@ -134,6 +134,7 @@ static bool adapt(struct sql_values *values, struct sql_type type, int64_t *valu
     }
 
     bool column_is_enum = type.labels != 0;
+    /* The kind of NULL is SQL_UNKNOWN. */
     enum sql_kind kind = sql_kind_of(values, *value);
     if (kind == SQL_ENUM && !column_is_enum && type.kind == SQL_TEXT) {
         *value = sql_value_spell(values, *value);
@@ -185,7 +186,7 @@ static size_t adapt_all(struct sql_values *values, const struct sql_index *index
 
 /* The integer keys for which `key op bound` holds. */
 static struct sql_range integer_range(struct sql_values *values, int64_t bound, enum sql_operator op) {
-    /* An equality is both. */
+    /* An equality is both a lower and an upper bound. */
     bool is_lower_bound = op != SQL_LT && op != SQL_LE;
     bool is_upper_bound = op != SQL_GT && op != SQL_GE;
     if (bound == SQL_NULL) {
@@ -201,6 +202,7 @@ static struct sql_range integer_range(struct sql_values *values, int64_t bound, 
     }
 
     bool is_whole = sql_value_order(values, floor, bound) == 0;
+    /* on_first and on_last say that the bound names exactly that key, as in `key >= 5`. */
     struct sql_range range = everything;
     if (is_lower_bound) {
         range.on_first = is_whole && op != SQL_GT;
@@ -217,7 +219,8 @@ static struct sql_range integer_range(struct sql_values *values, int64_t bound, 
 /* The ends of a range that a caller needs. */
 enum { FIRST_END = 1, LAST_END = 2 };
 
-/* The range of the keys that begin with the items. It labels only the given `ends`. */
+/* The range of the keys that begin with the items. For an incomplete key, it computes only the `ends` that the
+ * caller asks for, and leaves the other end open. */
 static struct sql_range span(struct sql_values *values, struct sql_index *index, const int64_t *items, size_t count,
                              unsigned ends) {
     const bool is_row = false; /* the items come from a bound */
@@ -322,7 +325,8 @@ static struct sql_range label_range(struct sql_values *values, struct sql_index 
         range.on_last = equal.on_last;
     }
 
-    /* The open ends come second, because they may overwrite the last item. */
+    /* An end that the operator leaves open still excludes NULL. These calls must come last, because they may
+     * overwrite items[count - 1]. */
     if (op != SQL_GT && op != SQL_GE) {
         range.first = first_not_null(values, index, items, count);
     }
@@ -332,6 +336,7 @@ static struct sql_range label_range(struct sql_values *values, struct sql_index 
     return range;
 }
 
+/* The range of keys for `count` values: the leading ones are equalities, and `op` applies to the last one. */
 struct sql_range sql_key_bound(struct sql_values *values, struct sql_index *index, const int64_t *prefix, size_t count,
                                enum sql_operator op) {
     CHECK(count > 0 && count <= index->columns.count);
@@ -411,13 +416,15 @@ static inline int tag_of(uint64_t bits, bool is_integer) {
     return tag < TAG_HANDLE ? tag : TAGS;
 }
 
-/* Returns -1 if the items do not fit. */
+/* Packs the items into one word, each as a tag and the number of bits that the tag stands for. Returns -1 if they do
+ * not fit. */
 static int64_t pack_small(struct sql_values *values, const int64_t *items, size_t count) {
     uint64_t packed = 0;
     int used = 0;
     for (size_t i = 0; i < count; i++) {
         bool is_integer = sql_is_integer(items[i]);
         uint64_t item = (uint64_t)items[i];
+        /* An item that is no integer is SQL_NULL plus the number of its object, and only that number is stored. */
         uint64_t bits = is_integer ? zigzag_encode(item) : item - (uint64_t)SQL_NULL;
         int tag = tag_of(bits, is_integer);
         if (tag >= TAGS || used + TAG_BITS + widths[tag] > SMALL_BITS) {
@@ -457,8 +464,8 @@ int64_t sql_row_pack(struct sql_values *values, const struct sql_relation *relat
         }
     }
 
-    if (count == 1) { /* a single column is stored as it is */
-        sql_value_keep(values, items[0]);
+    if (count == 1) {                     /* a single column is stored as it is */
+        sql_value_keep(values, items[0]); /* so that the next sweep spares its object */
         return items[0];
     }
     int64_t small = pack_small(values, items, count);

@@ -132,8 +132,9 @@ static struct sql_gap share_of(struct sql_gap gap, int64_t integer) {
     return (struct sql_gap){.low = low, .high = low + own_width};
 }
 
-/* The home of a node: the range of labels that its leading numbers decide. Each number narrows the range to its own
- * share. The outer quarters of a share are left to the bounds before and behind that number. */
+/* The home of a node is the range in which its label should lie. For the key (3, 7), the 3 selects a share of all
+ * labels, and the 7 a share of that share's middle half. The outer quarters of a share are left to the bounds before
+ * and behind that number. */
 static struct sql_gap home_of(struct sql_values *values, uint64_t descending, const struct sql_label *node) {
     struct sql_gap home = all_labels;
     for (size_t i = 0; i < node->count && sql_kind_is_number(sql_kind_of(values, node->items[i])); i++) {
@@ -295,10 +296,9 @@ static inline void continue_path(struct sql_path *path, struct neighbours around
     path->steps = (uint8_t)((parent->path.steps << 1) | step);
 }
 
-/* Gives a new node its label. Returns false if no number is left between the neighbours.
- *
- * A bound beside a sequence that it encloses stays close to it, and takes no step. Otherwise the bounds around each key
- * would double the length of every path. */
+/* Gives a new node its label. Returns false if no number is left between the neighbours. The label lies 1 /
+ * spot.shares of the gap away from one end. A node's `path` records the insertions that led to it, and predicts
+ * where the next key falls. */
 static bool assign_label(struct sql_values *values, struct sql_labels *labels, struct sql_label *node,
                          struct neighbours around) {
     enum { BOUND_CLOSENESS = 8 }; /* a bound lies this many times closer to its neighbour than the path predicts */
@@ -309,6 +309,8 @@ static bool assign_label(struct sql_values *values, struct sql_labels *labels, s
     const struct sql_label *inner = node->side == SQL_BEFORE ? around.above : around.below;
     bool encloses_neighbour = node->side != SQL_AT && begins_with(values, inner, node);
     if (encloses_neighbour) {
+        /* A bound such as "before (3)" stays close to its neighbour (3, 7), and copies its path unchanged. If bounds
+         * counted as insertions, they would double the length of every path. */
         bool ignored_direction;
         node->path = inner->path;
         spot.shares = (double)(BOUND_CLOSENESS * predict(&node->path, &ignored_direction));
@@ -407,7 +409,8 @@ static bool spell_text(struct sql_hint *hint, enum sql_dialect dialect, const st
     return spell(hint, 0);
 }
 
-/* Returns false if the hint must end here. */
+/* Appends an item to the hint, a short prefix of the key that compares quickly. Returns false if no further item may
+ * follow. */
 static inline bool spell_item(struct sql_hint *hint, const struct sql_values *values, struct sql_labels *labels,
                               size_t position, int64_t item) {
     if (has_bit(labels->descending, position)) {
@@ -506,6 +509,7 @@ static struct sql_label *search(const struct sql_values *values, const struct sq
             around->below = btree_item(page, low - 1);
         }
 
+        /* A leaf has no children, so this gives NULL and ends the search. */
         page = btree_child(page, low - 1);
         low = 1; /* the first entry of a child has been compared in its parent */
     }
@@ -564,6 +568,7 @@ int64_t sql_label_of(struct sql_values *values, struct sql_labels **labels, cons
                  (struct btree_entry){.key = node->label, .item = node, .hint = {hint.words[0], hint.words[1]}});
     values->bytes += size_of(count) + sizeof(struct btree_entry);
     if (all->is_kept) {
+        /* sql_labels_rewind removes the nodes that were added after sql_labels_keep. */
         vector_push(&all->added, node);
     }
     return node->label;

@@ -48,6 +48,7 @@ static void scan(struct sql_direct *direct, const struct step *step) {
 
     bool is_unlimited = step->limit == 0;
     while (is_unlimited || direct->rows.count < (size_t)step->limit) {
+        /* Both calls find the nearest key, including `key` itself. Both give INT64_MAX if there is none. */
         if (backwards) {
             store_previous(step->table, key, /*is_bound=*/NULL, &key);
         } else {

@@ -87,14 +87,17 @@ static void finish(struct sql_player *player, struct sql_client *client) {
         sql_player_list_locks(player, client, client->current);
     }
 
+    /* A step may have several statements. After a failure, the rest of them is skipped. */
     client->skips_step = record->outcome == SQL_PLAY_FAILED && step_continues_after(player, client->current);
     client->current = SQL_PLAY_NONE;
     test_invariants(player, client);
 }
 
-/* Walks the client's transaction. Returns false if it waits or pauses, or has ended while the client was idle. */
+/* Runs the client's transaction as far as it can go. Returns true if the caller must now act on client->yield.
+ * Returns false if the transaction waits or pauses, or has ended while the client was idle. */
 static bool walk(struct sql_player *player, struct sql_client *client) {
     struct actor *actor = client->actor;
+    /* walker_run asks the session for its steps, and overwrites `yield` with each answer. */
     client->yield = SQL_YIELD_STEP;
     sql_client_use_timeout(client);
     walker_run(&player->driver.world, actor);
@@ -127,6 +130,7 @@ static void begin_transaction(struct sql_player *player, struct sql_client *clie
     }
 }
 
+/* Runs the client's statement until it ends, waits, pauses or sleeps. */
 static void proceed(struct sql_player *player, struct sql_client *client) {
     client->has_moved = true;
     client->moved_at = ++player->moves;
@@ -217,8 +221,10 @@ static void start(struct sql_player *player, struct sql_client *client) {
     CHECK(client->current == SQL_PLAY_NONE && client->next != SQL_PLAY_NONE); /* one statement at a time */
     uint32_t index = client->next;
     struct sql_play_statement *record = record_of(player, index);
-    client->next = player->sequels.items[index];
+    client->next = player->next_in_session.items[index];
 
+    /* A statement is left out for two reasons. skips_step: an earlier statement of the same step has failed.
+     * is_dropped: the client has given up after a failure, and does not send it. */
     record->is_dropped = false;
     if (!client->skips_step) {
         record->is_dropped =
@@ -277,6 +283,7 @@ const struct driver_ops sql_player_driver_ops = {.resume = resume};
 
 /* ---- Steps ---- */
 
+/* Starts the queued statements of idle clients, the earliest first, until none can start. */
 void sql_player_run_issued(struct sql_player *player) {
     while (!player->mistake->found) {
         struct sql_client *first = NULL;
@@ -311,13 +318,13 @@ static void add_statement(struct sql_player *player, const struct sql_statement 
                                         .wait = SQL_PLAY_NONE,
                                         .cause = SQL_PLAY_NONE};
     sql_push(&play->arena, &play->statements, record);
-    vector_push(&player->sequels, SQL_PLAY_NONE);
+    vector_push(&player->next_in_session, SQL_PLAY_NONE);
 
-    /* Append the statement to the client's queue, which is linked through `sequels`. */
+    /* Append the statement to the client's queue, which is linked through `next_in_session`. */
     if (client->next == SQL_PLAY_NONE) {
         client->next = index;
     } else {
-        player->sequels.items[client->last] = index;
+        player->next_in_session.items[client->last] = index;
     }
     client->last = index;
 
@@ -382,7 +389,7 @@ static void set_up_sessions(struct sql_player *player) {
     play->events.count = 0;
     play->waits.count = 0;
     play->causes.count = 0;
-    player->sequels.count = 0;
+    player->next_in_session.count = 0;
 }
 
 static int64_t draw_between(struct sql_session *session, int64_t low, int64_t high) {
@@ -411,6 +418,7 @@ bool sql_player_begin(struct sql_player *player, struct sql_play *play, const st
     if (request->watcher != NULL) {
         player->watcher = *request->watcher;
     }
+    /* The watcher may choose the sessions' random numbers. */
     if (player->watcher.draws != NULL) {
         for (size_t i = 0; i < player->client_count; i++) {
             player->clients[i].session.draws = draw_between;
@@ -440,7 +448,7 @@ void sql_player_end(struct sql_player *player, bool concludes) {
     }
     sql_player_conclude(player);
     sql_player_close(player);
-    vector_free(&player->sequels);
+    vector_free(&player->next_in_session);
 }
 
 bool sql_play_run(struct sql_play *play, const struct sql_play_request *request, struct sql_mistake *mistake) {
@@ -449,14 +457,16 @@ bool sql_play_run(struct sql_play *play, const struct sql_play_request *request,
     struct sql_player player;
     size_t count = request->steps != NULL ? request->step_count : script->steps.count;
     effective_request.purges |= script->purges;
+    /* If this fails, it records a mistake. The loop below then sends no step. */
     bool has_begun = sql_player_begin(&player, play, &effective_request, mistake);
     if (has_begun && request->records_locks) {
         play->moments = sql_arena_new(&play->arena, count + 1, sizeof *play->moments);
     }
 
+    /* The file's `-- pace:` lines apply only to the file's own order of steps. */
     if (request->steps == NULL && script->paces.count > 0) {
         sql_player_become_paced(&player);
-        player.written = script->paces;
+        player.prescribed_paces = script->paces;
     }
     for (size_t i = 0; i < count && !mistake->found; i++) {
         if (request->steps != NULL) {

@@ -95,15 +95,15 @@ struct sql_player {
     size_t client_count;
     struct sql_client *beginning;        /* the client whose transaction is about to begin */
     VECTOR(struct sql_attempt) attempts; /* by serial number - 1 */
-    VECTOR(uint32_t) sequels;            /* for each statement: the next one of its session, or SQL_PLAY_NONE */
+    VECTOR(uint32_t) next_in_session;    /* for each statement: the next one of its session, or SQL_PLAY_NONE */
     uint32_t now;                        /* the latest step issued */
     struct sql_watcher watcher;
     bool is_paced;
-    struct sql_paces written;   /* the pauses and resumptions that the file prescribes */
-    struct sql_client *pausing; /* the client that has just paused. NULL once another client has moved */
-    uint64_t moves;             /* counts how often a client has run */
-    uint64_t tested_stamp;      /* the commit after which the invariants were tested last */
-    struct txn keeper;          /* a dummy transaction, whose snapshot keeps InnoDB from purging deleted rows */
+    struct sql_paces prescribed_paces; /* the pauses and resumptions that the file prescribes */
+    struct sql_client *pausing;        /* the client that has just paused. NULL once another client has moved */
+    uint64_t moves;                    /* counts how often a client has run */
+    uint64_t tested_stamp;             /* the commit after which the invariants were tested last */
+    struct txn keeper;                 /* a dummy transaction, whose snapshot keeps InnoDB from purging deleted rows */
 };
 
 static inline struct sql_client *sql_client_of(const struct txn *txn) {

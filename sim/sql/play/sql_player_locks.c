@@ -162,6 +162,7 @@ static bool omits_locks(const struct sql_player *player) {
     return player->request->is_brief && !player->request->records_locks;
 }
 
+/* Refreshes client->locks. A lock that was listed before keeps the statement that took it. */
 static void list_locks(struct sql_player *player, struct sql_client *client, uint32_t statement) {
     /* A single client has no waits to explain. */
     bool needs_locks = player->client_count != 1 || player->request->records_locks;
@@ -288,7 +289,8 @@ static bool explains_better(const struct sql_held *lock, const struct sql_held *
     return lock->statement > other->statement;
 }
 
-/* The client's lock that explains best why it blocks the request, or NULL: of the same kind, granted, and the latest. */
+/* The client's lock that explains best why it blocks the request, or NULL: of the same kind, granted, and the
+ * latest. */
 static const struct sql_held *find_obstacle(const struct sql_client *client, const struct sql_held *request) {
     const struct sql_held *best = NULL;
     for (size_t i = 0; i < client->locks.count; i++) {
@@ -306,6 +308,7 @@ static const struct sql_held *find_obstacle(const struct sql_client *client, con
     return best;
 }
 
+/* Adds `client` to the blockers of the wait, unless it is listed already. */
 static void add_blocker(struct sql_player *player, struct sql_play_wait *wait, const struct sql_held *request,
                         struct sql_client *client) {
     for (size_t i = 0; i < wait->blockers.count; i++) {
@@ -321,6 +324,7 @@ static void add_blocker(struct sql_player *player, struct sql_play_wait *wait, c
     if (held != NULL) {
         blocker.lock = lock_of(player, client, held);
     } else {
+        /* No conflicting lock is known, so name the statement that used the row. */
         blocker.lock = (struct sql_play_lock){.target = wait->lock.target,
                                               .session = blocker.session,
                                               .statement = statement_that_used(player, &client->actor->txn, row)};
@@ -369,7 +373,8 @@ struct sql_play_wait sql_player_describe_wait(struct sql_player *player, struct 
                                           only_blocker != NULL ? &sql_client_of(only_blocker)->session : NULL);
     }
 
-    list_locks(player, client, client->current); /* even a brief play must tell a new wait from the one before */
+    /* find_request searches the list of locks. So even a play that omits locks builds it, and then drops it. */
+    list_locks(player, client, client->current);
     bool has_target = find_request(client, &request);
     if (omits_locks(player)) {
         client->locks.count = 0;
@@ -460,7 +465,8 @@ void sql_player_on_deadlock(void *context, struct txn *const *cycle, size_t coun
 
 /* ---- Causes ---- */
 
-/* A request that may not wait is blocked by `other`, or else by each client that has a lock on the same key. */
+/* Records a refused request like a wait. Its blocker is the session cause->other. If that is unknown, the blockers
+ * are all clients that have a lock on the same key. */
 static void note_refused_request(struct sql_player *player, struct sql_client *client, struct sql_held request,
                                  const struct sql_play_cause *cause) {
     request.waits = true;
@@ -489,17 +495,19 @@ static void note_refused_request(struct sql_player *player, struct sql_client *c
     client->wait = add_wait(player, wait);
 }
 
-/* Finds the statement with which `other` used the row. Without `other`, a commit has changed the row. */
-static void find_other(struct sql_player *player, uint64_t other, const struct sql_held *place,
+/* Sets cause->other_statement to the statement with which the transaction `other_txn_id` used the row. If that id is 0
+ * (unknown) and the row has changed, the latest committed writer is blamed. cause->other is a session, or negative
+ * if unknown. */
+static void find_other(struct sql_player *player, uint64_t other_txn_id, const struct sql_held *place,
                        struct sql_play_cause *cause) {
     struct store *store = &player->driver.world.store;
     struct table *table = cause->target.index->table;
-    bool blames_latest_commit = other == 0 && (cause->kind == CAUSE_CHANGED || cause->kind == CAUSE_PRESENCE);
+    bool blames_latest_commit = other_txn_id == 0 && (cause->kind == CAUSE_CHANGED || cause->kind == CAUSE_PRESENCE);
     struct record *record = store_record(store, table, place->key);
     for (const struct version *version = store_newest(store, table, place->key, record); version != NULL;
          version = version->older) {
         bool is_committed = version->stamp != 0;
-        bool is_by_other = version->writer == other;
+        bool is_by_other = version->writer == other_txn_id;
         bool is_sought = blames_latest_commit ? is_committed : is_by_other;
         if (is_sought) {
             cause->other = session_of(player, version->writer);
@@ -514,7 +522,7 @@ static void find_other(struct sql_player *player, uint64_t other, const struct s
 
     /* No version names the statement, but the other transaction may still be running. */
     const struct sql_client *client = &player->clients[cause->other];
-    if (client->actor != NULL && client->actor->txn.id == other) {
+    if (client->actor != NULL && client->actor->txn.id == other_txn_id) {
         bool is_writing = cause->kind == CAUSE_EDGE && client->current != SQL_PLAY_NONE;
         cause->other_statement =
             is_writing ? client->current : statement_that_used(player, &client->actor->txn, row_at(client, place));

@@ -19,6 +19,8 @@ static bool wants_pause(const struct sql_player *player, struct sql_client *clie
     return watcher->pauses != NULL ? watcher->pauses(watcher->context, client) : client->steps == client->steps_max;
 }
 
+/* Passes the reply to the client's session, and fills in its next step. That is STEP_HOLD if the client must pause,
+ * or if the session has no step for the engine. */
 void sql_player_next_step(struct sql_player *player, struct sql_client *client, const struct reply *reply,
                           struct step *step) {
     const struct sql_watcher *watcher = &player->watcher;
@@ -93,8 +95,8 @@ void sql_player_begin_move(struct sql_player *player, struct sql_client *client)
     client->steps = 0;
     client->steps_max = 0;
     client->has_gone_on = false;
-    for (size_t i = 0; i < player->written.count; i++) {
-        const struct sql_pace *pace = &player->written.items[i];
+    for (size_t i = 0; i < player->prescribed_paces.count; i++) {
+        const struct sql_pace *pace = &player->prescribed_paces.items[i];
         bool is_due = pace->position <= client->current && client->previous_end <= pace->position;
         if (!pace->goes_on && pace->session == client->session.number && is_due) {
             client->steps_max = pace->steps;
@@ -103,6 +105,8 @@ void sql_player_begin_move(struct sql_player *player, struct sql_client *client)
     client->previous_end = client->current + 1;
 }
 
+/* Returns a bit for each session that can go on: it has paused, has been woken, or waits no longer for a metadata
+ * lock. */
 uint64_t sql_player_movable(const struct sql_player *player) {
     if (!player->is_paced) {
         return 0;
@@ -174,10 +178,11 @@ static void let_time_pass_for(struct sql_player *player, const struct sql_client
     }
 }
 
+/* Applies the lines `-- pace: T1 goes on` and `-- pace: purge catches up` that follow the first `position` steps. */
 void sql_player_obey_paces(struct sql_player *player, size_t position) {
     const struct sql_statements *steps = &player->play->script->steps;
-    for (size_t i = 0; i < player->written.count && !player->mistake->found; i++) {
-        const struct sql_pace *pace = &player->written.items[i];
+    for (size_t i = 0; i < player->prescribed_paces.count && !player->mistake->found; i++) {
+        const struct sql_pace *pace = &player->prescribed_paces.items[i];
         if (pace->position != position || !pace->goes_on) {
             continue;
         }
@@ -194,7 +199,7 @@ void sql_player_obey_paces(struct sql_player *player, size_t position) {
     }
 
     /* The session of the next statement may still wait for a timer. */
-    bool file_has_paces = player->written.count > 0;
+    bool file_has_paces = player->prescribed_paces.count > 0;
     if (file_has_paces && position < steps->count) {
         let_time_pass_for(player, &player->clients[steps->items[position]->session]);
     }

@@ -136,7 +136,8 @@ static size_t keep_new_rows(struct sql_differences *rows) {
     return kept;
 }
 
-/* Appends the rows that the set-up lacks, by their shown columns. Returns the digest of all differences. */
+/* Appends the visible columns of the rows that are new or changed since the set-up. Returns the digest of all
+ * differences. */
 static uint64_t add_differences(struct sql_player *player, const struct sql_saved_table *saved,
                                 struct sql_buffer *out) {
     struct sql_differences *rows = &player->play->fixture->differences;
@@ -166,6 +167,7 @@ static uint64_t add_differences(struct sql_player *player, const struct sql_save
 static void take_table(struct sql_player *player, const struct sql_relation *relation) {
     enum { LISTED_ROWS_MAX = 200 };
     struct sql_play *play = player->play;
+    /* NULL if no statement reaches the table, which is then empty. */
     const struct sql_saved_table *saved = sql_undo_find(&play->fixture->undo, relation);
     struct sql_play_table final = {.relation = relation};
     struct sql_buffer values = {0};
@@ -184,6 +186,7 @@ static void take_table(struct sql_player *player, const struct sql_relation *rel
         for (int64_t key = INT64_MIN + 1; sql_audit_next(store, saved->index->table, &key, &value); key++) {
             add_row(play, relation, key, value, &values);
         }
+        /* Check that the indexes agree with the rows. play->audit keeps only the first finding. */
         bool is_audit_clean = play->audit.length == 0;
         if (is_audit_clean && (play->algorithm->flags & CC_NO_CERTIFICATE) == 0) {
             (void)sql_audit_indexes(play->schema, relation, &play->audit);
@@ -294,6 +297,7 @@ static void name_levels(struct sql_play *play) {
     struct text heading = {0};
     const char *old = text_string(&play->heading);
     const char *name = level_sql_names[play->level];
+    /* Only a product's heading is edited in place. Any other heading gets a further sentence. */
     const char *at = play->algorithm->product != NULL ? strstr(old, name) : NULL;
     if (at != NULL) {
         text_add(&heading, "%.*s", (int)(at - old), old);

@@ -1,4 +1,5 @@
-/* sql_player_time.c - notes the waits of a play, and lets time pass for sleeps, timeouts and delayed deadlock searches. */
+/* sql_player_time.c - notes the waits of a play, and lets time pass for sleeps, timeouts and delayed deadlock
+ * searches. */
 #include <sys/param.h>
 
 #include "sim/sql/play/sql_player.h"
@@ -102,6 +103,7 @@ static bool fire_timer(struct sql_player *player, int64_t until_ns) {
     /* The timer's event must precede its effects. It is removed below if there are none. */
     sql_player_note(player, SQL_PLAY_TIMER, /*session=*/-1, SQL_PLAY_NONE);
 
+    /* A wait for a metadata lock has no timer in the driver. It expires here, unless a timer is due before it. */
     struct sql_client *expiring = first_expiring(player, until_ns);
     bool fired = driver_fire_timer(&player->driver, expiring != NULL ? expiring->wakes_ns : until_ns);
     if (!fired && expiring != NULL) {
@@ -182,6 +184,8 @@ static bool gives_up_table(const struct sql_player *player, const struct sql_cli
            sql_metadata_newest(&player->server.metadata, &client->session)->relation != NULL;
 }
 
+/* Fires timers while `client` waits, or with NULL while any client waits. Returns true only in a paced play, which
+ * stops after the first timer that has an effect. */
 bool sql_player_let_time_pass(struct sql_player *player, const struct sql_client *client) {
     int64_t until_ns = end_of_patience_ns(player);
     while (!player->mistake->found && sql_player_movable(player) == 0) {

@@ -65,6 +65,7 @@ static void restore(const struct store *store, struct key_order *order, int64_t 
     key_order_show(order, node);
 }
 
+/* Gives a new store the saved tables, in their state after the set-up. */
 void sql_undo_lend(struct sql_undo *undo, struct store *store) {
     for (struct sql_saved_table *saved = undo->tables; saved < undo->tables + undo->count; saved++) {
         const struct table *kept = &saved->table;
@@ -72,6 +73,7 @@ void sql_undo_lend(struct sql_undo *undo, struct store *store) {
             store_add_table(store, kept->name, /*first_key=*/0, /*rows=*/0, /*initial_value=*/0, /*absent=*/true);
         CHECK(table->index == kept->index && table->stride == kept->stride && table->reach == kept->reach);
 
+        /* The notes hold the original state of each key that the previous play used. */
         struct key_node *noted = key_order_from(saved->notes, INT64_MIN);
         while (noted != NULL) {
             restore(store, kept->sparse, noted->key, *(struct sql_note *)key_node_record(noted));
@@ -110,6 +112,7 @@ const struct sql_saved_table *sql_undo_find(const struct sql_undo *undo, const s
     return NULL;
 }
 
+/* Lists how the table differs from the set-up. A changed row appears twice: as removed, and as new. */
 void sql_undo_compare(const struct sql_saved_table *saved, struct store *store, struct sql_differences *out) {
     struct table *lent = &store->tables[saved->table.index];
     struct table *current = saved->index->table;

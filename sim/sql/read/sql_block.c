@@ -14,7 +14,8 @@ static const char ignored_statements[] =
     "grant|revoke|comment|raise|null|end|create role|create user|alter role|alter user|"
     "create extension|create schema|alter default privileges";
 
-/* Whether the condition searches the catalog for the name that the DDL behind it creates. */
+/* Recognizes IF NOT EXISTS (SELECT .. FROM pg_type WHERE typname = 'mood') THEN CREATE TYPE mood: the condition
+ * searches the catalog for the name that the DDL creates. */
 static bool tests_existence(struct sql_reader *reader, const struct sql_token *condition, const struct sql_token *ddl) {
     size_t opening_tokens = sql_phrase_at(condition, "if not exists (");
     if (opening_tokens == 0) {
@@ -60,7 +61,8 @@ static void add_ddl(struct sql_reader *reader, const struct sql_token *first, co
     }
 }
 
-/* Returns whether the block is plain. With `out`, it also parses the DDL. */
+/* Returns whether the DO block is plain: it has only DDL that is sure to be tried, and statements that ccsim
+ * ignores. With `out`, it also parses the DDL. */
 static bool read_body(struct sql_reader *reader, const struct sql_token *token, struct sql_statements *out) {
     /* Only the first DDL behind a BEGIN or an IF NOT EXISTS is sure to be tried. */
     bool allows_ddl = false;

@@ -42,7 +42,8 @@ static const char *log_of_line(const char *at, const char *end) {
     return is_postgres ? "PostgreSQL" : NULL;
 }
 
-/* A log may be quoted in comments. In a file with tables, the lines of an error below a prompt are no log either. */
+/* If the text is a server's log, returns the name of its format and sets *at to the line that shows it. Otherwise
+ * returns NULL. Log lines do not count in comments, or in a psql transcript that creates tables. */
 const char *sql_detect_log(const char *bytes, size_t length, const char **at) {
     const char *end = bytes + length;
     const char *format = NULL;
@@ -316,6 +317,7 @@ static bool ends_mysql_form(const struct sql_token *last) {
     return ends_inline_index(last);
 }
 
+/* Guesses the dialect from signs such as keywords. The dialect with the strongest kind of sign wins. */
 static enum sql_dialect find_dialect(const char *bytes, size_t length, bool counts_faint) {
     struct sql_lexer lexer = {.at = bytes, .end = bytes + length};
     if (sql_spec_begins(lexer)) {
@@ -324,14 +326,14 @@ static enum sql_dialect find_dialect(const char *bytes, size_t length, bool coun
 
     int weights[SQL_DIALECTS] = {0}; /* each has the bits FAINT, WEAK and STRONG of the signs that occur */
     /* A sliding window of tokens, with the latest first. */
-    struct sql_token last[] = {{.start = ""}, {.start = ""}, {.start = ""}, {.start = ""}, {.start = ""}};
-    while (sql_token_read(&lexer, &last[0])) {
-        count_listed_signs(last, weights);
-        count_other_signs(last, weights);
-        if (counts_faint && ends_mysql_form(last)) {
+    struct sql_token window[] = {{.start = ""}, {.start = ""}, {.start = ""}, {.start = ""}, {.start = ""}};
+    while (sql_token_read(&lexer, &window[0])) {
+        count_listed_signs(window, weights);
+        count_other_signs(window, weights);
+        if (counts_faint && ends_mysql_form(window)) {
             weights[SQL_MYSQL] |= FAINT;
         }
-        memmove(last + 1, last, sizeof last - sizeof *last);
+        memmove(window + 1, window, sizeof window - sizeof *window);
         lexer.dialect = weights[SQL_MYSQL] >= STRONG ? SQL_MYSQL : SQL_STANDARD; /* for the escapes in its strings */
     }
 

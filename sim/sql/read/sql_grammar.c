@@ -173,6 +173,7 @@ static const char *meant_keyword(struct sql_parser *parser, const struct sql_tok
         swapped[i - 1] = word[i];
         swapped[i] = word[i - 1];
         const char *other = text_nearest(swapped, keywords, COUNT);
+        /* The swap counts only if it gives exactly a keyword. */
         if (sql_same_name(other, swapped)) {
             nearest = other;
         }
@@ -445,7 +446,8 @@ static void add_token(struct tokens *tokens, struct sql_token token) {
 
 static void read_tokens(struct sql_parser *parser, struct sql_lexer lexer, struct tokens *tokens, bool in_comment);
 
-/* MySQL executes what a versioned comment holds. A dump's statements that save and restore settings are left out. */
+/* Reads the hints in a comment that begins with +, and the code in one that begins with !, which MySQL executes. If
+ * such code begins a statement, only CREATE is read, because dumps use the others to save and restore settings. */
 static void read_comment(struct sql_parser *parser, const struct sql_token *comment, struct tokens *tokens) {
     /* Only a block comment can hold hints or code. */
     if (comment->length < strlen("/*!*/") || comment->start[0] != '/') {
@@ -522,7 +524,7 @@ void sql_parser_open(struct sql_parser *parser, struct sql_parse *file, struct s
     struct tokens tokens = {0};
     read_tokens(parser, range, &tokens, /*in_comment=*/false);
 
-    /* The end has its place right behind the last token. */
+    /* Move `range` right behind the last token, to get the line and column for SQL_TOKEN_END. */
     if (tokens.count > 0) {
         const struct sql_token *last = &tokens.items[tokens.count - 1];
         range.at = last->start;
@@ -537,7 +539,7 @@ void sql_parser_open(struct sql_parser *parser, struct sql_parse *file, struct s
     parser->at = file->mistake->found ? parser->last : tokens.items;
     parser->statement = sql_arena_new(parser->arena, 1, sizeof *parser->statement);
     parser->statement->place = tokens.items[0].place;
-    parser->statement->traits.level = LEVEL_OWN;
+    parser->statement->traits.level = LEVEL_OWN; /* the statement names no level yet */
 }
 
 /* ---- Closing ---- */
@@ -613,6 +615,7 @@ static void audit_exprs(struct audit *audit, const struct sql_exprs *exprs, int 
     }
 }
 
+/* Walks the query's tree to refuse one that is too deep or too large. */
 static void audit_query(struct audit *audit, const struct sql_query *query, int depth) {
     depth += SQL_QUERY_LEVELS;
     if (query == NULL || !audit_enter_node(audit, query->place, depth)) {

@@ -168,6 +168,7 @@ static enum sql_mark_form form_of(const char *rest, const char *end) {
 struct sql_mark sql_mark_in_comment(struct sql_reader *reader, const struct sql_token *comment) {
     struct sql_mark mark = {.place = comment->place};
     const char *end = comment->start + comment->length;
+    /* Skip the comment's opening and any decoration, as in `-- === T1`. */
     const char *at = sql_behind_blanks(comment->start + strspn(comment->start, " \t-=*#/["));
     /* In a pgbench script, no comment names a session. */
     if (at >= end || sql_parse_is_pgbench(&reader->parse, comment->place)) {

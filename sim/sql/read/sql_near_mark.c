@@ -171,7 +171,8 @@ static bool has_unknown_setting(const char *line, bool has_weight) {
     return false;
 }
 
-/* A title and a name of up to three words, none of which is common in prose about transactions. Or T2 in brackets. */
+/* Whether the line resembles a heading: T2 alone, or a title such as "transaction" with a short name. The name may
+ * have no word that is common in prose, so "transaction is aborted" does not count. */
 static bool is_near_heading(const char *line) {
     static const char *const prose[] = {
         "is",       "are",      "was",       "has",   "have",     "can",       "may",        "must",     "will",
@@ -274,6 +275,7 @@ bool sql_near_mark_check(struct sql_reader *reader, const struct sql_comment *co
         char line[LINE_BYTES];
         char below[LINE_BYTES] = "";
         at = copy_line(at, end, line);
+        /* `at` is now at the line's end. The next line may be in this comment, or be a comment of its own. */
         bool has_comment_below = *at == '\n' && sql_begins_with(sql_behind_blanks(at + 1), "--");
         if (at < end || has_comment_below) {
             copy_line(at + 1, reader->lexer.end, below);

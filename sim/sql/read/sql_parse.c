@@ -97,6 +97,7 @@ static void read_savepoint(struct sql_parser *parser) { parser->statement->name 
 
 static void read_rollback(struct sql_parser *parser) {
     struct sql_statement *statement = parser->statement;
+    /* SQL Server writes ROLLBACK TRAN name, without TO. */
     bool has_name_without_to = sql_accept(parser, "transaction|tran|work") && sees_last_name(parser);
     if (!has_name_without_to && !sql_accept(parser, "to savepoint|to")) {
         read_ending(parser);
@@ -265,13 +266,13 @@ void sql_read_setting(struct sql_parser *parser) {
  * ccsim. */
 static void read_settings(struct sql_parser *parser) {
     struct sql_statement *statement = parser->statement;
-    const struct sql_statement blank = *statement;
-    struct sql_statement kept = blank;
+    const struct sql_statement initial = *statement;
+    struct sql_statement kept = initial;
     kept.command = SQL_NOTHING;
 
     do {
         struct sql_place place = parser->at->place;
-        *statement = blank;
+        *statement = initial;
         statement->is_local = sql_sees(parser, "local") && !sql_is_innodb(parser->written);
         sql_accept(parser, "session|local|global");
         sql_read_setting(parser);
@@ -346,6 +347,7 @@ static void read_set(struct sql_parser *parser) {
     }
 
     if (!sql_sees(parser, "isolation|read|deferrable|not deferrable|name")) {
+        /* This fails, and names the usual forms. */
         sql_expect(parser, "isolation level|read only|read write");
     }
     read_traits(parser);

@@ -38,6 +38,7 @@ static void read_assignments(struct sql_parser *parser, struct sql_query *query)
             assignment.name = sql_read_label(parser);
         }
         bool forbids_table = parser->running == SQL_POSTGRES || parser->running == SQL_SQLITE;
+        /* The note applies only if the file is written in the dialect that runs it. */
         if (assignment.table != NULL && forbids_table && parser->written == parser->running) {
             sql_values_note(parser->file->values, "the server rejects SET table.column. Write only the column");
         }
@@ -146,7 +147,7 @@ static void read_insert(struct sql_parser *parser, struct sql_query *query) {
     }
 
     if (!sql_accept(parser, "into")) {
-        parser->alias = parser->at; /* the next word may be a misspelt INTO */
+        parser->alias = parser->at; /* if the parse fails behind this word, sql_expected may suggest INTO */
     }
     query->target = sql_read_table(parser);
     sql_push(parser->arena, &query->sources, query->target);
@@ -170,6 +171,7 @@ static void read_insert(struct sql_parser *parser, struct sql_query *query) {
             query->conflict = SQL_CONFLICT_UPDATES;
             read_assignments(parser, query);
         } else {
+            /* DUPLICATE KEY UPDATE is listed only for the message. */
             sql_expect(parser, "conflict|duplicate key update");
             read_conflict(parser, query);
         }
@@ -244,11 +246,11 @@ static void read_delete(struct sql_parser *parser, struct sql_query *query) {
     bool begins_with_from = sql_accept(parser, "from");
     if (!begins_with_from) {
         note_mysql_form(parser, "a table right behind DELETE");
-        parser->alias = parser->at; /* the next word may be a misspelt FROM */
+        parser->alias = parser->at; /* if the parse fails behind this word, sql_expected may suggest FROM */
     }
 
     struct sql_source *target = sql_read_table(parser);
-    sql_accept(parser, ". *");
+    sql_accept(parser, ". *"); /* MySQL's DELETE t.* FROM t */
     if (begins_with_from) {
         const char *alias = sql_read_alias(parser);
         if (alias != NULL) {

@@ -173,6 +173,8 @@ static void skip_for_changed_type(struct sql_parser *parser, struct sql_skipped 
     sql_push(parser->arena, &parser->statement->skips, object);
 }
 
+/* Applies ALTER TYPE to an enum and to the columns that use it. RENAME VALUE is not modelled, so it makes ccsim skip
+ * their tables. */
 static void read_enum_change(struct sql_parser *parser, struct sql_enum *type) {
     if (sql_accept(parser, "rename to")) {
         type->name = sql_read_name(parser);

@@ -150,7 +150,8 @@ static struct sql_infix find_operator(struct sql_parser *parser) {
         foreign_tokens = count;
     }
 
-    if (foreign_tokens > 0 && !sql_phrase_at(token + 1, ",|from")) { /* otherwise the word is an alias */
+    /* Before a comma or FROM, the word is an alias, as in SELECT a div FROM t. */
+    if (foreign_tokens > 0 && !sql_phrase_at(token + 1, ",|from")) {
         refuse_operator(parser, foreign_tokens);
     }
     if (token->kind == SQL_TOKEN_PLACEHOLDER && *token->start == '?' && sql_has_postgres_values(dialect)) {
@@ -471,6 +472,7 @@ static struct sql_expr *read_escape(struct sql_parser *parser, struct sql_expr *
         return sql_node_text(parser, written->place, with_backslashes(parser->arena, pattern, *escape));
     }
 
+    /* The pattern cannot be rewritten. That is harmless only if it never uses the escape character. */
     bool pattern_lacks_escape = are_literals && strpbrk(pattern, escape) == NULL;
     if (!pattern_lacks_escape) {
         sql_stop_unmodelled(parser, place, "ccsim does not model ESCAPE with this pattern");
@@ -500,7 +502,7 @@ static struct sql_expr *read_compared(struct sql_parser *parser, struct sql_infi
     return compare(parser, infix.op, left, right);
 }
 
-/* In SQLite, any operand may follow IS, so x IS NULL + 1 compares x with a sum. */
+/* Starts behind IS. In SQLite, any operand may follow, so x IS NULL + 1 compares x with a sum. */
 static struct sql_expr *read_is(struct sql_parser *parser, int level, struct sql_expr *left) {
     bool negated = sql_accept(parser, "not");
     if (sql_accept(parser, "unknown")) {
@@ -533,7 +535,7 @@ static struct sql_expr *read_is(struct sql_parser *parser, int level, struct sql
     if (right->op == SQL_VALUE && right->value == SQL_NULL) {
         test = sql_expr_of(parser->arena, SQL_IS_NULL, left, NULL);
     } else if (is_true_or_false && may_test_truth) {
-        /* Both sides are negated, because NOT turns MySQL's numbers into truth values. */
+        /* x IS TRUE becomes (NOT x) IS FALSE. The NOT turns a number such as 5 into a truth value. */
         right->value = !right->value;
         test = sql_expr_of(parser->arena, SQL_SAME, negate(parser, left), right);
     } else {
@@ -570,6 +572,7 @@ static struct sql_expr *read_slice(struct sql_parser *parser, struct sql_expr *a
 /* Reads a term, and the casts, collations, time zones and slices behind it. */
 static struct sql_expr *read_postfix(struct sql_parser *parser) {
     struct sql_expr *expr = sql_read_term(parser);
+    /* A comma or a closing bracket ends the term at once, which saves the tests below. */
     while (!sql_sees(parser, ",|)")) {
         struct sql_column_definition cast = {0};
         /* In nextval('s'::regclass), the name stays a text. */
@@ -629,7 +632,7 @@ static struct sql_expr *read_prefix(struct sql_parser *parser) {
     if (sql_accept(parser, "-")) {
         struct sql_expr *zero = sql_node_value(parser, place, 0, SQL_INTEGER);
         struct sql_expr *negation = sql_expr_of(parser->arena, SQL_SUBTRACT, zero, read_at_level(parser, SQL_AT_SIGN));
-        negation->value = 1; /* tells -x from 0 - x */
+        negation->value = 1; /* a flag: this subtraction was written as -x, not as 0 - x */
         return negation;
     }
     if (sql_is_innodb(parser->written) && sql_accept(parser, "binary")) {
@@ -690,7 +693,7 @@ static struct sql_expr *read_at_level(struct sql_parser *parser, int min_level) 
     while (!sql_sees(parser, ",|)")) {
         struct sql_infix infix = find_operator(parser);
         if (infix.level < min_level) {
-            break;
+            break; /* the operator binds too loosely, or there is none (level 0) */
         }
         parser->at += infix.tokens;
         expr = negate_if(parser, infix.is_negated, read_infix(parser, infix, expr));

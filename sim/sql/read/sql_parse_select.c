@@ -145,6 +145,7 @@ static struct sql_source *read_source(struct sql_parser *parser) {
     } else {
         sql_forbid(parser, "(", "a join in brackets at this place");
         source = sql_read_table(parser);
+        /* A bracket behind the name makes it a call, unless it opens a hint of SQL Server. */
         if (sql_sees(parser, "(") && !sql_sees(parser, "( nolock|( updlock|( holdlock")) {
             sql_stop_unmodelled(parser, place,
                                 "ccsim does not model the function %.40s in FROM; write its rows with VALUES",
@@ -553,8 +554,8 @@ static void read_with(struct sql_parser *parser, struct sql_query *head) {
         sql_expect(parser, "as");
         sql_accept(parser, "materialized|not materialized");
         sql_expect(parser, "(");
-        bool may_change = parser->queries == 1; /* only in the WITH of the statement itself */
-        with.query = read_query(parser, may_change);
+        bool may_change_rows = parser->queries == 1; /* only in the WITH of the statement itself */
+        with.query = read_query(parser, may_change_rows);
         sql_expect(parser, ")");
         if (is_recursive) {
             sql_rewrite_recursion(parser, &with);

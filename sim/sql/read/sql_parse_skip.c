@@ -138,14 +138,15 @@ static void skip_other_table(struct sql_parser *parser, const struct sql_token *
 /* Completes the object for the index between `start` and the cursor. */
 static void describe_index(struct sql_parser *parser, const struct sql_definition *table, const struct sql_token *start,
                            const char *column, struct sql_skipped *object) {
+    /* Other indexes begin with UNIQUE or EXCLUDE. */
     bool allows_duplicates = sql_phrase_at(start, "key|index") > 0;
     object->kind = "index";
     if (table->kind == SQL_CREATE_INDEX || allows_duplicates) {
         const struct sql_token *name = behind(start, "index concurrently|index|key");
-        const char *schema;
+        const char *ignored_schema;
         object->name = NULL;
         if (!sql_token_is(name, "on")) {
-            object->name = path_at(parser, name, &schema);
+            object->name = path_at(parser, name, &ignored_schema);
         }
     }
 
@@ -155,7 +156,8 @@ static void describe_index(struct sql_parser *parser, const struct sql_definitio
         object->column = keys.items[0];
     }
 
-    /* Any index may be in a plan. Only a unique index makes a writer wait. */
+    /* A statement that names the first column may search the index. A unique index also affects every change,
+     * because it can make a writer wait. */
     object->uses = SQL_USE_NAME;
     if (!allows_duplicates) {
         object->uses |= SQL_USE_INSERT | SQL_USE_UPDATE | SQL_USE_DELETE;
@@ -182,9 +184,9 @@ static void skip_constraint(struct sql_parser *parser, const struct sql_definiti
                             const struct sql_token *start, const char *column) {
     struct sql_skipped object = {
         .kind = "constraint", .schema = table->schema, .table = table->name, .uses = SQL_USE_INSERT | SQL_USE_UPDATE};
-    const char *schema;
+    const char *ignored_schema;
     if (sql_token_is(start, "constraint") && is_name(start + 1)) {
-        object.name = path_at(parser, start + 1, &schema);
+        object.name = path_at(parser, start + 1, &ignored_schema);
         start += 2;
     }
     object.columns = names_in(parser, start, parser->at);
@@ -204,6 +206,7 @@ static void skip_constraint(struct sql_parser *parser, const struct sql_definiti
         add_skipped(parser, object);
         skip_parent_side(parser, start);
     } else {
+        /* Any other clause, such as a primary key, makes the whole table unusable. */
         add_skipped(parser, whole_table(table));
     }
 }
@@ -212,6 +215,7 @@ static void skip_constraint(struct sql_parser *parser, const struct sql_definiti
  * skipped, clears the mistake, and returns true. */
 bool sql_skip_property(struct sql_parser *parser, struct sql_definition *table, struct sql_clause clause,
                        struct sql_column_definition *column, bool is_type) {
+    /* These checks may record the mistake that is skipped below. `fallback` is the column's DEFAULT. */
     check_clause(parser, table, clause.alterations);
     if (parser->may_skip) {
         check_expr(parser, column->fallback, /*is_default=*/true, /*depth=*/0);
@@ -261,13 +265,14 @@ static void skip_trigger_switch(struct sql_parser *parser, const struct sql_defi
                                 const struct sql_token *start) {
     const struct sql_token *name = behind(start, "trigger");
     bool enables = sql_token_is(start, "enable");
+    /* ccsim does not run triggers. So an enabled trigger counts as a skipped object, and a disabled one does not. */
     struct sql_skipped object = {.kind = "trigger",
                                  .schema = table->schema,
                                  .table = table->name,
                                  .action = enables ? SQL_SKIP_RESUMES : SQL_SKIP_ENDS};
     if (!sql_phrase_at(name, "all|user")) {
-        const char *schema;
-        object.name = path_at(parser, name, &schema);
+        const char *ignored_schema;
+        object.name = path_at(parser, name, &ignored_schema);
     }
     add_skipped(parser, object);
 
@@ -293,6 +298,7 @@ void sql_skip_element(struct sql_parser *parser, struct sql_definition *table, s
     table->alterations.count = clause.alterations;
     parser->at = sql_phrase_find(clause.start, ",|)");
 
+    /* sql_phrase_at gives the number of matching tokens, or 0. */
     const struct sql_token *name = clause.start + sql_phrase_at(clause.start, "alter column|alter");
     bool alters_column = name != clause.start;
     if (alters_column && is_name(name) && sql_phrase_at(name + 1, "set default")) {
@@ -317,9 +323,9 @@ void sql_skip_element(struct sql_parser *parser, struct sql_definition *table, s
 /* ---- Statements ---- */
 
 /* Reads the events and the table of a trigger or a rule. SQL Server names the events behind the table. */
-static void read_events(struct sql_parser *parser, const struct sql_token *token, const char *before_table,
+static void read_events(struct sql_parser *parser, const struct sql_token *token, const char *keyword_before_table,
                         struct sql_skipped *object) {
-    const struct sql_token *table = behind(token, before_table);
+    const struct sql_token *table = behind(token, keyword_before_table);
     for (; token < table; token++) {
         if (sql_token_is(token, "insert")) {
             object->uses |= SQL_USE_INSERT;
@@ -330,6 +336,7 @@ static void read_events(struct sql_parser *parser, const struct sql_token *token
         } else if (sql_token_is(token, "truncate")) {
             object->uses |= SQL_USE_TRUNCATE;
         } else if (sql_token_is(token, "select")) {
+            /* A rule ON SELECT affects every use of the table. */
             object->uses |= SQL_USE_TABLE;
         }
         if (sql_phrase_at(token, "update of")) {
@@ -384,10 +391,10 @@ static void skip_object(struct sql_parser *parser) {
         text_add(&parser->file->mistake->message, "ccsim does not model this %s", object.kind);
     }
 
-    bool may_have_namesakes = object.uses == SQL_USE_CALL; /* they remain after DROP FUNCTION */
+    bool may_have_overloads = object.uses == SQL_USE_CALL; /* they remain after DROP FUNCTION */
     if (sql_token_is(parser->tokens, "create")) {
         object.action = SQL_SKIP_CREATES;
-    } else if (sql_token_is(parser->tokens, "drop") && !may_have_namesakes) {
+    } else if (sql_token_is(parser->tokens, "drop") && !may_have_overloads) {
         object.action = SQL_SKIP_ENDS;
     } else {
         object.action = SQL_SKIP_ALTERS;

@@ -397,7 +397,7 @@ static struct sql_expr *next_value(struct sql_parser *parser, struct sql_place p
 /* CAST(x AS t), MySQL's CONVERT(x, t) and CONVERT(x USING charset), and SQL Server's CONVERT(t, x). */
 static struct sql_expr *read_cast(struct sql_parser *parser) {
     bool type_first = sql_sees(parser, "convert") && parser->written == SQL_SQLSERVER;
-    sql_take(parser);
+    sql_take(parser); /* CAST or CONVERT */
     struct sql_column_definition cast = {.type.kind = SQL_TEXT};
     sql_expect(parser, "(");
     if (type_first) {

@@ -147,6 +147,7 @@ static void read_type_arguments(struct sql_parser *parser, const struct sql_toke
         }
         sql_accept(parser, "char|byte");
     } else {
+        /* The arguments of all other types are ignored. For interval(6), that changes nothing. */
         bool keeps_microseconds = parser->at->length == 1 && *parser->at->start == '6';
         if (type->kind == SQL_INTERVAL && !keeps_microseconds) {
             sql_values_note(parser->file->values, "ccsim does not round an interval to the precision of its type");
@@ -233,7 +234,8 @@ static void adapt_to_innodb(const struct sql_parser *parser, const struct sql_to
     }
 }
 
-/* The same name means different things in different products. */
+/* The same name means different things in different products. parser->written is the dialect of the file, and
+ * parser->running that of the product that runs it. */
 static void adapt_type(const struct sql_parser *parser, const struct sql_token *name, struct sql_type *type) {
     bool is_binary_string = type->keeps_case;
     if (is_binary_string) {
@@ -244,6 +246,7 @@ static void adapt_type(const struct sql_parser *parser, const struct sql_token *
     }
 
     if (type->form == SQL_FORM_BIT && !sql_is_innodb(parser->running) && parser->written != SQL_POSTGRES) {
+        /* As in SQL Server, this bit is a number, not a string of bits. */
         *type = (struct sql_type){.kind = SQL_INTEGER};
     }
     if (type->form == SQL_FORM_JSON) {

@@ -79,7 +79,8 @@ static bool is_versioned_comment(const struct sql_token *token) {
     return sql_begins_with(token->start, "/*!") || sql_begins_with(token->start, "/*M!");
 }
 
-/* The dollar quotes after AS or DO hold code, which is cleaned like the rest of the file. */
+/* Appends the text, and cleans the quoted and the unquoted parts each in their own way. The dollar quotes after AS
+ * or DO hold code, which a nested call cleans with `is_body` set. */
 static void add_tokens(struct sql_lexer lexer, bool is_body, struct text *out) {
     const char *done = lexer.at; /* the text up to here is in `out` */
     bool has_data = false;       /* the statement is a COPY FROM stdin */
@@ -145,6 +146,7 @@ static bool has_sql(const char *at, const char *end) {
     struct sql_token last = first;
     struct sql_token token;
     while (sql_token_read(&lexer, &token)) {
+        /* A mark is the first word with : or > right behind it, as in `T1: begin`. */
         bool follows_mark = last.start == first.start + first.length && strchr(":>", *last.start) != NULL;
         if (follows_mark && sql_parse_begins(&token)) {
             return true;

@@ -42,6 +42,8 @@ static bool is_in_own_dialect(const struct sql_parser *parser) {
     return parser->written == parser->running || (sql_is_innodb(parser->written) && sql_is_innodb(parser->running));
 }
 
+/* The first token that matches rejection->phrase, or NULL. A rule with a `start` applies only to statements that
+ * begin so. A rule without a phrase rejects the whole statement. */
 static const struct sql_token *find_rejected_token(const struct sql_parser *parser, const struct rejection *rejection) {
     const struct sql_token *token = parser->tokens;
     if (rejection->start != NULL && sql_phrase_at(token, rejection->start) == 0) {

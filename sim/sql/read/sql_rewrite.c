@@ -109,6 +109,7 @@ static struct sql_expr *last_number_of(struct sql_parser *parser, const struct s
 
     struct sql_expr *bound = test->args.items[1];
     if (test->op == SQL_LE) {
+        /* With i <= 9, the row 9 still passes the test, and yields 10. */
         bound = sql_expr_of(parser->arena, SQL_ADD, bound, step);
     }
 
@@ -122,7 +123,8 @@ static struct sql_expr *last_number_of(struct sql_parser *parser, const struct s
 /* A query that counts becomes generate_series. Under RECURSIVE, only a query with UNION can refer to itself. */
 void sql_rewrite_recursion(struct sql_parser *parser, struct sql_with *with) {
     const struct sql_query *query = with->query;
-    while (query->sources.count == 1 && query->sources.items[0]->query != NULL) { /* UNION without ALL, or with LIMIT */
+    /* The parser wraps a UNION in a SELECT if it lacks ALL or has a LIMIT. Look inside. */
+    while (query->sources.count == 1 && query->sources.items[0]->query != NULL) {
         query = query->sources.items[0]->query;
     }
     if (query->verb != SQL_UNION || parser->file->mistake->found) {

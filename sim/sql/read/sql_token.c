@@ -380,11 +380,12 @@ static inline const char *scan_sign(const char *at, const char *end, enum sql_to
     return symbol_end(at, end);
 }
 
-/* Sets the kind, and returns the end of the token, or NULL if it has none. `joined`: no space precedes it. */
+/* Sets the kind, and returns the end of the token, or NULL for an unclosed quote or comment. `joined` says that no
+ * space precedes the token. */
 static const char *scan(const struct sql_lexer *lexer, bool joined, enum sql_token_kind *kind) {
     const char *at = lexer->at;
     const char *end = lexer->end;
-    if (*at == ',' || *at == '(' || *at == ')' || *at == ';') { /* half of the tokens of a dump */
+    if (*at == ',' || *at == '(' || *at == ')' || *at == ';') { /* first, because they are so frequent */
         *kind = SQL_TOKEN_SYMBOL;
         return at + 1;
     }

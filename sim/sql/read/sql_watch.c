@@ -19,7 +19,8 @@ static bool continues_sentence(const char *name) {
     return length == 0;
 }
 
-/* A query has a table, a function or a value. If it has only one word after SELECT, it goes on in the next line. */
+/* Tells a query from prose that begins with "select" or "with". A query has a table, a call or a value. A single
+ * word after SELECT counts too, because the query may go on in the next line. */
 static bool looks_like_query(const char *query) {
     size_t length = strlen(query);
     bool ends_like_sentence = strchr(".!?", query[length - 1]) != NULL;
