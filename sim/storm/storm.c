@@ -181,6 +181,7 @@ static void add_sql_violations(const struct storm *storm, size_t job, struct tex
     }
 }
 
+/* Simulates and judges the job's world. Adds a line to `wrong` for each violation. */
 static struct found run_world(const struct storm *storm, size_t job, struct text *wrong) {
     struct storm_world world;
     SCOPED_TEXT(replay);
@@ -196,6 +197,7 @@ static struct found run_world(const struct storm *storm, size_t job, struct text
     found.breaks_real_time = found.has_sites && result.stale_reads + result.causal_reverses > 0;
     judge(&world.spec, &result, &found, wrong);
 
+    /* A sample of the worlds runs again, to check that the result is reproducible. */
     if (world_of(storm, job) % REPEATED_ONE_IN == 0) {
         found.repeated = true;
         repeat(&world.spec, &result, wrong);
@@ -415,7 +417,7 @@ static bool add_real_time_catches(const char *name, const struct score *score, s
 }
 
 /* Tells how often the checks have caught a canary. Returns false if they never did, except with --world or
- * --workload: the user's workload may have no conflicts. */
+ * --workload: the user's workload may have no conflicts. A canary is an algorithm that is unsafe on purpose. */
 static bool add_catches(const struct storm_request *request, const char *name, const struct score *score,
                         struct text *out) {
     if (score->caught > 0) {

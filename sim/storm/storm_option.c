@@ -125,6 +125,7 @@ static void draw_call(const struct option *option, struct stream *stream, struct
 
 /* Adds a random value as text. Returns false if the option keeps its default. */
 bool storm_option_draw(const struct option *option, struct stream *stream, struct text *out) {
+    /* Every option uses this draw. Moving it below the return would change the world that a seed gives. */
     bool wants_unlimited = storm_chance(stream, 0.5);
     if (option->flags & OPTION_OPTIONAL) {
         return false;

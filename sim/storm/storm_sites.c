@@ -119,7 +119,7 @@ void storm_sites_draw(struct storm_world *world, const struct storm_subject *sub
     sites->count = storm_between(&stream, 2, count_max);
 
     if (!wanted || !adapt_algorithm(world, subject->settings)) {
-        sites->count = 0;
+        sites->count = 0; /* the world is not distributed after all */
     } else if (world->point != NULL) {
         *sites = world->point->spec.sites; /* a config's workload may name sites, so they cannot be random */
     } else {

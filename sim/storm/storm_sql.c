@@ -81,7 +81,8 @@ static const char *const queries[] = {
     "DELETE FROM member WHERE seat = $s",
     "DELETE FROM team WHERE id = $t"};
 
-/* A statement that not every dialect has. */
+/* A statement that not every dialect has. add_pattern later replaces $m, $t and $s with a random member, team and
+ * seat. */
 static const char *dialect_statement(struct stream *stream, enum sql_dialect dialect) {
     static const char *const locking[] = {"SELECT points FROM member WHERE id = $m FOR UPDATE",
                                           "SELECT id FROM member WHERE team = $t FOR UPDATE"};
@@ -120,7 +121,8 @@ enum session_state { SESSION_IDLE, SESSION_BEGUN, SESSION_SAVED };
 
 static const char *next_statement(struct stream *stream, enum sql_dialect dialect, enum session_state *state) {
     bool is_microsoft = dialect == SQL_SQLSERVER;
-    /* One draw serves all tests below, so their thresholds are cumulative. */
+    /* One draw serves all tests below. After a BEGIN, for example, 0 to 0.22 commits, 0.22 to 0.25 rolls back, and
+     * 0.25 to 0.35 sets a savepoint. */
     double choice = stream_unit(stream);
     if (*state == SESSION_IDLE && choice < 0.8) {
         *state = SESSION_BEGUN;
@@ -287,7 +289,7 @@ struct storm_sql_outcome storm_sql_play(const struct storm_subject *subject, str
     }
 
     if (mistake.found) {
-        /* storm_sql_tell prints one line above the file. */
+        /* Add 1 to the line, because the user sees the file from storm_sql_tell, which prints one line above it. */
         text_add(wrong, "refuses line %u of its SQL: %s\n", (unsigned)mistake.place.line + 1,
                  text_string(&mistake.message));
     }

@@ -33,6 +33,7 @@ static const char *find_point(const struct storm_workload *workload, const struc
     size_t points = experiment_facts(workload->config)->points;
     const char *obstacle = NULL;
     for (size_t i = 0; i < points; i++) {
+        /* Wrap around at the last point. `start` is reduced first, so that the sum cannot overflow. */
         size_t number = (size_t)((start % points + i) % points);
         experiment_point(workload->config, number, point);
         if (workload->needs_sites && geography_count(&point->spec) == 1) {

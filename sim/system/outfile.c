@@ -81,7 +81,7 @@ bool outfile_open(struct outfile *file, const char *folder, const char *name) {
         number++;
         text_clear(&temporary);
         text_add(&temporary, "%s/.ccsim-%ld-%u%.5s.tmp", folder, (long)getpid(), number, extension);
-        file->temporary = temporary.bytes;
+        file->temporary = temporary.bytes; /* on success, the file owns these bytes */
         file->error = create_locked(file);
     } while (file->error == EEXIST);
 
@@ -285,7 +285,7 @@ bool outfile_make_folder(const char *folder, bool *created) {
     *created = false;
     /* Like mkdir -p: for a/b/c, create a, a/b and a/b/c. */
     for (size_t end = 1; end <= length; end++) {
-        bool ends_parent = folder[end] == '/' && end + 1 < length;
+        bool ends_parent = folder[end] == '/' && end + 1 < length; /* a trailing slash ends no parent */
         bool ends_path = end == length;
         if (!ends_parent && !ends_path) {
             continue;

@@ -58,6 +58,7 @@ static double estimate_rest_seconds(const struct progress *progress, double elap
 }
 
 void progress_show(struct progress *progress, size_t settled) {
+    /* No line begins if progress is switched off, or if the last line is still recent. */
     if (!progress_begin_line(progress)) {
         return;
     }

@@ -156,7 +156,7 @@ static void worker_start(struct worker_pool *pool, struct worker *worker) {
         worker_prepare(pool, worker, parent);
         close(orders[WRITE_END]);
         close(answers[READ_END]);
-        worker_main(pool->order, orders[READ_END], answers[WRITE_END]);
+        worker_main(pool->order, orders[READ_END], answers[WRITE_END]); /* never returns */
     }
 
     int failure = process < 0 ? errno : 0;
@@ -230,6 +230,7 @@ static void take_answers(struct worker_pool *pool, struct worker *worker) {
             break;
         }
 
+        /* A worker answers its jobs in order, so this answer removes the first job of its batch. */
         CHECK(worker->batch.count > 0 && head.job == worker->batch.first);
         worker->batch.first++;
         worker->batch.count--;

@@ -90,6 +90,7 @@ static void acl87_draw(void *raw_state, const struct draw *draw, void *raw_argum
     arguments->rollback = stream_chance(draw->stream, options->rollback);
     arguments->reads = (uint8_t)reads;
 
+    /* An access packs a key and a write flag. writes_end is the index behind the last access that writes. */
     arguments->writes = 0;
     arguments->writes_end = 0;
     for (size_t i = 0; i < reads; i++) {
@@ -120,6 +121,7 @@ static bool next_write(const struct acl87_state *state, const struct acl87_argum
     return false;
 }
 
+/* Reads all pages first, and then writes some of them. */
 static void acl87_next(void *raw_state, const void *raw_arguments, void *raw_registers, const struct reply *reply,
                        struct step *step) {
     const struct acl87_state *state = raw_state;
@@ -140,6 +142,7 @@ static void acl87_next(void *raw_state, const void *raw_arguments, void *raw_reg
     if (registers->at < arguments->reads) {
         step_select(step, state->pages, access_key(arguments->accesses[registers->at]), LOCKING_NONE);
         registers->at++;
+        /* The final read takes the transaction's last lock, unless a write follows. */
         step->last_lock = registers->at == arguments->reads && arguments->writes == 0;
         return;
     }

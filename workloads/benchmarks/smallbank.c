@@ -229,7 +229,8 @@ static int64_t seen_total(const struct smallbank_registers *registers) {
     return row_balance(registers->seen[SAVINGS]) + row_balance(registers->seen[CHECKING]);
 }
 
-/* Returns the change of the packed row: the amount, plus 1 for the change counter. */
+/* Returns the change of the packed row: the amount, plus 1 for the change counter. A row's value is its balance
+ * times UNIT, plus the number of its changes. */
 static int64_t row_gain(const struct smallbank_arguments *arguments, const struct smallbank_registers *registers,
                         const struct smallbank_statement *statement) {
     int64_t gain = 0;
@@ -398,6 +399,7 @@ static void smallbank_audit(const void *raw_state, const struct store *store, st
     const struct smallbank_state *state = raw_state;
     bool promote = state->options.write_check == WRITE_CHECK_PROMOTE;
     audit->verdict = AUDIT_OK;
+    /* The weakest level that rules out a contradiction. Promoting the cheque's read to a write makes SI enough. */
     audit->level = promote ? LEVEL_SI : LEVEL_SER;
 
     if (state->books.contradictions > 0) {
@@ -415,7 +417,7 @@ static void smallbank_audit(const void *raw_state, const struct store *store, st
                  "the savings accounts hold %" PRId64 " more than was put into them, the checking accounts %" PRId64,
                  row_balance(savings_surplus), row_balance(checking_surplus));
         audit->verdict = AUDIT_BROKEN;
-        audit->level = LEVEL_RR; /* the level that invariant 1 needs */
+        audit->level = LEVEL_RR; /* the weakest level that keeps the sums right */
     }
 }
 

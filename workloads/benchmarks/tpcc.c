@@ -308,7 +308,8 @@ static void tpcc_committed(void *raw_state, const void *raw_arguments, const voi
         break;
     case TPCC_PAYMENT:
         books->paid += arguments->amount;
-        /* D_YTD shares a value with the next order number, whose bits begin at TPCC_ORDER_ONE. */
+        /* A district's value holds its takings (D_YTD) below TPCC_ORDER_ONE, and its next order number above. The
+         * takings must not carry into that number. */
         CHECK_MSG(books->paid < TPCC_ORDER_ONE / 2, "a district's D_YTD has run out of room");
         break;
     case TPCC_DELIVERY:

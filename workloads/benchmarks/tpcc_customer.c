@@ -46,6 +46,7 @@ static void pay(const struct tpcc_run *run, int64_t place) {
     }
 }
 
+/* A stage is named after the statement whose reply has just arrived. */
 void tpcc_payment(const struct tpcc_run *run) {
     const struct tpcc_arguments *arguments = run->arguments;
     const struct tpcc_state *state = run->state;
@@ -76,6 +77,7 @@ void tpcc_payment(const struct tpcc_run *run) {
         break;
     case PAYMENT_PAID:
         registers->stage = PAYMENT_END;
+        /* An INSERT has the fields of an UPDATE, so fill it as one and change the kind. */
         step_update(run->step, state->history, arguments->history, VALUE_SET, arguments->amount);
         run->step->kind = STEP_INSERT;
         run->step->last_lock = true;
@@ -96,7 +98,8 @@ size_t tpcc_footprint(const void *raw_state, const void *raw_arguments, struct f
     footprint_add_row(&footprint, state->warehouse, tpcc_warehouse_key(arguments->warehouse), FOOTPRINT_WRITE);
     footprint_add_row(&footprint, state->district, tpcc_district_key(arguments->district), FOOTPRINT_WRITE);
 
-    /* `customer` is a place in the order of last names, or with by_name the number of a last name. */
+    /* A district's customers are stored sorted by last name, and a place is an index in that order.
+     * arguments->customer is such a place. With by_name, it is the number of a last name instead. */
     int64_t place = arguments->customer;
     if (arguments->by_name) {
         int64_t first = state->first_of_name[arguments->customer];
@@ -151,6 +154,7 @@ static void read_lines(const struct tpcc_run *run) {
                                .last_lock = true};
 }
 
+/* A stage is named after the statement whose reply has just arrived. */
 void tpcc_order_status(const struct tpcc_run *run) {
     const struct tpcc_state *state = run->state;
     struct tpcc_registers *registers = run->registers;

@@ -72,6 +72,7 @@ static void give_names(struct tpcc_state *state, struct stream *stream) {
         count_of_name[name]++;
     }
 
+    /* A counting sort: the customers with one name get the places from first_of_name[name] on. */
     for (int64_t name = 0; name < state->names; name++) {
         state->first_of_name[name + 1] = (uint16_t)(state->first_of_name[name] + count_of_name[name]);
     }
@@ -158,12 +159,12 @@ static uint64_t draw_warehouse(const struct tpcc_state *state, const struct tpcc
     return (arguments->warehouse + distance) % warehouses;
 }
 
-static uint32_t draw_place(const struct tpcc_state *state, struct stream *stream) {
+static uint32_t draw_customer_place(const struct tpcc_state *state, struct stream *stream) {
     return state->place_of_id[nurand_draw(&state->draw_customer, stream)];
 }
 
 static void draw_customer(const struct tpcc_state *state, struct stream *stream, struct tpcc_arguments *arguments) {
-    uint32_t place = draw_place(state, stream);
+    uint32_t place = draw_customer_place(state, stream);
     uint32_t name = (uint32_t)nurand_draw(&state->draw_name, stream);
     arguments->by_name = stream_chance(stream, state->options.by_name);
     arguments->customer = arguments->by_name ? name : place;
@@ -188,7 +189,7 @@ static void sort_lines(struct tpcc_line *lines, int count) {
 }
 
 static void draw_new_order(const struct tpcc_state *state, struct stream *stream, struct tpcc_arguments *arguments) {
-    arguments->customer = draw_place(state, stream);
+    arguments->customer = draw_customer_place(state, stream);
     arguments->fails = stream_chance(stream, state->options.rollback);
     arguments->line_count = (uint8_t)draw_between(stream, TPCC_LINES_MIN, TPCC_LINES_MAX);
 

@@ -106,6 +106,7 @@ static void insert_line(const struct tpcc_run *run) {
     run->step->last_lock = run->registers->at == run->arguments->line_count;
 }
 
+/* Each case handles the reply to the previous statement, and fills the next one. The helpers set the stage too. */
 void tpcc_new_order(const struct tpcc_run *run) {
     const struct tpcc_arguments *arguments = run->arguments;
     struct tpcc_state *state = run->state;
@@ -125,6 +126,7 @@ void tpcc_new_order(const struct tpcc_run *run) {
     case NEW_DISTRICT:
         take_order_number(run);
         registers->stage = NEW_COUNTED;
+        /* Adding TPCC_ORDER_ONE raises the district's next order number by 1. */
         step_update(run->step, state->district, tpcc_district_key(arguments->district), VALUE_ADD, TPCC_ORDER_ONE);
         break;
     case NEW_COUNTED:
@@ -265,6 +267,8 @@ static void credit_customer(const struct tpcc_run *run) {
     run->step->last_lock = run->registers->at == TPCC_DISTRICTS;
 }
 
+/* A stage is named after the statement whose reply has just arrived. A statement may find no row because another
+ * Delivery was faster. The district is then skipped. */
 void tpcc_delivery(const struct tpcc_run *run) {
     struct tpcc_registers *registers = run->registers;
     switch ((enum delivery_stage)registers->stage) {

@@ -197,10 +197,11 @@ static void draw_requests(const struct ycsb_state *state, struct stream *stream,
     for (size_t i = 0; i < count; i++) {
         enum kind kind = draw_kind(&limits, &local);
         store_prefetch_dense(usertable, ranks[i]);
+        /* A request packs its key above its kind. An insert gets its key only when it runs. */
         uint32_t request = (uint32_t)(ranks[i] + PROGRAM_FIRST_KEY) << KIND_BITS | kind;
         arguments->requests[i] = kind == KIND_INSERT ? INSERT_REQUEST : request;
 
-        /* No branch here: the CPU cannot predict a random choice. */
+        /* These additions compile without a branch. An `if` on the random kind would often be mispredicted. */
         updates += kind == KIND_UPDATE ? 1 : 0;
         inserts += kind == KIND_INSERT ? 1 : 0;
     }
@@ -396,6 +397,7 @@ static void ycsb_audit(const void *raw_state, const struct store *store, struct 
     const struct ycsb_options *options = &state->options;
 
     audit->verdict = AUDIT_OK;
+    /* audit->level is the weakest isolation level that guarantees what is checked. */
     audit->level = LEVEL_RC;
     if (options->update != UPDATE_BLIND) { /* blind writes leave no sum to check */
         audit_increments(audit, state->usertable, state->updates,

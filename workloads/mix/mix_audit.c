@@ -55,6 +55,7 @@ static void check_invariant(const struct mix_invariant *invariant, const struct 
     for (size_t i = 0; i < invariant->term_count; i++) {
         const struct mix_invariant_term *term = &invariant->terms[i];
         int64_t value = 0;
+        /* term->of is the index of a transaction type for commits(), and of a table for all other measures. */
         if (term->measure == MIX_COMMITS) {
             value = (int64_t)commits[term->of];
         } else if (!measure(&store->tables[term->of], term->measure, &value)) {

@@ -78,7 +78,7 @@ static void draw_different(const struct mix_variable *variable, struct stream *s
                 row = fallback++;
             }
             draws++;
-        } while (!taken_add(&taken, row));
+        } while (!taken_add(&taken, row)); /* false: the row was taken already */
         values[variable->slot + i] = row;
     }
 }

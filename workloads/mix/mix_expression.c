@@ -61,6 +61,7 @@ static bool read_variable(struct mix_scope *scope, int *variable, int64_t *eleme
         return read_index(reader, found, element);
     }
 
+    /* A single value has the count 0. A set needs no index inside an `each` over any set of the same size. */
     *of_set = found->count > 0;
     bool matches_loop = found->count == scope->loop_count;
     if (*of_set && !matches_loop) {
@@ -119,13 +120,13 @@ static bool read_seen(struct mix_scope *scope, struct mix_term *term) {
         return false;
     }
 
-    size_t found;
-    const struct mix_memory *memory = find_memory(scope, table, variable, &found);
+    size_t tables_read;
+    const struct mix_memory *memory = find_memory(scope, table, variable, &tables_read);
     const char *name = scope->type->variables.items[variable].name;
-    if (found == 0) {
+    if (tables_read == 0) {
         return fail_unread(scope, at, name, table);
     }
-    if (found > 1) {
+    if (tables_read > 1) {
         return mix_fail(reader, at, "`%s` was read in several tables: write `$%s.%s`", name,
                         reader->mix->tables.items[memory->table].name, name);
     }
@@ -294,6 +295,7 @@ bool mix_read_value(struct mix_scope *scope, struct mix_sum *sum, struct mix_sum
         return mix_read_sum(scope, sum);
     }
 
+    /* A sum is a slice of the type's terms. `source` gets the next term, and `sum` all that follow. */
     source->first = (uint32_t)scope->type->terms.count;
     struct mix_term row = {.sign = 1};
     if (!read_term(scope, &row)) {
@@ -345,22 +347,22 @@ bool mix_sees_predicate(struct mix_reader *reader) {
 static bool set_bound(struct mix_scope *scope, struct mix_instruction *statement, const struct mix_test *test,
                       const char *at) {
     struct mix_reader *reader = scope->reader;
-    bool low = test->operator== CONDITION_GE || test->operator== CONDITION_EQ;
-    bool high = test->operator== CONDITION_LE || test->operator== CONDITION_EQ;
-    if (!low && !high) {
+    bool sets_low = test->operator== CONDITION_GE || test->operator== CONDITION_EQ;
+    bool sets_high = test->operator== CONDITION_LE || test->operator== CONDITION_EQ;
+    if (!sets_low && !sets_high) {
         return mix_fail(reader, at, "ids are tested with = <= >=, or by their remainder (id%%2=0)");
     }
 
-    bool repeats_low = low && mix_is_given(statement->low);
-    bool repeats_high = high && mix_is_given(statement->high);
+    bool repeats_low = sets_low && mix_is_given(statement->low);
+    bool repeats_high = sets_high && mix_is_given(statement->high);
     if (repeats_low || repeats_high) {
         return mix_fail(reader, at, "the ids are bounded on this side already");
     }
 
-    if (low) {
+    if (sets_low) {
         statement->low = test->right;
     }
-    if (high) {
+    if (sets_high) {
         statement->high = test->right;
     }
     return true;

@@ -157,7 +157,8 @@ static bool is_known(const struct footprint_builder *builder, struct mix_sum sum
     return true;
 }
 
-/* Conditions are assumed to hold. A key or a range that depends on a value read is assumed to miss the row. */
+/* Conditions are assumed to hold. A key or a range that depends on a value read is assumed to miss the row. Returns
+ * true if the instruction writes the row `key` under these assumptions. */
 static bool may_write(const struct footprint_builder *builder, const struct mix_instruction *instruction,
                       const struct table *table, int64_t key) {
     if (instruction->code != MIX_STATEMENT || instruction->form.kind == STEP_SELECT ||
@@ -197,7 +198,8 @@ static bool is_branch(enum mix_code code) { return code == MIX_IF || code == MIX
 
 static bool ends_transaction(enum mix_code code) { return code >= MIX_THEN; }
 
-/* Walks through the rest of the transaction, and through both sides of each later branch. */
+/* Walks through the rest of the transaction, and through both sides of each later branch. Returns true if a
+ * statement there may write the row. */
 bool mix_writes_again(const void *raw_state, const void *raw_arguments, const void *raw_registers,
                       const struct table *table, int64_t key) {
     const struct mix_state *state = raw_state;
@@ -223,7 +225,8 @@ bool mix_writes_again(const void *raw_state, const void *raw_arguments, const vo
             return false;
         }
 
-        /* The current statement has written its row, so its own `else` does not run. */
+        /* An `else` runs only if its statement finds no row. The statement that has just run has written one, so
+         * skip an `else` directly behind it. */
         bool is_own_else = instruction->code == MIX_ELSE && at == registers->at && builder.round == registers->round;
         bool is_certain_jump = instruction->code == MIX_JUMP && is_certain;
         if (is_own_else || is_certain_jump) {

@@ -231,6 +231,8 @@ static bool check_name(struct mix_reading *reading, size_t header, const char *n
 
 /* ---- Tables ---- */
 
+/* Parses a section [table NAME]. `header` is the index of the entry with that heading. A table with a faulty option
+ * is still added, so that the steps can name it. */
 static void read_table(struct mix_reading *reading, size_t header, const char *name) {
     struct mix *mix = reading->reader.mix;
     struct table_settings settings = {.rows = 1000}; /* lets parsing continue if `rows` is missing */
@@ -310,6 +312,8 @@ static void check_declaration(struct mix_reading *reading, size_t header, const 
     }
 }
 
+/* Parses a section [transaction NAME]. `header` is the index of the entry with that heading. mix_fail only records
+ * an error, so parsing goes on and finds further ones. */
 static void read_type(struct mix_reading *reading, size_t header, const char *name) {
     struct mix *mix = reading->reader.mix;
     struct type_settings settings = {0};

@@ -84,7 +84,8 @@ static void negate_sum(struct mix_type *type, struct mix_sum sum) {
     }
 }
 
-/* Parses the value to write: `5`, `+=n`, `-=n`, `$b+1` or `@b+1`. The default is the transaction's number. */
+/* Parses the value to write: `5`, `+=n`, `-=n`, `$b+1` or `@b+1`. The default is the transaction's number. `takes`
+ * has a bit for each piece of syntax that this kind of statement allows. */
 static bool read_value(struct mix_scope *scope, struct mix_instruction *statement, unsigned takes) {
     struct mix_reader *reader = scope->reader;
     if (!mix_take(reader, ",")) {
@@ -99,7 +100,8 @@ static bool read_value(struct mix_scope *scope, struct mix_instruction *statemen
     if (!subtracts && !mix_take(reader, "+=")) {
         return mix_read_value(scope, &statement->operand, &statement->source);
     }
-    if ((takes & CHANGE) == 0) {
+    bool has_old_value = (takes & CHANGE) != 0;
+    if (!has_old_value) {
         return mix_fail(reader, at, "a row that is inserted has no value to add to");
     }
 
@@ -241,7 +243,8 @@ static bool read_modifier(struct mix_scope *scope, struct mix_instruction *state
     }
 
     if (take_patience(reader, &statement->form)) {
-        if ((takes & PATIENCE) == 0) {
+        bool allows_nowait_or_skip = (takes & PATIENCE) != 0;
+        if (!allows_nowait_or_skip) {
             return mix_fail(reader, at, ":nowait and :skip are allowed only after u and s");
         }
         return true;
@@ -284,6 +287,7 @@ static bool read_binding(struct mix_scope *scope, struct mix_instruction *statem
     }
     variable->source = MIX_FOUND;
     variable->table = statement->table;
+    /* The id is known only at run time, so it gets one of the `held` slots, as the value of a sequence does. */
     variable->slot = (uint16_t)scope->type->held_count++;
     if (scope->type->held_count > MIX_HELD_MAX) {
         return mix_fail(reader, at, "a transaction has at most %d sequences and found rows", MIX_HELD_MAX);
@@ -316,9 +320,10 @@ static bool read_arguments(struct mix_scope *scope, struct mix_instruction *stat
     return mix_expect(reader, ")");
 }
 
+/* Parses a statement behind its letter. `kind` is the letter's index in `statements`. */
 static bool read_statement(struct mix_scope *scope, size_t kind) {
     struct mix_reader *reader = scope->reader;
-    unsigned takes = statements[kind].takes;
+    unsigned takes = statements[kind].takes; /* a bit for each piece of syntax that it allows */
     struct mix_instruction statement = {.code = MIX_STATEMENT,
                                         .found = NO_SLOT,
                                         .seen = {NO_SLOT},
@@ -490,6 +495,7 @@ static bool read_if(struct mix_scope *scope, int depth) {
     return good;
 }
 
+/* Parses the rest of `each SET (STEPS)`. Emits MIX_EACH, the body, and a MIX_AGAIN that jumps back. */
 static bool read_each(struct mix_scope *scope, int depth) {
     struct mix_reader *reader = scope->reader;
     char name[MIX_NAME_MAX + 1];
@@ -515,7 +521,7 @@ static bool read_each(struct mix_scope *scope, int depth) {
     size_t again = emit_code(scope, MIX_AGAIN);
     scope->type->program.items[again].target = (uint32_t)loop + 1; /* the first instruction of the body */
     scope->loop_count = 0;
-    patch_jump(scope, loop);
+    patch_jump(scope, loop); /* the target of MIX_EACH is the instruction behind the loop */
     return good;
 }
 
@@ -649,6 +655,8 @@ static void imply_connect(struct mix_scope *scope) {
     }
 }
 
+/* Parses steps up to the closing bracket or the end. At the top level, a faulty step is reported and skipped, so the
+ * result can be true after an error. */
 static bool read_steps(struct mix_scope *scope, int depth) {
     struct mix_reader *reader = scope->reader;
     bool is_in_brackets = depth > 0;
@@ -674,6 +682,7 @@ static bool read_steps(struct mix_scope *scope, int depth) {
             scope->has_skipped_step = true;
         }
 
+        /* A type with several connections takes the further ones after its first step. Later calls do nothing. */
         if (!is_in_brackets && !has_ended) {
             imply_connect(scope);
         }

@@ -145,7 +145,7 @@ static bool read_hot(struct mix_reader *reader, struct mix_variable *variable) {
     if (!read_rows(reader, variable) || !mix_expect(reader, ",")) {
         return false;
     }
-    if (!read_share(reader, ",)", &variable->share) || !mix_expect(reader, ",")) {
+    if (!read_share(reader, /* ends at one of */ ",)", &variable->share) || !mix_expect(reader, ",")) {
         return false;
     }
 
@@ -206,7 +206,7 @@ static bool read_source(struct mix_reader *reader, struct mix_variable *variable
         return false;
     }
     for (size_t i = 0; i < SOURCES; i++) {
-        words[i] = sources[i].word;
+        words[i] = sources[i].word; /* for the suggestion below */
         if (strcasecmp(word, sources[i].word) == 0) {
             return mix_expect(reader, "(") && sources[i].read(reader, variable) && mix_expect(reader, ")");
         }
@@ -242,6 +242,7 @@ static bool read_excluded(struct mix_reader *reader, const struct mix_type *type
     return true;
 }
 
+/* Parses what may follow a draw, as in `uniform(T) not a b sorted`. Checks that the range has enough rows. */
 static bool read_not_and_sorted(struct mix_reader *reader, const struct mix_type *type, struct mix_variable *variable) {
     const char *at = reader->at;
     while (mix_take_word(reader, "not")) {

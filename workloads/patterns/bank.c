@@ -48,7 +48,15 @@ struct bank_arguments {
 };
 
 enum { FIRST_ACCOUNT, SECOND_ACCOUNT }; /* in the order of access */
-enum stage { STAGE_BEGIN, STAGE_READ, STAGE_DECIDE, STAGE_WRITE, STAGE_WRITE_NEXT, STAGE_AUDIT, STAGE_END };
+enum stage {
+    STAGE_BEGIN,
+    STAGE_READ_SECOND,
+    STAGE_DECIDE,
+    STAGE_WRITE_FIRST,
+    STAGE_WRITE_SECOND,
+    STAGE_AUDIT,
+    STAGE_END
+};
 
 struct bank_registers {
     int64_t seen[2]; /* the balances read; an audit keeps its total in seen[0] */
@@ -183,10 +191,10 @@ static void begin(const struct bank_state *state, const struct bank_arguments *a
                               .scan = true,
                               .last_lock = true};
     } else if (state->options.access == ACCESS_INCREMENT) {
-        registers->stage = STAGE_WRITE_NEXT;
+        registers->stage = STAGE_WRITE_SECOND;
         write_account(state, arguments, registers, FIRST_ACCOUNT, step);
     } else {
-        registers->stage = STAGE_READ;
+        registers->stage = STAGE_READ_SECOND;
         read_account(state, arguments, FIRST_ACCOUNT, step);
     }
 }
@@ -198,10 +206,10 @@ static void decide(const struct bank_state *state, const struct bank_arguments *
     if (options->overdraft == OVERDRAFT_REFUSED && registers->seen[arguments->payer_index] < arguments->amount) {
         step_end_rollback(step);
     } else if (!distribution_is_zero(&options->app_time)) {
-        registers->stage = STAGE_WRITE;
+        registers->stage = STAGE_WRITE_FIRST;
         step_think(step, &options->app_time);
     } else {
-        registers->stage = STAGE_WRITE_NEXT;
+        registers->stage = STAGE_WRITE_SECOND;
         write_account(state, arguments, registers, FIRST_ACCOUNT, step);
     }
 }
@@ -228,7 +236,7 @@ static void bank_next(void *raw_state, const void *raw_arguments, void *raw_regi
 
     switch ((enum stage)registers->stage) {
     case STAGE_BEGIN: begin(state, arguments, registers, step); break;
-    case STAGE_READ:
+    case STAGE_READ_SECOND:
         registers->seen[0] = reply_value(reply);
         registers->stage = STAGE_DECIDE;
         read_account(state, arguments, SECOND_ACCOUNT, step);
@@ -237,11 +245,11 @@ static void bank_next(void *raw_state, const void *raw_arguments, void *raw_regi
         registers->seen[1] = reply_value(reply);
         decide(state, arguments, registers, step);
         break;
-    case STAGE_WRITE:
-        registers->stage = STAGE_WRITE_NEXT;
+    case STAGE_WRITE_FIRST:
+        registers->stage = STAGE_WRITE_SECOND;
         write_account(state, arguments, registers, FIRST_ACCOUNT, step);
         break;
-    case STAGE_WRITE_NEXT:
+    case STAGE_WRITE_SECOND:
         if (overdraft_was_refused(state, arguments, FIRST_ACCOUNT, reply)) {
             step_end_rollback(step);
             break;
@@ -266,10 +274,10 @@ static uint64_t bank_remaining(const void *raw_state, const void *raw_arguments,
 
     switch ((enum stage)registers->stage) {
     case STAGE_BEGIN: return arguments->is_audit ? (uint64_t)state->options.rows : 2;
-    case STAGE_READ:
+    case STAGE_READ_SECOND:
     case STAGE_DECIDE:
-    case STAGE_WRITE: return 2;
-    case STAGE_WRITE_NEXT: return 1;
+    case STAGE_WRITE_FIRST: return 2;
+    case STAGE_WRITE_SECOND: return 1;
     case STAGE_AUDIT:
     case STAGE_END: break;
     }

@@ -141,6 +141,7 @@ static void edit_form_draw(void *raw_state, const struct draw *draw, void *raw_a
     arguments->row = user->next == NEXT_OTHER_DOCUMENT ? (uint32_t)(rank + PROGRAM_FIRST_KEY) : user->row;
     arguments->seen = user->seen;
 
+    /* An arrival of an open system never returns, so it must read, edit and save in one transaction (KIND_EDIT). */
     bool is_arrival = draw->terminal == 0;
     if (is_arrival || is_whole(options)) {
         arguments->kind = KIND_EDIT;

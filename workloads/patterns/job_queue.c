@@ -201,6 +201,7 @@ static void job_queue_draw(void *raw_state, const struct draw *draw, void *raw_a
     bool crash = stream_chance(draw->stream, options->crash);
     const struct job_worker *worker = worker_of(state, draw->terminal);
 
+    /* The terminal 0 stands for an arrival of an open system. */
     bool is_client = draw->terminal > 0;
     enum kind kind = KIND_WORK;
     if (is_client) {
@@ -351,18 +352,20 @@ static void after_optimistic_read(const struct job_queue_state *state, const str
 static void after_claim(const struct job_queue_state *state, const struct job_queue_arguments *arguments,
                         struct job_queue_registers *registers, const struct reply *reply, struct step *step) {
     if (reply->count == 0) {
-        /* If an optimistic read has found a job, the queue was not empty: another worker was faster. */
+        /* registers->job is 0 unless an optimistic read has found a job. In that case the queue was not empty, but
+         * another worker claimed the job first. */
         registers->found_queue_empty = registers->job == 0;
         step_end_rollback(step);
         return;
     }
 
     registers->job = reply->rows[0].key;
-    bool is_marked = state->options.claim == CLAIM_UPDATE_RETURNING || state->options.claim == CLAIM_OPTIMISTIC;
+    bool claim_has_marked_job =
+        state->options.claim == CLAIM_UPDATE_RETURNING || state->options.claim == CLAIM_OPTIMISTIC;
     if (arguments->kind == KIND_WORK) {
         registers->stage = STAGE_WORKED;
         step_think(step, &state->options.work_time);
-    } else if (is_marked) {
+    } else if (claim_has_marked_job) {
         step_end_commit(step);
     } else {
         registers->stage = STAGE_MARKED;
@@ -412,7 +415,7 @@ static void job_queue_next(void *raw_state, const void *raw_arguments, void *raw
             step_end_commit(step);
         }
         break;
-    case STAGE_SEEN:
+    case STAGE_SEEN: /* the lease check has freed the jobs that it flagged last time, and now flags the others */
         registers->count = count_jobs_of_live_workers(reply);
         mark_as_seen(state, registers, step);
         break;
@@ -524,7 +527,9 @@ static const struct distribution *job_queue_ended(void *raw_state, const void *r
         worker_of(state, arguments->terminal)->job = 0;
     }
 
-    if (committed || registers->stage == STAGE_WORKED) { /* the worker finished or crashed: no pause */
+    /* A crash rolls back right after the work, before the job is deleted. */
+    bool has_crashed = registers->stage == STAGE_WORKED;
+    if (committed || has_crashed) {
         return NULL;
     }
     return registers->found_queue_empty ? &state->options.poll : &state->options.retry_delay;

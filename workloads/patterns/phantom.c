@@ -37,7 +37,7 @@ struct phantom_arguments {
     uint32_t group, item; /* the group and the key within it, both counted from 0 */
 };
 
-enum stage { STAGE_BEGIN, STAGE_AGAIN, STAGE_PAUSE, STAGE_END };
+enum stage { STAGE_BEGIN, STAGE_SCANNED, STAGE_PAUSE, STAGE_END };
 
 struct phantom_registers {
     int64_t sum, rows; /* result of the first scan */
@@ -114,20 +114,20 @@ static int64_t first_of_group(const struct phantom_state *state, const struct ph
 
 /* Only the last scan sets last_lock. A repeated scan may need a new gap lock if a row after the group was inserted
  * or deleted. */
-static void add_up(const struct phantom_state *state, const struct phantom_arguments *arguments,
-                   struct phantom_registers *registers, struct step *step) {
+static void scan_group(const struct phantom_state *state, const struct phantom_arguments *arguments,
+                       struct phantom_registers *registers, struct step *step) {
     step_select(step, state->items, first_of_group(state, arguments), LOCKING_NONE);
     step->last += state->options.keys - 1;
     step->scan = true;
     registers->scans++;
     step->last_lock = registers->scans == state->options.repeats;
-    registers->stage = STAGE_AGAIN;
+    registers->stage = STAGE_SCANNED;
 }
 
 static void begin(const struct phantom_state *state, const struct phantom_arguments *arguments,
                   struct phantom_registers *registers, struct step *step) {
     if (arguments->type == TYPE_SUM) {
-        add_up(state, arguments, registers, step);
+        scan_group(state, arguments, registers, step);
         return;
     }
 
@@ -160,7 +160,7 @@ static void phantom_next(void *raw_state, const void *raw_arguments, void *raw_r
 
     switch ((enum stage)registers->stage) {
     case STAGE_BEGIN: begin(state, arguments, registers, step); break;
-    case STAGE_AGAIN:
+    case STAGE_SCANNED:
         compare_sum(registers, reply);
         if (registers->scans == state->options.repeats) {
             step_end(step, arguments->rollback);
@@ -168,10 +168,10 @@ static void phantom_next(void *raw_state, const void *raw_arguments, void *raw_r
             registers->stage = STAGE_PAUSE;
             step_think(step, &state->options.pause);
         } else {
-            add_up(state, arguments, registers, step);
+            scan_group(state, arguments, registers, step);
         }
         break;
-    case STAGE_PAUSE: add_up(state, arguments, registers, step); break;
+    case STAGE_PAUSE: scan_group(state, arguments, registers, step); break;
     case STAGE_END: {
         bool changed_no_row = reply->count == 0;
         step_end(step, arguments->rollback || changed_no_row);

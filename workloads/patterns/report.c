@@ -105,6 +105,7 @@ static void report_draw(void *raw_state, const struct draw *draw, void *raw_argu
     uint64_t pair[2]; /* payer, payee */
     draw_distinct(&state->zipf, draw->stream, pair, 2);
     int amount = (int)(1 + stream_below(draw->stream, AMOUNT_MAX));
+    /* The account with the lower key comes first. `gain` is added to it, and subtracted from the other. */
     bool payer_first = pair[0] < pair[1];
     arguments->account[0] = (uint32_t)(MIN(pair[0], pair[1]) + PROGRAM_FIRST_KEY);
     arguments->account[1] = (uint32_t)(MAX(pair[0], pair[1]) + PROGRAM_FIRST_KEY);

@@ -119,7 +119,8 @@ static void read_train(const struct seats_state *state, const struct seats_argum
     registers->stage = STAGE_DECIDE;
 }
 
-/* booking = version does not set last_lock, because a failed write is followed by another read. */
+/* booking = version does not set last_lock, because a failed write is followed by another read. The row's value is
+ * the number of free seats. With booking = version, its high bits hold a version too. */
 static void write_train(const struct seats_state *state, const struct seats_arguments *arguments,
                         struct seats_registers *registers, struct step *step) {
     int64_t key = arguments->train + PROGRAM_FIRST_KEY;
@@ -256,6 +257,7 @@ static void seats_audit(const void *raw_state, const struct store *store, struct
 
     int64_t taken = seats_taken(state);
     audit->verdict = AUDIT_OK;
+    /* The weakest level at which this way of booking loses no update. */
     audit->level = options->booking == BOOKING_READ_WRITE ? LEVEL_RR : LEVEL_RC;
     audit->lost_updates_known = true;
     audit->lost_updates = (uint64_t)MAX(state->bookings - taken, 0);

@@ -47,21 +47,22 @@ static void decide_branches(struct sql_session *session, size_t count) {
 
     for (size_t i = 0; i < count && !mistake->found; i++) {
         struct sql_statement *statement = script->setup.items[i];
-        bool branches = sql_command_branches(statement->command);
-        if (!branches && sql_session_skips(session)) {
+        bool is_branch_command = sql_command_branches(statement->command);
+        if (!is_branch_command && sql_session_skips(session)) {
             disable(statement);
             continue;
         }
 
+        /* No SQL runs here, because the tables do not exist yet. So a variable that SQL sets is unknown. */
         if (depends_on_sql(statement)) {
             knows_variables = false;
         }
-        bool has_condition = branches && statement->query != NULL;
+        bool has_condition = is_branch_command && statement->query != NULL;
         if (has_condition && !knows_variables) {
             sql_refuse_unmodelled(
                 mistake, statement->place,
                 "ccsim does not model an \\if in the set-up after a query or a random number has set a variable");
-        } else if (branches) {
+        } else if (is_branch_command) {
             run_command(session, statement);
             disable(statement);
         } else if (statement->command == SQL_ASSIGN && knows_variables) {

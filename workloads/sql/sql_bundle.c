@@ -40,6 +40,7 @@ bool sql_bundle_is_file(const char *word) {
     return word[length] == '@';
 }
 
+/* Stops soon after SQL_FILE_BYTES_MAX bytes, which is no error here. Returns false if the file cannot be read. */
 static bool read_bytes(const char *path, struct text *out, struct text *error) {
     FILE *stream = fopen(path, "rb");
     if (stream == NULL) {
@@ -161,10 +162,11 @@ bool sql_bundle_add(struct workload_source *source, const char *word, struct tex
     text_add_bytes(&path, word, path_length(word));
     bool was_read = read_bytes(text_string(&path), &bytes, error);
     sql_plain_add(text_string(&bytes), bytes.length, &plain);
-    const char *weight = word + path.length;
+    const char *weight = word + path.length; /* "@WEIGHT", or "" */
     bool has_weight = weight[0] != '\0';
 
-    /* A server may have the tables already. There, a weight turns the first file into a script too. */
+    /* is_verbatim means that the SQL goes to a real server, which may have the tables already. Then no set-up is
+     * needed, and a weight marks even the first file as a script. */
     bool is_weighted_for_server = source->is_verbatim && has_weight;
     bool may_be_script = bundle->files.count > 0 || is_weighted_for_server;
     bool is_script = may_be_script && !has_type_marks(text_string(&plain));
@@ -173,6 +175,7 @@ bool sql_bundle_add(struct workload_source *source, const char *word, struct tex
     }
     append_file(bundle, text_string(&path), &plain, is_script);
 
+    /* The bundle now lists the file, even if one of these checks fails. */
     if (!was_read) {
         return false;
     }
@@ -301,6 +304,7 @@ void sql_bundle_check_setting(const struct sql_script *script, const struct sql_
     }
 
     const char *value = statement->setting != NULL ? statement->setting : "";
+    /* In MySQL and MariaDB, a timeout of 0 does not mean "no limit". */
     bool is_off = strcmp(value, "0") == 0 && !sql_is_innodb(script->values.dialect);
     bool is_in_type = statement->session >= 0;
     /* In the set-up, only an ALTER reaches the sessions of the clients. */
@@ -308,6 +312,7 @@ void sql_bundle_check_setting(const struct sql_script *script, const struct sql_
 
     if (strstr(statement->name, "timeout") != NULL && !is_off) {
         sql_refuse_unmodelled(mistake, statement->place, "a timed run does not model the setting %s", statement->name);
+        /* The initial tells deadlock_timeout from statement_timeout and the like. */
         bool is_deadlock_timeout = statement->name[0] == 'd';
         add_advice(mistake,
                    is_deadlock_timeout ? "Set postgres.detect in the config" : "It models timeouts of row locks");
@@ -365,6 +370,7 @@ static void check_modelled(const struct sql_script *script, const struct sql_sta
     }
 }
 
+/* Refuses what a timed run cannot use. `mistake` keeps only the first refusal, so the checks need not stop. */
 static void check_steps(const struct sql_bundle *bundle, const struct sql_script *script, struct sql_mistake *mistake) {
     if (script->steps.count == 0 || script->is_spec) {
         sql_refuse(mistake, (struct sql_place){.line = 1, .column = 1},

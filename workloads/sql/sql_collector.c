@@ -148,7 +148,8 @@ void sql_collector_advance(struct sql_collection *collector) {
         break;
     case SQL_AWAITS_WRITERS:
         if (grace_period_has_ended(collector)) {
-            /* Each unmarked write is now in the store, or is undone. */
+            /* A value that was written before the marks were cleared is now in the store, or is undone. So marking
+             * the stored versions misses none. */
             visit_indexes(schema, keep_versions);
             enter(collector, SQL_AWAITS_READERS);
         }

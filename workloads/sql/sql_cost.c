@@ -23,7 +23,8 @@ static void read_cost(struct sql_script *script, const struct sql_token *comment
         return;
     }
 
-    if (statement == NULL || costs[statement->place.line].statement != NULL) {
+    bool has_cost_already = statement != NULL && costs[statement->place.line].statement != NULL;
+    if (statement == NULL || has_cost_already) {
         sql_refuse(mistake, comment->place,
                    "a cost stands behind a statement of a type, on its line, and each has at most one");
         return;

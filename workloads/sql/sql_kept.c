@@ -88,6 +88,7 @@ void sql_kept_next(struct sql_terminal *terminal, const struct reply *reply, str
     sql_terminal_next(terminal, reply, step);
 
     bool ends_transaction = step->kind == STEP_COMMIT || step->kind == STEP_ROLLBACK;
+    /* A type is a script that may have several transactions. All but the last end with STEP_CONTINUES. */
     bool ends_type = ends_transaction && (step->flags & STEP_CONTINUES) == 0;
     bool has_failed = session->result.code != NULL;
     if (step->kind == STEP_HOLD) {

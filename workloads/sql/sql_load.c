@@ -191,6 +191,7 @@ static void divide_load(struct sql_load_options *options, struct run_spec *spec,
         system->arrival_rate.count = 0;
     }
 
+    /* A type's "own" load is what [clients] or [rates] gives it. */
     struct demand demand = demand_of(spec);
     if (!is_shared && demand.clients == 0 && demand.own_per_second == 0) {
         sql_refuse(mistake, (struct sql_place){0}, demand.has_own ? "no type has any load" : "all weights are 0");
@@ -349,6 +350,7 @@ static void check_timeouts(struct sql_load *load, const struct sql_statements *s
             continue;
         }
 
+        /* The set-up has run already, so server.settings holds the timeout that it set last. */
         bool is_in_set_up = statement->session < 0;
         bool is_switched_off = load->server.settings.lock_timeout_ns == INT64_MAX;
         if (is_in_set_up && is_switched_off) {
@@ -381,7 +383,7 @@ static void add_key(const struct run_spec *spec, struct text *key) {
 static void fill(void *state, const struct run_spec *spec, struct store *store) {
     const struct sql_load_options *options = spec->workload_options;
     struct sql_load *load = mem_new(1, sizeof *load);
-    *(struct sql_load **)state = load;
+    *(struct sql_load **)state = load; /* the workload's state is only this pointer */
 
     struct sql_script *script = &load->script;
     sql_bundle_read(options->bundle, product_dialect(spec->algorithm, spec->algorithm_options), &options->variables,
@@ -461,6 +463,7 @@ static void open_load(void *state, const void *options, struct store *store, str
         check_timeouts(load, &load->script.steps);
     }
 
+    /* `finds` records for each line whether its statement finds rows. */
     bool reports_misses = load->options->miss != NULL;
     if (reports_misses) {
         load->finds = mem_new(finds_length(load), sizeof *load->finds);
@@ -523,10 +526,10 @@ static struct sql_terminal *new_terminal(struct sql_load *load) {
 /* The statements make their random choices later, from a copy of the transaction's stream. */
 static void draw(void *state, const struct draw *draw, void *arguments) {
     struct sql_load *load = load_of(state);
-    struct sql_load_arguments *own = arguments;
-    own->type = sql_load_draw_type(&load->options->types, draw->only_type, draw->stream);
+    struct sql_load_arguments *drawn = arguments;
+    drawn->type = sql_load_draw_type(&load->options->types, draw->only_type, draw->stream);
     if (load->options->is_trial) { /* each client runs all types in turn */
-        own->type = (size_t)(draw->number - 1) % load->options->types.count;
+        drawn->type = (size_t)(draw->number - 1) % load->options->types.count;
     }
 
     if (load->mistake.found) {
@@ -534,16 +537,16 @@ static void draw(void *state, const struct draw *draw, void *arguments) {
         return;
     }
 
-    if (own->terminal == NULL) {
-        own->terminal = new_terminal(load);
+    if (drawn->terminal == NULL) {
+        drawn->terminal = new_terminal(load);
     }
     bool is_arrival = draw->terminal == 0;
-    sql_terminal_start(own->terminal, &load->types[own->type], draw, /* is_new */ is_arrival);
+    sql_terminal_start(drawn->terminal, &load->types[drawn->type], draw, /* is_new */ is_arrival);
 
     bool uses_client_id = load->client_id != SIZE_MAX;
     if (uses_client_id) {
-        struct sql_session *session = &own->terminal->session;
-        /* pgbench's client_id counts from 0, and terminals from 1. */
+        struct sql_session *session = &drawn->terminal->session;
+        /* pgbench's client_id counts from 0, and terminals from 1. An arrival has no terminal number. */
         session->variables[load->client_id] = is_arrival ? session->number : (int64_t)draw->terminal - 1;
     }
 }
@@ -645,6 +648,7 @@ static void audit(const void *state, const struct store *store, struct workload_
 
     result->level = LEVEL_COUNT; /* no level guarantees the user's invariants */
     for (size_t i = 0; i < load->script.invariants.count && !load->mistake.found; i++) {
+        /* A broken invariant adds to the message. */
         audit_invariant(load, i, result);
         result->verdict = result->message.length > 0 ? AUDIT_BROKEN : AUDIT_OK;
     }

@@ -31,8 +31,8 @@ static void fill_outline(struct sql_outline *outline, const struct sql_script *s
         vector_push(&outline->watches, mem_string(script->watches.items[i].name));
     }
 
-    /* The outline must hold for other values of the variables too. With them, an \if of the set-up may take another
-     * branch, so assume that such a set-up does everything. */
+    /* The outline is cached, and reused for other values of the variables. If the set-up has an \if, those may
+     * select another branch. So assume that it sets a level, changes keys and uses every variable. */
     if (script->setup_branches) {
         outline->set_up_has_level = true;
     }

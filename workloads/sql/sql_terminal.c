@@ -66,7 +66,7 @@ static bool may_take_time(const struct sql_statement *statement) {
 }
 
 /* Whether a later statement may take time. The other branches of an open \if cannot run. */
-static bool has_sequel(const struct sql_terminal *terminal) {
+static bool may_take_time_later(const struct sql_terminal *terminal) {
     int depth = 0;      /* counts the open \if commands that begin behind the current statement */
     bool skips = false; /* the statement is in another branch of an \if that is open now */
     for (size_t i = terminal->position; i < terminal->statements->count; i++) {
@@ -77,6 +77,7 @@ static bool has_sequel(const struct sql_terminal *terminal) {
         }
 
         if (depth == 0 && sql_command_ends_branch(command)) {
+            /* \elif and \else begin a branch that cannot run. Behind the \endif, the statements run again. */
             skips = command != SQL_ENDIF;
         } else if (command == SQL_IF) {
             depth++;
@@ -135,6 +136,7 @@ static void end_statement(struct sql_terminal *terminal) {
 
     /* MySQL's GET_LOCK needs no transaction, but a restart must not repeat it. */
     bool holds_lock = terminal->keeps_locks && sql_metadata_count_lasting(&session->server->metadata, session) > 0;
+    /* terminal->position is already that of the next statement. */
     if (terminal->bookmark_is_due || holds_lock) {
         set_bookmark(terminal, terminal->position);
     }
@@ -154,7 +156,8 @@ static inline void start_next_statement(struct sql_terminal *terminal) {
     sql_session_start(&terminal->session, statement, /* has_sequel */ false);
 }
 
-/* Runs statements until the session needs the walker, a statement fails, or the type ends. */
+/* Runs statements until the session needs the walker, a statement fails, or the type ends. The walker is the part of
+ * the simulator that executes steps. A failure returns SQL_YIELD_DONE too, so callers must ask has_failed. */
 static enum sql_yield advance(struct sql_terminal *terminal, const struct reply *reply, struct step *step) {
     struct sql_session *session = &terminal->session;
     while (!session->server->mistake->found) {
@@ -187,15 +190,15 @@ static enum sql_yield advance(struct sql_terminal *terminal, const struct reply 
 /* Runs the client up to its next transaction after an attempt has ended. After an abort, it first returns to the
  * bookmark. */
 static void resume(struct sql_terminal *terminal) {
-    enum sql_terminal_state state = terminal->state;
+    enum sql_terminal_state previous_state = terminal->state;
     terminal->state = SQL_TERMINAL_RUNNING;
-    if (state == SQL_TERMINAL_ENDED && terminal->is_idle) {
+    if (previous_state == SQL_TERMINAL_ENDED && terminal->is_idle) {
         return; /* an idle attempt has already run the statements up to the next transaction */
     }
 
-    if (state == SQL_TERMINAL_RUNNING) {
+    if (previous_state == SQL_TERMINAL_RUNNING) {
         return_to_bookmark(terminal); /* the attempt was aborted */
-    } else if (state == SQL_TERMINAL_ENDED) {
+    } else if (previous_state == SQL_TERMINAL_ENDED) {
         sql_session_ended(&terminal->session, REASON_NONE);
         terminal->bookmark_is_due = true;
         /* In InnoDB, a BEGIN commits the open transaction. */
@@ -204,6 +207,7 @@ static void resume(struct sql_terminal *terminal) {
         }
     }
 
+    /* No transaction is open, so the session pauses before it sends a step. */
     struct step unused;
     terminal->yield = advance(terminal, &(struct reply){0}, &unused);
 }
@@ -216,9 +220,9 @@ void sql_terminal_start(struct sql_terminal *terminal, const struct sql_statemen
         bool is_done = session->statement == NULL && session->result.code == NULL && !session->transaction.in_block;
         terminal->state = is_done ? SQL_TERMINAL_READY : SQL_TERMINAL_RUNNING;
     }
-    /* The previous type did not reach its end. */
+    /* RUNNING here means that the previous type was given up before its end. Reset its session. */
     if (terminal->state == SQL_TERMINAL_RUNNING) {
-        terminal->bookmark_serial = 0; /* the type has given up, and releases its locks */
+        terminal->bookmark_serial = 0; /* makes return_to_bookmark release all locks */
         return_to_bookmark(terminal);
     }
 
@@ -290,6 +294,7 @@ static void handle_failure(struct sql_terminal *terminal, struct step *step) {
         sql_bookmark_rewind(&terminal->bookmark);
         terminal->has_rolled_back = false;
         *step = (struct step){.kind = STEP_RETRY, .flags = STEP_FROM_START};
+        /* Without a transaction to roll back, the client sends nothing to the server. */
         if (!result->rolls_back) {
             step->flags |= STEP_NO_TRIP;
         }
@@ -298,11 +303,14 @@ static void handle_failure(struct sql_terminal *terminal, struct step *step) {
 
     bool is_from_engine = result->failure.kind == SQL_FAILS_IN_ENGINE;
     if (!is_from_engine && !sql_failure_is_constraint(result->failure.kind)) {
+        /* The mistake stops the run later. Until then, the failure is treated as a rollback. */
         sql_refuse_as(terminal->session.server->mistake, SQL_MISTAKE_FAILED, latest_statement(terminal)->place,
                       "this statement fails: %s", text_string(&result->message));
     }
 
+    /* Only the reasons below REASON_COUNT count as aborts in a timed run. */
     bool is_conflict = is_from_engine && reason != REASON_DUPLICATE && reason < REASON_COUNT;
+    /* The step pays a round trip for the failed statement if that has paid none, or for the end of the block. */
     bool needs_trip = terminal->trip_is_due || latest_statement(terminal)->command == SQL_COMMIT ||
                       terminal->session.transaction.in_block;
     /* Roll the counters of ids back before the rollback releases the lock of the database. */
@@ -335,7 +343,8 @@ static void hold(struct sql_terminal *terminal, struct step *step) {
     *step = (struct step){.kind = STEP_HOLD};
 }
 
-/* Fills a step that accesses no data: a step of an idle attempt, or a round trip that is still owed. */
+/* Fills a step that accesses no data: a step of an idle attempt, or a round trip that is still owed. An idle attempt
+ * covers the time outside transactions, such as a \sleep. terminal->yield says why the session paused last. */
 static void next_idle(struct sql_terminal *terminal, struct step *step) {
     if (terminal->is_held) { /* a wait for a metadata lock has ended */
         terminal->is_held = false;
@@ -360,6 +369,7 @@ static void next_idle(struct sql_terminal *terminal, struct step *step) {
     } else if (terminal->session.transaction.in_block) {
         refuse_open_end(terminal);
     } else {
+        /* The type has no further statement. */
         *step = (struct step){.kind = terminal->has_rolled_back ? STEP_ROLLBACK : STEP_COMMIT, .flags = STEP_NO_TRIP};
         terminal->state = SQL_TERMINAL_ENDED;
     }
@@ -380,7 +390,7 @@ static void assign_trip(struct sql_terminal *terminal, struct step *step) {
 /* Completes a COMMIT or a ROLLBACK. A COMMIT can still fail, so only sql_terminal_committed changes its state. */
 static inline void end_attempt(struct sql_terminal *terminal, struct step *step) {
     sql_charges_charge(&terminal->charges);
-    if (has_sequel(terminal)) {
+    if (may_take_time_later(terminal)) {
         step->flags |= STEP_CONTINUES;
     }
 
@@ -416,7 +426,7 @@ static void next_step(struct sql_terminal *terminal, const struct reply *reply, 
     } else if (has_failed(terminal)) {
         handle_failure(terminal, step);
     } else {
-        refuse_open_end(terminal);
+        refuse_open_end(terminal); /* the type has ended inside a transaction */
     }
 }
 

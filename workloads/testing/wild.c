@@ -164,7 +164,7 @@ static void draw_condition(const struct wild_options *options, struct stream *st
     }
 }
 
-static void draw_place(const struct wild_state *state, struct stream *stream, struct step *step) {
+static void draw_target_keys(const struct wild_state *state, struct stream *stream, struct step *step) {
     int64_t key = draw_key(state, stream);
     int64_t other_key = draw_key(state, stream);
     int64_t limit = between(stream, 1, LIMIT_MAX);
@@ -200,7 +200,7 @@ static void draw_written_value(const struct wild_options *options, struct stream
 static void draw_statement(const struct wild_state *state, struct stream *stream, struct action *action) {
     const struct wild_options *options = &state->options;
     struct step *step = &action->step;
-    draw_place(state, stream, step);
+    draw_target_keys(state, stream, step);
     draw_condition(options, stream, &step->condition);
 
     enum step_locking locking = stream_chance(stream, 0.5) ? LOCKING_SHARE : LOCKING_UPDATE;
@@ -270,7 +270,7 @@ static enum wild_action draw_kind(const struct wild_state *state, struct stream 
     return (enum wild_action)kind;
 }
 
-static void draw_action(const struct wild_state *state, struct stream *stream, struct savepoints *set,
+static void draw_action(const struct wild_state *state, struct stream *stream, struct savepoints *savepoints,
                         struct action *action) {
     static const enum step_kind kinds[] = {
         [WILD_SELECT_KEY] = STEP_SELECT,   [WILD_SELECT_RANGE] = STEP_SELECT, [WILD_UPDATE_KEY] = STEP_UPDATE,
@@ -284,13 +284,13 @@ static void draw_action(const struct wild_state *state, struct stream *stream, s
     step->scan = kind == WILD_SELECT_RANGE || kind == WILD_UPDATE_RANGE || kind == WILD_DELETE_RANGE;
 
     if (kind == WILD_SAVEPOINT) {
-        draw_savepoint(set, stream, step);
+        draw_savepoint(savepoints, stream, step);
     } else if (kind == WILD_ROLLBACK_TO) {
-        draw_rollback_to(set, stream, step);
+        draw_rollback_to(savepoints, stream, step);
     } else if (kind == WILD_THINK) {
         step->think = &state->options.think;
     } else {
-        set->statements++;
+        savepoints->statements++;
         draw_statement(state, stream, action);
     }
 }
@@ -313,14 +313,14 @@ static void make_reader(const struct wild_options *options, struct stream *strea
 static void wild_draw(void *raw_state, const struct draw *draw, void *raw_arguments) {
     const struct wild_state *state = raw_state;
     struct wild_arguments *arguments = raw_arguments;
-    struct savepoints set = {0};
+    struct savepoints savepoints = {0};
     arguments->count = (int)between(draw->stream, 1, state->options.steps_max);
     arguments->rollback = stream_chance(draw->stream, state->options.rollback);
 
     struct step *last = NULL; /* the last step that is a statement */
     for (int i = 0; i < arguments->count; i++) {
         struct step *step = &arguments->actions[i].step;
-        draw_action(state, draw->stream, &set, &arguments->actions[i]);
+        draw_action(state, draw->stream, &savepoints, &arguments->actions[i]);
         if (step_accesses_rows(step)) {
             last = step;
         }
@@ -332,7 +332,7 @@ static void wild_draw(void *raw_state, const struct draw *draw, void *raw_argume
     bool asks_for_level = stream_chance(draw->stream, state->options.other_level);
     arguments->level = asks_for_level ? state->options.level : LEVEL_OWN;
     arguments->staleness_ns = 0;
-    /* With readers = 0, no random number is used. */
+    /* Test `readers` first, so that a run without readers draws no random number here. */
     arguments->is_reader = state->options.readers > 0 && stream_chance(draw->stream, state->options.readers);
     if (arguments->is_reader) {
         make_reader(&state->options, draw->stream, arguments);

@@ -64,6 +64,7 @@ static enum sql_yield unlock(struct sql_session *session, const struct sql_ticke
         }
     }
 
+    /* No lock matches. pg_advisory_unlock_all is then complete, and pg_advisory_unlock returns false. */
     if (like == NULL) {
         return answer_void(session);
     }
@@ -97,7 +98,7 @@ static enum sql_yield lock_or_unlock(struct sql_session *session) {
     char pair[48];
     int length = snprintf(pair, sizeof pair, "%" PRId64 ", %" PRId64, keys[0], keys[1]);
     int64_t name = keys[0];
-    if (key_count != 1) {
+    if (key_count != 1) { /* two keys; pg_advisory_unlock_all has none, and ignores the name */
         name = sql_text(values, pair, (size_t)length);
     }
     struct sql_ticket request = {.session = session,

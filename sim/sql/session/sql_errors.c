@@ -156,10 +156,12 @@ static const struct error *find_error(enum sql_dialect dialect, const struct sql
     if (dialect == SQL_SQLITE && failure->kind == SQL_FAILS_DUPLICATE && failure->index->primary) {
         return &sqlite_primary;
     }
+    /* For an overflow, failure->row holds the result. If that is a valid signed integer, the type was unsigned. */
     if (sql_is_innodb(dialect) && failure->kind == SQL_FAILS_OVERFLOW && sql_is_integer(failure->row)) {
-        return &mysql_unsigned; /* the result would fit a signed type */
+        return &mysql_unsigned;
     }
 
+    /* MariaDB falls back to MySQL's list. The other products search their own list twice, which is harmless. */
     const struct error *family = sql_is_innodb(dialect) ? mysql : lists[dialect];
     const struct error *order[] = {lists[dialect], family, postgres};
     for (size_t i = 0; i < sizeof order / sizeof order[0]; i++) {
@@ -256,6 +258,7 @@ static void add_columns(const struct sql_relation *relation, const struct sql_nu
     }
 }
 
+/* Adds the values that the failed row has in the first `count` of `columns`. Adds nothing if the failure has no row. */
 static void add_values(const struct sql_session *session, const struct sql_relation *relation,
                        const struct sql_numbers *columns, size_t count, const char *separator, struct text *out) {
     const struct sql_values *values = sql_values_of(session);
@@ -364,6 +367,7 @@ static void add_field(const struct sql_session *session, const char *at, struct 
     }
 
     if (is_field(at, "{value}")) {
+        /* In a failure with this field, `row` holds the bad value. */
         sql_value_add(sql_values_of(session), failure->row, SQL_UNKNOWN, out);
     } else if (is_field(at, "{target}")) {
         if (failure->name != NULL) {
@@ -372,7 +376,7 @@ static void add_field(const struct sql_session *session, const char *at, struct 
             text_add(out, " for column '%s' at row %lld", failure->name, failing_row);
         }
     } else if (relation == NULL) {
-        return;
+        return; /* all remaining fields need a table */
     } else if (is_field(at, "{definition}") && reference != NULL) {
         add_definition(reference, out);
     } else if (is_field(at, "{row}")) {
@@ -413,6 +417,7 @@ void sql_errors_describe(struct sql_session *session) {
     }
     result->code = refusal != NULL ? refusal->code : "40001"; /* the SQLSTATE of a serialization failure */
 
+    /* A textbook algorithm has no product's message. The reasons for an abort are those below REASON_COUNT. */
     bool is_textbook_abort = sql_dialect_of(session) == SQL_STANDARD && (int)reason < REASON_COUNT;
     if (refusal != NULL && !is_textbook_abort) {
         expand(session, refusal->sql_text != NULL ? refusal->sql_text : refusal->text, &result->message);

@@ -123,7 +123,7 @@ static enum sql_yield draw_between(struct sql_session *session) {
     uint64_t count = (uint64_t)high - (uint64_t)low + 1;
     bool is_range = low != SQL_NULL && low <= high;
 
-    /* The host may choose the numbers itself, through session->draws. */
+    /* The host may choose the numbers itself, through session->draws. A skewed draw has a third argument. */
     bool uses_own_stream = session->draws == NULL;
     bool is_uniform = session->machine.question->args.count == 2 && uses_own_stream;
     if (is_uniform) {
@@ -252,7 +252,7 @@ static enum sql_yield use_sequence(struct sql_session *session) {
     if (strcmp(session->machine.question->name, "nextval") == 0) {
         int64_t value = sequence->next;
         if (__builtin_add_overflow(value, sequence->step, &sequence->next) || !sql_is_integer(value)) {
-            sequence->next = value;
+            sequence->next = value; /* undoes the addition */
             return sql_raise(session, "2200H", "nextval: reached maximum value of sequence \"%s\"", sequence->name);
         }
         note_drawn(session, sequence, value);

@@ -105,7 +105,8 @@ struct sql_metadata_search {
 
 static bool find_cycle(const struct sql_metadata *metadata, struct sql_metadata_search *search);
 
-/* Continues the search at each unvisited session whose ticket has this state and blocks the path's last request. */
+/* Continues the search at each unvisited session whose ticket has this state and blocks the path's last request.
+ * Returns true if it finds a cycle, which search->path then holds. */
 static inline bool follow_blockers(const struct sql_metadata *metadata, struct sql_metadata_search *search,
                                    enum sql_ticket_state state) {
     const struct sql_ticket *last = search->path[search->length - 1];
@@ -119,6 +120,7 @@ static inline bool follow_blockers(const struct sql_metadata *metadata, struct s
             continue;
         }
 
+        /* If the blocking session waits too, it waits with its newest ticket. */
         struct sql_ticket *newest = sql_metadata_newest(metadata, blocker->session);
         search->path[search->length++] = newest;
         if (newest->state == SQL_TICKET_WAITS && find_cycle(metadata, search)) {
@@ -163,6 +165,7 @@ static int weight_of(const struct sql_ticket *ticket) {
     return ticket->relation == NULL ? NAME_WEIGHT : DDL_WEIGHT;
 }
 
+/* Chooses one victim after another, until the request is in no cycle or is the victim itself. */
 static void break_deadlocks(struct sql_metadata *metadata, struct sql_ticket *request) {
     while (request->state == SQL_TICKET_WAITS) {
         struct sql_metadata_search search = {.path = {request}, .length = 1};

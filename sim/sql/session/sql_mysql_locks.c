@@ -52,7 +52,8 @@ static enum sql_yield handle_victim(struct sql_session *session, struct sql_tick
     }
 
     bool is_weak = sql_metadata_is_for_query(request.mode) || request.mode == SQL_METADATA_LOCK_READ;
-    /* Three sessions can back off in lockstep forever, which only chance ends on a server. That counts as a deadlock. */
+    /* Three sessions can back off and collide again for ever. On a server, random timing ends that. Here, the
+     * statement fails with a deadlock after this many losses. */
     enum { LOSSES_MAX = 300 };
     bool holds_nothing = sql_metadata_newest(metadata_of(session), session) == NULL;
     if (is_weak && holds_nothing && session->mysql_locks.losses < LOSSES_MAX) {
@@ -108,7 +109,7 @@ static enum sql_yield acquire_next(struct sql_session *session) {
 }
 
 /* Starts a new list. */
-static void open_list(struct sql_session *session) {
+static void begin_wanted_list(struct sql_session *session) {
     struct sql_mysql_locks *mysql_locks = &session->mysql_locks;
     mysql_locks->wanted.count = 0;
     mysql_locks->first_serial = metadata_of(session)->serial + 1;
@@ -239,6 +240,7 @@ static enum sql_yield check_locked_tables(struct sql_session *session, size_t na
         const struct sql_ticket *lock = held_table_lock(session, wanted[i].relation);
         bool is_missing = lock == NULL;
         if (i < named_count) {
+            /* LOCK TABLES must have named this table too. A lock that it took for a foreign key is not enough. */
             is_missing = named_mode(session, lock) == NOT_NAMED;
         }
         bool is_engine_lock = wanted[i].mode == SQL_METADATA_SOME_ROWS || wanted[i].mode == SQL_METADATA_ALL_ROWS;
@@ -258,6 +260,7 @@ static enum sql_yield check_locked_tables(struct sql_session *session, size_t na
         }
     }
 
+    /* A table that is locked only for READ cannot be changed. */
     for (size_t i = 0; i < named_count; i++) {
         if (wanted[i].mode != SQL_METADATA_READ &&
             named_mode(session, held_table_lock(session, wanted[i].relation)) == TABLE_S) {
@@ -298,7 +301,7 @@ static inline const struct sql_relation *want_uses(struct sql_session *session) 
 }
 
 enum sql_yield sql_mysql_locks_query(struct sql_session *session, sql_stage *then) {
-    open_list(session);
+    begin_wanted_list(session);
     const struct sql_relation *target = want_uses(session);
     size_t named_count = session->mysql_locks.wanted.count;
 
@@ -310,7 +313,8 @@ enum sql_yield sql_mysql_locks_query(struct sql_session *session, sql_stage *the
         want_neighbours(session, target, effects, SQL_METADATA_READ, SQL_METADATA_WRITE);
     }
 
-    /* Only MariaDB's ALTER waits for InnoDB's table locks. */
+    /* SOME_ROWS stands for InnoDB's intention lock on a table. Only MariaDB needs it, because only its ALTER waits
+     * for such locks. The first `named_count` wanted tickets have the order of session->uses. */
     if (!is_mysql(session)) {
         for (size_t i = 0; i < named_count; i++) {
             if (locks_rows(session, &session->uses.items[i])) {
@@ -377,7 +381,7 @@ static enum sql_yield lock_tables(struct sql_session *session) {
     enum sql_metadata_mode read_mode = mysql ? SQL_METADATA_LOCK_READ : SQL_METADATA_READ;
     enum sql_metadata_mode cascade_mode = mysql ? SQL_METADATA_LOCK_WRITE : SQL_METADATA_WRITE;
     sql_mysql_locks_unlock(session); /* each LOCK TABLES ends the one before it */
-    open_list(session);
+    begin_wanted_list(session);
 
     for (size_t i = 0; i < statement->tables.count; i++) {
         const struct sql_table_lock *named = &statement->tables.items[i];
@@ -387,6 +391,7 @@ static enum sql_yield lock_tables(struct sql_session *session) {
                 by_mode_and_name);
 
     for (size_t i = 0; i < statement->tables.count; i++) {
+        /* Copy the ticket, because the calls below append to the list, which may move it. */
         struct sql_ticket named = mysql_locks->wanted.items[i];
         if (named.mode == SQL_METADATA_LOCK_WRITE) {
             struct sql_effects any_change = {.inserts = true, .updates = true, .deletes = true};
@@ -532,10 +537,11 @@ static void want_new_parents(struct sql_session *session) {
     }
 }
 
+/* Acquires the metadata locks for a TRUNCATE or for DDL, and continues with the stage that executes it. */
 static enum sql_yield change_table(struct sql_session *session) {
     const struct sql_relation *relation = target_of(session);
     const struct sql_definition *definition = session->statement->definition;
-    open_list(session);
+    begin_wanted_list(session);
     if (relation == NULL) { /* in MySQL, a new table changes the definitions of its parents */
         if (is_mysql(session) && definition != NULL) {
             want_new_parents(session);
@@ -607,13 +613,13 @@ enum sql_yield sql_mysql_locks_get_lock(struct sql_session *session) {
         return sql_done(session);
     }
 
-    open_list(session);
+    begin_wanted_list(session);
     want(session, /*relation=*/NULL, SQL_METADATA_EXCLUSIVE);
     struct sql_ticket *ticket = &session->mysql_locks.wanted.items[0];
     ticket->name = name_of(session);
     ticket->lasts = true;
 
-    /* A negative timeout means no limit. */
+    /* GET_LOCK(name, seconds) does not wait with 0 seconds, and waits without a limit with a negative number. */
     session->mysql_locks.may_wait = timeout_sign != 0;
     session->mysql_locks.timeout_ns = INT64_MAX;
     if (timeout_sign > 0) {

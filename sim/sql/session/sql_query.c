@@ -170,7 +170,7 @@ static enum sql_yield conclude(struct sql_session *session) {
 enum { STEPS_MAX = 5000000 };
 
 static enum sql_yield start_again(struct sql_session *session) {
-    session->machine.deferred.count = session->deferred;
+    session->machine.deferred.count = session->earlier_deferred;
     return sql_send(session, (struct step){.kind = STEP_FINISH}, sql_query_run);
 }
 
@@ -183,6 +183,7 @@ static enum sql_yield run_machine(struct sql_session *session) {
         return sql_done(session);
     }
 
+    /* With keeps_clock, the host sets the session's clock itself. */
     if (!session->keeps_clock) {
         session->clock.present_ns = sql_server_now_ns(session->server);
     }
@@ -205,10 +206,11 @@ static enum sql_yield run_machine(struct sql_session *session) {
     case SQL_STEPS: sql_functions_note_step(session, &session->step); return sql_try(session, run_machine);
     case SQL_ASKS: return sql_functions_call(session);
     case SQL_DONE: return session->after_machine(session);
-    case SQL_AGAIN: return sql_send(session, (struct step){.kind = STEP_UNDO}, start_again);
+    case SQL_AGAIN: /* the engine wants the statement undone and started again */
+        return sql_send(session, (struct step){.kind = STEP_UNDO}, start_again);
     case SQL_FAILED: break;
     }
-    machine->deferred.count = session->deferred; /* drops the checks that the failed statement has deferred */
+    machine->deferred.count = session->earlier_deferred; /* drops the checks that the failed statement has deferred */
     return sql_raise_with(session, machine->failure);
 }
 
@@ -229,7 +231,7 @@ static enum sql_yield finish_deferred(struct sql_session *session) {
 enum sql_yield sql_query_run_deferred(struct sql_session *session, sql_stage *then) {
     session->after_deferred = then;
     session->after_machine = finish_deferred;
-    session->deferred = session->machine.deferred.count;
+    session->earlier_deferred = session->machine.deferred.count;
     sql_machine_start_deferred(&session->machine);
     return sql_then(session, run_machine);
 }
@@ -252,9 +254,10 @@ enum sql_yield sql_query_delete_all(struct sql_session *session, struct sql_rela
         return sql_done(session);
     }
 
+    /* The stages run in this order: run_machine, finish_deferred, `then`. */
     session->after_deferred = then;
     session->after_machine = finish_deferred;
-    session->deferred = session->machine.deferred.count;
+    session->earlier_deferred = session->machine.deferred.count;
     sql_machine_start(&session->machine, program, session->variables);
     return sql_then(session, run_machine);
 }
@@ -266,7 +269,7 @@ enum sql_yield sql_query_run_inner(struct sql_session *session, const struct sql
         return sql_done(session);
     }
     session->after_machine = then;
-    session->deferred = session->machine.deferred.count;
+    session->earlier_deferred = session->machine.deferred.count;
     sql_machine_start(&session->machine, program, session->variables);
     return sql_then(session, run_machine);
 }
@@ -293,6 +296,7 @@ static inline void store_last_row(struct sql_session *session, size_t width) {
     }
 }
 
+/* Stores the query's row in variables, as for SELECT INTO or \gset. pgbench's \aset accepts any number of rows. */
 static enum sql_yield store_variables(struct sql_session *session) {
     const struct sql_statement *statement = session->statement;
     const struct sql_buffer *rows = &session->result.rows;
@@ -332,6 +336,7 @@ static enum sql_yield take_result(struct sql_session *session) {
     result->count = session->machine.count;
     session->machine.result = spare;
 
+    /* The argument of \sleep, \if or \elif has run as a query with one value. */
     int64_t value = result->rows.count > 0 ? result->rows.items[0] : SQL_NULL;
     switch (session->statement->command) {
     case SQL_SLEEP: return sql_sleep(session, sql_functions_duration_ns(session, value, /*unit_ns=*/1000), conclude);
@@ -412,7 +417,7 @@ enum sql_yield sql_query_run(struct sql_session *session) {
         return sql_raise(session, "42601", "syntax error at or near \":\": the variable %s has no value", unset);
     }
 
-    session->deferred = session->machine.deferred.count;
+    session->earlier_deferred = session->machine.deferred.count;
     session->after_machine = take_result;
     sql_functions_note_start(session);
     sql_machine_start(&session->machine, result->program, session->variables);
@@ -432,6 +437,7 @@ enum sql_yield sql_query_start(struct sql_session *session) {
     struct sql_transaction *transaction = &session->transaction;
     prepare(session);
     session->next_use = 0;
+    /* A command such as \set, the set-up and the invariants need neither a transaction nor table locks. */
     if (is_of_client(session) || !sql_has_host(session)) {
         return sql_query_run(session);
     }
@@ -455,7 +461,7 @@ enum sql_yield sql_query_start(struct sql_session *session) {
     /* PostgreSQL takes a transaction's snapshot before the table locks of its first query, even of SELECT 1. */
     bool takes_snapshot =
         sql_dialect_of(session) == SQL_POSTGRES && !transaction->has_queried && transaction->traits.level > LEVEL_RC;
-    /* In the other products, only a query on a table counts. sql_tables_lock notes that. */
+    /* In PostgreSQL, any query sets has_queried. Elsewhere only a query on a table does, in sql_tables_lock. */
     transaction->has_queried |= sql_is_like_postgres(session);
     if (takes_snapshot) {
         return sql_touch(session, LOCKING_NONE, sql_tables_lock);

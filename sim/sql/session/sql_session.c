@@ -289,6 +289,7 @@ void sql_session_take_branch(struct sql_session *session) {
     session->branches.items[session->branches.count - 1] = BRANCH_RUNS;
 }
 
+/* Runs \if, \elif, \else or \endif. A condition runs as a query, which takes the branch if its result is true. */
 static enum sql_yield run_branch_command(struct sql_session *session) {
     enum sql_command command = session->statement->command;
     if (command == SQL_IF) {
@@ -309,11 +310,11 @@ static enum sql_yield run_branch_command(struct sql_session *session) {
     if (command == SQL_ENDIF) {
         session->branches.count--;
     } else if (*state != BRANCH_SEEKS) {
-        *state = BRANCH_IS_OVER;
+        *state = BRANCH_IS_OVER; /* an earlier branch has run, or the whole \if is skipped */
     } else if (command == SQL_ELIF) {
         return sql_query_start(session);
     } else {
-        *state = BRANCH_RUNS;
+        *state = BRANCH_RUNS; /* \else, and no condition was true */
     }
     if (sql_session_skips(session)) {
         return skip(session);
@@ -388,11 +389,12 @@ static enum sql_yield dispatch(struct sql_session *session) {
         return sql_query_start(session);
     }
 
+    /* If the engine has aborted the transaction between two statements, this statement gets the error. */
     enum reason pending_abort = session->killed;
     session->killed = REASON_NONE;
     if (pending_abort != REASON_NONE && command != SQL_ROLLBACK) {
         take_abort(session, pending_abort);
-        return SQL_YIELD_STAGE;
+        return SQL_YIELD_STAGE; /* take_abort has set the next stage */
     }
     bool may_recover = command == SQL_COMMIT || command == SQL_ROLLBACK || command == SQL_ROLLBACK_TO;
     if (session->transaction.has_failed && !may_recover) {
@@ -448,7 +450,7 @@ void sql_session_start(struct sql_session *session, const struct sql_statement *
     text_clear(&result->message);
     text_clear(&result->detail);
 
-    /* Member by member, because the compiler clears a struct slowly. */
+    /* Reset the members one by one. Assigning a zeroed struct to *result would be slower. */
     result->skipped = false;
     result->rolls_back = false;
     result->code = NULL;

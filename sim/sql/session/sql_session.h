@@ -113,12 +113,12 @@ struct sql_result {
 
 struct sql_savepoint {
     const char *name;
-    int slot;        /* the walker's number for this savepoint, or -1 if a later savepoint has taken it */
-    bool is_early;   /* InnoDB: no statement preceded it, so a rollback to it ends the engine's transaction */
-    bool begins;     /* SQLite: it began the transaction */
-    size_t deferred; /* machine.deferred.count when the savepoint was set */
-    size_t mark;     /* metadata.serial when the savepoint was set */
-    size_t counters; /* counters.count when the savepoint was set */
+    int slot;                /* the walker's number for this savepoint, or -1 if a later savepoint has taken it */
+    bool is_early;           /* InnoDB: no statement preceded it, so a rollback to it ends the engine's transaction */
+    bool begins_transaction; /* SQLite: it began the transaction */
+    size_t deferred;         /* machine.deferred.count when the savepoint was set */
+    size_t metadata_serial;  /* metadata.serial when the savepoint was set */
+    size_t counters;         /* counters.count when the savepoint was set */
 };
 
 /* The transaction as the client sees it. */
@@ -242,7 +242,7 @@ struct sql_session {
     struct sql_prepared *prepared; /* the statement's compiled programs, which all sessions share */
     struct sql_uses uses;          /* the tables that the query names. `prepared` owns the items */
     int64_t step_count;            /* how often the statement has resumed the machine */
-    size_t deferred;               /* machine.deferred.count before the statement. A failure restores it */
+    size_t earlier_deferred;       /* machine.deferred.count before the statement. A failure restores it */
     sql_stage *after_machine;      /* the stage that runs when the machine is done */
     sql_stage *after_deferred;     /* the stage after the deferred checks, NOTIFY's lock or TRUNCATE's deletes */
 

@@ -161,16 +161,19 @@ struct sql_settings sql_settings_default(enum sql_dialect dialect) {
                                  .metadata_timeout_ns = INT64_MAX};
 }
 
-/* Returns false if the statement sets no timeout. */
+/* Returns false if the statement sets no timeout. read_duration_ns gives -1 for DEFAULT and INT64_MAX for no limit.
+ * lock_timeout_ns stores both as they are. For the other two timeouts, the default is no limit. */
 static bool apply_timeout(struct sql_settings *settings, const struct sql_server *server,
                           const struct sql_statement *statement) {
+    const int64_t wait_for_ever = INT64_MAX;
+    const int64_t no_statement_timeout = 0;
     enum { MILLISECOND_NS = 1000000, SECOND_NS = 1000 * MILLISECOND_NS };
     if (is_named(statement, "lock_timeout") || is_named(statement, "busy_timeout")) {
         int64_t timeout_ns = read_duration_ns(statement, MILLISECOND_NS, server->mistake);
         enum sql_dialect dialect = server->script->values.dialect;
-        /* In SQLite and SQL Server, 0 means that a request does not wait at all. */
+        /* A timeout of 0 means no limit, except in SQLite and SQL Server, where a request then does not wait at all. */
         bool is_unlimited = timeout_ns == 0 && dialect != SQL_SQLITE && dialect != SQL_SQLSERVER;
-        settings->lock_timeout_ns = is_unlimited ? INT64_MAX : timeout_ns;
+        settings->lock_timeout_ns = is_unlimited ? wait_for_ever : timeout_ns;
     } else if (is_named(statement, "innodb_lock_wait_timeout")) {
         settings->lock_timeout_ns = read_duration_ns(statement, SECOND_NS, server->mistake);
     } else if (is_named(statement, "lock_wait_timeout") && sql_is_innodb(server->script->values.dialect)) {
@@ -179,11 +182,11 @@ static bool apply_timeout(struct sql_settings *settings, const struct sql_server
             timeout_ns = SECOND_NS; /* MySQL's minimum */
         }
         bool is_default = timeout_ns < 0;
-        settings->metadata_timeout_ns = is_default ? INT64_MAX : timeout_ns;
+        settings->metadata_timeout_ns = is_default ? wait_for_ever : timeout_ns;
     } else if (is_named(statement, "statement_timeout")) {
         int64_t timeout_ns = read_duration_ns(statement, MILLISECOND_NS, server->mistake);
-        bool is_limited = timeout_ns > 0 && timeout_ns < INT64_MAX;
-        settings->statement_timeout_ns = is_limited ? timeout_ns : 0;
+        bool is_limited = timeout_ns > 0 && timeout_ns < wait_for_ever;
+        settings->statement_timeout_ns = is_limited ? timeout_ns : no_statement_timeout;
     } else {
         return false;
     }
@@ -303,10 +306,12 @@ static void note_database_mode(const struct sql_script *script, const struct sql
 
 static void note_modes(const struct sql_script *script, const struct sql_statements *statements,
                        struct sql_modes *modes, struct sql_mistake *mistake) {
+    /* For each of SQL Server's two modes: the database for which it was set last. */
     const char *snapshot_database = NULL;
     const char *read_committed_database = NULL;
     for (size_t i = 0; i < statements->count; i++) {
         const struct sql_statement *statement = statements->items[i];
+        /* Without a value, PRAGMA journal_mode only asks for the mode. */
         if (is_named(statement, "journal_mode") && *value_of(statement) != '\0') {
             modes->wal = strcmp(statement->setting, "wal") == 0 ? SQL_ON : SQL_OFF;
         }

@@ -55,6 +55,7 @@ enum sql_yield sql_tables_lock(struct sql_session *session) {
     if (breaks_read_only(session)) {
         return sql_raise_for(session, REASON_READ_ONLY);
     }
+    /* PRAGMA user_version uses no table, but reads the header of SQLite's file. */
     bool reads_no_data = session->uses.count == 0 && !session->statement->reads_header;
     if (reads_no_data) {
         return sql_query_run(session);
@@ -260,7 +261,7 @@ enum sql_yield sql_tables_command(struct sql_session *session) {
     if (sql_dialect_of(session) == SQL_SQLITE) {
         return sql_lock_database(session, (struct part){.defines = true}, define);
     }
-    if (session->statement->command != SQL_LOCK_TABLES) { /* it takes the transaction's snapshot, as a query does */
+    if (session->statement->command != SQL_LOCK_TABLES) { /* DDL and TRUNCATE take the snapshot, as a query does */
         bool takes_snapshot = !transaction->has_queried && transaction->traits.level > LEVEL_RC;
         transaction->has_queried = true;
         if (takes_snapshot) {
@@ -269,7 +270,7 @@ enum sql_yield sql_tables_command(struct sql_session *session) {
         return change_table(session);
     }
 
-    /* Several statements in one message form a transaction block too. */
+    /* has_sequel says that another statement follows in the same message. Such statements form a block too. */
     if (!transaction->in_block && !session->has_sequel) {
         return sql_raise(session, "25P01", "LOCK TABLE can only be used in transaction blocks");
     }

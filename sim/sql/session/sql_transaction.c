@@ -163,6 +163,7 @@ static enum sql_yield end_block(struct sql_session *session) {
         transaction->depth--;
         return sql_done(session);
     }
+    /* The COMMIT of a failed transaction becomes a rollback, and the result says so. */
     session->result.rolls_back = commits && transaction->has_failed;
     if (commits && !transaction->has_failed) {
         return sql_end_by_commit(session, sql_done);
@@ -250,13 +251,14 @@ static enum sql_yield set_savepoint(struct sql_session *session) {
     struct sql_savepoint savepoint = {.name = session->statement->name,
                                       .slot = take_slot(session),
                                       .is_early = sql_is_innodb(dialect) && !session->is_open,
-                                      .begins = is_outside_block && dialect == SQL_SQLITE,
+                                      .begins_transaction = is_outside_block && dialect == SQL_SQLITE,
                                       .deferred = session->machine.deferred.count,
                                       .counters = session->counters.count,
-                                      .mark = session->server->metadata.serial};
+                                      .metadata_serial = session->server->metadata.serial};
     vector_push(&session->savepoints, savepoint);
     struct step step = {.kind = STEP_SAVEPOINT, .savepoint = (uint8_t)savepoint.slot};
-    /* The engine has no transaction yet. A rollback to this savepoint will roll all of that transaction back. */
+    /* An early savepoint needs no step, because the engine has no transaction yet. A later ROLLBACK TO it rolls back
+     * the engine's whole transaction. */
     if (savepoint.is_early) {
         return sql_done(session);
     }
@@ -266,7 +268,7 @@ static enum sql_yield set_savepoint(struct sql_session *session) {
 static enum sql_yield after_return(struct sql_session *session) {
     sql_functions_restore_counters(session, last_savepoint(session)->counters);
     session->machine.deferred.count = last_savepoint(session)->deferred;
-    sql_tables_return(session, last_savepoint(session)->mark);
+    sql_tables_return(session, last_savepoint(session)->metadata_serial);
     return sql_done(session);
 }
 
@@ -318,7 +320,7 @@ static enum sql_yield leave_savepoint(struct sql_session *session) {
         return return_to_savepoint(session);
     }
 
-    if (session->savepoints.items[count - 1].begins) {
+    if (session->savepoints.items[count - 1].begins_transaction) {
         return sql_end_by_commit(session, sql_done);
     }
     session->savepoints.count = count - 1;
@@ -409,6 +411,7 @@ static enum sql_yield fail_nested(struct sql_session *session) {
 
 static enum sql_yield begin_block(struct sql_session *session) {
     enum sql_dialect dialect = sql_dialect_of(session);
+    /* In MySQL and MariaDB, BEGIN commits the open transaction and ends LOCK TABLES. */
     if (sql_is_innodb(dialect)) {
         return sql_end_by_commit(session, unlock_and_open);
     }
@@ -417,9 +420,9 @@ static enum sql_yield begin_block(struct sql_session *session) {
     }
 
     if (dialect == SQL_SQLITE) { /* SQLite takes the lock before it notices the open transaction */
-        struct sql_traits said = traits_of_begin(session);
-        if (said.immediate || said.exclusive) {
-            return sql_lock_database(session, (struct part){.excludes = said.exclusive}, fail_nested);
+        struct sql_traits requested = traits_of_begin(session);
+        if (requested.immediate || requested.exclusive) {
+            return sql_lock_database(session, (struct part){.excludes = requested.exclusive}, fail_nested);
         }
         return fail_nested(session);
     }
@@ -451,6 +454,7 @@ static enum sql_yield change_traits(struct sql_session *session) {
     }
     bool can_restart = !is_late && !transaction->has_locked;
     if (traits.level != before.level && !can_restart) {
+        /* The recorded mistake stops the host, so the rest of this function does no harm. */
         sql_refuse_unmodelled(
             session->server->mistake, session->statement->place,
             "ccsim does not model a change of the isolation level after a transaction has taken locks");
@@ -473,6 +477,7 @@ static enum sql_yield set_transaction(struct sql_session *session) {
             return sql_raise(session, "1568",
                              "Transaction characteristics can't be changed while a transaction is in progress");
         }
+        /* The traits apply only to the next transaction. LEVEL_OWN means that no level has been named. */
         if (!session->has_next_traits) {
             session->next_traits = (struct sql_traits){.level = LEVEL_OWN};
         }

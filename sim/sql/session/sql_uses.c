@@ -94,9 +94,11 @@ static struct sql_locking locking_of(const struct sql_source *source, struct sql
     return (struct sql_locking){.strength = source->strength, .patience = source->patience};
 }
 
+/* Appends each table that the query uses, with its table lock: ROW EXCLUSIVE (RX) for a change, ROW SHARE (RS) for a
+ * locking read, or else ACCESS SHARE (AS). A subquery in FROM gets the outer query's locking clause as `inherited`. */
 static void list_query(const struct sql_query *query, const struct scope *outer, struct sql_locking inherited,
                        struct sql_uses *out) {
-    /* Each query of WITH sees only the earlier ones. */
+    /* scope.count is the number of visible WITH queries. It grows, so that each sees only the earlier ones. */
     struct scope scope = {.query = query, .count = 0, .outer = outer};
     for (; scope.count < query->with.count; scope.count++) {
         list_query(query->with.items[scope.count].query, &scope, no_locking, out);

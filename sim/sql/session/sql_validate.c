@@ -67,6 +67,7 @@ static const struct sql_reference *tested_reference(const struct sql_session *se
         }
         return NULL;
     }
+    /* A key that is added as NOT VALID skips the existing rows. */
     if (alteration->constraint.kind != SQL_FOREIGN_KEY || alteration->constraint.skips_rows) {
         return NULL;
     }

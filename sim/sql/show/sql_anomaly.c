@@ -87,6 +87,7 @@ static bool differ_only_in_values(const struct sql_play_rows *first, const struc
 static bool rereads(const struct sql_play *play) {
     for (size_t i = 0; i < play->events.count; i++) {
         const struct sql_play_statement *second = ended_by(play, i);
+        /* A program without loops, such as that of SELECT 1, reads no table. */
         bool is_read = second != NULL && !sql_record_is_change(second) && second->program->loops.count > 0;
         if (!is_read || second->rows.count == 0) {
             continue;
@@ -186,6 +187,7 @@ void sql_anomaly_add_notes(const struct sql_play *play, size_t start, struct tex
         return;
     }
 
+    /* `start` is where the notes begin in `out`. begin_note adds a separator if there is a note already. */
     if (play->waivers != 0) {
         begin_note(start, out);
         waivers_describe(play->waivers, out);

@@ -107,6 +107,7 @@ static void add_session(const struct export *export, int session, bool has_deadl
     const struct sql_play *play = export->play;
     struct text *out = export->out;
     text_add(out, "\nsession ");
+    /* The step 0 gives the name of the session itself. */
     add_session_name(export, session, /*step=*/0);
     text_add(out, "\nsetup\n{\n  SET default_transaction_isolation = '%s';", level_sql_names[play->level]);
     if (has_deadlock) {
@@ -160,6 +161,7 @@ bool sql_show_export(const struct sql_play *play, struct text *out, struct sql_m
         add_session(&export, (int)i, has_deadlock);
     }
 
+    /* List the statements in the order in which they began. A statement that waits twice has two such events. */
     bool *has_begun = mem_new(play->statements.count + 1, sizeof *has_begun);
     text_add(out, "\npermutation");
     for (size_t i = 0; i < play->events.count; i++) {

@@ -139,6 +139,7 @@ static json_t *event_json(const struct sql_play *play, const struct sql_play_eve
     } else if (event->kind == SQL_PLAY_DEADLOCK) {
         json_t *cycle = json_array();
         for (uint32_t i = 0; i < event->count; i++) {
+            /* `words` is empty here, because move_to_json empties it. */
             (void)sql_why_add_edge(play, event, i, &words);
             json_array_append_new(cycle, move_to_json(&words));
         }

@@ -50,6 +50,7 @@ static void add_missing_index(const struct sql_loop *loop, struct text *out) {
         }
     }
 
+    /* An index could serve the scan only if its first column is tested. */
     bool has_index = false;
     for (size_t i = 0; i < relation->indexes.count; i++) {
         const struct sql_index *index = relation->indexes.items[i];
@@ -206,7 +207,8 @@ static void add_constructs(const struct sql_play *play, struct text *out) {
         return;
     }
 
-    /* Only a model that was never measured has a caveat. The text below continues that sentence. */
+    /* product_add_caveat adds a sentence and returns true if the model was never measured against its product. The
+     * text below then continues that sentence. */
     bool was_measured = !product_add_caveat(play->product, out);
     unsigned found = constructs_of(play);
     if (was_measured) {
@@ -380,7 +382,7 @@ static bool follows_change(const struct sql_play *play, const struct sql_play_st
 
 /* Names a second session, a row or a BEGIN that the file may lack, because the lack hides conflicts. */
 void sql_notes_add_omission(const struct sql_play *play, struct text *out) {
-    const struct sql_play_statement *miss = NULL;
+    const struct sql_play_statement *first_without_row = NULL;
     bool has_transaction = false, session_changes_twice = false;
     size_t changes[SQL_SESSIONS_MAX] = {0};
     for (size_t i = 0; i < play->statements.count; i++) {
@@ -390,16 +392,17 @@ void sql_notes_add_omission(const struct sql_play *play, struct text *out) {
             changes[statement->statement->session]++;
             session_changes_twice |= changes[statement->statement->session] > 1;
         }
-        if (miss == NULL && finds_no_row(statement) && !follows_change(play, statement)) {
-            miss = statement;
+        if (first_without_row == NULL && finds_no_row(statement) && !follows_change(play, statement)) {
+            first_without_row = statement;
         }
     }
 
     if (play->script->sessions.count == 1) {
         text_add(out, "the file has only one session, so nothing competes with it. Add a second one");
-    } else if (miss != NULL) {
+    } else if (first_without_row != NULL) {
         text_add(out, "the statement in line %" PRIu32 " %s no row. If it needs one, add that row to the set-up",
-                 miss->statement->place.line, sql_record_is_change(miss) ? "changes" : "finds");
+                 first_without_row->statement->place.line,
+                 sql_record_is_change(first_without_row) ? "changes" : "finds");
     } else if (session_changes_twice && !has_transaction) {
         text_add(out, "no session has a BEGIN, so each statement commits by itself");
     }

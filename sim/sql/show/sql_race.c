@@ -85,6 +85,8 @@ static bool compete(const struct sql_play *play, const struct sql_waiters *woken
         return false;
     }
 
+    /* If one waits behind the other, the queue fixes their order. The exception is a row in PostgreSQL, whose queue
+     * dissolves when an update of the row commits. */
     bool is_on_key = a->lock.target.scope == SQL_PLAY_ON_KEY;
     if (is_behind(a, b) || is_behind(b, a)) {
         bool has_change = changes(one->program, relation) || changes(other->program, relation);
@@ -100,6 +102,7 @@ static bool compete(const struct sql_play *play, const struct sql_waiters *woken
         return b->lock.target.index->relation == relation && both_change_several_rows;
     }
 
+    /* Both wait for the same key, and neither is queued behind the other. */
     bool both_insert = one->program->query->verb == SQL_INSERT && other->program->query->verb == SQL_INSERT;
     bool one_insert_wins = both_insert && one->outcome != other->outcome;
     return dialect == SQL_POSTGRES || one_insert_wins;
@@ -162,6 +165,7 @@ void sql_race_add_note(const struct sql_play *play, struct text *out) {
             continue;
         }
 
+        /* Both kinds of event end the session's previous wait, if it had one. */
         mark_woken(play, &waiting, waiting.of[event->session], &woken);
         if (add_note_if_racing(play, &woken, out)) {
             return;

@@ -17,7 +17,7 @@ enum { STEP_WIDTH = 4, GUTTER = 2, RESULT_WIDTH = 20, TABLE_WIDTH_MAX = 120, STA
 enum { ROWS_SHOWN = 10, STATEMENT_SHOWN = 160, LABEL_WIDTH = 15 };
 
 /* Adds a wrapped line, and empties `words`. An empty text adds nothing. */
-static void add_line(size_t indent, const char *label, struct text *words, size_t width, struct text *out) {
+static void flush_line(size_t indent, const char *label, struct text *words, size_t width, struct text *out) {
     if (words->length > 0) {
         SCOPED_TEXT(plain);
         encoding_add_plain(text_string(words), &plain);
@@ -28,8 +28,8 @@ static void add_line(size_t indent, const char *label, struct text *words, size_
     text_free(words);
 }
 
-static void add_note(const struct sql_show_view *view, const char *label, struct text *words, struct text *out) {
-    add_line(STEP_WIDTH + GUTTER + GUTTER, label, words, view->width, out);
+static void flush_note(const struct sql_show_view *view, const char *label, struct text *words, struct text *out) {
+    flush_line(STEP_WIDTH + GUTTER + GUTTER, label, words, view->width, out);
 }
 
 static void add_remarks(const struct sql_show_view *view, uint32_t event, struct text *out) {
@@ -43,9 +43,9 @@ static void add_remarks(const struct sql_show_view *view, uint32_t event, struct
             struct text words = {0};
             text_add(&words, "%s", remark->words);
             if (remark->is_plan) {
-                add_note(view, "plan: ", &words, out);
+                flush_note(view, "plan: ", &words, out);
             } else {
-                add_line(STEP_WIDTH + 1, "!  predicted: ", &words, view->width, out);
+                flush_line(STEP_WIDTH + 1, "!  predicted: ", &words, view->width, out);
             }
         }
     }
@@ -110,12 +110,12 @@ static size_t plain_width(const char *words) {
 
 void sql_show_start(struct sql_show_view *view, struct text *out) {
     const struct sql_play *play = view->play;
-    struct text heading = {0};
-    text_add(&heading, "%s", text_string(&play->heading));
-    add_line(/*indent=*/0, "", &heading, view->width, out);
+    struct text line = {0};
+    text_add(&line, "%s", text_string(&play->heading));
+    flush_line(/*indent=*/0, "", &line, view->width, out);
     if (view->remarks != NULL && !view->remarks->has_prediction) {
-        text_add(&heading, "%s", view->remarks->note);
-        add_line(/*indent=*/0, "no prediction: ", &heading, /*width=*/SIZE_MAX, out);
+        text_add(&line, "%s", view->remarks->note);
+        flush_line(/*indent=*/0, "no prediction: ", &line, /*width=*/SIZE_MAX, out);
     }
     text_add(out, "\n");
 
@@ -157,7 +157,8 @@ static int earlier_delay(const struct sql_play *play, size_t number) {
     return NOT_DELAYED;
 }
 
-/* Returns true if the result is the statement's only row. */
+/* Returns true if the result is the statement's only row. `out` must be empty: the row is written there to measure
+ * it, and is removed if it is too wide. */
 static bool add_result(const struct sql_play *play, const struct sql_play_event *event, struct text *out) {
     const struct sql_play_statement *statement = sql_words_statement(play, event->statement);
     if (event->kind == SQL_PLAY_WAITS) {
@@ -181,7 +182,8 @@ static bool add_result(const struct sql_play *play, const struct sql_play_event 
     return false;
 }
 
-/* Returns true if the line shows the statement's rows. */
+/* Returns true if the line shows the statement's rows. `delay` is the kind of the event that has delayed the
+ * statement, or NOT_DELAYED. */
 static bool add_table_line(const struct sql_show_view *view, const struct sql_play_event *event, int delay,
                            struct text *out) {
     const struct sql_statement *statement = sql_words_statement(view->play, event->statement)->statement;
@@ -210,10 +212,10 @@ static void add_story_line(const struct sql_show_view *view, const struct sql_pl
     if (delay == NOT_DELAYED) {
         text_add(out, "%*" PRIu32 "  ", STEP_WIDTH, event->statement + 1);
         text_add(&words, "%s sends: %s", sql_words_session(view->play, statement->session), statement->text);
-        add_line(/*indent=*/0, "", &words, view->width, out);
+        flush_line(/*indent=*/0, "", &words, view->width, out);
     }
     sql_why_add_event(view->play, event, &words);
-    add_line(STEP_WIDTH + GUTTER, "", &words, view->width, out);
+    flush_line(STEP_WIDTH + GUTTER, "", &words, view->width, out);
 }
 
 /* ---- The notes ---- */
@@ -222,11 +224,11 @@ static void add_rows(const struct sql_show_view *view, const struct sql_play_row
     struct text words = {0};
     for (size_t i = 0; i < rows->count && i < ROWS_SHOWN; i++) {
         sql_words_add_row(view->play, rows, i, &words);
-        add_note(view, "row: ", &words, out);
+        flush_note(view, "row: ", &words, out);
     }
     if (rows->count > ROWS_SHOWN) {
         text_add(&words, "and %zu more, which --json prints", rows->count - ROWS_SHOWN);
-        add_note(view, "", &words, out);
+        flush_note(view, "", &words, out);
     }
 }
 
@@ -235,7 +237,7 @@ static void add_outcome(const struct sql_show_view *view, uint32_t number, bool 
     struct text words = {0};
     if (statement->warning != NULL) {
         text_add(&words, "%s", statement->warning);
-        add_note(view, "warning: ", &words, out);
+        flush_note(view, "warning: ", &words, out);
     }
 
     if (statement->outcome == SQL_PLAY_FAILED) {
@@ -243,9 +245,9 @@ static void add_outcome(const struct sql_show_view *view, uint32_t number, bool 
         if (statement->detail != NULL) {
             text_add(&words, ". %s", statement->detail);
         }
-        add_note(view, "error: ", &words, out);
+        flush_note(view, "error: ", &words, out);
         sql_why_add_failure(view->play, number, &words);
-        add_note(view, "why: ", &words, out);
+        flush_note(view, "why: ", &words, out);
     } else if (!are_rows_shown) {
         add_rows(view, &statement->rows, out);
     }
@@ -255,6 +257,7 @@ static void add_statement(const struct sql_show_view *view, size_t number, struc
     const struct sql_play *play = view->play;
     const struct sql_play_event *event = &play->events.items[number];
     const struct sql_play_statement *statement = sql_words_statement(play, event->statement);
+    /* The kind of the latest event that has delayed this statement, or NOT_DELAYED. */
     int delay = earlier_delay(play, number);
     bool are_rows_shown = false;
     if (view->as_story) {
@@ -264,20 +267,22 @@ static void add_statement(const struct sql_show_view *view, size_t number, struc
     }
 
     struct text words = {0};
-    bool begins_now = delay != SQL_PLAY_WAITS && delay != SQL_PLAY_PAUSES && event->kind != SQL_PLAY_POSTPONED;
+    bool began_earlier = delay == SQL_PLAY_WAITS || delay == SQL_PLAY_PAUSES;
+    bool begins_now = !began_earlier && event->kind != SQL_PLAY_POSTPONED;
     bool wants_plan = view->as_story || sql_notes_plan_matters(play, statement);
     if (begins_now && wants_plan) {
         sql_notes_add_plan(play, statement, &words);
-        add_note(view, "plan: ", &words, out);
+        flush_note(view, "plan: ", &words, out);
     }
 
     bool stops = event->kind == SQL_PLAY_WAITS || event->kind == SQL_PLAY_PAUSES;
     if (stops && !view->as_story && !sql_is_real_play(play)) {
         sql_why_add_event(play, event, &words);
-        add_note(view, event->kind == SQL_PLAY_WAITS ? "why: " : "", &words, out);
+        flush_note(view, event->kind == SQL_PLAY_WAITS ? "why: " : "", &words, out);
     } else if (event->kind == SQL_PLAY_WAITS && play->waits.items[event->first].hidden_table != NULL) {
+        /* A real server has reported a lock in a table that the statement does not name. */
         text_add(&words, "the statement needs a lock in the table %s", play->waits.items[event->first].hidden_table);
-        add_note(view, "why: ", &words, out);
+        flush_note(view, "why: ", &words, out);
     } else if (event->kind == SQL_PLAY_DONE || event->kind == SQL_PLAY_RESUMED) {
         add_outcome(view, event->statement, are_rows_shown, out);
     }
@@ -295,13 +300,13 @@ static bool is_same_place(const struct sql_play_lock *a, const struct sql_play_l
 
 /* One line for each locked thing. */
 static void add_locks(const struct sql_show_view *view, const struct sql_play_moment *moment, struct text *out) {
-    enum { PLACES_SHOWN = 40 };
+    enum { LINES_SHOWN = 40 };
     const struct sql_play *play = view->play;
     bool *is_shown = mem_new(moment->count + 1, sizeof *is_shown);
     struct text words = {0};
-    size_t places = 0;
+    size_t lines = 0;
     size_t unshown_locks = moment->count;
-    for (size_t i = 0; i < moment->count && places < PLACES_SHOWN; i++) {
+    for (size_t i = 0; i < moment->count && lines < LINES_SHOWN; i++) {
         const struct sql_play_lock *first = &play->locks.items[moment->first + i];
         if (is_shown[i]) {
             continue;
@@ -318,13 +323,13 @@ static void add_locks(const struct sql_show_view *view, const struct sql_play_mo
                 unshown_locks--;
             }
         }
-        add_note(view, places == 0 ? "locks: " : "       ", &words, out);
-        places++;
+        flush_note(view, lines == 0 ? "locks: " : "       ", &words, out);
+        lines++;
     }
 
     if (unshown_locks > 0) {
         text_add(&words, "and %zu more, which --json prints", unshown_locks);
-        add_note(view, "       ", &words, out);
+        flush_note(view, "       ", &words, out);
     }
     mem_free(is_shown);
 }
@@ -354,19 +359,19 @@ static void add_event(const struct sql_show_view *view, size_t number, struct te
     }
 
     sql_why_add_event(view->play, event, &words);
-    add_note(view, "", &words, out);
+    flush_note(view, "", &words, out);
     if (event->kind != SQL_PLAY_DEADLOCK) {
         return;
     }
 
     for (uint32_t i = 0; i < event->count; i++) {
         uint32_t locking_statement = sql_why_add_edge(view->play, event, i, &words);
-        add_note(view, "  - ", &words, out);
+        flush_note(view, "  - ", &words, out);
         if (locking_statement != SQL_PLAY_NONE) {
             text_add(&words, "step %" PRIu32 ": ", locking_statement + 1);
             encoding_add_short(sql_words_statement(view->play, locking_statement)->statement->text, STATEMENT_SHOWN,
                                &words);
-            add_note(view, "    ", &words, out);
+            flush_note(view, "    ", &words, out);
         }
     }
 }
@@ -375,7 +380,8 @@ void sql_show_event(const struct sql_show_view *view, size_t number, struct text
     CHECK(number < view->play->events.count);
     const struct sql_play *play = view->play;
 
-    /* A deadlock swaps places with the next event if that shows the statement that closed the cycle. */
+    /* A deadlock may be recorded before the event of the statement that closed its cycle. The reader needs the statement
+     * first, so each of these two events is shown in the place of the other. */
     if (swaps_with_next(play, number)) {
         add_event(view, number + 1, out);
     } else if (number > 0 && swaps_with_next(play, number - 1)) {
@@ -395,10 +401,10 @@ void sql_show_event(const struct sql_show_view *view, size_t number, struct text
 
 /* ---- The end ---- */
 
-static void add_fact(const struct sql_show_view *view, const char *label, struct text *words, struct text *out) {
+static void flush_fact(const struct sql_show_view *view, const char *label, struct text *words, struct text *out) {
     SCOPED_TEXT(padded);
     text_add(&padded, "%-*s", LABEL_WIDTH, label);
-    add_line(/*indent=*/0, text_string(&padded), words, view->width, out);
+    flush_line(/*indent=*/0, text_string(&padded), words, view->width, out);
 }
 
 static bool shares_name(const struct sql_play *play, const struct sql_relation *relation) {
@@ -470,9 +476,9 @@ static void add_prediction(const struct sql_show_view *view, struct text *out) {
     add_remarks(view, SQL_PLAY_NONE, out);
     if (remarks->has_prediction) {
         text_add(&words, "%s", remarks->note != NULL ? remarks->note : "");
-        add_fact(view, "note:", &words, out);
+        flush_fact(view, "note:", &words, out);
         text_add(&words, "%zu difference%s", remarks->differences, text_plural(remarks->differences));
-        add_fact(view, "prediction:", &words, out);
+        flush_fact(view, "prediction:", &words, out);
     }
 }
 
@@ -481,20 +487,20 @@ void sql_show_end(const struct sql_show_view *view, struct text *out) {
     struct text words = {0};
     text_add(out, "\n");
     add_unfinished(play, &words);
-    add_fact(view, "unfinished:", &words, out);
+    flush_fact(view, "unfinished:", &words, out);
 
     const char *label = "final rows:";
     for (size_t i = 0; i < play->tables.count; i++) {
         if (is_worth_showing(play, &play->tables.items[i])) {
             add_table(play, &play->tables.items[i], &words);
-            add_fact(view, label, &words, out);
+            flush_fact(view, label, &words, out);
             label = "";
         }
     }
 
     for (size_t i = 0; i < play->script->invariants.count; i++) {
         sql_words_add_invariant(play, i, &words);
-        add_fact(view, "invariant:", &words, out);
+        flush_fact(view, "invariant:", &words, out);
     }
 
     bool is_of_real_server = view->remarks != NULL;
@@ -503,9 +509,9 @@ void sql_show_end(const struct sql_show_view *view, struct text *out) {
         return;
     }
     sql_notes_add_unmeasured(play, &words);
-    add_fact(view, "note:", &words, out);
+    flush_fact(view, "note:", &words, out);
     sql_words_add_verdict(play, &words);
-    add_fact(view, "serializable:", &words, out);
+    flush_fact(view, "serializable:", &words, out);
 }
 
 /* ---- Several algorithms ---- */

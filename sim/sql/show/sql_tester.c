@@ -66,6 +66,7 @@ bool sql_tester_complete(struct sql_script *script, struct sql_mistake *mistake)
         return false;
     }
 
+    /* An order lists the session of each turn: 0 1 0 runs a step of session 0, one of 1, and the second step of 0. */
     int *turns = mem_new(count, sizeof *turns);
     size_t *next = mem_new(script->sessions.count, sizeof *next); /* the next step of each session */
     for (size_t i = 0; i < count; i++) {
@@ -108,12 +109,12 @@ bool sql_tester_play(struct sql_tester_run *run, struct sql_play_request request
         }
     }
 
-    run->first = count;
+    run->first = count; /* the index of the permutation's first step */
     for (size_t i = 0; i < run->permutation->count; i++) {
         add_step(steps, &count, &script->spec_steps.items[run->permutation->items[i]].statements);
     }
 
-    request.teardown = count;
+    request.teardown = count; /* the index of the first teardown */
     for (size_t i = 0; i < script->sessions.count; i++) {
         if (script->sessions.items[i].teardown.count > 0) {
             add_step(steps, &count, &script->sessions.items[i].teardown);

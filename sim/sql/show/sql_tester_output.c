@@ -166,11 +166,13 @@ static const struct sql_spec_step *spec_of(const struct tester *tester, size_t s
     return &tester->play->script->spec_steps.items[spec_step_of(tester, step)];
 }
 
-/* A marker makes the tester report a step as waiting: (*) at the first look, and (STEP) while that step is active. */
+/* A marker makes the tester report a step as waiting: (*) at the first look, and (STEP) while that step is active.
+ * For example, `a(*)` is shown as waiting when it is sent, and `a(b)` until b has completed. */
 static bool is_held_back(const struct tester *tester, size_t step, bool is_retry) {
     const struct sql_permutation *permutation = tester->run->permutation;
     for (size_t i = 0; i < permutation->markers.count; i++) {
         const struct sql_marker *marker = &permutation->markers.items[i];
+        /* `step` counts the sessions' set-ups too, but a position counts only within the permutation. */
         if (marker->position + tester->run->first != step) {
             continue;
         }
@@ -193,6 +195,7 @@ static bool is_held_back(const struct tester *tester, size_t step, bool is_retry
 /* Reports the step if it is complete. Returns whether it is. */
 static bool try_step(struct tester *tester, size_t step, bool is_retry) {
     const struct sql_spec_step *spec = spec_of(tester, step);
+    /* `end` is the index of the step's last event. Only the events before the index `now` have happened. */
     bool is_unfinished = tester->steps[step].end >= tester->now;
     if (is_unfinished || is_held_back(tester, step, is_retry)) {
         if (!is_retry) {
@@ -263,7 +266,8 @@ static void send(struct tester *tester, size_t step) {
         }
     }
 
-    /* A step that waits for no lock runs to its end, even if it sleeps and timers fire meanwhile. */
+    /* A step that waits for no lock runs to its end, even if it sleeps and timers fire meanwhile. So move `now`, the
+     * index of the next event, past the step's last event. */
     if (!tester->steps[step].waited && tester->steps[step].end != NEVER_ENDS) {
         tester->now = MAX(tester->now, tester->steps[step].end + 1);
     }
@@ -343,7 +347,8 @@ static void find_steps(struct tester *tester) {
 
 bool sql_tester_add_run(const struct sql_tester_run *run, struct text *out, struct sql_mistake *mistake) {
     struct tester tester = {.run = run, .play = &run->play, .out = out, .mistake = mistake};
-    size_t teardown = run->first + run->permutation->count;
+    /* The play's steps are the set-ups, the permutation (from run->first on), and the teardowns. */
+    size_t first_teardown = run->first + run->permutation->count;
     tester.steps = mem_new(run->play.step_count + 1, sizeof *tester.steps);
     find_steps(&tester);
 
@@ -353,18 +358,18 @@ bool sql_tester_add_run(const struct sql_tester_run *run, struct text *out, stru
     for (size_t step = 0; step < run->first; step++) {
         add_setup_or_teardown(&tester, step);
     }
-    for (size_t step = run->first; step < teardown && !mistake->found; step++) {
+    for (size_t step = run->first; step < first_teardown && !mistake->found; step++) {
         send(&tester, step);
     }
 
     try_waiting(&tester);
     for (size_t i = 0; i < tester.waiting.count; i++) {
         if (tester.steps[tester.waiting.items[i]].is_active) {
-            await(&tester, tester.waiting.items[i], teardown);
+            await(&tester, tester.waiting.items[i], first_teardown);
         }
     }
 
-    for (size_t step = teardown; step < run->play.step_count; step++) {
+    for (size_t step = first_teardown; step < run->play.step_count; step++) {
         add_setup_or_teardown(&tester, step);
     }
 

@@ -231,7 +231,8 @@ uint32_t sql_why_add_edge(const struct sql_play *play, const struct sql_play_eve
     sql_words_add_step(play, wait->statement, out);
     text_add(out, " waits for %s: ", NAME(next->session));
 
-    /* PostgreSQL refuses a request before it is queued, if the waiter for the same table already holds a lock on it. */
+    /* If two holders of a table lock both ask for a stronger mode, PostgreSQL fails the second request without
+     * queueing it. That wait has no target, so take the table from the other wait. */
     if (!wait->has_target && deadlock->count == 2 && sql_target_is_whole(&next->lock.target)) {
         text_add(out, "it needs a stronger lock on ");
         sql_words_add_target(play, &next->lock.target, /*gap=*/false, out);
@@ -245,7 +246,7 @@ uint32_t sql_why_add_edge(const struct sql_play *play, const struct sql_play_eve
         if (blocker->session == next->session) {
             text_add(out, ", and ");
             add_blocker(play, wait, blocker, out);
-            return blocker->lock.statement;
+            return blocker->lock.statement; /* the statement that asked for the blocking lock */
         }
     }
     return SQL_PLAY_NONE;
@@ -277,13 +278,14 @@ static uint32_t find_key_check(const struct sql_play *play, const struct sql_pla
         }
 
         const struct sql_query *query = program->query;
+        /* A plain INSERT mentions its table, but does not search it. */
         bool only_inserts =
             query->verb == SQL_INSERT && program->loops.count == 0 && query->conflict == SQL_CONFLICT_FAILS;
         if (!only_inserts && mentions(program, relation)) {
             return SQL_PLAY_NONE;
         }
-        const char *name;
-        if (count_foreign_keys(program, relation, &name) > 0) {
+        const char *unused_name;
+        if (count_foreign_keys(program, relation, &unused_name) > 0) {
             found = i;
         }
     }
@@ -513,6 +515,7 @@ void sql_why_add_failure(const struct sql_play *play, uint32_t number, struct te
         text_add(out, "the table or its index was built after %s took its snapshot",
                  NAME(statement->statement->session));
     } else {
+        /* Drop the message's full stop, because the sentence may get one below. */
         size_t length = strlen(statement->message);
         if (length > 0 && statement->message[length - 1] == '.') {
             length--;
@@ -554,6 +557,7 @@ static void add_next_access(const struct sql_play *play, const struct sql_play_w
         sql_words_add_key(play, index, pause->row, out);
         text_add(out, " into ");
     } else if (pause->kind == STEP_SELECT && access->purpose == SQL_TO_CHECK_UNIQUE && !index->is_internal) {
+        /* Take the key from the target's row if that is known, or else from the row that is being written. */
         text_add(out, "looks for ");
         sql_words_add_key(play, index, target->row == SQL_NULL ? pause->row : target->row, out);
         text_add(out, " in ");
@@ -622,6 +626,7 @@ void sql_why_add_event(const struct sql_play *play, const struct sql_play_event 
         add_next_step(play, &play->waits.items[event->first], out);
         break;
     case SQL_PLAY_BROKEN: {
+        /* In this kind of event, `first` is the index of the invariant, not of a wait. */
         const char *invariant = play->script->invariants.items[event->first].name;
         if (play->truths[event->first].was_never_true) {
             text_add(out, "the set-up breaks the invariant \"%s\", and no commit has made it true", invariant);

@@ -29,7 +29,7 @@ const struct canvas canvas_default = {.width = 1280,
 static struct canvas canvas_of(double width, double height, bool is_print) {
     /* The scale is the number of pixels per unit of the layout. */
     double scale = sqrt(width * height / (canvas_default.width * canvas_default.height));
-    double scale_min = is_print ? 0.5 : 0.64;
+    double scale_min = is_print ? 0.5 : 0.64; /* these give the 8 points and the 14 pixels */
     double scale_max = fmin(width / UNITS_WIDE_MIN, height / UNITS_HIGH_MIN);
     scale = fmin(fmax(scale, scale_min), scale_max);
 
@@ -90,7 +90,8 @@ static bool pixels_parse(const char *size, double *width, double *height, bool *
         return false;
     }
 
-    /* A width without a unit has that of the height, as in 12x8cm. */
+    /* unit_cut removes the unit from the text, and returns its size in pixels. A width without a unit has that of
+     * the height, as in 12x8cm. */
     double height_unit = unit_cut(height_text, /* otherwise */ 1);
     double width_unit = unit_cut(width_text, height_unit);
     if (!text_parse_number(width_text, width) || !text_parse_number(height_text, height)) {

@@ -63,7 +63,7 @@ unsigned font_next_character(const char **at) {
         return REPLACEMENT_CHARACTER;
     }
 
-    /* The first byte gives 5, 4 or 3 bits of the code, and each further byte gives 6. */
+    /* With 1, 2 or 3 further bytes, the first byte gives its low 5, 4 or 3 bits. Each further byte gives 6. */
     unsigned count = continuation_count(lead);
     unsigned code = lead & (0x3FU >> count);
     for (unsigned i = 0; i < count; i++) {
@@ -77,7 +77,8 @@ unsigned font_next_character(const char **at) {
     return code < CODE_POINTS ? code : REPLACEMENT_CHARACTER;
 }
 
-/* Marks the characters of all installed fonts. fc-list prints them in hexadecimal: `20-7e a0-17f 192`. */
+/* Marks the characters of all installed fonts. fc-list prints them in hexadecimal: `20-7e a0-17f 192`. Returns false
+ * if fc-list fails. */
 static bool coverage_read(bool *covered) {
     /* NOLINTNEXTLINE(cert-env33-c): the command is a constant */
     FILE *list = popen("fc-list --format '%{charset} ' 2>/dev/null", "r");

@@ -398,6 +398,7 @@ static void svg_resize(const char *folder, const char *script_name, struct text 
         return;
     }
 
+    /* The size goes in front of the viewBox attribute, unless a width stands there already. */
     size_t head_length = (size_t)(view_box - start);
     bool has_width = memmem(start, head_length, "width=", strlen("width=")) != NULL;
     long width = 0, height = 0;
@@ -525,7 +526,7 @@ bool picture_draw(const struct picture_job *job) {
     text_add(&file_name, "%s.%s", job->name, job->format);
 
     struct outfile file;
-    int status = -1;
+    int status = -1; /* the program's exit status, or -1 if it did not run to its end */
     if (outfile_open(&file, job->folder, file_name.bytes)) {
         const char *temporary_name = strrchr(file.temporary, '/') + 1;
         status = run_script(job->program, job->folder, script.bytes, job->format, temporary_name);
