@@ -371,7 +371,7 @@ static void add_key(const struct run_spec *spec, struct text *key) {
     const struct sql_outline *outline = options->outline;
     text_add(key, "%016" PRIx64 " %s", outline->digest, text_string(&outline->key));
     for (size_t i = 0; i < options->variables.count; i++) {
-        const char *value = outline->set_up_names[i] ? options->variables.items[i].value : "";
+        const char *value = outline->is_used_in_set_up[i] ? options->variables.items[i].value : "";
         text_add(key, " %zu:%s", strlen(value), value);
     }
     if (outline->set_up_has_level) {
@@ -410,7 +410,7 @@ static void fill(void *state, const struct run_spec *spec, struct store *store) 
 static void take_variables(struct sql_load *load) {
     for (size_t i = 0; i < load->options->variables.count; i++) {
         const struct sql_given *given = &load->options->variables.items[i];
-        if (!load->options->outline->set_up_names[i]) {
+        if (!load->options->outline->is_used_in_set_up[i]) {
             size_t variable = sql_script_variable(&load->script, given->name);
             load->server.variables[variable] = sql_bundle_give_to_steps(&load->script, given);
         }

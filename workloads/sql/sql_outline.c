@@ -37,10 +37,10 @@ static void fill_outline(struct sql_outline *outline, const struct sql_script *s
         outline->set_up_has_level = true;
     }
     outline->changes_keys = script->setup_branches || !sql_fixed_keys_hold(script);
-    outline->set_up_names = mem_new(variables->count, sizeof *outline->set_up_names);
+    outline->is_used_in_set_up = mem_new(variables->count, sizeof *outline->is_used_in_set_up);
     for (size_t i = 0; i < variables->count; i++) {
         size_t variable = sql_script_variable(script, variables->items[i].name);
-        outline->set_up_names[i] = script->setup_branches || sql_bundle_set_up_names(script, variable);
+        outline->is_used_in_set_up[i] = script->setup_branches || sql_bundle_set_up_names(script, variable);
     }
 }
 
@@ -111,7 +111,7 @@ void sql_outline_free(struct sql_outline *outline) {
         vector_free(&outline->watches);
         vector_free(&outline->types);
         text_free(&outline->key);
-        mem_free(outline->set_up_names);
+        mem_free(outline->is_used_in_set_up);
         mem_free(outline);
         outline = next;
     }

@@ -12,9 +12,9 @@ struct sql_outline {
     struct source_types types; /* the outline owns their names */
     VECTOR(char *) watches;    /* their names */
     bool has_costs, has_spread_costs, has_sleeps;
-    bool changes_keys;     /* see sql_fixed_keys.h */
-    bool set_up_has_level; /* the set-up names an isolation level */
-    bool *set_up_names;    /* for each of the config's variables: whether the set-up uses it */
+    bool changes_keys;       /* see sql_fixed_keys.h */
+    bool set_up_has_level;   /* the set-up names an isolation level */
+    bool *is_used_in_set_up; /* for each of the config's variables: whether the set-up uses it */
 };
 
 /* The bundle must be complete, and owns the outline. Returns NULL after a mistake. */

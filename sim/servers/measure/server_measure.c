@@ -169,7 +169,7 @@ static uint64_t template_key(const struct run_spec *spec) {
     uint64_t key = text_digest(options->outline->digest, spec->algorithm->name);
     key = option_digest(spec->algorithm->options, spec->algorithm_options, key);
     for (size_t i = 0; i < options->variables.count; i++) {
-        if (options->outline->set_up_names[i]) {
+        if (options->outline->is_used_in_set_up[i]) {
             key = text_digest(text_digest(key, options->variables.items[i].name), options->variables.items[i].value);
         }
     }
