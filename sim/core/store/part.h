@@ -37,12 +37,12 @@ struct part {
     int64_t answer;
 
     /* ---- For the certifier (sim/core/exec/walker/certify.c) ----
- * A statement may read a row twice: first to find it, and then to lock or change it. Only the second read counts. */
+     * A statement may read a row twice: first to find it, and then to lock or change it. Only the second read counts. */
     bool finds;       /* the part reads index entries only to find rows, which a later part tests again */
     bool finds_alone; /* with `finds`: the part belongs to the statement's outermost loop, which runs only once */
     bool located;     /* the part is the second read of a row that an earlier part has found */
     /* With `located`: tests whether the row has changed in a column by which the statement has joined or sorted it. If
- * so, the first read counts too. The test's constant is the other value of the row. May be NULL. */
+     * so, the first read counts too. The test's constant is the other value of the row. May be NULL. */
     const struct row_test *displaces;
     /* For an update or its search: the columns of struct certifier_assignment. A write without them replaces the whole row. */
     uint32_t changed, replaced;
@@ -51,7 +51,7 @@ struct part {
     const void *scan;    /* with `physical`: identifies a scan that later parts may continue; or NULL */
     uint64_t emptied_at; /* the stamp of the table's latest TRUNCATE. No snapshot sees a row that is this old */
     /* The part uses a new snapshot, even if its transaction keeps an older one. It may not change a row that the older
- * snapshot does not see. The queries that enforce foreign keys work in this way. */
+     * snapshot does not see. The queries that enforce foreign keys work in this way. */
     bool recent;
     bool sets_key;   /* the update changes a column of a unique index, so it needs the strongest row lock */
     bool speculates; /* the insert returns no row instead of waiting for another writer of its key */
@@ -74,7 +74,7 @@ struct part {
     bool needs_row;         /* the scan is on a secondary index, and also visits the row of each entry */
     bool tests_entry;       /* the scan tests the end of its range on the entry, before it visits the row */
     /* In a semi-consistent read, a scan that meets a locked row first tests the row's committed version. It waits for
- * the lock only if that version matches. */
+     * the lock only if that version matches. */
     bool tests_first;         /* the scan may make semi-consistent reads */
     bool takes_old;           /* the engine returns the committed version with PART_OLD, and the program tests it */
     bool insists;             /* the program's test has matched, so the scan now waits for the row at its bound */
@@ -85,7 +85,7 @@ struct part {
     uint8_t releases; /* PART_FRESH_ROW and PART_FRESH_ENTRY: the locks to release, as the row has not matched */
     enum part_numbers numbers; /* the statement is about to use the table's auto-increment counter */
     /* An insert into a unique index. Entries with the same unique columns are *twins*, and have the keys from first_twin
- * to last_twin. The insert is a duplicate if a twin exists that is not deleted. */
+     * to last_twin. The insert is a duplicate if a twin exists that is not deleted. */
     bool has_twins;
     int64_t first_twin, last_twin;
     /* Tests whether a write changes the size of the row. The test's constant is the other value of the row. May be NULL. */

@@ -88,7 +88,7 @@ static void take_step(struct history *history, uint32_t step, enum explore_mergi
     uint64_t extended_hash = digest_add(history->events + history->private_steps, step_hash);
 
     /* A private step finishes at once, on rows that no other transaction has named. The order of such steps does not
- * matter, so their hashes are summed. */
+     * matter, so their hashes are summed. */
     bool has_only_own_rows = claim_rows(history, &play->schedule->steps[step]);
     bool is_private = has_only_own_rows && !play->steps[step].begins;
     bool reaches_algorithm = false; /* a postponed or skipped step does not */

@@ -403,7 +403,7 @@ static enum sql_yield dispatch(struct sql_session *session) {
     }
 
     /* Syntax that the product lacks is an error. A timed run accepts it, because it compares products on the
- * same SQL. */
+     * same SQL. */
     if (session->statement->rejected != NULL && sql_has_host(session) && !session->server->is_timed) {
         return reject(session);
     }
