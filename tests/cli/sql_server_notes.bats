@@ -94,3 +94,12 @@ under_load() {
     notes 'other zeros' mysql 'T1: SELECT v FROM t UNION ALL SELECT 1.50'
     notes "tells '1' from 1" sqlite 'T1: SELECT v FROM t UNION SELECT s FROM t'
 }
+
+@test "SQLite rejects further forms of INSERT and DELETE, and its VACUUM renumbers rows" {
+    notes 'DEFAULT as a value' sqlite "T1: INSERT INTO t VALUES (4, DEFAULT, '')"
+    notes 'without WHERE' sqlite 'T1: INSERT INTO t SELECT * FROM t ON CONFLICT (id) DO NOTHING'
+    lacks reject sqlite 'T1: INSERT INTO t SELECT * FROM t WHERE true ON CONFLICT (id) DO NOTHING'
+    notes modifiers sqlite 'T1: DELETE QUICK FROM t'
+    notes rowid sqlite 'DELETE FROM t WHERE id = 1' VACUUM 'T1: SELECT rowid FROM t'
+    lacks rowid sqlite VACUUM 'T1: SELECT rowid FROM t'
+}

@@ -134,6 +134,18 @@ static void read_conflict(struct sql_parser *parser, struct sql_query *query) {
     sql_forbid(parser, "on conflict", "several ON CONFLICT clauses");
 }
 
+/* SQLite takes an ON right behind a table for the condition of a join. */
+static void note_ambiguous_on(struct sql_parser *parser, const struct sql_query *input) {
+    if (parser->running != SQL_SQLITE || input == NULL || input->sources.count == 0) {
+        return;
+    }
+
+    bool has_later_clause = input->where != NULL || input->limit != NULL || input->group.count + input->order.count > 0;
+    if (!has_later_clause) {
+        parser->statement->foreign_form = "ON CONFLICT after a SELECT without WHERE";
+    }
+}
+
 static void read_insert(struct sql_parser *parser, struct sql_query *query) {
     bool replaces = sql_token_is(sql_take(parser), "replace");
     sql_accept(parser, "low_priority|high_priority|delayed|or abort");
@@ -173,6 +185,7 @@ static void read_insert(struct sql_parser *parser, struct sql_query *query) {
         } else {
             /* DUPLICATE KEY UPDATE is listed only for the message. */
             sql_expect(parser, "conflict|duplicate key update");
+            note_ambiguous_on(parser, query->input);
             read_conflict(parser, query);
         }
     }

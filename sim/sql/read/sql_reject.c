@@ -123,6 +123,11 @@ static const struct {
     {{MYSQL | SQLITE, false, NULL, "fetch first|fetch next"}, "FETCH"},
     {{POSTGRES | SQLITE, false, NULL, "from dual"}, "FROM dual"},
     {{POSTGRES | SQLITE, false, NULL, "convert ("}, "CONVERT"},
+    {{POSTGRES | SQLITE, false, NULL,
+      "delete quick|delete low_priority|update low_priority|insert low_priority|insert high_priority|insert delayed"},
+     "MySQL's modifiers"},
+    {{POSTGRES | INNODB, false, NULL, "insert or abort|update or abort"}, "OR ABORT"},
+    {{SQLITE, false, NULL, "( default|, default|= default"}, "DEFAULT as a value"},
     {{SQLITE, false, NULL, "ilike"}, "ILIKE"},
     {{SQLITE, false, "delete", "using"}, "DELETE with USING"},
 };
