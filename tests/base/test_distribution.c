@@ -28,9 +28,9 @@ static void check(struct distribution d, uint64_t seed, double mean, double cv2,
         sample[i] = (double)ns;
     }
     struct moments m = fit_moments(sample, SAMPLE);
-    assert_near(m.mean, mean, 4 * sqrt(m.variance / SAMPLE));
+    assert_near(m.mean, mean, 4 * sqrt(m.variance / (double)SAMPLE));
     assert_near(distribution_cv2(&d), cv2, 1e-12);
-    double cv2_error = sqrt((m.kurtosis - 1 + 4 * cv2) / SAMPLE) * cv2;
+    double cv2_error = sqrt((m.kurtosis - 1 + 4 * cv2) / (double)SAMPLE) * cv2;
     assert_near(m.variance / (m.mean * m.mean), cv2, 4 * cv2_error);
     assert_true(fit_ks(sample, SAMPLE, cdf, parameters) > FIT_P);
     mem_free(sample);
@@ -120,7 +120,7 @@ static void rounds_to_the_nearest(void **state) {
     }
     for (int k = 0; k < CELLS; k++) {
         double below = k > 0 ? exp(-(k - 0.5) / 3) : 1, above = k < CELLS - 1 ? exp(-(k + 0.5) / 3) : 0;
-        expected[k] = SAMPLE * (below - above);
+        expected[k] = (double)SAMPLE * (below - above);
     }
     assert_true(fit_chi_square(counts, expected, CELLS) > FIT_P);
 }

@@ -70,7 +70,7 @@ static void agrees_with_sorting(void **state) {
         }
         gsl_sort(values, 1, COUNT);
         for (size_t q = 0; q < sizeof quantiles / sizeof quantiles[0]; q++) {
-            int rank = (int)ceil(quantiles[q] * COUNT);
+            int rank = (int)ceil(quantiles[q] * (double)COUNT);
             double truth = values[rank > 0 ? rank - 1 : 0];
             assert_near((double)histogram_quantile_ns(&histogram, quantiles[q]), truth, 0.0005 * truth);
         }

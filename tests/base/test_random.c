@@ -185,7 +185,7 @@ static void exponentials_fit(void **state) {
     for (int i = 0; i < DRAWS; i++) {
         sample[i] = stream_exponential(&stream);
         assert_true(sample[i] >= 0);
-        counts[(int)(gsl_cdf_exponential_P(sample[i], 1) * CELLS * (1 - 1e-15))]++;
+        counts[(int)(gsl_cdf_exponential_P(sample[i], 1) * (double)CELLS * (1 - 1e-15))]++;
         tail += sample[i] > 7.69711747013105;
     }
     struct moments m = fit_moments(sample, DRAWS);
@@ -193,7 +193,8 @@ static void exponentials_fit(void **state) {
     assert_near(m.variance, 1, 0.012);
     assert_near(m.skewness, 2, 0.05);
     assert_near(m.kurtosis, 9, 0.6);
-    assert_near((double)tail, DRAWS * 4.5414e-4, 4 * sqrt(DRAWS * 4.5414e-4)); /* exp(-r): the tail is drawn apart */
+    assert_near((double)tail, (double)DRAWS * 4.5414e-4,
+                4 * sqrt((double)DRAWS * 4.5414e-4)); /* exp(-r): the tail is drawn apart */
     assert_true(fit_even(counts, CELLS) > FIT_P);
     assert_true(fit_ks(sample, DRAWS, exponential, NULL) > FIT_P);
     mem_free(sample);

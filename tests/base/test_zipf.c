@@ -106,7 +106,7 @@ static void distinct_ranks_fit(void **state) {
                 continue;
             }
             observed[cells] = counts[c];
-            expected[cells++] = MANY_DRAWS * weights[a] / all * weights[b] / (all - weights[a]) * weights[d] /
+            expected[cells++] = (double)MANY_DRAWS * weights[a] / all * weights[b] / (all - weights[a]) * weights[d] /
                                 (all - weights[a] - weights[b]);
         }
         assert_int_equal(cells, 24);
@@ -176,7 +176,7 @@ static void holds_at_the_extremes(void **state) {
                 assert_int_equal(first, FEW_DRAWS);
             } else if (sizes[s] >= 1000000 && thetas[t] >= 2) {
                 double share = thetas[t] > 2 ? 1 / 1.000994575 : 6 / (M_PI * M_PI);
-                assert_near(first, share * FEW_DRAWS, 4 * sqrt(FEW_DRAWS * share * (1 - share)));
+                assert_near(first, share * (double)FEW_DRAWS, 4 * sqrt((double)FEW_DRAWS * share * (1 - share)));
             }
         }
     }
@@ -194,7 +194,7 @@ static void weighs_the_far_half_right(void **state) {
         far += zipf_draw(&zipf, &stream) >= n / 2;
     }
     double share = log(2) / (log((double)n) + 0.5772156649);
-    assert_near(far, share * DRAWS, 4 * sqrt(DRAWS * share * (1 - share)));
+    assert_near(far, share * (double)DRAWS, 4 * sqrt((double)DRAWS * share * (1 - share)));
 }
 
 /* Rounding of 1 - theta must not show: a theta that differs from 1 by 10^-13 draws what 1 draws, but for a draw on the

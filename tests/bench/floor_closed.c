@@ -38,7 +38,7 @@ static int64_t response_ns;
 
 static void cpu_start(int cpu, uint16_t t) {
     cpu_user[cpu] = t;
-    cpu_end_ns[cpu] = now_ns + (int64_t)(MEAN_NS * stream_exponential(&stream) + 0.5);
+    cpu_end_ns[cpu] = now_ns + (int64_t)((double)MEAN_NS * stream_exponential(&stream) + 0.5);
 }
 
 static void cpu_join(uint16_t t) {
@@ -133,7 +133,7 @@ static double quantile_ms(double quantile) {
         bin++;
     }
     uint64_t shift = bin >> (BIN_BITS + 1) == 0 ? 0 : (bin >> BIN_BITS) - 1;
-    return (double)((bin - (shift << BIN_BITS)) << shift) / MEAN_NS;
+    return (double)((bin - (shift << BIN_BITS)) << shift) / (double)MEAN_NS;
 }
 
 int main(int argc, char **argv) {
@@ -155,7 +155,7 @@ int main(int argc, char **argv) {
     run(rows, transactions);
     double seconds = stopwatch_seconds() - start;
     printf("%.0f %.2f %.3f %.2f\n", (double)committed / seconds, (double)committed / ((double)now_ns * 1e-9),
-           (double)response_ns / (double)committed / MEAN_NS, quantile_ms(0.99));
+           (double)response_ns / (double)committed / (double)MEAN_NS, quantile_ms(0.99));
     mem_unmap(row, rows, sizeof *row);
     return 0;
 }

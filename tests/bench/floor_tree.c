@@ -54,7 +54,7 @@ int main(int argc, char **argv) {
         winner = replay(loser, count, winner);
     }
     double seconds = stopwatch_seconds() - start;
-    printf("%.3f %" PRId64 "\n", EVENTS / seconds / 1e6, winner.time_ns);
+    printf("%.3f %" PRId64 "\n", (double)EVENTS / seconds / 1e6, winner.time_ns);
     mem_free(loser);
     return 0;
 }

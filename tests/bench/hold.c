@@ -38,7 +38,7 @@ int main(int argc, char **argv) {
     hold(&agenda, &stream, EVENTS);
     double seconds = stopwatch_seconds() - start;
     CHECK(agenda.handled == EVENTS);
-    printf("%.3f %" PRId64 "\n", EVENTS / seconds / 1e6, agenda.now_ns);
+    printf("%.3f %" PRId64 "\n", (double)EVENTS / seconds / 1e6, agenda.now_ns);
     agenda_free(&agenda);
     return 0;
 }

@@ -74,7 +74,7 @@ static struct confirmation search(struct mock mock, double predicted) {
     struct confirm_server server = {.context = &mock, .measure = serve};
     confirm_search(&found, &server);
 
-    assert_true(found.spent_s <= BUDGET_S + 1e-6);
+    assert_true(found.spent_s <= (double)BUDGET_S + 1e-6);
     if (mock.goal == GOAL_MIN && predicted == 0) {
         assert_true(found.runs.items[0].value == 1);
     }

@@ -135,7 +135,7 @@ static struct toy_case draw_case(uint64_t seed) {
         server->slow_s = between(&stream, .5, 60);
     }
     if (stream_below(&stream, 3) == 0) {
-        server->think_s = fmin(between(&stream, .2, 20), server->hold_s * TOY_CLIENTS_MAX / 2);
+        server->think_s = fmin(between(&stream, .2, 20), server->hold_s * (double)TOY_CLIENTS_MAX / 2);
     }
     return toy;
 }
@@ -147,7 +147,7 @@ static bool meets(const struct toy_case *toy, double load) {
 /* Whether half of the budget holds three think times, and 300 transactions at 70% of the true capacity. The planner's
  * own opinion plays no part in this. */
 static bool can_be_long_enough(const struct toy_case *toy) {
-    double check_s = BUDGET_S / 2.;
+    double check_s = (double)BUDGET_S / 2.;
     double rate = 300 / check_s / .7;
     if (3 * toy->server.think_s > check_s || rate * toy->server.hold_s >= 1) {
         return false;

@@ -113,7 +113,7 @@ struct kinds {
 static void hold_against_a_full_scan(struct bench *bench, struct kinds *kinds) {
     double lowest = 0, highest = 0;
     bool sweep_meets = false;
-    for (double value = 1; value <= WHOLE_MAX; value++) {
+    for (double value = 1; value <= (double)WHOLE_MAX; value++) {
         struct probe_outcome outcome = outcome_of(bench, value);
         if (plan_meets(&bench->plan, &outcome)) {
             if (lowest == 0) {
@@ -140,7 +140,7 @@ static void hold_against_a_full_scan(struct bench *bench, struct kinds *kinds) {
 
     if (highest == 0) {
         kinds->nowhere++;
-    } else if (lowest == 1 && highest == WHOLE_MAX) {
+    } else if (lowest == 1 && highest == (double)WHOLE_MAX) {
         kinds->everywhere++;
     } else if (!sweep_meets) {
         kinds->between_sweep_values++;

@@ -14,7 +14,7 @@ static void charge(struct blames *blames, uint64_t id, double wait_ns) {
 static void a_row_that_gets_hot_late_is_found(void **state) {
     (void)state;
     struct blames blames = {0};
-    double hot_ns = (double)(COLD_ROWS - HOT_FROM) * HOT_NS, all_ns = hot_ns;
+    double hot_ns = (double)(COLD_ROWS - HOT_FROM) * (double)HOT_NS, all_ns = hot_ns;
     for (uint64_t i = 0; i < COLD_ROWS; i++) {
         double cold_ns = i < BLAME_ROWS_KEPT ? 100 * COLD_NS : COLD_NS;
         charge(&blames, i + 1, cold_ns);
@@ -24,7 +24,7 @@ static void a_row_that_gets_hot_late_is_found(void **state) {
         }
         assert_true(blames.rows <= 2 * (size_t)BLAME_ROWS_KEPT);
     }
-    assert_true(blames.floor_ns <= all_ns / BLAME_ROWS_KEPT);
+    assert_true(blames.floor_ns <= all_ns / (double)BLAME_ROWS_KEPT);
     blames_finish(&blames);
     const struct blame_entry *first = blames_next(&blames, NULL), *last = NULL;
     assert_true(first->wait_ns <= hot_ns && first->wait_ns >= hot_ns - blames.floor_ns);

@@ -17,8 +17,8 @@ static int run_for(int seconds, double accesses_least) {
                                       "workload.accesses=%d workload.hot_rows=0 workload.write_fraction=1 "
                                       "workload.order=by_key warmup=1s duration=%ds",
                                       ACCESSES, seconds);
-    bool good =
-        result.status == RUN_OK && result.audit == RUN_AUDIT_OK && (double)result.commits * ACCESSES >= accesses_least;
+    bool good = result.status == RUN_OK && result.audit == RUN_AUDIT_OK &&
+                (double)result.commits * (double)ACCESSES >= accesses_least;
     run_result_free(&result);
     return good ? 0 : 1;
 }

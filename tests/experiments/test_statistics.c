@@ -96,7 +96,7 @@ static void interval_covers_the_mean(void **state) {
         double mean = statistics_mean(values, REPLICATIONS), half = statistics_half_width95(values, REPLICATIONS);
         covered += mean - half <= 10 && 10 <= mean + half;
     }
-    assert_near((double)covered / TRIALS, 0.95, 0.014);
+    assert_near((double)covered / (double)TRIALS, 0.95, 0.014);
 }
 
 /* 1 2 3 4: deviations -1.5 -0.5 0.5 1.5, products 0.75 - 0.25 + 0.75 = 1.25, squares 5. */
@@ -207,10 +207,10 @@ static void paired_intervals_cover_and_are_narrower(void **state) {
         struct statistics_pair pair = statistics_compare(values, base, PAIRS);
         covered += fabs(pair.difference - 20) <= pair.difference_ci95;
         ratio_covered += fabs(pair.ratio - 1.1) <= pair.ratio_ci95;
-        narrower += pair.narrower / TRIALS;
+        narrower += pair.narrower / (double)TRIALS;
     }
-    assert_near((double)covered / TRIALS, 0.95, 0.014);
-    assert_near((double)ratio_covered / TRIALS, 0.95, 0.014);
+    assert_near((double)covered / (double)TRIALS, 0.95, 0.014);
+    assert_near((double)ratio_covered / (double)TRIALS, 0.95, 0.014);
     assert_near(narrower, 10 * 2.101 / 2.262, 1);
 }
 

@@ -163,7 +163,7 @@ static void measure(const struct trial *trial, uint64_t steps, struct measuremen
     struct run_spec spec = *trial->spec;
     bool forgets = trial->step_seconds > 0;
     if (forgets) { /* the open transaction may block all others, and then only timers run */
-        spec.duration_ns = 1 + (int64_t)(SLOWER_MAX * trial->step_seconds * (double)steps * 1e9);
+        spec.duration_ns = 1 + (int64_t)((double)SLOWER_MAX * trial->step_seconds * (double)steps * 1e9);
     }
     canary_searches = trial->is_work;
     measurement->probe = probe_run(&spec, steps, forgets, !trial->is_queue);
@@ -178,7 +178,7 @@ static enum verdict examine(struct trial trial, bool forgets, struct text *out) 
     static struct measurement runs[2];
     bool is_work = trial.is_work;
     uint64_t steps = trial.is_queue ? QUEUE_STEPS : trial.is_sql ? RANGES_STEPS : is_work ? WORK_STEPS : MEMORY_STEPS;
-    double least = is_work ? SHARE_MIN : NOISE_BYTES;
+    double least = is_work ? SHARE_MIN : (double)NOISE_BYTES;
     measure(&trial, steps, &runs[0]);
     if (forgets && runs[0].probe.complete) {
         text_add(out, "  a reading transaction stays open\n");

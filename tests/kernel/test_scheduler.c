@@ -108,7 +108,7 @@ static double mean_response_ms(int64_t cpus, double load) {
         station_join(&host.cpus, &host.jobs[unused], 200 * MS);
     }
     host_close(&host);
-    return (double)sum_ns / ARRIVALS / 1e6;
+    return (double)sum_ns / (double)ARRIVALS / 1e6;
 }
 
 /* Processor sharing has the mean response time of M/M/k for any service times. FIFO would give 350 and 259 ms. */

@@ -139,9 +139,11 @@ static void undo_holds_back_what_the_reader_may_see(void **state) {
         struct run_result result = run_of(algorithms[i], "report", READER);
         double rate = changes_per_second(&result);
         runs_assert_within(rate, 2000, 0.02, "changes a second");
-        runs_assert_within((double)result.versions_max, rate * AGE_S, 0.03, "versions at most");
-        runs_assert_within(mean_of(result.versions_area_ns, &result), rate * AGE_S / 2, 0.06, "versions in the mean");
-        runs_assert_within(scan_chain(&result), 1 + rate / ROWS * (AGE_S / 2.0), 0.03, "the chain of the report");
+        runs_assert_within((double)result.versions_max, rate * (double)AGE_S, 0.03, "versions at most");
+        runs_assert_within(mean_of(result.versions_area_ns, &result), rate * (double)AGE_S / 2, 0.06,
+                           "versions in the mean");
+        runs_assert_within(scan_chain(&result), 1 + rate / (double)ROWS * ((double)AGE_S / 2.0), 0.03,
+                           "the chain of the report");
         runs_assert_within(chain_of_updates(&result), 1, 0.001, "the chain of updates");
         assert_int_equal(result.versions_dead_max, 0);
         assert_int_equal(result.vacuums, 0);
@@ -175,7 +177,7 @@ static void vacuum_bounds_the_heap(void **state) {
         runs_assert_within((double)result.versions_max, rate * 5, 0.03, "versions at most");
         runs_assert_within((double)result.versions_dead_max, rate * 5, 0.03, "dead versions at most");
         runs_assert_within(mean_of(result.versions_dead_area_ns, &result), rate * 5 / 2, 0.03, "dead in the mean");
-        runs_assert_within(chain_of_updates(&result), 1 + rate * 5 / 2 / ROWS, 0.03, "the chain of updates");
+        runs_assert_within(chain_of_updates(&result), 1 + rate * 5 / 2 / (double)ROWS, 0.03, "the chain of updates");
         assert_int_equal(result.vacuums, 10);
         runs_assert_within((double)result.versions_removed, rate * result.sim_seconds, 0.03, "removed");
         run_result_free(&result);
@@ -188,8 +190,8 @@ static void a_reader_holds_vacuum_back(void **state) {
     (void)state;
     struct run_result result = run_of("si", "report", READER " algorithm.versions=heap algorithm.vacuum=every(2s)");
     double rate = changes_per_second(&result), most = (double)result.versions_max;
-    assert_true(most > rate * AGE_S * 1.02 && most < rate * (AGE_S + 2) * 1.03);
-    assert_true(chain_of_updates(&result) > 1 + rate / ROWS * (AGE_S / 2.0));
+    assert_true(most > rate * (double)AGE_S * 1.02 && most < rate * ((double)AGE_S + 2) * 1.03);
+    assert_true(chain_of_updates(&result) > 1 + rate / (double)ROWS * ((double)AGE_S / 2.0));
     assert_true((double)result.versions_dead_max < rate * (AGE_S + 2) * 1.03);
     assert_int_equal(result.audit, RUN_AUDIT_OK);
     run_result_free(&result);

@@ -112,7 +112,7 @@ static void compare_key(int i) {
 
 static void compare_order(void) {
     int64_t from = INT64_MIN;
-    for (int steps = 0;; steps++) {
+    for (;;) {
         int64_t expected = INT64_MAX, found;
         for (int i = 0; i < KEYS; i++) {
             if (keys[i] >= from && keys[i] < expected && bounds_gap(i)) {

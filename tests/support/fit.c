@@ -19,7 +19,7 @@ double fit_chi_square(const uint64_t *observed, const double *expected, size_t c
         seen += (double)observed[i];
         wanted += expected[i];
         rest -= expected[i];
-        if ((wanted >= EXPECTED_MIN && rest >= EXPECTED_MIN) || i + 1 == cells) {
+        if ((wanted >= (double)EXPECTED_MIN && rest >= (double)EXPECTED_MIN) || i + 1 == cells) {
             statistic += (seen - wanted) * (seen - wanted) / wanted;
             seen = wanted = 0;
             used++;

@@ -122,10 +122,10 @@ static void positions_and_rows_are_uniform(void **state) {
         }
     }
     for (int i = 0; i < ACCESSES; i++) {
-        rehearsal_assert_share(at[i], TRIALS, 1.0 / ACCESSES);
+        rehearsal_assert_share(at[i], TRIALS, 1.0 / (double)ACCESSES);
     }
     for (int i = 1; i <= HOT; i++) {
-        rehearsal_assert_share(row[i], TRIALS, 1.0 / HOT);
+        rehearsal_assert_share(row[i], TRIALS, 1.0 / (double)HOT);
     }
     rehearsal_close(&world);
 }

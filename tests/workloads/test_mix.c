@@ -465,7 +465,7 @@ static void draws_have_their_distributions(void **state) {
     rehearsal_assert_share(heads, x, 0.3);
     rehearsal_assert_share(low, x, 0.6); /* 3 of 5 rows */
     for (int i = 0; i < BIG; i++) {
-        big_expected[i] = (double)x * (i < HOT ? 0.9 / HOT : 0.1 / (BIG - HOT));
+        big_expected[i] = (double)x * (i < HOT ? 0.9 / (double)HOT : 0.1 / ((double)BIG - (double)HOT));
     }
     assert_true(fit_chi_square(big, big_expected, BIG) > FIT_P);
     /* Given a = 2 .. 5 alike: 1 among those left weighs 1 / (137/60 - 1/a). */

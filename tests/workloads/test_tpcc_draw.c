@@ -107,7 +107,7 @@ static void shares_are_as_specified(void **state) {
         rehearsal_draw(&world, 0, n);
         at_first += a->warehouse == 0;
     }
-    rehearsal_assert_share(at_first, 10000, 1.0 / WAREHOUSES);
+    rehearsal_assert_share(at_first, 10000, 1.0 / (double)WAREHOUSES);
     rehearsal_close(&world);
 }
 
@@ -185,7 +185,7 @@ static void terminals_pause(void **state) {
             sum += seconds;
             most = seconds > most ? seconds : most;
         }
-        assert_near(sum / TRIALS, thinking[type], 5 * thinking[type] / 141);
+        assert_near(sum / (double)TRIALS, thinking[type], 5 * thinking[type] / 141);
         assert_true(most <= 10 * thinking[type]);
     }
     rehearsal_close(&world);

@@ -98,7 +98,7 @@ static void rows_may_repeat(void **state) {
         rehearsal_next(&world, n);
         repetitions += has_repetition(&world, 2);
     }
-    rehearsal_assert_share(repetitions, TRIALS, 1.0 / ROWS);
+    rehearsal_assert_share(repetitions, TRIALS, 1.0 / (double)ROWS);
     rehearsal_close(&world);
 }
 
@@ -201,7 +201,7 @@ static void scans(void **state) {
         beyond += last > ROWS;
     }
     for (int length = 1; length <= LENGTH; length++) {
-        rehearsal_assert_share(lengths[length], TRIALS, 1.0 / LENGTH);
+        rehearsal_assert_share(lengths[length], TRIALS, 1.0 / (double)LENGTH);
     }
     rehearsal_assert_share(beyond, TRIALS, (1 + 2 + 3) / 12.0);
     rehearsal_close(&world);

@@ -307,7 +307,7 @@ void sql_bundle_check_setting(const struct sql_script *script, const struct sql_
     /* In MySQL and MariaDB, a timeout of 0 does not mean "no limit". */
     bool is_off = strcmp(value, "0") == 0 && !sql_is_innodb(script->values.dialect);
     bool is_in_type = statement->session >= 0;
-    /* In the set-up, only an ALTER reaches the sessions of the clients. */
+    /* A plain SET in the set-up only speeds up loading. An ALTER is meant for the clients. */
     bool is_for_clients = is_in_type || strncasecmp(statement->text, "alter", strlen("alter")) == 0;
 
     if (strstr(statement->name, "timeout") != NULL && !is_off) {

@@ -56,7 +56,7 @@ struct sql_labels {
 };
 
 /* The nodes around a new node. Either may be NULL. */
-struct neighbours {
+struct label_neighbours {
     const struct sql_label *below, *above;
 };
 
@@ -215,7 +215,7 @@ static inline struct sql_spot edge_spot(struct sql_labels *labels, size_t to_bel
 /* Returns the spot that divides the gap as the node's `item` divides the values of its neighbours. Returns `fallback` if
  * these values have no distances. */
 static inline struct sql_spot interpolate(const struct sql_values *values, uint64_t descending,
-                                          const struct sql_label *node, struct neighbours around, size_t item,
+                                          const struct sql_label *node, struct label_neighbours around, size_t item,
                                           struct sql_spot fallback) {
     if (item >= node->count || item >= around.below->count || item >= around.above->count) {
         return fallback;
@@ -236,7 +236,7 @@ static inline struct sql_spot interpolate(const struct sql_values *values, uint6
 
 /* Improves the spot that the path predicts, by the values of the node and its neighbours. */
 static struct sql_spot refine(const struct sql_values *values, struct sql_labels *labels, const struct sql_label *node,
-                              struct neighbours around, int64_t room, struct sql_spot predicted) {
+                              struct label_neighbours around, int64_t room, struct sql_spot predicted) {
     size_t to_below = similarity(values, node, around.below);
     size_t to_above = similarity(values, node, around.above);
     if (to_below != to_above) {
@@ -254,7 +254,7 @@ static struct sql_spot refine(const struct sql_values *values, struct sql_labels
 
 /* The gap between the neighbours, or only its part in the home if that has enough room. In the second case, a
  * neighbour outside the home becomes NULL. */
-static inline struct sql_gap gap_between(struct neighbours *around, struct sql_gap home) {
+static inline struct sql_gap gap_between(struct label_neighbours *around, struct sql_gap home) {
     struct sql_gap gap = all_labels;
     if (around->below != NULL) {
         gap.low = around->below->label;
@@ -278,7 +278,7 @@ static inline struct sql_gap gap_between(struct neighbours *around, struct sql_g
 }
 
 /* Fills the empty path of a new node with the path of its younger neighbour and one more step. */
-static inline void continue_path(struct sql_path *path, struct neighbours around) {
+static inline void continue_path(struct sql_path *path, struct label_neighbours around) {
     bool goes_up = around.below != NULL;
     if (around.below != NULL && around.above != NULL) {
         goes_up = around.below->path.age > around.above->path.age;
@@ -300,7 +300,7 @@ static inline void continue_path(struct sql_path *path, struct neighbours around
  * spot.shares of the gap away from one end. A node's `path` records the insertions that led to it, and predicts
  * where the next key falls. */
 static bool assign_label(struct sql_values *values, struct sql_labels *labels, struct sql_label *node,
-                         struct neighbours around) {
+                         struct label_neighbours around) {
     enum { BOUND_CLOSENESS = 8 }; /* a bound lies this many times closer to its neighbour than the path predicts */
     struct sql_gap gap = gap_between(&around, home_of(values, labels->descending, node));
     int64_t room = gap.high - gap.low;
@@ -473,7 +473,8 @@ static int compare_hints(const uint64_t *a, const uint64_t *b) {
 
 /* Returns the node with these items. If there is none, it returns NULL and fills `around`, which starts empty. */
 static struct sql_label *search(const struct sql_values *values, const struct sql_labels *labels, const int64_t *items,
-                                size_t count, enum sql_side side, const uint64_t *hint, struct neighbours *around) {
+                                size_t count, enum sql_side side, const uint64_t *hint,
+                                struct label_neighbours *around) {
     const struct btree_page *page = labels->tree.root;
     const struct btree_page *above_page = NULL;
     size_t above_slot = 0;
@@ -538,7 +539,7 @@ void sql_labels_reverse(struct sql_labels **labels, uint64_t descending) {
 int64_t sql_label_of(struct sql_values *values, struct sql_labels **labels, const int64_t *items, size_t count,
                      enum sql_side side, bool is_row) {
     struct sql_labels *all = open_labels(labels);
-    struct neighbours around = {0};
+    struct label_neighbours around = {0};
     struct sql_hint hint = hint_of(values, all, items, count, side);
     struct sql_label *node = search(values, all, items, count, side, hint.words, &around);
     if (node != NULL) {

@@ -69,12 +69,12 @@ static void max_offset_limits_the_window(void **state) {
     enum { READERS = 200 };
     uint64_t uncertain = 0;
     for (int i = 0; i < READERS; i++) {
-        double write_ms = -1000 * log((i + 0.5) / READERS);
+        double write_ms = -1000 * log((i + 0.5) / (double)READERS);
         uncertain +=
             scenario_expect("cockroachdb", "sites.clock_offset=A +600ms", "A @%.3f: w(x,1) c; B @600: r(x) c", write_ms)
                 ->result.sites.uncertain_reads;
     }
-    runs_assert_within((double)uncertain / READERS, 1 - exp(-0.5), 0.03, "uncertain reads");
+    runs_assert_within((double)uncertain / (double)READERS, 1 - exp(-0.5), 0.03, "uncertain reads");
 }
 
 static void long_transactions_restart_after_three_seconds(void **state) {
