@@ -184,7 +184,7 @@ void explore_candidate_indexes(struct explore_draft *draft, struct explore_candi
         if (is_setup_ddl) {
             last_ddl = statement; /* a new index goes behind it */
         }
-        /* fills_gap: the session inserts into a gap that this statement locks, which can deadlock with any index. */
+        /* fills_gap: the session locks gaps and then inserts into this table, which can deadlock with any index. */
         if (last_ddl == NULL || statement->program == NULL || fills_gap(draft, statement)) {
             continue;
         }
@@ -223,7 +223,7 @@ void explore_candidate_wider_indexes(struct explore_draft *draft, struct explore
         if (is_setup_ddl) {
             last_ddl = statement; /* a new index goes behind it */
         }
-        /* fills_gap: the session inserts into a gap that this statement locks, which can deadlock with any index. */
+        /* fills_gap: the session locks gaps and then inserts into this table, which can deadlock with any index. */
         if (last_ddl == NULL || statement->program == NULL || fills_gap(draft, statement)) {
             continue;
         }

@@ -229,8 +229,8 @@ void server_orders_free(struct server_orders *orders) {
 
 /* ---- Playing ---- */
 
-/* Returns the order with the lowest cost, which is its weight times its plays, or NULL if all are played out. The
- * very first play takes order 0, a serial one, because it shows the mistakes of the file. */
+/* Returns the order with the lowest cost, or NULL if all are played out. The cost grows with its weight and its plays.
+ * The very first play takes order 0, a serial one, because it shows the mistakes of the file. */
 struct server_interleaving *server_orders_next(const struct server_orders *orders) {
     struct server_interleaving *best = NULL;
     uint64_t best_cost = 0;

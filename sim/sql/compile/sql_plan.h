@@ -1,8 +1,9 @@
-/* sql_plan.h - chooses how each source of a query is read. The rule is fixed, as for large tables:  1. the primary
- * key, or else a unique index, if all its columns are bound, by one key or else by a list of keys;  2. the index
- * with the longest prefix of equalities, plus one range or the keys of an OR. The order breaks a tie;  3. an index
- * that gives the ORDER BY, min or max;  4. the whole table. Joins are nested loops in the written order. Queries in
- * FROM or WITH come first. An executor may reorder the sources. */
+/* sql_plan.h - chooses how each source of a query is read. The rule is fixed, as for large tables:
+ *  1. the primary key, or else a unique index, if all its columns are bound, by one key or else by a list of keys;
+ *  2. the index with the longest prefix of equalities, plus one range or the keys of an OR. The order breaks a tie;
+ *  3. an index that gives the ORDER BY, min or max;
+ *  4. the whole table.
+ * Joins are nested loops in the written order. Queries in FROM or WITH come first. An executor may reorder the sources. */
 #ifndef CCSIM_SQL_COMPILE_SQL_PLAN_H
 #define CCSIM_SQL_COMPILE_SQL_PLAN_H
 

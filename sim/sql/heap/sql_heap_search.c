@@ -157,7 +157,7 @@ static void sort_by_first_value(struct sql_unit *unit, int buffer, int width) {
 }
 
 /* PostgreSQL searches the keys of an OR with a bitmap scan, which returns the rows in physical order. A row's
- * physical position is in its column `position_register`, or else is its key. */
+ * physical position is in the column `relation->place`, or else is its key. */
 static int each_of_bitmap(const struct source_read *search, int done_label) {
     struct sql_unit *unit = search->unit;
     const struct sql_source *source = search->source;

@@ -285,7 +285,7 @@ static enum cc_status visit(struct cc *cc, struct txn *txn, const struct innodb_
 
     bool keeps_locks;
     if (is_live && is_beyond) {
-        /* Only a backward search keeps the locks of the record that ends it. */
+        /* A backward search keeps the record that ends it locked, even where release_fresh would unlock it. */
         keeps_locks = cursor->backwards && !entry_is_rejected;
     } else {
         keeps_locks = matches(txn, place, newest);
