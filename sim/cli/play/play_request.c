@@ -190,6 +190,7 @@ static void read_source(const struct play_request *request, struct text *out) {
 
     bool is_read = schedule_input_read(file, out);
     int problem = errno;
+    /* cppcheck-suppress nullPointerRedundantCheck ; cli_bad_usage does not return */
     fclose(file);
     if (!is_read) {
         cli_bad_usage(request->command, "cannot read %s: %s", source, strerror(problem));

@@ -435,6 +435,6 @@ void explore_candidate_upserts(struct explore_draft *draft, struct explore_candi
     if (draft->dialect == SQL_SQLSERVER || draft->dialect == SQL_ORACLE) {
         return;
     }
-    propose(draft, /*is_short=*/false, out);
-    propose(draft, /*is_short=*/true, out);
+    propose(draft, /*drops_probe=*/false, out);
+    propose(draft, /*drops_probe=*/true, out);
 }

@@ -52,7 +52,7 @@ static void read_tokens(struct explore_draft *draft, struct explore_statement *s
     } while (token.kind != SQL_TOKEN_END);
 
     statement->tokens = tokens.items;
-    statement->stop = &tokens.items[tokens.count - 1];
+    statement->stop = statement->tokens + tokens.count - 1;
 }
 
 /* `file` moves forward to the statement. */

@@ -340,7 +340,7 @@ static const struct across_cell *sort_columns(struct across_table *table) {
     struct across_cell *cells = table->cells.items;
     for (size_t first = 0, end; first < table->cells.count; first = end) {
         size_t until_min = cells[first].until;
-        size_t until_max = cells[first].until;
+        size_t until_max = until_min;
         for (end = first + 1; end < table->cells.count && cells[end].from < until_max; end++) {
             if (cells[end].from >= until_min) {
                 return &cells[end];

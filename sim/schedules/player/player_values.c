@@ -37,6 +37,7 @@ void play_add_fraction(struct fraction value, struct text *out) {
     int64_t rest = numerator % value.denominator;
     while (rest != 0) {
         rest *= 10;
+        /* cppcheck-suppress zerodivcond ; the divisor is not `rest` */
         text_add(out, "%" PRId64, rest / value.denominator);
         rest %= value.denominator;
     }

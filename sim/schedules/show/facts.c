@@ -59,7 +59,7 @@ static void add_step(const struct play *play, uint32_t index, struct text *out) 
 }
 
 static void add_deadlock(const struct play *play, const struct play_event *event, struct text *out) {
-    const uint32_t *cycle = &play->cycles.items[event->first];
+    const uint32_t *cycle = play->cycles.items + event->first;
     text_add(out, "deadlock");
     for (uint32_t i = 0; i < event->count; i++) {
         text_add(out, " T%" PRId64, play->schedule->txns[cycle[i]]);
@@ -138,7 +138,7 @@ void facts_add(const struct play *play, struct text *out) {
 /* Whether `numbers` lists the cycle of the deadlock, beginning with its member `start`. */
 static bool is_cycle_from(const struct play *play, const struct play_event *deadlock, size_t start,
                           const int64_t *numbers) {
-    const uint32_t *cycle = &play->cycles.items[deadlock->first];
+    const uint32_t *cycle = play->cycles.items + deadlock->first;
     for (size_t i = 0; i < deadlock->count; i++) {
         uint32_t member = cycle[(start + i) % deadlock->count];
         if (play->schedule->txns[member] != numbers[i]) {

@@ -33,7 +33,7 @@ void play_dot(const struct play *play, struct text *out) {
         if (event->kind != PLAY_DEADLOCK) {
             continue;
         }
-        const uint32_t *cycle = &play->cycles.items[event->first];
+        const uint32_t *cycle = play->cycles.items + event->first;
         for (uint32_t k = 0; k < event->count; k++) {
             uint32_t next = (k + 1) % event->count;
             add_edge(txns[cycle[k]], txns[cycle[next]], "deadlock", ", style=bold", out);

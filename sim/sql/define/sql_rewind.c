@@ -18,6 +18,7 @@ static void pass_bytes(struct sql_pass *pass, void *place, size_t size) {
     if (size > 0 && pass->image != NULL) {
         text_add_bytes(pass->image, place, size);
     } else if (size > 0) {
+        CHECK(pass->next != NULL);
         memcpy(place, pass->next, size);
         pass->next += size;
     }

@@ -42,7 +42,7 @@ static inline int64_t distribution_rounded(double ns) {
 }
 
 /* Draws a duration, rounded to the nearest nanosecond. A constant does not advance the stream. */
-int64_t distribution_draw_any(const struct distribution *d, struct stream *stream);
+int64_t distribution_draw_any(const struct distribution *time, struct stream *stream);
 ALWAYS_INLINE int64_t distribution_draw(const struct distribution *d, struct stream *stream) {
     if (d->kind == DISTRIBUTION_EXPONENTIAL) {
         double unit = stream_exponential(stream);
@@ -55,7 +55,7 @@ ALWAYS_INLINE int64_t distribution_draw(const struct distribution *d, struct str
 }
 
 /* The squared coefficient of variation (variance / mean^2), or 0 if the mean is 0. */
-double distribution_cv2(const struct distribution *d);
+double distribution_cv2(const struct distribution *time);
 /* Whether the standard deviation is at least a quarter of the mean. */
 static inline bool distribution_is_spread(const struct distribution *time) {
     return distribution_cv2(time) >= 1.0 / 16;

@@ -180,7 +180,7 @@ enum cc_status innodb_wait(struct cc *cc, struct txn *txn, const struct innodb_p
     if (innodb_options(cc)->deadlock_detect) {
         victim = find_victim(cc, txn);
     }
-    if (victim == txn) {
+    if (victim != NULL && victim == txn) {
         innodb_lock_cancel(cc, txn);
         return txn_refuse(txn, REASON_DEADLOCK);
     }
