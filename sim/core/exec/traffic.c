@@ -179,7 +179,7 @@ void traffic_resume_stalled(struct world *world) {
         if (next_ns == INT64_MAX) {
             agenda_schedule(&world->agenda, actor->txn.slot, now_ns);
         } else {
-            actor->still_restarts = 0;
+            actor->instant_restarts = 0;
             agenda_schedule(&world->agenda, actor->txn.slot, next_ns);
         }
     }
@@ -306,7 +306,7 @@ static void reset_transaction(const struct world *world, struct actor *actor) {
     actor->attempts = 0;
     actor->resumes = false;
     actor->gave_up = false;
-    actor->still_restarts = 0;
+    actor->instant_restarts = 0;
 }
 
 bool traffic_enter(struct world *world, struct actor *actor) {
@@ -465,19 +465,19 @@ bool traffic_restart(struct world *world, struct actor *actor) {
 
     bool takes_time = delay_ns > 0 || actor->attempt_start_ns != world->agenda.now_ns;
     if (takes_time) {
-        actor->still_restarts = 0;
+        actor->instant_restarts = 0;
     } else {
-        actor->still_restarts++;
+        actor->instant_restarts++;
     }
     if (!restart->keeps_slot) {
         admission_leave(world, actor);
     }
 
     actor->phase = PHASE_READMIT;
-    if (actor->begin_trip) {
+    if (sends_rollback) {
         charge_expect_message(world, actor); /* receives the ROLLBACK, then continues with the phase set above */
     }
-    if (!takes_time && stalls(world, actor, actor->still_restarts)) {
+    if (!takes_time && stalls(world, actor, actor->instant_restarts)) {
         return false;
     }
 

@@ -37,6 +37,9 @@
 #include "sim/core/store/layout.h"
 #include "sim/core/store/settled.h"
 
+/* A key below that of every SQL row. It is not INT64_MIN, which stands for NULL in SQL. */
+#define STORE_KEY_BEFORE_ROWS (INT64_MIN + 1)
+
 void store_init(struct store *store, size_t record_tail, const struct harness *harness);
 void store_free(struct store *store);
 

@@ -69,8 +69,8 @@ static void record(const struct runner_intervals *intervals, const struct run_re
     runner_record_interval(intervals->runner, intervals->job, &whole);
 }
 
-/* Records and prints the intervals since the last report. done_ns, samples_done and watched_done say where that
- * report ended. */
+/* Records all intervals since the last report, and prints only the latest. done_ns, samples_done and watched_done
+ * say where the last report ended. */
 void runner_observe_interval(void *context, const struct run_result *result) {
     static const struct run_sample run_start = {0};
     struct runner_intervals *intervals = context;
@@ -80,7 +80,9 @@ void runner_observe_interval(void *context, const struct run_result *result) {
         return;
     }
 
-    /* This copy has the run's totals, as if it ended now, but only the new values of the watches. */
+    /* This copy has the run's totals, as if it ended now, but only the new values of the watches.
+     * Its samples and batches are emptied, so that a report does not repeat the earlier ones. record() takes the
+     * new samples from `series`. */
     struct run_result recent = *result;
     recent.commits_first_half = (uint64_t)trend_commits_until(series, latest->time_ns / 2);
     recent.samples.count = 0;

@@ -27,7 +27,7 @@ struct explore_rounds {
     const struct sql_cost *costs;
     struct source_types types; /* one for each session. A session that is no type has the weight 0 */
     VECTOR(struct explore_client) clients;
-    uint64_t failures;
+    uint64_t failures; /* clients of all rounds that failed or gave up; ended() counts them */
     /* The next two fields belong to the current round. */
     struct runtime *run;
     struct sql_server server;
@@ -235,12 +235,12 @@ static void run_rounds(struct explore_rounds *rounds, struct run_spec *spec, str
     int round_count = 0;
     while (round_count < ROUNDS_MAX && events < EVENTS_MAX) {
         if (!sql_fixture_enter(rounds->fixture, &rounds->script, &rounds->mistake)) {
-            break;
+            break; /* the set-up has failed, and rounds->mistake says why */
         }
         round_count++;
         spec->replication = (uint64_t)round_count;
         struct run_result result;
-        run_simulate(spec, &result);
+        run_simulate(spec, &result); /* calls ended(), which adds to rounds->failures */
         if (result.status != RUN_OK || !result.burst_ended) {
             sql_refuse(&rounds->mistake, (struct sql_place){0}, "a session waits or retries without end");
         }
@@ -253,7 +253,7 @@ static void run_rounds(struct explore_rounds *rounds, struct run_spec *spec, str
         seconds += result.sim_seconds;
         run_result_free(&result);
         if (rounds->mistake.found) {
-            return;
+            return; /* the totals include a failed round, so they give no speed */
         }
     }
 

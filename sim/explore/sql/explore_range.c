@@ -60,7 +60,8 @@ static struct sql_buffer read_column(const struct explore_finder *finder, const 
     int64_t row[SQL_COLUMNS_MAX + 2 * SQL_KEY_COLUMNS_MAX];
     int64_t packed_row;
     /* sql_audit_next advances `key` to the next committed row. */
-    for (int64_t key = INT64_MIN + 1; sql_audit_next(finder->player->server.store, table, &key, &packed_row); key++) {
+    for (int64_t key = STORE_KEY_BEFORE_ROWS; sql_audit_next(finder->player->server.store, table, &key, &packed_row);
+         key++) {
         sql_row_unpack(&finder->player->play->script->values, relation, key, packed_row, row);
         if (sql_is_integer(row[column]) && finder->range->low <= row[column] && row[column] <= finder->range->high) {
             vector_push(&in_range, row[column]);

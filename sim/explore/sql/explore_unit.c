@@ -423,7 +423,8 @@ static void pass_stores(struct explore_slice *slice, const struct sql_script *sc
         if ((*uses & FEEDS_BRANCH) != 0) {
             flow->branches |= explore_unit_bit(i);
         }
-        /* A closed branch is an \if that ends before the write. Its condition matters if it sets a wanted variable. */
+        /* A closed branch is an \if that ends before the write. Its condition matters if a \set or SET @x
+         * in the branch assigns a wanted variable. A query that stores its result does not count here. */
         bool assigns_in_closed_branch = slice->closed_depth > 0 && statement->command == SQL_ASSIGN;
         if (*uses != 0 && assigns_in_closed_branch) {
             slice->closed_matter = true;
@@ -434,7 +435,7 @@ static void pass_stores(struct explore_slice *slice, const struct sql_script *sc
     bool uses_row_count_variable = script->row_count != SIZE_MAX;
     bool sets_row_count = uses_row_count_variable && !sql_command_is_client(statement->command);
     if (sets_row_count && slice->wanted[script->row_count] != 0) {
-        flow->branches |= FIRST_ITEM;
+        flow->branches |= FIRST_ITEM; /* a row count has no column, so it uses the first bit */
         slice->wanted[script->row_count] = 0;
     }
 }

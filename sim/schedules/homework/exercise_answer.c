@@ -117,16 +117,19 @@ static const char *doubt_of_word(const struct answer_reader *reader, const char 
     if (lists_aborted && exercise_is_among(word, length, WORDS("commit", "commits", "committed"))) {
         return "it may list the transactions that commit";
     }
+    /* In an exercise on lock requests, the listed transactions are read as the victims. */
     bool has_listed_victims = reader->has_requests && answer->txns.count > 0;
     if (has_listed_victims && exercise_is_among(word, length, WORDS("wait", "waits", "wounds", "commit"))) {
         return "it may list transactions that do not abort";
     }
 
     if (reader->in_list) {
+        /* In "no, T2 waits for T1", the list describes a wait and not an order of commits. */
         bool is_negative = answer->says_no || reader->denies;
         if (is_negative && exercise_is_among(word, length, WORDS("waits"))) {
             return "it may list waits instead of commits";
         }
+        /* "T2, but T1 first" and "T2 after T1" reverse the order. So do LaTeX's left arrows, \leftarrow and \gets. */
         bool puts_later_first = answer->txns.count > 1 && exercise_is_among(word, length, WORDS("first"));
         if (puts_later_first || exercise_is_among(word, length, WORDS("after", "leftarrow", "gets"))) {
             return "its transactions may be in reverse order";

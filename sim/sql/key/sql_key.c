@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "sim/core/base/assertion.h"
+#include "sim/core/store/store.h"
 #include "sim/sql/data/sql_decimal.h"
 #include "sim/sql/data/sql_object.h"
 #include "sim/sql/key/sql_label.h"
@@ -83,7 +84,7 @@ static int64_t reject_key(struct sql_values *values, int64_t value) {
     } else if (value != SQL_NULL) {
         sql_value_fail(values, SQL_FAILS_BAD_VALUE, value);
     }
-    return INT64_MIN + 1;
+    return STORE_KEY_BEFORE_ROWS;
 }
 
 int64_t sql_key_of(struct sql_values *values, struct sql_index *index, const int64_t *row) {

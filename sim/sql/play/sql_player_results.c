@@ -183,12 +183,14 @@ static void take_table(struct sql_player *player, const struct sql_relation *rel
     } else if (saved != NULL) {
         struct store *store = player->server.store;
         int64_t value;
-        for (int64_t key = INT64_MIN + 1; sql_audit_next(store, saved->index->table, &key, &value); key++) {
+        for (int64_t key = STORE_KEY_BEFORE_ROWS; sql_audit_next(store, saved->index->table, &key, &value); key++) {
             add_row(play, relation, key, value, &values);
         }
         /* Check that the indexes agree with the rows. play->audit keeps only the first finding. */
         bool is_audit_clean = play->audit.length == 0;
-        if (is_audit_clean && (play->algorithm->flags & CC_NO_CERTIFICATE) == 0) {
+        /* An algorithm that breaks its promise on purpose, such as `none`, may leave the indexes inconsistent. */
+        bool keeps_promise = (play->algorithm->flags & CC_NO_CERTIFICATE) == 0;
+        if (is_audit_clean && keeps_promise) {
             (void)sql_audit_indexes(play->schema, relation, &play->audit);
         }
     }

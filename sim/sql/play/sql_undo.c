@@ -114,6 +114,8 @@ const struct sql_saved_table *sql_undo_find(const struct sql_undo *undo, const s
 
 /* Lists how the table differs from the set-up. A changed row appears twice: as removed, and as new. */
 void sql_undo_compare(const struct sql_saved_table *saved, struct store *store, struct sql_differences *out) {
+    /* `lent` is the store's table that got the set-up's rows; table.index is its number. `current` is the table
+ * that the SQL index uses now. */
     struct table *lent = &store->tables[saved->table.index];
     struct table *current = saved->index->table;
     int64_t value = 0;
@@ -135,7 +137,7 @@ void sql_undo_compare(const struct sql_saved_table *saved, struct store *store, 
 
     /* InnoDB's TRUNCATE deletes the rows, and goes on with a new table. */
     if (current != lent) {
-        for (int64_t key = INT64_MIN + 1; sql_audit_next(store, current, &key, &value); key++) {
+        for (int64_t key = STORE_KEY_BEFORE_ROWS; sql_audit_next(store, current, &key, &value); key++) {
             vector_push(out, ((struct sql_difference){.key = key, .value = value, .is_new = true}));
         }
     }

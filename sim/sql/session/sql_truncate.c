@@ -77,7 +77,7 @@ static enum sql_yield delete_next(struct sql_session *session) {
             return sql_send_part(session, (struct step){.kind = STEP_DELETE, .table = table, .first = key, .last = key},
                                  (struct part){.latest = true, .truncates = true}, delete_next);
         }
-        session->next_key = INT64_MIN + 1;
+        session->next_key = STORE_KEY_BEFORE_ROWS;
     }
     return finish_table(session);
 }
@@ -91,6 +91,6 @@ enum sql_yield sql_truncate(struct sql_session *session) {
     }
     session->next_use = 0;
     session->next_index = 0;
-    session->next_key = INT64_MIN + 1;
+    session->next_key = STORE_KEY_BEFORE_ROWS;
     return delete_next(session);
 }

@@ -74,9 +74,10 @@ static bool compete(const struct sql_play *play, const struct sql_waiters *woken
     if (dialect == SQL_SQLITE) { /* SQLite has no queue, so they race unless both are reads */
         return !sql_record_has_result(one) || !sql_record_has_result(other);
     }
-    bool both_are_queries = one->program != NULL && other->program != NULL;
-    bool both_wait_in_tables = a->lock.target.index != NULL && b->lock.target.index != NULL;
-    if (!both_are_queries || !both_wait_in_tables) {
+    /* A compiled SELECT, INSERT, UPDATE or DELETE has a program. A lock on a name or the database has no index. */
+    bool both_have_programs = one->program != NULL && other->program != NULL;
+    bool both_targets_have_index = a->lock.target.index != NULL && b->lock.target.index != NULL;
+    if (!both_have_programs || !both_targets_have_index) {
         return false;
     }
 
@@ -87,14 +88,14 @@ static bool compete(const struct sql_play *play, const struct sql_waiters *woken
 
     /* If one waits behind the other, the queue fixes their order. The exception is a row in PostgreSQL, whose queue
      * dissolves when an update of the row commits. */
-    bool is_on_key = a->lock.target.scope == SQL_PLAY_ON_KEY;
+    bool a_waits_for_key = a->lock.target.scope == SQL_PLAY_ON_KEY;
     if (is_behind(a, b) || is_behind(b, a)) {
         bool has_change = changes(one->program, relation) || changes(other->program, relation);
-        bool is_row_queue = dialect == SQL_POSTGRES && is_on_key;
+        bool is_row_queue = dialect == SQL_POSTGRES && a_waits_for_key;
         bool both_lose_place = loses_place(play, woken, a) && loses_place(play, woken, b);
         return is_row_queue && has_change && both_lose_place;
     }
-    if (!is_on_key) {
+    if (!a_waits_for_key) { /* it waits for a page or a whole table */
         return b->lock.target.index->relation == relation;
     }
     if (!is_same_key(a, b)) { /* they may meet at a further row */
@@ -102,7 +103,8 @@ static bool compete(const struct sql_play *play, const struct sql_waiters *woken
         return b->lock.target.index->relation == relation && both_change_several_rows;
     }
 
-    /* Both wait for the same key, and neither is queued behind the other. */
+    /* Both wait for the same key, and neither is queued behind the other. In PostgreSQL, either may get the key
+     * first. In InnoDB, only two INSERTs with different outcomes count as a race. */
     bool both_insert = one->program->query->verb == SQL_INSERT && other->program->query->verb == SQL_INSERT;
     bool one_insert_wins = both_insert && one->outcome != other->outcome;
     return dialect == SQL_POSTGRES || one_insert_wins;

@@ -428,7 +428,7 @@ static bool is_unbounded(struct cc *cc, struct table *table, const struct curren
         return false;
     }
 
-    int64_t from = table->has_labels ? INT64_MIN + 1 : dead->head;
+    int64_t from = table->has_labels ? STORE_KEY_BEFORE_ROWS : dead->head;
     int64_t head;
     store_next(cc->store, table, from, NULL, &head);
     int64_t behind_loaded = table->first_key + table->rows;
