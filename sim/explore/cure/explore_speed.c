@@ -235,7 +235,7 @@ static void run_rounds(struct explore_rounds *rounds, struct run_spec *spec, str
     int round_count = 0;
     while (round_count < ROUNDS_MAX && events < EVENTS_MAX) {
         if (!sql_fixture_enter(rounds->fixture, &rounds->script, &rounds->mistake)) {
-            break; /* the set-up has failed, and rounds->mistake says why */
+            return; /* the set-up has failed, and rounds->mistake says why */
         }
         round_count++;
         spec->replication = (uint64_t)round_count;

@@ -386,15 +386,19 @@ static void want_inputs(const struct sql_play_statement *record, uint8_t how, ui
 
 /* The state of a backward slice, which goes from a write to the start of its session. */
 struct explore_slice {
-    uint8_t *wanted;    /* for each variable: how its value reaches the write */
-    int closed_depth;   /* the depth in branches that end before the write */
-    bool closed_matter; /* those branches set a wanted variable, or can end the script */
+    uint8_t *wanted;     /* for each variable: how its value reaches the write */
+    int closed_depth;    /* the depth in branches that end before the write */
+    bool closed_matter;  /* those branches assign a wanted variable, or can end the script */
+    bool closed_fetches; /* a query in those branches stores a wanted variable */
+    bool closed_inserts; /* those branches run an INSERT */
 };
 
 /* Steps back over a command. Returns whether it is a condition that affects the write. */
 static bool pass_command(struct explore_slice *slice, enum sql_command command) {
     bool is_condition = command == SQL_IF || command == SQL_ELIF;
-    bool affects_write = slice->closed_depth == 0 || slice->closed_matter;
+    /* A branch that creates a missing row and fetches its id gives the same id as if the row had existed. */
+    bool fetches_other_value = slice->closed_fetches && !slice->closed_inserts;
+    bool affects_write = slice->closed_depth == 0 || slice->closed_matter || fetches_other_value;
 
     if (command == SQL_ENDIF) {
         slice->closed_depth++;
@@ -404,6 +408,8 @@ static bool pass_command(struct explore_slice *slice, enum sql_command command) 
 
     if (slice->closed_depth == 0) {
         slice->closed_matter = false;
+        slice->closed_fetches = false;
+        slice->closed_inserts = false;
     } else if (command == SQL_RETRY) {
         slice->closed_matter = true;
     }
@@ -423,11 +429,14 @@ static void pass_stores(struct explore_slice *slice, const struct sql_script *sc
         if ((*uses & FEEDS_BRANCH) != 0) {
             flow->branches |= explore_unit_bit(i);
         }
-        /* A closed branch is an \if that ends before the write. Its condition matters if a \set or SET @x
-         * in the branch assigns a wanted variable. A query that stores its result does not count here. */
-        bool assigns_in_closed_branch = slice->closed_depth > 0 && statement->command == SQL_ASSIGN;
-        if (*uses != 0 && assigns_in_closed_branch) {
-            slice->closed_matter = true;
+        /* A closed branch is an \if that ends before the write. Its condition matters if the branch sets a wanted
+         * variable. */
+        if (*uses != 0 && slice->closed_depth > 0) {
+            if (statement->command == SQL_ASSIGN) {
+                slice->closed_matter = true;
+            } else {
+                slice->closed_fetches = true;
+            }
         }
         *uses = 0;
     }
@@ -449,6 +458,11 @@ static struct explore_flow pass_statement(struct explore_slice *slice, const str
     }
     if (record->outcome == SQL_PLAY_OK) {
         pass_stores(slice, script, record->statement, &flow);
+    }
+
+    const struct sql_query *query = record->statement->query;
+    if (slice->closed_depth > 0 && query != NULL && query->verb == SQL_INSERT) {
+        slice->closed_inserts = true;
     }
 
     if (flow.values != 0) {

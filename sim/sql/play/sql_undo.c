@@ -115,7 +115,7 @@ const struct sql_saved_table *sql_undo_find(const struct sql_undo *undo, const s
 /* Lists how the table differs from the set-up. A changed row appears twice: as removed, and as new. */
 void sql_undo_compare(const struct sql_saved_table *saved, struct store *store, struct sql_differences *out) {
     /* `lent` is the store's table that got the set-up's rows; table.index is its number. `current` is the table
- * that the SQL index uses now. */
+     * that the SQL index uses now. */
     struct table *lent = &store->tables[saved->table.index];
     struct table *current = saved->index->table;
     int64_t value = 0;
