@@ -155,7 +155,7 @@ static struct sql_filter *entry_filter_of(const struct searcher *searcher) {
     struct sql_exprs pushed = {0};
     bool pushes = search->part.tests_entry && search->locking != LOCKING_NONE && loop->way == SQL_BY_RANGE;
     for (size_t i = 0; i < loop->filters.count; i++) {
-        if (pushes && fits_entry(searcher, loop->filters.items[i], /*is_compared=*/false)) {
+        if (pushes && fits_entry(searcher, loop->filters.items[i], /*parent_ignores_spelling=*/false)) {
             sql_push(searcher->unit->arena, &pushed, loop->filters.items[i]);
         }
     }

@@ -33,7 +33,7 @@ void certify_family_end(struct world *world, struct node *node, bool committed);
 /* Reports the last write of a row. It replaces `behind`. The versions from `base` down to there are uncommitted. `under`
  * wrote the next committed version, or is 0. */
 void certify_install(struct world *world, struct actor *actor, const struct write *write, const struct version *base,
-                     const struct version *behind, uint64_t under);
+                     const struct version *replaced, uint64_t newer_writer);
 void certify_begin_now(struct world *world, struct actor *actor);
 void certify_statement_now(struct world *world, struct actor *actor);
 void certify_read_now(struct world *world, struct actor *actor, const struct row *row, const struct version *seen,
