@@ -572,6 +572,7 @@ static struct sql_expr *read_slice(struct sql_parser *parser, struct sql_expr *a
 /* Reads a term, and the casts, collations, time zones and slices behind it. */
 static struct sql_expr *read_postfix(struct sql_parser *parser) {
     struct sql_expr *expr = sql_read_term(parser);
+
     /* A comma or a closing bracket ends the term at once, which saves the tests below. */
     while (!sql_sees(parser, ",|)")) {
         struct sql_column_definition cast = {0};
@@ -579,6 +580,7 @@ static struct sql_expr *read_postfix(struct sql_parser *parser) {
         if (sql_accept(parser, ":: regclass")) {
             continue;
         }
+
         if (sql_accept(parser, "::")) {
             sql_read_type(parser, &cast);
             expr = sql_node_cast(parser, expr, cast.type);

@@ -30,8 +30,8 @@ void certify_family_end(struct world *world, struct node *node, bool committed);
 
 /* ---- All runs ---- */
 
-/* Reports the last write of a row. It replaces `behind`. The versions from `base` down to there are uncommitted. `under`
- * wrote the next committed version, or is 0. */
+/* Reports the last write of a row. The versions from `base` down to `replaced` are uncommitted. `newer_writer` wrote the
+ * next committed version, or is 0. */
 void certify_install(struct world *world, struct actor *actor, const struct write *write, const struct version *base,
                      const struct version *replaced, uint64_t newer_writer);
 void certify_begin_now(struct world *world, struct actor *actor);
