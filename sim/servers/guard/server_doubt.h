@@ -1,6 +1,6 @@
 /* server_doubt.h - knows the forms of SQL that stay in the scratch. All other SQL is in doubt, and needs consent.
  *
- * The lists here name what is allowed. So a form that nobody has thought of causes a question, and no damage.
+ * The lists here name what is allowed. So ccsim asks the user before it runs an unlisted form.
  *
  * A scratch database of PostgreSQL contains everything but the objects of the whole server, such as roles. Only the
  * kind of a statement matters there, and the functions that it calls. A scratch with neighbours (server_catalog.h) is
