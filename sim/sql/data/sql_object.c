@@ -225,7 +225,7 @@ int64_t sql_object_intern(struct sql_values *values, enum sql_kind kind, int det
         if (old != NULL && has_content(old, kind, detail, bytes, size)) {
             /* A higher `use` means a longer life. The object must live at least as long as a new one would. */
             if (old->use < values->use) { /* avoid a needless write: a forked run would copy the page */
-                old->use = (uint8_t)values->use;
+                old->use = values->use;
             }
             return SQL_NULL + number;
         }
@@ -237,11 +237,9 @@ int64_t sql_object_intern(struct sql_values *values, enum sql_kind kind, int det
     }
 
     CHECK(size <= INT32_MAX);
-    struct sql_object prototype = {.bytes = bytes,
-                                   .size = (uint32_t)size,
-                                   .detail = (int16_t)detail,
-                                   .kind = (uint8_t)kind,
-                                   .use = (uint8_t)values->use};
+    struct sql_object prototype = {
+        .bytes = bytes, .size = (uint32_t)size, .detail = (int16_t)detail, .kind = (uint8_t)kind, .use = values->use};
+    prototype.is_ascii = kind == SQL_TEXT && sql_object_characters(&prototype) == prototype.size;
     uint32_t number = add_object(values, prototype);
     objects->slots[slot] = (uint64_t)hash << 32 | number;
     bool is_half_full = count > objects->mask / 2;
@@ -359,6 +357,10 @@ size_t sql_object_skip(const struct sql_object *text, size_t offset, int64_t cou
 
 /* The first byte always begins a character. */
 int64_t sql_object_characters(const struct sql_object *text) {
+    if (text->is_ascii) {
+        return text->size;
+    }
+
     const unsigned char *bytes = text->bytes;
     size_t count = text->size;
     size_t offset = 1;

@@ -13,7 +13,8 @@ struct sql_object {
      * these digits plus 1. Of an opaque value: its form. */
     int16_t detail;
     uint8_t kind; /* enum sql_kind */
-    uint8_t use;  /* enum sql_liveness */
+    enum sql_liveness use : 4;
+    bool is_ascii : 1; /* of an interned text: its size is also its number of characters */
 };
 
 int64_t sql_object_intern(struct sql_values *values, enum sql_kind kind, int detail, const void *bytes, size_t size);
