@@ -302,9 +302,18 @@ static error_t call_command_parser(int key, char *text, struct argp_state *state
     return result;
 }
 
+/* A script with the line ends of Windows leaves a carriage return on the last word. */
+static void drop_carriage_return(char *word) {
+    size_t length = strlen(word);
+    if (length > 1 && word[length - 1] == '\r') {
+        word[length - 1] = '\0';
+    }
+}
+
 /* Parses in two passes. The first checks the flags, and rewrites them into words that argp knows. Then argp parses
  * these words. A mistake exits with a usage error. */
 void cli_parse(const struct argp *argp, int argc, char **argv, void *input) {
+    drop_carriage_return(argv[argc - 1]);
     password_refuse(argp, argc, argv);
 
     struct command_line line = {.argp = argp, .command = argv[0], .input = input, .next = argv, .end = argv + argc};

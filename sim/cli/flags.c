@@ -12,6 +12,14 @@
 
 static char *spell_names(const char *text) { return sweep_fold_names(NULL, text); }
 
+/* Quotes inside the text stay, because they may belong to a value. */
+static char *spell_pasted(const char *text) {
+    char *ascii = spelling_ascii(text);
+    char *unquoted = spelling_unquoted(ascii);
+    mem_free(ascii);
+    return unquoted;
+}
+
 static char *spell_quantity(const char *text) {
     char *standard = spelling_standard(text);
     spelling_lower(standard, strlen(standard));
@@ -60,10 +68,12 @@ static const struct flag {
     {"jobs", spell_quantity, NULL},
     {"level", spelling_plain, NULL},
     {"max-abort-rate", spell_quantity, NULL},
+    {"only", spell_pasted, "ccsim plot"},
     {"p50", spell_quantity, NULL},
     {"p95", spell_quantity, NULL},
     {"p99", spell_quantity, NULL},
     {"require", spell_names, NULL},
+    {"require", spell_quantity, "ccsim run"},
     {"seconds", spell_quantity, NULL},
     {"seed", spell_quantity, NULL},
     {"set", spell_setting, "ccsim play"},
@@ -73,6 +83,7 @@ static const struct flag {
     {"slo", spell_quantity, NULL},
     {"set", spell_setting, "ccsim explore"},
     {"switch", spell_names, NULL},
+    {"table", spell_names, NULL},
     {"time-limit", spell_time, NULL},
     {"to", spell_quantity, NULL},
     {"vary", spelling_plain, NULL},

@@ -6,6 +6,7 @@
 #include "sim/cli/manual/manual.h"
 #include "sim/cli/shipped.h"
 #include "sim/cli/unknown_word.h"
+#include "sim/core/base/text/spelling.h"
 #include "sim/experiments/sweep/sweep_sql.h"
 
 const char *preset_workload(const char *word) {
@@ -57,6 +58,10 @@ static _Noreturn void refuse_unknown(const char *command, const char *word) {
 
 /* Returns the exact names: "hot-row, TPC-C" gives "hot_row,tpcc". */
 const char *preset_spell(const char *command, const char *list) {
+    char *plain = spelling_plain(list);
+    list = cli_keep("%s", plain);
+    mem_free(plain);
+
     const char *spelled = preset_workload(list); /* `hot row` is one name */
     if (spelled != NULL) {
         return spelled;

@@ -355,6 +355,14 @@ static void refuse_value(const char *command, const char *word) {
     if (workload != NULL && shipped_has_experiment("workload_any")) {
         cli_bad_usage(command, "there is no file or experiment `%s'. Use: %s --workload %s", word, command, workload);
     }
+    if (strncmp(word, "–", strlen("–")) == 0 || strncmp(word, "—", strlen("—")) == 0) {
+        cli_bad_usage(command, "a flag begins with a typographic dash. Type its hyphens again");
+    }
+    bool is_part_of_list = word[0] != '\0' && word[strlen(word) - 1] == ',';
+    if (is_part_of_list || strcmp(word, "ms") == 0 || strcmp(word, "s") == 0) {
+        cli_bad_usage(command, "there is no file or experiment `%s'. Write a value without blanks: -c 1,8 -T 10s",
+                      word);
+    }
     if (cc_find(word) != NULL || text_parse_number(word, &number)) {
         cli_bad_usage(
             command,

@@ -77,6 +77,12 @@ static size_t read_range(const char *value, double numbers[RANGE_PARTS]) {
         dots[1] = ':';
     }
 
+    char *en_dash = strstr(copy, "–");
+    if (en_dash != NULL) {
+        memset(en_dash, ' ', strlen("–"));
+        en_dash[0] = '-';
+    }
+
     size_t count = 0;
     for (char *rest = copy; rest != NULL; count++) {
         const char *part = text_trim(strsep(&rest, ":-"));
@@ -225,8 +231,11 @@ char *short_value_expand(const char *key, const struct option *option, const cha
         return mem_string(value);
     }
 
+    char *clean = takes_bare_numbers(option) ? spelling_plain(value) : mem_string(value);
     SCOPED_TEXT(expanded);
-    if (!add_expanded(key, option, value, &expanded, message)) {
+    bool is_clear = add_expanded(key, option, clean, &expanded, message);
+    mem_free(clean);
+    if (!is_clear) {
         return NULL;
     }
     return short_value_with_unit(key, text_string(&expanded));

@@ -4,6 +4,7 @@
 #include <ctype.h>
 #include <string.h>
 
+#include "sim/core/base/text/encoding.h"
 #include "sim/experiments/sweep/sweep.h"
 #include "sim/experiments/sweep/sweep_sql.h"
 
@@ -28,7 +29,26 @@ static void add_name(const struct experiment *experiment, const char *path, stru
     }
 }
 
-static void choose_names(const struct experiment *experiment, const char *file, struct text *base, struct text *other) {
+static void set_default_title(struct experiment *experiment, const char *title) {
+    bool has_placeholder = strpbrk(title, "{}") != NULL;
+    bool is_usable = !has_placeholder && strlen(title) < OPTION_TEXT_SIZE;
+    if (is_usable && sweep_find(experiment, "experiment", "title") == NULL) {
+        sweep_put(experiment, "experiment", "title", title, sweep_default_place());
+    }
+}
+
+/* Says in a note and in the title for which files `file1` and `file2` stand. */
+static void explain_numbers(struct experiment *experiment, const char *file) {
+    SCOPED_TEXT(words);
+    text_add(&words, "file1 is ");
+    encoding_add_plain(sweep_sql_last_path(experiment), &words);
+    text_add(&words, ", and file2 is ");
+    encoding_add_plain(file, &words);
+    mistakes_add(&experiment->notes, sweep_default_place(), "note: %s", words.bytes);
+    set_default_title(experiment, words.bytes);
+}
+
+static void choose_names(struct experiment *experiment, const char *file, struct text *base, struct text *other) {
     if (file == NULL) {
         text_add(base, "first");
         text_add(other, EXPERIMENT_SECOND_SERVER);
@@ -38,10 +58,12 @@ static void choose_names(const struct experiment *experiment, const char *file, 
     add_name(experiment, sweep_sql_last_path(experiment), base);
     add_name(experiment, file, other);
     if (base->length == 0 || other->length == 0 || strcmp(base->bytes, other->bytes) == 0) {
+        /* Such names as `old` and `new` could contradict the names of the files. */
         text_clear(base);
         text_clear(other);
-        text_add(base, "old");
-        text_add(other, "new");
+        text_add(base, "file1");
+        text_add(other, "file2");
+        explain_numbers(experiment, file);
     }
 }
 
@@ -76,11 +98,9 @@ static void set_method(struct experiment *experiment, const char *base, const ch
     sweep_put(experiment, is_swept ? "sweep" : "experiment", "algorithm", both.bytes, sweep_default_place());
     sweep_put(experiment, "experiment", "compare", base, sweep_default_place());
 
-    if (sweep_find(experiment, "experiment", "title") == NULL) {
-        SCOPED_TEXT(title);
-        text_add(&title, "%s against %s", other, base);
-        sweep_put(experiment, "experiment", "title", title.bytes, sweep_default_place());
-    }
+    SCOPED_TEXT(title);
+    text_add(&title, "%s against %s", other, base);
+    set_default_title(experiment, title.bytes);
 
     /* A generated config has three replications. Three pairs of runs give a wide interval, so use five. */
     const struct setting *replications = sweep_find(experiment, "experiment", "replications");

@@ -145,6 +145,11 @@ static bool has_several_values(const struct option *option, const char *text) {
 }
 
 bool sweep_is_list(const struct option *option, const char *text) {
+    bool is_quoted = text[0] == '\'' && spelling_quoted_length(text) == strlen(text);
+    if (option->type == OPTION_WORDS && is_quoted && isalpha((unsigned char)text[1])) {
+        return false; /* a text of SQL */
+    }
+
     SCOPED_TEXT(ignored);
     char *standard = option_spelling(option, text);
     bool is_list = !is_one_value(option, standard, &ignored) && has_several_values(option, standard);

@@ -55,6 +55,23 @@ bool sql_watch_is_prose(const char *name, const char *colon, const char *end) {
     return !is_query;
 }
 
+bool sql_watch_is_near(const char *name) {
+    name += strspn(name, " \t:");
+    const char *start = name + strcspn(name, " \t\n:");
+    start += strspn(start, " \t:`");
+    if (strncmp(start, "\n--", strlen("\n--")) == 0) {
+        start += strlen("\n--");
+        start += strspn(start, " \t");
+    }
+    if (continues_sentence(name) || strncmp(start, "SELECT ", strlen("SELECT ")) != 0) {
+        return false;
+    }
+
+    SCOPED_TEXT(query);
+    text_add_bytes(&query, start, strcspn(start, "\n"));
+    return looks_like_query(text_trim(query.bytes));
+}
+
 void sql_watch_add(struct sql_reader *reader, struct sql_invariant watch, struct sql_place place) {
     struct sql_script *script = reader->script;
     for (size_t i = 0; i < script->watches.count; i++) {

@@ -315,6 +315,11 @@ void spelling_refuse_comma(const char *text, struct text *error) {
     char *pointed = spelling_with_points(text);
     text_add(error, "`%s` has a decimal comma. Write a point: `%s`", text, pointed != NULL ? pointed : text);
     mem_free(pointed);
+
+    const char *comma = strchr(text, ',');
+    if (comma != NULL && strspn(comma + 1, DIGITS) == 3) {
+        text_add(error, ". If the comma separates thousands, leave it out");
+    }
 }
 
 /* Whether a separator and three digits follow, the first of which is 0. */
