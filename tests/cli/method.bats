@@ -94,7 +94,7 @@ cells() { mlr --icsv --onidx cut -o -f "$2" "$1"; } # FILE COLUMNS
     run --separate-stderr "$ccsim" run small.ini --no-plot -o out --set experiment.precision=0.1% \
         --set experiment.replications_max=4
     [ "$status" -eq 0 ]
-    [[ "$stderr" == *"ccsim: warning: throughput_tps is not precise enough at "*" of 4 points (worst: algorithm="*"a precision of 0.1% needs"*"The limit was replications_max = 4."* ]]
+    [[ "$stderr" == *"ccsim: warning: throughput_tps is not precise enough at "*" of 4 points (worst: algorithm="*"a precision of 0.1% of the true mean needs"*"The limit was replications_max = 4."* ]]
     run --separate-stderr "$ccsim" run small.ini --no-plot -o out
     [ -z "$(grep warning <<<"$stderr")" ]
     run --separate-stderr "$ccsim" run small.ini --no-plot -o out --set experiment.precision=5% --set experiment.precision_of=backlog_growth_tps

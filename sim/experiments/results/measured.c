@@ -77,3 +77,13 @@ struct measured_folders measured_folders(const char *folder) {
     }
     return folders;
 }
+
+bool measured_ignores_key(const char *key) {
+    static const char *const starts[] = {"cost.", "system.cpus", "system.disk", "system.io_", "system.log_"};
+    for (size_t i = 0; i < sizeof starts / sizeof *starts; i++) {
+        if (strncmp(key, starts[i], strlen(starts[i])) == 0) {
+            return true;
+        }
+    }
+    return false;
+}

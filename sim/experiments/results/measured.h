@@ -20,6 +20,9 @@ struct measured {
 void measured_read(const json_t *manifest, struct measured *measured);
 void measured_free(struct measured *measured);
 
+/* Whether the key describes the simulated machine, and so has no effect on a server. `key` may be KEY=VALUE. */
+bool measured_ignores_key(const char *key);
+
 /* The folders that a command reads when the user names one. */
 struct measured_folders {
     const char *items[2]; /* the named folder, then its subfolder `measured` */

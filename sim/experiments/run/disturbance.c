@@ -7,6 +7,6 @@ const char *disturbance_sentence(enum disturbance kind) {
         [DISTURBANCE_PROGRAMS] =
             "other programs used more than a tenth of the available CPU time. Stop them, and measure again.",
         [DISTURBANCE_DRIVER] =
-            "ccsim's driver shared the server's CPUs, which were all busy. Clients on another machine can get other results."};
+            "ccsim's driver shared the server's CPUs, which were all busy. Clients on another machine can get other results, and a sampled wait may name the wrong statement."};
     return sentences[kind];
 }

@@ -197,10 +197,33 @@ void server_total_free(struct server_total *total) { histogram_free(&total->rece
 
 /* ---- Warnings ---- */
 
+/* All clients start with the shortest delay. Their delays settle only after several of the longest ones. */
+static void warn_of_growing_delays(const struct run_spec *spec, const struct run_result *result,
+                                   struct text *warnings) {
+    enum { SETTLING_DELAYS = 5 };
+    const struct option_call *delay = &spec->restart.delay;
+    int64_t longest_ns;
+    switch (delay->choice) {
+    case RESTART_BACKOFF:
+    case RESTART_NO_JITTER:
+    case RESTART_EQUAL_JITTER: longest_ns = delay->integer[2]; break;
+    case RESTART_DECORRELATED: longest_ns = delay->integer[1]; break;
+    default: return;
+    }
+
+    bool is_warmup_short = !system_is_burst(&spec->system) && spec->warmup_ns / SETTLING_DELAYS < longest_ns;
+    if (is_warmup_short && count_aborts(result) > result->commits) {
+        text_add(warnings,
+                 "the throughput may be too low, because the backoff's delays had no time to grow. Add --warmup %gs.\n",
+                 SETTLING_DELAYS * (double)longest_ns / 1e9);
+    }
+}
+
 void server_total_add_warnings(const struct server_total *total, struct text *warnings) {
     const struct run_result *result = total->result;
     const struct system_settings *system = &total->spec->system;
     trend_add_warnings(total->spec, result, warnings);
+    warn_of_growing_delays(total->spec, result, warnings);
 
     /* The active area is the time of all transactions with a connection. The response times cover only those that
      * committed or rolled back, so they also lack the transactions that gave up. */

@@ -375,7 +375,7 @@ static enum exit_code calibrate_anew(struct probe_fitting *fitting) {
         if (fitting->clients < PROBE_CALIBRATION_CLIENTS) {
             fputs(" (the server limits the connections)", stderr);
         }
-        fprintf(stderr, ", into %s\n", fitting->folder.bytes);
+        fprintf(stderr, ", into %s. Later commands with this folder reuse the result\n", fitting->folder.bytes);
     }
 
     if (!clear_folder(fitting->folder.bytes, order->quiet)) {

@@ -203,7 +203,8 @@ static bool measure(void *context, struct confirm_run *run) {
     /* No bar is drawn. progress_start only decides whether progress is shown. */
     struct progress progress = {0};
     progress_start(&progress, 1, plan->request->quiet);
-    if (progress.on) {
+    const double long_run_s = 10; /* such a run is announced even without a terminal */
+    if (progress.on || (run->duration_s >= long_run_s && !plan->request->quiet)) {
         fprintf(stderr, "ccsim: %s %s=%g for %.1f s\n", run->is_check ? "checking" : "trying", key, run->value,
                 run->duration_s);
     }

@@ -252,7 +252,8 @@ void plan_add_page(const struct plan *plan, struct text *out) {
     markup_add_html("<h1>", text_string(&words.number), "</h1>\n", out);
     markup_add_lines(MARKUP_HTML, "<p>", text_string(&words.limit), "</p>\n", out);
     markup_add_lines(MARKUP_HTML, "<p>", text_string(&words.certainty), "</p>\n", out);
-    markup_add_html("<p>The load and the settings are those of <code>", plan->request->command, "</code>.</p>\n", out);
+    markup_add_html("<p>Apart from the varied value, the settings are those of <code>", plan->request->command,
+                    "</code>.</p>\n", out);
 
     if (plan->goal == GOAL_BEST) {
         add_figure(plan, NULL, out); /* the throughput */

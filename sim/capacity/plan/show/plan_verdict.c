@@ -9,6 +9,7 @@
 #include "sim/experiments/stats/statistics.h"
 
 #define AGREES     1.5 /* the simulation explains the limit only if its answer is within this ratio */
+#define COLLAPSED  .95 /* a throughput below this share of the confirmed one has fallen */
 #define LOCK_BOUND .25 /* the share of the time in lock waits from which they count as the limit */
 
 static bool is_confirmed(const struct confirmation *search) { return search->value > 0; }
@@ -219,6 +220,24 @@ static void add_warnings(const struct plan *plan, size_t run, struct text *out) 
     }
 }
 
+/* A server that commits less than the confirmed rate under overload may not work off the queue of a peak. */
+static void add_collapse(const struct plan *plan, struct text *out) {
+    const struct confirmation *search = &plan->confirm;
+    double checked_throughput = search->runs.items[search->check].throughput;
+    for (size_t i = 0; i < search->runs.count; i++) {
+        const struct confirm_run *run = &search->runs.items[i];
+        bool is_overload = run->value > search->value && !plan->readings.items[i].is_served;
+        if (run->is_check && is_overload && run->throughput < COLLAPSED * checked_throughput) {
+            text_add(out, " At %g, the commits fell to %g a second, so the server may not recover from a peak.",
+                     run->value, statistics_round(run->throughput, 3));
+            if (i != bottleneck_run(search)) {
+                add_warnings(plan, i, out);
+            }
+            return;
+        }
+    }
+}
+
 /* Adds the reservations about a confirmed answer. */
 static void add_doubts(const struct plan *plan, struct text *out) {
     const struct confirmation *search = &plan->confirm;
@@ -262,6 +281,10 @@ void plan_word_verdict(const struct plan *plan, struct plan_words *words) {
     }
     if (!is_confirmed(search) || has_missed_check(search)) {
         add_warnings(plan, bottleneck_run(search), &words->notes);
+    }
+
+    if (is_confirmed(search) && plan_is_rate(plan)) {
+        add_collapse(plan, &words->notes);
     }
 
     if (plan->request->server->facts.has_existing_tables) {
