@@ -3,15 +3,18 @@
 #include "sim/cli/shipped.h"
 
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <strings.h>
 
 #include "sim/cli/cli.h"
 #include "sim/cli/style_flags.h"
 #include "sim/core/base/text/text.h"
+#include "sim/experiments/config/catalog.h"
 #include "sim/experiments/results/measured.h"
 #include "sim/experiments/run/runner.h"
 #include "sim/system/jsonout.h"
+#include "sim/system/outfile.h"
 
 enum { KEY_JSON = 256, KEY_ONLY, KEY_X, KEY_Y, KEY_TITLE, KEY_LOG, KEY_LOG_X, KEY_LOG_Y, KEY_KIND, KEY_NO_PREDICTION };
 
@@ -24,7 +27,8 @@ static const struct argp_option options[] = {
     {"log", KEY_LOG, "AXES", 0, "set the first figure's logarithmic axes: x, y, xy or none", 0},
     {"logx", KEY_LOG_X, NULL, 0, "the same as --log x", 0},
     {"logy", KEY_LOG_Y, NULL, 0, "the same as --log y. With --logx, the same as --log xy", 0},
-    {"set", CLI_SET, "figure.NAME.KEY=VALUE", 0, "replace a key of a figure: --set figure.throughput.log=xy", 0},
+    {"set", CLI_SET, "[figure.NAME.]KEY=VALUE", 0,
+     "set a key of the first or the named figure: --set x_label=skew. `ccsim help figure' lists the keys", 0},
     {"only", KEY_ONLY, "[KEY=]VALUE,...", 0, "draw only these values of an axis: --only 2pl,occ", 0},
     {"no-prediction", KEY_NO_PREDICTION, NULL, 0, "draw measurements without the simulated lines", 0},
     {.doc = "Output:", .group = 2},
@@ -42,16 +46,6 @@ struct plot_arguments {
     bool json, omits_prediction;
 };
 
-static void take_set(struct plot_arguments *arguments, const char *text) {
-    text += strspn(text, " ");
-    if (strncasecmp(text, "figure.", strlen("figure.")) != 0) {
-        cli_bad_usage(arguments->command,
-                      "--set %s: plot accepts only figure.NAME.KEY=VALUE. To change the experiment, use ccsim run",
-                      text);
-    }
-    vector_push(&arguments->sets, text);
-}
-
 /* Returns the key with this name. A new key has an empty value. */
 static struct plot_key *find_or_add_key(struct plot_arguments *arguments, const char *name) {
     for (size_t i = 0; i < arguments->keys.count; i++) {
@@ -61,6 +55,24 @@ static struct plot_key *find_or_add_key(struct plot_arguments *arguments, const 
     }
     vector_push(&arguments->keys, ((struct plot_key){.name = name, .value = ""}));
     return &arguments->keys.items[arguments->keys.count - 1];
+}
+
+static void take_set(struct plot_arguments *arguments, const char *text) {
+    text += strspn(text, " ");
+    if (strncasecmp(text, "figure.", strlen("figure.")) == 0) {
+        vector_push(&arguments->sets, text);
+        return;
+    }
+
+    char *value = cli_keep("%s", text);
+    const char *name = text_trim(strsep(&value, "="));
+    if (value == NULL || option_find(&figure_options, name) == NULL) {
+        cli_bad_usage(arguments->command,
+                      "--set %s: plot accepts only the keys in `ccsim help figure', as KEY=VALUE or "
+                      "figure.NAME.KEY=VALUE. To change the experiment, use ccsim run",
+                      text);
+    }
+    find_or_add_key(arguments, name)->value = value;
 }
 
 static void take_log_axis(struct plot_arguments *arguments, const char *axis, const char *other) {
@@ -157,12 +169,24 @@ static void check_output(struct plot_arguments *arguments) {
     arguments->style.formats = format;
 }
 
+static void refuse_plan(const struct plot_arguments *arguments) {
+    const char *folder = arguments->folder;
+    bool has_runs = outfile_exists(folder, "manifest.json") || outfile_exists(folder, "measured") ||
+                    outfile_exists(folder, "trace.csv");
+    if (outfile_exists(folder, "plan.html") && !has_runs) {
+        fprintf(stderr, "ccsim: %s holds only a plan. Its figure is in %s/plan.html\n", folder, folder);
+        exit(EXIT_CODE_INCOMPLETE);
+    }
+}
+
 int cli_plot(int argc, char **argv) {
     struct plot_arguments arguments = {.command = argv[0]};
     cli_parse(&cli_plot_parser, argc, argv, &arguments);
     if (arguments.output != NULL) {
         check_output(&arguments);
     }
+
+    refuse_plan(&arguments);
 
     struct jsonout_files files;
     jsonout_files_open(&files, arguments.json);

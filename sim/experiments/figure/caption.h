@@ -15,7 +15,7 @@ void caption_add_change(const char *set, struct text *changes);
 void caption_add_missing_times(const struct figure *figure, const struct cells *summary, struct text *caption);
 
 /* An algorithm can be fast because it allows wrong results. Adds a line with the algorithms whose audit is broken. */
-void caption_add_broken_audits(const struct cells *data, struct text *caption);
+void caption_add_broken_audits(const struct figure *figure, const struct cells *data, struct text *caption);
 
 /* Finds the point of each row of summary.csv, and checks it for starvation. Returns an array that is indexed by row; free
  * it with mem_free. `experiment` may be NULL. `runs` and `types` hold runs.csv and types.csv, and may be empty. */
@@ -28,6 +28,9 @@ bool caption_crosses_all(const struct figure *figure);
 bool *caption_misleading_rows(const struct figure *figure, const struct cells *data, const struct cells *summary,
                               const struct advice_point *judged);
 
+/* Adds the sentences that explain the missing points and the crosses or stars, if the figure has any. */
+void caption_add_marking(const struct figure *figure, const struct cells *summary, const struct advice_point *judged,
+                         struct text *out);
 /* Adds a caption that lists the starved points, with one line for each curve and reason. Adds nothing if no point
  * starved. */
 void caption_add(const struct figure *figure, const struct cells *summary, const struct advice_point *judged,

@@ -335,7 +335,27 @@ static void add_point_marks(const struct chart *chart, struct text *plot) {
     }
 }
 
+/* A bar of zero would look like missing data. */
+static void add_zeros(const struct chart *chart, const struct chart_curve *bars, struct text *out) {
+    double width = chart_x(chart, 1 + chart_bar_width(chart)) - chart_x(chart, 1);
+    double font = chart_fitting_font("0", 0.8 * chart->data->canvas.font, width);
+    for (size_t i = 0; i < bars->points.count; i++) {
+        const struct chart_point *bar = &bars->points.items[i];
+        if (bar->y == 0) {
+            chart_add_label(chart, "0", chart_x(chart, bar->x), chart_y(chart, 0) + 0.85 * font, font, out);
+            text_add(out, " center textcolor rgb '%s'\n", look_colours[bars->look.hue].text);
+        }
+    }
+}
+
 void chart_add_plot(const struct chart *chart, struct text *out) {
+    bool shows_all_values = chart->is_in_row && chart->curves.count == 1; /* chart_row.c writes them */
+    if (chart->form == CHART_BARS && !shows_all_values) {
+        for (size_t i = 0; i < chart->curves.count; i++) {
+            add_zeros(chart, &chart->curves.items[i], out);
+        }
+    }
+
     SCOPED_TEXT(plot);
     add_lines_or_bars(chart, &plot);
     if (chart->figure->source == FIGURE_SUMMARY) {

@@ -3,9 +3,11 @@
 
 #include <fcntl.h>
 #include <string.h>
+#include <strings.h>
 #include <sys/file.h>
 #include <unistd.h>
 
+#include "sim/core/base/text/spelling.h"
 #include "sim/experiments/figure/plot_figure.h"
 #include "sim/experiments/figure/timeline.h"
 #include "sim/system/outfile.h"
@@ -98,6 +100,19 @@ static const struct figure *first_figure(const struct plot_request *request, con
     return skips_overview ? &figures->items[1] : &figures->items[0];
 }
 
+static void note_sets_of_other_figures(const struct plot_request *request, const struct figure *drawn) {
+    SCOPED_TEXT(prefix);
+    text_add(&prefix, "figure.%s.", drawn->name);
+    for (size_t i = 0; i < request->set_count; i++) {
+        if (strncasecmp(request->sets[i], prefix.bytes, prefix.length) != 0) {
+            fprintf(stderr,
+                    "ccsim: note: --set %s is for another figure. This command draws only `%s`. To change it, leave "
+                    "out `figure.NAME.`\n",
+                    request->sets[i], drawn->name);
+        }
+    }
+}
+
 static enum exit_code figures_draw(struct plot *plot, const struct figures *figures) {
     const struct plot_request *request = plot->request;
     if (figures->count == 0) {
@@ -107,7 +122,9 @@ static enum exit_code figures_draw(struct plot *plot, const struct figures *figu
         return request->output != NULL ? EXIT_CODE_USAGE : EXIT_CODE_DONE;
     }
     if (is_for_one_figure(request)) {
-        return plot_draw_figure(plot, *first_figure(request, figures));
+        const struct figure *first = first_figure(request, figures);
+        note_sets_of_other_figures(request, first);
+        return plot_draw_figure(plot, *first);
     }
 
     enum exit_code last_failure = EXIT_CODE_DONE;
@@ -152,7 +169,9 @@ static void set_keys(struct plot *plot, const struct figure *figure) {
     for (size_t i = 0; i < plot->request->key_count; i++) {
         const struct plot_key *key = &plot->request->keys[i];
         struct text set = {0};
-        text_add(&set, "figure.%s.%s=%s", figure->name, key->name, key->value);
+        text_add(&set, "figure.%s.%s=", figure->name, key->name);
+        bool looks_like_comment = strchr(key->value, ';') != NULL && spelling_quoted_length(key->value) == 0;
+        text_add(&set, looks_like_comment ? "“%s”" : "%s", key->value);
         vector_push(&plot->changes.sets, set.bytes);
     }
 }

@@ -6,6 +6,7 @@
 #include <sys/param.h>
 
 #include "sim/core/base/text/terminal.h"
+#include "sim/core/cc/cc.h"
 #include "sim/core/cc/product.h"
 #include "sim/experiments/report/report_types.h"
 #include "sim/experiments/report/report_waits.h"
@@ -19,7 +20,16 @@ static void print_at_table_width(const char *words, size_t indent) {
     fputs(text_string(&wrapped), stdout);
 }
 
-/* Adds a line such as `postgres: PostgreSQL at READ COMMITTED; innodb-rr: MariaDB`, if the table shows a product. */
+/* Spells out the level in a name such as postgres-rr. The algorithm's own level is the textbook's, which may differ. */
+static void add_fixed_level(const char *algorithm, struct text *out) {
+    const char *hyphen = strrchr(algorithm, '-');
+    enum level level;
+    if (hyphen != NULL && level_parse(hyphen + 1, &level)) {
+        text_add(out, " at %s", level_sql_names[level]);
+    }
+}
+
+/* Adds a line such as `postgres: PostgreSQL at READ COMMITTED`, if the table shows a product. */
 static void add_products(const struct runner *runner, struct text *out) {
     SCOPED_TEXT(entries);
     SCOPED_TEXT(entry);
@@ -29,6 +39,7 @@ static void add_products(const struct runner *runner, struct text *out) {
         text_clear(&entry);
         text_add(&entry, " %s: ", point.algorithm);
         product_describe(point.spec.algorithm, point.algorithm_options, &entry);
+        add_fixed_level(point.spec.algorithm->name, &entry);
         text_add(&entry, ";");
 
         bool is_product = product_name(point.spec.algorithm, NULL) != NULL;

@@ -104,7 +104,7 @@ static const char *full_name(const struct experiment *experiment, const struct c
 static const char *column_advice(const struct column_kind *kind, const char *name, const char *suggestion) {
     bool is_time = strcmp(name, "time") == 0 || strcmp(name, "time_s") == 0;
     if (is_time && kind == &x_columns[FIGURE_SUMMARY]) {
-        return ". To draw over time, run with --series 1s. Then plot with --x time_s --set figure.NAME.source=series";
+        return ". To draw over time, run with --series 1s. Then plot with --x time_s --set source=series";
     }
     if (suggestion[0] == '\0' && kind->metrics && !kind->axes) {
         return ". Common metrics are throughput, abort_rate, wait, p50 and p99. `ccsim list metrics` shows all";
@@ -117,10 +117,16 @@ static void refuse_column(struct experiment *experiment, const struct setting *s
     struct catalog_names names = {0};
     add_columns(experiment, kind, &names);
 
-    /* The user may have written a heading of the printed table, such as `aborted`. */
+    /* The user may have written a heading of the printed table, such as `aborted`, or may have left out the first
+     * word of a name such as anomalies_write_skew. */
     const char *meant = name;
     for (size_t i = 0; i < names.count; i++) {
+        const char *underscore = strchr(names.items[i], '_');
         if (strcmp(label_heading(names.items[i]), name) == 0) {
+            meant = names.items[i];
+            break;
+        }
+        if (underscore != NULL && strcmp(underscore + 1, name) == 0) {
             meant = names.items[i];
         }
     }
