@@ -17,12 +17,12 @@ in_root() {
 hot_row_equals_checkout() {
     cd "$BATS_TEST_TMPDIR"
     [ -z "$(ls -A "$folder")" ]
-    installed ccsim run hot_row >table
-    "$build/ccsim" run "$checkout/configs/hot_row.ini" >expected
+    installed ccsim run --workload hot_row >table
+    "$build/ccsim" run --workload hot_row >expected
     grep -q '^occ ' table
     diff expected table
-    [ -s results/hot_row/runs.csv ]
-    [ -s results/hot_row/throughput.svg ]
+    [ -s results/workload_hot_row/runs.csv ]
+    [ -s results/workload_hot_row/overview.svg ]
     # The manifest and the journal record the time, the command and the build.
     diff -r -x manifest.json -x '*.part' results "$folder/results"
 }
@@ -44,8 +44,9 @@ plays_and_explores_sql_examples() {
 }
 
 uses_a_temporary_postgres() {
-    run -0 installed ccsim run sql_hot_row --on postgres -o real --no-plot --only system.terminals=2 \
-        --set experiment.replications=1 --set experiment.warmup=0 --set experiment.duration=1s
+    run -0 installed ccsim run --workload hot_row --on postgres -o real -c 1,2 --replications 1 --warmup 0 -T 1s \
+        --set experiment.calibrate=no
+    grep -q PostgreSQL "$folder/real/measured/overview.svg"
     [ "$(mlr --icsv --onidx stats1 -a max -f commits "$folder/real/measured/runs.csv")" -gt 0 ]
     run -0 installed ccsim play doctors.sql --on postgres
     [[ $output == *'PostgreSQL '[0-9]* ]]
