@@ -10,11 +10,8 @@ trap 'rm -rf "$scratch"' EXIT
 export CCSIM_BUILD_DIR scratch
 unset COLUMNS # the program would wrap the messages that the tests match
 
-# The longest files start first, so that all workers finish at about the same time.
-[ $# -gt 0 ] || set -- tests/cli/{docs,sizes,growth,storm,calibrate_cpu,run,no_effect,calibrate,mix_sizes,plan_answers}.bats \
-    tests/*/test_{flat_memory,wild,certified,fast_paths,queueing,zipf,long_run,coverage,acl87,capacity,revisions}.c \
-    tests/cli/*.bats tests/**/test_*.c
-mapfile -t files < <(printf '%s\n' "$@" | awk '!seen[$0]++')
+[ $# -gt 0 ] || set -- tests/cli/*.bats tests/**/test_*.c
+files=("$@")
 
 # Prints the numbers of passed, failed and skipped tests in the output of bats or ccsim_tests.
 count_tests() {

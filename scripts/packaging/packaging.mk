@@ -30,7 +30,7 @@ check-promises: ## check that the interface and the stored results of the last r
 release: all ## check versions, promises, docs and packages, each with the web page; publishes and tags nothing
 	@scripts/packaging/check_version.sh $(BUILD)/ccsim
 	@rm -rf $(PACKAGES)
-	@+set -e; for target in check-promises test check-packages conda; do $(MAKE) --no-print-directory $$target; done
+	@+set -e; for target in check-promises test check-slow check-packages conda; do $(MAKE) --no-print-directory $$target; done
 	@cd $(PACKAGES) && sha256sum *.deb *.tar.gz conda/*/*.conda > SHA256SUMS && cat SHA256SUMS
 	@echo "$$($(BUILD)/ccsim --version) passed all checks. The packages are in $(PACKAGES). Nothing was published or tagged."
 
