@@ -216,3 +216,20 @@ add=('-- transaction add' 'UPDATE c SET n = n + 1, version = version + 1 WHERE i
     run measure --set system.terminals=1 --skip-simulation
     [[ "$output" != *"driver was the limit"* ]]
 }
+
+@test "--cpus is said to leave the server alone, also in the figure" {
+    app "${add[@]}"
+    run measure -c 1 --cpus 1
+    [[ $output == *'changes only the simulation'*taskset*'not fitted to this server'* ]]
+    measure -c 1 --cpus 1,2
+    "$ccsim" plot out/measured
+    grep -q 'system.cpus changes only the simulation' out/measured/overview.svg
+}
+
+@test "a backoff that has no time to grow gets a warning" {
+    app '-- transaction lose' 'BEGIN; SELECT n FROM c;' '\if :ROW_COUNT = 1' '\retry' '\endif' 'COMMIT;'
+    run measure -c 1 --skip-simulation --delay 'backoff(1ms,2,1s)'
+    [[ $output == *'Add --warmup 5s'* ]]
+    run measure -c 1 --skip-simulation --delay 10ms
+    [[ $output != *--warmup* ]]
+}
