@@ -74,10 +74,15 @@ static const struct experiment_flag *flag_of(const struct cli_config *config, co
     return setting != NULL ? experiment_flag_of(&request, setting) : NULL;
 }
 
-/* `1,500` may be one number. Lists such as `8,128` and `50,100` are too common for a note. */
-static void note_thousands(const char *value) {
+/* `1,500` may be one number. Lists such as `1,100` and `8,256` are too common for a note. */
+static void note_thousands(const char *key, const char *value) {
+    const struct option *option = unknown_flag_option(key);
+    if (option != NULL && option->type == OPTION_TEXT) {
+        return;
+    }
+
     char *plain = spelling_plain(value);
-    if (fnmatch("[1-9][, ][1-9][0-9]0", plain, 0) == 0) {
+    if (fnmatch("[1-9][, ][2-9][0-9]0", plain, 0) == 0) {
         fprintf(stderr, "ccsim: note: `%s' is read as two values. For one number, write %c%s\n", plain, plain[0],
                 plain + 2);
     }
@@ -89,7 +94,7 @@ static const char *make_setting(struct experiment_flag *flag, const char *word) 
     const char *key = setting_key(word);
     bool has_gained_section = strchr(word, '.') == NULL && strchr(key, '.') != NULL;
     bool is_fixed = short_key_alias(word) != NULL || has_gained_section;
-    note_thousands(flag->value);
+    note_thousands(key, flag->value);
     flag->meaning = is_fixed ? key : NULL;
     flag->setting = cli_keep("%s=%s", key, setting_value(key, flag->value));
     return flag->setting;

@@ -32,10 +32,14 @@ counter() {
     [[ $output == *'separates thousands'* ]]
 }
 
-@test "a quoted text with brackets and a comma is one value" {
+@test "a quoted text is one value" {
     counter app.sql "SELECT :'firm';"
-    run -0 "$ccsim" run app.sql -c 1 --set "variables.firm='Acme(UK), Ltd'" --dry-run
-    [[ $output == *'; 1 point'* ]]
+    for firm in 'Acme(UK), Ltd' 'Écluse Nord' '12 Main St'; do
+        run -0 "$ccsim" run app.sql -c 1 --firm "'$firm'" --dry-run
+        [[ $output == *'; 1 point'*"= $firm"* && $output != *'is read as'* ]]
+    done
+    run -0 "$ccsim" run app.sql -c 1 --firm "'12 min walk'" --dry-run
+    [[ $output == *'is read as `12min walk`'* ]]
 }
 
 @test "compared files keep their names, which stay text" {
@@ -52,4 +56,6 @@ counter() {
         run -2 "$ccsim" run app.sql --on sqlite -c 1 -T 100ms
         [[ $output == *app.sql:5:*'-- watch NAME'* ]]
     done
+    counter app.sql '-- Watch long SELECT statements'
+    "$ccsim" run app.sql --on sqlite --dry-run
 }

@@ -9,9 +9,9 @@ write_skew() { simulate --workload doctors -a postgres-rr,postgres-ser -c 16 --s
 
 @test "a key without a figure's name changes the figure that is drawn" {
     write_skew
-    "$ccsim" plot r --y anomalies --set 'y_label=wrong rotas' --set 'names=postgres-rr: Snapshots' --title 'A ; b' -o s.svg
+    "$ccsim" plot r --y anomalies --set 'y_label=wrong rotas' --set 'names=postgres-rr: Snapshots' --title 'A “c” ; b' -o s.svg
     grep -q '>wrong rotas<' s.svg
-    grep -q '>A ; b<' s.svg
+    grep -q '>A “c” ; b<' s.svg
     grep -q 'invariant broke under Snapshots' s.svg
 
     run -0 "$ccsim" plot r --y anomalies --set figure.overview.y_label=unseen

@@ -162,6 +162,18 @@ static bool config_load(struct plot *plot, struct text *errors) {
     return plot->experiment != NULL || request.set_count == 0;
 }
 
+/* In a config, a semicolon after a blank starts a comment, unless the value has quotes. */
+static void add_value(const char *value, struct text *out) {
+    bool is_quoted = spelling_quoted_length(value) == strlen(value);
+    if (is_quoted || strstr(value, " ;") == NULL) {
+        text_add(out, "%s", value);
+    } else if (strchr(value, '"') == NULL) {
+        text_add(out, "\"%s\"", value);
+    } else {
+        text_add(out, "“%s”", value);
+    }
+}
+
 static void set_keys(struct plot *plot, const struct figure *figure) {
     if (figure == NULL) {
         return;
@@ -170,8 +182,7 @@ static void set_keys(struct plot *plot, const struct figure *figure) {
         const struct plot_key *key = &plot->request->keys[i];
         struct text set = {0};
         text_add(&set, "figure.%s.%s=", figure->name, key->name);
-        bool looks_like_comment = strchr(key->value, ';') != NULL && spelling_quoted_length(key->value) == 0;
-        text_add(&set, looks_like_comment ? "“%s”" : "%s", key->value);
+        add_value(key->value, &set);
         vector_push(&plot->changes.sets, set.bytes);
     }
 }

@@ -146,7 +146,8 @@ static bool has_several_values(const struct option *option, const char *text) {
 
 bool sweep_is_list(const struct option *option, const char *text) {
     bool is_quoted = text[0] == '\'' && spelling_quoted_length(text) == strlen(text);
-    if (option->type == OPTION_WORDS && is_quoted && isalpha((unsigned char)text[1])) {
+    bool has_only_numbers = strspn(text, "'0123456789.,+-* ") == strlen(text);
+    if (option->type == OPTION_WORDS && is_quoted && !has_only_numbers) {
         return false; /* a text of SQL */
     }
 

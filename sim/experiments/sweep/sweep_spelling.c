@@ -216,6 +216,21 @@ static void unquote(struct setting *setting) {
     replace_value(setting, inner);
 }
 
+/* A variable of SQL may be a text, which the standard spelling of numbers, units and quotes can change. */
+static void note_changed_text(struct experiment *experiment, const struct setting *setting, const char *standard) {
+    double number;
+    if (strcmp(setting->section, "variables") != 0 || text_parse_number(standard, &number)) {
+        return;
+    }
+
+    char *typed = spelling_unquoted(setting->value);
+    if (strcmp(typed, standard) != 0) {
+        mistakes_add(&experiment->notes, setting->place,
+                     "note: the text is read as `%s`. To keep it as it is, write it into the SQL", standard);
+    }
+    mem_free(typed);
+}
+
 void sweep_spell_values(struct experiment *experiment) {
     for (size_t i = 0; i < experiment->settings.count; i++) {
         struct setting *setting = &experiment->settings.items[i];
@@ -229,6 +244,8 @@ void sweep_spell_values(struct experiment *experiment) {
         if (setting->area == AREA_SWEEP) {
             sweep_note_commas(experiment, option, setting->value, setting->place);
         }
-        replace_value(setting, option_spelling(option, setting->value));
+        char *standard = option_spelling(option, setting->value);
+        note_changed_text(experiment, setting, standard);
+        replace_value(setting, standard);
     }
 }

@@ -69,7 +69,7 @@ bool sql_watch_is_near(const char *name) {
 
     SCOPED_TEXT(query);
     text_add_bytes(&query, start, strcspn(start, "\n"));
-    return looks_like_query(text_trim(query.bytes));
+    return strstr(query.bytes, " FROM ") != NULL && looks_like_query(text_trim(query.bytes));
 }
 
 void sql_watch_add(struct sql_reader *reader, struct sql_invariant watch, struct sql_place place) {
