@@ -49,11 +49,11 @@ T1: SELECT a FROM t UNION SELECT b FROM t;
 T1: SELECT c, max(b) FROM t GROUP BY c;
 SQL
 
-    # With DISTINCT, the byte 49 cannot be told from the digit 1.
+    # With DISTINCT, MariaDB's byte 49 cannot be told from the digit 1. MySQL's answer is clear.
     sed -i '2,$d' app.sql
     echo 'T1: SELECT DISTINCT coalesce(a, b) FROM t;' >>app.sql
     run "$ccsim" play app.sql --on "$url"
-    [[ $output == *'may misread an expression of the type BIT'* ]]
+    [[ $output == *'may misread an expression of the type BIT'* || $output == *MySQL*' 0 differences'* ]]
 }
 
 @test "the scratch replaces the file's own database, but never a database of the user" {
