@@ -192,6 +192,7 @@ bool explore_unit_outdates(const struct sql_play_statement *write, const struct 
 /* The columns of a read's result that reach a write through variables. */
 struct explore_flow {
     uint64_t values, branches;
+    uint64_t creations; /* through the condition of a branch that inserts a row and fetches its id */
 };
 
 /* Whether the condition `where` has `conjunct` between its ANDs. Both may be NULL. */
@@ -373,7 +374,7 @@ static void link_to_read(struct explore_dependency *dependencies, size_t read_in
 
 /* ---- The flow of variables ---- */
 
-enum { FEEDS_VALUE = 1, FEEDS_BRANCH = 2 };
+enum { FEEDS_VALUE = 1, FEEDS_BRANCH = 2, FEEDS_CREATION = 4 };
 
 static void want_inputs(const struct sql_play_statement *record, uint8_t how, uint8_t *wanted) {
     if (record->program == NULL) {
@@ -384,22 +385,73 @@ static void want_inputs(const struct sql_play_statement *record, uint8_t how, ui
     }
 }
 
-/* The state of a backward slice, which goes from a write to the start of its session. */
-struct explore_slice {
-    uint8_t *wanted;     /* for each variable: how its value reaches the write */
-    int closed_depth;    /* the depth in branches that end before the write */
-    bool closed_matter;  /* those branches assign a wanted variable, or can end the script */
-    bool closed_fetches; /* a query in those branches stores a wanted variable */
-    bool closed_inserts; /* those branches run an INSERT */
+struct explore_tables {
+    VECTOR(const char *) names;
 };
 
-/* Steps back over a command. Returns whether it is a condition that affects the write. */
-static bool pass_command(struct explore_slice *slice, enum sql_command command) {
-    bool is_condition = command == SQL_IF || command == SQL_ELIF;
-    /* A branch that creates a missing row and fetches its id gives the same id as if the row had existed. */
-    bool fetches_other_value = slice->closed_fetches && !slice->closed_inserts;
-    bool affects_write = slice->closed_depth == 0 || slice->closed_matter || fetches_other_value;
+static bool has_table(const struct explore_tables *tables, const char *name) {
+    for (size_t i = 0; i < tables->names.count; i++) {
+        if (sql_same_name(tables->names.items[i], name)) {
+            return true;
+        }
+    }
+    return false;
+}
 
+/* Whether the statement changes or searches one of the tables. */
+static bool uses_any(const struct sql_program *program, const struct explore_tables *tables) {
+    for (size_t i = 0; i < program->loops.count; i++) {
+        const struct sql_relation *relation = program->loops.items[i]->source->relation;
+        if (relation != NULL && has_table(tables, relation->name)) {
+            return true;
+        }
+    }
+    return program->query->target != NULL && has_table(tables, program->query->target->name);
+}
+
+static bool asks_for_new_id(const char *sql) {
+    return strcasestr(sql, "last_insert_") != NULL || strcasestr(sql, "lastval") != NULL ||
+           strcasestr(sql, "currval") != NULL;
+}
+
+/* The state of a backward slice, which goes from a write to the start of its session. */
+struct explore_slice {
+    uint8_t *wanted;    /* for each variable: how its value reaches the write */
+    int closed_depth;   /* the depth in branches that end before the write */
+    bool closed_matter; /* those branches assign a wanted variable, or can end the script */
+    VECTOR(const struct sql_play_statement *) closed_fetches; /* their queries that store a wanted variable */
+    struct explore_tables closed_inserts;                     /* the tables into which they insert */
+    struct explore_tables created; /* those tables, for all branches so far that fetch only from their new rows */
+};
+
+static bool fetches_other_value(const struct explore_slice *slice) {
+    for (size_t i = 0; i < slice->closed_fetches.count; i++) {
+        const struct sql_play_statement *fetch = slice->closed_fetches.items[i];
+        bool uses_same_table = fetch->program != NULL && uses_any(fetch->program, &slice->closed_inserts);
+        if (!uses_same_table && !asks_for_new_id(fetch->statement->text)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Steps back over an \if or an \elif, and returns how its condition reaches the write. */
+static struct explore_flow pass_condition(struct explore_slice *slice) {
+    if (slice->closed_depth == 0 || slice->closed_matter || fetches_other_value(slice)) {
+        return (struct explore_flow){.branches = FIRST_ITEM};
+    }
+    if (slice->closed_fetches.count == 0) {
+        return (struct explore_flow){0};
+    }
+
+    for (size_t i = 0; i < slice->closed_inserts.names.count; i++) {
+        vector_push(&slice->created.names, slice->closed_inserts.names.items[i]);
+    }
+    return (struct explore_flow){.creations = FIRST_ITEM};
+}
+
+/* Steps back over a command, which may begin or end a closed branch. */
+static void pass_command(struct explore_slice *slice, enum sql_command command) {
     if (command == SQL_ENDIF) {
         slice->closed_depth++;
     } else if (command == SQL_IF && slice->closed_depth > 0) {
@@ -408,19 +460,19 @@ static bool pass_command(struct explore_slice *slice, enum sql_command command) 
 
     if (slice->closed_depth == 0) {
         slice->closed_matter = false;
-        slice->closed_fetches = false;
-        slice->closed_inserts = false;
+        slice->closed_fetches.count = 0;
+        slice->closed_inserts.names.count = 0;
     } else if (command == SQL_RETRY) {
         slice->closed_matter = true;
     }
-    return is_condition && affects_write;
 }
 
 /* One step of the walk back from a write. A variable is *wanted* if its value reaches that write. If the statement
  * stores a column of its result in a wanted variable, the column is added to `flow`. The variable is then no longer
  * wanted, because its earlier value was overwritten here. */
 static void pass_stores(struct explore_slice *slice, const struct sql_script *script,
-                        const struct sql_statement *statement, struct explore_flow *flow) {
+                        const struct sql_play_statement *record, struct explore_flow *flow) {
+    const struct sql_statement *statement = record->statement;
     for (size_t i = 0; i < statement->stores.count; i++) {
         uint8_t *uses = &slice->wanted[statement->stores.items[i]];
         if ((*uses & FEEDS_VALUE) != 0) {
@@ -429,13 +481,16 @@ static void pass_stores(struct explore_slice *slice, const struct sql_script *sc
         if ((*uses & FEEDS_BRANCH) != 0) {
             flow->branches |= explore_unit_bit(i);
         }
+        if ((*uses & FEEDS_CREATION) != 0) {
+            flow->creations |= explore_unit_bit(i);
+        }
         /* A closed branch is an \if that ends before the write. Its condition matters if the branch sets a wanted
          * variable. */
         if (*uses != 0 && slice->closed_depth > 0) {
             if (statement->command == SQL_ASSIGN) {
                 slice->closed_matter = true;
             } else {
-                slice->closed_fetches = true;
+                vector_push(&slice->closed_fetches, record);
             }
         }
         *uses = 0;
@@ -444,7 +499,12 @@ static void pass_stores(struct explore_slice *slice, const struct sql_script *sc
     bool uses_row_count_variable = script->row_count != SIZE_MAX;
     bool sets_row_count = uses_row_count_variable && !sql_command_is_client(statement->command);
     if (sets_row_count && slice->wanted[script->row_count] != 0) {
-        flow->branches |= FIRST_ITEM; /* a row count has no column, so it uses the first bit */
+        /* A row count has no column, so it uses the first bit. */
+        if (slice->wanted[script->row_count] == FEEDS_CREATION) {
+            flow->creations |= FIRST_ITEM;
+        } else {
+            flow->branches |= FIRST_ITEM;
+        }
         slice->wanted[script->row_count] = 0;
     }
 }
@@ -453,16 +513,28 @@ static void pass_stores(struct explore_slice *slice, const struct sql_script *sc
 static struct explore_flow pass_statement(struct explore_slice *slice, const struct sql_script *script,
                                           const struct sql_play_statement *record) {
     struct explore_flow flow = {0};
-    if (pass_command(slice, record->statement->command)) {
-        flow.branches = FIRST_ITEM;
+    enum sql_command command = record->statement->command;
+    if (command == SQL_IF || command == SQL_ELIF) {
+        flow = pass_condition(slice);
     }
+    pass_command(slice, command);
     if (record->outcome == SQL_PLAY_OK) {
-        pass_stores(slice, script, record->statement, &flow);
+        pass_stores(slice, script, record, &flow);
     }
 
     const struct sql_query *query = record->statement->query;
     if (slice->closed_depth > 0 && query != NULL && query->verb == SQL_INSERT) {
-        slice->closed_inserts = true;
+        vector_push(&slice->closed_inserts.names, query->target->name);
+    }
+
+    /* A branch that creates a missing row and fetches its id gives the same id as if the row had existed. So its
+     * condition counts only if it comes from another table. */
+    if (flow.creations != 0 && record->program != NULL && !uses_any(record->program, &slice->created)) {
+        if (record->program->loops.count > 0) {
+            flow.branches |= flow.creations;
+        } else {
+            want_inputs(record, FEEDS_CREATION, slice->wanted);
+        }
     }
 
     if (flow.values != 0) {
@@ -503,6 +575,10 @@ static void follow_back(const struct sql_play *play, struct explore_dependency *
             link_to_read(dependencies, earlier, write_index, &overlap, flow);
         }
     }
+
+    vector_free(&slice.closed_fetches);
+    vector_free(&slice.closed_inserts.names);
+    vector_free(&slice.created.names);
 }
 
 static bool is_contested(const struct sql_play *play, const struct sql_play_statement *read, uint64_t needed) {
