@@ -421,7 +421,7 @@ static bool saw_newer(struct graph *graph, const struct node *node, const struct
         return access->kind == READ_OWN || is_uncommitted || chains_is_above(&graph->chains, access, install->behind);
     }
 
-    uint64_t passed = access != NULL ? access->seq : scan->end_seq;
+    uint64_t passed = seq_at_gap(node, scan, place);
     const struct install *above = chains_newest(&graph->chains, install->table, install->key);
     for (; above != NULL && above->writer->id != install->behind; above = above->older) {
         if (above->writer->seq <= passed) {

@@ -271,6 +271,19 @@ static bool has_references_in_oracle(const struct run_spec *spec) {
            strcasestr(sweep_sql_facts(spec).text, "references") != NULL;
 }
 
+/* PostgreSQL's scans are unordered, and only SQL scans backwards. */
+static bool judges_aborts_after_unordered_scans(const struct run_spec *spec) {
+    static const char *const engines[] = {"postgres", "postgres-ser", NULL};
+    static const char *const textbook[] = {"ssi", "ssn", NULL};
+    if (!spec->certify) {
+        return false;
+    }
+    if (is_among(spec->algorithm->name, engines)) {
+        return has_free_statements(spec) || may_find_no_row(spec) || scans_inserts(spec);
+    }
+    return is_among(spec->algorithm->name, textbook) && has_general_sql(spec);
+}
+
 /* Each correction names the runs that it can change. Its comment gives the rule that a stored run without it may break. */
 static const struct correction corrections[] = {
     /* A scan that marks the table also conflicts with earlier writes outside its range. */
@@ -345,6 +358,8 @@ static const struct correction corrections[] = {
     {"oracle_keys", 1, has_references_in_oracle},
     /* Foreign keys act in the product's order. MIN, MAX, AUTOINCREMENT, intervals and ranges of types follow the server. */
     {"sql_values", 1, has_general_sql},
+    /* The count of false positives uses the moment at which a backward or unordered scan passed an absent row. */
+    {"passed_rows", 1, judges_aborts_after_unordered_scans},
     {0},
 };
 
