@@ -82,3 +82,14 @@ SQL
     run "$ccsim" calibrate drop.sql --seconds 1 -- "$bin/pgbench" -h "$folder" -U ccsim postgres
     [[ $output == *'A DELETE may cascade'* ]]
 }
+
+@test "an UPDATE gets that note only if it sets a column that cascades" {
+    "$bin/psql" -qX -h "$folder" -U ccsim postgres -c 'CREATE TABLE cart (id int PRIMARY KEY, code int UNIQUE, n int);
+        INSERT INTO cart VALUES (1, 1, 1); CREATE TABLE line (cart int REFERENCES cart (code) ON UPDATE CASCADE)'
+    for column in code n; do
+        printf '%s\n' "UPDATE cart SET $column = $column + 1 WHERE id = 1;" 'SELECT pg_sleep(0.02);' >$column.sql
+        "$ccsim" calibrate $column.sql --seconds 1 -- "$bin/pgbench" -h "$folder" -U ccsim postgres >$column.txt 2>&1
+    done
+    grep 'An UPDATE may cascade' code.txt
+    absent 'may cascade' n.txt
+}

@@ -13,9 +13,10 @@
 #include "sim/core/store/level.h"
 #include "sim/experiments/run/runner.h"
 
-#define CALIBRATION_CONFIG   "the config" /* what messages call the generated config */
-#define CALIBRATION_TRIGGERS "ccsim does not model the triggers of"
-#define CALIBRATION_CASCADES "ccsim does not model the cascades into other tables"
+#define CALIBRATION_CONFIG          "the config" /* what messages call the generated config */
+#define CALIBRATION_TRIGGERS        "ccsim does not model the triggers of"
+#define CALIBRATION_CASCADES        "ccsim does not model the cascades into other tables"
+#define CALIBRATION_UPDATE_CASCADES "ccsim does not model all cascades of an UPDATE of"
 
 struct server_table {
     const char *schema, *name, *sql_name;

@@ -45,6 +45,12 @@ static const char body[] =
     "  FROM pg_constraint WHERE conrelid = ANY (own) AND contype = 'f' AND conparentid = 0 ORDER BY 1) || ARRAY(\n"
     "  SELECT DISTINCT '-- " CALIBRATION_CASCADES "' || line_end FROM pg_constraint\n"
     "  WHERE confrelid = ANY (own) AND conrelid <> ALL (own) AND conparentid = 0 AND confdeltype IN ('c', 'n', 'd')) || ARRAY(\n"
+    "  SELECT DISTINCT '-- " CALIBRATION_UPDATE_CASCADES
+    " ' || translate(relname || '.' || attname, chr(10) || chr(13), '')\n"
+    "   || line_end FROM pg_constraint JOIN pg_class p ON p.oid = confrelid\n"
+    "  JOIN pg_attribute ON attrelid = confrelid AND attnum = ANY (confkey)\n"
+    "  WHERE confrelid = ANY (own) AND conrelid <> ALL (own) AND conparentid = 0 AND confupdtype IN ('c', 'n', 'd')\n"
+    "  ORDER BY 1) || ARRAY(\n"
     "  SELECT DISTINCT '-- " CALIBRATION_TRIGGERS
     " ' || translate(CAST(CAST(tgrelid AS regclass) AS text), chr(10) || chr(13), '') || line_end\n"
     "  FROM pg_trigger WHERE tgrelid = ANY (own) AND NOT tgisinternal ORDER BY 1), '');\n";

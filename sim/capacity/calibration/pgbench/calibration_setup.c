@@ -282,6 +282,26 @@ static bool deletes_rows(const struct calibration *calibration) {
     return false;
 }
 
+/* The server's schema has a comment for each column whose change cascades into a table outside the scripts. */
+static bool updates_cascading_column(const struct calibration *calibration) {
+    for (size_t t = 0; t < calibration->uses.tables.count; t++) {
+        const struct table_use *table = &calibration->uses.tables.items[t];
+        for (size_t i = 0; i < table->uses.count; i++) {
+            const struct column_use *use = &table->uses.items[i];
+            if (use->kind != USE_UPDATE) {
+                continue;
+            }
+
+            SCOPED_TEXT(comment);
+            text_add(&comment, CALIBRATION_UPDATE_CASCADES " %s.%s\n", table->name, use->column);
+            if (strcasestr(text_string(&calibration->ddl), comment.bytes) != NULL) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
 static void note_missing_locks(struct calibration *calibration) {
     const char *ddl = text_string(&calibration->ddl);
     if (calibration->has_server_schema && strstr(ddl, CALIBRATION_TRIGGERS) != NULL) {
@@ -292,6 +312,10 @@ static void note_missing_locks(struct calibration *calibration) {
     if (strstr(ddl, CALIBRATION_CASCADES) != NULL && deletes_rows(calibration)) {
         text_add(&calibration->notes,
                  "A DELETE may cascade into tables that no script names. Its locks there are not simulated.\n");
+    }
+    if (updates_cascading_column(calibration)) {
+        text_add(&calibration->notes,
+                 "An UPDATE may cascade into tables that no script names. Its locks there are not simulated.\n");
     }
 }
 
