@@ -12,6 +12,7 @@
 #include "sim/core/base/text/terminal.h"
 #include "sim/core/certifier/recording.h"
 #include "sim/experiments/run/runner.h"
+#include "sim/experiments/run/runner_history.h"
 #include "sim/system/jsonout.h"
 
 bool check_is_history(const struct text *text) {
@@ -74,7 +75,7 @@ static void add_real_time(const struct recording_verdict *verdict, struct text *
     add_witness(&verdict->real_time_witness, broken, out);
 }
 
-static void print_text(const struct recording_verdict *verdict) {
+static void print_text(const struct recording_verdict *verdict, const struct text *note) {
     const struct certifier_counts *counts = &verdict->counts;
     SCOPED_TEXT(out);
     text_add(&out, "%" PRIu64 " transactions committed, %" PRIu64 " attempts rolled back, %" PRIu64 " unfinished\n",
@@ -95,6 +96,9 @@ static void print_text(const struct recording_verdict *verdict) {
     if (verdict->distributed) {
         add_real_time(verdict, &out);
     }
+    if (note->length > 0) {
+        text_add(&out, "note: %s\n", note->bytes);
+    }
     const size_t wrap_indent = 2;
     terminal_print_wrapped(stdout, text_string(&out), wrap_indent);
 }
@@ -107,7 +111,7 @@ static json_t *real_time_json(const struct recording_verdict *verdict) {
                      (json_int_t)counts->causal_reverses, "witness", text_string(&verdict->real_time_witness));
 }
 
-static void print_json(const char *source, const struct recording_verdict *verdict) {
+static void print_json(const char *source, const struct recording_verdict *verdict, const struct text *note) {
     json_t *names = json_object();
     for (int i = 0; i < FLAW_COUNT; i++) {
         json_object_set_new(names, flaw_texts[i].name, json_integer((json_int_t)verdict->counts.by_name[i]));
@@ -129,6 +133,9 @@ static void print_json(const char *source, const struct recording_verdict *verdi
     json_object_set_new(root, "incomplete", json_boolean(verdict->counts.is_incomplete));
     if (verdict->distributed) {
         json_object_set_new(root, "real_time", real_time_json(verdict));
+    }
+    if (note->length > 0) {
+        json_object_set_new(root, "note", json_string(note->bytes));
     }
 
     json_dumpf(root, stdout, JSON_COMPACT);
@@ -161,10 +168,12 @@ int check_history(const char *source, const struct text *text, int required, boo
         return EXIT_CODE_USAGE;
     }
 
+    SCOPED_TEXT(note);
+    runner_history_read_note(text, &note);
     if (as_json) {
-        print_json(source, &verdict);
+        print_json(source, &verdict, &note);
     } else {
-        print_text(&verdict);
+        print_text(&verdict, &note);
     }
 
     int end = has_failed(&verdict, required) ? EXIT_CODE_BROKEN : EXIT_CODE_DONE;

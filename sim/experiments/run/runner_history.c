@@ -72,6 +72,20 @@ void runner_history_close(struct runner_history *history, bool is_complete) {
     outfile_close(&history->file);
 }
 
+void runner_history_read_note(const struct text *file, struct text *out) {
+    static const char start[] = "\n# note: ";
+    const char *end_of_events = strstr(text_string(file), "\neof");
+    const char *note = end_of_events != NULL ? strstr(end_of_events, start) : NULL;
+    if (note == NULL) {
+        return;
+    }
+
+    /* A run writes only printable ASCII. */
+    for (const char *at = note + strlen(start); *at >= ' ' && *at <= '~'; at++) {
+        text_add_bytes(out, at, 1);
+    }
+}
+
 void runner_history_sweep(const char *path) {
     char *folder = mem_string(path);
     outfile_sweep(dirname(folder));

@@ -21,6 +21,9 @@ bool runner_history_allows(const char *path, struct text *error);
 FILE *runner_history_open(struct runner_history *history, const char *path);
 void runner_history_close(struct runner_history *history, bool is_complete);
 
+/* Adds the text of the file's comment `# note:` to `out`, if there is one (runner_write_history_note). */
+void runner_history_read_note(const struct text *file, struct text *out);
+
 /* Deletes the unfinished history of a worker that was killed. */
 void runner_history_sweep(const char *path);
 

@@ -238,6 +238,7 @@ void runner_report_stored(const struct runner *runner) {
     bool uses_other_builds = stored->foreign > 0;
     if (uses_other_builds) {
         fprintf(stderr, "ccsim: runs that another build of ccsim stored are used, because their revision is the same. "
+                        "They may lack notes that this build gives. "
                         "If you have changed an algorithm or a workload, raise its .revision or use run --fresh.\n");
     }
 

@@ -31,8 +31,16 @@ static bool add_broken(const struct point *point, const struct run_result *resul
 
 static void begin_note(struct text *out) { text_add(out, "%s", out->length == 0 ? "note: " : " Also, "); }
 
-static void add_differences(const struct run_result *result, struct text *out) {
-    unsigned differences = result->differences;
+static void add_separate_columns(const struct run_result *result, struct text *out) {
+    if (result->has_separate_columns && result->anomalies > 0) {
+        begin_note(out);
+        text_add(
+            out,
+            "anomalies are counted by row, but some statements use different columns. So the count may be too high.");
+    }
+}
+
+static void add_differences(const struct run_result *result, unsigned differences, struct text *out) {
     if (result->anomalies_by_name[FLAW_LOST_UPDATE] == 0) {
         differences &= ~(unsigned)DIFFERENCE_DISTANT_COLUMNS;
     }
@@ -59,17 +67,22 @@ static void add_notes(const struct run_result *result, struct text *out) {
         text_add(out, ".");
     }
 
-    if (result->has_separate_columns && result->anomalies > 0) {
-        begin_note(out);
-        text_add(
-            out,
-            "anomalies are counted by row, but some statements use different columns. So the count may be too high.");
-    }
-
-    add_differences(result, out);
+    add_separate_columns(result, out);
+    add_differences(result, result->differences, out);
     if (result->may_miss_anomalies) {
         begin_note(out);
         text_add(out, "the certifier could not follow all dependencies, so the counts of anomalies may be too low.");
+    }
+}
+
+void runner_write_history_note(const struct run_result *result, FILE *history) {
+    unsigned of_certifier =
+        DIFFERENCE_EARLY_ENTRY | DIFFERENCE_DOUBLE_READ | DIFFERENCE_DISTANT_COLUMNS | DIFFERENCE_UNDONE_CHECK;
+    SCOPED_TEXT(note);
+    add_separate_columns(result, &note);
+    add_differences(result, result->differences & of_certifier, &note);
+    if (note.length > 0) {
+        fprintf(history, "# %s\n", note.bytes);
     }
 }
 

@@ -130,6 +130,8 @@ enum workers_end runner_work(struct runner *runner, void (*run)(void *context, s
 
 /* --- runner_outcome.c --- */
 
+/* The events of a history do not show why its anomalies may be false or missing, so a final comment says it. */
+void runner_write_history_note(const struct run_result *result, FILE *history);
 /* Adds the outcome of a finished run of the point, as outcome_add writes it. */
 void runner_add_outcome(const struct point *point, const struct run_result *result, bool histograms, struct text *out);
 

@@ -87,6 +87,9 @@ static void run_job(void *context, size_t number, struct text *out) {
     } else {
         preload_simulate(&point.spec, &result);
     }
+    if (history.stream != NULL) {
+        runner_write_history_note(&result, history.stream);
+    }
     runner_history_close(&history, result.status == RUN_OK);
 
     /* The parent reads the answer in this order: a measurement's remarks, the verdict's evidence, the outcome. */
