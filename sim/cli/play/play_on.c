@@ -104,6 +104,34 @@ static void compare_plans(const struct play_input *input, const struct sql_play_
     server_script_free(&fresh);
 }
 
+static bool has_unchanged_row(const struct sql_play *predicted) {
+    for (size_t i = 0; i < predicted->statements.count; i++) {
+        if (predicted->statements.items[i].matched > predicted->statements.items[i].count) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool lacks_binary_log(struct server_link *link) {
+    return server_run(link, "SELECT 1 WHERE NOT @@log_bin") && server_rows(&link->answer) > 0;
+}
+
+static void note_binary_log(const struct server_script *on_server, struct server_play *play,
+                            const struct sql_play *predicted, struct sql_remarks *remarks) {
+    bool differs_on_mysql = remarks->differences > 0 && on_server->script.values.dialect == SQL_MYSQL;
+    if (!differs_on_mysql || !has_unchanged_row(predicted) || !lacks_binary_log(on_server->link)) {
+        return;
+    }
+
+    SCOPED_TEXT(note);
+    if (remarks->note != NULL) {
+        text_add(&note, "%s; ", remarks->note);
+    }
+    text_add(&note, "the model assumes a binary log. Without that log, an UPDATE may also write an unchanged row");
+    remarks->note = sql_arena_string(&play->record.arena, note.bytes, note.length);
+}
+
 /* Fills the remarks with the differences, or with the reason why there is no prediction. */
 static void predict(const struct play_request *request, const struct play_input *input, struct sql_play_request what,
                     struct server_script *on_server, struct server_play *play, struct sql_remarks *remarks) {
@@ -125,6 +153,7 @@ static void predict(const struct play_request *request, const struct play_input 
         remarks->note = sql_arena_string(&play->record.arena, words.bytes, words.length);
     } else {
         server_compare(&play->record, &predicted, remarks);
+        note_binary_log(on_server, play, &predicted, remarks);
         compare_plans(input, &what, on_server, play, &predicted, remarks);
     }
 

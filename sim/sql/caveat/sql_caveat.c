@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "sim/sql/caveat/sql_doubt.h"
+#include "sim/sql/compile/sql_invalid.h"
 #include "sim/sql/session/sql_stage.h"
 
 void sql_caveat_add_sentence(const char *words, struct text *out) {
@@ -59,6 +60,7 @@ static void record_note(struct sql_caveat *notes, const struct sql_sample *sampl
 }
 
 static void add_statements(const struct sql_evidence *evidence, struct text *out) {
+    const struct sql_script *script = evidence->server->script;
     struct sql_caveat notes[NOTES_MAX + 1] = {0};
     for (size_t i = 0; i < evidence->samples.count; i++) {
         const struct sql_sample *sample = &evidence->samples.items[i];
@@ -71,7 +73,7 @@ static void add_statements(const struct sql_evidence *evidence, struct text *out
         record_note(notes, sample, &words);
 
         text_clear(&words);
-        sql_invalid_add(evidence, sample, &words);
+        sql_invalid_add(&script->values, script->shown, sample->statement, sample->program, &words);
         record_note(notes, sample, &words);
     }
 

@@ -32,6 +32,7 @@ struct sql_evidence {
     bool has_product; /* the algorithm models a real server */
     bool has_failure; /* the engine has failed a statement */
     bool has_deadlock;
+    bool ends_with_zone, ends_with_whole_float; /* the final rows have a timestamptz, or a float such as 3.0 */
     VECTOR(struct sql_sample) samples;
     VECTOR(struct sql_table_size) sizes;
 };

@@ -104,8 +104,8 @@ static bool may_have_other_zeros(const struct sql_query *query, size_t column, e
 
 static void add_spellings(const struct sql_evidence *evidence, struct text *out) {
     enum sql_dialect dialect = evidence->server->script->values.dialect;
-    bool has_zone = false;
-    bool has_other_zeros = false;
+    bool has_zone = evidence->ends_with_zone;
+    bool has_other_zeros = evidence->ends_with_whole_float && dialect == SQL_SQLITE;
     for (size_t i = 0; i < evidence->samples.count; i++) {
         const struct sql_sample *sample = &evidence->samples.items[i];
         if (sample->program == NULL || sample->rows == 0 || sample->statement->is_meta) {

@@ -61,11 +61,6 @@ void sql_doubt_add_scan(const struct sql_doubt *doubt, struct text *out);
 /* Adds to the empty text `out` what the model leaves out of the statement. */
 void sql_ignored_add(const struct sql_evidence *evidence, const struct sql_sample *sample, struct text *out);
 
-/* ---- sql_invalid.c ---- */
-
-/* Adds to the empty text `out` why a server may reject the statement. */
-void sql_invalid_add(const struct sql_evidence *evidence, const struct sql_sample *sample, struct text *out);
-
 /* ---- sql_disk.c and sql_contents.c: notes on the whole file ---- */
 
 void sql_disk_add(const struct sql_evidence *evidence, struct text *out);

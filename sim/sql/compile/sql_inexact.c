@@ -75,6 +75,19 @@ static void check_postgres(const struct sql_unit *unit, const struct sql_expr *e
     }
 }
 
+static void check_json(const struct sql_unit *unit, const struct sql_expr *call) {
+    for (size_t i = 0; i < call->args.count; i++) {
+        struct sql_type type = call->args.items[i]->type;
+        if (type.is_float && (unit->dialect == SQL_MYSQL || unit->dialect == SQL_SQLITE)) {
+            sql_values_note(unit->values, "in JSON, the server writes a whole float as 3.0, and ccsim as 3");
+        }
+        bool may_be_binary = type.kind == SQL_TEXT && type.keeps_case;
+        if (may_be_binary && unit->dialect == SQL_MYSQL) {
+            sql_values_note(unit->values, "in JSON, MySQL writes a binary string in base64, and ccsim as a text");
+        }
+    }
+}
+
 void sql_inexact_check_pair(const struct sql_unit *unit, struct sql_type a, struct sql_type b) {
     bool has_text = a.kind == SQL_TEXT || b.kind == SQL_TEXT;
     bool has_number = sql_kind_is_number(a.kind) || sql_kind_is_number(b.kind);
@@ -90,6 +103,10 @@ void sql_inexact_check_expr(const struct sql_scope *scope, const struct sql_expr
     }
     if (calls(expr, "hashtext") && !scope->is_lock_key) {
         sql_values_note(unit->values, "hashtext() gives other numbers than on the server");
+    }
+
+    if (calls(expr, "json_array") || calls(expr, "json_object")) {
+        check_json(unit, expr);
     }
 
     bool computes = calls(expr, "sum") || calls(expr, "avg") || calls(expr, "abs");

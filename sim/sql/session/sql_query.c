@@ -11,6 +11,7 @@
 #include "sim/core/store/key_order.h"
 #include "sim/sql/clustered/sql_clustered.h"
 #include "sim/sql/compile/sql_assigned.h"
+#include "sim/sql/compile/sql_invalid.h"
 #include "sim/sql/heap/sql_heap.h"
 #include "sim/sql/session/sql_audit.h"
 #include "sim/sql/session/sql_mysql_locks.h"
@@ -130,6 +131,18 @@ static bool is_same_context(const struct sql_context *x, const struct sql_contex
            x->checks_references == y->checks_references && x->is_direct == y->is_direct && x->database == y->database;
 }
 
+/* For the set-up and the invariants. The statements of sessions get this note from sim/sql/caveat. */
+static void note_if_invalid(const struct sql_session *session, const struct sql_program *program) {
+    struct sql_script *script = session->server->script;
+    SCOPED_TEXT(fault);
+    sql_invalid_add(&script->values, script->shown, session->statement, program, &fault);
+    if (fault.length > 0) {
+        SCOPED_TEXT(note);
+        text_add(&note, "in the set-up or an invariant, %s", fault.bytes);
+        sql_values_note(&script->values, sql_arena_string(&script->arena, note.bytes, note.length));
+    }
+}
+
 /* The program for the query of the prepared statement. It is compiled once for each context. NULL after a mistake. */
 static const struct sql_program *program_of(struct sql_session *session, const struct sql_query *query) {
     struct sql_server *server = session->server;
@@ -146,6 +159,9 @@ static const struct sql_program *program_of(struct sql_session *session, const s
     form.program = sql_compile(&server->schema->arena, &form.context, query, server->mistake);
     if (form.program != NULL) {
         session->prepared->forms = sql_arena_copy(&server->schema->arena, &form, sizeof form);
+    }
+    if (!sql_has_host(session)) {
+        note_if_invalid(session, form.program);
     }
     return form.program;
 }

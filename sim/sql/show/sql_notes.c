@@ -294,6 +294,23 @@ static void add_start(const struct sql_play *play, const char *separator, struct
     }
 }
 
+static void examine_final_rows(const struct sql_play *play, const struct sql_play_rows *rows,
+                               struct sql_evidence *evidence) {
+    for (size_t i = 0; i < rows->count * rows->columns.count; i++) {
+        struct sql_type type = rows->columns.items[i % rows->columns.count].type;
+        if (rows->values[i] == SQL_NULL) {
+            continue;
+        }
+
+        evidence->ends_with_zone |= type.kind == SQL_TIMESTAMP && type.form != SQL_FORM_ZONELESS;
+        if (type.is_float) {
+            SCOPED_TEXT(digits);
+            sql_literal_add(&play->script->values, rows->values[i], type.kind, &digits);
+            evidence->ends_with_whole_float |= strchr(text_string(&digits), '.') == NULL;
+        }
+    }
+}
+
 static void add_caveats(const struct sql_play *play, struct text *out) {
     struct sql_evidence evidence = {.server = &play->fixture->loaded,
                                     .coverage = play->is_dry_run ? SQL_COVERS_ALL_ORDERS : SQL_COVERS_ONE_ORDER,
@@ -316,6 +333,7 @@ static void add_caveats(const struct sql_play *play, struct text *out) {
     for (size_t i = 0; i < play->tables.count; i++) {
         const struct sql_play_table *table = &play->tables.items[i];
         vector_push(&evidence.sizes, ((struct sql_table_size){table->relation, table->size}));
+        examine_final_rows(play, &table->rows, &evidence);
     }
     sql_caveat_add(&evidence, out);
 }

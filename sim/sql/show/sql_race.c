@@ -32,6 +32,11 @@ static bool is_same_key(const struct sql_play_wait *a, const struct sql_play_wai
 }
 
 static bool changes(const struct sql_program *program, const struct sql_relation *relation) {
+    for (size_t i = 0; i < program->query->changes.count; i++) {
+        if (program->query->changes.items[i]->target->relation == relation) {
+            return true;
+        }
+    }
     return program->query->target != NULL && program->query->target->relation == relation;
 }
 
@@ -43,6 +48,58 @@ static bool locks_exclusively(const struct sql_program *program, const struct sq
         }
     }
     return changes(program, relation);
+}
+
+/* Whether a search of the program locks rows of the table. In InnoDB, a change also locks the rows that it reads. */
+static bool locks_found_rows(const struct sql_program *program, const struct sql_relation *relation,
+                             enum sql_dialect dialect) {
+    bool locks_all = sql_is_innodb(dialect) && program->query->target != NULL;
+    for (size_t i = 0; i < program->loops.count; i++) {
+        const struct sql_source *source = program->loops.items[i]->source;
+        if (source->relation == relation &&
+            (locks_all || source->strength == SQL_FOR_SHARE || locks_exclusively(program, relation))) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Whether the statement of `wait` later waits for a lock that the statement of `other` has taken on the table. */
+static bool waits_again(const struct sql_play *play, const struct sql_play_wait *wait,
+                        const struct sql_play_wait *other, const struct sql_relation *relation) {
+    for (const struct sql_play_wait *later = wait + 1; later < play->waits.items + play->waits.count; later++) {
+        const struct sql_index *index = later->lock.target.index;
+        if (later->statement != wait->statement || index == NULL || index->relation != relation) {
+            continue;
+        }
+        for (size_t i = 0; i < later->blockers.count; i++) {
+            if (later->blockers.items[i].lock.statement == other->statement) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
+/* Whether the statement of `a` may need rows that the statement of `b` locks, in a table where they did not both wait. */
+static bool meets_elsewhere(const struct sql_play *play, const struct sql_play_wait *a, const struct sql_play_wait *b) {
+    const struct sql_play_statement *one = &play->statements.items[a->statement];
+    const struct sql_play_statement *other = &play->statements.items[b->statement];
+    bool may_meet_duplicate = one->outcome == SQL_PLAY_FAILED || one->program->query->conflict != SQL_CONFLICT_FAILS;
+
+    for (size_t i = 0; i < play->tables.count; i++) {
+        const struct sql_relation *relation = play->tables.items[i].relation;
+        if (a->lock.target.index->relation == relation && b->lock.target.index->relation == relation) {
+            continue;
+        }
+
+        bool needs_key = may_meet_duplicate && changes(one->program, relation);
+        bool needs_rows = needs_key || locks_found_rows(one->program, relation, play->script->values.dialect);
+        if ((needs_rows && locks_exclusively(other->program, relation)) || waits_again(play, a, b, relation)) {
+            return true;
+        }
+    }
+    return false;
 }
 
 /* In PostgreSQL, a committed update dissolves the row's queue behind its first waiter. */
@@ -82,6 +139,10 @@ static bool compete(const struct sql_play *play, const struct sql_waiters *woken
     }
 
     const struct sql_relation *relation = a->lock.target.index->relation;
+    bool is_queued = is_behind(a, b) || is_behind(b, a);
+    if (!is_queued && (meets_elsewhere(play, a, b) || meets_elsewhere(play, b, a))) {
+        return true;
+    }
     if (!locks_exclusively(one->program, relation) && !locks_exclusively(other->program, relation)) {
         return false;
     }
@@ -89,7 +150,7 @@ static bool compete(const struct sql_play *play, const struct sql_waiters *woken
     /* If one waits behind the other, the queue fixes their order. The exception is a row in PostgreSQL, whose queue
      * dissolves when an update of the row commits. */
     bool a_waits_for_key = a->lock.target.scope == SQL_PLAY_ON_KEY;
-    if (is_behind(a, b) || is_behind(b, a)) {
+    if (is_queued) {
         bool has_change = changes(one->program, relation) || changes(other->program, relation);
         bool is_row_queue = dialect == SQL_POSTGRES && a_waits_for_key;
         bool both_lose_place = loses_place(play, woken, a) && loses_place(play, woken, b);

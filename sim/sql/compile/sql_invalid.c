@@ -1,10 +1,11 @@
-/* sql_invalid.c - the notes on queries that ccsim runs, but that a server rejects (sql_doubt.h).
+/* sql_invalid.c - the notes on queries that ccsim runs, but that a server rejects (sql_invalid.h).
  *
  * ccsim reads the forms of all products, and converts values freely. It infers types only roughly, so these tests give
  * a note and no error. They cover the common mistakes, not all that a server checks. */
+#include "sim/sql/compile/sql_invalid.h"
+
 #include <string.h>
 
-#include "sim/sql/caveat/sql_doubt.h"
 #include "sim/sql/compile/sql_scope.h"
 #include "sim/sql/data/sql_function.h"
 
@@ -303,20 +304,19 @@ static void review_query(struct sql_review *review, const struct sql_query *quer
     review_query(review, query->input);
 }
 
-void sql_invalid_add(const struct sql_evidence *evidence, const struct sql_sample *sample, struct text *out) {
-    const struct sql_script *script = evidence->server->script;
-    const struct sql_statement *statement = sample->statement;
-    enum sql_dialect dialect = script->values.dialect;
+void sql_invalid_add(const struct sql_values *values, enum sql_dialect shown, const struct sql_statement *statement,
+                     const struct sql_program *program, struct text *out) {
+    enum sql_dialect dialect = values->dialect;
     /* A file for another product counts as translated (sql_reject.c). */
-    bool both_are_innodb = sql_is_innodb(script->shown) && sql_is_innodb(dialect);
-    bool is_own = script->shown == SQL_STANDARD || script->shown == dialect || both_are_innodb;
-    bool is_accepted_query = sample->program != NULL && !statement->is_meta && statement->rejected == NULL;
+    bool both_are_innodb = sql_is_innodb(shown) && sql_is_innodb(dialect);
+    bool is_own = shown == SQL_STANDARD || shown == dialect || both_are_innodb;
+    bool is_accepted_query = program != NULL && !statement->is_meta && statement->rejected == NULL;
     if (!is_own || !is_accepted_query) {
         return;
     }
 
-    struct sql_review review = {.values = &script->values, .fault = statement->foreign_form};
-    review_query(&review, sample->program->query);
+    struct sql_review review = {.values = values, .fault = statement->foreign_form};
+    review_query(&review, program->query);
     if (review.fault != NULL) {
         text_add(out, "the server may reject %s. Only --on checks SQL in full", review.fault);
     }
