@@ -45,6 +45,12 @@ lacks() { play "${@:2}" && absent -F "$1" note; }
         'T3: INSERT INTO u SELECT 6, v FROM t WHERE id = 2' 'T1: COMMIT'
 }
 
+@test "an abort after an index scan that visits a whole small table" {
+    local header=('init a=1 b=2 x=3 y=4' 'index v' 'pred P: v=1' 'pred Q: v=2')
+    printf '%s\n' "${header[@]}" 'q1(P) q2(Q) d1(x) d2(y) c1 c2' | "$ccsim" play - -a postgres-ser | grep 'plans may differ'
+    printf '%s\n' "${header[@]}" 'q1(P) q2(Q) d1(x) c1 c2' | "$ccsim" play - -a postgres-ser | absent 'plans may differ'
+}
+
 @test "check repeats the note of the run that wrote the history" {
     for column in c1 c33; do
         printf '%s\n' "CREATE TABLE t (id int PRIMARY KEY$(printf ', c%s int DEFAULT 0' {1..33}));" \

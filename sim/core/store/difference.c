@@ -9,7 +9,7 @@ static const struct {
     {DIFFERENCE_PAGES_VICTIM, "the server has other pages in a large table, and may choose another victim"},
     {DIFFERENCE_INDEX_ORDER, "the index sorts very large numbers inexactly, so the server may lock other gaps"},
     {DIFFERENCE_SIREAD_PAGES,
-     "SIREAD locks cover fixed pages of keys. The server's pages differ, and so may its aborts"},
+     "SIREAD locks cover fixed pages of keys. The server's pages or plans may differ, and so may its aborts"},
     {DIFFERENCE_SIREAD_MEMORY, "the server may run out of memory for SIREAD locks, and abort more attempts"},
     {DIFFERENCE_TWO_ROWS,
      "a key was deleted after a snapshot and inserted again. The server shows both rows, ccsim one"},
