@@ -12,7 +12,7 @@ answer() {
 }
 
 is_unsafe_with() {
-    answer '\set v 0' 'SELECT n FROM t WHERE id = 1 \gset' '\if :n = 0' "$@" '\endif' \
+    answer "${default:-SELECT 0 AS v \gset}" 'SELECT n FROM t WHERE id = 1 \gset' '\if :n = 0' "$@" '\endif' \
         'UPDATE t SET n = n + :v WHERE id = 1;' | grep '^Not safe'
 }
 
@@ -22,6 +22,10 @@ is_unsafe_with() {
 
 @test "neither does a value that comes from the log" {
     is_unsafe_with 'INSERT INTO log VALUES (1) RETURNING n AS v \gset'
+}
+
+@test "neither does a new row in the same table" {
+    default='\set v 0' is_unsafe_with 'INSERT INTO t (n) VALUES (NULL) RETURNING 1 AS v \gset'
 }
 
 @test "the id of a missing row may come from RETURNING or from the other branch" {

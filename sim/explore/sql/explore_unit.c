@@ -416,6 +416,7 @@ static bool asks_for_new_id(const char *sql) {
 
 /* The state of a backward slice, which goes from a write to the start of its session. */
 struct explore_slice {
+    const struct sql_play *play;
     uint8_t *wanted;    /* for each variable: how its value reaches the write */
     int closed_depth;   /* the depth in branches that end before the write */
     bool closed_matter; /* those branches assign a wanted variable, or can end the script */
@@ -467,6 +468,28 @@ static void pass_command(struct explore_slice *slice, enum sql_command command) 
     }
 }
 
+/* Whether the variable has a value from \set unless `fetch` runs. The fetch then replaces no lookup of an id. */
+static bool replaces_default(const struct sql_play *play, const struct sql_statement *fetch, size_t variable) {
+    bool has_default = false;
+    for (size_t i = 0; i < play->statements.count; i++) {
+        const struct sql_statement *other = play->statements.items[i].statement;
+        if (other->place.line == fetch->place.line || other->session != fetch->session) {
+            continue;
+        }
+
+        for (size_t k = 0; k < other->stores.count; k++) {
+            if (other->stores.items[k] != variable) {
+                continue;
+            }
+            if (other->command != SQL_ASSIGN) {
+                return false;
+            }
+            has_default |= strchr(other->text, ':') == NULL; /* a variable may hold the result of a lookup */
+        }
+    }
+    return has_default;
+}
+
 /* One step of the walk back from a write. A variable is *wanted* if its value reaches that write. If the statement
  * stores a column of its result in a wanted variable, the column is added to `flow`. The variable is then no longer
  * wanted, because its earlier value was overwritten here. */
@@ -487,7 +510,8 @@ static void pass_stores(struct explore_slice *slice, const struct sql_script *sc
         /* A closed branch is an \if that ends before the write. Its condition matters if the branch sets a wanted
          * variable. */
         if (*uses != 0 && slice->closed_depth > 0) {
-            if (statement->command == SQL_ASSIGN) {
+            if (statement->command == SQL_ASSIGN ||
+                replaces_default(slice->play, statement, statement->stores.items[i])) {
                 slice->closed_matter = true;
             } else {
                 vector_push(&slice->closed_fetches, record);
@@ -553,7 +577,7 @@ static void follow_back(const struct sql_play *play, struct explore_dependency *
     memset(wanted, 0, play->script->variables.count);
     want_inputs(write, FEEDS_VALUE, wanted);
 
-    struct explore_slice slice = {.wanted = wanted};
+    struct explore_slice slice = {.play = play, .wanted = wanted};
     for (size_t earlier = write_index; earlier-- > 0;) {
         const struct sql_play_statement *record = &play->statements.items[earlier];
         if (record->statement->session != write->statement->session) {
