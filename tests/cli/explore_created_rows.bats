@@ -25,6 +25,7 @@ is_unsafe_with() {
 }
 
 @test "neither does a new row in the same table" {
+    is_unsafe_with 'INSERT INTO t (n) VALUES (NULL) RETURNING 1 AS v \gset'
     default='\set v 0' is_unsafe_with 'INSERT INTO t (n) VALUES (NULL) RETURNING 1 AS v \gset'
 }
 

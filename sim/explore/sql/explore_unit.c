@@ -468,7 +468,15 @@ static void pass_command(struct explore_slice *slice, enum sql_command command) 
     }
 }
 
-/* Whether the variable has a value from \set unless `fetch` runs. The fetch then replaces no lookup of an id. */
+static bool uses_no_table(const struct sql_play_statement *record) {
+    if (record->statement->command == SQL_ASSIGN) {
+        return true;
+    }
+    const struct sql_program *program = record->program;
+    return program != NULL && program->loops.count == 0 && program->query->target == NULL;
+}
+
+/* Whether the variable has a constant value unless `fetch` runs. The fetch then replaces no lookup of an id. */
 static bool replaces_default(const struct sql_play *play, const struct sql_statement *fetch, size_t variable) {
     bool has_default = false;
     for (size_t i = 0; i < play->statements.count; i++) {
@@ -481,7 +489,7 @@ static bool replaces_default(const struct sql_play *play, const struct sql_state
             if (other->stores.items[k] != variable) {
                 continue;
             }
-            if (other->command != SQL_ASSIGN) {
+            if (!uses_no_table(&play->statements.items[i])) {
                 return false;
             }
             has_default |= strchr(other->text, ':') == NULL; /* a variable may hold the result of a lookup */
