@@ -5,14 +5,15 @@ import type { Browser } from "puppeteer-core";
 import { launch, visit, waitForText } from "./browser";
 
 /** The animation needs this long to pile up the aborted attempts. */
-const ANIMATION_MS = 14_000;
+const ANIMATION_MS = 3_000;
 const TRANSITION_MS = 1_000;
+const clip = { x: 0, y: 0, width: 1280, height: 720 };
 
 async function takeHotRow(browser: Browser): Promise<void> {
   const { page } = await visit(browser, "#live=hot_row");
-  await page.waitForSelector(".live[data-state=done]");
+  await waitForText(page, ".live", "64 clients");
   await sleep(ANIMATION_MS);
-  await page.screenshot({ path: "docs/how-to/web-page.png" });
+  await page.screenshot({ path: "docs/how-to/web-page.png", clip });
 }
 
 async function takeLastSeat(browser: Browser): Promise<void> {
@@ -20,7 +21,7 @@ async function takeLastSeat(browser: Browser): Promise<void> {
   await page.keyboard.type("ababaabb", { delay: 100 });
   await waitForText(page, "#sentence", "One seat, two tickets");
   await sleep(TRANSITION_MS);
-  await page.screenshot({ path: "docs/how-to/scheduler.png" });
+  await page.screenshot({ path: "docs/how-to/scheduler.png", clip });
 }
 
 const browser = await launch("Chromium", tmpdir());
