@@ -51,6 +51,10 @@ exit_codes() {
     code 'explore: an example by its name' "$ccsim" explore doctors.sql --algorithm postgres-ser
     code 'run: SQL' "$ccsim" run stored.ini -o sql -q --no-plot
     code 'run: on a database' "$ccsim" run measured.ini --on sqlite -o on -q --no-plot
+    code 'run: a workload, with keys as flags' "$ccsim" run --workload bank -a 2pl,occ -c 1,2 -T 1 --warmup 0 --cpus 2 -o flags -q
+    code 'plot: one figure' "$ccsim" plot flags --y p99 --set x_label=users -o p99.svg
+    code 'run: --require not met' "$ccsim" run counter.sql -c 1 -o required -q --no-plot --slo 'p99 < 1us' --require met
+    code 'run: a watch' "$ccsim" run watched.sql --on sqlite -c 1 -T 1 --warmup 0 --runs 1 --series 500ms -o watched -q
     code 'play: on a database' "$ccsim" play version_column.sql --on sqlite
     code 'play: no such target' "$ccsim" play sessions.sql --on nonsense
     code 'play: no server answers' "$ccsim" play sessions.sql --on "postgresql:///shop?host=$scratch&hostaddr="
@@ -66,10 +70,10 @@ exit_codes() {
 
 files_and_columns() {
     local table
-    find full batches trace merged shards sql sheets -type f -printf 'file\t%f\n'
-    find on/measured -type f -printf 'file\tmeasured/%f\n'
-    for table in on/measured/*.csv; do
-        head -n 1 "$table" | tr , '\n' | label "column\t${table#on/}"
+    find full batches trace merged shards sql sheets flags -type f -printf 'file\t%f\n'
+    find {on,watched}/measured -type f ! -name ".*" -printf 'file\tmeasured/%f\n'
+    for table in {on,watched}/measured/*.csv; do
+        head -n 1 "$table" | tr , '\n' | label "column\t${table#*/}"
     done
     for table in full/*.csv batches/batches.csv trace/trace.csv sql/waits.csv; do
         head -n 1 "$table" | tr , '\n' | label "column\t${table##*/}"
@@ -133,6 +137,8 @@ json_fields() {
     "$ccsim" play --json "$lost_update" --algorithm 2pl,si,occ,none | fields play
     "$ccsim" plan one.ini --json -q --vary system.terminals --to 8 --slo 'response_p99_ms < 60' 2>/dev/null | fields plan
     "$ccsim" run full.ini -o full -q --no-plot --json 2>/dev/null | fields run
+    "$ccsim" run counter.sql --against watched.sql -c 1 -o against -q --no-plot --slo 'p99 < 1s' --require 'loss < 5%' --json 2>/dev/null |
+        jq '{verdict}' | fields run
     "$ccsim" storm --worlds 3 --seed 1 --json | fields storm
     "$ccsim" play sessions.sql --locks --json | fields play_sql
     "$ccsim" explore sessions.sql --fix --json | fields explore

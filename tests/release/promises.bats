@@ -100,3 +100,20 @@ equals_stored_runs() {
         cmp kept.csv "$folder/set-aside/1/runs.csv"
     done
 }
+
+@test "a killed measurement opens with its intervals and its watch" {
+    for folder in "$PWD"/*/killed/measured; do
+        cd "$folder/../.."
+        run -3 "$ccsim" report "$folder"
+        [[ $(mlr --icsv --onidx cut -f time_s "$folder/series.csv" | xargs) == '1 2 3'* ]]
+        grep -q 'total: .* at first' "$folder/report.html"
+    done
+}
+
+@test "a stored calibration gives the stored prediction" {
+    for config in "$PWD"/*/calibrated.ini; do
+        cd "${config%/*}"
+        "$ccsim" run calibrated.ini -c 1,8 --quiet --no-plot -o again
+        mlr --csv cut -o -f "$(head -n 1 predicted/runs.csv)" again/runs.csv | diff predicted/runs.csv -
+    done
+}
