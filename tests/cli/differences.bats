@@ -102,6 +102,16 @@ mix() {
     says 'both rows' simulate in.ini
 }
 
+@test "PostgreSQL: two rows with one key in a schedule" {
+    after_reinsert() {
+        "$ccsim" play -a postgres-rr --init x=9,y=0 --pred 'P: v>=5' "r1(y) d2(x) c2 i1(x,1) $1 c1"
+    }
+    says 'both rows' after_reinsert 'q1(P):1'
+    says 'both rows' after_reinsert 'w1(y,@x+1)'
+    omits 'both rows' after_reinsert 'q1(P)'
+    says 'd1(P) -> ABORTED' after_reinsert 'd1(P)' # as on the server
+}
+
 @test "a row changes after its index entry was read" {
     printf '%s\n' 'CREATE TABLE t (id int PRIMARY KEY, k int, v int); CREATE INDEX ON t (k);' \
         'INSERT INTO t VALUES (1, 1, 0), (2, 2, 0);' 'T1: BEGIN;' 'T1: UPDATE t SET v = 1 WHERE id = 1;' \

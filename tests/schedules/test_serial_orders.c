@@ -306,6 +306,8 @@ static void rare_schedules_get_the_verdict_of_their_serial_orders(void **state) 
         "init x=0 y=0\nr2(y) w1(x,1) w2(x,2) c1 c2",
         "init x=1 z=7\nr1(z) r3(x) w2(z,4) w3(z,1) c2 c3 c1",
         "init x=0\npred P: v>=5\nw1(x,7) p1(s) d1(x) q2(P) c2 f1(s) c1",
+        "init x=1 y=0\nr1(y) d2(x) c2 i1(x,2) d1(x) u1(x) c1",
+        "init x=9 y=0\npred Q: v<5\nd2(x) i1(x,2) c2 d1(Q) u1(x) c1",
     };
     for (size_t i = 0; i < sizeof schedules / sizeof schedules[0]; i++) {
         assert_int_equal(count_faults(schedules[i]), 0);
