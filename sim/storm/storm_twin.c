@@ -71,10 +71,12 @@ static void remove_draws(struct run_spec *spec, struct workload_ops *workload, v
 
 /* Lets each transaction, restart and wake-up take a little time, because simultaneous events have another order with
  * several sites. Victims learn of their aborts in another order, and a client that rolls back continues before its
- * branch has released its locks. */
+ * branch has released its locks.
+ *
+ * A wake-up takes much longer than the shortest random pauses. Otherwise both would often end in the same nanosecond. */
 static void separate_instants(struct run_spec *spec) {
     spec->cost.round_trip = distribution_constant(spec->cost.round_trip.mean_ns + 1);
-    spec->cost.wake = distribution_constant(spec->cost.wake.mean_ns + 13);
+    spec->cost.wake = distribution_constant(spec->cost.wake.mean_ns + 20013);
     spec->cost.begin_trip = true;
     spec->system.think_time = distribution_exponential(spec->system.think_time.mean_ns + 1000);
     spec->restart.delay =

@@ -6,7 +6,7 @@
  * The algorithm `stall` never finishes a commit.
  *
  * Each world runs for a time T and for 4T. If something has grown, the world also runs for 16T and 64T, because a
- * buffer that fills or a periodic clean-up looks like growth at first. Only growth in all three rounds is a fault.
+ * buffer that fills or a periodic clean-up looks like growth at first. Only growth in all rounds is a fault.
  *
  *   work    A function's instructions grow if they double for each step of the model (probe.h) and each admitted
  *           transaction. A linear search through the past makes them four times as many. In every third world
@@ -37,7 +37,9 @@
 #include "tests/growth/profile.h"
 #include "workloads/sql/sql_load.h"
 
-enum { ROUNDS = 3, LONGER = 4, FORGETS_ONE_IN = 3, SLOWER_MAX = 16 };
+/* A pool that doubles late looks like a leak for one round, so the memory gets another. */
+enum { WORK_ROUNDS = 3, MEMORY_ROUNDS = 4 };
+enum { LONGER = 4, FORGETS_ONE_IN = 3, SLOWER_MAX = 16 };
 enum { WORK_STEPS = 3000, MEMORY_STEPS = 20000, QUEUE_STEPS = 400, RANGES_STEPS = 3000 }; /* of the first run */
 enum { ROW_BYTES = 1024, TXN_BYTES = 16384, NOISE_BYTES = 65536 };
 enum { WORLD_SECONDS = 300 };
@@ -185,7 +187,8 @@ static enum verdict examine(struct trial trial, bool forgets, struct text *out) 
         trial.step_seconds = runs[0].probe.seconds / (double)steps;
         measure(&trial, steps, &runs[0]);
     }
-    for (int round = 0; round < ROUNDS; round++) {
+    int rounds = is_work ? WORK_ROUNDS : MEMORY_ROUNDS;
+    for (int round = 0; round < rounds; round++) {
         struct measurement *before = &runs[round % 2], *after = &runs[1 - round % 2];
         steps *= LONGER;
         measure(&trial, steps, after);

@@ -110,6 +110,30 @@ static bool can_see_other_values(const struct schedule *schedule) {
     return found;
 }
 
+/* Whether a write follows another transaction's insert or delete that never commits. `play` counts such a write as a
+ * read of that change, while it is a blind write for `check`. */
+static bool relies_on_lost_change(const struct schedule *schedule) {
+    struct operations history;
+    bool found = false;
+    assert_true(operations_build(&history, schedule));
+    for (size_t i = 0; i < history.op_count; i++) {
+        const struct operation *write = &history.ops[i];
+        if (write->kind != OPERATION_WRITE) {
+            continue;
+        }
+        for (uint32_t at = write->seen; at != OPERATIONS_NONE; at = history.ops[at].seen) {
+            const struct operation *earlier = &history.ops[at];
+            bool was_present = operations_image_of(&history, earlier->row, earlier->seen).present;
+            bool is_lost = earlier->life != write->life && !operations_counts(&history, earlier);
+            if (is_lost && earlier->after.present != was_present) {
+                found = true;
+            }
+        }
+    }
+    operations_free(&history);
+    return found;
+}
+
 /* ---- play and check ---- */
 
 /* `check` assumes that every step succeeds. In `play`, an insert can fail and a write can find no row. */
@@ -122,7 +146,7 @@ static bool ran_as_written(const struct play *play) {
             return false;
         }
     }
-    return !can_see_other_values(play->schedule);
+    return !can_see_other_values(play->schedule) && !relies_on_lost_change(play->schedule);
 }
 
 static bool are_equal(const struct verdict *a, const struct verdict *b) {
