@@ -32,7 +32,8 @@ head -c $(($(wc -c <done/.runs.part) / 2)) done/.runs.part >interrupted/.runs.pa
 ccsim calibrate counter.sql --on postgres --seconds 30 -o calibrated.ini
 ccsim run calibrated.ini -c 1,8 --quiet --no-plot -o predicted
 
-# A killed measurement leaves only its journal. The journal names the working folder, so that must be a temporary one.
+# A killed measurement leaves a journal, but no results.
+# The journal names the working folder, so that must be a temporary one.
 scratch=$(mktemp -d)
 trap 'rm -rf "$scratch"' EXIT
 cp watched.sql "$scratch"
