@@ -34,3 +34,12 @@ is_unsafe_with() {
         'INSERT INTO t (n) VALUES (1) ON CONFLICT (n) DO UPDATE SET n = 1 RETURNING id \gset' '\else' \
         'SELECT id FROM t WHERE n = 1 \gset' '\endif' 'INSERT INTO log VALUES (:id);' | grep '^Safe'
 }
+
+@test "a note names the branch that counts as creating a row" {
+    local steps=('SELECT n, n - n AS v FROM t WHERE id = 1 \gset' '\if :n = 5'
+        'INSERT INTO t (n) VALUES (NULL) RETURNING 1 AS v \gset' '\endif' 'INSERT INTO log VALUES (:v);')
+    answer "${steps[@]}"
+    tr -s ' \n' ' ' <answer.txt | grep -F 'assumes that the \if in line 5 only creates a missing row'
+    answer 'BEGIN;' "${steps[@]}" 'COMMIT;'
+    absent assumes answer.txt
+}

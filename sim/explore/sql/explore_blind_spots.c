@@ -100,6 +100,46 @@ static void add_separate_statements(const struct sql_play *play, struct text *ou
     mem_free(dependencies);
 }
 
+/* Whether the branches of the \if at `start` insert a row and fetch a value, and a write follows them. */
+static bool creates_row_for_write(const struct sql_play *play, size_t start) {
+    bool inserts = false;
+    bool fetches = false;
+    int depth = 0;
+    for (size_t i = start; i < play->statements.count; i++) {
+        const struct sql_statement *statement = play->statements.items[i].statement;
+        if (statement->session != play->statements.items[start].statement->session) {
+            continue;
+        }
+
+        if (statement->command == SQL_IF) {
+            depth++;
+        } else if (statement->command == SQL_ENDIF) {
+            depth--;
+        }
+        if (depth == 0) {
+            return inserts && fetches && next_write(play, i) != NULL;
+        }
+        inserts |= statement->query != NULL && statement->query->verb == SQL_INSERT;
+        fetches |= statement->stores.count > 0;
+    }
+    return false;
+}
+
+/* explore_unit.c assumes that such a branch gives the same value as if the row had existed. */
+static void add_created_row(const struct sql_play *play, struct text *out) {
+    for (size_t i = 0; i < play->statements.count; i++) {
+        const struct sql_play_statement *record = &play->statements.items[i];
+        if (record->statement->command == SQL_IF && !record->stays_open && creates_row_for_write(play, i)) {
+            begin_clause(out);
+            text_add(out,
+                     "ccsim assumes that the \\if in line %" PRIu32
+                     " only creates a missing row and fetches its id. If it chooses another value, add an invariant",
+                     record->statement->place.line);
+            return;
+        }
+    }
+}
+
 /* ---- Timeouts ---- */
 
 static bool runs_ddl(const struct sql_script *script, int session) {
@@ -135,6 +175,7 @@ void explore_blind_spots_add(const struct sql_play *play, struct text *out) {
     const struct sql_script *script = play->script;
     if (script->invariants.count == 0) {
         add_separate_statements(play, out);
+        add_created_row(play, out);
     }
 
     if (sets_timeout(script, &script->setup) || sets_timeout(script, &script->steps)) {
