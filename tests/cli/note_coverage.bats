@@ -51,6 +51,13 @@ lacks() { play "${@:2}" && absent -F "$1" note; }
     printf '%s\n' "${header[@]}" 'q1(P) q2(Q) d1(x) c1 c2' | "$ccsim" play - -a postgres-ser | absent 'plans may differ'
 }
 
+@test "woken statements race through a cascade" {
+    local steps=('INSERT INTO u VALUES (1, 1, 0)' 'T1: BEGIN' 'T1: UPDATE t SET v = v + 1' 'T2: DELETE FROM t WHERE id = 1'
+        'T3: UPDATE u SET v = (SELECT v FROM t WHERE id = 2 FOR SHARE)' 'T1: COMMIT')
+    notes race postgres 'CREATE TABLE u (id int PRIMARY KEY, a int REFERENCES t ON DELETE CASCADE, v int)' "${steps[@]}"
+    lacks race postgres 'CREATE TABLE u (id int PRIMARY KEY, a int, v int)' "${steps[@]}"
+}
+
 @test "check repeats the note of the run that wrote the history" {
     for column in c1 c33; do
         printf '%s\n' "CREATE TABLE t (id int PRIMARY KEY$(printf ', c%s int DEFAULT 0' {1..33}));" \

@@ -8,6 +8,8 @@
 #include "sim/sql/compile/sql_plan.h"
 #include "sim/sql/show/sql_words.h"
 
+enum { CASCADE_DEPTH_MAX = 4 };
+
 /* A wait for each session, or NULL. */
 struct sql_waiters {
     const struct sql_play_wait *of[SQL_SESSIONS_MAX];
@@ -31,13 +33,40 @@ static bool is_same_key(const struct sql_play_wait *a, const struct sql_play_wai
     return a->lock.target.index == b->lock.target.index && a->lock.target.key == b->lock.target.key;
 }
 
-static bool changes(const struct sql_program *program, const struct sql_relation *relation) {
-    for (size_t i = 0; i < program->query->changes.count; i++) {
-        if (program->query->changes.items[i]->target->relation == relation) {
+/* Whether a change of `target` can cascade to `relation`. `depth_left` ends the search in a cycle of foreign keys. */
+static bool cascades_to(const struct sql_relation *target, enum sql_verb verb, const struct sql_relation *relation,
+                        int depth_left) {
+    if (verb == SQL_INSERT || depth_left == 0) {
+        return false;
+    }
+
+    for (size_t i = 0; i < target->children.count; i++) {
+        const struct sql_reference *key = target->children.items[i];
+        if (!sql_action_cascades(verb == SQL_DELETE ? key->on_delete : key->on_update)) {
+            continue;
+        }
+        if (key->child == relation || cascades_to(key->child, verb, relation, depth_left - 1)) {
             return true;
         }
     }
-    return program->query->target != NULL && program->query->target->relation == relation;
+    return false;
+}
+
+static bool query_changes(const struct sql_query *query, const struct sql_relation *relation) {
+    if (query->target == NULL || query->target->relation == NULL) {
+        return false;
+    }
+    const struct sql_relation *target = query->target->relation;
+    return target == relation || cascades_to(target, query->verb, relation, CASCADE_DEPTH_MAX);
+}
+
+static bool changes(const struct sql_program *program, const struct sql_relation *relation) {
+    for (size_t i = 0; i < program->query->changes.count; i++) {
+        if (query_changes(program->query->changes.items[i], relation)) {
+            return true;
+        }
+    }
+    return query_changes(program->query, relation);
 }
 
 static bool locks_exclusively(const struct sql_program *program, const struct sql_relation *relation) {
