@@ -385,11 +385,11 @@ static void want_inputs(const struct sql_play_statement *record, uint8_t how, ui
     }
 }
 
-struct explore_tables {
+struct explore_table_names {
     VECTOR(const char *) names;
 };
 
-static bool has_table(const struct explore_tables *tables, const char *name) {
+static bool has_table(const struct explore_table_names *tables, const char *name) {
     for (size_t i = 0; i < tables->names.count; i++) {
         if (sql_same_name(tables->names.items[i], name)) {
             return true;
@@ -399,7 +399,7 @@ static bool has_table(const struct explore_tables *tables, const char *name) {
 }
 
 /* Whether the statement changes or searches one of the tables. */
-static bool uses_any(const struct sql_program *program, const struct explore_tables *tables) {
+static bool uses_any(const struct sql_program *program, const struct explore_table_names *tables) {
     for (size_t i = 0; i < program->loops.count; i++) {
         const struct sql_relation *relation = program->loops.items[i]->source->relation;
         if (relation != NULL && has_table(tables, relation->name)) {
@@ -421,8 +421,8 @@ struct explore_slice {
     int closed_depth;   /* the depth in branches that end before the write */
     bool closed_matter; /* those branches assign a wanted variable, or can end the script */
     VECTOR(const struct sql_play_statement *) closed_fetches; /* their queries that store a wanted variable */
-    struct explore_tables closed_inserts;                     /* the tables into which they insert */
-    struct explore_tables created; /* those tables, for all branches so far that fetch only from their new rows */
+    struct explore_table_names closed_inserts;                /* the tables into which they insert */
+    struct explore_table_names created; /* those tables, for all branches so far that fetch only from their new rows */
 };
 
 static bool fetches_other_value(const struct explore_slice *slice) {
