@@ -238,6 +238,10 @@ static enum exit_code experiment_draw(const struct plot_request *request) {
         fprintf(stderr, "ccsim: %s\n", text_string(&error));
     } else if (!config_change(&plot, &error)) {
         fputs(text_string(&error), stderr);
+        if (strstr(text_string(&error), ": cannot read ") != NULL) {
+            fputs("ccsim: to change a figure, plot needs the run's SQL files. Start it where you started the run\n",
+                  stderr);
+        }
         end = EXIT_CODE_USAGE;
     } else {
         struct figures figures = figures_list(&plot);
