@@ -1,0 +1,35 @@
+/* test_plan_verdict.c - the notes on a rate that a server has confirmed. */
+#include "sim/capacity/plan/show/plan_verdict.h"
+#include "tests/support/harness.h"
+
+/* The server has carried 100 arrivals a second, and was overloaded by 120. */
+static void expect_notes(double overload_throughput, const char *expected) {
+    struct confirm_run runs[] = {
+        {.value = 100, .throughput = 100, .is_check = true, .verdict = CONFIRM_MET},
+        {.value = 120, .throughput = overload_throughput, .is_check = true, .verdict = CONFIRM_MISSED}};
+    struct plan_reading readings[] = {{.is_served = true}, {.is_served = false}};
+    struct runner_server server = {.facts.server = "PostgreSQL"};
+    struct planner_request request = {.vary = PLANNER_ARRIVAL_RATE, .server = &server, .calibration = ""};
+    struct experiment_facts facts = {0};
+    struct plan plan = {.request = &request,
+                        .facts = &facts,
+                        .confirm = {.goal = GOAL_MAX, .value = 100, .missed = 120, .runs = {.items = runs, .count = 2}},
+                        .readings = {.items = readings, .count = 2}};
+
+    struct plan_words words = {0};
+    plan_word_verdict(&plan, &words);
+    assert_string_equal(text_string(&words.notes), expected);
+
+    text_free(&words.number);
+    text_free(&words.limit);
+    text_free(&words.certainty);
+    text_free(&words.notes);
+}
+
+static void only_an_overload_that_lowers_the_throughput_gets_a_note(void **state) {
+    (void)state;
+    expect_notes(60, " At 120, the commits fell to 60 a second, so the server may not recover from a peak.");
+    expect_notes(105, "");
+}
+
+TEST_GROUP(plan_verdict, cmocka_unit_test(only_an_overload_that_lowers_the_throughput_gets_a_note))
