@@ -125,7 +125,8 @@ static bool creates_row_for_write(const struct sql_play *play, size_t start) {
     return false;
 }
 
-/* explore_unit.c assumes that such a branch gives the same value as if the row had existed. */
+/* Warns of the first \if that inserts a row and fetches a value. The search assumes that an existing row would have
+ * given the same value. */
 static void add_created_row(const struct sql_play *play, struct text *out) {
     for (size_t i = 0; i < play->statements.count; i++) {
         const struct sql_play_statement *record = &play->statements.items[i];
