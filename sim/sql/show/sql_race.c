@@ -8,8 +8,6 @@
 #include "sim/sql/compile/sql_plan.h"
 #include "sim/sql/show/sql_words.h"
 
-enum { CASCADE_DEPTH_MAX = 4 };
-
 /* A wait for each session, or NULL. */
 struct sql_waiters {
     const struct sql_play_wait *of[SQL_SESSIONS_MAX];
@@ -33,31 +31,50 @@ static bool is_same_key(const struct sql_play_wait *a, const struct sql_play_wai
     return a->lock.target.index == b->lock.target.index && a->lock.target.key == b->lock.target.key;
 }
 
-/* Whether a change of `target` can cascade to `relation`. `depth_left` ends the search in a cycle of foreign keys. */
-static bool cascades_to(const struct sql_relation *target, enum sql_verb verb, const struct sql_relation *relation,
-                        int depth_left) {
-    if (verb == SQL_INSERT || depth_left == 0) {
-        return false;
+/* A table that a statement changes, directly or through foreign keys. */
+struct sql_changed_table {
+    const struct sql_relation *relation;
+    enum sql_verb verb;
+};
+
+struct sql_cascade {
+    VECTOR(struct sql_changed_table) tables;
+};
+
+/* Adds the change and all changes into which it cascades. Each is added once, because foreign keys can form a cycle. */
+static void cascade_add(struct sql_cascade *cascade, const struct sql_relation *relation, enum sql_verb verb) {
+    for (size_t i = 0; i < cascade->tables.count; i++) {
+        if (cascade->tables.items[i].relation == relation && cascade->tables.items[i].verb == verb) {
+            return;
+        }
+    }
+    vector_push(&cascade->tables, ((struct sql_changed_table){relation, verb}));
+    if (verb == SQL_INSERT) {
+        return;
     }
 
-    for (size_t i = 0; i < target->children.count; i++) {
-        const struct sql_reference *key = target->children.items[i];
-        if (!sql_action_cascades(verb == SQL_DELETE ? key->on_delete : key->on_update)) {
-            continue;
-        }
-        if (key->child == relation || cascades_to(key->child, verb, relation, depth_left - 1)) {
-            return true;
+    for (size_t i = 0; i < relation->children.count; i++) {
+        const struct sql_reference *key = relation->children.items[i];
+        enum sql_action action = verb == SQL_DELETE ? key->on_delete : key->on_update;
+        if (sql_action_cascades(action)) {
+            cascade_add(cascade, key->child, action == SQL_SET_NULL ? SQL_UPDATE : verb);
         }
     }
-    return false;
 }
 
 static bool query_changes(const struct sql_query *query, const struct sql_relation *relation) {
     if (query->target == NULL || query->target->relation == NULL) {
         return false;
     }
-    const struct sql_relation *target = query->target->relation;
-    return target == relation || cascades_to(target, query->verb, relation, CASCADE_DEPTH_MAX);
+
+    struct sql_cascade cascade = {0};
+    cascade_add(&cascade, query->target->relation, query->verb);
+    bool is_changed = false;
+    for (size_t i = 0; i < cascade.tables.count && !is_changed; i++) {
+        is_changed = cascade.tables.items[i].relation == relation;
+    }
+    vector_free(&cascade.tables);
+    return is_changed;
 }
 
 static bool changes(const struct sql_program *program, const struct sql_relation *relation) {
