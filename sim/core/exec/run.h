@@ -107,9 +107,10 @@ struct run_result {
     bool lost_updates_known;
     uint64_t lost_updates;
     enum run_audit audit;
-    unsigned differences; /* bit set of enum difference, warm-up included */
-    bool certified;       /* the fields from here to `witness` are valid */
-    uint64_t anomalies;   /* commits with at least one anomaly */
+    unsigned differences;      /* bit set of enum difference, warm-up included */
+    bool has_warmup_anomalies; /* the counts leave them out, but a recorded history has them */
+    bool certified;            /* the fields from here to `witness` are valid */
+    uint64_t anomalies;        /* commits with at least one anomaly */
     uint64_t anomalies_by_name[FLAW_COUNT];
     uint64_t levels_broken;    /* commits that violated some transaction's isolation level */
     uint64_t false_positives;  /* attempts aborted by ssi or ssn that would have closed no cycle */

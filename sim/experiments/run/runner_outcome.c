@@ -32,7 +32,7 @@ static bool add_broken(const struct point *point, const struct run_result *resul
 static void begin_note(struct text *out) { text_add(out, "%s", out->length == 0 ? "note: " : " Also, "); }
 
 static void add_separate_columns(const struct run_result *result, struct text *out) {
-    if (result->has_separate_columns && result->anomalies > 0) {
+    if (result->has_separate_columns) {
         begin_note(out);
         text_add(
             out,
@@ -40,11 +40,19 @@ static void add_separate_columns(const struct run_result *result, struct text *o
     }
 }
 
-static void add_differences(const struct run_result *result, unsigned differences, struct text *out) {
+/* Leaves out the warnings that a count may be too high, if that count is 0 after the warm-up. */
+static unsigned measured_differences(const struct run_result *result) {
+    unsigned differences = result->differences;
+    if (result->anomalies == 0) {
+        differences &= ~(unsigned)(DIFFERENCE_EARLY_ENTRY | DIFFERENCE_DOUBLE_READ);
+    }
     if (result->anomalies_by_name[FLAW_LOST_UPDATE] == 0) {
         differences &= ~(unsigned)DIFFERENCE_DISTANT_COLUMNS;
     }
+    return differences;
+}
 
+static void add_differences(unsigned differences, struct text *out) {
     if (differences != 0) {
         begin_note(out);
         differences_describe(differences, out);
@@ -67,8 +75,10 @@ static void add_notes(const struct run_result *result, struct text *out) {
         text_add(out, ".");
     }
 
-    add_separate_columns(result, out);
-    add_differences(result, result->differences, out);
+    if (result->anomalies > 0) {
+        add_separate_columns(result, out);
+    }
+    add_differences(measured_differences(result), out);
     if (result->may_miss_anomalies) {
         begin_note(out);
         text_add(out, "the certifier could not follow all dependencies, so the counts of anomalies may be too low.");
@@ -78,9 +88,13 @@ static void add_notes(const struct run_result *result, struct text *out) {
 void runner_write_history_note(const struct run_result *result, FILE *history) {
     unsigned of_certifier =
         DIFFERENCE_EARLY_ENTRY | DIFFERENCE_DOUBLE_READ | DIFFERENCE_DISTANT_COLUMNS | DIFFERENCE_UNDONE_CHECK;
+    unsigned differences = result->has_warmup_anomalies ? result->differences : measured_differences(result);
+
     SCOPED_TEXT(note);
-    add_separate_columns(result, &note);
-    add_differences(result, result->differences & of_certifier, &note);
+    if (result->anomalies > 0 || result->has_warmup_anomalies) {
+        add_separate_columns(result, &note);
+    }
+    add_differences(differences & of_certifier, &note);
     if (note.length > 0) {
         fprintf(history, "# %s\n", note.bytes);
     }

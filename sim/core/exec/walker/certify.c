@@ -268,7 +268,8 @@ void certify_close(struct world *world) {
     }
 
     /* These two flags warn that the count of anomalies may be too high, which a count of 0 cannot be. */
-    if (result->anomalies == 0) {
+    result->has_warmup_anomalies = before->anomalies > 0;
+    if (result->anomalies == 0 && !result->has_warmup_anomalies) {
         result->differences &= ~(unsigned)(DIFFERENCE_EARLY_ENTRY | DIFFERENCE_DOUBLE_READ);
     }
 
