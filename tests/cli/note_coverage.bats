@@ -35,6 +35,27 @@ lacks() { play "${@:2}" && absent -F "$1" note; }
     lacks reject postgres "INSERT INTO t VALUES ('3', NULL), (4, '4')" 'T1: SELECT 1'
 }
 
+@test "a table that the server rejects" {
+    local product bad good
+    while IFS='|' read -r product bad good; do
+        notes 'may reject the table' "$product" "CREATE TABLE u $bad" 'T1: SELECT * FROM u'
+        lacks reject "$product" "CREATE TABLE u $good" 'T1: SELECT * FROM u'
+    done <<'END'
+mysql|(a int AUTO_INCREMENT)|(a int AUTO_INCREMENT, KEY (a))
+mariadb|(a int, b int AUTO_INCREMENT, PRIMARY KEY (a, b))|(a int, b int AUTO_INCREMENT, PRIMARY KEY (b, a))
+mysql|(a int AUTO_INCREMENT UNIQUE, b int AUTO_INCREMENT UNIQUE)|(a int AUTO_INCREMENT UNIQUE, b int UNIQUE)
+mysql|(a text, KEY (a))|(a text, KEY (a(10)))
+mysql|(a blob PRIMARY KEY)|(a binary(16) PRIMARY KEY, b varchar(9) UNIQUE)
+mariadb|(a text PRIMARY KEY)|(a text UNIQUE)
+mysql|(a bigint, FOREIGN KEY (a) REFERENCES t (id))|(a int, FOREIGN KEY (a) REFERENCES t (id))
+mariadb|(a int unsigned REFERENCES t (id))|(a int REFERENCES t (id))
+mariadb|(a int NOT NULL REFERENCES t (id) ON DELETE SET NULL)|(a int REFERENCES t (id) ON DELETE SET NULL)
+postgres|(a uuid REFERENCES t)|(a bigint REFERENCES t)
+postgres|(a numeric REFERENCES t)|(a numeric PRIMARY KEY, b int REFERENCES u)
+postgres|(a int); CREATE INDEX i ON t (v); CREATE INDEX i ON u (a)|(a int); CREATE INDEX i ON t (v); CREATE INDEX k ON u (a)
+END
+}
+
 @test "woken statements race in another table" {
     local start=('CREATE TABLE u (id int PRIMARY KEY, v int); INSERT INTO u VALUES (1, 0)' 'T1: BEGIN' 'T1: UPDATE t SET v = v + 1')
     notes race postgres "${start[@]}" 'T2: UPDATE u SET v = (SELECT v FROM t WHERE id = 1 FOR SHARE)' \
@@ -58,6 +79,19 @@ lacks() { play "${@:2}" && absent -F "$1" note; }
     lacks race postgres 'CREATE TABLE u (id int PRIMARY KEY, a int, v int)' "${steps[@]}"
 }
 
+@test "woken statements race through a long cascade with a cycle" {
+    local tables=() parent=t child
+    for child in a b c d e; do
+        tables+=("CREATE TABLE $child (id int PRIMARY KEY REFERENCES $parent ON DELETE CASCADE,
+            up int REFERENCES $child ON DELETE CASCADE); INSERT INTO $child VALUES (1, NULL)")
+        parent=$child
+    done
+    notes race postgres "${tables[@]}" 'CREATE TABLE f (k int UNIQUE REFERENCES e ON DELETE SET NULL); INSERT INTO f VALUES (1)' \
+        'CREATE TABLE u (k int REFERENCES f (k) ON UPDATE CASCADE, v int); INSERT INTO u VALUES (1, 0)' \
+        'T1: BEGIN' 'T1: UPDATE t SET v = v + 1' 'T2: DELETE FROM t WHERE id = 1' \
+        'T3: UPDATE u SET v = (SELECT v FROM t WHERE id = 2 FOR SHARE)' 'T1: COMMIT'
+}
+
 @test "check repeats the note of the run that wrote the history" {
     for column in c1 c33; do
         printf '%s\n' "CREATE TABLE t (id int PRIMARY KEY$(printf ', c%s int DEFAULT 0' {1..33}));" \
@@ -69,6 +103,11 @@ lacks() { play "${@:2}" && absent -F "$1" note; }
     absent note: c1.txt
     grep '^note: .*different columns.*32 places' c33.txt
     "$ccsim" check run.history --json | jq -e '.note | contains("32 places")'
+
+    # This run measures too briefly to see an anomaly, but its history includes the warm-up.
+    "$ccsim" run in.sql -a postgres -c 4 -T 1us --warmup 200ms --replications 1 --no-plot -o early --history run.history 2>err
+    absent 'different columns' err
+    "$ccsim" check run.history | grep '^note: .*different columns.*32 places'
 }
 
 @test "MySQL without a binary log writes an unchanged row" {

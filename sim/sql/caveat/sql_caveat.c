@@ -229,6 +229,7 @@ void sql_caveat_add(struct sql_evidence *evidence, struct text *out) {
     sql_disk_add(evidence, out);
     add_guesses(script, out);
     sql_contents_add(evidence, out);
+    sql_bad_table_add(evidence, out);
 
     sql_arena_free(&arena);
     vector_free(&evidence->samples);

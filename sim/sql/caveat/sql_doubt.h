@@ -61,9 +61,10 @@ void sql_doubt_add_scan(const struct sql_doubt *doubt, struct text *out);
 /* Adds to the empty text `out` what the model leaves out of the statement. */
 void sql_ignored_add(const struct sql_evidence *evidence, const struct sql_sample *sample, struct text *out);
 
-/* ---- sql_disk.c and sql_contents.c: notes on the whole file ---- */
+/* ---- sql_disk.c, sql_contents.c and sql_bad_table.c: notes on the whole file ---- */
 
 void sql_disk_add(const struct sql_evidence *evidence, struct text *out);
 void sql_contents_add(const struct sql_evidence *evidence, struct text *out);
+void sql_bad_table_add(const struct sql_evidence *evidence, struct text *out);
 
 #endif

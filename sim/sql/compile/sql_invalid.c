@@ -304,14 +304,15 @@ static void review_query(struct sql_review *review, const struct sql_query *quer
     review_query(review, query->input);
 }
 
+bool sql_invalid_applies(enum sql_dialect shown, enum sql_dialect running) {
+    bool both_are_innodb = sql_is_innodb(shown) && sql_is_innodb(running);
+    return shown == SQL_STANDARD || shown == running || both_are_innodb;
+}
+
 void sql_invalid_add(const struct sql_values *values, enum sql_dialect shown, const struct sql_statement *statement,
                      const struct sql_program *program, struct text *out) {
-    enum sql_dialect dialect = values->dialect;
-    /* A file for another product counts as translated (sql_reject.c). */
-    bool both_are_innodb = sql_is_innodb(shown) && sql_is_innodb(dialect);
-    bool is_own = shown == SQL_STANDARD || shown == dialect || both_are_innodb;
     bool is_accepted_query = program != NULL && !statement->is_meta && statement->rejected == NULL;
-    if (!is_own || !is_accepted_query) {
+    if (!sql_invalid_applies(shown, values->dialect) || !is_accepted_query) {
         return;
     }
 

@@ -5,6 +5,9 @@
 #include "sim/sql/data/sql_statement.h"
 #include "sim/sql/machine/sql_code.h"
 
+/* Whether a file must be valid for the running product. A file for another product counts as translated (sql_reject.c). */
+bool sql_invalid_applies(enum sql_dialect shown, enum sql_dialect running);
+
 /* Adds to `out` why a server may reject the statement, or nothing. `shown` is the dialect in which the file is
  * written. `program` may be NULL. */
 void sql_invalid_add(const struct sql_values *values, enum sql_dialect shown, const struct sql_statement *statement,
