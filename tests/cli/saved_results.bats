@@ -95,6 +95,15 @@ refused() { # MESSAGE FILE SED
     refused '3: a quote is not closed' summary.csv '3s/^/"/'
 }
 
+@test "a changed name of an algorithm gets a note with its line" {
+    "$ccsim" plot clean 2>&1 | absent 'has no algorithm'
+    sed -i '3s/^occ/OCC/' clean/summary.csv
+    for command in plot report; do
+        run -0 "$ccsim" $command clean
+        [[ $output == *'summary.csv:3: note: the experiment has no algorithm `OCC'* ]]
+    done
+}
+
 @test "the order of a sweep does not change its curves" {
     for last in 8 16; do
         "$ccsim" run s.ini -j1 -q -o sorted --set "system.terminals=1 2 4 $last"

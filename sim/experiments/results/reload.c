@@ -188,6 +188,19 @@ static bool ranks_find(const struct csv *csv, const struct reload_points *points
     return true;
 }
 
+/* A new name may be a typing error, which would split a curve. `ranks` must be in the file's order. */
+static void note_renamed(const struct csv *csv, const struct csv_rank *ranks, size_t points, const char *path) {
+    for (size_t row = 1; row < csv->cells.rows; row++) {
+        bool has_known_point = ranks[row - 1].second < (double)points;
+        if (!has_known_point) {
+            fprintf(stderr,
+                    "ccsim: %s:%zu: note: the experiment has no algorithm `%s', so its rows count as a separate one\n",
+                    path, csv->lines[row], cells_at(&csv->cells, row, 0));
+            return;
+        }
+    }
+}
+
 /* Returns false after a message if two rows have the same point and replication. `ranks` must be sorted. */
 static bool is_each_once(const struct csv *csv, const struct csv_rank *ranks, size_t points, const char *path) {
     for (size_t i = 1; i + 1 < csv->cells.rows; i++) {
@@ -215,6 +228,7 @@ static bool rows_order(struct csv *csv, const struct reload_source *source, cons
     struct csv_rank *ranks = mem_new(csv->cells.rows, sizeof *ranks);
     bool good = ranks_find(csv, &points, path, source->manifest->restore, ranks);
     if (good) {
+        note_renamed(csv, ranks, points.table.cells.rows, path);
         spelling_restore(csv, &points, ranks);
         /* csv_sorted also sorts `ranks`. So it must follow spelling_restore, which needs them in the file's order,
          * and precede is_each_once, which needs them sorted. */
