@@ -91,6 +91,7 @@ struct server_sampler {
     char probing_query[1024]; /* the client library may read it until the answer comes */
     int64_t samples;
     int64_t stale_samples; /* since the latest fresh one */
+    int64_t all_stale_samples;
     int64_t due_ns, previous_ns;
     struct stream stream;
 };

@@ -181,6 +181,7 @@ void server_sampler_advance(struct server_bench *bench) {
     bool is_list_stale = sampler->probes && !server_answer_lists(&sampler->link->answer, SERVER_FRESH_MARK);
     if (is_list_stale) {
         sampler->stale_samples++;
+        sampler->all_stale_samples++;
     } else {
         sampler->stale_samples = 0;
     }
@@ -199,13 +200,22 @@ void server_sampler_advance(struct server_bench *bench) {
     sampler->due_ns = sampler->previous_ns + pause_ns + jitter_ns;
 }
 
+static void report_stale_samples(struct server_bench *bench) {
+    bool is_mostly_stale = 2 * bench->sampler.all_stale_samples >= bench->sampler.samples;
+    if (is_mostly_stale) {
+        give_up_on_stale_list(bench);
+        return;
+    }
+    text_add(&bench->tally.report.counts.message,
+             "the wait time is inexact, because another program read innodb_trx and delayed its refresh.\n");
+}
+
 void server_sampler_finish(struct server_bench *bench) {
     struct server_sampler *sampler = &bench->sampler;
 
     /* One stale sample proves nothing, because the previous run may just have read the list. */
-    bool is_mostly_stale = sampler->stale_samples > 1 && 2 * sampler->stale_samples >= sampler->samples;
-    if (sampler->works && is_mostly_stale) {
-        give_up_on_stale_list(bench);
+    if (sampler->works && sampler->all_stale_samples > 1) {
+        report_stale_samples(bench);
     }
     if (bench->driver == 0 && sampler->works && sampler->previous_ns <= bench->start_ns) {
         sampler->works = false;
