@@ -56,7 +56,7 @@ rates() { mlr --icsv --onidx put -q 'print int(roundm($throughput_tps, 250))' ou
 }
 
 @test "the depth of a calibrated collapse is called uncertain" {
-    run -0 "$ccsim" run sql_hot_row --measured-cpus 2 -c 1,64 --no-plot -o out
+    run -0 "$ccsim" run sql_hot_row --measured-cpus 2 -c 1,64 --replications 3 --precision 0 --no-plot -o out
     [[ $output == *'collapse is uncertain at 1 of 4 points ('*'optimistic=1 clients=64)'* ]]
 }
 

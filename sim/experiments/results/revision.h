@@ -8,7 +8,7 @@
  *   If only runs with a certain cost or option change, add a line to the table of corrections in revision.c.
  *   If every run changes, raise the number of the kernel in revision.c.
  *
- * Then run `make golden`. `make test` fails if outcomes have changed and no number was raised. */
+ * Then run `make golden`. `make check-slow` fails if outcomes have changed and no number was raised. */
 #ifndef CCSIM_EXPERIMENTS_RESULTS_REVISION_H
 #define CCSIM_EXPERIMENTS_RESULTS_REVISION_H
 
