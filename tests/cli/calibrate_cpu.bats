@@ -34,6 +34,11 @@ refuses() {
     [ "$(awk -F, 'NR > 1 && ($4 / $3 - 1) ^ 2 <= .15 ^ 2' points.csv | wc -l)" -ge $(((5 * points + 5) / 6)) ]
 }
 
+@test "a note limits the CPU times to the measured tables" {
+    "$ccsim" calibrate -o out.ini "${transfer[@]}" >said 2>&1
+    grep 'only for tables of this size' said
+}
+
 @test "a slow commit becomes a log force" {
     # The commit takes 1 ms longer, and each transaction needs the same CPU time of 135 us.
     awk '/^tps/ { $3 = 832 } / END;/ { sub(/0\./, "1.") } 1' transfer.c1.txt >slow.txt

@@ -440,6 +440,8 @@ enum exit_code calibration_fit(struct calibration *calibration) {
     double misfit = 0;
     if (calibration_models_cpu(calibration)) {
         misfit = fit_cpu_time(calibration);
+        text_add(&calibration->notes, "The CPU times hold only for tables of this size. "
+                                      "At another scale, predictions can be off by a third.\n");
     } else if (calibration_has_many_run(calibration)) {
         misfit = fit_waiter(calibration, &all);
     }
