@@ -108,7 +108,7 @@ struct run_result {
     uint64_t lost_updates;
     enum run_audit audit;
     unsigned differences;      /* bit set of enum difference, warm-up included */
-    bool has_warmup_anomalies; /* the counts leave them out, but a recorded history has them */
+    bool has_warmup_anomalies; /* the counts below omit the warm-up, but a recorded history includes it */
     bool certified;            /* the fields from here to `witness` are valid */
     uint64_t anomalies;        /* commits with at least one anomaly */
     uint64_t anomalies_by_name[FLAW_COUNT];

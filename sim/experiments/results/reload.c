@@ -188,13 +188,13 @@ static bool ranks_find(const struct csv *csv, const struct reload_points *points
     return true;
 }
 
-/* A new name may be a typing error, which would split a curve. `ranks` must be in the file's order. */
+/* An unknown algorithm may be a typing error, which splits a curve. `ranks` must be in the file's order. */
 static void note_renamed(const struct csv *csv, const struct csv_rank *ranks, size_t points, const char *path) {
     for (size_t row = 1; row < csv->cells.rows; row++) {
         bool has_known_point = ranks[row - 1].second < (double)points;
         if (!has_known_point) {
             fprintf(stderr,
-                    "ccsim: %s:%zu: note: the experiment has no algorithm `%s', so its rows count as a separate one\n",
+                    "ccsim: %s:%zu: note: the experiment has no algorithm `%s', so its rows get their own curve\n",
                     path, csv->lines[row], cells_at(&csv->cells, row, 0));
             return;
         }

@@ -256,6 +256,7 @@ void certify_close(struct world *world) {
     result->stale_reads = counts->stale_reads - before->stale_reads;
     result->causal_reverses = counts->causal_reverses - before->causal_reverses;
 
+    result->has_warmup_anomalies = before->anomalies > 0;
     result->anomalies = counts->anomalies - before->anomalies;
     if (result->promise_waived) {
         /* Counts only the anomalies that have a name. The others merely depart from a snapshot, which is waived. */
@@ -268,7 +269,6 @@ void certify_close(struct world *world) {
     }
 
     /* These two flags warn that the count of anomalies may be too high, which a count of 0 cannot be. */
-    result->has_warmup_anomalies = before->anomalies > 0;
     if (result->anomalies == 0 && !result->has_warmup_anomalies) {
         result->differences &= ~(unsigned)(DIFFERENCE_EARLY_ENTRY | DIFFERENCE_DOUBLE_READ);
     }
