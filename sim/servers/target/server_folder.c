@@ -144,8 +144,10 @@ static int lock_leftover(int parent, const char *name) {
 
     struct stat facts;
     bool is_own = fstat(folder, &facts) == 0 && facts.st_uid == geteuid();
-    bool has_own_mark = is_own && faccessat(folder, MARK, F_OK, 0) == 0;
-    if (has_own_mark && flock(folder, LOCK_EX | LOCK_NB) == 0) {
+    bool holds_lock = is_own && flock(folder, LOCK_EX | LOCK_NB) == 0;
+
+    /* The mark is read under the lock. An owner that ends normally removes the mark before it releases the lock. */
+    if (holds_lock && faccessat(folder, MARK, F_OK, 0) == 0) {
         return folder;
     }
     close(folder);
