@@ -38,6 +38,10 @@ run_file() {
     } 9>>"$scratch/counts"
 }
 
+# After a killed ccsim, the next --on removes its folder from /tmp and says so. That line must not reach a test's output.
+echo 'T1: SELECT 1;' >"$scratch/sweep.sql"
+"$CCSIM_BUILD_DIR/ccsim" play "$scratch/sweep.sql" --on sqlite &>/dev/null
+
 export -f count_tests run_file
 touch "$scratch/counts"
 printf '%s\0' "${files[@]}" | xargs -0 -P "$jobs" -n 1 bash -c 'run_file "$@"' _
