@@ -4,6 +4,7 @@
 
 #include "sim/core/base/assertion.h"
 #include "sim/core/exec/backoff.h"
+#include "sim/core/exec/client_start.h"
 #include "sim/core/exec/measure/tally_time.h"
 #include "sim/core/exec/spec/demand.h"
 #include "sim/core/exec/walker/walker.h"
@@ -89,10 +90,7 @@ static void start_clients(struct world *world) {
         }
         open_streams(world, actor, actor->terminal, /*number=*/0);
 
-        int64_t start_ns = 0;
-        if (system->start_within_ns > 0) {
-            start_ns = (int64_t)stream_below(&actor->think, (uint64_t)system->start_within_ns);
-        }
+        int64_t start_ns = client_start_ns(world->spec, actor->terminal, &actor->think);
         actor->phase = PHASE_SUBMIT;
         agenda_schedule(&world->agenda, actor->txn.slot, start_ns);
     }

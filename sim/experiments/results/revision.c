@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "sim/core/cc/cc.h"
+#include "sim/core/exec/client_start.h"
 #include "sim/core/exec/spec/geography.h"
 #include "sim/experiments/results/journal.h"
 #include "sim/experiments/sweep/sweep_sql.h"
@@ -360,6 +361,8 @@ static const struct correction corrections[] = {
     {"sql_values", 1, has_general_sql},
     /* The count of false positives uses the moment at which a backward or unordered scan passed an absent row. */
     {"passed_rows", 1, judges_aborts_after_unordered_scans},
+    /* Clients start inside their think times. */
+    {"client_start", 1, client_start_is_in_pause},
     {0},
 };
 

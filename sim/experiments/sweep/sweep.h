@@ -300,6 +300,9 @@ void sweep_move_clients(struct cost_settings *cost);
 bool sweep_has_unfitted_sql(const struct experiment *experiment);
 /* A calibration of 0.4.0 keeps its results. It inherits no key from an earlier file that its version lacked. */
 void sweep_keep_old_calibration(struct experiment *experiment);
+/* A calibration sets a short start_within, so that clients without a think time do not run in step. Drops that setting
+ * if the think time is longer, because the clients would start in a rush. */
+void sweep_spread_calibrated_clients(const struct experiment *experiment, struct system_settings *system);
 /* Returns the user's count of the CPUs, or 0. The count in a calibration may be that of another server. */
 int64_t sweep_stated_cpus(const struct experiment *experiment);
 

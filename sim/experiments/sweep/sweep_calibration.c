@@ -77,6 +77,14 @@ void sweep_move_clients(struct cost_settings *cost) {
     cost->cpu_client = distribution_constant(0);
 }
 
+void sweep_spread_calibrated_clients(const struct experiment *experiment, struct system_settings *system) {
+    bool is_calibrated = experiment->own.fitted_to[0] != '\0' || experiment->own.measured_clients > 0;
+    bool is_rush = system->start_within_ns < system->think_time.mean_ns && !system_is_burst(system);
+    if (is_calibrated && is_rush && system->client_start != CLIENT_START_TOGETHER) {
+        system->start_within_ns = 0;
+    }
+}
+
 uint64_t experiment_sql_digest(const struct experiment *experiment) {
     uint64_t digest = 0;
     if (!sweep_sql_is_used(experiment)) {

@@ -377,6 +377,7 @@ bool sweep_point(const struct experiment *experiment, const size_t *positions, s
     }
 
     lengthen_for_many_clients(&point->spec, experiment->own.longer_above);
+    sweep_spread_calibrated_clients(experiment, &point->spec.system);
     if (experiment->has_remote_clients) {
         sweep_move_clients(&point->spec.cost);
     }

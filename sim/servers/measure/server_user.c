@@ -5,6 +5,7 @@
 #include <sys/param.h>
 
 #include "sim/core/exec/backoff.h"
+#include "sim/core/exec/client_start.h"
 #include "sim/servers/driver/server_error.h"
 #include "sim/servers/guard/server_fence.h"
 #include "sim/servers/measure/server_bench.h"
@@ -465,37 +466,6 @@ void server_users_admit(struct server_bench *bench) {
     }
 }
 
-/* Draws the think time that a client has left at a random moment. Such a moment falls more often into a long pause than
- * into a short one. So the function picks one of many pauses, in proportion to their lengths. */
-static int64_t draw_rest_of_pause_ns(const struct distribution *think, struct stream *stream) {
-    enum { PAUSES = 100 };
-    double total_ns = 0;
-    double picked_ns = 0;
-    for (int i = 0; i < PAUSES; i++) {
-        double pause_ns = (double)distribution_draw(think, stream);
-        total_ns += pause_ns;
-        if (stream_unit(stream) * total_ns < pause_ns) {
-            picked_ns = pause_ns;
-        }
-    }
-    return (int64_t)(stream_unit(stream) * picked_ns);
-}
-
-/* Clients start in the middle of their think times. Otherwise a short run would measure only their first rush. */
-static int64_t first_start_ns(const struct server_bench *bench, struct server_user *user) {
-    const struct system_settings *system = &bench->spec->system;
-    if (system->start_within_ns > 0) {
-        return (int64_t)stream_below(&user->think, (uint64_t)system->start_within_ns);
-    }
-    if (system_is_burst(system) || distribution_is_zero(&system->think_time)) {
-        return 0;
-    }
-
-    struct stream stream;
-    open_stream(bench, &stream, STREAM_THINK, user->terminal, 1);
-    return draw_rest_of_pause_ns(&system->think_time, &stream);
-}
-
 void server_users_start(struct server_bench *bench) {
     const struct system_settings *system = &bench->spec->system;
     bench->due_ns = 0;
@@ -519,7 +489,7 @@ void server_users_start(struct server_bench *bench) {
         user->only_type = demand_type_of_client(bench->spec, (int64_t)user->terminal);
         open_stream(bench, &user->think, STREAM_THINK, user->terminal, /* number */ 0);
         open_stream(bench, &user->restart, STREAM_RESTART, user->terminal, /* number */ 0);
-        pause_user(user, SERVER_RESTING, first_start_ns(bench, user));
+        pause_user(user, SERVER_RESTING, client_start_ns(bench->spec, user->terminal, &user->think));
     }
 
     if (bench->demand.is_open) {

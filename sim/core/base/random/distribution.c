@@ -68,6 +68,29 @@ int64_t distribution_draw_any(const struct distribution *time, struct stream *st
     return 0;
 }
 
+/* Draws the duration into which a random moment falls. The chance of each length is weighted by that length. This adds
+ * one stage to an exponential or Erlang distribution, and sigma^2 to the mu of a lognormal distribution. */
+static double draw_weighted_by_length(const struct distribution *time, struct stream *stream) {
+    double drawn_ns = (double)distribution_draw_any(time, stream);
+    switch (time->kind) {
+    case DISTRIBUTION_CONSTANT: break;
+    case DISTRIBUTION_EXPONENTIAL: return drawn_ns + time->mean * stream_exponential(stream);
+    case DISTRIBUTION_ERLANG: return drawn_ns + time->mean / time->stages * stream_exponential(stream);
+    case DISTRIBUTION_LOGNORMAL: return drawn_ns * exact_exp(time->sigma * time->sigma);
+    case DISTRIBUTION_UNIFORM:
+        while (stream_unit(stream) * (double)time->high_ns >= drawn_ns) {
+            drawn_ns = (double)distribution_draw_any(time, stream);
+        }
+        break;
+    }
+    return drawn_ns;
+}
+
+int64_t distribution_draw_rest(const struct distribution *time, struct stream *stream) {
+    double whole_ns = draw_weighted_by_length(time, stream);
+    return distribution_rounded(stream_unit(stream) * whole_ns);
+}
+
 double distribution_cv2(const struct distribution *time) {
     switch (time->kind) {
     case DISTRIBUTION_CONSTANT: return 0;

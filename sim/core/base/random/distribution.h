@@ -54,6 +54,9 @@ ALWAYS_INLINE int64_t distribution_draw(const struct distribution *d, struct str
     return distribution_draw_any(d, stream);
 }
 
+/* Draws the time that remains of a duration at a random moment, in an endless sequence of such durations. */
+int64_t distribution_draw_rest(const struct distribution *time, struct stream *stream);
+
 /* The squared coefficient of variation (variance / mean^2), or 0 if the mean is 0. */
 double distribution_cv2(const struct distribution *time);
 /* Whether the standard deviation is at least a quarter of the mean. */
