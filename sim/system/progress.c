@@ -51,9 +51,6 @@ static double estimate_rest_seconds(const struct progress *progress, double elap
     }
 
     double done_share = (double)progress->settled / (double)progress->total;
-    if (progress->work_done > 0) {
-        done_share = progress->work_done / progress->work;
-    }
     return elapsed_seconds / done_share - elapsed_seconds;
 }
 

@@ -9,9 +9,8 @@
 struct progress {
     bool on, shown; /* on: progress is enabled. shown: a progress line is on the screen */
     size_t total;
-    const char *verb;       /* may be set to say what happens to the runs */
-    double run_seconds;     /* may be set if runs have a known length, and run one at a time */
-    double work, work_done; /* may be set if the runs differ in size: the work of all runs, and of the finished runs */
+    const char *verb;   /* may be set to say what happens to the runs */
+    double run_seconds; /* may be set if runs have a known length, and run one at a time */
     size_t settled;
     double settled_seconds; /* when `settled` was first shown */
     struct timespec began, last;

@@ -296,6 +296,10 @@ static const char *bank_type_name(const void *raw_options, size_t type) {
     return type_names[type];
 }
 
+static bool bank_type_is_off(const void *raw_options, size_t type) {
+    return type == TYPE_TRANSFER && ((const struct bank_options *)raw_options)->audit_fraction >= 1;
+}
+
 static size_t bank_type_of(const void *raw_state, const void *raw_arguments) {
     (void)raw_state;
     return ((const struct bank_arguments *)raw_arguments)->is_audit ? TYPE_AUDIT : TYPE_TRANSFER;
@@ -350,7 +354,7 @@ const struct workload_ops workload_bank = {
     .next = bank_next,
     .audit = bank_audit,
     .check = bank_check,
-    .types = {.count = bank_type_count, .name = bank_type_name, .of = bank_type_of},
+    .types = {.count = bank_type_count, .name = bank_type_name, .of = bank_type_of, .is_off = bank_type_is_off},
     .future = {.remaining = bank_remaining, .tells_last_lock = true},
     .footprint = {.list = bank_footprint},
     .events = {.committed = bank_committed},

@@ -22,7 +22,8 @@ struct run_sample {
     int64_t time_ns; /* since the end of the warm-up */
     uint64_t commits, rollbacks, aborts, waits;
     double response_sum_ns, wait_sum_ns;
-    double live_area_ns; /* the area of the transactions that are submitted and have not ended */
+    double response_squares; /* as in struct tally. Only a simulation has it */
+    double live_area_ns;     /* the area of the transactions that are submitted and have not ended */
     double blocked_area_ns, active_area_ns, versions_area_ns, versions_dead_area_ns;
     bool is_measured;      /* the sample comes from a real server, so `waits` is not known */
     int64_t recent_p99_ns; /* of the response times since the previous sample. Only a measured series has it above 0 */
@@ -59,7 +60,6 @@ enum run_status {
     RUN_STUCK_RESTARTING, /* restarts or transactions take no simulated time, and the clock cannot advance */
     RUN_NO_SUCH_LEVEL,    /* a transaction asked for a level that the algorithm cannot run */
     RUN_TOO_MANY_LIVE,    /* the backlog of an open system exceeded live_max */
-    RUN_WORK_DONE,        /* the run reached work_max */
     RUN_WORKLOAD_MISTAKE  /* the input of the workload has a mistake, such as an SQL statement that fails */
 };
 
@@ -144,12 +144,13 @@ struct run_result {
     uint64_t arrivals;          /* only on a real server, which counts them and `live_change` for each type too */
     struct run_watches watched; /* in the order of time */
     bool lacks_watched_values;  /* the query of a watch has failed or has hung */
+    bool has_fluctuation;       /* the run was simulated under a constant load */
+    double fluctuation;         /* see slices_fluctuation */
+    bool may_miss_rare_events; /* the limit on work ended the run before a rare type or a deadlock timer had its time */
 };
 
 /* `result` is overwritten; free it with run_result_free. Never returns half a result: a bug aborts the process. */
 void run_simulate(const struct run_spec *spec, struct run_result *result);
 void run_result_free(struct run_result *result);
-/* The longest time that a transaction has spent in the system, whether it has ended or not. */
-int64_t run_longest_ns(const struct run_result *result);
 
 #endif

@@ -5,7 +5,7 @@
  *
  *   checked        when
  *   one waiter     its wait begins; its timer expires; a timeout or a conflict aborts it, which would hide the bug
- *   all waiters    the run pauses or ends; the player has finished a step
+ *   all waiters    the warm-up or a window ends; the player has finished a step
  *   all waiters    at a sample of the ends of attempts and of the algorithm's timers
  *
  * The sample finds a waiter that still points to an ended blocker, before the next attempt reuses the blocker's struct.

@@ -18,6 +18,7 @@
 #include "sim/core/exec/machine.h"
 #include "sim/core/exec/measure/tally.h"
 #include "sim/core/exec/measure/trace.h"
+#include "sim/core/exec/measure/wait_order.h"
 #include "sim/core/exec/run.h"
 #include "sim/core/exec/traffic.h"
 #include "sim/core/exec/waits.h"
@@ -87,7 +88,8 @@ struct world {
     struct machine *machines;            /* the machines of the sites after the first; NULL with one site */
     phase_function *phases[PHASE_COUNT]; /* a copy of walker_phases. A run with several sites replaces some entries */
 
-    struct runtime runtime; /* the services for the workload */
+    struct runtime runtime;       /* the services for the workload */
+    struct wait_order wait_order; /* kept only for a run that finds its length */
 };
 
 void world_init(struct world *world, const struct run_spec *spec, struct run_result *result);

@@ -12,6 +12,7 @@
 #include "sim/experiments/report/report_waits.h"
 #include "sim/experiments/report/report_watches.h"
 #include "sim/experiments/results/type_summary.h"
+#include "sim/experiments/table/method.h"
 #include "sim/experiments/table/percentile.h"
 
 enum { PAPER_CHARACTERS = 63 }; /* a column of 3.33 inches holds about this many characters of 8 points */
@@ -171,11 +172,20 @@ static void add_terminal_report(const struct report_folder *folder, struct text 
     add_watches_and_verdict(folder, out);
 }
 
+static void note_counts(const struct report_folder *folder, const struct summary_columns *columns) {
+    SCOPED_TEXT(warning);
+    for (size_t i = 0; i < columns->count && warning.length == 0; i++) {
+        method_add_count_warning(&folder->summary.cells, columns->items[i], &warning);
+    }
+    fputs(text_string(&warning), stderr);
+}
+
 static void print_table(const struct report_folder *folder, const struct summary_columns *columns,
                         enum export_format format) {
     struct summary_table table = summary_table_new(&folder->table.cells, columns);
     SCOPED_TEXT(caption);
     add_caption(folder, &table, &caption);
+    note_counts(folder, columns);
 
     SCOPED_TEXT(out);
     if (format == EXPORT_TEXT) {
@@ -183,7 +193,10 @@ static void print_table(const struct report_folder *folder, const struct summary
     } else if (format == EXPORT_CSV) {
         /* CSV has no place for notes, so they go to stderr. */
         fputs(text_string(&folder->caveats), stderr);
-        if (table.lacks_samples) {
+        if (table.doubts.is_unsettled) {
+            fputs("ccsim: note: some percentiles have not settled: " PERCENTILE_UNSETTLED "\n", stderr);
+        }
+        if (table.doubts.lacks_samples) {
             fputs("ccsim: note: some percentiles rest on too few transactions: " PERCENTILE_RULE "\n", stderr);
         }
         text_add(&out, "%s", text_string(&table.csv));

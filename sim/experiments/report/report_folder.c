@@ -10,6 +10,7 @@
 #include "sim/experiments/figure/caption.h"
 #include "sim/experiments/results/reload.h"
 #include "sim/experiments/results/summary_rows.h"
+#include "sim/experiments/table/method.h"
 
 static void table_add_points(const struct report_folder *folder, const struct cells *runs, struct summary_rows *table) {
     const struct cells *summary = &folder->summary.cells;
@@ -82,8 +83,8 @@ static void method_make(struct report_folder *folder) {
         text_add(out, "Measured on %s. ", text_string(&folder->manifest.measured.place));
     }
     text_add(out, "Each point has ");
-    summary_add_method(folder->experiment != NULL ? experiment_facts(folder->experiment) : NULL, replications_min,
-                       replications_max, out);
+    method_add(folder->experiment != NULL ? experiment_facts(folder->experiment) : NULL, summary, replications_min,
+               replications_max, out);
     text_add(out, ".");
     if (folder->manifest.runs_finished < folder->manifest.runs) {
         text_add(out, " Only %zu of %zu runs finished.", folder->manifest.runs_finished, folder->manifest.runs);

@@ -15,6 +15,7 @@ enum advice_kind {
     ADVICE_WIDE,           /* a confidence interval misses `precision`, or exceeds +-10% if that is not set */
     ADVICE_UNSETTLED,      /* a pilot did not find the end of the warm-up; the severity is its length in seconds */
     ADVICE_DRIFT,          /* the two halves of the measured time differ */
+    ADVICE_FLUCTUATING,    /* the runs have seen too few long queues for p95 and p99 */
     ADVICE_CORRELATED,     /* batches are too short to be independent */
     ADVICE_UNMEASURED,     /* the clients or CPUs are outside the range in which the costs were measured */
     ADVICE_UNFITTED_SQL,   /* the SQL has changed since the calibration */
@@ -27,6 +28,7 @@ enum advice_kind {
     ADVICE_INNODB_LOCKS,   /* see symptom_busy_innodb_locks */
     ADVICE_COLLAPSE,       /* see symptom_sliced_collapse */
     ADVICE_REMOTE_CLIENTS, /* clients on other machines replace the calibration's driver */
+    ADVICE_LONG_TAIL,      /* p99 is long compared with the runs. In a terminal, only the table says so */
     ADVICE_KINDS
 };
 
@@ -95,6 +97,8 @@ void advice_add_start(const struct advice_finding *finding, const struct experim
 
 /* --- advice_mark.c --- */
 
+/* Adds a sentence that says how to get longer runs. */
+void advice_add_longer_runs(const struct experiment_facts *facts, struct text *out);
 /* Adds the warning about the points that have one kind of mark, with a remedy. */
 void advice_add_mark(const struct advice_finding *finding, const struct experiment *experiment, struct text *out);
 

@@ -29,6 +29,9 @@ static void add_overload(const struct advice_finding *finding, const struct run_
              ": %.9g transactions arrive per second, and the backlog grows by %.9g per second. The response time "
              "there depends on the length of the run. Lower %s, or remove the bottleneck.",
              statistics_round(arrival_rate(spec, finding->warmup_s), 4), statistics_round(finding->worst, 3), rate);
+    if (spec->system.mpl == OPTION_UNLIMITED) {
+        text_add(out, " Without --pool, a longer backlog can also lower the throughput.");
+    }
 }
 
 static const char *remedy_of_cause(const struct starvation *starvation) {
@@ -46,6 +49,16 @@ static const char *remedy_of_cause(const struct starvation *starvation) {
     case STARVATION_IDLE: break;
     }
     return "Set a longer --duration, a shorter system.think_time or a higher --rate.";
+}
+
+void advice_add_longer_runs(const struct experiment_facts *facts, struct text *out) {
+    if (facts->finds_length) {
+        text_add(out, "The automatic length has a limit on work, so set a longer --duration and --warmup.");
+    } else if (facts->is_on_server || facts->series_ns > 0 || facts->batches > 0 || facts->warmup_ns <= 0) {
+        text_add(out, "Set a longer --duration.");
+    } else {
+        text_add(out, "Set a longer --duration, or --run-length auto.");
+    }
 }
 
 void advice_add_mark(const struct advice_finding *finding, const struct experiment *experiment, struct text *out) {
@@ -95,6 +108,10 @@ void advice_add_mark(const struct advice_finding *finding, const struct experime
             out,
             ": the response times omit %.3g%% of the transactions. See restart.max_attempts and system.connection_timeout.",
             100 * finding->worst);
+        break;
+    case STARVATION_SHORT:
+        text_add(out, ": the throughput or the times may be wrong by %.2g%%. ", 100 * fmin(finding->worst, 0.99));
+        advice_add_longer_runs(experiment_facts(experiment), out);
         break;
     case STARVATION_NONE:
     case STARVATION_KINDS: break;

@@ -5,6 +5,7 @@
 
 #include "sim/core/cc/cc.h"
 #include "sim/core/exec/client_start.h"
+#include "sim/core/exec/length.h"
 #include "sim/core/exec/spec/geography.h"
 #include "sim/experiments/results/journal.h"
 #include "sim/experiments/sweep/sweep_sql.h"
@@ -363,6 +364,8 @@ static const struct correction corrections[] = {
     {"passed_rows", 1, judges_aborts_after_unordered_scans},
     /* Clients start inside their think times. */
     {"client_start", 1, client_start_is_in_pause},
+    /* A run finds its length. Its key has only the usual length, so a stored run of that length is set aside. */
+    {"run_length", 1, length_is_automatic},
     {0},
 };
 

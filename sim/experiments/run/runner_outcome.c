@@ -68,6 +68,14 @@ static void add_notes(const struct run_result *result, struct text *out) {
                  "The number of aborts depends on this rule. To model the pause of a client, set restart.delay.");
     }
 
+    if (result->may_miss_rare_events) {
+        begin_note(out);
+        text_add(out,
+                 "the run reached its limit on work after %.3g s, which is too short for a rare transaction type or "
+                 "the deadlock timer. The throughput may be too high. Set a longer --duration.",
+                 result->sim_seconds);
+    }
+
     bool product_allows_anomaly = result->waivers != 0;
     if (product_allows_anomaly) {
         begin_note(out);

@@ -196,7 +196,6 @@ static bool run_done(void *context, size_t number, const char *bytes, size_t len
     }
 
     runner->computed++;
-    runner->progress.work_done += experiment_work(runner->experiment, runner_point_of(runner, job));
     return settle(runner, job, &outcome);
 }
 
@@ -316,14 +315,6 @@ static void round_start_progress(struct runner *runner) {
     bool prints_intervals = runner_is_measuring(runner) && runner->facts->series_ns > 0;
     bool hides_progress = runner->request->quiet || prints_intervals;
     progress_start(&runner->progress, runner->round.count, hides_progress);
-
-    bool is_pilot_round = runner->round.points != NULL;
-    if (!is_pilot_round) {
-        for (size_t i = 0; i < runner->round.count; i++) {
-            size_t job = runner->todo.items[runner->round.first + i];
-            runner->progress.work += experiment_work(runner->experiment, runner_point_of(runner, job));
-        }
-    }
 
     if (runner_is_measuring(runner)) {
         runner->progress.verb = "measured";

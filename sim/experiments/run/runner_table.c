@@ -12,6 +12,7 @@
 #include "sim/experiments/report/report_waits.h"
 #include "sim/experiments/results/ceiling.h"
 #include "sim/experiments/run/runner_private.h"
+#include "sim/experiments/table/method.h"
 #include "sim/experiments/table/summary_table.h"
 
 static void print_at_table_width(const char *words, size_t indent) {
@@ -67,7 +68,7 @@ static void print_method(const struct runner *runner) {
 
     SCOPED_TEXT(out);
     text_add(&out, "%s\n%s, ", facts->title, runner->workload);
-    summary_add_method(facts, replications_min, replications_max, &out);
+    method_add(facts, &runner->results.report.cells, replications_min, replications_max, &out);
     bool has_intervals = replications_max > 1 || facts->batches > 0;
     if (has_intervals) {
         text_add(&out, "; +- half the 95%% confidence interval");

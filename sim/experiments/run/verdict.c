@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "sim/experiments/csv/rows.h"
+#include "sim/experiments/stats/metrics.h"
 #include "sim/system/jsonout.h"
 
 static const char *const result_names[] = {
@@ -10,6 +11,17 @@ static const char *const result_names[] = {
 
 bool verdict_is_asked(const struct verdict_request *request) {
     return request->objective_count > 0 || request->compares_versions || request->is_required;
+}
+
+bool verdict_needs_fixed_length(const struct verdict_request *request) {
+    for (size_t i = 0; i < request->objective_count; i++) {
+        const struct metric *metric = metric_at(request->objectives[i].of.metric);
+        bool is_maximum = strstr(metric->name, "_max") != NULL;
+        if (metric_is_count(metric) || is_maximum) {
+            return true;
+        }
+    }
+    return false;
 }
 
 static bool is_old_version(const struct verdict_request *request, const struct experiment *experiment, size_t point) {

@@ -33,6 +33,8 @@ struct runner_verdict {
 };
 
 bool verdict_is_asked(const struct verdict_request *request);
+/* Whether an objective limits a count or a maximum. Both grow with the length of the runs. */
+bool verdict_needs_fixed_length(const struct verdict_request *request);
 /* Returns false with a message if the experiment cannot answer the request. */
 bool verdict_check(const struct verdict_request *request, const struct experiment *experiment, struct text *error);
 /* Returns false with a message if the objective is about a type that runs at no point. */

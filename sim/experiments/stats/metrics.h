@@ -31,6 +31,8 @@ const struct metric *metric_find(const char *name);
 size_t metric_number(const char *name); /* index in metrics_all; the metric must exist */
 /* Whether the metric is defined only with several sites, a distributed database or a burst. */
 bool metric_needs_setting(const struct metric *metric);
+/* Whether the metric counts events, and so grows with the length of a run. */
+bool metric_is_count(const struct metric *metric);
 
 /* This metric follows from two others by Little's law, so it can be added to results that were stored without it. */
 #define METRIC_WAIT_PER_COMMIT "wait_per_commit_ms"

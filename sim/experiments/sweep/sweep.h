@@ -140,7 +140,7 @@ struct experiment {
         size_t count, capacity;
     } figures;
     bool has_own_figures;
-    VECTOR(double) work; /* the rate of work of each point, or empty if it is unknown */
+    bool ignores_run_length;
     char *title, *stem, *description;
     struct experiment_facts facts;
 };
@@ -306,11 +306,6 @@ void sweep_spread_calibrated_clients(const struct experiment *experiment, struct
 /* Returns the user's count of the CPUs, or 0. The count in a calibration may be that of another server. */
 int64_t sweep_stated_cpus(const struct experiment *experiment);
 
-/* --- sweep_shorten.c --- */
-
-/* Shortens the default duration and warm-up of SQL without a config, if the runs would take long. Adds a note then. */
-void sweep_shorten(struct experiment *experiment);
-
 /* --- sweep_sites.c --- */
 
 /* Reports the mistakes of [sites] at a point. Returns false if the settings themselves are invalid. */
@@ -347,6 +342,8 @@ uint64_t sweep_program_digest(const struct experiment *experiment, const struct 
 
 /* Gives a long measured run a series, unless experiment.series is set. */
 void sweep_default_series(struct experiment *experiment);
+/* Turns run_length = auto into `fixed` if the user has given a length, or if the request needs equal lengths. */
+void sweep_choose_length(struct experiment *experiment, const struct experiment_request *request);
 void sweep_check_method(struct experiment *experiment);
 int64_t sweep_replications_max(const struct experiment *experiment);
 /* Returns true if `compare` names an algorithm that --only has not removed. */

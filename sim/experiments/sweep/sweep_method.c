@@ -7,6 +7,7 @@
 #include "sim/core/base/assertion.h"
 #include "sim/experiments/stats/metrics.h"
 #include "sim/experiments/sweep/sweep.h"
+#include "sim/experiments/sweep/sweep_sql.h"
 
 enum { INTERVALS_MAX = 100000, BATCHES_MIN = 10, SUGGESTION_BYTES = 160 };
 
@@ -44,6 +45,57 @@ void sweep_default_series(struct experiment *experiment) {
     snprintf(value, sizeof value, "%" PRId64 "s", interval_seconds);
     sweep_put(experiment, "experiment", "series", value, sweep_default_place());
     experiment->own.series_ns = interval_seconds * SECOND_NS;
+}
+
+/* Whether a flag or a later file sets this time, while run_length comes from a config. */
+static bool overrides_run_length(const struct experiment *experiment, const char *key) {
+    struct place run_length = place_of(experiment, "run_length");
+    return sweep_is_in_file(experiment, run_length) && place_of(experiment, key).source > run_length.source;
+}
+
+/* Returns the setting that needs a fixed length, or NULL. */
+static const char *setting_of_fixed_length(const struct experiment_settings *own) {
+    if (own->series_ns > 0) {
+        return "series";
+    }
+    if (own->batches > 0) {
+        return "batches";
+    }
+    if (own->warmup_ns == 0) {
+        return "warmup = 0";
+    }
+    if (own->warmup_ns == OPTION_AUTO) {
+        return "warmup = auto";
+    }
+
+    const struct metric *precise = metric_find(own->precision_of);
+    return own->precision > 0 && precise != NULL && metric_is_count(precise) ? "the precision of a count" : NULL;
+}
+
+void sweep_choose_length(struct experiment *experiment, const struct experiment_request *request) {
+    if (experiment->own.run_length == RUN_LENGTH_FIXED) {
+        return;
+    }
+
+    const char *setting = setting_of_fixed_length(&experiment->own);
+    bool is_given = overrides_run_length(experiment, "duration") || overrides_run_length(experiment, "warmup");
+    bool uses_server = request->is_on_server || request->has_server;
+    if (setting == NULL && !is_given && !uses_server && !request->needs_fixed_length) {
+        return;
+    }
+
+    struct place place = place_of(experiment, "run_length");
+    bool is_from_flag = !sweep_is_in_file(experiment, place);
+    bool has_config = request->preset == NULL && !sweep_sql_is_alone(request);
+    bool contradicts_config = has_config && setting != NULL && !is_given && !uses_server;
+    if (is_from_flag || contradicts_config) {
+        mistakes_add(&experiment->notes, place,
+                     "note: run_length = auto has no effect, because %s needs a fixed length",
+                     setting != NULL ? setting : "this command");
+    }
+    experiment->ignores_run_length = setting == NULL && !is_given;
+    experiment->own.run_length = RUN_LENGTH_FIXED;
+    sweep_put(experiment, "experiment", "run_length", "fixed", place);
 }
 
 /* Limits the length of a series, because a run keeps it in memory. */

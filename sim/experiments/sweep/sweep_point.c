@@ -268,6 +268,7 @@ static void fill_candidate(const struct experiment *experiment, struct candidate
         .replication = 1,
         .warmup_ns = experiment->own.warmup_ns,
         .duration_ns = experiment->own.duration_ns,
+        .finds_length = experiment->own.run_length == RUN_LENGTH_AUTO,
         .certify = experiment->own.certify,
         .series_ns = experiment->own.series_ns,
         .batches = experiment->own.batches,

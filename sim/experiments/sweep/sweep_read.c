@@ -31,6 +31,12 @@ static void replace(char **old, const char *text) {
 
 struct setting *sweep_put(struct experiment *experiment, const char *section, const char *key, const char *value,
                           struct place place) {
+    bool is_automatic_duration =
+        strcmp(section, "experiment") == 0 && strcmp(key, "duration") == 0 && strcasecmp(value, "auto") == 0;
+    if (is_automatic_duration) {
+        key = "run_length"; /* the duration keeps its value, as the usual length */
+    }
+
     struct setting *setting = sweep_find(experiment, section, key);
     if (setting != NULL) {
         replace(&setting->value, value);

@@ -13,7 +13,7 @@
     "A deadlock takes 100 us in MySQL"
 #define DEFAULT_RUNS                                       \
     "[sweep]\nsystem.terminals = 1, 2, 4, 8, 16, 32, 64\n" \
-    "[experiment]\nwarmup = 1s\nduration = 5s\nreplications = 3\ncertify = yes\n"
+    "[experiment]\nwarmup = 1s\nduration = 5s\nrun_length = auto\nreplications = 3\ncertify = yes\n"
 
 static const char default_config[] = "; The costs are assumed: " DEFAULT_COSTS ". " CONTENTION_COSTS ".\n"
                                      "[system]\ncpus = 8\n"

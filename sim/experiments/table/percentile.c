@@ -3,9 +3,12 @@
 #include <math.h>
 #include <string.h>
 
-#include "sim/experiments/csv/rows.h"
+#include "sim/core/exec/length.h"
 
 enum { P50_MIN = 10, P95_MIN = 20, P99_MIN = 100 };
+#define FLUCTUATION_MAX 0.08 /* the p99 of a queue is then about 3% too low */
+
+const char *const percentile_run_columns[] = {"sim_seconds", "warmup_s", "fluctuation", "burst_s", NULL};
 
 static const struct percentile {
     const char *metric;
@@ -30,16 +33,41 @@ static const struct percentile *find_percentile(const char *name) {
     return NULL;
 }
 
-bool percentile_lacks_samples(const struct cells *summary, size_t row, size_t column) {
-    const char *name = cells_at(summary, 0, column);
-    const struct percentile *percentile = find_percentile(name);
-    if (percentile == NULL || !isfinite(rows_value(cells_at(summary, row, column)))) {
-        return false;
-    }
-
+static double sample_count(const struct cells_row *means, const char *name, const struct percentile *percentile) {
     SCOPED_TEXT(count_name);
     int prefix_length = (int)(strlen(name) - strlen(percentile->metric));
     text_add(&count_name, "%.*s%s", prefix_length, name, percentile->count);
-    double count = rows_value(cells_named(summary, row, count_name.bytes));
-    return count < percentile->count_min;
+    return cells_read_value(means, count_name.bytes);
+}
+
+static bool is_long(const struct cells_row *means, double value_ms) {
+    double warmup_s = cells_read_value(means, "warmup_s");
+    double window_s = cells_read_value(means, "sim_seconds");
+    bool have_all_ended = !isnan(cells_read_value(means, "burst_s"));
+    if (have_all_ended || isnan(warmup_s) || isnan(window_s)) {
+        return false;
+    }
+    return !length_shows_percentile(value_ms / 1e3, warmup_s, window_s);
+}
+
+enum percentile_doubt percentile_doubt(const struct cells *summary, size_t row, size_t column) {
+    double value_ms = cells_number(summary, row, column);
+    if (!isfinite(value_ms)) {
+        return PERCENTILE_SOUND;
+    }
+    const char *name = cells_at(summary, 0, column);
+    const struct percentile *percentile = find_percentile(name);
+    if (percentile == NULL) {
+        return PERCENTILE_SOUND;
+    }
+
+    struct cells_row means = {summary, row};
+    if (sample_count(&means, name, percentile) < percentile->count_min) {
+        return PERCENTILE_FEW;
+    }
+    bool is_median = percentile->count_min == P50_MIN;
+    if (!is_median && cells_read_value(&means, "fluctuation") > FLUCTUATION_MAX) {
+        return PERCENTILE_FLUCTUATING;
+    }
+    return is_long(&means, value_ms) ? PERCENTILE_LONG : PERCENTILE_SOUND;
 }

@@ -2,7 +2,6 @@
  * values of the axis that changes least often. */
 #include "sim/experiments/table/summary_table.h"
 
-#include <inttypes.h>
 #include <math.h>
 #include <stdio.h>
 #include <string.h>
@@ -15,12 +14,14 @@
 #include "sim/experiments/csv/rows.h"
 #include "sim/experiments/stats/metrics.h"
 #include "sim/experiments/stats/starvation.h"
-#include "sim/experiments/sweep/experiment.h"
 #include "sim/experiments/table/grid.h"
+#include "sim/experiments/table/method.h"
 #include "sim/experiments/table/percentile.h"
 
-/* KIND_SPREAD is the half-width of the previous column. A KIND_COUNT column is hidden if all its values are 0. */
-enum kind { KIND_TEXT, KIND_NUMBER, KIND_SPREAD, KIND_PERCENT, KIND_COUNT, KIND_EXACT_PERCENT };
+/* KIND_SPREAD is the half-width of the previous column. */
+enum kind { KIND_TEXT, KIND_NUMBER, KIND_SPREAD, KIND_PERCENT, KIND_EXACT_PERCENT };
+
+#define ANOMALY_RATE "anomalies/s"
 
 enum { DECIMALS_USUAL = 3, DECIMALS_MAX = 9, PIPE_WIDTH = 80, NOTE_INDENT = 2 };
 enum { ALGORITHM_COLUMN, WORKLOAD_COLUMN };
@@ -42,15 +43,9 @@ static const struct shown {
     const char *column;
     enum kind kind;
 } shown[] = {
-    {"throughput_tps", KIND_NUMBER},
-    {"throughput_tps_ci95", KIND_SPREAD},
-    {"abort_rate", KIND_PERCENT},
-    {METRIC_WAIT_PER_COMMIT, KIND_NUMBER},
-    {"response_p50_ms", KIND_NUMBER},
-    {"response_p99_ms", KIND_NUMBER},
-    {"fairness_jain", KIND_NUMBER},
-    {"anomalies", KIND_COUNT},
-    {"audit", KIND_TEXT},
+    {"throughput_tps", KIND_NUMBER},       {"throughput_tps_ci95", KIND_SPREAD}, {"abort_rate", KIND_PERCENT},
+    {METRIC_WAIT_PER_COMMIT, KIND_NUMBER}, {"response_p50_ms", KIND_NUMBER},     {"response_p99_ms", KIND_NUMBER},
+    {"fairness_jain", KIND_NUMBER},        {"anomalies", KIND_NUMBER},           {"audit", KIND_TEXT},
 };
 
 static const char *cell_of(const struct sheet *sheet, size_t row, size_t cell) {
@@ -66,6 +61,28 @@ static const char *workload_of(const struct sheet *sheet) {
 
 static bool is_starved(const struct sheet *sheet, size_t row) {
     return cell_of(sheet, row, sheet->starvation)[0] != '\0';
+}
+
+static bool is_too_short(const struct sheet *sheet, size_t row) {
+    return strcmp(cell_of(sheet, row, sheet->starvation), starvation_fact(STARVATION_SHORT)) == 0;
+}
+
+/* Whether the mark of the row's point concerns this column of the summary. */
+static bool is_marked(const struct sheet *sheet, size_t row, size_t column) {
+    if (sheet->starvation == sheet->width || !is_starved(sheet, row)) {
+        return false;
+    }
+    const char *name = cell_of(sheet, HEADER_ROW, column);
+    return starvation_distorts(name) || (strcmp(name, "throughput_tps") == 0 && is_too_short(sheet, row));
+}
+
+static bool any_marked(const struct sheet *sheet, size_t column) {
+    for (size_t row = FIRST_DATA_ROW; row < sheet->rows; row++) {
+        if (is_marked(sheet, row, column)) {
+            return true;
+        }
+    }
+    return false;
 }
 
 static void sheet_read(struct sheet *sheet, const struct cells *summary) {
@@ -152,7 +169,7 @@ static char **column_show(const struct sheet *sheet, size_t cell, enum kind kind
         struct text text = {0};
         cell_show(cell_of(sheet, row, cell), kind, decimals, &text);
         if (marks_starved) {
-            text_add(&text, "%c", is_starved(sheet, row) ? '*' : ' ');
+            text_add(&text, "%c", is_marked(sheet, row, cell) ? '*' : ' ');
         }
         cells[row - FIRST_DATA_ROW] = text.bytes;
     }
@@ -180,9 +197,8 @@ static void column_add(struct sheet *sheet, size_t source, const char *heading, 
         kind = KIND_PERCENT;
     }
 
-    bool marks_starved = kind == KIND_NUMBER && starvation_distorts(cell_of(sheet, HEADER_ROW, source)) &&
-                         any_filled(sheet, sheet->starvation);
-    if (marks_starved) {
+    bool marks_starved = kind == KIND_NUMBER && any_marked(sheet, source);
+    if (marks_starved && starvation_distorts(cell_of(sheet, HEADER_ROW, source))) {
         sheet->has_marks = true;
     }
 
@@ -324,10 +340,33 @@ static void gave_up_choose(struct sheet *sheet) {
     vector_push(&sheet->sources, cell_named(sheet, "gave_up"));
 }
 
+/* Counts of runs with different lengths do not compare, so such a table shows the anomalies for each second. */
+static void anomalies_choose(struct sheet *sheet) {
+    size_t source = cell_named(sheet, "anomalies");
+    if (!any_counted(sheet, source)) {
+        return;
+    }
+    if (!method_has_unequal_lengths(sheet->summary)) {
+        column_add(sheet, source, "anomalies", "", KIND_NUMBER);
+        return;
+    }
+
+    struct grid_column column = {.heading = mem_string(ANOMALY_RATE), .cells = mem_new(sheet->rows, sizeof(char *))};
+    for (size_t row = FIRST_DATA_ROW; row < sheet->rows; row++) {
+        double per_second = count_of(sheet, row, "anomalies") / count_of(sheet, row, "sim_seconds");
+        char number[32];
+        column.cells[row - FIRST_DATA_ROW] =
+            mem_string(isnan(per_second) ? "-" : text_number(number, statistics_round(per_second, 3)));
+    }
+    vector_push(&sheet->grid.columns, column);
+    vector_push(&sheet->sources, source);
+}
+
 /* The results of a burst come first. */
 static void burst_choose(struct sheet *sheet) {
     size_t time = cell_named(sheet, "burst_s");
-    if (any_filled(sheet, time)) {
+    bool is_of_types = cell_named(sheet, "type") < sheet->width;
+    if (any_filled(sheet, time) && !is_of_types) {
         column_add(sheet, time, "all done", "s", KIND_NUMBER);
         column_add(sheet, time + 1, "+-", "", KIND_SPREAD);
         column_add(sheet, cell_named(sheet, "commits"), "succeeded", "", KIND_NUMBER);
@@ -340,9 +379,6 @@ const char *summary_stored_metric(const struct cells *summary, const char *metri
 }
 
 static bool is_worth_showing(const struct sheet *sheet, const struct shown *metric, size_t cell) {
-    if (metric->kind == KIND_COUNT) {
-        return any_counted(sheet, cell);
-    }
     if (metric->kind == KIND_TEXT) {
         return any_filled(sheet, cell);
     }
@@ -361,6 +397,10 @@ static void metrics_choose(struct sheet *sheet) {
             continue;
         }
 
+        if (strcmp(name, "anomalies") == 0) {
+            anomalies_choose(sheet);
+            continue;
+        }
         column_add(sheet, cell, label_heading(name), "", shown[i].kind);
         if (strcmp(shown[i].column, "abort_rate") == 0) {
             gave_up_choose(sheet);
@@ -425,7 +465,7 @@ static void add_starvation_notes(const struct sheet *sheet, size_t width, struct
         }
 
         text_add(&notes, "%s", note.bytes);
-        if (cells_named(sheet->summary, row, "response_p50_ms")[0] != '\0') {
+        if (cells_named(sheet->summary, row, "response_p50_ms")[0] != '\0' && !is_too_short(sheet, row)) {
             has_times = true;
         }
     }
@@ -437,12 +477,18 @@ static void add_starvation_notes(const struct sheet *sheet, size_t width, struct
     terminal_add_wrapped(out, notes.bytes, NOTE_INDENT, width);
 }
 
-/* Marks the percentiles from too few transactions, and adds their footnote. Returns whether there are any. */
-static bool percentiles_mark(struct sheet *sheet, struct text *notes) {
-    bool has_any = false;
+/* Marks the doubtful percentiles, and adds their footnotes. */
+static struct summary_doubts percentiles_mark(struct sheet *sheet, struct text *notes) {
+    struct summary_doubts doubts = {0};
     for (size_t c = sheet->grid.keys; c < sheet->grid.columns.count; c++) {
+        size_t source = sheet->sources.items[c];
         for (size_t row = FIRST_DATA_ROW; row < sheet->rows; row++) {
-            if (!percentile_lacks_samples(sheet->summary, row, sheet->sources.items[c])) {
+            enum percentile_doubt doubt = percentile_doubt(sheet->summary, row, source);
+            if (doubt == PERCENTILE_FEW) {
+                doubts.lacks_samples = true;
+            } else if (doubt != PERCENTILE_SOUND && !is_marked(sheet, row, source)) {
+                doubts.is_unsettled = true;
+            } else {
                 continue;
             }
 
@@ -451,14 +497,16 @@ static bool percentiles_mark(struct sheet *sheet, struct text *notes) {
             text_add(&marked, PERCENTILE_MARK "%s", *cell);
             mem_free(*cell);
             *cell = marked.bytes;
-            has_any = true;
         }
     }
 
-    if (has_any) {
+    if (doubts.lacks_samples) {
         text_add(notes, "\n" PERCENTILE_MARK " Too few transactions: " PERCENTILE_RULE "\n");
     }
-    return has_any;
+    if (doubts.is_unsettled) {
+        text_add(notes, "\n" PERCENTILE_MARK " Not settled: " PERCENTILE_UNSETTLED "\n");
+    }
+    return doubts;
 }
 
 size_t summary_width(void) {
@@ -518,9 +566,8 @@ static void faults_choose(struct sheet *sheet) {
     if (!shows_gave_up) {
         gave_up_choose(sheet);
     }
-    size_t anomalies = cell_named(sheet, "anomalies");
-    if (!shows_anomalies && any_counted(sheet, anomalies)) {
-        column_add(sheet, anomalies, "anomalies", "", KIND_COUNT);
+    if (!shows_anomalies) {
+        anomalies_choose(sheet);
     }
     if (any_audit_broken(sheet)) {
         column_add(sheet, cell_named(sheet, "audit"), "audit", "", KIND_TEXT);
@@ -586,7 +633,11 @@ struct summary_table summary_table_new(const struct cells *summary, const struct
         vector_push(&sheet.sources, sheet.starvation); /* only the CSV gets this column */
     }
 
-    table.lacks_samples = percentiles_mark(&sheet, &table.notes);
+    if (has_heading(&sheet, ANOMALY_RATE)) {
+        vector_push(&sheet.sources, cell_named(&sheet, "sim_seconds")); /* the CSV has the count, and not the rate */
+    }
+
+    table.doubts = percentiles_mark(&sheet, &table.notes);
     add_csv(&sheet, &table.csv);
     table.grid = sheet.grid;
     vector_free(&sheet.sources);
@@ -597,30 +648,4 @@ void summary_table_free(struct summary_table *table) {
     grid_free(&table->grid);
     text_free(&table->notes);
     text_free(&table->csv);
-}
-
-/* ---- Phrases ---- */
-
-void summary_add_method(const struct experiment_facts *facts, double replications_min, double replications_max,
-                        struct text *out) {
-    if (replications_min < replications_max) {
-        text_add(out, "%.0f to ", replications_min);
-    }
-    text_add(out, "%.0f replication%s", replications_max, replications_max == 1 ? "" : "s");
-    if (facts == NULL) {
-        return;
-    }
-
-    char number[32];
-    text_add(out, " of %s s after ", text_number(number, (double)facts->duration_ns / 1e9));
-    if (facts->warmup_ns == OPTION_AUTO) {
-        text_add(out, "an automatic warm-up");
-    } else {
-        text_add(out, "%s s of warm-up", text_number(number, (double)facts->warmup_ns / 1e9));
-    }
-
-    if (facts->longer_above > 0) {
-        text_add(out, " (longer above %" PRId64 " clients)", facts->longer_above);
-    }
-    text_add(out, ", seed %" PRIu64, facts->seed);
 }

@@ -31,21 +31,21 @@ struct summary_columns {
     bool with_extras; /* also show the extra columns after `digest` */
 };
 
+/* Why a table has marked percentiles (percentile.h). */
+struct summary_doubts {
+    bool lacks_samples, is_unsettled;
+};
+
 struct summary_table {
     struct grid grid;
-    struct text notes;  /* one footnote on each line */
-    struct text csv;    /* the same columns, with the names and the unrounded values of summary.csv */
-    bool has_spread;    /* a column shows half-widths */
-    bool lacks_samples; /* a percentile is marked in `grid`, because it rests on too few transactions */
+    struct text notes; /* one footnote on each line */
+    struct text csv;   /* the same columns, with the names and the unrounded values of summary.csv */
+    bool has_spread;   /* a column shows half-widths */
+    struct summary_doubts doubts;
 };
 
 /* Makes a table whose headings are words. It shows the axes, `columns`, and any anomalies or broken audits. */
 struct summary_table summary_table_new(const struct cells *summary, const struct summary_columns *columns);
 void summary_table_free(struct summary_table *table);
-
-/* Adds `5 replications of 100 s after 20 s of warm-up, seed 1`. If `facts` is NULL, adds only the replications. */
-struct experiment_facts;
-void summary_add_method(const struct experiment_facts *facts, double replications_min, double replications_max,
-                        struct text *out);
 
 #endif

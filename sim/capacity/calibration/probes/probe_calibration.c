@@ -40,7 +40,7 @@ static bool load_curves(struct probe_fitting *fitting, bool is_on_server, struct
     struct rate_curve *curves = is_on_server ? fitting->on_server : fitting->model;
     struct experiment_request request = fitting->order.experiment;
     request.is_on_server = is_on_server;
-    request.may_shorten = false;
+    request.needs_fixed_length = true;
     request.note = NULL;
 
     rate_curve_load_probes(curves, fitting->server, fitting->clients, request.is_on_server);

@@ -115,6 +115,7 @@ static struct experiment *load(const struct plan *plan, const char *set, bool is
     }
 
     request.varied = plan->key;
+    request.needs_fixed_length = true;
     request.sets = sets.items;
     request.set_count = sets.count;
     request.onlys = onlys.items;

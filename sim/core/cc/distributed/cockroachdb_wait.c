@@ -161,6 +161,7 @@ static enum cc_status start_wait(struct cc *cc, struct txn *txn, uint64_t awaite
         return CC_WAIT;
     }
 
+    cc->deadlock_delay_ns = cockroachdb_options(cc)->push_after_ns;
     bool keeps_timer = txn->state == TXN_WAITING && tail->has_timer && tail->awaited == awaited;
     if (!keeps_timer) {
         tail->awaited = awaited;

@@ -192,7 +192,11 @@ enum cc_status innodb_wait(struct cc *cc, struct txn *txn, const struct innodb_p
         return CC_OK;
     }
 
-    txn_timer(cc, txn, txn_lock_timeout_ns(txn, innodb_options(cc)->lock_timeout_ns), /* tag */ 0);
+    int64_t timeout_ns = txn_lock_timeout_ns(txn, innodb_options(cc)->lock_timeout_ns);
+    if (!innodb_options(cc)->deadlock_detect) {
+        cc->deadlock_delay_ns = timeout_ns;
+    }
+    txn_timer(cc, txn, timeout_ns, /* tag */ 0);
     return CC_WAIT;
 }
 

@@ -28,7 +28,8 @@ static const struct option_table table = OPTION_TABLE(options, struct timeout_op
 static enum cc_status conflict(struct cc *cc, struct txn *txn) {
     const struct timeout_options *chosen = cc->options;
     if (txn->state != TXN_WAITING) {
-        txn_timer(cc, txn, txn_lock_timeout_ns(txn, chosen->lock_timeout_ns), /* tag */ 0);
+        cc->deadlock_delay_ns = txn_lock_timeout_ns(txn, chosen->lock_timeout_ns);
+        txn_timer(cc, txn, cc->deadlock_delay_ns, /* tag */ 0);
     }
     return CC_WAIT;
 }

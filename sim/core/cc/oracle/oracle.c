@@ -131,6 +131,7 @@ static void set_timer(struct cc *cc, struct txn *txn) {
     delay_ns = MIN(delay_ns, *left_ns);
 
     *left_ns -= delay_ns;
+    cc->deadlock_delay_ns = chosen->deadlock_interval_ns;
     txn_timer(cc, txn, delay_ns, TIMER_DEADLOCK);
 }
 

@@ -206,9 +206,11 @@ enum cc_status postgres_wait_begin(struct cc *cc, struct txn *txn) {
     int64_t timeout_ns = txn_lock_timeout_ns(txn, options->lock_timeout_ns);
     txn->work.locks++;
     if (timeout_ns > 0 && timeout_ns < search_delay_ns(options)) {
+        cc->deadlock_delay_ns = timeout_ns;
         txn_timer(cc, txn, timeout_ns, TAG_TIMEOUT);
     } else {
-        txn_timer(cc, txn, search_delay_ns(options), TAG_SEARCH);
+        cc->deadlock_delay_ns = search_delay_ns(options);
+        txn_timer(cc, txn, cc->deadlock_delay_ns, TAG_SEARCH);
     }
     return CC_WAIT;
 }

@@ -25,6 +25,7 @@ static enum cc_status start_wait(struct cc *cc, struct txn *txn, const struct ro
     const struct option_call *detect = &sqlserver_options_of(cc)->detect;
     int64_t search_after_ns = detect->integer[0];
     if (detect->choice == DETECT_AFTER && search_after_ns < timeout_ns) {
+        cc->deadlock_delay_ns = search_after_ns;
         txn_timer(cc, txn, search_after_ns, FOR_SEARCH);
     } else if (timeout_ns != OPTION_UNLIMITED) {
         txn_timer(cc, txn, timeout_ns, FOR_TIMEOUT);

@@ -24,6 +24,7 @@ struct tally {
     wide_int live_lacking, blocked_lacking, active_lacking; /* the area minus number x now, see tally.c */
     wide_int live_area, blocked_area, active_area;          /* updated only for a sample or the result */
     wide_int time_ns[TIME_CAUSES];                          /* the times in the system, by cause */
+    double response_squares; /* the sum of the squared response times of commits and rollbacks */
 };
 
 /* A number of versions over time. */

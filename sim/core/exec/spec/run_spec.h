@@ -29,7 +29,7 @@ struct run_spec {
     uint64_t transactions_max;
     /* An open system stops as overloaded if more than this many transactions are in it. 0: SYSTEM_TERMINALS_MAX. */
     uint64_t live_max;
-    uint64_t work_max;  /* the run stops at the first sample at which events + program_work reach this; 0: never */
+    bool finds_length;  /* the warm-up and the duration are only the usual ones, and may change (length.h) */
     bool asks_hotspots; /* fill result->hotspots */
     bool certify;
     bool timeless;           /* the schedule player drives the run, and no time passes */

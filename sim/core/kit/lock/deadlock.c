@@ -598,12 +598,14 @@ enum cc_status deadlock_on_wait(struct cc *cc, const struct deadlock_options *op
         }
         break;
     case DETECT_PERIOD:
+        cc->deadlock_delay_ns = delay_ns;
         if (!cc->detection_set) {
             cc->detection_set = true;
             txn_timer(cc, /*txn=*/NULL, delay_ns, TIMER_DEADLOCK);
         }
         break;
     case DETECT_AFTER:
+        cc->deadlock_delay_ns = delay_ns;
         if (is_new_wait) {
             txn->search.overdue = false;
             txn_timer(cc, txn, delay_ns, TIMER_DEADLOCK);

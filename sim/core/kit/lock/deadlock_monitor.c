@@ -29,6 +29,7 @@ static void set_timer(struct cc *cc, struct deadlock_monitor *monitor) {
     }
 
     cc->detection_set = true;
+    cc->deadlock_delay_ns = longest_ns;
     txn_timer(cc, NULL, monitor->due_ns - now_ns, TIMER_DEADLOCK);
 }
 

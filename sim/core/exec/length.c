@@ -1,0 +1,291 @@
+#include "sim/core/exec/length.h"
+
+#include <math.h>
+#include <sys/param.h>
+
+#include "sim/core/exec/measure/slices.h"
+#include "sim/core/exec/spec/demand.h"
+#include "sim/core/exec/world.h"
+
+#define GROWTH          4    /* each window makes the run this many times as long */
+#define FIRST_WINDOW_NS 1000 /* the least length of the first window */
+#define RUN_MAX_NS      1e17 /* an idle run does no work, so its time needs a limit too */
+
+#define WORK_MAX         2.2e6 /* one run then takes about half a second */
+#define WORK_MIN         1e5   /* less work saves no time that a user would notice */
+#define WORK_PER_CLIENT  150   /* the limit is at least this high, so that very many clients still get several turns */
+#define WORK_PER_BACKLOG 40    /* a waiting arrival takes few events, but it takes memory */
+
+/* A window is long enough if it has ... */
+#define ENDED_MIN       400  /* this many transactions, */
+#define RESPONSES_MIN   5    /* this many mean response times, */
+#define SLOWEST_MIN     20   /* this many times the slowest thing in the model, */
+#define FLUCTUATION_MAX 0.05 /* at most this slices_fluctuation, */
+#define EDGE_ERROR_MAX  0.01 /* and at most this length_edge_error. */
+
+#define PRECISE_ERROR 0.02 /* of the throughput of a shortened run. Five such runs give at most +-2.5% */
+#define BLIND_SHARE   0.15 /* a p99 that is missing in this share of the window is about 3% too low */
+
+static bool has_start(const struct type_rules *rules) { return rules->has_start; }
+
+bool length_has_constant_load(const struct run_spec *spec) {
+    if (system_is_burst(&spec->system) || spec->system.arrival_rate.count > 1 || spec->transactions_max > 0) {
+        return false;
+    }
+    return !workload_has_rule(spec->workload, spec->workload_options, has_start);
+}
+
+bool length_is_automatic(const struct run_spec *spec) {
+    bool shows_time = spec->series_ns > 0 || spec->batches > 0 || spec->trace != NULL;
+    bool shows_start = spec->warmup_ns == 0 || spec->system.client_start == CLIENT_START_TOGETHER;
+    return spec->finds_length && !shows_time && !shows_start && length_has_constant_load(spec);
+}
+
+bool length_shows_percentile(double percentile, double warmup, double window) {
+    return percentile <= warmup + BLIND_SHARE * window;
+}
+
+double length_edge_error(struct length_times times, double runs) {
+    double at_both_edges = 2 * times.in_system / times.window;
+    double by_chance = MAX(times.spread, 0) * sqrt(at_both_edges / runs); /* lint: sqrt, IEEE 754 fixes its last bit */
+    double excess = fabs(times.responses - times.in_system) - by_chance;
+    return excess > 0 ? excess / times.in_system : 0;
+}
+
+/* ---- Work ---- */
+
+static double work_done(const struct world *world) {
+    int64_t backlog = MAX(world->tally.live - demand_of(world->spec).clients, 0);
+    return (double)(world->agenda.handled + world->result->program_work) + WORK_PER_BACKLOG * (double)backlog;
+}
+
+static double work_limit(const struct run_spec *spec) {
+    return fmax(WORK_MAX, WORK_PER_CLIENT * (double)demand_of(spec).clients);
+}
+
+/* The time at which the run will reach the limit on work, at its pace so far. */
+static double affordable_ns(const struct world *world) {
+    double growth = work_limit(world->spec) / MAX(work_done(world), 1);
+    return MIN(growth * (double)world->agenda.now_ns, RUN_MAX_NS);
+}
+
+bool length_is_overdue(const struct world *world) { return work_done(world) > 1.5 * work_limit(world->spec); }
+
+/* ---- The window that has ended ---- */
+
+struct length_window {
+    const struct run_samples *slices;
+    struct length_times times; /* in nanoseconds */
+    double warmup_ns, p99_ns;
+    double ended, aborts;
+    bool is_usual;
+    bool is_early; /* it ends before the usual window would */
+};
+
+static struct length_window window_of(const struct world *world, const struct run_samples *slices) {
+    const struct run_spec *spec = world->spec;
+    const struct tally *tally = &world->tally;
+    const struct run_sample *all = &slices->items[slices->count - 1];
+    double mean_ns = tally->response_sum_ns / MAX((double)tally->commits, 1);
+
+    return (struct length_window){
+        .slices = slices,
+        .times = {.window = (double)all->time_ns,
+                  .in_system = all->live_area_ns,
+                  .responses = tally->response_sum_ns + world->result->rollback_response_sum_ns,
+                  .spread = (double)world->result->response.max_ns - mean_ns},
+        .warmup_ns = (double)tally->start_ns,
+        .p99_ns = (double)histogram_quantile_ns(&world->result->response, 0.99),
+        .ended = (double)(tally->commits + tally->rollbacks + tally->gave_up),
+        .aborts = (double)all->aborts,
+        .is_usual = tally->start_ns == spec->warmup_ns && all->time_ns == spec->duration_ns,
+        .is_early = world->agenda.now_ns < spec->warmup_ns + spec->duration_ns,
+    };
+}
+
+/* The mean time that a client spends between two transactions. This includes the pauses that a workload adds. */
+static double think_ns(const struct world *world, const struct length_window *window) {
+    struct demand demand = demand_of(world->spec);
+    if (demand.is_open) {
+        return 0;
+    }
+    return ((double)demand.clients * window->times.window - window->times.in_system) / MAX(window->ended, 1);
+}
+
+static uint64_t attempts_of(const struct run_result *type) {
+    uint64_t attempts = type->commits + type->rollbacks + type->gave_up;
+    for (int reason = 0; reason < REASON_COUNT; reason++) {
+        attempts += type->aborts_by_reason[reason];
+    }
+    return attempts;
+}
+
+/* The mean time between two attempts of the rarest transaction type. A type that has not occurred counts only if the
+ * workload says that it will. */
+static double rarest_gap_ns(const struct world *world, const struct length_window *window) {
+    const struct workload_types *types = &world->spec->workload->types;
+    double gap_ns = 0;
+    for (size_t type = 0; type < world->result->type_count; type++) {
+        double attempts = (double)attempts_of(&world->result->types[type]);
+        bool will_occur = types->is_off != NULL && !types->is_off(world->spec->workload_options, type);
+        if (attempts > 0 || will_occur) {
+            gap_ns = MAX(gap_ns, window->times.window / MAX(attempts, 1));
+        }
+    }
+    return gap_ns;
+}
+
+/* How long a deadlock waits for a timer. It is 0 if deadlocks are too rare to matter, even if each stopped all clients. */
+static double deadlock_ns(const struct world *world) {
+    const double share_min = 0.01;
+    double delay_ns = (double)world->cc.deadlock_delay_ns;
+    double lost_ns = delay_ns * wait_order_deadlocks(&world->wait_order, /*attempts=*/world->serial);
+    return lost_ns > share_min * (double)world->agenda.now_ns ? delay_ns : 0;
+}
+
+/* The time that the slowest rare event needs: a transaction type, or a deadlock that waits for a timer. A window
+ * without such an event looks precise, but is too fast. */
+static double rare_event_ns(const struct world *world, const struct length_window *window) {
+    return fmax(deadlock_ns(world), rarest_gap_ns(world, window));
+}
+
+/* The length that a window needs for its transactions. Little's law gives the mean response time. */
+static double needed_ns(const struct world *world, const struct length_window *window) {
+    double ended = MAX(window->ended, 1);
+    double for_count_ns = ENDED_MIN * window->times.window / ended;
+    double for_responses_ns = RESPONSES_MIN * window->times.in_system / ended;
+    double for_slowest_ns = SLOWEST_MIN * fmax(think_ns(world, window), rare_event_ns(world, window));
+    return fmax(fmax(for_count_ns, for_responses_ns), for_slowest_ns);
+}
+
+static double edge_error(const struct world *world, const struct length_window *window) {
+    bool has_all_responses = world->tally.gave_up == 0;
+    return has_all_responses ? length_edge_error(window->times, /*runs=*/1) : 0;
+}
+
+static bool shows_p99(const struct length_window *window) {
+    return length_shows_percentile(window->p99_ns, window->warmup_ns, window->times.window);
+}
+
+static bool is_long_enough(const struct world *world, const struct length_window *window) {
+    bool have_all_started = window->warmup_ns >= (double)world->spec->system.start_within_ns;
+    if (!have_all_started || window->times.window < needed_ns(world, window)) {
+        return false;
+    }
+    return edge_error(world, window) <= EDGE_ERROR_MAX && slices_fluctuation(window->slices) <= FLUCTUATION_MAX;
+}
+
+/* The longest time that a transaction has spent in the system, whether it has ended or not. */
+static int64_t longest_ns(const struct world *world) {
+    int64_t longest = MAX(world->result->response.max_ns, world->result->rollback_response.max_ns);
+    for (size_t i = 0; i < world->actors.count; i++) {
+        const struct actor *actor = world->actors.items[i];
+        if (actor->live) {
+            longest = MAX(longest, world->agenda.now_ns - actor->submitted_ns);
+        }
+    }
+    return longest;
+}
+
+/* Programs may compare the counts of usual windows, so a run keeps that window if it can. Other windows must meet higher
+ * demands. A shortened run could miss a rare slow transaction, and so must meet the highest. */
+static bool may_replace_usual(const struct world *world, const struct length_window *window) {
+    if (!window->is_early) {
+        return work_done(world) >= WORK_MIN && shows_p99(window);
+    }
+    bool has_slow_txn = RESPONSES_MIN * (double)longest_ns(world) > window->times.window;
+    return work_done(world) >= 2 * WORK_MIN && !has_slow_txn &&
+           slices_throughput_error(window->slices) <= PRECISE_ERROR;
+}
+
+/* An overload is certain if the backlog has grown far more than chance explains, and the response times grow with it.
+ * A system that is still filling with slow transactions has such a backlog too. But its throughput rises, or its
+ * response times do not. */
+static bool is_overloaded(const struct world *world, const struct length_window *window) {
+    const double share_min = 0.05; /* of the arrivals */
+    const double deviations_min = 10;
+    double backlog = (double)(world->tally.live - world->tally.live_before);
+    double arrivals = backlog + window->ended;
+    bool is_large = backlog > share_min * arrivals && backlog * backlog > deviations_min * deviations_min * arrivals;
+    bool has_seen_rare_events = window->times.window > RESPONSES_MIN * rare_event_ns(world, window);
+    if (!demand_of(world->spec).is_open || !is_large || (window->is_early && !has_seen_rare_events)) {
+        return false;
+    }
+
+    const struct run_sample *half = &window->slices->items[(window->slices->count - 1) / 2];
+    const struct run_sample *all = &window->slices->items[window->slices->count - 1];
+    double first_commits = (double)half->commits;
+    double second_commits = (double)(all->commits - half->commits);
+    double first_response_ns = half->response_sum_ns / MAX(first_commits, 1);
+    double second_response_ns = (all->response_sum_ns - half->response_sum_ns) / MAX(second_commits, 1);
+    bool slows_down = second_response_ns > 1.25 * first_response_ns && second_commits < 1.1 * first_commits;
+
+    /* The throughput of a shortened run must still be a good estimate of the capacity. */
+    return slows_down && (!window->is_early || window->ended >= ENDED_MIN);
+}
+
+/* Whether some transactions abort again and again, and outlast the window. Their retries take much work, and the point
+ * is marked anyway. A run that has done little work in its usual window goes on, unless that is hopeless. */
+static bool is_starving(const struct world *world, const struct length_window *window) {
+    if (window->is_early || window->aborts <= window->ended || work_done(world) < WORK_MIN) {
+        return false;
+    }
+    bool is_marked = !shows_p99(window) || edge_error(world, window) > LENGTH_MARKED_EDGE_ERROR;
+    bool is_hopeless = needed_ns(world, window) > affordable_ns(world);
+    return is_marked && (window->is_usual || is_hopeless);
+}
+
+/* ---- The next window ---- */
+
+/* The windows before the usual one end at the usual warm-up, divided by a power of GROWTH. */
+static int64_t early_end_ns(const struct run_spec *spec, int64_t after_ns) {
+    int64_t end_ns = spec->warmup_ns;
+    while (end_ns / GROWTH > after_ns) {
+        end_ns /= GROWTH;
+    }
+    return end_ns;
+}
+
+int64_t length_first_window_ns(const struct run_spec *spec) { return early_end_ns(spec, FIRST_WINDOW_NS); }
+
+static bool can_afford_usual(const struct world *world) {
+    const struct run_spec *spec = world->spec;
+    return world->agenda.now_ns <= spec->warmup_ns &&
+           affordable_ns(world) >= (double)(spec->warmup_ns + spec->duration_ns);
+}
+
+/* A further window is worth its work only if it is longer than its warm-up. */
+static bool has_room_after(const struct world *world, int64_t end_ns) {
+    return affordable_ns(world) > 2.5 * (double)end_ns;
+}
+
+static int64_t next_end_ns(const struct world *world) {
+    const struct run_spec *spec = world->spec;
+    int64_t now_ns = world->agenda.now_ns;
+    int64_t end_ns = now_ns < spec->warmup_ns ? early_end_ns(spec, now_ns) : GROWTH * now_ns;
+    if (can_afford_usual(world)) {
+        return now_ns == spec->warmup_ns ? now_ns + spec->duration_ns : end_ns;
+    }
+
+    /* The last window gets all remaining work. */
+    return has_room_after(world, end_ns) ? end_ns : (int64_t)affordable_ns(world);
+}
+
+int64_t length_next_window_ns(struct world *world, const struct run_samples *slices) {
+    struct length_window window = window_of(world, slices);
+    bool has_stopped = !window.is_early && !agenda_any(&world->agenda);
+    if (has_stopped || is_overloaded(world, &window) || is_starving(world, &window)) {
+        return 0;
+    }
+
+    if (!can_afford_usual(world)) {
+        if (is_long_enough(world, &window) && (window.is_usual || may_replace_usual(world, &window))) {
+            return 0;
+        }
+        if (!has_room_after(world, world->agenda.now_ns)) {
+            world->result->may_miss_rare_events = rare_event_ns(world, &window) >= window.times.window;
+            return 0;
+        }
+    }
+    return next_end_ns(world) - world->agenda.now_ns;
+}
