@@ -15,7 +15,7 @@ bool planner_objective_parse(const char *words, size_t position, struct objectiv
     metrics_all(&columns);
     bool is_column = objective->of.type[0] == '\0' && objective->of.metric < columns;
     objective->slot = is_column ? objective->of.metric : columns + position;
-    if (objective->slot >= PLAN_METRICS_MAX) {
+    if (objective->slot >= PLAN_SECONDS_SLOT) {
         text_add(error, "`%s': there are too many objectives", words);
         objective_free(objective);
         return false;

@@ -197,7 +197,7 @@ void plan_summarize(const struct plan *plan, const struct run_spec *spec, const 
                     struct probe_outcome *outcome) {
     size_t count;
     const struct metric *metrics = metrics_all(&count);
-    CHECK(count <= PLAN_METRICS_MAX);
+    CHECK(count <= PLAN_SECONDS_SLOT);
 
     outcome->end = end_of(result);
     if (outcome->end == PROBE_OK) {
@@ -216,6 +216,7 @@ void plan_summarize(const struct plan *plan, const struct run_spec *spec, const 
         const struct objective *objective = &plan->request->objectives[i];
         outcome->metrics[objective->slot] = metric_name_value(&objective->of, spec, result);
     }
+    outcome->metrics[PLAN_SECONDS_SLOT] = result->sim_seconds;
 
     if (result->hotspots != NULL) {
         outcome->hotspots = *result->hotspots;
