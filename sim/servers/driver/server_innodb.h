@@ -13,7 +13,7 @@
 
 enum { SERVER_STALE_PROBES = 8 }; /* after this many failed probes in a row, the list counts as frozen */
 
-/* Begins the transaction that probes need. It has no snapshot, so it does not hold the purge back. */
+/* Begins the transaction that probes need. At READ UNCOMMITTED it has no snapshot, so the purge goes on. */
 bool server_innodb_begin(struct server_link *link);
 /* Adds a query that returns SERVER_FRESH_MARK if the list is fresh, and otherwise no row. */
 void server_innodb_add_probe(struct text *sql);
