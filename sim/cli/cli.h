@@ -149,8 +149,6 @@ int64_t cli_workers(const struct cli_config *config, const char *text);
 void cli_find_configs(struct cli_config *config, bool uses_server);
 /* Returns the last of `sets` with this key, or NULL. */
 const char *cli_setting(const struct cli_config *config, const char *key);
-/* Call it after the command has succeeded. For SQL without a config, it prints that the costs are assumed. */
-void cli_note_costs(const struct cli_config *config);
 struct experiment_request cli_request(const struct cli_config *config);
 /* Adds the start of a replay command: `ccsim run` with the configs, --set and --seed. */
 void cli_add_run(const struct cli_config *config, struct text *out);

@@ -13,7 +13,6 @@
 #include "sim/core/base/text/spelling.h"
 #include "sim/experiments/config/short_key.h"
 #include "sim/experiments/run/runner.h"
-#include "sim/experiments/sweep/sweep_sql.h"
 
 const char *cli_require_name(const char *command, const char *what, const char *text) {
     if (text[0] == '\0') {
@@ -306,14 +305,6 @@ void cli_find_configs(struct cli_config *config, bool uses_server) {
 }
 
 /* --- the experiment --- */
-
-void cli_note_costs(const struct cli_config *config) {
-    struct experiment_request request = cli_request(config);
-    if (!config->uses_server && sweep_sql_is_alone(&request)) {
-        fflush(stdout);
-        fputs("ccsim: note: the costs are defaults. `ccsim run --dry-run' shows them\n", stderr);
-    }
-}
 
 /* A command may load its configs several times. The same notes are printed once. */
 static void print_notes(const char *lines) {

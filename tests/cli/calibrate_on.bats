@@ -31,14 +31,14 @@ within() { awk -F, -v most="$1" 'NR > 1 { n += (100 * ($5 / $4 - 1)) ^ 2 <= most
     commits $'SELECT * FROM lamp;\n\\sleep 4 ms' 1990 2010 'cpu_resume = 3ms'
 }
 
-@test "waiters have an assumed cost only without a config" {
+@test "waiters have an assumed cost unless a config sets a cost" {
     lamp 'UPDATE lamp SET n = n + 1;'
     "$ccsim" run app.sql --dry-run --set 'algorithm=postgres mysql' >config
     [ "$(sed -n '/^\[postgres\]/,/^$/s/^cost.cpu_waiter *= //p' config)" = 5us ]
     [ "$(sed -n '/^\[postgres\]/,/^$/s/^cost.cpu_resume *= //p' config)" = 100us ]
     [ "$(sed -n '/^\[mysql\]/,/^$/s/^cost.\(cpu_waiter\|deadlock\) *= //p' config | xargs)" = 'lognormal(100us, 0.5) 1us' ]
     "$ccsim" run app.sql --dry-run --set cost.cpu_waiter=2us | absent '^cost.cpu_waiter'
-    printf '[experiment]\nalgorithm = mysql\n[system]\nterminals = 1\n' >own.ini
+    printf '[experiment]\nalgorithm = mysql\n[system]\nterminals = 1\n[cost]\ncpu_access = 1us\n' >own.ini
     "$ccsim" run app.sql own.ini --dry-run >config
     absent '^cost.cpu_waiter' config
     grep 'deadlock.*900us' config

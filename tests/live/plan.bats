@@ -8,7 +8,7 @@ plan() { "$ccsim" plan "$@" --on "$url" -q --vary system.terminals --to 1 --sear
 
 @test "the server confirms a simulated answer, and the report draws its runs" {
     counter app.sql
-    printf '[experiment]\nalgorithm = postgres\nwarmup = 0\nduration = 1s\n' >costs.ini
+    printf '[experiment]\nalgorithm = postgres\nwarmup = 0\nduration = 1s\ncalibrate = no\n' >costs.ini
     plan costs.ini app.sql --slo 'add.commits >= 0' --require met --json -o out >answer
     jq -e '.confirmed and .value == 1 and .server.predicted == 1 and (.server.runs[-1] | .check and .met)' answer
     jq .server answer | jq -nr --arg heading 'plan: server' --rawfile page "$root/docs/reference/json.md" -f "$root/tests/cli/json_shape.jq" |

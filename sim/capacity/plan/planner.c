@@ -15,6 +15,7 @@
 #include "sim/capacity/plan/show/plan_json.h"
 #include "sim/capacity/plan/show/plan_report.h"
 #include "sim/core/base/text/terminal.h"
+#include "sim/experiments/sweep/sweep_cost.h"
 
 static enum exit_code exit_code(const struct plan *plan) {
     if (plan->broken) {
@@ -122,6 +123,9 @@ enum exit_code planner_run(const struct planner_request *request) {
     if (plan_load(&plan, &experiments)) {
         plan_choose_sweep(&plan);
         end = search_and_print(&plan, &experiments);
+    }
+    if (end == EXIT_CODE_DONE) {
+        sweep_cost_print_note(experiments.requested);
     }
 
     plan_experiments_free(&experiments);

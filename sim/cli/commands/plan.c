@@ -12,7 +12,6 @@
 #include "sim/core/base/memory.h"
 #include "sim/core/base/text/text.h"
 #include "sim/core/cc/cc.h"
-#include "sim/experiments/sweep/sweep_sql.h"
 #include "sim/servers/measure/server_experiment.h"
 #include "sim/servers/measure/server_measure.h"
 #include "sim/servers/target/server_target.h"
@@ -257,9 +256,7 @@ static enum exit_code calibrate_and_plan(struct planner_request request, const s
 
     /* A watch is a metric that only a server measures, so an objective about one cannot be simulated. */
     bool simulates = !request.skips_simulation && !planner_watches(&request);
-    /* SQL without a config has only default costs. */
-    bool needs_costs = sweep_sql_is_alone(request.experiment) || facts->calibrates;
-    if (simulates && needs_costs) {
+    if (simulates && facts->calibrates) {
         struct probe_calibration_order order = {.target = target,
                                                 .experiment = *request.experiment,
                                                 .folder = request.folder != NULL ? request.folder : folder.bytes,
@@ -409,9 +406,6 @@ int cli_plan(int argc, char **argv) {
         objective_free(&arguments.objectives.items[i]);
     }
     vector_free(&arguments.objectives);
-    if (end == EXIT_CODE_DONE) {
-        cli_note_costs(&arguments.config);
-    }
     cli_config_free(&arguments.config);
     return end;
 }

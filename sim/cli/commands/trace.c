@@ -18,6 +18,7 @@
 #include "sim/experiments/run/runner.h"
 #include "sim/experiments/stats/pilot.h"
 #include "sim/experiments/sweep/experiment.h"
+#include "sim/experiments/sweep/sweep_cost.h"
 #include "sim/experiments/sweep/sweep_sql.h"
 #include "sim/system/jsonout.h"
 #include "sim/system/outfile.h"
@@ -356,11 +357,11 @@ int cli_trace(int argc, char **argv) {
         end = trace_point(experiment, &arguments, text_string(&replay_command));
     }
 
+    if (end == EXIT_CODE_DONE) {
+        sweep_cost_print_note(experiment);
+    }
     experiment_free(experiment);
     text_free(&arguments.changes);
-    if (end == EXIT_CODE_DONE) {
-        cli_note_costs(&arguments.config);
-    }
     cli_config_free(&arguments.config);
     return end;
 }

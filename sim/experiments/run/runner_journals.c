@@ -9,6 +9,7 @@
 #include "sim/experiments/results/revision.h"
 #include "sim/experiments/run/runner_private.h"
 #include "sim/experiments/stats/metrics.h"
+#include "sim/experiments/sweep/sweep_cost.h"
 
 static void report_unread_journals(const struct runner *runner) {
     const struct journal *own = &runner->journal;
@@ -162,12 +163,18 @@ static bool take_outcome(struct runner *runner, const struct journal_entry *entr
 
 static const char *revision_shown(const char *revision) { return revision[0] != '\0' ? revision : "0"; }
 
-static void count_unusable(struct runner_stored *stored, const char *path, const char *revision, const char *wanted) {
-    if (stored->unusable == 0 && strcmp(revision, wanted) == 0) {
-        text_add(&stored->reason, "the stored columns do not fit");
-    } else if (stored->unusable == 0) {
-        text_add(&stored->reason, "the stored revision is %s, and this build has %s", revision_shown(revision),
+static void add_reason(const char *revision, const char *wanted, struct text *out) {
+    if (strcmp(revision, wanted) == 0) {
+        text_add(out, "the stored columns do not fit");
+    } else {
+        text_add(out, "the stored revision is %s, and this build has %s", revision_shown(revision),
                  revision_shown(wanted));
+    }
+}
+
+static void count_unusable(struct runner_stored *stored, const char *path, const char *reason) {
+    if (stored->unusable == 0) {
+        text_add(&stored->reason, "%s", reason);
     }
     stored->unusable++;
 
@@ -213,7 +220,9 @@ static const struct journal *find_usable(struct runner *runner, size_t point, ui
     }
 
     if (source != NULL) {
-        count_unusable(&runner->stored, source->path, text_string(&entry->revision), revision_of(runner, point));
+        SCOPED_TEXT(reason);
+        add_reason(text_string(&entry->revision), revision_of(runner, point), &reason);
+        count_unusable(&runner->stored, source->path, reason.bytes);
     }
     return NULL;
 }
@@ -231,6 +240,23 @@ bool runner_find(struct runner *runner, size_t point, uint64_t key, struct text 
         return runner_keep(runner, point, key, found->bytes, found->length);
     }
     return true;
+}
+
+void runner_count_unassumed(struct runner *runner, size_t point, uint64_t replication) {
+    if (!runner->facts->assumes_costs) {
+        return;
+    }
+
+    uint64_t key = sweep_cost_unassumed_key(runner->experiment, point, replication);
+    struct journal_entry entry = {0};
+    for (size_t i = 0; i <= runner->others.count; i++) {
+        const struct journal *journal = i == 0 ? &runner->journal : &runner->others.items[i - 1];
+        if (journal_find(journal, key, /* skip */ 0, &entry)) {
+            count_unusable(&runner->stored, journal->path, "SQL gets the assumed costs unless a config sets a cost");
+            break;
+        }
+    }
+    journal_entry_free(&entry);
 }
 
 void runner_report_stored(const struct runner *runner) {

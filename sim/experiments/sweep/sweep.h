@@ -22,6 +22,7 @@ struct setting {
     char *section, *key, *value;
     struct place place;
     struct ini_pieces pieces; /* where the value is in its file; empty for --set */
+    bool is_assumed;          /* it is one of the assumed costs of SQL */
 };
 
 struct sweep_section {
@@ -89,7 +90,8 @@ struct experiment {
     bool statement_failed; /* in a trial run of the SQL */
     bool is_on_server;     /* as in the request */
     bool is_preset;        /* the user named only a workload, and not the config */
-    bool assumes_costs;    /* the command line has SQL files and no config, so the default costs apply */
+    bool is_sql_alone;     /* the command line has SQL files and no config */
+    bool assumes_costs;    /* see sweep_cost.h */
     bool (*explain_algorithm)(const char *word, struct text *out); /* from the request */
     struct mistakes mistakes;
     struct mistakes notes; /* notes on valid input that the user may have meant differently */
@@ -261,6 +263,8 @@ const struct axis *sweep_find_axis(const struct experiment *experiment, const ch
 /* --- sweep_point.c: candidates and points --- */
 
 void sweep_make_candidates(struct experiment *experiment);
+/* Gives each of the candidate's options in this area its setting or its default. */
+void sweep_fill_area(const struct experiment *experiment, struct candidate *candidate, enum area area);
 /* Returns true if the axis applies to the candidate's algorithm. */
 bool sweep_axis_holds(const struct experiment *experiment, const struct axis *axis, const struct candidate *candidate);
 /* Returns the setting of a full key in the candidate's variant or algorithm section, or NULL. */

@@ -104,7 +104,7 @@ static void set_method(struct experiment *experiment, const char *base, const ch
 
     /* A generated config has three replications. Three pairs of runs give a wide interval, so use five. */
     const struct setting *replications = sweep_find(experiment, "experiment", "replications");
-    bool is_config_generated = experiment->assumes_costs || sweep_find(experiment, "experiment", "fitted_to") != NULL;
+    bool is_config_generated = experiment->is_sql_alone || sweep_find(experiment, "experiment", "fitted_to") != NULL;
     bool is_from_config = replications != NULL && sweep_is_in_file(experiment, replications->place);
     if (is_config_generated && is_from_config && strcmp(replications->value, "3") == 0) {
         sweep_put(experiment, "experiment", "replications", "5", sweep_default_place());

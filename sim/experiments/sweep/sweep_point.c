@@ -12,6 +12,7 @@
 #include "sim/experiments/config/short_key.h"
 #include "sim/experiments/csv/rows.h"
 #include "sim/experiments/sweep/sweep.h"
+#include "sim/experiments/sweep/sweep_cost.h"
 #include "sim/experiments/sweep/sweep_sql.h"
 
 static const enum area run_areas[] = {AREA_SYSTEM, AREA_COST, AREA_RESTART, AREA_SITES, AREA_WORKLOAD, AREA_ALGORITHM};
@@ -208,7 +209,7 @@ static bool has_round_trip(const struct experiment *experiment, const struct can
 const char *sweep_own_default(const struct experiment *experiment, const struct candidate *candidate,
                               const struct option *option) {
     if (experiment->assumes_costs) {
-        const char *assumed = sweep_sql_assumed_cost(candidate->ops, option);
+        const char *assumed = sweep_cost_of_engine(candidate->ops, option);
         if (assumed != NULL) {
             return assumed;
         }
@@ -233,7 +234,7 @@ const char *sweep_own_default(const struct experiment *experiment, const struct 
     return NULL;
 }
 
-static void fill_area(const struct experiment *experiment, struct candidate *candidate, enum area area) {
+void sweep_fill_area(const struct experiment *experiment, struct candidate *candidate, enum area area) {
     const struct option_table *options = catalog_options(area, candidate->ops, experiment->workload);
     if (options == NULL) {
         return;
@@ -275,7 +276,7 @@ static void fill_candidate(const struct experiment *experiment, struct candidate
     };
 
     for (size_t i = 0; i < RUN_AREAS; i++) {
-        fill_area(experiment, candidate, run_areas[i]);
+        sweep_fill_area(experiment, candidate, run_areas[i]);
     }
 }
 

@@ -6,6 +6,7 @@
 #include "sim/core/base/memory.h"
 #include "sim/experiments/config/ini.h"
 #include "sim/experiments/sweep/sweep.h"
+#include "sim/experiments/sweep/sweep_cost.h"
 #include "sim/experiments/sweep/sweep_sql.h"
 
 enum { SUGGESTION_BYTES = 160, KEY_BYTES = 200 };
@@ -42,6 +43,7 @@ struct setting *sweep_put(struct experiment *experiment, const char *section, co
         replace(&setting->value, value);
         setting->place = place;
         setting->pieces.count = 0;
+        setting->is_assumed = false;
         return setting;
     }
 
@@ -469,6 +471,7 @@ void sweep_read(struct experiment *experiment, const struct experiment_request *
     /* --set is applied in passes, because the workload, its SQL and the algorithms decide which other keys exist. */
     sweep_take_sets(experiment, request, PASS_WORKLOAD);
     sweep_choose_workload(experiment, workload);
+    sweep_cost_assume(experiment, request);
     if (sweep_sql_is_used(experiment)) { /* a key of these sections can be set or swept without their header */
         add_section(experiment, "variables", sweep_default_place());
         add_section(experiment, "weights", sweep_default_place());

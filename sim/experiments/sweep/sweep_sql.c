@@ -5,46 +5,11 @@
 #include "sim/experiments/preload/preload.h"
 #include "sim/sql/host/sql_host.h"
 
-#define DEFAULT_COSTS                                                                                            \
-    "8 CPUs, 0.2 ms for a round trip, 1 ms for a log flush, and CPU times of 30 us for a statement, 1 us for a " \
-    "row and 10 us for a write"
-#define CONTENTION_COSTS                                                                                               \
-    "Each waiter adds 5 us to a write in PostgreSQL and 1 us in InnoDB. In both, resuming after a wait takes 100 us. " \
-    "A deadlock takes 100 us in MySQL"
 #define DEFAULT_RUNS                                       \
     "[sweep]\nsystem.terminals = 1, 2, 4, 8, 16, 32, 64\n" \
     "[experiment]\nwarmup = 1s\nduration = 5s\nrun_length = auto\nreplications = 3\ncertify = yes\n"
 
-static const char default_config[] = "; The costs are assumed: " DEFAULT_COSTS ". " CONTENTION_COSTS ".\n"
-                                     "[system]\ncpus = 8\n"
-                                     "[cost]\nround_trip = 0.2ms\nlog_force = 1ms\ncpu_statement = exp(30us)\n"
-                                     "cpu_access = 1us\ncpu_write = 10us\n" DEFAULT_RUNS;
-
-const char *sweep_sql_default_config(void) { return default_config; }
-const char *sweep_sql_default_costs(void) { return DEFAULT_COSTS; }
 const char *sweep_sql_default_runs(void) { return DEFAULT_RUNS; }
-
-const char *sweep_sql_assumed_cost(const struct cc_ops *algorithm, const struct option *cost) {
-    static const struct {
-        const char *family, *cost, *value;
-    } assumed[] = {{"postgres", "cpu_waiter", "5us"},
-                   {"innodb", "cpu_waiter", "1us"},
-                   {"mysql", "cpu_waiter", "1us"},
-                   {"mariadb", "cpu_waiter", "1us"},
-                   {"postgres", "cpu_resume", "100us"},
-                   {"innodb", "cpu_resume", "100us"},
-                   {"mysql", "cpu_resume", "100us"},
-                   {"mariadb", "cpu_resume", "100us"},
-                   {"mysql", "deadlock", "lognormal(100us, 0.5)"}};
-
-    for (size_t i = 0; i < sizeof assumed / sizeof *assumed; i++) {
-        bool is_of_family = strncmp(algorithm->name, assumed[i].family, strlen(assumed[i].family)) == 0;
-        if (is_of_family && cost == option_find(&cost_options, assumed[i].cost)) {
-            return assumed[i].value;
-        }
-    }
-    return NULL;
-}
 
 /* The files are read before the config has chosen its workload, so this cannot use experiment->workload. */
 static const struct workload_files *files(void) { return &workload_find("sql")->files; }
@@ -72,7 +37,7 @@ void sweep_sql_config(const struct experiment_request *request, size_t source, s
         for (size_t i = 0; i < request->file_count; i++) {
             files()->add(sql, request->files[i], &ignored);
         }
-        text_add(out, "%salgorithm = %s\n", default_config,
+        text_add(out, "%salgorithm = %s\n", DEFAULT_RUNS,
                  sql_host_algorithm(sql_script_dialect(text_string(&sql->text), sql->text.length)));
         files()->discard(sql);
         mem_free(sql);
@@ -233,7 +198,7 @@ void sweep_sql_read(struct experiment *experiment, const struct experiment_reque
             text_add(&experiment->sql->arguments, " %s", request->files[i]);
         }
     }
-    experiment->assumes_costs = sweep_sql_is_alone(request);
+    experiment->is_sql_alone = sweep_sql_is_alone(request);
 }
 
 /* ---- Variants with their own files ---- */

@@ -7,19 +7,14 @@
 
 /* Whether a file of the command line is SQL and no config. */
 bool sweep_sql_is_file(const char *name);
-/* Whether the request has SQL files and no config, so that the default costs apply. */
+/* Whether the request has SQL files and no config, so that the default runs apply. */
 bool sweep_sql_is_alone(const struct experiment_request *request);
 bool sweep_sql_is_used(const struct experiment *experiment);
 /* Whether the SQL comes from files, and not from a section [sql]. */
 bool sweep_sql_needs_files(const struct experiment *experiment);
 
-/* The config with the default costs, and these costs in words. The config ends in [experiment], without an algorithm. */
-const char *sweep_sql_default_config(void);
-const char *sweep_sql_default_costs(void);
-/* The end of that config: the sweep and the length of the runs. */
+/* The sweep and the length of the runs for SQL without a config. The text ends in [experiment], without an algorithm. */
 const char *sweep_sql_default_runs(void);
-/* The value that SQL without a config assumes for a cost of this algorithm, or NULL. */
-const char *sweep_sql_assumed_cost(const struct cc_ops *algorithm, const struct option *cost);
 /* Adds a path to a value of workload.file, in which a backslash protects a blank. */
 void sweep_sql_add_path(const char *path, struct text *out);
 /* Adds the config that the request's SQL file number `source` stands for. */

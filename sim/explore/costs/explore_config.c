@@ -4,6 +4,7 @@
 
 #include "sim/core/cc/cc.h"
 #include "sim/core/exec/spec/geography.h"
+#include "sim/experiments/sweep/sweep_cost.h"
 #include "sim/experiments/sweep/sweep_sql.h"
 #include "sim/explore/cure/explore_level.h"
 
@@ -80,18 +81,24 @@ bool explore_config_load(struct explore_config *config, const struct explore_inp
     config->options = explore_level_options(input, /* level: unchanged */ NULL);
     SCOPED_TEXT(defaults);
     SCOPED_TEXT(problem);
-    if (file != NULL) {
-        text_add(&config->sentence, "The costs are those of %s.", name);
-    } else {
+    bool has_config = file != NULL;
+    if (!has_config) {
         file = "the default costs"; /* only a name for messages: the config's text is `defaults` */
-        text_add(&defaults, "%salgorithm = %s\n[workload]\nname = idle\n", sweep_sql_default_config(),
+        text_add(&defaults, "[experiment]\nalgorithm = %s\n[system]\nterminals = 1\n[workload]\nname = idle\n",
                  input->algorithm->name);
-        text_add(&config->sentence, "Assumed costs: %s. --costs CONFIG uses your own.", sweep_sql_default_costs());
     }
 
-    struct experiment *experiment =
-        experiment_load(&(struct experiment_request){.files = &file, .file_count = 1, .text = defaults.bytes}, error);
+    struct experiment_request request = {
+        .files = &file, .file_count = 1, .text = defaults.bytes, .gives_costs_to_sql = true};
+    struct experiment *experiment = experiment_load(&request, error);
     if (experiment != NULL) {
+        if (!has_config) {
+            text_add(&config->sentence, "Assumed costs: %s. --costs CONFIG uses your own.", sweep_cost_words());
+        } else if (experiment_facts(experiment)->assumes_costs) {
+            text_add(&config->sentence, "The costs are assumed, because %s sets none.", name);
+        } else {
+            text_add(&config->sentence, "The costs are those of %s.", name);
+        }
         take_costs(config, experiment, input->algorithm, &problem);
         experiment_free(experiment);
     }
