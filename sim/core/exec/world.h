@@ -8,6 +8,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+#include "sim/core/base/id_map.h"
 #include "sim/core/base/inline.h"
 #include "sim/core/cc/cc.h"
 #include "sim/core/certifier/certifier.h"
@@ -78,6 +79,7 @@ struct world {
     uint64_t digest;
     struct ahead ahead;
     struct waits waits;
+    struct id_map row_waiters; /* row_waiters.h */
 
     int64_t timer_due_ns[TIMER_COUNT]; /* the algorithm's timers; INT64_MAX: not set */
 
