@@ -47,6 +47,7 @@ void certifier_free(struct certifier *certifier) {
     }
 
     graph_free(&certifier->graph);
+    id_map_free(&certifier->active_by_id);
     vector_free(&certifier->cycle.edges);
     vector_free(&certifier->strays);
     for (size_t i = 0; i < certifier->tables.count; i++) {
@@ -88,6 +89,21 @@ static inline void join_active(struct certifier *certifier, struct node *node, u
     node->begin_ns = *certifier->now_ns;
     node_list_append(&certifier->active, node);
     certifier->latest_id = id;
+    if (certifier->has_active_by_id) {
+        id_map_find_or_add(&certifier->active_by_id, id)->item = node;
+    }
+}
+
+struct node *certifier_find_active(struct certifier *certifier, uint64_t id) {
+    if (!certifier->has_active_by_id) {
+        certifier->has_active_by_id = true;
+        for (struct node *node = certifier->active.first; node != NULL; node = node->next) {
+            id_map_find_or_add(&certifier->active_by_id, node->id)->item = node;
+        }
+    }
+
+    const struct id_entry *entry = id_map_find(&certifier->active_by_id, id);
+    return entry != NULL ? entry->item : NULL;
 }
 
 struct node *certifier_begin(struct certifier *certifier, uint64_t id) {
@@ -183,7 +199,7 @@ void certifier_set_aside(struct certifier *certifier, struct node *txn) {
 /* Records a dirty read in the reader and the writer, so that it can be judged when the writer ends. Returns false if
  * the writer is not another running attempt. */
 static bool note_dirty(struct certifier *certifier, struct node *txn, uint64_t writer_id) {
-    struct node *writer = find_in(&certifier->active, writer_id);
+    struct node *writer = certifier_find_active(certifier, writer_id);
     if (writer == NULL || writer->id == txn->id) {
         return false;
     }
@@ -445,7 +461,7 @@ void certifier_install(struct certifier *certifier, struct node *txn, const stru
 }
 
 void certifier_overwrite(struct certifier *certifier, struct node *txn, uint64_t writer) {
-    struct node *beneath = find_in(&certifier->active, writer);
+    struct node *beneath = certifier_find_active(certifier, writer);
     txn = node_whole(txn);
     CHECK(txn->installs.count > 0);
     if (beneath != NULL && beneath != txn) {

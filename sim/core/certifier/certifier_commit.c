@@ -194,6 +194,14 @@ static void settle(struct certifier *certifier, struct node *reader, struct read
     }
 }
 
+static struct node *find_in(const struct node_list *list, uint64_t id) {
+    struct node *node = list->last;
+    while (node != NULL && node->id != id) {
+        node = node->previous;
+    }
+    return node;
+}
+
 static struct node *committed_since(const struct certifier *certifier, uint64_t seq, uint64_t id) {
     struct node *node = certifier->graph.committed.last;
     while (node != NULL && node->seq > seq && node->id != id) {
@@ -213,7 +221,7 @@ static __attribute__((noinline)) void resolve_dirty(struct certifier *certifier,
             continue;
         }
 
-        struct node *writer = find_in(&certifier->active, access->writer);
+        struct node *writer = certifier_find_active(certifier, access->writer);
         if (writer != NULL) {
             struct waiting_reader waiting = {.node = node, .access = i};
             vector_push(&writer->waiting, waiting);
@@ -591,13 +599,20 @@ static __attribute__((noinline)) void judge(struct certifier *certifier, struct 
     }
 }
 
+static inline void remove_active(struct certifier *certifier, struct node *txn) {
+    node_list_remove(&certifier->active, txn);
+    certifier->active_count--;
+    if (certifier->has_active_by_id) {
+        id_map_remove(&certifier->active_by_id, id_map_find(&certifier->active_by_id, txn->id));
+    }
+}
+
 void certifier_commit(struct certifier *certifier, struct node *txn) {
     if (certifier->record != NULL) {
         recording_line(certifier, "c %" PRIu64, txn->id);
     }
 
-    node_list_remove(&certifier->active, txn);
-    certifier->active_count--;
+    remove_active(certifier, txn);
     certifier->counts.commits++;
     txn->seq = ++certifier->seq;
     txn->end_ns = *certifier->now_ns;
@@ -638,8 +653,7 @@ static void leave_active(struct certifier *certifier, struct node *txn) {
     if (certifier->record != NULL) {
         recording_line(certifier, "a %" PRIu64, txn->id);
     }
-    node_list_remove(&certifier->active, txn);
-    certifier->active_count--;
+    remove_active(certifier, txn);
     if (certifier->distributed) {
         certifier_free_branches(certifier, txn);
     }

@@ -2,6 +2,7 @@
 #ifndef CCSIM_CORE_CERTIFIER_CERTIFIER_PRIVATE_H
 #define CCSIM_CORE_CERTIFIER_CERTIFIER_PRIVATE_H
 
+#include "sim/core/base/id_map.h"
 #include "sim/core/certifier/certifier_sites.h"
 #include "sim/core/certifier/cycle.h"
 #include "sim/core/certifier/graph.h"
@@ -29,6 +30,8 @@ struct certifier {
     uint64_t refused_begin_seq; /* the smallest begin_seq in `refused` */
     uint64_t latest_id;         /* the id of the attempt that began last */
     size_t active_count;
+    bool has_active_by_id;      /* set by the first certifier_find_active, so that other runs do not pay for the map */
+    struct id_map active_by_id; /* the nodes of `active` */
     struct certifier_counts counts;
     bool last_search_found; /* the latest search found a cycle */
     struct cycle cycle;
@@ -49,13 +52,9 @@ struct certifier {
     struct witness real_time_witness;
 };
 
-static inline struct node *find_in(const struct node_list *list, uint64_t id) {
-    struct node *node = list->last;
-    while (node != NULL && node->id != id) {
-        node = node->previous;
-    }
-    return node;
-}
+/* ---- certifier.c ---- */
+/* The running attempt with this id, or NULL. */
+struct node *certifier_find_active(struct certifier *certifier, uint64_t id);
 
 /* ---- shortcut.c ---- */
 /* Whether the committing node is known to have no outgoing edge and to respect its snapshot. */
