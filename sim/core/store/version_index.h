@@ -24,7 +24,7 @@ struct sighting {
 struct sighting version_index_search(struct store *store, const struct table *table, int64_t key,
                                      struct version *newest, uint64_t stamp);
 
-/* `newest` is the row's newest version, and `stamp` is that of an open snapshot. Takes amortised logarithmic time, plus
+/* `newest` is the row's newest version, and `stamp` is at least store->purged. Takes amortised logarithmic time, plus
  * the number of uncommitted versions. */
 static inline struct sighting version_index_find(struct store *store, const struct table *table, int64_t key,
                                                  struct version *newest, uint64_t stamp) {

@@ -1,6 +1,9 @@
 #include "sim/core/kit/version/timestamped.h"
 
 #include "sim/core/kit/version/snapshot.h"
+#include "sim/core/store/version_index.h"
+
+enum { FEW_HOPS = 128 }; /* a bisection costs about as much as this many hops */
 
 static uint64_t horizon(const struct cc *cc, const struct timestamped *history) {
     return cc->store->stamp - (history->commits.count - history->first);
@@ -49,3 +52,49 @@ void timestamped_publish(struct cc *cc, struct timestamped *history, struct txn 
 }
 
 void timestamped_stop(struct timestamped *history) { vector_free(&history->commits); }
+
+/* Walks down to the version that is visible at `ts`. Stops early at the oldest version, or after `passed_max` versions
+ * in all. */
+ALWAYS_INLINE struct sighting descend(struct sighting at, int64_t ts, uint32_t passed_max) {
+    while (at.passed < passed_max && !timestamped_is_visible(at.version, ts) && at.version->older != NULL) {
+        at = (struct sighting){.version = at.version->older, .above = at.version, .passed = at.passed + 1};
+    }
+    return at;
+}
+
+/* Finds the version that is visible at `ts`, but goes back no further than to the stamp of the latest purge. The store
+ * can search only by stamp. Stamps and timestamps have the same order along a chain, so this bisects the stamps. */
+static struct sighting bisect(struct store *store, const struct row *row, struct version *newest, int64_t ts) {
+    uint64_t low = store->purged;
+    uint64_t high = store->stamp;
+    while (low < high) {
+        uint64_t middle = high - (high - low) / 2;
+        struct sighting at = version_index_find(store, row->table, row->key, newest, middle);
+        if (timestamped_is_visible(at.version, ts)) {
+            low = middle;
+        } else {
+            high = middle - 1;
+        }
+    }
+    return version_index_find(store, row->table, row->key, newest, low);
+}
+
+struct version *timestamped_search(struct cc *cc, struct txn *txn, const struct row *row, struct version *newest,
+                                   int64_t ts) {
+    const uint32_t no_limit = UINT32_MAX;
+    const struct sighting top = {.version = newest};
+
+    /* A store that is out of order has no index of versions. */
+    struct sighting at = descend(top, ts, FEW_HOPS);
+    if (at.passed == FEW_HOPS && !cc->store->is_out_of_order) {
+        at = bisect(cc->store, row, newest, ts);
+    }
+    at = descend(at, ts, no_limit);
+    CHECK_SLOW(at.passed == descend(top, ts, no_limit).passed);
+
+    if (!timestamped_is_visible(at.version, ts)) {
+        CHECK(txn->family != NULL && txn->family->coordinator == NULL);
+    }
+    txn->work.hops += at.passed;
+    return at.version;
+}

@@ -44,6 +44,14 @@ void timestamped_publish(struct cc *cc, struct timestamped *history, struct txn 
 
 void timestamped_stop(struct timestamped *history);
 
+static inline bool timestamped_is_visible(const struct version *version, int64_t ts) {
+    return version->stamp != 0 && timestamped_of(version) <= ts;
+}
+
+/* timestamped_version for a row whose newest version is not visible. */
+struct version *timestamped_search(struct cc *cc, struct txn *txn, const struct row *row, struct version *newest,
+                                   int64_t ts);
+
 /* Returns the transaction's own version, or else the newest committed version at or below `ts`. Counts the skipped
  * versions as work. A branch of an aborted attempt may have lost its snapshot, and then gets the oldest version. */
 static inline struct version *timestamped_version(struct cc *cc, struct txn *txn, const struct row *row, int64_t ts) {
@@ -52,14 +60,10 @@ static inline struct version *timestamped_version(struct cc *cc, struct txn *txn
     }
 
     struct version *version = store_newest(cc->store, row->table, row->key, row->record);
-    for (; version->stamp == 0 || timestamped_of(version) > ts; version = version->older) {
-        if (version->older == NULL) {
-            CHECK(txn->family != NULL && txn->family->coordinator == NULL);
-            break;
-        }
-        txn->work.hops++;
+    if (timestamped_is_visible(version, ts)) {
+        return version;
     }
-    return version;
+    return timestamped_search(cc, txn, row, version, ts);
 }
 
 #endif
