@@ -29,6 +29,13 @@ static void every_wait_pays_for_its_search(void **state) {
     assert_int_equal(COUNT(cpu_detect, "2pl", "w1(y,1) r2(x) r2(y) w3(x,3) r4(x) c1 c2 c3 c4"), 1 + 2 + 3);
 }
 
+/* T2 and T3 each visit the queue of y. T1 then closes two cycles, and its third search finds none. */
+static void a_search_is_paid_again_after_each_victim(void **state) {
+    (void)state;
+    const char *two_cycles = "w1(y,1) r2(x) r3(x) r2(y) r3(y) w1(x,1) c1";
+    assert_int_equal(COUNT(cpu_detect, "2pl", two_cycles), (1 + 2) + (2 + 2 + 1));
+}
+
 static void a_statement_without_a_row_pays_one_access(void **state) {
     (void)state;
     static const char *const algorithms[] = {"2pl", "mgl", "mvcc-rc", "ssi", "occ", "to", "mvto"};
@@ -115,6 +122,7 @@ static void corrections_concern_only_runs_that_they_can_change(void **state) {
 }
 
 TEST_GROUP(counted_work, cmocka_unit_test(every_wait_pays_for_its_search),
+           cmocka_unit_test(a_search_is_paid_again_after_each_victim),
            cmocka_unit_test(a_statement_without_a_row_pays_one_access),
            cmocka_unit_test(an_update_walks_to_its_version_once),
            cmocka_unit_test(validation_counts_no_record_without_a_row),

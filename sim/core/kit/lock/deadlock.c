@@ -109,7 +109,16 @@ static bool is_queue_seen(const struct cc *cc, const struct txn *visited) {
     }
 
     bool in_same_queue = request->head == later->head && !request->gap && !later->gap;
-    return in_same_queue && later->upgrades == NULL && !later->relaxed;
+    if (!in_same_queue || later->relaxed) {
+        return false;
+    }
+    if (later->upgrades == NULL) {
+        return true;
+    }
+
+    /* An upgrade also waits for conflicting holders, whose own upgrades may be further back. */
+    const struct lock *held = request->upgrades;
+    return held != NULL && !lock_conflict((enum lock_mode)later->mode, (enum lock_mode)held->mode);
 }
 
 /* Whether the search has marked every waiting blocker of `visited`, and none of them is the start of the search. */
@@ -133,9 +142,41 @@ static bool has_marked_blockers(struct cc *cc, const struct txn *visited) {
     return all_marked;
 }
 
+/* Whether `visited` waits for the lock that `start` wants to upgrade. Many readers of a row can be in such cycles, and
+ * this test finds each without a walk along the queue. */
+static bool waits_for_upgrader(const struct txn *visited, const struct txn *start) {
+    const struct lock *request = visited->locks.queued;
+    const struct lock *upgrade = start->locks.queued;
+    if (visited == start || request == NULL || upgrade == NULL || request->gap || upgrade->gap) {
+        return false;
+    }
+
+    const struct lock *held = upgrade->upgrades;
+    bool is_same_record = held != NULL && held->head == request->head;
+    return is_same_record && lock_conflict((enum lock_mode)request->mode, (enum lock_mode)held->mode);
+}
+
+/* For assertions: whether cc->blockers lists `blocker`. */
+static bool has_blocker(struct cc *cc, const struct txn *waiting, const struct txn *blocker) {
+    size_t begin = cc->search.count;
+    add_blockers(cc, waiting);
+
+    bool found = false;
+    for (size_t i = begin; i < cc->search.count && !found; i++) {
+        found = cc->search.items[i] == blocker;
+    }
+    cc->search.count = begin;
+    return found;
+}
+
 /* One step of the breadth-first search: queues the waiting blockers of `visited` that the search has not seen yet.
  * Returns true if `start` is a blocker, which closes a cycle. */
 static inline bool queue_new_blockers(struct cc *cc, const struct txn *start, struct txn *visited) {
+    if (cc->knows_sleepers && waits_for_upgrader(visited, start)) {
+        CHECK_SLOW(has_blocker(cc, visited, start));
+        return true;
+    }
+
     struct txn_list *list = &cc->search;
     size_t first = list->count;
     /* Both branches append blockers to the list. If the search has already seen the requests ahead in the lock's
@@ -167,28 +208,56 @@ static inline bool queue_new_blockers(struct cc *cc, const struct txn *start, st
     return false;
 }
 
-/* Searches breadth-first for a cycle through `txn`. Returns its length, or 0. Its members are in cc->search, from
- * *begin on. */
-size_t deadlock_find_cycle(struct cc *cc, struct txn *txn, size_t *begin) {
+/* The progress of a breadth-first search, whose queue is cc->search. */
+struct search_progress {
+    size_t at;       /* the index of the transaction that is visited now */
+    size_t queued;   /* the length of the queue before this visit */
+    uint32_t visits; /* the earlier visits that were charged */
+};
+
+static struct search_progress begin_search(struct cc *cc, struct txn *start) {
     cc->search_count++;
-    txn->search.mark = cc->search_count;
-    txn->search.parent = NULL;
+    start->search.mark = cc->search_count;
+    start->search.parent = NULL;
 
-    struct txn_list *queue = &cc->search;
-    queue->count = 0;
-    txn_list_add(queue, txn);
+    cc->search.count = 0;
+    txn_list_add(&cc->search, start);
+    return (struct search_progress){0};
+}
 
-    for (size_t at = 0; at < queue->count; at++) {
-        struct txn *visited = queue->items[at];
-        if (is_blocked(cc, visited)) {
-            txn->work.searched++; /* each visit costs cost.cpu_detect */
-        }
-        if (queue_new_blockers(cc, txn, visited)) {
+/* Searches on, up to the visit that closes a cycle. Has the results of deadlock_find_cycle. */
+static size_t continue_search(struct cc *cc, struct txn *start, struct search_progress *progress, size_t *begin) {
+    for (; progress->at < cc->search.count; progress->at++) {
+        struct txn *visited = cc->search.items[progress->at];
+        uint32_t charged = is_blocked(cc, visited) ? 1 : 0; /* each visit costs cost.cpu_detect */
+        start->work.searched += charged;
+
+        progress->queued = cc->search.count;
+        if (queue_new_blockers(cc, start, visited)) {
             return unwind(cc, visited, begin);
         }
         CHECK_SLOW(has_marked_blockers(cc, visited));
+        progress->visits += charged;
     }
     return 0;
+}
+
+/* Undoes the visit that has closed the cycle at `begin`, after the visited transaction was condemned. The modelled
+ * search starts again and repeats all earlier visits. The simulator keeps these visits, and only charges them again. */
+static void drop_last_visit(struct cc *cc, struct txn *start, struct search_progress *progress, size_t begin) {
+    for (size_t i = progress->queued; i < begin; i++) {
+        cc->search.items[i]->search.mark = 0;
+    }
+    cc->search.count = progress->queued;
+    progress->at++;
+    start->work.searched += progress->visits;
+}
+
+/* Searches breadth-first for a cycle through `txn`. Returns its length, or 0. Its members are in cc->search, from
+ * *begin on. */
+size_t deadlock_find_cycle(struct cc *cc, struct txn *txn, size_t *begin) {
+    struct search_progress progress = begin_search(cc, txn);
+    return continue_search(cc, txn, &progress, begin);
 }
 
 /* ---- Periodic search ----
@@ -450,9 +519,10 @@ static void report_cycle(struct cc *cc, size_t begin, size_t length) {
  * condemned transaction. Stops and returns true as soon as `txn` itself is a victim. */
 static bool condemn_victims(struct cc *cc, const struct deadlock_options *options, struct txn *txn) {
     cc->condemned.count = 0;
+    struct search_progress progress = begin_search(cc, txn);
     for (;;) {
         size_t begin;
-        size_t length = deadlock_find_cycle(cc, txn, &begin);
+        size_t length = continue_search(cc, txn, &progress, &begin);
         if (length == 0) {
             return false;
         }
@@ -465,6 +535,13 @@ static bool condemn_victims(struct cc *cc, const struct deadlock_options *option
             return true;
         }
         victim->search.condemned = true;
+
+        bool was_visited_last = victim == cc->search.items[progress.at];
+        if (was_visited_last) {
+            drop_last_visit(cc, txn, &progress, begin);
+        } else {
+            progress = begin_search(cc, txn);
+        }
     }
 }
 

@@ -102,10 +102,14 @@ static void add_sleepers(const struct lock *request, struct txn_list *out) {
     }
 
     for (struct lock *next, *lock = lock_more(request->head)->sleepers_first; lock != NULL; lock = next) {
+        if (!lock_modes_conflict(request, lock)) {
+            return; /* the later sleepers are no stronger (invariant 2) */
+        }
+
         next = lock->sleeper_next;
         if (lock->owner->state != TXN_WAITING) {
             lock_remove_sleeper(lock);
-        } else if (lock->owner != request->owner && lock_modes_conflict(request, lock)) {
+        } else if (lock->owner != request->owner) {
             txn_list_add(out, lock->owner);
         }
     }

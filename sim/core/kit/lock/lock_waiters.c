@@ -6,16 +6,6 @@
 
 /* ---- Lists ---- */
 
-/* The owner of a waiting upgrade is both a holder and a waiter, but must be listed only once. */
-static void add_once(struct txn_list *out, struct txn *txn, size_t begin) {
-    for (size_t i = begin; i < out->count; i++) {
-        if (out->items[i] == txn) {
-            return;
-        }
-    }
-    txn_list_add(out, txn);
-}
-
 /* Adds the holders of conflicting locks. They come first in the list of granted locks (lock.h, invariant 1). */
 static void add_holders(const struct lock *request, struct txn_list *out, size_t limit) {
     for (const struct lock *lock = lock_granted(request->head); lock != NULL && out->count < limit; lock = lock->next) {
@@ -42,9 +32,9 @@ static void add_queue(const struct lock *request, struct txn_list *out, size_t l
     bool has_holders = out->count > begin;
     for (struct lock *lock = lock_more(request->head)->first; lock != request && out->count < limit;
          lock = lock->next) {
-        if (lock->upgrades != NULL && has_holders) {
-            add_once(out, lock->owner, begin);
-        } else {
+        /* The owner of a waiting upgrade is both a holder and a waiter, but must be listed only once. */
+        bool is_listed = has_holders && lock->upgrades != NULL && lock_modes_conflict(request, lock->upgrades);
+        if (!is_listed) {
             txn_list_add(out, lock->owner);
         }
     }
