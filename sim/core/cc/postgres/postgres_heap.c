@@ -429,9 +429,21 @@ static bool is_unbounded(struct cc *cc, struct table *table, const struct curren
     }
 
     int64_t from = table->has_labels ? STORE_KEY_BEFORE_ROWS : dead->head;
+    int64_t behind_loaded = table->first_key + table->rows;
+
+    /* SQL continues a scan directly behind its previous row. That row spares the search for the head, which passes all
+     * deleted rows that running transactions have visited. */
+    bool head_can_advance = !table->has_labels && dead->head != behind_loaded;
+    if (!head_can_advance && scan->first > from) {
+        int64_t key;
+        store_next(cc->store, table, scan->first - 1, NULL, &key);
+        if (key < scan->first) {
+            return false;
+        }
+    }
+
     int64_t head;
     store_next(cc->store, table, from, NULL, &head);
-    int64_t behind_loaded = table->first_key + table->rows;
     dead->head = MIN(head, behind_loaded);
     return scan->first <= head;
 }
