@@ -46,7 +46,7 @@ struct awaited {
 /* The reports from which a workload fills waits.csv with its own names for statements and rows. Set all members.
  * `arguments` identifies the transaction. */
 struct workload_watch {
-    void (*starts)(void *state); /* the measured window starts */
+    void (*starts)(void *state); /* a measured window starts, and replaces any earlier one */
     void (*waits)(void *state, const void *arguments, struct awaited awaited);
     void (*has_waited)(void *state, const void *arguments); /* also called if the window ends during the wait */
     /* Called for each member of a deadlock. `blocker` is the arguments of the member that it waits for. `advisory` is

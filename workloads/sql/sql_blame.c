@@ -131,7 +131,7 @@ static void name_awaited(struct sql_blame *blame, struct sql_terminal *terminal,
 static void on_start(void *state) {
     blames_free(blame_of(state)->run->blames);
     blame_of(state)->start_ns = *blame_of(state)->run->now_ns;
-    blame_of(state)->is_measuring = true;
+    blame_of(state)->windows++;
 }
 
 /* The table that the running statement reads without an index, or NULL. */
@@ -148,19 +148,20 @@ static void on_wait(void *state, const void *arguments, struct awaited awaited) 
 
     waiter->statement = statement_of(terminal);
     waiter->since_ns = *blame->run->now_ns;
-    waiter->is_counted = blame->is_measuring;
+    waiter->window = blame->windows;
     waiter->scanned = waiter->statement != NULL ? scanned_table(terminal) : NULL;
     name_awaited(blame, terminal, awaited);
 }
 
 static struct blame_entry *charge(struct sql_blame *blame, const struct sql_waiter *waiter, enum blame_kind kind,
                                   uint64_t id) {
-    CHECK(blame->is_measuring && (waiter->is_counted || waiter->since_ns <= blame->start_ns));
+    bool began_in_window = waiter->window == blame->windows;
+    CHECK(blame->windows > 0 && (began_in_window || waiter->since_ns <= blame->start_ns));
     struct blame_entry *entry = blames_at(blame->run->blames, kind, id);
 
     /* A wait from before the measured window adds only its time inside the window. */
     int64_t since_ns = blame->start_ns;
-    if (waiter->is_counted) {
+    if (began_in_window) {
         entry->count++;
         since_ns = waiter->since_ns;
     }
@@ -211,7 +212,7 @@ static void charge_index(struct sql_blame *blame, const struct sql_waiter *waite
 static void on_wait_end(void *state, const void *arguments) {
     struct sql_blame *blame = blame_of(state);
     const struct sql_waiter *waiter = &sql_terminal_of(arguments)->waiter;
-    if (!blame->is_measuring) {
+    if (blame->windows == 0) {
         return;
     }
 

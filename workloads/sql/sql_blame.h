@@ -11,7 +11,7 @@
 struct sql_blame {
     struct runtime *run;
     const struct sql_bundle *bundle;
-    bool is_measuring;
+    uint32_t windows;    /* how many measured windows have started. Only the last one counts */
     int64_t start_ns;    /* the start of the measured window */
     VECTOR(int64_t) row; /* room for the columns of one row */
 };

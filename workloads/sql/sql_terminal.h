@@ -35,7 +35,7 @@ struct sql_waiter {
     struct text awaited;
     int64_t since_ns;
     bool is_advisory;
-    bool is_counted;                     /* the wait began in the measured window */
+    uint32_t window;                     /* sql_blame.windows when the wait began */
     const struct sql_statement *partner; /* the statement of the client's blocker in the deadlock, or NULL */
 };
 
