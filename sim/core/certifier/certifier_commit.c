@@ -194,14 +194,6 @@ static void settle(struct certifier *certifier, struct node *reader, struct read
     }
 }
 
-static struct node *find_in(const struct node_list *list, uint64_t id) {
-    struct node *node = list->last;
-    while (node != NULL && node->id != id) {
-        node = node->previous;
-    }
-    return node;
-}
-
 static struct node *committed_since(const struct certifier *certifier, uint64_t seq, uint64_t id) {
     struct node *node = certifier->graph.committed.last;
     while (node != NULL && node->seq > seq && node->id != id) {

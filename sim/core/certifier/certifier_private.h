@@ -52,6 +52,14 @@ struct certifier {
     struct witness real_time_witness;
 };
 
+static inline struct node *find_in(const struct node_list *list, uint64_t id) {
+    struct node *node = list->last;
+    while (node != NULL && node->id != id) {
+        node = node->previous;
+    }
+    return node;
+}
+
 /* ---- certifier.c ---- */
 /* The running attempt with this id, or NULL. */
 struct node *certifier_find_active(struct certifier *certifier, uint64_t id);
