@@ -47,15 +47,10 @@ setup_file() { start_server postgres; }
     [ ! -e results/app/calibration ]
 }
 
-@test "SQL whose config sets no cost is calibrated, unless the user declines" {
+@test "SQL whose config sets no cost is not calibrated, and a note says that the costs are not fitted" {
     counter app.sql
     printf '[experiment]\ntitle = My shop\n' >title.ini
-    local command=("$ccsim" run app.sql title.ini --on "$url" -a postgres -c 2 --warmup 0 -T 300ms --runs 1 --no-plot)
-    run -0 "${command[@]}" --set calibrate=no
+    run -0 "$ccsim" run app.sql title.ini --on "$url" -a postgres -c 2 --warmup 0 -T 300ms --runs 1 --no-plot
     [[ $output == *'not fitted to this server'* ]]
-
-    in_background "${command[@]}"
-    eventually grep -q calibrating out
-    kill -TERM "$job"
-    ends_with 130
+    [ ! -e results/app/calibration ]
 }

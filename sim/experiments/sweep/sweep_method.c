@@ -7,7 +7,6 @@
 #include "sim/core/base/assertion.h"
 #include "sim/experiments/stats/metrics.h"
 #include "sim/experiments/sweep/sweep.h"
-#include "sim/experiments/sweep/sweep_sql.h"
 
 enum { INTERVALS_MAX = 100000, BATCHES_MIN = 10, SUGGESTION_BYTES = 160 };
 
@@ -86,7 +85,7 @@ void sweep_choose_length(struct experiment *experiment, const struct experiment_
 
     struct place place = place_of(experiment, "run_length");
     bool is_from_flag = !sweep_is_in_file(experiment, place);
-    bool has_config = request->preset == NULL && !sweep_sql_is_alone(request);
+    bool has_config = request->preset == NULL && !experiment->is_sql_alone;
     bool contradicts_config = has_config && setting != NULL && !is_given && !uses_server;
     if (is_from_flag || contradicts_config) {
         mistakes_add(&experiment->notes, place,
