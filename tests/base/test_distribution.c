@@ -134,7 +134,27 @@ static void never_passes_the_end_of_time(void **state) {
     }
 }
 
-TEST_GROUP(distribution, cmocka_unit_test(constants_draw_nothing), cmocka_unit_test(nothing_on_average_is_nothing),
+/* By renewal theory, the mean rest is mean * (1 + cv2) / 2. */
+static void the_rest_of_a_duration_has_the_right_mean(void **state) {
+    (void)state;
+    const int64_t mean_ns = (int64_t)MEAN;
+    const struct distribution times[] = {distribution_constant(mean_ns), distribution_exponential(mean_ns),
+                                         distribution_uniform(0, 2 * mean_ns), distribution_erlang(3, mean_ns),
+                                         distribution_lognormal(mean_ns, 1.5)};
+    struct stream stream = test_stream(9);
+    double *sample = mem_new(SAMPLE, sizeof *sample);
+    for (size_t kind = 0; kind < sizeof times / sizeof *times; kind++) {
+        for (int i = 0; i < SAMPLE; i++) {
+            sample[i] = (double)distribution_draw_rest(&times[kind], &stream);
+        }
+        struct moments m = fit_moments(sample, SAMPLE);
+        assert_near(m.mean, MEAN * (1 + distribution_cv2(&times[kind])) / 2, 4 * sqrt(m.variance / (double)SAMPLE));
+    }
+    mem_free(sample);
+}
+
+TEST_GROUP(distribution, cmocka_unit_test(the_rest_of_a_duration_has_the_right_mean),
+           cmocka_unit_test(constants_draw_nothing), cmocka_unit_test(nothing_on_average_is_nothing),
            cmocka_unit_test(exponential_fits), cmocka_unit_test(uniform_fits), cmocka_unit_test(erlang_fits),
            cmocka_unit_test(lognormal_fits), cmocka_unit_test(uniform_includes_both_ends),
            cmocka_unit_test(rounds_to_the_nearest), cmocka_unit_test(never_passes_the_end_of_time))

@@ -344,6 +344,25 @@ part_defaults() {
     done
 }
 
+# wait_for LABEL GUARD FLAG...: the CPU time and the memory of an ordinary command whose runs find their length. The limit on the
+# time is that of `--workload bank`, whose runs keep their length.
+wait_for() {
+    local command=("$build/ccsim" run -j1 --quiet --no-plot --fresh -o "$scratch/waits")
+    runs=1 compare "$1, against the bank" s "<= $2" \
+        seconds command time -f %M -o "$scratch/memory" "${command[@]}" "${@:3}" -- seconds "${command[@]}" --workload bank
+    row "$1, memory" $(($(<"$scratch/memory") * 1024 / 1000000)) 500 MB '<= 1'
+}
+
+part_waits() {
+    wait_for tpcc 1.8 --workload tpcc
+    wait_for '1,000 clients on a hot row' 1 --workload hot_row -c 1000
+    wait_for '10,000 clients in a bank' 1 --workload bank -a 2pl -c 10000 --rows 1M
+    wait_for 'an overloading rate' 0.3 --workload bank -a 2pl,occ --rate 20000 --rows 100000
+    wait_for 'costs of microseconds' 0.3 --workload ycsb -a silo,no-wait -c 16 --cpu-access 1us --round-trip 0 --log-force 0 \
+        --think-time 0 --delay 100us
+    wait_for 'a hot row near full load' 0.7 --workload hot_row -a 2pl --rate 80,100,108
+}
+
 # shellcheck source=tests/bench/driver.sh
 source tests/bench/driver.sh
 
@@ -368,7 +387,7 @@ part_experiments() {
 }
 
 parts=("${@:2}")
-((${#parts[@]} > 0)) || parts=(floor release certify growth queue scale explore sql engines defaults driver)
+((${#parts[@]} > 0)) || parts=(floor release certify growth queue scale explore sql engines defaults waits driver)
 for part in "${parts[@]}"; do
     declare -F "part_$part" >/dev/null || { echo "bench: there is no part '$part'" >&2 && exit 2; }
 done

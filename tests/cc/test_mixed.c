@@ -23,6 +23,7 @@ static struct sum run_worlds(const struct cc_ops *algorithm, enum level level) {
         struct run_result result;
         wild_world_draw(&world, algorithm, seed, algorithm->mixed == LEVEL_SER ? "phantoms=next_key" : NULL);
         wild_world_mix(&world, level, 0.5);
+        world.spec.system.client_start = CLIENT_START_TOGETHER; /* short worlds then have more conflicts */
         world.spec.certify = true;
         wild_world_run(&world, &result);
         if (result.promise_broken) {

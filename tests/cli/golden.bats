@@ -22,6 +22,7 @@ same_as_golden() { # CONFIG ARGUMENT...
 @test "hot_row gives its golden bytes with two workers" { same_as_golden hot_row -j2; }
 @test "bank gives its golden bytes with one worker" { same_as_golden bank -j1; }
 @test "bank gives its golden bytes with two workers" { same_as_golden bank -j2; }
+@test "runs of automatic length give their golden bytes" { same_as_golden run_length; }
 
 @test "the bytes do not depend on the processor's FMA and AVX units" {
     export GLIBC_TUNABLES=glibc.cpu.hwcaps=-AVX2_Usable,-FMA_Usable,-AVX2,-FMA

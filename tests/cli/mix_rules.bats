@@ -81,9 +81,9 @@ write_holder_and_waiters() {
     simulate --set system.terminals=5 --set system.mpl=5
     holds runs '$commits == 0'
     # One spare connection serves the transactions in turn. The two connections of the first then serve both others.
-    simulate --set system.terminals=3 --set system.mpl=4 --set system.think_time=1h
+    simulate --set system.terminals=3 --set system.mpl=4 --think-time 1h --client-start together
     holds runs '$commits == 3 && $response_max_ms == 7000'
-    simulate --set system.terminals=3 --set system.mpl=4 --set system.think_time=1h \
+    simulate --set system.terminals=3 --set system.mpl=4 --think-time 1h --client-start together \
         --set 'transaction.x.steps=think(1s) think(2s) connect think(1s)'
     holds runs '$commits == 3 && $response_max_ms == 5000'
 }

@@ -52,7 +52,7 @@ near() { jq -en "input | $1 | debug | (. / ($2) - 1 | fabs) < ${3:-0.01}"; } # F
 
 @test "large pools are slower than 96, and about one connection for each CPU is enough" {
     pool=("$root/configs/plan/pool.ini" --set experiment.duration=1s --set experiment.warmup=2s)
-    "$ccsim" run "${pool[@]}" --only 'system.mpl=2048 1024 96 24' --quiet --no-plot -o out
+    "$ccsim" run "${pool[@]}" --only 'system.mpl=2048 1024 96 24' --warmup 6s --quiet --no-plot -o out
     awk -F, 'NR == 1 { for (i = 1; i <= NF; i++) at[$i] = i; next } { ms[$at["system.mpl"]] = $at["response_mean_ms"] }
         END { exit !(ms[2048] > ms[1024] && ms[1024] > 5 * ms[96] && ms[24] > 5 * ms[96]) }' out/runs.csv
     # Little's law: 17000/s x 2.2 ms

@@ -18,7 +18,7 @@ holds() { mlr --icsv --ojson --no-auto-unflatten cat "$1" | jq -e "$2"; }
     grep -F '2pl carries 86.5 transactions' plan.svg
     grep -F 'graph 0, first 100 ' plan.gp
     holds plan_curve.csv 'length > 5 and all((.met == "yes") == (.["system.arrival_rate"] < 87))'
-    "$ccsim" run --workload hot_row -a 2pl --rate 86.52 -q --no-plot -o run
+    "$ccsim" run --workload hot_row -a 2pl --rate 86.52 --run-length fixed -q --no-plot -o run
     holds plan.csv ".[0].response_p99_ms - $(holds run/summary.csv '.[0].response_p99_ms') | fabs < 0.001"
 }
 

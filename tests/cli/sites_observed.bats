@@ -34,7 +34,7 @@ cell() { awk -F, -v name="$1" 'NR == 1 { for (i = 1; i <= NF; i++) at[$i] = i } 
 }
 
 @test "the metrics of several sites are empty with one site" {
-    "$ccsim" run "$config" -o out -q --no-plot
+    "$ccsim" run "$config" --client-start together -o out -q --no-plot
     [ "$(cell messages_per_commit) $(cell commit_mean_ms) $(cell commit_wait_mean_ms)" = "10 36 " ]
     [[ "$(cell remote_share)" == 0.666* ]]
     rm -r out

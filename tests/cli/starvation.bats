@@ -104,7 +104,8 @@ END
     printf '[figure times]\nx = system.terminals\ny = response_p95_ms\n' >>c.ini
     "$ccsim" run c.ini -o out --set algorithm=next_key --set 'system.terminals=4 12' --set experiment.replications=4 \
         --set experiment.duration=300ms --set experiment.warmup=300ms >table 2>warnings
-    [ "$(awk '/[0-9]\*/ { print $2 }' table)" = 12 ]
+    [ "$(mlr --icsv --onidx filter '$starvation =~ "^nothing"' 'then' cut -f system.terminals out/summary.csv)" = 12 ]
+    grep -E ' 12 .*[0-9]\*' table
     grep 'nothing committed in some replications, because .*(deadlock)' table
     grep 'nothing committed at 1 of 2 points.* in some replications' warnings
     grep -q 'Crossed-out' out/times.svg

@@ -19,7 +19,7 @@
 /* A window is long enough if it has ... */
 #define ENDED_MIN       400  /* this many transactions, */
 #define RESPONSES_MIN   5    /* this many mean response times, */
-#define SLOWEST_MIN     20   /* this many times the slowest thing in the model, */
+#define SLOWEST_MIN     10   /* this many times the slowest thing in the model, */
 #define FLUCTUATION_MAX 0.05 /* at most this slices_fluctuation, */
 #define EDGE_ERROR_MAX  0.01 /* and at most this length_edge_error. */
 

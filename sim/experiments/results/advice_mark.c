@@ -110,7 +110,8 @@ void advice_add_mark(const struct advice_finding *finding, const struct experime
             100 * finding->worst);
         break;
     case STARVATION_SHORT:
-        text_add(out, ": the throughput or the times may be wrong by %.2g%%. ", 100 * fmin(finding->worst, 0.99));
+        text_add(out, ": the throughput or the times may be wrong by %.2g%% or more. ",
+                 100 * fmin(finding->worst, 0.99));
         advice_add_longer_runs(experiment_facts(experiment), out);
         break;
     case STARVATION_NONE:
