@@ -419,6 +419,19 @@ struct record *store_next(struct store *store, struct table *table, int64_t key,
     return search_next(store, table, key, is_bound, found);
 }
 
+/* Behind the dense keys, the list of sparse nodes leads to the next record without a search. */
+struct record *store_after(struct store *store, struct table *table, struct record *record,
+                           bool (*is_bound)(const struct record *), int64_t *key) {
+    bool is_behind_dense = *key >= table->first_key && !table_is_dense(table, *key);
+    if (is_behind_dense) {
+        struct key_node *next = key_node_of(record)->links.next;
+        if (next != NULL && node_bounds_gap(table, next, is_bound)) {
+            return take_node(table, next, key);
+        }
+    }
+    return store_next(store, table, *key + 1, is_bound, key);
+}
+
 /* Returns the last record at or before `key` that bounds a gap. */
 struct record *store_previous(struct table *table, int64_t key, bool (*is_bound)(const struct record *),
                               int64_t *found) {

@@ -144,6 +144,11 @@ bool store_bounds_gap(const struct table *table, int64_t key, const struct recor
 struct record *store_next(struct store *store, struct table *table, int64_t key,
                           bool (*is_bound)(const struct record *), int64_t *found);
 
+/* Like store_next, for the first such record behind `record`. `*key` is the key of that record, and gets the key of the
+ * result. It must be below INT64_MAX. */
+struct record *store_after(struct store *store, struct table *table, struct record *record,
+                           bool (*is_bound)(const struct record *), int64_t *key);
+
 /* Like store_next, for the last such record with a key <= `key`. The time is linear in the deleted rows that it passes. */
 struct record *store_previous(struct table *table, int64_t key, bool (*is_bound)(const struct record *),
                               int64_t *found);

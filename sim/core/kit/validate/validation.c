@@ -107,7 +107,7 @@ static bool scan_is_current(struct cc *cc, struct txn *txn, const struct scan *s
         if (key == INT64_MAX) {
             break;
         }
-        record = store_next(cc->store, scan->table, key + 1, has_versions, &key);
+        record = store_after(cc->store, scan->table, record, has_versions, &key);
     }
     return true;
 }
