@@ -122,14 +122,26 @@ static void take_fragment(struct runner *runner, size_t job, struct text tables[
     }
 }
 
+/* Reads a record in this program's columns, because another version may have written it. `outcome` points into `bytes`. */
+static bool read_record(const struct runner *runner, const struct journal_entry *entry, struct text *bytes,
+                        struct outcome *outcome) {
+    SCOPED_TEXT(lacking);
+    struct outcome stored;
+    text_clear(bytes);
+    return outcome_read(entry->outcome.bytes, entry->outcome.length, &stored) &&
+           outcome_convert(&stored, entry->writer->columns, text_string(&runner->columns), bytes, &lacking) &&
+           outcome_read(bytes->bytes, bytes->length, outcome);
+}
+
 /* Passes what the journal has of the job to the results. Returns false if it has nothing. */
 static bool restore(struct runner *runner, const struct journal *journal, size_t job) {
     struct text tables[OUTCOME_TABLES] = {{0}};
     struct journal_entry entry = {0};
     struct outcome outcome = {0};
+    SCOPED_TEXT(record);
     bool is_finished = false;
     for (size_t skip = 0; journal_find(journal, key_of(runner, job), skip, &entry); skip++) {
-        if (outcome_read(entry.outcome.bytes, entry.outcome.length, &outcome)) {
+        if (read_record(runner, &entry, &record, &outcome)) {
             /* A measurement's journal stores the kind of each record in the field `revision`. */
             const char *record_kind = text_string(&entry.revision);
             is_finished = strcmp(record_kind, RECORD_RUN) == 0;
@@ -188,10 +200,6 @@ static const char *string_at(const json_t *facts, const char *key) {
 
 /* Writes the result files from the journal. A failure leaves its message in runner->error. */
 static void write_recovered(struct runner *runner, const struct journal *journal, const json_t *facts) {
-    if (strcmp(journal->header.columns, text_string(&runner->columns)) != 0) {
-        text_add(&runner->error, "another version of ccsim has recorded it");
-        return;
-    }
     const int64_t all_replications = 0;
     if (!results_open(&runner->results, runner->experiment, runner->folder, all_replications, &runner->error)) {
         return;
