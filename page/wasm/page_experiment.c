@@ -6,6 +6,7 @@
 #include "page/wasm/page.h"
 #include "sim/core/base/assertion.h"
 #include "sim/core/cc/cc.h"
+#include "sim/core/exec/length.h"
 #include "sim/experiments/config/finding.h"
 #include "sim/experiments/config/label.h"
 #include "sim/experiments/config/look.h"
@@ -209,7 +210,7 @@ char *page_run(const char *config, uint32_t number, uint32_t replication, int64_
     struct run_result result;
     struct outcome outcome;
     SCOPED_TEXT(encoded);
-    run_simulate(&point.spec, &result);
+    length_simulate(&point.spec, &result, run_simulate);
     runner_add_outcome(&point, &result, experiment_facts(experiment)->histograms, &encoded);
     CHECK(outcome_read(encoded.bytes, encoded.length, &outcome));
 

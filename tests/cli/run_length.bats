@@ -160,6 +160,29 @@ length_of() { "$ccsim" run "$@" --dry-run 2>said | awk '$1 == "run_length" { pri
     done
 }
 
+@test "a run does not go on until its stock or its jobs are used up" {
+    app 'UPDATE t SET n = n + 1 WHERE id = 1 AND n < 3000;' '\sleep 3 ms'
+    simulate app.sql --rate 200 --history automatic.history
+    holds '$sim_seconds == 5 && $response_p99_ms > 30'
+    grep -q 'measured only 5 s.*more stock' said
+    simulate app.sql --rate 200 -T 5 --history fixed.history
+    cmp <(grep -v '^#' automatic.history) <(grep -v '^#' fixed.history)
+
+    app 'SELECT id FROM t ORDER BY id LIMIT 1 FOR UPDATE \gset' '\sleep 100 ms' 'DELETE FROM t WHERE id = :id;'
+    simulate app.sql -c 1
+    holds '$sim_seconds > 5 && abs($throughput_tps - 9.8) < 0.1'
+}
+
+@test "a run is not shortened below its retry delay, and waits for a vacuum that matters" {
+    fast=(--workload bank -c 8 --rows 10M --cpu-access 5us --round-trip 0 --think-time 0 --certify no)
+    simulate "${fast[@]}" -a occ-parallel --delay 1ms
+    holds '$sim_seconds < 1'
+    simulate "${fast[@]}" -a occ-parallel --delay 5s
+    holds '$sim_seconds > 2'
+    simulate "${fast[@]}" -a si --versions heap --cpu-hop 1us
+    grep -q 'too short for the slowest thing' said
+}
+
 @test "a run without any event keeps its usual length" {
     simulate --workload bank -a 2pl -c 8 --pool 2 --set system.connections=2
     holds '$sim_seconds == 45 && $starvation == "the pool is deadlocked"'
@@ -178,6 +201,15 @@ length_of() { "$ccsim" run "$@" --dry-run 2>said | awk '$1 == "run_length" { pri
         grep -qE '^2pl .* ~[0-9.]+ +ok$' table
         grep -q 'warning: p99 has not settled' said
     done
+}
+
+@test "a p99 that has not settled meets only an objective that is far away" {
+    near_full=(--workload hot_row -a 2pl --rate 108 -T 200)
+    simulate "${near_full[@]}" --slo 'p99 < 10s' --require met
+    limit=$(mlr --icsv --onidx put -q 'print ceil(1.8 * $response_p99_ms)' out/summary.csv)
+    run simulate "${near_full[@]}" --slo "p99 < ${limit}ms" --require met
+    [ "$status" -eq 1 ]
+    tr -s ' \n' ' ' <table | grep -q 'but it has not settled'
 }
 
 @test "a p99 that is long compared with the run is marked in the table and in the JSON" {
@@ -235,5 +267,6 @@ length_of() { "$ccsim" run "$@" --dry-run 2>said | awk '$1 == "run_length" { pri
     cp "$root/tests/cli/stored/workload-0.5.0.journal" out/.runs.part
     "$ccsim" run --workload hot_row -a 2pl -c 4 --runs 2 -q --no-plot -o out 2>said
     grep -q 'set aside 2 stored runs that must be computed again.*client_start=1,run_length=1' said
+    grep -q 'belong to 1 of 1 point: algorithm=2pl clients=4' said
     cmp -n "$(wc -c <"$root/tests/cli/stored/workload-0.5.0.journal")" "$root/tests/cli/stored/workload-0.5.0.journal" out/.runs.part
 }

@@ -11,10 +11,10 @@
 #define FIRST_WINDOW_NS 1000 /* the least length of the first window */
 #define RUN_MAX_NS      1e17 /* an idle run does no work, so its time needs a limit too */
 
-#define WORK_MAX         2.2e6 /* one run then takes about half a second */
-#define WORK_MIN         1e5   /* less work saves no time that a user would notice */
-#define WORK_PER_CLIENT  150   /* the limit is at least this high, so that very many clients still get several turns */
-#define WORK_PER_BACKLOG 40    /* a waiting arrival takes few events, but it takes memory */
+#define WORK_MAX        2.2e6 /* one run then takes about half a second */
+#define WORK_MIN        1e5   /* less work saves no time that a user would notice */
+#define WORK_PER_CLIENT 150   /* the limit is at least this high, so that very many clients still get several turns */
+#define BACKLOG_MAX     40000 /* each arrival in the system takes up to 8 KB */
 
 /* A window is long enough if it has ... */
 #define ENDED_MIN       400  /* this many transactions, */
@@ -37,8 +37,36 @@ bool length_has_constant_load(const struct run_spec *spec) {
 
 bool length_is_automatic(const struct run_spec *spec) {
     bool shows_time = spec->series_ns > 0 || spec->batches > 0 || spec->trace != NULL;
-    bool shows_start = spec->warmup_ns == 0 || spec->system.client_start == CLIENT_START_TOGETHER;
+    bool shows_start = spec->warmup_ns == 0 || spec->warmup_ns < spec->system.start_within_ns ||
+                       spec->system.client_start == CLIENT_START_TOGETHER;
     return spec->finds_length && !shows_time && !shows_start && length_has_constant_load(spec);
+}
+
+void length_simulate(const struct run_spec *spec, struct run_result *result,
+                     void (*simulate)(const struct run_spec *spec, struct run_result *result)) {
+    if (!length_is_automatic(spec)) {
+        simulate(spec, result);
+        return;
+    }
+
+    /* A history cannot be taken back, so only the second run writes it. */
+    struct run_spec run = *spec;
+    run.history = NULL;
+    simulate(&run, result);
+    struct run_ending ending = result->ending;
+    if (!ending.is_depleted && spec->history == NULL) {
+        return;
+    }
+
+    run.history = spec->history;
+    if (ending.is_depleted) {
+        run.finds_length = false;
+        run.warmup_ns = ending.warmup_ns;
+        run.duration_ns = ending.duration_ns;
+    }
+    run_result_free(result);
+    simulate(&run, result);
+    result->ending = ending;
 }
 
 bool length_shows_percentile(double percentile, double warmup, double window) {
@@ -55,8 +83,7 @@ double length_edge_error(struct length_times times, double runs) {
 /* ---- Work ---- */
 
 static double work_done(const struct world *world) {
-    int64_t backlog = MAX(world->tally.live - demand_of(world->spec).clients, 0);
-    return (double)(world->agenda.handled + world->result->program_work) + WORK_PER_BACKLOG * (double)backlog;
+    return (double)(world->agenda.handled + world->result->program_work);
 }
 
 static double work_limit(const struct run_spec *spec) {
@@ -69,7 +96,13 @@ static double affordable_ns(const struct world *world) {
     return MIN(growth * (double)world->agenda.now_ns, RUN_MAX_NS);
 }
 
-bool length_is_overdue(const struct world *world) { return work_done(world) > 1.5 * work_limit(world->spec); }
+static bool is_out_of_memory(const struct world *world) {
+    return world->tally.live - demand_of(world->spec).clients > BACKLOG_MAX;
+}
+
+bool length_is_overdue(const struct world *world) {
+    return work_done(world) > 1.5 * work_limit(world->spec) || is_out_of_memory(world);
+}
 
 /* ---- The window that has ended ---- */
 
@@ -86,6 +119,7 @@ static struct length_window window_of(const struct world *world, const struct ru
     const struct run_spec *spec = world->spec;
     const struct tally *tally = &world->tally;
     const struct run_sample *all = &slices->items[slices->count - 1];
+    double p99_ns = (double)histogram_quantile_ns(&world->result->response, 0.99);
     double mean_ns = tally->response_sum_ns / MAX((double)tally->commits, 1);
 
     return (struct length_window){
@@ -93,9 +127,9 @@ static struct length_window window_of(const struct world *world, const struct ru
         .times = {.window = (double)all->time_ns,
                   .in_system = all->live_area_ns,
                   .responses = tally->response_sum_ns + world->result->rollback_response_sum_ns,
-                  .spread = (double)world->result->response.max_ns - mean_ns},
+                  .spread = p99_ns - mean_ns},
         .warmup_ns = (double)tally->start_ns,
-        .p99_ns = (double)histogram_quantile_ns(&world->result->response, 0.99),
+        .p99_ns = p99_ns,
         .ended = (double)(tally->commits + tally->rollbacks + tally->gave_up),
         .aborts = (double)all->aborts,
         .is_usual = tally->start_ns == spec->warmup_ns && all->time_ns == spec->duration_ns,
@@ -143,10 +177,22 @@ static double deadlock_ns(const struct world *world) {
     return lost_ns > share_min * (double)world->agenda.now_ns ? delay_ns : 0;
 }
 
-/* The time that the slowest rare event needs: a transaction type, or a deadlock that waits for a timer. A window
- * without such an event looks precise, but is too fast. */
+/* Dead versions pile up between two vacuums. That matters if it costs time to pass or to remove them. */
+static double vacuum_ns(const struct world *world) {
+    const struct cost_settings *cost = &world->spec->cost;
+    bool are_versions_free = distribution_is_zero(&cost->cpu_hop) && distribution_is_zero(&cost->cpu_purge);
+    return are_versions_free ? 0 : (double)world->cc.vacuum_period_ns;
+}
+
+/* The time that the slowest rare event needs: a transaction type, a deadlock that waits for a timer, or a vacuum. A
+ * window without such an event looks precise, but is too fast. */
 static double rare_event_ns(const struct world *world, const struct length_window *window) {
-    return fmax(deadlock_ns(world), rarest_gap_ns(world, window));
+    return fmax(rarest_gap_ns(world, window), fmax(deadlock_ns(world), vacuum_ns(world)));
+}
+
+/* Half of the wanted time is no reason for a doubt. */
+static bool has_seen_rare_events(const struct world *world, const struct length_window *window) {
+    return 2 * window->times.window > SLOWEST_MIN * rare_event_ns(world, window);
 }
 
 /* The length that a window needs for its transactions. Little's law gives the mean response time. */
@@ -167,9 +213,12 @@ static bool shows_p99(const struct length_window *window) {
     return length_shows_percentile(window->p99_ns, window->warmup_ns, window->times.window);
 }
 
+static bool have_all_started(const struct world *world) {
+    return world->tally.start_ns >= world->spec->system.start_within_ns;
+}
+
 static bool is_long_enough(const struct world *world, const struct length_window *window) {
-    bool have_all_started = window->warmup_ns >= (double)world->spec->system.start_within_ns;
-    if (!have_all_started || window->times.window < needed_ns(world, window)) {
+    if (!have_all_started(world) || window->times.window < needed_ns(world, window)) {
         return false;
     }
     return edge_error(world, window) <= EDGE_ERROR_MAX && slices_fluctuation(window->slices) <= FLUCTUATION_MAX;
@@ -187,13 +236,20 @@ static int64_t longest_ns(const struct world *world) {
     return longest;
 }
 
+/* About how long a transaction pauses after its first abort. */
+static double first_restart_ns(const struct run_spec *spec) {
+    const struct option_call *delay = &spec->restart.delay;
+    return (double)(delay->choice == RESTART_DISTRIBUTION ? delay->distribution.mean_ns : delay->integer[0]);
+}
+
 /* Programs may compare the counts of usual windows, so a run keeps that window if it can. Other windows must meet higher
  * demands. A shortened run could miss a rare slow transaction, and so must meet the highest. */
 static bool may_replace_usual(const struct world *world, const struct length_window *window) {
     if (!window->is_early) {
         return work_done(world) >= WORK_MIN && shows_p99(window);
     }
-    bool has_slow_txn = RESPONSES_MIN * (double)longest_ns(world) > window->times.window;
+    double slow_txn_ns = fmax((double)longest_ns(world), first_restart_ns(world->spec));
+    bool has_slow_txn = RESPONSES_MIN * slow_txn_ns > window->times.window;
     return work_done(world) >= 2 * WORK_MIN && !has_slow_txn &&
            slices_throughput_error(window->slices) <= PRECISE_ERROR;
 }
@@ -207,8 +263,7 @@ static bool is_overloaded(const struct world *world, const struct length_window 
     double backlog = (double)(world->tally.live - world->tally.live_before);
     double arrivals = backlog + window->ended;
     bool is_large = backlog > share_min * arrivals && backlog * backlog > deviations_min * deviations_min * arrivals;
-    bool has_seen_rare_events = window->times.window > RESPONSES_MIN * rare_event_ns(world, window);
-    if (!demand_of(world->spec).is_open || !is_large || (window->is_early && !has_seen_rare_events)) {
+    if (!demand_of(world->spec).is_open || !is_large || (window->is_early && !has_seen_rare_events(world, window))) {
         return false;
     }
 
@@ -271,21 +326,49 @@ static int64_t next_end_ns(const struct world *world) {
     return has_room_after(world, end_ns) ? end_ns : (int64_t)affordable_ns(world);
 }
 
+static bool is_depleted(const struct world *world) {
+    for (size_t type = 0; type < MAX(world->result->type_count, 1); type++) {
+        if (depletion_is_evident(&world->depletions[type])) {
+            return true;
+        }
+    }
+    return world->result->status == RUN_WORKLOAD_MISTAKE;
+}
+
+/* Whether the window is the result, although the run could afford another. */
+static bool is_final(const struct world *world, const struct length_window *window) {
+    bool has_stopped = !window->is_early && !agenda_any(&world->agenda);
+    if (has_stopped || is_overloaded(world, window) || is_starving(world, window)) {
+        return true;
+    }
+    if (can_afford_usual(world) || !is_long_enough(world, window)) {
+        return false;
+    }
+    return window->is_usual || may_replace_usual(world, window);
+}
+
 int64_t length_next_window_ns(struct world *world, const struct run_samples *slices) {
-    struct length_window window = window_of(world, slices);
-    bool has_stopped = !window.is_early && !agenda_any(&world->agenda);
-    if (has_stopped || is_overloaded(world, &window) || is_starving(world, &window)) {
+    struct run_ending *ending = &world->result->ending;
+    int64_t now_ns = world->agenda.now_ns;
+    int64_t usual_end_ns = world->spec->warmup_ns + world->spec->duration_ns;
+    if (now_ns >= usual_end_ns && is_depleted(world)) {
+        ending->is_depleted = now_ns > usual_end_ns;
+        return 0;
+    }
+    if (world->stopped) {
         return 0;
     }
 
-    if (!can_afford_usual(world)) {
-        if (is_long_enough(world, &window) && (window.is_usual || may_replace_usual(world, &window))) {
-            return 0;
-        }
-        if (!has_room_after(world, world->agenda.now_ns)) {
-            world->result->may_miss_rare_events = rare_event_ns(world, &window) >= window.times.window;
-            return 0;
-        }
+    struct length_window window = window_of(world, slices);
+    if (is_final(world, &window) || is_out_of_memory(world)) {
+        return 0;
     }
-    return next_end_ns(world) - world->agenda.now_ns;
+    if (!can_afford_usual(world) && !has_room_after(world, now_ns)) {
+        ending->may_miss_rare_events = !has_seen_rare_events(world, &window) || !have_all_started(world);
+        return 0;
+    }
+
+    ending->warmup_ns = world->tally.start_ns;
+    ending->duration_ns = now_ns - world->tally.start_ns;
+    return next_end_ns(world) - now_ns;
 }

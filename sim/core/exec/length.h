@@ -16,6 +16,11 @@ bool length_has_constant_load(const struct run_spec *spec);
 /* Whether the run finds its length. It does not if a setting refers to given instants, as a series does. */
 bool length_is_automatic(const struct run_spec *spec);
 
+/* Runs `spec` with `simulate`, such as run_simulate. A longer window can use up the stock or the jobs of the tables, and
+ * would then measure empty work. Such a run is repeated with the last window that had enough. */
+void length_simulate(const struct run_spec *spec, struct run_result *result,
+                     void (*simulate)(const struct run_spec *spec, struct run_result *result));
+
 /* ---- Tests that also mark the results of a fixed length. The times may have any one unit. ---- */
 
 /* Whether a run can show a percentile of this size. No transaction is older than the run, so slow ones are missing at
@@ -27,12 +32,13 @@ struct length_times {
     double window;
     double in_system; /* the time that all transactions spent in the system during the window */
     double responses; /* the sum of the response times of the transactions that ended in the window */
-    double spread;    /* the longest response time minus the mean */
+    double spread;    /* the p99 of the response times minus their mean */
 };
 /* By Little's law, both sums are equal in a long window. In a short one, the transactions at its edges make them differ.
  * Returns the difference that chance does not explain, as a share. `times` has the means of this many runs. */
 double length_edge_error(struct length_times times, double runs);
-#define LENGTH_MARKED_EDGE_ERROR 0.03
+#define LENGTH_MARKED_EDGE_ERROR  0.03
+#define LENGTH_MARKED_FLUCTUATION 0.08 /* the p99 of a queue is then about 3% too low */
 
 /* ---- For run.c ---- */
 

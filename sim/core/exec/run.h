@@ -63,6 +63,13 @@ enum run_status {
     RUN_WORKLOAD_MISTAKE  /* the input of the workload has a mistake, such as an SQL statement that fails */
 };
 
+/* What kept a run of automatic length from going on (length.h). */
+struct run_ending {
+    bool may_miss_rare_events;      /* the limit on work came before the slowest thing in the model had its time */
+    bool is_depleted;               /* a window behind the usual one has used up the tables, or has failed */
+    int64_t warmup_ns, duration_ns; /* of the window before the last */
+};
+
 enum run_audit { RUN_AUDIT_NONE, RUN_AUDIT_OK, RUN_AUDIT_BROKEN };
 
 /* The counts cover the measured window unless noted. The digest and the audit cover the whole run. */
@@ -146,7 +153,7 @@ struct run_result {
     bool lacks_watched_values;  /* the query of a watch has failed or has hung */
     bool has_fluctuation;       /* the run was simulated under a constant load */
     double fluctuation;         /* see slices_fluctuation */
-    bool may_miss_rare_events; /* the limit on work ended the run before a rare type or a deadlock timer had its time */
+    struct run_ending ending;
 };
 
 /* `result` is overwritten; free it with run_result_free. Never returns half a result: a bug aborts the process. */

@@ -97,8 +97,8 @@ void advice_add_start(const struct advice_finding *finding, const struct experim
 
 /* --- advice_mark.c --- */
 
-/* Adds a sentence that says how to get longer runs. */
-void advice_add_longer_runs(const struct experiment_facts *facts, struct text *out);
+/* Adds a sentence that says how to get longer runs at this point. */
+void advice_add_longer_runs(const struct experiment *experiment, size_t number, struct text *out);
 /* Adds the warning about the points that have one kind of mark, with a remedy. */
 void advice_add_mark(const struct advice_finding *finding, const struct experiment *experiment, struct text *out);
 

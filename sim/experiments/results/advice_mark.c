@@ -1,6 +1,7 @@
 /* advice_mark.c - the warning and the remedy for each kind of marked point (starvation.h). */
 #include <math.h>
 
+#include "sim/core/exec/length.h"
 #include "sim/core/exec/spec/demand.h"
 #include "sim/experiments/results/advice.h"
 
@@ -51,11 +52,18 @@ static const char *remedy_of_cause(const struct starvation *starvation) {
     return "Set a longer --duration, a shorter system.think_time or a higher --rate.";
 }
 
-void advice_add_longer_runs(const struct experiment_facts *facts, struct text *out) {
-    if (facts->finds_length) {
-        text_add(out, "The automatic length has a limit on work, so set a longer --duration and --warmup.");
-    } else if (facts->is_on_server || facts->series_ns > 0 || facts->batches > 0 || facts->warmup_ns <= 0) {
+void advice_add_longer_runs(const struct experiment *experiment, size_t number, struct text *out) {
+    const struct experiment_facts *facts = experiment_facts(experiment);
+    struct point point;
+    experiment_point(experiment, number, &point);
+    point.spec.finds_length = !facts->is_on_server && !facts->ignores_run_length;
+    bool can_be_automatic = length_is_automatic(&point.spec);
+    point_free(&point);
+
+    if (!can_be_automatic) {
         text_add(out, "Set a longer --duration.");
+    } else if (facts->finds_length) {
+        text_add(out, "Set a longer --duration and --warmup than the automatic ones, which runs.csv lists.");
     } else {
         text_add(out, "Set a longer --duration, or --run-length auto.");
     }
@@ -112,7 +120,7 @@ void advice_add_mark(const struct advice_finding *finding, const struct experime
     case STARVATION_SHORT:
         text_add(out, ": the throughput or the times may be wrong by %.2g%% or more. ",
                  100 * fmin(finding->worst, 0.99));
-        advice_add_longer_runs(experiment_facts(experiment), out);
+        advice_add_longer_runs(experiment, finding->worst_point, out);
         break;
     case STARVATION_NONE:
     case STARVATION_KINDS: break;

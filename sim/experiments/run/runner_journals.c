@@ -172,7 +172,9 @@ static void add_reason(const char *revision, const char *wanted, struct text *ou
     }
 }
 
-static void count_unusable(struct runner_stored *stored, const char *path, const char *reason) {
+static void count_unusable(struct runner *runner, size_t point, const char *path, const char *reason) {
+    struct runner_stored *stored = &runner->stored;
+    runner->points[point].has_unusable_runs = true;
     if (stored->unusable == 0) {
         text_add(&stored->reason, "%s", reason);
     }
@@ -222,7 +224,7 @@ static const struct journal *find_usable(struct runner *runner, size_t point, ui
     if (source != NULL) {
         SCOPED_TEXT(reason);
         add_reason(text_string(&entry->revision), revision_of(runner, point), &reason);
-        count_unusable(&runner->stored, source->path, reason.bytes);
+        count_unusable(runner, point, source->path, reason.bytes);
     }
     return NULL;
 }
@@ -252,11 +254,30 @@ void runner_count_unassumed(struct runner *runner, size_t point, uint64_t replic
     for (size_t i = 0; i <= runner->others.count; i++) {
         const struct journal *journal = i == 0 ? &runner->journal : &runner->others.items[i - 1];
         if (journal_find(journal, key, /* skip */ 0, &entry)) {
-            count_unusable(&runner->stored, journal->path, "SQL gets the assumed costs unless a config sets a cost");
+            count_unusable(runner, point, journal->path, "SQL gets the assumed costs unless a config sets a cost");
             break;
         }
     }
     journal_entry_free(&entry);
+}
+
+static void name_unusable_points(const struct runner *runner) {
+    enum { NAMED_MAX = 8 };
+    SCOPED_TEXT(names);
+    size_t count = 0;
+    for (size_t point = 0; point < runner->facts->points; point++) {
+        if (!runner->points[point].has_unusable_runs) {
+            continue;
+        }
+        if (count < NAMED_MAX) {
+            text_add(&names, "%s", count > 0 ? ";" : "");
+            experiment_tell(runner->experiment, point, &names);
+        }
+        count++;
+    }
+
+    fprintf(stderr, "ccsim: these runs belong to %zu of %zu point%s:%s%s\n", count, runner->facts->points,
+            text_plural(runner->facts->points), text_string(&names), count > NAMED_MAX ? "; ..." : "");
 }
 
 void runner_report_stored(const struct runner *runner) {
@@ -283,5 +304,6 @@ void runner_report_stored(const struct runner *runner) {
             fprintf(stderr, "%s %s", i > 0 ? "," : "", stored->paths.items[i]);
         }
         fprintf(stderr, ".\n");
+        name_unusable_points(runner);
     }
 }

@@ -60,6 +60,26 @@ static void add_differences(unsigned differences, struct text *out) {
     }
 }
 
+static void add_ending(const struct run_result *result, struct text *out) {
+    double seconds = statistics_round(result->sim_seconds, 3);
+    if (result->ending.may_miss_rare_events) {
+        begin_note(out);
+        text_add(
+            out,
+            "the run reached its limit on work after measuring %.9g s. That is too short for the slowest thing in "
+            "its model, such as a rare transaction type or the deadlock timer. The throughput may be wrong, so set a "
+            "longer --duration.",
+            seconds);
+    }
+    if (result->ending.is_depleted) {
+        begin_note(out);
+        text_add(out,
+                 "the run measured only %.9g s, because the transactions of a longer run fail or change no row. "
+                 "For a more precise result, give the tables more stock or more jobs.",
+                 seconds);
+    }
+}
+
 static void add_notes(const struct run_result *result, struct text *out) {
     if (result->restarts_stalled) {
         begin_note(out);
@@ -68,13 +88,7 @@ static void add_notes(const struct run_result *result, struct text *out) {
                  "The number of aborts depends on this rule. To model the pause of a client, set restart.delay.");
     }
 
-    if (result->may_miss_rare_events) {
-        begin_note(out);
-        text_add(out,
-                 "the run reached its limit on work after %.3g s, which is too short for a rare transaction type or "
-                 "the deadlock timer. The throughput may be too high. Set a longer --duration.",
-                 result->sim_seconds);
-    }
+    add_ending(result, out);
 
     bool product_allows_anomaly = result->waivers != 0;
     if (product_allows_anomaly) {

@@ -18,6 +18,7 @@
 #include "sim/system/workers.h"
 
 struct runner_point {
+    bool has_unusable_runs;   /* stored runs were set aside */
     bool is_noted;            /* a message has named the point, so further notes are left out */
     uint32_t wanted, settled; /* numbers of replications: requested, and finished or refused */
     bool is_mine;             /* this shard computes runs of the point */

@@ -11,6 +11,7 @@
 #include <unistd.h>
 
 #include "sim/core/base/assertion.h"
+#include "sim/core/exec/length.h"
 #include "sim/experiments/csv/rows.h"
 #include "sim/experiments/preload/preload.h"
 #include "sim/experiments/run/runner_history.h"
@@ -85,7 +86,7 @@ static void run_job(void *context, size_t number, struct text *out) {
     if (runner_is_measuring(runner)) {
         runner_measure(runner, job, &point, &result, out);
     } else {
-        preload_simulate(&point.spec, &result);
+        length_simulate(&point.spec, &result, preload_simulate);
     }
     if (history.stream != NULL) {
         runner_write_history_note(&result, history.stream);

@@ -2,18 +2,20 @@
 #include <math.h>
 #include <string.h>
 
+#include "sim/core/exec/length.h"
 #include "sim/experiments/run/verdict.h"
 #include "sim/experiments/stats/statistics.h"
 
 /* What one run shows about one objective. A latency_sample follows it in a worker's answer. */
 struct verdict_reading {
     double value;
-    bool is_overloaded, gives_up, keeps_growing;
+    bool is_overloaded, gives_up, keeps_growing, fluctuates;
 };
 
 struct verdict_evidence {
     VECTOR(double) values; /* in rising order, so that no sum depends on the order in which the runs finished */
     bool is_overloaded, gives_up, keeps_growing, lacks_value;
+    size_t fluctuating_runs;
     struct latency_sample latency;
 };
 
@@ -39,6 +41,7 @@ void verdict_pack_run(const struct verdict_request *request, const struct run_sp
                 (double)(result->commits + result->rollbacks + result->gave_up) + (double)result->live_change;
             reading.value = metric_name_value(&objective->of, spec, result);
             reading.is_overloaded = objective_backlog_grows(spec, result, arrivals);
+            reading.fluctuates = result->has_fluctuation && result->fluctuation > LENGTH_MARKED_FLUCTUATION;
             reading.keeps_growing = objective_watch_grows(objective, result);
 
             /* This is the whole result if the objective names no type, and NULL if the type is unknown. */
@@ -60,6 +63,9 @@ static void add_reading(struct verdict_evidence *evidence, const struct verdict_
     evidence->is_overloaded |= reading->is_overloaded;
     evidence->gives_up |= reading->gives_up;
     evidence->keeps_growing |= reading->keeps_growing;
+    if (reading->fluctuates) {
+        evidence->fluctuating_runs++;
+    }
     if (isnan(reading->value)) {
         evidence->lacks_value = true;
         return;
@@ -150,6 +156,13 @@ static enum verdict_result judge_latency(const struct objective *objective, stru
         text_add(reason, ", but one run had ");
         objective_add_amount(objective->of.metric, worst_value(objective, evidence), reason);
         text_add(reason, ". The load may be near saturation, so set a longer --duration");
+        return VERDICT_UNDECIDED;
+    }
+
+    /* Runs that have seen few long queues can show half of the true value. */
+    bool is_unsettled = 2 * evidence->fluctuating_runs >= evidence->values.count;
+    if (is_unsettled && !objective_holds(objective, 2 * estimate.value_ms)) {
+        text_add(reason, ", but it has not settled. The load may be near saturation, so set a longer --duration");
         return VERDICT_UNDECIDED;
     }
     return VERDICT_MET;

@@ -4,9 +4,10 @@
 #include <string.h>
 
 #include "sim/core/exec/length.h"
+#include "sim/experiments/stats/statistics.h"
+#include "sim/experiments/table/summary_table.h"
 
 enum { P50_MIN = 10, P95_MIN = 20, P99_MIN = 100 };
-#define FLUCTUATION_MAX 0.08 /* the p99 of a queue is then about 3% too low */
 
 const char *const percentile_run_columns[] = {"sim_seconds", "warmup_s", "fluctuation", "burst_s", NULL};
 
@@ -40,6 +41,21 @@ static double sample_count(const struct cells_row *means, const char *name, cons
     return cells_read_value(means, count_name.bytes);
 }
 
+/* A stall that delays few transactions makes the queues fluctuate, but leaves the percentile the same in all runs. */
+static bool runs_agree(const struct cells_row *means, const char *name) {
+    const double runs_min = 3;
+    const double deviation_max = 0.02;
+    double runs = cells_read_value(means, "replications");
+    if (isnan(runs) || runs < runs_min) {
+        return false;
+    }
+
+    SCOPED_TEXT(spread);
+    text_add(&spread, "%s" SUMMARY_SPREAD, name);
+    double deviation = cells_read_value(means, spread.bytes) * sqrt(runs) / statistics_t95((size_t)runs - 1);
+    return deviation <= deviation_max * cells_read_value(means, name);
+}
+
 static bool is_long(const struct cells_row *means, double value_ms) {
     double warmup_s = cells_read_value(means, "warmup_s");
     double window_s = cells_read_value(means, "sim_seconds");
@@ -66,7 +82,8 @@ enum percentile_doubt percentile_doubt(const struct cells *summary, size_t row, 
         return PERCENTILE_FEW;
     }
     bool is_median = percentile->count_min == P50_MIN;
-    if (!is_median && cells_read_value(&means, "fluctuation") > FLUCTUATION_MAX) {
+    if (!is_median && cells_read_value(&means, "fluctuation") > LENGTH_MARKED_FLUCTUATION &&
+        !runs_agree(&means, name)) {
         return PERCENTILE_FLUCTUATING;
     }
     return is_long(&means, value_ms) ? PERCENTILE_LONG : PERCENTILE_SOUND;
