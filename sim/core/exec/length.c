@@ -11,7 +11,7 @@
 #define FIRST_WINDOW_NS 1000 /* the least length of the first window */
 #define RUN_MAX_NS      1e17 /* an idle run does no work, so its time needs a limit too */
 
-#define WORK_MAX        2.2e6 /* one run then takes about half a second */
+#define WORK_MAX        2e6   /* one run then takes about half a second */
 #define WORK_MIN        1e5   /* less work saves no time that a user would notice */
 #define WORK_PER_CLIENT 150   /* the limit is at least this high, so that very many clients still get several turns */
 #define BACKLOG_MAX     40000 /* each arrival in the system takes up to 8 KB */
@@ -74,9 +74,15 @@ bool length_shows_percentile(double percentile, double warmup, double window) {
 }
 
 double length_edge_error(struct length_times times, double runs) {
+    /* One long report among many short transactions changes neither the throughput nor the percentiles. */
+    double difference = fabs(times.responses - times.in_system);
+    if (difference <= times.longest) {
+        return 0;
+    }
+
     double at_both_edges = 2 * times.in_system / times.window;
     double by_chance = MAX(times.spread, 0) * sqrt(at_both_edges / runs); /* lint: sqrt, IEEE 754 fixes its last bit */
-    double excess = fabs(times.responses - times.in_system) - by_chance;
+    double excess = difference - by_chance;
     return excess > 0 ? excess / times.in_system : 0;
 }
 
@@ -127,6 +133,7 @@ static struct length_window window_of(const struct world *world, const struct ru
         .times = {.window = (double)all->time_ns,
                   .in_system = all->live_area_ns,
                   .responses = tally->response_sum_ns + world->result->rollback_response_sum_ns,
+                  .longest = (double)world->result->response.max_ns,
                   .spread = p99_ns - mean_ns},
         .warmup_ns = (double)tally->start_ns,
         .p99_ns = p99_ns,
@@ -282,7 +289,8 @@ static bool is_overloaded(const struct world *world, const struct length_window 
 /* Whether some transactions abort again and again, and outlast the window. Their retries take much work, and the point
  * is marked anyway. A run that has done little work in its usual window goes on, unless that is hopeless. */
 static bool is_starving(const struct world *world, const struct length_window *window) {
-    if (window->is_early || window->aborts <= window->ended || work_done(world) < WORK_MIN) {
+    bool aborts_often = 2 * window->aborts > window->ended;
+    if (window->is_early || !aborts_often || work_done(world) < WORK_MIN) {
         return false;
     }
     bool is_marked = !shows_p99(window) || edge_error(world, window) > LENGTH_MARKED_EDGE_ERROR;

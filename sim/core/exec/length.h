@@ -32,6 +32,7 @@ struct length_times {
     double window;
     double in_system; /* the time that all transactions spent in the system during the window */
     double responses; /* the sum of the response times of the transactions that ended in the window */
+    double longest;   /* the longest of these response times */
     double spread;    /* the p99 of the response times minus their mean */
 };
 /* By Little's law, both sums are equal in a long window. In a short one, the transactions at its edges make them differ.
