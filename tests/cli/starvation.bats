@@ -103,7 +103,7 @@ END
     write_livelock
     printf '[figure times]\nx = system.terminals\ny = response_p95_ms\n' >>c.ini
     "$ccsim" run c.ini -o out --set algorithm=next_key --set 'system.terminals=4 12' --set experiment.replications=4 \
-        --set experiment.duration=300ms --set experiment.warmup=300ms >table 2>warnings
+        --set experiment.duration=300ms --set experiment.warmup=300ms --client-start together >table 2>warnings
     [ "$(mlr --icsv --onidx filter '$starvation =~ "^nothing"' 'then' cut -f system.terminals out/summary.csv)" = 12 ]
     grep -E ' 12 .*[0-9]\*' table
     grep 'nothing committed in some replications, because .*(deadlock)' table
