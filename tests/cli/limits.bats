@@ -75,6 +75,30 @@ fast_log=cost.log_force=0.5ms
     limited_by wasted_work "$hot algorithm=occ system.cpus=8" workload.hot_rows=64 $fast_log system.terminals=64
 }
 
+@test "deadlocks that wait for a timer are the limit, and those that end at once are not" {
+    local jam="$bank workload.theta=0.8 experiment.duration=100s"
+    limited_by deadlocks "$jam algorithm=postgres-rc" 'postgres-rc.detect=after(250ms)' $fast_log
+    limited_by deadlocks "$jam algorithm=2pl 2pl.detect=period(1s)" '2pl.detect=period(250ms)' $fast_log
+    point $jam algorithm=2pl | jq -e '.limits[0].limit == "hot_row"'
+    point $jam algorithm=postgres-rc workload.order=by_id | jq -e '.limits[0].limit == "hot_row"'
+
+    printf '%s\n' 'CREATE TABLE t (id int PRIMARY KEY, n int); INSERT INTO t VALUES (1, 0), (2, 0);' >both.sql
+    printf -- '-- transaction %s\nBEGIN; UPDATE t SET n = n + 1 WHERE id = %d; UPDATE t SET n = n - 1 WHERE id = %d; COMMIT;\n' \
+        up 1 2 down 2 1 >>both.sql
+    "$ccsim" run both.sql -c 2 --runs 1 --no-plot --json | jq -e '.limits[0].limit == "deadlocks"'
+}
+
+@test "a saturated row is the limit, although the clients pause for most of their time" {
+    "$ccsim" run --workload hot_row -a 2pl -c 64 --think-time 500ms --runs 1 --no-plot | grep '2pl: the hot row'
+}
+
+@test "with a constant load, each curve gets one line, and the JSON has all points" {
+    "$ccsim" run --workload bank -a occ,postgres -c 32 --theta 0,0.4,1.2 --runs 1 --no-plot -o out >text
+    grep 'What limits the throughput at theta=1.2' text
+    grep '^  postgres: deadlocks' text
+    "$ccsim" report out --json | jq -e '.limits | length == 6'
+}
+
 @test "without a bottleneck, the pool, the clients or the arrivals set the throughput" {
     limited_by pool "$wide algorithm=2pl system.cpus=16 system.mpl=4" system.mpl=8 system.cpus=64 system.terminals=64
     limited_by none "$wide algorithm=2pl system.cpus=16 system.terminals=4" system.terminals=8 system.cpus=64

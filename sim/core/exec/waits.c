@@ -161,11 +161,48 @@ static struct txn *sleeper_of(struct txn *blocker) {
 }
 
 /* The next transaction on the chain of waits, or NULL if the chain ends at `txn`. */
-static struct txn *next_in_chain(struct world *world, const struct txn *txn) {
-    if (!is_asleep(txn) || family_is_doomed(txn)) {
+typedef struct txn *chain_step(struct world *world, const struct txn *txn);
+
+static struct txn *blocker_of_waiter(struct world *world, const struct txn *txn) {
+    if (txn->state != TXN_WAITING || txn->doomed || family_is_doomed(txn)) {
         return NULL;
     }
     return sleeper_of(live_blocker_among(world, txn, 1));
+}
+
+static struct txn *blocker_of_sleeper(struct world *world, const struct txn *txn) {
+    return is_asleep(txn) ? blocker_of_waiter(world, txn) : NULL;
+}
+
+/* Marks a chain of waits with a new number, up to a transaction whose mark is above `last_old_mark`. Returns that
+ * transaction, or NULL if the chain ends. If its mark is the new number, the walk has gone around a cycle. */
+static struct txn *walk_chain(struct world *world, struct txn *txn, chain_step *next, uint64_t last_old_mark) {
+    uint64_t mark = ++world->cc.search_count;
+    while (txn != NULL && txn->search.mark <= last_old_mark) {
+        txn->search.mark = mark;
+        txn = next(world, txn);
+    }
+    return txn;
+}
+
+uint64_t waits_count_deadlocked(struct world *world) {
+    uint64_t last_old_mark = world->cc.search_count;
+    VECTOR(bool) leads_to_cycle = {0}; /* one item for each walk */
+    uint64_t count = 0;
+
+    for (struct txn *from = world->cc.waiting_first; from != NULL; from = from->wait_next) {
+        const struct txn *met = walk_chain(world, from, blocker_of_waiter, last_old_mark);
+        bool is_deadlocked = false;
+        if (met != NULL) {
+            uint64_t walk = met->search.mark - last_old_mark - 1;
+            is_deadlocked = walk >= leads_to_cycle.count || leads_to_cycle.items[walk];
+        }
+        vector_push(&leads_to_cycle, is_deadlocked);
+        count += is_deadlocked;
+    }
+
+    vector_free(&leads_to_cycle);
+    return count;
 }
 
 /* A transaction that queues for a further connection may block others for ever. The algorithm cannot see that wait. */
@@ -186,18 +223,11 @@ void waits_check_cycles(struct world *world) {
         return; /* the algorithm may still break a cycle */
     }
 
-    /* Each walk marks the transactions that it passes with a new number. It stops at a transaction that this call has
-     * marked already. If that mark is the walk's own, the walk has gone around a cycle. */
     uint64_t last_old_mark = world->cc.search_count;
     for (struct txn *from = world->cc.waiting_first; from != NULL; from = from->wait_next) {
-        uint64_t mark = ++world->cc.search_count;
-        struct txn *txn = from;
-        while (txn != NULL && txn->search.mark <= last_old_mark) {
-            txn->search.mark = mark;
-            txn = next_in_chain(world, txn);
-        }
-        if (txn != NULL && txn->search.mark == mark) {
-            report_deadlock(world, txn);
+        const struct txn *met = walk_chain(world, from, blocker_of_sleeper, last_old_mark);
+        if (met != NULL && met->search.mark == world->cc.search_count) {
+            report_deadlock(world, met);
         }
     }
 

@@ -33,6 +33,9 @@ void waits_check_victim(struct world *world, const struct txn *victim, enum reas
 void waits_check_all(struct world *world);
 /* Fails a CHECK on a deadlock that no timer will resolve. Call when the current instant has no more events. */
 void waits_check_cycles(struct world *world);
+/* Counts the waiters in and behind deadlocks that a timer has yet to end. It follows only the first blocker of each
+ * waiter, so the count may be too low. */
+uint64_t waits_count_deadlocked(struct world *world);
 
 /* Calls waits_check_all so rarely that the mean cost is a small constant. */
 void waits_sample(struct world *world);

@@ -47,7 +47,7 @@ static void print_rows(const char *field, const struct cells *file, size_t width
 /* Each object has the columns that identify the point, and says what limits its throughput. */
 static json_t *limits_of(const struct report_folder *folder) {
     struct ceiling_source source = report_folder_source(folder);
-    struct ceilings ceilings = ceilings_find(&source, NULL);
+    struct ceilings ceilings = ceilings_find(&source, ceilings_load_key(source.summary));
     json_t *limits = json_array();
     for (size_t i = 0; i < ceilings.curves.count; i++) {
         const struct ceiling *curve = &ceilings.curves.items[i];

@@ -1,8 +1,8 @@
 /* ceiling.h - says what limits each curve of an experiment, at its most loaded point (sim/experiments/stats/limit.h).
  *
- * The verdicts come from summary.csv and waits.csv. These files name neither the hot row of a built-in workload nor the
- * busy share of disks, log and latch. If a verdict depends on those, the start of the point's first runs is simulated
- * again to count its hotspots. */
+ * The verdicts come from summary.csv and waits.csv. These files lack the hot row of a built-in workload, the waits
+ * behind deadlocks, and the busy share of disks, log and latch. If a verdict depends on those, the start of the point's
+ * first runs is simulated again to count its hotspots. */
 #ifndef CCSIM_EXPERIMENTS_RESULTS_CEILING_H
 #define CCSIM_EXPERIMENTS_RESULTS_CEILING_H
 
@@ -26,12 +26,14 @@ struct ceilings {
     VECTOR(struct ceiling) curves;
 };
 
-/* `axis` names the column along which the curves run, and its largest value is judged. NULL chooses the load. Without
- * an axis of load, it chooses the x of a figure, at the value where commits take longest. */
+/* `axis` names the column along which the curves run, and its largest value is judged. NULL chooses the load. If the
+ * load does not vary, it chooses the x of a figure, at the value where commits take longest. */
 struct ceilings ceilings_find(const struct ceiling_source *source, const char *axis);
+/* The swept key that sets the load, even if it has one value, or NULL. */
+const char *ceilings_load_key(const struct cells *summary);
 void ceilings_free(struct ceilings *ceilings);
 
-/* Adds a heading, and one line for all curves that have the same verdict. Adds nothing if no verdict is clear. */
+/* Adds a heading, and one line for all curves that have the same clear verdict. Adds nothing if no verdict is clear. */
 void ceilings_add(const struct ceilings *ceilings, struct text *out);
 /* Finds the verdicts, and adds them after a blank line, wrapped for the terminal. */
 void ceilings_add_wrapped(const struct ceiling_source *source, struct text *out);

@@ -56,6 +56,10 @@ struct limits limit_rank(const struct limit_evidence *evidence);
 double limit_metric(const struct limit_evidence *evidence, const char *name);
 /* The time of all waits for rows. */
 double limit_rows_ns(const struct hotspots *hotspots);
+/* The aborts of one run that may have ended a deadlock. */
+double limit_deadlock_victims(const struct limit_evidence *evidence);
+/* The share of the waits that are in or behind a deadlock. It is 0 if that share is too small to be their cause. */
+double limit_deadlock_share(const struct limit_evidence *evidence);
 /* Whether transactions queue for validation while exactly one transaction flushes the log, nearly all the time. */
 bool limit_log_is_serial(const struct limit_evidence *evidence);
 
@@ -70,6 +74,7 @@ enum limit_cause {
     CAUSE_HOT_ROWS,
     CAUSE_MANY_ROWS,
     CAUSE_LOCKS, /* lock waits, for rows that are not known */
+    CAUSE_DEADLOCKS,
     CAUSE_OTHER_WAITS,
     CAUSE_VALIDATION,
     CAUSE_WASTED_TIME,

@@ -2,7 +2,8 @@
  *
  * 1. An open system that keeps up with its arrivals has no limit.
  * 2. A saturated station caps the throughput, whatever else transactions wait for. So does a serial log.
- * 3. The largest loss to conflicts is the limit if it takes a large share of a client's time.
+ * 3. The largest loss to conflicts is the limit if it takes a large share of a client's time. A row with a long
+ *    queue is saturated, so it is the limit even if the clients pause for most of their time.
  * 4. With small losses and idle stations, only the pool or the number of clients is left.
  *
  * tests/cli/limits.bats relieves each named cause and checks that the throughput rises. */
@@ -22,11 +23,13 @@
 #define LARGE_FROM          .25 /* one loss is large if it takes this share of the time */
 #define SMALL_BELOW         .2  /* the losses are small if together they take less than this share of the time */
 #define MAJORITY            .5
-#define HOT_FROM            .1  /* a row is hot if it causes this share of the waits for rows */
-#define ALONE_FROM          .75 /* one row is named alone if it causes this share of the waits for hot rows */
-#define FLAT_BELOW          .25 /* a curve is flat if limit_evidence.growth is below this value */
-#define BACKLOG_BELOW       .01 /* the share of the arrivals that may remain unserved */
-#define NO_SHARE            0   /* for a cause whose sentence has no percentage */
+#define HOT_FROM            .1   /* a row is hot if it causes this share of the waits for rows */
+#define ALONE_FROM          .75  /* one row is named alone if it causes this share of the waits for hot rows */
+#define LONG_QUEUE_FROM     4    /* with this mean number of waiters, a row is about 90% busy (M/D/1) */
+#define CROWDED_FROM        1.75 /* running attempts for each CPU, from which they clearly slow each other down */
+#define FLAT_BELOW          .25  /* a curve is flat if limit_evidence.growth is below this value */
+#define BACKLOG_BELOW       .01  /* the share of the arrivals that may remain unserved */
+#define NO_SHARE            0    /* for a cause whose sentence has no percentage */
 #define COMMITS_MIN         20
 #define COLLAPSE_ABORTS_MIN (100 * COMMITS_MIN)
 
@@ -40,6 +43,7 @@ const struct limit_words limit_words[LIMIT_CAUSES] = {
     [CAUSE_HOT_ROWS] = {"hot_row", "a few hot rows", "Waits for them take ", OF_THE_TIME},
     [CAUSE_MANY_ROWS] = {"lock_waits", "lock waits (no fixed hot row)", "They take ", OF_THE_TIME},
     [CAUSE_LOCKS] = {"lock_waits", "lock waits", "They take ", OF_THE_TIME},
+    [CAUSE_DEADLOCKS] = {"deadlocks", "deadlocks", "Waits for the timer that ends them take ", OF_THE_TIME},
     [CAUSE_OTHER_WAITS] = {"waits", "waits for other transactions", "They take ", OF_THE_TIME},
     [CAUSE_VALIDATION] = {"validation", "validation", "It takes ", OF_THE_TIME},
     [CAUSE_WASTED_TIME] = {"wasted_work", "conflicts", "Aborted attempts and restart delays take ", OF_THE_TIME},
@@ -91,9 +95,22 @@ static struct limit_verdict busiest_station(const struct limit_evidence *evidenc
     return busiest;
 }
 
+static struct limit_verdict limit_by_retries(const struct limit_evidence *evidence) {
+    double lost_ms = limit_metric(evidence, "time_aborted_ms") + limit_metric(evidence, "time_restart_ms");
+    double admitted_ms = limit_metric(evidence, "in_system_ms") - limit_metric(evidence, "time_admission_ms");
+    return verdict_of(CAUSE_WASTED_TIME, lost_ms / admitted_ms);
+}
+
+static bool are_cpus_crowded(const struct limit_evidence *evidence, const struct run_spec *spec) {
+    double running_ms = limit_metric(evidence, "time_useful_ms") + limit_metric(evidence, "time_aborted_ms");
+    double running = running_ms * limit_metric(evidence, "throughput_tps") / 1e3; /* by Little's law */
+    return running >= CROWDED_FROM * (double)spec->system.cpus;
+}
+
 /* The verdict for a saturated station, such as the CPUs. If it works mostly for aborted attempts, the aborts are the
  * real cause. */
-static struct limit_verdict limit_by_station(const struct limit_evidence *evidence, struct limit_verdict station) {
+static struct limit_verdict limit_by_station(const struct limit_evidence *evidence, const struct run_spec *spec,
+                                             struct limit_verdict station) {
     double aborted_ms = limit_metric(evidence, "time_aborted_ms");
     double aborted_share = aborted_ms / (aborted_ms + limit_metric(evidence, "time_useful_ms"));
 
@@ -104,6 +121,9 @@ static struct limit_verdict limit_by_station(const struct limit_evidence *eviden
             1 - limit_metric(evidence, "cpu_useful") / limit_metric(evidence, "cpu_utilization");
         bool has_rollbacks = limit_metric(evidence, "rollbacks") > 0;
         double wasted_cpu = has_rollbacks ? fmin(aborted_share, uncommitted_cpu_share) : uncommitted_cpu_share;
+        if (wasted_cpu >= MAJORITY && !are_cpus_crowded(evidence, spec)) {
+            return limit_by_retries(evidence); /* more CPUs would hardly speed up the attempt that commits */
+        }
         if (wasted_cpu >= MAJORITY) {
             return verdict_of(CAUSE_WASTED_CPU, wasted_cpu);
         }
@@ -113,9 +133,7 @@ static struct limit_verdict limit_by_station(const struct limit_evidence *eviden
     }
 
     if (station.cause == CAUSE_DISKS && aborted_share >= MAJORITY) {
-        double lost_ms = aborted_ms + limit_metric(evidence, "time_restart_ms");
-        double admitted_ms = limit_metric(evidence, "in_system_ms") - limit_metric(evidence, "time_admission_ms");
-        return verdict_of(CAUSE_WASTED_TIME, lost_ms / admitted_ms);
+        return limit_by_retries(evidence);
     }
     return station;
 }
@@ -195,6 +213,10 @@ static bool is_flat(const struct limit_evidence *evidence) { return evidence->gr
 
 static struct limit_verdict limit_by_conflict(const struct limit_evidence *evidence, const struct run_spec *spec,
                                               enum limit_kind kind, double share) {
+    bool is_lock_wait = kind == LIMIT_ROWS || kind == LIMIT_ELSEWHERE;
+    if (is_lock_wait && limit_deadlock_share(evidence) > 0) {
+        return verdict_of(CAUSE_DEADLOCKS, share * limit_deadlock_share(evidence));
+    }
     if (kind == LIMIT_ROWS) {
         return limit_by_rows(evidence, share);
     }
@@ -211,6 +233,12 @@ static struct limit_verdict limit_by_conflict(const struct limit_evidence *evide
         return verdict_of(CAUSE_UNCLEAR, share);
     }
     return verdict_of(kind == LIMIT_VALIDATION ? CAUSE_VALIDATION : CAUSE_OTHER_WAITS, share);
+}
+
+static bool has_saturated_row(const struct limit_evidence *evidence) {
+    double waiters = limit_metric(evidence, "blocked_mean");
+    struct limit_verdict rows = limit_by_rows(evidence, /*share=*/1);
+    return rows.cause == CAUSE_HOT_ROW && rows.share * waiters >= LONG_QUEUE_FROM;
 }
 
 /* The limit is the largest loss to conflicts, if that is large. With small losses and idle stations, it is the pool
@@ -240,7 +268,8 @@ static struct limit_verdict judge_losses(const struct limit_evidence *evidence, 
         if (!is_conflict(limit)) {
             continue;
         }
-        if (limit->ms >= LARGE_FROM * reference_ms) {
+        bool is_large = limit->ms >= LARGE_FROM * reference_ms;
+        if (is_large || (limit->kind == LIMIT_ROWS && has_saturated_row(evidence))) {
             return limit_by_conflict(evidence, spec, limit->kind, limit->ms / admitted_ms);
         }
         lost_ms += limit->ms;
@@ -306,7 +335,7 @@ struct limit_verdict limit_judge(const struct limit_evidence *evidence, const st
 
     struct limit_verdict station = busiest_station(evidence);
     if (station.share >= SATURATED_FROM) {
-        return limit_by_station(evidence, station);
+        return limit_by_station(evidence, spec, station);
     }
     if (evidence->hotspots == NULL && has_hidden_station(spec)) {
         return verdict_of(CAUSE_UNCLEAR, NO_SHARE);
@@ -330,5 +359,10 @@ bool limit_needs_hotspots(const struct limit_evidence *evidence, const struct ru
     if (has_hidden_station(spec)) {
         return true;
     }
-    return evidence->sql_row == NULL && limit_judge(evidence, spec).cause == CAUSE_LOCKS;
+
+    enum limit_cause cause = limit_judge(evidence, spec).cause;
+    bool may_have_long_queue = cause == CAUSE_UNCLEAR && limit_metric(evidence, "blocked_mean") >= LONG_QUEUE_FROM;
+    bool is_by_waits = cause == CAUSE_LOCKS || cause == CAUSE_HOT_ROW || may_have_long_queue;
+    bool knows_rows = evidence->sql_row != NULL;
+    return is_by_waits && (!knows_rows || limit_deadlock_victims(evidence) > 0);
 }

@@ -64,6 +64,8 @@ void hotspots_merge(struct hotspots *hotspots, const struct hotspots *other) {
     }
     hotspots->elsewhere += other->elsewhere;
     hotspots->elsewhere_ns += other->elsewhere_ns;
+    hotspots->waiters += other->waiters;
+    hotspots->deadlocked += other->deadlocked;
 
     for (int i = 0; i < HOTSPOTS_STATIONS; i++) {
         struct hotspots_queue *queue = &hotspots->stations[i];

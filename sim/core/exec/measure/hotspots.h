@@ -42,6 +42,8 @@ struct hotspots {
     int row_count;
     uint64_t elsewhere; /* waits for anything but a row: a snapshot, a lock on the database */
     int64_t elsewhere_ns;
+    /* The waiters at the ends of all slices (slices.h), and those of them that were in or behind a deadlock. */
+    uint64_t waiters, deadlocked;
 };
 
 extern const char *const hotspots_station_names[HOTSPOTS_STATIONS];

@@ -78,6 +78,7 @@ void tally_sites_finish(struct world *world);
 void tally_hotspots_begin(struct actor *actor);                           /* a wait begins */
 void tally_hotspots_wait(struct world *world, const struct actor *actor); /* a wait ends */
 void tally_hotspots_start(struct world *world);
+void tally_hotspots_sample(struct world *world);
 void tally_hotspots_finish(struct world *world);
 
 #endif

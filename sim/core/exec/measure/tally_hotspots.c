@@ -4,6 +4,7 @@
 
 #include "sim/core/base/assertion.h"
 #include "sim/core/exec/spec/geography.h"
+#include "sim/core/exec/waits.h"
 #include "sim/core/exec/world.h"
 
 /* The part of the time since `from_ns` that lies in the measured window. */
@@ -27,6 +28,16 @@ void tally_hotspots_start(struct world *world) {
     if (world->hotspots != NULL) {
         *world->hotspots = (struct hotspots){0};
     }
+}
+
+void tally_hotspots_sample(struct world *world) {
+    if (world->hotspots == NULL) {
+        return;
+    }
+    for (const struct txn *txn = world->cc.waiting_first; txn != NULL; txn = txn->wait_next) {
+        world->hotspots->waiters++;
+    }
+    world->hotspots->deadlocked += waits_count_deadlocked(world);
 }
 
 static void add_station(struct hotspots_queue *queue, struct station *station, double window_ns) {
