@@ -37,6 +37,10 @@ struct figure_x figure_x_of_column(const struct cells *data, size_t column) {
     return x;
 }
 
+bool figure_x_is_load(const char *key) {
+    return strcmp(key, "system.terminals") == 0 || strcmp(key, "system.arrival_rate") == 0;
+}
+
 static enum x_rank rank_of(const struct figure_x *x) {
     if (x->values < 2) {
         return RANK_FIXED;
@@ -44,7 +48,7 @@ static enum x_rank rank_of(const struct figure_x *x) {
     if (strcmp(x->key, "algorithm") == 0) {
         return RANK_ALGORITHM;
     }
-    if (strcmp(x->key, "system.terminals") == 0 || strcmp(x->key, "system.arrival_rate") == 0) {
+    if (figure_x_is_load(x->key)) {
         return RANK_LOAD;
     }
     return x->has_words ? RANK_WORDS : RANK_NUMBERS;

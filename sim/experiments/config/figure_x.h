@@ -20,6 +20,9 @@ void figure_x_add(struct figure_x *x, const char *cell);
 /* Describes a column of a result file. */
 struct figure_x figure_x_of_column(const struct cells *data, size_t column);
 
+/* Whether the key is the number of clients or the arrival rate. */
+bool figure_x_is_load(const char *key);
+
 /* Whether `x` varies, and makes at least as good an x axis as `other`. The load is best. Then come other numbers,
  * words, and the algorithm. Among equals, more values are better. */
 bool figure_x_is_preferred(const struct figure_x *x, const struct figure_x *other);

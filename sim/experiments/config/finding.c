@@ -200,11 +200,7 @@ static bool read_condition(struct finding_reader *reader) {
 
     double right_width;
     double right = read_side(reader, &right_width);
-    double difference = left - right;
-    /* The half-width of the difference is sqrt(left_width^2 + right_width^2). A side without a confidence interval
-     * has the width NaN, which makes the comparison false. */
-    bool is_within_noise = difference * difference < left_width * left_width + right_width * right_width;
-    if (is_within_noise && !accepts_equal) {
+    if (finding_is_noise(left - right, left_width, right_width) && !accepts_equal) {
         reader->is_noise = true;
         return false;
     }

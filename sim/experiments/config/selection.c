@@ -41,6 +41,18 @@ static bool names_column(const struct cells *data, const char *key, const char *
     return short_key_describes(key, name);
 }
 
+/* Returns the column's largest number, or NULL if it has none. */
+static const char *largest_cell(const struct cells *data, size_t column) {
+    const char *largest = NULL;
+    for (size_t row = 1; row < data->rows; row++) {
+        double value = rows_value(cells_at(data, row, column));
+        if (!isnan(value) && (largest == NULL || value > rows_value(largest))) {
+            largest = cells_at(data, row, column);
+        }
+    }
+    return largest;
+}
+
 /* Returns the number of axes that have the value `word`, and sets *term to the last match. `key` restricts the
  * search unless it is NULL. */
 static size_t term_find(const struct cells *data, const char *key, const char *word, struct selection_term *term) {
@@ -59,8 +71,9 @@ static size_t term_find(const struct cells *data, const char *key, const char *w
             continue;
         }
 
+        const char *largest = key != NULL && strcmp(word, "max") == 0 ? largest_cell(data, column) : NULL;
         for (size_t row = 1; row < data->rows; row++) {
-            if (is_value(cells_at(data, row, column), word)) {
+            if (is_value(cells_at(data, row, column), largest != NULL ? largest : word)) {
                 *term = (struct selection_term){column, cells_at(data, row, column)};
                 found++;
                 break;

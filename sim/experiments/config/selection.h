@@ -1,7 +1,7 @@
 /* selection.h - selects rows of a result file by the values of its axes: `2pl occ system.cpus=4,8`.
  *
  * A row is selected if it has one of the given values on each axis that the words mention. A value needs `KEY=` only
- * if several axes have it. */
+ * if several axes have it. `KEY=max` is the largest value of an axis. */
 #ifndef CCSIM_EXPERIMENTS_CONFIG_SELECTION_H
 #define CCSIM_EXPERIMENTS_CONFIG_SELECTION_H
 

@@ -5,6 +5,7 @@
 
 #include "sim/experiments/config/short_key.h"
 #include "sim/experiments/figure/caption.h"
+#include "sim/experiments/figure/deciding.h"
 #include "sim/experiments/results/manifest.h"
 
 void changes_read(struct changes *changes, const char *command) {
@@ -77,14 +78,14 @@ static bool is_plotted(const struct figure *figure, const char *set) {
 
 /* Adds the line under the title, such as "Changed: clients=8. Only: algorithm=occ". A title from --set gets
  * no such line. */
-void changes_add_line(const struct changes *changes, const struct figure *figure, struct text *out) {
+void changes_add_line(const struct changes *changes, const struct figure *figure, bool is_measured, struct text *out) {
     if (changes_set_figure_key(changes, figure, "title")) {
         return;
     }
 
     for (size_t i = 0; i < changes->sets.count; i++) {
         const char *set = changes->sets.items[i];
-        if (is_plotted(figure, set)) {
+        if (is_plotted(figure, set) || (figure_is_overview(figure) && deciding_replaces(set, is_measured))) {
             continue;
         }
         bool is_overridden_later = is_set_from(changes, i + 1, set);

@@ -26,6 +26,6 @@ bool changes_affect_runs(const struct changes *changes);
 
 /* Adds the line under a figure's title. It leaves out the keys that the figure plots. Adds nothing if the title itself
  * comes from --set. */
-void changes_add_line(const struct changes *changes, const struct figure *figure, struct text *out);
+void changes_add_line(const struct changes *changes, const struct figure *figure, bool is_measured, struct text *out);
 
 #endif

@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "sim/core/base/memory.h"
+#include "sim/experiments/config/finding.h"
 #include "sim/experiments/config/label.h"
 #include "sim/experiments/csv/rows.h"
 #include "sim/experiments/figure/drawing.h"
@@ -96,8 +97,7 @@ static bool is_tie(const struct map *map, size_t best, size_t second) {
     double ours = cells_number(map->data, best, map->interval);
     double theirs = cells_number(map->data, second, map->interval);
     double apart = fabs(cells_number(map->data, best, map->value) - cells_number(map->data, second, map->value));
-    bool is_within_intervals = !isnan(ours) && !isnan(theirs) && apart < sqrt(ours * ours + theirs * theirs);
-    return apart == 0 || is_within_intervals;
+    return apart == 0 || finding_is_noise(apart, ours, theirs);
 }
 
 /* Adds the winner's lead, such as "+12%", or a tie, such as "= occ". `best` and `second` are rows of the data.

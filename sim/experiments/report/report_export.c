@@ -11,6 +11,7 @@
 #include "sim/experiments/report/report_types.h"
 #include "sim/experiments/report/report_waits.h"
 #include "sim/experiments/report/report_watches.h"
+#include "sim/experiments/results/headline.h"
 #include "sim/experiments/results/type_summary.h"
 #include "sim/experiments/table/method.h"
 #include "sim/experiments/table/percentile.h"
@@ -170,6 +171,9 @@ static void add_terminal_report(const struct report_folder *folder, struct text 
     ceilings_add_wrapped(&source, out);
     report_waits_add_lines(&folder->summary.cells, &folder->waits.cells, summary_width(), out);
     add_watches_and_verdict(folder, out);
+    if (report_folder_verdict(folder)[0] == '\0') {
+        headline_add_wrapped(folder->experiment, &folder->summary.cells, out);
+    }
 }
 
 static void note_counts(const struct report_folder *folder, const struct summary_columns *columns) {

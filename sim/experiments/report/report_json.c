@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "sim/experiments/csv/rows.h"
+#include "sim/experiments/results/headline.h"
 #include "sim/system/jsonout.h"
 
 static json_t *cell_value(const char *column, const char *cell) {
@@ -73,6 +74,9 @@ static void print_facts(const struct report_folder *folder) {
     json_t *facts = json_pack("{ss ss so sI sI so}", "title", manifest->title, "command", manifest->command, "folder",
                               jsonout_string(folder->path), "runs", (json_int_t)manifest->runs, "runs_finished",
                               (json_int_t)manifest->runs_finished, "warnings", jsonout_lines(text_string(&warnings)));
+    SCOPED_TEXT(finding);
+    headline_add(folder->experiment, &folder->summary.cells, &finding);
+    json_object_set_new(facts, "finding", finding.length > 0 ? jsonout_string(finding.bytes) : json_null());
     json_object_set_new(facts, "limits", limits_of(folder));
     if (manifest_is_measured(manifest)) {
         json_object_set(facts, "measured", manifest->measured.object);

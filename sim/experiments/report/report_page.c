@@ -14,6 +14,7 @@
 #include "sim/experiments/report/report_types.h"
 #include "sim/experiments/report/report_waits.h"
 #include "sim/experiments/report/report_watches.h"
+#include "sim/experiments/results/headline.h"
 #include "sim/experiments/sweep/sweep_sql.h"
 #include "sim/system/outfile.h"
 #include "sim/system/seal.h"
@@ -414,6 +415,9 @@ static enum exit_code add_page(const struct report_folder *folder, struct text *
     }
     add_description(folder, out);
     add_section("Verdict", report_folder_verdict(folder), out);
+    SCOPED_TEXT(finding);
+    headline_add(folder->experiment, &folder->summary.cells, &finding);
+    add_section("Finding", text_string(&finding), out);
 
     enum exit_code status = add_figures(folder, out);
     if (status != EXIT_CODE_DONE) {

@@ -11,6 +11,7 @@
 #include "sim/experiments/report/report_types.h"
 #include "sim/experiments/report/report_waits.h"
 #include "sim/experiments/results/ceiling.h"
+#include "sim/experiments/results/headline.h"
 #include "sim/experiments/run/runner_private.h"
 #include "sim/experiments/table/method.h"
 #include "sim/experiments/table/summary_table.h"
@@ -136,6 +137,9 @@ static void print_causes(const struct runner *runner) {
     if (content == NULL || csv_parse(&waits, content, path.bytes)) {
         ceilings_add_wrapped(&(struct ceiling_source){runner->experiment, summary, &waits.cells}, &out);
         report_waits_add_lines(summary, &waits.cells, summary_width(), &out);
+    }
+    if (runner->verdict.lines.length == 0) { /* a verdict answers the user's own question */
+        headline_add_wrapped(runner->experiment, summary, &out);
     }
     fputs(text_string(&out), stdout);
     csv_free(&waits);

@@ -1,0 +1,402 @@
+#include "sim/experiments/results/headline.h"
+
+#include <math.h>
+#include <string.h>
+
+#include "sim/core/base/sort.h"
+#include "sim/core/base/text/terminal.h"
+#include "sim/experiments/config/figure_x.h"
+#include "sim/experiments/config/finding.h"
+#include "sim/experiments/config/label.h"
+#include "sim/experiments/results/results.h"
+#include "sim/experiments/stats/statistics.h"
+#include "sim/experiments/table/summary_table.h"
+
+#define CLEAR_FACTOR    1.05 /* closer throughputs count as equal, however precise they are */
+#define COLLAPSE_FACTOR 2
+
+/* ---- The points ---- */
+
+struct dot {
+    size_t row;
+    size_t curve;
+    double x;
+    double tps, half_width;
+    bool may_lead;
+};
+
+struct graph {
+    const struct cells *summary;
+    bool has_x;
+    size_t x_column;
+    VECTOR(size_t) name_columns; /* the columns in which the curves differ */
+    VECTOR(struct dot) dots;     /* sorted by x */
+};
+
+static bool has_mark(const struct cells *summary, size_t row, enum starvation_kind kind) {
+    return strstr(cells_named(summary, row, SUMMARY_STARVATION), starvation_fact(kind)) != NULL;
+}
+
+/* A point cannot lead if it owes its throughput to wrong results, to an easier mix, or to a run that is too short. */
+static bool may_lead(const struct cells *summary, size_t row) {
+    bool is_broken = strcmp(cells_named(summary, row, "audit"), "broken") == 0;
+    return !is_broken && !has_mark(summary, row, STARVATION_TYPE) && !has_mark(summary, row, STARVATION_SHORT);
+}
+
+static int by_x(const void *left, const void *right) {
+    const struct dot *a = left, *b = right;
+    if (a->x == b->x) {
+        return 0;
+    }
+    return a->x < b->x ? -1 : 1;
+}
+
+static struct graph graph_of(const struct cells *summary, const char *x) {
+    struct graph graph = {.summary = summary, .x_column = cells_column(summary, x)};
+    for (size_t column = 0; column < cells_keys(summary); column++) {
+        struct figure_x values = figure_x_of_column(summary, column);
+        if (values.values > 1 && column == graph.x_column && !values.has_words) {
+            graph.has_x = true;
+        } else if (values.values > 1) {
+            vector_push(&graph.name_columns, column);
+        }
+    }
+
+    size_t *curves = cells_number_values(summary, graph.name_columns.items, graph.name_columns.count);
+    for (size_t row = 1; row < summary->rows; row++) {
+        struct cells_row cells = {summary, row};
+        struct dot dot = {.row = row,
+                          .curve = curves[row],
+                          .x = graph.has_x ? cells_number(summary, row, graph.x_column) : 0,
+                          .tps = cells_read_value(&cells, "throughput_tps"),
+                          .half_width = cells_read_value(&cells, "throughput_tps_ci95"),
+                          .may_lead = may_lead(summary, row)};
+        if (!isnan(dot.x) && !isnan(dot.tps)) {
+            vector_push(&graph.dots, dot);
+        }
+    }
+    mem_free(curves);
+    sort_stable(graph.dots.items, graph.dots.count, sizeof(struct dot), by_x);
+    return graph;
+}
+
+static bool is_above(const struct dot *dot, const struct dot *other) {
+    return dot->tps > CLEAR_FACTOR * other->tps &&
+           !finding_is_noise(dot->tps - other->tps, dot->half_width, other->half_width);
+}
+
+static bool leads(const struct graph *graph, const struct dot *dot) {
+    size_t rivals = 0;
+    for (size_t i = 0; i < graph->dots.count; i++) {
+        const struct dot *other = &graph->dots.items[i];
+        if (other->x != dot->x || other == dot) {
+            continue;
+        }
+        if (!is_above(dot, other)) {
+            return false;
+        }
+        rivals++;
+    }
+    return dot->may_lead && rivals > 0;
+}
+
+/* Returns the point that is clearly above all others at `x`, or NULL. */
+static const struct dot *leader_at(const struct graph *graph, double x) {
+    for (size_t i = 0; i < graph->dots.count; i++) {
+        if (graph->dots.items[i].x == x && leads(graph, &graph->dots.items[i])) {
+            return &graph->dots.items[i];
+        }
+    }
+    return NULL;
+}
+
+static const struct dot *peak_of_curve(const struct graph *graph, const struct dot *member) {
+    const struct dot *peak = member;
+    for (size_t i = 0; i < graph->dots.count; i++) {
+        const struct dot *dot = &graph->dots.items[i];
+        if (dot->curve == member->curve && dot->tps > peak->tps) {
+            peak = dot;
+        }
+    }
+    return peak;
+}
+
+static const struct dot *last_dot(const struct graph *graph) { return &graph->dots.items[graph->dots.count - 1]; }
+
+/* Two points, of which the first has the higher throughput. */
+struct gap {
+    const struct dot *high, *low;
+};
+
+/* Keeps the clear gap with the larger factor. It multiplies, because a throughput may be 0. */
+static void keep_wider(const struct graph *graph, struct gap *widest, const struct dot *high, const struct dot *low) {
+    bool is_wider = widest->high == NULL || high->tps * widest->low->tps >= widest->high->tps * low->tps;
+    if (is_wider && high->may_lead && is_above(high, low) && !has_mark(graph->summary, low->row, STARVATION_SHORT)) {
+        *widest = (struct gap){high, low};
+    }
+}
+
+/* ---- The words ---- */
+
+static void add_number(double value, struct text *out) {
+    label_add_number(statistics_round(value, value < 100 ? 2 : 3), out);
+}
+
+static const char *key_of(const struct graph *graph, size_t column) {
+    return label_distinct(cells_at(graph->summary, 0, column), graph->summary->cells, cells_keys(graph->summary));
+}
+
+static void add_value(const struct graph *graph, const struct dot *dot, size_t column, struct text *out) {
+    const struct cells *summary = graph->summary;
+    const char *workload = cells_named(summary, dot->row, "workload");
+    label_add_value(cells_at(summary, 0, column), workload, cells_at(summary, dot->row, column), out);
+}
+
+/* Adds `2pl`, or `2pl (cpus=4)`. */
+static void add_curve(const struct graph *graph, const struct dot *dot, struct text *out) {
+    SCOPED_TEXT(settings);
+    for (size_t i = 0; i < graph->name_columns.count; i++) {
+        size_t column = graph->name_columns.items[i];
+        bool is_algorithm = column == cells_column(graph->summary, "algorithm");
+        if (!is_algorithm && cells_at(graph->summary, dot->row, column)[0] != '\0') {
+            text_add(&settings, "%s%s=", settings.length > 0 ? ", " : "", key_of(graph, column));
+            add_value(graph, dot, column, &settings);
+        }
+    }
+
+    text_add(out, "%s", cells_named(graph->summary, dot->row, "algorithm"));
+    if (settings.length > 0) {
+        text_add(out, " (%s)", settings.bytes);
+    }
+}
+
+/* Adds `64 clients`, or `theta 0 to 0.4`. */
+static void add_range(const struct graph *graph, const struct dot *from, const struct dot *to, struct text *out) {
+    bool counts_clients = graph->x_column == cells_column(graph->summary, "system.terminals");
+    if (!counts_clients) {
+        text_add(out, "%s ", key_of(graph, graph->x_column));
+    }
+    if (from != to) {
+        add_value(graph, from, graph->x_column, out);
+        text_add(out, " to ");
+    }
+    add_value(graph, to, graph->x_column, out);
+    if (counts_clients) {
+        text_add(out, " client%s", to->x == 1 ? "" : "s");
+    }
+}
+
+/* Adds `At 64 clients, occ`. */
+static void add_subject(const struct graph *graph, const struct dot *dot, struct text *out) {
+    if (graph->has_x) {
+        text_add(out, "At ");
+        add_range(graph, dot, dot, out);
+        text_add(out, ", ");
+    }
+    add_curve(graph, dot, out);
+}
+
+/* ---- The rules. Each adds nothing unless it applies. ---- */
+
+static void add_collapse(const struct graph *graph, struct text *out) {
+    if (!graph->has_x || !figure_x_is_load(cells_at(graph->summary, 0, graph->x_column))) {
+        return;
+    }
+    struct gap fall = {0};
+    for (size_t i = 0; i < graph->dots.count; i++) {
+        const struct dot *dot = &graph->dots.items[i];
+        if (dot->x == last_dot(graph)->x) {
+            keep_wider(graph, &fall, peak_of_curve(graph, dot), dot);
+        }
+    }
+    if (fall.high == NULL || fall.high->tps <= COLLAPSE_FACTOR * fall.low->tps) {
+        return;
+    }
+
+    add_subject(graph, fall.low, out);
+    text_add(out, " falls from ");
+    add_number(fall.high->tps, out);
+    text_add(out, " to ");
+    add_number(fall.low->tps, out);
+    text_add(out, " commits/s");
+
+    const struct dot *leader = leader_at(graph, fall.low->x);
+    if (leader != NULL && leader != fall.low) {
+        text_add(out, ", and ");
+        add_curve(graph, leader, out);
+        text_add(out, " leads with ");
+        add_number(leader->tps, out);
+    }
+}
+
+/* Neighbouring values of x at which one curve leads. */
+struct lead {
+    const struct dot *from, *to;
+};
+
+/* Names the last change of the leader. */
+static void add_crossing(const struct graph *graph, struct text *out) {
+    struct lead former = {0}, latest = {0};
+    for (size_t i = 0; i < graph->dots.count; i++) {
+        const struct dot *dots = graph->dots.items;
+        bool is_new_x = i == 0 || dots[i].x != dots[i - 1].x;
+        const struct dot *leader = is_new_x ? leader_at(graph, dots[i].x) : NULL;
+        if (leader == NULL) {
+            continue;
+        }
+
+        bool is_same_curve = latest.to != NULL && latest.to->curve == leader->curve;
+        if (!is_same_curve) {
+            former = latest;
+        }
+        bool continues = is_same_curve && latest.to->x == dots[i - 1].x;
+        latest = (struct lead){.from = continues ? latest.from : leader, .to = leader};
+    }
+    if (former.to == NULL) {
+        return;
+    }
+
+    add_curve(graph, former.to, out);
+    text_add(out, " leads at ");
+    add_range(graph, former.from, former.to, out);
+    text_add(out, ", and ");
+    add_curve(graph, latest.to, out);
+    text_add(out, " at ");
+    add_range(graph, latest.from, latest.to, out);
+}
+
+static void add_gap(const struct graph *graph, struct gap gap, struct text *out) {
+    add_subject(graph, gap.high, out);
+    if (gap.low->tps > 0) {
+        text_add(out, " commits ");
+        add_number(gap.high->tps / gap.low->tps, out);
+        text_add(out, " times as much as ");
+        add_curve(graph, gap.low, out);
+    } else {
+        text_add(out, " reaches ");
+        add_number(gap.high->tps, out);
+        text_add(out, " commits/s, and ");
+        add_curve(graph, gap.low, out);
+        text_add(out, " commits nothing");
+    }
+}
+
+static void add_difference(const struct graph *graph, struct text *out) {
+    struct gap widest = {0};
+    bool has_rivals = false, are_all_equal = true;
+    for (size_t i = 0; i < graph->dots.count; i++) {
+        for (size_t k = 0; k < graph->dots.count; k++) {
+            const struct dot *high = &graph->dots.items[i], *low = &graph->dots.items[k];
+            if (high != low && high->x == low->x) {
+                has_rivals = true;
+                are_all_equal = are_all_equal && high->may_lead && !is_above(high, low);
+                keep_wider(graph, &widest, high, low);
+            }
+        }
+    }
+
+    if (widest.high != NULL) {
+        add_gap(graph, widest, out);
+    } else if (has_rivals && are_all_equal) {
+        text_add(out, "The %s show no clear difference in throughput", graph->has_x ? "curves" : "results");
+    }
+}
+
+static void add_only_curve(const struct graph *graph, struct text *out) {
+    const struct dot *peak = peak_of_curve(graph, last_dot(graph));
+    if (graph->name_columns.count > 0 || !peak->may_lead || peak->tps <= 0) {
+        return;
+    }
+
+    /* The top consists of the peak and of its neighbours that are not clearly lower. */
+    const struct dot *from = peak, *to = peak;
+    while (from > graph->dots.items && !is_above(peak, from - 1)) {
+        from--;
+    }
+    while (to < last_dot(graph) && !is_above(peak, to + 1)) {
+        to++;
+    }
+
+    add_curve(graph, peak, out);
+    text_add(out, " reaches %s", from != to ? "up to " : "");
+    add_number(peak->tps, out);
+    text_add(out, " commits/s at ");
+    add_range(graph, from, to, out);
+}
+
+char *headline_compute(const struct cells *summary, const char *x) {
+    if (summary->rows == 0 || summary->rows - 1 > RESULTS_REPORT_POINTS) {
+        return NULL;
+    }
+
+    typedef void rule(const struct graph *graph, struct text *out);
+    static rule *const rules[] = {add_collapse, add_crossing, add_difference, add_only_curve};
+    struct graph graph = graph_of(summary, x);
+    struct text sentence = {0};
+    for (size_t i = 0; i < sizeof rules / sizeof rules[0] && graph.dots.count > 1 && sentence.length == 0; i++) {
+        rules[i](&graph, &sentence);
+    }
+
+    vector_free(&graph.dots);
+    vector_free(&graph.name_columns);
+    return sentence.bytes;
+}
+
+/* ---- The finding of an experiment ---- */
+
+static const struct figure *main_figure(const struct experiment_facts *facts) {
+    for (size_t i = 0; i < facts->figure_count; i++) {
+        if (figure_is_overview(&facts->figures[i])) {
+            return &facts->figures[i];
+        }
+    }
+    return facts->figure_count > 0 ? &facts->figures[0] : NULL;
+}
+
+/* The figure's x if that is a varied setting, or else the best such setting. */
+static const char *x_of(const struct figure *figure, const struct cells *summary) {
+    struct figure_x best = {.key = "algorithm"};
+    for (size_t column = 0; column < cells_keys(summary); column++) {
+        struct figure_x x = figure_x_of_column(summary, column);
+        if (figure != NULL && figure->x != NULL && strcmp(figure->x, x.key) == 0 && x.values > 1) {
+            return x.key;
+        }
+        if (figure_x_is_preferred(&x, &best)) {
+            best = x;
+        }
+    }
+    return best.key;
+}
+
+void headline_add(const struct experiment *experiment, const struct cells *summary, struct text *out) {
+    const struct experiment_facts *facts = experiment != NULL ? experiment_facts(experiment) : NULL;
+    bool may_lack_points = facts != NULL && facts->points > RESULTS_REPORT_POINTS;
+    if (may_lack_points || summary->rows < 2) {
+        return;
+    }
+
+    const struct figure *figure = facts != NULL ? main_figure(facts) : NULL;
+    SCOPED_TEXT(reason);
+    char *sentence = NULL;
+    if (figure != NULL && figure->finding != NULL) {
+        sentence = finding_fill(figure->finding, summary, &reason);
+    }
+    if (sentence == NULL) {
+        sentence = headline_compute(summary, x_of(figure, summary));
+    }
+    if (sentence != NULL) {
+        text_add(out, "%s", sentence);
+    }
+    mem_free(sentence);
+}
+
+void headline_add_wrapped(const struct experiment *experiment, const struct cells *summary, struct text *out) {
+    SCOPED_TEXT(sentence);
+    headline_add(experiment, summary, &sentence);
+    if (sentence.length > 0) {
+        bool has_stop = strchr(".!?", sentence.bytes[sentence.length - 1]) != NULL;
+        text_add(&sentence, "%s\n", has_stop ? "" : ".");
+        text_add(out, "\n");
+        terminal_add_wrapped(out, sentence.bytes, /* indent */ 0, summary_width());
+    }
+}

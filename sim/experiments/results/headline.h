@@ -1,0 +1,25 @@
+/* headline.h - the one finding of a run. It ends the run's output, and titles the overview.
+ *
+ * A config's own finding (finding.h) comes first, if the results bear it out. Otherwise the sentence is computed from
+ * the throughputs, by the first rule that applies:
+ *
+ * 1. At the highest load, a curve has fallen below half of its peak.
+ * 2. The leader changes along the x axis.
+ * 3. Two curves differ. The sentence gives the largest factor between them.
+ * 4. There is only one curve. The sentence gives its highest throughput. */
+#ifndef CCSIM_EXPERIMENTS_RESULTS_HEADLINE_H
+#define CCSIM_EXPERIMENTS_RESULTS_HEADLINE_H
+
+#include "sim/experiments/csv/cells.h"
+#include "sim/experiments/sweep/experiment.h"
+
+/* `summary` holds rows of summary.csv. If the column `x` is no varied number, all rows are compared with each other.
+ * Returns a sentence without a full stop, or NULL if there is nothing to say. Free it with mem_free. */
+char *headline_compute(const struct cells *summary, const char *x);
+
+/* Adds the finding of the overview, or else of the first figure, as a sentence. `experiment` may be NULL. */
+void headline_add(const struct experiment *experiment, const struct cells *summary, struct text *out);
+/* Like headline_add, after a blank line and wrapped for the terminal. */
+void headline_add_wrapped(const struct experiment *experiment, const struct cells *summary, struct text *out);
+
+#endif
