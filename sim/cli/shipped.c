@@ -388,6 +388,25 @@ const char *shipped_resolve_config(const char *command, const char *word) {
     return shipped_resolve(command, SHIPPED_EXPERIMENT, word);
 }
 
+/* Returns when the folder's results were written, or 0 if it has none. */
+static time_t results_time(const char *folder) {
+    struct stat facts;
+    if (stat(cli_keep("%s/manifest.json", folder), &facts) != 0) {
+        return 0;
+    }
+    return facts.st_mtime;
+}
+
+/* `run hot_row` and `run --workload hot_row` write to different folders, and the word hot_row fits both. */
+static void note_newer_results(const char *chosen, const char *const *folders, size_t count) {
+    for (size_t i = 0; i < count; i++) {
+        if (results_time(folders[i]) > results_time(chosen)) {
+            fprintf(stderr, "ccsim: note: this reads %s. For the newer results, name the folder %s\n", chosen,
+                    folders[i]);
+        }
+    }
+}
+
 const char *shipped_results(const char *word) {
     if (word[0] == '\0' || strchr(word, '/') != NULL || is_folder(word)) {
         return word;
@@ -401,6 +420,7 @@ const char *shipped_results(const char *word) {
                              cli_keep("results/workload_%s_sql", workload)};
     for (size_t i = 0; i < sizeof folders / sizeof folders[0]; i++) {
         if (is_folder(folders[i])) {
+            note_newer_results(folders[i], folders, sizeof folders / sizeof folders[0]);
             return folders[i];
         }
     }

@@ -59,7 +59,7 @@ static const struct short_key_words foreign_flags[] = {
 static const struct short_key_words plot_flags[] = {
     {{"-a", "-c", "--clients"}, "To choose what is drawn, write --only 2pl,occ or --only clients=8"},
     {{"--bar", "--bars"}, "Write --kind bars"},
-    {{"--heatmap", "--map"}, "Write --kind map --x KEY --y KEY"},
+    {{"--heatmap", "--map"}, "Write --kind map"},
     {{"--z", "--value"}, "For the metric of a map, write --set value=METRIC"},
     {{"--xlabel", "--ylabel", "--x-label", "--y-label"}, "Write --set x_label=TEXT or --set y_label=TEXT"},
     {{"--legend", "--labels", "--names"}, "To rename curves, write --set 'names=2pl: Locks | occ: Retries'"},
@@ -67,7 +67,8 @@ static const struct short_key_words plot_flags[] = {
      "The axes always cover all points. Use --logy, choose points with --only, or edit the figure's .gp file"},
     {{"--logscale", "--log-scale"}, "Write --log x, --log y or --log xy"},
     {{"--png", "--pdf", "--svg"}, "Choose the format with -f png, -f pdf or -f svg"},
-    {{"--dark", "--theme", "--style", "--font-size", "--width", "--height", "--slides"},
+    {{"--font-size", "--fontsize"}, "The letters follow the figure's size. For large letters, write --size slide"},
+    {{"--dark", "--theme", "--style", "--width", "--height", "--slides"},
      "Figures have one style. --size chooses their size, and `ccsim help figure' lists their keys"},
     {{"--workload"}, "Name the results without a flag: ccsim plot results/workload_bank"},
     {{NULL}, NULL},

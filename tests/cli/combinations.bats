@@ -29,7 +29,7 @@ run_flags=('--series 500ms' '--histograms yes' '--table md' '--table latex' '--m
 sql_flags=('' '' '--against new.sql')
 afterwards=('report out' 'report out --json' 'report out --table csv' 'plot out --y p99' 'plot out --y p50,p99'
     'plot out --x throughput --y p99' 'plot out --kind bars' 'plot out --logy' 'plot out --y abort_rate --logy'
-    'plot out --y wait -o out/mine.svg' 'plot out --kind shares' 'plot out --kind map')
+    'plot out --y wait -o out/mine.svg' 'plot out --kind shares' 'plot out --kind map' 'plot out -x throughput -y p50 --logx')
 
 # For plan.
 questions=('--to 300' '--vary clients --to 16' '--vary pool -c 16' '--vary pool --rate 30 --to 16' '--vary cpus -c 8 --to 8')

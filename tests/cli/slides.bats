@@ -24,7 +24,7 @@ write_skew() { simulate --workload doctors -a postgres-rr,postgres-ser -c 16 --s
     run -0 write_skew
     [[ $output == *'postgres-rr: PostgreSQL at REPEATABLE READ'* ]]
     "$ccsim" plot r --y anomalies --kind bars
-    [ "$(grep -c "^set label '0'" r/throughput.gp)" -eq 2 ]
+    [ "$(grep -c "^set label '0'" r/anomalies.gp)" -eq 2 ]
 }
 
 @test "the longest time per commit does not depend on the scale" {

@@ -139,14 +139,14 @@ x_of() {
 @test "a changed axis loses its label and its scale, and the other axis keeps both" {
     "$ccsim" run bank.ini own.ini -q -o out --set theta=0.5,1
     "$ccsim" plot out --y wait
-    absent -E 'transfers|logscale y' out/main.gp
-    [ "$(grep -cE 'tellers|logscale x' out/main.gp)" -eq 2 ]
-    grep -q wait_per_commit_ms out/main.gp
+    absent -E 'transfers|logscale y' out/wait_per_commit_ms.gp
+    [ "$(grep -cE 'tellers|logscale x' out/wait_per_commit_ms.gp)" -eq 2 ]
+    grep -q wait_per_commit_ms out/wait_per_commit_ms.gp
     "$ccsim" plot out --x theta
     absent -E 'tellers|logscale x' out/main.gp
     [ "$(grep -cE 'transfers|logscale y' out/main.gp)" -eq 2 ]
     "$ccsim" plot out --set figure.main.y_label=mine --y p99
-    grep -q '>mine<' out/main.svg
+    grep -q '>mine<' out/response_p99_ms.svg
 }
 
 @test "a figure whose x does not vary uses the setting that does" {

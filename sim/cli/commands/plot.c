@@ -16,17 +16,17 @@
 #include "sim/system/jsonout.h"
 #include "sim/system/outfile.h"
 
-enum { KEY_JSON = 256, KEY_ONLY, KEY_X, KEY_Y, KEY_TITLE, KEY_LOG, KEY_LOG_X, KEY_LOG_Y, KEY_KIND, KEY_NO_PREDICTION };
+enum { KEY_JSON = 256, KEY_ONLY, KEY_TITLE, KEY_LOG, KEY_LOG_X, KEY_LOG_Y, KEY_KIND, KEY_NO_PREDICTION };
 
 static const struct argp_option options[] = {
     {.doc = "What to draw:", .group = 1},
-    {"x", KEY_X, "KEY", 0, "put this setting or metric on the first figure's x axis: --x clients", 0},
-    {"y", KEY_Y, "METRIC", 0, "put this metric on the first figure's y axis: --y p99", 0},
+    {"x", 'x', "KEY", 0, "put this setting or metric on the first figure's x axis: --x clients", 0},
+    {"y", 'y', "METRIC", 0, "draw this metric, into a file of its own: --y p99", 0},
     {"title", KEY_TITLE, "TEXT", 0, "set the first figure's title", 0},
-    {"kind", KEY_KIND, "KIND", 0, "draw the first figure as curves, map, bars, stacked or shares", 0},
+    {"kind", KEY_KIND, "KIND", 0, "draw curves, bars, the winner's map, or the time by cause as stacked or shares", 0},
     {"log", KEY_LOG, "AXES", 0, "set the first figure's logarithmic axes: x, y, xy or none", 0},
-    {"logx", KEY_LOG_X, NULL, 0, "the same as --log x", 0},
-    {"logy", KEY_LOG_Y, NULL, 0, "the same as --log y. With --logx, the same as --log xy", 0},
+    {"logx", KEY_LOG_X, NULL, 0, "make the x axis logarithmic, and keep the scale of y", 0},
+    {"logy", KEY_LOG_Y, NULL, 0, "make the y axis logarithmic, and keep the scale of x", 0},
     {"set", CLI_SET, "[figure.NAME.]KEY=VALUE", 0,
      "set a key of the first or the named figure: --set x_label=skew. `ccsim help figure' lists the keys", 0},
     {"only", KEY_ONLY, "[KEY=]VALUE,...", 0, "draw only these values of an axis: --only 2pl,occ", 0},
@@ -43,18 +43,23 @@ struct plot_arguments {
     const char *output;
     VECTOR(struct plot_key) keys;
     VECTOR(const char *) sets, onlys;
+    bool adds_log_x, adds_log_y;
     bool json, omits_prediction;
 };
 
-/* Returns the key with this name. A new key has an empty value. */
-static struct plot_key *find_or_add_key(struct plot_arguments *arguments, const char *name) {
+/* Replaces an earlier key of the same name. */
+static void put_key(struct plot_arguments *arguments, struct plot_key key) {
     for (size_t i = 0; i < arguments->keys.count; i++) {
-        if (strcmp(arguments->keys.items[i].name, name) == 0) {
-            return &arguments->keys.items[i];
+        if (strcmp(arguments->keys.items[i].name, key.name) == 0) {
+            arguments->keys.items[i] = key;
+            return;
         }
     }
-    vector_push(&arguments->keys, ((struct plot_key){.name = name, .value = ""}));
-    return &arguments->keys.items[arguments->keys.count - 1];
+    vector_push(&arguments->keys, key);
+}
+
+static void take_flag(struct plot_arguments *arguments, const char *name, const char *value) {
+    put_key(arguments, (struct plot_key){.name = name, .value = value, .typed = cli_keep("--%s %s", name, value)});
 }
 
 static void take_set(struct plot_arguments *arguments, const char *text) {
@@ -72,13 +77,7 @@ static void take_set(struct plot_arguments *arguments, const char *text) {
                       "figure.NAME.KEY=VALUE. To change the experiment, use ccsim run",
                       text);
     }
-    find_or_add_key(arguments, name)->value = value;
-}
-
-static void take_log_axis(struct plot_arguments *arguments, const char *axis, const char *other) {
-    struct plot_key *key = find_or_add_key(arguments, "log");
-    bool has_other = strstr(key->value, other) != NULL;
-    key->value = has_other ? "xy" : axis;
+    put_key(arguments, (struct plot_key){.name = name, .value = value, .typed = cli_keep("--set %s", text)});
 }
 
 static void warn_of_count_metrics(const char *metrics) {
@@ -100,21 +99,21 @@ static error_t parse(int key, char *text, struct argp_state *state) {
     }
 
     switch (key) {
-    case KEY_X: find_or_add_key(arguments, "x")->value = text; break;
-    case KEY_Y:
-        find_or_add_key(arguments, "y")->value = text;
+    case 'x': take_flag(arguments, "x", text); break;
+    case 'y':
+        take_flag(arguments, "y", text);
         warn_of_count_metrics(text);
         break;
-    case KEY_TITLE: find_or_add_key(arguments, "title")->value = text; break;
-    case KEY_KIND: find_or_add_key(arguments, "kind")->value = text; break;
+    case KEY_TITLE: take_flag(arguments, "title", text); break;
+    case KEY_KIND: take_flag(arguments, "kind", text); break;
     case KEY_LOG:
         if (text[0] == '-') {
             cli_bad_usage(arguments->command, "--log needs its axes: --log x, --log y or --log xy");
         }
-        find_or_add_key(arguments, "log")->value = text;
+        take_flag(arguments, "log", text);
         break;
-    case KEY_LOG_X: take_log_axis(arguments, "x", "y"); break;
-    case KEY_LOG_Y: take_log_axis(arguments, "y", "x"); break;
+    case KEY_LOG_X: arguments->adds_log_x = true; break;
+    case KEY_LOG_Y: arguments->adds_log_y = true; break;
     case 'o': arguments->output = text; break;
     case KEY_NO_PREDICTION: arguments->omits_prediction = true; break;
     case KEY_JSON: arguments->json = true; break;
@@ -203,6 +202,8 @@ int cli_plot(int argc, char **argv) {
                                                .omits_prediction = arguments.omits_prediction,
                                                .keys = arguments.keys.items,
                                                .key_count = arguments.keys.count,
+                                               .adds_log_x = arguments.adds_log_x,
+                                               .adds_log_y = arguments.adds_log_y,
                                                .output = arguments.output,
                                                .with_trace = true,
                                                .sets = arguments.sets.items,

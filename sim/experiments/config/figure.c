@@ -14,6 +14,13 @@ void figure_add_title(const struct figure *figure, const char *experiment_title,
         text_add(out, ": %s", figure->watch);
     } else if (figure->source == FIGURE_TYPES) {
         text_add(out, ": each transaction type");
+    } else if (figure->source == FIGURE_HISTOGRAMS) {
+        text_add(out, ": distribution of the %s times", figure->x);
+    } else if (figure->kind == FIGURE_MAP) {
+        text_add(out, ": the %s ", figure->lowest ? "lowest" : "highest");
+        label_add_words(figure->value, NULL, out);
+    } else if (figure_is_time_by_cause(figure)) {
+        text_add(out, ": the time by cause");
     } else if (strchr(figure->y, ' ') == NULL) {
         text_add(out, ": ");
         label_add_words(figure->y, NULL, out);

@@ -60,6 +60,15 @@ struct figure {
 /* The name of the standard figure with throughput, aborts and waits. */
 #define FIGURE_OVERVIEW "overview"
 
+#define FIGURE_WINNER        "winner"
+#define FIGURE_TIME_BY_CAUSE "time_by_cause"
+#define FIGURE_DISTRIBUTION  "distribution"
+
+/* Whether the figure stacks the parts of the time per commit. */
+static inline bool figure_is_time_by_cause(const struct figure *figure) {
+    return figure_is_stacked(figure->kind) && strncmp(figure->y, "time_", strlen("time_")) == 0;
+}
+
 static inline bool figure_is_overview(const struct figure *figure) {
     return figure->is_standard && strcmp(figure->name, FIGURE_OVERVIEW) == 0;
 }

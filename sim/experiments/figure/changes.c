@@ -56,6 +56,19 @@ bool changes_set_figure_key(const struct changes *changes, const struct figure *
     return is_set_from(changes, 0, text_string(&full));
 }
 
+void changes_copy_figure(struct changes *changes, const char *name, const char *copy_name) {
+    SCOPED_TEXT(prefix);
+    text_add(&prefix, "figure.%s.", name);
+    size_t count = changes->sets.count;
+    for (size_t i = 0; i < count; i++) {
+        if (strncasecmp(changes->sets.items[i], prefix.bytes, prefix.length) == 0) {
+            struct text set = {0};
+            text_add(&set, "figure.%s.%s", copy_name, changes->sets.items[i] + prefix.length);
+            vector_push(&changes->sets, set.bytes);
+        }
+    }
+}
+
 bool changes_set_title(const struct changes *changes) { return is_set_from(changes, 0, "experiment.title"); }
 
 bool changes_set_algorithms(const struct changes *changes) {

@@ -28,4 +28,7 @@ bool changes_affect_runs(const struct changes *changes);
  * comes from --set. */
 void changes_add_line(const struct changes *changes, const struct figure *figure, bool is_measured, struct text *out);
 
+/* Lets the sets of one figure also count for a copy of it that has another name. */
+void changes_copy_figure(struct changes *changes, const char *name, const char *copy_name);
+
 #endif

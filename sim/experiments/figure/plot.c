@@ -7,26 +7,12 @@
 #include <sys/file.h>
 #include <unistd.h>
 
-#include "sim/core/base/text/spelling.h"
+#include "sim/experiments/figure/plot_choice.h"
 #include "sim/experiments/figure/plot_figure.h"
 #include "sim/experiments/figure/timeline.h"
 #include "sim/system/outfile.h"
 
 /* ---- The list of figures ---- */
-
-struct figures {
-    struct figure *items; /* their strings belong to the manifest and the experiment */
-    size_t count, capacity;
-};
-
-static struct figure *figure_named(const struct figures *figures, const char *name) {
-    for (size_t i = 0; i < figures->count; i++) {
-        if (strcmp(figures->items[i].name, name) == 0) {
-            return &figures->items[i];
-        }
-    }
-    return NULL;
-}
 
 /* Gives a figure of the manifest the keys that only the config has. Labels that the config does not set are made
  * again, because they must match the units that this build draws. */
@@ -68,7 +54,7 @@ static struct figures figures_list(const struct plot *plot) {
             loaded.title = plot->manifest.title;
         }
 
-        struct figure *stored = figure_named(&figures, loaded.name);
+        struct figure *stored = figures_find(&figures, loaded.name);
         if (stored != NULL) {
             complete_stored(stored, &loaded);
         } else if (has_new_sets || loaded.is_standard) {
@@ -79,25 +65,7 @@ static struct figures figures_list(const struct plot *plot) {
 }
 
 static bool is_for_one_figure(const struct plot_request *request) {
-    return request->key_count > 0 || request->output != NULL;
-}
-
-static bool changes_y(const struct plot_request *request) {
-    for (size_t i = 0; i < request->key_count; i++) {
-        if (strcmp(request->keys[i].name, "y") == 0) {
-            return true;
-        }
-    }
-    return false;
-}
-
-/* Returns the figure to which the keys and -o refer. The overview keeps its three metrics, so --y passes over it. */
-static const struct figure *first_figure(const struct plot_request *request, const struct figures *figures) {
-    if (figures->count == 0) {
-        return NULL;
-    }
-    bool skips_overview = changes_y(request) && figures->count > 1 && figure_is_overview(&figures->items[0]);
-    return skips_overview ? &figures->items[1] : &figures->items[0];
+    return request->key_count > 0 || request->adds_log_x || request->adds_log_y || request->output != NULL;
 }
 
 static void note_sets_of_other_figures(const struct plot_request *request, const struct figure *drawn) {
@@ -120,11 +88,6 @@ static enum exit_code figures_draw(struct plot *plot, const struct figures *figu
                 "ccsim: note: %s has no figures. Add a section [figure NAME] to the config, and run it again.\n",
                 request->folder);
         return request->output != NULL ? EXIT_CODE_USAGE : EXIT_CODE_DONE;
-    }
-    if (is_for_one_figure(request)) {
-        const struct figure *first = first_figure(request, figures);
-        note_sets_of_other_figures(request, first);
-        return plot_draw_figure(plot, *first);
     }
 
     enum exit_code last_failure = EXIT_CODE_DONE;
@@ -151,44 +114,20 @@ static bool config_load(struct plot *plot, struct text *errors) {
                                          .file_count = 1,
                                          .text = plot->manifest.config != NULL ? plot->manifest.config : "\n",
                                          .set_count = plot->changes.sets.count - plot->first_own_set,
+                                         .flags = plot->flags.items,
+                                         .flag_count = plot->flags.count,
                                          .is_on_server = manifest_is_measured(&plot->manifest)};
     if (request.set_count > 0) {
         request.sets = (const char *const *)&plot->changes.sets.items[plot->first_own_set];
     }
 
-    experiment_free(plot->experiment);
     text_clear(errors);
     plot->experiment = experiment_load(&request, errors);
+    vector_push(&plot->loaded, plot->experiment);
     return plot->experiment != NULL || request.set_count == 0;
 }
 
-/* In a config, a semicolon after a blank starts a comment, unless the value has quotes. */
-static void add_value(const char *value, struct text *out) {
-    bool is_quoted = spelling_quoted_length(value) == strlen(value);
-    if (is_quoted || strstr(value, " ;") == NULL) {
-        text_add(out, "%s", value);
-    } else if (strchr(value, '"') == NULL) {
-        text_add(out, "\"%s\"", value);
-    } else {
-        text_add(out, "“%s”", value);
-    }
-}
-
-static void set_keys(struct plot *plot, const struct figure *figure) {
-    if (figure == NULL) {
-        return;
-    }
-    for (size_t i = 0; i < plot->request->key_count; i++) {
-        const struct plot_key *key = &plot->request->keys[i];
-        struct text set = {0};
-        text_add(&set, "figure.%s.%s=", figure->name, key->name);
-        add_value(key->value, &set);
-        vector_push(&plot->changes.sets, set.bytes);
-    }
-}
-
-/* Loads the config with the request's changes. Flags such as --x change the first figure, whose name is known only
- * after a load. With such flags, the config is therefore loaded twice. */
+/* Loads the config with the request's --set and --only. */
 static bool config_change(struct plot *plot, struct text *errors) {
     const struct plot_request *request = plot->request;
     changes_read(&plot->changes, plot->manifest.command);
@@ -203,18 +142,65 @@ static bool config_change(struct plot *plot, struct text *errors) {
         }
     }
 
+    return config_load(plot, errors);
+}
+
+static enum exit_code config_refuse(const struct text *errors) {
+    fputs(text_string(errors), stderr);
+    if (strstr(text_string(errors), ": cannot read ") != NULL) {
+        fputs("ccsim: to change a figure, plot needs the run's SQL files. Start it where you started the run\n",
+              stderr);
+    }
+    return EXIT_CODE_USAGE;
+}
+
+/* Loads the config again after new sets, and replaces `figure` by its changed form. */
+static bool figure_reload(struct plot *plot, struct figure *figure, struct text *errors) {
     if (!config_load(plot, errors)) {
         return false;
     }
-    /* The request's keys are flags such as --x and --title, which change the first figure. */
-    if (request->key_count == 0) {
-        return true;
-    }
 
     struct figures figures = figures_list(plot);
-    set_keys(plot, first_figure(request, &figures));
+    const struct figure *changed = figures_find(&figures, figure->name);
+    bool is_found = changed != NULL;
+    if (is_found) {
+        *figure = *changed;
+    } else {
+        text_add(errors, "ccsim: the config in manifest.json has no figure `%s`\n", figure->name);
+    }
     vector_free(&figures);
-    return config_load(plot, errors);
+    return is_found;
+}
+
+/* Applies flags such as --y to the figure. The scales come last, because they depend on the new axes. */
+static bool figure_change(struct plot *plot, struct figure *figure, struct text *errors) {
+    if (plot->request->key_count > 0) {
+        if (!plot_choice_set_keys(plot, figure, errors) || !figure_reload(plot, figure, errors)) {
+            return false;
+        }
+    }
+    if (plot->request->adds_log_x || plot->request->adds_log_y) {
+        plot_choice_set_scales(plot, figure);
+        return figure_reload(plot, figure, errors);
+    }
+    return true;
+}
+
+static enum exit_code one_figure_draw(struct plot *plot, const struct figures *figures) {
+    const struct figure *base = plot_choice_base(plot->request, figures);
+    note_sets_of_other_figures(plot->request, base);
+
+    struct figure figure = *base;
+    SCOPED_TEXT(errors);
+    if (!figure_change(plot, &figure, &errors) || !plot_choice_check(plot->request, &figure, &errors)) {
+        return config_refuse(&errors);
+    }
+
+    SCOPED_TEXT(name);
+    if (strcmp(figure.y, base->y) != 0) {
+        plot_choice_rename(plot, figures, &figure, &name);
+    }
+    return plot_draw_figure(plot, figure);
 }
 
 static void plot_free(struct plot *plot) {
@@ -222,11 +208,15 @@ static void plot_free(struct plot *plot) {
         csv_free(&plot->data[source]);
     }
     changes_free(&plot->changes);
+    vector_free(&plot->flags);
     csv_free(&plot->runs);
     csv_free(&plot->prediction);
     vector_free(&plot->selection.terms);
     mem_free(plot->judged);
-    experiment_free(plot->experiment);
+    for (size_t i = 0; i < plot->loaded.count; i++) {
+        experiment_free(plot->loaded.items[i]);
+    }
+    vector_free(&plot->loaded);
     manifest_figures_free(&plot->manifest);
 }
 
@@ -237,15 +227,14 @@ static enum exit_code experiment_draw(const struct plot_request *request) {
     if (!manifest_read_figures(request->folder, &plot.manifest, &error)) {
         fprintf(stderr, "ccsim: %s\n", text_string(&error));
     } else if (!config_change(&plot, &error)) {
-        fputs(text_string(&error), stderr);
-        if (strstr(text_string(&error), ": cannot read ") != NULL) {
-            fputs("ccsim: to change a figure, plot needs the run's SQL files. Start it where you started the run\n",
-                  stderr);
-        }
-        end = EXIT_CODE_USAGE;
+        end = config_refuse(&error);
     } else {
         struct figures figures = figures_list(&plot);
-        end = figures_draw(&plot, &figures);
+        if (figures.count > 0 && is_for_one_figure(request)) {
+            end = one_figure_draw(&plot, &figures);
+        } else {
+            end = figures_draw(&plot, &figures);
+        }
         vector_free(&figures);
     }
     plot_free(&plot);

@@ -14,6 +14,7 @@
 struct plot_key {
     const char *name;
     const char *value;
+    const char *typed; /* the flag with its value, for messages */
 };
 
 struct plot_request {
@@ -24,8 +25,9 @@ struct plot_request {
     /* The --only arguments (selection.h); on the axes that they name, they replace a figure's `only`. */
     const char *const *onlys;
     size_t only_count;
-    const struct plot_key *keys; /* if there are any, only the first figure is drawn, with these keys */
+    const struct plot_key *keys; /* if there are any, only one figure is drawn (plot_choice.h) */
     size_t key_count;
+    bool adds_log_x, adds_log_y; /* like the key `log`, but the other axis keeps its scale */
     const char *output; /* if not NULL, only the first figure is drawn, into this file. `style` has its format */
     bool with_trace;
     bool omits_prediction; /* a measured figure shows only the measurements */

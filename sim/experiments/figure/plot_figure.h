@@ -12,8 +12,10 @@ struct plot {
     const struct plot_request *request;
     struct manifest_figures manifest;
     struct experiment *experiment; /* the manifest's config with the request's --set; NULL if it cannot be loaded */
+    VECTOR(struct experiment *) loaded; /* owns `experiment` and its earlier forms, into which figures may point */
     struct changes changes;
-    size_t first_own_set; /* the sets from this number on come from `ccsim plot` */
+    size_t first_own_set;                 /* the sets from this number on come from `ccsim plot` */
+    VECTOR(struct experiment_flag) flags; /* how the user typed the sets that come from flags such as --y */
     struct csv data[FIGURE_SOURCES];
     struct csv runs, prediction; /* each may have 0 rows */
     struct advice_point *judged; /* for each row of summary.csv: its point, and whether it starved */

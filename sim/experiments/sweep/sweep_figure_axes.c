@@ -44,6 +44,27 @@ struct figure_x sweep_choose_x(const struct experiment *experiment) {
     return best;
 }
 
+bool experiment_map_axes(const struct experiment *experiment, const char **x, const char **y) {
+    *x = sweep_choose_x(experiment).key;
+    size_t others = 0;
+    for (size_t i = 0; i < experiment->axes.count; i++) {
+        const char *key = experiment->axes.items[i].key;
+        bool is_other = strcmp(key, "algorithm") != 0 && strcmp(key, *x) != 0;
+        if (is_other && sweep_describe_x(experiment, key).values > 1) {
+            *y = key;
+            others++;
+        }
+    }
+    if (others != 1) {
+        return false;
+    }
+
+    /* Zipped settings would fill only the diagonal, and several workloads would share a cell. */
+    size_t cells = sweep_describe_x(experiment, *x).values * sweep_describe_x(experiment, *y).values;
+    size_t algorithms = sweep_describe_x(experiment, "algorithm").values;
+    return cells * algorithms == experiment->points * experiment->workload_names.count;
+}
+
 /* ---- Changing a section ---- */
 
 static bool is_from_file(const struct experiment *experiment, const struct setting *setting) {
@@ -160,6 +181,12 @@ void sweep_update_axes(struct experiment *experiment, const char *section) {
     struct figure_settings *settings = sweep_figure_settings(experiment, section);
     if (needs_other_x(experiment, section, settings)) {
         replace_x(experiment, section);
+    }
+    if (settings->kind != FIGURE_CURVES && is_outdated(experiment, section, "limits", "kind")) {
+        forget(experiment, section, "limits");
+    }
+    if (settings->kind == FIGURE_MAP && is_outdated(experiment, section, "note", "kind")) {
+        forget(experiment, section, "note");
     }
     if (settings->kind != FIGURE_MAP && sweep_names_lost_axis(experiment, section, "group")) {
         forget(experiment, section, "group");
