@@ -69,3 +69,13 @@ sums() { # FILE COLUMN: its sum by algorithm and replication
     [ "$status" -eq 2 ]
     [ "$output" = "--set experiment.series=1us: series: a run would have 3000000 intervals, and the limit is 100000. Set a longer interval" ]
 }
+
+@test "each interval has the p99 of its own commits" {
+    p99() { mlr --icsv --onidx cut -f response_p99_ms "$1"; }
+    small -o whole --series 3s
+    [ "$(p99 whole/series.csv)" = "$(p99 whole/runs.csv)" ]
+    small -o parts --series 1s -a 2pl --runs 1
+    small -o last --warmup 2500ms -T 1s -a 2pl --runs 1
+    awk -v part="$(p99 parts/series.csv | tail -n 1)" -v run="$(p99 last/runs.csv)" \
+        'BEGIN { exit !(part > 0.999 * run && part < 1.001 * run) }'
+}

@@ -121,12 +121,18 @@ static uint64_t rank_of(double quantile, uint64_t count) {
 }
 
 int64_t histogram_quantile_ns(const struct histogram *histogram, double quantile) {
+    static const struct histogram empty;
+    return histogram_quantile_since_ns(histogram, &empty, quantile);
+}
+
+int64_t histogram_quantile_since_ns(const struct histogram *histogram, const struct histogram *earlier,
+                                    double quantile) {
     CHECK(quantile >= 0 && quantile <= 1);
-    if (histogram->count == 0) {
+    if (histogram->count == earlier->count) {
         return -1;
     }
 
-    uint64_t rank = rank_of(quantile, histogram->count);
+    uint64_t rank = rank_of(quantile, histogram->count - earlier->count);
     uint64_t values_so_far = 0;
     for (int block = 0; block < BLOCKS; block++) {
         if (histogram->counts[block] == NULL) {
@@ -134,6 +140,9 @@ int64_t histogram_quantile_ns(const struct histogram *histogram, double quantile
         }
         for (int bin = 0; bin < BINS; bin++) {
             values_so_far += bin_count(histogram, &histogram->counts[block][bin]);
+            if (earlier->counts[block] != NULL) {
+                values_so_far -= bin_count(earlier, &earlier->counts[block][bin]);
+            }
             if (values_so_far >= rank) {
                 int64_t middle = bin_middle(block, bin);
                 return MIN(middle, histogram->max_ns);
@@ -184,6 +193,23 @@ uint64_t histogram_below(const struct histogram *histogram, int step, int64_t *e
         sum += block_below(histogram, histogram->counts[block], MIN(bins, BINS));
     }
     return sum;
+}
+
+void histogram_copy(struct histogram *copy, const struct histogram *original) {
+    histogram_clear(copy);
+    for (int block = 0; block < BLOCKS; block++) {
+        if (original->counts[block] == NULL) {
+            continue;
+        }
+        if (copy->counts[block] == NULL) {
+            copy->counts[block] = mem_new(BINS, sizeof *copy->counts[block]);
+        }
+        for (int bin = 0; bin < BINS; bin++) {
+            copy->counts[block][bin] = bin_count(original, &original->counts[block][bin]);
+        }
+    }
+    copy->count = original->count;
+    copy->max_ns = original->max_ns;
 }
 
 void histogram_merge(struct histogram *sum, const struct histogram *part) {

@@ -22,6 +22,9 @@ void histogram_record(struct histogram *histogram, int64_t value_ns); /* value_n
 /* Returns a quantile (0..1) by the nearest-rank method, or -1 if the histogram is empty. The result is the middle of
  * a bin, but at most the largest value. */
 int64_t histogram_quantile_ns(const struct histogram *histogram, double quantile);
+/* The quantile of the values that were recorded after `earlier` was copied from this histogram. */
+int64_t histogram_quantile_since_ns(const struct histogram *histogram, const struct histogram *earlier,
+                                    double quantile);
 
 struct histogram_bin {
     int64_t value_ns; /* the middle of the bin. The last bin has the largest value instead */
@@ -32,6 +35,7 @@ struct histogram_bin {
 bool histogram_next_bin(const struct histogram *histogram, int *position, struct histogram_bin *bin);
 /* Records the bin's value `count` times. */
 void histogram_add_bin(struct histogram *histogram, struct histogram_bin bin);
+void histogram_copy(struct histogram *copy, const struct histogram *original); /* reuses the memory of `copy` */
 void histogram_merge(struct histogram *sum, const struct histogram *part);
 
 /* Plots use coarser bins, called steps: 16 per power of two, and 1 ns wide up to 32 ns. histogram_below stores the

@@ -26,7 +26,7 @@ struct run_sample {
     double live_area_ns;     /* the area of the transactions that are submitted and have not ended */
     double blocked_area_ns, active_area_ns, versions_area_ns, versions_dead_area_ns;
     bool is_measured;      /* the sample comes from a real server, so `waits` is not known */
-    int64_t recent_p99_ns; /* of the response times since the previous sample. Only a measured series has it above 0 */
+    int64_t recent_p99_ns; /* of the response times since the previous sample. Only a series has it above 0 */
 };
 struct run_samples {
     struct run_sample *items;

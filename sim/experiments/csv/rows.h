@@ -110,7 +110,7 @@ double rows_value(const char *cell);
 
 /* ---- Only for measurements ---- */
 
-#define ROWS_SERIES_P99 "response_p99_ms" /* this column of a simulated series is empty */
+#define ROWS_SERIES_P99 "response_p99_ms" /* this column is empty for batches */
 /* Like rows_series_cells, without the intervals before number `first`. */
 void rows_series_cells_from(const struct run_samples *samples, size_t first, struct text *lines);
 void rows_watches_header(const char *const *axes, size_t axis_count, struct text *row);

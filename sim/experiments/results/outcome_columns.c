@@ -88,7 +88,7 @@ static const char *missing_cell(const char *column, struct text *lacking) {
     if (strncmp(column, "aborts_", strlen("aborts_")) == 0) {
         return "0";
     }
-    if (strcmp(column, ROWS_SERIES_P99) == 0) { /* only a series can lack it, and a simulation leaves it empty there */
+    if (strcmp(column, ROWS_SERIES_P99) == 0) { /* only a series can lack it, and no mean depends on it there */
         return "";
     }
 
