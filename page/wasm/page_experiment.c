@@ -108,7 +108,9 @@ static json_t *describe_experiment(const struct experiment *experiment) {
         json_array_append_new(workloads, json_string(experiment_workload(experiment, i)));
     }
     for (size_t i = 0; i < facts->figure_count; i++) {
-        json_array_append_new(figures, describe_figure(&facts->figures[i]));
+        if (!facts->figures[i].has_no_section) { /* the page has its own list of further figures */
+            json_array_append_new(figures, describe_figure(&facts->figures[i]));
+        }
     }
 
     for (int i = 0; i < OUTCOME_TABLES; i++) {

@@ -39,14 +39,14 @@ INI
 # x_of ARGUMENT...: runs the file, and prints the x axis of its figures.
 x_of() {
     "$ccsim" run "${short[@]}" "$@" &&
-        jq -r '.figures | map(.x + (if .log_x then " log" else "" end)) | unique[]' out/manifest.json
+        jq -r '.figures | map(select(.kind == "curves") | .x + (if .log_x then " log" else "" end)) | unique[]' out/manifest.json
 }
 
-@test "a file of SQL gets five figures, which plot draws again" {
+@test "a file of SQL gets six figures, which plot draws again" {
     [ "$(x_of)" = 'system.terminals log' ]
     grep -q '>64<' out/throughput.svg
     run -0 "$ccsim" plot out
-    [ "$output" = "$(printf 'out/%s.svg\n' overview throughput abort_rate response wait)" ]
+    [ "$output" = "$(printf 'out/%s.svg\n' overview throughput abort_rate response wait time_by_cause)" ]
 }
 
 @test "the x axis is the load if it varies, else another axis, else the algorithm" {

@@ -2,7 +2,7 @@
 
 #include "sim/experiments/config/label.h"
 
-const char *const figure_sources[] = {"summary", "series", "histograms", "types", "watches", NULL};
+const char *const figure_sources[] = {"summary", "series", "histograms", "types", "watches", "compare", NULL};
 
 void figure_add_title(const struct figure *figure, const char *experiment_title, struct text *out) {
     text_add(out, "%s", figure->title);
@@ -14,6 +14,8 @@ void figure_add_title(const struct figure *figure, const char *experiment_title,
         text_add(out, ": %s", figure->watch);
     } else if (figure->source == FIGURE_TYPES) {
         text_add(out, ": each transaction type");
+    } else if (figure->source == FIGURE_COMPARE) {
+        text_add(out, ": relative throughput");
     } else if (figure->source == FIGURE_HISTOGRAMS) {
         text_add(out, ": distribution of the %s times", figure->x);
     } else if (figure->kind == FIGURE_MAP) {

@@ -13,9 +13,10 @@ enum figure_source {
     FIGURE_SUMMARY,    /* summary.csv: a mean against an axis or another mean, with its interval */
     FIGURE_SERIES,     /* series.csv: a metric against time_s, averaged over the replications */
     FIGURE_HISTOGRAMS, /* histograms.csv: the cumulative distribution of a time */
-    /* Only standard figures have these two. */
+    /* Only standard figures have these three. */
     FIGURE_TYPES,   /* types.csv: like the summary, with the transaction type as a further axis */
     FIGURE_WATCHES, /* watches.csv: like a series, for one watch */
+    FIGURE_COMPARE, /* compare.csv: like the summary, relative to the baseline */
     FIGURE_SOURCES
 };
 extern const char *const figure_sources[]; /* the names for enum figure_source, NULL-terminated */
@@ -47,8 +48,9 @@ struct figure {
     bool is_standard;        /* ccsim added the figure, so it must not stop a run */
     bool is_crowded;         /* the overview has too many curves, unless `only` or --only selects some */
     /* The remaining fields are set only if the figure comes from a loaded config. Each pointer may be NULL. */
-    char *only;  /* selects the rows to draw (selection.h) */
-    char *names; /* display names, in the form `VALUE: name | VALUE: name` */
+    bool has_no_section; /* it follows from what the run records (sweep_data_figure.c) */
+    char *only;          /* selects the rows to draw (selection.h) */
+    char *names;         /* display names, in the form `VALUE: name | VALUE: name` */
     /* Sentences with formulas (finding.h); the numbers are filled in before the figure is drawn. */
     char *finding, *note, *caption;
     char *note_at; /* selects the point of the note */
@@ -60,6 +62,9 @@ struct figure {
 /* The name of the standard figure with throughput, aborts and waits. */
 #define FIGURE_OVERVIEW "overview"
 
+#define FIGURE_RATIO_COLUMN "throughput_tps_ratio"
+
+/* The names of figures that `ccsim plot` can also make from its flags. */
 #define FIGURE_WINNER        "winner"
 #define FIGURE_TIME_BY_CAUSE "time_by_cause"
 #define FIGURE_DISTRIBUTION  "distribution"

@@ -61,6 +61,17 @@ bool figure_x_is_preferred(const struct figure_x *x, const struct figure_x *othe
     return rank_of(x) != RANK_FIXED && x->values >= other->values;
 }
 
+struct figure_x figure_x_of_summary(const struct cells *summary) {
+    struct figure_x best = {0};
+    for (size_t column = 0; column < cells_keys(summary); column++) {
+        struct figure_x x = figure_x_of_column(summary, column);
+        if (figure_x_is_preferred(&x, &best)) {
+            best = x;
+        }
+    }
+    return best;
+}
+
 bool figure_x_is_wide(const struct figure_x *x) {
     return !x->has_words && x->lowest > 0 && isfinite(x->highest) && x->highest >= WIDE_RATIO * x->lowest;
 }

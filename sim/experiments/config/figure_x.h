@@ -27,6 +27,9 @@ bool figure_x_is_load(const char *key);
  * words, and the algorithm. Among equals, more values are better. */
 bool figure_x_is_preferred(const struct figure_x *x, const struct figure_x *other);
 
+/* Returns the best x axis of a table like summary.csv. Its key is NULL if nothing varies. */
+struct figure_x figure_x_of_summary(const struct cells *summary);
+
 /* Whether the values are so far apart that they need a logarithmic axis. */
 bool figure_x_is_wide(const struct figure_x *x);
 

@@ -340,7 +340,8 @@ static bool panels_fill(struct panels *panels, const struct figure *figure, cons
         /* A standard figure omits a metric without a column. In a figure from the config, require_column reports
          * it. */
         bool lacks_column = figure->is_standard && cells_column(data, metric) == data->width;
-        bool lacks_values = is_measured && cells_are_empty(data, metric);
+        bool may_lack_values = is_measured || (figure->is_standard && figure->source == FIGURE_SERIES);
+        bool lacks_values = may_lack_values && cells_are_empty(data, metric);
         if (lacks_column || lacks_values) {
             if (panels->unmeasured.length > 0) {
                 text_add(&panels->unmeasured, ", ");

@@ -12,6 +12,8 @@
 #include "sim/experiments/csv/rows.h"
 #include "sim/experiments/figure/drawing.h"
 
+enum { GREY_CELL = 0 }; /* in a standard figure, a tie has this number in place of that of a group */
+
 struct map {
     const struct figure *figure;
     const struct cells *data;
@@ -21,7 +23,8 @@ struct map {
     size_t *first_rows, *next_rows;        /* the list of the rows of each cell; 0 ends a list */
     double name_width, lead_width;         /* the widest texts in the cells, in font sizes */
     double name_font, lead_font;
-    bool *wins; /* for each group: whether it wins at least one cell */
+    bool *has_cells; /* for GREY_CELL, and for the number of each group from 1 on */
+    bool *wins;      /* for each group: whether it wins at least one cell */
 };
 
 static size_t *first_at(const struct map *map, size_t x, size_t y) {
@@ -166,7 +169,12 @@ static void add_cell(struct map *map, size_t x, size_t y, struct text *out) {
 
     size_t group = map->group_places[best];
     map->wins[group] = true;
-    text_add(out, "%zu,%zu,%zu,\"%s\",\"%s\"\n", x + 1, y + 1, group + 1, text_string(&name), text_string(&lead));
+    size_t number = group + 1;
+    if (map->figure->is_standard && second > 0 && is_tie(map, best, second)) {
+        number = GREY_CELL;
+    }
+    map->has_cells[number] = true;
+    text_add(out, "%zu,%zu,%zu,\"%s\",\"%s\"\n", x + 1, y + 1, number, text_string(&name), text_string(&lead));
 }
 
 static void add_cells(struct map *map, struct text *out) {
@@ -266,13 +274,13 @@ static void add_layout(struct map *map, struct drawing_room room, struct text *o
     add_fonts(map, cell_width, cell_height, out);
 }
 
-/* Adds an element of the plot command, which fills the cells that the row's group wins. */
-static void add_won_cells(const struct map *map, size_t row, enum look_hue hue, struct text *out) {
+/* Adds an element of the plot command, which fills the cells that have this number. */
+static void add_filled_cells(size_t number, const char *colour, const char *title, struct text *out) {
     text_add(out,
              "$cells using ($3 == %zu ? $1 : NaN):2:($1 - 0.5):($1 + 0.5):($2 - 0.5):($2 + 0.5) with boxxyerror "
              "fillstyle solid 0.4 border linecolor rgb 'white' fillcolor rgb '%s' title ",
-             map->group_places[row] + 1, look_colours[hue].light);
-    drawing_add_quoted(out, drawing_shown(cells_at(map->data, row, map->group)));
+             number, colour);
+    drawing_add_quoted(out, title);
     text_add(out, ", \\\n    ");
 }
 
@@ -292,7 +300,14 @@ static void add_plots(const struct map *map, struct text *out) {
     struct drawing_look *looks = drawing_looks(map->figure, map->data, winners.items, winners.count, by_algorithm);
     text_add(out, "plot ");
     for (size_t i = 0; i < winners.count; i++) {
-        add_won_cells(map, winners.items[i], looks[i].hue, out);
+        size_t row = winners.items[i];
+        const char *name = drawing_shown(cells_at(map->data, row, map->group));
+        if (map->has_cells[map->group_places[row] + 1]) {
+            add_filled_cells(map->group_places[row] + 1, look_colours[looks[i].hue].light, name, out);
+        }
+    }
+    if (map->has_cells[GREY_CELL]) {
+        add_filled_cells(GREY_CELL, "#bbbbbb", "tie", out);
     }
     mem_free(looks);
     vector_free(&winners);
@@ -328,6 +343,7 @@ bool drawing_map(const struct figure *figure, const struct cells *data, struct t
     }
 
     values_find(&map);
+    map.has_cells = mem_new(map.groups.count + 1, sizeof *map.has_cells);
     map.wins = mem_new(map.groups.count, sizeof *map.wins);
 
     struct drawing_room room = add_head(&map, script);
@@ -343,6 +359,7 @@ bool drawing_map(const struct figure *figure, const struct cells *data, struct t
     mem_free(map.group_places);
     mem_free(map.first_rows);
     mem_free(map.next_rows);
+    mem_free(map.has_cells);
     mem_free(map.wins);
     return true;
 }

@@ -19,6 +19,7 @@
 static void complete_stored(struct figure *stored, const struct figure *loaded) {
     stored->x_label = loaded->x_label;
     stored->y_label = loaded->y_label;
+    stored->has_no_section = loaded->has_no_section;
     stored->only = loaded->only;
     stored->names = loaded->names;
     stored->finding = loaded->finding;

@@ -252,9 +252,20 @@ bool report_folder_has_only_zeros(const struct report_folder *folder, const char
     return is_metric && !has_nonzero(summary, metric) && !has_nonzero(&folder->prediction.cells, metric);
 }
 
+/* Whether the table shows the figure's metrics. A standard figure of details must not widen it. */
+static bool adds_columns(const struct report_folder *folder, const struct figure *figure) {
+    bool is_simulated_series = figure->source == FIGURE_SERIES && !manifest_is_measured(&folder->manifest);
+    bool shows_details = is_simulated_series || strcmp(figure->name, FIGURE_TIME_BY_CAUSE) == 0;
+    return !figure->is_standard || !shows_details;
+}
+
 void report_folder_choose_plotted(const struct report_folder *folder, struct summary_columns *columns) {
     for (size_t i = 0; i < folder->manifest.count; i++) {
         const struct figure *figure = &folder->manifest.figures[i];
+        if (!adds_columns(folder, figure)) {
+            continue;
+        }
+
         char *metrics = mem_string(figure->value != NULL ? figure->value : figure->y);
         bool is_list = strchr(metrics, ' ') != NULL;
         for (char *rest = metrics; rest != NULL;) {

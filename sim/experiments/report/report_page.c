@@ -137,7 +137,8 @@ static enum exit_code draw_missing(const char *folder, const struct manifest_fig
 
 static enum exit_code add_figure(const struct report_folder *folder, const struct figure *figure, struct text *out) {
     /* A standard figure is one that ccsim adds by itself, so the report can do without it. */
-    if (figure->is_standard && report_folder_has_only_zeros(folder, figure->y)) {
+    const char *metric = figure->kind == FIGURE_MAP ? figure->value : figure->y;
+    if (figure->is_standard && report_folder_has_only_zeros(folder, metric)) {
         markup_add_html("<p class=\"note\">The figure &ldquo;", figure->title,
                         "&rdquo; is left out, because it has no value above 0.</p>\n", out);
         return EXIT_CODE_DONE;

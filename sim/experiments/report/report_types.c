@@ -5,9 +5,13 @@
 #include "sim/experiments/report/markup.h"
 #include "sim/experiments/results/type_summary.h"
 
+static bool is_of_sql(const struct cells *types) {
+    return types->rows > 1 && strcmp(cells_named(types, 1, "workload"), "sql") == 0;
+}
+
 void report_types_add_lines(const struct cells *types, const struct cells *table, bool is_measured, struct text *out) {
     struct csv summary = {0};
-    if (type_summary_make(types, table, &summary)) {
+    if (is_of_sql(types) && type_summary_make(types, table, &summary)) {
         text_add(out, "\nEach transaction type");
         if (is_measured) {
             text_add(out, ", as measured");
@@ -35,7 +39,7 @@ void report_types_add_html(const struct cells *types, const struct cells *table,
     }
 
     struct csv summary = {0};
-    if (type_summary_make(types, table, &summary)) {
+    if (is_of_sql(types) && type_summary_make(types, table, &summary)) {
         struct summary_table shown = summary_table_new(&summary.cells, &columns);
         markup_add_table(MARKUP_HTML, &shown, "Each transaction type at the same points.", out);
         summary_table_free(&shown);

@@ -6,7 +6,7 @@
 #include "sim/experiments/stats/metric_name.h"
 
 /* Makes a table like summary.csv, whose last axis is the type. A row has the mark of its point in the summary `table`.
- * Returns false unless the workload is SQL with several types. */
+ * Returns false unless the workload has several types. */
 bool type_summary_make(const struct cells *types, const struct cells *table, struct csv *summary);
 
 /* Appends two columns to the summary in `table`: the type's metric under its full name, and its half-width. Returns

@@ -361,7 +361,10 @@ void sweep_make_figures(struct experiment *experiment);
 
 /* Adds the sections of the standard figures, so that --set can change them. The files must be read. */
 void sweep_add_standard_figures(struct experiment *experiment);
-/* Adds the figures of the transaction types, the watches and a measured series. The points must be valid. */
-void sweep_make_sql_figures(struct experiment *experiment);
+
+/* --- sweep_data_figure.c --- */
+
+/* Adds the figures that follow from what the run records. The points must be valid. */
+void sweep_make_data_figures(struct experiment *experiment);
 
 #endif

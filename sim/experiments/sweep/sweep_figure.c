@@ -104,7 +104,7 @@ static const char *full_name(const struct experiment *experiment, const struct c
 static const char *column_advice(const struct column_kind *kind, const char *name, const char *suggestion) {
     bool is_time = strcmp(name, "time") == 0 || strcmp(name, "time_s") == 0;
     if (is_time && kind == &x_columns[FIGURE_SUMMARY]) {
-        return ". To draw over time, run with --series 1s. Then plot with --x time_s --set source=series";
+        return ". To draw over time, run with --series 1s, which draws over_time.svg. For another metric, plot with --x time_s --set source=series";
     }
     if (suggestion[0] == '\0' && kind->metrics && !kind->axes) {
         return ". Common metrics are throughput, abort_rate, wait, p50 and p99. `ccsim list metrics` shows all";
@@ -250,7 +250,7 @@ void sweep_figure_default(char *value, const char *otherwise) {
     }
 }
 
-static void set_source_defaults(struct figure_settings *settings) {
+void sweep_figure_source_defaults(struct figure_settings *settings) {
     bool of_wait = strcmp(settings->x, "wait") == 0;
     if (settings->source == FIGURE_SERIES) {
         sweep_figure_default(settings->x, "time_s");
@@ -570,7 +570,7 @@ struct figure *sweep_make_figure(struct experiment *experiment, const struct swe
 
     const char *name;
     catalog_area(section->header, &name); /* finds the NAME of [figure NAME] */
-    set_source_defaults(settings);
+    sweep_figure_source_defaults(settings);
     add_figure(experiment, section->header, name, settings);
     struct figure *figure = &experiment->figures.items[experiment->figures.count - 1];
     figure->is_standard = section->is_standard_figure;

@@ -12,6 +12,8 @@
 struct figure_settings *sweep_figure_settings(const struct experiment *experiment, const char *section);
 /* Sets a text of figure_settings to `otherwise` if it is empty. `otherwise` may be NULL. */
 void sweep_figure_default(char *value, const char *otherwise);
+/* Fills in the axes and the labels of a series or a distribution. */
+void sweep_figure_source_defaults(struct figure_settings *settings);
 /* Checks the section, and appends its figure to experiment->figures. */
 struct figure *sweep_make_figure(struct experiment *experiment, const struct sweep_section *section,
                                  struct figure_settings *settings);

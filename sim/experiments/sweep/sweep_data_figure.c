@@ -1,0 +1,207 @@
+/* sweep_data_figure.c - the standard figures that follow from what a run records, such as a series or several types.
+ *
+ * They have no section. They show only rates, times and shares, because the runs may have different lengths. */
+#include <string.h>
+
+#include "sim/experiments/stats/metrics.h"
+#include "sim/experiments/sweep/sweep_figure.h"
+#include "sim/experiments/sweep/sweep_sql.h"
+
+enum { STACKS_MAX = 48 }; /* more bars would be too thin to read */
+
+static size_t count_points(const struct experiment *experiment) {
+    return experiment->points * experiment->workload_names.count;
+}
+
+/* Gives the curves the names and the colours that they have in the first figure. */
+static void copy_look(const struct figure *first, struct figure *figure) {
+    if (first->names != NULL) {
+        figure->names = mem_string(first->names);
+    }
+    figure->variant_count = first->variant_count;
+    figure->variants = mem_new(first->variant_count + 1, sizeof *figure->variants);
+    for (size_t i = 0; i < first->variant_count; i++) {
+        figure->variants[i] = first->variants[i];
+    }
+}
+
+/* Returns NULL if the config has a figure of this name. */
+static struct figure *add_figure(struct experiment *experiment, const char *name, enum figure_source source,
+                                 const char *x, const char *y) {
+    for (size_t i = 0; i < experiment->figures.count; i++) {
+        if (strcmp(experiment->figures.items[i].name, name) == 0) {
+            return NULL;
+        }
+    }
+
+    struct figure figure = {.name = mem_string(name),
+                            .title = mem_string(experiment->title),
+                            .source = source,
+                            .x = mem_string(x),
+                            .y = mem_string(y),
+                            .is_standard = true,
+                            .has_no_section = true};
+    if (source == FIGURE_SERIES || source == FIGURE_WATCHES) {
+        figure.x_label = mem_string("time (s)");
+    }
+    if (strchr(y, ' ') != NULL) {
+        figure.y_label = mem_string(""); /* each graph then takes its label from its metrics */
+    }
+    if (sweep_describe_x(experiment, "algorithm").values > 1) {
+        figure.group = mem_string("algorithm");
+    }
+    if (experiment->figures.count > 0) {
+        copy_look(&experiment->figures.items[0], &figure);
+    }
+    vector_push(&experiment->figures, figure);
+    return &experiment->figures.items[experiment->figures.count - 1];
+}
+
+static bool has_figure_of(const struct experiment *experiment, enum figure_source source) {
+    for (size_t i = 0; i < experiment->figures.count; i++) {
+        if (experiment->figures.items[i].source == source) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static void add_over_time(struct experiment *experiment) {
+    if (experiment->is_on_server) {
+        add_figure(experiment, "over_time", FIGURE_SERIES, "time_s", "throughput_tps abort_rate response_p99_ms");
+    } else if (!has_figure_of(experiment, FIGURE_SERIES)) {
+        add_figure(experiment, "over_time", FIGURE_SERIES, "time_s", "throughput_tps response_p99_ms");
+    }
+}
+
+static void add_distribution(struct experiment *experiment) {
+    struct figure_settings *settings = mem_new(1, sizeof *settings);
+    settings->source = FIGURE_HISTOGRAMS;
+    sweep_figure_source_defaults(settings);
+
+    struct figure *figure = add_figure(experiment, FIGURE_DISTRIBUTION, FIGURE_HISTOGRAMS, settings->x, settings->y);
+    if (figure != NULL) {
+        figure->x_label = mem_string(settings->x_label);
+        figure->y_label = mem_string(settings->y_label);
+        figure->log_x = true;
+    }
+    mem_free(settings);
+}
+
+static void add_ratio(struct experiment *experiment) {
+    struct figure_x x = sweep_choose_x(experiment);
+    struct figure *figure = add_figure(experiment, "ratio", FIGURE_COMPARE, x.key, FIGURE_RATIO_COLUMN);
+    if (figure != NULL) {
+        struct text label = {0};
+        text_add(&label, "throughput, divided by that of %s", experiment->own.compare);
+        figure->y_label = label.bytes;
+        figure->log_x = figure_x_is_wide(&x);
+    }
+}
+
+static void add_time_by_cause(struct experiment *experiment) {
+    struct figure_x x = sweep_choose_x(experiment);
+    size_t points = count_points(experiment);
+    if (experiment->is_on_server || points > STACKS_MAX || !figure_x_fits_slide(&x, points)) {
+        return;
+    }
+
+    SCOPED_TEXT(causes);
+    size_t count = 0;
+    const struct metric *metrics = metrics_all(&count);
+    for (size_t i = 0; i < count; i++) {
+        if (strncmp(metrics[i].name, "time_", strlen("time_")) == 0) {
+            text_add(&causes, "%s%s", causes.length > 0 ? " " : "", metrics[i].name);
+        }
+    }
+
+    struct figure *figure = add_figure(experiment, FIGURE_TIME_BY_CAUSE, FIGURE_SUMMARY, x.key, text_string(&causes));
+    if (figure != NULL) {
+        figure->kind = FIGURE_SHARES;
+    }
+}
+
+static void add_winner(struct experiment *experiment) {
+    const char *x = NULL, *y = NULL;
+    if (sweep_describe_x(experiment, "algorithm").values < 2 || !experiment_map_axes(experiment, &x, &y)) {
+        return;
+    }
+
+    struct figure *figure = add_figure(experiment, FIGURE_WINNER, FIGURE_SUMMARY, x, y);
+    if (figure != NULL) {
+        figure->kind = FIGURE_MAP;
+        figure->value = mem_string("throughput_tps");
+    }
+}
+
+static void add_types(struct experiment *experiment, const struct point *point) {
+    const struct workload_types *types = &experiment->workload->types;
+    size_t type_count = types->count != NULL ? types->count(point->workload_options) : 1;
+    bool is_sql = sweep_sql_is_used(experiment);
+    bool is_wanted = is_sql || (!experiment->has_own_figures && experiment->workload_names.count == 1);
+    if (type_count < 2 || !is_wanted) {
+        return;
+    }
+
+    struct figure_x x = sweep_choose_x(experiment);
+    bool has_room = is_sql || figure_x_fits_slide(&x, type_count * count_points(experiment));
+    bool has_curves = x.values > 1 && !x.has_words && has_room;
+    struct figure *figure =
+        add_figure(experiment, "types", FIGURE_TYPES, has_curves ? x.key : "type", "throughput_tps response_p99_ms");
+    if (figure != NULL) {
+        figure->log_x = has_curves && figure_x_is_wide(&x);
+    }
+}
+
+/* A name with other characters would not suit a file, so its digest stands for it. */
+static void add_watch_figure(struct experiment *experiment, const char *watch) {
+    SCOPED_TEXT(name);
+    bool suits_file = watch[strspn(watch, "abcdefghijklmnopqrstuvwxyz0123456789_")] == '\0';
+    if (suits_file) {
+        text_add(&name, "watch_%s", watch);
+    } else {
+        text_add(&name, "watch_%08x", (unsigned)text_digest(0, watch));
+    }
+
+    struct figure *figure = add_figure(experiment, name.bytes, FIGURE_WATCHES, "time_s", "value");
+    if (figure != NULL) {
+        figure->watch = mem_string(watch);
+        figure->y_label = mem_string(watch);
+    }
+}
+
+static void add_types_and_watches(struct experiment *experiment, size_t number) {
+    struct point point;
+    experiment_point(experiment, number, &point);
+    add_types(experiment, &point);
+
+    struct source_facts source = sweep_sql_facts(&point.spec);
+    for (size_t i = 0; i < source.watch_count; i++) {
+        add_watch_figure(experiment, source.watches[i]);
+    }
+    point_free(&point);
+}
+
+void sweep_make_data_figures(struct experiment *experiment) {
+    if (experiment->points == 0) {
+        return;
+    }
+    if (experiment->own.series_ns > 0) {
+        add_over_time(experiment);
+    }
+    if (experiment->own.histograms && !has_figure_of(experiment, FIGURE_HISTOGRAMS)) {
+        add_distribution(experiment);
+    }
+
+    /* In a comparison of two files, the last point has the second file. */
+    add_types_and_watches(experiment, 0);
+    add_types_and_watches(experiment, experiment->points - 1);
+
+    if (!experiment->has_own_figures) {
+        add_time_by_cause(experiment);
+        add_winner(experiment);
+    }
+    if (sweep_compares(experiment) && sweep_describe_x(experiment, "algorithm").values > 1) {
+        add_ratio(experiment);
+    }
+}
