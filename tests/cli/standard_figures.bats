@@ -186,10 +186,25 @@ x_of() {
     done
 }
 
-@test "the overview crosses out an overloaded point in each graph, and says why" {
+@test "an overload crosses out the response time, and not the throughput" {
     "$ccsim" run --workload hot_row -q -o out -a 2pl --rate 50,200 --runs 1 --warmup 1 -T 5
-    [ "$(grep -c "strstrt(' 1 ',.* pointtype 2 " out/overview.gp)" -eq 3 ]
-    grep -q 'Crosses mark the points at which the system is overloaded' out/overview.svg
+    grep -q "strstrt(' 1 ',.* pointtype 2 " out/response.gp
+    absent -E 'pointtype 2 |Cross' out/{overview,throughput,abort_rate,wait,time_by_cause}.gp
+    grep -q '200: the system is overloaded' out/overview.svg
+}
+
+@test "a starved type crosses out only the overview's throughput" {
+    "$ccsim" run --workload report -q -o out -a 2pl,occ -c 32 --runs 1 -T 20
+    [ "$(grep -c 'pointtype 2 ' out/overview.gp)" -eq 1 ]
+    grep -q 'throughput_tps.*pointtype 2 ' out/overview.gp
+    grep -q 'Crosses mark the points at which a transaction type starved' out/overview.svg
+}
+
+@test "the overview mentions retries only where they reverse the order of the waits" {
+    "$ccsim" run --workload hot_row -q -o out -a 2pl,occ -c 1,64 --runs 1 --warmup 2 -T 5
+    grep -q 'Waiting omits retries' out/overview.svg
+    "$ccsim" plot out --only occ
+    absent 'Waiting omits' out/overview.svg
 }
 
 @test "the overview names the pool's queue and a broken invariant" {

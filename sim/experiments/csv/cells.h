@@ -10,10 +10,11 @@
 struct cells {
     char **cells; /* row after row, the header first */
     size_t width, rows;
-    const bool *misleading;        /* true for each row that starvation makes misleading; may be NULL */
-    char *const *limits;           /* for each row, what limits its curve, or NULL; may be NULL */
-    const char *changes, *caption; /* the text under the title and under the graph; NULL: none */
-    const struct overlay *overlay; /* NULL unless the cells are measured (sim/experiments/figure/overlay.h) */
+    const bool *misleading;            /* true for each row whose times are misleading; may be NULL */
+    const bool *misleading_throughput; /* true for each row whose throughput is misleading; may be NULL */
+    char *const *limits;               /* for each row, what limits its curve, or NULL; may be NULL */
+    const char *changes, *caption;     /* the text under the title and under the graph; NULL: none */
+    const struct overlay *overlay;     /* NULL unless the cells are measured (sim/experiments/figure/overlay.h) */
     struct canvas canvas;
     const char *file; /* the CSV file's name without its ending; NULL: the figure's source */
     double rule;      /* the height of a dotted line across the graph; 0: none */

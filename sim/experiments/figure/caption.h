@@ -22,11 +22,12 @@ void caption_add_broken_audits(const struct figure *figure, const struct cells *
 struct advice_point *caption_judge(const struct cells *summary, const struct cells *runs, const struct cells *types,
                                    const struct experiment *experiment);
 
-/* Whether a starved point gets a cross for every metric of the figure, and not only for the times that it distorts. */
-bool caption_crosses_all(const struct figure *figure);
-/* For each row of `data`, whether the figure marks it as starved. Free the array with mem_free. */
-bool *caption_misleading_rows(const struct figure *figure, const struct cells *data, const struct cells *summary,
-                              const struct advice_point *judged);
+/* For each row of a figure's data, whether its times and its throughput get a mark. Free both arrays with mem_free. */
+struct caption_marks {
+    bool *times, *throughput;
+};
+struct caption_marks caption_mark_rows(const struct figure *figure, const struct cells *data,
+                                       const struct cells *summary, const struct advice_point *judged);
 
 /* Adds the sentences that explain the missing points and the crosses or stars, if the figure has any. */
 void caption_add_marking(const struct figure *figure, const struct cells *summary, const struct advice_point *judged,

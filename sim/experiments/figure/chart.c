@@ -266,6 +266,10 @@ static void add_group_name(const struct chart *chart, size_t row, struct text *n
     }
 }
 
+bool chart_misleads(const struct chart *chart, const struct chart_curve *curve, size_t row) {
+    return drawing_misleads(chart->figure, chart->data, row, chart->metrics.items[curve->metric]);
+}
+
 /* "(0)" marks a curve of zeros on a logarithmic axis. "*" marks a curve with misleading times (caption.h). */
 static void curve_name(const struct chart *chart, struct chart_curve *curve) {
     size_t row = chart->groups.items[curve->group];
@@ -287,7 +291,7 @@ static void curve_name(const struct chart *chart, struct chart_curve *curve) {
     if (curve->has_zeros && curve->points.count == 0) {
         text_add(&curve->name, " (0)");
     }
-    if (chart->figure->source != FIGURE_SUMMARY && drawing_misleads(chart->data, row)) {
+    if (chart->figure->source != FIGURE_SUMMARY && chart_misleads(chart, curve, row)) {
         text_add(&curve->name, " *");
     }
 
@@ -454,9 +458,12 @@ static bool lies_on(const struct chart *chart, const struct chart_curve *a, cons
 
 static const char *limit_of(const struct chart_curve *curve) { return curve->limit != NULL ? curve->limit : ""; }
 
-static bool points_coincide(const struct chart *chart, const struct chart_point *a, const struct chart_point *b) {
-    bool a_has_cross = drawing_misleads(chart->data, a->row);
-    bool b_has_cross = drawing_misleads(chart->data, b->row);
+static bool points_coincide(const struct chart *chart, const struct chart_curve *curve, const struct chart_curve *other,
+                            size_t index) {
+    const struct chart_point *a = &curve->points.items[index];
+    const struct chart_point *b = &other->points.items[index];
+    bool a_has_cross = chart_misleads(chart, curve, a->row);
+    bool b_has_cross = chart_misleads(chart, other, b->row);
     return is_close(&chart->x, a->x, b->x) && is_close(&chart->y, a->y, b->y) && a_has_cross == b_has_cross;
 }
 
@@ -476,7 +483,7 @@ static bool coincide(const struct chart *chart, const struct chart_curve *a, con
     }
 
     for (size_t i = 0; i < a->points.count; i++) {
-        if (!points_coincide(chart, &a->points.items[i], &b->points.items[i])) {
+        if (!points_coincide(chart, a, b, i)) {
             return false;
         }
     }

@@ -95,6 +95,8 @@ void chart_read(struct chart *chart);
 void chart_merge(struct chart *chart);
 /* Whether each algorithm has one bar, in its own colour. */
 bool chart_has_algorithm_bars(const struct chart *chart);
+/* Whether the curve gets a mark at this row: a cross, or a star at its name. */
+bool chart_misleads(const struct chart *chart, const struct chart_curve *curve, size_t row);
 void chart_free(struct chart *chart);
 /* Returns the distance of a curve's bars from the numbered positions of x. */
 double chart_offset(const struct chart *chart, const struct chart_curve *curve);

@@ -1,9 +1,7 @@
 /* chart_plot.c - the styles of a chart's curves, and its gnuplot `plot` command. */
 #include <string.h>
 
-#include "sim/experiments/figure/caption.h"
 #include "sim/experiments/figure/chart.h"
-#include "sim/experiments/stats/starvation.h"
 
 static const int point_types[CHART_SYMBOLS] = {7, 5, 9, 13, 11, 4, 6, 8, 12, 10};
 static const char *const dashes[CHART_DASHES] = {"solid", "(10, 4)", "(3, 4)", "(12, 4, 3, 4)", "(6, 6)"};
@@ -269,18 +267,15 @@ static void add_error_bars(const struct chart *chart, const struct chart_curve *
 }
 
 static bool takes_crosses(const struct chart *chart, const struct chart_curve *curve) {
-    if (chart->form == CHART_STACKS) {
-        return curve->metric + 1 == chart->metrics.count; /* the top layer */
-    }
-    return caption_crosses_all(chart->figure) || starvation_distorts(chart->figure->x) ||
-           starvation_distorts(chart->metrics.items[curve->metric]);
+    bool is_top_layer = curve->metric + 1 == chart->metrics.count;
+    return chart->form != CHART_STACKS || is_top_layer;
 }
 
 /* Crosses out the misleading points of a curve. */
 static void add_crosses(const struct chart *chart, const struct chart_curve *curve, struct text *out) {
     SCOPED_TEXT(rows);
     for (size_t i = 0; i < curve->points.count; i++) {
-        if (drawing_misleads(chart->data, curve->points.items[i].row)) {
+        if (chart_misleads(chart, curve, curve->points.items[i].row)) {
             text_add(&rows, "%zu ", curve->points.items[i].row - 1);
         }
     }

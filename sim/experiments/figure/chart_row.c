@@ -115,7 +115,7 @@ static void add_bar_values(const struct chart *chart, struct text *out) {
         add_bar_number(&chart->y, bar->y, &words);
 
         double y = chart_y(chart, bar->y + bar->above) + 0.85 * size;
-        if (drawing_misleads(chart->data, bar->row)) {
+        if (chart_misleads(chart, bars, bar->row)) {
             y += 0.6 * font; /* above the cross */
         }
         chart_add_label(chart, words.bytes, chart_x(chart, bar->x), y, size, out);

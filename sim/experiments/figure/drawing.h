@@ -23,9 +23,10 @@ bool drawing_script(const struct figure *figure, const struct cells *data, struc
 
 enum { DRAWING_ALGORITHM_COLUMN, DRAWING_WORKLOAD_COLUMN }; /* the first columns of a file of results */
 
-static inline bool drawing_misleads(const struct cells *data, size_t row) {
-    return data->misleading != NULL && data->misleading[row];
-}
+/* Whether one of the metrics is the throughput or its ratio. */
+bool drawing_has_throughput(const char *metrics);
+/* Whether starvation makes the row's point misleading in a graph of this metric. */
+bool drawing_misleads(const struct figure *figure, const struct cells *data, size_t row, const char *metric);
 const char *drawing_x_column(const struct figure *figure);
 bool drawing_varies(const struct cells *data, size_t column);
 /* Adds `words` as a single-quoted gnuplot string. */

@@ -83,7 +83,8 @@ static bool is_better(const struct map *map, size_t row, size_t than) {
 static void find_best_two(const struct map *map, size_t x, size_t y, size_t *best, size_t *second) {
     *best = *second = 0;
     for (size_t row = *first_at(map, x, y); row > 0; row = map->next_rows[row]) {
-        if (!isfinite(cells_number(map->data, row, map->value)) || drawing_misleads(map->data, row)) {
+        if (!isfinite(cells_number(map->data, row, map->value)) ||
+            drawing_misleads(map->figure, map->data, row, map->figure->value)) {
             continue;
         }
 

@@ -8,7 +8,8 @@
 bool overview_check_size(const struct figure *figure, const struct cells *data, const char *folder);
 
 /* Transactions that retry, or that queue for the pool, look quick in a chart of waits. If `waits` has such a curve, adds a
- * sentence about the curve's slowest point, and returns the curve. Otherwise returns NULL. */
+ * sentence about the curve's slowest point, and returns the curve. Otherwise returns NULL. Retries count only where
+ * they reverse the order of two curves. */
 const struct chart_curve *overview_add_other_delay(const struct chart *waits, struct text *out);
 
 #endif
