@@ -1,0 +1,108 @@
+# Draws over_time.svg from series.csv; edit it and run: gnuplot -d ./over_time.gp
+set encoding utf8
+if (!exists('picture')) picture = 'over_time.svg'
+if (!exists('data')) data = 'series.csv'
+if (strstrt(picture, '.svg') > 0) set terminal svg size 1280,800 dynamic font 'Helvetica,22' noenhanced dashlength 0.7 background rgb 'white'
+if (strstrt(picture, '.png') > 0) set terminal pngcairo size 1280,800 font 'Sans,22' noenhanced fontscale 0.75 linewidth 1 dashlength 1.3 pointscale 2.44444 background rgb 'white'
+if (strstrt(picture, '.pdf') > 0) set terminal pdfcairo size 12.801in,8.001in font 'Sans,22' noenhanced fontscale 0.54 linewidth 1.44 dashlength 1.3 pointscale 1.76
+bold = strstrt(picture, '.svg') > 0 ? 'Helvetica Bold' : 'Sans Bold'
+set output picture
+set datafile separator comma
+set datafile missing NaN
+set key autotitle columnheader
+set label 'figures over time' at screen 0.035, 0.946 left font bold . ',31' textcolor rgb '#1b1f27'
+set label 'Curves named together differ by less than 1% of the axis. ' . "\n" . 'Curves with * are misleading: their times omit unfinished transactions.' . "\n" . 'occ, cpus 1 at clients = 2: one client made nearly all commits, because the other clients' . "\047" . ' transactions were aborted again and again' . "\n" . '(validation).' . "\n" . 'occ, cpus 1 at clients = 32: transactions are stuck.' . "\n" . 'occ, cpus 4 at clients = 32: some transactions starve or outlast the run.' at screen 0.035, 0.192 left font ',17' textcolor rgb '#565d69'
+set border 1 linewidth 1.4 linecolor rgb '#565d69'
+set tics nomirror textcolor rgb '#565d69'
+unset key
+set errorbars 0.6
+set pointintervalbox 0.001
+set grid layerdefault ytics linetype 1 linewidth 1.3 linecolor rgb '#e4e2dc'
+set multiplot
+set yrange [0:150]
+set ytics scale 0 offset 0.2, 0 font ',19.8' ('0' 0, '50' 50, '100' 100, '150' 150)
+set label 'throughput (commits/s)' at screen 0.035, 0.885 left font ',20' textcolor rgb '#565d69'
+set xrange [0.4625:2.0375]
+set xtics scale 0 norotate offset 0, 0.1 font ',19.8' ('0.6' 0.6, '0.8' 0.8, '1' 1, '1.2' 1.2, '1.4' 1.4, '1.6' 1.6, '1.8' 1.8, '2' 2)
+set arrow from screen 0.7195, 0.6333 to screen 0.7538, 0.6333 front nohead linecolor rgb '#ee9a00' linewidth 2.86 dashtype solid
+set label 'Optimistic (occ), cpus 1, clients 32' at screen 0.7590, 0.6333 font bold . ',15.0' textcolor rgb '#9c5c00'
+set arrow from screen 0.7195, 0.6567 to screen 0.7538, 0.6567 front nohead linecolor rgb '#ee9a00' linewidth 2.88 dashtype (3, 4)
+set label 'Optimistic (occ), cpus 4, clients 32' at screen 0.7590, 0.6567 font bold . ',15.0' textcolor rgb '#9c5c00'
+set arrow from screen 0.7195, 0.7199 to screen 0.7538, 0.7199 front nohead linecolor rgb '#ee9a00' linewidth 2.90 dashtype (6, 6)
+set label 'Optimistic (occ), cpus 1, clients 2' at screen 0.7590, 0.7199 font bold . ',15.0' textcolor rgb '#9c5c00'
+set arrow from screen 0.7033, 0.8072 to screen 0.7177, 0.7671 nohead linewidth 1 linecolor rgb '#0072b2'
+set arrow from screen 0.7195, 0.7788 to screen 0.7538, 0.7788 front nohead linecolor rgb '#0072b2' linewidth 2.86 dashtype solid
+set label 'Locking (2pl), cpus 1, clients 2;' at screen 0.7590, 0.7788 font bold . ',15.0' textcolor rgb '#0072b2'
+set label 'Locking (2pl), cpus 4, clients 2' at screen 0.7590, 0.7554 font bold . ',15.0' textcolor rgb '#0072b2'
+set arrow from screen 0.7195, 0.8255 to screen 0.7538, 0.8255 front nohead linecolor rgb '#0072b2' linewidth 2.87 dashtype (10, 4)
+set label 'Locking (2pl), cpus 1, clients 32;' at screen 0.7590, 0.8255 font bold . ',15.0' textcolor rgb '#0072b2'
+set label 'Locking (2pl), cpus 4, clients 32' at screen 0.7590, 0.8022 font bold . ',15.0' textcolor rgb '#0072b2'
+set arrow from screen 0.7033, 0.8203 to screen 0.7177, 0.8489 nohead linewidth 1 linecolor rgb '#ee9a00'
+set arrow from screen 0.7195, 0.8489 to screen 0.7538, 0.8489 front nohead linecolor rgb '#ee9a00' linewidth 2.87 dashtype (10, 4)
+set label 'Optimistic (occ), cpus 4, clients 2' at screen 0.7590, 0.8489 font bold . ',15.0' textcolor rgb '#9c5c00'
+set lmargin at screen 0.0831
+set rmargin at screen 0.7125
+set bmargin at screen 0.6312
+set tmargin at screen 0.8494
+number(name) = strlen(strcol(name)) > 0 ? column(name) : NaN
+amount(name) = strlen(strcol(name)) > 0 ? column(name) : 0
+x_of(row) = number('time_s')
+x_1(offset) = strcol('algorithm') eq '2pl' && strcol('system.cpus') eq '1' && strcol('system.terminals') eq '2' ? x_of(0) + offset : NaN
+x_2(offset) = strcol('algorithm') eq '2pl' && strcol('system.cpus') eq '1' && strcol('system.terminals') eq '32' ? x_of(0) + offset : NaN
+x_3(offset) = strcol('algorithm') eq '2pl' && strcol('system.cpus') eq '4' && strcol('system.terminals') eq '2' ? x_of(0) + offset : NaN
+x_4(offset) = strcol('algorithm') eq '2pl' && strcol('system.cpus') eq '4' && strcol('system.terminals') eq '32' ? x_of(0) + offset : NaN
+x_5(offset) = strcol('algorithm') eq 'occ' && strcol('system.cpus') eq '1' && strcol('system.terminals') eq '2' ? x_of(0) + offset : NaN
+x_6(offset) = strcol('algorithm') eq 'occ' && strcol('system.cpus') eq '1' && strcol('system.terminals') eq '32' ? x_of(0) + offset : NaN
+x_7(offset) = strcol('algorithm') eq 'occ' && strcol('system.cpus') eq '4' && strcol('system.terminals') eq '2' ? x_of(0) + offset : NaN
+x_8(offset) = strcol('algorithm') eq 'occ' && strcol('system.cpus') eq '4' && strcol('system.terminals') eq '32' ? x_of(0) + offset : NaN
+plot data using (x_1(0)):(number('throughput_tps')) smooth unique with lines linecolor rgb '#0072b2' linewidth 2.86 dashtype solid title 'Locking (2pl), cpus 1, clients 2 Locking (2pl), cpus 4, clients 2', \
+    data using (x_2(0)):(number('throughput_tps')) smooth unique with lines linecolor rgb '#0072b2' linewidth 2.87 dashtype (10, 4) title 'Locking (2pl), cpus 1, clients 32 Locking (2pl), cpus 4, clients 32', \
+    data using (x_5(0)):(number('throughput_tps')) smooth unique with lines linecolor rgb '#ee9a00' linewidth 2.90 dashtype (6, 6) title 'Optimistic (occ), cpus 1, clients 2', \
+    data using (x_6(0)):(number('throughput_tps')) smooth unique with lines linecolor rgb '#ee9a00' linewidth 2.86 dashtype solid title 'Optimistic (occ), cpus 1, clients 32', \
+    data using (x_7(0)):(number('throughput_tps')) smooth unique with lines linecolor rgb '#ee9a00' linewidth 2.87 dashtype (10, 4) title 'Optimistic (occ), cpus 4, clients 2', \
+    data using (x_8(0)):(number('throughput_tps')) smooth unique with lines linecolor rgb '#ee9a00' linewidth 2.88 dashtype (3, 4) title 'Optimistic (occ), cpus 4, clients 32'
+unset label
+unset arrow
+unset object
+unset logscale
+set yrange [0:1753.33122]
+set ytics scale 0 offset 0.2, 0 font ',19.8' ('0' 0, '500' 500, '1000' 1000, '1500' 1500)
+set label 'response time, 99th percentile (ms)' at screen 0.035, 0.557 left font ',20' textcolor rgb '#565d69'
+set label 'time (s)' at screen 0.7348, 0.2369 front font ',19.8' textcolor rgb '#565d69'
+set xrange [0.4625:2.0375]
+set xtics scale 0 norotate offset 0, 0.1 font ',19.8' ('0.6' 0.6, '0.8' 0.8, '1' 1, '1.2' 1.2, '1.4' 1.4, '1.6' 1.6, '1.8' 1.8, '2' 2)
+set arrow from screen 0.0831, 0.5215 to screen 0.1192, 0.5215 front nohead linecolor rgb '#0072b2' linewidth 2.86 dashtype solid
+set label 'Locking (2pl), cpus 1, clients 2; Locking (2pl), cpus 4, clients 2' at screen 0.1239, 0.5215 front font ',15.2' textcolor rgb '#0072b2'
+set arrow from screen 0.5128, 0.5215 to screen 0.5489, 0.5215 front nohead linecolor rgb '#0072b2' linewidth 2.87 dashtype (10, 4)
+set label 'Locking (2pl), cpus 1, clients 32; Locking (2pl), cpus 4, clients 32' at screen 0.5536, 0.5215 front font ',15.2' textcolor rgb '#0072b2'
+set arrow from screen 0.0831, 0.4967 to screen 0.1192, 0.4967 front nohead linecolor rgb '#ee9a00' linewidth 2.90 dashtype (6, 6)
+set label 'Optimistic (occ), cpus 1, clients 2 *' at screen 0.1239, 0.4967 front font ',15.2' textcolor rgb '#9c5c00'
+set arrow from screen 0.3481, 0.4967 to screen 0.3842, 0.4967 front nohead linecolor rgb '#ee9a00' linewidth 2.86 dashtype solid
+set label 'Optimistic (occ), cpus 1, clients 32 *' at screen 0.3889, 0.4967 front font ',15.2' textcolor rgb '#9c5c00'
+set arrow from screen 0.6204, 0.4967 to screen 0.6565, 0.4967 front nohead linecolor rgb '#ee9a00' linewidth 2.87 dashtype (10, 4)
+set label 'Optimistic (occ), cpus 4, clients 2' at screen 0.6612, 0.4967 front font ',15.2' textcolor rgb '#9c5c00'
+set arrow from screen 0.0831, 0.4720 to screen 0.1192, 0.4720 front nohead linecolor rgb '#ee9a00' linewidth 2.88 dashtype (3, 4)
+set label 'Optimistic (occ), cpus 4, clients 32 *' at screen 0.1239, 0.4720 front font ',15.2' textcolor rgb '#9c5c00'
+set lmargin at screen 0.0831
+set rmargin at screen 0.7125
+set bmargin at screen 0.2710
+set tmargin at screen 0.4479
+number(name) = strlen(strcol(name)) > 0 ? column(name) : NaN
+amount(name) = strlen(strcol(name)) > 0 ? column(name) : 0
+x_of(row) = number('time_s')
+x_1(offset) = strcol('algorithm') eq '2pl' && strcol('system.cpus') eq '1' && strcol('system.terminals') eq '2' ? x_of(0) + offset : NaN
+x_2(offset) = strcol('algorithm') eq '2pl' && strcol('system.cpus') eq '1' && strcol('system.terminals') eq '32' ? x_of(0) + offset : NaN
+x_3(offset) = strcol('algorithm') eq '2pl' && strcol('system.cpus') eq '4' && strcol('system.terminals') eq '2' ? x_of(0) + offset : NaN
+x_4(offset) = strcol('algorithm') eq '2pl' && strcol('system.cpus') eq '4' && strcol('system.terminals') eq '32' ? x_of(0) + offset : NaN
+x_5(offset) = strcol('algorithm') eq 'occ' && strcol('system.cpus') eq '1' && strcol('system.terminals') eq '2' ? x_of(0) + offset : NaN
+x_6(offset) = strcol('algorithm') eq 'occ' && strcol('system.cpus') eq '1' && strcol('system.terminals') eq '32' ? x_of(0) + offset : NaN
+x_7(offset) = strcol('algorithm') eq 'occ' && strcol('system.cpus') eq '4' && strcol('system.terminals') eq '2' ? x_of(0) + offset : NaN
+x_8(offset) = strcol('algorithm') eq 'occ' && strcol('system.cpus') eq '4' && strcol('system.terminals') eq '32' ? x_of(0) + offset : NaN
+plot data using (x_1(0)):(number('response_p99_ms')) smooth unique with lines linecolor rgb '#0072b2' linewidth 2.86 dashtype solid title 'Locking (2pl), cpus 1, clients 2 Locking (2pl), cpus 4, clients 2', \
+    data using (x_2(0)):(number('response_p99_ms')) smooth unique with lines linecolor rgb '#0072b2' linewidth 2.87 dashtype (10, 4) title 'Locking (2pl), cpus 1, clients 32 Locking (2pl), cpus 4, clients 32', \
+    data using (x_5(0)):(number('response_p99_ms')) smooth unique with lines linecolor rgb '#ee9a00' linewidth 2.90 dashtype (6, 6) title 'Optimistic (occ), cpus 1, clients 2 *', \
+    data using (x_6(0)):(number('response_p99_ms')) smooth unique with lines linecolor rgb '#ee9a00' linewidth 2.86 dashtype solid title 'Optimistic (occ), cpus 1, clients 32 *', \
+    data using (x_7(0)):(number('response_p99_ms')) smooth unique with lines linecolor rgb '#ee9a00' linewidth 2.87 dashtype (10, 4) title 'Optimistic (occ), cpus 4, clients 2', \
+    data using (x_8(0)):(number('response_p99_ms')) smooth unique with lines linecolor rgb '#ee9a00' linewidth 2.88 dashtype (3, 4) title 'Optimistic (occ), cpus 4, clients 32 *'
+unset multiplot
+# 1b4e481078aa2055: as ccsim wrote it; who edits it keeps it
