@@ -77,3 +77,25 @@ plays() {
     "$ccsim" run a.ini --no-plot -j1 -o a 2>&1 | grep 'adaptive for wait-die, 0 for wound-wait'
     "$ccsim" run a.ini --no-plot -j1 -o b --set restart.delay=1ms 2>&1 | absent 'defaults of restart'
 }
+
+# runs_at LEVELS ALGORITHM LINE...: the heading names these levels. The lines follow the set-up's table.
+runs_at() {
+    printf '%s\n' 'CREATE TABLE t (id int PRIMARY KEY, n int);' 'INSERT INTO t VALUES (1, 0);' "${@:3}" >load.sql
+    "$ccsim" run load.sql -a "$2" -c 1 -T 50ms --warmup 0 --runs 1 --no-plot --fresh | tee table
+    grep -qx "$2: [A-Za-z ]* at $1" table
+}
+
+@test "the heading of a run names the levels that the SQL chooses" {
+    one='-- transaction one'
+    rest='UPDATE t SET n = n + 1 WHERE id = 1; COMMIT;'
+    level='ISOLATION LEVEL SERIALIZABLE;'
+    runs_at SERIALIZABLE postgres "$one" "BEGIN $level" "$rest"
+    runs_at SERIALIZABLE postgres "$one" "BEGIN; SET TRANSACTION $level" "$rest"
+    runs_at SERIALIZABLE mysql "$one" "SET TRANSACTION $level BEGIN;" "$rest"
+    runs_at 'READ COMMITTED' postgres "$one" "SET TRANSACTION $level BEGIN;" "$rest"
+    runs_at SERIALIZABLE postgres "SET default_transaction_isolation = 'serializable';" "$one" 'BEGIN;' "$rest"
+
+    both='READ COMMITTED or SERIALIZABLE'
+    runs_at "$both" postgres "$one" "BEGIN $level" "$rest" '-- transaction two' 'BEGIN;' "$rest"
+    runs_at "$both" postgres "$one" '\if random(0, 1)' "BEGIN $level" '\else' 'BEGIN;' '\endif' "$rest"
+}

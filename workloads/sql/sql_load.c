@@ -229,7 +229,8 @@ static struct source_facts facts(const void *values) {
                                  .has_sleeps = sql->outline->has_sleeps,
                                  .changes_keys = sql->outline->changes_keys,
                                  .watches = sql->outline->watches.items,
-                                 .watch_count = sql->outline->watches.count};
+                                 .watch_count = sql->outline->watches.count,
+                                 .levels = sql->outline->levels};
 }
 
 /* A random \sleep does not count, because a retry draws the same values. */

@@ -6,6 +6,7 @@
 #include "sim/core/store/level.h"
 #include "workloads/sql/sql_cost.h"
 #include "workloads/sql/sql_fixed_keys.h"
+#include "workloads/sql/sql_levels.h"
 
 static void fill_outline(struct sql_outline *outline, const struct sql_script *script,
                          const struct sql_givens *variables) {
@@ -37,6 +38,7 @@ static void fill_outline(struct sql_outline *outline, const struct sql_script *s
         outline->set_up_has_level = true;
     }
     outline->changes_keys = script->setup_branches || !sql_fixed_keys_hold(script);
+    outline->levels = sql_levels_find(script);
     outline->is_used_in_set_up = mem_new(variables->count, sizeof *outline->is_used_in_set_up);
     for (size_t i = 0; i < variables->count; i++) {
         size_t variable = sql_script_variable(script, variables->items[i].name);

@@ -90,12 +90,24 @@ const char *product_mode(const struct cc_ops *ops, const void *options) {
 }
 
 void product_describe(const struct cc_ops *ops, const void *options, struct text *out) {
+    unsigned levels = 0;
+    if (ops->product != NULL) {
+        levels = 1u << product_default_level(ops, options);
+    }
+    product_describe_at(ops, options, levels, out);
+}
+
+void product_describe_at(const struct cc_ops *ops, const void *options, unsigned levels, struct text *out) {
     const char *name = product_name(ops, options);
     const char *mode = product_mode(ops, options);
 
     text_add(out, "%s", name != NULL ? name : "");
-    if (ops->product != NULL) {
-        text_add(out, " at %s", level_sql_names[product_default_level(ops, options)]);
+    const char *separator = " at ";
+    for (int level = 0; level < LEVEL_COUNT; level++) {
+        if ((levels & 1u << level) != 0) {
+            text_add(out, "%s%s", separator, level_sql_names[level]);
+            separator = " or ";
+        }
     }
     if (mode != NULL) {
         text_add(out, " with %s", mode);

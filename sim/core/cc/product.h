@@ -55,6 +55,8 @@ bool product_add_caveat(const char *name, struct text *out);
 const char *product_mode(const struct cc_ops *ops, const void *options);
 /* Adds what runs: "SQLite at SERIALIZABLE with WAL", or only the product if the algorithm's name fixes the level. */
 void product_describe(const struct cc_ops *ops, const void *options, struct text *out);
+/* Like product_describe, with a bit set of levels in place of the default level. */
+void product_describe_at(const struct cc_ops *ops, const void *options, unsigned levels, struct text *out);
 /* Adds a bit set of levels by the algorithm's names: "READ COMMITTED, SERIALIZABLE" for a product, else "RC, SER". */
 void product_add_levels(const struct cc_ops *ops, unsigned levels, struct text *out);
 /* Returns the algorithm for another name of a product, such as `mssql`, or else `word`. For hints only. */

@@ -13,6 +13,7 @@
 #include "sim/experiments/results/ceiling.h"
 #include "sim/experiments/results/headline.h"
 #include "sim/experiments/run/runner_private.h"
+#include "sim/experiments/sweep/sweep_sql.h"
 #include "sim/experiments/table/method.h"
 #include "sim/experiments/table/summary_table.h"
 
@@ -31,6 +32,24 @@ static void add_fixed_level(const char *algorithm, struct text *out) {
     }
 }
 
+/* Adds the product and its level. The user's SQL may choose other levels than the product's default. */
+static void add_product(const struct run_spec *spec, struct text *out) {
+    const struct cc_ops *algorithm = spec->algorithm;
+    unsigned asked = sweep_sql_facts(spec).levels;
+    unsigned levels = asked & cc_levels(algorithm, spec->algorithm_options);
+    if (algorithm->product == NULL || levels == 0) {
+        product_describe(algorithm, spec->algorithm_options, out);
+        add_fixed_level(algorithm->name, out);
+        return;
+    }
+
+    bool also_uses_default = levels != asked;
+    if (also_uses_default) {
+        levels |= 1u << product_default_level(algorithm, spec->algorithm_options);
+    }
+    product_describe_at(algorithm, spec->algorithm_options, levels, out);
+}
+
 /* Adds a line such as `postgres: PostgreSQL at READ COMMITTED`, if the table shows a product. */
 static void add_products(const struct runner *runner, struct text *out) {
     SCOPED_TEXT(entries);
@@ -40,8 +59,7 @@ static void add_products(const struct runner *runner, struct text *out) {
         experiment_point(runner->experiment, i, &point);
         text_clear(&entry);
         text_add(&entry, " %s: ", point.algorithm);
-        product_describe(point.spec.algorithm, point.algorithm_options, &entry);
-        add_fixed_level(point.spec.algorithm->name, &entry);
+        add_product(&point.spec, &entry);
         text_add(&entry, ";");
 
         bool is_product = product_name(point.spec.algorithm, NULL) != NULL;
