@@ -39,3 +39,19 @@ load common
         jq -e '.points[0].aborts < .points[1].aborts' result.json
     done
 }
+
+@test "version-column checks versions, unless a flag chooses locking reads" {
+    short=(run -a version-column -c 32 --warmup 0 -T 2 --replications 1 --no-plot --fresh --json)
+    for name in hot_row bank tpcc ycsb bank,hot_row; do
+        "$ccsim" "${short[@]}" --workload $name | jq -e '.points | all(.aborts_validation > 0)'
+    done
+    "$ccsim" "${short[@]}" --workload hot_row --hot-access for_update | jq -e '.points[0].aborts_validation == 0'
+    "$ccsim" "${short[@]}" --workload bank --access for_update,read_write | jq -e '[.points[].aborts_validation > 0] == [false, true]'
+}
+
+@test "the printed config of several workloads keeps the options of one algorithm" {
+    "$ccsim" run --workload ycsb,tpcc,seats -a 2pl,version-column --dry-run >first.ini
+    "$ccsim" run first.ini --dry-run >second.ini
+    diff <(grep -v '^;' first.ini) <(grep -v '^;' second.ini)
+    [ "$(grep -cE '^version-column.(update|access) = read_write' second.ini)" -eq 2 ]
+}

@@ -249,6 +249,23 @@ static bool has_settings(const struct experiment *experiment, const char *sectio
     return false;
 }
 
+/* With several workloads, an algorithm's own value of a workload's option stands in [workload NAME]. */
+static bool stands_with_workload(const struct experiment *experiment, const struct setting *setting) {
+    bool is_workload_key = strncmp(setting->key, "workload.", strlen("workload.")) == 0;
+    return experiment->workload_names.count > 1 && setting->area == AREA_ALGORITHM && is_workload_key;
+}
+
+static void add_workload_overrides(const struct experiment *sweep, struct text *out) {
+    for (size_t i = 0; i < sweep->settings.count; i++) {
+        const struct setting *setting = &sweep->settings.items[i];
+        if (stands_with_workload(sweep, setting)) {
+            SCOPED_TEXT(key);
+            text_add(&key, "%s%s", setting->section, strchr(setting->key, '.'));
+            add_line(out, key.bytes, setting->value);
+        }
+    }
+}
+
 /* Adds all options of the algorithms in use, and the given settings of the other algorithms. */
 static void add_algorithms(const struct experiment *experiment, struct text *out) {
     for (size_t i = 0; i < cc_registry_count; i++) {
@@ -263,12 +280,13 @@ static void add_algorithms(const struct experiment *experiment, struct text *out
         for (size_t k = 0; k < experiment->settings.count; k++) {
             const struct setting *setting = &experiment->settings.items[k];
             bool is_listed_above = is_in_use && ops->options != NULL && option_find(ops->options, setting->key) != NULL;
-            if (strcmp(setting->section, ops->name) == 0 && !is_listed_above) {
+            if (strcmp(setting->section, ops->name) == 0 && !is_listed_above &&
+                !stands_with_workload(experiment, setting)) {
                 add_line(&section, setting->key, setting->value);
             }
         }
 
-        if (section.length > 0 || has_settings(experiment, ops->name)) {
+        if (section.length > 0) {
             add_header(ops->name, out);
             text_add(out, "%s", text_string(&section));
         }
@@ -319,6 +337,7 @@ static void add_workloads(const struct experiment *experiment, struct text *out)
         if (!sweep->left_out) {
             text_add(out, "\n[workload %s]\n", sweep->workload->name);
             add_options(sweep, "workload", sweep->workload->options, out);
+            add_workload_overrides(sweep, out);
         }
     }
 }

@@ -463,6 +463,7 @@ static void add_section_if_used(struct experiment *experiment, const struct expe
 void sweep_read(struct experiment *experiment, const struct experiment_request *request, const char *workload) {
     CHECK(request->file_count > 0);
     experiment->explain_algorithm = request->explain_algorithm;
+    experiment->is_preset = request->preset != NULL;
     name_sources(experiment, request);
     read_files(experiment, request);
     sweep_keep_old_calibration(experiment);

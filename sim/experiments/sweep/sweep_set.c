@@ -41,6 +41,17 @@ static void drop_alternative(struct experiment *experiment, const char *key) {
     }
 }
 
+/* The config of --workload may adapt the workload to one algorithm. The user does not see that config, so the user's
+ * own value applies to that algorithm too. A variant keeps its settings, because they define it. */
+static void drop_preset_overrides(struct experiment *experiment, const char *key) {
+    for (size_t i = 0; i < cc_registry_count; i++) {
+        struct setting *setting = sweep_find(experiment, cc_registry[i]->name, key);
+        if (setting != NULL && sweep_is_in_file(experiment, setting->place)) {
+            sweep_drop(experiment, setting);
+        }
+    }
+}
+
 /* `rest` is the NAME.key of figure.NAME.key. The key and the value are checked later, like those from a file. */
 static void set_figure_key(struct experiment *experiment, const char *rest, const char *value, struct place place) {
     SCOPED_TEXT(figures);
@@ -102,6 +113,9 @@ static void set_key(struct experiment *experiment, const char *full_key, const c
     }
     sweep_spell_names(experiment, setting);
     drop_alternative(experiment, full_key);
+    if (experiment->is_preset && target.area == AREA_WORKLOAD) {
+        drop_preset_overrides(experiment, full_key);
+    }
 }
 
 /* Sets the same option of several algorithms. With a list of values, their axes advance together. Otherwise each

@@ -61,12 +61,27 @@ static bool is_workload_header(const char *header) {
     return name != NULL && workload_find(name) != NULL;
 }
 
-/* Sets the same key in [workload], which takes over the setting's pieces. */
+/* Sets a key of [workload NAME] in [workload]. A key such as `occ.rows` becomes `workload.rows` in [occ]. */
+static struct setting *put_merged(struct experiment *experiment, const struct setting *setting) {
+    SCOPED_TEXT(algorithm);
+    size_t length = strcspn(setting->key, ".");
+    text_add_bytes(&algorithm, setting->key, length);
+    bool is_for_one_algorithm = setting->key[length] == '.' && cc_find(text_string(&algorithm)) != NULL;
+    if (!is_for_one_algorithm) {
+        return sweep_put(experiment, "workload", setting->key, setting->value, setting->place);
+    }
+
+    SCOPED_TEXT(key);
+    text_add(&key, "workload%s", setting->key + length);
+    return sweep_put(experiment, algorithm.bytes, key.bytes, setting->value, setting->place);
+}
+
+/* The merged setting takes over the pieces of the original. */
 static void copy_to_workload(struct experiment *experiment, size_t index) {
     struct setting setting = experiment->settings.items[index]; /* a copy, because sweep_put may move the array */
     experiment->settings.items[index].pieces = (struct ini_pieces){0};
 
-    struct setting *merged = sweep_put(experiment, "workload", setting.key, setting.value, setting.place);
+    struct setting *merged = put_merged(experiment, &setting);
     vector_free(&merged->pieces);
     merged->pieces = setting.pieces;
 }
