@@ -299,7 +299,7 @@ c.ini:4: precision_of: `throughput_tp` is not a metric; did you mean throughput_
 @test "that no load is given hides nothing else" {
     line 5 'cpus = 4'
     line 7 'name = hot_row\nrows = 1'
-    refuses 'c.ini:7: workload hot_row: accesses = 8 needs 7 different cold rows, but rows = 1 and hot_rows = 1 leave 0 (with workload.hot_rows = 1)
+    refuses 'c.ini:7: workload hot_row: accesses = 8 needs 7 different cold rows, but rows = 1 and hot_rows = 1 leave 0. rows is the size of the whole table. To split the hot row instead, write --hot-rows 1,2,4 (with workload.hot_rows = 1)
 c.ini: neither system.terminals nor system.arrival_rate is given'
 }
 

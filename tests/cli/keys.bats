@@ -130,6 +130,39 @@ write_sql() {
     refused '--only' plot bank -c 8
 }
 
+# follows_hint 'FLAGS' GUESS...: the message about the guess proposes other flags, and those run.
+follows_hint() {
+    run "$ccsim" run $1 "${@:2}" --dry-run
+    hint=$(sed -nE 's/.*(write|Write, for example,) (--[a-z-]+ [^ ]+).*/\2/p' <<<"$output" | tr -d "'")
+    [ -n "$hint" ]
+    "$ccsim" run $1 $hint -c 4 -T 2 --warmup 0 --runs 1 -q --no-plot --fresh -o out
+}
+
+@test "a guess works, or the flags that its message proposes do" {
+    same '--workload job_queue' '-a 2pl,skip_locked' algorithm=2pl,skip-locked
+
+    for policies in none,exponential,jitter backoff,full_jitter,decorrelated no_jitter,exponential,equal_jitter; do
+        follows_hint '--workload hot_row -a occ' --backoff $policies
+        [ "$(wc -l <out/summary.csv)" -eq 4 ]
+    done
+    follows_hint '--workload hot_row -a occ' --plot cdf
+    [ -s out/histograms.csv ]
+    follows_hint '--workload hot_row -a occ' --timeseries
+    [ -s out/series.csv ]
+    follows_hint '--workload hot_row -a occ' --rows 1,2,4,8,16
+    grep -q workload.hot_rows out/summary.csv
+    follows_hint '--workload bank -a occ,postgres' --deadlock-timeout 10ms
+    grep -qF 'after(100ms)' out/manifest.json
+}
+
+@test "an included experiment with the name of a workload leads to that workload" {
+    follows_hint '-a to' hot_row
+    [ "$hint" = '--workload hot_row' ]
+    "$ccsim" run hot_row --dry-run 2>&1 | absent -e --workload
+    "$ccsim" copy hot_row
+    "$ccsim" run hot_row -a to --dry-run 2>&1 | absent -e --workload
+}
+
 @test "the value of an unknown flag is not printed" {
     for flag in --password=secret -psecret '--url secret'; do
         run -2 "$ccsim" run bank $flag

@@ -146,11 +146,18 @@ static const struct short_key_words delay_words[] = {{{"none", "off", "immediate
 /* These words name a policy, but not its times. */
 static const struct short_key_words delay_examples[] = {
     {{"none", "off", "immediate"}, "0"},
-    {{"exponential", "exp", "backoff", "jitter", "on"}, "backoff(1ms,2,1s)"},
+    {{"exponential", "exp", "backoff", "jitter", "full_jitter", "on"}, "backoff(1ms,2,1s)"},
+    {{"no_jitter"}, "no_jitter(1ms,2,1s)"},
+    {{"equal_jitter"}, "equal_jitter(1ms,2,1s)"},
+    {{"decorrelated"}, "decorrelated(1ms,1s)"},
     {{"fixed", "constant"}, "10ms"},
     {{"random", "uniform"}, "uniform(0ms,20ms)"},
     {{NULL}, NULL},
 };
+
+/* In a list that compares them with jitter, these words mean a backoff without jitter. */
+static const struct short_key_words words_beside_jitter[] = {{{"exponential", "exp", "backoff"}, "no_jitter"},
+                                                             {{NULL}, NULL}};
 
 /* Adds the list, and replaces the words that the table has. */
 static void add_replaced(const struct short_key_words *table, const char *list, struct text *out) {
@@ -166,10 +173,20 @@ static void add_replaced(const struct short_key_words *table, const char *list, 
     mem_free(copy);
 }
 
+static void add_delay_examples(const char *list, struct text *out) {
+    SCOPED_TEXT(policies);
+    bool compares_with_jitter = strcasestr(list, "jitter") != NULL && strcasestr(list, "no_jitter") == NULL;
+    if (compares_with_jitter) {
+        add_replaced(words_beside_jitter, list, &policies);
+        list = text_string(&policies);
+    }
+    add_replaced(delay_examples, list, out);
+}
+
 static bool add_delays(const char *list, struct text *out, struct text *message) {
     SCOPED_TEXT(example);
     add_replaced(delay_words, list, out);
-    add_replaced(delay_examples, list, &example);
+    add_delay_examples(list, &example);
     bool is_clear = strcmp(text_string(out), text_string(&example)) == 0;
     if (!is_clear) {
         text_add(message, "a policy needs its times. Write, for example, --delay '%s' (ccsim help delay)",

@@ -250,6 +250,25 @@ static const struct short_key_words algorithm_spellings[] = {
     {{"snapshot_isolation"}, "si"},        {{NULL}, NULL},
 };
 
+static const char *standard_algorithm_name(const struct experiment *experiment, const char *word) {
+    const char *spelled = short_key_look_up(algorithm_spellings, word);
+    if (spelled != NULL) {
+        return spelled;
+    }
+
+    /* A variant may be written with an underscore in place of a hyphen. */
+    const char *name = product_alias(word);
+    if (strchr(name, '_') == NULL) {
+        return name;
+    }
+    for (size_t i = 0; i < experiment->variants.count; i++) {
+        if (short_key_is_name(name, experiment->variants.items[i].name)) {
+            return experiment->variants.items[i].name;
+        }
+    }
+    return name;
+}
+
 /* Sets the algorithms. An unknown name may be another spelling, such as `postgresql` or `wait_die`. */
 static void set_algorithms(struct experiment *experiment, const char *list, struct place place) {
     char *copy = mem_string(list);
@@ -257,8 +276,7 @@ static void set_algorithms(struct experiment *experiment, const char *list, stru
     for (char *rest = copy; rest != NULL;) {
         const char *name = strsep(&rest, ",");
         if (sweep_algorithm(experiment, name) == NULL) {
-            const char *spelled = short_key_look_up(algorithm_spellings, name);
-            name = spelled != NULL ? spelled : product_alias(name);
+            name = standard_algorithm_name(experiment, name);
         }
         text_add(&names, "%s", name);
         if (rest != NULL) {
