@@ -220,6 +220,17 @@ WORDS
     diff <(COLUMNS=80 "$ccsim" list | cut -d' ' -f3) <(COLUMNS=80 "$ccsim" list --json | jq -r 'keys_unsorted[]')
 }
 
+@test "on a terminal, each included experiment stands under one topic (sim/cli/topic.c)" {
+    COLUMNS=80 "$ccsim" list experiments | sed '/^$/,$d' >topics
+    grep '^Isolation .* doctors' topics
+    absent '^No topic' topics
+    diff <(cut -c16- topics | grep -oE '\w+' | sort) <("$ccsim" list experiments --json | jq -r '.[].name' | sort)
+
+    mkdir own
+    cp "$configs/bank.ini" own/mine.ini
+    COLUMNS=80 CCSIM_CONFIGS=own "$ccsim" list experiments | head -n 1 | grep -x 'No topic  *mine'
+}
+
 @test "the lists and the entries lead to the main workloads" {
     "$ccsim" list experiments | cut -d' ' -f1 >names
     [ "$(head -n 3 names | xargs)" = 'workload_hot_row workload_bank workload_job_queue' ]

@@ -9,6 +9,7 @@
 
 #include "sim/cli/manual/manual.h"
 #include "sim/cli/shipped.h"
+#include "sim/cli/topic.h"
 #include "sim/core/base/memory.h"
 #include "sim/core/base/text/terminal.h"
 #include "sim/core/store/level.h"
@@ -18,6 +19,7 @@
 #include "sim/experiments/stats/metrics.h"
 
 enum { SUGGESTION_BYTES = 160, KEY_JSON = 256, WIDTH_MAX = 40, SUMMARY_WIDTH_MIN = 45, SUMMARY_INDENT = 4 };
+enum { TOPIC_WIDTH = 15 };
 
 static const char *field(const json_t *object, const char *key) {
     const char *value = json_string_value(json_object_get(object, key));
@@ -118,22 +120,27 @@ static void list_shipped(enum shipped_kind kind, bool of_lessons, json_t *list) 
     shipped_list_free(&files);
 }
 
-/* The experiments of the demo come first. */
-static void list_experiments(json_t *list) {
-    static const char *const demo[] = {"workload_hot_row", "workload_bank", "workload_job_queue"};
-    list_shipped(SHIPPED_EXPERIMENT, false, list);
-
-    size_t moved = 0;
-    for (size_t d = 0; d < sizeof demo / sizeof demo[0]; d++) {
-        for (size_t i = moved; i < json_array_size(list); i++) {
-            json_t *entry = json_array_get(list, i);
-            if (strcmp(field(entry, "name"), demo[d]) == 0) {
-                json_array_insert(list, moved, entry);
-                json_array_remove(list, i + 1); /* the insertion has shifted the old place */
-                moved++;
+/* Moves the topic's experiments to the end of `to`, in the topic's order. */
+static void move_topic(const struct topic *topic, json_t *from, json_t *to) {
+    for (const char *const *name = topic->experiments; *name != NULL; name++) {
+        for (size_t i = 0; i < json_array_size(from); i++) {
+            json_t *entry = json_array_get(from, i);
+            if (strcmp(field(entry, "name"), *name) == 0) {
+                json_array_append(to, entry);
+                json_array_remove(from, i);
+                break;
             }
         }
     }
+}
+
+/* The experiments of the demo come first. */
+static void list_experiments(json_t *list) {
+    json_t *rest = json_array();
+    list_shipped(SHIPPED_EXPERIMENT, false, rest);
+    move_topic(&topics[0], rest, list);
+    json_array_extend(list, rest);
+    json_decref(rest);
 }
 
 static void list_schedules(json_t *list) { list_shipped(SHIPPED_SCHEDULE, false, list); }
@@ -151,7 +158,7 @@ static const struct kind {
     {"metrics", list_metrics, "the columns of the results", "help abort_rate"},
     {"options", list_options, "the keys of a config, which are also flags", "run --workload hot_row --cpus 16"},
     {"reasons", list_reasons, "the reasons for aborts", "help deadlock"},
-    {"experiments", list_experiments, "prepared configs, each with its question", "help workload_hot_row"},
+    {"experiments", list_experiments, "prepared configs, by topic", "help workload_hot_row"},
     {"schedules", list_schedules, "written schedules for play and check", "play last_seat"},
     {"sql", list_sql, "SQL examples for play and explore", "explore doctors.sql"},
     {"lessons", list_lessons, "the lessons of the web page", "play 04_deadlock.sql"},
@@ -264,11 +271,46 @@ static json_t *list_of(const struct kind *kind) {
     return list;
 }
 
-static void print_for_reader(const struct kind *kind, const json_t *list) {
+static void print_topic(const char *title, const json_t *experiments) {
+    if (json_array_size(experiments) == 0) {
+        return;
+    }
+
+    SCOPED_TEXT(line);
+    text_add(&line, "%-*s", TOPIC_WIDTH, title);
+    const char *separator = "";
+    for (size_t i = 0; i < json_array_size(experiments); i++) {
+        text_add(&line, "%s%s", separator, field(json_array_get(experiments, i), "name"));
+        separator = ", ";
+    }
+    terminal_print_wrapped(stdout, line.bytes, TOPIC_WIDTH);
+    putchar('\n');
+}
+
+/* Prints only the names, because the questions would fill several screens. */
+static void print_by_topic(json_t *experiments) {
+    json_t *rest = json_copy(experiments);
+    for (size_t i = 0; i < topic_count; i++) {
+        json_t *members = json_array();
+        move_topic(&topics[i], rest, members);
+        print_topic(topics[i].title, members);
+        json_decref(members);
+    }
+    print_topic("No topic", rest); /* configs that the user has added to the folder */
+    json_decref(rest);
+
+    terminal_print_wrapped(stdout, "\n`ccsim list experiments | less' shows the question of each experiment.", 0);
+}
+
+static void print_for_reader(const struct kind *kind, json_t *list) {
     if (kind->list == list_algorithms) {
         terminal_print_wrapped(stdout, cli_keep("%-*s promises  summary\n\n", name_width(list) - 4, "algorithm"), 0);
     }
-    print_lines(list, "");
+    if (kind->list == list_experiments) {
+        print_by_topic(list);
+    } else {
+        print_lines(list, "");
+    }
     terminal_print_wrapped(stdout, cli_keep("\nTry: ccsim %s\n", kind->example), SUMMARY_INDENT);
 }
 

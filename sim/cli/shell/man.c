@@ -161,7 +161,7 @@ void man_print_program(void) {
     puts(".TP\n.B CCSIM_PAGE\nA copy of ccsim.html that replaces the installed web page.");
 
     puts(".SH FILES\n.TP\n.I PREFIX/share/ccsim");
-    print_paragraphs("The installed experiments and schedules. `ccsim list experiments' shows their questions.");
+    print_paragraphs("The installed experiments and schedules. `ccsim list experiments' shows their names.");
     puts(".TP\n.I PREFIX/share/doc/ccsim/docs\nThe manual.\nMessages and configs call this folder docs/.");
     puts(".TP\n.I results/NAME\nThe tables, figures and stored runs of an experiment, in the current folder.");
 

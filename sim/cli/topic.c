@@ -1,0 +1,26 @@
+#include "sim/cli/topic.h"
+
+const struct topic topics[] = {
+    {"Start here", {"workload_hot_row", "workload_bank", "workload_job_queue"}},
+    {"Contention", {"thrashing", "zipf", "best_algorithm", "response_cdf"}},
+    {"Locks", {"deadlocks", "deadlock_victims", "bank", "granularity", "timeline", "job_queue", "job_queue_short"}},
+    {"Isolation",
+     {"isolation", "anomalies", "doctors", "flash_sale", "edit_form", "long_reader", "ssi_false_positives"}},
+    {"Load, retries", {"hockey_stick", "mpl", "restart_delay", "retry_storm", "warmup"}},
+    {"Planning", {"counter", "workers", "pool"}},
+    {"Real servers", {"sql_hot_row", "sql_bank", "sql_job_queue"}},
+    {"Products",
+     {"engines_hot_row", "engines_job_queue", "engines_write_skew", "forgotten_transaction", "alter_table",
+      "sqlite_begin", "serializable_index", "upsert_deadlock", "lock_escalation"}},
+    {"Several sites",
+     {"two_phase_commit", "commit_distance", "hot_row_regions", "clock_lie", "uncertainty", "long_transactions",
+      "follower_reads", "placement", "oracle_distance", "optimistic_regions"}},
+    {"Benchmarks", {"tpcc", "ycsb", "smallbank", "workload_any"}},
+    {"Papers",
+     {"acl87_one_unit", "acl87_unlimited", "skew_cliff", "partitions", "tpcc_cores", "hotspot_release",
+      "deterministic"}},
+    {"Own workloads",
+     {"inventory", "seats", "hot_row_mix", "bank_mix", "job_queue_mix", "doctors_mix", "ycsb_mix", "acl87"}},
+    {"Other forms", {"hot_row", "hot_row_minimal", "lecture_hot_row", "lecture_bank", "lecture_job_queue"}},
+};
+const size_t topic_count = sizeof topics / sizeof topics[0];
