@@ -2,7 +2,7 @@
 
 const struct topic topics[] = {
     {"Start here", {"workload_hot_row", "workload_bank", "workload_job_queue"}},
-    {"Contention", {"thrashing", "zipf", "best_algorithm", "response_cdf"}},
+    {"Contention", {"contention", "thrashing", "zipf", "best_algorithm", "response_cdf"}},
     {"Locks", {"deadlocks", "deadlock_victims", "bank", "granularity", "timeline", "job_queue", "job_queue_short"}},
     {"Isolation",
      {"isolation", "anomalies", "doctors", "flash_sale", "edit_form", "long_reader", "ssi_false_positives"}},

@@ -62,6 +62,14 @@ warns_only_of_collapse() {
     absent collapse delayed/throughput.svg
 }
 
+@test "in the README's graph for a lecture, optimistic wins only because locks cost time" {
+    grep -q '^ccsim run contention' "$root/README.md"
+    "$ccsim" run contention -q --hot-rows 1,16,4096 -o costly
+    grep -q 'optimistic wins when conflicts are rare' costly/throughput.svg
+    "$ccsim" run contention -q --hot-rows 1,16,4096 -o free --cpu-lock 0
+    absent 'optimistic wins' free/throughput.svg
+}
+
 @test "the measured reference opens, and its prediction is still the simulator's" {
     cp -r "$root/results/reference/sql_hot_row/measured" .
     run -0 "$ccsim" report measured --table csv
