@@ -55,3 +55,15 @@ load common
     diff <(grep -v '^;' first.ini) <(grep -v '^;' second.ini)
     [ "$(grep -cE '^version-column.(update|access) = read_write' second.ini)" -eq 2 ]
 }
+
+@test "the bank's caption names the cure for the jam, and the cure works" {
+    busy=(run --workload bank -a 2pl -c 64,128 --warmup 3 -T 5 --replications 3 --json)
+    "$ccsim" "${busy[@]}" -o jammed >result.json
+    grep -q 'by_id cures' jammed/overview.svg
+    "$ccsim" "${busy[@]}" -o cured --order by_id | jq -e '.points[1].throughput_tps > .points[0].throughput_tps'
+    absent cures cured/overview.svg
+
+    # A lock order does not prevent the deadlocks of lock upgrades.
+    "$ccsim" "${busy[@]}" -o upgrades --access read_write >result.json
+    absent cures upgrades/overview.svg
+}
