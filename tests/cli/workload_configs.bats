@@ -67,3 +67,8 @@ load common
     "$ccsim" "${busy[@]}" -o upgrades --access read_write >result.json
     absent cures upgrades/overview.svg
 }
+
+@test "the queue's workers do not race for the next job under timestamp ordering" {
+    "$ccsim" run --workload job_queue -a to,to-thomas,mvto -c 4,16,64 --replications 2 --no-plot --json >result.json
+    jq -e '.points | length == 9 and all(.abort_rate < 0.2)' result.json
+}
