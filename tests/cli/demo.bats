@@ -70,6 +70,15 @@ warns_only_of_collapse() {
     absent 'optimistic wins' free/throughput.svg
 }
 
+@test "the README, the first lesson and the gallery show the same hot row, whose caption names its assumptions" {
+    slide=results/reference/workload_hot_row/overview.svg
+    for page in README.md docs/tutorials/four-lessons.md docs/explanation/gallery.md; do
+        grep -m 1 '^!' "$root/$page" | grep -F $slide
+    done
+    "$ccsim" run --workload hot_row -a occ -c 8,64 --hot-position last --runs 1 -q -o last
+    grep -F 'hot row last, retry delay exp(30ms)' last/overview.svg
+}
+
 @test "the measured reference opens, and its prediction is still the simulator's" {
     cp -r "$root/results/reference/sql_hot_row/measured" .
     run -0 "$ccsim" report measured --table csv
