@@ -72,3 +72,10 @@ load common
     "$ccsim" run --workload job_queue -a to,to-thomas,mvto -c 4,16,64 --replications 2 --no-plot --json >result.json
     jq -e '.points | length == 9 and all(.abort_rate < 0.2)' result.json
 }
+
+@test "the overviews of the bank and the queue in SQL state their findings" {
+    "$ccsim" run sql_bank -c 32,128 -q -o bank
+    grep -q 'lock order prevents the jam' bank/overview.svg
+    "$ccsim" run sql_job_queue -c 1,64 -q -o queue
+    grep -q 'times as many jobs' queue/overview.svg
+}
