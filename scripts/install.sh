@@ -63,7 +63,7 @@ add() {
 advise() {
     local bin
     bin=$(cd "$prefix/bin" && pwd)
-    echo "Installed $bin/ccsim. Try: ccsim run lecture_hot_row"
+    echo "Installed $bin/ccsim. Try: ccsim run --workload hot_row"
     # Any POSIX shell may read ~/.profile, and dash does not understand the quotes of printf %q.
     [ "$(command -v ccsim)" -ef "$bin/ccsim" ] ||
         printf "Your PATH does not lead to this program. Add to ~/.profile: export PATH='%s':\"\$PATH\"\n" "${bin//\'/\'\\\'\'}"

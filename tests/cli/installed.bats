@@ -188,3 +188,8 @@ refuses() {
     run -1 "$root/scripts/need.sh" absent-cc ini.h
     [[ "$output" == *'apt-get install build-essential libinih-dev' ]]
 }
+
+@test "the installer proposes the README's hot row" {
+    installer add "$PWD/prefix" "$built" >advice
+    grep -F 'Try: ccsim run --workload hot_row' advice
+}
