@@ -76,7 +76,7 @@ warns_only_of_collapse() {
         grep -m 1 '^!' "$root/$page" | grep -F $slide
     done
     "$ccsim" run --workload hot_row -a occ -c 8,64 --hot-position last --runs 1 -q -o last
-    grep -F 'hot row last, retry delay exp(30ms)' last/overview.svg
+    grep -F 'Position of the hot row: last' last/overview.svg
 }
 
 @test "the measured reference opens, and its prediction is still the simulator's" {

@@ -24,7 +24,8 @@ static void add_mean(const char *before, const struct distribution *time, struct
 }
 
 static int64_t workload_count(const struct run_spec *spec, const char *name) {
-    const struct option *option = option_find(spec->workload->options, name);
+    const struct option_table *table = spec->workload->options;
+    const struct option *option = table != NULL ? option_find(table, name) : NULL;
     int64_t count = 0;
     if (option != NULL && option->type == OPTION_COUNT) {
         memcpy(&count, (const char *)spec->workload_options + option->offset, sizeof count);

@@ -170,20 +170,35 @@ static void add_curve(const struct graph *graph, const struct dot *dot, struct t
     }
 }
 
+/* Whether the words of the key are a plural that can follow a number. */
+static bool counts_things(const char *key) {
+    static const char *const keys[] = {"system.terminals", "system.cpus", "workload.rows", "workload.hot_rows"};
+    for (size_t i = 0; i < sizeof keys / sizeof keys[0]; i++) {
+        if (strcmp(key, keys[i]) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* Adds `64 clients`, or `theta 0 to 0.4`. */
 static void add_range(const struct graph *graph, const struct dot *from, const struct dot *to, struct text *out) {
-    bool counts_clients = graph->x_column == cells_column(graph->summary, "system.terminals");
-    if (!counts_clients) {
-        text_add(out, "%s ", key_of(graph, graph->x_column));
-    }
+    SCOPED_TEXT(values);
     if (from != to) {
-        add_value(graph, from, graph->x_column, out);
-        text_add(out, " to ");
+        add_value(graph, from, graph->x_column, &values);
+        text_add(&values, " to ");
     }
-    add_value(graph, to, graph->x_column, out);
-    if (counts_clients) {
-        text_add(out, " client%s", to->x == 1 ? "" : "s");
+    add_value(graph, to, graph->x_column, &values);
+
+    const char *key = cells_at(graph->summary, 0, graph->x_column);
+    if (!counts_things(key)) {
+        text_add(out, "%s %s", key_of(graph, graph->x_column), values.bytes);
+        return;
     }
+    SCOPED_TEXT(plural);
+    label_add_words(key, cells_named(graph->summary, to->row, "workload"), &plural);
+    bool drops_s = to->x == 1 && plural.bytes[plural.length - 1] == 's';
+    text_add(out, "%s %.*s", values.bytes, (int)(drops_s ? plural.length - 1 : plural.length), plural.bytes);
 }
 
 /* Adds `At 64 clients, occ`. */
@@ -355,17 +370,14 @@ static const struct figure *main_figure(const struct experiment_facts *facts) {
 
 /* The figure's x if that is a varied setting, or else the best such setting. */
 static const char *x_of(const struct figure *figure, const struct cells *summary) {
-    struct figure_x best = {.key = "algorithm"};
-    for (size_t column = 0; column < cells_keys(summary); column++) {
-        struct figure_x x = figure_x_of_column(summary, column);
-        if (figure != NULL && figure->x != NULL && strcmp(figure->x, x.key) == 0 && x.values > 1) {
-            return x.key;
-        }
-        if (figure_x_is_preferred(&x, &best)) {
-            best = x;
+    if (figure != NULL && figure->x != NULL) {
+        size_t column = cells_column(summary, figure->x);
+        if (column < cells_keys(summary) && figure_x_of_column(summary, column).values > 1) {
+            return figure->x;
         }
     }
-    return best.key;
+    const char *best = figure_x_of_summary(summary).key;
+    return best != NULL ? best : "algorithm";
 }
 
 void headline_add(const struct experiment *experiment, const struct cells *summary, struct text *out) {

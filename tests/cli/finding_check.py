@@ -1,0 +1,145 @@
+"""Draws random sweeps, and checks the finding of each against summary.csv.
+
+Usage: finding_check.py CCSIM SEED COUNT, in an empty folder.
+"""
+
+import csv
+import json
+import math
+import random
+import re
+import subprocess
+import sys
+from collections import Counter, namedtuple
+from pathlib import Path
+
+CONFIG = """[experiment]
+replications = 3
+warmup = 200ms
+duration = 1s
+certify = no
+[cost]
+cpu_access = uniform(0.5ms, 1.5ms)
+"""
+ALGORITHMS = ["2pl", "occ", "si", "ssi", "no-wait", "wound-wait", "silo", "mvto", "innodb-rc"]
+AXES = {
+    "system.terminals": [1, 2, 4, 8, 16, 32],
+    "workload.rows": [20, 50, 200, 1000, 5000],
+    "system.cpus": [1, 2, 3, 4, 8],
+}
+RANGE = r"(\d+)(?: to (\d+))? [A-Za-z ]+"
+AT = r"At (\d+) [A-Za-z ]+, "
+NUMBER = r"([\d.,]+)"
+
+Point = namedtuple("Point", "algorithm x tps error is_honest")
+
+
+def draw_sweep(draw):
+    axis = draw.choice([*AXES, "system.terminals"])
+    settings = {key: draw.choice(values) for key, values in AXES.items()}
+    settings[axis] = " ".join(map(str, draw.sample(AXES[axis], draw.randint(2, 4))))
+    settings["algorithm"] = " ".join(draw.sample(ALGORITHMS, draw.choice([1, 2, 2, 2, 3, 4])))
+    settings["workload.name"] = draw.choice(["hot_row", "bank", "ycsb"])
+    if settings["workload.name"] == "bank":  # READ COMMITTED loses money without FOR UPDATE
+        settings["workload.access"] = draw.choice(["for_update", "read_write"])
+    settings["cost.cpu_lock"] = draw.choice(["0", "300us"])
+    settings["restart.delay"] = draw.choice(["exp(2ms)", "exp(20ms)"])
+    return axis, [word for key, value in settings.items() for word in ("--set", f"{key}={value}")]
+
+
+def read_points(axis):
+    points = []
+    for row in csv.DictReader(Path("out/summary.csv").read_text().splitlines()):
+        is_honest = row["audit"] != "broken" and "type starved" not in row["starvation"]
+        tps, error = float(row["throughput_tps"]), float(row["throughput_tps_ci95"])
+        points.append(Point(row["algorithm"], int(row[axis]), tps, error, is_honest))
+    return points
+
+
+def beats(a, b, factor=1):
+    return a.tps > factor * b.tps and a.tps - b.tps >= math.hypot(a.error, b.error)
+
+
+def has_clear_difference(points):
+    return any(a.x == b.x and a.is_honest and beats(a, b, 1.1) for a in points for b in points)
+
+
+def select(points, algorithm, first=0, last=math.inf):
+    chosen = [p for p in points if p.algorithm == algorithm and float(first) <= p.x <= float(last or first)]
+    assert chosen
+    return chosen
+
+
+def check_number(words, value):
+    assert math.isclose(float(words.replace(",", "")), value, rel_tol=0.05)
+
+
+def check_lead(points, *place):
+    for point in select(points, *place):
+        assert point.is_honest
+        assert all(beats(point, other) for other in points if other.x == point.x and other != point)
+
+
+def check(sentence, points):
+    """Returns the kind of the sentence, and fails if it is false."""
+    fall = rf"{AT}(\S+) falls from {NUMBER} to {NUMBER} commits/s(?:, and (\S+) leads with {NUMBER})?"
+    if match := re.fullmatch(fall, sentence):
+        x, algorithm, high, low, leader, leader_tps = match.groups()
+        peak = max(select(points, algorithm), key=lambda p: p.tps)
+        [last] = select(points, algorithm, x)
+        assert beats(peak, last, 2)
+        check_number(high, peak.tps)
+        check_number(low, last.tps)
+        if leader:
+            check_lead(points, leader, x)
+            check_number(leader_tps, select(points, leader, x)[0].tps)
+        return "collapse"
+
+    if match := re.fullmatch(rf"(\S+) leads at {RANGE}, and (\S+) at {RANGE}", sentence):
+        check_lead(points, *match.groups()[:3])
+        check_lead(points, *match.groups()[3:])
+        assert match[1] != match[4]
+        return "crossing"
+
+    factor = re.fullmatch(rf"{AT}(\S+) commits {NUMBER} times as much as (\S+)", sentence)
+    if match := factor or re.fullmatch(rf"{AT}(\S+) reaches {NUMBER} commits/s, and (\S+) commits nothing", sentence):
+        x, winner, number, loser = match.groups()
+        [high], [low] = select(points, winner, x, x), select(points, loser, x, x)
+        assert high.is_honest and beats(high, low) and (factor or low.tps == 0)
+        check_number(number, high.tps / low.tps if factor else high.tps)
+        return "factor"
+
+    if match := re.fullmatch(rf"(\S+) reaches (?:up to )?{NUMBER} commits/s at {RANGE}", sentence):
+        peak = max(points, key=lambda p: p.tps)
+        check_number(match[2], peak.tps)
+        assert peak in select(points, match[1], match[3], match[4])
+        return "peak"
+
+    assert sentence == "The curves show no clear difference in throughput"
+    assert not has_clear_difference(points)
+    return "tie"
+
+
+def main(ccsim, seed, count):
+    draw = random.Random(int(seed))
+    Path("base.ini").write_text(CONFIG)
+    kinds = Counter()
+    stated = []
+    for _ in range(int(count)):
+        axis, sets = draw_sweep(draw)
+        command = [ccsim, "run", "base.ini", "-j1", "-o", "out", "--fresh", "--no-plot", "--json", *sets]
+        sentence = json.loads(subprocess.run(command, capture_output=True, check=True).stdout)["finding"]
+        print(sentence, sets[1::2], flush=True)
+
+        points = read_points(axis)
+        kinds[check(sentence, points) if sentence else "none"] += 1
+        if has_clear_difference(points):
+            stated.append(sentence is not None)
+
+    print(dict(kinds), f"{sum(stated)} of {len(stated)} clear differences were stated")
+    assert sum(stated) >= 0.9 * len(stated)
+    assert all(kinds[kind] > 0 for kind in ("collapse", "crossing", "factor", "peak", "tie"))
+
+
+if __name__ == "__main__":
+    main(*sys.argv[1:])
