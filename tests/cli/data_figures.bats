@@ -45,3 +45,11 @@ simulate() { "$ccsim" run --warmup 0 -T 1 --runs 2 -q -o out "$@"; }
     grep -q 'divided by that of 2pl' out/ratio.svg
     [ "$(ratios out/.ratio.ccsim.csv)" = "$(printf '1\n1\n' && ratios out/compare.csv)" ]
 }
+
+@test "a type that is switched off is left out, and a starved type causes no warning of gnuplot" {
+    simulate --workload job_queue -a 2pl -c 2,4
+    absent post out/types.svg
+    run -0 simulate --workload report -a 2pl,occ -c 32,64
+    [[ $output != *'.gp" line'* ]]
+    grep -q 'type report' out/types.svg
+}

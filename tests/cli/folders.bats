@@ -69,7 +69,7 @@ sweep() { "$ccsim" run stored.ini --no-plot --quiet "$@"; }
     echo "set grid" >>out/speed.gp
     sed -i 's/figure speed/figure rate/' stored.ini
     "$ccsim" run stored.ini -o out --quiet
-    [ "$(echo out/*.svg)" = 'out/overview.svg out/rate.svg' ]
+    [ "$(echo out/*.svg)" = "$(printf '%s\n' out/{distribution,over_time,overview,rate}.svg | sort | xargs)" ]
     [ "$(tail -1 out/speed.gp)" = "set grid" ]
 }
 

@@ -69,7 +69,7 @@ block() { awk "/<pre id=\"$1\"/,/<\/pre>/" out/report.html | unescape; }
     grep -F '>Is &lt;i&gt;locking&lt;/i&gt; faster?' out/report.html
     grep -A2 '<h2>Expected' out/report.html | grep '<li>yes$'
     [ "$(grep '<h1' out/report.html | unescape)" = "$title" ]
-    [ "$(grep -c 'src="data:image/svg+xml,' out/report.html)" -eq 2 ]
+    [ "$(grep -c 'src="data:image/svg+xml,' out/report.html)" -eq 3 ]
     run ! grep -E '<(script|b|i)\b' out/report.html
 }
 

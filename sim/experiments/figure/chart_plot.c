@@ -286,6 +286,12 @@ static void add_crosses(const struct chart *chart, const struct chart_curve *cur
     }
 }
 
+/* gnuplot would warn of a curve without values, such as the p99 of a type that never commits. */
+static bool is_left_out(const struct chart *chart, const struct chart_curve *curve) {
+    bool is_empty = curve->points.count == 0 && !curve->has_zeros;
+    return is_empty && chart->has_points && chart->figure->is_standard && chart->overlay == NULL;
+}
+
 static void add_lines_or_bars(const struct chart *chart, struct text *plot) {
     const struct chart_curve *curves = chart->curves.items;
     /* add_point_marks draws the dots. Only their prediction is a line. */
@@ -304,7 +310,7 @@ static void add_lines_or_bars(const struct chart *chart, struct text *plot) {
     for (size_t i = 0; i < chart->curves.count; i++) {
         bool is_leader = curves[i].leader == i; /* it was not merged into another curve */
         bool lacks_prediction = chart->has_prediction && curves[i].predicted.count == 0;
-        if (is_leader && !lacks_prediction) {
+        if (is_leader && !lacks_prediction && !is_left_out(chart, &curves[i])) {
             add_curve(chart, &curves[i], plot);
         }
     }
@@ -314,6 +320,9 @@ static void add_point_marks(const struct chart *chart, struct text *plot) {
     const struct chart_curve *curves = chart->curves.items;
     if (chart->form != CHART_STACKS) {
         for (size_t i = 0; i < chart->curves.count; i++) {
+            if (is_left_out(chart, &curves[i])) {
+                continue;
+            }
             if (chart->has_intervals) {
                 add_error_bars(chart, &curves[i], plot);
             }
