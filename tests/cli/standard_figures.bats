@@ -233,3 +233,13 @@ x_of() {
     "$ccsim" plot out --x time 2>&1 | grep source=series
     "$ccsim" plot out --y throughput --x time_s --set figure.throughput.source=series
 }
+
+@test "each command of the manual's classic graphs draws its file" {
+    sed -n 's/^| .* | `ccsim \(run .*\)` | `\(.*\.svg\)` |$/\2 \1/p' "$root/docs/reference/figures.md" >graphs
+    [ "$(wc -l <graphs)" -ge 7 ]
+    while read -r file command; do
+        eval "\"\$ccsim\" $command --runs 1 -q -o ${file%.svg}" </dev/null
+        [ -s "${file%.svg}/$file" ]
+        absent 'no values' "${file%.svg}/$file"
+    done <graphs
+}
