@@ -40,3 +40,11 @@ hot_row() { "$ccsim" run --workload hot_row -T 20 --runs 2 -j1 -o out "$@"; }
     overview | grep -F 'Bank transfers, simulated: 50 rows, 8 clients, a lock costs 0.1 ms, retries after 30 ms. Changed: '
     overview | grep -F 'theta=0.5' | absent -E 'duration|replications|rows='
 }
+
+@test "an algorithm that loses money neither leads nor wins the map" {
+    "$ccsim" run --workload bank -a innodb-rc,occ --access read_write --rows 10,20 --order by_id -c 8,16 -T 5 --runs 3 \
+        -o out --json >run.json
+    jq -e '.points | max_by(.throughput_tps) | .algorithm == "innodb-rc" and .audit == "broken"' run.json
+    jq -e '.finding | test("^(At [^,]*, )?innodb-rc") | not' run.json
+    [ "$(grep -c '^[12],[12],[0-9],".*occ' out/winner.gp)" -eq 4 ]
+}

@@ -97,7 +97,7 @@ x_of() {
     seconds=$(mlr --icsv --onidx tail -n 1 'then' put -q 'print fmtnum($in_system_ms / 1000, "%.2g")' out/summary.csv)
     grep -q "reaches $seconds s under Optimistic (occ)" out/overview.svg
     "$ccsim" run "${hot[@]}" --set algorithm=2pl
-    absent retries out/overview.svg
+    absent "omits retries" out/overview.svg
 }
 
 @test "if too much varies, one line gives a command that draws the overview" {

@@ -11,6 +11,7 @@
 #include "sim/experiments/config/label.h"
 #include "sim/experiments/csv/rows.h"
 #include "sim/experiments/figure/drawing.h"
+#include "sim/experiments/results/headline.h"
 
 enum { GREY_CELL = 0 }; /* in a standard figure, a tie has this number in place of that of a group */
 
@@ -83,7 +84,8 @@ static bool is_better(const struct map *map, size_t row, size_t than) {
 static void find_best_two(const struct map *map, size_t x, size_t y, size_t *best, size_t *second) {
     *best = *second = 0;
     for (size_t row = *first_at(map, x, y); row > 0; row = map->next_rows[row]) {
-        if (!isfinite(cells_number(map->data, row, map->value)) ||
+        bool is_barred = map->figure->is_standard && !headline_may_lead(map->data, row);
+        if (is_barred || !isfinite(cells_number(map->data, row, map->value)) ||
             drawing_misleads(map->figure, map->data, row, map->figure->value)) {
             continue;
         }
@@ -326,6 +328,9 @@ static struct drawing_room add_head(const struct map *map, struct text *out) {
     text_add(&caption, "Cells: the %s ", map->figure->lowest ? "lowest" : "highest");
     label_add_words(map->figure->value, cells_at(map->data, 1, DRAWING_WORKLOAD_COLUMN), &caption);
     text_add(&caption, " and its lead over the second best. \"=\" marks a tie within the 95%% confidence intervals.");
+    if (map->figure->is_standard) {
+        text_add(&caption, " A broken invariant, a starved type or too short a run cannot win.");
+    }
     return drawing_head(map->figure, map->data, text_string(&caption), out);
 }
 

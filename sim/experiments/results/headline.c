@@ -37,8 +37,7 @@ static bool has_mark(const struct cells *summary, size_t row, enum starvation_ki
     return strstr(cells_named(summary, row, SUMMARY_STARVATION), starvation_fact(kind)) != NULL;
 }
 
-/* A point cannot lead if it owes its throughput to wrong results, to an easier mix, or to a run that is too short. */
-static bool may_lead(const struct cells *summary, size_t row) {
+bool headline_may_lead(const struct cells *summary, size_t row) {
     bool is_broken = strcmp(cells_named(summary, row, "audit"), "broken") == 0;
     return !is_broken && !has_mark(summary, row, STARVATION_TYPE) && !has_mark(summary, row, STARVATION_SHORT);
 }
@@ -70,7 +69,7 @@ static struct graph graph_of(const struct cells *summary, const char *x) {
                           .x = graph.has_x ? cells_number(summary, row, graph.x_column) : 0,
                           .tps = cells_read_value(&cells, "throughput_tps"),
                           .half_width = cells_read_value(&cells, "throughput_tps_ci95"),
-                          .may_lead = may_lead(summary, row)};
+                          .may_lead = headline_may_lead(summary, row)};
         if (!isnan(dot.x) && !isnan(dot.tps)) {
             vector_push(&graph.dots, dot);
         }
