@@ -1,6 +1,6 @@
 #include "sim/cli/topic.h"
 
-const struct topic topics[] = {
+const struct list_topic topics[] = {
     {"Start here", {"workload_hot_row", "workload_bank", "workload_job_queue"}},
     {"Contention", {"contention", "thrashing", "zipf", "best_algorithm", "response_cdf"}},
     {"Locks", {"deadlocks", "deadlock_victims", "bank", "granularity", "timeline", "job_queue", "job_queue_short"}},

@@ -6,13 +6,13 @@
 
 enum { TOPIC_EXPERIMENTS_MAX = 15 };
 
-struct topic {
+struct list_topic {
     const char *title;
     const char *experiments[TOPIC_EXPERIMENTS_MAX + 1]; /* ends with NULL */
 };
 
 /* The first topic has the experiments of the demo. */
-extern const struct topic topics[];
+extern const struct list_topic topics[];
 extern const size_t topic_count;
 
 #endif

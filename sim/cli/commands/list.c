@@ -121,7 +121,7 @@ static void list_shipped(enum shipped_kind kind, bool of_lessons, json_t *list) 
 }
 
 /* Moves the topic's experiments to the end of `to`, in the topic's order. */
-static void move_topic(const struct topic *topic, json_t *from, json_t *to) {
+static void move_topic(const struct list_topic *topic, json_t *from, json_t *to) {
     for (const char *const *name = topic->experiments; *name != NULL; name++) {
         for (size_t i = 0; i < json_array_size(from); i++) {
             json_t *entry = json_array_get(from, i);

@@ -66,7 +66,7 @@ static void add_retry(const struct run_spec *spec, struct text *out) {
     }
 }
 
-static const struct setting {
+static const struct deciding_setting {
     void (*add)(const struct run_spec *spec, struct text *out);
     const char *key; /* NULL if the words omit details, so a change must still be listed */
     bool reaches_server;
@@ -79,7 +79,7 @@ enum { SETTINGS = sizeof settings / sizeof settings[0] };
 
 /* Sets `words` to the setting's words, or leaves them empty if the rows differ. */
 static void find_common_words(const struct experiment *experiment, const struct cells *summary,
-                              const struct setting *setting, struct text *words) {
+                              const struct deciding_setting *setting, struct text *words) {
     size_t next_point = 0;
     for (size_t row = 1; row < summary->rows; row++) {
         SCOPED_TEXT(own);

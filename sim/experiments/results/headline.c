@@ -17,7 +17,7 @@
 
 /* ---- The points ---- */
 
-struct dot {
+struct curve_dot {
     size_t row;
     size_t curve;
     double x;
@@ -25,12 +25,12 @@ struct dot {
     bool may_lead;
 };
 
-struct graph {
+struct curve_graph {
     const struct cells *summary;
     bool has_x;
     size_t x_column;
-    VECTOR(size_t) name_columns; /* the columns in which the curves differ */
-    VECTOR(struct dot) dots;     /* sorted by x */
+    VECTOR(size_t) name_columns;   /* the columns in which the curves differ */
+    VECTOR(struct curve_dot) dots; /* sorted by x */
 };
 
 static bool has_mark(const struct cells *summary, size_t row, enum starvation_kind kind) {
@@ -43,15 +43,15 @@ bool headline_may_lead(const struct cells *summary, size_t row) {
 }
 
 static int by_x(const void *left, const void *right) {
-    const struct dot *a = left, *b = right;
+    const struct curve_dot *a = left, *b = right;
     if (a->x == b->x) {
         return 0;
     }
     return a->x < b->x ? -1 : 1;
 }
 
-static struct graph graph_of(const struct cells *summary, const char *x) {
-    struct graph graph = {.summary = summary, .x_column = cells_column(summary, x)};
+static struct curve_graph graph_of(const struct cells *summary, const char *x) {
+    struct curve_graph graph = {.summary = summary, .x_column = cells_column(summary, x)};
     for (size_t column = 0; column < cells_keys(summary); column++) {
         struct figure_x values = figure_x_of_column(summary, column);
         if (values.values > 1 && column == graph.x_column && !values.has_words) {
@@ -64,30 +64,30 @@ static struct graph graph_of(const struct cells *summary, const char *x) {
     size_t *curves = cells_number_values(summary, graph.name_columns.items, graph.name_columns.count);
     for (size_t row = 1; row < summary->rows; row++) {
         struct cells_row cells = {summary, row};
-        struct dot dot = {.row = row,
-                          .curve = curves[row],
-                          .x = graph.has_x ? cells_number(summary, row, graph.x_column) : 0,
-                          .tps = cells_read_value(&cells, "throughput_tps"),
-                          .half_width = cells_read_value(&cells, "throughput_tps_ci95"),
-                          .may_lead = headline_may_lead(summary, row)};
+        struct curve_dot dot = {.row = row,
+                                .curve = curves[row],
+                                .x = graph.has_x ? cells_number(summary, row, graph.x_column) : 0,
+                                .tps = cells_read_value(&cells, "throughput_tps"),
+                                .half_width = cells_read_value(&cells, "throughput_tps_ci95"),
+                                .may_lead = headline_may_lead(summary, row)};
         if (!isnan(dot.x) && !isnan(dot.tps)) {
             vector_push(&graph.dots, dot);
         }
     }
     mem_free(curves);
-    sort_stable(graph.dots.items, graph.dots.count, sizeof(struct dot), by_x);
+    sort_stable(graph.dots.items, graph.dots.count, sizeof(struct curve_dot), by_x);
     return graph;
 }
 
-static bool is_above(const struct dot *dot, const struct dot *other) {
+static bool is_above(const struct curve_dot *dot, const struct curve_dot *other) {
     return dot->tps > CLEAR_FACTOR * other->tps &&
            !finding_is_noise(dot->tps - other->tps, dot->half_width, other->half_width);
 }
 
-static bool leads(const struct graph *graph, const struct dot *dot) {
+static bool leads(const struct curve_graph *graph, const struct curve_dot *dot) {
     size_t rivals = 0;
     for (size_t i = 0; i < graph->dots.count; i++) {
-        const struct dot *other = &graph->dots.items[i];
+        const struct curve_dot *other = &graph->dots.items[i];
         if (other->x != dot->x || other == dot) {
             continue;
         }
@@ -100,7 +100,7 @@ static bool leads(const struct graph *graph, const struct dot *dot) {
 }
 
 /* Returns the point that is clearly above all others at `x`, or NULL. */
-static const struct dot *leader_at(const struct graph *graph, double x) {
+static const struct curve_dot *leader_at(const struct curve_graph *graph, double x) {
     for (size_t i = 0; i < graph->dots.count; i++) {
         if (graph->dots.items[i].x == x && leads(graph, &graph->dots.items[i])) {
             return &graph->dots.items[i];
@@ -109,10 +109,10 @@ static const struct dot *leader_at(const struct graph *graph, double x) {
     return NULL;
 }
 
-static const struct dot *peak_of_curve(const struct graph *graph, const struct dot *member) {
-    const struct dot *peak = member;
+static const struct curve_dot *peak_of_curve(const struct curve_graph *graph, const struct curve_dot *member) {
+    const struct curve_dot *peak = member;
     for (size_t i = 0; i < graph->dots.count; i++) {
-        const struct dot *dot = &graph->dots.items[i];
+        const struct curve_dot *dot = &graph->dots.items[i];
         if (dot->curve == member->curve && dot->tps > peak->tps) {
             peak = dot;
         }
@@ -120,15 +120,18 @@ static const struct dot *peak_of_curve(const struct graph *graph, const struct d
     return peak;
 }
 
-static const struct dot *last_dot(const struct graph *graph) { return &graph->dots.items[graph->dots.count - 1]; }
+static const struct curve_dot *last_dot(const struct curve_graph *graph) {
+    return &graph->dots.items[graph->dots.count - 1];
+}
 
 /* Two points, of which the first has the higher throughput. */
 struct gap {
-    const struct dot *high, *low;
+    const struct curve_dot *high, *low;
 };
 
 /* Keeps the clear gap with the larger factor. It multiplies, because a throughput may be 0. */
-static void keep_wider(const struct graph *graph, struct gap *widest, const struct dot *high, const struct dot *low) {
+static void keep_wider(const struct curve_graph *graph, struct gap *widest, const struct curve_dot *high,
+                       const struct curve_dot *low) {
     bool is_wider = widest->high == NULL || high->tps * widest->low->tps >= widest->high->tps * low->tps;
     if (is_wider && high->may_lead && is_above(high, low) && !has_mark(graph->summary, low->row, STARVATION_SHORT)) {
         *widest = (struct gap){high, low};
@@ -141,18 +144,18 @@ static void add_number(double value, struct text *out) {
     label_add_number(statistics_round(value, value < 100 ? 2 : 3), out);
 }
 
-static const char *key_of(const struct graph *graph, size_t column) {
+static const char *key_of(const struct curve_graph *graph, size_t column) {
     return label_distinct(cells_at(graph->summary, 0, column), graph->summary->cells, cells_keys(graph->summary));
 }
 
-static void add_value(const struct graph *graph, const struct dot *dot, size_t column, struct text *out) {
+static void add_value(const struct curve_graph *graph, const struct curve_dot *dot, size_t column, struct text *out) {
     const struct cells *summary = graph->summary;
     const char *workload = cells_named(summary, dot->row, "workload");
     label_add_value(cells_at(summary, 0, column), workload, cells_at(summary, dot->row, column), out);
 }
 
 /* Adds `2pl`, or `2pl (cpus=4)`. */
-static void add_curve(const struct graph *graph, const struct dot *dot, struct text *out) {
+static void add_curve(const struct curve_graph *graph, const struct curve_dot *dot, struct text *out) {
     SCOPED_TEXT(settings);
     for (size_t i = 0; i < graph->name_columns.count; i++) {
         size_t column = graph->name_columns.items[i];
@@ -181,7 +184,8 @@ static bool counts_things(const char *key) {
 }
 
 /* Adds `64 clients`, or `theta 0 to 0.4`. */
-static void add_range(const struct graph *graph, const struct dot *from, const struct dot *to, struct text *out) {
+static void add_range(const struct curve_graph *graph, const struct curve_dot *from, const struct curve_dot *to,
+                      struct text *out) {
     SCOPED_TEXT(values);
     if (from != to) {
         add_value(graph, from, graph->x_column, &values);
@@ -201,7 +205,7 @@ static void add_range(const struct graph *graph, const struct dot *from, const s
 }
 
 /* Adds `At 64 clients, occ`. */
-static void add_subject(const struct graph *graph, const struct dot *dot, struct text *out) {
+static void add_subject(const struct curve_graph *graph, const struct curve_dot *dot, struct text *out) {
     if (graph->has_x) {
         text_add(out, "At ");
         add_range(graph, dot, dot, out);
@@ -212,13 +216,13 @@ static void add_subject(const struct graph *graph, const struct dot *dot, struct
 
 /* ---- The rules. Each adds nothing unless it applies. ---- */
 
-static void add_collapse(const struct graph *graph, struct text *out) {
+static void add_collapse(const struct curve_graph *graph, struct text *out) {
     if (!graph->has_x || !figure_x_is_load(cells_at(graph->summary, 0, graph->x_column))) {
         return;
     }
     struct gap fall = {0};
     for (size_t i = 0; i < graph->dots.count; i++) {
-        const struct dot *dot = &graph->dots.items[i];
+        const struct curve_dot *dot = &graph->dots.items[i];
         if (dot->x == last_dot(graph)->x) {
             keep_wider(graph, &fall, peak_of_curve(graph, dot), dot);
         }
@@ -234,7 +238,7 @@ static void add_collapse(const struct graph *graph, struct text *out) {
     add_number(fall.low->tps, out);
     text_add(out, " commits/s");
 
-    const struct dot *leader = leader_at(graph, fall.low->x);
+    const struct curve_dot *leader = leader_at(graph, fall.low->x);
     if (leader != NULL && leader != fall.low) {
         text_add(out, ", and ");
         add_curve(graph, leader, out);
@@ -245,16 +249,16 @@ static void add_collapse(const struct graph *graph, struct text *out) {
 
 /* Neighbouring values of x at which one curve leads. */
 struct lead {
-    const struct dot *from, *to;
+    const struct curve_dot *from, *to;
 };
 
 /* Names the last change of the leader. */
-static void add_crossing(const struct graph *graph, struct text *out) {
+static void add_crossing(const struct curve_graph *graph, struct text *out) {
     struct lead former = {0}, latest = {0};
     for (size_t i = 0; i < graph->dots.count; i++) {
-        const struct dot *dots = graph->dots.items;
+        const struct curve_dot *dots = graph->dots.items;
         bool is_new_x = i == 0 || dots[i].x != dots[i - 1].x;
-        const struct dot *leader = is_new_x ? leader_at(graph, dots[i].x) : NULL;
+        const struct curve_dot *leader = is_new_x ? leader_at(graph, dots[i].x) : NULL;
         if (leader == NULL) {
             continue;
         }
@@ -279,7 +283,7 @@ static void add_crossing(const struct graph *graph, struct text *out) {
     add_range(graph, latest.from, latest.to, out);
 }
 
-static void add_gap(const struct graph *graph, struct gap gap, struct text *out) {
+static void add_gap(const struct curve_graph *graph, struct gap gap, struct text *out) {
     add_subject(graph, gap.high, out);
     if (gap.low->tps > 0) {
         text_add(out, " commits ");
@@ -295,12 +299,12 @@ static void add_gap(const struct graph *graph, struct gap gap, struct text *out)
     }
 }
 
-static void add_difference(const struct graph *graph, struct text *out) {
+static void add_difference(const struct curve_graph *graph, struct text *out) {
     struct gap widest = {0};
     bool has_rivals = false, are_all_equal = true;
     for (size_t i = 0; i < graph->dots.count; i++) {
         for (size_t k = 0; k < graph->dots.count; k++) {
-            const struct dot *high = &graph->dots.items[i], *low = &graph->dots.items[k];
+            const struct curve_dot *high = &graph->dots.items[i], *low = &graph->dots.items[k];
             if (high != low && high->x == low->x) {
                 has_rivals = true;
                 are_all_equal = are_all_equal && high->may_lead && !is_above(high, low);
@@ -316,14 +320,14 @@ static void add_difference(const struct graph *graph, struct text *out) {
     }
 }
 
-static void add_only_curve(const struct graph *graph, struct text *out) {
-    const struct dot *peak = peak_of_curve(graph, last_dot(graph));
+static void add_only_curve(const struct curve_graph *graph, struct text *out) {
+    const struct curve_dot *peak = peak_of_curve(graph, last_dot(graph));
     if (graph->name_columns.count > 0 || !peak->may_lead || peak->tps <= 0) {
         return;
     }
 
     /* The top consists of the peak and of its neighbours that are not clearly lower. */
-    const struct dot *from = peak, *to = peak;
+    const struct curve_dot *from = peak, *to = peak;
     while (from > graph->dots.items && !is_above(peak, from - 1)) {
         from--;
     }
@@ -343,9 +347,9 @@ char *headline_compute(const struct cells *summary, const char *x) {
         return NULL;
     }
 
-    typedef void rule(const struct graph *graph, struct text *out);
+    typedef void rule(const struct curve_graph *graph, struct text *out);
     static rule *const rules[] = {add_collapse, add_crossing, add_difference, add_only_curve};
-    struct graph graph = graph_of(summary, x);
+    struct curve_graph graph = graph_of(summary, x);
     struct text sentence = {0};
     for (size_t i = 0; i < sizeof rules / sizeof rules[0] && graph.dots.count > 1 && sentence.length == 0; i++) {
         rules[i](&graph, &sentence);
