@@ -81,16 +81,20 @@ static size_t find_worst(const struct cells *summary, const char *algorithm) {
 
 static void add_ms(double ms, struct text *out) { text_add(out, ms >= 10 ? "%.0f ms" : "%.2f ms", ms); }
 
-/* Adds "occ loses the most time at clients=8: for each commit, ...". `point` is a row of the summary. */
-static void add_heading(const struct cells *summary, size_t point, struct text *out) {
-    const char *algorithm = cells_at(summary, point, 0);
-    text_add(out, "%s loses the most time", algorithm);
+static void add_axes(const struct cells *summary, size_t point, struct text *out) {
     for (size_t column = CELLS_FIRST_AXIS; column < cells_keys(summary); column++) {
         if (column == CELLS_FIRST_AXIS) {
             text_add(out, " at");
         }
         text_add(out, " %s=%s", short_key_shown(cells_at(summary, 0, column)), cells_at(summary, point, column));
     }
+}
+
+/* Adds "occ loses the most time at clients=8: for each commit, ...". `point` is a row of the summary. */
+static void add_heading(const struct cells *summary, size_t point, struct text *out) {
+    const char *algorithm = cells_at(summary, point, 0);
+    text_add(out, "%s loses the most time", algorithm);
+    add_axes(summary, point, out);
     if (isinf(lost_ms(summary, point))) {
         text_add(out, ": nothing commits.");
         return;
@@ -211,7 +215,9 @@ static bool is_worth_showing(const struct blames *blames, const struct blame_ent
     return strcmp(cause, BLAME_OTHER_ROWS) != 0;
 }
 
-static void add_kind(const struct blames *blames, enum blame_kind kind, size_t width, struct text *out) {
+/* Unless `where` is empty, it replaces the title's words about the shares. */
+static void add_kind(const struct blames *blames, enum blame_kind kind, const char *where, size_t width,
+                     struct text *out) {
     int shown = 0;
     const struct blame_entry *first = blames_next_of(blames, NULL, kind);
     for (const struct blame_entry *blame = first; blame != NULL; blame = blames_next_of(blames, blame, kind)) {
@@ -224,7 +230,11 @@ static void add_kind(const struct blames *blames, enum blame_kind kind, size_t w
         }
 
         if (shown == 0) {
-            add_title(blames, kind, out);
+            if (where[0] == '\0') {
+                add_title(blames, kind, out);
+            } else {
+                text_add(out, "%s%s", titles[kind], where);
+            }
             text_add(out, ":\n");
         }
         add_entry(blame, share, width, out);
@@ -245,9 +255,38 @@ void report_waits_add_lines(const struct cells *summary, const struct cells *wai
         terminal_add_wrapped(out, heading.bytes, 0, width);
         text_add(out, "\n");
         for (int i = 0; i < BLAME_KINDS; i++) {
-            add_kind(&blames, order_of(summary, point)[i], width, out);
+            add_kind(&blames, order_of(summary, point)[i], /* where */ "", width, out);
         }
     }
+    blames_free(&blames);
+}
+
+/* A long queue for the pool can dwarf the wait that causes it, so a millisecond counts at any response time. */
+static bool loses_much(const struct cells *summary, size_t point) {
+    double ms = lost_ms(summary, point);
+    return ms >= 1 || ms >= value_named(summary, point, "response_mean_ms") / 10;
+}
+
+void report_waits_add_brief(const struct cells *summary, const struct cells *waits, bool shows_losses, size_t width,
+                            struct text *out) {
+    size_t point = find_worst(summary, NULL);
+    SCOPED_TEXT(where);
+    bool has_several_points = summary->rows > 2;
+    if (has_several_points) {
+        text_add(&where, " (%s", cells_at(summary, point, 0));
+        add_axes(summary, point, &where);
+        text_add(&where, ")");
+    }
+
+    SCOPED_TEXT(lines);
+    struct blames blames = ceiling_blames(summary, point, waits);
+    if (shows_losses && loses_much(summary, point)) {
+        enum blame_kind larger_loss = order_of(summary, point)[0];
+        add_kind(&blames, larger_loss, text_string(&where), width, &lines);
+        add_kind(&blames, BLAME_DEADLOCK, text_string(&where), width, &lines);
+    }
+    add_kind(&blames, BLAME_ROLLBACK, text_string(&where), width, &lines);
+    terminal_add_wrapped(out, text_string(&lines), 2, width);
     blames_free(&blames);
 }
 

@@ -109,6 +109,20 @@ void runner_end(struct runner *runner);
 
 /* Prints the table in the requested format, and then the advice. */
 enum exit_code runner_print_table(struct runner *runner);
+/* Adds a line such as `postgres: PostgreSQL at READ COMMITTED`, if the table shows a product. */
+void runner_add_products(const struct runner *runner, struct text *out);
+/* Adds a line such as `5 replications of 100 s after 20 s of warm-up, seed 1`. `spread` explains the column +-. */
+void runner_add_method(const struct runner *runner, const char *spread, struct text *out);
+/* Adds the paths of the CSV files and of the manifest, one on each line. */
+void runner_add_files(const struct runner *runner, struct text *out);
+
+/* --- runner_brief.c --- */
+
+/* Whether the usual summary goes to a terminal, which gets the brief form. */
+bool runner_is_brief(const struct runner *runner);
+enum exit_code runner_print_brief(const struct runner *runner);
+/* Names the written files in one line. `pictures` has one path on each line. */
+void runner_print_written(const struct runner *runner, const char *pictures);
 
 /* --- runner_runs.c --- */
 

@@ -50,8 +50,7 @@ static void add_product(const struct run_spec *spec, struct text *out) {
     product_describe_at(algorithm, spec->algorithm_options, levels, out);
 }
 
-/* Adds a line such as `postgres: PostgreSQL at READ COMMITTED`, if the table shows a product. */
-static void add_products(const struct runner *runner, struct text *out) {
+void runner_add_products(const struct runner *runner, struct text *out) {
     SCOPED_TEXT(entries);
     SCOPED_TEXT(entry);
     for (size_t i = 0; i < runner->facts->points && i < RESULTS_REPORT_POINTS; i++) {
@@ -76,8 +75,7 @@ static void add_products(const struct runner *runner, struct text *out) {
     }
 }
 
-/* Prints the title and a line such as `5 replications of 100 s after 20 s of warm-up, seed 1`. */
-static void print_method(const struct runner *runner) {
+void runner_add_method(const struct runner *runner, const char *spread, struct text *out) {
     const struct experiment_facts *facts = runner->facts;
     uint32_t replications_min = UINT32_MAX, replications_max = 0;
     for (size_t i = 0; i < facts->points; i++) {
@@ -85,17 +83,21 @@ static void print_method(const struct runner *runner) {
         replications_max = MAX(replications_max, runner->points[i].wanted);
     }
 
-    SCOPED_TEXT(out);
-    text_add(&out, "%s\n%s, ", facts->title, runner->workload);
-    method_add(facts, &runner->results.report.cells, replications_min, replications_max, &out);
+    method_add(facts, &runner->results.report.cells, replications_min, replications_max, out);
     bool has_intervals = replications_max > 1 || facts->batches > 0;
     if (has_intervals) {
-        text_add(&out, "; +- half the 95%% confidence interval");
+        text_add(out, "; +- %s", spread);
     }
     if (replications_max == 1 && facts->batches > 0) {
-        text_add(&out, ", from batches");
+        text_add(out, ", from batches");
     }
-    text_add(&out, "\n");
+    text_add(out, "\n");
+}
+
+static void print_method(const struct runner *runner) {
+    SCOPED_TEXT(out);
+    text_add(&out, "%s\n%s, ", runner->facts->title, runner->workload);
+    runner_add_method(runner, "half the 95% confidence interval", &out);
 
     if (runner_is_measuring(runner)) {
         const struct manifest_measured *measured = &runner->request->server->facts;
@@ -108,7 +110,7 @@ static void print_method(const struct runner *runner) {
             text_add(&out, "no prediction: %s\n", measured->no_prediction);
         }
     } else {
-        add_products(runner, &out);
+        runner_add_products(runner, &out);
     }
     text_add(&out, "\n");
     print_at_table_width(text_string(&out), /* indent */ 0);
@@ -164,19 +166,19 @@ static void print_causes(const struct runner *runner) {
     mem_free(content);
 }
 
-static void print_files(const struct runner *runner) {
+void runner_add_files(const struct runner *runner, struct text *out) {
     for (int i = 0; i < OUTCOME_TABLES; i++) {
         if (results_have(&runner->results, (enum outcome_table)i)) {
-            printf("%s/%s\n", runner->folder, results_table_names[i]);
+            text_add(out, "%s/%s\n", runner->folder, results_table_names[i]);
         }
     }
     if (runner->facts->compare != NULL) {
-        printf("%s/compare.csv\n", runner->folder);
+        text_add(out, "%s/compare.csv\n", runner->folder);
     }
     if (runner->results.prediction.path != NULL) {
-        printf("%s\n", runner->results.prediction.path);
+        text_add(out, "%s\n", runner->results.prediction.path);
     }
-    printf("%s/summary.csv\n%s/manifest.json\n", runner->folder, runner->folder);
+    text_add(out, "%s/summary.csv\n%s/manifest.json\n", runner->folder, runner->folder);
 }
 
 static void add_types(const struct runner *runner, struct text *out) {
@@ -229,7 +231,10 @@ static enum exit_code print_summary(struct runner *runner) {
     }
     printf("\n");
     print_narrower(runner);
-    print_files(runner);
+
+    SCOPED_TEXT(files);
+    runner_add_files(runner, &files);
+    fputs(files.bytes, stdout);
     return end;
 }
 
@@ -237,7 +242,9 @@ enum exit_code runner_print_table(struct runner *runner) {
     const struct export_request *table = &runner->request->table;
     enum exit_code end;
     bool wants_usual_summary = table->format == EXPORT_NONE;
-    if (wants_usual_summary) {
+    if (runner_is_brief(runner)) {
+        end = runner_print_brief(runner);
+    } else if (wants_usual_summary) {
         end = print_summary(runner);
     } else {
         end = report_export(runner->folder, table);

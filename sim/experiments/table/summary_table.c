@@ -36,6 +36,8 @@ struct sheet {
     size_t starvation; /* index of the column SUMMARY_STARVATION, or `width` if it is absent */
     bool has_marks;    /* a column of times marks the starved points */
     struct grid grid;
+
+    struct text *constants; /* if it is not NULL, it gets the constant columns, and the grid does not */
 };
 
 /* The metrics that the table shows after the axes. */
@@ -280,6 +282,20 @@ static void column_add_in_words(struct sheet *sheet, size_t cell, enum kind kind
     column_add(sheet, cell, heading, "", kind);
 }
 
+static void axis_add(struct sheet *sheet, size_t column, const char *heading, const char *unit) {
+    bool has_one_point = sheet->rows == FIRST_DATA_ROW + 1;
+    if (sheet->constants == NULL || has_one_point || count_changes(sheet, column) > 0) {
+        column_add(sheet, column, heading, unit, KIND_TEXT);
+        return;
+    }
+
+    text_add(sheet->constants, ", %s ", heading);
+    cell_show(cell_of(sheet, FIRST_DATA_ROW, column), KIND_TEXT, 0, sheet->constants);
+    if (unit[0] != '\0') {
+        text_add(sheet->constants, " %s", unit);
+    }
+}
+
 /* Adds the columns that identify a point: the algorithm, the workload if it varies, and the axes. */
 static void keys_choose(struct sheet *sheet) {
     size_t key_columns = cells_keys(sheet->summary);
@@ -302,7 +318,7 @@ static void keys_choose(struct sheet *sheet) {
         } else {
             const char *heading = label_distinct(name, sheet->summary->cells, key_columns);
             const char *unit = label_is_share(name, workload_of(sheet)) ? "" : label_unit(name, workload_of(sheet));
-            column_add(sheet, i, heading, unit, KIND_TEXT);
+            axis_add(sheet, i, heading, unit);
         }
     }
     sheet->grid.keys = sheet->grid.columns.count;
@@ -388,6 +404,10 @@ static bool is_worth_showing(const struct sheet *sheet, const struct shown *metr
     return true;
 }
 
+static bool is_ok_everywhere(const struct sheet *sheet, size_t cell) {
+    return count_changes(sheet, cell) == 0 && strcmp(cell_of(sheet, FIRST_DATA_ROW, cell), "ok") == 0;
+}
+
 static void metrics_choose(struct sheet *sheet) {
     burst_choose(sheet);
     for (size_t i = 0; i < sizeof shown / sizeof shown[0]; i++) {
@@ -399,6 +419,10 @@ static void metrics_choose(struct sheet *sheet) {
 
         if (strcmp(name, "anomalies") == 0) {
             anomalies_choose(sheet);
+            continue;
+        }
+        if (sheet->constants != NULL && is_ok_everywhere(sheet, cell)) {
+            text_add(sheet->constants, ", %s ok", name);
             continue;
         }
         column_add(sheet, cell, label_heading(name), "", shown[i].kind);
@@ -514,8 +538,7 @@ size_t summary_width(void) {
     return width == TERMINAL_UNLIMITED ? PIPE_WIDTH : width;
 }
 
-void summary_add(const struct cells *summary, bool is_measured, struct text *out) {
-    struct sheet sheet = {.is_brief = is_measured};
+static void add_sheet(struct sheet sheet, const struct cells *summary, struct text *footnotes, struct text *out) {
     size_t width = summary_width();
     sheet_read(&sheet, summary);
     keys_choose(&sheet);
@@ -527,12 +550,27 @@ void summary_add(const struct cells *summary, bool is_measured, struct text *out
     percentiles_mark(&sheet, &note); /* changes cells, so it precedes grid_add */
     grid_add(&sheet.grid, width, out);
     if (any_filled(&sheet, sheet.starvation)) {
-        add_starvation_notes(&sheet, width, out);
+        add_starvation_notes(&sheet, width, footnotes);
     }
-    terminal_add_wrapped(out, text_string(&note), NOTE_INDENT, width);
+    terminal_add_wrapped(footnotes, text_string(&note), NOTE_INDENT, width);
 
     grid_free(&sheet.grid);
     vector_free(&sheet.sources);
+}
+
+void summary_add(const struct cells *summary, bool is_measured, struct text *out) {
+    add_sheet((struct sheet){.is_brief = is_measured}, summary, /* footnotes */ out, out);
+}
+
+void summary_add_brief(const struct cells *summary, struct text *constants, struct text *out) {
+    SCOPED_TEXT(footnotes);
+    add_sheet((struct sheet){.is_brief = true, .constants = constants}, summary, &footnotes, out);
+    for (char *rest = footnotes.bytes; rest != NULL;) {
+        const char *line = strsep(&rest, "\n");
+        if (line[0] != '\0') {
+            text_add(out, "%s\n", line);
+        }
+    }
 }
 
 /* ---- Tables for documents ---- */

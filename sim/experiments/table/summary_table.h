@@ -18,6 +18,9 @@
 /* Adds the table, fitted to the width of standard output. `summary` holds the cells of summary.csv.
  * Extra columns after `digest` are shown too. */
 void summary_add(const struct cells *summary, bool is_measured, struct text *out);
+/* Like summary_add, without the fairness and without blank lines before footnotes. A column that identifies no row is left
+ * out, and so is an audit that passed everywhere. Except for the algorithm, `constants` gets them as ", clients 32". */
+void summary_add_brief(const struct cells *summary, struct text *constants, struct text *out);
 /* The width of the summary: that of the terminal or COLUMNS, and otherwise 80. */
 size_t summary_width(void);
 

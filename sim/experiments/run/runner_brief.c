@@ -1,0 +1,160 @@
+/* runner_brief.c - prints the results on a terminal, where each fact appears once. A pipe gets the full form of
+ * runner_table.c, because scripts read it. */
+#include <stdio.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "sim/core/base/text/terminal.h"
+#include "sim/experiments/report/report_folder.h"
+#include "sim/experiments/report/report_types.h"
+#include "sim/experiments/report/report_waits.h"
+#include "sim/experiments/report/report_watches.h"
+#include "sim/experiments/results/headline.h"
+#include "sim/experiments/run/runner_private.h"
+
+enum { INDENT = 2, LIST_INDENT = 4 };
+
+bool runner_is_brief(const struct runner *runner) {
+    bool shows_all_points = runner->facts->points <= RESULTS_REPORT_POINTS;
+    return runner->request->table.format == EXPORT_NONE && shows_all_points && isatty(STDOUT_FILENO);
+}
+
+static void add_wrapped(const struct text *words, size_t indent, struct text *out) {
+    terminal_add_wrapped(out, text_string(words), indent, summary_width());
+}
+
+static bool table_omits_algorithm(const struct cells *summary) {
+    for (size_t row = 2; row < summary->rows; row++) {
+        if (strcmp(cells_named(summary, row, "algorithm"), cells_named(summary, 1, "algorithm")) != 0) {
+            return false;
+        }
+    }
+    return cells_keys(summary) > CELLS_FIRST_AXIS;
+}
+
+static void add_simulated_title(const struct runner *runner, const struct cells *summary, const char *constants,
+                                struct text *out) {
+    text_add(out, "%s, simulated", runner->facts->title);
+    if (runner->facts->assumes_costs) {
+        text_add(out, " with assumed costs");
+    }
+
+    SCOPED_TEXT(products);
+    runner_add_products(runner, &products);
+    if (products.length == 0 && table_omits_algorithm(summary)) {
+        text_add(out, ", %s", cells_named(summary, 1, "algorithm"));
+    }
+    text_add(out, "%s\n%s", constants, text_string(&products));
+}
+
+static void add_measured_title(const struct runner *runner, const char *constants, struct text *out) {
+    const struct manifest_measured *measured = &runner->request->server->facts;
+    text_add(out, "%s, measured on %s", runner->facts->title, measured->server);
+    if (measured->has_existing_tables) {
+        text_add(out, ", in existing tables");
+    }
+    text_add(out, "%s\n", constants);
+
+    bool has_verdict = runner->verdict.lines.length > 0; /* it does not depend on a prediction */
+    if (measured->no_prediction != NULL && !has_verdict) {
+        text_add(out, "no prediction: %s\n", measured->no_prediction);
+    }
+}
+
+static void add_heading_and_tables(const struct runner *runner, const struct report_folder *folder, struct text *out) {
+    SCOPED_TEXT(constants);
+    SCOPED_TEXT(table);
+    summary_add_brief(&folder->table.cells, &constants, &table);
+
+    SCOPED_TEXT(heading);
+    if (runner_is_measuring(runner)) {
+        add_measured_title(runner, text_string(&constants), &heading);
+    } else {
+        add_simulated_title(runner, &folder->summary.cells, text_string(&constants), &heading);
+    }
+    runner_add_method(runner, "at 95% confidence", &heading);
+    add_wrapped(&heading, INDENT, out);
+    add_wrapped(&folder->caveats, INDENT, out);
+
+    text_add(out, "\n%s", text_string(&table));
+    report_types_add_lines(&folder->types.cells, &folder->table.cells, runner_is_measuring(runner), out);
+    text_add(out, "\n");
+}
+
+/* A measurement has no verdicts on its curves, so it may have a limit. */
+static bool may_have_limit(const struct ceilings *ceilings) {
+    for (size_t i = 0; i < ceilings->curves.count; i++) {
+        enum limit_cause cause = ceilings->curves.items[i].verdict.cause;
+        if (cause != CAUSE_CLIENTS && cause != CAUSE_ARRIVALS) {
+            return true;
+        }
+    }
+    return ceilings->curves.count == 0;
+}
+
+static void add_causes(const struct ceiling_source *source, struct text *out) {
+    struct ceilings ceilings = ceilings_find(source, NULL);
+    SCOPED_TEXT(lines);
+    ceilings_add(&ceilings, &lines);
+
+    SCOPED_TEXT(list);
+    for (char *rest = lines.bytes; rest != NULL && *rest != '\0';) {
+        bool is_heading = rest == lines.bytes;
+        text_add(&list, "%s%s\n", is_heading ? "" : "  ", strsep(&rest, "\n"));
+    }
+    add_wrapped(&list, LIST_INDENT, out);
+
+    report_waits_add_brief(source->summary, source->waits, may_have_limit(&ceilings), summary_width(), out);
+    ceilings_free(&ceilings);
+}
+
+/* A verdict answers the user's own question, so it replaces the finding. */
+static void add_conclusion(const struct runner *runner, const struct cells *summary, struct text *out) {
+    if (runner->verdict.lines.length > 0) {
+        add_wrapped(&runner->verdict.lines, INDENT, out);
+        return;
+    }
+
+    SCOPED_TEXT(finding);
+    headline_add(runner->experiment, summary, &finding);
+    if (finding.length > 0) {
+        text_add(&finding, ".\n");
+        add_wrapped(&finding, INDENT, out);
+    }
+}
+
+enum exit_code runner_print_brief(const struct runner *runner) {
+    struct report_folder folder;
+    enum exit_code end = report_folder_open(&folder, runner->folder);
+    if (end == EXIT_CODE_DONE) {
+        SCOPED_TEXT(out);
+        add_heading_and_tables(runner, &folder, &out);
+        add_causes(&(struct ceiling_source){runner->experiment, &folder.summary.cells, &folder.waits.cells}, &out);
+        if (folder.watches.cells.rows > 0) {
+            report_watches_add_lines(&folder.watches.cells, &out);
+        }
+        add_conclusion(runner, &folder.summary.cells, &out);
+        fputs(text_string(&out), stdout);
+    }
+    report_folder_close(&folder);
+    return end;
+}
+
+static size_t count_lines(const char *lines) {
+    size_t count = 0;
+    for (const char *at = strchr(lines, '\n'); at != NULL; at = strchr(at + 1, '\n')) {
+        count++;
+    }
+    return count;
+}
+
+void runner_print_written(const struct runner *runner, const char *pictures) {
+    SCOPED_TEXT(files);
+    runner_add_files(runner, &files);
+    size_t count = count_lines(files.bytes) + count_lines(pictures);
+    if (pictures[0] == '\0') {
+        printf("Wrote %s/summary.csv and %zu more files.\n", runner->folder, count - 1);
+    } else {
+        printf("Wrote %.*s, summary.csv and %zu more files.\n", (int)strcspn(pictures, "\n"), pictures, count - 2);
+    }
+}
