@@ -68,3 +68,10 @@ lines_beside_table() {
         "$ccsim" run shop.sql -c 1,4 --no-plot "$flag" | diff - shown
     done
 }
+
+@test "plan names its limit once" {
+    on_terminal plan shop.sql --p99 100ms
+    [ "$(grep -c 'row id = 1' shown)" -eq 1 ]
+    on_terminal plan shop.sql --p99 100ms --quiet
+    grep '^Time lost per commit' shown
+}

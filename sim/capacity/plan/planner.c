@@ -4,6 +4,7 @@
 #include <errno.h>
 #include <stdio.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "sim/capacity/plan/answer/plan_result.h"
 #include "sim/capacity/plan/search/plan_simulation.h"
@@ -37,7 +38,8 @@ static enum exit_code print_answer(const struct plan *plan) {
     if (plan->request->json) {
         plan_add_json(plan, &out);
     } else {
-        plan_add_report(plan, terminal_width(stdout), &out);
+        bool is_brief = isatty(STDOUT_FILENO) && !plan->request->quiet;
+        plan_add_report(plan, is_brief, terminal_width(stdout), &out);
     }
 
     fputs(text_string(&out), stdout);
