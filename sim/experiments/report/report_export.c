@@ -172,7 +172,7 @@ static void add_terminal_report(const struct report_folder *folder, struct text 
     report_waits_add_lines(&folder->summary.cells, &folder->waits.cells, summary_width(), out);
     add_watches_and_verdict(folder, out);
     if (report_folder_verdict(folder)[0] == '\0') {
-        headline_add_wrapped(folder->experiment, &folder->summary.cells, out);
+        headline_add_wrapped(folder->experiment, &folder->summary.cells, "\n", out);
     }
 }
 

@@ -35,7 +35,9 @@ void ceilings_free(struct ceilings *ceilings);
 
 /* Adds a heading, and one line for all curves that have the same clear verdict. Adds nothing if no verdict is clear. */
 void ceilings_add(const struct ceilings *ceilings, struct text *out);
-/* Finds the verdicts, and adds them after a blank line, wrapped for the terminal. */
+/* Like ceilings_add, indented and wrapped for the terminal. */
+void ceilings_add_list(const struct ceilings *ceilings, struct text *out);
+/* Finds the verdicts, and adds their list after a blank line. */
 void ceilings_add_wrapped(const struct ceiling_source *source, struct text *out);
 /* Adds `the hot row (row 0 of hot). Waits for it take 99% of the time.` The share is a range if `share_max` is larger. */
 void ceiling_add_sentence(const struct limit_verdict *verdict, double share_max, struct text *out);

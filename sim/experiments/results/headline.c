@@ -405,13 +405,14 @@ void headline_add(const struct experiment *experiment, const struct cells *summa
     mem_free(sentence);
 }
 
-void headline_add_wrapped(const struct experiment *experiment, const struct cells *summary, struct text *out) {
+void headline_add_wrapped(const struct experiment *experiment, const struct cells *summary, const char *gap,
+                          struct text *out) {
     SCOPED_TEXT(sentence);
     headline_add(experiment, summary, &sentence);
     if (sentence.length > 0) {
         bool has_stop = strchr(".!?", sentence.bytes[sentence.length - 1]) != NULL;
         text_add(&sentence, "%s\n", has_stop ? "" : ".");
-        text_add(out, "\n");
+        text_add(out, "%s", gap);
         terminal_add_wrapped(out, sentence.bytes, /* indent */ 0, summary_width());
     }
 }

@@ -20,9 +20,10 @@ bool headline_may_lead(const struct cells *summary, size_t row);
  * Returns a sentence without a full stop, or NULL if there is nothing to say. Free it with mem_free. */
 char *headline_compute(const struct cells *summary, const char *x);
 
-/* Adds the finding of the overview, or else of the first figure, as a sentence. `experiment` may be NULL. */
+/* Adds the finding of the overview, or else of the first figure, if there is one. `experiment` may be NULL. */
 void headline_add(const struct experiment *experiment, const struct cells *summary, struct text *out);
-/* Like headline_add, after a blank line and wrapped for the terminal. */
-void headline_add_wrapped(const struct experiment *experiment, const struct cells *summary, struct text *out);
+/* Like headline_add, with a full stop and wrapped for the terminal. `gap` precedes the sentence, if there is one. */
+void headline_add_wrapped(const struct experiment *experiment, const struct cells *summary, const char *gap,
+                          struct text *out);
 
 #endif

@@ -12,7 +12,7 @@
 #include "sim/experiments/results/headline.h"
 #include "sim/experiments/run/runner_private.h"
 
-enum { INDENT = 2, LIST_INDENT = 4 };
+enum { INDENT = 2 };
 
 bool runner_is_brief(const struct runner *runner) {
     bool shows_all_points = runner->facts->points <= RESULTS_REPORT_POINTS;
@@ -94,16 +94,7 @@ static bool may_have_limit(const struct ceilings *ceilings) {
 
 static void add_causes(const struct ceiling_source *source, struct text *out) {
     struct ceilings ceilings = ceilings_find(source, NULL);
-    SCOPED_TEXT(lines);
-    ceilings_add(&ceilings, &lines);
-
-    SCOPED_TEXT(list);
-    for (char *rest = lines.bytes; rest != NULL && *rest != '\0';) {
-        bool is_heading = rest == lines.bytes;
-        text_add(&list, "%s%s\n", is_heading ? "" : "  ", strsep(&rest, "\n"));
-    }
-    add_wrapped(&list, LIST_INDENT, out);
-
+    ceilings_add_list(&ceilings, out);
     report_waits_add_brief(source->summary, source->waits, may_have_limit(&ceilings), summary_width(), out);
     ceilings_free(&ceilings);
 }
@@ -112,14 +103,8 @@ static void add_causes(const struct ceiling_source *source, struct text *out) {
 static void add_conclusion(const struct runner *runner, const struct cells *summary, struct text *out) {
     if (runner->verdict.lines.length > 0) {
         add_wrapped(&runner->verdict.lines, INDENT, out);
-        return;
-    }
-
-    SCOPED_TEXT(finding);
-    headline_add(runner->experiment, summary, &finding);
-    if (finding.length > 0) {
-        text_add(&finding, ".\n");
-        add_wrapped(&finding, INDENT, out);
+    } else {
+        headline_add_wrapped(runner->experiment, summary, /* gap */ "", out);
     }
 }
 

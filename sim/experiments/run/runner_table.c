@@ -159,7 +159,7 @@ static void print_causes(const struct runner *runner) {
         report_waits_add_lines(summary, &waits.cells, summary_width(), &out);
     }
     if (runner->verdict.lines.length == 0) { /* a verdict answers the user's own question */
-        headline_add_wrapped(runner->experiment, summary, &out);
+        headline_add_wrapped(runner->experiment, summary, "\n", &out);
     }
     fputs(text_string(&out), stdout);
     csv_free(&waits);
