@@ -48,3 +48,9 @@ hot_row() { "$ccsim" run --workload hot_row -T 20 --runs 2 -j1 -o out "$@"; }
     jq -e '.finding | test("^(At [^,]*, )?innodb-rc") | not' run.json
     [ "$(grep -c '^[12],[12],[0-9],".*occ' out/winner.gp)" -eq 4 ]
 }
+
+@test "a finding changes one setting at a time, and names the best rival of a livelock" {
+    hot_row -a 2pl,occ -c 32 --cpus 1,16 --hot-rows 10000,20000 --no-plot --json >run.json
+    jq -e '.finding | test("2pl") and test("occ") | not' run.json
+    hot_row -a si,occ,to -c 512 --cpus 16 --no-plot --json | jq -e '.finding | startswith("si ")'
+}

@@ -106,17 +106,20 @@ def check(sentence, points):
         x, winner, number, loser = match.groups()
         [high], [low] = select(points, winner, x, x), select(points, loser, x, x)
         assert high.is_honest and beats(high, low) and (factor or low.tps == 0)
+        assert not any(p.x == high.x and p.is_honest and beats(p, high) and beats(p, low) for p in points)
         check_number(number, high.tps / low.tps if factor else high.tps)
         return "factor"
 
     if match := re.fullmatch(rf"(\S+) reaches (?:up to )?{NUMBER} commits/s at {RANGE}", sentence):
         peak = max(points, key=lambda p: p.tps)
         check_number(match[2], peak.tps)
-        assert peak in select(points, match[1], match[3], match[4])
+        top = select(points, match[1], match[3], match[4])
+        assert peak in top and all(1.2 * p.tps >= peak.tps for p in top)
         return "peak"
 
     assert sentence == "The curves show no clear difference in throughput"
     assert not has_clear_difference(points)
+    assert all(a.tps <= 1.2 * b.tps for a in points for b in points if a.x == b.x)
     return "tie"
 
 

@@ -91,14 +91,14 @@ static bool is_plotted(const struct figure *figure, const char *set) {
 
 /* Adds the line under the title, such as "Changed: clients=8. Only: algorithm=occ". A title from --set gets
  * no such line. */
-void changes_add_line(const struct changes *changes, const struct figure *figure, bool is_measured, struct text *out) {
+void changes_add_line(const struct changes *changes, const struct figure *figure, unsigned named, struct text *out) {
     if (changes_set_figure_key(changes, figure, "title")) {
         return;
     }
 
     for (size_t i = 0; i < changes->sets.count; i++) {
         const char *set = changes->sets.items[i];
-        if (is_plotted(figure, set) || (figure_is_overview(figure) && deciding_replaces(set, is_measured))) {
+        if (is_plotted(figure, set) || (figure_is_overview(figure) && deciding_replaces(set, named))) {
             continue;
         }
         bool is_overridden_later = is_set_from(changes, i + 1, set);

@@ -25,8 +25,8 @@ bool changes_set_algorithms(const struct changes *changes);
 bool changes_affect_runs(const struct changes *changes);
 
 /* Adds the line under a figure's title. It leaves out the keys that the figure plots. Adds nothing if the title itself
- * comes from --set. */
-void changes_add_line(const struct changes *changes, const struct figure *figure, bool is_measured, struct text *out);
+ * comes from --set. `named` is the result of deciding_add. */
+void changes_add_line(const struct changes *changes, const struct figure *figure, unsigned named, struct text *out);
 
 /* Lets the sets of one figure also count for a copy of it that has another name. */
 void changes_copy_figure(struct changes *changes, const char *name, const char *copy_name);

@@ -57,7 +57,9 @@ static void add_lock_cost(const struct run_spec *spec, struct text *out) {
 
 static void add_retry(const struct run_spec *spec, struct text *out) {
     const struct option_call *delay = &spec->restart.delay;
-    if (delay->choice != RESTART_DISTRIBUTION) {
+    if (spec->restart.max_attempts == 1) {
+        text_add(out, "no retries");
+    } else if (delay->choice != RESTART_DISTRIBUTION) {
         text_add(out, "retries with backoff");
     } else if (distribution_is_zero(&delay->distribution)) {
         text_add(out, "retries at once");
@@ -98,25 +100,26 @@ static void find_common_words(const struct experiment *experiment, const struct 
     }
 }
 
-void deciding_add(const struct experiment *experiment, const struct cells *summary, bool is_measured,
-                  struct text *out) {
-    const char *separator = "";
+unsigned deciding_add(const struct experiment *experiment, const struct cells *summary, bool is_measured,
+                      struct text *out) {
+    unsigned named = 0;
     for (size_t i = 0; i < SETTINGS; i++) {
         SCOPED_TEXT(words);
         if (settings[i].reaches_server || !is_measured) {
             find_common_words(experiment, summary, &settings[i], &words);
         }
         if (words.length > 0) {
-            text_add(out, "%s%s", separator, words.bytes);
-            separator = ", ";
+            text_add(out, "%s%s", named != 0 ? ", " : "", words.bytes);
+            named |= 1u << i;
         }
     }
+    return named;
 }
 
-bool deciding_replaces(const char *set, bool is_measured) {
+bool deciding_replaces(const char *set, unsigned named) {
     for (size_t i = 0; i < SETTINGS; i++) {
         if (short_key_describes(set, settings[i].key)) {
-            return settings[i].reaches_server || !is_measured;
+            return (named & 1u << i) != 0;
         }
     }
     return short_key_describes(set, "experiment.duration") || short_key_describes(set, "experiment.warmup") ||

@@ -12,7 +12,9 @@
 #include "sim/experiments/stats/statistics.h"
 #include "sim/experiments/table/summary_table.h"
 
-#define CLEAR_FACTOR    1.05 /* closer throughputs count as equal, however precise they are */
+#define CLEAR_FACTOR    1.05  /* closer throughputs count as equal, however precise they are */
+#define DISTANT_FACTOR  1.2   /* more distant throughputs never count as equal, however noisy they are */
+#define TPS_MIN         1e-12 /* stands for 0 in a divisor */
 #define COLLAPSE_FACTOR 2
 
 /* ---- The points ---- */
@@ -84,6 +86,11 @@ static bool is_above(const struct curve_dot *dot, const struct curve_dot *other)
            !finding_is_noise(dot->tps - other->tps, dot->half_width, other->half_width);
 }
 
+static bool may_be_above(const struct curve_dot *dot, const struct curve_dot *other) {
+    return is_above(dot, other) || dot->tps > DISTANT_FACTOR * other->tps;
+}
+
+/* If the curves differ in several settings, none leads, because a reader would credit its algorithm. */
 static bool leads(const struct curve_graph *graph, const struct curve_dot *dot) {
     size_t rivals = 0;
     for (size_t i = 0; i < graph->dots.count; i++) {
@@ -96,7 +103,7 @@ static bool leads(const struct curve_graph *graph, const struct curve_dot *dot) 
         }
         rivals++;
     }
-    return dot->may_lead && rivals > 0;
+    return dot->may_lead && rivals > 0 && graph->name_columns.count == 1;
 }
 
 /* Returns the point that is clearly above all others at `x`, or NULL. */
@@ -129,10 +136,12 @@ struct gap {
     const struct curve_dot *high, *low;
 };
 
-/* Keeps the clear gap with the larger factor. It multiplies, because a throughput may be 0. */
+static double factor_of(struct gap gap) { return gap.high->tps / fmax(gap.low->tps, TPS_MIN); }
+
+/* Keeps the clear gap with the larger factor. */
 static void keep_wider(const struct curve_graph *graph, struct gap *widest, const struct curve_dot *high,
                        const struct curve_dot *low) {
-    bool is_wider = widest->high == NULL || high->tps * widest->low->tps >= widest->high->tps * low->tps;
+    bool is_wider = widest->high == NULL || factor_of((struct gap){high, low}) >= factor_of(*widest);
     if (is_wider && high->may_lead && is_above(high, low) && !has_mark(graph->summary, low->row, STARVATION_SHORT)) {
         *widest = (struct gap){high, low};
     }
@@ -287,7 +296,7 @@ static void add_gap(const struct curve_graph *graph, struct gap gap, struct text
     add_subject(graph, gap.high, out);
     if (gap.low->tps > 0) {
         text_add(out, " commits ");
-        add_number(gap.high->tps / gap.low->tps, out);
+        add_number(factor_of(gap), out);
         text_add(out, " times as much as ");
         add_curve(graph, gap.low, out);
     } else {
@@ -299,23 +308,54 @@ static void add_gap(const struct curve_graph *graph, struct gap gap, struct text
     }
 }
 
-static void add_difference(const struct curve_graph *graph, struct text *out) {
+static bool differ_only_in(const struct curve_graph *graph, size_t column, size_t row, size_t other_row) {
+    for (size_t i = 0; i < cells_keys(graph->summary); i++) {
+        if (i != column && strcmp(cells_at(graph->summary, row, i), cells_at(graph->summary, other_row, i)) != 0) {
+            return false;
+        }
+    }
+    return true;
+}
+
+static struct gap widest_gap(const struct curve_graph *graph, size_t column) {
     struct gap widest = {0};
-    bool has_rivals = false, are_all_equal = true;
     for (size_t i = 0; i < graph->dots.count; i++) {
         for (size_t k = 0; k < graph->dots.count; k++) {
             const struct curve_dot *high = &graph->dots.items[i], *low = &graph->dots.items[k];
-            if (high != low && high->x == low->x) {
-                has_rivals = true;
-                are_all_equal = are_all_equal && high->may_lead && !is_above(high, low);
+            if (differ_only_in(graph, column, high->row, low->row)) {
                 keep_wider(graph, &widest, high, low);
             }
         }
     }
+    return widest;
+}
 
-    if (widest.high != NULL) {
-        add_gap(graph, widest, out);
-    } else if (has_rivals && are_all_equal) {
+/* Changes one setting at a time. The algorithm comes first. */
+static void add_difference(const struct curve_graph *graph, struct text *out) {
+    for (size_t i = 0; i < graph->name_columns.count; i++) {
+        struct gap widest = widest_gap(graph, graph->name_columns.items[i]);
+        if (widest.high != NULL) {
+            add_gap(graph, widest, out);
+            return;
+        }
+    }
+}
+
+static void add_tie(const struct curve_graph *graph, struct text *out) {
+    bool has_rivals = false;
+    for (size_t i = 0; i < graph->dots.count; i++) {
+        for (size_t k = 0; k < graph->dots.count; k++) {
+            const struct curve_dot *dot = &graph->dots.items[i], *other = &graph->dots.items[k];
+            if (dot == other || dot->x != other->x) {
+                continue;
+            }
+            if (!dot->may_lead || may_be_above(dot, other)) {
+                return;
+            }
+            has_rivals = true;
+        }
+    }
+    if (has_rivals) {
         text_add(out, "The %s show no clear difference in throughput", graph->has_x ? "curves" : "results");
     }
 }
@@ -328,10 +368,10 @@ static void add_only_curve(const struct curve_graph *graph, struct text *out) {
 
     /* The top consists of the peak and of its neighbours that are not clearly lower. */
     const struct curve_dot *from = peak, *to = peak;
-    while (from > graph->dots.items && !is_above(peak, from - 1)) {
+    while (from > graph->dots.items && !may_be_above(peak, from - 1)) {
         from--;
     }
-    while (to < last_dot(graph) && !is_above(peak, to + 1)) {
+    while (to < last_dot(graph) && !may_be_above(peak, to + 1)) {
         to++;
     }
 
@@ -348,7 +388,7 @@ char *headline_compute(const struct cells *summary, const char *x) {
     }
 
     typedef void rule(const struct curve_graph *graph, struct text *out);
-    static rule *const rules[] = {add_collapse, add_crossing, add_difference, add_only_curve};
+    static rule *const rules[] = {add_collapse, add_crossing, add_difference, add_tie, add_only_curve};
     struct curve_graph graph = graph_of(summary, x);
     struct text sentence = {0};
     for (size_t i = 0; i < sizeof rules / sizeof rules[0] && graph.dots.count > 1 && sentence.length == 0; i++) {

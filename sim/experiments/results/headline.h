@@ -5,8 +5,9 @@
  *
  * 1. At the highest load, a curve has fallen below half of its peak.
  * 2. The leader changes along the x axis.
- * 3. Two curves differ. The sentence gives the largest factor between them.
- * 4. There is only one curve. The sentence gives its highest throughput. */
+ * 3. One setting, such as the algorithm, makes a difference. The sentence gives the largest factor.
+ * 4. All curves are close together.
+ * 5. There is only one curve. The sentence gives its highest throughput. */
 #ifndef CCSIM_EXPERIMENTS_RESULTS_HEADLINE_H
 #define CCSIM_EXPERIMENTS_RESULTS_HEADLINE_H
 
