@@ -42,6 +42,7 @@ simulate() {
     done
     "$ccsim" report out
     grep -A1 '<h2>Table' out/report.html | grep 'failed its test'
+    jq -e '.notes[0].kind == "calibration"' out/manifest.json
 }
 
 @test "report warns if the SQL has changed since the run" {

@@ -166,7 +166,7 @@ CASES
     [[ $output == *"app.sql:6:1: the index c_tag_key of c: ccsim cannot number its keys"* ]]
 }
 
-@test "a report says that it needs the SQL files, and what it lacks without them" {
+@test "a report says that it needs the SQL files, and what an older folder lacks without them" {
     app '-- transaction add' 'UPDATE c SET n = n + 1 WHERE id = 1;'
     run_sql app.sql --set system.terminals=2
     [ "$("$ccsim" report out --table text | grep -c audit)" -eq 0 ]
@@ -175,6 +175,8 @@ CASES
     run "$ccsim" report app.sql
     [[ $status -eq 2 && $output == *'app.sql is a file'* ]]
     mv app.sql moved.sql
+    jq 'del(.notes, .sql_files)' out/manifest.json >older.json
+    mv older.json out/manifest.json
     "$ccsim" report out 2>&1 | grep 'lacks warnings and limits.*cannot read app.sql'
     grep 'Warning: the report lacks' out/report.html
 }

@@ -152,16 +152,15 @@ static void append_file(struct sql_bundle *bundle, const char *path, const struc
 
 /* Appends the file that `word` names: PATH or PATH@WEIGHT. The first file has the set-up. A later file is a pgbench
  * script, unless it has lines `-- transaction NAME`. */
-bool sql_bundle_add(struct workload_source *source, const char *word, struct text *error) {
+bool sql_bundle_add_copy(struct workload_source *source, const char *word, struct text *content, struct text *error) {
     struct sql_bundle *bundle = (struct sql_bundle *)source;
     CHECK(!source->is_embedded && bundle->outlines == NULL); /* an outline would miss the new file */
 
     SCOPED_TEXT(path);
-    SCOPED_TEXT(bytes);
     SCOPED_TEXT(plain);
     text_add_bytes(&path, word, path_length(word));
-    bool was_read = read_bytes(text_string(&path), &bytes, error);
-    sql_plain_add(text_string(&bytes), bytes.length, &plain);
+    bool was_read = content->bytes != NULL || read_bytes(text_string(&path), content, error);
+    sql_plain_add(text_string(content), content->length, &plain);
     const char *weight = word + path.length; /* "@WEIGHT", or "" */
     bool has_weight = weight[0] != '\0';
 
@@ -189,6 +188,11 @@ bool sql_bundle_add(struct workload_source *source, const char *word, struct tex
         return false;
     }
     return true;
+}
+
+bool sql_bundle_add(struct workload_source *source, const char *word, struct text *error) {
+    SCOPED_TEXT(content);
+    return sql_bundle_add_copy(source, word, &content, error);
 }
 
 /* Returns NULL for the last line. */

@@ -36,6 +36,7 @@ struct sql_givens {
 /* The members of workload_ops.files that concern only the files. A word is PATH or PATH@WEIGHT. */
 bool sql_bundle_is_file(const char *word);
 bool sql_bundle_add(struct workload_source *source, const char *word, struct text *error);
+bool sql_bundle_add_copy(struct workload_source *source, const char *word, struct text *content, struct text *error);
 void sql_bundle_embed(struct workload_source *source, const char *path, size_t header_line, const struct text *section);
 void sql_bundle_free(struct workload_source *source);
 const char *sql_bundle_path(const struct workload_source *source, size_t file);

@@ -688,6 +688,7 @@ const struct workload_ops workload_sql = {
     .files = {.source_size = sizeof(struct sql_bundle),
               .is_file = sql_bundle_is_file,
               .add = sql_bundle_add,
+              .add_copy = sql_bundle_add_copy,
               .embed = sql_bundle_embed,
               .discard = sql_bundle_free,
               .path = sql_bundle_path,

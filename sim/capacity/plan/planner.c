@@ -33,13 +33,16 @@ static enum exit_code exit_code(const struct plan *plan) {
     return EXIT_CODE_DONE;
 }
 
+static bool is_brief(const struct planner_request *request) {
+    return !request->quiet && !request->json && isatty(STDOUT_FILENO);
+}
+
 static enum exit_code print_answer(const struct plan *plan) {
     SCOPED_TEXT(out);
     if (plan->request->json) {
         plan_add_json(plan, &out);
     } else {
-        bool is_brief = isatty(STDOUT_FILENO) && !plan->request->quiet;
-        plan_add_report(plan, is_brief, terminal_width(stdout), &out);
+        plan_add_report(plan, is_brief(plan->request), terminal_width(stdout), &out);
     }
 
     fputs(text_string(&out), stdout);
@@ -126,7 +129,8 @@ enum exit_code planner_run(const struct planner_request *request) {
         plan_choose_sweep(&plan);
         end = search_and_print(&plan, &experiments);
     }
-    if (end == EXIT_CODE_DONE) {
+    /* The answer itself says that the costs are assumed. */
+    if (end == EXIT_CODE_DONE && !is_brief(request)) {
         sweep_cost_print_note(experiments.requested);
     }
 

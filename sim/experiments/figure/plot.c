@@ -117,6 +117,7 @@ static bool config_load(struct plot *plot, struct text *errors) {
                                          .set_count = plot->changes.sets.count - plot->first_own_set,
                                          .flags = plot->flags.items,
                                          .flag_count = plot->flags.count,
+                                         .copies = &plot->manifest.sql_files,
                                          .is_on_server = manifest_is_measured(&plot->manifest)};
     if (request.set_count > 0) {
         request.sets = (const char *const *)&plot->changes.sets.items[plot->first_own_set];

@@ -216,10 +216,11 @@ static void print_table(const struct report_folder *folder, const struct summary
 }
 
 static void print_warnings(const struct report_folder *folder) {
-    SCOPED_TEXT(lines);
-    text_add(&lines, "%s%s", text_string(&folder->manifest.measured.notes), text_string(&folder->warnings));
-    for (char *rest = lines.bytes; rest != NULL && *rest != '\0';) {
-        fprintf(stderr, "ccsim: warning: %s\n", strsep(&rest, "\n"));
+    for (size_t i = 0; i < folder->notes.count; i++) {
+        const struct note *note = &folder->notes.items[i];
+        if (!note_is(note, NOTE_KIND_CALIBRATION)) {
+            fprintf(stderr, "ccsim: %s: %s\n", note_label(note), text_string(&note->sentence));
+        }
     }
 }
 

@@ -40,7 +40,7 @@ static void table_add_points(const struct report_folder *folder, const struct ce
     mem_free(points);
 }
 
-/* Builds folder->table, and folder->warnings from the advice that its rows collect. */
+/* Builds folder->table, and folder->notes. If the manifest stores no notes, they come from the table's rows. */
 static void table_make(struct report_folder *folder, const struct cells *runs) {
     struct advice advice = {0};
     struct summary_rows table = {.advice = &advice};
@@ -63,8 +63,13 @@ static void table_make(struct report_folder *folder, const struct cells *runs) {
     table_add_points(folder, runs, &table);
     csv_take(&folder->table, &table.content, table.count);
 
-    const bool is_labelled = false;
-    advice_add(&advice, folder->experiment, is_labelled, &folder->warnings);
+    if (folder->manifest.notes != NULL) {
+        notes_read(&folder->notes, folder->manifest.notes);
+    } else if (folder->experiment != NULL) {
+        advice_add_notes(&advice, folder->experiment, &folder->notes);
+    }
+    notes_add_lines(&folder->notes, NOTE_KIND_MEASUREMENT, NOTE_WARNING, text_string(&folder->manifest.measured.notes));
+    advice_free(&advice);
 }
 
 /* Builds the sentences about how the numbers were obtained: "Each point has 5 replications of ...". */
@@ -96,12 +101,31 @@ static void caveats_make(struct report_folder *folder) {
     if (folder->experiment != NULL && has_simulated_numbers) {
         advice_add_failed_test(experiment_facts(folder->experiment), &folder->caveats);
     }
+}
 
-    folder->sql_has_changed = manifest_sql_has_changed(&folder->manifest, folder->experiment);
-    if (folder->sql_has_changed) {
+/* A config that no longer loads is no error. The experiment is then NULL. */
+static void config_load(struct report_folder *folder) {
+    const struct manifest_figures *manifest = &folder->manifest;
+    struct experiment_request request = {.files = &folder->path,
+                                         .file_count = 1,
+                                         .text = manifest->config,
+                                         .is_on_server = manifest_is_measured(manifest)};
+    /* The user's own SQL files come first, because only they can show a change. */
+    folder->experiment = experiment_load(&request, &folder->config_error);
+    folder->has_other_sql = manifest_sql_has_changed(manifest, folder->experiment);
+    if (folder->has_other_sql) {
         text_add(
             &folder->caveats,
             "The SQL files have changed since the run. These numbers belong to the old SQL, and the same command now gives others.\n");
+    }
+
+    bool needs_copies = folder->experiment == NULL || folder->has_other_sql;
+    if (needs_copies && manifest->sql_files.count > 0) {
+        experiment_free(folder->experiment);
+        text_clear(&folder->config_error);
+        request.copies = &manifest->sql_files;
+        folder->experiment = experiment_load(&request, &folder->config_error);
+        folder->has_other_sql = false;
     }
 }
 
@@ -133,12 +157,7 @@ static bool manifest_open(struct report_folder *folder) {
         return false;
     }
 
-    struct experiment_request request = {.files = &folder->path,
-                                         .file_count = 1,
-                                         .text = manifest->config,
-                                         .is_on_server = manifest_is_measured(manifest)};
-    /* A config that no longer loads is no error. The experiment is then NULL. */
-    folder->experiment = experiment_load(&request, &folder->config_error);
+    config_load(folder);
     return true;
 }
 
@@ -200,7 +219,7 @@ void report_folder_close(struct report_folder *folder) {
     text_free(&folder->method);
     text_free(&folder->changes);
     text_free(&folder->caveats);
-    text_free(&folder->warnings);
+    notes_free(&folder->notes);
     text_free(&folder->config_error);
     csv_free(&folder->summary);
     csv_free(&folder->compare);

@@ -16,10 +16,10 @@ struct report_folder {
     struct csv watches;                                    /* 0 rows without watches */
     VECTOR(char *) command;                                /* the words of the stored command */
     struct csv table;                                      /* summary.csv with the extra columns of summary_table.h */
-    struct text method;   /* a sentence about replications, times and seed, and one about missing runs */
-    struct text caveats;  /* the lines that stand above every table */
-    struct text warnings; /* the lines of advice.h */
-    bool sql_has_changed;
+    struct text method;  /* a sentence about replications, times and seed, and one about missing runs */
+    struct text caveats; /* the lines that stand above every table */
+    struct notes notes;
+    bool has_other_sql;  /* `experiment` has SQL that has changed since the run */
     struct text changes; /* the run's --set arguments */
 };
 
@@ -34,7 +34,7 @@ bool report_folder_choose(const struct report_folder *folder, const char *name, 
 void report_folder_choose_plotted(const struct report_folder *folder, struct summary_columns *columns);
 
 static inline struct ceiling_source report_folder_source(const struct report_folder *folder) {
-    return (struct ceiling_source){folder->sql_has_changed ? NULL : folder->experiment, &folder->summary.cells,
+    return (struct ceiling_source){folder->has_other_sql ? NULL : folder->experiment, &folder->summary.cells,
                                    &folder->waits.cells};
 }
 

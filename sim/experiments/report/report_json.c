@@ -69,11 +69,18 @@ static json_t *limits_of(const struct report_folder *folder) {
 static void print_facts(const struct report_folder *folder) {
     const struct manifest_figures *manifest = &folder->manifest;
     SCOPED_TEXT(warnings);
-    text_add(&warnings, "%s%s", text_string(&folder->caveats), text_string(&folder->warnings));
+    text_add(&warnings, "%s", text_string(&folder->caveats));
+    for (size_t i = 0; i < folder->notes.count; i++) {
+        const struct note *note = &folder->notes.items[i];
+        if (note_is_advice(note)) {
+            text_add(&warnings, "%s\n", text_string(&note->sentence));
+        }
+    }
 
     json_t *facts = json_pack("{ss ss so sI sI so}", "title", manifest->title, "command", manifest->command, "folder",
                               jsonout_string(folder->path), "runs", (json_int_t)manifest->runs, "runs_finished",
                               (json_int_t)manifest->runs_finished, "warnings", jsonout_lines(text_string(&warnings)));
+    json_object_set_new(facts, "notes", notes_json(&folder->notes));
     SCOPED_TEXT(finding);
     headline_add(folder->experiment, &folder->summary.cells, &finding);
     json_object_set_new(facts, "finding", finding.length > 0 ? jsonout_string(finding.bytes) : json_null());

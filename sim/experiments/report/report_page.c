@@ -182,7 +182,15 @@ static void add_precision(const struct report_folder *folder, bool has_intervals
                       "to get 95%% confidence intervals.</p>\n");
     }
 
-    markup_add_lines(MARKUP_HTML, "<p class=\"warning\">Warning: ", text_string(&folder->warnings), "</p>\n", out);
+    for (size_t i = 0; i < folder->notes.count; i++) {
+        const struct note *note = &folder->notes.items[i];
+        if (note_is(note, NOTE_KIND_MEASUREMENT) || note_is(note, NOTE_KIND_CALIBRATION)) {
+            continue; /* these stand beside the description of the server, and above the table */
+        }
+        const char *start =
+            note->severity == NOTE_INFO ? "<p class=\"warning\">Note: " : "<p class=\"warning\">Warning: ";
+        markup_add_html(start, text_string(&note->sentence), "</p>\n", out);
+    }
 }
 
 /* The names point into the header of summary.csv, so their addresses have the order of its columns. */
@@ -355,9 +363,12 @@ static void add_repetition(const struct report_folder *folder, struct text *out)
     add_script(folder, out);
 }
 
-/* Warns if the stored config cannot be loaded. The usual cause is an SQL file that has moved. */
+/* Warns if the stored config cannot be loaded. The folder of an older version has no copies of its SQL files. */
 static void add_unread_config(const struct report_folder *folder, struct text *out) {
-    static const char lack[] = "the report lacks warnings and limits, because the stored config cannot be read";
+    const char *lack = "the report lacks limits, because the stored config cannot be read";
+    if (folder->manifest.notes == NULL) {
+        lack = "the report lacks warnings and limits, because the stored config cannot be read";
+    }
     if (folder->experiment == NULL) {
         const char *error = text_string(&folder->config_error);
         fprintf(stderr, "ccsim: note: %s: %.*s\n", lack, (int)strcspn(error, "\n"), error);

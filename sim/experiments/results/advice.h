@@ -1,5 +1,5 @@
-/* advice.h - warnings about unreliable results. Each kind of warning is printed once for the whole experiment and
- * names its worst point. */
+/* advice.h - warnings about unreliable results. Each kind of warning becomes one note (notes.h), which names its
+ * worst point. */
 #ifndef CCSIM_EXPERIMENTS_RESULTS_ADVICE_H
 #define CCSIM_EXPERIMENTS_RESULTS_ADVICE_H
 
@@ -8,6 +8,7 @@
 
 #include "sim/experiments/csv/cells.h"
 #include "sim/experiments/csv/rows.h"
+#include "sim/experiments/results/notes.h"
 #include "sim/experiments/stats/starvation.h"
 #include "sim/experiments/sweep/experiment.h"
 
@@ -20,7 +21,7 @@ enum advice_kind {
     ADVICE_UNMEASURED,     /* the clients or CPUs are outside the range in which the costs were measured */
     ADVICE_UNFITTED_SQL,   /* the SQL has changed since the calibration */
     ADVICE_NO_CLIENT_TIME, /* calibrated costs have lost both the driver and the round trip */
-    ADVICE_FREE_ABORTS,    /* most attempts were refused at no cost. This kind and the later ones are notes */
+    ADVICE_FREE_ABORTS,    /* most attempts were refused at no cost. */
     ADVICE_FREE_POLLS,     /* most transactions sent no statement */
     ADVICE_SHORTENED,      /* mainly the attempts with a short random pause committed */
     ADVICE_LATE_START,     /* the run ended before the start time of a transaction type */
@@ -44,7 +45,8 @@ enum advice_kind {
 
 /* The points that have one kind of warning. */
 struct advice_finding {
-    size_t points, worst_point;
+    struct note_points points;
+    size_t worst_point;
     double worst;                 /* severity at the worst point; larger is worse */
     double replications_needed;   /* at the worst point; only for ADVICE_WIDE */
     double end_s;                 /* when the worst point's runs end; only for ADVICE_LATE_START */
@@ -68,6 +70,9 @@ struct advice_point {
 
 /* Notes all warnings about the point, which mark_point has judged. Returns the point's cell in the column `range`. */
 const char *advice_look(struct advice *advice, const struct experiment *experiment, const struct advice_point *point);
+/* The part of advice_look that finds where the model distorts the throughput. It needs no result files. */
+void advice_look_at_model(struct advice *advice, const struct experiment_facts *facts, size_t point,
+                          const struct starvation_evidence *evidence);
 /* Whether the table has the column `range`: the points are simulated with costs that were measured in a stated range. */
 bool advice_has_range(const struct experiment_facts *facts);
 /* If the calibration of the costs failed its test, adds a warning of one line and returns true. Print it above every
@@ -76,11 +81,9 @@ bool advice_add_failed_test(const struct experiment_facts *facts, struct text *o
 static inline bool advice_test_has_failed(const struct experiment_facts *facts) { return facts->price_error >= 0.5; }
 void advice_unsettled(struct advice *advice, size_t point, double pilot_seconds);
 
-/* Adds one line for each kind of warning that was found. With `labelled`, it begins with `ccsim: warning:` or
- * `ccsim: note:`. */
-void advice_add(const struct advice *advice, const struct experiment *experiment, bool labelled, struct text *out);
-/* Prints the warnings, wrapped to the width of `out`. */
-void advice_print(const struct advice *advice, const struct experiment *experiment, FILE *out);
+/* Adds the caveats of the experiment's model, and one note for each kind of warning that was found. */
+void advice_add_notes(const struct advice *advice, const struct experiment *experiment, struct notes *notes);
+void advice_free(struct advice *advice);
 
 /* Returns true if the confidence interval is narrow enough for the relative precision g. The half-width may be at
  * most g / (1 + g) of the estimated mean. This limits the error to g of the true mean (Law, Simulation Modeling and
@@ -99,7 +102,7 @@ void advice_add_start(const struct advice_finding *finding, const struct experim
 
 /* Adds a sentence that says how to get longer runs at this point. */
 void advice_add_longer_runs(const struct experiment *experiment, size_t number, struct text *out);
-/* Adds the warning about the points that have one kind of mark, with a remedy. */
-void advice_add_mark(const struct advice_finding *finding, const struct experiment *experiment, struct text *out);
+/* Adds the note about the points that have one kind of mark. */
+void advice_add_mark(const struct advice_finding *finding, const struct experiment *experiment, struct notes *notes);
 
 #endif

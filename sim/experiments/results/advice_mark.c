@@ -1,6 +1,7 @@
 /* advice_mark.c - the warning and the remedy for each kind of marked point (starvation.h). */
 #include <math.h>
 
+#include "sim/core/base/assertion.h"
 #include "sim/core/exec/length.h"
 #include "sim/core/exec/spec/demand.h"
 #include "sim/experiments/results/advice.h"
@@ -22,17 +23,6 @@ static double arrival_rate(const struct run_spec *spec, double warmup_s) {
         from_s = to_s;
     }
     return arrivals / window_s + demand_of(spec).own_per_second;
-}
-
-static void add_overload(const struct advice_finding *finding, const struct run_spec *spec, struct text *out) {
-    const char *rate = demand_of(spec).own_per_second > 0 ? "the rates of the types" : "--rate";
-    text_add(out,
-             ": %.9g transactions arrive per second, and the backlog grows by %.9g per second. The response time "
-             "there depends on the length of the run. Lower %s, or remove the bottleneck.",
-             statistics_round(arrival_rate(spec, finding->warmup_s), 4), statistics_round(finding->worst, 3), rate);
-    if (spec->system.mpl == OPTION_UNLIMITED) {
-        text_add(out, " Without --pool, a longer backlog can also lower the throughput.");
-    }
 }
 
 static const char *remedy_of_cause(const struct starvation *starvation) {
@@ -69,62 +59,102 @@ void advice_add_longer_runs(const struct experiment *experiment, size_t number, 
     }
 }
 
-void advice_add_mark(const struct advice_finding *finding, const struct experiment *experiment, struct text *out) {
-    const struct starvation *starvation = &finding->starvation;
-    struct point point;
-    experiment_point(experiment, finding->worst_point, &point);
-    advice_add_start(finding, experiment, starvation_fact(starvation->kind), out);
-    starvation_add_details(starvation, out);
-
-    /* finding->worst depends on the kind: an age in seconds, the number of a burst's unfinished transactions, or
-     * the share that gave up. */
-    switch (starvation->kind) {
+/* finding->worst depends on the kind: an age in seconds, the growth of the backlog, the number of a burst's unfinished
+ * transactions, or a share. */
+static void add_evidence(const struct advice_finding *finding, const struct run_spec *spec, struct text *out) {
+    double worst = finding->worst;
+    switch (finding->starvation.kind) {
     case STARVATION_POOL:
         text_add(
             out,
             ": transactions hold all connections and queue for further ones. They had hung for %.9g s when the run "
-            "ended, and the response times omit them. Raise --pool or the type's own pool (its key mpl), or set "
-            "system.connection_timeout.",
-            statistics_round(finding->worst, 3));
+            "ended, and the response times omit them",
+            statistics_round(worst, 3));
         break;
-    case STARVATION_OVERLOAD: add_overload(finding, &point.spec, out); break;
-    case STARVATION_NO_COMMITS:
-    case STARVATION_ONE_TERMINAL: text_add(out, ". %s", remedy_of_cause(starvation)); break;
-    case STARVATION_BURST:
-        text_add(out, ": only %.9g transactions ended, and burst_s omits such runs. Set a longer --duration.",
-                 (double)point.spec.system.terminals - finding->worst);
-        break;
-    case STARVATION_TYPE: text_add(out, ". See types.csv."); break;
-    case STARVATION_STUCK:
+    case STARVATION_OVERLOAD:
         text_add(out,
-                 ": the unfinished ones were at least %.9g s old on average, far older than any that ended. Run `ccsim "
-                 "trace' to see what they wait for, or set a longer --duration.",
-                 statistics_round(finding->worst, 3));
+                 ": %.9g transactions arrive per second, and the backlog grows by %.9g per second. The response time "
+                 "there depends on the length of the run",
+                 statistics_round(arrival_rate(spec, finding->warmup_s), 4), statistics_round(worst, 3));
+        break;
+    case STARVATION_BURST:
+        text_add(out, ": only %.9g transactions ended, and burst_s omits such runs",
+                 (double)spec->system.terminals - worst);
+        break;
+    case STARVATION_STUCK:
+        text_add(out, ": the unfinished ones were at least %.9g s old on average, far older than any that ended",
+                 statistics_round(worst, 3));
+        break;
+    case STARVATION_GAVE_UP: text_add(out, ": the response times omit %.3g%% of the transactions", 100 * worst); break;
+    case STARVATION_SHORT:
+        text_add(out, ": the throughput or the times may be wrong by %.2g%% or more", 100 * fmin(worst, 0.99));
+        break;
+    default: break;
+    }
+}
+
+static void add_remedy(const struct advice_finding *finding, const struct experiment *experiment,
+                       const struct run_spec *spec, struct text *out) {
+    const struct starvation *starvation = &finding->starvation;
+    switch (starvation->kind) {
+    case STARVATION_POOL:
+        text_add(out, "Raise --pool or the type's own pool (its key mpl), or set system.connection_timeout.");
+        break;
+    case STARVATION_OVERLOAD:
+        text_add(out, "Lower %s, or remove the bottleneck.",
+                 demand_of(spec).own_per_second > 0 ? "the rates of the types" : "--rate");
+        if (spec->system.mpl == OPTION_UNLIMITED) {
+            text_add(out, " Without --pool, a longer backlog can also lower the throughput.");
+        }
+        break;
+    case STARVATION_NO_COMMITS:
+    case STARVATION_ONE_TERMINAL: text_add(out, "%s", remedy_of_cause(starvation)); break;
+    case STARVATION_BURST: text_add(out, "Set a longer --duration."); break;
+    case STARVATION_TYPE: text_add(out, "See types.csv."); break;
+    case STARVATION_STUCK:
+        text_add(out, "Run `ccsim trace' to see what they wait for, or set a longer --duration.");
         break;
     case STARVATION_SOME:
         if (starvation->mostly_aborts) {
-            text_add(out, ". Most attempts abort there, and some transactions lose again and again.");
+            text_add(out, "Most attempts abort there, and some transactions lose again and again.");
         } else {
-            text_add(out, ". A longer --duration may let them finish.");
+            text_add(out, "A longer --duration may let them finish.");
         }
         if (!experiment_facts(experiment)->is_on_server) {
             text_add(out, " The metric in_system_ms includes them.");
         }
         break;
-    case STARVATION_GAVE_UP:
-        text_add(
-            out,
-            ": the response times omit %.3g%% of the transactions. See restart.max_attempts and system.connection_timeout.",
-            100 * finding->worst);
-        break;
-    case STARVATION_SHORT:
-        text_add(out, ": the throughput or the times may be wrong by %.2g%% or more. ",
-                 100 * fmin(finding->worst, 0.99));
-        advice_add_longer_runs(experiment, finding->worst_point, out);
-        break;
+    case STARVATION_GAVE_UP: text_add(out, "See restart.max_attempts and system.connection_timeout."); break;
+    case STARVATION_SHORT: advice_add_longer_runs(experiment, finding->worst_point, out); break;
     case STARVATION_NONE:
     case STARVATION_KINDS: break;
     }
-    text_add(out, "\n");
+}
+
+void advice_add_mark(const struct advice_finding *finding, const struct experiment *experiment, struct notes *notes) {
+    static const char *const names[STARVATION_KINDS] = {[STARVATION_POOL] = "pool_deadlock",
+                                                        [STARVATION_OVERLOAD] = "overload",
+                                                        [STARVATION_NO_COMMITS] = "no_commits",
+                                                        [STARVATION_BURST] = "unfinished_burst",
+                                                        [STARVATION_ONE_TERMINAL] = "one_client",
+                                                        [STARVATION_TYPE] = "starved_type",
+                                                        [STARVATION_STUCK] = "stuck",
+                                                        [STARVATION_SOME] = "starvation",
+                                                        [STARVATION_GAVE_UP] = "gave_up",
+                                                        [STARVATION_SHORT] = "short_runs"};
+    const struct starvation *starvation = &finding->starvation;
+    CHECK(starvation->kind > STARVATION_NONE && starvation->kind < STARVATION_KINDS);
+
+    struct point point;
+    experiment_point(experiment, finding->worst_point, &point);
+    SCOPED_TEXT(remedy);
+    add_remedy(finding, experiment, &point.spec, &remedy);
+
+    struct note *note = notes_add(notes, names[starvation->kind], NOTE_MARKED, &finding->points);
+    advice_add_start(finding, experiment, starvation_fact(starvation->kind), &note->sentence);
+    starvation_add_details(starvation, &note->sentence);
+    add_evidence(finding, &point.spec, &note->sentence);
+    text_add(&note->sentence, ". %s", text_string(&remedy));
+    text_add(&note->footnote, "For *: %s", text_string(&remedy));
     point_free(&point);
 }

@@ -229,6 +229,33 @@ bool manifest_sql_has_changed(const struct manifest_figures *manifest, const str
     return strcmp(manifest->sql_digest, sql_digest(experiment, digits)) != 0;
 }
 
+/* A JSON string cannot hold every encoding, so a file that is not UTF-8 is stored as an array of its bytes. */
+static json_t *content_json(const struct text *content) {
+    const char *bytes = text_string(content);
+    json_t *string = strlen(bytes) == content->length ? json_string(bytes) : NULL;
+    if (string != NULL) {
+        return string;
+    }
+
+    json_t *array = json_array();
+    for (size_t i = 0; i < content->length; i++) {
+        json_array_append_new(array, json_integer((unsigned char)bytes[i]));
+    }
+    return array;
+}
+
+static json_t *sql_files_of(const struct experiment *experiment) {
+    json_t *files = json_array();
+    for (size_t i = 0; i < experiment->copies.count; i++) {
+        const struct experiment_copy *copy = &experiment->copies.items[i];
+        json_t *file = json_object();
+        put_words(file, "name", copy->name);
+        put(file, "content", content_json(&copy->content));
+        json_array_append_new(files, file);
+    }
+    return files;
+}
+
 void manifest_add(const struct manifest *manifest, struct text *out) {
     const struct experiment_facts *facts = experiment_facts(manifest->experiment);
     json_t *root = json_object();
@@ -260,6 +287,10 @@ void manifest_add(const struct manifest *manifest, struct text *out) {
     if (sweep_sql_needs_files(manifest->experiment)) {
         char digits[32];
         put_words(root, "sql_digest", sql_digest(manifest->experiment, digits));
+        put(root, "sql_files", sql_files_of(manifest->experiment));
+    }
+    if (manifest->notes != NULL) {
+        put(root, "notes", notes_json(manifest->notes));
     }
 
     char started[64];
@@ -415,6 +446,26 @@ static char *restore_command(const char *command, const char *folder) {
     return out.bytes;
 }
 
+static void sql_files_read(const json_t *files, struct experiment_copies *copies) {
+    for (size_t i = 0; i < json_array_size(files); i++) {
+        const json_t *file = json_array_get(files, i);
+        struct experiment_copy copy = {.name = words_of(file, "name")};
+        if (copy.name == NULL) {
+            continue;
+        }
+
+        const json_t *content = json_object_get(file, "content");
+        if (json_is_string(content)) {
+            text_add(&copy.content, "%s", json_string_value(content));
+        }
+        for (size_t k = 0; k < json_array_size(content); k++) {
+            char byte = (char)json_integer_value(json_array_get(content, k));
+            text_add_bytes(&copy.content, &byte, 1);
+        }
+        vector_push(copies, copy);
+    }
+}
+
 bool manifest_read_figures(const char *folder, struct manifest_figures *out, struct text *error) {
     *out = (struct manifest_figures){0};
     json_t *root = manifest_load(folder, error);
@@ -456,6 +507,8 @@ bool manifest_read_figures(const char *folder, struct manifest_figures *out, str
     out->has_types = manifest_lists(root, "types.csv");
     out->has_watches = manifest_lists(root, "watches.csv");
     out->verdict = json_incref(json_object_get(root, "verdict"));
+    out->notes = json_incref(json_object_get(root, "notes"));
+    sql_files_read(json_object_get(root, "sql_files"), &out->sql_files);
     out->config = words_of(root, "config");
     out->sql_digest = words_of(root, "sql_digest");
     out->title = words_of(root, "title");
@@ -509,6 +562,8 @@ void manifest_figures_free(struct manifest_figures *figures) {
     vector_free(&figures->axes);
 
     json_decref(figures->verdict);
+    json_decref(figures->notes);
+    experiment_copies_free(&figures->sql_files);
     mem_free(figures->restore);
     mem_free(figures->command);
     mem_free(figures->config);

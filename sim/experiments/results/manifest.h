@@ -11,6 +11,7 @@
 #include "sim/core/base/text/text.h"
 #include "sim/experiments/csv/outcome.h"
 #include "sim/experiments/results/measured.h"
+#include "sim/experiments/results/notes.h"
 #include "sim/experiments/sweep/experiment.h"
 
 struct results;
@@ -37,6 +38,7 @@ struct manifest {
     bool tables[OUTCOME_TABLES];              /* which of the per-run CSV files exist */
     bool compared;                            /* compare.csv exists */
     const struct results *results;            /* supplies the digests of the tables; NULL: they are not written yet */
+    const struct notes *notes;                /* NULL in a draft */
     json_t *verdict;                          /* or NULL */
     int workers;
     time_t started;
@@ -70,6 +72,8 @@ struct manifest_figures {
     bool has_types;                       /* the run wrote types.csv. Otherwise a file of that name is the user's */
     bool has_watches;                     /* the same for watches.csv */
     json_t *verdict;                      /* the answer to --against, --slo and --require, or NULL */
+    json_t *notes;                        /* for notes_read; NULL in the folders of older versions */
+    struct experiment_copies sql_files;
     struct measured measured;
 };
 

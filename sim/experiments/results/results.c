@@ -322,6 +322,7 @@ bool results_commit(struct results *results, const struct text *manifest, struct
 }
 
 void results_close(struct results *results) {
+    advice_free(&results->advice);
     for (size_t job = results->first_unwritten; job < results->jobs; job++) {
         if (results->slots[job].state == SLOT_HELD) {
             mem_free(results->slots[job].at.rows);

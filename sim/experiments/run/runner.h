@@ -98,4 +98,7 @@ void runner_recover(const char *folder);
 /* The folder that runner_run writes to. */
 void runner_folder(const struct experiment *experiment, const struct runner_request *request, struct text *out);
 
+/* Whether the usual table goes to a terminal. Notes that only repeat this table are then omitted. */
+bool runner_wants_brief(const struct runner_request *request);
+
 #endif

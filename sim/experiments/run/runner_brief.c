@@ -14,9 +14,13 @@
 
 enum { INDENT = 2 };
 
+bool runner_wants_brief(const struct runner_request *request) {
+    return !request->quiet && request->table.format == EXPORT_NONE && isatty(STDOUT_FILENO);
+}
+
 bool runner_is_brief(const struct runner *runner) {
     bool shows_all_points = runner->facts->points <= RESULTS_REPORT_POINTS;
-    return runner->request->table.format == EXPORT_NONE && shows_all_points && isatty(STDOUT_FILENO);
+    return shows_all_points && runner_wants_brief(runner->request);
 }
 
 static void add_wrapped(const struct text *words, size_t indent, struct text *out) {
@@ -65,6 +69,7 @@ static void add_heading_and_tables(const struct runner *runner, const struct rep
     SCOPED_TEXT(constants);
     SCOPED_TEXT(table);
     summary_add_brief(&folder->table.cells, &constants, &table);
+    runner_add_remedies(runner, &table);
 
     SCOPED_TEXT(heading);
     if (runner_is_measuring(runner)) {

@@ -6,7 +6,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "sim/core/base/text/terminal.h"
 #include "sim/experiments/run/runner_private.h"
 
 struct runner_answer_head {
@@ -95,10 +94,12 @@ static void count_warning(struct runner *runner, size_t point, const char *sente
         struct runner_warning *known = &runner->measured.warnings.items[i];
         if (known->sentence.length == length && memcmp(known->sentence.bytes, sentence, length) == 0) {
             known->runs++;
+            note_points_add(&known->points, point);
             return;
         }
     }
     struct runner_warning warning = {.runs = 1, .first_point = point, .is_note = is_note};
+    note_points_add(&warning.points, point);
     text_add_bytes(&warning.sentence, sentence, length);
     vector_push(&runner->measured.warnings, warning);
 }
@@ -160,51 +161,43 @@ size_t runner_take_remarks(struct runner *runner, size_t job, const char *answer
     return (size_t)(end - answer);
 }
 
-void runner_add_warnings(const struct runner *runner, bool is_labelled, struct text *out) {
+void runner_add_warnings(const struct runner *runner, struct notes *notes) {
     for (size_t i = 0; i < runner->measured.warnings.count; i++) {
         const struct runner_warning *warning = &runner->measured.warnings.items[i];
-        if (is_labelled) {
-            text_add(out, "ccsim: %s: ", warning->is_note ? "note" : "warning");
-        }
+        enum note_severity severity = warning->is_note ? NOTE_INFO : NOTE_WARNING;
+        struct text *out = &notes_add(notes, NOTE_KIND_MEASUREMENT, severity, &warning->points)->sentence;
         text_add(out, "%s", text_string(&warning->sentence));
         if (warning->runs < runner->computed) {
             text_add(out, " This concerns %zu of %zu runs, first at", warning->runs, runner->computed);
             experiment_tell(runner->experiment, warning->first_point, out);
             text_add(out, ".");
         }
-        text_add(out, "\n");
     }
 
     /* Each run that stopped early has a line too. */
-    for (const char *line = text_string(&runner->measured.stops); *line != '\0'; line = strchr(line, '\n') + 1) {
-        if (is_labelled) {
-            text_add(out, "ccsim: warning: ");
-        }
-        text_add(out, "%.*s\n", (int)strcspn(line, "\n"), line);
-    }
+    notes_add_lines(notes, NOTE_KIND_MEASUREMENT, NOTE_WARNING, text_string(&runner->measured.stops));
 }
 
 struct manifest_measured runner_measured_facts(const struct runner *runner, struct text *notes) {
     struct manifest_measured facts = runner->request->server->facts;
     text_add(notes, "%s", facts.notes);
-    const bool is_labelled = false;
-    runner_add_warnings(runner, is_labelled, notes);
+    struct notes warnings = {0};
+    runner_add_warnings(runner, &warnings);
+    for (size_t i = 0; i < warnings.count; i++) {
+        text_add(notes, "%s\n", text_string(&warnings.items[i].sentence));
+    }
+    notes_free(&warnings);
+
     facts.notes = text_string(notes);
     facts.settings = text_string(&runner->measured.settings);
     facts.driver_cpu_share = runner->measured.driver_cpu_share;
     return facts;
 }
 
-void runner_print_warnings(const struct runner *runner) {
-    SCOPED_TEXT(lines);
-    const bool is_labelled = true;
-    runner_add_warnings(runner, is_labelled, &lines);
-    terminal_print_wrapped(stderr, text_string(&lines), 2);
-}
-
 void runner_free_remarks(struct runner *runner) {
     for (size_t i = 0; i < runner->measured.warnings.count; i++) {
         text_free(&runner->measured.warnings.items[i].sentence);
+        vector_free(&runner->measured.warnings.items[i].points);
     }
     vector_free(&runner->measured.warnings);
     text_free(&runner->measured.settings);

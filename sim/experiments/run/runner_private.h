@@ -22,6 +22,8 @@ struct runner_point {
     bool is_noted;            /* a message has named the point, so further notes are left out */
     uint32_t wanted, settled; /* numbers of replications: requested, and finished or refused */
     bool is_mine;             /* this shard computes runs of the point */
+    struct text remark;       /* the note of the first replication that has one */
+    size_t remark_job;
     bool has_pilot;
     struct pilot pilot;
     char *revision; /* the revision of the point's runs (revision.h); NULL until it is needed */
@@ -38,6 +40,7 @@ struct runner_stored {
 struct runner_warning {
     struct text sentence;
     size_t runs, first_point;
+    struct note_points points;
     bool is_note;
 };
 
@@ -71,11 +74,12 @@ struct runner {
         size_t unfinished;         /* runs that stopped early, but have rows */
         struct text stops;         /* a line for each of these runs */
     } measured;
+    struct notes notes; /* filled by runner_commit */
     struct runner_verdict verdict;
     struct progress progress;
     size_t jobs, known, computed; /* numbers of jobs: possible, found in a journal, run by this process */
     size_t messages;
-    size_t notes;      /* counted apart from the messages, so that notes never hide an error */
+    size_t remarks;    /* counted apart from the messages, so that notes never hide an error */
     size_t refused;    /* runs that the simulator stopped, such as for an endless backlog */
     bool broken, lost; /* an algorithm broke its promise; a worker died, or a server failed */
     struct text error; /* a file error, which ends the experiment */
@@ -124,6 +128,19 @@ enum exit_code runner_print_brief(const struct runner *runner);
 /* Names the written files in one line. `pictures` has one path on each line. */
 void runner_print_written(const struct runner *runner, const char *pictures);
 
+/* --- runner_notes.c --- */
+
+/* Keeps the note of a run that has not failed. */
+void runner_keep_remark(struct runner *runner, size_t job, const struct outcome_section *sentence);
+/* Fills runner->notes. */
+void runner_collect_notes(struct runner *runner);
+/* On a terminal, adds the remedies for the table's marks. runner_print_advice then omits their warnings. */
+void runner_add_remedies(const struct runner *runner, struct text *out);
+/* Prints the notes that follow from the table's numbers. */
+void runner_print_advice(const struct runner *runner);
+/* Prints the notes of the runs on a server. */
+void runner_print_warnings(const struct runner *runner);
+
 /* --- runner_runs.c --- */
 
 /* Loads stored pilots and runs, and adds the missing jobs to `todo`. `shards` comes from runner_assign_shards and limits the
@@ -157,9 +174,8 @@ void runner_measure(struct runner *runner, size_t job, const struct point *point
                     struct text *answer);
 /* In the parent process: records the remarks at the start of a worker's answer, and returns their length in bytes. */
 size_t runner_take_remarks(struct runner *runner, size_t job, const char *answer, bool *is_lost);
-/* Adds a line for each warning, with or without "ccsim: warning: " before it. */
-void runner_add_warnings(const struct runner *runner, bool is_labelled, struct text *out);
-void runner_print_warnings(const struct runner *runner);
+/* Adds a note for each warning of the runs so far. */
+void runner_add_warnings(const struct runner *runner, struct notes *notes);
 void runner_free_remarks(struct runner *runner);
 /* Returns the server's facts with the remarks of the runs so far. They point into `notes`. */
 struct manifest_measured runner_measured_facts(const struct runner *runner, struct text *notes);

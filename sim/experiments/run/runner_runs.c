@@ -122,8 +122,8 @@ static bool message_begin(struct runner *runner, size_t job) {
 }
 
 static void print_note(struct runner *runner, size_t job, const struct outcome_section *note) {
-    runner->notes++;
-    if (runner->notes <= MESSAGES_MAX) {
+    runner->remarks++;
+    if (runner->remarks <= MESSAGES_MAX) {
         print_run(runner, job);
         fprintf(stderr, "%.*s\n", (int)note->length, note->bytes);
     }
@@ -142,6 +142,9 @@ static void report_outcome(struct runner *runner, size_t job, const struct outco
     struct runner_point *point = &runner->points[runner_point_of(runner, job)];
     bool has_note = outcome->sentence.length > 0 && !point->is_noted;
     bool has_failed = outcome->broken || outcome->refused;
+    if (!has_failed) {
+        runner_keep_remark(runner, job, &outcome->sentence);
+    }
 
     if (has_note && !has_failed) {
         point->is_noted = true;
@@ -343,8 +346,8 @@ enum workers_end runner_work(struct runner *runner, void (*run)(void *context, s
 
     int failure = errno; /* the caller reports why no worker could be started */
     progress_clear(&runner->progress);
-    if (runner->notes > MESSAGES_MAX) {
-        fprintf(stderr, "ccsim: ... and %zu notes more\n", runner->notes - MESSAGES_MAX);
+    if (runner->remarks > MESSAGES_MAX) {
+        fprintf(stderr, "ccsim: ... and %zu notes more\n", runner->remarks - MESSAGES_MAX);
     }
     errno = failure;
     return end;

@@ -256,7 +256,7 @@ enum exit_code runner_print_table(struct runner *runner) {
     /* Flush the table first, so that the warnings follow it if both streams go to one log. */
     bool is_flushed = fflush(stdout) == 0;
     int error = is_flushed ? 0 : errno;
-    advice_print(&runner->results.advice, runner->experiment, stderr);
+    runner_print_advice(runner);
     /* A reader such as `head` may close the pipe early, which is no failure. */
     if (error != 0 && error != EPIPE) {
         fprintf(stderr, "ccsim: standard output: %s; the files are in %s\n", strerror(error), runner->folder);

@@ -95,7 +95,10 @@ struct experiment {
     bool (*explain_algorithm)(const char *word, struct text *out); /* from the request */
     struct mistakes mistakes;
     struct mistakes notes; /* notes on valid input that the user may have meant differently */
-    bool malformed;        /* a syntax error may have dropped lines, so missing keys are not reported */
+    struct text caveats;   /* a line for each of the notes that say where the model differs from a real server */
+    struct experiment_copies copies; /* of the SQL files */
+    bool is_brief;                   /* as in the request */
+    bool malformed;                  /* a syntax error may have dropped lines, so missing keys are not reported */
     struct {
         struct setting *items;
         size_t count, capacity;

@@ -159,7 +159,7 @@ static void set_short_value(struct experiment *experiment, const struct catalog_
     }
 
     set_keys(experiment, keys, expanded, place);
-    if (message.length > 0) {
+    if (message.length > 0 && !experiment->is_brief) { /* the table lists the values of a range */
         mistakes_add(&experiment->notes, place, "note: %s", message.bytes);
     }
     mem_free(expanded);

@@ -102,10 +102,22 @@ static struct workload_source *source_for_files(struct experiment *experiment) {
     return experiment->sql;
 }
 
+/* Returns the experiment's copy of a file. A new copy has no bytes yet. */
+static struct text *copy_of(struct experiment *experiment, const char *name) {
+    struct experiment_copies *copies = &experiment->copies;
+    for (size_t i = 0; i < copies->count; i++) {
+        if (strcmp(copies->items[i].name, name) == 0) {
+            return &copies->items[i].content;
+        }
+    }
+    vector_push(copies, ((struct experiment_copy){.name = mem_string(name)}));
+    return &copies->items[copies->count - 1].content;
+}
+
 static void add_file(struct experiment *experiment, struct workload_source *source, const char *word,
                      struct place place, struct text *value) {
     SCOPED_TEXT(error);
-    if (!files()->add(source, word, &error)) {
+    if (!files()->add_copy(source, word, copy_of(experiment, word), &error)) {
         mistakes_add(&experiment->mistakes, place, "%s", text_string(&error));
     }
     if (value->length > 0) {
@@ -174,6 +186,11 @@ void sweep_sql_read(struct experiment *experiment, const struct experiment_reque
         start_empty_source(experiment);
     }
     experiment->sql->is_verbatim = request->is_on_server; /* the model need not accept SQL for a real server */
+
+    for (size_t i = 0; request->copies != NULL && i < request->copies->count; i++) {
+        const struct experiment_copy *given = &request->copies->items[i];
+        text_add_bytes(copy_of(experiment, given->name), text_string(&given->content), given->content.length);
+    }
 
     SCOPED_TEXT(paths);
     for (size_t i = 0; i < request->file_count; i++) {
@@ -357,6 +374,7 @@ struct run_result sweep_sql_try(const struct run_spec *spec, size_t rounds, sour
 }
 
 void sweep_sql_free(struct experiment *experiment) {
+    experiment_copies_free(&experiment->copies);
     free_source(experiment->sql);
     for (size_t i = 0; i < experiment->variants.count; i++) {
         free_source(experiment->variants.items[i].sql);

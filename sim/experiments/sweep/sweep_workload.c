@@ -125,6 +125,12 @@ static bool honours_timeouts(const struct point *point, struct text *error) {
     return type == NULL;
 }
 
+/* A caveat is printed before the runs, and is also stored with their results. */
+static void note_caveat(struct experiment *experiment, const char *sentence) {
+    mistakes_add(&experiment->notes, sweep_default_place(), "note: %s", sentence);
+    text_add(&experiment->caveats, "%s\n", sentence);
+}
+
 /* Simulates a trial of the SQL. Returns false with a message if the trial finds a mistake. */
 static bool passes_trial(struct experiment *experiment, const struct point *point, struct text *error) {
     struct run_result trial = sweep_sql_try(&point->spec, /* rounds */ 1, /* miss */ NULL, /* context */ NULL);
@@ -136,7 +142,7 @@ static bool passes_trial(struct experiment *experiment, const struct point *poin
     if (has_mistake) {
         text_add(error, "%s", text_string(&trial.message));
     } else if (trial.audit_message.length > 0) {
-        mistakes_add(&experiment->notes, sweep_default_place(), "note: %s", text_string(&trial.audit_message));
+        note_caveat(experiment, text_string(&trial.audit_message));
     }
 
     run_result_free(&trial);
@@ -225,7 +231,7 @@ static void note_unmeasured_products(struct experiment *experiment) {
     for (size_t i = 0; i < experiment->candidates.count; i++) {
         SCOPED_TEXT(note);
         if (product_add_caveat(product_name(experiment->candidates.items[i].spec.algorithm, NULL), &note)) {
-            mistakes_add(&experiment->notes, sweep_default_place(), "note: %s", note.bytes);
+            note_caveat(experiment, note.bytes);
         }
     }
 }

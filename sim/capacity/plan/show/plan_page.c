@@ -6,6 +6,7 @@
 #include "sim/capacity/plan/answer/plan_lookup.h"
 #include "sim/capacity/plan/answer/plan_objective.h"
 #include "sim/capacity/plan/answer/plan_result.h"
+#include "sim/capacity/plan/show/plan_basis.h"
 #include "sim/capacity/plan/show/plan_number.h"
 #include "sim/capacity/plan/show/plan_phrase.h"
 #include "sim/capacity/plan/show/plan_report.h"
@@ -264,6 +265,14 @@ void plan_add_page(const struct plan *plan, struct text *out) {
 
     text_add(out, "<h2>Details</h2>\n<p>The results come from ccsim %s.", release_version);
     markup_add_html("", text_string(&words.notes), "</p>\n", out);
+    struct notes notes = plan_notes(plan);
+    for (size_t i = 0; i < notes.count; i++) {
+        if (!note_is_advice(&notes.items[i])) { /* words.notes has the advice */
+            markup_add_html("<p>Note: ", text_string(&notes.items[i].sentence), "</p>\n", out);
+        }
+    }
+    notes_free(&notes);
+
     plan_add_details(plan, DETAILS_WIDTH, &details);
     markup_add_html("<pre>", text_string(&details), "</pre>\n", out);
     if (plan->request->server != NULL) {

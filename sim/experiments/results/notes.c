@@ -1,0 +1,116 @@
+#include "sim/experiments/results/notes.h"
+
+#include <string.h>
+
+#include "sim/system/jsonout.h"
+
+static const char *const severity_names[NOTE_SEVERITIES] = {
+    [NOTE_INFO] = "note", [NOTE_MARKED] = "marked", [NOTE_WARNING] = "warning"};
+
+void note_points_add(struct note_points *points, size_t point) {
+    /* Points usually arrive in their order, so the search starts at the end. */
+    size_t at = points->count;
+    while (at > 0 && points->items[at - 1] > point) {
+        at--;
+    }
+    if (at > 0 && points->items[at - 1] == point) {
+        return;
+    }
+
+    vector_push(points, point);
+    memmove(&points->items[at + 1], &points->items[at], (points->count - 1 - at) * sizeof point);
+    points->items[at] = point;
+}
+
+bool note_is(const struct note *note, const char *kind) { return strcmp(note->kind, kind) == 0; }
+
+bool note_is_advice(const struct note *note) {
+    return !note_is(note, NOTE_KIND_MODEL) && !note_is(note, NOTE_KIND_RUN) && !note_is(note, NOTE_KIND_MEASUREMENT) &&
+           !note_is(note, NOTE_KIND_CALIBRATION);
+}
+
+const char *note_label(const struct note *note) { return note->severity == NOTE_INFO ? "note" : "warning"; }
+
+struct note *notes_add(struct notes *notes, const char *kind, enum note_severity severity,
+                       const struct note_points *points) {
+    struct note note = {.kind = mem_string(kind), .severity = severity};
+    for (size_t i = 0; points != NULL && i < points->count; i++) {
+        vector_push(&note.points, points->items[i]);
+    }
+    vector_push(notes, note);
+    return &notes->items[notes->count - 1];
+}
+
+static bool has_sentence(const struct notes *notes, const char *sentence) {
+    for (size_t i = 0; i < notes->count; i++) {
+        if (strcmp(text_string(&notes->items[i].sentence), sentence) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+void notes_add_lines(struct notes *notes, const char *kind, enum note_severity severity, const char *lines) {
+    char *copy = mem_string(lines);
+    for (char *rest = copy; rest != NULL;) {
+        const char *line = strsep(&rest, "\n");
+        if (line[0] != '\0' && !has_sentence(notes, line)) {
+            struct note *note = notes_add(notes, kind, severity, /*points=*/NULL);
+            text_add(&note->sentence, "%s", line);
+        }
+    }
+    mem_free(copy);
+}
+
+void notes_free(struct notes *notes) {
+    for (size_t i = 0; i < notes->count; i++) {
+        struct note *note = &notes->items[i];
+        mem_free(note->kind);
+        vector_free(&note->points);
+        text_free(&note->sentence);
+        text_free(&note->footnote);
+    }
+    vector_free(notes);
+}
+
+json_t *notes_json(const struct notes *notes) {
+    json_t *array = json_array();
+    for (size_t i = 0; i < notes->count; i++) {
+        const struct note *note = &notes->items[i];
+        json_t *points = json_array();
+        for (size_t k = 0; k < note->points.count; k++) {
+            json_array_append_new(points, json_integer((json_int_t)note->points.items[k]));
+        }
+        json_array_append_new(array,
+                              json_pack("{ss ss so so}", "kind", note->kind, "severity", severity_names[note->severity],
+                                        "points", points, "sentence", jsonout_string(text_string(&note->sentence))));
+    }
+    return array;
+}
+
+/* An unknown severity counts as a warning. */
+static enum note_severity severity_named(const char *name) {
+    for (enum note_severity severity = 0; severity < NOTE_SEVERITIES; severity++) {
+        if (strcmp(name, severity_names[severity]) == 0) {
+            return severity;
+        }
+    }
+    return NOTE_WARNING;
+}
+
+void notes_read(struct notes *notes, const json_t *array) {
+    for (size_t i = 0; i < json_array_size(array); i++) {
+        const char *kind, *severity, *sentence;
+        json_t *points;
+        if (json_unpack(json_array_get(array, i), "{ss ss so ss}", "kind", &kind, "severity", &severity, "points",
+                        &points, "sentence", &sentence) != 0) {
+            continue;
+        }
+
+        struct note *note = notes_add(notes, kind, severity_named(severity), /*points=*/NULL);
+        text_add(&note->sentence, "%s", sentence);
+        for (size_t k = 0; k < json_array_size(points); k++) {
+            note_points_add(&note->points, (size_t)json_integer_value(json_array_get(points, k)));
+        }
+    }
+}

@@ -1,0 +1,63 @@
+/* notes.h - the list of notes about results. The manifest stores it, and each output reads it.
+ *
+ * A simulation's notes depend only on its config and its runs, and not on the order in which the runs ended. */
+#ifndef CCSIM_EXPERIMENTS_RESULTS_NOTES_H
+#define CCSIM_EXPERIMENTS_RESULTS_NOTES_H
+
+#include <jansson.h>
+
+#include "sim/core/base/memory.h"
+#include "sim/core/base/text/text.h"
+
+enum note_severity {
+    NOTE_INFO,    /* explains the numbers, or names a limit of the model */
+    NOTE_MARKED,  /* a warning that the table shows too, by a footnote or in the column +- */
+    NOTE_WARNING, /* the numbers may mislead, and the table does not show it */
+    NOTE_SEVERITIES
+};
+
+/* advice.c names the other kinds. */
+#define NOTE_KIND_MODEL       "model"       /* the model differs from the SQL or from the product */
+#define NOTE_KIND_RUN         "run"         /* a simulated run has reported something */
+#define NOTE_KIND_MEASUREMENT "measurement" /* a run on a server has reported something */
+#define NOTE_KIND_CALIBRATION "calibration" /* it failed its test. This note stands above each table */
+#define NOTE_KIND_LONG_TAIL   "long_tail"
+
+struct note_points {
+    size_t *items;
+    size_t count, capacity;
+};
+
+struct note {
+    char *kind;
+    enum note_severity severity;
+    struct note_points points; /* their numbers, in ascending order; empty if the note concerns the whole experiment */
+    struct text sentence;      /* one line */
+    struct text footnote;      /* the remedy that goes below the table, or empty. It is not stored */
+};
+
+struct notes {
+    struct note *items;
+    size_t count, capacity;
+};
+
+/* Adds a point, unless the list has it. */
+void note_points_add(struct note_points *points, size_t point);
+bool note_is(const struct note *note, const char *kind);
+/* Whether the note follows from the numbers of the table (advice.h). */
+bool note_is_advice(const struct note *note);
+/* Returns "note" or "warning". */
+const char *note_label(const struct note *note);
+
+/* Appends a note without a sentence. `points` may be NULL. The result is valid until the next note is added. */
+struct note *notes_add(struct notes *notes, const char *kind, enum note_severity severity,
+                       const struct note_points *points);
+/* Appends a note about the whole experiment for each line that is not yet in the list. */
+void notes_add_lines(struct notes *notes, const char *kind, enum note_severity severity, const char *lines);
+void notes_free(struct notes *notes);
+
+json_t *notes_json(const struct notes *notes);
+/* Appends the notes of an array from notes_json. It skips damaged entries. */
+void notes_read(struct notes *notes, const json_t *array);
+
+#endif
