@@ -41,10 +41,12 @@ write_skew() { simulate --workload doctors -a postgres-rr,postgres-ser -c 16 --s
     grep -q 'Where a time is missing, nothing committed. Crossed-out' s.svg
 }
 
-@test "plot says where to start it if it cannot find the SQL file" {
+@test "plot says where to start it if an older folder has no copy of the SQL file" {
     mkdir project
     printf '%s\n' '-- transaction one' 'SELECT 1;' >project/one.sql
     env -C project "$ccsim" run one.sql -c 1,2 -T 100ms --no-plot -o out
+    jq 'del(.sql_files)' project/out/manifest.json >older.json
+    mv older.json project/out/manifest.json
     run "$ccsim" plot project/out --y abort_rate
     [[ $status -eq 2 && $output == *'cannot read one.sql'*'Start it where you started the run' ]]
     env -C project "$ccsim" plot out --y abort_rate

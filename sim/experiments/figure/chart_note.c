@@ -21,7 +21,7 @@ static const double CROSSING_COST = 15;  /* the line crosses a curve */
 static const double COVERING_COST = 100; /* the text covers a curve */
 static const double GROWTH_COST = 2.5;   /* the y axis grows by one step */
 
-struct note {
+struct chart_note {
     double x, y;                   /* the ring's centre */
     double font, wrap;             /* `wrap` is the width at which lines break */
     struct chart_box box;          /* the box around the note's text */
@@ -90,7 +90,7 @@ static struct chart_box padded(struct chart_box box, double pad) {
 }
 
 /* Tests small squares along the line. The first ones are skipped, because the line starts on a curve. */
-static bool line_is_free(const struct chart *chart, const struct note *note) {
+static bool line_is_free(const struct chart *chart, const struct chart_note *note) {
     double step = 0.4 * note->font;
     for (int i = 3; i * step < note->distance; i++) {
         double fraction = i * step / note->distance;
@@ -107,7 +107,7 @@ static bool line_is_free(const struct chart *chart, const struct note *note) {
 /* Chooses where the line from the data point (note->x, note->y) meets the note's box, and adds the line's penalty
  * to note->cost. `is_beside`: the point is left or right of the box. The best line is short, level or upright, and
  * meets the middle of the left or right side. */
-static void line_choose(struct note *note, bool is_beside) {
+static void line_choose(struct chart_note *note, bool is_beside) {
     struct chart_box box = note->box;
     double font = note->font;
     double middle = (box.bottom + box.top) / 2;
@@ -130,7 +130,7 @@ static void line_choose(struct note *note, bool is_beside) {
 }
 
 /* Makes the note `best` if its box is a better place. */
-static void place_try(const struct chart *chart, struct note note, struct note *best) {
+static void place_try(const struct chart *chart, struct chart_note note, struct chart_note *best) {
     bool is_beside = note.x < note.box.left || note.x > note.box.right;
     line_choose(&note, is_beside);
 
@@ -151,7 +151,7 @@ static void place_try(const struct chart *chart, struct note note, struct note *
 }
 
 /* Sets `wrap` for about `lines` lines of equal length, and gives the box its size. */
-static void shape(const char *words, int lines, struct note *note) {
+static void shape(const char *words, int lines, struct chart_note *note) {
     SCOPED_TEXT(wrapped);
     note->wrap = fmax(canvas_text_width(words, note->font) / lines, WIDTH_MIN * note->font);
     while (canvas_wrap(words, note->font, note->wrap, &wrapped) > lines) {
@@ -163,7 +163,7 @@ static void shape(const char *words, int lines, struct note *note) {
 }
 
 /* Tries the note's box at each place of a grid over the graph. */
-static void grid_try(const struct chart *chart, struct note note, struct note *best) {
+static void grid_try(const struct chart *chart, struct chart_note note, struct chart_note *best) {
     enum { STEPS = 60 };
     const struct chart_box *graph = &chart->graph;
     double width = note.box.right; /* shape() has put the box at the origin */
@@ -188,18 +188,18 @@ static void grid_try(const struct chart *chart, struct note note, struct note *b
 }
 
 /* Finds the best place for the note's text. The cost of the place is infinite if the text fits nowhere in the graph. */
-static struct note place_best(const struct chart *chart, const struct chart_point *point) {
+static struct chart_note place_best(const struct chart *chart, const struct chart_point *point) {
     enum { LINES_MAX = 5 };
     static const struct { double scale, cost; } fonts[] = {{.scale = 1, .cost = 0}, {.scale = 0.85, .cost = 3}};
     const double preferred_lines = 2;
 
-    struct note best = {.cost = HUGE_VAL};
+    struct chart_note best = {.cost = HUGE_VAL};
     for (int lines = 1; lines <= LINES_MAX; lines++) {
         for (size_t i = 0; i < sizeof fonts / sizeof fonts[0]; i++) {
-            struct note note = {.x = chart_x(chart, point->x),
-                                .y = chart_y(chart, point->y),
-                                .font = fonts[i].scale * NOTE_FONT * chart->data->canvas.font,
-                                .cost = 2 * fabs(lines - preferred_lines) + fonts[i].cost};
+            struct chart_note note = {.x = chart_x(chart, point->x),
+                                      .y = chart_y(chart, point->y),
+                                      .font = fonts[i].scale * NOTE_FONT * chart->data->canvas.font,
+                                      .cost = 2 * fabs(lines - preferred_lines) + fonts[i].cost};
             shape(chart->figure->note, lines, &note);
             grid_try(chart, note, &best);
         }
@@ -245,7 +245,7 @@ void chart_make_room_for_note(struct chart *chart) {
     chart->y = best;
 }
 
-static void add_ring_and_line(const struct chart *chart, const struct note *note, struct text *out) {
+static void add_ring_and_line(const struct chart *chart, const struct chart_note *note, struct text *out) {
     double radius = RING * note->font;
     text_add(out, "set object circle at ");
     chart_add_position(chart, note->x, note->y, out);
@@ -264,7 +264,7 @@ static void add_ring_and_line(const struct chart *chart, const struct note *note
     text_add(out, " front nohead linewidth 2 linecolor rgb '" DRAWING_INK "'\n");
 }
 
-static void add_note_text(const struct chart *chart, const struct note *note, struct text *out) {
+static void add_note_text(const struct chart *chart, const struct chart_note *note, struct text *out) {
     /* The text is aligned towards the data point (note->x). It then still touches the line to that point if the
      * viewer's font is narrower than estimated. */
     const char *alignment = "center";
@@ -292,7 +292,7 @@ void chart_add_note(const struct chart *chart, struct text *out) {
     if (point == NULL) {
         return;
     }
-    struct note note = place_best(chart, point);
+    struct chart_note note = place_best(chart, point);
     if (isinf(note.cost)) {
         return;
     }

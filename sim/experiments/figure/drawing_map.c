@@ -84,7 +84,7 @@ static bool is_better(const struct map *map, size_t row, size_t than) {
 static void find_best_two(const struct map *map, size_t x, size_t y, size_t *best, size_t *second) {
     *best = *second = 0;
     for (size_t row = *first_at(map, x, y); row > 0; row = map->next_rows[row]) {
-        bool is_barred = map->figure->is_standard && !headline_may_lead(map->data, row);
+        bool is_barred = map->figure->is_standard && !headline_is_fair(map->data, row);
         if (is_barred || !isfinite(cells_number(map->data, row, map->value)) ||
             drawing_misleads(map->figure, map->data, row, map->figure->value)) {
             continue;
@@ -329,7 +329,7 @@ static struct drawing_room add_head(const struct map *map, struct text *out) {
     label_add_words(map->figure->value, cells_at(map->data, 1, DRAWING_WORKLOAD_COLUMN), &caption);
     text_add(&caption, " and its lead over the second best. \"=\" marks a tie within the 95%% confidence intervals.");
     if (map->figure->is_standard) {
-        text_add(&caption, " A broken invariant, a starved type or too short a run cannot win.");
+        text_add(&caption, " A point with a broken invariant or a starved type cannot win.");
     }
     return drawing_head(map->figure, map->data, text_string(&caption), out);
 }

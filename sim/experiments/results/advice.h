@@ -1,4 +1,4 @@
-/* advice.h - warnings about unreliable results. Each kind of warning becomes one note (notes.h), which names its
+/* advice.h - warnings about unreliable results. Each kind of warning becomes one note (note.h), which names its
  * worst point. */
 #ifndef CCSIM_EXPERIMENTS_RESULTS_ADVICE_H
 #define CCSIM_EXPERIMENTS_RESULTS_ADVICE_H
@@ -8,7 +8,7 @@
 
 #include "sim/experiments/csv/cells.h"
 #include "sim/experiments/csv/rows.h"
-#include "sim/experiments/results/notes.h"
+#include "sim/experiments/results/note.h"
 #include "sim/experiments/stats/starvation.h"
 #include "sim/experiments/sweep/experiment.h"
 

@@ -39,9 +39,9 @@ static bool has_mark(const struct cells *summary, size_t row, enum starvation_ki
     return strstr(cells_named(summary, row, SUMMARY_STARVATION), starvation_fact(kind)) != NULL;
 }
 
-bool headline_may_lead(const struct cells *summary, size_t row) {
+bool headline_is_fair(const struct cells *summary, size_t row) {
     bool is_broken = strcmp(cells_named(summary, row, "audit"), "broken") == 0;
-    return !is_broken && !has_mark(summary, row, STARVATION_TYPE) && !has_mark(summary, row, STARVATION_SHORT);
+    return !is_broken && !has_mark(summary, row, STARVATION_TYPE);
 }
 
 static int by_x(const void *left, const void *right) {
@@ -71,7 +71,8 @@ static struct curve_graph graph_of(const struct cells *summary, const char *x) {
                                 .x = graph.has_x ? cells_number(summary, row, graph.x_column) : 0,
                                 .tps = cells_read_value(&cells, "throughput_tps"),
                                 .half_width = cells_read_value(&cells, "throughput_tps_ci95"),
-                                .may_lead = headline_may_lead(summary, row)};
+                                .may_lead =
+                                    headline_is_fair(summary, row) && !has_mark(summary, row, STARVATION_SHORT)};
         if (!isnan(dot.x) && !isnan(dot.tps)) {
             vector_push(&graph.dots, dot);
         }

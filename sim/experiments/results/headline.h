@@ -14,8 +14,8 @@
 #include "sim/experiments/csv/cells.h"
 #include "sim/experiments/sweep/experiment.h"
 
-/* A point cannot lead if it owes its throughput to wrong results, to an easier mix, or to a run that is too short. */
-bool headline_may_lead(const struct cells *summary, size_t row);
+/* A point is not fair, and cannot lead, if it owes its throughput to wrong results or to an easier mix. */
+bool headline_is_fair(const struct cells *summary, size_t row);
 
 /* `summary` holds rows of summary.csv. If the column `x` is no varied number, all rows are compared with each other.
  * Returns a sentence without a full stop, or NULL if there is nothing to say. Free it with mem_free. */

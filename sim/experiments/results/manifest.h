@@ -11,7 +11,7 @@
 #include "sim/core/base/text/text.h"
 #include "sim/experiments/csv/outcome.h"
 #include "sim/experiments/results/measured.h"
-#include "sim/experiments/results/notes.h"
+#include "sim/experiments/results/note.h"
 #include "sim/experiments/sweep/experiment.h"
 
 struct results;

@@ -1,4 +1,4 @@
-/* runner_notes.c - collects the notes of an experiment (notes.h), and chooses those that the terminal shows. */
+/* runner_notes.c - collects the notes of an experiment (note.h), and chooses those that the terminal shows. */
 #include <string.h>
 
 #include "sim/core/base/text/terminal.h"

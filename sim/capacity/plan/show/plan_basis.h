@@ -3,7 +3,7 @@
 #define CCSIM_CAPACITY_PLAN_SHOW_PLAN_BASIS_H
 
 #include "sim/capacity/plan/answer/plan.h"
-#include "sim/experiments/results/notes.h"
+#include "sim/experiments/results/note.h"
 
 /* Whether the answer lies outside the range in which the costs were measured. */
 bool plan_is_unmeasured(const struct plan *plan, const struct answer *answer);

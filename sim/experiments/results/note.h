@@ -1,8 +1,8 @@
-/* notes.h - the list of notes about results. The manifest stores it, and each output reads it.
+/* note.h - the list of notes about results. The manifest stores it, and each output reads it.
  *
  * A simulation's notes depend only on its config and its runs, and not on the order in which the runs ended. */
-#ifndef CCSIM_EXPERIMENTS_RESULTS_NOTES_H
-#define CCSIM_EXPERIMENTS_RESULTS_NOTES_H
+#ifndef CCSIM_EXPERIMENTS_RESULTS_NOTE_H
+#define CCSIM_EXPERIMENTS_RESULTS_NOTE_H
 
 #include <jansson.h>
 

@@ -1,4 +1,4 @@
-#include "sim/experiments/results/notes.h"
+#include "sim/experiments/results/note.h"
 
 #include <string.h>
 
