@@ -189,7 +189,8 @@ x_of() {
 @test "an overload crosses out the response time, and not the throughput" {
     "$ccsim" run --workload hot_row -q -o out -a 2pl --rate 50,200 --runs 1 --warmup 1 -T 5
     grep -q "strstrt(' 1 ',.* pointtype 2 " out/response.gp
-    absent -E 'pointtype 2 |Cross' out/{overview,throughput,abort_rate,wait,time_by_cause}.gp
+    absent -E 'pointtype 2 |Cross' out/{overview,throughput,abort_rate,wait}.gp
+    grep -q 'pointtype 2 ' out/time_by_cause.gp
     grep -q '200: the system is overloaded' out/overview.svg
 }
 
