@@ -189,6 +189,7 @@ INI
 
 @test "a collapse names its cause" {
     "$ccsim" run --workload hot_row -a occ --rate 120 -T 10 --runs 1 --no-plot | grep 'occ: wasted work. Aborts end'
+    "$ccsim" run --workload bank -a oracle -c 32 --theta 0.8 --runs 2 --no-plot | grep 'oracle: deadlocks. Aborts end'
     run "$ccsim" plan --workload bank -a postgres --p99 100ms --cpus 4,8
     [[ $output == *"overload with deadlocks"*"Assumed for postgres"*"Sensitivity"*" p99 "* ]]
 }

@@ -80,6 +80,7 @@ enum limit_cause {
     CAUSE_WASTED_TIME,
     CAUSE_WASTED_CPU,
     CAUSE_COLLAPSE, /* many aborts, and too few commits to measure the times per commit */
+    CAUSE_DEADLOCK_COLLAPSE,
     CAUSE_CPUS_AND_WASTE,
     CAUSE_ONE_WRITER,
     CAUSE_SERIAL_LOG,

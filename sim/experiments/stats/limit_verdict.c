@@ -49,6 +49,7 @@ const struct limit_words limit_words[LIMIT_CAUSES] = {
     [CAUSE_WASTED_TIME] = {"wasted_work", "conflicts", "Aborted attempts and restart delays take ", OF_THE_TIME},
     [CAUSE_WASTED_CPU] = {"wasted_work", "wasted work", "Aborted attempts take ", " of the CPU time"},
     [CAUSE_COLLAPSE] = {"wasted_work", "wasted work", "Aborts end ", " of the attempts"},
+    [CAUSE_DEADLOCK_COLLAPSE] = {"deadlocks", "deadlocks", "Aborts end ", " of the attempts"},
     [CAUSE_CPUS_AND_WASTE] = {"wasted_work", "the CPUs and wasted work", "Aborted attempts take ", " of the CPU time"},
     [CAUSE_ONE_WRITER] = {"waits", "the lock on the database", "Refused attempts and their delays take ", OF_THE_TIME},
     [CAUSE_SERIAL_LOG] = {"log", "the log", "One transaction commits for each log flush, and the log is ", " busy"},
@@ -298,7 +299,9 @@ static bool judge_early(const struct limit_evidence *evidence, const struct run_
                         struct limit_verdict *verdict) {
     double commits = limit_metric(evidence, "commits");
     if (commits < COMMITS_MIN && limit_metric(evidence, "aborts") >= COLLAPSE_ABORTS_MIN) {
-        *verdict = verdict_of(CAUSE_COLLAPSE, limit_metric(evidence, "abort_rate"));
+        bool is_by_deadlocks = limit_metric(evidence, "aborts_deadlock") > MAJORITY * limit_metric(evidence, "aborts");
+        enum limit_cause cause = is_by_deadlocks ? CAUSE_DEADLOCK_COLLAPSE : CAUSE_COLLAPSE;
+        *verdict = verdict_of(cause, limit_metric(evidence, "abort_rate"));
         return true;
     }
 
