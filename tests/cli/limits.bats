@@ -107,10 +107,14 @@ fast_log=cost.log_force=0.5ms
     limited_by hot_row "$hot algorithm=2pl system.arrival_rate=300/s" workload.hot_rows=8 system.arrival_rate=600/s
 }
 
+@test "a full pool of one connection is the limit, with a warning that more may conflict" {
+    limited_by pool "$wide algorithm=2pl system.mpl=1" system.mpl=2 system.cpus=64
+    COLUMNS=200 "$ccsim" run --workload hot_row -a 2pl -c 32 --pool 1 -T 2 --no-plot | grep 'may conflict'
+}
+
 @test "no limit is named where the figures show none" {
     # More clients would not commit more, and one client cannot show that.
     point $hot algorithm=2pl system.terminals=1 | jq -e '.limits[0] | .limit == "unclear" and .share == null'
-    point $hot algorithm=2pl system.mpl=1 | jq -e '.limits[0].limit == "unclear"'
     # Calvin waits for the end of an epoch, and still commits twice as much with twice the clients.
     point $wide algorithm=calvin 'system.terminals=2 4' | jq -e '.limits[0].limit == "unclear"'
     point $hot algorithm=calvin 'system.terminals=8 16' | jq -e '.limits[0].limit == "waits"'

@@ -276,10 +276,10 @@ static struct limit_verdict judge_losses(const struct limit_evidence *evidence, 
         lost_ms += limit->ms;
     }
 
-    /* A run with one client or one connection cannot show whether more would conflict. Many rollbacks can mean that the
-     * work has run out. The verdict is unclear in these cases too. */
+    /* A serial run cannot show whether more clients would conflict. Many rollbacks can mean that the work has run
+     * out. The verdict is unclear in these cases too. */
     bool may_have_other_limit = lost_ms >= SMALL_BELOW * admitted_ms || utilization_max >= IDLE_BELOW;
-    bool is_serial = demand.clients == 1 || system->mpl == 1;
+    bool is_serial = demand.clients == 1 || (system->mpl == 1 && !is_pool_full);
     bool has_many_rollbacks = limit_metric(evidence, "rollbacks") > SMALL_BELOW * limit_metric(evidence, "commits");
     if (may_have_other_limit || is_serial || has_many_rollbacks) {
         return verdict_of(CAUSE_UNCLEAR, NO_SHARE);
@@ -350,6 +350,9 @@ const char *limit_remedy(enum limit_cause cause, const struct run_spec *spec) {
     bool is_serial_commit = cause == CAUSE_SERIAL_LOG || cause == CAUSE_VALIDATION;
     if (is_serial_commit && spec->algorithm == cc_find("occ")) {
         return "Try occ-parallel, which commits several transactions at a time";
+    }
+    if (cause == CAUSE_POOL && spec->system.mpl == 1) {
+        return "More connections may conflict: compare them with --pool 1,2,4";
     }
     return NULL;
 }
