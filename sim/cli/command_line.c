@@ -216,6 +216,27 @@ static void take_as_key(const struct command_line *line, struct cli_flag *flag) 
     }
 }
 
+static bool is_config(const char *word) { return access(word, F_OK) == 0 || shipped_has_experiment(word); }
+
+/* --n abbreviates --no-plot, so --n 10 cannot set a variable of the SQL. */
+static void refuse_value_of_switch(const struct command_line *line, const struct cli_flag *flag) {
+    bool is_short_switch = flag->option->arg == NULL && strcmp(flag->name, flag->option->name) != 0;
+    if (!is_short_switch || cli_flag_of_key(line->argp, CLI_KEY) == NULL) {
+        return;
+    }
+
+    const char *value = flag->value;
+    if (value == NULL && has_value(line) && isdigit((unsigned char)**line->next) && !is_config(*line->next)) {
+        value = *line->next;
+    }
+    if (value != NULL) {
+        cli_bad_usage(
+            line->command,
+            "--%s is short for --%s, which takes no value. For a variable of the SQL, write --set variables.%s=%s",
+            flag->name, flag->option->name, flag->name, value);
+    }
+}
+
 /* In ccsim run, --y abbreviates --yes. A metric behind it would be read as a config. */
 static void refuse_y_of_plot(const struct command_line *line, const char *word) {
     if (line->argp != &cli_run_parser || strcmp(word, "--y") != 0 || !has_value(line)) {
@@ -225,8 +246,7 @@ static void refuse_y_of_plot(const struct command_line *line, const char *word) 
     const char *next = *line->next;
     struct metric_name metric;
     SCOPED_TEXT(ignored);
-    bool is_config = access(next, F_OK) == 0 || shipped_has_experiment(next);
-    if (!is_config && metric_name_parse(next, &metric, &ignored)) {
+    if (!is_config(next) && metric_name_parse(next, &metric, &ignored)) {
         cli_bad_usage(line->command, "--y is a flag of ccsim plot. After the run, use: ccsim plot DIR --y %s", next);
     }
 }
@@ -239,6 +259,7 @@ static void read_long(struct command_line *line, const char *word) {
     if (flag.option == NULL) {
         take_as_key(line, &flag);
     }
+    refuse_value_of_switch(line, &flag);
 
     if (flag.value != NULL) {
         vector_push(&line->words, cli_keep("--%s=%s", flag.option->name, flag.value));
