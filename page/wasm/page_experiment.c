@@ -108,7 +108,7 @@ static json_t *describe_experiment(const struct experiment *experiment) {
         json_array_append_new(workloads, json_string(experiment_workload(experiment, i)));
     }
     for (size_t i = 0; i < facts->figure_count; i++) {
-        if (!facts->figures[i].has_no_section) { /* the page has its own list of further figures */
+        if (!facts->figures[i].follows_data) { /* the page has its own list of further figures */
             json_array_append_new(figures, describe_figure(&facts->figures[i]));
         }
     }

@@ -53,3 +53,26 @@ simulate() { "$ccsim" run --warmup 0 -T 1 --runs 2 -q -o out "$@"; }
     [[ $output != *'.gp" line'* ]]
     grep -q 'type report' out/types.svg
 }
+
+@test "--set changes the look of these figures, and the results keep the change" {
+    simulate --workload hot_row -a 2pl -c 4 --series 250ms --set figure.over_time.title=Spike
+    grep -q Spike out/over_time.svg
+    "$ccsim" plot out --set figure.over_time.x_label=Seconds --set figure.winner.title=None 2>messages
+    grep -q Spike out/over_time.svg
+    grep -q Seconds out/over_time.svg
+    grep 'has no figure .winner' messages
+    run -2 "$ccsim" plot out --set figure.over_time.y=p99
+    [[ $output == *"takes only title"* ]]
+    run -2 "$ccsim" plot out --kind shares --logy
+    [[ $output == *"--logy: stacked bars need a linear y axis" ]]
+}
+
+@test "the time by cause is drawn for a simulation, and refused for its measurement" {
+    printf '%s\n' 'CREATE TABLE t (id int PRIMARY KEY);' 'INSERT INTO t VALUES (1);' '-- transaction a' 'SELECT id FROM t;' >t.sql
+    "$ccsim" run t.sql --on sqlite -c 1,2 --warmup 0 -T 100ms --runs 1 --no-plot -q -o out
+    cd out
+    run -2 "$ccsim" plot measured --kind shares
+    [[ $output == *"only a simulation has the time by cause"* ]]
+    run -0 "$ccsim" plot . --kind shares
+    [[ $output == *"A server does not report it"* ]]
+}

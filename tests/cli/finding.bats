@@ -54,3 +54,13 @@ hot_row() { "$ccsim" run --workload hot_row -T 20 --runs 2 -j1 -o out "$@"; }
     jq -e '.finding | test("2pl") and test("occ") | not' run.json
     hot_row -a si,occ,to -c 512 --cpus 16 --no-plot --json | jq -e '.finding | startswith("si ")'
 }
+
+@test "the finding of a config's throughput figure is the run's finding while it is true" {
+    own='If locks cost time, optimistic wins when conflicts are rare'
+    "$ccsim" run contention --hot-rows 1,4096 -o out | grep -Fx "$own."
+    overview | grep -F "$own"
+    [ "$("$ccsim" report out --json | jq -r .finding)" = "$own" ]
+    "$ccsim" report out
+    grep -F "<p>$own</p>" out/report.html
+    "$ccsim" run contention --hot-rows 1,4096 --cpu-lock 0 -o free --no-plot | grep 'times as much as occ'
+}

@@ -75,3 +75,14 @@ lines_beside_table() {
     on_terminal plan shop.sql --p99 100ms --quiet
     grep '^Time lost per commit' shown
 }
+
+@test "a long measurement rewrites one line, unless --series asks for all" {
+    printf '%s\n' 'CREATE TABLE t (id int PRIMARY KEY);' '-- transaction a' 'SELECT id FROM t;' >t.sql
+    measure="timeout --foreground 3 '$ccsim' run t.sql --on sqlite --rate 50 --warmup 0 -T 30 --runs 1 --skip-simulation --no-plot"
+    script -qc "$measure -o all --series 1s" /dev/null </dev/null >table &
+    script -qc "$measure -o latest" /dev/null </dev/null >line
+    wait $!
+    grep -E '^ +1 s ' table
+    grep -E $'\\[K1 s: [0-9.]+ commits/s[^\r]*\r\e\\[K' line
+    absent -E '^ +1 s ' line
+}

@@ -199,6 +199,7 @@ int cli_plot(int argc, char **argv) {
     for (size_t i = first; i < folders.count; i++) {
         end = plot_draw(&(struct plot_request){.folder = folders.items[i],
                                                .style = arguments.style,
+                                               .follows_simulation = i > first,
                                                .omits_prediction = arguments.omits_prediction,
                                                .keys = arguments.keys.items,
                                                .key_count = arguments.keys.count,

@@ -48,9 +48,9 @@ struct figure {
     bool is_standard;        /* ccsim added the figure, so it must not stop a run */
     bool is_crowded;         /* the overview has too many curves, unless `only` or --only selects some */
     /* The remaining fields are set only if the figure comes from a loaded config. Each pointer may be NULL. */
-    bool has_no_section; /* it follows from what the run records (sweep_data_figure.c) */
-    char *only;          /* selects the rows to draw (selection.h) */
-    char *names;         /* display names, in the form `VALUE: name | VALUE: name` */
+    bool follows_data; /* it follows from what the run records (sweep_data_figure.c) */
+    char *only;        /* selects the rows to draw (selection.h) */
+    char *names;       /* display names, in the form `VALUE: name | VALUE: name` */
     /* Sentences with formulas (finding.h); the numbers are filled in before the figure is drawn. */
     char *finding, *note, *caption;
     char *note_at; /* selects the point of the note */

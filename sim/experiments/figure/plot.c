@@ -19,7 +19,7 @@
 static void complete_stored(struct figure *stored, const struct figure *loaded) {
     stored->x_label = loaded->x_label;
     stored->y_label = loaded->y_label;
-    stored->has_no_section = loaded->has_no_section;
+    stored->follows_data = loaded->follows_data;
     stored->only = loaded->only;
     stored->names = loaded->names;
     stored->finding = loaded->finding;
@@ -82,6 +82,25 @@ static void note_sets_of_other_figures(const struct plot_request *request, const
     }
 }
 
+/* This is no error, because a simulation and its measurement get the same sets, but have different figures. */
+static void note_sets_of_missing_figures(const struct plot *plot, const struct figures *figures) {
+    static const char prefix[] = "figure.";
+    for (size_t i = 0; i < plot->changes.sets.count; i++) {
+        const char *set = plot->changes.sets.items[i];
+        if (strncmp(set, prefix, strlen(prefix)) != 0) {
+            continue;
+        }
+
+        const char *rest = set + strlen(prefix);
+        SCOPED_TEXT(name);
+        text_add_bytes(&name, rest, strcspn(rest, "."));
+        if (figures_find(figures, text_string(&name)) == NULL) {
+            fprintf(stderr, "ccsim: note: %s has no figure `%s`, so its --set has no effect there\n",
+                    plot->request->folder, text_string(&name));
+        }
+    }
+}
+
 static enum exit_code figures_draw(struct plot *plot, const struct figures *figures) {
     const struct plot_request *request = plot->request;
     if (figures->count == 0) {
@@ -91,6 +110,7 @@ static enum exit_code figures_draw(struct plot *plot, const struct figures *figu
         return request->output != NULL ? EXIT_CODE_USAGE : EXIT_CODE_DONE;
     }
 
+    note_sets_of_missing_figures(plot, figures);
     enum exit_code last_failure = EXIT_CODE_DONE;
     for (size_t i = 0; i < figures->count; i++) {
         enum exit_code status = plot_draw_figure(plot, figures->items[i]);
@@ -196,6 +216,18 @@ static enum exit_code one_figure_draw(struct plot *plot, const struct figures *f
     SCOPED_TEXT(errors);
     if (!figure_change(plot, &figure, &errors) || !plot_choice_check(plot->request, &figure, &errors)) {
         return config_refuse(&errors);
+    }
+
+    if (figure_is_time_by_cause(&figure) && manifest_is_measured(&plot->manifest)) {
+        if (plot->request->follows_simulation) {
+            fputs("ccsim: note: the time by cause is simulated. A server does not report it\n", stderr);
+            return EXIT_CODE_DONE;
+        }
+        fprintf(stderr,
+                "ccsim: %s is measured, and only a simulation has the time by cause. "
+                "For the measured waits, use --y wait without --kind\n",
+                plot->request->folder);
+        return EXIT_CODE_USAGE;
     }
 
     SCOPED_TEXT(name);

@@ -30,8 +30,9 @@ struct plot_request {
     bool adds_log_x, adds_log_y; /* like the key `log`, but the other axis keeps its scale */
     const char *output; /* if not NULL, only the first figure is drawn, into this file. `style` has its format */
     bool with_trace;
-    bool omits_prediction; /* a measured figure shows only the measurements */
-    FILE *list;            /* receives the path of each picture; may be NULL */
+    bool follows_simulation; /* the command has already drawn the simulation of these measurements */
+    bool omits_prediction;   /* a measured figure shows only the measurements */
+    FILE *list;              /* receives the path of each picture; may be NULL */
 };
 
 /* Draws all figures, and the pictures of a trace if `with_trace` is set.

@@ -118,11 +118,15 @@ bool plot_choice_set_keys(struct plot *plot, const struct figure *base, struct t
 void plot_choice_set_scales(struct plot *plot, const struct figure *figure) {
     bool is_log_x = figure->log_x || plot->request->adds_log_x;
     bool is_log_y = figure->log_y || plot->request->adds_log_y;
+    const char *axes = is_log_x ? "x" : "y";
     if (is_log_x && is_log_y) {
-        set_key(plot, figure, "log", "xy");
-    } else {
-        set_key(plot, figure, "log", is_log_x ? "x" : "y");
+        axes = "xy";
     }
+
+    struct experiment_flag flag = {
+        .typed = plot->request->adds_log_y ? "--logy" : "--logx", .name = "log", .value = axes};
+    flag.setting = set_key(plot, figure, "log", axes);
+    vector_push(&plot->flags, flag);
 }
 
 bool plot_choice_check(const struct plot_request *request, const struct figure *figure, struct text *errors) {

@@ -383,7 +383,7 @@ static void add_only_curve(const struct curve_graph *graph, struct text *out) {
     add_range(graph, from, to, out);
 }
 
-char *headline_compute(const struct cells *summary, const char *x) {
+static char *compute_sentence(const struct cells *summary, const char *x) {
     if (summary->rows == 0 || summary->rows - 1 > RESULTS_REPORT_POINTS) {
         return NULL;
     }
@@ -424,6 +424,35 @@ static const char *x_of(const struct figure *figure, const struct cells *summary
     return best != NULL ? best : "algorithm";
 }
 
+/* Returns the finding of the first figure that draws all throughputs over `x`, or NULL. */
+static const char *finding_on_throughput(const struct experiment_facts *facts, const char *x) {
+    const struct figure *overview = main_figure(facts);
+    if (overview == NULL || overview->finding != NULL) {
+        return NULL;
+    }
+
+    for (size_t i = 0; i < facts->figure_count; i++) {
+        const struct figure *figure = &facts->figures[i];
+        bool is_about_all_points = figure->finding != NULL && figure->source == FIGURE_SUMMARY && figure->only == NULL;
+        if (is_about_all_points && strcmp(figure->x, x) == 0 && strcmp(figure->y, "throughput_tps") == 0) {
+            return figure->finding;
+        }
+    }
+    return NULL;
+}
+
+char *headline_choose(const struct experiment *experiment, const struct cells *summary, const char *x) {
+    const char *pattern = experiment != NULL ? finding_on_throughput(experiment_facts(experiment), x) : NULL;
+    if (pattern != NULL && summary->rows > 1) {
+        SCOPED_TEXT(reason);
+        char *sentence = finding_fill(pattern, summary, &reason);
+        if (sentence != NULL) {
+            return sentence;
+        }
+    }
+    return compute_sentence(summary, x);
+}
+
 void headline_add(const struct experiment *experiment, const struct cells *summary, struct text *out) {
     const struct experiment_facts *facts = experiment != NULL ? experiment_facts(experiment) : NULL;
     bool may_lack_points = facts != NULL && facts->points > RESULTS_REPORT_POINTS;
@@ -438,7 +467,7 @@ void headline_add(const struct experiment *experiment, const struct cells *summa
         sentence = finding_fill(figure->finding, summary, &reason);
     }
     if (sentence == NULL) {
-        sentence = headline_compute(summary, x_of(figure, summary));
+        sentence = headline_choose(experiment, summary, x_of(figure, summary));
     }
     if (sentence != NULL) {
         text_add(out, "%s", sentence);

@@ -1,14 +1,46 @@
-/* runner_intervals.c - prints and records the intervals of a measured run while it lasts. All of it runs in the worker. */
+/* runner_intervals.c - prints and records the intervals of a measured run while it lasts. The worker does both. */
 #include <inttypes.h>
 #include <stdio.h>
+#include <unistd.h>
 
 #include "sim/core/base/text/encoding.h"
 #include "sim/experiments/csv/rows.h"
 #include "sim/experiments/run/runner_private.h"
 #include "sim/experiments/stats/trend.h"
 #include "sim/experiments/sweep/sweep_sql.h"
+#include "sim/experiments/table/summary_table.h"
 
 enum { REPORT_GAP_MIN_NS = 1000000000 }; /* shorter intervals are handled together */
+
+bool runner_rewrites_interval(const struct runner *runner) {
+    return runner->facts->has_default_series && runner_wants_brief(runner->request) && isatty(STDERR_FILENO);
+}
+
+static double throughput_tps(const struct run_sample *from, const struct run_sample *to) {
+    return 1e9 * (double)(to->commits - from->commits) / (double)(to->time_ns - from->time_ns);
+}
+
+static double aborted_percent(const struct run_sample *from, const struct run_sample *to) {
+    double commits = (double)(to->commits - from->commits);
+    double aborts = (double)(to->aborts - from->aborts);
+    return aborts > 0 ? 100 * aborts / (commits + aborts) : 0;
+}
+
+static void rewrite_line(const struct runner_intervals *intervals, const struct run_sample *from,
+                         const struct run_sample *to) {
+    SCOPED_TEXT(line);
+    text_add(&line, "%g s: %.1f commits/s, %.1f%% aborted,", (double)to->time_ns / 1e9, throughput_tps(from, to),
+             aborted_percent(from, to));
+    if (to->commits > from->commits) {
+        text_add(&line, " p99 %.2f ms,", (double)to->recent_p99_ns / 1e6);
+    }
+    text_add(&line, " run %" PRIu64 " of", intervals->point->spec.replication);
+    experiment_tell(intervals->runner->experiment, intervals->point->number, &line);
+
+    /* A line that wraps could not be overwritten. */
+    size_t length = encoding_prefix_length(line.bytes, line.length, summary_width() - 1);
+    fprintf(stderr, "\r\033[K%.*s", (int)length, line.bytes);
+}
 
 static void print_heading(const struct runner_intervals *intervals) {
     const struct point *point = intervals->point;
@@ -30,14 +62,10 @@ static void print_heading(const struct runner_intervals *intervals) {
 /* The line describes the latest interval, and has the latest value of each watch. */
 static void print_line(const struct runner_intervals *intervals, const struct run_result *recent,
                        const struct run_sample *from, const struct run_sample *to) {
-    double commits = (double)(to->commits - from->commits);
-    double aborts = (double)(to->aborts - from->aborts);
-    double aborted_percent = aborts > 0 ? 100 * aborts / (commits + aborts) : 0;
-
     SCOPED_TEXT(line);
-    text_add(&line, "%7g s %10.1f %7.1f%%", (double)to->time_ns / 1e9,
-             1e9 * commits / (double)(to->time_ns - from->time_ns), aborted_percent);
-    if (commits > 0) {
+    text_add(&line, "%7g s %10.1f %7.1f%%", (double)to->time_ns / 1e9, throughput_tps(from, to),
+             aborted_percent(from, to));
+    if (to->commits > from->commits) {
         text_add(&line, " %9.2f", (double)to->recent_p99_ns / 1e6);
     } else {
         text_add(&line, " %9s", "-");
@@ -100,11 +128,13 @@ void runner_observe_interval(void *context, const struct run_result *result) {
     }
     record(intervals, &recent, series);
 
-    if (!intervals->runner->request->quiet) {
+    const struct run_sample *previous = series->count > 1 ? latest - 1 : &run_start;
+    if (runner_rewrites_interval(intervals->runner)) {
+        rewrite_line(intervals, previous, latest);
+    } else if (!intervals->runner->request->quiet) {
         if (is_first) {
             print_heading(intervals);
         }
-        const struct run_sample *previous = series->count > 1 ? latest - 1 : &run_start;
         print_line(intervals, &recent, previous, latest);
     }
 

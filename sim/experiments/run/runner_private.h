@@ -195,6 +195,8 @@ struct runner_intervals {
 };
 /* For runner_remarks.observe. */
 void runner_observe_interval(void *context, const struct run_result *result);
+/* Whether each interval overwrites the line of the one before. The parent must then clear that line. */
+bool runner_rewrites_interval(const struct runner *runner);
 
 /* --- runner_recording.c --- */
 

@@ -252,6 +252,9 @@ static void run_lost(void *context, size_t number, int wait_status) {
 
 static void run_tick(void *context) {
     struct runner *runner = context;
+    if (runner_rewrites_interval(runner)) {
+        runner->progress.shown = true; /* by the worker */
+    }
     progress_show(&runner->progress, runner->computed - runner->round.computed_before);
 }
 

@@ -87,11 +87,12 @@ struct experiment {
         size_t count, capacity;
     } sources; /* names of the files, then of the arguments */
     size_t file_count;
-    bool statement_failed; /* in a trial run of the SQL */
-    bool is_on_server;     /* as in the request */
-    bool is_preset;        /* the user named only a workload, and not the config */
-    bool is_sql_alone;     /* the command line has SQL files and no config */
-    bool assumes_costs;    /* see sweep_cost.h */
+    bool statement_failed;   /* in a trial run of the SQL */
+    bool is_on_server;       /* as in the request */
+    bool is_preset;          /* the user named only a workload, and not the config */
+    bool is_sql_alone;       /* the command line has SQL files and no config */
+    bool has_default_series; /* see sweep_default_series */
+    bool assumes_costs;      /* see sweep_cost.h */
     bool (*explain_algorithm)(const char *word, struct text *out); /* from the request */
     struct mistakes mistakes;
     struct mistakes notes; /* notes on valid input that the user may have meant differently */
@@ -367,6 +368,8 @@ void sweep_add_standard_figures(struct experiment *experiment);
 
 /* --- sweep_data_figure.c --- */
 
+/* Whether a run may get a figure of this name from what it records. */
+bool sweep_is_data_figure(const char *name);
 /* Adds the figures that follow from what the run records. The points must be valid. */
 void sweep_make_data_figures(struct experiment *experiment);
 

@@ -1,6 +1,7 @@
 /* sweep_data_figure.c - the standard figures that follow from what a run records, such as a series or several types.
  *
- * They have no section. They show only rates, times and shares, because the runs may have different lengths. */
+ * They show only rates, times and shares, because the runs may have different lengths. A section can change their look,
+ * but not their data. */
 #include <string.h>
 
 #include "sim/experiments/stats/metrics.h"
@@ -8,6 +9,17 @@
 #include "sim/experiments/sweep/sweep_sql.h"
 
 enum { STACKS_MAX = 48 }; /* more bars would be too thin to read */
+
+bool sweep_is_data_figure(const char *name) {
+    static const char *const names[] = {"over_time",          "types",      "ratio", FIGURE_DISTRIBUTION,
+                                        FIGURE_TIME_BY_CAUSE, FIGURE_WINNER};
+    for (size_t i = 0; i < sizeof names / sizeof names[0]; i++) {
+        if (strcmp(name, names[i]) == 0) {
+            return true;
+        }
+    }
+    return strncmp(name, "watch_", strlen("watch_")) == 0;
+}
 
 static size_t count_points(const struct experiment *experiment) {
     return experiment->points * experiment->workload_names.count;
@@ -40,7 +52,7 @@ static struct figure *add_figure(struct experiment *experiment, const char *name
                             .x = mem_string(x),
                             .y = mem_string(y),
                             .is_standard = true,
-                            .has_no_section = true};
+                            .follows_data = true};
     if (source == FIGURE_SERIES || source == FIGURE_WATCHES) {
         figure.x_label = mem_string("time (s)");
     }
@@ -182,6 +194,17 @@ static void add_types_and_watches(struct experiment *experiment, size_t number) 
     point_free(&point);
 }
 
+static void apply_sections(struct experiment *experiment) {
+    for (size_t i = 0; i < experiment->figures.count; i++) {
+        struct figure *figure = &experiment->figures.items[i];
+        if (figure->follows_data) {
+            SCOPED_TEXT(header);
+            text_add(&header, "figure %s", figure->name);
+            sweep_restyle_figure(experiment, header.bytes, figure);
+        }
+    }
+}
+
 void sweep_make_data_figures(struct experiment *experiment) {
     if (experiment->points == 0) {
         return;
@@ -204,4 +227,5 @@ void sweep_make_data_figures(struct experiment *experiment) {
     if (sweep_compares(experiment) && sweep_describe_x(experiment, "algorithm").values > 1) {
         add_ratio(experiment);
     }
+    apply_sections(experiment);
 }

@@ -471,6 +471,15 @@ static void add_annotations(struct experiment *experiment, const char *section, 
     }
 }
 
+static void set_scales(struct experiment *experiment, const char *section, int log, struct figure *figure) {
+    figure->log_x = log == FIGURE_LOG_X || log == FIGURE_LOG_XY;
+    figure->log_y = log == FIGURE_LOG_Y || log == FIGURE_LOG_XY;
+    if (figure->log_y && figure_is_stacked(figure->kind)) {
+        mistakes_add(&experiment->mistakes, sweep_find(experiment, section, "log")->place,
+                     "stacked bars need a linear y axis");
+    }
+}
+
 static void add_figure(struct experiment *experiment, const char *section, const char *name,
                        const struct figure_settings *settings) {
     struct figure figure = {
@@ -479,8 +488,6 @@ static void add_figure(struct experiment *experiment, const char *section, const
         .title = title_of(experiment, settings->title[0] != '\0' ? settings->title : experiment->title),
         .source = (enum figure_source)settings->source,
         .group = column_name(experiment, settings->group),
-        .log_x = settings->log == FIGURE_LOG_X || settings->log == FIGURE_LOG_XY,
-        .log_y = settings->log == FIGURE_LOG_Y || settings->log == FIGURE_LOG_XY,
         .x_label = text_or_null(settings->x_label),
         .y_label = text_or_null(settings->y_label),
     };
@@ -504,6 +511,7 @@ static void add_figure(struct experiment *experiment, const char *section, const
         }
     }
 
+    set_scales(experiment, section, settings->log, &figure);
     add_annotations(experiment, section, settings, &figure);
     vector_push(&experiment->figures, figure);
 }
@@ -553,11 +561,6 @@ struct figure *sweep_make_figure(struct experiment *experiment, const struct swe
         mistakes_add(&experiment->mistakes, section->place, "[%s]: a %s is drawn from the summary", section->header,
                      is_map ? "map" : "bar chart");
     }
-    bool is_log_y = settings->log == FIGURE_LOG_Y || settings->log == FIGURE_LOG_XY;
-    if (figure_is_stacked((enum figure_kind)settings->kind) && is_log_y) {
-        mistakes_add(&experiment->mistakes, section->place, "[%s]: stacked bars need a linear y axis. Set log = none",
-                     section->header);
-    }
 
     check_required_keys(experiment, section, settings);
     check_column(experiment, section->header, "x", is_curves ? &x_columns[settings->source] : &an_axis);
@@ -575,6 +578,44 @@ struct figure *sweep_make_figure(struct experiment *experiment, const struct swe
     struct figure *figure = &experiment->figures.items[experiment->figures.count - 1];
     figure->is_standard = section->is_standard_figure;
     return figure;
+}
+
+/* Takes over `given`. If it is NULL, the text stays. */
+static void replace_text(char **text, char *given) {
+    if (given != NULL) {
+        mem_free(*text);
+        *text = given;
+    }
+}
+
+void sweep_restyle_figure(struct experiment *experiment, const char *section, struct figure *figure) {
+    static const char *const fixed[] = {"x",      "y",      "group",  "kind", "value",
+                                        "lowest", "source", "limits", "note", "note_at"};
+    for (size_t i = 0; i < sizeof fixed / sizeof fixed[0]; i++) {
+        const struct setting *setting = sweep_find(experiment, section, fixed[i]);
+        if (setting != NULL) {
+            mistakes_add(&experiment->mistakes, setting->place,
+                         "the standard figure `%s` takes only title, finding, caption, x_label, y_label, names, only "
+                         "and log. To set `%s`, write a [figure NAME] with its own x and y",
+                         figure->name, fixed[i]);
+        }
+    }
+
+    struct figure_settings *settings = sweep_figure_settings(experiment, section);
+    if (settings->title[0] != '\0') {
+        replace_text(&figure->title, title_of(experiment, settings->title));
+    }
+    replace_text(&figure->finding, sentence_of(experiment, section, "finding", settings->finding));
+    replace_text(&figure->caption, sentence_of(experiment, section, "caption", settings->caption));
+    replace_text(&figure->x_label, text_or_null(settings->x_label));
+    replace_text(&figure->y_label, text_or_null(settings->y_label));
+    replace_text(&figure->only, text_or_null(settings->only));
+    replace_text(&figure->names, text_or_null(settings->names));
+    check_names(experiment, section, settings->names);
+    if (sweep_find(experiment, section, "log") != NULL) {
+        set_scales(experiment, section, settings->log, figure);
+    }
+    mem_free(settings);
 }
 
 static void make_own_figure(struct experiment *experiment, const struct sweep_section *section) {

@@ -17,6 +17,8 @@ void sweep_figure_source_defaults(struct figure_settings *settings);
 /* Checks the section, and appends its figure to experiment->figures. */
 struct figure *sweep_make_figure(struct experiment *experiment, const struct sweep_section *section,
                                  struct figure_settings *settings);
+/* Applies a section to a figure whose data are fixed. A key that would change the data is a mistake. */
+void sweep_restyle_figure(struct experiment *experiment, const char *section, struct figure *figure);
 
 /* --- sweep_figure_axes.c --- */
 

@@ -44,6 +44,7 @@ void sweep_default_series(struct experiment *experiment) {
     snprintf(value, sizeof value, "%" PRId64 "s", interval_seconds);
     sweep_put(experiment, "experiment", "series", value, sweep_default_place());
     experiment->own.series_ns = interval_seconds * SECOND_NS;
+    experiment->has_default_series = true;
 }
 
 /* Whether a flag or a later file sets this time, while run_length comes from a config. */

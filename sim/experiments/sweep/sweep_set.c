@@ -52,6 +52,16 @@ static void drop_preset_overrides(struct experiment *experiment, const char *key
     }
 }
 
+/* Returns the header of the new section. */
+static const char *add_data_figure_section(struct experiment *experiment, const char *name, struct place place) {
+    struct text header = {0};
+    text_add(&header, "figure %s", name);
+    struct sweep_section section = {
+        .area = AREA_FIGURE, .header = header.bytes, .place = place, .is_standard_figure = true};
+    vector_push(&experiment->sections, section);
+    return header.bytes;
+}
+
 /* `rest` is the NAME.key of figure.NAME.key. The key and the value are checked later, like those from a file. */
 static void set_figure_key(struct experiment *experiment, const char *rest, const char *value, struct place place) {
     SCOPED_TEXT(figures);
@@ -67,6 +77,12 @@ static void set_figure_key(struct experiment *experiment, const char *rest, cons
         if (strlen(name) == name_length && strncmp(name, rest, name_length) == 0) {
             header = experiment->sections.items[i].header;
         }
+    }
+
+    SCOPED_TEXT(wanted);
+    text_add_bytes(&wanted, rest, name_length);
+    if (header == NULL && sweep_is_data_figure(text_string(&wanted))) {
+        header = add_data_figure_section(experiment, wanted.bytes, place);
     }
 
     const char *advice = figures.length > 0 ? figures.bytes : "Add a section [figure NAME] to the config";
