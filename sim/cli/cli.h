@@ -131,6 +131,7 @@ struct cli_config {
     VECTOR(const char *) names; /* the configs as the user wrote them; `files` holds their paths */
     VECTOR(const char *) files, sets, onlys;
     VECTOR(struct experiment_flag) flags;
+    struct text notes;    /* a line for each note on these arguments */
     size_t preset_sets;   /* the number of leading `sets` that only complete the config of --workload */
     const char *workload; /* the value of --workload if it stands for the config, or NULL */
     const char *stem;     /* the name of that workload's results folder, or NULL */

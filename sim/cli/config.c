@@ -73,8 +73,13 @@ static const struct experiment_flag *flag_of(const struct cli_config *config, co
     return setting != NULL ? experiment_flag_of(&request, setting) : NULL;
 }
 
+static void add_note(struct cli_config *config, const char *sentence) {
+    fprintf(stderr, "ccsim: note: %s\n", sentence);
+    text_add(&config->notes, "%s\n", sentence);
+}
+
 /* `1,500` may be one number. Lists such as `1,100` and `8,256` are too common for a note. */
-static void note_thousands(const char *key, const char *value) {
+static void note_thousands(struct cli_config *config, const char *key, const char *value) {
     const struct option *option = unknown_flag_option(key);
     if (option != NULL && option->type == OPTION_TEXT) {
         return;
@@ -82,18 +87,18 @@ static void note_thousands(const char *key, const char *value) {
 
     char *plain = spelling_plain(value);
     if (fnmatch("[1-9][, ][2-9][0-9]0", plain, 0) == 0) {
-        fprintf(stderr, "ccsim: note: `%s' is read as two values. For one number, write %c%s\n", plain, plain[0],
-                plain + 2);
+        add_note(config,
+                 cli_keep("`%s' is read as two values. For one number, write %c%s", plain, plain[0], plain + 2));
     }
     mem_free(plain);
 }
 
 /* Makes the flag's KEY=VALUE, and returns it. */
-static const char *make_setting(struct experiment_flag *flag, const char *word) {
+static const char *make_setting(struct cli_config *config, struct experiment_flag *flag, const char *word) {
     const char *key = setting_key(word);
     bool has_gained_section = strchr(word, '.') == NULL && strchr(key, '.') != NULL;
     bool is_fixed = short_key_alias(word) != NULL || has_gained_section;
-    note_thousands(key, flag->value);
+    note_thousands(config, key, flag->value);
     flag->meaning = is_fixed ? key : NULL;
     flag->setting = cli_keep("%s=%s", key, setting_value(key, flag->value));
     return flag->setting;
@@ -120,7 +125,7 @@ static void take_set(struct cli_config *config, const char *text) {
     flag->typed = cli_keep("--set %s", text);
     const char *setting = text;
     if (split_setting(flag)) {
-        setting = make_setting(flag, flag->name);
+        setting = make_setting(config, flag, flag->name);
     }
     vector_push(&config->sets, setting);
 }
@@ -164,11 +169,11 @@ static void take_key(struct cli_config *config, const char *word) {
             flag->value = cli_keep("%s,%s", earlier->value, flag->value);
             flag->typed = cli_keep("%s %s", earlier->typed, flag->typed);
         } else {
-            fprintf(stderr, "ccsim: note: %s replaces %s. Values to compare go into one list, as in -c 1,8\n",
-                    flag->typed, earlier->typed);
+            add_note(config, cli_keep("%s replaces %s. Values to compare go into one list, as in -c 1,8", flag->typed,
+                                      earlier->typed));
         }
     }
-    vector_push(&config->sets, make_setting(flag, word));
+    vector_push(&config->sets, make_setting(config, flag, word));
 }
 
 error_t cli_take_config(struct cli_config *config, int key, char *text) {
@@ -270,16 +275,16 @@ static void use_preset(struct cli_config *config, const char *workloads) {
     }
     bool is_list = strchr(workloads, ',') != NULL;
     if (is_list) {
-        fprintf(
-            stderr,
-            "ccsim: note: these workloads share the settings of %s. A workload that runs alone may have other settings\n",
-            preset.config);
+        add_note(
+            config,
+            cli_keep("these workloads share the settings of %s. A workload that runs alone may have other settings",
+                     preset.config));
     }
 
     const char *path = shipped_resolve(config->command, SHIPPED_EXPERIMENT, preset.config);
     bool is_in_current_folder = strchr(path, '/') == NULL;
     if (is_in_current_folder) {
-        fprintf(stderr, "ccsim: note: --workload %s reads your %s\n", workloads, path);
+        add_note(config, cli_keep("--workload %s reads your %s", workloads, path));
     }
     vector_push(&config->files, path);
     config->stem = preset.stem;
@@ -363,4 +368,5 @@ void cli_config_free(struct cli_config *config) {
     vector_free(&config->sets);
     vector_free(&config->onlys);
     vector_free(&config->flags);
+    text_free(&config->notes);
 }

@@ -29,7 +29,7 @@ on_terminal() {
 @test "the notes do not depend on the workers, on resuming or on shards" {
     write_shop
     printf '%s\n' '[experiment]' 'algorithm = no-wait' '[workload]' 'name = hot_row' '[restart]' 'delay = 0' >stall.ini
-    for input in 'shop.sql --rate 100,2000' 'stall.ini -c 1,4,8'; do
+    for input in 'shop.sql --rate 100,2000 --set occ.restart.delay=1ms' 'stall.ini -c 1,4,8'; do
         read -ra words <<<"$input"
         rm -rf one shards
         "$ccsim" run "${words[@]}" "${short[@]}" -j1 -o one
@@ -40,6 +40,39 @@ on_terminal() {
         "$ccsim" run "${words[@]}" "${short[@]}" --shard 1/2 -o shards
         "$ccsim" merge shards --no-plot --json | jq .notes | diff expected -
     done
+}
+
+@test "the notes on the input are stored whatever the output, and are printed once" {
+    write_shop
+    local command=(run shop.sql -c 3 -c 1-2 --set occ.restart.delay=1ms "${short[@]}" -o out)
+    "$ccsim" "${command[@]}" --json | jq .notes >expected
+    jq -e 'any(.kind == "default_costs")' expected
+    grep '"--set occ.restart.delay=1ms: restart.delay has no effect' expected
+    grep 'replaces -c 3' expected
+    on_terminal "${command[@]}"
+    jq .notes out/manifest.json | diff expected -
+    [ "$("$ccsim" "${command[@]}" --table md 2>&1 | grep -c 'has no effect')" = 1 ]
+    "$ccsim" report out
+    grep 'Note: .*has no effect' out/report.html
+}
+
+@test "a measurement keeps the notes of its prediction" {
+    write_shop
+    sed -i -e 's/UNLOGGED //' -e '1i PRAGMA synchronous = OFF;' shop.sql
+    "$ccsim" run shop.sql --on sqlite --rate 200 --log-force 50ms -T 0.5 --warmup 0.1s --replications 1 --no-plot -o out
+    jq -e '.notes | any(.kind == "model") and any(.kind == "prediction" and .points == [0])' out/measured/manifest.json
+}
+
+@test "merge needs no SQL file, and refuses shards of different SQL" {
+    write_shop
+    "$ccsim" run shop.sql -c 2 "${short[@]}" --shard 1/2 -o out
+    sed -i 's/- 1/- 2/' shop.sql
+    "$ccsim" run shop.sql -c 2 "${short[@]}" --shard 2/2 -o out
+    run -2 "$ccsim" merge out
+    [[ $output == *'ran different SQL'* ]]
+    "$ccsim" run shop.sql -c 2 "${short[@]}" --shard 1/2 -o out
+    rm shop.sql
+    on_terminal merge out --no-plot | grep 'with assumed costs'
 }
 
 @test "plot and report need no SQL file, whatever its encoding" {
@@ -58,9 +91,10 @@ on_terminal() {
     write_shop
     "$ccsim" run shop.sql --rate 2000 "${short[@]}" --json -o out >run.json
     cp out/manifest.json stored.json
+    local found_again='del(.notes[] | select(.kind == "default_costs"))'
     for change in 'del(.notes, .sql_files)' '.notes += [1, {kind: 2}] | .sql_files += [3, {name: "a"}]'; do
         jq "$change" stored.json >out/manifest.json
-        "$ccsim" report out --json | diff run.json -
+        "$ccsim" report out --json | jq "$found_again" | diff <(jq "$found_again" run.json) -
     done
 }
 

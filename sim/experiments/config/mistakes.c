@@ -55,6 +55,10 @@ static void sort(struct mistakes *mistakes) {
 }
 
 void mistakes_print(struct mistakes *mistakes, const char *const *names, struct text *out) {
+    mistakes_print_labelled(mistakes, names, "", out);
+}
+
+void mistakes_print_labelled(struct mistakes *mistakes, const char *const *names, const char *label, struct text *out) {
     sort(mistakes);
     for (size_t i = 0; i < mistakes->count; i++) {
         const struct mistake *mistake = &mistakes->items[i];
@@ -68,7 +72,7 @@ void mistakes_print(struct mistakes *mistakes, const char *const *names, struct 
         } else if (place->column > 1) { /* the start of a flag's value needs no number */
             text_add(out, ": byte %zu", place->column);
         }
-        text_add(out, ": %s\n", mistake->sentence);
+        text_add(out, ": %s%s\n", label, mistake->sentence);
     }
 }
 

@@ -31,6 +31,8 @@ void mistakes_add(struct mistakes *mistakes, struct place place, const char *for
 
 /* Sorts the mistakes and adds one line for each: `NAME[:LINE[:COLUMN]]: message`, where NAME is names[source]. */
 void mistakes_print(struct mistakes *mistakes, const char *const *names, struct text *out);
+/* As mistakes_print, with `label` before each message. */
+void mistakes_print_labelled(struct mistakes *mistakes, const char *const *names, const char *label, struct text *out);
 
 void mistakes_free(struct mistakes *mistakes);
 

@@ -1,6 +1,6 @@
 /* journal.c - the two kinds of lines are
  *
- *     CHECKSUM header BUILD PLAN K/N NAME COMMAND CONFIG COLUMNS DESCRIPTION
+ *     CHECKSUM header BUILD PLAN K/N NAME COMMAND CONFIG COLUMNS DESCRIPTION NOTES SQL_FILES
  *     CHECKSUM run KEY OUTCOME REVISION
  *
  * Numbers have 16 hexadecimal digits. Blanks, newlines and backslashes in a field are escaped. A missing field at the end
@@ -256,6 +256,8 @@ static void take_header(struct journal *journal, struct rest rest) {
     take_words(next_field(&rest), &journal->config);
     take_words(next_field(&rest), &columns);
     take_words(next_field(&rest), &journal->description);
+    take_words(next_field(&rest), &journal->notes);
+    take_words(next_field(&rest), &journal->sql_files);
 
     struct journal_writer writer = {.build = header.build, .columns = columns.bytes};
     vector_push(&journal->writers, writer);
@@ -265,6 +267,8 @@ static void take_header(struct journal *journal, struct rest rest) {
     header.config = text_string(&journal->config);
     header.columns = writer.columns;
     header.description = text_string(&journal->description);
+    header.notes = text_string(&journal->notes);
+    header.sql_files = text_string(&journal->sql_files);
     journal->header = header;
 }
 
@@ -382,16 +386,19 @@ bool journal_read_folder(const char *folder, const char *except, struct journals
     return good;
 }
 
-static const char *description_of(const struct journal_header *header) {
-    return header->description != NULL ? header->description : "";
-}
+static const char *or_empty(const char *field) { return field != NULL ? field : ""; }
 
 static bool write_header(struct journal *journal, const struct journal_header *header) {
     SCOPED_TEXT(line);
     text_add(&line, "header %016" PRIx64 " %016" PRIx64 " %" PRIu32 "/%" PRIu32 " ", header->build, header->sweep,
              header->shard.number, header->shard.count);
-    const char *const words[] = {header->name, header->command, header->config, header->columns,
-                                 description_of(header)};
+    const char *const words[] = {header->name,
+                                 header->command,
+                                 header->config,
+                                 header->columns,
+                                 or_empty(header->description),
+                                 or_empty(header->notes),
+                                 or_empty(header->sql_files)};
     for (size_t i = 0; i < sizeof words / sizeof words[0]; i++) {
         if (i > 0) {
             text_add(&line, " ");
@@ -441,8 +448,10 @@ static bool repeats_last_header(const struct journal *journal, const struct jour
     bool same_program = last->build == header->build && strcmp(last->columns, header->columns) == 0;
     bool same_shard = last->shard.number == header->shard.number && last->shard.count == header->shard.count;
     bool same_experiment = last->sweep == header->sweep && strcmp(last->command, header->command) == 0 &&
-                           strcmp(last->description, description_of(header)) == 0;
-    return same_program && same_shard && same_experiment;
+                           strcmp(last->description, or_empty(header->description)) == 0;
+    bool same_input =
+        strcmp(last->notes, or_empty(header->notes)) == 0 && strcmp(last->sql_files, or_empty(header->sql_files)) == 0;
+    return same_program && same_shard && same_experiment && same_input;
 }
 
 bool journal_open(struct journal *journal, const char *path, const struct journal_header *header, bool fresh,
@@ -537,6 +546,8 @@ void journal_close(struct journal *journal) {
     text_free(&journal->command);
     text_free(&journal->config);
     text_free(&journal->description);
+    text_free(&journal->notes);
+    text_free(&journal->sql_files);
     text_free(&journal->set_aside);
     for (size_t i = 0; i < journal->writers.count; i++) {
         mem_free(journal->writers.items[i].columns);

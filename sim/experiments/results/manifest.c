@@ -244,7 +244,7 @@ static json_t *content_json(const struct text *content) {
     return array;
 }
 
-static json_t *sql_files_of(const struct experiment *experiment) {
+json_t *manifest_sql_files(const struct experiment *experiment) {
     json_t *files = json_array();
     for (size_t i = 0; i < experiment->copies.count; i++) {
         const struct experiment_copy *copy = &experiment->copies.items[i];
@@ -287,7 +287,7 @@ void manifest_add(const struct manifest *manifest, struct text *out) {
     if (sweep_sql_needs_files(manifest->experiment)) {
         char digits[32];
         put_words(root, "sql_digest", sql_digest(manifest->experiment, digits));
-        put(root, "sql_files", sql_files_of(manifest->experiment));
+        put(root, "sql_files", manifest_sql_files(manifest->experiment));
     }
     if (manifest->notes != NULL) {
         put(root, "notes", notes_json(manifest->notes));
@@ -446,7 +446,7 @@ static char *restore_command(const char *command, const char *folder) {
     return out.bytes;
 }
 
-static void sql_files_read(const json_t *files, struct experiment_copies *copies) {
+void manifest_read_sql_files(const json_t *files, struct experiment_copies *copies) {
     for (size_t i = 0; i < json_array_size(files); i++) {
         const json_t *file = json_array_get(files, i);
         struct experiment_copy copy = {.name = words_of(file, "name")};
@@ -508,7 +508,7 @@ bool manifest_read_figures(const char *folder, struct manifest_figures *out, str
     out->has_watches = manifest_lists(root, "watches.csv");
     out->verdict = json_incref(json_object_get(root, "verdict"));
     out->notes = json_incref(json_object_get(root, "notes"));
-    sql_files_read(json_object_get(root, "sql_files"), &out->sql_files);
+    manifest_read_sql_files(json_object_get(root, "sql_files"), &out->sql_files);
     out->config = words_of(root, "config");
     out->sql_digest = words_of(root, "sql_digest");
     out->title = words_of(root, "title");

@@ -81,6 +81,10 @@ static inline bool manifest_is_measured(const struct manifest_figures *manifest)
     return manifest->measured.object != NULL;
 }
 
+/* Write and read the array `sql_files`, which has a copy of each SQL file. */
+json_t *manifest_sql_files(const struct experiment *experiment);
+void manifest_read_sql_files(const json_t *files, struct experiment_copies *copies);
+
 /* Whether the SQL files of the reloaded experiment differ from those that ran. */
 bool manifest_sql_has_changed(const struct manifest_figures *manifest, const struct experiment *experiment);
 

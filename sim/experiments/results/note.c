@@ -25,8 +25,15 @@ void note_points_add(struct note_points *points, size_t point) {
 bool note_is(const struct note *note, const char *kind) { return strcmp(note->kind, kind) == 0; }
 
 bool note_is_advice(const struct note *note) {
-    return !note_is(note, NOTE_KIND_MODEL) && !note_is(note, NOTE_KIND_RUN) && !note_is(note, NOTE_KIND_MEASUREMENT) &&
-           !note_is(note, NOTE_KIND_CALIBRATION);
+    static const char *const other_kinds[] = {NOTE_KIND_INPUT,      NOTE_KIND_COSTS, NOTE_KIND_PREDICTION,
+                                              NOTE_KIND_MODEL,      NOTE_KIND_RUN,   NOTE_KIND_MEASUREMENT,
+                                              NOTE_KIND_CALIBRATION};
+    for (size_t i = 0; i < sizeof other_kinds / sizeof *other_kinds; i++) {
+        if (note_is(note, other_kinds[i])) {
+            return false;
+        }
+    }
+    return true;
 }
 
 const char *note_label(const struct note *note) { return note->severity == NOTE_INFO ? "note" : "warning"; }
@@ -41,22 +48,34 @@ struct note *notes_add(struct notes *notes, const char *kind, enum note_severity
     return &notes->items[notes->count - 1];
 }
 
-static bool has_sentence(const struct notes *notes, const char *sentence) {
+struct note *notes_put(struct notes *notes, const char *kind, enum note_severity severity, const char *sentence) {
     for (size_t i = 0; i < notes->count; i++) {
         if (strcmp(text_string(&notes->items[i].sentence), sentence) == 0) {
-            return true;
+            return &notes->items[i];
         }
     }
-    return false;
+
+    struct note *note = notes_add(notes, kind, severity, /*points=*/NULL);
+    text_add(&note->sentence, "%s", sentence);
+    return note;
+}
+
+void notes_add_all(struct notes *notes, const struct notes *more) {
+    for (size_t i = 0; more != NULL && i < more->count; i++) {
+        const struct note *note = &more->items[i];
+        struct note *copy = notes_put(notes, note->kind, note->severity, text_string(&note->sentence));
+        for (size_t k = 0; k < note->points.count; k++) {
+            note_points_add(&copy->points, note->points.items[k]);
+        }
+    }
 }
 
 void notes_add_lines(struct notes *notes, const char *kind, enum note_severity severity, const char *lines) {
     char *copy = mem_string(lines);
     for (char *rest = copy; rest != NULL;) {
         const char *line = strsep(&rest, "\n");
-        if (line[0] != '\0' && !has_sentence(notes, line)) {
-            struct note *note = notes_add(notes, kind, severity, /*points=*/NULL);
-            text_add(&note->sentence, "%s", line);
+        if (line[0] != '\0') {
+            notes_put(notes, kind, severity, line);
         }
     }
     mem_free(copy);

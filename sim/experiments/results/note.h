@@ -1,6 +1,6 @@
 /* note.h - the list of notes about results. The manifest stores it, and each output reads it.
  *
- * A simulation's notes depend only on its config and its runs, and not on the order in which the runs ended. */
+ * A simulation's notes depend only on its input and its runs, and not on the order in which the runs ended. */
 #ifndef CCSIM_EXPERIMENTS_RESULTS_NOTE_H
 #define CCSIM_EXPERIMENTS_RESULTS_NOTE_H
 
@@ -17,10 +17,13 @@ enum note_severity {
 };
 
 /* advice.c names the other kinds. */
-#define NOTE_KIND_MODEL       "model"       /* the model differs from the SQL or from the product */
-#define NOTE_KIND_RUN         "run"         /* a simulated run has reported something */
-#define NOTE_KIND_MEASUREMENT "measurement" /* a run on a server has reported something */
-#define NOTE_KIND_CALIBRATION "calibration" /* it failed its test. This note stands above each table */
+#define NOTE_KIND_INPUT       "input"         /* the user may have meant the command or the config differently */
+#define NOTE_KIND_COSTS       "default_costs" /* the SQL has the assumed costs */
+#define NOTE_KIND_PREDICTION  "prediction"    /* a note on the simulated numbers beside a measurement */
+#define NOTE_KIND_MODEL       "model"         /* the model differs from the SQL or from the product */
+#define NOTE_KIND_RUN         "run"           /* a simulated run has reported something */
+#define NOTE_KIND_MEASUREMENT "measurement"   /* a run on a server has reported something */
+#define NOTE_KIND_CALIBRATION "calibration"   /* it failed its test. This note stands above each table */
 #define NOTE_KIND_LONG_TAIL   "long_tail"
 
 struct note_points {
@@ -34,6 +37,7 @@ struct note {
     struct note_points points; /* their numbers, in ascending order; empty if the note concerns the whole experiment */
     struct text sentence;      /* one line */
     struct text footnote;      /* the remedy that goes below the table, or empty. It is not stored */
+    size_t runs;               /* the number of measured runs that have reported it. It is not stored */
 };
 
 struct notes {
@@ -52,6 +56,10 @@ const char *note_label(const struct note *note);
 /* Appends a note without a sentence. `points` may be NULL. The result is valid until the next note is added. */
 struct note *notes_add(struct notes *notes, const char *kind, enum note_severity severity,
                        const struct note_points *points);
+/* Returns the note with this sentence. If there is none, it appends one without points. */
+struct note *notes_put(struct notes *notes, const char *kind, enum note_severity severity, const char *sentence);
+/* Appends a copy of each note whose sentence is not yet in the list. `more` may be NULL. */
+void notes_add_all(struct notes *notes, const struct notes *more);
 /* Appends a note about the whole experiment for each line that is not yet in the list. */
 void notes_add_lines(struct notes *notes, const char *kind, enum note_severity severity, const char *lines);
 void notes_free(struct notes *notes);

@@ -53,6 +53,8 @@ struct runner_server {
 struct runner_request {
     const struct runner_server *server; /* NULL: simulate */
     struct text *summary;               /* if it is not NULL, it receives summary.csv, and no table is printed */
+    struct notes *prediction_notes;     /* with `summary`: receives the notes, worded for the measurement */
+    const struct notes *notes;          /* known before the runs. They are stored, but not printed; may be NULL */
     const char *folder;                 /* NULL: results/<stem> */
     int workers;                        /* 0: one per processor */
     int64_t only_replication;           /* the only replication to run; 0: all */
@@ -69,6 +71,9 @@ struct runner_request {
     struct export_request table;
     struct verdict_request verdict;
 };
+
+/* Adds the notes on the experiment's input, for runner_request.notes. A stored config no longer shows their causes. */
+void runner_note_input(const struct experiment *experiment, struct notes *notes);
 
 /* Runs the experiment and returns the exit code. Messages go to stderr, the table to stdout.
  *

@@ -10,6 +10,7 @@
 #include "sim/experiments/run/runner_private.h"
 #include "sim/experiments/stats/metrics.h"
 #include "sim/experiments/sweep/sweep_cost.h"
+#include "sim/system/jsonout.h"
 
 static void report_unread_journals(const struct runner *runner) {
     const struct journal *own = &runner->journal;
@@ -31,7 +32,22 @@ static void report_unread_journals(const struct runner *runner) {
     }
 }
 
+/* Frees `value`. */
+static void add_json(json_t *value, struct text *out) {
+    jsonout_add(value, JSON_COMPACT, out);
+    json_decref(value);
+}
+
 bool runner_open_journals(struct runner *runner) {
+    SCOPED_TEXT(notes);
+    SCOPED_TEXT(sql_files);
+    if (runner->request->notes != NULL) {
+        add_json(notes_json(runner->request->notes), &notes);
+    }
+    if (runner_is_shard(runner)) { /* a shard has no manifest to hold the copies */
+        add_json(manifest_sql_files(runner->experiment), &sql_files);
+    }
+
     SCOPED_TEXT(config);
     SCOPED_TEXT(command);
     experiment_echo(runner->experiment, &config);
@@ -41,6 +57,8 @@ bool runner_open_journals(struct runner *runner) {
                                     .shard = runner->request->shard,
                                     .name = runner->facts->stem,
                                     .description = runner->facts->description,
+                                    .notes = text_string(&notes),
+                                    .sql_files = text_string(&sql_files),
                                     .command = text_string(&command),
                                     .config = text_string(&config),
                                     .columns = text_string(&runner->columns)};
@@ -245,7 +263,7 @@ bool runner_find(struct runner *runner, size_t point, uint64_t key, struct text 
 }
 
 void runner_count_unassumed(struct runner *runner, size_t point, uint64_t replication) {
-    if (!runner->facts->assumes_costs) {
+    if (!experiment_facts(runner->experiment)->assumes_costs) { /* false in a merge, whose config lists the costs */
         return;
     }
 

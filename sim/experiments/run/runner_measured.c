@@ -89,19 +89,10 @@ void runner_measure(struct runner *runner, size_t job, const struct point *point
     text_free(&remarks.warnings);
 }
 
-static void count_warning(struct runner *runner, size_t point, const char *sentence, size_t length, bool is_note) {
-    for (size_t i = 0; i < runner->measured.warnings.count; i++) {
-        struct runner_warning *known = &runner->measured.warnings.items[i];
-        if (known->sentence.length == length && memcmp(known->sentence.bytes, sentence, length) == 0) {
-            known->runs++;
-            note_points_add(&known->points, point);
-            return;
-        }
-    }
-    struct runner_warning warning = {.runs = 1, .first_point = point, .is_note = is_note};
-    note_points_add(&warning.points, point);
-    text_add_bytes(&warning.sentence, sentence, length);
-    vector_push(&runner->measured.warnings, warning);
+static void count_note(struct runner *runner, size_t point, enum note_severity severity, const char *sentence) {
+    struct note *note = notes_put(&runner->measured.notes, NOTE_KIND_MEASUREMENT, severity, sentence);
+    note->runs++;
+    note_points_add(&note->points, point);
 }
 
 static bool has_line(const struct text *lines, const char *wanted, size_t length_with_newline) {
@@ -140,36 +131,34 @@ size_t runner_take_remarks(struct runner *runner, size_t job, const char *answer
     const char *end = line + head.warnings_length;
     while (line < end) {
         const char *newline = memchr(line, '\n', (size_t)(end - line));
-        const bool is_note = false;
-        count_warning(runner, point, line, (size_t)(newline - line), is_note);
+        SCOPED_TEXT(sentence);
+        text_add_bytes(&sentence, line, (size_t)(newline - line));
+        count_note(runner, point, NOTE_WARNING, text_string(&sentence));
         line = newline + 1;
     }
 
     /* head.protocol is a sentence about the use of prepared statements, or is empty. */
     bool has_note_on_prepared = head.protocol[0] != '\0';
     if (has_note_on_prepared) {
-        const bool is_note = true;
-        count_warning(runner, point, head.protocol, strlen(head.protocol), is_note);
+        count_note(runner, point, NOTE_INFO, head.protocol);
     }
     for (enum disturbance kind = 0; kind < DISTURBANCE_KINDS; kind++) {
-        const char *sentence = disturbance_sentence(kind);
         if (head.disturbances.has[kind]) {
-            bool is_note = kind == DISTURBANCE_DRIVER;
-            count_warning(runner, point, sentence, strlen(sentence), is_note);
+            count_note(runner, point, kind == DISTURBANCE_DRIVER ? NOTE_INFO : NOTE_WARNING,
+                       disturbance_sentence(kind));
         }
     }
     return (size_t)(end - answer);
 }
 
 void runner_add_warnings(const struct runner *runner, struct notes *notes) {
-    for (size_t i = 0; i < runner->measured.warnings.count; i++) {
-        const struct runner_warning *warning = &runner->measured.warnings.items[i];
-        enum note_severity severity = warning->is_note ? NOTE_INFO : NOTE_WARNING;
-        struct text *out = &notes_add(notes, NOTE_KIND_MEASUREMENT, severity, &warning->points)->sentence;
+    for (size_t i = 0; i < runner->measured.notes.count; i++) {
+        const struct note *warning = &runner->measured.notes.items[i];
+        struct text *out = &notes_add(notes, warning->kind, warning->severity, &warning->points)->sentence;
         text_add(out, "%s", text_string(&warning->sentence));
         if (warning->runs < runner->computed) {
             text_add(out, " This concerns %zu of %zu runs, first at", warning->runs, runner->computed);
-            experiment_tell(runner->experiment, warning->first_point, out);
+            experiment_tell(runner->experiment, warning->points.items[0], out);
             text_add(out, ".");
         }
     }
@@ -195,11 +184,7 @@ struct manifest_measured runner_measured_facts(const struct runner *runner, stru
 }
 
 void runner_free_remarks(struct runner *runner) {
-    for (size_t i = 0; i < runner->measured.warnings.count; i++) {
-        text_free(&runner->measured.warnings.items[i].sentence);
-        vector_free(&runner->measured.warnings.items[i].points);
-    }
-    vector_free(&runner->measured.warnings);
+    notes_free(&runner->measured.notes);
     text_free(&runner->measured.settings);
     text_free(&runner->measured.stops);
 }

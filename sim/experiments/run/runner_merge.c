@@ -9,10 +9,19 @@
 #include "sim/experiments/run/runner_private.h"
 
 static struct experiment *load(const struct journal_header *header) {
+    struct experiment_copies copies = {0};
+    json_t *files = json_loads(header->sql_files, /*flags=*/0, /*error=*/NULL);
+    manifest_read_sql_files(files, &copies);
+    json_decref(files);
+
     SCOPED_TEXT(errors);
-    struct experiment_request request = {
-        .files = &header->name, .file_count = 1, .text = header->config, .description = header->description};
+    struct experiment_request request = {.files = &header->name,
+                                         .file_count = 1,
+                                         .text = header->config,
+                                         .description = header->description,
+                                         .copies = &copies};
     struct experiment *experiment = experiment_load(&request, &errors);
+    experiment_copies_free(&copies);
     if (experiment == NULL) {
         fprintf(stderr, "ccsim: the config stored in the part files cannot be read:\n%s", text_string(&errors));
     }
@@ -45,6 +54,13 @@ static bool are_of_one_experiment(const struct journals *parts) {
         }
         if (part->header.sweep != first->header.sweep && sweep_of(&part->header) != sweep_of(&first->header)) {
             fprintf(stderr, "ccsim: %s and %s belong to different experiments: their configs differ\n", first->path,
+                    part->path);
+            return false;
+        }
+
+        bool both_have_copies = part->header.sql_files[0] != '\0' && first->header.sql_files[0] != '\0';
+        if (both_have_copies && strcmp(part->header.sql_files, first->header.sql_files) != 0) {
+            fprintf(stderr, "ccsim: %s and %s ran different SQL. Compute the outdated shard again\n", first->path,
                     part->path);
             return false;
         }
@@ -236,6 +252,16 @@ static void add_merge_command(const struct merge_request *request, struct text *
     }
 }
 
+/* The stored config lists the default costs as if the user had set them. */
+static bool had_default_costs(const struct notes *notes) {
+    for (size_t i = 0; i < notes->count; i++) {
+        if (note_is(&notes->items[i], NOTE_KIND_COSTS)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static enum exit_code merge_parts(const struct merge_request *request, struct journals *parts,
                                   const char *empty_folder) {
     const struct journal_header *header = &parts->items[0].header;
@@ -244,8 +270,10 @@ static enum exit_code merge_parts(const struct merge_request *request, struct jo
         return EXIT_CODE_INCOMPLETE;
     }
 
+    struct notes notes = runner_stored_notes(header);
     const char *only_folder = request->folder_count == 1 ? request->folders[0] : NULL;
     struct runner_request run = {.folder = request->folder != NULL ? request->folder : only_folder,
+                                 .notes = &notes,
                                  .quiet = request->quiet,
                                  .plot = request->plot,
                                  .style = request->style,
@@ -260,12 +288,16 @@ static enum exit_code merge_parts(const struct merge_request *request, struct jo
 
     struct runner runner;
     runner_begin(&runner, experiment, &run);
+    struct experiment_facts facts = *runner.facts;
+    facts.assumes_costs = had_default_costs(&notes);
+    runner.facts = &facts;
     runner.folder = text_string(&folder);
     runner.others = *parts; /* the runner takes over the journals, and closes them */
     *parts = (struct journals){0};
     enum exit_code end = join(&runner, request, empty_folder);
 
     runner_end(&runner);
+    notes_free(&notes);
     experiment_free(experiment);
     return end;
 }

@@ -3,11 +3,37 @@
 
 #include "sim/core/base/text/terminal.h"
 #include "sim/experiments/run/runner_private.h"
+#include "sim/experiments/sweep/sweep.h"
+#include "sim/experiments/sweep/sweep_cost.h"
 #include "sim/experiments/table/summary_table.h"
 
 enum { INDENT = 2 };
 
 /* ---- Collecting ---- */
+
+void runner_note_input(const struct experiment *experiment, struct notes *notes) {
+    const struct experiment_facts *facts = experiment_facts(experiment);
+    SCOPED_TEXT(lines);
+    for (size_t i = 0; i < facts->workloads; i++) {
+        const struct experiment *sweep = sweep_of_workload(experiment, i);
+        struct mistakes found = sweep->notes; /* the loader has sorted them, so printing changes nothing */
+        mistakes_print(&found, (const char *const *)sweep->sources.items, &lines);
+    }
+    notes_add_lines(notes, NOTE_KIND_INPUT, NOTE_INFO, text_string(&lines));
+
+    if (facts->assumes_costs && !facts->is_on_server) {
+        struct note *note = notes_add(notes, NOTE_KIND_COSTS, NOTE_INFO, /*points=*/NULL);
+        text_add(&note->sentence, "the simulation uses default costs: %s.", sweep_cost_words());
+    }
+}
+
+struct notes runner_stored_notes(const struct journal_header *header) {
+    struct notes notes = {0};
+    json_t *array = json_loads(header->notes, /*flags=*/0, /*error=*/NULL);
+    notes_read(&notes, array);
+    json_decref(array);
+    return notes;
+}
 
 void runner_keep_remark(struct runner *runner, size_t job, const struct outcome_section *sentence) {
     struct runner_point *point = &runner->points[runner_point_of(runner, job)];
@@ -25,15 +51,7 @@ static struct note *note_of_remark(struct notes *notes, const char *remark) {
     if (strncmp(remark, label, strlen(label)) == 0) {
         remark += strlen(label);
     }
-    for (size_t i = 0; i < notes->count; i++) {
-        if (strcmp(text_string(&notes->items[i].sentence), remark) == 0) {
-            return &notes->items[i];
-        }
-    }
-
-    struct note *note = notes_add(notes, NOTE_KIND_RUN, NOTE_INFO, /*points=*/NULL);
-    text_add(&note->sentence, "%s", remark);
-    return note;
+    return notes_put(notes, NOTE_KIND_RUN, NOTE_INFO, remark);
 }
 
 static void collect_remarks(struct runner *runner) {
@@ -69,6 +87,25 @@ void runner_collect_notes(struct runner *runner) {
         runner_add_warnings(runner, &runner->notes);
     } else {
         collect_remarks(runner);
+    }
+    notes_add_all(&runner->notes, runner->request->notes);
+}
+
+void runner_pass_notes(const struct runner *runner) {
+    struct notes *out = runner->request->prediction_notes;
+    for (size_t i = 0; i < runner->notes.count; i++) {
+        const struct note *note = &runner->notes.items[i];
+        const char *sentence = text_string(&note->sentence);
+        bool is_about_numbers = note_is_advice(note) || note_is(note, NOTE_KIND_RUN);
+        if (!is_about_numbers) {
+            notes_put(out, note->kind, note->severity, sentence);
+            continue;
+        }
+
+        /* The footnotes of a measurement's table do not explain the prediction. */
+        enum note_severity severity = note->severity == NOTE_MARKED ? NOTE_WARNING : note->severity;
+        struct note *passed = notes_add(out, NOTE_KIND_PREDICTION, severity, &note->points);
+        text_add(&passed->sentence, "in the simulation, %s", sentence);
     }
 }
 

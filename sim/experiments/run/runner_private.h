@@ -37,13 +37,6 @@ struct runner_stored {
     struct text lacking;        /* columns that are missing from reused runs (outcome_convert) */
 };
 
-struct runner_warning {
-    struct text sentence;
-    size_t runs, first_point;
-    struct note_points points;
-    bool is_note;
-};
-
 struct runner {
     const struct experiment *experiment;
     const struct experiment_facts *facts;
@@ -67,7 +60,7 @@ struct runner {
         size_t *points; /* the points in a round of pilot runs, else NULL */
     } round;            /* the part of `todo` that the workers are computing */
     struct {
-        VECTOR(struct runner_warning) warnings;
+        struct notes notes;        /* what the runs have reported so far */
         enum runner_outage outage; /* of the latest run */
         double driver_cpu_share;   /* the highest value that a run has reported */
         struct text settings;      /* the different lines of all runs */
@@ -132,6 +125,10 @@ void runner_print_written(const struct runner *runner, const char *pictures);
 
 /* Keeps the note of a run that has not failed. */
 void runner_keep_remark(struct runner *runner, size_t job, const struct outcome_section *sentence);
+/* Reads the notes that the writer of a journal had in request->notes. */
+struct notes runner_stored_notes(const struct journal_header *header);
+/* Adds the notes of a prediction to request->prediction_notes. */
+void runner_pass_notes(const struct runner *runner);
 /* Fills runner->notes. */
 void runner_collect_notes(struct runner *runner);
 /* On a terminal, adds the remedies for the table's marks. runner_print_advice then omits their warnings. */

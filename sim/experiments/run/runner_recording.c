@@ -271,7 +271,9 @@ static void recover_with(const char *folder, const struct journal *journal, cons
                   .load_before = json_number_value(json_object_get(facts, "load_before")),
                   .notes = string_at(facts, "notes")},
         .prediction = prediction != NULL ? prediction : ""};
-    struct runner_request request = {.server = &server, .workers = 1, .command = header->command, .selection = ""};
+    struct notes notes = runner_stored_notes(header);
+    struct runner_request request = {
+        .server = &server, .notes = &notes, .workers = 1, .command = header->command, .selection = ""};
 
     struct runner runner;
     runner_begin(&runner, experiment, &request);
@@ -280,6 +282,7 @@ static void recover_with(const char *folder, const struct journal *journal, cons
     text_add(error, "%s", text_string(&runner.error));
 
     runner_end(&runner);
+    notes_free(&notes);
     mem_free(prediction);
     experiment_free(experiment);
 }

@@ -95,8 +95,9 @@ struct experiment {
     bool assumes_costs;      /* see sweep_cost.h */
     bool (*explain_algorithm)(const char *word, struct text *out); /* from the request */
     struct mistakes mistakes;
-    struct mistakes notes; /* notes on valid input that the user may have meant differently */
-    struct text caveats;   /* a line for each of the notes that say where the model differs from a real server */
+    struct mistakes notes;   /* notes on valid input that the user may have meant differently */
+    struct mistakes caveats; /* where the model differs from a real server */
+    struct mistakes ranges;  /* how ranges were read. The results list the values, so these notes are not stored */
     struct experiment_copies copies; /* of the SQL files */
     bool is_brief;                   /* as in the request */
     bool malformed;                  /* a syntax error may have dropped lines, so missing keys are not reported */

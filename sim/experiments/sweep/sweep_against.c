@@ -44,7 +44,7 @@ static void explain_numbers(struct experiment *experiment, const char *file) {
     encoding_add_plain(sweep_sql_last_path(experiment), &words);
     text_add(&words, ", and file2 is ");
     encoding_add_plain(file, &words);
-    mistakes_add(&experiment->notes, sweep_default_place(), "note: %s", words.bytes);
+    mistakes_add(&experiment->notes, sweep_default_place(), "%s", words.bytes);
     set_default_title(experiment, words.bytes);
 }
 

@@ -115,7 +115,7 @@ void sweep_cost_note_missing(struct experiment *experiment) {
     const struct setting *own_cost = first_cost(experiment);
     if (runs_only_sql(experiment) && own_cost != NULL && !is_given(experiment, cpu_access)) {
         mistakes_add(&experiment->notes, own_cost->place,
-                     "note: the config sets a cost, so the assumed costs of SQL do not apply. "
+                     "the config sets a cost, so the assumed costs of SQL do not apply. "
                      "Each row takes %s of CPU time unless you set cost.cpu_access",
                      cpu_access->fallback);
     }

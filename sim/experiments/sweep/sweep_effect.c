@@ -418,8 +418,8 @@ static void note_setting(struct experiment *experiment, const struct setting *se
         return; /* the user did not write this setting */
     }
     if (is_for_absent_algorithm(experiment, setting)) {
-        mistakes_add(&experiment->notes, setting->place, "note: %s has no effect, because %s does not run",
-                     setting->key, setting->section);
+        mistakes_add(&experiment->notes, setting->place, "%s has no effect, because %s does not run", setting->key,
+                     setting->section);
         return;
     }
 
@@ -428,7 +428,7 @@ static void note_setting(struct experiment *experiment, const struct setting *se
         judge_setting(sweep_of_workload(experiment, i), &verdict);
     }
     if (!verdict.has_effect && verdict.reasons.length > 0) {
-        mistakes_add(&experiment->notes, setting->place, "note: %s has no effect with %s", setting->key,
+        mistakes_add(&experiment->notes, setting->place, "%s has no effect with %s", setting->key,
                      verdict.reasons.bytes);
     }
     text_free(&verdict.reasons);

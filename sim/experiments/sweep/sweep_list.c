@@ -108,7 +108,7 @@ void sweep_note_commas(struct experiment *experiment, const struct option *optio
     char *pointed = spelling_with_points(text);
     if (pointed != NULL && sweep_commas_fit(option, text, &error) && sweep_list_fits(option, pointed)) {
         mistakes_add(&experiment->notes, place,
-                     "note: `%s` is read as a list. For a decimal number, write `%s`. For a list without this note, "
+                     "`%s` is read as a list. For a decimal number, write `%s`. For a list without this note, "
                      "put a blank after the comma",
                      text, pointed);
     }

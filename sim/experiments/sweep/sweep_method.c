@@ -89,8 +89,7 @@ void sweep_choose_length(struct experiment *experiment, const struct experiment_
     bool has_config = request->preset == NULL && !experiment->is_sql_alone;
     bool contradicts_config = has_config && setting != NULL && !is_given && !uses_server;
     if (is_from_flag || contradicts_config) {
-        mistakes_add(&experiment->notes, place,
-                     "note: run_length = auto has no effect, because %s needs a fixed length",
+        mistakes_add(&experiment->notes, place, "run_length = auto has no effect, because %s needs a fixed length",
                      setting != NULL ? setting : "this command");
     }
     experiment->ignores_run_length = setting == NULL && !is_given;

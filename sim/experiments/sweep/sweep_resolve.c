@@ -352,7 +352,7 @@ void sweep_note_hidden_key(struct experiment *experiment, const struct experimen
          * stands there. */
         vector_push(&experiment->sources, mem_string(flag->typed));
         mistakes_add(&experiment->notes, (struct place){.source = experiment->sources.count - 1},
-                     "note: this sets %s. For the key of the same name, write --set %s", flag->meaning, quoted.bytes);
+                     "this sets %s. For the key of the same name, write --set %s", flag->meaning, quoted.bytes);
     }
     catalog_names_free(&keys);
 }

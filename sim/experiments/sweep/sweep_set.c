@@ -176,7 +176,7 @@ static void set_short_value(struct experiment *experiment, const struct catalog_
 
     set_keys(experiment, keys, expanded, place);
     if (message.length > 0 && !experiment->is_brief) { /* the table lists the values of a range */
-        mistakes_add(&experiment->notes, place, "note: %s", message.bytes);
+        mistakes_add(&experiment->ranges, place, "%s", message.bytes);
     }
     mem_free(expanded);
 }
@@ -255,7 +255,7 @@ static void set_all_algorithms(struct experiment *experiment, struct place place
 
     set_key(experiment, "algorithm", text_string(&names), place);
     if (left_out.length > 0) {
-        mistakes_add(&experiment->notes, place, "note: this leaves out%s which must know all accesses in advance",
+        mistakes_add(&experiment->notes, place, "this leaves out%s which must know all accesses in advance",
                      left_out.bytes);
     }
 }

@@ -63,7 +63,7 @@ void sweep_note_sites(struct experiment *experiment) {
         /* Only the first candidate with sites counts, so the note appears once. */
         if (experiment->candidates.items[i].has_one_site) {
             mistakes_add(&experiment->notes, *sites,
-                         "note: one name means one site, where [sites] has no effect. In [sweep], join the names of "
+                         "one name means one site, where [sites] has no effect. In [sweep], join the names of "
                          "one value with slashes: us/eu/asia");
         }
         return;

@@ -226,7 +226,7 @@ static void note_changed_text(struct experiment *experiment, const struct settin
     char *typed = spelling_unquoted(setting->value);
     if (strcmp(typed, standard) != 0) {
         mistakes_add(&experiment->notes, setting->place,
-                     "note: the text is read as `%s`. To keep it as it is, write it into the SQL", standard);
+                     "the text is read as `%s`. To keep it as it is, write it into the SQL", standard);
     }
     mem_free(typed);
 }

@@ -125,10 +125,14 @@ static bool honours_timeouts(const struct point *point, struct text *error) {
     return type == NULL;
 }
 
-/* A caveat is printed before the runs, and is also stored with their results. */
+/* Most points repeat the caveats of the first one. */
 static void note_caveat(struct experiment *experiment, const char *sentence) {
-    mistakes_add(&experiment->notes, sweep_default_place(), "note: %s", sentence);
-    text_add(&experiment->caveats, "%s\n", sentence);
+    for (size_t i = 0; i < experiment->caveats.count; i++) {
+        if (strcmp(experiment->caveats.items[i].sentence, sentence) == 0) {
+            return;
+        }
+    }
+    mistakes_add(&experiment->caveats, sweep_default_place(), "%s", sentence);
 }
 
 /* Simulates a trial of the SQL. Returns false with a message if the trial finds a mistake. */
