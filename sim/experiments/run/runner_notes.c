@@ -4,7 +4,6 @@
 #include "sim/core/base/text/terminal.h"
 #include "sim/experiments/run/runner_private.h"
 #include "sim/experiments/sweep/sweep.h"
-#include "sim/experiments/sweep/sweep_cost.h"
 #include "sim/experiments/table/summary_table.h"
 
 enum { INDENT = 2 };
@@ -22,8 +21,8 @@ void runner_note_input(const struct experiment *experiment, struct notes *notes)
     notes_add_lines(notes, NOTE_KIND_INPUT, NOTE_INFO, text_string(&lines));
 
     if (facts->assumes_costs && !facts->is_on_server) {
-        struct note *note = notes_add(notes, NOTE_KIND_COSTS, NOTE_INFO, /*points=*/NULL);
-        text_add(&note->sentence, "the simulation uses default costs: %s.", sweep_cost_words());
+        notes_put(notes, NOTE_KIND_COSTS, NOTE_INFO,
+                  "the simulation uses defaults for the costs that you did not set.");
     }
 }
 
