@@ -22,11 +22,19 @@ COMMIT;
 -- invariant prepared: SELECT coalesce(max(prepared), 0) >= 3 FROM seen
 END
     run -0 measure_app --on "$url" --yes --prepared -T 1s
-    [[ $output == *'5 of 7 statements were prepared; app.sql:8, app.sql:9'* ]]
+    [[ $output == *'4 of 7 statements were prepared; app.sql:7, app.sql:8, app.sql:9'* ]]
     [ "$(measured runs audit) $(measured runs aborts) $(measured runs rollbacks)" = 'ok 0 0' ]
 
     measure_app --on "$url" --yes
     [ "$(measured runs audit)" = broken ]
+}
+
+@test "each use of a prepared text has its own type" {
+    printf '%s\n' "CREATE TABLE v (day date, latest timestamp); INSERT INTO v VALUES ('2026-03-04', NULL);" \
+        "-- invariant exact: SELECT latest = '2026-03-04 10:11' FROM v" '-- transaction t' \
+        "SELECT timestamp '2026-03-04 10:11' AS t \\gset" 'UPDATE v SET latest = :t WHERE day = :t::date;' >app.sql
+    measure_app --on "$url" --yes --prepared
+    [ "$(measured runs audit)" = ok ]
 }
 
 @test "--prepared is refused by name elsewhere" {

@@ -50,19 +50,6 @@ static bool may_name_column(const char *text, size_t at) {
     return false;
 }
 
-/* A quoted text gets its type from its place, so each use needs a parameter of its own. */
-static size_t parameter_of(struct server_prepared_statement *prepared, const struct sql_splice *splice) {
-    for (size_t i = 0; i < prepared->parameters.count; i++) {
-        const struct sql_splice *known = prepared->parameters.items[i];
-        bool is_same = known->variable == splice->variable && known->form == splice->form;
-        if (is_same && splice->form != SQL_SPLICE_TEXT) {
-            return i + 1;
-        }
-    }
-    vector_push(&prepared->parameters, splice);
-    return prepared->parameters.count;
-}
-
 /* Returns false if the statement needs its values in the text. */
 static bool translate(const struct sql_statement *statement, struct server_prepared_statement *prepared) {
     const char *text = statement->text;
@@ -74,7 +61,9 @@ static bool translate(const struct sql_statement *statement, struct server_prepa
         }
 
         text_add_bytes(&prepared->sql, text + done, splice->at - done);
-        text_add(&prepared->sql, "$%zu", parameter_of(prepared, splice));
+        /* A text gets its type from its place, so each use of a variable needs a parameter of its own. */
+        vector_push(&prepared->parameters, splice);
+        text_add(&prepared->sql, "$%zu", prepared->parameters.count);
         done = splice->at + splice->length;
     }
     text_add(&prepared->sql, "%s", text + done);
