@@ -98,8 +98,39 @@ static bool is_tight_list(const char *text) {
     return commas > 1 && strpbrk(text, " (") == NULL;
 }
 
+/* Whether each word is a number, with or without a unit. `5 days` and `2026-03-04 10:11` have other words. */
+static bool has_only_amounts(const char *text) {
+    for (const char *at = text; *at != '\0'; at += strspn(at, " \t,")) {
+        size_t length = strcspn(at, " \t,");
+        if (strchr("0123456789.+-", *at) == NULL || memchr(at, ':', length) != NULL) {
+            return false;
+        }
+        at += length;
+    }
+    return true;
+}
+
+/* Whether the text has neither quotes, brackets nor a range, and is no list of numbers. */
+static bool is_plain_text(const char *text) {
+    return strpbrk(text, "'(") == NULL && strstr(text, "..") == NULL && !has_only_amounts(text);
+}
+
+/* Whether a list with commas also has a blank inside a value, as in `5 days, 7 days`. */
+static bool mixes_separators(const char *text) {
+    for (const char *at = strchr(text, ' '); at != NULL; at = strchr(at + 1, ' ')) {
+        if (at > text && strchr(" ,", at[-1]) == NULL && strchr(" ,", at[1]) == NULL) {
+            return strchr(text, ',') != NULL;
+        }
+    }
+    return false;
+}
+
 void sweep_note_commas(struct experiment *experiment, const struct option *option, const char *text,
                        struct place place) {
+    if (option->type == OPTION_WORDS && is_plain_text(text) && mixes_separators(text)) {
+        mistakes_add(&experiment->notes, place, "each word of `%s` is a value, because a blank separates values too",
+                     text);
+    }
     if (is_tight_list(text)) {
         return;
     }
@@ -122,11 +153,13 @@ static bool is_profile(const struct option *option, const struct axis_values *wo
     return option->type == OPTION_PROFILE && text_parse_duration(words->items[1], &duration_ns);
 }
 
-/* OPTION_WORDS accepts any text, but a single value with several words begins with a name. */
+/* OPTION_WORDS accepts any text, but a single value with several words begins with a name, or is a plain
+ * text without a comma. */
 static bool is_one_value(const struct option *option, const char *text, struct text *error) {
     if (option->type == OPTION_WORDS) {
         char after_name = text[strcspn(text, "( ,:=")];
-        return isalpha((unsigned char)text[0]) && after_name != '(';
+        bool begins_with_name = isalpha((unsigned char)text[0]) && after_name != '(';
+        return begins_with_name || (is_plain_text(text) && strchr(text, ',') == NULL);
     }
     return sweep_value_fits(option, text, error);
 }
