@@ -102,6 +102,8 @@ add=('-- transaction add' 'UPDATE c SET n = n + 1, version = version + 1 WHERE i
     run measure --set system.terminals=1 --skip-simulation
     [[ "$output" != *"are too low"* ]]
     run measure --set system.terminals=3 --skip-simulation
+    [[ "$output" == *"The marked times omit"* && "$output" != *"are too low"* ]]
+    run measure --set system.terminals=3 --skip-simulation -q
     [[ "$output" == *"times are too low"* ]]
 }
 
@@ -232,4 +234,12 @@ add=('-- transaction add' 'UPDATE c SET n = n + 1, version = version + 1 WHERE i
     [[ $output == *'Add --warmup 5s'* ]]
     run measure -c 1 --skip-simulation --delay 10ms
     [[ $output != *--warmup* ]]
+}
+
+@test "a measured comparison mentions neither a prediction nor assumed costs" {
+    app "${add[@]}"
+    measure -c 1 --against app.sql >said
+    "$ccsim" report out/measured -o report.html
+    run grep -il 'no prediction\|costs are assumed' said report.html out/measured/overview.gp
+    [ "$status" -eq 1 ]
 }

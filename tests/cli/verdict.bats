@@ -102,3 +102,25 @@ simulate() { "$ccsim" run -o r --no-plot -T 20s "$@"; }
         done
     done
 }
+
+@test "the report and the slide begin with the stored verdict" {
+    hold old.sql 100
+    hold new.sql 125
+    simulate old.sql --against new.sql -c 4 --slo 'p50 < 1ms'
+    "$ccsim" plot r
+    grep 'p50 < 1 ms is missed. new against old at clients=4: slower' r/overview.gp
+    "$ccsim" report r -o report.html
+    [ "$(grep -A 1 '<h1' report.html | tail -n 1)" = '<h2>Verdict</h2>' ]
+
+    simulate old.sql --against new.sql -c 2,4
+    "$ccsim" plot r
+    grep 'slower at 2 of 2 points' r/overview.gp
+}
+
+@test "a decided verdict asks for no more precision" {
+    hold app.sql 1 $'\\set nap random(1, 4000)\n\\sleep :nap ms'
+    run -0 simulate app.sql -c 2
+    [[ $output == *'not precise enough'* ]]
+    run -0 simulate app.sql -c 2 --slo 'throughput_tps > 1000'
+    [[ $output == *'is missed'* && $output != *'not precise enough'* ]]
+}

@@ -15,6 +15,7 @@
 #include "sim/experiments/report/report_waits.h"
 #include "sim/experiments/report/report_watches.h"
 #include "sim/experiments/results/headline.h"
+#include "sim/experiments/sweep/sweep_cost.h"
 #include "sim/experiments/sweep/sweep_sql.h"
 #include "sim/system/outfile.h"
 #include "sim/system/seal.h"
@@ -83,6 +84,12 @@ static void add_description(const struct report_folder *folder, struct text *out
         fputs("ccsim: note: the report has no question, because the results hold no opening comment of the config. "
               "Start the config with a comment and run it again.\n",
               stderr);
+    }
+
+    bool has_simulated_numbers = !manifest_is_measured(&folder->manifest) || folder->prediction.cells.rows > 0;
+    char *costs = strstr(description, SWEEP_COST_OPENING);
+    if (costs != NULL && !has_simulated_numbers) {
+        *costs = '\0';
     }
     report_description_add(description, text_string(&folder->changes), out);
     mem_free(description);
@@ -421,12 +428,12 @@ static enum exit_code add_figures(const struct report_folder *folder, struct tex
 
 static enum exit_code add_page(const struct report_folder *folder, struct text *out) {
     add_head(folder->manifest.title, out);
+    add_section("Verdict", report_folder_verdict(folder), out);
     if (manifest_is_measured(&folder->manifest)) {
         bool has_prediction = folder->prediction.cells.rows > 0;
         add_server(&folder->manifest.measured, has_prediction, out);
     }
     add_description(folder, out);
-    add_section("Verdict", report_folder_verdict(folder), out);
     SCOPED_TEXT(finding);
     headline_add(folder->experiment, &folder->summary.cells, &finding);
     add_section("Finding", text_string(&finding), out);

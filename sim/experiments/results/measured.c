@@ -29,7 +29,8 @@ void measured_read(const json_t *manifest, struct measured *measured) {
     }
 
     const json_t *reason = json_object_get(object, "no_prediction");
-    if (json_is_string(reason)) {
+    bool has_verdict = json_object_get(manifest, "verdict") != NULL; /* it does not depend on a prediction */
+    if (json_is_string(reason) && !has_verdict) {
         text_add(&measured->no_prediction, "No prediction: ");
         add_words(reason, REASON_BYTES, &measured->no_prediction);
     }

@@ -59,8 +59,7 @@ static void add_measured_title(const struct runner *runner, const char *constant
     }
     text_add(out, "%s\n", constants);
 
-    bool has_verdict = runner->verdict.lines.length > 0; /* it does not depend on a prediction */
-    if (measured->no_prediction != NULL && !has_verdict) {
+    if (runner_lacks_prediction(runner)) {
         text_add(out, "no prediction: %s\n", measured->no_prediction);
     }
 }

@@ -151,9 +151,34 @@ size_t runner_take_remarks(struct runner *runner, size_t job, const char *answer
     return (size_t)(end - answer);
 }
 
+static bool is_marked(const struct advice *advice, size_t point) {
+    for (int kind = 0; kind < STARVATION_KINDS; kind++) {
+        const struct note_points *points = &advice->marks[kind].points;
+        for (size_t i = 0; i < points->count; i++) {
+            if (points->items[i] == point) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
+/* Whether the marks of the table already say what the warning says. */
+static bool repeats_marks(const struct runner *runner, const struct note *warning) {
+    for (size_t i = 0; i < warning->points.count; i++) {
+        if (!is_marked(&runner->results.advice, warning->points.items[i])) {
+            return false;
+        }
+    }
+    return strncmp(text_string(&warning->sentence), STARVATION_WARNING, strlen(STARVATION_WARNING)) == 0;
+}
+
 void runner_add_warnings(const struct runner *runner, struct notes *notes) {
     for (size_t i = 0; i < runner->measured.notes.count; i++) {
         const struct note *warning = &runner->measured.notes.items[i];
+        if (!runner->request->quiet && repeats_marks(runner, warning)) {
+            continue;
+        }
         struct text *out = &notes_add(notes, warning->kind, warning->severity, &warning->points)->sentence;
         text_add(out, "%s", text_string(&warning->sentence));
         if (warning->runs < runner->computed) {

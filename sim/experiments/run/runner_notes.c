@@ -2,6 +2,7 @@
 #include <string.h>
 
 #include "sim/core/base/text/terminal.h"
+#include "sim/experiments/results/stored_verdict.h"
 #include "sim/experiments/run/runner_private.h"
 #include "sim/experiments/sweep/sweep.h"
 #include "sim/experiments/table/summary_table.h"
@@ -80,7 +81,12 @@ void runner_collect_notes(struct runner *runner) {
         notes_add_lines(&runner->notes, NOTE_KIND_CALIBRATION, NOTE_WARNING, failed_test.bytes);
     }
 
-    advice_add_notes(&runner->results.advice, runner->experiment, &runner->notes);
+    /* A decided verdict needs no narrower intervals, unless the user has asked for a precision. */
+    struct advice advice = runner->results.advice;
+    if (stored_verdict_is_decided(runner->verdict.json) && runner->facts->precision <= 0) {
+        advice.kinds[ADVICE_WIDE].points.count = 0;
+    }
+    advice_add_notes(&advice, runner->experiment, &runner->notes);
     if (runner_is_measuring(runner)) {
         notes_add_lines(&runner->notes, NOTE_KIND_MEASUREMENT, NOTE_INFO, runner->request->server->facts.notes);
         runner_add_warnings(runner, &runner->notes);
@@ -152,4 +158,8 @@ void runner_print_warnings(const struct runner *runner) {
         print_note(&notes.items[i]);
     }
     notes_free(&notes);
+}
+
+bool runner_lacks_prediction(const struct runner *runner) {
+    return runner->request->server->facts.no_prediction != NULL && runner->verdict.lines.length == 0;
 }

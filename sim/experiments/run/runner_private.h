@@ -137,6 +137,8 @@ void runner_add_remedies(const struct runner *runner, struct text *out);
 void runner_print_advice(const struct runner *runner);
 /* Prints the notes of the runs on a server. */
 void runner_print_warnings(const struct runner *runner);
+/* Whether a measurement should say why it has no prediction. A verdict does not depend on one. */
+bool runner_lacks_prediction(const struct runner *runner);
 
 /* --- runner_runs.c --- */
 

@@ -106,7 +106,7 @@ static void print_method(const struct runner *runner) {
             text_add(&out, ", in existing tables");
         }
         text_add(&out, "\n");
-        if (measured->no_prediction != NULL) {
+        if (runner_lacks_prediction(runner)) {
             text_add(&out, "no prediction: %s\n", measured->no_prediction);
         }
     } else {

@@ -76,7 +76,7 @@ static void describe_costs(struct experiment *experiment) {
         text_add(&description, "%s\n", experiment->description);
     }
     text_add(&description,
-             "The costs are assumed: " DEFAULT_COSTS ". " CONTENTION_COSTS ". A flag can replace each of them.\n");
+             SWEEP_COST_OPENING DEFAULT_COSTS ". " CONTENTION_COSTS ". A flag can replace each of them.\n");
     mem_free(experiment->description);
     experiment->description = description.bytes;
 }

@@ -4,6 +4,7 @@
 #include <sys/param.h>
 
 #include "sim/core/exec/spec/demand.h"
+#include "sim/experiments/stats/starvation.h"
 #include "sim/experiments/stats/trend.h"
 #include "sim/servers/measure/server_measure.h"
 
@@ -231,9 +232,7 @@ void server_total_add_warnings(const struct server_total *total, struct text *wa
     bool has_much_unfinished_time = response_ns < (1 - UNFINISHED_SHARE) * result->active_area_ns;
     if (result->gave_up == 0 && has_much_unfinished_time) {
         bool mostly_aborts = count_aborts(result) > result->commits;
-        text_add(warnings,
-                 "the response and wait times are too low, because they omit the transactions that were "
-                 "unfinished at the end. %s\n",
+        text_add(warnings, STARVATION_WARNING " %s\n",
                  mostly_aborts ? "Most attempts aborted." : "Set a longer duration.");
     }
 
