@@ -156,3 +156,20 @@ COMMIT;'
     cures postgres
     never arithmetic
 }
+
+@test "a lock is named after the indexed text, and not after a flag" {
+    sessions 'CREATE TABLE line (live int DEFAULT 1, cart varchar(9), item int, UNIQUE KEY (cart, item));' \
+        "BEGIN;
+DELETE FROM line WHERE cart = 'c' AND live = 1;
+INSERT INTO line (cart, item) VALUES ('c', 1), ('c', 2);
+COMMIT;"
+    cures mysql
+    first_adds "SELECT GET_LOCK(concat('line/', left(md5(lower(rtrim('c'))), 20)), 60);"
+}
+
+@test "a cure may add statements before one that computes with the clock" {
+    sessions 'CREATE TABLE b (id int PRIMARY KEY, n numeric, at timestamptz); INSERT INTO b VALUES (1, 9, now());' \
+        'SELECT n FROM b WHERE id = 1 \gset
+INSERT INTO b VALUES (1, 9, now()) ON CONFLICT (id) DO UPDATE SET n = :n - 1 + extract(epoch FROM clock_timestamp() - b.at);'
+    cures postgres | grep 'REPEATABLE READ'
+}

@@ -239,23 +239,50 @@ void explore_candidate_parents(struct explore_draft *draft, struct explore_candi
 
 /* ---- Advisory locks ---- */
 
-/* Equal values must give equal names. That rules out 1.0 and 1.00, and the collations of MySQL. */
-static bool has_one_spelling(const struct explore_draft *draft, const struct sql_type *type) {
-    bool is_plain_text = draft->dialect == SQL_POSTGRES && type->kind == SQL_TEXT && !type->is_fixed;
-    return type->kind == SQL_INTEGER || is_plain_text;
+/* Equal values must give equal names. That rules out 1.0 and 1.00. */
+static bool can_name_lock(const struct explore_draft *draft, const struct sql_type *type) {
+    bool is_padded = draft->dialect == SQL_POSTGRES && type->is_fixed;
+    return type->kind == SQL_INTEGER || (type->kind == SQL_TEXT && !is_padded);
 }
 
-static struct sql_numbers find_group_columns(const struct explore_accessors *accessors) {
-    const struct sql_relation *relation = accessors->relation;
-    struct sql_numbers columns = {0};
-    for (size_t i = 0; i < relation->shown.count && columns.count < LOCK_COLUMNS_MAX; i++) {
-        int column = relation->shown.items[i];
-        if (has_one_spelling(accessors->draft, &relation->columns.items[column].type) &&
-            forms_groups(accessors, &(struct sql_numbers){.items = &column, .count = 1})) {
-            sql_push(&accessors->draft->arena, &columns, column);
+static bool is_collated(const struct explore_accessors *accessors, int column) {
+    return sql_is_innodb(accessors->draft->dialect) && accessors->relation->columns.items[column].type.kind == SQL_TEXT;
+}
+
+static bool is_indexed(const struct sql_relation *relation, int column) {
+    for (size_t i = 0; i < relation->indexes.count; i++) {
+        const struct sql_index *index = relation->indexes.items[i];
+        for (size_t k = 0; k < index->declared; k++) {
+            if (index->columns.items[k] == column) {
+                return true;
+            }
         }
     }
-    return columns;
+    return false;
+}
+
+/* If an index finds the group, its columns name the lock. The other tests are filters, such as `live = 1`. */
+static struct sql_numbers find_group_columns(const struct explore_accessors *accessors) {
+    const struct sql_relation *relation = accessors->relation;
+    struct sql_numbers indexed = {0}, others = {0};
+    bool uses_index = false;
+    for (size_t i = 0; i < relation->shown.count; i++) {
+        int column = relation->shown.items[i];
+        if (!forms_groups(accessors, &(struct sql_numbers){.items = &column, .count = 1})) {
+            continue;
+        }
+
+        struct sql_numbers *columns = &others;
+        if (is_indexed(relation, column)) {
+            uses_index = true;
+            columns = &indexed;
+        }
+        if (columns->count < LOCK_COLUMNS_MAX &&
+            can_name_lock(accessors->draft, &relation->columns.items[column].type)) {
+            sql_push(&accessors->draft->arena, columns, column);
+        }
+    }
+    return uses_index ? indexed : others;
 }
 
 /* Makes the transaction lock the name of its group, such as concat('riders/', :van). */
@@ -265,7 +292,11 @@ static void add_advisory_lock(const struct explore_accessors *accessors, const s
     const char *table = explore_candidate_plain_name(draft, accessors->relation->name, LOCK_NAME_BYTES);
     const char *values = NULL;
     for (size_t i = 0; i < columns->count; i++) {
-        values = explore_draft_join(draft, values, ", '/', ", words_of(accessors, accessor, columns->items[i]));
+        const char *value = words_of(accessors, accessor, columns->items[i]);
+        if (is_collated(accessors, columns->items[i])) { /* 'a' may equal 'A ', and a text may be too long for a name */
+            value = explore_draft_format(draft, "left(md5(lower(rtrim(%s))), %d)", value, LOCK_NAME_BYTES);
+        }
+        values = explore_draft_join(draft, values, ", '/', ", value);
     }
     const char *name = explore_draft_format(draft, "'%s'", table);
     if (values != NULL) {
@@ -310,6 +341,12 @@ static void propose_advisory(const struct explore_accessors *accessors, const st
     if (sql_is_innodb(draft->dialect)) {
         explore_candidate_advise(draft, &candidate,
                                  "Go on only if GET_LOCK returns 1, and release the lock after an error too.");
+    }
+    for (size_t i = 0; i < columns->count; i++) {
+        if (is_collated(accessors, columns->items[i])) {
+            explore_candidate_advise(draft, &candidate,
+                                     "If the collation ignores accents, remove them from the lock's name.");
+        }
     }
 
     for (size_t i = 0; i < accessors->count; i++) {

@@ -242,11 +242,23 @@ static int64_t draw_low(void *context, struct sql_client *client, int64_t low, i
     return *is_second ? low + 1 : low;
 }
 
+void explore_draft_hold_clock(struct sql_session *session, size_t position) {
+    enum { GAP_NS = 100 * 1000 * 1000 };
+    int64_t now_ns = (int64_t)(position + 1) * GAP_NS;
+    session->clock = (struct sql_clock){now_ns, now_ns, now_ns};
+    session->keeps_clock = true;
+}
+
+static void hold_clock(void *context, struct sql_client *client) {
+    (void)context;
+    explore_draft_hold_clock(&client->session, /*position=*/0);
+}
+
 /* Returns false after a mistake. Free the play in either case. */
 static bool play_alone(struct explore_draft *draft, int session, struct sql_play *play) {
     /* The state of draw_low, which flips it before each draw. So the first draw gives the lowest value. */
     bool is_second = true;
-    const struct sql_watcher watcher = {.context = &is_second, .draws = draw_low};
+    const struct sql_watcher watcher = {.context = &is_second, .runs = hold_clock, .draws = draw_low};
     struct {
         SQL_LIST(struct sql_play_step);
     } steps = {0};

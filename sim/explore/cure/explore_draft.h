@@ -122,4 +122,8 @@ bool explore_tokens_are_alike(const struct sql_token *a, const struct sql_token 
 /* Whether all tokens from these to the ends of their statements are alike. */
 bool explore_tokens_end_alike(const struct sql_token *a, const struct sql_token *b);
 
+/* Gives the session a time that depends only on its position in a serial order. Otherwise a statement that a cure adds
+ * would advance the clock, and change each value that is computed from it. */
+void explore_draft_hold_clock(struct sql_session *session, size_t position);
+
 #endif

@@ -181,6 +181,11 @@ static int64_t draw(void *context, struct sql_client *client, int64_t low, int64
     return low;
 }
 
+static void hold_clock(void *context, struct sql_client *client) {
+    const struct explore_series *series = context;
+    explore_draft_hold_clock(&client->session, series->position);
+}
+
 static void send_session(struct sql_player *player, const struct explore_draft *draft, const char *name,
                          const struct sql_mistake *mistake) {
     int session = explore_draft_find_session(draft, name);
@@ -197,7 +202,7 @@ static void send_session(struct sql_player *player, const struct explore_draft *
  * case. */
 static bool play_order(struct explore_series *series, const struct explore_version *version, struct sql_play *play) {
     struct explore_draft *draft = version->draft;
-    const struct sql_watcher watcher = {.context = series, .draws = draw};
+    const struct sql_watcher watcher = {.context = series, .runs = hold_clock, .draws = draw};
     const struct sql_play_request request = {.script = &draft->script,
                                              .algorithm = draft->input->algorithm,
                                              .options = draft->input->options,
