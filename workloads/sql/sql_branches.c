@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "sim/core/store/level.h"
+#include "sim/sql/read/sql_mention.h"
 #include "sim/sql/session/sql_session.h"
 #include "sim/sql/session/sql_stage.h"
 
@@ -12,13 +13,8 @@ static bool depends_on_sql(const struct sql_statement *statement) {
         return statement->stores.count > 0 || statement->gset != NULL;
     }
 
-    static const char *const words[] = {"random", "rand(", "row_count", "select"};
-    for (size_t i = 0; i < sizeof words / sizeof *words; i++) {
-        if (strcasestr(statement->text, words[i]) != NULL) {
-            return true;
-        }
-    }
-    return false;
+    return statement->contains.row_count || sql_mentions(statement->text, SQL_STANDARD, "select|row_count (") ||
+           sql_mentions_random(statement->text);
 }
 
 static void run_command(struct sql_session *session, const struct sql_statement *statement) {

@@ -9,6 +9,7 @@
 #include "sim/core/exec/spec/geography.h"
 #include "sim/experiments/results/journal.h"
 #include "sim/experiments/sweep/sweep_sql.h"
+#include "sim/sql/read/sql_prose.h"
 #include "workloads/mix/mix.h"
 #include "workloads/workload.h"
 
@@ -286,6 +287,21 @@ static bool judges_aborts_after_unordered_scans(const struct run_spec *spec) {
     return is_among(spec->algorithm->name, textbook) && has_general_sql(spec);
 }
 
+static bool continues_invariant_without_indent(const struct run_spec *spec) {
+    const char *invariant = strcasestr(sweep_sql_facts(spec).text, "invariant");
+    if (invariant == NULL) {
+        return false;
+    }
+    for (const char *end = strchr(invariant, '\n'); end != NULL; end = strchr(end + 1, '\n')) {
+        const char *next = end + strspn(end, " \t\n");
+        bool is_plain_comment = strncmp(next, "--", strlen("--")) == 0 && strspn(next + strlen("--"), " ") < 2;
+        if (is_plain_comment && sql_prose_continues_query(end, next)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* Each correction names the runs that it can change. Its comment gives the rule that a stored run without it may break. */
 static const struct correction corrections[] = {
     /* A scan that marks the table also conflicts with earlier writes outside its range. */
@@ -366,6 +382,8 @@ static const struct correction corrections[] = {
     {"client_start", 1, client_start_is_in_pause},
     /* A run finds its length. Its key has only the usual length, so a stored run of that length is set aside. */
     {"run_length", 1, length_is_automatic},
+    /* A clause in lower case continues an invariant. */
+    {"invariant_clauses", 1, continues_invariant_without_indent},
     {0},
 };
 

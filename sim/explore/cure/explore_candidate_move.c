@@ -2,6 +2,7 @@
 #include <string.h>
 
 #include "sim/explore/cure/explore_candidate.h"
+#include "sim/sql/read/sql_mention.h"
 
 enum { MOVES_MAX = 16 }; /* each single move costs a search */
 
@@ -17,8 +18,12 @@ static int table_rank_of(struct explore_draft *draft, const struct explore_state
 
 /* Whether the next statement asks for this one's row count or generated key. */
 static bool is_asked_about(const struct explore_draft *draft, const struct explore_statement *statement) {
-    const char *next = statement + 1 < explore_session_of(draft, statement)->end ? statement[1].parsed->text : "";
-    return strcasestr(next, "row_count") != NULL || strcasestr(next, "last_insert") != NULL;
+    if (statement + 1 == explore_session_of(draft, statement)->end) {
+        return false;
+    }
+    const struct sql_statement *next = statement[1].parsed;
+    return next->contains.row_count || sql_mentions(next->text, draft->dialect, "row_count (|changes (") ||
+           sql_mentions_generated_key(next->text, draft->dialect);
 }
 
 static bool may_share_rows(struct explore_draft *draft, const struct explore_statement *a,

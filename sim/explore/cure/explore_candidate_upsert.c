@@ -6,6 +6,7 @@
 
 #include "sim/explore/cure/explore_candidate.h"
 #include "sim/sql/read/sql_grammar.h"
+#include "sim/sql/read/sql_mention.h"
 
 struct explore_upsert {
     struct explore_draft *draft;
@@ -349,9 +350,7 @@ static void replace_subquery(struct explore_upsert *upsert) {
 static bool asks_for_key(const struct explore_draft *draft, const struct explore_statement *insert) {
     for (const struct explore_statement *statement = insert + 1; statement < explore_session_of(draft, insert)->end;
          statement++) {
-        const char *text = statement->parsed->text;
-        if (strcasestr(text, "last_insert_") != NULL || strcasestr(text, "currval") != NULL ||
-            strcasestr(text, "lastval") != NULL) {
+        if (sql_mentions_generated_key(statement->parsed->text, draft->dialect)) {
             return true;
         }
     }

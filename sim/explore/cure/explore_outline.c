@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "sim/sql/read/sql_grammar.h"
+#include "sim/sql/read/sql_mention.h"
 
 enum { DEFINITION_BYTES_MAX = 1000 }; /* a chain of variables can double the length at each link */
 
@@ -328,6 +329,16 @@ bool explore_term_is_known(struct explore_draft *draft, const struct explore_sta
         const struct explore_statement *origin = explore_token_origin(draft, statement, token);
         if (origin != NULL && origin >= start) {
             return false;
+        }
+    }
+
+    const char *words = explore_draft_words(draft, term->value, term->to);
+    for (const struct explore_statement *earlier = start; earlier < statement; earlier++) {
+        for (size_t i = 0; i < earlier->parsed->stores.count; i++) {
+            const char *variable = draft->script.variables.items[earlier->parsed->stores.items[i]];
+            if (sql_mentions_in_string(words, draft->dialect, variable)) {
+                return false;
+            }
         }
     }
     return true;

@@ -6,6 +6,7 @@
 #include <strings.h>
 
 #include "sim/core/base/memory.h"
+#include "sim/sql/read/sql_mention.h"
 #include "sim/sql/read/sql_token.h"
 
 struct example_session {
@@ -396,6 +397,22 @@ static void add_steps_as_run(struct example_file *file) {
     mem_free(is_added);
 }
 
+/* The example turns each type into a session, which would keep 'key :id' as it is. */
+static bool type_has_variable_in_string(const struct sql_script *script) {
+    for (size_t i = 0; i < script->steps.count; i++) {
+        const struct sql_statement *step = script->steps.items[i];
+        if (!script->sessions.items[step->session].is_type) {
+            continue;
+        }
+        for (size_t k = 0; k < script->variables.count; k++) {
+            if (sql_mentions_in_string(step->text, script->values.dialect, script->variables.items[k])) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
 void explore_example_add(const struct sql_play *play, const char *bytes, size_t length, bool purges, struct text *out) {
     const struct sql_script *script = play->script;
     struct example_file file = {
@@ -404,6 +421,10 @@ void explore_example_add(const struct sql_play *play, const char *bytes, size_t 
     add_setup(&file, bytes, length);
     if (script->start != NULL) {
         text_add(out, "-- now: %s\n", script->start);
+    }
+    if (type_has_variable_in_string(script) ||
+        memmem(bytes, length, SQL_MENTION_SPLICES, strlen(SQL_MENTION_SPLICES)) != NULL) {
+        text_add(out, SQL_MENTION_SPLICES "\n");
     }
     if (purges) {
         text_add(out, "-- pace: purge keeps up\n");

@@ -4,6 +4,7 @@
 
 #include "sim/core/base/memory.h"
 #include "sim/sql/compile/sql_plan.h"
+#include "sim/sql/read/sql_mention.h"
 
 /* The bit of a result's first column. It also stands for a row count, and for the value of a condition. */
 #define FIRST_ITEM UINT64_C(1)
@@ -409,11 +410,6 @@ static bool uses_any(const struct sql_program *program, const struct explore_tab
     return program->query->target != NULL && has_table(tables, program->query->target->name);
 }
 
-static bool asks_for_new_id(const char *sql) {
-    return strcasestr(sql, "last_insert_") != NULL || strcasestr(sql, "lastval") != NULL ||
-           strcasestr(sql, "currval") != NULL;
-}
-
 /* The state of a backward slice, which goes from a write to the start of its session. */
 struct explore_slice {
     const struct sql_play *play;
@@ -429,7 +425,8 @@ static bool fetches_other_value(const struct explore_slice *slice) {
     for (size_t i = 0; i < slice->closed_fetches.count; i++) {
         const struct sql_play_statement *fetch = slice->closed_fetches.items[i];
         bool uses_same_table = fetch->program != NULL && uses_any(fetch->program, &slice->closed_inserts);
-        if (!uses_same_table && !asks_for_new_id(fetch->statement->text)) {
+        if (!uses_same_table &&
+            !sql_mentions_generated_key(fetch->statement->text, slice->play->script->values.dialect)) {
             return true;
         }
     }

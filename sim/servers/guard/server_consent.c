@@ -10,6 +10,7 @@
 #include "sim/servers/guard/server_doubt.h"
 #include "sim/servers/guard/server_dump.h"
 #include "sim/servers/guard/server_fence.h"
+#include "sim/sql/read/sql_mention.h"
 
 enum { SHOWN_BYTES = 70 };
 
@@ -158,7 +159,7 @@ static struct server_skipped find_skipped(const struct server_consent *consent, 
             continue;
         }
         if (!server_fence_skips(consent->target, statement)) {
-            skipped.draws |= statement->is_meta && strcasestr(statement->text, "random") != NULL;
+            skipped.draws |= statement->is_meta && sql_mentions_random(statement->text);
             continue;
         }
 

@@ -9,6 +9,7 @@
 #include "sim/servers/driver/server_error.h"
 #include "sim/servers/guard/server_fence.h"
 #include "sim/servers/measure/server_bench.h"
+#include "sim/sql/read/sql_mention.h"
 
 static void open_stream(const struct server_bench *bench, struct stream *stream, enum stream_purpose purpose,
                         uint64_t owner, uint64_t number) {
@@ -255,7 +256,7 @@ static void take_error(struct server_bench *bench, struct server_user *user, int
     }
 
     bool is_lock_wait_timeout = strcmp(answer->code, "1205") == 0;
-    if (is_lock_wait_timeout && strcasestr(server_user_statement(bench, user)->text, "nowait") != NULL) {
+    if (is_lock_wait_timeout && sql_mentions(server_user_statement(bench, user)->text, SQL_MARIADB, "nowait")) {
         user->reason = REASON_NOWAIT; /* MariaDB reports it as a timeout */
     }
     fail_attempt(bench, user, now_ns);

@@ -145,7 +145,7 @@ static bool changes_rules(const char *mode) {
 
 static bool sets_other_mode(const struct sql_statements *statements) {
     for (size_t i = 0; i < statements->count; i++) {
-        if (statements->items[i]->query != NULL) {
+        if (statements->items[i]->query != NULL || statements->items[i]->command == SQL_DEFINE) {
             continue;
         }
         const char *mode = strcasestr(statements->items[i]->text, "sql_mode");

@@ -2,6 +2,7 @@
 #include <string.h>
 
 #include "sim/sql/caveat/sql_doubt.h"
+#include "sim/sql/read/sql_mention.h"
 
 /* ---- bytea ---- */
 
@@ -47,7 +48,7 @@ static bool may_use_bytea(const struct sql_evidence *evidence) {
         if (program == NULL) {
             continue;
         }
-        if (strcasestr(sample->statement->text, "bytea") != NULL || source_uses_bytea(program->query->target)) {
+        if (sql_mentions(sample->statement->text, SQL_POSTGRES, "bytea") || source_uses_bytea(program->query->target)) {
             return true;
         }
         for (size_t k = 0; k < program->loops.count; k++) {

@@ -4,6 +4,7 @@
 
 #include "sim/sql/caveat/sql_doubt.h"
 #include "sim/sql/data/sql_definition.h"
+#include "sim/sql/read/sql_mention.h"
 
 static const char *last_value(const struct sql_statements *statements, const char *name, const char *value) {
     for (size_t i = 0; i < statements->count; i++) {
@@ -50,7 +51,7 @@ static bool is_unlogged(const struct sql_script *script, const struct sql_relati
     for (size_t i = 0; i < script->setup.count; i++) {
         const struct sql_statement *statement = script->setup.items[i];
         bool defines = statement->definition != NULL && sql_same_name(statement->definition->name, relation->name);
-        if (defines && strcasestr(statement->text, "unlogged") != NULL) {
+        if (defines && sql_mentions(statement->text, script->values.dialect, "create unlogged|set unlogged")) {
             return true;
         }
     }

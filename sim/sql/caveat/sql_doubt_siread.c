@@ -4,6 +4,7 @@
 
 #include "sim/sql/caveat/sql_doubt.h"
 #include "sim/sql/data/sql_definition.h"
+#include "sim/sql/read/sql_mention.h"
 
 enum {
     AUTOVACUUM_ROWS = 50,   /* autovacuum analyzes a table after more changes than this */
@@ -38,7 +39,8 @@ static bool has_writer(const struct sql_doubt *doubt) {
 /* The word also occurs in VACUUM ANALYZE. */
 static bool has_analyze(const struct sql_statements *statements) {
     for (size_t i = 0; i < statements->count; i++) {
-        if (statements->items[i]->command == SQL_NOTHING && strcasestr(statements->items[i]->text, "analyze") != NULL) {
+        if (statements->items[i]->command == SQL_NOTHING &&
+            sql_mentions(statements->items[i]->text, SQL_POSTGRES, "analyze")) {
             return true;
         }
     }

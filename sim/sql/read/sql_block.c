@@ -35,13 +35,9 @@ static bool tests_existence(struct sql_reader *reader, const struct sql_token *c
     }
 
     const char *text = sql_arena_string(reader->arena, condition->start, (size_t)(ddl->start - condition->start));
-    const char *word = sql_token_text(reader->arena, name, SQL_POSTGRES);
-    const char *found = strcasestr(text, word);
-    if (found == NULL || found == text) {
-        return false;
-    }
-
-    bool is_quoted = found[-1] == '\'' && found[strlen(word)] == '\'';
+    SCOPED_TEXT(quoted);
+    text_add(&quoted, "'%s'", sql_token_text(reader->arena, name, SQL_POSTGRES));
+    bool is_quoted = strcasestr(text, quoted.bytes) != NULL;
     bool reads_catalog = strcasestr(text, "pg_") != NULL || strcasestr(text, "information_schema") != NULL;
     return is_quoted && reads_catalog;
 }

@@ -370,7 +370,7 @@ bool sql_parse_is_pgbench(const struct sql_parse *parse, struct sql_place place)
 size_t sql_parse_known_variable(const struct sql_parse *parse, const char *at) {
     size_t length = strspn(at, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ_0123456789");
     const char *name = sql_arena_string(parse->arena, at, length);
-    bool is_known = parse->pgbench->defines(parse->pgbench, name);
+    bool is_known = parse->pgbench != NULL && parse->pgbench->defines(parse->pgbench, name);
     for (size_t i = 0; i < parse->variables->count; i++) {
         is_known |= strcmp(parse->variables->items[i], name) == 0;
     }

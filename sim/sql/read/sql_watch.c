@@ -3,6 +3,8 @@
 #include <string.h>
 #include <strings.h>
 
+#include "sim/sql/read/sql_mention.h"
+#include "sim/sql/read/sql_prose.h"
 #include "sim/sql/read/sql_reader.h"
 
 enum { NAME_BYTES_MAX = 60, WATCHES_MAX = 16 };
@@ -24,12 +26,12 @@ static bool continues_sentence(const char *name) {
 static bool looks_like_query(const char *query) {
     size_t length = strlen(query);
     bool ends_like_sentence = strchr(".!?", query[length - 1]) != NULL;
-    if (ends_like_sentence || strstr(query, "...") != NULL) {
+    if (ends_like_sentence || sql_mentions(query, SQL_STANDARD, ". . .")) {
         return false;
     }
 
-    bool is_with_in_prose = strncasecmp(query, "with", strlen("with")) == 0 && strcasestr(query, " as") == NULL;
-    bool has_article = strcasestr(query, " from the ") != NULL || strcasestr(query, " from an ") != NULL;
+    bool is_with_in_prose = strncasecmp(query, "with", strlen("with")) == 0 && !sql_mentions(query, SQL_STANDARD, "as");
+    bool has_article = sql_mentions(query, SQL_STANDARD, "from the|from an");
     if (is_with_in_prose || has_article) {
         return false;
     }
@@ -41,7 +43,7 @@ static bool looks_like_query(const char *query) {
     }
     bool has_value = !isalpha((unsigned char)*rest);
     bool is_one_word = strchr(rest, ' ') == NULL;
-    return has_value || is_one_word || strchr(rest, '(') != NULL || strcasestr(rest, " from") != NULL;
+    return has_value || is_one_word || strchr(rest, '(') != NULL || sql_mentions(rest, SQL_STANDARD, "from");
 }
 
 bool sql_watch_is_prose(const char *name, const char *colon, const char *end) {
@@ -56,20 +58,22 @@ bool sql_watch_is_prose(const char *name, const char *colon, const char *end) {
 }
 
 bool sql_watch_is_near(const char *name) {
-    name += strspn(name, " \t:");
-    const char *start = name + strcspn(name, " \t\n:");
-    start += strspn(start, " \t:`");
-    if (strncmp(start, "\n--", strlen("\n--")) == 0) {
-        start += strlen("\n--");
-        start += strspn(start, " \t");
-    }
-    if (continues_sentence(name) || strncmp(start, "SELECT ", strlen("SELECT ")) != 0) {
-        return false;
+    /* The query may begin or go on in the next comment. */
+    SCOPED_TEXT(words);
+    size_t length = strcspn(name, "\n");
+    text_add_bytes(&words, name, length);
+    const char *below = name + length + strspn(name + length, " \t\n");
+    if (sql_begins_with(below, "--") && sql_prose_continues_query(name + length, below)) {
+        below += strlen("--");
+        text_add(&words, " %.*s", (int)strcspn(below, "\n"), below);
     }
 
-    SCOPED_TEXT(query);
-    text_add_bytes(&query, start, strcspn(start, "\n"));
-    return strstr(query.bytes, " FROM ") != NULL && looks_like_query(text_trim(query.bytes));
+    const char *query = strcasestr(text_string(&words), "select");
+    if (query == NULL || !sql_mentions(query, SQL_STANDARD, "select") || sql_prose_is_likely(query)) {
+        return false;
+    }
+    bool ends_with_call = words.bytes[words.length - 1] == ')';
+    return ends_with_call || sql_mentions(query, SQL_STANDARD, "from");
 }
 
 void sql_watch_add(struct sql_reader *reader, struct sql_invariant watch, struct sql_place place) {

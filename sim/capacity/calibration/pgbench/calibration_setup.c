@@ -6,6 +6,7 @@
 #include "sim/capacity/calibration/pgbench/table_setup.h"
 #include "sim/core/base/text/spelling.h"
 #include "sim/sql/define/sql_define.h"
+#include "sim/sql/read/sql_mention.h"
 
 /* ---- Variables ---- */
 
@@ -274,7 +275,7 @@ static bool deletes_rows(const struct calibration *calibration) {
         const struct pgbench_script *script = &calibration->sources.items[s];
         for (size_t i = 0; i < script->commands.count; i++) {
             const struct pgbench_command *command = &script->commands.items[i];
-            if (strcasestr(command->statement->text, "delete from") != NULL) {
+            if (sql_mentions(command->statement->text, SQL_POSTGRES, "delete from")) {
                 return true;
             }
         }
