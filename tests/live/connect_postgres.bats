@@ -62,3 +62,20 @@ setup_file() {
         [[ $output == *'pgbench failed'* && $output != *sesame* ]]
     done
 }
+
+@test "run calibrates a URL with no more clients than it measures, and that never replaces a full calibration" {
+    counter app.sql
+    local flags=(--on "$url" -o r --no-plot -c 2 --warmup 0 -T 200ms --runs 1)
+    "$ccsim" run app.sql "${flags[@]}"
+    [ "$(mlr --icsv --onidx stats1 -a max -f clients r/calibration/{probes,curves}.csv)" = 2 ]
+    [ -s r/measured/prediction.csv ]
+    run -0 "$ccsim" run app.sql "${flags[@]}"
+    [[ $output == *'using the calibration'* ]]
+
+    sed -i '1s/for 20 s/for 90 s/' r/calibration/costs.ini # now only its clients tell it from a full one
+    in_background "$ccsim" plan app.sql --on "$url" -o r --p99 1s --pool 4
+    eventually grep -qE 'using the calibration|calibrating for' out
+    kill -TERM "$job"
+    ends_with 130
+    grep 'calibrating for 90 s with up to 32 clients' out
+}

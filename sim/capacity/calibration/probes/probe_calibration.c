@@ -8,6 +8,7 @@
 #include <math.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 #include <unistd.h>
 
 #include "sim/capacity/calibration/probes/probe_survey.h"
@@ -193,7 +194,7 @@ static double describe_points(const struct probe_fitting *fitting, struct rate_c
     }
 
     /* The text becomes the value of a key, so its length is limited, and a semicolon would start a comment. */
-    text_add(out, " clients (%s", own->setting.algorithm);
+    text_add(out, " client%s (%s", text_plural((uint64_t)fitting->clients), own->setting.algorithm);
     for (size_t i = 0; i < options->variables.count && out->length < OPTION_TEXT_SIZE / 3; i++) {
         const struct sql_given *given = &options->variables.items[i];
         bool is_plain = strlen(given->value) < OPTION_NAME_SIZE && strchr(given->value, ';') == NULL;
@@ -237,10 +238,16 @@ static bool write_config(const struct probe_fitting *fitting, const struct rate_
 }
 
 /* Returns the config's value of fitted_to, up to the end of the text. Returns NULL unless the config is for this server
- * and SQL, and was measured for at least `seconds`. */
+ * and SQL, and was measured for at least `seconds`, with at least the clients that a new calibration would have. */
 static const char *fitted_points(const struct probe_fitting *fitting, const char *config, int64_t seconds) {
     static const char key[] = "\nfitted_to = ";
     if (config == NULL || strncmp(config, fitting->head.bytes, fitting->head.length) != 0) {
+        return NULL;
+    }
+
+    static const char clients_key[] = "\nmeasured_clients = ";
+    const char *clients = strstr(config, clients_key);
+    if (clients == NULL || strtoll(clients + strlen(clients_key), NULL, 10) < fitting->clients) {
         return NULL;
     }
 
@@ -253,7 +260,7 @@ static const char *fitted_points(const struct probe_fitting *fitting, const char
 }
 
 /* Makes the stored config the last file of the result's experiment. Returns false if there is none for this server
- * and SQL, or if it was measured too briefly. */
+ * and SQL, or if it was measured too briefly or with too few clients. */
 static bool adopt_config(const struct probe_fitting *fitting, int64_t measured_seconds_min) {
     struct probe_calibration *result = fitting->result;
     text_add(&result->path, "%s/costs.ini", fitting->folder.bytes);
@@ -334,7 +341,10 @@ static enum exit_code measure(struct probe_fitting *fitting) {
 /* A failed fit also returns EXIT_CODE_DONE. The result then has no path, and its sentence says why. */
 static enum exit_code fit_costs(struct probe_fitting *fitting) {
     SCOPED_TEXT(errors);
-    struct rate_fit fit = {.probes = fitting->model, .errors = &errors, .cpus.count = stated_cpus(fitting)};
+    struct rate_fit fit = {.probes = fitting->model,
+                           .clients_max = fitting->clients,
+                           .errors = &errors,
+                           .cpus.count = stated_cpus(fitting)};
     rate_fit_server(&fit);
     rate_fit_workload(&fit, &fitting->model[RATE_OWN]);
 
@@ -370,9 +380,11 @@ static void add_calibration_folder(const char *results, struct text *out) {
 static enum exit_code calibrate_anew(struct probe_fitting *fitting) {
     const struct probe_calibration_order *order = &fitting->order;
     if (!order->quiet) {
-        fprintf(stderr, "ccsim: calibrating for %" PRId64 " s with up to %" PRId64 " clients", order->seconds,
-                fitting->clients);
-        if (fitting->clients < PROBE_CALIBRATION_CLIENTS) {
+        fprintf(stderr, "ccsim: calibrating for %" PRId64 " s with up to %" PRId64 " client%s", order->seconds,
+                fitting->clients, text_plural((uint64_t)fitting->clients));
+        if (fitting->clients == order->clients_max) {
+            fputs(" (as in the measurement)", stderr);
+        } else if (fitting->clients < PROBE_CALIBRATION_CLIENTS) {
             fputs(" (the server limits the connections)", stderr);
         }
         fprintf(stderr, ", into %s. Later commands with this folder reuse the result\n", fitting->folder.bytes);
@@ -423,10 +435,16 @@ enum exit_code probe_calibrate(const struct probe_calibration_order *order, stru
                                     .result = calibration,
                                     .server = server_algorithm(order->target),
                                     .clients = PROBE_CALIBRATION_CLIENTS};
-    fitting.order.seconds = order->seconds > 0 ? order->seconds : PROBE_CALIBRATION_SECONDS;
     /* `room` is the number of clients that the server admits. */
     while (fitting.clients > order->target->room) {
         fitting.clients /= 2;
+    }
+    if (order->clients_max > 0) {
+        fitting.clients = MIN(fitting.clients, order->clients_max);
+    }
+    if (order->seconds <= 0) {
+        bool is_small = fitting.clients < PROBE_CALIBRATION_CLIENTS_MIN;
+        fitting.order.seconds = is_small ? PROBE_CALIBRATION_SMALL_SECONDS : PROBE_CALIBRATION_SECONDS;
     }
 
     SCOPED_TEXT(errors);

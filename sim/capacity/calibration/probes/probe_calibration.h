@@ -9,15 +9,17 @@
 enum {
     PROBE_CALIBRATION_CLIENTS = 128, /* the largest number of clients. It is lowered if the server accepts fewer */
     PROBE_CALIBRATION_CLIENTS_MIN = 16,
-    PROBE_CALIBRATION_SECONDS = 90 /* the default time for measuring */
+    PROBE_CALIBRATION_SECONDS = 90,      /* the default time for measuring */
+    PROBE_CALIBRATION_SMALL_SECONDS = 20 /* the default below PROBE_CALIBRATION_CLIENTS_MIN clients */
 };
 
 struct probe_calibration_order {
     const struct server_target *target;   /* the server, which the caller has opened */
     struct experiment_request experiment; /* the user's files and --set. The first point is calibrated */
-    const char *folder; /* the results folder. The calibration is stored in its subfolder `calibration` */
-    int64_t seconds;    /* the time for measuring; 0: the default */
-    bool fresh, quiet;  /* ignore a stored calibration; print no progress */
+    const char *folder;  /* the results folder. The calibration is stored in its subfolder `calibration` */
+    int64_t seconds;     /* the time for measuring; 0: the default */
+    int64_t clients_max; /* the server gets no more clients than this; 0: no limit */
+    bool fresh, quiet;   /* ignore a stored calibration; print no progress */
     bool skips_figure;
 };
 

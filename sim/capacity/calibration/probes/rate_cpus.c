@@ -31,13 +31,15 @@ struct rate_cpus rate_cpus_count(const struct rate_curve *probes) {
     VECTOR(double) estimates = {0};
     for (size_t i = 0; i < curve->points.count; i++) {
         const struct rate_point *point = &curve->points.items[i];
-        if (point->clients < CLIENTS_MIN) {
+        bool has_few_clients = point->clients < CLIENTS_MIN;
+        bool is_last = i + 1 == curve->points.count;
+        if (has_few_clients && !is_last) {
             continue;
         }
 
         double busy = fmin(point->measured * cpu_seconds, (double)point->clients);
         bool leaves_cpus_idle = point->measured / one_client_tps >= QUEUED_SHARE * (double)point->clients;
-        if (leaves_cpus_idle) {
+        if (leaves_cpus_idle || has_few_clients) {
             count = fmax(count, busy);
         } else if (has_burn || estimates.count == 0) {
             /* Updates get slower with more clients, so only their first full point counts. */

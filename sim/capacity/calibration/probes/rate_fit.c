@@ -296,7 +296,9 @@ static double guess_message_us(struct rate_fit *fit) {
     const struct rate_curve *cold = &fit->probes[RATE_COLD];
     double cpus = (double)fit->cpus.count;
     double us = cycle_us(fit, ping, 1);
-    us = fmin(us, cpus * cycle_us(fit, ping, 8));
+    if (fit->clients_max == 0 || fit->clients_max >= 8) {
+        us = fmin(us, cpus * cycle_us(fit, ping, 8));
+    }
     for (size_t i = 0; i < cold->points.count; i++) {
         us = fmin(us, cpus * 1e6 / fmax(1, PROBE_MESSAGES * cold->points.items[i].measured));
     }

@@ -32,6 +32,7 @@ enum rate_cost {
 struct rate_fit {
     struct rate_curve *probes;
     struct rate_cpus cpus; /* rate_fit_server counts them, unless the caller has set a count */
+    int64_t clients_max;   /* the probes were limited to this number of clients; 0: no limit */
     double us[RATE_COSTS];
     enum exit_code end; /* after a failure, the functions do nothing */
     struct text *errors;
