@@ -22,6 +22,8 @@ connects() {
 encrypted() { connects 0 "$1" && [[ $output == *TLSv1* ]]; }
 plain() { connects 0 "$1" && [[ $output != *TLSv1* ]]; }
 refused() { connects 3 "$2" && [[ $output == *"$1"* ]]; }
+# That version checks no name on 127.0.0.1, and always checks it on localhost.
+has_library_3_4() { refused 'libmariadb 3.4' "$url&ssl-mode=VERIFY_IDENTITY&ssl-ca=$ca"; }
 options() { printf '%s\n' '[client]' "$@" >.my.cnf; }
 
 # start_mock plain|stalling: sets $mock. The file `received` gets the bytes that clients send.
@@ -43,9 +45,11 @@ start_mock() {
 
 @test "VERIFY_CA checks the CA, and VERIFY_IDENTITY also the name" {
     local other_name=${tcp/127.0.0.1/localhost}
-    encrypted "$tcp?ssl-mode=VERIFY_IDENTITY&ssl-ca=$ca"
-    SSL_CERT_FILE=$ca encrypted "$tcp?ssl-mode=VERIFY_IDENTITY"
-    encrypted "$other_name?ssl-mode=VERIFY_CA&ssl-ca=$ca"
+    if ! has_library_3_4; then
+        encrypted "$tcp?ssl-mode=VERIFY_IDENTITY&ssl-ca=$ca"
+        SSL_CERT_FILE=$ca encrypted "$tcp?ssl-mode=VERIFY_IDENTITY"
+        encrypted "$other_name?ssl-mode=VERIFY_CA&ssl-ca=$ca"
+    fi
     refused 'the given CA' "$tcp?ssl-mode=VERIFY_CA&ssl-ca=$other_ca"
     refused 'the given CA' "$tcp?ssl-ca=$other_ca"
     refused 'ssl-ca=FILE' "$tcp?ssl-mode=VERIFY_CA"
@@ -100,7 +104,7 @@ start_mock() {
 @test "the URLs of ORMs connect to MySQL" {
     encrypted "${tcp/mysql/mysql+pymysql}?charset=utf8mb4"
     encrypted " \"${tcp/mysql/mysql2}?reconnect=true&pool=5\""$'\r'
-    encrypted "$tcp?sslaccept=strict&sslcert=$ca&connection_limit=5"
+    has_library_3_4 || encrypted "$tcp?sslaccept=strict&sslcert=$ca&connection_limit=5"
     encrypted "jdbc:mysql://127.0.0.1:$port/shop?user=ann&password=sesame&useSSL=true&requireSSL=false&serverTimezone=UTC"
     plain "mysql://root@${server_folder//\//%2F}%2Fsocket/shop"
 }
@@ -129,4 +133,15 @@ END
     floats_are_found "$url" 'float(9, 2)' 19.99
     floats_are_found "$url" float 19.99 0
     [[ $output == *'CAST(x AS DOUBLE)'* ]]
+}
+
+@test "VERIFY_IDENTITY refuses a wrong name on 127.0.0.1 too" {
+    only mariadb
+    cp "$ca" right.pem
+    openssl req -x509 -key "$server_folder/key.pem" -subj /CN=elsewhere | tee wrong.pem >"$ca"
+    sql 'FLUSH SSL'
+    cp right.pem "$ca"
+    encrypted "$tcp?ssl-mode=VERIFY_CA&ssl-ca=$PWD/wrong.pem"
+    refused 'this host name' "$tcp?ssl-mode=VERIFY_IDENTITY&ssl-ca=$PWD/wrong.pem"
+    sql 'FLUSH SSL'
 }

@@ -7,6 +7,7 @@
 #include "sim/servers/driver/server_handshake.h"
 
 #include <fcntl.h>
+#include <netdb.h>
 #include <poll.h>
 #include <stdlib.h>
 #include <string.h>
@@ -50,6 +51,7 @@ static struct server_handshake {
     struct text greeting;
     bool is_decided;
     bool lacks_tls;       /* the server has greeted without offering TLS */
+    bool skips_name;      /* the user demands a check of the host name, which the library would skip */
     char *system_ca_file; /* the user's value of SSL_CERT_FILE, or NULL */
 } current;
 
@@ -86,6 +88,28 @@ static bool needs_full_verification(const struct server_login *login) {
     return login->mode == SERVER_TLS_VERIFY_IDENTITY;
 }
 
+/* From version 3.4 on, the library checks no name on a Unix socket, or if the host is written as 127.0.0.1 or ::1. */
+static bool library_skips_name(int descriptor) {
+    if (current.login->mode != SERVER_TLS_VERIFY_IDENTITY || my.mysql_get_client_version() < LIBRARY_3_4) {
+        return false;
+    }
+
+    struct sockaddr_storage peer = {0};
+    struct sockaddr *address = (struct sockaddr *)&peer;
+    socklen_t length = sizeof peer;
+    if (getpeername(descriptor, address, &length) != 0 || peer.ss_family == AF_UNIX) {
+        return true;
+    }
+
+    const char *host = current.login->url.host;
+    char number[NI_MAXHOST] = "";
+    if (host == NULL) { /* an option file has named the host */
+        getnameinfo(address, length, number, sizeof number, NULL, 0, NI_NUMERICHOST);
+        host = number;
+    }
+    return strcmp(host, "127.0.0.1") == 0 || strcmp(host, "::1") == 0;
+}
+
 static void set_tls(MYSQL *handle, bool encrypts) {
     enum { FIRST_TLS_FIELD = SERVER_LOGIN_CA };
     for (size_t field = FIRST_TLS_FIELD; field < SERVER_LOGIN_FIELDS; field++) {
@@ -118,9 +142,10 @@ static void decide(MYSQL *handle, const unsigned char *packet, size_t length) {
     bool is_offered = offers_tls(packet, length);
     current.is_decided = true;
     current.lacks_tls = !is_offered && packet[0] == GREETING_PROTOCOL;
+    current.skips_name = is_offered && library_skips_name(descriptor);
 
     set_tls(handle, is_offered && wants_tls(descriptor));
-    if (!is_offered && current.login->mode >= SERVER_TLS_REQUIRED) {
+    if (current.skips_name || (!is_offered && current.login->mode >= SERVER_TLS_REQUIRED)) {
         shutdown(descriptor, SHUT_RDWR); /* the library can now send neither the name nor the password */
     }
 }
@@ -213,6 +238,14 @@ static void explain_failure(MYSQL *handle, const struct server_login *login, str
     bool is_plain = current.lacks_tls || is_connected_plainly;
     if (is_plain && login->mode >= SERVER_TLS_REQUIRED) {
         text_add(out, "the server offers no TLS, but %s demands it", login->mode_place);
+        return;
+    }
+    if (current.skips_name) {
+        text_add(
+            out,
+            "the option %s demands a certificate for this host name, but libmariadb 3.4 and later check no name on this local connection. "
+            "Write the certificate's host name and a port in the URL, or replace the option with ssl-mode=VERIFY_CA",
+            login->mode_place);
         return;
     }
     if (code != TLS_ERROR) {
