@@ -6,6 +6,10 @@ const char *disturbance_sentence(enum disturbance kind) {
             "the host of this virtual machine stole more than a tenth of its CPU time, so the results may be too slow.",
         [DISTURBANCE_PROGRAMS] =
             "other programs used more than a tenth of the available CPU time. Stop them, and measure again.",
+        [DISTURBANCE_OUTSIDE] =
+            "programs outside this container used more than a tenth of the CPU time. Unless that was the server, stop them, and measure again.",
+        [DISTURBANCE_QUOTA] =
+            "a CPU quota paused ccsim in more than a tenth of the quota's periods, so the results may be too slow. Raise the container's CPU limit.",
         [DISTURBANCE_DRIVER] =
             "ccsim's driver shared the server's CPUs, which were all busy. Clients on another machine can get other results, and a sampled wait may name the wrong statement."};
     return sentences[kind];

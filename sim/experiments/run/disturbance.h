@@ -8,6 +8,8 @@ enum disturbance {
     DISTURBANCE_HOST,     /* the host of a virtual machine stole CPU time */
     DISTURBANCE_PROGRAMS, /* other programs ran */
     DISTURBANCE_DRIVER,   /* the driver and the server shared CPUs that were all busy. A calibration models this */
+    DISTURBANCE_OUTSIDE,  /* programs ran that a container hides */
+    DISTURBANCE_QUOTA,    /* a CPU quota paused ccsim */
     DISTURBANCE_KINDS
 };
 

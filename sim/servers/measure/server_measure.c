@@ -111,7 +111,7 @@ static bool take_reports(struct server_collector *collector) {
 static void collect(struct server_collector *collector) {
     const struct server_drivers *drivers = &collector->bench->drivers;
     struct runner_remarks *remarks = collector->remarks;
-    struct server_machine before = server_machine_read("/proc");
+    struct server_machine before = server_machine_read("/proc", "/sys/fs/cgroup");
     drivers->shared->origin_ns = server_now_ns();
     server_drivers_wake(drivers, /* first */ 0); /* this starts the run */
 
@@ -129,7 +129,7 @@ static void collect(struct server_collector *collector) {
 
     /* SQLite has no control connection. It runs inside the drivers, so they compete with no local server. */
     const struct server_link *control = collector->bench->instance.target->control;
-    struct server_machine after = server_machine_read("/proc");
+    struct server_machine after = server_machine_read("/proc", "/sys/fs/cgroup");
     bool is_server_local = control != NULL && !server_is_remote(control);
     remarks->disturbances = server_machine_judge(&before, &after, is_server_local);
     remarks->driver_cpu_share = collector->total.driver_cpu_share;

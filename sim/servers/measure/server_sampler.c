@@ -106,7 +106,7 @@ void server_sampler_charge(struct server_bench *bench) {
 static void give_up(struct server_bench *bench) {
     const struct server_answer *answer = &bench->sampler.link->answer;
     bench->sampler.works = false;
-    if (answer->is_lost) {
+    if (server_link_blames_system(bench->sampler.link)) { /* on a full disk, the clients of MariaDB only stall */
         server_script_take_error(&bench->instance, bench->sampler.link, (struct sql_place){0});
     } else {
         text_add(
