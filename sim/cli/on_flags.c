@@ -26,6 +26,7 @@ bool on_flags_take(struct server_order *order, int key, const char *text) {
     case ON_ALLOW_DROP: order->allows_drop = true; return true;
     case ON_PREPARED: order->prepares = true; return true;
     case ON_RELOAD: order->reloads = true; return true;
+    case ON_KEEP_COPY: order->keeps_copy = true; return true;
     case ON_YES: order->yes = true; return true;
     default: return false;
     }
@@ -48,11 +49,16 @@ void on_flags_check(const struct server_order *order, const char *command) {
         cli_bad_usage(command, "--allow-drop needs --existing-tables");
     }
 
+    if (order->keeps_copy && order->reloads) {
+        cli_bad_usage(command, "--reload uses no copy. Give either --reload or --keep-copy");
+    }
+
     const struct cli_conflict need_target[] = {
         {"--existing-tables", order->existing_tables},
         {"--yes", order->yes},
         {"--prepared", order->prepares},
         {"--reload", order->reloads},
+        {"--keep-copy", order->keeps_copy},
         {0},
     };
     const char *flag = cli_first_given(need_target);

@@ -4,7 +4,7 @@
 
 #include "sim/servers/target/server_target.h"
 
-enum { ON_TARGET = 2304, ON_EXISTING_TABLES, ON_YES, ON_ALLOW_DROP, ON_PREPARED, ON_RELOAD };
+enum { ON_TARGET = 2304, ON_EXISTING_TABLES, ON_YES, ON_ALLOW_DROP, ON_PREPARED, ON_RELOAD, ON_KEEP_COPY };
 
 /* Entries for a command's table of options. `purpose` says what --on does in this command. */
 /* clang-format off */
@@ -14,12 +14,13 @@ enum { ON_TARGET = 2304, ON_EXISTING_TABLES, ON_YES, ON_ALLOW_DROP, ON_PREPARED,
     {"existing-tables", ON_EXISTING_TABLES, NULL, 0,                                                          \
      "with --on URL: skip the set-up, and use the tables of the URL's database. The changes stay", 0},        \
     {"allow-drop", ON_ALLOW_DROP, NULL, 0,                                                                    \
-     "with --existing-tables: let the SQL drop and truncate your objects", 0},                                \
+     "with --existing-tables: let the SQL drop, empty and replace your objects", 0},                          \
     ON_YES_FLAG
 /* For the commands that measure under load. */
 #define ON_LOAD_FLAGS                                                                                         \
     {"prepared", ON_PREPARED, NULL, 0, "with --on: send prepared statements, on PostgreSQL only", 0},         \
     {"reload", ON_RELOAD, NULL, 0, "with --on: repeat even a slow set-up for each run, and use no copy", 0},  \
+    {"keep-copy", ON_KEEP_COPY, NULL, 0, "with --on URL: copy even a large database for later runs", 0},      \
     {"drivers", CLI_DRIVERS, "N", 0, "with --on: send the load from N processes (default: 1)", 0}
 /* clang-format on */
 

@@ -358,14 +358,23 @@ T1: SELECT concat_ws('/', @a, @@div_precision_increment, @@innodb_lock_wait_time
     [[ $output == *"'$(either 200001 1)/3000000'"* && $output != *NOTICE* ]]
 }
 
-@test "PgBouncer is refused before any setting is changed" {
+@test "PgBouncer works in session mode, and is otherwise refused before any setting is changed" {
     only postgres
     echo '"postgres" ""' >"$server_folder/users"
-    printf '%s\n' '[databases]' "shop = host=$server_folder port=$port" '[pgbouncer]' "unix_socket_dir = $server_folder" \
+    printf '%s\n' '[databases]' "shop = host=$server_folder port=$port" \
+        "own = host=$server_folder port=$port dbname=shop pool_mode=session" '[pgbouncer]' "unix_socket_dir = $server_folder" \
         'listen_port = 1' 'pool_mode = transaction' 'auth_type = trust' "auth_file = $server_folder/users" >"$server_folder/pool.ini"
     in_background become_plain_user "$(PATH=$PATH:/usr/sbin command -v pgbouncer)" "$server_folder/pool.ini"
     eventually test -S "$server_folder/.s.PGSQL.1"
     run -2 "$ccsim" play one.sql --on "${url/port=$port/port=1}"
     [[ $output == *"connection pooler"* ]]
     [ "$(port=1 sql "SELECT source FROM pg_settings WHERE name = 'statement_timeout'")" = default ]
+
+    printf '%s\n' 'CREATE TABLE t (id int PRIMARY KEY); INSERT INTO t VALUES (1);' 'T1: BEGIN;' 'T1: DELETE FROM t;' \
+        'T2: DELETE FROM t;' 'T1: COMMIT;' >wait.sql
+    local pooled="postgresql://postgres@/own?host=$server_folder&port=1"
+    run -0 "$ccsim" play wait.sql --on "$pooled"
+    [[ $output == *'scratch schema'*'waits for T1'* ]]
+    counter app.sql
+    measure_app --on "$pooled" --replications 2
 }

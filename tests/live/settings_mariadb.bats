@@ -55,3 +55,14 @@ SQL
     run -0 "$ccsim" play app.sql --on "$url"
     [[ $output == *'measured on '*' at READ COMMITTED'* ]]
 }
+
+@test "a note names each setting of the server that ccsim overrides" {
+    only mariadb
+    echo 'T1: SELECT 1;' >app.sql
+    sql 'SET GLOBAL innodb_snapshot_isolation = ON, GLOBAL innodb_lock_wait_timeout = 3, GLOBAL autocommit = 0'
+    "$ccsim" play app.sql --on "$url" 2>lost
+    "$ccsim" play app.sql --on "$url" -a mariadb --set snapshot_isolation=yes --set lock_timeout=3s 2>kept
+    sql 'SET GLOBAL innodb_snapshot_isolation = DEFAULT, GLOBAL innodb_lock_wait_timeout = DEFAULT, GLOBAL autocommit = 1'
+    [[ $(<lost) == *'autocommit = OFF'*'innodb_lock_wait_timeout = 3'*'innodb_snapshot_isolation = ON'* ]]
+    [[ $(<kept) != *innodb_* ]]
+}

@@ -76,7 +76,7 @@ SQL
 @test "ccsim says which settings of the URL's database the clients lack" {
     shows synchronous_commit >app.sql
     run -0 "$ccsim" play app.sql --on "${url/shop/tuned}"
-    [[ $output == *'is SERIALIZABLE, but the clients run at READ COMMITTED'*'has synchronous_commit = local'* ]]
+    [[ $output == *'has synchronous_commit = local'*'is SERIALIZABLE, but the clients run at READ COMMITTED'* ]]
     run -0 "$ccsim" play app.sql --on "${url/shop/tuned}" --level serializable --existing-tables --yes
     [[ $output != *note:* ]]
 }
@@ -94,4 +94,15 @@ SQL
     counter app.sql $'\\sleep 1700 ms\n-- invariant counts: SELECT n > 0 FROM counter'
     run -0 "$ccsim" run app.sql --on "${url/postgres@/hasty@}" -o r "${briefly[@]}" --skip-simulation --set experiment.duration=2s
     [[ $output != *lost* && $output != *'does not hold'* ]]
+}
+
+@test "a note names each timeout and each setting of the database that the clients lose" {
+    sql "CREATE DATABASE strict; ALTER DATABASE strict SET statement_timeout = '9s';
+         CREATE USER brisk SUPERUSER; ALTER USER brisk SET lock_timeout = '2s'; ALTER USER brisk SET deadlock_timeout = '3s'"
+    echo 'T1: SELECT 1;' >app.sql
+    local brisk=${url/postgres@\/shop/brisk@/strict}
+    run -0 "$ccsim" play app.sql --on "$brisk"
+    [[ $output == *'deadlock_timeout = 3s'*' lock_timeout = 2s, but the clients have 0'*'statement_timeout = 9s'* ]]
+    run -0 "$ccsim" play app.sql --on "$brisk" --set lock_timeout=2s
+    [[ $output != *' lock_timeout'* ]]
 }

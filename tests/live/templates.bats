@@ -40,6 +40,15 @@ has_no_process() { ! pgrep -f -- "$PWD/app.sql"; }
     [ "$(loads)" -eq 2 ]
 }
 
+@test "a large database on an existing server is copied only on request" {
+    counter app.sql
+    sed -i '1i CREATE UNLOGGED TABLE big WITH (fillfactor = 10) AS SELECT generate_series(1, 140000); SELECT pg_sleep(2);' app.sql
+    run -0 measure_app --on "$url" --replications 2
+    [[ $output == *'MB on the server'*--keep-copy* && $output != *'start from a copy'* ]]
+    run -0 measure_app --on "$url" --replications 2 --keep-copy
+    [[ $output == *copying*MB*'start from a copy'* ]]
+}
+
 @test "kill -9 leaves no driver, and the next start drops the template" {
     slow_set_up
     in_background "$ccsim" run "$PWD/app.sql" "${measuring[@]}" --on "$url" --yes -T 10min --series 1s --drivers 2 --replications 2

@@ -343,9 +343,10 @@ static void parse_arguments(struct calibrate_arguments *arguments, int argc, cha
     if (calibration->arguments.count == 0 && arguments->from_folder == NULL) {
         cli_bad_usage(argv[0], "no script given");
     }
-    bool shapes_load = arguments->order.prepares || arguments->order.reloads || calibration->drivers > 0;
+    bool shapes_load = arguments->order.prepares || arguments->order.reloads || arguments->order.keeps_copy ||
+                       calibration->drivers > 0;
     if (shapes_load && !on_flags_has_target(&arguments->order)) {
-        cli_bad_usage(argv[0], "--prepared, --reload and --drivers need --on");
+        cli_bad_usage(argv[0], "--prepared, --reload, --keep-copy and --drivers need --on");
     }
 
     if (on_flags_has_target(&arguments->order) || arguments->from_folder != NULL) {

@@ -129,21 +129,39 @@ static void note_level(struct server_script *instance, const struct server_state
     }
 }
 
-/* ALTER DATABASE SET does not apply to the scratch database. */
-static void note_database_settings(struct server_script *instance, const struct server_state *of_url,
-                                   const struct server_state *of_client, const struct text *defaults) {
-    struct server_state of_scratch = parse_lines(defaults);
-    for (size_t i = 0; i < of_url->count; i++) {
-        const struct server_setting *setting = &of_url->items[i];
-        bool is_missing = !server_state_has(&of_scratch, setting) && !server_state_has(of_client, setting);
-        if (is_missing && strcmp(setting->name, SERVER_LEVEL_SETTING) != 0) {
-            text_add(&instance->notes,
-                     "the database of the URL has %s = %s, but the clients in the scratch database have %s. "
-                     "Add a SET to the set-up.\n",
-                     setting->name, setting->value, server_state_value(of_client, setting->name));
+static const char *way_to_keep(const char *setting) {
+    static const struct {
+        const char *setting, *advice;
+    } ways[] = {{"innodb_snapshot_isolation", "To keep it, add -a mariadb --set snapshot_isolation=yes"},
+                {"innodb_lock_wait_timeout", "Choose it with --set lock_timeout=TIME"},
+                {"lock_timeout", "Choose it with --set lock_timeout=TIME"},
+                {"deadlock_timeout", "Choose it with the option postgres.detect"},
+                {"autocommit", "Start each transaction with BEGIN"}};
+    for (size_t i = 0; i < sizeof ways / sizeof *ways; i++) {
+        if (strcmp(setting, ways[i].setting) == 0) {
+            return ways[i].advice;
         }
     }
-    server_state_free(&of_scratch);
+    return "To keep it, add a SET to the set-up";
+}
+
+void server_inherit_note_tuning(struct server_script *instance, struct server_link *client) {
+    const struct server_tuning *tuning = &instance->target->tuning;
+    const char *query =
+        client->driver == &server_postgres ? "SELECT '@', current_setting('@')" : "SHOW VARIABLES LIKE '@'";
+    for (size_t i = 0; i < tuning->names.count; i++) {
+        const char *name = tuning->names.items[i];
+        bool is_of_setup = server_state_value(&instance->inherited, name) != NULL;
+        if (is_of_setup || !server_ask(client, query, name) || server_rows(&client->answer) != 1) {
+            continue;
+        }
+
+        const char *value = server_cell(&client->answer, 1, 1);
+        if (strcmp(value, tuning->values.items[i]) != 0) {
+            text_add(&instance->notes, "your database has %s = %s, but the clients have %s. %s.\n", name,
+                     tuning->values.items[i], value, way_to_keep(name));
+        }
+    }
 }
 
 static void note_collation(struct server_script *instance, struct server_link *client) {
@@ -173,7 +191,7 @@ static void note_language(struct server_script *instance, struct server_link *cl
     }
 }
 
-void server_inherit_read_back(struct server_script *instance, struct server_link *client, const struct text *defaults) {
+void server_inherit_read_back(struct server_script *instance, struct server_link *client) {
     if (!server_settings_read(client, &instance->settings)) {
         server_script_take_error(instance, client, (struct sql_place){0});
         return;
@@ -189,10 +207,6 @@ void server_inherit_read_back(struct server_script *instance, struct server_link
     }
     if (target->driver == &server_postgres) {
         note_language(instance, client);
-    }
-    bool has_scratch_database = !target->is_schema && !target->order.existing_tables;
-    if (target->driver == &server_postgres && has_scratch_database) {
-        note_database_settings(instance, &of_url, &of_client, defaults);
     }
     server_state_free(&of_client);
     server_state_free(&of_url);

@@ -7,7 +7,9 @@
 /* Adds the set-up's changes to instance->inherited, except those that only serve to load the rows. */
 void server_inherit_choose(struct server_script *instance, const struct server_state *changes);
 /* Reads instance->settings and instance->level from a client's connection. Adds a note for each difference that the user may
- * not expect. `defaults` has the recorded settings of a connection to the scratch that has set nothing. */
-void server_inherit_read_back(struct server_script *instance, struct server_link *client, const struct text *defaults);
+ * not expect. */
+void server_inherit_read_back(struct server_script *instance, struct server_link *client);
+/* Adds a note for each setting of the URL's database that the client has lost, unless the set-up has changed it. */
+void server_inherit_note_tuning(struct server_script *instance, struct server_link *client);
 
 #endif

@@ -212,15 +212,10 @@ static void prepare_audit(struct server_script *instance) {
         return;
     }
 
-    SCOPED_TEXT(defaults);
-    server_settings_lift_timeouts(instance->link);
-    if (!server_settings_read(instance->link, &defaults)) {
-        server_script_take_error(instance, instance->link, (struct sql_place){0});
-    }
-
     make_client(instance, instance->link);
+    server_inherit_note_tuning(instance, instance->link);
     server_settings_lift_timeouts(instance->link);
-    server_inherit_read_back(instance, instance->link, &defaults);
+    server_inherit_read_back(instance, instance->link);
 }
 
 bool server_script_admit(struct server_script *instance, struct server_target *target, const struct server_file *files,

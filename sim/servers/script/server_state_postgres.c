@@ -74,6 +74,7 @@ static bool read_custom(struct server_link *link, const struct sql_script *scrip
 
 /* The options were tried on this connection, but they are no settings of the set-up. */
 static bool read_start(struct server_link *link, struct server_state *start) {
+    (void)server_run(link, "RESET deadlock_timeout"); /* it fails if the user may not set it */
     return server_run(link, "RESET lock_timeout; RESET default_transaction_isolation") &&
            read_rows(link, restrictions_query, "", start);
 }

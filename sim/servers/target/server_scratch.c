@@ -220,15 +220,18 @@ bool server_scratch_create(struct server_target *target) {
 
     drop_leftovers(target, /* are_schemas */ false);
     drop_leftovers(target, /* are_schemas */ true);
-    if (create_and_record(target)) {
+    if (target->has_proxy) {
+        /* A pooler may not know a new database, or may pool it in another mode. */
+        fputs(
+            "ccsim: the URL leads to a connection pooler or a proxy, so ccsim works in a scratch schema. A scratch database needs the server's own address\n",
+            stderr);
+    } else if (create_and_record(target)) {
         return true;
-    }
-    bool lacks_privilege = strcmp(target->control->answer.code, "42501") == 0;
-    if (!lacks_privilege) {
+    } else if (strcmp(target->control->answer.code, "42501") != 0) { /* 42501: the user lacks CREATEDB */
         return false;
     }
 
-    /* The user may not create a database, so fall back to a schema in the database of the URL. */
+    /* Fall back to a schema in the database of the URL. */
     target->is_schema = true;
     if (!list_others(target, "SELECT nspname FROM pg_namespace WHERE nspname !~ '^pg_'")) {
         return false;

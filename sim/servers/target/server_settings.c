@@ -35,6 +35,29 @@ bool server_settings_read(struct server_link *link, struct text *lines) {
     return true;
 }
 
+/* The values in these queries are the defaults of the models. The level has a note of its own. The other settings that are
+ * left out do not affect a result in the scratch. */
+static const char postgres_tuning[] =
+    "SELECT name, current_setting(name) FROM pg_catalog.pg_settings "
+    "WHERE name = 'lock_timeout' AND setting <> '0' OR name = 'deadlock_timeout' AND setting <> '1000' "
+    "OR source IN ('database', 'database user') AND name !~ '^(log_|client_)' AND name NOT IN "
+    "('default_transaction_isolation', 'search_path', 'idle_session_timeout', 'extra_float_digits') ORDER BY 1";
+static const char innodb_tuning[] =
+    "SHOW VARIABLES WHERE variable_name = 'innodb_lock_wait_timeout' AND value <> '50' "
+    "OR variable_name = 'innodb_snapshot_isolation' AND value = 'ON' OR variable_name = 'autocommit' AND value = 'OFF'";
+
+bool server_settings_read_tuning(struct server_link *link, struct server_tuning *tuning) {
+    if (link->driver == &server_sqlite) {
+        return true;
+    }
+    if (!server_run(link, link->driver == &server_postgres ? postgres_tuning : innodb_tuning)) {
+        return false;
+    }
+    tuning->names = server_names_of(&link->answer, 0);
+    tuning->values = server_names_of(&link->answer, 1);
+    return true;
+}
+
 void server_settings_read_collation(struct server_link *link, struct text *out) {
     if (link->driver == &server_sqlite) {
         return;

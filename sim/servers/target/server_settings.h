@@ -3,10 +3,19 @@
 #define CCSIM_SERVERS_TARGET_SERVER_SETTINGS_H
 
 #include "sim/servers/driver/server_link.h"
+#include "sim/servers/driver/server_names.h"
 
 /* The name under which the isolation level is recorded. SQLite has no such setting. */
 #define SERVER_LEVEL_SETTING "transaction_isolation"
 
+/* The settings of the URL's database that a client may lose: ccsim sets them itself, or the scratch database does not
+ * inherit them. */
+struct server_tuning {
+    struct server_names names, values;
+};
+
+/* Call it before any SET. Returns false if the query fails. */
+bool server_settings_read_tuning(struct server_link *link, struct server_tuning *tuning);
 /* Adds a line NAME=VALUE for each recorded setting of this connection. Returns false if the query fails. */
 bool server_settings_read(struct server_link *link, struct text *lines);
 /* Keeps the server from closing the connection while it is idle outside a transaction. */

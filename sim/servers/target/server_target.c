@@ -14,9 +14,24 @@
 #include "sim/servers/target/server_template.h"
 #include "sim/sql/host/sql_host.h"
 
-enum { CLEANUP_SECONDS = 30, RESERVED_CONNECTIONS = 8 };
+enum { CLEANUP_SECONDS = 30, PROXY_SECONDS = 20, PROXY_QUESTIONS = 4, RESERVED_CONNECTIONS = 8 };
 
 /* ---- Connections ---- */
+
+/* A proxy announces an id of its own. If its pool is exhausted, it also lets the first statement wait. */
+static bool ask_real_id(struct server_link *link, struct text *error) {
+    struct server_deadline deadline = link->deadline;
+    link->deadline.until_ns = server_now_ns() + PROXY_SECONDS * SERVER_SECOND_NS;
+    if (!server_run(link, link->driver->own_id) || server_rows(&link->answer) != 1) {
+        text_add(error,
+                 "cannot connect: the connection pooler gives no server connection (%s). Its pool may be too small",
+                 text_string(&link->answer.message));
+        return false;
+    }
+    link->deadline = deadline;
+    snprintf(link->id, sizeof link->id, "%s", server_first_value(&link->answer));
+    return true;
+}
 
 static struct server_link *open_link(const struct server_target *target, const char *database, const char *name_suffix,
                                      struct server_deadline deadline, struct text *error) {
@@ -28,7 +43,12 @@ static struct server_link *open_link(const struct server_target *target, const c
                                      .name = name,
                                      .password = password,
                                      .is_temporary = target->server.process != 0};
-    return server_link_open(target->driver, &address, deadline, error);
+    struct server_link *link = server_link_open(target->driver, &address, deadline, error);
+    if (link != NULL && target->has_proxy && !ask_real_id(link, error)) {
+        server_disconnect(link);
+        return NULL;
+    }
+    return link;
 }
 
 /* Runs a statement on a new link, which may be NULL. Returns the link, or closes it and returns NULL after an error. */
@@ -157,24 +177,54 @@ static bool check_room(struct server_target *target, struct text *error) {
     return true;
 }
 
-/* A pooler reports another connection id than the server does. */
-static bool is_pooler(struct server_link *link) {
+/* Whether the server knows the connection by another id than the link has. */
+static bool has_other_id(struct server_link *link) {
     if (link->driver->own_id == NULL || !server_run(link, link->driver->own_id)) {
         return false;
     }
     return server_rows(&link->answer) != 1 || strcmp(server_first_value(&link->answer), link->id) != 0;
 }
 
-/* Identifies the server, and refuses a connection pooler. */
+/* A pooler in transaction mode gives two idle clients the same server connection, or it rotates the connections. The test
+ * only reads, because a setting would stay behind for the application. */
+static bool shares_connections(struct server_link *first, struct server_link *second) {
+    for (int i = 0; i < PROXY_QUESTIONS; i++) {
+        if (has_other_id(first)) {
+            return true;
+        }
+    }
+    return strcmp(first->id, second->id) == 0;
+}
+
+/* Accepts a proxy of PostgreSQL if each client keeps its server connection. */
+static bool check_proxy(struct server_target *target, struct text *error) {
+    target->has_proxy = has_other_id(target->control);
+    if (!target->has_proxy) {
+        return true;
+    }
+
+    bool may_share = true;
+    if (target->driver == &server_postgres) {
+        struct server_link *second = open_link(target, NULL, "", (struct server_deadline){0}, error);
+        if (second == NULL || !ask_real_id(target->control, error)) {
+            server_disconnect(second);
+            return false;
+        }
+        may_share = shares_connections(target->control, second);
+        server_disconnect(second);
+    }
+    if (may_share) {
+        text_add(
+            error,
+            "this is a connection pooler that shares its connections, such as PgBouncer in transaction mode. Give the address of the server itself");
+        target->is_bad_usage = true;
+    }
+    return !may_share;
+}
+
 static bool identify(struct server_target *target, struct text *error) {
     struct server_link *link = target->control;
     const struct server_driver *assumed_driver = target->driver;
-    if (is_pooler(link)) {
-        text_add(error, "this is a connection pooler, such as PgBouncer. Give the address of the server itself");
-        target->is_bad_usage = true;
-        return false;
-    }
-
     if (!server_run(link, assumed_driver->version) || server_rows(&link->answer) != 1) {
         return fail(target, "read the server's version", error);
     }
@@ -192,7 +242,7 @@ static bool identify(struct server_target *target, struct text *error) {
         return false;
     }
 
-    if (!server_settings_read(link, &target->settings)) {
+    if (!server_settings_read(link, &target->settings) || !server_settings_read_tuning(link, &target->tuning)) {
         return fail(target, "read the server's settings", error);
     }
     server_settings_read_collation(link, &target->collation);
@@ -233,7 +283,7 @@ static void allow_many_files(void) {
 /* A pooler would hand a connection with changed settings to the application. So the server is identified first. */
 static bool open_control(struct server_target *target, struct text *error) {
     target->control = open_link(target, NULL, "", (struct server_deadline){0}, error);
-    if (target->control == NULL || !identify(target, error)) {
+    if (target->control == NULL || !check_proxy(target, error) || !identify(target, error)) {
         return false;
     }
 
@@ -301,6 +351,8 @@ void server_close(struct server_target *target) {
     server_claim_release(target);
 
     server_names_free(&target->others);
+    server_names_free(&target->tuning.names);
+    server_names_free(&target->tuning.values);
     text_free(&target->url);
     text_free(&target->version);
     text_free(&target->settings);

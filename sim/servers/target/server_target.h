@@ -7,6 +7,7 @@
 
 #include "sim/servers/driver/server_names.h"
 #include "sim/servers/target/server_process.h"
+#include "sim/servers/target/server_settings.h"
 
 #define SERVER_TARGETS \
     "postgres, mysql or mariadb for a temporary server, sqlite, postgresql://..., mysql://... or env:NAME"
@@ -21,6 +22,7 @@ struct server_order {
     bool is_second;       /* --against has named the server, and not --on */
     bool prepares;        /* timed runs send prepared statements */
     bool reloads;         /* each run repeats the set-up, even a slow one */
+    bool keeps_copy;      /* even a large database is copied on an existing server */
     bool has_one_run;
     bool skips_watches; /* a calibration measures only what the model runs */
     bool skips_sync;    /* nothing is timed, so a temporary database need not wait for the disk */
@@ -36,12 +38,14 @@ struct server_target {
     struct text version;   /* "MariaDB 10.11.6" */
     struct text collation; /* the default collation of the URL's database, or empty */
     struct text settings;  /* a line NAME=VALUE for each recorded setting, as the URL's database has it */
+    struct server_tuning tuning;
     bool is_bad_usage; /* server_open failed because of the command line (exit code 2), not because of the system (3) */
     struct text url;   /* may hold a password: never print it */
     /* The name of the scratch database. It also identifies ccsim's connections, so it is set with existing tables
      * too. */
     char scratch[48];
-    bool is_schema; /* the scratch is only a schema, because the user may not create a database */
+    bool is_schema; /* the scratch is only a schema, because the user may not create a database, or has_proxy */
+    bool has_proxy; /* the URL leads to a proxy that gives each client a server connection of its own */
     bool is_created;
     bool is_admitted;           /* server_consent_obtain has accepted the user's SQL */
     int claim;                  /* the socket of server_claim.h, or -1 */

@@ -3,6 +3,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/param.h>
 #include <sys/sendfile.h>
@@ -12,7 +13,8 @@
 #include "sim/system/shared_memory.h"
 
 #define TEMPLATES_MAX 8
-#define SLOW_SECONDS  2 /* a shorter set-up is repeated, because replacing a database forces a checkpoint */
+#define SLOW_SECONDS  2  /* a shorter set-up is repeated, because replacing a database forces a checkpoint */
+#define UNASKED_MB    50 /* the most that all copies may take on an existing server without --keep-copy */
 #define NAME_SIZE     64
 
 struct server_template {
@@ -24,6 +26,7 @@ struct server_template {
 struct server_templates {
     FILE *file; /* NULL: no template can be kept */
     bool has_given_up;
+    long copied_mb;
     size_t count;
     struct server_template items[TEMPLATES_MAX];
 };
@@ -138,6 +141,34 @@ static bool save(const struct server_target *target, uint64_t key, const struct 
     return true;
 }
 
+/* A copy doubles the data, and goes through the WAL too. If that fills the disk, the whole server stops. */
+static bool admit_size(const struct server_target *target, struct text *obstacle) {
+    bool is_temporary = target->folder.path.length > 0;
+    if (is_temporary) {
+        return true;
+    }
+
+    struct server_link *link = server_connect_aside(target, /* cleans_up */ false, obstacle);
+    if (link == NULL) {
+        return false;
+    }
+    if (!server_ask(link, "SELECT pg_database_size('@') / 1000000", target->scratch)) {
+        text_add(obstacle, "%s", text_string(&link->answer.message));
+        server_disconnect(link);
+        return false;
+    }
+    long size_mb = strtol(server_first_value(&link->answer), NULL, 10);
+    server_disconnect(link);
+
+    if (target->templates->copied_mb + size_mb > UNASKED_MB && !target->order.keeps_copy) {
+        text_add(obstacle, "a copy would take %ld MB on the server and as much WAL, so it needs --keep-copy", size_mb);
+        return false;
+    }
+    fprintf(stderr, "ccsim: copying %ld MB on the server. --reload prevents that.\n", size_mb);
+    target->templates->copied_mb += size_mb;
+    return true;
+}
+
 /* Saves a copy of the loaded tables if the set-up was slow. If that is impossible, it says so once. */
 void server_template_offer(const struct server_target *target, uint64_t key, const struct text *memo,
                            int64_t setup_ns) {
@@ -152,14 +183,14 @@ void server_template_offer(const struct server_target *target, uint64_t key, con
         text_add(&obstacle, "ccsim copies only a whole database of PostgreSQL or SQLite");
     } else if (templates->count == TEMPLATES_MAX) {
         text_add(&obstacle, "ccsim keeps at most %d copies", TEMPLATES_MAX);
-    } else if (save(target, key, memo, &obstacle)) {
+    } else if (admit_size(target, &obstacle) && save(target, key, memo, &obstacle)) {
         fprintf(stderr, "ccsim: the set-up took %.0f s. Later runs start from a copy.\n", seconds);
         return;
     }
 
     fprintf(
         stderr,
-        "ccsim: the set-up took %.0f s, and each run repeats it: %s. To skip it, load the tables yourself, and add --existing-tables.\n",
+        "ccsim: the set-up took %.0f s, and each run repeats it: %s. To skip the set-up, load the tables yourself, and add --existing-tables.\n",
         seconds, text_string(&obstacle));
     templates->has_given_up = true;
 }
