@@ -128,8 +128,10 @@ try_ordinary_files() {
     sql 'DROP DATABASE bare'
 }
 
-@test "DROP and TRUNCATE of an existing object need --allow-drop" {
+@test "dropping, emptying or replacing an existing object needs --allow-drop" {
     local statements=('TRUNCATE item' 'DROP TABLE IF EXISTS other, item' 'ALTER TABLE item DROP COLUMN n' 'CALL wipe()'
+        'DELETE FROM item' 'DELETE FROM item WHERE 1 = 1' 'WITH gone AS (DELETE FROM item RETURNING n) SELECT n FROM gone WHERE n = 1'
+        "CREATE OR REPLACE PROCEDURE wipe() $(either "LANGUAGE sql AS ''" 'DO 1')"
         'ALTER TABLE item RENAME TO old; DROP TABLE old'
         "$(either 'ALTER TABLE item SET SCHEMA bin; DROP SCHEMA bin CASCADE' 'ALTER TABLE item EXCHANGE PARTITION p WITH TABLE x; DROP TABLE x')"
         "$(either "DO \$\$ BEGIN EXECUTE 'ALTER TABLE ' || 'item' || ' DROP n'; END \$\$" 'PREPARE s FROM @unknown')"
@@ -140,7 +142,7 @@ try_ordinary_files() {
         [[ $output == *app.sql:1:*--allow-drop* ]]
     done
 
-    printf 'T1: %s;\n' 'CREATE TABLE own (n int)' 'TRUNCATE own' 'DROP TABLE own' 'CREATE TABLE own (n int)' >app.sql
+    printf 'T1: %s;\n' 'CREATE TABLE own (n int)' 'TRUNCATE own' 'DELETE FROM own' 'DROP TABLE own' 'CREATE TABLE own (n int)' >app.sql
     "$ccsim" play app.sql --on "$ann" --existing-tables --yes
     echo 'T1: DROP TABLE own;' >app.sql
     run -2 "$ccsim" play app.sql --on "$ann" --existing-tables --yes
@@ -164,6 +166,28 @@ try_ordinary_files() {
     printf '%s\n' '-- Transaction history' 'DROP TABLE IF EXISTS item;' >>schema.sql
     run -2 "$ccsim" run schema.sql read.sql "${flags[@]}"
     [[ $output == *schema.sql:3:*"transaction type \`history'"* ]]
+}
+
+@test "an UPDATE of all rows that looks like a seed or a clean-up needs a weight" {
+    local flags=(--on "$ann" --existing-tables --yes -o r "${briefly[@]}" --skip-simulation -c 1)
+    local read=$'\\set id random(1, 3)\nSELECT n FROM item WHERE id = :id;' reset='UPDATE item SET n = 9;'
+    ends() {
+        printf '%s\n' 'CREATE TABLE item (id int, n int);' "${@:2}" >app.sql
+        run "-$1" "$ccsim" run app.sql "${flags[@]}"
+    }
+    ends 2 '-- Transaction data' "$reset" '-- transaction read' "$read"
+    [[ $output == *app.sql:3:*'-- transaction data, weight 1'* ]]
+    ends 2 '-- transaction read' 'BEGIN;' "$read" 'COMMIT;' "$reset"
+    [[ $output == *app.sql:7:*'overwrites all rows'* ]]
+    ends 0 '-- transaction reset, weight 1' "BEGIN; $reset ROLLBACK;"
+    ends 0 '-- transaction read' 'BEGIN;' "$read" "$reset ROLLBACK;"
+    ends 0 '-- transaction add' 'BEGIN; UPDATE item SET n = n + 1; UPDATE item SET n = 0 WHERE id = 1; ROLLBACK;'
+
+    echo 'CREATE TABLE item (id int, n int);' >schema.sql
+    echo "BEGIN; $reset ROLLBACK;" >reset.sql
+    run -2 "$ccsim" run schema.sql reset.sql "${flags[@]}"
+    [[ $output == *reset.sql@1* ]]
+    "$ccsim" run schema.sql reset.sql@1 "${flags[@]}"
 }
 
 @test "a file with SET ROLE keeps its rights in a scratch database, and is refused in a scratch schema" {

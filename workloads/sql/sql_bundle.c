@@ -173,6 +173,7 @@ bool sql_bundle_add_copy(struct workload_source *source, const char *word, struc
         add_type_mark(bundle, text_string(&path), weight);
     }
     append_file(bundle, text_string(&path), &plain, is_script);
+    bundle->files.items[bundle->files.count - 1].has_weight = has_weight;
 
     /* The bundle now lists the file, even if one of these checks fails. */
     if (!was_read) {

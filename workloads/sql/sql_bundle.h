@@ -13,6 +13,7 @@ struct sql_bundle_file {
     char *path;
     uint32_t lines_before; /* the number of lines before this file in the joined text */
     bool is_script;
+    bool has_weight;      /* it was given as PATH@WEIGHT */
     uint32_t lines_above; /* for a section [sql]: the number of lines above its text in the config. Otherwise 0 */
 };
 

@@ -80,6 +80,66 @@ void server_change_follow_renames(struct server_catalog *catalog, const struct s
     }
 }
 
+/* ---- UPDATE and DELETE of all rows ---- */
+
+/* Returns the UPDATE or DELETE that begins at this position, if it changes all rows of an existing table. Otherwise the
+ * result has no words. The statement may stand in or behind a WITH. */
+static struct server_words whole_table_write(const struct server_catalog *catalog, const struct server_part *part,
+                                             size_t at) {
+    const struct server_words *words = &part->words;
+    struct server_words none = {0};
+    bool begins_statement = at == 0 || (SERVER_HAS(words, 0, "with") && SERVER_HAS(words, at - 1, "(", ")"));
+    if (!begins_statement || !SERVER_HAS(words, at, "update", "delete")) {
+        return none;
+    }
+
+    struct server_words write = server_words_slice(words, at, SERVER_FIND(words, at, ")", "returning"));
+    size_t filter = SERVER_FIND(&write, 0, "where", "join", "limit");
+    bool has_filter = SERVER_SKIP(&write, filter, "where true", "where 1 = 1", "where 1") < write.count;
+    size_t table = skip_qualifiers(&write, SERVER_SKIP(&write, 1, "low_priority", "ignore", "from", "only"));
+    bool is_existing = part->is_template || may_exist(catalog, &write, table);
+    return is_existing && !has_filter ? write : none;
+}
+
+static bool empties_table(const struct server_catalog *catalog, const struct server_part *part) {
+    for (size_t at = 0; at < part->words.count; at++) {
+        struct server_words write = whole_table_write(catalog, part, at);
+        if (SERVER_HAS(&write, 0, "delete")) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Whether one of the UPDATE's assignments reads the column that it sets. */
+static bool reads_old_value(const struct server_words *update) {
+    for (size_t start = SERVER_FIND(update, 0, "set"); start < update->count;) {
+        size_t sign = SERVER_FIND(update, start, "=");
+        size_t end = SERVER_FIND(update, sign, ",");
+        const char *column = server_words_text(update, sign - 1);
+        for (size_t at = sign; at < end; at++) {
+            if (server_words_is_name(update, at) && strcasecmp(server_words_text(update, at), column) == 0) {
+                return true;
+            }
+        }
+        start = end;
+    }
+    return false;
+}
+
+bool server_change_resets_table(const struct server_catalog *catalog, const struct server_words *statement) {
+    struct server_parts parts = server_parts_of(statement);
+    for (size_t i = 0; i < parts.count; i++) {
+        for (size_t at = 0; at < parts.items[i].words.count; at++) {
+            struct server_words write = whole_table_write(catalog, &parts.items[i], at);
+            if (SERVER_HAS(&write, 0, "update") && !reads_old_value(&write)) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
 /* ---- DROP and TRUNCATE ---- */
 
 /* `at` is the position behind DROP or TRUNCATE in an ALTER of an existing object. */
@@ -118,13 +178,13 @@ static bool alter_drops(const struct server_catalog *catalog, const struct serve
     return false;
 }
 
-/* Whether the part may drop or truncate an existing object. A template gets its names at run time, so it may hit any. */
+/* Whether the part may drop, truncate or replace an existing object. A template gets its names at run time, so it may hit any. */
 static bool drops(const struct server_catalog *catalog, const struct server_part *part) {
     const struct server_words *words = &part->words;
     if (SERVER_HAS(words, 0, "alter")) {
         return alter_drops(catalog, part);
     }
-    if (SERVER_HAS(words, 0, "create or replace table", "create or replace sequence")) { /* MariaDB drops the old one */
+    if (SERVER_HAS(words, 0, "create or replace")) { /* the old definition is lost */
         size_t name_at = skip_qualifiers(words, server_words_object_kind(words) + 1);
         return part->is_template || may_exist(catalog, words, name_at);
     }
@@ -209,7 +269,7 @@ static enum server_change own_change(const struct server_catalog *catalog, const
     if (part->kind == SERVER_PART_UNREADABLE) {
         return SERVER_MAY_DROP;
     }
-    if (drops(catalog, part)) {
+    if (drops(catalog, part) || empties_table(catalog, part)) {
         return SERVER_DROPS;
     }
     return writes(part) ? SERVER_WRITES : SERVER_READS;

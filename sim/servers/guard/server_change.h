@@ -10,12 +10,14 @@ enum server_change {
     SERVER_READS,
     SERVER_WRITES,   /* all that is not known to read only */
     SERVER_MAY_DROP, /* SQL that is built at run time, and that ccsim cannot read */
-    SERVER_DROPS     /* it drops or truncates an object that is in the catalog */
+    SERVER_DROPS     /* it drops, empties or replaces an object that is in the catalog */
 };
 
 /* Adds to the catalog the names under which the statement puts existing objects, as RENAME does. */
 void server_change_follow_renames(struct server_catalog *catalog, const struct server_words *statement);
 /* Includes the stored routines that the statement calls. */
 enum server_change server_change_of(const struct server_catalog *catalog, const struct server_words *statement);
+/* Whether the statement has an UPDATE of all rows of an existing table that loses their old values. SET n = n + 1 does not. */
+bool server_change_resets_table(const struct server_catalog *catalog, const struct server_words *statement);
 
 #endif

@@ -122,7 +122,7 @@ static void print_safer_way(const struct server_target *target, const struct ser
 
 static void ask_for_scratch(const struct server_consent *consent, const struct server_catalog *catalog) {
     const struct server_target *target = consent->target;
-    if (target->is_schema && catalog->has_neighbours && !target->is_admitted) {
+    if (target->is_schema && catalog->has_neighbours && !target->is_admitted && !target->has_proxy) {
         fprintf(stderr,
                 "ccsim: you lack the right CREATEDB, so ccsim works in a scratch schema inside the database %s, "
                 "which holds your own objects\n",
@@ -228,7 +228,7 @@ static void check_drop(const struct server_consent *consent, const struct sql_st
     }
     sql_refuse(consent->mistake, statement->place,
                "this statement %s an existing object, so nothing was run.%s To run it, add --allow-drop",
-               change == SERVER_DROPS ? "drops or truncates" : "has code that ccsim cannot read. It may drop",
+               change == SERVER_DROPS ? "drops, empties or replaces" : "has code that ccsim cannot read. It may drop",
                text_string(&role));
 }
 
@@ -266,6 +266,61 @@ static void list_writes(const struct server_consent *consent, struct server_cata
     sql_arena_free(&arena);
 }
 
+/* Returns a statement of the transaction type that resets a table as a seed or a clean-up does, or NULL. A variable marks
+ * real load: the statements before it, and the rest of its transaction. */
+static const struct sql_statement *find_reset(const struct server_consent *consent,
+                                              const struct server_catalog *catalog, int type) {
+    const struct sql_statement *reset = NULL;
+    bool is_in_transaction = false;
+    bool is_load = false;
+    struct sql_arena arena = {0};
+    for (size_t i = 0; i < consent->script->steps.count; i++) {
+        const struct sql_statement *step = consent->script->steps.items[i];
+        if (step->session != type || sql_command_is_client(step->command)) {
+            continue;
+        }
+
+        struct server_words words = words_of(consent, step, &arena);
+        if (step->splices.count > 0) {
+            reset = NULL;
+            is_load = is_in_transaction;
+        } else if (!is_load && server_change_resets_table(catalog, &words)) {
+            reset = step;
+        } else if (SERVER_HAS(&words, 0, "begin", "start transaction")) {
+            is_in_transaction = true;
+        } else if (SERVER_HAS(&words, 0, "commit", "end", "rollback")) {
+            is_in_transaction = false;
+            is_load = false;
+        }
+    }
+    sql_arena_free(&arena);
+    return reset;
+}
+
+/* A written weight says that the user means the statement as load. */
+static void check_reset(const struct server_consent *consent, const struct server_catalog *catalog, int type) {
+    const struct sql_script_session *session = &consent->script->sessions.items[type];
+    const struct sql_statement *reset = find_reset(consent, catalog, type);
+    if (reset == NULL || !session->is_type) {
+        return;
+    }
+
+    const struct server_file *file = file_at(consent, reset->place);
+    SCOPED_TEXT(example);
+    if (file->lacks_weight) {
+        text_add(&example, "%s@1", file->path);
+    } else if (!session->has_weight) {
+        text_add(&example, "-- transaction %s, weight 1", session->name);
+    } else {
+        return;
+    }
+    sql_refuse(
+        consent->mistake, reset->place,
+        "this statement overwrites all rows of an existing table, as a seed or a clean-up does, so nothing was run. "
+        "To run it as load, write a weight: %s",
+        example.bytes);
+}
+
 static void ask_for_existing_tables(const struct server_consent *consent, struct server_catalog *catalog) {
     fprintf(stderr, "ccsim: the SQL runs on the existing tables of the database %s. The changes stay.\n",
             text_string(&catalog->database));
@@ -277,6 +332,9 @@ static void ask_for_existing_tables(const struct server_consent *consent, struct
     }
 
     list_writes(consent, catalog);
+    for (size_t i = 0; i < consent->script->sessions.count; i++) {
+        check_reset(consent, catalog, (int)i);
+    }
     if (!consent->mistake->found && !user_agrees(consent->target)) {
         sql_refuse(consent->mistake, (struct sql_place){0}, "nothing was run");
     }

@@ -12,6 +12,7 @@ struct server_file {
     const char *path;
     uint32_t lines_before; /* the lines of the script before this file */
     uint32_t lines_above;  /* the lines of the file above its SQL */
+    bool lacks_weight;     /* it is a script, and ccsim has chosen its weight */
 };
 
 struct server_consent {
