@@ -1,199 +1,85 @@
 #include "workloads/sql/sql_bundle.h"
 
 #include <ctype.h>
-#include <errno.h>
-#include <stdio.h>
 #include <string.h>
 #include <strings.h>
 
 #include "sim/core/base/assertion.h"
 #include "sim/core/base/digest.h"
 #include "sim/core/store/level.h"
+#include "sim/sql/data/sql_definition.h"
+#include "sim/sql/host/sql_host.h"
 #include "sim/sql/read/sql_plain.h"
 #include "workloads/sql/sql_branches.h"
 #include "workloads/sql/sql_outline.h"
 
 /* ---- Files ---- */
 
-/* The length of the path in PATH or PATH@WEIGHT. */
-static size_t path_length(const char *word) {
-    const char *at = strrchr(word, '@');
-    if (at == NULL) {
-        return strlen(word);
-    }
-
-    const char *weight = at + 1;
-    size_t digits = strspn(weight, "0123456789");
-    bool has_weight = digits > 0 && weight[digits] == '\0';
-    return has_weight ? (size_t)(at - word) : strlen(word);
+static void append_text(struct sql_bundle *bundle, const char *text, size_t length) {
+    text_add_bytes(&bundle->source.text, text, length);
+    bundle->lines += sql_include_count_lines(text, text + length);
 }
 
-bool sql_bundle_is_file(const char *word) {
-    static const char *const endings[] = {".sql", ".pgbench", ".pgb", ".bench"};
-    size_t length = path_length(word);
-    for (size_t i = 0; i < sizeof endings / sizeof endings[0]; i++) {
-        size_t ending = strlen(endings[i]);
-        if (length > ending && strncasecmp(word + length - ending, endings[i], ending) == 0) {
-            return true;
+static void end_line(struct sql_bundle *bundle) { append_text(bundle, "\n", 1); }
+
+/* Whether the excerpt begins where the latest one has ended, in the same file. */
+static bool continues_file(const struct sql_bundle *bundle, const struct sql_excerpt *excerpt, size_t argument) {
+    const struct sql_bundle_file *latest = &bundle->files.items[bundle->files.count - 1];
+    return latest->argument == argument && strcmp(latest->path, excerpt->path) == 0 &&
+           latest->lines_above + bundle->lines - latest->lines_before == excerpt->lines_above;
+}
+
+/* Appends the set-up or the load of a file. `previous` is the excerpt above them, or NULL. Returns the last excerpt. */
+static const struct sql_excerpt *append_excerpts(struct sql_bundle *bundle, const struct sql_project *project,
+                                                 size_t argument, bool is_load, const struct sql_excerpt *previous) {
+    const struct sql_project_file *file = &project->items[argument];
+    const struct sql_excerpts *excerpts = is_load ? &file->load : &file->setup;
+    for (size_t i = 0; i < excerpts->count; i++) {
+        const struct sql_excerpt *excerpt = &excerpts->items[i];
+        bool begins_type = is_load && i == 0;
+        bool is_continued = previous != NULL && begins_type && continues_file(bundle, excerpt, argument);
+        if (previous != NULL && !is_continued) {
+            end_line(bundle);
         }
-    }
-    return word[length] == '@';
-}
-
-/* Stops soon after SQL_FILE_BYTES_MAX bytes, which is no error here. Returns false if the file cannot be read. */
-static bool read_bytes(const char *path, struct text *out, struct text *error) {
-    FILE *stream = fopen(path, "rb");
-    if (stream == NULL) {
-        text_add(error, "cannot read %s: %s", path, strerror(errno));
-        return false;
-    }
-
-    char block[4096];
-    size_t count = sizeof block;
-    /* A short block means the end of the file, or an error. */
-    while (count == sizeof block && out->length <= SQL_FILE_BYTES_MAX) {
-        count = fread(block, 1, sizeof block, stream);
-        text_add_bytes(out, block, count);
-    }
-
-    bool good = !ferror(stream);
-    if (!good) {
-        text_add(error, "cannot read %s: %s", path, strerror(errno));
-    }
-    fclose(stream);
-    return good;
-}
-
-/* Whether a line is `-- transaction NAME`, alone or with a weight. Such words also occur in the comments of pgbench
- * scripts. So a line without a weight counts only in lower case, and before the first random number. */
-static bool is_type_mark(const char *line, bool follows_draw) {
-    const char *name = sql_plain_after_key(line, "transaction ");
-    if (name == NULL) {
-        return false;
-    }
-
-    const char *rest = name + strcspn(name, " \t,\n");
-    rest += strspn(rest, " \t,");
-    if (strncasecmp(rest, "weight", strlen("weight")) == 0) {
-        return true;
-    }
-
-    const char *line_end = line + strcspn(line, "\n");
-    const char *keyword = line + strspn(line, "- \t");
-    bool is_lower_case = keyword[0] == 't';
-    return rest == line_end && is_lower_case && !follows_draw;
-}
-
-static bool draws_random_number(const char *line) {
-    bool is_set = strncmp(line, "\\set", strlen("\\set")) == 0;
-    return is_set && memmem(line, strcspn(line, "\n"), "random", strlen("random")) != NULL;
-}
-
-static bool has_type_marks(const char *text) {
-    bool follows_draw = false;
-    const char *line = text;
-    while (*line != '\0') {
-        if (is_type_mark(line, follows_draw)) {
-            return true;
-        }
-        if (draws_random_number(line)) {
-            follows_draw = true;
+        if (previous != NULL && previous->lacks_semicolon && !begins_type) { /* a type's mark ends a statement too */
+            append_text(bundle, ";\n", strlen(";\n"));
         }
 
-        line += strcspn(line, "\n");
-        line += strspn(line, " \t\n");
-    }
-    return false;
-}
-
-/* Whether the file seems to fill tables. Users often pass such a file after the schema, where it would run as a
- * script. */
-static bool looks_like_data(const char *text) {
-    return strcasestr(text, "insert into") != NULL && strcasestr(text, "generate_series") != NULL &&
-           strstr(text, "\\set") == NULL;
-}
-
-static const char *file_name_of(const char *path) {
-    const char *slash = strrchr(path, '/');
-    return slash != NULL ? slash + 1 : path;
-}
-
-/* Adds the line that makes a script a transaction type, which is named after the file. `weight` is @N or empty. */
-static void add_type_mark(struct sql_bundle *bundle, const char *path, const char *weight) {
-    struct text *out = &bundle->source.text;
-    const char *name = file_name_of(path);
-    const char *extension = strrchr(name, '.');
-
-    text_add(out, "-- transaction ");
-    if (!isalpha((unsigned char)name[0])) {
-        text_add(out, "script_");
-    }
-    for (const char *at = name; *at != '\0' && at != extension; at++) {
-        text_add(out, "%c", isalnum((unsigned char)*at) ? *at : '_');
-    }
-    text_add(out, ", weight %s\n", weight[0] == '@' ? weight + 1 : "1");
-    bundle->lines++;
-}
-
-static void append_file(struct sql_bundle *bundle, const char *path, const struct text *content, bool is_script) {
-    struct sql_bundle_file file = {.path = mem_string(path), .lines_before = bundle->lines, .is_script = is_script};
-    vector_push(&bundle->files, file);
-
-    text_add_bytes(&bundle->source.text, text_string(content), content->length);
-    for (size_t i = 0; i < content->length; i++) {
-        if (content->bytes[i] == '\n') {
-            bundle->lines++;
+        bool has_mark = file->is_script && begins_type;
+        if (has_mark) {
+            text_add(&bundle->source.text, "-- transaction %s, weight %s", file->type,
+                     file->weight[0] == '@' ? file->weight + 1 : "1");
+            end_line(bundle);
         }
+        if (!is_continued) {
+            struct sql_bundle_file entry = {.path = mem_string(excerpt->path),
+                                            .argument = argument,
+                                            .lines_before = bundle->lines,
+                                            .lines_above = excerpt->lines_above,
+                                            .is_script = file->is_script,
+                                            .has_weight = file->is_weighted,
+                                            .has_mark = has_mark,
+                                            .is_later_setup = argument > 0 && file->load.count == 0};
+            vector_push(&bundle->files, entry);
+        }
+        append_text(bundle, text_string(&excerpt->text), excerpt->text.length);
+        previous = excerpt;
     }
-
-    text_add(&bundle->source.text, "\n");
-    bundle->lines++;
+    return previous;
 }
 
-/* Appends the file that `word` names: PATH or PATH@WEIGHT. The first file has the set-up. A later file is a pgbench
- * script, unless it has lines `-- transaction NAME`. */
-bool sql_bundle_add_copy(struct workload_source *source, const char *word, struct text *content, struct text *error) {
+void sql_bundle_join(struct workload_source *source, const struct sql_project *project) {
     struct sql_bundle *bundle = (struct sql_bundle *)source;
-    CHECK(!source->is_embedded && bundle->outlines == NULL); /* an outline would miss the new file */
+    CHECK(bundle->files.count == 0 && project->count > 0);
 
-    SCOPED_TEXT(path);
-    SCOPED_TEXT(plain);
-    text_add_bytes(&path, word, path_length(word));
-    bool was_read = content->bytes != NULL || read_bytes(text_string(&path), content, error);
-    sql_plain_add(text_string(content), content->length, &plain);
-    const char *weight = word + path.length; /* "@WEIGHT", or "" */
-    bool has_weight = weight[0] != '\0';
-
-    /* is_verbatim means that the SQL goes to a real server, which may have the tables already. Then no set-up is
-     * needed, and a weight marks even the first file as a script. */
-    bool is_weighted_for_server = source->is_verbatim && has_weight;
-    bool may_be_script = bundle->files.count > 0 || is_weighted_for_server;
-    bool is_script = may_be_script && !has_type_marks(text_string(&plain));
-    if (is_script) {
-        add_type_mark(bundle, text_string(&path), weight);
+    const struct sql_excerpt *previous = NULL;
+    for (size_t i = 0; i < project->count; i++) {
+        previous = append_excerpts(bundle, project, i, /*is_load=*/false, previous);
     }
-    append_file(bundle, text_string(&path), &plain, is_script);
-    bundle->files.items[bundle->files.count - 1].has_weight = has_weight;
-
-    /* The bundle now lists the file, even if one of these checks fails. */
-    if (!was_read) {
-        return false;
+    for (size_t i = 0; i < project->count; i++) {
+        previous = append_excerpts(bundle, project, i, /*is_load=*/true, previous);
     }
-    if (has_weight && !is_script) {
-        text_add(error, "%s: only a pgbench script behind the schema takes a weight", word);
-        return false;
-    }
-    if (is_script && !has_weight && looks_like_data(text_string(&plain))) {
-        text_add(error, "%s looks like data. Append it to the first file, or write %s@1 to run it as a script", word,
-                 word);
-        return false;
-    }
-    return true;
-}
-
-bool sql_bundle_add(struct workload_source *source, const char *word, struct text *error) {
-    SCOPED_TEXT(content);
-    return sql_bundle_add_copy(source, word, &content, error);
+    end_line(bundle);
 }
 
 /* Returns NULL for the last line. */
@@ -235,7 +121,7 @@ void sql_bundle_free(struct workload_source *source) {
 static const struct sql_bundle_file *file_at(const struct sql_bundle *bundle, uint32_t line) {
     for (size_t i = bundle->files.count - 1; i > 0; i--) {
         const struct sql_bundle_file *file = &bundle->files.items[i];
-        uint32_t first_line = file->is_script ? file->lines_before : file->lines_before + 1;
+        uint32_t first_line = file->has_mark ? file->lines_before : file->lines_before + 1;
         if (line >= first_line) {
             return file;
         }
@@ -246,7 +132,11 @@ static const struct sql_bundle_file *file_at(const struct sql_bundle *bundle, ui
 const char *sql_bundle_locate(const struct sql_bundle *bundle, uint32_t *line) {
     const struct sql_bundle_file *file = file_at(bundle, *line);
     *line -= file->lines_before;
-    return file->lines_above > 0 ? "[sql]" : file_name_of(file->path);
+    if (bundle->source.is_embedded) {
+        return "[sql]";
+    }
+    *line += file->lines_above;
+    return sql_include_file_name(file->path);
 }
 
 const char *sql_bundle_path(const struct workload_source *source, size_t file) {
@@ -272,7 +162,7 @@ void sql_bundle_tell(const struct sql_bundle *bundle, const struct sql_mistake *
         uint32_t line = mistake->place.line - file->lines_before + file->lines_above;
         if (line > 0) {
             text_add(out, "%s:%u:%u: ", file->path, line, mistake->place.column);
-        } else { /* the mistake is in the line that add_type_mark has put above the file */
+        } else { /* the mistake is in the line that append_excerpts has put above the file */
             text_add(out, "%s:1:1: ", file->path);
         }
     }
@@ -356,7 +246,7 @@ static bool breaks_script_type(const struct sql_bundle *bundle, const struct sql
 
     const struct sql_statement *previous = steps->items[step - 1];
     bool is_same_type = statement->session == previous->session;
-    if (file == file_at(bundle, previous->place.line)) {
+    if (file->argument == file_at(bundle, previous->place.line)->argument) {
         return !is_same_type;
     }
     return is_same_type;
@@ -371,7 +261,7 @@ static void check_modelled(const struct sql_script *script, const struct sql_sta
 
     sql_refuse_unmodelled(mistake, statement->place, "a timed run does not model %s", unmodelled);
     if (statement->command == SQL_DEFINE) {
-        add_advice(mistake, "The set-up belongs in the first file");
+        add_advice(mistake, "Put the set-up above the first type, or into a file of its own");
     }
 }
 
@@ -390,6 +280,10 @@ static void check_steps(const struct sql_bundle *bundle, const struct sql_script
             sql_refuse(mistake, statement->place,
                        "%s is a session, but a timed run needs types. Write `-- transaction NAME` above each one",
                        session->name);
+        } else if (file_at(bundle, statement->place.line)->is_later_setup) {
+            sql_refuse(mistake, statement->place,
+                       "this set-up would join the type %s. Begin that type with `-- transaction %s`", session->name,
+                       session->name);
         } else if (breaks_script_type(bundle, &script->steps, i)) {
             sql_refuse(mistake, statement->place, "a pgbench script is one type, and its file needs a name of its own");
         }
@@ -405,7 +299,7 @@ static void check_steps(const struct sql_bundle *bundle, const struct sql_script
 static bool has_step_in(const struct sql_bundle *bundle, const struct sql_script *script,
                         const struct sql_bundle_file *file) {
     for (size_t i = 0; i < script->steps.count; i++) {
-        if (file_at(bundle, script->steps.items[i]->place.line) == file) {
+        if (file_at(bundle, script->steps.items[i]->place.line)->argument == file->argument) {
             return true;
         }
     }
@@ -414,44 +308,46 @@ static bool has_step_in(const struct sql_bundle *bundle, const struct sql_script
 
 static void check_scripts(const struct sql_bundle *bundle, const struct sql_script *script,
                           struct sql_mistake *mistake) {
+    if (bundle->files.items[0].is_script && !bundle->source.is_verbatim) {
+        sql_refuse(mistake, (struct sql_place){.line = 1, .column = 1},
+                   "a simulation needs the tables. Give a file with the schema before this script, without a weight");
+    }
+
     for (size_t i = 0; i < bundle->files.count; i++) {
         const struct sql_bundle_file *file = &bundle->files.items[i];
-        if (file->is_script && !has_step_in(bundle, script, file)) {
+        if (file->has_mark && !has_step_in(bundle, script, file)) {
             struct sql_place start = {.line = file->lines_before + 1, .column = 1};
             sql_refuse(mistake, start, "the script has no statement");
         }
     }
 }
 
-static bool inserts(const struct sql_query *query) {
+/* Whether the query inserts into the table. NULL stands for any table. */
+static bool inserts(const struct sql_query *query, const char *table) {
     if (query == NULL) {
         return false;
     }
     for (size_t i = 0; i < query->with.count; i++) {
-        if (inserts(query->with.items[i].query)) {
+        if (inserts(query->with.items[i].query, table)) {
             return true;
         }
     }
-    return query->verb == SQL_INSERT;
+    return query->verb == SQL_INSERT && (table == NULL || sql_same_name(query->target->name, table));
 }
 
-/* Whether a definition has the name in its text. */
-static bool may_define(const struct sql_statements *statements, const char *table) {
+static bool creates(const struct sql_statements *statements, const char *table) {
     for (size_t i = 0; i < statements->count; i++) {
-        const struct sql_statement *statement = statements->items[i];
-        if (statement->command == SQL_DEFINE && strcasestr(statement->text, table) != NULL) {
+        const struct sql_definition *definition = statements->items[i]->definition;
+        if (definition != NULL && definition->kind == SQL_CREATE_TABLE && sql_same_name(definition->name, table)) {
             return true;
         }
     }
     return false;
 }
 
-/* Whether an insert has the name in its text. The empty name matches every insert. */
 static bool may_fill(const struct sql_statements *statements, const char *table) {
     for (size_t i = 0; i < statements->count; i++) {
-        const struct sql_statement *statement = statements->items[i];
-        bool is_insert = statement->command == SQL_QUERY && inserts(statement->query);
-        if (is_insert && strcasestr(statement->text, table) != NULL) {
+        if (inserts(statements->items[i]->query, table)) {
             return true;
         }
     }
@@ -465,7 +361,7 @@ static const struct sql_source *first_table(const struct sql_script *script, con
     }
 
     const struct sql_source *source = query->sources.items[0];
-    bool is_table = source != NULL && source->query == NULL && may_define(&script->setup, source->name);
+    bool is_table = source != NULL && source->query == NULL && creates(&script->setup, source->name);
     return is_table ? source : NULL;
 }
 
@@ -479,7 +375,7 @@ static void check_rows(const struct sql_script *script, struct sql_mistake *mist
             continue;
         }
 
-        const char *any_table = "";
+        const char *any_table = NULL;
         if (!may_fill(&script->setup, query->verb == SQL_UPDATE ? table->name : any_table)) {
             sql_refuse(mistake, table->place,
                        "%s never has a row. Add rows to the set-up, for example with INSERT .. SELECT .. FROM "
@@ -619,7 +515,7 @@ struct sql_bundle_scripts {
     const struct sql_givens *variables;
 };
 
-/* Whether the line belongs to a pgbench script. */
+/* Whether the line belongs to a pgbench script or a later file of set-up. No comment there is a mark. */
 static bool has_line(const struct sql_pgbench *pgbench, uint32_t line) {
     const struct sql_bundle *bundle = ((const struct sql_bundle_scripts *)pgbench)->bundle;
     size_t above = 0;
@@ -631,7 +527,7 @@ static bool has_line(const struct sql_pgbench *pgbench, uint32_t line) {
     }
 
     const struct sql_bundle_file *file = file_at(bundle, line);
-    return file->is_script && line > file->lines_before;
+    return (file->is_script || file->is_later_setup) && line > file->lines_before;
 }
 
 static bool defines(const struct sql_pgbench *pgbench, const char *name) {
@@ -659,6 +555,17 @@ static bool parse_text(const struct sql_bundle *bundle, enum sql_dialect dialect
         return sql_script_read_verbatim(script, text_string(text), text->length, dialect, &scripts.pgbench, mistake);
     }
     return sql_script_read_pgbench(script, text_string(text), text->length, dialect, &scripts.pgbench, mistake);
+}
+
+void sql_bundle_take_modes(const struct workload_source *source, const struct cc_ops *algorithm, void *options) {
+    struct sql_script script;
+    struct sql_mistake ignored = {0}; /* sql_bundle_read reports it */
+    const struct sql_givens none = {0};
+    if (parse_text((const struct sql_bundle *)source, product_dialect(algorithm, options), &none, &script, &ignored)) {
+        sql_host_take_modes(algorithm, options, &script, &ignored);
+    }
+    text_free(&ignored.message);
+    sql_script_free(&script);
 }
 
 /* The defaults become the first statements of the set-up, so any other assignment overrides them. */

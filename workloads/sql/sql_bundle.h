@@ -1,20 +1,24 @@
 /* sql_bundle.h - the SQL files of a timed run, joined into one script.
  *
- * The first file has the set-up. A later file without a line `-- transaction NAME` is a pgbench script: one type, which
- * is named after the file. */
+ * The set-up of all files comes first, and then their load (sql_project.h). */
 #ifndef CCSIM_WORKLOADS_SQL_SQL_BUNDLE_H
 #define CCSIM_WORKLOADS_SQL_SQL_BUNDLE_H
 
 #include "sim/core/base/memory.h"
+#include "sim/sql/read/sql_project.h"
 #include "sim/sql/read/sql_script.h"
 #include "workloads/optional.h"
 
+/* A file, or consecutive lines of a file that has been split. */
 struct sql_bundle_file {
     char *path;
-    uint32_t lines_before; /* the number of lines before this file in the joined text */
+    size_t argument;       /* the number of the project's file that has or includes these lines */
+    uint32_t lines_before; /* the number of lines before them in the joined text */
+    uint32_t lines_above;  /* the number of lines above them in their file, which may be a config */
     bool is_script;
-    bool has_weight;      /* it was given as PATH@WEIGHT */
-    uint32_t lines_above; /* for a section [sql]: the number of lines above its text in the config. Otherwise 0 */
+    bool has_weight;     /* the user has given it a weight or a load */
+    bool has_mark;       /* they begin a script, so the line before them is a generated `-- transaction NAME` */
+    bool is_later_setup; /* the whole file is set-up because of its statements */
 };
 
 struct sql_bundle {
@@ -34,10 +38,9 @@ struct sql_givens {
     size_t count, capacity;
 };
 
-/* The members of workload_ops.files that concern only the files. A word is PATH or PATH@WEIGHT. */
-bool sql_bundle_is_file(const char *word);
-bool sql_bundle_add(struct workload_source *source, const char *word, struct text *error);
-bool sql_bundle_add_copy(struct workload_source *source, const char *word, struct text *content, struct text *error);
+/* The members of workload_ops.files that concern only the files. */
+void sql_bundle_join(struct workload_source *source, const struct sql_project *project);
+void sql_bundle_take_modes(const struct workload_source *source, const struct cc_ops *algorithm, void *options);
 void sql_bundle_embed(struct workload_source *source, const char *path, size_t header_line, const struct text *section);
 void sql_bundle_free(struct workload_source *source);
 const char *sql_bundle_path(const struct workload_source *source, size_t file);

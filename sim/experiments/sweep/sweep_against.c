@@ -38,24 +38,31 @@ static void set_default_title(struct experiment *experiment, const char *title) 
 }
 
 /* Says in a note and in the title for which files `file1` and `file2` stand. */
-static void explain_numbers(struct experiment *experiment, const char *file) {
+static void explain_numbers(struct experiment *experiment, const char *replaced, const char *file) {
     SCOPED_TEXT(words);
     text_add(&words, "file1 is ");
-    encoding_add_plain(sweep_sql_last_path(experiment), &words);
+    encoding_add_plain(replaced, &words);
     text_add(&words, ", and file2 is ");
     encoding_add_plain(file, &words);
     mistakes_add(&experiment->notes, sweep_default_place(), "%s", words.bytes);
     set_default_title(experiment, words.bytes);
 }
 
-static void choose_names(struct experiment *experiment, const char *file, struct text *base, struct text *other) {
+static void choose_names(struct experiment *experiment, const char *replaced, const char *file, struct text *base,
+                         struct text *other) {
     if (file == NULL) {
         text_add(base, "first");
         text_add(other, EXPERIMENT_SECOND_SERVER);
         return;
     }
 
-    add_name(experiment, sweep_sql_last_path(experiment), base);
+    if (replaced[0] == '\0') {
+        text_add(base, "before");
+        text_add(other, "after");
+        return;
+    }
+
+    add_name(experiment, replaced, base);
     add_name(experiment, file, other);
     if (base->length == 0 || other->length == 0 || strcmp(base->bytes, other->bytes) == 0) {
         /* Such names as `old` and `new` could contradict the names of the files. */
@@ -63,8 +70,19 @@ static void choose_names(struct experiment *experiment, const char *file, struct
         text_clear(other);
         text_add(base, "file1");
         text_add(other, "file2");
-        explain_numbers(experiment, file);
+        explain_numbers(experiment, replaced, file);
     }
+}
+
+static void explain_version(struct experiment *experiment, const struct sweep_sql_version *version, const char *file) {
+    SCOPED_TEXT(sentence);
+    if (version->replaced.length == 0) {
+        text_add(&sentence, "the version `after` adds %s to the set-up of `before`", file);
+    } else {
+        text_add(&sentence, "the second version has %s in place of %s in its %s", file, version->replaced.bytes,
+                 version->changes_setup ? "set-up" : "load");
+    }
+    sweep_sql_note(experiment, sentence.bytes);
 }
 
 /* Adds the section [algorithm NAME]. `algorithm` may itself be a variant, whose settings are then copied. */
@@ -112,10 +130,10 @@ static void set_method(struct experiment *experiment, const char *base, const ch
 }
 
 static void add_variants(struct experiment *experiment, const struct experiment_against *against,
-                         const char *algorithm) {
+                         const struct sweep_sql_version *version, const char *algorithm) {
     SCOPED_TEXT(base);
     SCOPED_TEXT(other);
-    choose_names(experiment, against->file, &base, &other);
+    choose_names(experiment, text_string(&version->replaced), against->file, &base, &other);
     if (sweep_variant(experiment, base.bytes) != NULL || sweep_variant(experiment, other.bytes) != NULL) {
         mistakes_add(&experiment->mistakes, sweep_default_place(),
                      "--against needs the names %s and %s, but a variant has one of them", base.bytes, other.bytes);
@@ -126,9 +144,25 @@ static void add_variants(struct experiment *experiment, const struct experiment_
     add_variant(experiment, other.bytes, against->algorithm != NULL ? against->algorithm : algorithm);
     if (against->file != NULL) {
         struct variant *other_variant = &experiment->variants.items[experiment->variants.count - 1];
-        sweep_sql_replace_last(experiment, other_variant, against->file);
+        sweep_sql_give_files(experiment, other_variant, version->files.bytes);
+    }
+    if (version->needs_note) {
+        explain_version(experiment, version, against->file);
     }
     set_method(experiment, base.bytes, other.bytes);
+}
+
+static void add_comparison(struct experiment *experiment, const struct experiment_against *against,
+                           const char *algorithm) {
+    struct sweep_sql_version version = {0};
+    if (against->file != NULL) {
+        version = sweep_sql_version_with(experiment, against->file);
+    }
+    if (experiment->mistakes.count == 0) {
+        add_variants(experiment, against, &version, algorithm);
+    }
+    text_free(&version.files);
+    text_free(&version.replaced);
 }
 
 void sweep_take_against(struct experiment *experiment, const struct experiment_against *against) {
@@ -149,7 +183,7 @@ void sweep_take_against(struct experiment *experiment, const struct experiment_a
         mistakes_add(&experiment->mistakes, sweep_default_place(),
                      "--against cannot be used with variants that have their own files");
     } else if (algorithms.count == 1) {
-        add_variants(experiment, against, algorithms.items[0]);
+        add_comparison(experiment, against, algorithms.items[0]);
     } else if (algorithms.count > 1) {
         mistakes_add(&experiment->mistakes, sweep_default_place(),
                      "--against needs one algorithm. Choose it, as in -a %s", algorithms.items[0]);

@@ -486,6 +486,7 @@ void sweep_read(struct experiment *experiment, const struct experiment_request *
     sweep_take_sets(experiment, request, PASS_OTHERS);
     sweep_sql_read_variants(experiment, request);
     sweep_take_against(experiment, &request->against);
+    sweep_sql_take_modes(experiment);
     sweep_take_sets(experiment, request, PASS_LEVEL); /* last: --level overrides the level of each algorithm */
 
     sweep_take_seed(experiment, request);

@@ -1,9 +1,12 @@
 #include "sim/experiments/sweep/sweep_sql.h"
 
 #include <string.h>
+#include <strings.h>
 
+#include "sim/core/base/text/encoding.h"
 #include "sim/experiments/preload/preload.h"
 #include "sim/sql/host/sql_host.h"
+#include "sim/sql/read/sql_project.h"
 
 #define DEFAULT_RUNS                                       \
     "[sweep]\nsystem.terminals = 1, 2, 4, 8, 16, 32, 64\n" \
@@ -30,13 +33,31 @@ bool sweep_sql_is_alone(const struct experiment_request *request) {
 
 bool sweep_sql_is_used(const struct experiment *experiment) { return experiment->workload == workload_find("sql"); }
 
+/* Returns the copy of a file. A new copy has no bytes yet. */
+static struct text *copy_of(void *context, const char *name) {
+    struct experiment_copies *copies = context;
+    for (size_t i = 0; i < copies->count; i++) {
+        if (strcmp(copies->items[i].name, name) == 0) {
+            return &copies->items[i].content;
+        }
+    }
+    vector_push(copies, ((struct experiment_copy){.name = mem_string(name)}));
+    return &copies->items[copies->count - 1].content;
+}
+
 void sweep_sql_config(const struct experiment_request *request, size_t source, struct text *out) {
     if (source == 0 && sweep_sql_is_alone(request)) {
         struct workload_source *sql = mem_new(1, files()->source_size);
         SCOPED_TEXT(ignored); /* sweep_sql_read reports it */
+        struct experiment_copies copies = {0};
+        struct sql_project project = {0};
         for (size_t i = 0; i < request->file_count; i++) {
-            files()->add(sql, request->files[i], &ignored);
+            sql_project_add(&project, request->files[i], (struct sql_copies){copy_of, &copies}, &ignored);
         }
+        files()->join(sql, &project);
+        sql_project_free(&project);
+        experiment_copies_free(&copies);
+
         text_add(out, "%salgorithm = %s\n", DEFAULT_RUNS,
                  sql_host_algorithm(sql_script_dialect(text_string(&sql->text), sql->text.length)));
         files()->discard(sql);
@@ -102,33 +123,95 @@ static struct workload_source *source_for_files(struct experiment *experiment) {
     return experiment->sql;
 }
 
-/* Returns the experiment's copy of a file. A new copy has no bytes yet. */
-static struct text *copy_of(struct experiment *experiment, const char *name) {
-    struct experiment_copies *copies = &experiment->copies;
-    for (size_t i = 0; i < copies->count; i++) {
-        if (strcmp(copies->items[i].name, name) == 0) {
-            return &copies->items[i].content;
+/* Whether the text is a key such as weights.TYPE, or sets or sweeps that key. */
+static bool is_load_key(const char *text, const char *type) {
+    static const char *const sections[] = {"weights", "clients", "rates"};
+    for (size_t i = 0; i < sizeof sections / sizeof *sections; i++) {
+        SCOPED_TEXT(key);
+        text_add(&key, "%s.%s", sections[i], type);
+        size_t length = strcspn(text, "= ");
+        if (length >= key.length && strncasecmp(text + length - key.length, key.bytes, key.length) == 0) {
+            return true;
         }
     }
-    vector_push(copies, ((struct experiment_copy){.name = mem_string(name)}));
-    return &copies->items[copies->count - 1].content;
+    return false;
 }
 
-static void add_file(struct experiment *experiment, struct workload_source *source, const char *word,
-                     struct place place, struct text *value) {
+/* Whether a config or a flag gives the type a weight, clients or a rate. */
+static bool has_own_load(const struct experiment *experiment, const struct experiment_request *request,
+                         const char *type) {
+    for (size_t i = 0; i < experiment->settings.count; i++) {
+        const struct setting *setting = &experiment->settings.items[i];
+        SCOPED_TEXT(key);
+        text_add(&key, "%s.%s", setting->section, setting->key);
+        if (is_load_key(setting->key, type) || is_load_key(key.bytes, type)) {
+            return true;
+        }
+    }
+    for (size_t i = 0; request != NULL && i < request->set_count; i++) {
+        if (is_load_key(request->sets[i], type)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static void add_file(struct experiment *experiment, struct sql_project *project, const char *word, struct place place) {
     SCOPED_TEXT(error);
-    if (!files()->add_copy(source, word, copy_of(experiment, word), &error)) {
+    if (!sql_project_add(project, word, (struct sql_copies){copy_of, &experiment->copies}, &error)) {
         mistakes_add(&experiment->mistakes, place, "%s", text_string(&error));
     }
-    if (value->length > 0) {
-        text_add(value, " ");
+}
+
+/* `request` may be NULL once its flags are among the settings. */
+static void divide(struct experiment *experiment, const struct experiment_request *request,
+                   struct sql_project *project) {
+    for (size_t i = 1; i < project->count; i++) {
+        project->items[i].is_weighted |= has_own_load(experiment, request, project->items[i].type);
     }
-    sweep_sql_add_path(word, value);
+
+    SCOPED_TEXT(error);
+    if (!sql_project_divide(project, &error)) {
+        mistakes_add(&experiment->mistakes, sweep_default_place(), "%s", text_string(&error));
+    }
+}
+
+/* Adds the value of workload.file. */
+static void add_words(const struct sql_project *project, struct text *value) {
+    for (size_t i = 0; i < project->count; i++) {
+        if (i > 0) {
+            text_add(value, " ");
+        }
+        sweep_sql_add_path(project->items[i].word, value);
+    }
+}
+
+void sweep_sql_note(struct experiment *experiment, const char *sentence) {
+    SCOPED_TEXT(plain);
+    encoding_add_plain(sentence, &plain);
+    if (plain.length > 0) {
+        mistakes_add(&experiment->notes, sweep_default_place(), "%s", plain.bytes);
+    }
+}
+
+/* Makes the files the experiment's SQL, and adds them to `paths`. Frees the project. */
+static void take_project(struct experiment *experiment, const struct experiment_request *request,
+                         struct sql_project *project, struct text *paths) {
+    if (project->count > 0) {
+        divide(experiment, request, project);
+        files()->join(source_for_files(experiment), project);
+        add_words(project, paths);
+
+        SCOPED_TEXT(decision);
+        sql_project_describe(project, &decision);
+        sweep_sql_note(experiment, text_string(&decision));
+    }
+    sql_project_free(project);
 }
 
 /* A path in a config starts at the config's folder. */
-static void add_named(struct experiment *experiment, struct workload_source *source,
-                      const struct experiment_request *request, const struct setting *setting, struct text *value) {
+static void add_named(struct experiment *experiment, struct sql_project *project,
+                      const struct experiment_request *request, const struct setting *setting) {
     bool is_in_file = setting->place.source < request->file_count && request->text == NULL;
     const char *config = is_in_file ? request->files[setting->place.source] : "";
     const char *slash = strrchr(config, '/');
@@ -140,7 +223,7 @@ static void add_named(struct experiment *experiment, struct workload_source *sou
             text_add_bytes(&path, config, folder_length);
         }
         at = take_path(at, &path);
-        add_file(experiment, source, text_string(&path), setting->place, value);
+        add_file(experiment, project, text_string(&path), setting->place);
     }
 }
 
@@ -164,7 +247,9 @@ static void resolve_file_key(struct experiment *experiment, const struct experim
     struct place place = place_of_file_key(experiment);
     bool is_set_by_flag = file_key != NULL && !sweep_is_in_file(experiment, place);
     if (paths->length == 0 && file_key != NULL) {
-        add_named(experiment, source_for_files(experiment), request, file_key, paths);
+        struct sql_project project = {0};
+        add_named(experiment, &project, request, file_key);
+        take_project(experiment, request, &project, paths);
     } else if (is_set_by_flag && strcmp(file_key->value, text_string(paths)) != 0) {
         mistakes_add(&experiment->mistakes, place,
                      "workload.file conflicts with the argument %s. Name the SQL in only one way", text_string(paths));
@@ -189,15 +274,17 @@ void sweep_sql_read(struct experiment *experiment, const struct experiment_reque
 
     for (size_t i = 0; request->copies != NULL && i < request->copies->count; i++) {
         const struct experiment_copy *given = &request->copies->items[i];
-        text_add_bytes(copy_of(experiment, given->name), text_string(&given->content), given->content.length);
+        text_add_bytes(copy_of(&experiment->copies, given->name), text_string(&given->content), given->content.length);
     }
 
-    SCOPED_TEXT(paths);
+    struct sql_project project = {0};
     for (size_t i = 0; i < request->file_count; i++) {
         if (request->text == NULL && sweep_sql_is_file(request->files[i])) {
-            add_file(experiment, source_for_files(experiment), request->files[i], (struct place){.source = i}, &paths);
+            add_file(experiment, &project, request->files[i], (struct place){.source = i});
         }
     }
+    SCOPED_TEXT(paths);
+    take_project(experiment, request, &project, &paths);
 
     bool has_sql = files()->path(experiment->sql, 0) != NULL;
     if (sweep_sql_is_used(experiment)) {
@@ -220,17 +307,21 @@ void sweep_sql_read(struct experiment *experiment, const struct experiment_reque
 
 /* ---- Variants with their own files ---- */
 
-static void add_own_source(const struct experiment *experiment, struct variant *variant) {
+/* Makes the files the variant's SQL. Frees the project. */
+static void set_own_files(struct experiment *experiment, struct variant *variant, struct sql_project *project,
+                          struct place place) {
+    divide(experiment, /*request=*/NULL, project);
     variant->sql = mem_new(1, files()->source_size);
     variant->sql->is_verbatim = experiment->sql->is_verbatim;
-}
+    files()->join(variant->sql, project);
 
-static void set_own_files(struct experiment *experiment, const struct variant *variant, const struct text *paths,
-                          struct place place) {
+    SCOPED_TEXT(paths);
+    add_words(project, &paths);
     if (experiment->sql->arguments.length > 0) {
-        text_add(&variant->sql->arguments, "%s", text_string(paths));
+        text_add(&variant->sql->arguments, "%s", text_string(&paths));
     }
-    sweep_put(experiment, variant->section, "workload.file", text_string(paths), place);
+    sweep_put(experiment, variant->section, "workload.file", text_string(&paths), place);
+    sql_project_free(project);
 }
 
 void sweep_sql_read_variants(struct experiment *experiment, const struct experiment_request *request) {
@@ -242,49 +333,65 @@ void sweep_sql_read_variants(struct experiment *experiment, const struct experim
         struct variant *variant = &experiment->variants.items[i];
         const struct setting *named = sweep_find(experiment, variant->section, "workload.file");
         if (named != NULL && named->value[0] != '\0') {
-            SCOPED_TEXT(paths);
-            add_own_source(experiment, variant);
-            add_named(experiment, variant->sql, request, named, &paths);
-            set_own_files(experiment, variant, &paths, named->place);
+            struct sql_project project = {0};
+            add_named(experiment, &project, request, named);
+            set_own_files(experiment, variant, &project, named->place);
         }
     }
 }
 
-/* Gives the variant the experiment's SQL files, with `path` in place of the last one. */
-void sweep_sql_replace_last(struct experiment *experiment, struct variant *variant, const char *path) {
-    add_own_source(experiment, variant);
-    SCOPED_TEXT(paths);
-    SCOPED_TEXT(last);
-    text_add(&last, "%s", path);
-
-    if (!is_embedded(experiment)) {
-        /* Keep all files but the last, which stays in `word`. */
+/* Adds the files of a value of workload.file, whose paths start at the current folder. */
+static void add_listed(struct experiment *experiment, struct sql_project *project, const char *value) {
+    while (*value != '\0') {
         SCOPED_TEXT(word);
-        const char *rest = take_path(sweep_find(experiment, "workload", "file")->value, &word);
-        while (*rest != '\0') {
-            add_file(experiment, variant->sql, text_string(&word), sweep_default_place(), &paths);
-            text_clear(&word);
-            rest = take_path(rest, &word);
-        }
-
-        /* The new script keeps the @weight of the old one, unless it has its own. */
-        if (strchr(path, '@') == NULL) {
-            /* `word` is like `old.sql@3`, so the weight is what follows the path. */
-            const char *weight = text_string(&word) + strlen(sweep_sql_last_path(experiment));
-            text_add(&last, "%s", weight);
-        }
+        value = take_path(value, &word);
+        add_file(experiment, project, text_string(&word), sweep_default_place());
     }
-
-    add_file(experiment, variant->sql, last.bytes, sweep_default_place(), &paths);
-    set_own_files(experiment, variant, &paths, sweep_default_place());
 }
 
-const char *sweep_sql_last_path(const struct experiment *experiment) {
-    size_t last = 0;
-    while (files()->path(experiment->sql, last + 1) != NULL) {
-        last++;
+void sweep_sql_give_files(struct experiment *experiment, struct variant *variant, const char *value) {
+    struct sql_project project = {0};
+    add_listed(experiment, &project, value);
+    set_own_files(experiment, variant, &project, sweep_default_place());
+}
+
+struct sweep_sql_version sweep_sql_version_with(struct experiment *experiment, const char *word) {
+    struct sweep_sql_version version = {0};
+    if (is_embedded(experiment)) {
+        text_add(&version.replaced, "%s", files()->path(experiment->sql, 0));
+        sweep_sql_add_path(word, &version.files);
+        return version;
     }
-    return files()->path(experiment->sql, last);
+
+    struct sql_project project = {0};
+    add_listed(experiment, &project, sweep_find(experiment, "workload", "file")->value);
+    divide(experiment, /*request=*/NULL, &project);
+    size_t count = project.count;
+    add_file(experiment, &project, word, sweep_default_place());
+    struct sql_project_change change = sql_project_place(&project);
+    version.needs_note = change.is_setup || count > 2;
+    version.changes_setup = change.is_setup;
+
+    for (size_t i = 0; i <= count; i++) {
+        if (i == change.position) {
+            sweep_sql_add_path(word, &version.files);
+            text_add(&version.files, "%s ", change.weight);
+        }
+        if (i == change.position && !change.is_added) {
+            text_add(&version.replaced, "%s", project.items[i].path);
+        } else if (i < count) {
+            sweep_sql_add_path(project.items[i].word, &version.files);
+            text_add(&version.files, " ");
+        }
+    }
+
+    if (change.is_setup && !change.is_added && project.items[change.position].load.count > 0) {
+        mistakes_add(&experiment->mistakes, sweep_default_place(),
+                     "%s has only a set-up, so it cannot replace %s. Move the transactions into a file of their own",
+                     word, version.replaced.bytes);
+    }
+    sql_project_free(&project);
+    return version;
 }
 
 struct workload_source *sweep_sql_of(const struct experiment *experiment, const char *algorithm) {
@@ -299,6 +406,48 @@ bool sweep_sql_differs_by_variant(const struct experiment *experiment) {
         }
     }
     return false;
+}
+
+/* ---- Options that the SQL sets ---- */
+
+/* The options become settings, so that the stored config has them. The user's own settings stay, and a simulation
+ * refuses them if they contradict the SQL. */
+static void take_modes(struct experiment *experiment, const char *name) {
+    const struct cc_ops *ops = sweep_algorithm(experiment, name);
+    if (ops == NULL || !sql_host_has_modes(ops)) {
+        return; /* reading a dump takes long */
+    }
+    void *values = options_new(ops->options, NULL);
+    files()->take_modes(sweep_sql_of(experiment, name), ops, values);
+
+    const struct variant *variant = sweep_variant(experiment, name);
+    const char *section = variant != NULL ? variant->section : ops->name;
+    for (size_t i = 0; i < ops->options->count; i++) {
+        const struct option *option = &ops->options->options[i];
+        SCOPED_TEXT(key);
+        text_add(&key, "%s.%s", ops->name, option->name);
+        bool is_given = sweep_find(experiment, section, option->name) != NULL ||
+                        sweep_find(experiment, ops->name, option->name) != NULL ||
+                        sweep_find(experiment, "sweep", key.bytes) != NULL;
+        const char *value = sql_host_mode(ops, values, option->name);
+        if (!is_given && value != NULL && strcmp(value, option->fallback) != 0) {
+            sweep_put(experiment, section, option->name, value, sweep_default_place());
+        }
+    }
+    mem_free(values);
+}
+
+void sweep_sql_take_modes(struct experiment *experiment) {
+    if (!sweep_sql_is_used(experiment) || experiment->mistakes.count > 0) {
+        return;
+    }
+
+    struct catalog_names algorithms = {0};
+    sweep_add_algorithms(experiment, &algorithms);
+    for (size_t i = 0; i < algorithms.count; i++) {
+        take_modes(experiment, algorithms.items[i]);
+    }
+    catalog_names_free(&algorithms);
 }
 
 /* ---- Mistakes and trials ---- */

@@ -27,9 +27,22 @@ void sweep_sql_echo(const struct experiment *experiment, struct text *out);
 void sweep_sql_read(struct experiment *experiment, const struct experiment_request *request);
 /* Reads the files of the variants that set workload.file. */
 void sweep_sql_read_variants(struct experiment *experiment, const struct experiment_request *request);
-/* Gives the variant the experiment's files, with `path` in place of the last one. */
-void sweep_sql_replace_last(struct experiment *experiment, struct variant *variant, const char *path);
-const char *sweep_sql_last_path(const struct experiment *experiment);
+/* Gives the variant the files of a value of workload.file. */
+void sweep_sql_give_files(struct experiment *experiment, struct variant *variant, const char *value);
+
+/* The experiment's files with one other file (sql_project_place). The caller frees both texts. */
+struct sweep_sql_version {
+    struct text files;    /* a value of workload.file */
+    struct text replaced; /* the path of the file that it lacks; empty if the other file was added */
+    bool changes_setup;
+    bool needs_note; /* the command does not show which file was replaced */
+};
+struct sweep_sql_version sweep_sql_version_with(struct experiment *experiment, const char *word);
+
+/* Adds a note that has names of files, unless the sentence is empty. */
+void sweep_sql_note(struct experiment *experiment, const char *sentence);
+/* Replaces the defaults of the algorithm's options that the SQL sets, as with PRAGMA journal_mode. */
+void sweep_sql_take_modes(struct experiment *experiment);
 /* The SQL that this algorithm or variant runs. */
 struct workload_source *sweep_sql_of(const struct experiment *experiment, const char *algorithm);
 bool sweep_sql_differs_by_variant(const struct experiment *experiment);

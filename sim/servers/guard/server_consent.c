@@ -204,7 +204,7 @@ static void list_skipped(const struct server_consent *consent, const struct serv
 
     bool loads_fixed_rows = skipped.loads && !skipped.draws;
     bool looks_like_setup = skipped.defines || loads_fixed_rows;
-    if (!looks_like_setup) {
+    if (!looks_like_setup && !file->has_clear_role) {
         sql_refuse(
             consent->mistake, skipped.first,
             "this looks like a script, but the first file is the set-up, which --existing-tables skips. To run it, "

@@ -13,6 +13,7 @@ struct server_file {
     uint32_t lines_before; /* the lines of the script before this file */
     uint32_t lines_above;  /* the lines of the file above its SQL */
     bool lacks_weight;     /* it is a script, and ccsim has chosen its weight */
+    bool has_clear_role;   /* it is not set-up merely because it is the first file */
 };
 
 struct server_consent {

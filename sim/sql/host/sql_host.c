@@ -35,6 +35,31 @@ static void take_mode(const struct option *option, enum sql_switch said, struct 
     CHECK(is_valid);
 }
 
+static const struct {
+    const char *name;
+    const struct mode_values *values;
+} mode_options[] = {
+    {"journal_mode", &journal_modes}, {"read_committed_snapshot", &answers}, {"snapshot_isolation", &answers}};
+
+bool sql_host_has_modes(const struct cc_ops *algorithm) {
+    for (size_t i = 0; i < sizeof mode_options / sizeof *mode_options; i++) {
+        if (find_option(algorithm, mode_options[i].name) != NULL) {
+            return true;
+        }
+    }
+    return false;
+}
+
+const char *sql_host_mode(const struct cc_ops *algorithm, const void *options, const char *name) {
+    for (size_t i = 0; i < sizeof mode_options / sizeof *mode_options; i++) {
+        const struct mode_values *values = mode_options[i].values;
+        if (strcmp(name, mode_options[i].name) == 0) {
+            return option_is(algorithm->options, options, name, values->on) ? values->on : values->off;
+        }
+    }
+    return NULL;
+}
+
 void sql_host_take_modes(const struct cc_ops *algorithm, void *options, const struct sql_script *script,
                          struct sql_mistake *mistake) {
     struct sql_modes modes = sql_modes_of(script, mistake);
@@ -51,8 +76,9 @@ static void check_mode(const struct sql_server *server, const struct cc_ops *alg
 
     const char *value = said == SQL_ON ? values.on : values.off;
     if (!option_is(algorithm->options, options, name, value)) {
-        sql_refuse(server->mistake, (struct sql_place){0}, "the SQL sets %s. Add --set %s.%s=%s", name, algorithm->name,
-                   name, value);
+        sql_refuse(server->mistake, (struct sql_place){0},
+                   "the SQL sets %s to %s, but %s.%s has another value. Remove one of them", name, value,
+                   algorithm->name, name);
     }
 }
 

@@ -15,6 +15,10 @@
 /* The name of the algorithm that runs a file of this dialect by default. */
 const char *sql_host_algorithm(enum sql_dialect dialect);
 
+/* Whether a script can decide some of the algorithm's options. */
+bool sql_host_has_modes(const struct cc_ops *algorithm);
+/* The value of such an option. Returns NULL for the algorithm's other options. */
+const char *sql_host_mode(const struct cc_ops *algorithm, const void *options, const char *name);
 /* Sets the algorithm's options that the script decides, as with PRAGMA journal_mode. Call it before sql_host_server. */
 void sql_host_take_modes(const struct cc_ops *algorithm, void *options, const struct sql_script *script,
                          struct sql_mistake *mistake);

@@ -1,0 +1,203 @@
+#include "sim/sql/read/sql_include.h"
+
+#include <errno.h>
+#include <stdio.h>
+
+#include "sim/sql/read/sql_grammar.h"
+#include "sim/sql/read/sql_plain.h"
+#include "sim/sql/read/sql_reader.h"
+
+enum { NESTING_MAX = 16, INCLUDES_MAX = 1000 };
+
+struct sql_inclusion {
+    struct sql_copies copies;
+    struct sql_excerpts *out;
+    struct text *error;
+    size_t bytes, includes; /* so far */
+};
+
+uint32_t sql_include_count_lines(const char *start, const char *end) {
+    uint32_t count = 0;
+    for (const char *at = start; at < end; at++) {
+        if (*at == '\n') {
+            count++;
+        }
+    }
+    return count;
+}
+
+const char *sql_include_file_name(const char *path) {
+    const char *slash = strrchr(path, '/');
+    return slash != NULL ? slash + 1 : path;
+}
+
+void sql_excerpts_add(struct sql_excerpts *excerpts, const struct sql_excerpt *whole, const char *start,
+                      const char *end) {
+    const char *text = text_string(&whole->text);
+    struct sql_excerpt excerpt = {.path = mem_string(whole->path),
+                                  .lines_above = whole->lines_above + sql_include_count_lines(text, start),
+                                  .lacks_semicolon = whole->lacks_semicolon && end == text + whole->text.length};
+    text_add_bytes(&excerpt.text, start, (size_t)(end - start));
+    vector_push(excerpts, excerpt);
+}
+
+void sql_excerpts_free(struct sql_excerpts *excerpts) {
+    for (size_t i = 0; i < excerpts->count; i++) {
+        mem_free(excerpts->items[i].path);
+        text_free(&excerpts->items[i].text);
+    }
+    vector_free(excerpts);
+    *excerpts = (struct sql_excerpts){0};
+}
+
+/* Stops soon after SQL_FILE_BYTES_MAX bytes, which is no error here. Returns false if the file cannot be read. */
+static bool read_bytes(const char *path, struct text *out, struct text *error) {
+    FILE *stream = fopen(path, "rb");
+    if (stream == NULL) {
+        text_add(error, "cannot read %s: %s", path, strerror(errno));
+        return false;
+    }
+
+    char block[4096];
+    size_t count = sizeof block;
+    /* A short block means the end of the file, or an error. */
+    while (count == sizeof block && out->length <= SQL_FILE_BYTES_MAX) {
+        count = fread(block, 1, sizeof block, stream);
+        text_add_bytes(out, block, count);
+    }
+
+    bool good = !ferror(stream);
+    if (!good) {
+        text_add(error, "cannot read %s: %s", path, strerror(errno));
+    }
+    fclose(stream);
+    return good;
+}
+
+static bool read_plain(struct sql_inclusion *inclusion, const char *name, struct sql_excerpt *file,
+                       struct text *error) {
+    struct text *copy = inclusion->copies.find(inclusion->copies.context, name);
+    if (copy->bytes == NULL && !read_bytes(file->path, copy, error)) {
+        return false;
+    }
+
+    inclusion->bytes += copy->length;
+    if (inclusion->bytes > SQL_FILE_BYTES_MAX) {
+        text_add(error, "%s is too large: " SQL_TOO_LARGE, file->path, SQL_FILE_BYTES_MAX >> 20);
+        return false;
+    }
+    sql_plain_add(text_string(copy), copy->length, &file->text);
+    return true;
+}
+
+/* Moves the lexer behind the next command that includes a file, and returns false if there is none. *is_in_statement
+ * tells whether a statement has begun and not ended there. */
+static bool find_include(struct sql_lexer *lexer, struct sql_token *token, bool *is_in_statement) {
+    bool is_copy = false, has_data = false;
+    *is_in_statement = false;
+    while (sql_token_read(lexer, token)) {
+        if (token->kind == SQL_TOKEN_COMMAND) {
+            *is_in_statement = false;
+            if (sql_phrase_at(token, "\\i|\\ir|\\include|\\include_relative") > 0) {
+                return true;
+            }
+            sql_lexer_skip(lexer, sql_line_end(lexer->at, lexer->end)); /* the text of \echo is no SQL */
+        } else if (sql_token_is(token, ";")) {
+            const char *end_of_data = has_data ? strstr(lexer->at, "\n\\.") : NULL;
+            if (end_of_data != NULL) {
+                sql_lexer_skip(lexer, end_of_data + strlen("\n\\."));
+            }
+            has_data = false;
+            *is_in_statement = false;
+        } else if (token->kind != SQL_TOKEN_COMMENT) {
+            if (!*is_in_statement) {
+                is_copy = sql_token_is(token, "copy");
+            }
+            has_data |= is_copy && sql_token_is(token, "stdin");
+            *is_in_statement = true;
+        }
+    }
+    return false;
+}
+
+/* Adds the path that the command names. As in psql, only \ir starts at the folder of the including file. Returns false
+ * unless the line has exactly one path. */
+static bool read_path(const char *including, const struct sql_token *command, struct text *path) {
+    const char *name = sql_behind_blanks(command->start + strcspn(command->start, " \t\n"));
+    size_t length = strcspn(name, " \t\n;");
+    if (*name == '\'') {
+        name++;
+        length = strcspn(name, "'\n");
+    }
+
+    bool is_relative = sql_token_is(command, "\\ir") || sql_begins_with(command->start, "\\include_relative");
+    if (is_relative && *name != '/') {
+        text_add_bytes(path, including, (size_t)(sql_include_file_name(including) - including));
+    }
+    text_add_bytes(path, name, length);
+
+    const char *rest = name + length + strspn(name + length, "'; \t");
+    bool ends_line = *rest == '\0' || *rest == '\n' || sql_begins_with(rest, "--");
+    return length > 0 && *name != ':' && ends_line;
+}
+
+static bool expand(struct sql_inclusion *inclusion, struct sql_excerpt *file, int depth);
+
+static bool include(struct sql_inclusion *inclusion, const char *including, const struct sql_token *command,
+                    int depth) {
+    SCOPED_TEXT(path);
+    SCOPED_TEXT(problem);
+    struct sql_excerpt file = {0};
+    inclusion->includes++;
+    if (!read_path(including, command, &path)) {
+        text_add(&problem, "this command needs the name of one file, without variables, as in \\ir tables.sql");
+    } else if (depth == NESTING_MAX) {
+        text_add(&problem, "includes may be nested at most %d deep. Does %s include itself?", NESTING_MAX, path.bytes);
+    } else if (inclusion->includes > INCLUDES_MAX) {
+        text_add(&problem, "a file may include at most %d files", INCLUDES_MAX);
+    } else {
+        file.path = path.bytes;
+        if (!read_plain(inclusion, path.bytes, &file, &problem) && sql_token_is(command, "\\i")) {
+            text_add(&problem, ". \\i starts at the current folder, and \\ir at the folder of its file");
+        }
+    }
+
+    if (problem.length > 0) {
+        text_add(inclusion->error, "%s:%u:%u: %s", including, command->place.line, command->place.column,
+                 problem.bytes);
+        return false;
+    }
+    bool good = expand(inclusion, &file, depth + 1);
+    text_free(&file.text);
+    return good;
+}
+
+static bool expand(struct sql_inclusion *inclusion, struct sql_excerpt *file, int depth) {
+    const char *start = text_string(&file->text);
+    struct sql_lexer lexer = {.at = start,
+                              .end = start + file->text.length,
+                              .place = {1, 1},
+                              .dialect = sql_detect_written(start, file->text.length)};
+    struct sql_token command;
+    while (find_include(&lexer, &command, &file->lacks_semicolon)) {
+        sql_excerpts_add(inclusion->out, file, start, command.start);
+        if (!include(inclusion, file->path, &command, depth)) {
+            return false;
+        }
+        start = sql_next_line(lexer.at, lexer.end);
+        sql_lexer_skip(&lexer, start);
+    }
+    sql_excerpts_add(inclusion->out, file, start, lexer.end);
+    return true;
+}
+
+bool sql_include_read(const char *path, const char *name, struct sql_copies copies, struct sql_excerpts *out,
+                      struct text *error) {
+    struct sql_inclusion inclusion = {.copies = copies, .out = out, .error = error};
+    struct sql_excerpt file = {.path = mem_string(path)};
+    bool was_read = read_plain(&inclusion, name, &file, error);
+    bool was_expanded = expand(&inclusion, &file, 0); /* a file that cannot be read gives one empty excerpt */
+    mem_free(file.path);
+    text_free(&file.text);
+    return was_read && was_expanded;
+}

@@ -1,0 +1,225 @@
+#include "sim/sql/read/sql_survey.h"
+
+#include <ctype.h>
+#include <string.h>
+
+#include "sim/core/base/digest.h"
+#include "sim/sql/read/sql_grammar.h"
+#include "sim/sql/read/sql_script.h"
+
+#define RANDOM_CALLS                                                                                              \
+    "random (|random_gaussian (|random_exponential (|random_zipfian (|random_normal (|rand (|randomblob (|uuid (" \
+    "|uuid_short (|uuidv4 (|uuidv7 (|gen_random_uuid (|gen_random_bytes (|uuid_generate_v4 (|newid ("
+
+/* The tokens of a statement without its comments. The last one is SQL_TOKEN_END. */
+struct sql_survey_tokens {
+    struct sql_token *items;
+    size_t count, capacity;
+};
+
+struct sql_surveyor {
+    struct sql_survey survey;
+    bool has_temporary_table; /* the statements below it may fill, index and drop that table */
+};
+
+/* The body of a DO block counts as a part of its statement. */
+static void add_tokens(struct sql_lexer lexer, struct sql_survey_tokens *tokens) {
+    struct sql_token token;
+    while (sql_token_read(&lexer, &token)) {
+        if (token.kind == SQL_TOKEN_COMMENT) {
+            continue;
+        }
+        vector_push(tokens, token);
+
+        bool follows_do = tokens->count == 2 && sql_token_is(&tokens->items[0], "do");
+        if (follows_do && token.kind == SQL_TOKEN_STRING && *token.start == '$') {
+            size_t quote_length = strlen("$$") + strcspn(token.start + 1, "$");
+            lexer.end = lexer.at - quote_length;
+            lexer.at = token.start + quote_length;
+        }
+    }
+}
+
+static bool begins(const struct sql_token *token, const char *phrase) { return sql_phrase_at(token, phrase) > 0; }
+
+/* Returns the first token of the phrase, or else the end of the statement. */
+static const struct sql_token *find(const struct sql_token *token, const char *phrase) {
+    while (token->kind != SQL_TOKEN_END && !begins(token, phrase)) {
+        token++;
+    }
+    return token;
+}
+
+static bool has(const struct sql_token *token, const char *phrase) {
+    return find(token, phrase)->kind != SQL_TOKEN_END;
+}
+
+static bool has_name(const struct sql_survey *survey, uint64_t name) {
+    for (size_t i = 0; i < survey->names.count; i++) {
+        if (survey->names.items[i] == name) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Records the name behind a keyword such as TABLE, without its schema. */
+static void add_name_behind(struct sql_survey *survey, const struct sql_token *keyword) {
+    if (keyword->kind == SQL_TOKEN_END) {
+        return;
+    }
+    const struct sql_token *token = keyword + 1;
+    token += sql_phrase_at(token, "if not exists|only");
+    while (token->kind != SQL_TOKEN_END && sql_token_is(token + 1, ".")) {
+        token += 2;
+    }
+
+    struct sql_token name = token->kind == SQL_TOKEN_NAME ? sql_token_unquoted(token) : *token;
+    uint64_t digest = 0;
+    for (size_t i = 0; i < name.length; i++) {
+        digest = digest_add(digest, (uint64_t)tolower((unsigned char)name.start[i]));
+    }
+    if (!has_name(survey, digest)) {
+        vector_push(&survey->names, digest);
+    }
+}
+
+static enum sql_purpose judge_create(struct sql_surveyor *surveyor, const struct sql_token *first) {
+    const struct sql_token *kind =
+        find(first, "temp|temporary|table|index|function|procedure|trigger|view|type|sequence");
+    if (begins(kind, "temp|temporary")) {
+        surveyor->has_temporary_table = true;
+        return SQL_PURPOSE_EITHER;
+    }
+    if (begins(kind, "index")) {
+        add_name_behind(&surveyor->survey, find(kind, "on"));
+        return SQL_PURPOSE_INDEXES;
+    }
+    add_name_behind(&surveyor->survey, kind);
+    return begins(kind, "table") ? SQL_PURPOSE_TABLES : SQL_PURPOSE_OBJECTS;
+}
+
+static enum sql_purpose judge_insert(const struct sql_token *first, bool has_variables) {
+    const struct sql_token *change = find(first, "update|delete");
+    bool changes_rows = change->kind != SQL_TOKEN_END;
+    bool has_loop = begins(first, "do") && has(first, "loop");
+    if (!changes_rows && (has_loop || has(first, "generate_series (|with recursive"))) {
+        return SQL_PURPOSE_BULK;
+    }
+
+    /* A seed may overwrite its rows with an upsert, but it does not count them up. */
+    bool only_overwrites = has(first, "do update|key update") && !has(change, "+|-");
+    if (has_variables || has(first, RANDOM_CALLS) || (changes_rows && !only_overwrites)) {
+        return SQL_PURPOSE_WORK;
+    }
+
+    const struct sql_token *from = find(first, "from");
+    bool reads_table = from->kind != SQL_TOKEN_END && !begins(from, "from ( values|from dual|from unnest");
+    return reads_table ? SQL_PURPOSE_EITHER : SQL_PURPOSE_CONSTANTS;
+}
+
+static enum sql_purpose judge_select(const struct sql_survey *above, const struct sql_token *first) {
+    if (has(first, "setval (|setseed (")) {
+        return SQL_PURPOSE_UPKEEP;
+    }
+
+    /* Many seeds end by printing a message or the number of their rows. */
+    bool prints_result = has(first, "count (") || first[1].kind == SQL_TOKEN_STRING;
+    bool reports_seed = above->purpose == SQL_PURPOSE_CONSTANTS && prints_result && !has(first, "where");
+    return reports_seed || has(first, "set_config (") ? SQL_PURPOSE_EITHER : SQL_PURPOSE_WORK;
+}
+
+static enum sql_purpose judge(struct sql_surveyor *surveyor, const struct sql_statement *statement,
+                              const struct sql_token *first) {
+    bool draws = begins(first, "\\set|set") && has(first, RANDOM_CALLS);
+    if (draws || statement->command == SQL_SLEEP) {
+        return SQL_PURPOSE_CLIENT;
+    }
+    if (surveyor->has_temporary_table && begins(first, "insert|create index|create unique|alter|drop")) {
+        return SQL_PURPOSE_EITHER;
+    }
+
+    if (begins(first, "create")) {
+        return judge_create(surveyor, first);
+    }
+    if (begins(first, "alter|grant|revoke|comment")) {
+        /* mysqldump and pg_dump put these around the rows of a table. */
+        return has(first, "disable|enable") ? SQL_PURPOSE_UPKEEP : SQL_PURPOSE_OBJECTS;
+    }
+    if (begins(first, "drop|analyze|vacuum|truncate|pragma|reindex|cluster|optimize|checkpoint")) {
+        return SQL_PURPOSE_UPKEEP;
+    }
+    if (statement->is_copy) {
+        add_name_behind(&surveyor->survey, first);
+        return SQL_PURPOSE_BULK;
+    }
+    if (begins(first, "insert|replace") || (begins(first, "with|do") && has(first, "insert into"))) {
+        add_name_behind(&surveyor->survey, find(first, "into"));
+        return judge_insert(first, statement->splices.count > 0);
+    }
+    if (begins(first, "select")) {
+        return judge_select(&surveyor->survey, first);
+    }
+
+    bool deletes_some = begins(first, "delete") && has(first, "where|limit");
+    bool works = deletes_some || begins(first, "update|merge|with|call|exec|execute");
+    return works ? SQL_PURPOSE_WORK : SQL_PURPOSE_EITHER;
+}
+
+static bool has_every_line(const struct sql_pgbench *pgbench, uint32_t line) {
+    (void)pgbench;
+    (void)line;
+    return true;
+}
+
+static bool defines_nothing(const struct sql_pgbench *pgbench, const char *variable) {
+    (void)pgbench;
+    (void)variable;
+    return false;
+}
+
+struct sql_survey sql_survey_make(const struct text *text) {
+    enum sql_dialect dialect = sql_script_dialect(text_string(text), text->length);
+    if (dialect == SQL_STANDARD) {
+        dialect = SQL_POSTGRES;
+    }
+
+    /* In a pgbench script, no comment names a session. So all statements arrive in script.setup. */
+    const struct sql_pgbench pgbench = {.has_line = has_every_line, .defines = defines_nothing};
+    struct sql_script script;
+    struct sql_mistake mistake = {0};
+    sql_script_read_verbatim(&script, text_string(text), text->length, dialect, &pgbench, &mistake);
+
+    struct sql_surveyor surveyor = {0};
+    for (size_t i = 0; i < script.setup.count; i++) {
+        const char *sql = script.setup.items[i]->text;
+        struct sql_survey_tokens tokens = {0};
+        add_tokens((struct sql_lexer){.at = sql, .end = sql + strlen(sql), .dialect = dialect}, &tokens);
+        vector_push(&tokens, ((struct sql_token){.kind = SQL_TOKEN_END, .start = ""}));
+
+        enum sql_purpose purpose = judge(&surveyor, script.setup.items[i], tokens.items);
+        if (purpose > surveyor.survey.purpose) {
+            surveyor.survey.purpose = purpose;
+        }
+        vector_free(&tokens);
+    }
+    if (sql_script_client_id(&script) != SIZE_MAX) {
+        surveyor.survey.purpose = SQL_PURPOSE_CLIENT;
+    }
+
+    text_free(&mistake.message);
+    sql_script_free(&script);
+    return surveyor.survey;
+}
+
+size_t sql_survey_shared_names(const struct sql_survey *a, const struct sql_survey *b) {
+    size_t count = 0;
+    for (size_t i = 0; i < a->names.count; i++) {
+        if (has_name(b, a->names.items[i])) {
+            count++;
+        }
+    }
+    return count;
+}
+
+void sql_survey_free(struct sql_survey *survey) { vector_free(&survey->names); }
