@@ -105,3 +105,17 @@ CASES
     grep 'journal_mode *= wal' out/manifest.json
     says 2 'the SQL sets journal_mode to wal' schema.sql wal.sql seed.sql find.sql -a sqlite --set sqlite.journal_mode=delete
 }
+
+@test "a seed may give a variable a default as in psql" {
+    project
+    printf '%s\n' '\if :{?last}' '\else' '\set last 0' '\endif' 'INSERT INTO item SELECT i, i, 1 / :last FROM generate_series(1, 9) i;' >seed.sql
+    says 2 'division by zero' schema.sql seed.sql find.sql
+    says 0 'seed.sql; load' schema.sql seed.sql find.sql --set variables.last=5
+}
+
+@test "an object that the model lacks is named with its own file" {
+    project
+    echo 'CREATE VIEW shelf AS SELECT * FROM item;' >view.sql
+    echo 'SELECT * FROM shelf;' >find.sql
+    says 2 'the view shelf (view.sql:1:' schema.sql seed.sql view.sql find.sql
+}

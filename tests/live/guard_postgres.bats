@@ -163,6 +163,13 @@ try_ordinary_files() {
     grep -q ,write, r/measured/types.csv
     "$ccsim" report r/measured
 
+    printf '%s\n' 'DELETE FROM item;' 'INSERT INTO item VALUES (1, 1);' >seed.sql
+    echo 'CREATE INDEX by_n ON item (n);' >index.sql
+    run -0 "$ccsim" run schema.sql seed.sql read.sql "${flags[@]}"
+    [[ $output == *"skips seed.sql"* ]]
+    run -2 "$ccsim" run schema.sql read.sql --against index.sql "${flags[@]}" --runs 2
+    [[ $output == *"differ only in their set-up"* ]]
+
     printf '%s\n' '-- Transaction history' 'DROP TABLE IF EXISTS item;' >>schema.sql
     run -2 "$ccsim" run schema.sql read.sql "${flags[@]}"
     [[ $output == *schema.sql:3:*"transaction type \`history'"* ]]

@@ -530,26 +530,30 @@ static bool has_line(const struct sql_pgbench *pgbench, uint32_t line) {
     return (file->is_script || file->is_later_setup) && line > file->lines_before;
 }
 
-static bool defines(const struct sql_pgbench *pgbench, const char *name) {
+static bool is_given(const struct sql_pgbench *pgbench, const char *name) {
     const struct sql_givens *variables = ((const struct sql_bundle_scripts *)pgbench)->variables;
     for (size_t i = 0; i < variables->count; i++) {
         if (sql_same_name(name, variables->items[i].name)) {
             return true;
         }
     }
+    return false;
+}
 
+static bool defines(const struct sql_pgbench *pgbench, const char *name) {
     for (size_t i = 0; i < sizeof defaults / sizeof defaults[0]; i++) {
         if (strcmp(name, defaults[i].name) == 0) {
             return true;
         }
     }
-    return strcmp(name, "client_id") == 0;
+    return strcmp(name, "client_id") == 0 || is_given(pgbench, name);
 }
 
 static bool parse_text(const struct sql_bundle *bundle, enum sql_dialect dialect, const struct sql_givens *variables,
                        struct sql_script *script, struct sql_mistake *mistake) {
-    struct sql_bundle_scripts scripts = {
-        .pgbench = {.has_line = has_line, .defines = defines}, .bundle = bundle, .variables = variables};
+    struct sql_bundle_scripts scripts = {.pgbench = {.has_line = has_line, .defines = defines, .is_given = is_given},
+                                         .bundle = bundle,
+                                         .variables = variables};
     const struct text *text = &bundle->source.text;
     if (bundle->source.is_verbatim) {
         return sql_script_read_verbatim(script, text_string(text), text->length, dialect, &scripts.pgbench, mistake);
@@ -578,10 +582,16 @@ static void assign_defaults(struct sql_script *script) {
     }
 }
 
+static const char *locate(const void *bundle, uint32_t *line) { return sql_bundle_locate(bundle, line); }
+
 void sql_bundle_read(const struct sql_bundle *bundle, enum sql_dialect dialect, const struct sql_givens *variables,
                      struct sql_script *script, struct sql_mistake *mistake) {
     if (!parse_text(bundle, dialect, variables, script, mistake)) {
         return;
+    }
+    if (bundle->files.count > 1) {
+        script->locate = locate;
+        script->files = bundle;
     }
 
     check_scripts(bundle, script, mistake);

@@ -202,6 +202,7 @@ struct followed_key {
 };
 
 struct obstacle_search {
+    const struct sql_script *script;
     const struct sql_schema *schema;
     const struct sql_statement *statement;
     bool is_setup;
@@ -218,6 +219,17 @@ struct access {
     const struct sql_query *query;     /* NULL: a foreign key leads here */
     const struct sql_numbers *columns; /* the columns that a cascade sets */
 };
+
+/* Adds FILE:LINE, or with only one file, `word` and the line. */
+static void add_line(struct obstacle_search *search, const char *word, uint32_t line) {
+    const struct sql_script *script = search->script;
+    if (script->locate == NULL) {
+        text_add(&search->message, "%s %u", word, (unsigned)line);
+        return;
+    }
+    const char *file = script->locate(script->files, &line);
+    text_add(&search->message, "%s:%u", file, (unsigned)line);
+}
 
 static void add_name(const struct sql_skipped *object, struct text *out) {
     text_add(out, "the %s", object->kind);
@@ -247,12 +259,15 @@ static void report(struct obstacle_search *search, const struct sql_skipped *obj
         search->place = search->statement->place;
         text_add(&search->message, "this statement uses ");
     } else {
-        text_add(&search->message, ". Line %u uses ", (unsigned)search->statement->place.line);
+        text_add(&search->message, ". ");
+        add_line(search, "Line", search->statement->place.line);
+        text_add(&search->message, " uses ");
     }
     add_name(object, &search->message);
     int length_without_advice = (int)(strlen(object->reason) - object->advice_length);
-    text_add(&search->message, " (line %u: %.*s)", (unsigned)object->place.line,
-             MIN(length_without_advice, REASON_BYTES_SHOWN), object->reason);
+    text_add(&search->message, " (");
+    add_line(search, "line", object->place.line);
+    text_add(&search->message, ": %.*s)", MIN(length_without_advice, REASON_BYTES_SHOWN), object->reason);
 }
 
 /* Whether the statement has the word, or with `is_call`, calls it. */
@@ -523,7 +538,7 @@ static void refuse(struct obstacle_search *search, struct sql_mistake *mistake) 
 }
 
 void sql_obstacle_check(struct sql_draft *draft, const struct sql_script *script) {
-    struct obstacle_search search = {.schema = draft->schema};
+    struct obstacle_search search = {.script = script, .schema = draft->schema};
     if (draft->schema->skips.count == 0 || script->steps.count == 0) {
         return;
     }

@@ -172,23 +172,31 @@ static bool has_every_line(const struct sql_pgbench *pgbench, uint32_t line) {
     return true;
 }
 
-static bool defines_nothing(const struct sql_pgbench *pgbench, const char *variable) {
+static bool gives_everything(const struct sql_pgbench *pgbench, const char *variable) {
     (void)pgbench;
     (void)variable;
-    return false;
+    return true;
+}
+
+/* In a pgbench script, no comment names a session. So all statements arrive in script->setup. */
+static bool split(const struct text *text, enum sql_dialect dialect, struct sql_script *script) {
+    const struct sql_pgbench pgbench = {
+        .has_line = has_every_line, .defines = gives_everything, .is_given = gives_everything};
+    struct sql_mistake mistake = {0};
+    bool good = sql_script_read_verbatim(script, text_string(text), text->length, dialect, &pgbench, &mistake);
+    text_free(&mistake.message);
+    return good;
 }
 
 struct sql_survey sql_survey_make(const struct text *text) {
-    enum sql_dialect dialect = sql_script_dialect(text_string(text), text->length);
-    if (dialect == SQL_STANDARD) {
-        dialect = SQL_POSTGRES;
-    }
-
-    /* In a pgbench script, no comment names a session. So all statements arrive in script.setup. */
-    const struct sql_pgbench pgbench = {.has_line = has_every_line, .defines = defines_nothing};
+    enum sql_dialect shown = sql_script_dialect(text_string(text), text->length);
+    enum sql_dialect dialect = shown == SQL_STANDARD ? SQL_POSTGRES : shown;
     struct sql_script script;
-    struct sql_mistake mistake = {0};
-    sql_script_read_verbatim(&script, text_string(text), text->length, dialect, &pgbench, &mistake);
+    if (!split(text, dialect, &script) && shown == SQL_STANDARD) { /* its quotes may have MySQL's escapes */
+        sql_script_free(&script);
+        dialect = SQL_MYSQL;
+        split(text, dialect, &script);
+    }
 
     struct sql_surveyor surveyor = {0};
     for (size_t i = 0; i < script.setup.count; i++) {
@@ -207,7 +215,6 @@ struct sql_survey sql_survey_make(const struct text *text) {
         surveyor.survey.purpose = SQL_PURPOSE_CLIENT;
     }
 
-    text_free(&mistake.message);
     sql_script_free(&script);
     return surveyor.survey;
 }
