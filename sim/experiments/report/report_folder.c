@@ -113,8 +113,11 @@ static void config_load(struct report_folder *folder) {
     /* The user's own SQL files come first, because only they can show a change. */
     folder->experiment = experiment_load(&request, &folder->config_error);
     folder->has_other_sql = manifest_sql_has_changed(manifest, folder->experiment);
-    const char *change =
-        folder->has_other_sql ? "The SQL files have changed since the run. These numbers belong to the old SQL" : NULL;
+    if (folder->has_other_sql) {
+        text_add(
+            &folder->caveats,
+            "The SQL files have changed since the run, or a file that was load now counts as set-up. These numbers belong to the old SQL, and the same command now gives others.\n");
+    }
 
     bool needs_copies = folder->experiment == NULL || folder->has_other_sql;
     if (needs_copies && manifest->sql_files.count > 0) {
@@ -122,13 +125,7 @@ static void config_load(struct report_folder *folder) {
         text_clear(&folder->config_error);
         request.copies = &manifest->sql_files;
         folder->experiment = experiment_load(&request, &folder->config_error);
-        folder->has_other_sql = manifest_sql_has_changed(manifest, folder->experiment);
-        if (folder->has_other_sql) { /* even the copies give another script */
-            change = "An earlier version of ccsim ran a part of the set-up as load. These numbers include it";
-        }
-    }
-    if (change != NULL) {
-        text_add(&folder->caveats, "%s, and the same command now gives others.\n", change);
+        folder->has_other_sql = false;
     }
 }
 
