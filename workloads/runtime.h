@@ -43,7 +43,18 @@ struct awaited {
     int64_t key;               /* the row, the row behind the gap, or the name of the advisory lock */
 };
 
-/* The reports from which a workload fills waits.csv with its own names for statements and rows. Set all members.
+/* What a transaction that has committed or rolled back did to the data. */
+enum txn_effect {
+    EFFECT_NONE,    /* it only read, or its program chose to roll back */
+    EFFECT_CHANGE,  /* it committed a change of a row */
+    EFFECT_SKIPPED, /* it committed, and its program had skipped its updates and deletes */
+    EFFECT_EMPTY,   /* it committed, and had tried in vain to change a row */
+    EFFECT_IDLE,    /* an empty commit that is intended, such as the poll of a worker beside a producer */
+    EFFECT_ERROR,   /* an error rolled it back */
+    EFFECT_KINDS
+};
+
+/* The reports from which a workload fills waits.csv with its own names for statements and rows. Only `ends` is optional.
  * `arguments` identifies the transaction. */
 struct workload_watch {
     void (*starts)(void *state); /* a measured window starts, and replaces any earlier one */
@@ -54,6 +65,7 @@ struct workload_watch {
     void (*deadlocks)(const void *arguments, const void *blocker, const int64_t *advisory);
     void (*aborts)(void *state, const void *arguments, int reason);
     const char *(*awaited)(const void *arguments); /* names what the transaction waits for, in a timeline */
+    enum txn_effect (*ends)(void *state, const void *arguments, bool has_committed);
 };
 
 #endif

@@ -37,7 +37,9 @@ at() { plan --vary rates.order --from "$1" --to "$1" --set rates.report=5000/s -
     rare 'SELECT n FROM stock FOR UPDATE NOWAIT'
     run -1 at 10 --set restart.max_attempts=1
     rare 'UPDATE stock SET n = n - 1'
-    at 10 | grep 'includes rollbacks'
+    run -1 at 10
+    [[ $output == *shop.sql:* ]]
+    at 10 --slo 'errors <= 100%' | grep 'includes rollbacks'
 }
 
 @test "a pool for arrivals and clients does not starve the clients" {

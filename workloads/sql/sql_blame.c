@@ -31,7 +31,7 @@ static const struct sql_statement *statement_of(const struct sql_terminal *termi
 
 /* ---- Names ---- */
 
-static uint64_t id_of(const struct sql_statement *statement) {
+uint64_t sql_blame_id(const struct sql_statement *statement) {
     if (statement == NULL) {
         return 0;
     }
@@ -175,7 +175,7 @@ static void set_cause(struct blame_entry *entry, const struct text *cause) {
 
 static void charge_statement(struct sql_blame *blame, const struct sql_waiter *waiter) {
     const char *scanned = waiter->scanned != NULL ? waiter->scanned->name : "";
-    uint64_t id = text_digest(id_of(waiter->statement), scanned);
+    uint64_t id = text_digest(sql_blame_id(waiter->statement), scanned);
     struct blame_entry *entry = charge(blame, waiter, BLAME_STATEMENT, id);
     sql_blame_name(blame->bundle, waiter->statement, entry->words);
 
@@ -239,12 +239,12 @@ static void count_deadlock(struct sql_blame *blame, const struct sql_statement *
                            const struct sql_statement *partner) {
     const struct sql_statement *first = victim;
     const struct sql_statement *second = partner;
-    if (partner != NULL && id_of(partner) < id_of(victim)) {
+    if (partner != NULL && sql_blame_id(partner) < sql_blame_id(victim)) {
         first = partner;
         second = victim;
     }
 
-    uint64_t id = digest_add(digest_add(0, id_of(first)), id_of(second));
+    uint64_t id = digest_add(digest_add(0, sql_blame_id(first)), sql_blame_id(second));
     struct blame_entry *entry = blames_at(blame->run->blames, BLAME_DEADLOCK, id);
     entry->count++;
     sql_blame_name(blame->bundle, first, entry->words);
@@ -256,7 +256,7 @@ static void on_abort(void *state, const void *arguments, int reason) {
     struct blames *blames = blame->run->blames;
     const struct sql_statement *own = statement_of(sql_terminal_of(arguments));
 
-    struct blame_entry *entry = blames_at(blames, BLAME_FAILURE, digest_add(id_of(own), (uint64_t)reason));
+    struct blame_entry *entry = blames_at(blames, BLAME_FAILURE, digest_add(sql_blame_id(own), (uint64_t)reason));
     if (entry->count == 0) {
         sql_blame_name(blame->bundle, own, entry->words);
         entry->words[BLAME_CAUSE] = mem_string(reason_texts[reason].name);
@@ -283,15 +283,20 @@ void sql_blame_rollback(struct sql_blame *blame, const struct sql_terminal *term
     const struct sql_failure *failure = &terminal->session.result.failure;
     const char *name = violated_name(failure);
 
-    struct blame_entry *entry = blames_at(blame->run->blames, BLAME_ROLLBACK, text_digest(id_of(own), name));
+    struct blame_entry *entry = blames_at(blame->run->blames, BLAME_ROLLBACK, text_digest(sql_blame_id(own), name));
     if (entry->count == 0) {
         bool is_null = failure->kind == SQL_FAILS_NOT_NULL || failure->kind == SQL_FAILS_NO_DEFAULT;
         SCOPED_TEXT(cause);
         text_add(&cause, "%s%s", is_null ? "NOT NULL of " : "the constraint ", name);
+        sql_effect_name_type(&terminal->effect, entry);
         sql_blame_name(blame->bundle, own, entry->words);
         set_cause(entry, &cause);
     }
     entry->count++;
+}
+
+static enum txn_effect on_end(void *state, const void *arguments, bool has_committed) {
+    return sql_effect_end(&sql_terminal_of(arguments)->effect, has_committed, blame_of(state)->run->blames);
 }
 
 static const char *awaited(const void *arguments) { return text_string(&sql_terminal_of(arguments)->waiter.awaited); }
@@ -303,4 +308,5 @@ const struct workload_watch sql_blame_watch = {
     .deadlocks = on_deadlock,
     .aborts = on_abort,
     .awaited = awaited,
+    .ends = on_end,
 };

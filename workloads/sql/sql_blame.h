@@ -20,6 +20,7 @@ struct sql_blame {
 extern const struct workload_watch sql_blame_watch;
 /* Charges a rollback to the client's latest statement, which has violated a constraint. */
 void sql_blame_rollback(struct sql_blame *blame, const struct sql_terminal *terminal);
+uint64_t sql_blame_id(const struct sql_statement *statement); /* for blames_at */
 /* Sets words[BLAME_PLACE] and words[BLAME_TEXT], unless they are set or `statement` is NULL. */
 void sql_blame_name(const struct sql_bundle *bundle, const struct sql_statement *statement, char **words);
 

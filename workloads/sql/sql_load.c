@@ -11,6 +11,7 @@
 #include "sim/sql/session/sql_audit.h"
 #include "workloads/program.h"
 #include "workloads/sql/sql_blame.h"
+#include "workloads/sql/sql_intent.h"
 #include "workloads/sql/sql_kept.h"
 #include "workloads/sql/sql_trial.h"
 
@@ -307,6 +308,7 @@ struct sql_load {
     struct sql_mistake mistake;
     struct sql_statements types[SQL_SESSIONS_MAX];
     struct sql_cost *costs;
+    const struct sql_type_intent *intents;
     size_t client_id;           /* the number of pgbench's variable client_id, or SIZE_MAX */
     bool keeps_locks;           /* a type takes a session-level lock */
     uint64_t step_work;         /* what one step adds to run_result.program_work */
@@ -462,6 +464,7 @@ static void open_load(void *state, const void *options, struct store *store, str
         sql_server_check(&load->server);
         check_timeouts(load, &load->script.setup);
         check_timeouts(load, &load->script.steps);
+        load->intents = sql_intent_read(&load->script, load->options);
     }
 
     /* `finds` records for each line whether its statement finds rows. */
@@ -543,6 +546,7 @@ static void draw(void *state, const struct draw *draw, void *arguments) {
     }
     bool is_arrival = draw->terminal == 0;
     sql_terminal_start(drawn->terminal, &load->types[drawn->type], draw, /* is_new */ is_arrival);
+    drawn->terminal->effect = (struct sql_effect){.type = &load->intents[drawn->type]};
 
     bool uses_client_id = load->client_id != SIZE_MAX;
     if (uses_client_id) {

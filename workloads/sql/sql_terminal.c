@@ -44,6 +44,7 @@ static void return_to_bookmark(struct sql_terminal *terminal) {
 
     terminal->position = sql_bookmark_restore(&terminal->bookmark, &terminal->session);
     terminal->charges.due.count = 0;
+    sql_effect_rewind(&terminal->effect, terminal->position);
     terminal->trips_owed = 0;
     terminal->has_begin = false;
     terminal->bookmark_is_due = false;
@@ -117,10 +118,17 @@ static void record_find(struct sql_terminal *terminal) {
     }
 }
 
+static void note_effect(struct sql_terminal *terminal) {
+    const struct sql_result *result = &terminal->session.result;
+    bool has_rows = result->count > 0 || result->rows.count > 0; /* changed or returned */
+    sql_effect_note(&terminal->effect, terminal->position, has_rows, terminal->run->blames);
+}
+
 static void end_statement(struct sql_terminal *terminal) {
     const struct sql_session *session = &terminal->session;
     if (!session->result.skipped) {
         account_statement(terminal);
+        note_effect(terminal);
         if (terminal->finds != NULL) {
             record_find(terminal);
         }
@@ -316,6 +324,7 @@ static void handle_failure(struct sql_terminal *terminal, struct step *step) {
     /* Roll the counters of ids back before the rollback releases the lock of the database. */
     sql_functions_restore_counters(&terminal->session, /* kept */ 0);
     *step = (struct step){.kind = is_conflict ? STEP_RETRY : STEP_ROLLBACK};
+    terminal->effect.has_failed = !is_conflict;
     if (!needs_trip) {
         step->flags = STEP_NO_TRIP;
     }
@@ -400,6 +409,7 @@ static inline void end_attempt(struct sql_terminal *terminal, struct step *step)
         terminal->state = SQL_TERMINAL_ENDED;
     } else {
         terminal->has_rolled_back = false;
+        note_effect(terminal); /* a statement outside a block ends only after its commit has been counted */
     }
 }
 

@@ -16,6 +16,7 @@
 #include "sim/sql/host/sql_host.h"
 #include "workloads/sql/sql_bookmark.h"
 #include "workloads/sql/sql_cost.h"
+#include "workloads/sql/sql_effect.h"
 #include "workloads/workload.h"
 
 enum sql_terminal_state {
@@ -68,6 +69,7 @@ struct sql_terminal {
     enum declaration declares; /* what the current attempt declares, such as READ ONLY */
     enum level asks;
     struct sql_waiter waiter;
+    struct sql_effect effect; /* the host may start it after sql_terminal_start */
 };
 
 void sql_terminal_init(struct sql_terminal *terminal, struct sql_server *server, int number, struct runtime *run);

@@ -335,12 +335,12 @@ static int64_t next_end_ns(const struct world *world) {
 }
 
 static bool is_depleted(const struct world *world) {
-    for (size_t type = 0; type < MAX(world->result->type_count, 1); type++) {
-        if (depletion_is_evident(&world->depletions[type])) {
+    for (size_t type = 0; type < world->result->type_count; type++) {
+        if (depletion_is_evident(&world->result->types[type].depletion)) {
             return true;
         }
     }
-    return world->result->status == RUN_WORKLOAD_MISTAKE;
+    return depletion_is_evident(&world->result->depletion) || world->result->status == RUN_WORKLOAD_MISTAKE;
 }
 
 /* Whether the window is the result, although the run could afford another. */

@@ -11,6 +11,7 @@
 #include "sim/core/base/histogram.h"
 #include "sim/core/base/text/text.h"
 #include "sim/core/certifier/flaw.h"
+#include "sim/core/exec/measure/depletion.h"
 #include "sim/core/exec/measure/hotspots.h"
 #include "sim/core/exec/measure/tally_account.h"
 #include "sim/core/exec/spec/run_spec.h"
@@ -154,6 +155,8 @@ struct run_result {
     bool has_fluctuation;       /* the run was simulated under a constant load */
     double fluctuation;         /* see slices_fluctuation */
     struct run_ending ending;
+    uint64_t effects[EFFECT_KINDS]; /* the commits and rollbacks. Only `sql` tells their effects apart */
+    struct depletion depletion;     /* warm-up included. With several types, only their own results have it */
 };
 
 /* `result` is overwritten; free it with run_result_free. Never returns half a result: a bug aborts the process. */

@@ -17,7 +17,6 @@
 #include "sim/core/exec/charge.h"
 #include "sim/core/exec/fast/ahead.h"
 #include "sim/core/exec/machine.h"
-#include "sim/core/exec/measure/depletion.h"
 #include "sim/core/exec/measure/tally.h"
 #include "sim/core/exec/measure/trace.h"
 #include "sim/core/exec/measure/wait_order.h"
@@ -93,7 +92,6 @@ struct world {
 
     struct runtime runtime;       /* the services for the workload */
     struct wait_order wait_order; /* kept only for a run that finds its length */
-    struct depletion *depletions; /* one for each transaction type; NULL unless the run finds its length */
 };
 
 void world_init(struct world *world, const struct run_spec *spec, struct run_result *result);

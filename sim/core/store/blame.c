@@ -6,7 +6,8 @@
 #include "sim/core/base/hash_table.h"
 #include "sim/core/base/text/text.h"
 
-const char *const blame_kind_names[BLAME_KINDS] = {"statement", "row", "table", "deadlock", "failure", "rollback"};
+const char *const blame_kind_names[BLAME_KINDS] = {"statement", "row",      "table", "deadlock",
+                                                   "failure",   "rollback", "empty", "unmatched"};
 
 struct blame_node {
     struct blame_entry blame; /* must come first */
@@ -144,8 +145,13 @@ void blames_add(struct blames *blames, enum blame_kind kind, const char *const w
 }
 
 void blames_finish(struct blames *blames) {
-    for (struct blame_node *node = blames->nodes; node != NULL; node = node->hh.next) {
+    for (struct blame_node *node = blames->nodes, *next; node != NULL; node = next) {
+        next = node->hh.next;
         node->error_ns = 0;
+        if (node->blame.kind == BLAME_UNMATCHED && node->blame.count < BLAME_UNMATCHED_MIN) {
+            HASH_DEL(blames->nodes, node);
+            free_node(node);
+        }
     }
     keep_rows(blames, BLAME_ROWS_LISTED);
 }

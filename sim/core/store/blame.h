@@ -16,14 +16,28 @@
 #include <stddef.h>
 #include <stdint.h>
 
-enum blame_kind { BLAME_STATEMENT, BLAME_ROW, BLAME_TABLE, BLAME_DEADLOCK, BLAME_FAILURE, BLAME_ROLLBACK, BLAME_KINDS };
+enum blame_kind {
+    BLAME_STATEMENT,
+    BLAME_ROW,
+    BLAME_TABLE,
+    BLAME_DEADLOCK,
+    BLAME_FAILURE,
+    BLAME_ROLLBACK,
+    BLAME_EMPTY,     /* the first write or locking read of an empty commit that is not intended */
+    BLAME_UNMATCHED, /* an UPDATE, a DELETE or a locking read that has never found a row */
+    BLAME_KINDS
+};
 extern const char *const blame_kind_names[BLAME_KINDS];
 static inline bool blame_is_wait(enum blame_kind kind) { return kind <= BLAME_TABLE; }
 
-/* A place is FILE:LINE. Only a deadlock has a second statement. */
-enum blame_word { BLAME_PLACE, BLAME_TEXT, BLAME_OTHER_PLACE, BLAME_OTHER_TEXT, BLAME_CAUSE, BLAME_WORDS };
+/* A place is FILE:LINE. Only a deadlock has a second statement. The kinds from BLAME_ROLLBACK on have a type. */
+enum blame_word { BLAME_PLACE, BLAME_TEXT, BLAME_OTHER_PLACE, BLAME_OTHER_TEXT, BLAME_CAUSE, BLAME_TYPE, BLAME_WORDS };
 #define BLAME_OTHER_ROWS "other rows"
 enum { BLAME_ROWS_KEPT = 512, BLAME_ROWS_LISTED = 32 };
+/* blames_finish drops the entries of BLAME_UNMATCHED with a lower count. A statement that finds a row gets the count
+ * minus infinity, which lasts when lists are added up. */
+enum { BLAME_UNMATCHED_MIN = 30 };
+#define BLAME_MISSING_KEY "no row has its key" /* a cause of BLAME_UNMATCHED */
 
 struct blame_entry {
     enum blame_kind kind;

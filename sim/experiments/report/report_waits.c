@@ -10,6 +10,7 @@
 #include "sim/experiments/csv/rows.h"
 #include "sim/experiments/report/markup.h"
 #include "sim/experiments/results/ceiling.h"
+#include "sim/experiments/results/headline.h"
 
 enum { LINES_MAX = 3 };
 /* The smallest shares of an entry. */
@@ -22,7 +23,9 @@ static const char *const titles[BLAME_KINDS] = {"Statements that wait",
                                                 "Tables and indexes that they wait for",
                                                 "Statements that deadlock",
                                                 "Statements that fail",
-                                                "Statements that violate a constraint"};
+                                                "Statements that violate a constraint",
+                                                "Statements that change no row",
+                                                "Statements that never find a row"};
 
 /* ---- The worst point ---- */
 
@@ -122,10 +125,12 @@ static void add_heading(const struct cells *summary, size_t point, struct text *
 
 /* The kinds in the order in which they are shown. The larger loss comes first. */
 static const enum blame_kind *order_of(const struct cells *summary, size_t point) {
-    static const enum blame_kind waits_first[BLAME_KINDS] = {BLAME_STATEMENT, BLAME_ROW,     BLAME_TABLE,
-                                                             BLAME_DEADLOCK,  BLAME_FAILURE, BLAME_ROLLBACK};
+    static const enum blame_kind waits_first[BLAME_KINDS] = {BLAME_STATEMENT, BLAME_ROW,      BLAME_TABLE,
+                                                             BLAME_DEADLOCK,  BLAME_FAILURE,  BLAME_ROLLBACK,
+                                                             BLAME_EMPTY,     BLAME_UNMATCHED};
     static const enum blame_kind aborts_first[BLAME_KINDS] = {BLAME_FAILURE, BLAME_DEADLOCK, BLAME_STATEMENT,
-                                                              BLAME_ROW,     BLAME_TABLE,    BLAME_ROLLBACK};
+                                                              BLAME_ROW,     BLAME_TABLE,    BLAME_ROLLBACK,
+                                                              BLAME_EMPTY,   BLAME_UNMATCHED};
     return aborted_ms(summary, point) > waited_ms(summary, point) ? aborts_first : waits_first;
 }
 
@@ -144,8 +149,12 @@ static void add_title(const struct blames *blames, enum blame_kind kind, struct 
     if (kind == BLAME_STATEMENT) {
         text_add(out, ", by share of all waiting");
     } else if (!blame_is_wait(kind)) {
-        const char *noun = kind == BLAME_FAILURE ? "abort" : blame_kind_names[kind];
-        text_add(out, ", by share of %.0f %s%s", count, noun, count == 1 ? "" : "s");
+        static const char *const nouns[BLAME_KINDS] = {[BLAME_DEADLOCK] = "deadlock",
+                                                       [BLAME_FAILURE] = "abort",
+                                                       [BLAME_ROLLBACK] = "rollback",
+                                                       [BLAME_EMPTY] = "empty commit",
+                                                       [BLAME_UNMATCHED] = "execution"};
+        text_add(out, ", by share of %.0f %s%s", count, nouns[kind], count == 1 ? "" : "s");
     }
 }
 
@@ -199,9 +208,23 @@ static void add_entry(const struct blame_entry *blame, double share, size_t widt
     }
 }
 
+static bool is_unmatched(const struct blames *blames, const char *place) {
+    const struct blame_entry *first = blames_next_of(blames, NULL, BLAME_UNMATCHED);
+    for (const struct blame_entry *blame = first; blame != NULL;
+         blame = blames_next_of(blames, blame, BLAME_UNMATCHED)) {
+        if (strcmp(word_of(blame, BLAME_PLACE), place) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* Whether the entry is worth showing. A table is left out if there is a hot row. The victim of a deadlock is left out,
  * because the pair of statements says more. */
 static bool is_worth_showing(const struct blames *blames, const struct blame_entry *blame) {
+    if (blame->kind == BLAME_EMPTY) {
+        return !is_unmatched(blames, word_of(blame, BLAME_PLACE));
+    }
     if (blame->kind == BLAME_TABLE) {
         const struct blame_entry *row = blames_next_of(blames, NULL, BLAME_ROW);
         bool has_hot_row = row != NULL && blames_share(blames, row) >= HOT_FROM;
@@ -286,6 +309,10 @@ void report_waits_add_brief(const struct cells *summary, const struct cells *wai
         add_kind(&blames, BLAME_DEADLOCK, text_string(&where), width, &lines);
     }
     add_kind(&blames, BLAME_ROLLBACK, text_string(&where), width, &lines);
+    if (!headline_is_fair(summary, point)) {
+        add_kind(&blames, BLAME_EMPTY, text_string(&where), width, &lines);
+    }
+    add_kind(&blames, BLAME_UNMATCHED, text_string(&where), width, &lines);
     terminal_add_wrapped(out, text_string(&lines), 2, width);
     blames_free(&blames);
 }

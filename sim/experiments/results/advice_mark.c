@@ -110,6 +110,7 @@ static void add_remedy(const struct advice_finding *finding, const struct experi
     case STARVATION_NO_COMMITS:
     case STARVATION_ONE_TERMINAL: text_add(out, "%s", remedy_of_cause(starvation)); break;
     case STARVATION_BURST: text_add(out, "Set a longer --duration."); break;
+    case STARVATION_SHORTFALL: text_add(out, "Check the keys, the constraints and the rows of the set-up."); break;
     case STARVATION_TYPE: text_add(out, "See types.csv."); break;
     case STARVATION_STUCK:
         text_add(out, "Run `ccsim trace' to see what they wait for, or set a longer --duration.");
@@ -132,16 +133,13 @@ static void add_remedy(const struct advice_finding *finding, const struct experi
 }
 
 void advice_add_mark(const struct advice_finding *finding, const struct experiment *experiment, struct notes *notes) {
-    static const char *const names[STARVATION_KINDS] = {[STARVATION_POOL] = "pool_deadlock",
-                                                        [STARVATION_OVERLOAD] = "overload",
-                                                        [STARVATION_NO_COMMITS] = "no_commits",
-                                                        [STARVATION_BURST] = "unfinished_burst",
-                                                        [STARVATION_ONE_TERMINAL] = "one_client",
-                                                        [STARVATION_TYPE] = "starved_type",
-                                                        [STARVATION_STUCK] = "stuck",
-                                                        [STARVATION_SOME] = "starvation",
-                                                        [STARVATION_GAVE_UP] = "gave_up",
-                                                        [STARVATION_SHORT] = "short_runs"};
+    static const char *const names[STARVATION_KINDS] = {
+        [STARVATION_POOL] = "pool_deadlock",    [STARVATION_OVERLOAD] = "overload",
+        [STARVATION_NO_COMMITS] = "no_commits", [STARVATION_BURST] = "unfinished_burst",
+        [STARVATION_SHORTFALL] = "shortfall",   [STARVATION_ONE_TERMINAL] = "one_client",
+        [STARVATION_TYPE] = "starved_type",     [STARVATION_STUCK] = "stuck",
+        [STARVATION_SOME] = "starvation",       [STARVATION_GAVE_UP] = "gave_up",
+        [STARVATION_SHORT] = "short_runs"};
     const struct starvation *starvation = &finding->starvation;
     CHECK(starvation->kind > STARVATION_NONE && starvation->kind < STARVATION_KINDS);
 

@@ -41,7 +41,7 @@ static bool has_mark(const struct cells *summary, size_t row, enum starvation_ki
 
 bool headline_is_fair(const struct cells *summary, size_t row) {
     bool is_broken = strcmp(cells_named(summary, row, "audit"), "broken") == 0;
-    return !is_broken && !has_mark(summary, row, STARVATION_TYPE);
+    return !is_broken && !has_mark(summary, row, STARVATION_TYPE) && !has_mark(summary, row, STARVATION_SHORTFALL);
 }
 
 static int by_x(const void *left, const void *right) {

@@ -14,7 +14,7 @@
 #include "sim/experiments/csv/cells.h"
 #include "sim/experiments/sweep/experiment.h"
 
-/* A point is not fair, and cannot lead, if it owes its throughput to wrong results or to an easier mix. */
+/* A point is not fair, and cannot lead, if it owes its throughput to wrong results, undone work or an easier mix. */
 bool headline_is_fair(const struct cells *summary, size_t row);
 
 /* Chooses the finding for a figure that has no true one of its own. `experiment` may be NULL.

@@ -39,6 +39,23 @@ static struct starvation_type *types_average(const struct cells *types, size_t *
     return means;
 }
 
+struct shortfall_evidence mark_shortfall_evidence(const struct cells *runs, const struct cells *types) {
+    struct shortfall_evidence evidence = {.is_burst = runs->rows > 1 && !cells_are_empty(runs, "burst_s")};
+    const struct cells *file = types->rows > 1 ? types : runs;
+    for (size_t row = 1; row < file->rows; row++) {
+        shortfall_add_row(&evidence, cells_named(file, row, "type"), cells_read_value, &(struct cells_row){file, row});
+    }
+    return evidence;
+}
+
+/* Giving up has a mark of its own, because it does not inflate the throughput. */
+static bool has_shortfall(const struct cells *runs, const struct cells *types) {
+    struct shortfall_evidence evidence = mark_shortfall_evidence(runs, types);
+    enum shortfall_kind kind = shortfall_judge(&evidence, NULL).kind;
+    vector_free(&evidence.types);
+    return kind != SHORTFALL_NONE && kind != SHORTFALL_GAVE_UP;
+}
+
 void mark_point(struct advice_point *point, const struct experiment *experiment, const struct cells *runs,
                 const struct cells *types) {
     struct starvation_evidence evidence = {.read = cells_read_value, .means = &point->means};
@@ -59,6 +76,7 @@ void mark_point(struct advice_point *point, const struct experiment *experiment,
     evidence.runs = addresses;
     struct starvation_type *type_means = types_average(types, &evidence.type_count);
     evidence.types = type_means;
+    evidence.has_shortfall = has_shortfall(runs, types);
 
     point->starvation = starvation_judge_point(&evidence);
 

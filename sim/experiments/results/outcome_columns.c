@@ -88,7 +88,8 @@ static const char *missing_cell(const char *column, struct text *lacking) {
     if (strncmp(column, "aborts_", strlen("aborts_")) == 0) {
         return "0";
     }
-    if (strcmp(column, ROWS_SERIES_P99) == 0) { /* only a series can lack it, and no mean depends on it there */
+    /* Only a series or waits.csv can lack these, and no mean depends on them there. */
+    if (strcmp(column, ROWS_SERIES_P99) == 0 || strcmp(column, rows_waits_words[BLAME_TYPE]) == 0) {
         return "";
     }
 

@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "sim/core/base/assertion.h"
 #include "sim/experiments/csv/rows.h"
 #include "sim/experiments/stats/metrics.h"
 #include "sim/system/jsonout.h"
@@ -122,17 +123,33 @@ void verdict_note(struct runner_verdict *verdict, size_t point, const char *requ
                                     jsonout_string(reason), "counts", affects_verdict));
 }
 
-struct csv verdict_runs_of(const struct runner_verdict *verdict, size_t point) {
+struct csv verdict_rows_of(const struct runner_verdict *verdict, enum outcome_table table, size_t point) {
     struct results *results = verdict->results;
     char **rows = mem_new(results->jobs / results->points, sizeof *rows);
-    size_t count = results_rows_of_point(results, OUTCOME_RUNS, point, rows);
-    struct csv runs = results_split(results->experiment, rows_runs_header, rows, count);
+    size_t count = results_rows_of_point(results, table, point, rows);
+    struct csv runs = results_split(results->experiment, results_table_headers[table], rows, count);
 
     for (size_t i = 0; i < count; i++) {
         mem_free(rows[i]);
     }
     mem_free(rows);
     return runs;
+}
+
+struct csv verdict_runs_of(const struct runner_verdict *verdict, size_t point) {
+    return verdict_rows_of(verdict, OUTCOME_RUNS, point);
+}
+
+static void read_waits(struct runner_verdict *verdict) {
+    if (!results_have(verdict->results, OUTCOME_WAITS)) {
+        return;
+    }
+    struct outfile *file = &verdict->results->tables[OUTCOME_WAITS];
+    char *content = mem_new(file->size + 1, 1);
+    if (outfile_read(file, 0, content, file->size)) { /* results_commit reports a failure */
+        CHECK(csv_parse(&verdict->waits, content, file->path));
+    }
+    mem_free(content);
 }
 
 static void judge_invariants(struct runner_verdict *verdict, size_t point) {
@@ -156,6 +173,7 @@ void verdict_reach(struct runner_verdict *verdict) {
     const struct verdict_request *request = verdict->request;
     const struct experiment_facts *facts = experiment_facts(verdict->results->experiment);
     verdict->json = json_pack("{s[] s[]}", "differences", "requirements");
+    read_waits(verdict);
 
     bool needs_comparison = request->compares_versions || request->limits_loss;
     if (facts->compare != NULL && needs_comparison) {
@@ -175,6 +193,7 @@ void verdict_reach(struct runner_verdict *verdict) {
 
 void verdict_close(struct runner_verdict *verdict) {
     verdict_free_evidence(verdict);
+    csv_free(&verdict->waits);
     text_free(&verdict->lines);
     json_decref(verdict->json);
 }

@@ -25,6 +25,7 @@ struct runner_verdict {
     const struct verdict_request *request;
     struct results *results;
     struct verdict_evidence *evidence; /* for each point and objective; NULL before the first run */
+    struct csv waits;                  /* waits.csv, from verdict_reach on */
 
     /* verdict_reach fills these. */
     enum verdict_result result;
@@ -57,6 +58,7 @@ void verdict_note(struct runner_verdict *verdict, size_t point, const char *requ
                   const char *reason);
 /* Returns the point's rows of runs.csv, below their header. */
 struct csv verdict_runs_of(const struct runner_verdict *verdict, size_t point);
+struct csv verdict_rows_of(const struct runner_verdict *verdict, enum outcome_table table, size_t point);
 void verdict_compare(struct runner_verdict *verdict);
 void verdict_judge_objectives(struct runner_verdict *verdict, size_t point);
 void verdict_free_evidence(struct runner_verdict *verdict);

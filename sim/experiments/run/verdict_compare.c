@@ -6,11 +6,12 @@
 #include <string.h>
 
 #include "sim/core/exec/spec/demand.h"
-#include "sim/experiments/run/verdict.h"
+#include "sim/experiments/run/verdict_work.h"
 #include "sim/experiments/stats/statistics.h"
 #include "sim/system/jsonout.h"
 
 struct verdict_difference {
+    const char *metric, *label;
     bool is_of_response; /* otherwise it is a difference in throughput */
     size_t pairs;
     double mean, base_mean;
@@ -22,13 +23,15 @@ static bool has_given_throughput(const struct run_spec *spec) {
     return demand_of(spec).clients == 0 || spec->system.think_time.takes_time;
 }
 
-enum compared_metric { COMPARE_THROUGHPUT, COMPARE_RESPONSE };
+enum compared_metric { COMPARE_THROUGHPUT, COMPARE_RESPONSE, COMPARE_CHANGES };
+static const char *const compared_names[] = {"throughput_tps", "response_mean_ms", "changing_tps"};
+static const char *const compared_labels[] = {"throughput", "mean response", "commits that changed a row"};
 
 /* Pairs the runs by replication. `comparisons` is the number of intervals that must hold together. */
 static struct verdict_difference compare_runs(const struct cells *runs, const struct cells *base_runs,
                                               enum compared_metric compared, size_t comparisons) {
     bool is_of_response = compared == COMPARE_RESPONSE;
-    const char *metric = is_of_response ? "response_mean_ms" : "throughput_tps";
+    const char *metric = compared_names[compared];
     VECTOR(double) values = {0}, base_values = {0};
     for (size_t row = 1; row < runs->rows; row++) {
         for (size_t base_row = 1; base_row < base_runs->rows; base_row++) {
@@ -41,6 +44,8 @@ static struct verdict_difference compare_runs(const struct cells *runs, const st
 
     struct statistics_pair pair = statistics_compare(values.items, base_values.items, values.count);
     struct verdict_difference difference = {.is_of_response = is_of_response,
+                                            .metric = metric,
+                                            .label = compared_labels[compared],
                                             .pairs = values.count,
                                             .mean = statistics_mean(values.items, values.count),
                                             .base_mean = statistics_mean(base_values.items, values.count),
@@ -105,18 +110,18 @@ static void add_change(const struct verdict_difference *difference, struct text 
 static json_t *json_of(double value) { return isfinite(value) ? json_real(statistics_round(value, 6)) : json_null(); }
 
 static void report_difference(struct runner_verdict *verdict, const struct point *point,
-                              const struct verdict_difference *difference) {
+                              const struct verdict_difference *difference, const char *word) {
     const struct experiment *experiment = verdict->results->experiment;
     SCOPED_TEXT(place);
     experiment_tell_settings(experiment, point->number, &place);
 
     struct text *out = &verdict->lines;
-    size_t metric = metric_number(difference->is_of_response ? "response_mean_ms" : "throughput_tps");
+    size_t metric = metric_number(difference->metric);
     text_add(out, "%s against %s", point->algorithm, experiment_facts(experiment)->compare);
     if (place.length > 0) {
         text_add(out, " at%s", text_string(&place));
     }
-    text_add(out, ": %s (%s ", word_of(difference), difference->is_of_response ? "mean response" : "throughput");
+    text_add(out, ": %s (%s ", word, difference->label);
     objective_add_amount(metric, difference->mean, out);
     text_add(out, " against ");
     objective_add_amount(metric, difference->base_mean, out);
@@ -129,14 +134,15 @@ static void report_difference(struct runner_verdict *verdict, const struct point
     json_t *object = json_object();
     json_object_set_new(object, "point", jsonout_string(text_trim(point_name.bytes)));
     json_object_set_new(object, "metric", json_string(metric_at(metric)->name));
-    json_object_set_new(object, "verdict", json_string(word_of(difference)));
+    json_object_set_new(object, "verdict", json_string(word));
     json_object_set_new(object, "pairs", json_integer((json_int_t)difference->pairs));
     json_object_set_new(object, "change", json_of(difference->change));
     json_object_set_new(object, "half_width", json_of(difference->half_width));
     json_array_append_new(json_object_get(verdict->json, "differences"), object);
 }
 
-static void judge_loss(struct runner_verdict *verdict, size_t point, const struct verdict_difference *difference) {
+static void judge_loss(struct runner_verdict *verdict, size_t point, const struct verdict_difference *difference,
+                       const struct verdict_work *work) {
     double limit = verdict->request->loss_max;
     enum verdict_result result = VERDICT_UNDECIDED;
     if (loss_of(difference) + difference->half_width <= limit) {
@@ -152,6 +158,7 @@ static void judge_loss(struct runner_verdict *verdict, size_t point, const struc
     if (result == VERDICT_UNDECIDED) {
         text_add(&reason, ". Use more --replications, or a longer --duration");
     }
+    verdict_work_overrule(work, &result, &reason);
     verdict_note(verdict, point, requirement.bytes, result, reason.bytes);
 }
 
@@ -162,17 +169,21 @@ static void compare_point(struct runner_verdict *verdict, size_t number, size_t 
     struct csv base_runs = verdict_runs_of(verdict, base);
 
     struct verdict_difference difference = choose_difference(&point.spec, &runs.cells, &base_runs.cells, comparisons);
-    report_difference(verdict, &point, &difference);
+    struct verdict_work work = verdict_work_compare(verdict, number, base);
+    if (work.compares_changes) {
+        difference = compare_runs(&runs.cells, &base_runs.cells, COMPARE_CHANGES, comparisons);
+    }
+    report_difference(verdict, &point, &difference, verdict_work_word(&work, word_of(&difference)));
+    text_add(&verdict->lines, "%s", text_string(&work.lines));
     bool has_type_with_own_load = demand_of(&point.spec).has_own;
     if (has_type_with_own_load) {
-        text_add(
-            &verdict->lines,
-            "This total mixes types with their own loads, and includes empty polls. Judge each type with --slo.\n");
+        text_add(&verdict->lines, "This total mixes types with their own loads. Judge each type with --slo.\n");
     }
     if (verdict->request->limits_loss) {
-        judge_loss(verdict, number, &difference);
+        judge_loss(verdict, number, &difference, &work);
     }
 
+    text_free(&work.lines);
     csv_free(&runs);
     csv_free(&base_runs);
     point_free(&point);

@@ -3,29 +3,23 @@
 #include <string.h>
 
 #include "sim/core/exec/length.h"
-#include "sim/experiments/run/verdict.h"
+#include "sim/experiments/run/verdict_work.h"
 #include "sim/experiments/stats/statistics.h"
 
 /* What one run shows about one objective. A latency_sample follows it in a worker's answer. */
 struct verdict_reading {
     double value;
-    bool is_overloaded, gives_up, keeps_growing, fluctuates;
+    bool is_overloaded, keeps_growing, fluctuates;
 };
 
 struct verdict_evidence {
     VECTOR(double) values; /* in rising order, so that no sum depends on the order in which the runs finished */
-    bool is_overloaded, gives_up, keeps_growing, lacks_value;
+    bool is_overloaded, keeps_growing, lacks_value;
     size_t fluctuating_runs;
     struct latency_sample latency;
 };
 
 /* ---- The evidence ---- */
-
-static bool gives_up(const struct verdict_request *request, const struct run_result *result) {
-    double ended = (double)(result->commits + result->rollbacks + result->gave_up);
-    return (double)result->gave_up > OBJECTIVE_GIVE_UP_MAX * ended &&
-           !objectives_allow_giving_up(request->objectives, request->objective_count);
-}
 
 void verdict_pack_run(const struct verdict_request *request, const struct run_spec *spec,
                       const struct run_result *result, struct text *out) {
@@ -46,8 +40,6 @@ void verdict_pack_run(const struct verdict_request *request, const struct run_sp
 
             /* This is the whole result if the objective names no type, and NULL if the type is unknown. */
             const struct run_result *of_type = metric_name_result(&objective->of, spec, result);
-            bool type_gives_up = of_type != NULL && gives_up(request, of_type);
-            reading.gives_up = gives_up(request, result) || type_gives_up;
             if (of_type != NULL && objective_limits_latency(objective, &limit)) {
                 latency_add_run(&sample, limit, of_type);
             }
@@ -61,7 +53,6 @@ void verdict_pack_run(const struct verdict_request *request, const struct run_sp
 
 static void add_reading(struct verdict_evidence *evidence, const struct verdict_reading *reading) {
     evidence->is_overloaded |= reading->is_overloaded;
-    evidence->gives_up |= reading->gives_up;
     evidence->keeps_growing |= reading->keeps_growing;
     if (reading->fluctuates) {
         evidence->fluctuating_runs++;
@@ -200,15 +191,16 @@ static enum verdict_result judge_mean(const struct objective *objective, const s
     return objective_holds(objective, mean) ? VERDICT_MET : VERDICT_MISSED;
 }
 
+/* `shortfall` is NULL if the point did its work. */
 static enum verdict_result judge(const struct objective *objective, const struct verdict_evidence *evidence,
-                                 struct text *reason) {
+                                 const char *shortfall, struct text *reason) {
     struct latency_limit limit;
     if (evidence->is_overloaded) {
         text_add(reason, "the system does not keep up with its arrivals");
         return VERDICT_MISSED;
     }
-    if (evidence->gives_up) {
-        text_add(reason, "over %g%% of the transactions gave up", 100 * OBJECTIVE_GIVE_UP_MAX);
+    if (shortfall != NULL) {
+        text_add(reason, "%s", shortfall);
         return VERDICT_MISSED;
     }
 
@@ -227,12 +219,15 @@ static enum verdict_result judge(const struct objective *objective, const struct
 
 void verdict_judge_objectives(struct runner_verdict *verdict, size_t point) {
     size_t count = verdict->request->objective_count;
+    SCOPED_TEXT(shortfall);
+    bool is_done = count == 0 || verdict_work_is_done(verdict, point, &shortfall);
     for (size_t i = 0; i < count; i++) {
         const struct objective *objective = &verdict->request->objectives[i];
         SCOPED_TEXT(requirement);
         SCOPED_TEXT(reason);
         objective_add(objective, &requirement);
-        enum verdict_result result = judge(objective, &verdict->evidence[point * count + i], &reason);
+        enum verdict_result result =
+            judge(objective, &verdict->evidence[point * count + i], is_done ? NULL : shortfall.bytes, &reason);
         verdict_note(verdict, point, requirement.bytes, result, reason.bytes);
     }
 }

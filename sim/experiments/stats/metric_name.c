@@ -123,8 +123,11 @@ static bool names_objective_metric(const char *words, size_t number, struct metr
         return ends_with(words, metric->name, name) && name->type[0] != '\0';
     }
 
-    /* The only other such metric is response_p999_ms. */
-    return ends_with(words, metric->name, name) || ends_with(words, "p99.9", name) || ends_with(words, "p999", name);
+    if (ends_with(words, metric->name, name)) {
+        return true;
+    }
+    return strcmp(metric->name, "response_p999_ms") == 0 &&
+           (ends_with(words, "p99.9", name) || ends_with(words, "p999", name));
 }
 
 bool metric_name_parse_for_objective(const char *words, struct metric_name *name, struct text *error) {

@@ -37,11 +37,10 @@ static bool parse_limit(const char *words, const char *unit, double *limit) {
 static char *label_of(const struct metric_name *name) {
     static const struct {
         const char *metric, *label;
-    } labels[] = {{"response_p50_ms", "p50"},
-                  {"response_p95_ms", "p95"},
-                  {"response_p99_ms", "p99"},
-                  {"response_p999_ms", "p99.9"},
-                  {"throughput_tps", "throughput"}};
+    } labels[] = {{"response_p50_ms", "p50"},       {"response_p95_ms", "p95"},
+                  {"response_p99_ms", "p99"},       {"response_p999_ms", "p99.9"},
+                  {"throughput_tps", "throughput"}, {"gave_up_share", "gave_up"},
+                  {"errors_share", "errors"},       {"empty_commits_share", "empty_commits"}};
     const char *word = metric_at(name->metric)->name;
     for (size_t i = 0; i < sizeof labels / sizeof labels[0]; i++) {
         if (strcmp(word, labels[i].metric) == 0) {
@@ -70,6 +69,21 @@ static const char *operator_of(const struct objective *objective) {
     return objective->strict ? ">" : ">=";
 }
 
+static bool is_share_of(size_t metric, const char *count) {
+    const char *name = metric_at(metric)->name;
+    return strncmp(name, count, strlen(count)) == 0 && strcmp(name + strlen(count), "_share") == 0;
+}
+
+/* Returns the metric that gives this count as a share. If there is none, it returns its argument. */
+static size_t as_share(size_t count) {
+    for (size_t i = 0; i < metric_count_with_objectives(); i++) {
+        if (is_share_of(i, metric_at(count)->name)) {
+            return i;
+        }
+    }
+    return count;
+}
+
 /* Parses METRIC OPERATOR LIMIT, such as `p99 <= 50ms`. It splits `words` in place. */
 static bool parse_terms(char *words, struct objective *objective, struct text *error) {
     char *sign = strpbrk(words, "<>");
@@ -86,6 +100,9 @@ static bool parse_terms(char *words, struct objective *objective, struct text *e
 
     if (!metric_name_parse_for_objective(name, &objective->of, error)) {
         return false;
+    }
+    if (strchr(limit, '%') != NULL) {
+        objective->of.metric = as_share(objective->of.metric);
     }
     const char *unit = metric_at(objective->of.metric)->unit;
     if (!parse_limit(limit, unit, &objective->limit)) {
@@ -173,9 +190,13 @@ bool objective_backlog_grows(const struct run_spec *spec, const struct run_resul
     return demand_of(spec).is_open && (double)result->live_change > tolerated_growth;
 }
 
+bool objective_is_on(const struct objective *objective, const char *count) {
+    return objective->of.metric == metric_number(count) || is_share_of(objective->of.metric, count);
+}
+
 bool objectives_allow_giving_up(const struct objective *objectives, size_t count) {
     for (size_t i = 0; i < count; i++) {
-        if (objectives[i].of.metric == metric_number("gave_up")) {
+        if (objective_is_on(&objectives[i], "gave_up")) {
             return true;
         }
     }

@@ -65,8 +65,11 @@ static bool is_starved(const struct sheet *sheet, size_t row) {
     return cell_of(sheet, row, sheet->starvation)[0] != '\0';
 }
 
-static bool is_too_short(const struct sheet *sheet, size_t row) {
-    return strcmp(cell_of(sheet, row, sheet->starvation), starvation_fact(STARVATION_SHORT)) == 0;
+/* The other marks say that the times omit unfinished transactions. */
+static bool has_wrong_throughput(const struct sheet *sheet, size_t row) {
+    const char *mark = cell_of(sheet, row, sheet->starvation);
+    return strcmp(mark, starvation_fact(STARVATION_SHORT)) == 0 ||
+           strcmp(mark, starvation_fact(STARVATION_SHORTFALL)) == 0;
 }
 
 /* Whether the mark of the row's point concerns this column of the summary. */
@@ -75,7 +78,7 @@ static bool is_marked(const struct sheet *sheet, size_t row, size_t column) {
         return false;
     }
     const char *name = cell_of(sheet, HEADER_ROW, column);
-    return starvation_distorts(name) || (strcmp(name, "throughput_tps") == 0 && is_too_short(sheet, row));
+    return starvation_distorts(name) || (strcmp(name, "throughput_tps") == 0 && has_wrong_throughput(sheet, row));
 }
 
 static bool any_marked(const struct sheet *sheet, size_t column) {
@@ -328,17 +331,30 @@ static double count_of(const struct sheet *sheet, size_t row, const char *name) 
     return rows_value(cells_named(sheet->summary, row, name));
 }
 
-/* Adds the share of the ended transactions that gave up, if any did. */
-static void gave_up_choose(struct sheet *sheet) {
-    if (!any_counted(sheet, cell_named(sheet, "gave_up"))) {
+static double percent_of_ended(const struct sheet *sheet, size_t row, const char *count) {
+    double ended =
+        count_of(sheet, row, "gave_up") + count_of(sheet, row, "commits") + count_of(sheet, row, "rollbacks");
+    return 100 * count_of(sheet, row, count) / ended;
+}
+
+/* Adds a count as a share of the ended transactions, if a row exceeds `percent_min` and the table lacks the count. */
+static void share_choose(struct sheet *sheet, const char *count, const char *heading, double percent_min) {
+    for (size_t c = 0; c < sheet->sources.count; c++) {
+        if (sheet->sources.items[c] == cell_named(sheet, count)) {
+            return;
+        }
+    }
+    bool matters = false;
+    for (size_t row = FIRST_DATA_ROW; row < sheet->rows; row++) {
+        matters |= percent_of_ended(sheet, row, count) > percent_min;
+    }
+    if (!matters) {
         return;
     }
 
-    struct grid_column column = {.heading = mem_string("gave up"), .cells = mem_new(sheet->rows, sizeof(char *))};
+    struct grid_column column = {.heading = mem_string(heading), .cells = mem_new(sheet->rows, sizeof(char *))};
     for (size_t row = FIRST_DATA_ROW; row < sheet->rows; row++) {
-        double gave_up = count_of(sheet, row, "gave_up");
-        double percent =
-            100 * gave_up / (gave_up + count_of(sheet, row, "commits") + count_of(sheet, row, "rollbacks"));
+        double percent = percent_of_ended(sheet, row, count);
 
         struct text text = {0};
         if (isnan(percent)) {
@@ -353,7 +369,13 @@ static void gave_up_choose(struct sheet *sheet) {
     }
 
     vector_push(&sheet->grid.columns, column);
-    vector_push(&sheet->sources, cell_named(sheet, "gave_up"));
+    vector_push(&sheet->sources, cell_named(sheet, count));
+}
+
+static void shortfalls_choose(struct sheet *sheet) {
+    share_choose(sheet, "gave_up", "gave up", /* percent_min */ 0);
+    share_choose(sheet, "errors", "errors", /* percent_min */ 0);
+    share_choose(sheet, "empty_commits", "empty", /* percent_min */ 1);
 }
 
 /* Counts of runs with different lengths do not compare, so such a table shows the anomalies for each second. */
@@ -427,7 +449,7 @@ static void metrics_choose(struct sheet *sheet) {
         }
         column_add(sheet, cell, label_heading(name), "", shown[i].kind);
         if (strcmp(shown[i].column, "abort_rate") == 0) {
-            gave_up_choose(sheet);
+            shortfalls_choose(sheet);
         } else if (shown[i].kind == KIND_SPREAD) {
             simulated_add(sheet, cell - 1);
         }
@@ -489,7 +511,7 @@ static void add_starvation_notes(const struct sheet *sheet, size_t width, struct
         }
 
         text_add(&notes, "%s", note.bytes);
-        if (cells_named(sheet->summary, row, "response_p50_ms")[0] != '\0' && !is_too_short(sheet, row)) {
+        if (cells_named(sheet->summary, row, "response_p50_ms")[0] != '\0' && !has_wrong_throughput(sheet, row)) {
             has_times = true;
         }
     }
@@ -590,20 +612,15 @@ static bool any_audit_broken(const struct sheet *sheet) {
 
 /* A narrow table must not hide that an algorithm produced wrong data or lost transactions. */
 static void faults_choose(struct sheet *sheet) {
-    bool shows_gave_up = false;
     bool shows_anomalies = false;
     for (size_t c = 0; c < sheet->sources.count; c++) {
         const char *name = cell_of(sheet, HEADER_ROW, sheet->sources.items[c]);
-        if (strcmp(name, "gave_up") == 0) {
-            shows_gave_up = true;
-        } else if (strncmp(name, "anomal", strlen("anomal")) == 0) { /* any metric of anomalies */
+        if (strncmp(name, "anomal", strlen("anomal")) == 0) { /* any metric of anomalies */
             shows_anomalies = true;
         }
     }
 
-    if (!shows_gave_up) {
-        gave_up_choose(sheet);
-    }
+    shortfalls_choose(sheet);
     if (!shows_anomalies) {
         anomalies_choose(sheet);
     }

@@ -16,6 +16,8 @@
 #include "sim/servers/script/server_prepared.h"
 #include "sim/servers/script/server_script.h"
 #include "workloads/sql/sql_bookmark.h"
+#include "workloads/sql/sql_effect.h"
+#include "workloads/sql/sql_intent.h"
 #include "workloads/sql/sql_load.h"
 
 #define SERVER_NEVER INT64_MAX
@@ -44,6 +46,7 @@ struct server_user {
     uint64_t number, aborts;
     size_t type, position;
     bool has_rolled_back;
+    struct sql_effect effect;
     bool repeats_as_text; /* the attempt failed only because a statement cannot be prepared */
     enum reason reason;   /* why the attempt aborted. REASON_NONE if it violated a constraint */
     int64_t submitted_ns, queued_ns, admission_ns, backoff_ns, wait_ns;
@@ -103,6 +106,7 @@ struct server_tally {
     int64_t cpu_before_ns; /* the CPU time that the driver had used at the start */
     uint64_t responses;    /* these two include the warm-up */
     double response_mean_ns;
+    struct depletion depletions[SQL_SESSIONS_MAX]; /* for each type. Only the last report has them */
 };
 
 struct server_bench {
@@ -114,6 +118,7 @@ struct server_bench {
     size_t driver;                          /* the number of this driver */
     VECTOR(size_t) types[SQL_SESSIONS_MAX]; /* the numbers of each type's steps in the script */
     struct server_prepared prepared;        /* empty without --prepared */
+    const struct sql_type_intent *intents;
     size_t client_id;
     size_t kept_bytes;        /* the memory of the values after unused ones were last freed */
     int64_t origin_ns;        /* on the monotonic clock */
@@ -188,6 +193,8 @@ void server_tally_active(struct server_bench *bench, int change, int64_t now_ns)
 /* Counts the error of the user's latest statement: an abort, or the cause of a rollback. */
 void server_tally_error(struct server_bench *bench, const struct server_user *user, const char *message,
                         int64_t now_ns);
+/* Counts the rows that the user's latest statement has found or changed. */
+void server_tally_rows(struct server_bench *bench, struct server_user *user, int64_t rows, int64_t now_ns);
 void server_tally_end(struct server_bench *bench, struct server_user *user, enum server_end end, int64_t now_ns);
 /* Charges the time between two samples to a statement that waited. */
 void server_tally_wait(struct server_bench *bench, const struct server_execution *waiter, int64_t from_ns,

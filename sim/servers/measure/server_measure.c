@@ -199,6 +199,7 @@ static bool load(struct server_bench *bench) {
         vector_push(&bench->types[type], i);
     }
     bench->client_id = sql_script_client_id(script);
+    bench->intents = sql_intent_read(&bench->instance.script, bench->options);
     if (order->prepares) {
         server_prepared_open(&bench->prepared, script);
     }

@@ -121,6 +121,9 @@ void server_tally_error(struct server_bench *bench, const struct server_user *us
     struct blame_entry *entry = blame_of(bench, kind, server_user_statement(bench, user), user->reason);
     if (entry->count == 0) {
         entry->words[BLAME_CAUSE] = describe_cause(user->reason, message);
+        if (!is_abort) {
+            sql_effect_name_type(&user->effect, entry);
+        }
     }
     entry->count++;
 
@@ -178,6 +181,26 @@ static void count_end(const struct server_bench *bench, const struct server_user
     }
 }
 
+/* Returns NULL outside the measured time. */
+static struct blames *blames_of(struct server_bench *bench, int64_t now_ns) {
+    return server_bench_is_in_window(bench, now_ns) ? &bench->tally.report.counts.blames : NULL;
+}
+
+void server_tally_rows(struct server_bench *bench, struct server_user *user, int64_t rows, int64_t now_ns) {
+    sql_effect_note(&user->effect, user->position, rows > 0, blames_of(bench, now_ns));
+}
+
+static void count_effect(struct server_bench *bench, const struct server_user *user, bool has_committed,
+                         int64_t now_ns) {
+    enum txn_effect effect = sql_effect_end(&user->effect, has_committed, blames_of(bench, now_ns));
+    depletion_count(&bench->tally.depletions[user->type], effect == EFFECT_CHANGE, effect);
+    if (server_bench_is_in_window(bench, now_ns)) {
+        for (int i = 0; i < result_count(bench); i++) {
+            result_of(bench, user->type, i)->effects[effect]++;
+        }
+    }
+}
+
 void server_tally_end(struct server_bench *bench, struct server_user *user, enum server_end end, int64_t now_ns) {
     struct server_tally *tally = &bench->tally;
     server_tally_catch_up(bench, now_ns);
@@ -186,6 +209,9 @@ void server_tally_end(struct server_bench *bench, struct server_user *user, enum
         double response_ns = (double)(now_ns - user->submitted_ns);
         tally->responses++;
         tally->response_mean_ns += (response_ns - tally->response_mean_ns) / (double)tally->responses;
+    }
+    if (end != SERVER_GAVE_UP) {
+        count_effect(bench, user, end == SERVER_COMMITTED, now_ns);
     }
     if (!server_bench_is_in_window(bench, now_ns)) {
         return;
@@ -286,6 +312,9 @@ void server_tally_close(struct server_bench *bench) {
         server_sampler_finish(bench);
         count_fairness(bench);
         count_unfinished(bench);
+        for (size_t type = 0; type < bench->options->types.count; type++) {
+            result_of(bench, type, result_count(bench) - 1)->depletion = bench->tally.depletions[type];
+        }
     }
 
     report->head.is_last = true;

@@ -58,6 +58,10 @@ static void add_counts(struct run_result *sum, const struct run_result *part) {
     for (size_t reason = 0; reason < REASON_COUNT; reason++) {
         sum->aborts_by_reason[reason] += part->aborts_by_reason[reason];
     }
+    for (size_t effect = 0; effect < EFFECT_KINDS; effect++) {
+        sum->effects[effect] += part->effects[effect];
+    }
+    depletion_add(&sum->depletion, &part->depletion);
 
     sum->response_sum_ns += part->response_sum_ns;
     sum->rollback_response_sum_ns += part->rollback_response_sum_ns;

@@ -124,6 +124,7 @@ static void submit(struct server_bench *bench, struct server_user *user, uint64_
     user->position = 0;
     user->aborts = 0;
     user->has_rolled_back = false;
+    user->effect = (struct sql_effect){.type = &bench->intents[user->type]};
     user->submitted_ns = at_ns;
     user->queued_ns = at_ns;
     user->admission_ns = 0;
@@ -171,16 +172,22 @@ static int64_t restart_delay_ns(struct server_bench *bench, struct server_user *
     return backoff_draw_ns(&backoff, &user->restart);
 }
 
+static void return_to_bookmark(struct server_user *user) {
+    user->position = sql_bookmark_restore(&user->bookmark, &user->session);
+    sql_effect_rewind(&user->effect, user->position);
+}
+
 /* Follows the rollback of a failed attempt. */
 static void recover(struct server_bench *bench, struct server_user *user, int64_t now_ns) {
     if (user->repeats_as_text) { /* a statement could not be prepared, which counts as no abort */
         user->repeats_as_text = false;
-        user->position = sql_bookmark_restore(&user->bookmark, &user->session);
+        return_to_bookmark(user);
         pause_user(user, SERVER_RUNNING, now_ns);
         return;
     }
     bool is_conflict = user->reason != REASON_NONE;
     if (!is_conflict) { /* a violated constraint, for example, is not retried */
+        user->effect.has_failed = true;
         finish(bench, user, SERVER_ROLLED_BACK, now_ns);
         return;
     }
@@ -191,7 +198,7 @@ static void recover(struct server_bench *bench, struct server_user *user, int64_
         return;
     }
 
-    user->position = sql_bookmark_restore(&user->bookmark, &user->session);
+    return_to_bookmark(user);
     if (!bench->spec->restart.keeps_slot) {
         release_connection(bench, user, now_ns);
     }
@@ -271,6 +278,7 @@ static void take_answer(struct server_bench *bench, struct server_user *user, in
         take_error(bench, user, now_ns);
         return;
     }
+    server_tally_rows(bench, user, answer->count, now_ns);
 
     /* MySQL's SET TRANSACTION holds for one attempt, so a restart sends it again. */
     user->phase = SERVER_RUNNING;

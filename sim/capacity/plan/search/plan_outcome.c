@@ -12,6 +12,7 @@
 #include "sim/core/exec/spec/demand.h"
 #include "sim/experiments/stats/latency.h"
 #include "sim/experiments/stats/metrics.h"
+#include "sim/experiments/stats/shortfall.h"
 #include "workloads/workload.h"
 
 enum { PILE_MIN = 20 }; /* a backlog that grows by fewer transactions does not count as piling up */
@@ -71,20 +72,33 @@ static double ended_of(const struct run_result *result) {
     return (double)(result->commits + result->rollbacks + result->gave_up);
 }
 
-static bool gives_up(const struct plan *plan, const struct run_result *result) {
-    return (double)result->gave_up > OBJECTIVE_GIVE_UP_MAX * ended_of(result) && !plan_allows_giving_up(plan);
+static void judge_work(const struct plan *plan, const struct run_spec *spec, const struct run_result *result,
+                       struct probe_outcome *outcome) {
+    struct shortfall_evidence evidence = shortfall_evidence_of_run(spec, result);
+    evidence.objectives = plan->request->objectives;
+    evidence.objective_count = plan->request->objective_count;
+
+    struct shortfall shortfall = shortfall_judge(&evidence, NULL);
+    if (shortfall.kind != SHORTFALL_NONE) {
+        /* Giving up is a usual overload, which the answer has its own words for. */
+        if (shortfall.kind != SHORTFALL_GAVE_UP && outcome->keeps_up) {
+            SCOPED_TEXT(words);
+            shortfall_describe(&shortfall, &words);
+            plan_copy_truncated(outcome->shortfall, sizeof outcome->shortfall, words.bytes);
+        }
+        outcome->keeps_up = false;
+    }
+    vector_free(&evidence.types);
 }
 
-/* Checks the implicit objectives. At most 1% of the transactions may give up, unless an objective names gave_up.
- * Neither the backlog nor a watched value with a limit may keep growing. */
+/* Neither the backlog nor a watched value with a limit may keep growing. */
 static bool keeps_up(const struct plan *plan, const struct run_spec *spec, const struct run_result *result) {
     for (size_t i = 0; i < plan->request->objective_count; i++) {
         if (objective_watch_grows(&plan->request->objectives[i], result)) {
             return false;
         }
     }
-    return !gives_up(plan, result) &&
-           !objective_backlog_grows(spec, result, plan_total_rate(spec) * result->sim_seconds);
+    return !objective_backlog_grows(spec, result, plan_total_rate(spec) * result->sim_seconds);
 }
 
 static bool has_objective(const struct plan *plan, const char *type) {
@@ -102,9 +116,9 @@ static double rollback_share(const struct run_result *result) {
 
 /* Only the expected number of a type's arrivals is known, so its backlog gets a wide allowance: 1%, four standard
  * deviations and ten transactions. */
-static bool type_keeps_up(const struct plan *plan, const struct run_result *own, double arrivals) {
+static bool type_keeps_up(const struct run_result *own, double arrivals) {
     double ended_min = .99 * arrivals - 4 * sqrt(arrivals) - 10;
-    return !gives_up(plan, own) && ended_of(own) >= ended_min;
+    return ended_of(own) >= ended_min;
 }
 
 /* The totals can look good while a rare transaction type falls behind. So a type with its own load or objective is
@@ -123,7 +137,7 @@ static void judge_types(const struct plan *plan, const struct run_spec *spec, co
         }
 
         const struct run_result *own = &result->types[t];
-        if (!type_keeps_up(plan, own, load.per_second * result->sim_seconds)) {
+        if (!type_keeps_up(own, load.per_second * result->sim_seconds)) {
             outcome->keeps_up = false;
         }
         outcome->rollback_share = fmax(outcome->rollback_share, rollback_share(own));
@@ -208,6 +222,7 @@ void plan_summarize(const struct plan *plan, const struct run_spec *spec, const 
     outcome->differences = result->differences;
     outcome->keeps_up = keeps_up(plan, spec, result);
     judge_types(plan, spec, result, outcome);
+    judge_work(plan, spec, result, outcome);
 
     for (size_t i = 0; i < count; i++) {
         outcome->metrics[i] = metrics[i].get(result, metrics[i].argument);

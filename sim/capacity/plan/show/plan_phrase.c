@@ -100,6 +100,44 @@ void plan_add_rollbacks(const struct probe_outcome *outcome, struct text *out) {
     }
 }
 
+struct failed_value {
+    double value;
+    const struct probe_outcome *outcome;
+};
+
+static void keep_nearest(const struct plan *plan, double answer, struct failed_value run,
+                         struct failed_value *nearest) {
+    bool is_nearer = nearest->outcome == NULL || fabs(run.value - answer) < fabs(nearest->value - answer);
+    if (is_nearer && !plan_meets(plan, run.outcome)) {
+        *nearest = run;
+    }
+}
+
+void plan_add_shortfall(const struct plan *plan, struct text *out) {
+    struct failed_value nearest = {0};
+    for (size_t i = 0; i < plan->readings.count; i++) {
+        struct failed_value run = {plan->confirm.runs.items[i].value, &plan->readings.items[i].outcome};
+        keep_nearest(plan, plan->confirm.value, run, &nearest);
+    }
+
+    const struct answer *best = plan_best(plan);
+    for (size_t i = 0; plan->request->server == NULL && i < plan->probes.count; i++) {
+        const struct probe *probe = &plan->probes.items[i];
+        struct failed_value run = {probe->value, &probe->outcome};
+        if (best != NULL && probe->point == best->point) {
+            keep_nearest(plan, best->value, run, &nearest);
+        } else if (best == NULL && probe->outcome.shortfall[0] != '\0') {
+            keep_nearest(plan, plan->min, run, &nearest);
+        }
+    }
+
+    if (nearest.outcome != NULL && nearest.outcome->shortfall[0] != '\0') {
+        text_add(out, " Warning: a run with ");
+        plan_add_value(plan, nearest.value, out);
+        text_add(out, " failed because %s.", nearest.outcome->shortfall);
+    }
+}
+
 void plan_add_broken_invariant(const struct plan *plan, struct text *out) {
     double value = plan_broken_at(plan);
     if (value > 0) {

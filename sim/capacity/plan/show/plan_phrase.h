@@ -25,5 +25,7 @@ void plan_add_slow_type(const struct plan *plan, const struct slow_type *slow, s
 void plan_add_rollbacks(const struct probe_outcome *outcome, struct text *out);
 
 void plan_add_broken_invariant(const struct plan *plan, struct text *out);
+/* Names the statement if the next value beyond the answer failed because it left work undone. */
+void plan_add_shortfall(const struct plan *plan, struct text *out);
 
 #endif

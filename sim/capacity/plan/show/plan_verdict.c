@@ -271,6 +271,7 @@ void plan_word_verdict(const struct plan *plan, struct plan_words *words) {
     add_headline(plan, &words->number);
     add_limit(plan, &words->limit);
     add_certainty(plan, &words->certainty);
+    plan_add_shortfall(plan, &words->certainty);
     plan_add_broken_invariant(plan, &words->certainty);
 
     if (search->is_late && !needs_more_time(search)) {

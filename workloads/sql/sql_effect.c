@@ -1,0 +1,88 @@
+#include "workloads/sql/sql_effect.h"
+
+#include <math.h>
+
+#include "workloads/sql/sql_blame.h"
+#include "workloads/sql/sql_intent.h"
+
+void sql_effect_name_type(const struct sql_effect *effect, struct blame_entry *entry) {
+    if (entry->words[BLAME_TYPE] == NULL) {
+        entry->words[BLAME_TYPE] = mem_string(effect->type->name);
+    }
+}
+
+static void charge(const struct sql_effect *effect, const struct sql_intent *intent, enum blame_kind kind, double count,
+                   struct blames *blames) {
+    if (blames == NULL) {
+        return;
+    }
+
+    struct blame_entry *entry = blames_at(blames, kind, sql_blame_id(intent->statement));
+    if (entry->count == 0) {
+        sql_blame_name(effect->type->bundle, intent->statement, entry->words);
+        sql_effect_name_type(effect, entry);
+        if (kind == BLAME_UNMATCHED && intent->needs_row) {
+            entry->words[BLAME_CAUSE] = mem_string(BLAME_MISSING_KEY);
+        }
+    }
+    entry->count += count;
+}
+
+static void keep_first(size_t *first, size_t position) {
+    if (*first == 0) {
+        *first = position;
+    }
+}
+
+void sql_effect_note(struct sql_effect *effect, size_t position, bool has_rows, struct blames *blames) {
+    if (effect->type == NULL || position == effect->latest) {
+        return;
+    }
+    effect->latest = position;
+
+    const struct sql_intent *intent = &effect->type->items[position - 1];
+    bool is_claim = intent->kind == INTENT_CLAIM && effect->type->modifies;
+    if (is_claim) {
+        keep_first(&effect->first_claim, position);
+    } else if (intent->kind >= INTENT_INSERT) {
+        keep_first(&effect->first_write, position);
+        if (has_rows || intent->kind == INTENT_CALL) {
+            keep_first(&effect->first_change, position);
+        }
+    }
+
+    if (is_claim || intent->kind == INTENT_MODIFY) {
+        charge(effect, intent, BLAME_UNMATCHED, has_rows ? -(double)INFINITY : 1, blames);
+    }
+}
+
+void sql_effect_rewind(struct sql_effect *effect, size_t position) {
+    size_t *noted[] = {&effect->latest, &effect->first_claim, &effect->first_write, &effect->first_change};
+    for (size_t i = 0; i < sizeof noted / sizeof *noted; i++) {
+        if (*noted[i] > position) {
+            *noted[i] = 0;
+        }
+    }
+    effect->has_failed = false;
+}
+
+enum txn_effect sql_effect_end(const struct sql_effect *effect, bool has_committed, struct blames *blames) {
+    const struct sql_type_intent *type = effect->type;
+    if (!has_committed) {
+        return effect->has_failed ? EFFECT_ERROR : EFFECT_NONE;
+    }
+    if (effect->first_change > 0) {
+        return EFFECT_CHANGE;
+    }
+
+    size_t tried = effect->first_write > 0 ? effect->first_write : effect->first_claim;
+    if (tried == 0) {
+        return type->modifies && !type->has_producer ? EFFECT_SKIPPED : EFFECT_NONE;
+    }
+    const struct sql_intent *intent = &type->items[tried - 1];
+    if (intent->is_optional || type->has_producer) {
+        return EFFECT_IDLE;
+    }
+    charge(effect, intent, BLAME_EMPTY, 1, blames);
+    return EFFECT_EMPTY;
+}

@@ -1,0 +1,24 @@
+/* sql_effect.h - follows the row counts of one transaction, and tells what it did to the data (enum txn_effect).
+ * The simulator's clients and the clients of a real server use it alike. */
+#ifndef CCSIM_WORKLOADS_SQL_SQL_EFFECT_H
+#define CCSIM_WORKLOADS_SQL_SQL_EFFECT_H
+
+#include "workloads/runtime.h"
+
+/* A position counts the statements of the type from 1, and 0 means none. */
+struct sql_effect {
+    const struct sql_type_intent *type; /* NULL: nothing is followed */
+    size_t latest;
+    size_t first_claim, first_write, first_change;
+    bool has_failed;
+};
+
+/* Notes a statement that has succeeded, unless it is noted already. `blames` is NULL outside the measured time. */
+void sql_effect_note(struct sql_effect *effect, size_t position, bool has_rows, struct blames *blames);
+/* Forgets the statements behind this position, because the client repeats them. */
+void sql_effect_rewind(struct sql_effect *effect, size_t position);
+enum txn_effect sql_effect_end(const struct sql_effect *effect, bool has_committed, struct blames *blames);
+/* Sets words[BLAME_TYPE], unless it is set. */
+void sql_effect_name_type(const struct sql_effect *effect, struct blame_entry *entry);
+
+#endif

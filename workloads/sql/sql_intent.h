@@ -1,0 +1,39 @@
+/* sql_intent.h - what each statement of a load is meant to do to the rows.
+ *
+ * A server also runs SQL that ccsim cannot parse, so this follows from the tokens. */
+#ifndef CCSIM_WORKLOADS_SQL_SQL_INTENT_H
+#define CCSIM_WORKLOADS_SQL_SQL_INTENT_H
+
+#include "workloads/sql/sql_load.h"
+
+/* A statement with several parts has the last kind that applies. */
+enum sql_intent_kind {
+    INTENT_READ,
+    INTENT_CLAIM, /* a locking read or a try-lock */
+    INTENT_INSERT,
+    INTENT_MODIFY, /* an UPDATE or a DELETE */
+    INTENT_CALL    /* a procedure. Its changes are not visible, so it counts as a change */
+};
+
+struct sql_intent {
+    const struct sql_statement *statement;
+    enum sql_intent_kind kind;
+    const char *table; /* the first table that it writes, or "" */
+    bool is_optional;  /* an INSERT that provides for an existing row */
+    bool has_key;      /* its WHERE only equates columns with variables */
+    bool needs_row;    /* an UPDATE with a key, for which its type has no INSERT to fall back on */
+    bool picks_row;    /* it has LIMIT, min() or SKIP LOCKED */
+};
+
+struct sql_type_intent {
+    SQL_LIST(struct sql_intent); /* one for each statement */
+    const char *name;
+    const struct sql_bundle *bundle;
+    bool modifies;
+    bool has_producer; /* it polls a table that another running type fills */
+};
+
+/* Returns an entry for each transaction type. They live in the script's arena. */
+const struct sql_type_intent *sql_intent_read(struct sql_script *script, const struct sql_load_options *options);
+
+#endif
