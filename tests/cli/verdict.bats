@@ -124,3 +124,25 @@ simulate() { "$ccsim" run -o r --no-plot -T 20s "$@"; }
     run -0 simulate app.sql -c 2 --slo 'throughput_tps > 1000'
     [[ $output == *'is missed'* && $output != *'not precise enough'* ]]
 }
+
+# noisy FILE LINES: the transactions sleep for a random time. LINES change their random numbers.
+noisy() { printf '%s\n' 'CREATE TABLE lamp (id int PRIMARY KEY);' '-- transaction look' "${@:2}" '\set pause random(1, 200)' 'SELECT 1;' '\sleep :pause ms' >"$1"; }
+
+@test "pairs are added until the loss is decided, unless their number is given" {
+    noisy old.sql
+    noisy new.sql '\set unused random(1, 9)'
+    simulate old.sql --against new.sql -c 1,32 --require 'loss < 5%' --json -j1 >one
+    jq -e '.verdict.differences | .[0].pairs > 5 and .[1].pairs == 5' one
+    simulate old.sql --against new.sql -c 1,32 --require 'loss < 5%' --json -j3 --fresh >three
+    [ "$(jq .verdict one)" = "$(jq .verdict three)" ]
+
+    run -1 simulate old.sql --against new.sql -c 1 --require 'loss < 1%' --runs 4
+    [ "$(wc -l <r/runs.csv)" -eq 9 ]
+}
+
+@test "a wide interval includes no negative throughput" {
+    noisy old.sql
+    noisy new.sql '\set unused random(1, 9)'
+    simulate old.sql --against new.sql -c 1 -T 500ms --runs 2 --json | jq -e '.verdict.differences[0] | .low > -1 and .high > 1 and
+        ((1 + .low) * (1 + .high) / pow(1 + .change; 2) - 1 | fabs) < 0.01'
+}

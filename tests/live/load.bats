@@ -102,3 +102,12 @@ END
     run -0 measure_app --on "$url" --replications 8 -T 100ms
     [[ $output != *'driver was late'* ]]
 }
+
+@test "quick versions take short turns, and a table that is searched while it grows keeps long runs" {
+    printf '%s\n' 'CREATE TABLE visit (n int);' '-- transaction log' 'INSERT INTO visit VALUES (1);' '\sleep 2 ms' >quick.sql
+    cp quick.sql same.sql
+    { cat quick.sql && echo 'SELECT count(*) FROM visit;'; } >grows.sql
+    announced() { timeout -s INT "$2" "$ccsim" run quick.sql --against "$1" --on "$url" -c 2 --require 'loss < 5%' --no-plot -o r 2>&1 || true; }
+    announced same.sql 8 | grep 'for up to 75 s'
+    announced grows.sql 3 | grep 'for up to 300 s'
+}

@@ -49,7 +49,8 @@ static void table_make(struct report_folder *folder, const struct cells *runs) {
         table.experiment = folder->experiment;
     }
     bool has_comparison = folder->compare.cells.rows > 0;
-    if (has_comparison) {
+    bool is_in_verdict = json_array_size(json_object_get(folder->manifest.verdict, "differences")) > 0;
+    if (has_comparison && !is_in_verdict) {
         /* Each row names the baseline, so the first row after the header is used. */
         table.baseline = cells_named(&folder->compare.cells, 1, "compared_to");
     }

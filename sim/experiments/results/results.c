@@ -244,17 +244,30 @@ void results_missing(struct results *results, size_t job) {
     write_rows(results, STOP_AT_UNFINISHED);
 }
 
+static bool slot_read(struct results *results, const struct results_slot *slot, enum outcome_table table, char *out) {
+    if (slot->state == SLOT_WRITTEN) {
+        return outfile_read(&results->tables[table], slot->at.offsets[table], out, slot->lengths[table]);
+    }
+
+    const char *rows = slot->at.rows;
+    for (int i = 0; i < (int)table; i++) {
+        rows += slot->lengths[i];
+    }
+    memcpy(out, rows, slot->lengths[table]);
+    return true;
+}
+
 size_t results_rows_of_point(struct results *results, enum outcome_table table, size_t point, char **rows) {
     size_t count = 0;
     for (size_t job = point; job < results->jobs; job += results->points) {
         const struct results_slot *slot = &results->slots[job];
         size_t length = slot->lengths[table];
-        if (slot->state != SLOT_WRITTEN || length == 0) {
+        if (length == 0) {
             continue;
         }
 
         char *row = mem_new(length + 1, 1);
-        if (outfile_read(&results->tables[table], slot->at.offsets[table], row, length)) {
+        if (slot_read(results, slot, table, row)) {
             rows[count++] = row;
         } else {
             mem_free(row);

@@ -94,8 +94,9 @@ static void point_write(struct results *results, size_t number, const struct poi
 
 bool results_summarize(struct results *results, struct text *error) {
     const struct experiment *experiment = results->experiment;
-    struct summary_rows table = {
-        .experiment = experiment, .advice = &results->advice, .baseline = experiment_facts(experiment)->compare};
+    struct summary_rows table = {.experiment = experiment,
+                                 .advice = &results->advice,
+                                 .baseline = results->omits_differences ? NULL : experiment_facts(experiment)->compare};
     results_write_all(results);
 
     /* The report starts as a bare header, from which the table takes its column names. */

@@ -24,6 +24,7 @@ struct runner_point {
     bool is_mine;             /* this shard computes runs of the point */
     struct text remark;       /* the note of the first replication that has one */
     size_t remark_job;
+    bool has_last_pairs; /* its comparison gets no further round */
     bool has_pilot;
     struct pilot pilot;
     char *revision; /* the revision of the point's runs (revision.h); NULL until it is needed */
@@ -241,7 +242,7 @@ enum workers_end runner_run_pilots(struct runner *runner);
 uint32_t runner_replications_wanted(const struct experiment_facts *facts, const double *values, size_t stride,
                                     uint32_t count);
 
-/* Requests more replications for each point that has finished its runs and is not precise enough. Sets *more if it
+/* Requests more replications for each point that has finished its runs and is imprecise or undecided. Sets *more if it
  * requested any. Returns false on a write error. */
 bool runner_extend(struct runner *runner, bool *more);
 

@@ -1,4 +1,4 @@
-/* runner_rounds.c - chooses the warm-up (warmup = auto) and the number of replications (precision) of each point.
+/* runner_rounds.c - chooses the warm-up (warmup = auto) and the number of replications (precision, compare_time) of each point.
  *
  * The pilots (pilot.h) run first and are stored in the journal like runs. Each point then gets `replications` runs.
  * While its interval is too wide, a further round adds the number of runs that its variance predicts. A round adds
@@ -141,32 +141,84 @@ uint32_t runner_replications_wanted(const struct experiment_facts *facts, const 
     return (uint32_t)fmin(fmax(needed, count + 1.0), limit);
 }
 
-/* Requests further replications for the points that are not precise enough, and sets `*more` if there are any.
- * Returns false on a write error. */
-bool runner_extend(struct runner *runner, bool *more) {
-    *more = false;
-    if (!runner_seeks_precision(runner)) {
-        return true;
+/* Raises the point's number of replications, and sets `*more` if that adds a run. Returns false on a write error. */
+static bool extend_point(struct runner *runner, size_t number, uint32_t wanted, bool *more) {
+    struct runner_point *point = &runner->points[number];
+    while (point->wanted < wanted) {
+        *more = true;
+        size_t job = point->wanted * runner->facts->points + number;
+        point->wanted++;
+        if (!runner_want(runner, job)) {
+            return false;
+        }
     }
+    return true;
+}
 
+static bool has_pending_runs(const struct runner_point *point) { return point->settled < point->wanted; }
+
+static bool extend_imprecise(struct runner *runner, bool *more) {
     size_t points = runner->facts->points;
     for (size_t number = 0; number < points; number++) {
-        struct runner_point *point = &runner->points[number];
-        bool has_pending_runs = point->settled < point->wanted;
-        if (!point->is_mine || has_pending_runs) {
+        const struct runner_point *point = &runner->points[number];
+        if (!point->is_mine || has_pending_runs(point)) {
             continue;
         }
 
-        uint32_t wanted_before = point->wanted;
         /* `values` is indexed by job, so the replications of one point are `points` apart. */
-        point->wanted = runner_replications_wanted(runner->facts, &runner->values[number], points, wanted_before);
-        for (size_t replication = wanted_before; replication < point->wanted; replication++) {
-            *more = true;
-            size_t job = replication * points + number;
-            if (!runner_want(runner, job)) {
-                return false;
-            }
+        uint32_t wanted = runner_replications_wanted(runner->facts, &runner->values[number], points, point->wanted);
+        if (!extend_point(runner, number, wanted, more)) {
+            return false;
         }
+    }
+    return true;
+}
+
+/* --- the pairs of a comparison --- */
+
+/* Returns the most pairs that a compared point may get. Only a measurement reads the clock. */
+static double pairs_max(const struct runner *runner) {
+    double limit = (double)runner->facts->replications_max;
+    if (!runner_is_measuring(runner)) {
+        return limit;
+    }
+    double pair_s = 2 * progress_seconds_since(&runner->began) / (double)runner->computed;
+    return fmin(limit, (double)runner->facts->compare_ns / 1e9 / pair_s);
+}
+
+/* Doubles the pairs of each undecided comparison. A round that cannot double them is the last, because the verdict's
+ * interval allows only for that many tests. */
+static bool extend_undecided(struct runner *runner, bool *more) {
+    for (size_t number = 0; number < runner->facts->points; number++) {
+        struct runner_point *point = &runner->points[number];
+        size_t base;
+        if (!experiment_compared_to(runner->experiment, number, &base) || point->has_last_pairs) {
+            continue;
+        }
+        if (has_pending_runs(point) || has_pending_runs(&runner->points[base]) ||
+            verdict_is_decided(&runner->verdict, number, base)) {
+            continue;
+        }
+
+        uint32_t wanted = (uint32_t)fmin(2.0 * point->wanted, pairs_max(runner));
+        point->has_last_pairs = wanted < 2 * point->wanted;
+        if (!extend_point(runner, base, wanted, more) || !extend_point(runner, number, wanted, more)) {
+            return false;
+        }
+    }
+    return true;
+}
+
+bool runner_extend(struct runner *runner, bool *more) {
+    *more = false;
+    if (runner_seeks_precision(runner)) {
+        return extend_imprecise(runner, more);
+    }
+
+    bool will_have_verdict = !runner->lost && runner->refused == 0 && runner->request->only_replication == 0;
+    if (runner->facts->compare_ns > 0 && will_have_verdict &&
+        verdict_compares(&runner->request->verdict, runner->facts)) {
+        return extend_undecided(runner, more);
     }
     return true;
 }

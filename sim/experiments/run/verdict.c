@@ -14,6 +14,10 @@ bool verdict_is_asked(const struct verdict_request *request) {
     return request->objective_count > 0 || request->compares_versions || request->is_required;
 }
 
+bool verdict_compares(const struct verdict_request *request, const struct experiment_facts *facts) {
+    return facts->compare != NULL && (request->compares_versions || request->limits_loss);
+}
+
 bool verdict_needs_fixed_length(const struct verdict_request *request) {
     for (size_t i = 0; i < request->objective_count; i++) {
         const struct metric *metric = metric_at(request->objectives[i].of.metric);
@@ -175,8 +179,7 @@ void verdict_reach(struct runner_verdict *verdict) {
     verdict->json = json_pack("{s[] s[]}", "differences", "requirements");
     read_waits(verdict);
 
-    bool needs_comparison = request->compares_versions || request->limits_loss;
-    if (facts->compare != NULL && needs_comparison) {
+    if (verdict_compares(request, facts)) {
         verdict_compare(verdict);
     }
     for (size_t point = 0; point < facts->points; point++) {

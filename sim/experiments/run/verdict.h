@@ -34,6 +34,7 @@ struct runner_verdict {
 };
 
 bool verdict_is_asked(const struct verdict_request *request);
+bool verdict_compares(const struct verdict_request *request, const struct experiment_facts *facts);
 /* Whether an objective limits a count or a maximum. Both grow with the length of the runs. */
 bool verdict_needs_fixed_length(const struct verdict_request *request);
 /* Returns false with a message if the experiment cannot answer the request. */
@@ -46,6 +47,9 @@ bool verdict_type_runs(const struct objective *objective, const struct experimen
 void verdict_pack_run(const struct verdict_request *request, const struct run_spec *spec,
                       const struct run_result *result, struct text *out);
 size_t verdict_take_run(struct runner_verdict *verdict, size_t point, const char *bytes);
+
+/* Whether the runs so far answer the comparison of the point with its baseline. */
+bool verdict_is_decided(const struct runner_verdict *verdict, size_t number, size_t base);
 
 /* Call it after results_summarize. */
 void verdict_reach(struct runner_verdict *verdict);

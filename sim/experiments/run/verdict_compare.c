@@ -1,7 +1,7 @@
 /* verdict_compare.c - says at each point whether a version is faster or slower than its baseline.
  *
- * With several points, some 95% interval would often miss by chance. So each is widened until all hold together with
- * 95% confidence (Bonferroni's correction). */
+ * With several points, some 95% interval would often miss by chance. The same holds if pairs are added until an interval
+ * decides. So each is widened until all hold together with 95% confidence (Bonferroni's correction). */
 #include <math.h>
 #include <string.h>
 
@@ -10,12 +10,14 @@
 #include "sim/experiments/stats/statistics.h"
 #include "sim/system/jsonout.h"
 
+#define NEGLIGIBLE 0.02 /* no pairs are added to find a smaller change */
+
 struct verdict_difference {
     const char *metric, *label;
     bool is_of_response; /* otherwise it is a difference in throughput */
     size_t pairs;
     double mean, base_mean;
-    double change, half_width; /* shares of the baseline's mean */
+    double change, low, high; /* with its interval, as shares of the baseline's value */
 };
 
 /* Arrivals and thinking clients set the throughput themselves. A slower version then shows in the response time. */
@@ -27,9 +29,9 @@ enum compared_metric { COMPARE_THROUGHPUT, COMPARE_RESPONSE, COMPARE_CHANGES };
 static const char *const compared_names[] = {"throughput_tps", "response_mean_ms", "changing_tps"};
 static const char *const compared_labels[] = {"throughput", "mean response", "commits that changed a row"};
 
-/* Pairs the runs by replication. `comparisons` is the number of intervals that must hold together. */
+/* Pairs the runs by replication. `intervals` is the number of intervals that must hold together. */
 static struct verdict_difference compare_runs(const struct cells *runs, const struct cells *base_runs,
-                                              enum compared_metric compared, size_t comparisons) {
+                                              enum compared_metric compared, size_t intervals) {
     bool is_of_response = compared == COMPARE_RESPONSE;
     const char *metric = compared_names[compared];
     VECTOR(double) values = {0}, base_values = {0};
@@ -42,26 +44,21 @@ static struct verdict_difference compare_runs(const struct cells *runs, const st
         }
     }
 
-    struct statistics_pair pair = statistics_compare(values.items, base_values.items, values.count);
+    struct statistics_ratio ratio = statistics_ratio_of(values.items, base_values.items, values.count, intervals);
     struct verdict_difference difference = {.is_of_response = is_of_response,
                                             .metric = metric,
                                             .label = compared_labels[compared],
                                             .pairs = values.count,
                                             .mean = statistics_mean(values.items, values.count),
                                             .base_mean = statistics_mean(base_values.items, values.count),
-                                            .change = pair.ratio - 1,
-                                            .half_width = pair.ratio_ci95};
-    if (values.count > 1) {
-        /* Widen the interval, so that all comparisons together have a confidence of 95%, not only each one alone. */
-        size_t degrees_of_freedom = values.count - 1;
-        double widening = statistics_t95_of_all(degrees_of_freedom, comparisons) / statistics_t95(degrees_of_freedom);
-        difference.half_width *= widening;
-    }
+                                            .change = ratio.ratio - 1,
+                                            .low = ratio.low - 1,
+                                            .high = ratio.high - 1};
 
     bool loses_all_commits = !is_of_response && difference.mean == 0 && difference.base_mean > 0;
     if (loses_all_commits) {
-        difference.change = -1; /* -100% */
-        difference.half_width = 0;
+        difference.low = -1; /* even one pair shows that */
+        difference.high = -1;
     }
 
     vector_free(&values);
@@ -73,25 +70,55 @@ static double loss_of(const struct verdict_difference *difference) {
     return difference->is_of_response ? difference->change : -difference->change;
 }
 
+static double least_loss(const struct verdict_difference *difference) {
+    return difference->is_of_response ? difference->low : -difference->high;
+}
+
+static double most_loss(const struct verdict_difference *difference) {
+    return difference->is_of_response ? difference->high : -difference->low;
+}
+
+static size_t count_comparisons(const struct experiment *experiment) {
+    size_t count = 0;
+    for (size_t i = 0; i < experiment_facts(experiment)->points; i++) {
+        size_t base;
+        if (experiment_compared_to(experiment, i, &base)) {
+            count++;
+        }
+    }
+    return count;
+}
+
+/* Each round of runner_rounds.c doubles the pairs, and tests each interval once. */
+static size_t count_intervals(const struct experiment *experiment) {
+    const struct experiment_facts *facts = experiment_facts(experiment);
+    size_t rounds = 1;
+    for (int64_t pairs = facts->replications; facts->compare_ns > 0 && pairs < facts->replications_max; pairs *= 2) {
+        rounds++;
+    }
+    return rounds * count_comparisons(experiment);
+}
+
 /* A version that fails or stalls can have short response times, so a clear loss of throughput counts under any load. */
 static struct verdict_difference choose_difference(const struct run_spec *spec, const struct cells *runs,
-                                                   const struct cells *base_runs, size_t comparisons) {
-    struct verdict_difference throughput = compare_runs(runs, base_runs, COMPARE_THROUGHPUT, comparisons);
+                                                   const struct cells *base_runs, size_t intervals) {
+    struct verdict_difference throughput = compare_runs(runs, base_runs, COMPARE_THROUGHPUT, intervals);
     if (!has_given_throughput(spec)) {
         return throughput;
     }
 
-    struct verdict_difference response = compare_runs(runs, base_runs, COMPARE_RESPONSE, comparisons);
-    bool loses_commits = loss_of(&throughput) > fmax(throughput.half_width, OBJECTIVE_GIVE_UP_MAX);
-    bool response_shows_more = loss_of(&response) - response.half_width > loss_of(&throughput);
+    struct verdict_difference response = compare_runs(runs, base_runs, COMPARE_RESPONSE, intervals);
+    bool loses_commits =
+        loss_of(&throughput) > OBJECTIVE_GIVE_UP_MAX && (throughput.pairs == 1 || least_loss(&throughput) > 0);
+    bool response_shows_more = least_loss(&response) > loss_of(&throughput);
     return loses_commits && !response_shows_more ? throughput : response;
 }
 
 static const char *word_of(const struct verdict_difference *difference) {
-    if (loss_of(difference) > difference->half_width) {
+    if (least_loss(difference) > 0) {
         return "slower";
     }
-    if (-loss_of(difference) > difference->half_width) {
+    if (most_loss(difference) < 0) {
         return "faster";
     }
     return "no difference shown";
@@ -100,10 +127,11 @@ static const char *word_of(const struct verdict_difference *difference) {
 static void add_change(const struct verdict_difference *difference, struct text *out) {
     if (isnan(difference->change)) {
         text_add(out, "a version had runs without commits");
-    } else if (isnan(difference->half_width)) {
+    } else if (isnan(difference->low)) {
         text_add(out, "%+.1f%%, but one pair of runs gives no interval", 100 * difference->change);
     } else {
-        text_add(out, "%+.1f%% +-%.1f%%", 100 * difference->change, 100 * difference->half_width);
+        text_add(out, "%+.1f%%, between %+.1f%% and %+.1f%%", 100 * difference->change, 100 * difference->low,
+                 100 * difference->high);
     }
 }
 
@@ -137,42 +165,81 @@ static void report_difference(struct runner_verdict *verdict, const struct point
     json_object_set_new(object, "verdict", json_string(word));
     json_object_set_new(object, "pairs", json_integer((json_int_t)difference->pairs));
     json_object_set_new(object, "change", json_of(difference->change));
-    json_object_set_new(object, "half_width", json_of(difference->half_width));
+    json_object_set_new(object, "half_width", json_of((difference->high - difference->low) / 2));
+    json_object_set_new(object, "low", json_of(difference->low));
+    json_object_set_new(object, "high", json_of(difference->high));
     json_array_append_new(json_object_get(verdict->json, "differences"), object);
+}
+
+static enum verdict_result loss_result(const struct verdict_difference *difference, double limit) {
+    if (most_loss(difference) <= limit) {
+        return VERDICT_MET;
+    }
+    return least_loss(difference) > limit ? VERDICT_MISSED : VERDICT_UNDECIDED;
 }
 
 static void judge_loss(struct runner_verdict *verdict, size_t point, const struct verdict_difference *difference,
                        const struct verdict_work *work) {
     double limit = verdict->request->loss_max;
-    enum verdict_result result = VERDICT_UNDECIDED;
-    if (loss_of(difference) + difference->half_width <= limit) {
-        result = VERDICT_MET;
-    } else if (loss_of(difference) - difference->half_width > limit) {
-        result = VERDICT_MISSED;
-    }
+    enum verdict_result result = loss_result(difference, limit);
 
     SCOPED_TEXT(requirement);
     SCOPED_TEXT(reason);
     text_add(&requirement, "loss < %g%%", 100 * limit);
     add_change(difference, &reason);
-    if (result == VERDICT_UNDECIDED) {
+    const struct experiment_facts *facts = experiment_facts(verdict->results->experiment);
+    bool is_out_of_time = facts->compare_ns > 0 && (int64_t)difference->pairs < facts->replications_max;
+    if (result == VERDICT_UNDECIDED && is_out_of_time) {
+        text_add(&reason, ". Set a longer --compare-time");
+    } else if (result == VERDICT_UNDECIDED) {
         text_add(&reason, ". Use more --replications, or a longer --duration");
     }
     verdict_work_overrule(work, &result, &reason);
     verdict_note(verdict, point, requirement.bytes, result, reason.bytes);
 }
 
-static void compare_point(struct runner_verdict *verdict, size_t number, size_t base, size_t comparisons) {
+static struct verdict_difference difference_at(const struct runner_verdict *verdict, size_t number, size_t base,
+                                               const struct verdict_work *work) {
     struct point point;
     experiment_point(verdict->results->experiment, number, &point);
     struct csv runs = verdict_runs_of(verdict, number);
     struct csv base_runs = verdict_runs_of(verdict, base);
 
-    struct verdict_difference difference = choose_difference(&point.spec, &runs.cells, &base_runs.cells, comparisons);
-    struct verdict_work work = verdict_work_compare(verdict, number, base);
-    if (work.compares_changes) {
-        difference = compare_runs(&runs.cells, &base_runs.cells, COMPARE_CHANGES, comparisons);
+    size_t intervals = count_intervals(verdict->results->experiment);
+    struct verdict_difference difference;
+    if (work->compares_changes) {
+        difference = compare_runs(&runs.cells, &base_runs.cells, COMPARE_CHANGES, intervals);
+    } else {
+        difference = choose_difference(&point.spec, &runs.cells, &base_runs.cells, intervals);
     }
+
+    csv_free(&runs);
+    csv_free(&base_runs);
+    point_free(&point);
+    return difference;
+}
+
+bool verdict_is_decided(const struct runner_verdict *verdict, size_t number, size_t base) {
+    struct verdict_work work = verdict_work_compare(verdict, number, base);
+    struct verdict_difference difference = difference_at(verdict, number, base, &work);
+    text_free(&work.lines);
+    if (work.is_flattered || work.is_base_flattered || isnan(difference.change)) {
+        return true;
+    }
+
+    if (verdict->request->limits_loss) {
+        return loss_result(&difference, verdict->request->loss_max) != VERDICT_UNDECIDED;
+    }
+    bool is_negligible = difference.low > -NEGLIGIBLE && difference.high < NEGLIGIBLE;
+    return is_negligible || difference.low > 0 || difference.high < 0;
+}
+
+static void compare_point(struct runner_verdict *verdict, size_t number, size_t base) {
+    struct point point;
+    experiment_point(verdict->results->experiment, number, &point);
+    struct verdict_work work = verdict_work_compare(verdict, number, base);
+    struct verdict_difference difference = difference_at(verdict, number, base, &work);
+
     report_difference(verdict, &point, &difference, verdict_work_word(&work, word_of(&difference)));
     text_add(&verdict->lines, "%s", text_string(&work.lines));
     bool has_type_with_own_load = demand_of(&point.spec).has_own;
@@ -184,26 +251,19 @@ static void compare_point(struct runner_verdict *verdict, size_t number, size_t 
     }
 
     text_free(&work.lines);
-    csv_free(&runs);
-    csv_free(&base_runs);
     point_free(&point);
 }
 
 void verdict_compare(struct runner_verdict *verdict) {
     const struct experiment *experiment = verdict->results->experiment;
-    size_t comparisons = 0;
-    size_t base;
     for (size_t i = 0; i < verdict->results->points; i++) {
+        size_t base;
         if (experiment_compared_to(experiment, i, &base)) {
-            comparisons++;
+            compare_point(verdict, i, base);
         }
     }
 
-    for (size_t i = 0; i < verdict->results->points; i++) {
-        if (experiment_compared_to(experiment, i, &base)) {
-            compare_point(verdict, i, base, comparisons);
-        }
-    }
+    size_t comparisons = count_comparisons(experiment);
     if (comparisons > 1) {
         text_add(&verdict->lines, "These %zu intervals hold together with 95%% confidence.\n", comparisons);
     }

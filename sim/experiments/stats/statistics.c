@@ -8,6 +8,7 @@
 
 #include "sim/core/base/assertion.h"
 #include "sim/core/base/memory.h"
+#include "sim/core/base/random/random.h"
 
 enum { QUANTILE_DIGITS = 12 };
 
@@ -151,4 +152,35 @@ struct statistics_pair statistics_compare(const double *values, const double *ba
     mem_free(differences);
     mem_free(residuals);
     return pair;
+}
+
+static bool are_positive(const double *values, size_t count) {
+    for (size_t i = 0; i < count; i++) {
+        if (!isfinite(values[i]) || values[i] <= 0) {
+            return false;
+        }
+    }
+    return true;
+}
+
+struct statistics_ratio statistics_ratio_of(const double *values, const double *base, size_t count, size_t intervals) {
+    struct statistics_pair pair = statistics_compare(values, base, count);
+    if (count < 2 || isnan(pair.ratio)) {
+        return (struct statistics_ratio){pair.ratio, (double)NAN, (double)NAN};
+    }
+
+    double widening = statistics_t95_of_all(count - 1, intervals) / statistics_t95(count - 1);
+    if (!are_positive(values, count) || !are_positive(base, count)) {
+        double reach = widening * pair.ratio_ci95;
+        return (struct statistics_ratio){pair.ratio, fmax(0, pair.ratio - reach), pair.ratio + reach};
+    }
+
+    double *logarithms = mem_new(count, sizeof *logarithms);
+    for (size_t i = 0; i < count; i++) {
+        logarithms[i] = exact_log(values[i] / base[i]);
+    }
+    double mean = statistics_mean(logarithms, count);
+    double half_width = widening * statistics_half_width95(logarithms, count);
+    mem_free(logarithms);
+    return (struct statistics_ratio){exact_exp(mean), exact_exp(mean - half_width), exact_exp(mean + half_width)};
 }

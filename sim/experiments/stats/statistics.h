@@ -39,6 +39,14 @@ struct statistics_pair {
 };
 struct statistics_pair statistics_compare(const double *values, const double *base, size_t count);
 
+/* The ratio of paired values, with an interval from the logarithms of their ratios. So the interval never includes a
+ * negative ratio. If a value is 0, the ratio is that of statistics_compare. `intervals` is as in statistics_t95_of_all.
+ * Both ends are NaN for fewer than two pairs. */
+struct statistics_ratio {
+    double ratio, low, high;
+};
+struct statistics_ratio statistics_ratio_of(const double *values, const double *base, size_t count, size_t intervals);
+
 /* Rounds `value` to `digits` significant decimal digits (1 to 17). */
 double statistics_round(double value, int digits);
 

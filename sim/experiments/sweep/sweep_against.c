@@ -119,13 +119,44 @@ static void set_method(struct experiment *experiment, const char *base, const ch
     SCOPED_TEXT(title);
     text_add(&title, "%s against %s", other, base);
     set_default_title(experiment, title.bytes);
+}
 
-    /* A generated config has three replications. Three pairs of runs give a wide interval, so use five. */
+/* A flag has priority. */
+static void set_default(struct experiment *experiment, const char *key, const char *value) {
+    const struct setting *setting = sweep_find(experiment, "experiment", key);
+    if (setting == NULL || sweep_is_in_file(experiment, setting->place)) {
+        sweep_put(experiment, "experiment", key, value, sweep_default_place());
+    }
+}
+
+static void set_default_ms(struct experiment *experiment, const char *key, int ns) {
+    SCOPED_TEXT(value);
+    text_add(&value, "%dms", ns / 1000000);
+    set_default(experiment, key, value.bytes);
+}
+
+/* A generated config has three replications, which give a wide interval. Any other number is the user's choice. */
+static void set_pairs(struct experiment *experiment, const struct experiment_against *against) {
     const struct setting *replications = sweep_find(experiment, "experiment", "replications");
     bool is_config_generated = experiment->is_sql_alone || sweep_find(experiment, "experiment", "fitted_to") != NULL;
     bool is_from_config = replications != NULL && sweep_is_in_file(experiment, replications->place);
-    if (is_config_generated && is_from_config && strcmp(replications->value, "3") == 0) {
-        sweep_put(experiment, "experiment", "replications", "5", sweep_default_place());
+    if (!is_config_generated || !is_from_config || strcmp(replications->value, "3") != 0) {
+        return;
+    }
+
+    if (against->has_short_turns) {
+        set_default_ms(experiment, "warmup", EXPERIMENT_TURN_WARMUP_NS);
+        set_default_ms(experiment, "duration", EXPERIMENT_TURN_NS);
+        set_default(experiment, "replications", "16");
+        set_default(experiment, "replications_max", "128");
+        set_default(experiment, "compare_time", "75s");
+        return;
+    }
+
+    set_default(experiment, "replications", "5");
+    if (against->limits_loss) {
+        set_default(experiment, "replications_max", "40");
+        set_default(experiment, "compare_time", "5min");
     }
 }
 
@@ -150,6 +181,7 @@ static void add_variants(struct experiment *experiment, const struct experiment_
         explain_version(experiment, version, against->file);
     }
     set_method(experiment, base.bytes, other.bytes);
+    set_pairs(experiment, against);
 }
 
 static void add_comparison(struct experiment *experiment, const struct experiment_against *against,

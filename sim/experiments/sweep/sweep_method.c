@@ -3,6 +3,7 @@
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "sim/core/base/assertion.h"
 #include "sim/experiments/stats/metrics.h"
@@ -11,13 +12,25 @@
 enum { INTERVALS_MAX = 100000, BATCHES_MIN = 10, SUGGESTION_BYTES = 160 };
 
 int64_t sweep_replications_max(const struct experiment *experiment) {
-    return experiment->own.precision > 0 ? experiment->own.replications_max : experiment->own.replications;
+    const struct experiment_settings *own = &experiment->own;
+    bool may_add_runs = own->precision > 0 || own->compare_ns > 0;
+    return may_add_runs ? MAX(own->replications_max, own->replications) : own->replications;
 }
 
 /* Returns the place where a key of [experiment] is set, or the whole file if it is not set. */
 static struct place place_of(const struct experiment *experiment, const char *key) {
     const struct setting *setting = sweep_find(experiment, "experiment", key);
     return setting != NULL ? setting->place : sweep_default_place();
+}
+
+bool sweep_has_default_runs(const struct experiment *experiment) {
+    static const char *const keys[] = {"duration", "warmup", "replications", "precision", "batches", "series"};
+    for (size_t i = 0; i < sizeof keys / sizeof *keys; i++) {
+        if (!sweep_is_in_file(experiment, place_of(experiment, keys[i]))) {
+            return false;
+        }
+    }
+    return experiment->is_sql_alone;
 }
 
 /* A long run on a real server gets a time series, unless the user has set experiment.series. */

@@ -41,7 +41,7 @@ static bool defines(const struct sql_pgbench *pgbench, const char *name) {
 }
 
 static void describe(const char *file, enum sql_dialect dialect, struct text *out) {
-    const struct sql_pgbench pgbench = {has_line, defines};
+    const struct sql_pgbench pgbench = {.has_line = has_line, .defines = defines};
     struct sql_script script;
     struct sql_mistake mistake = {0};
     text_clear(out);
