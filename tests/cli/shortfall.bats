@@ -42,10 +42,10 @@ draw() {
 breaks() {
     echo "$*"
     draw "$1"
-    run -0 compare good.sql good.sql --slo 'p50 < 10s'
+    run -0 compare good.sql good.sql --slo 'commits < 1000000'
     [[ $output != *'no row'* && $output != *'never f'* ]]
     sed "$2" good.sql >bad.sql
-    run -1 compare good.sql bad.sql --slo 'p50 < 10s' --json
+    run -1 compare good.sql bad.sql --slo 'commits < 1000000' --json
     grep -v '^ccsim:' <<<"$output" | jq -e '.verdict | .differences[0].verdict != "faster" and (.text | test("at bad.sql:[0-9]"))
         and all(.requirements[] | select(.counts); .result != "met")'
 }

@@ -10,6 +10,7 @@
 #include "sim/experiments/run/runner_private.h"
 #include "sim/experiments/stats/metrics.h"
 #include "sim/experiments/sweep/sweep_cost.h"
+#include "sim/experiments/sweep/sweep_sql.h"
 #include "sim/system/jsonout.h"
 
 static void report_unread_journals(const struct runner *runner) {
@@ -136,6 +137,12 @@ static bool lacks_precision_metric(const struct runner *runner, const struct out
     return !outcome_convert(outcome, columns, metric, &cell, &lacking) || lacking.length > 0;
 }
 
+/* A verdict on SQL needs the counts of errors and empty commits, which the runs of older releases lack. */
+static bool lacks_verdict_metrics(const struct runner *runner, const char *columns) {
+    bool needs_them = verdict_is_asked(&runner->request->verdict) && sweep_sql_is_used(runner->experiment);
+    return needs_them && strstr(columns, ",empty_commits,") == NULL;
+}
+
 /* Versions up to 0.2.0 stopped the runs whose restarts stall (sim/core/exec/traffic.h). Such a run has a result now. A revision
  * cannot say so, because the same options also describe runs that finished. */
 static bool is_outdated_stop(const struct outcome *outcome) {
@@ -173,7 +180,7 @@ static bool take_outcome(struct runner *runner, const struct journal_entry *entr
         return true;
     }
 
-    if (lacks_precision_metric(runner, &outcome, from)) {
+    if (lacks_precision_metric(runner, &outcome, from) || lacks_verdict_metrics(runner, from)) {
         return false;
     }
     return outcome_convert(&outcome, from, to, found, &runner->stored.lacking);

@@ -16,7 +16,6 @@
 #include "sim/experiments/preload/preload.h"
 #include "sim/experiments/run/runner_history.h"
 #include "sim/experiments/run/runner_private.h"
-#include "sim/experiments/sweep/sweep_sql.h"
 #include "sim/system/workers.h"
 #include "workloads/workload.h"
 
@@ -259,15 +258,6 @@ static void run_tick(void *context) {
     progress_show(&runner->progress, runner->computed - runner->round.computed_before);
 }
 
-/* A verdict on SQL needs the counts of errors and empty commits, which the runs of older releases lack. */
-static bool serves_verdict(const struct runner *runner, const struct outcome *outcome) {
-    if (!verdict_is_asked(&runner->request->verdict) || !sweep_sql_is_used(runner->experiment) || outcome->refused) {
-        return true;
-    }
-    struct outcome_section row = outcome->tables[OUTCOME_RUNS];
-    return !isnan(rows_runs_metric(row.bytes, row.length, metric_number("errors")));
-}
-
 bool runner_want(struct runner *runner, size_t job) {
     SCOPED_TEXT(found);
     struct outcome outcome;
@@ -276,8 +266,7 @@ bool runner_want(struct runner *runner, size_t job) {
 
     /* A stored run has neither its history nor the histograms that objectives need. */
     bool may_reuse = runner->request->history == NULL && runner->request->verdict.objective_count == 0;
-    if (may_reuse && runner_find(runner, runner_point_of(runner, job), runner->keys[job], &found, &outcome) &&
-        serves_verdict(runner, &outcome)) {
+    if (may_reuse && runner_find(runner, runner_point_of(runner, job), runner->keys[job], &found, &outcome)) {
         runner->known++;
         return settle(runner, job, &outcome);
     }
