@@ -108,6 +108,6 @@ END
     cp quick.sql same.sql
     { cat quick.sql && echo 'SELECT count(*) FROM visit;'; } >grows.sql
     announced() { timeout -s INT "$2" "$ccsim" run quick.sql --against "$1" --on "$url" -c 2 --require 'loss < 5%' --no-plot -o r 2>&1 || true; }
-    announced same.sql 8 | grep 'for up to 75 s'
+    announced same.sql 8 | grep 'for up to 78 s'
     announced grows.sql 3 | grep 'for up to 300 s'
 }

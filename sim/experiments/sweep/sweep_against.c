@@ -144,18 +144,20 @@ static void set_pairs(struct experiment *experiment, const struct experiment_aga
         return;
     }
 
+    /* Each possible round widens the interval, so the limit on the pairs is only just above what the time allows. */
+    bool has_given_time = sweep_find(experiment, "experiment", "compare_time") != NULL;
     if (against->has_short_turns) {
         set_default_ms(experiment, "warmup", EXPERIMENT_TURN_WARMUP_NS);
         set_default_ms(experiment, "duration", EXPERIMENT_TURN_NS);
-        set_default(experiment, "replications", "16");
-        set_default(experiment, "replications_max", "128");
-        set_default(experiment, "compare_time", "75s");
+        set_default(experiment, "replications", "20");
+        set_default(experiment, "replications_max", has_given_time ? "640" : "80");
+        set_default(experiment, "compare_time", "78s");
         return;
     }
 
     set_default(experiment, "replications", "5");
     if (against->limits_loss) {
-        set_default(experiment, "replications_max", "40");
+        set_default(experiment, "replications_max", has_given_time ? "160" : "40");
         set_default(experiment, "compare_time", "5min");
     }
 }

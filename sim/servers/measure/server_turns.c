@@ -14,8 +14,9 @@
 #include "workloads/sql/sql_load.h"
 
 enum {
-    TRIAL_TURNS = 4, /* the length of a trial. It is above PostgreSQL's deadlock timer */
+    TRIAL_TURNS = 5, /* the length of a trial. It is above PostgreSQL's deadlock timer */
     TURN_COMMITS_MIN = 40,
+    RESPONSE_MAX_NS = 500000000,
     SET_UP_MAX_NS = 1000000000
 };
 
@@ -102,7 +103,7 @@ static bool fits_in_turn(const struct run_result *result) {
     }
 
     int64_t longest_ns = MAX(result->response.max_ns, result->unfinished.max_ns);
-    return result->commits >= (uint64_t)TRIAL_TURNS * TURN_COMMITS_MIN && longest_ns < EXPERIMENT_TURN_NS;
+    return result->commits >= (uint64_t)TRIAL_TURNS * TURN_COMMITS_MIN && longest_ns < RESPONSE_MAX_NS;
 }
 
 static bool passes_trial(const struct server_target *target, struct run_spec spec) {
