@@ -42,6 +42,10 @@ load: x.sql|INSERT INTO log VALUES (1, 'a') ON CONFLICT (n) DO UPDATE SET n = lo
 load: x.sql|SELECT 'create table t' /* insert into generate_series( */;
 load: x.sql|UPDATE item SET stock = 1 WHERE id = 1; INSERT INTO log (v) VALUES ('a');
 x.sql; load|BEGIN; DELETE FROM log; INSERT INTO log VALUES (1, 'random() :x'); COMMIT; SELECT count(*) FROM log;
+x.sql; load|DELETE FROM log WHERE n < 9; INSERT INTO log VALUES (1, 'a'), (2, 'b'); UPDATE log SET v = 'c' WHERE n = 1;
+load: x.sql|INSERT INTO log (v) VALUES ('a'), ('b'); UPDATE item SET stock = 1 WHERE id = 1;
+load: x.sql|INSERT INTO log (v) VALUES ('a'), ('b'); DELETE FROM log WHERE v = 'a';
+load: x.sql|DELETE FROM log WHERE n = 1; INSERT INTO log VALUES (1, 'a');
 x.sql; load|ALTER TABLE item ADD price int; UPDATE item SET price = 1;
 x.sql; load|INSERT INTO log (v) VALUES ('a');
 CASES

@@ -197,6 +197,20 @@ try_ordinary_files() {
     "$ccsim" run schema.sql reset.sql@1 "${flags[@]}"
 }
 
+@test "a seed or a migration as the only script needs a weight" {
+    local flags=(--on "$ann" --existing-tables --yes -o r "${briefly[@]}" --skip-simulation -c 1)
+    echo 'CREATE TABLE item (id int, n int);' >schema.sql
+    for script in 'ALTER TABLE item ADD price int;' 'DELETE FROM item WHERE id < 9; INSERT INTO item VALUES (1, 0), (2, 0);'; do
+        echo "$script" >only.sql
+        run -2 "$ccsim" run schema.sql only.sql "${flags[@]}"
+        [[ $output == *only.sql:1:*'looks like a'*only.sql@1* ]]
+    done
+    echo 'BEGIN; INSERT INTO item VALUES (8, 0), (9, 0); ROLLBACK;' >only.sql
+    "$ccsim" run schema.sql only.sql@1 "${flags[@]}"
+    echo 'BEGIN; INSERT INTO item VALUES (8, 0); ROLLBACK;' >only.sql
+    "$ccsim" run schema.sql only.sql "${flags[@]}"
+}
+
 @test "a file with SET ROLE keeps its rights in a scratch database, and is refused in a scratch schema" {
     only postgres
     printf '%s\n' 'CREATE TABLE t (n int);' 'GRANT SELECT ON t TO web;' 'GRANT ALL ON DATABASE shop TO web;' \

@@ -11,6 +11,7 @@
 #include "sim/servers/guard/server_dump.h"
 #include "sim/servers/guard/server_fence.h"
 #include "sim/sql/read/sql_mention.h"
+#include "sim/sql/read/sql_survey.h"
 
 enum { SHOWN_BYTES = 70 };
 
@@ -321,6 +322,27 @@ static void check_reset(const struct server_consent *consent, const struct serve
         example.bytes);
 }
 
+/* The only script is load whatever it holds, so it may be a seed or a migration. */
+static void check_script(const struct server_consent *consent, const struct server_file *file) {
+    SCOPED_TEXT(sql);
+    for (size_t i = 0; i < consent->script->steps.count; i++) {
+        const struct sql_statement *step = consent->script->steps.items[i];
+        if (file_at(consent, step->place) == file) {
+            text_add(&sql, "%s\n%s", step->text, step->is_meta ? "" : ";\n");
+        }
+    }
+
+    struct sql_survey survey = sql_survey_make(&sql);
+    bool is_seed = survey.purpose == SQL_PURPOSE_CONSTANTS && survey.lists_rows;
+    bool is_migration = survey.purpose >= SQL_PURPOSE_OBJECTS && sql_purpose_prepares(survey.purpose);
+    sql_survey_free(&survey);
+    if (is_seed || is_migration) {
+        sql_refuse(consent->mistake, (struct sql_place){.line = file->lines_before + 1, .column = 1},
+                   "this file looks like a %s, so nothing was run. To run it as load, write a weight: %s@1",
+                   is_seed ? "seed" : "migration", file->path);
+    }
+}
+
 static void ask_for_existing_tables(const struct server_consent *consent, struct server_catalog *catalog) {
     fprintf(stderr, "ccsim: the SQL runs on the existing tables of the database %s. The changes stay.\n",
             text_string(&catalog->database));
@@ -334,6 +356,11 @@ static void ask_for_existing_tables(const struct server_consent *consent, struct
     list_writes(consent, catalog);
     for (size_t i = 0; i < consent->script->sessions.count; i++) {
         check_reset(consent, catalog, (int)i);
+    }
+    for (size_t i = 0; i < consent->file_count; i++) {
+        if (consent->files[i].lacks_weight) {
+            check_script(consent, &consent->files[i]);
+        }
     }
     if (!consent->mistake->found && !user_agrees(consent->target)) {
         sql_refuse(consent->mistake, (struct sql_place){0}, "nothing was run");

@@ -20,6 +20,7 @@ struct sql_survey_tokens {
 struct sql_surveyor {
     struct sql_survey survey;
     bool has_temporary_table; /* the statements below it may fill, index and drop that table */
+    bool has_touch_up;
 };
 
 /* The body of a DO block counts as a part of its statement. */
@@ -63,10 +64,10 @@ static bool has_name(const struct sql_survey *survey, uint64_t name) {
     return false;
 }
 
-/* Records the name behind a keyword such as TABLE, without its schema. */
-static void add_name_behind(struct sql_survey *survey, const struct sql_token *keyword) {
+/* Returns a digest of the name behind a keyword such as TABLE, without its schema. */
+static uint64_t name_behind(const struct sql_token *keyword) {
     if (keyword->kind == SQL_TOKEN_END) {
-        return;
+        return 0;
     }
     const struct sql_token *token = keyword + 1;
     token += sql_phrase_at(token, "if not exists|only");
@@ -79,7 +80,12 @@ static void add_name_behind(struct sql_survey *survey, const struct sql_token *k
     for (size_t i = 0; i < name.length; i++) {
         digest = digest_add(digest, (uint64_t)tolower((unsigned char)name.start[i]));
     }
-    if (!has_name(survey, digest)) {
+    return digest;
+}
+
+static void add_name_behind(struct sql_survey *survey, const struct sql_token *keyword) {
+    uint64_t digest = name_behind(keyword);
+    if (keyword->kind != SQL_TOKEN_END && !has_name(survey, digest)) {
         vector_push(&survey->names, digest);
     }
 }
@@ -129,6 +135,17 @@ static enum sql_purpose judge_select(const struct sql_survey *above, const struc
     return reports_seed || has(first, "set_config (") ? SQL_PURPOSE_EITHER : SQL_PURPOSE_WORK;
 }
 
+/* A seed may delete old rows before its inserts, and set values in the tables that it has filled. */
+static bool is_touch_up(const struct sql_survey *above, const struct sql_token *first) {
+    if (has(first, RANDOM_CALLS)) {
+        return false;
+    }
+    if (begins(first, "delete")) {
+        return !has_name(above, name_behind(find(first, "from")));
+    }
+    return begins(first, "update") && has_name(above, name_behind(first));
+}
+
 static enum sql_purpose judge(struct sql_surveyor *surveyor, const struct sql_statement *statement,
                               const struct sql_token *first) {
     bool draws = begins(first, "\\set|set") && has(first, RANDOM_CALLS);
@@ -154,8 +171,12 @@ static enum sql_purpose judge(struct sql_surveyor *surveyor, const struct sql_st
         return SQL_PURPOSE_BULK;
     }
     if (begins(first, "insert|replace") || (begins(first, "with|do") && has(first, "insert into"))) {
-        add_name_behind(&surveyor->survey, find(first, "into"));
-        return judge_insert(first, statement->splices.count > 0);
+        const struct sql_token *into = find(first, "into");
+        enum sql_purpose purpose = judge_insert(first, statement->splices.count > 0);
+        bool has_more_rows = has(into, ") , (") || has_name(&surveyor->survey, name_behind(into));
+        surveyor->survey.lists_rows |= purpose == SQL_PURPOSE_CONSTANTS && has_more_rows;
+        add_name_behind(&surveyor->survey, into);
+        return purpose;
     }
     if (begins(first, "select")) {
         return judge_select(&surveyor->survey, first);
@@ -163,6 +184,10 @@ static enum sql_purpose judge(struct sql_surveyor *surveyor, const struct sql_st
 
     bool deletes_some = begins(first, "delete") && has(first, "where|limit");
     bool works = deletes_some || begins(first, "update|merge|with|call|exec|execute");
+    if (works && statement->splices.count == 0 && is_touch_up(&surveyor->survey, first)) {
+        surveyor->has_touch_up = true;
+        return SQL_PURPOSE_EITHER;
+    }
     return works ? SQL_PURPOSE_WORK : SQL_PURPOSE_EITHER;
 }
 
@@ -210,6 +235,11 @@ struct sql_survey sql_survey_make(const struct text *text) {
             surveyor.survey.purpose = purpose;
         }
         vector_free(&tokens);
+    }
+
+    /* Without a list of rows, such an UPDATE or DELETE is ordinary work. */
+    if (surveyor.has_touch_up && !surveyor.survey.lists_rows && surveyor.survey.purpose < SQL_PURPOSE_WORK) {
+        surveyor.survey.purpose = SQL_PURPOSE_WORK;
     }
     if (sql_script_client_id(&script) != SIZE_MAX) {
         surveyor.survey.purpose = SQL_PURPOSE_CLIENT;

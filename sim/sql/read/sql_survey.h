@@ -24,6 +24,7 @@ enum sql_purpose {
 
 struct sql_survey {
     enum sql_purpose purpose;
+    bool lists_rows;        /* it inserts several rows of constants into one table */
     VECTOR(uint64_t) names; /* digests of the names of the objects that the file creates or fills */
 };
 
