@@ -134,3 +134,24 @@ breaks() {
         [[ $output == *'> 0 is met'* && $output != *'> 0 is missed'* && $output != *'no row'* && $output != *'never f'* ]]
     done
 }
+
+@test "keys that miss most or all rows count, although an INSERT works" {
+    draw shop
+    for range in '1, 60' '4, 9'; do
+        sed "s/(1, 3)/($range)/" good.sql >bad.sql
+        run -1 compare good.sql bad.sql
+        [[ $output == *'not comparable'*bad.sql:9* ]]
+        run -1 check bad.sql
+        grep 'changed no row' out/summary.csv
+    done
+}
+
+@test "--require met alone asks for work, but a test of an invariant may sell out" {
+    app app.sql '-- transaction work' 'UPDATE item SET stock = stock - 9000 WHERE id = 1;'
+    run -1 "$ccsim" run app.sql "${short[@]}" --require met
+    [[ $output == *'doing the work is missed'*app.sql:6* ]]
+    sed -i '4a -- invariant stocked: SELECT min(stock) >= 0 FROM item' app.sql
+    "$ccsim" run app.sql "${short[@]}" --require met
+    sed -i 's/stock - 9000/-1/' app.sql
+    run -1 "$ccsim" run app.sql "${short[@]}" --require met
+}

@@ -10,7 +10,7 @@ static void assert_mark(const char *runs_text, const char *types_text, const cha
     assert_true(csv_parse(&runs, runs_text, "the runs"));
     assert_true(csv_parse(&types, types_text, "the types"));
     struct advice_point point = {.number = SIZE_MAX, .means = {&runs.cells, 1}};
-    mark_point(&point, NULL, &runs.cells, &types.cells);
+    mark_point(&point, NULL, &runs.cells, &types.cells, NULL);
 
     struct text sentence = {0};
     starvation_add_sentence(&point.starvation, &sentence);

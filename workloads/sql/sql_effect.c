@@ -48,6 +48,8 @@ void sql_effect_note(struct sql_effect *effect, size_t position, bool has_rows, 
         keep_first(&effect->first_write, position);
         if (has_rows || intent->kind == INTENT_CALL) {
             keep_first(&effect->first_change, position);
+        } else if (intent->needs_row) {
+            keep_first(&effect->first_miss, position);
         }
     }
 
@@ -57,7 +59,8 @@ void sql_effect_note(struct sql_effect *effect, size_t position, bool has_rows, 
 }
 
 void sql_effect_rewind(struct sql_effect *effect, size_t position) {
-    size_t *noted[] = {&effect->latest, &effect->first_claim, &effect->first_write, &effect->first_change};
+    size_t *noted[] = {&effect->latest, &effect->first_claim, &effect->first_write, &effect->first_change,
+                       &effect->first_miss};
     for (size_t i = 0; i < sizeof noted / sizeof *noted; i++) {
         if (*noted[i] > position) {
             *noted[i] = 0;
@@ -72,6 +75,9 @@ enum txn_effect sql_effect_end(const struct sql_effect *effect, bool has_committ
         return effect->has_failed ? EFFECT_ERROR : EFFECT_NONE;
     }
     if (effect->first_change > 0) {
+        if (effect->first_miss > 0) {
+            charge(effect, &type->items[effect->first_miss - 1], BLAME_PARTIAL, 1, blames);
+        }
         return EFFECT_CHANGE;
     }
 

@@ -6,8 +6,8 @@
 #include "sim/core/base/hash_table.h"
 #include "sim/core/base/text/text.h"
 
-const char *const blame_kind_names[BLAME_KINDS] = {"statement", "row",      "table", "deadlock",
-                                                   "failure",   "rollback", "empty", "unmatched"};
+const char *const blame_kind_names[BLAME_KINDS] = {"statement", "row",   "table",     "deadlock", "failure",
+                                                   "rollback",  "empty", "unmatched", "partial"};
 
 struct blame_node {
     struct blame_entry blame; /* must come first */

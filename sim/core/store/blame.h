@@ -25,6 +25,7 @@ enum blame_kind {
     BLAME_ROLLBACK,
     BLAME_EMPTY,     /* the first write or locking read of an empty commit that is not intended */
     BLAME_UNMATCHED, /* an UPDATE, a DELETE or a locking read that has never found a row */
+    BLAME_PARTIAL,   /* the first UPDATE whose key found no row, in a commit that changed other rows */
     BLAME_KINDS
 };
 extern const char *const blame_kind_names[BLAME_KINDS];

@@ -25,7 +25,8 @@ static const char *const titles[BLAME_KINDS] = {"Statements that wait",
                                                 "Statements that fail",
                                                 "Statements that violate a constraint",
                                                 "Statements that change no row",
-                                                "Statements that never find a row"};
+                                                "Statements that never find a row",
+                                                "Updates that find no row beside other writes"};
 
 /* ---- The worst point ---- */
 
@@ -125,12 +126,12 @@ static void add_heading(const struct cells *summary, size_t point, struct text *
 
 /* The kinds in the order in which they are shown. The larger loss comes first. */
 static const enum blame_kind *order_of(const struct cells *summary, size_t point) {
-    static const enum blame_kind waits_first[BLAME_KINDS] = {BLAME_STATEMENT, BLAME_ROW,      BLAME_TABLE,
-                                                             BLAME_DEADLOCK,  BLAME_FAILURE,  BLAME_ROLLBACK,
-                                                             BLAME_EMPTY,     BLAME_UNMATCHED};
-    static const enum blame_kind aborts_first[BLAME_KINDS] = {BLAME_FAILURE, BLAME_DEADLOCK, BLAME_STATEMENT,
-                                                              BLAME_ROW,     BLAME_TABLE,    BLAME_ROLLBACK,
-                                                              BLAME_EMPTY,   BLAME_UNMATCHED};
+    static const enum blame_kind waits_first[BLAME_KINDS] = {BLAME_STATEMENT, BLAME_ROW,       BLAME_TABLE,
+                                                             BLAME_DEADLOCK,  BLAME_FAILURE,   BLAME_ROLLBACK,
+                                                             BLAME_EMPTY,     BLAME_UNMATCHED, BLAME_PARTIAL};
+    static const enum blame_kind aborts_first[BLAME_KINDS] = {BLAME_FAILURE, BLAME_DEADLOCK,  BLAME_STATEMENT,
+                                                              BLAME_ROW,     BLAME_TABLE,     BLAME_ROLLBACK,
+                                                              BLAME_EMPTY,   BLAME_UNMATCHED, BLAME_PARTIAL};
     return aborted_ms(summary, point) > waited_ms(summary, point) ? aborts_first : waits_first;
 }
 
@@ -149,11 +150,9 @@ static void add_title(const struct blames *blames, enum blame_kind kind, struct 
     if (kind == BLAME_STATEMENT) {
         text_add(out, ", by share of all waiting");
     } else if (!blame_is_wait(kind)) {
-        static const char *const nouns[BLAME_KINDS] = {[BLAME_DEADLOCK] = "deadlock",
-                                                       [BLAME_FAILURE] = "abort",
-                                                       [BLAME_ROLLBACK] = "rollback",
-                                                       [BLAME_EMPTY] = "empty commit",
-                                                       [BLAME_UNMATCHED] = "execution"};
+        static const char *const nouns[BLAME_KINDS] = {
+            [BLAME_DEADLOCK] = "deadlock",  [BLAME_FAILURE] = "abort",       [BLAME_ROLLBACK] = "rollback",
+            [BLAME_EMPTY] = "empty commit", [BLAME_UNMATCHED] = "execution", [BLAME_PARTIAL] = "commit"};
         text_add(out, ", by share of %.0f %s%s", count, nouns[kind], count == 1 ? "" : "s");
     }
 }
@@ -222,7 +221,7 @@ static bool is_unmatched(const struct blames *blames, const char *place) {
 /* Whether the entry is worth showing. A table is left out if there is a hot row. The victim of a deadlock is left out,
  * because the pair of statements says more. */
 static bool is_worth_showing(const struct blames *blames, const struct blame_entry *blame) {
-    if (blame->kind == BLAME_EMPTY) {
+    if (blame->kind == BLAME_EMPTY || blame->kind == BLAME_PARTIAL) {
         return !is_unmatched(blames, word_of(blame, BLAME_PLACE));
     }
     if (blame->kind == BLAME_TABLE) {
@@ -311,6 +310,7 @@ void report_waits_add_brief(const struct cells *summary, const struct cells *wai
     add_kind(&blames, BLAME_ROLLBACK, text_string(&where), width, &lines);
     if (!headline_is_fair(summary, point)) {
         add_kind(&blames, BLAME_EMPTY, text_string(&where), width, &lines);
+        add_kind(&blames, BLAME_PARTIAL, text_string(&where), width, &lines);
     }
     add_kind(&blames, BLAME_UNMATCHED, text_string(&where), width, &lines);
     terminal_add_wrapped(out, text_string(&lines), 2, width);

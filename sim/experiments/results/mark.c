@@ -1,6 +1,9 @@
 #include "sim/experiments/results/mark.h"
 
+#include <string.h>
+
 #include "sim/core/base/memory.h"
+#include "sim/experiments/table/summary_table.h"
 
 /* Returns the means of each transaction type, and sets `*count`. Free the array with mem_free. */
 static struct starvation_type *types_average(const struct cells *types, size_t *count) {
@@ -49,15 +52,16 @@ struct shortfall_evidence mark_shortfall_evidence(const struct cells *runs, cons
 }
 
 /* Giving up has a mark of its own, because it does not inflate the throughput. */
-static bool has_shortfall(const struct cells *runs, const struct cells *types) {
+static bool has_shortfall(const struct cells *runs, const struct cells *types, const struct blames *blames) {
     struct shortfall_evidence evidence = mark_shortfall_evidence(runs, types);
+    evidence.blames = blames;
     enum shortfall_kind kind = shortfall_judge(&evidence, NULL).kind;
     vector_free(&evidence.types);
     return kind != SHORTFALL_NONE && kind != SHORTFALL_GAVE_UP;
 }
 
 void mark_point(struct advice_point *point, const struct experiment *experiment, const struct cells *runs,
-                const struct cells *types) {
+                const struct cells *types, const struct blames *blames) {
     struct starvation_evidence evidence = {.read = cells_read_value, .means = &point->means};
     struct point settings = {0};
     bool is_known_point = point->number != SIZE_MAX;
@@ -76,7 +80,11 @@ void mark_point(struct advice_point *point, const struct experiment *experiment,
     evidence.runs = addresses;
     struct starvation_type *type_means = types_average(types, &evidence.type_count);
     evidence.types = type_means;
-    evidence.has_shortfall = has_shortfall(runs, types);
+    evidence.has_shortfall = has_shortfall(runs, types, blames);
+    if (blames == NULL) {
+        const char *mark = cells_named(point->means.file, point->means.row, SUMMARY_STARVATION);
+        evidence.has_shortfall |= strstr(mark, starvation_fact(STARVATION_SHORTFALL)) != NULL;
+    }
 
     point->starvation = starvation_judge_point(&evidence);
 

@@ -276,6 +276,20 @@ size_t results_rows_of_point(struct results *results, enum outcome_table table, 
     return count;
 }
 
+struct csv results_read_waits(struct results *results) {
+    struct csv waits = {0};
+    if (!results_have(results, OUTCOME_WAITS)) {
+        return waits;
+    }
+    struct outfile *file = &results->tables[OUTCOME_WAITS];
+    char *content = mem_new(file->size + 1, 1);
+    if (outfile_read(file, 0, content, file->size)) { /* results_commit reports a failure */
+        CHECK(csv_parse(&waits, content, file->path));
+    }
+    mem_free(content);
+    return waits;
+}
+
 void results_write_all(struct results *results) { write_rows(results, SKIP_UNFINISHED); }
 
 bool results_add_prediction(struct results *results, const char *summary, struct text *error) {

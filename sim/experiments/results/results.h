@@ -65,6 +65,8 @@ static inline bool results_have(const struct results *results, enum outcome_tabl
 /* Reads the point's rows back into `rows`, in the order of the replications, and returns their number. The caller
  * frees each item. `table` is OUTCOME_RUNS or OUTCOME_TYPES. An item holds all rows of one run. */
 size_t results_rows_of_point(struct results *results, enum outcome_table table, size_t point, char **rows);
+/* Returns the written rows of waits.csv, which may be none. Free the result with csv_free. */
+struct csv results_read_waits(struct results *results);
 /* Writes all rows that are held in memory, skipping unfinished jobs. */
 void results_write_all(struct results *results);
 /* Adds the header of a table that has the axes of the experiment. */

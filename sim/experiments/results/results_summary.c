@@ -2,7 +2,9 @@
  * warnings. A grid can have a million points, so the runs are read back for one point at a time. */
 #include <math.h>
 
+#include "sim/experiments/csv/point_index.h"
 #include "sim/experiments/csv/rows.h"
+#include "sim/experiments/results/ceiling.h"
 #include "sim/experiments/results/mark.h"
 #include "sim/experiments/results/results.h"
 #include "sim/experiments/results/summary_rows.h"
@@ -53,18 +55,23 @@ static struct csv compare(struct results *results, size_t point, const struct po
     return comparison;
 }
 
-static void point_mark(struct results *results, const struct point_rows *rows, struct advice_point *point) {
+static void point_mark(struct results *results, const struct point_rows *rows, const struct point_index *waits,
+                       struct advice_point *point) {
     struct point_rows type_rows = point_rows_load(results, OUTCOME_TYPES, point->number);
     struct csv types = results_split(results->experiment, rows_types_header, type_rows.items, type_rows.count);
     struct csv runs = results_split(results->experiment, rows_runs_header, rows->items, rows->count);
-    mark_point(point, results->experiment, &runs.cells, &types.cells);
+    struct cells its_waits = point_index_rows(waits, point->means);
+    struct blames blames = ceiling_blames(&runs.cells, 1, &its_waits);
+    mark_point(point, results->experiment, &runs.cells, &types.cells, &blames);
+    blames_free(&blames);
+    mem_free(its_waits.cells);
     csv_free(&runs);
     csv_free(&types);
     point_rows_free(&type_rows);
 }
 
 static void point_write(struct results *results, size_t number, const struct point_rows *rows,
-                        struct summary_rows *table) {
+                        const struct point_index *waits, struct summary_rows *table) {
     const struct rows_batches *batches = NULL;
     if (results->batches != NULL && results->batches[number].count > 0) {
         batches = &results->batches[number];
@@ -75,7 +82,7 @@ static void point_write(struct results *results, size_t number, const struct poi
     struct csv means = results_split(results->experiment, rows_summary_header, &row.bytes, 1);
     struct advice_point point = {.number = number, .means = {.file = &means.cells, .row = 1}, .batches = batches};
     /* Judge whether transactions starved at this point, and add the result to the row. */
-    point_mark(results, rows, &point);
+    point_mark(results, rows, waits, &point);
     rows_summary_mark(&point.starvation, &row);
     outfile_write(&results->summary, row.bytes, row.length);
 
@@ -104,16 +111,20 @@ bool results_summarize(struct results *results, struct text *error) {
     struct advice_point header = {.means = {.file = &results->report.cells, .row = 0}};
     summary_rows_add(&table, &header, NULL);
 
+    struct csv waits = results_read_waits(results);
+    struct point_index wait_index = point_index_new(&waits.cells, cells_keys(&results->report.cells));
     for (size_t point = 0; point < results->points; point++) {
         if (results->tables[OUTCOME_RUNS].error != 0) {
             break;
         }
         struct point_rows rows = point_rows_load(results, OUTCOME_RUNS, point);
         if (rows.count > 0) {
-            point_write(results, point, &rows, &table);
+            point_write(results, point, &rows, &wait_index, &table);
         }
         point_rows_free(&rows);
     }
+    point_index_free(&wait_index);
+    csv_free(&waits);
 
     csv_take(&results->report, &table.content, table.count);
     return results_check_files(results, error);

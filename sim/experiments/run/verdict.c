@@ -2,8 +2,8 @@
 
 #include <string.h>
 
-#include "sim/core/base/assertion.h"
 #include "sim/experiments/csv/rows.h"
+#include "sim/experiments/run/verdict_work.h"
 #include "sim/experiments/stats/metrics.h"
 #include "sim/system/jsonout.h"
 
@@ -144,18 +144,6 @@ struct csv verdict_runs_of(const struct runner_verdict *verdict, size_t point) {
     return verdict_rows_of(verdict, OUTCOME_RUNS, point);
 }
 
-static void read_waits(struct runner_verdict *verdict) {
-    if (!results_have(verdict->results, OUTCOME_WAITS)) {
-        return;
-    }
-    struct outfile *file = &verdict->results->tables[OUTCOME_WAITS];
-    char *content = mem_new(file->size + 1, 1);
-    if (outfile_read(file, 0, content, file->size)) { /* results_commit reports a failure */
-        CHECK(csv_parse(&verdict->waits, content, file->path));
-    }
-    mem_free(content);
-}
-
 static void judge_invariants(struct runner_verdict *verdict, size_t point) {
     struct csv runs = verdict_runs_of(verdict, point);
     size_t broken = 0;
@@ -177,7 +165,7 @@ void verdict_reach(struct runner_verdict *verdict) {
     const struct verdict_request *request = verdict->request;
     const struct experiment_facts *facts = experiment_facts(verdict->results->experiment);
     verdict->json = json_pack("{s[] s[]}", "differences", "requirements");
-    read_waits(verdict);
+    verdict->waits = results_read_waits(verdict->results);
 
     if (verdict_compares(request, facts)) {
         verdict_compare(verdict);
@@ -185,6 +173,9 @@ void verdict_reach(struct runner_verdict *verdict) {
     for (size_t point = 0; point < facts->points; point++) {
         verdict_judge_objectives(verdict, point);
         judge_invariants(verdict, point);
+        if (request->is_required && request->objective_count == 0 && !request->limits_loss) {
+            verdict_work_require(verdict, point);
+        }
     }
 
     if (request->is_required) {

@@ -47,6 +47,24 @@ bool verdict_work_is_done(const struct runner_verdict *verdict, size_t point, st
     return shortfall.kind == SHORTFALL_NONE;
 }
 
+void verdict_work_require(struct runner_verdict *verdict, size_t point) {
+    struct verdict_side side;
+    side_load(&side, verdict, point);
+    struct shortfall shortfall = shortfall_judge(&side.evidence, NULL);
+
+    /* A test of an invariant often sells out or provokes conflicts on purpose. It only needs some changes. */
+    if (shortfall.kind != SHORTFALL_NONE && shortfall.kind != SHORTFALL_GAVE_UP) {
+        bool has_invariant = !cells_are_empty(&side.runs.cells, "audit");
+        bool has_changes = shortfall.kind == SHORTFALL_DRY || shortfall.type->changes > 0;
+        if (!has_invariant || !has_changes) {
+            SCOPED_TEXT(reason);
+            shortfall_describe(&shortfall, &reason);
+            verdict_note(verdict, point, "doing the work", VERDICT_MISSED, reason.bytes);
+        }
+    }
+    side_free(&side);
+}
+
 static void add_throughput(const struct verdict_side *side, struct text *out) {
     const struct cells *runs = &side->runs.cells;
     double sum = 0;

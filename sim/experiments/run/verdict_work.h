@@ -19,5 +19,7 @@ struct verdict_work verdict_work_compare(const struct runner_verdict *verdict, s
 const char *verdict_work_word(const struct verdict_work *work, const char *word);
 /* Replaces the judgement of a limit on the loss if a version has left work undone. */
 void verdict_work_overrule(const struct verdict_work *work, enum verdict_result *result, struct text *reason);
+/* For a requirement without objectives: notes a miss if the point left work undone. */
+void verdict_work_require(struct runner_verdict *verdict, size_t point);
 
 #endif

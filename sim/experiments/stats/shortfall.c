@@ -7,10 +7,12 @@
 #include "sim/core/base/text/encoding.h"
 #include "workloads/workload.h"
 
-#define ERRORS_MAX 0.1 /* the tolerated shares of a type's transactions */
-#define EMPTY_MAX  0.5
-#define RISE_MAX   0.01 /* the tolerated loss of good transactions against another version */
-#define SIGMAS     3    /* a smaller difference may be chance */
+#define ERRORS_MAX       0.1 /* the tolerated shares of a type's transactions */
+#define EMPTY_MAX        0.5
+#define PARTIAL_MAX      0.8 /* high, because an UPDATE beside other writes may be optional */
+#define PARTIAL_RISE_MAX 0.1
+#define RISE_MAX         0.01 /* the tolerated loss of good transactions against another version */
+#define SIGMAS           3    /* a smaller difference may be chance */
 enum { EVENTS_MIN = 3, PRODUCED_MIN = 20, STATEMENT_BYTES_MAX = 80 };
 
 /* ---- The evidence ---- */
@@ -175,9 +177,16 @@ static const struct blame_entry *find_unmatched(const struct shortfall_evidence 
     return find_blame(evidence, type, BLAME_UNMATCHED, ignores_jobs ? NULL : BLAME_MISSING_KEY);
 }
 
-/* `base` is the same type in another version, or NULL. */
-static struct shortfall judge_type(enum shortfall_kind kind, const struct shortfall_evidence *evidence,
-                                   const struct shortfall_type *type, const struct shortfall_type *base) {
+static double partial_commits(const struct shortfall_evidence *evidence, const struct shortfall_type *type) {
+    const struct blame_entry *entry = find_blame(evidence, type, BLAME_PARTIAL, NULL);
+    return entry != NULL ? entry->count : 0;
+}
+
+/* `other` is another version, or NULL. */
+static struct shortfall judge_type(enum shortfall_kind kind, const struct shortfall_evidence *evidence, size_t position,
+                                   const struct shortfall_evidence *other) {
+    const struct shortfall_type *type = &evidence->types.items[position];
+    const struct shortfall_type *base = counterpart(evidence, position, other);
     struct shortfall found = {.kind = kind, .type = type, .share = count_of(kind, type) / type->ended};
     if (kind != SHORTFALL_GAVE_UP) {
         found.statement = find_blame(evidence, type, shows_in_errors(kind, type) ? BLAME_ROLLBACK : BLAME_EMPTY, NULL);
@@ -189,6 +198,17 @@ static struct shortfall judge_type(enum shortfall_kind kind, const struct shortf
     } else if (kind == SHORTFALL_UNMATCHED) {
         found.statement = find_unmatched(evidence, type);
         applies = found.statement != NULL;
+    } else if (kind == SHORTFALL_PARTIAL) {
+        double count = partial_commits(evidence, type);
+        found.statement = find_blame(evidence, type, BLAME_PARTIAL, NULL);
+        found.share = count / type->ended;
+        applies = found.share > PARTIAL_MAX && count >= BLAME_UNMATCHED_MIN;
+        if (base != NULL) {
+            double base_count = partial_commits(other, base);
+            found.base_share = base_count / base->ended;
+            applies = found.share > found.base_share + PARTIAL_RISE_MAX &&
+                      has_risen(count, type->ended, base_count, base->ended);
+        }
     } else if (base != NULL && base->ended > 0) {
         found.base_share = count_of(kind, base) / base->ended;
         applies = exceeds_base(kind, type, base);
@@ -201,8 +221,7 @@ static struct shortfall judge_type(enum shortfall_kind kind, const struct shortf
 struct shortfall shortfall_judge(const struct shortfall_evidence *evidence, const struct shortfall_evidence *base) {
     for (enum shortfall_kind kind = SHORTFALL_NONE + 1; kind < SHORTFALL_KINDS; kind++) {
         for (size_t i = 0; i < evidence->types.count; i++) {
-            struct shortfall found =
-                judge_type(kind, evidence, &evidence->types.items[i], counterpart(evidence, i, base));
+            struct shortfall found = judge_type(kind, evidence, i, base);
             if (found.kind != SHORTFALL_NONE) {
                 return found;
             }
@@ -241,11 +260,9 @@ static void add_statement(const struct blame_entry *entry, struct text *out) {
 
 void shortfall_describe(const struct shortfall *shortfall, struct text *out) {
     static const char *const predicates[SHORTFALL_KINDS] = {
-        [SHORTFALL_DRY] = "ran out of rows to change",
-        [SHORTFALL_ERRORS] = "ended in an error",
-        [SHORTFALL_UNMATCHED] = "never found a row",
-        [SHORTFALL_EMPTY] = "changed no row",
-        [SHORTFALL_GAVE_UP] = "gave up",
+        [SHORTFALL_DRY] = "ran out of rows to change", [SHORTFALL_ERRORS] = "ended in an error",
+        [SHORTFALL_UNMATCHED] = "never found a row",   [SHORTFALL_PARTIAL] = "found no row to update",
+        [SHORTFALL_EMPTY] = "changed no row",          [SHORTFALL_GAVE_UP] = "gave up",
     };
     if (shortfall->kind != SHORTFALL_DRY && shortfall->kind != SHORTFALL_UNMATCHED) {
         text_add(out, "%.3g%% ", 100 * shortfall->share);

@@ -15,6 +15,7 @@ enum shortfall_kind {
     SHORTFALL_DRY, /* the stock or the jobs ran out during a run */
     SHORTFALL_ERRORS,
     SHORTFALL_UNMATCHED, /* a statement that needs a row has never found one */
+    SHORTFALL_PARTIAL,   /* the key of an UPDATE often finds no row, while the rest of its transaction commits */
     SHORTFALL_EMPTY,
     SHORTFALL_GAVE_UP,
     SHORTFALL_KINDS
