@@ -19,6 +19,12 @@ brief() { "$ccsim" run app.sql -c 1 -T 100ms --warmup 0 --runs 1 --no-plot -o ou
     done
 }
 
+@test "a note names a clause that is taken for prose" {
+    app '-- invariant some: select count(*) > 0 from job' "-- where tag similar to 'a%'" "${look[@]}"
+    run -0 brief
+    [[ $output == *'similar to'*prose* ]]
+}
+
 @test "a watch is recorded or refused, unless it is prose" {
     for mark in 'watch:' 'watch out of stock:' 'watch size =' $'watch size:\n--'; do
         app "-- $mark select count(*) from job" "${look[@]}"

@@ -77,3 +77,8 @@ bool sql_prose_continues_query(const char *query_end, const char *comment) {
     }
     return is_on_next_line || has_operator(line);
 }
+
+bool sql_prose_resembles_clause(const char *query_end, const char *comment) {
+    bool is_on_next_line = comment == sql_behind_blanks(query_end + 1);
+    return is_on_next_line && query_end[-1] != ';' && clause_of(sql_behind_blanks(comment + strlen("--"))) != NULL;
+}

@@ -9,5 +9,7 @@
 bool sql_prose_is_likely(const char *line);
 /* Whether the comment `-- ...` continues the query whose last line ends at `query_end`. */
 bool sql_prose_continues_query(const char *query_end, const char *comment);
+/* Whether the comment stands right below an unfinished query, and begins like a clause. */
+bool sql_prose_resembles_clause(const char *query_end, const char *comment);
 
 #endif
