@@ -155,3 +155,9 @@ breaks() {
     sed -i 's/stock - 9000/-1/' app.sql
     run -1 "$ccsim" run app.sql "${short[@]}" --require met
 }
+
+@test "an UPDATE that leaves its values equal has done its work under MySQL too" {
+    printf '%s\n' 'CREATE TABLE item (id int PRIMARY KEY, n int);' 'INSERT INTO item VALUES (1, 0), (2, 0);' '-- transaction mark' \
+        '\set i random(1, 2)' 'UPDATE item SET n = 5 WHERE id = :i;' >equal.sql
+    "$ccsim" run equal.sql -a mysql -c 2 -T 200ms --warmup 50ms --no-plot -q --slo 'p99 < 1s' --require met
+}

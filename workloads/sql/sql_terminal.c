@@ -120,7 +120,7 @@ static void record_find(struct sql_terminal *terminal) {
 
 static void note_effect(struct sql_terminal *terminal) {
     const struct sql_result *result = &terminal->session.result;
-    bool has_rows = result->count > 0 || result->rows.count > 0; /* changed or returned */
+    bool has_rows = result->count > 0 || result->rows.count > 0 || terminal->session.machine.matched > 0;
     sql_effect_note(&terminal->effect, terminal->position, has_rows, terminal->run->blames);
 }
 

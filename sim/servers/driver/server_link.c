@@ -206,6 +206,7 @@ void server_answer_clear(struct server_answer *answer) {
     answer->is_unprepared = false;
 
     answer->count = 0;
+    answer->matched = 0;
     answer->columns = 0;
     answer->cells.count = 0;
     text_clear(&answer->bytes);

@@ -18,6 +18,7 @@
     F(mysql_thread_id) F(mysql_errno) F(mysql_error) F(mysql_real_query_start) F(mysql_real_query_cont)                \
     F(mysql_store_result_start) F(mysql_store_result_cont) F(mysql_next_result_start) F(mysql_next_result_cont)        \
     F(mysql_more_results) F(mysql_field_count) F(mysql_affected_rows) F(mysql_fetch_field_direct) F(mysql_fetch_row)   \
+    F(mysql_info)                                                                                                      \
     F(mysql_fetch_lengths) F(mysql_free_result) F(mariadb_get_infov) F(mysql_character_set_name) F(mysql_sqlstate) F(mysql_close)
 static struct { FUNCTIONS(SERVER_POINTER) } my;
 static const char *const function_names[] = {FUNCTIONS(SERVER_NAME) NULL};
@@ -275,6 +276,13 @@ static void take_cell(struct server_answer *answer, const MYSQL_FIELD *field, co
     }
 }
 
+static int64_t matched_rows(struct server_link *link) {
+    static const char opening[] = "Rows matched: ";
+    const char *info = my.mysql_info(link->handle);
+    bool is_update = info != NULL && strncmp(info, opening, strlen(opening)) == 0;
+    return is_update ? strtoll(info + strlen(opening), NULL, 10) : 0;
+}
+
 static void take_rows(struct server_link *link, MYSQL_RES *result) {
     struct server_answer *answer = &link->answer;
     unsigned columns = my.mysql_field_count(link->handle);
@@ -312,6 +320,7 @@ static bool proceed(struct server_link *link, int awaited_events, MYSQL_RES *res
             result = NULL;
         } else if (link->answer.columns == 0) { /* otherwise the count of an earlier result's rows stays */
             link->answer.count = (int64_t)my.mysql_affected_rows(link->handle);
+            link->answer.matched = matched_rows(link);
         }
 
         if (!my.mysql_more_results(link->handle)) { /* CALL has several results */

@@ -132,10 +132,8 @@ static int change(struct sql_unit *unit, struct sql_query *query, int done_label
     /* A row that stays the same counts as matched, but not as changed. */
     sql_count(unit, query, 1);
     sql_place(unit, count_match_label);
-    if (!unit->context->is_timed) { /* only the record of a play reads the number of matched rows */
-        const int matched_rows = 1;
-        sql_emit(unit, (struct sql_op){.code = SQL_OP_COUNT, .b = matched_rows});
-    }
+    const int matched_rows = 1;
+    sql_emit(unit, (struct sql_op){.code = SQL_OP_COUNT, .b = matched_rows});
     return next_label;
 }
 

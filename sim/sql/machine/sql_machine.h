@@ -30,9 +30,9 @@ struct sql_calls {
 struct sql_machine {
     struct sql_values *values;
     struct sql_buffer result; /* row after row */
-    int64_t matched;  /* outside timed runs: the rows that InnoDB's UPDATE has found, even if they stay the same */
-    int64_t count;    /* changed rows */
-    int64_t first_id; /* InnoDB: the first generated id of an inserted row, or 0 */
+    int64_t matched;          /* the rows that InnoDB's UPDATE has found, even if they stay the same */
+    int64_t count;            /* changed rows */
+    int64_t first_id;         /* InnoDB: the first generated id of an inserted row, or 0 */
     struct sql_failure failure;
     const struct sql_expr *question; /* an SQL_ASK */
     const int64_t *arguments;        /* of the question */

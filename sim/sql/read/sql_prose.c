@@ -1,5 +1,6 @@
 #include "sim/sql/read/sql_prose.h"
 
+#include <ctype.h>
 #include <string.h>
 #include <strings.h>
 
@@ -75,7 +76,8 @@ bool sql_prose_continues_query(const char *query_end, const char *comment) {
     if (query_end[-1] == ';' || ends_like_sentence || sql_prose_is_likely(line)) {
         return false;
     }
-    return is_on_next_line || has_operator(line);
+    bool begins_like_sentence = isupper((unsigned char)line[0]) && !sql_begins_with(line, "Where");
+    return (is_on_next_line && !begins_like_sentence) || has_operator(line);
 }
 
 bool sql_prose_resembles_clause(const char *query_end, const char *comment) {
