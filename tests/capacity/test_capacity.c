@@ -232,7 +232,7 @@ static void what_nothing_meets_is_told_with_the_closest(void **state) {
 static void what_only_single_replications_meet_is_not_met(void **state) {
     (void)state;
     assert_nowhere_met(SHORT "--slo 'throughput_tps > 95' --slo 'response_mean_ms < 50'",
-                       "response_mean < 50 ms in every replication; ");
+                       "response_mean < 50 ms in all runs; ");
 }
 
 /* An objective that says nothing of time is met only as far as the system keeps up: 111 a second. */

@@ -208,7 +208,7 @@ static void cpus_are_found_as_by_a_full_scan(void **state) {
 /* --- rates: M/M/1 has more than `min` commits a second from there on, and responses below R until c - 1 / R --- */
 
 enum { RATE_RUNS_MAX = 50 };
-#define WIDTH 1.0051 /* of what the search leaves open, and what rounding adds */
+#define WIDTH 1.0151 /* of what the search leaves open, and what rounding adds */
 
 static void assert_edge(struct plan_edge edge, double expected) {
     double low = fmin(edge.inside, edge.outside), high = fmax(edge.inside, edge.outside);

@@ -4,7 +4,6 @@
 #include <errno.h>
 #include <stdio.h>
 #include <string.h>
-#include <unistd.h>
 
 #include "sim/capacity/plan/answer/plan_result.h"
 #include "sim/capacity/plan/search/plan_simulation.h"
@@ -33,16 +32,12 @@ static enum exit_code exit_code(const struct plan *plan) {
     return EXIT_CODE_DONE;
 }
 
-static bool is_brief(const struct planner_request *request) {
-    return !request->quiet && !request->json && isatty(STDOUT_FILENO);
-}
-
 static enum exit_code print_answer(const struct plan *plan) {
     SCOPED_TEXT(out);
     if (plan->request->json) {
         plan_add_json(plan, &out);
     } else {
-        plan_add_report(plan, is_brief(plan->request), terminal_width(stdout), &out);
+        plan_add_report(plan, planner_is_brief(plan->request), terminal_width(stdout), &out);
     }
 
     fputs(text_string(&out), stdout);
@@ -130,7 +125,7 @@ enum exit_code planner_run(const struct planner_request *request) {
         end = search_and_print(&plan, &experiments);
     }
     /* The answer itself says that the costs are assumed. */
-    if (end == EXIT_CODE_DONE && !is_brief(request)) {
+    if (end == EXIT_CODE_DONE && !planner_is_brief(request)) {
         sweep_cost_print_note(experiments.requested);
     }
 

@@ -8,7 +8,7 @@
  * Each replication is searched separately by bisection, with the same random numbers for every value and algorithm.
  * The first replication only chooses where the others start (edge_search.c).
  * Each edge is an independent estimate, so Student's t gives a confidence interval for a rate. The recommended value
- * met the objectives in every replication, and the reported metrics come from that value. With a real server, this
+ * has passed long runs (plan_check.h), and the reported metrics come from that value. With a real server, this
  * answer is only the start of a second search (confirm.h).
  *
  * Two objectives are implicit. The backlog of an open system must not grow. At most 1% of the transactions may give

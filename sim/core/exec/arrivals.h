@@ -15,6 +15,7 @@ struct arrivals {
     uint64_t number; /* the caller counts the arrivals here */
     int period;
     int64_t period_end_ns;
+    int64_t held_ns; /* the time by which system.stall delays the arrival that was drawn last */
 };
 
 void arrivals_open(struct arrivals *arrivals, const struct run_spec *spec);

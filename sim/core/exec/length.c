@@ -26,16 +26,28 @@
 #define PRECISE_ERROR 0.02 /* of the throughput of a shortened run. Five such runs give at most +-2.5% */
 #define BLIND_SHARE   0.15 /* a p99 that is missing in this share of the window is about 3% too low */
 
+/* A sized run: */
+#define THINK_SHARE    0.15 /* its window has this many think times for each of run_size.responses */
+#define SMALL_SHARE    0.1 /* of run_size.transactions. A rare type gets this many, and so do very heavy transactions */
+#define WARMUP_SHARE   0.2 /* of the whole run */
+#define NEAR_ENOUGH    0.6 /* of a wanted length */
+#define SIZED_WORK_MAX 2e7
+
 static bool has_start(const struct type_rules *rules) { return rules->has_start; }
 
 bool length_has_constant_load(const struct run_spec *spec) {
-    if (system_is_burst(&spec->system) || spec->system.arrival_rate.count > 1 || spec->transactions_max > 0) {
+    if (system_is_burst(&spec->system) || spec->system.arrival_rate.count > 1 || spec->system.stall_ns > 0 ||
+        spec->transactions_max > 0) {
         return false;
     }
     return !workload_has_rule(spec->workload, spec->workload_options, has_start);
 }
 
 bool length_is_automatic(const struct run_spec *spec) {
+    if (length_is_sized(spec)) {
+        return true;
+    }
+
     bool shows_time = spec->series_ns > 0 || spec->batches > 0 || spec->trace != NULL;
     bool shows_start = spec->warmup_ns == 0 || spec->warmup_ns < spec->system.start_within_ns ||
                        spec->system.client_start == CLIENT_START_TOGETHER;
@@ -92,13 +104,23 @@ static double work_done(const struct world *world) {
     return (double)(world->agenda.handled + world->result->program_work);
 }
 
-static double work_limit(const struct run_spec *spec) {
-    return fmax(WORK_MAX, WORK_PER_CLIENT * (double)demand_of(spec).clients);
+static double work_limit(const struct world *world) {
+    const struct run_spec *spec = world->spec;
+    double clients = (double)demand_of(spec).clients;
+    if (!length_is_sized(spec)) {
+        return fmax(WORK_MAX, WORK_PER_CLIENT * clients);
+    }
+
+    /* Heavy transactions get more work, and so do many that run side by side. */
+    double side_by_side = fmax((double)(world->tally.active - world->tally.blocked), THINK_SHARE * clients);
+    double attempts_min = fmax(SMALL_SHARE * spec->size.transactions, 1.5 * spec->size.responses * side_by_side);
+    double needed = attempts_min * work_done(world) / MAX((double)world->serial, 1);
+    return fmin(fmax(spec->size.work, needed), SIZED_WORK_MAX);
 }
 
 /* The time at which the run will reach the limit on work, at its pace so far. */
 static double affordable_ns(const struct world *world) {
-    double growth = work_limit(world->spec) / MAX(work_done(world), 1);
+    double growth = work_limit(world) / MAX(work_done(world), 1);
     return MIN(growth * (double)world->agenda.now_ns, RUN_MAX_NS);
 }
 
@@ -107,7 +129,7 @@ static bool is_out_of_memory(const struct world *world) {
 }
 
 bool length_is_overdue(const struct world *world) {
-    return work_done(world) > 1.5 * work_limit(world->spec) || is_out_of_memory(world);
+    return work_done(world) > 1.5 * work_limit(world) || is_out_of_memory(world);
 }
 
 /* ---- The window that has ended ---- */
@@ -140,7 +162,7 @@ static struct length_window window_of(const struct world *world, const struct ru
         .ended = (double)(tally->commits + tally->rollbacks + tally->gave_up),
         .aborts = (double)all->aborts,
         .is_usual = tally->start_ns == spec->warmup_ns && all->time_ns == spec->duration_ns,
-        .is_early = world->agenda.now_ns < spec->warmup_ns + spec->duration_ns,
+        .is_early = length_is_sized(spec) || world->agenda.now_ns < spec->warmup_ns + spec->duration_ns,
     };
 }
 
@@ -309,7 +331,9 @@ static int64_t early_end_ns(const struct run_spec *spec, int64_t after_ns) {
     return end_ns;
 }
 
-int64_t length_first_window_ns(const struct run_spec *spec) { return early_end_ns(spec, FIRST_WINDOW_NS); }
+int64_t length_first_window_ns(const struct run_spec *spec) {
+    return length_is_sized(spec) ? FIRST_WINDOW_NS : early_end_ns(spec, FIRST_WINDOW_NS);
+}
 
 static bool can_afford_usual(const struct world *world) {
     const struct run_spec *spec = world->spec;
@@ -355,6 +379,44 @@ static bool is_final(const struct world *world, const struct length_window *wind
     return window->is_usual || may_replace_usual(world, window);
 }
 
+/* Returns the end of the next window, or 0 if the run ends. */
+static int64_t usual_next_end_ns(struct world *world, const struct length_window *window) {
+    if (is_final(world, window)) {
+        return 0;
+    }
+    if (!can_afford_usual(world) && !has_room_after(world, world->agenda.now_ns)) {
+        world->result->ending.may_miss_rare_events = !has_seen_rare_events(world, window) || !have_all_started(world);
+        return 0;
+    }
+    return next_end_ns(world);
+}
+
+static double sized_window_ns(const struct world *world, const struct length_window *window) {
+    const struct run_size *size = &world->spec->size;
+    double ended = MAX(window->ended, 1);
+    double gap_ns = fmax(window->times.window / ended, SMALL_SHARE * rarest_gap_ns(world, window));
+    double cycle_ns = window->times.in_system / ended + THINK_SHARE * think_ns(world, window);
+    double for_slowest_ns = fmax(size->window_ns, SLOWEST_MIN * rare_event_ns(world, window));
+    return fmax(fmax(size->transactions * gap_ns, size->responses * cycle_ns), for_slowest_ns);
+}
+
+/* Returns the end of the next window, or 0 if the run ends. */
+static int64_t sized_next_end_ns(struct world *world, const struct length_window *window) {
+    double wanted_ns = sized_window_ns(world, window);
+    bool is_complete = window->times.window >= NEAR_ENOUGH * wanted_ns && have_all_started(world);
+    if (is_complete || is_overloaded(world, window) || !has_room_after(world, world->agenda.now_ns)) {
+        world->result->ending.may_miss_rare_events = !has_seen_rare_events(world, window);
+        return 0;
+    }
+
+    double now_ns = (double)world->agenda.now_ns;
+    double warmup_ns = WARMUP_SHARE * fmin(wanted_ns / (1 - WARMUP_SHARE), affordable_ns(world));
+    if (now_ns < NEAR_ENOUGH * warmup_ns) {
+        return (int64_t)fmin(GROWTH * now_ns, warmup_ns);
+    }
+    return (int64_t)fmin(now_ns + fmax(wanted_ns, now_ns), affordable_ns(world));
+}
+
 int64_t length_next_window_ns(struct world *world, const struct run_samples *slices) {
     struct run_ending *ending = &world->result->ending;
     int64_t now_ns = world->agenda.now_ns;
@@ -363,20 +425,17 @@ int64_t length_next_window_ns(struct world *world, const struct run_samples *sli
         ending->is_depleted = now_ns > usual_end_ns;
         return 0;
     }
-    if (world->stopped) {
+    if (world->stopped || is_out_of_memory(world)) {
         return 0;
     }
 
     struct length_window window = window_of(world, slices);
-    if (is_final(world, &window) || is_out_of_memory(world)) {
+    int64_t end_ns =
+        length_is_sized(world->spec) ? sized_next_end_ns(world, &window) : usual_next_end_ns(world, &window);
+    if (end_ns == 0) {
         return 0;
     }
-    if (!can_afford_usual(world) && !has_room_after(world, now_ns)) {
-        ending->may_miss_rare_events = !has_seen_rare_events(world, &window) || !have_all_started(world);
-        return 0;
-    }
-
     ending->warmup_ns = world->tally.start_ns;
     ending->duration_ns = now_ns - world->tally.start_ns;
-    return next_end_ns(world) - now_ns;
+    return end_ns - now_ns;
 }

@@ -5,16 +5,22 @@
  *
  * One of the windows is the *usual* one, with the spec's warm-up and duration. A run ends before the usual window only
  * if it is overloaded, or if that window would exceed the limit on *work*. Work counts the events and the steps of SQL.
- * No clock is read, so every machine decides alike. docs/explanation/run-length.md lists the rules. */
+ * No clock is read, so every machine decides alike. docs/explanation/run-length.md lists the rules.
+ *
+ * A search needs many rough runs and a few very precise ones. Such a *sized* run (run_spec.size) has no usual window.
+ * Its warm-up shows how long the wanted window must be. */
 #ifndef CCSIM_CORE_EXEC_LENGTH_H
 #define CCSIM_CORE_EXEC_LENGTH_H
 
 #include "sim/core/exec/run.h"
 
-/* Whether the load is the same at all times: it has no burst, no steps of the rate, and no type with a start time. */
+/* Whether the load is the same at all times: it has no burst, no stall, no steps of the rate, and no type with a start time. */
 bool length_has_constant_load(const struct run_spec *spec);
 /* Whether the run finds its length. It does not if a setting refers to given instants, as a series does. */
 bool length_is_automatic(const struct run_spec *spec);
+static inline bool length_is_sized(const struct run_spec *spec) {
+    return spec->finds_length && spec->size.transactions > 0;
+}
 
 /* Runs `spec` with `simulate`, such as run_simulate. A longer window can use up the stock or the jobs of the tables, and
  * would then measure empty work. Such a run is repeated with the last window that had enough. */

@@ -91,8 +91,6 @@ void advice_free(struct advice *advice);
 bool advice_is_precise(double mean, double half_width, double precision);
 /* Estimates the number of replications needed to reach `precision`. Returns infinity if the mean is 0. */
 double advice_replications(double mean, double half_width, size_t replications, double precision);
-/* Estimates the replications that narrow the half-width to `share` of the mean, with Student's factor for that number. */
-double advice_replications_to_narrow(double mean, double half_width, size_t replications, double share);
 
 /* Adds `WHAT at 3 of 42 points (worst: algorithm=occ clients=8)`. */
 void advice_add_start(const struct advice_finding *finding, const struct experiment *experiment, const char *what,

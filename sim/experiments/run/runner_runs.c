@@ -94,7 +94,8 @@ static void run_job(void *context, size_t number, struct text *out) {
     runner_history_close(&history, result.status == RUN_OK);
 
     /* The parent reads the answer in this order: a measurement's remarks, the verdict's evidence, the outcome. */
-    verdict_pack_run(&runner->request->verdict, &point.spec, &result, out);
+    evidence_pack(runner->request->verdict.objectives, runner->request->verdict.objective_count, &point.spec, &result,
+                  out);
     runner_add_outcome(&point, &result, runner->facts->histograms, out);
     run_result_free(&result);
     point_free(&point);

@@ -144,6 +144,32 @@ struct csv verdict_runs_of(const struct runner_verdict *verdict, size_t point) {
     return verdict_rows_of(verdict, OUTCOME_RUNS, point);
 }
 
+size_t verdict_take_run(struct runner_verdict *verdict, size_t point, const char *bytes) {
+    size_t count = verdict->request->objective_count;
+    if (count == 0) {
+        return 0;
+    }
+    if (verdict->evidence == NULL) {
+        verdict->evidence = mem_new(verdict->results->points * count, sizeof *verdict->evidence);
+    }
+    return evidence_take(&verdict->evidence[point * count], count, bytes);
+}
+
+static void judge_objectives(struct runner_verdict *verdict, size_t point) {
+    size_t count = verdict->request->objective_count;
+    SCOPED_TEXT(shortfall);
+    bool is_done = count == 0 || verdict_work_is_done(verdict, point, &shortfall);
+    for (size_t i = 0; i < count; i++) {
+        const struct objective *objective = &verdict->request->objectives[i];
+        SCOPED_TEXT(requirement);
+        SCOPED_TEXT(reason);
+        objective_add(objective, &requirement);
+        enum verdict_result result =
+            evidence_judge(objective, &verdict->evidence[point * count + i], is_done ? NULL : shortfall.bytes, &reason);
+        verdict_note(verdict, point, requirement.bytes, result, reason.bytes);
+    }
+}
+
 static void judge_invariants(struct runner_verdict *verdict, size_t point) {
     struct csv runs = verdict_runs_of(verdict, point);
     size_t broken = 0;
@@ -171,7 +197,7 @@ void verdict_reach(struct runner_verdict *verdict) {
         verdict_compare(verdict);
     }
     for (size_t point = 0; point < facts->points; point++) {
-        verdict_judge_objectives(verdict, point);
+        judge_objectives(verdict, point);
         judge_invariants(verdict, point);
         if (request->is_required && request->objective_count == 0 && !request->limits_loss) {
             verdict_work_require(verdict, point);
@@ -186,7 +212,7 @@ void verdict_reach(struct runner_verdict *verdict) {
 }
 
 void verdict_close(struct runner_verdict *verdict) {
-    verdict_free_evidence(verdict);
+    evidence_free(verdict->evidence, verdict->results->points * verdict->request->objective_count);
     csv_free(&verdict->waits);
     text_free(&verdict->lines);
     json_decref(verdict->json);

@@ -7,7 +7,7 @@
 #include <jansson.h>
 
 #include "sim/experiments/results/results.h"
-#include "sim/experiments/stats/objective.h"
+#include "sim/experiments/stats/evidence.h"
 
 struct verdict_request {
     const struct objective *objectives;
@@ -18,14 +18,11 @@ struct verdict_request {
     bool is_required; /* a failed verdict gives the exit code 1 */
 };
 
-/* The worse result has the higher number. */
-enum verdict_result { VERDICT_MET, VERDICT_UNDECIDED, VERDICT_MISSED };
-
 struct runner_verdict {
     const struct verdict_request *request;
     struct results *results;
-    struct verdict_evidence *evidence; /* for each point and objective; NULL before the first run */
-    struct csv waits;                  /* waits.csv, from verdict_reach on */
+    struct evidence *evidence; /* for each point and objective; NULL before the first run */
+    struct csv waits;          /* waits.csv, from verdict_reach on */
 
     /* verdict_reach fills these. */
     enum verdict_result result;
@@ -42,10 +39,7 @@ bool verdict_check(const struct verdict_request *request, const struct experimen
 /* Returns false with a message if the objective is about a type that runs at no point. */
 bool verdict_type_runs(const struct objective *objective, const struct experiment *experiment, struct text *error);
 
-/* Percentiles are judged from the merged histograms of all runs, which the rows of a run lack. So a worker packs what
- * the objectives need, and the parent takes it. verdict_take_run returns the number of bytes that it has used. */
-void verdict_pack_run(const struct verdict_request *request, const struct run_spec *spec,
-                      const struct run_result *result, struct text *out);
+/* Takes what evidence_pack has written in a worker. Returns the number of bytes that it has read. */
 size_t verdict_take_run(struct runner_verdict *verdict, size_t point, const char *bytes);
 
 /* Whether the runs so far answer the comparison of the point with its baseline. */
@@ -64,7 +58,5 @@ void verdict_note(struct runner_verdict *verdict, size_t point, const char *requ
 struct csv verdict_runs_of(const struct runner_verdict *verdict, size_t point);
 struct csv verdict_rows_of(const struct runner_verdict *verdict, enum outcome_table table, size_t point);
 void verdict_compare(struct runner_verdict *verdict);
-void verdict_judge_objectives(struct runner_verdict *verdict, size_t point);
-void verdict_free_evidence(struct runner_verdict *verdict);
 
 #endif

@@ -355,6 +355,7 @@ void sweep_default_series(struct experiment *experiment);
 void sweep_choose_length(struct experiment *experiment, const struct experiment_request *request);
 void sweep_check_method(struct experiment *experiment);
 int64_t sweep_replications_max(const struct experiment *experiment);
+bool sweep_has_given_length(const struct experiment *experiment);
 bool sweep_has_default_runs(const struct experiment *experiment);
 /* Returns true if `compare` names an algorithm that --only has not removed. */
 bool sweep_compares(const struct experiment *experiment);

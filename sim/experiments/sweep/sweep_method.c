@@ -23,6 +23,13 @@ static struct place place_of(const struct experiment *experiment, const char *ke
     return setting != NULL ? setting->place : sweep_default_place();
 }
 
+bool sweep_has_given_length(const struct experiment *experiment) {
+    bool has_setting = sweep_find(experiment, "experiment", "duration") != NULL ||
+                       sweep_find(experiment, "experiment", "warmup") != NULL ||
+                       sweep_find(experiment, "experiment", "run_length") != NULL;
+    return has_setting && experiment->own.run_length == RUN_LENGTH_FIXED;
+}
+
 bool sweep_has_default_runs(const struct experiment *experiment) {
     static const char *const keys[] = {"duration", "warmup", "replications", "precision", "batches", "series"};
     for (size_t i = 0; i < sizeof keys / sizeof *keys; i++) {

@@ -5,6 +5,7 @@ void plan_clear_simulation(struct plan *plan) {
         mem_free(plan->answers.items[i].algorithm);
         text_free(&plan->answers.items[i].place);
         text_free(&plan->answers.items[i].label);
+        vector_free(&plan->answers.items[i].failed_checks);
     }
     vector_free(&plan->answers);
     vector_free(&plan->probes);

@@ -10,12 +10,15 @@
 double answer_metric(const struct answer *answer, const char *name) { return answer->metrics[metric_number(name)]; }
 
 const struct limit *answer_limit(const struct answer *answer) {
-    const struct limit *first = &answer->limits.items[0];
-    if (answer->limits.count == 0 || first->ms < LIMIT_FROM * answer_metric(answer, "response_mean_ms")) {
-        return NULL;
+    for (size_t i = 0; i < answer->limits.count; i++) {
+        if (answer->limits.items[i].ms >= LIMIT_FROM * answer_metric(answer, "response_mean_ms")) {
+            return &answer->limits.items[i];
+        }
     }
-    return first;
+    return NULL;
 }
+
+bool answer_has_no_limit(const struct answer *answer) { return answer->is_unlimited && answer_limit(answer) == NULL; }
 
 bool answer_ends_in_deadlocks(const struct answer *answer) {
     if (!answer->overload_has_deadlocks) {
@@ -23,10 +26,7 @@ bool answer_ends_in_deadlocks(const struct answer *answer) {
     }
 
     const struct limit *limit = answer_limit(answer);
-    if (limit == NULL) {
-        return answer->collapsed_at > 0; /* a rate that was lowered after a collapse may show no limit of its own */
-    }
-    return limit->kind == LIMIT_ROWS;
+    return limit == NULL || limit->kind == LIMIT_ROWS;
 }
 
 /* Ranks two answers at their recommended values. An answer without starvation wins. Then the goal decides, and then

@@ -5,8 +5,10 @@
 #include "sim/capacity/plan/answer/plan.h"
 
 double answer_metric(const struct answer *answer, const char *name);
-/* Returns the first of `limits`, or NULL if it is too small a part of the response time to be called the limit. */
+/* Returns the first of `limits` that takes a large enough part of the response time to be called the limit, or NULL. */
 const struct limit *answer_limit(const struct answer *answer);
+/* Whether the search ended because nothing limits the load. */
+bool answer_has_no_limit(const struct answer *answer);
 /* Whether the waits for rows are the limit, and turn into an overload with deadlocks at a slightly higher rate. */
 bool answer_ends_in_deadlocks(const struct answer *answer);
 

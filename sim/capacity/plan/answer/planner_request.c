@@ -1,5 +1,7 @@
 #include "sim/capacity/plan/answer/planner_request.h"
 
+#include <unistd.h>
+
 #include "sim/capacity/plan/answer/plan.h"
 #include "sim/experiments/stats/metrics.h"
 
@@ -21,6 +23,10 @@ bool planner_objective_parse(const char *words, size_t position, struct objectiv
         return false;
     }
     return true;
+}
+
+bool planner_is_brief(const struct planner_request *request) {
+    return !request->quiet && !request->json && isatty(STDOUT_FILENO);
 }
 
 bool planner_watches(const struct planner_request *request) {

@@ -39,6 +39,8 @@ struct planner_request {
     struct timespec began; /* the start of the command, on the monotonic clock */
 };
 
+/* Whether the answer goes to a terminal, which gets no details. */
+bool planner_is_brief(const struct planner_request *request);
 /* Whether an objective is about a watch. The model has no watches, so only a server can search for the answer. */
 bool planner_watches(const struct planner_request *request);
 

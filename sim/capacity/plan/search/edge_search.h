@@ -6,7 +6,7 @@
  * 2. If no trial meets them, a value between two trials still may. The margin of the worst objective has a single
  *    peak, provided that each objective's margin has. So bisect on both sides of the trial with the best margin.
  * 3. Once a trial meets them, double or halve until a value fails. Then bisect. For a rate, interpolate the
- *    margins instead, but try only rates that a bisection to a width of 0.5% could reach (the grid). Find the
+ *    margins instead, but try only rates that a bisection to a width of 1.5% could reach (the grid). Find the
  *    requested end of the range first, then the other end.
  *
  * The searches of the first replication finish before the others start, so no value depends on the number of workers.
@@ -23,7 +23,7 @@
 /* A value of the varied key that the search of one replication has tried. */
 struct trial {
     double value, margin; /* see plan_margin */
-    bool met;
+    bool met, is_unlimited;
 };
 
 struct edge_search {

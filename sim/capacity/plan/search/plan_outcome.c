@@ -9,63 +9,18 @@
 #include "sim/capacity/plan/answer/plan_objective.h"
 #include "sim/core/base/assertion.h"
 #include "sim/core/base/text/encoding.h"
+#include "sim/core/exec/length.h"
 #include "sim/core/exec/spec/demand.h"
 #include "sim/experiments/stats/latency.h"
 #include "sim/experiments/stats/metrics.h"
 #include "sim/experiments/stats/shortfall.h"
 #include "workloads/workload.h"
 
+enum { SIDE_BY_SIDE_MAX = 2500 };
 enum { PILE_MIN = 20 }; /* a backlog that grows by fewer transactions does not count as piling up */
-
-double plan_total_rate(const struct run_spec *spec) {
-    return plan_value_of(PLANNER_ARRIVAL_RATE, spec) + demand_of(spec).own_per_second;
-}
-
-/* Returns the multiple of a response time limit beyond which the objective is almost certainly missed. With
- * exponential response times, 2 in 10^9 exceed 20 times the mean, and 1 in 10^10 exceeds 5 times the 99th
- * percentile. */
-static double hopeless_factor(const char *metric) {
-    bool is_tail = strcmp(metric, "response_p99_ms") == 0 || strcmp(metric, "response_max_ms") == 0;
-    return is_tail ? 5 : 20;
-}
 
 static bool limits_response(const struct objective *objective) {
     return objective->below && strncmp(metric_at(objective->of.metric)->name, "response_", strlen("response_")) == 0;
-}
-
-/* Whether all arrivals are of this type. Otherwise its objective says nothing about the backlog. */
-static bool is_only_rate(const struct run_spec *spec, const char *type) {
-    const struct workload_types *types = &spec->workload->types;
-    if (types->load == NULL) {
-        return false;
-    }
-
-    for (size_t t = 0; t < types->count(spec->workload_options); t++) {
-        bool has_name = strcmp(types->name(spec->workload_options, t), type) == 0;
-        if (has_name && types->load(spec->workload_options, t).per_second == plan_total_rate(spec)) {
-            return true;
-        }
-    }
-    return false;
-}
-
-uint64_t plan_live_max(const struct plan *plan, const struct run_spec *spec) {
-    enum { RESERVE = 200, LIVE_MAX = 1000000 };
-    double response_max_ms = 10e3;
-    for (size_t i = 0; i < plan->request->objective_count; i++) {
-        const struct objective *objective = &plan->request->objectives[i];
-        if (!limits_response(objective)) {
-            continue;
-        }
-        bool covers_all_arrivals = objective->of.type[0] == '\0' || is_only_rate(spec, objective->of.type);
-        if (covers_all_arrivals) {
-            double hopeless_ms = hopeless_factor(metric_at(objective->of.metric)->name) * objective->limit;
-            response_max_ms = fmin(response_max_ms, hopeless_ms);
-        }
-    }
-
-    double backlog = plan_total_rate(spec) * response_max_ms / 1e3;
-    return (uint64_t)fmin((double)RESERVE + (double)demand_of(spec).clients + backlog, LIVE_MAX);
 }
 
 static double ended_of(const struct run_result *result) {
@@ -98,7 +53,7 @@ static bool keeps_up(const struct plan *plan, const struct run_spec *spec, const
             return false;
         }
     }
-    return !objective_backlog_grows(spec, result, plan_total_rate(spec) * result->sim_seconds);
+    return evidence_keeps_up(spec, result);
 }
 
 static bool has_objective(const struct plan *plan, const char *type) {
@@ -114,17 +69,9 @@ static double rollback_share(const struct run_result *result) {
     return (double)result->rollbacks / fmax(1, ended_of(result));
 }
 
-/* Only the expected number of a type's arrivals is known, so its backlog gets a wide allowance: 1%, four standard
- * deviations and ten transactions. */
-static bool type_keeps_up(const struct run_result *own, double arrivals) {
-    double ended_min = .99 * arrivals - 4 * sqrt(arrivals) - 10;
-    return ended_of(own) >= ended_min;
-}
-
-/* The totals can look good while a rare transaction type falls behind. So a type with its own load or objective is
- * also judged alone. */
-static void judge_types(const struct plan *plan, const struct run_spec *spec, const struct run_result *result,
-                        struct probe_outcome *outcome) {
+/* The totals can hide the rollbacks of a rare type that has its own load or objective. */
+static void find_rollbacks(const struct plan *plan, const struct run_spec *spec, const struct run_result *result,
+                           struct probe_outcome *outcome) {
     const struct workload_types *types = &spec->workload->types;
     outcome->rollback_share = rollback_share(result);
     for (size_t t = 0; t < result->type_count; t++) {
@@ -136,11 +83,7 @@ static void judge_types(const struct plan *plan, const struct run_spec *spec, co
             continue;
         }
 
-        const struct run_result *own = &result->types[t];
-        if (!type_keeps_up(own, load.per_second * result->sim_seconds)) {
-            outcome->keeps_up = false;
-        }
-        outcome->rollback_share = fmax(outcome->rollback_share, rollback_share(own));
+        outcome->rollback_share = fmax(outcome->rollback_share, rollback_share(&result->types[t]));
     }
 }
 
@@ -200,6 +143,33 @@ static void describe_mix(const struct run_spec *spec, const struct run_result *r
     plan_copy_truncated(outcome->mix, sizeof outcome->mix, text_string(&mix));
 }
 
+static bool is_long(const struct plan *plan, const struct run_spec *spec, const struct run_result *result) {
+    for (size_t i = 0; i < plan->request->objective_count; i++) {
+        const struct run_result *own = metric_name_result(&plan->request->objectives[i].of, spec, result);
+        if (own == NULL || ended_of(own) < PLAN_PROBE_TRANSACTIONS) {
+            return false;
+        }
+    }
+    return length_is_sized(spec);
+}
+
+static bool lacks_resource(const struct plan *plan, const struct run_spec *spec, const struct run_result *result) {
+    if (plan->request->vary == PLANNER_CPUS) {
+        return result->cpu_busy_ns > result->cpu_capacity_ns / 2;
+    }
+    bool mostly_blocks = result->blocked_area_ns > 0.9 * result->active_area_ns;
+    bool has_queue = result->live_after > spec->system.mpl || result->admission_sum_ns > result->response_sum_ns / 100;
+    return plan->request->vary == PLANNER_MPL && has_queue && !mostly_blocks;
+}
+
+static bool is_unlimited(const struct plan *plan, const struct run_spec *spec, const struct run_result *result) {
+    bool has_bound =
+        plan->request->to_text != NULL || plan->facts->plan_rate_max > 0 || spec->system.mpl != OPTION_UNLIMITED;
+    bool has_busy_cpus = result->cpus_limited && result->cpu_busy_ns > result->cpu_capacity_ns / 4;
+    double side_by_side = (result->active_area_ns - result->blocked_area_ns) / (1e9 * result->sim_seconds);
+    return !has_bound && !has_busy_cpus && side_by_side > SIDE_BY_SIDE_MAX;
+}
+
 static enum probe_end end_of(const struct run_result *result) {
     if (result->status == RUN_OK) {
         return PROBE_OK;
@@ -220,8 +190,14 @@ void plan_summarize(const struct plan *plan, const struct run_spec *spec, const 
         outcome->broken = breaks_promised_invariant || result->promise_broken;
     }
     outcome->differences = result->differences;
+    outcome->warmup_s = result->warmup_seconds;
+    outcome->is_long = is_long(plan, spec, result);
+    outcome->is_rough = result->ending.may_miss_rare_events;
+    outcome->uses_up_tables = result->ending.is_depleted;
+    outcome->lacks_resource = lacks_resource(plan, spec, result);
+    outcome->is_unlimited = is_unlimited(plan, spec, result);
     outcome->keeps_up = keeps_up(plan, spec, result);
-    judge_types(plan, spec, result, outcome);
+    find_rollbacks(plan, spec, result, outcome);
     judge_work(plan, spec, result, outcome);
 
     for (size_t i = 0; i < count; i++) {

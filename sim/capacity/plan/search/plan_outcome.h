@@ -5,12 +5,6 @@
 #include "sim/capacity/plan/answer/plan.h"
 #include "sim/core/exec/run.h"
 
-/* Returns the arrivals per second of all transaction types together. */
-double plan_total_rate(const struct run_spec *spec);
-/* Returns the number of live transactions at which an open system is stopped as overloaded. By Little's law, it is
- * the arrival rate times the longest plausible response time (at most 10 s), plus a reserve. */
-uint64_t plan_live_max(const struct plan *plan, const struct run_spec *spec);
-
 void plan_copy_truncated(char *buffer, size_t size, const char *name); /* a long name ends with ... */
 void plan_name_hot_row(const struct blames *blames, struct probe_outcome *outcome);
 void plan_summarize(const struct plan *plan, const struct run_spec *spec, const struct run_result *result,

@@ -56,9 +56,14 @@ static double halfway(const struct plan *plan, size_t point, double size, enum e
     return side == EDGE_UPPER ? floor(size + gap / 2) : floor(size - gap / 2);
 }
 
+double plan_best_pool(const struct plan *plan, const struct answer *answer) {
+    struct value_summary peak = pick_pool(plan, answer, (double)INFINITY);
+    return pick_pool(plan, answer, EQUAL * peak.throughput).value;
+}
+
 bool plan_size_pool(struct plan *plan, struct answer *answer) {
     struct value_summary peak = pick_pool(plan, answer, (double)INFINITY);
-    answer->value = pick_pool(plan, answer, EQUAL * peak.throughput).value;
+    answer->value = plan_best_pool(plan, answer);
 
     /* First locate the peak roughly, and then the smallest equally good size exactly. */
     double next = halfway(plan, answer->point, peak.value, EDGE_UPPER, CLOSE);

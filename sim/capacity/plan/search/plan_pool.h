@@ -9,6 +9,8 @@
 
 /* Whether the throughput at `summary` equals the peak throughput, within the noise. */
 bool value_summary_equals_peak(const struct value_summary *summary, const struct value_summary *peak);
+/* Returns the best of the sizes so far. If none meets the objectives, it returns the answer's value. */
+double plan_best_pool(const struct plan *plan, const struct answer *answer);
 /* Sets the answer's value to the best size so far. Returns true if it has requested further probes. */
 bool plan_size_pool(struct plan *plan, struct answer *answer);
 

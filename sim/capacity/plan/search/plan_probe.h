@@ -7,12 +7,21 @@
 #include "sim/capacity/plan/answer/plan.h"
 #include "sim/system/progress.h"
 
+typedef bool probe_test(const struct plan *plan, const struct probe_outcome *outcome);
+
 struct probe_runner {
     struct plan *plan;
     struct timespec began; /* the start of the simulation, on the monotonic clock */
     size_t first_new;      /* the probes from this index on form the next or the current batch */
     size_t finished;       /* the number of finished probes in the batch */
     size_t messages;
+    struct evidence *evidence; /* receives the runs of a check: an entry for each objective */
+
+    /* The replies are taken in the order of the probes, so no result depends on the number of workers. */
+    struct text *replies;
+    size_t taken;
+    probe_test *goes_on; /* may be NULL */
+    bool has_ended_early;
     struct progress progress;
 };
 
@@ -22,5 +31,7 @@ void plan_request_probe(struct plan *plan, size_t point, uint64_t replication, d
 void plan_request_replications(struct plan *plan, size_t point, double value);
 /* Computes the requested probes. Returns EXIT_CODE_DONE, EXIT_CODE_INTERRUPTED or EXIT_CODE_INCOMPLETE. */
 enum exit_code plan_compute(struct probe_runner *runner);
+/* Like plan_compute, but drops the probes behind the first one that fails the test. */
+enum exit_code plan_compute_while(struct probe_runner *runner, probe_test *goes_on);
 
 #endif

@@ -257,13 +257,13 @@ enum exit_code plan_confirm(struct plan *plan) {
                                     .predicted = best != NULL ? best->value : 0,
                                     .cycles_s = cycles_s(plan)};
 
-    /* The default range of a rate depends on the length of the simulated runs, so the server gets a wider range. */
+    /* The simulation has narrowed the default range of a rate, and a server cannot measure very low ones. */
     bool varies_rate = !search->is_whole;
     if (varies_rate && request->from_text == NULL) {
-        search->min = fmin(search->min, 1);
+        search->min = fmin(search->predicted > 0 ? search->predicted / 4 : search->max, 1);
     }
     if (varies_rate && request->to_text == NULL) {
-        search->max = fmax(search->max, RATE_MAX);
+        search->max = RATE_MAX;
     }
 
     measurement.samples = mem_new(request->objective_count, sizeof *measurement.samples);

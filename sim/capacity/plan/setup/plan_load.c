@@ -35,7 +35,9 @@ static enum plan_goal choose_goal(const struct planner_request *request) {
 }
 
 struct plan plan_of(const struct planner_request *request) {
-    struct plan plan = {.request = request, .goal = choose_goal(request)};
+    struct verdict_request verdict = {.objectives = request->objectives, .objective_count = request->objective_count};
+    struct plan plan = {
+        .request = request, .goal = choose_goal(request), .needs_fixed_length = verdict_needs_fixed_length(&verdict)};
     if (request->vary == PLANNER_OTHER) {
         plan.key = mem_string(request->key);
         plan.varies_type = plan_is_type_key(request->key);
@@ -115,7 +117,7 @@ static struct experiment *load(const struct plan *plan, const char *set, bool is
     }
 
     request.varied = plan->key;
-    request.needs_fixed_length = true;
+    request.needs_fixed_length = plan->needs_fixed_length;
     request.sets = sets.items;
     request.set_count = sets.count;
     request.onlys = onlys.items;

@@ -71,15 +71,17 @@ void plan_add_metrics(const struct plan *plan, const double *metrics, struct tex
 }
 
 void plan_add_limit(const struct answer *answer, struct text *out) {
-    if (answer_ends_in_deadlocks(answer)) {
+    if (answer_has_no_limit(answer)) {
+        text_add(out, "nothing limits the load, even with thousands of transactions at once. Set --pool or --cpus");
+    } else if (answer_ends_in_deadlocks(answer)) {
         text_add(out, "the limit is an overload with deadlocks, at a slightly higher rate");
     } else if (answer->limits.count == 0) {
         text_add(out, "nothing queues or waits there");
     } else if (answer_limit(answer) == NULL) {
         text_add(out, "no single queue or wait takes much of the response time there");
     } else {
-        text_add(out, "the limit is the %s, ", answer->limits.items[0].name);
-        plan_add_number(answer->limits.items[0].ms, out);
+        text_add(out, "the limit is the %s, ", answer_limit(answer)->name);
+        plan_add_number(answer_limit(answer)->ms, out);
         text_add(out, " ms per commit");
     }
 }

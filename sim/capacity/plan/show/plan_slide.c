@@ -102,10 +102,6 @@ void plan_add_slide(const struct plan *plan, const char *curve_csv, struct text 
         }
     }
 
-    const struct answer *best = plan_best(plan);
-    if (best != NULL && best->is_near_overload) {
-        text_add(&caption, " This rate borders on overload, so a longer run may collapse.");
-    }
     bool *marks = mark_starved(&data, metric, &caption);
     data.misleading = marks;
     plan_add_mix(plan, &caption);

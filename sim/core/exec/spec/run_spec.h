@@ -12,6 +12,14 @@ struct cc_ops;
 struct trace;
 struct workload_ops;
 
+/* What the measured window of a run should contain (length.h). */
+struct run_size {
+    double transactions;
+    double responses; /* its length in mean response times */
+    double window_ns; /* its least length */
+    double work;      /* the usual limit on the run's work */
+};
+
 struct run_spec {
     const struct cc_ops *algorithm;
     const void *algorithm_options; /* the algorithm's options struct, filled; NULL if it has none */
@@ -38,6 +46,8 @@ struct run_spec {
     struct trace *trace; /* filled with what happens in the measured window (trace.h); may be NULL */
     const char *replay;  /* the command that repeats this run, printed if a check fails; may be NULL */
     struct sites_settings sites;
+    struct run_size size; /* with finds_length: replaces the usual length, unless it is {0} */
+    double extra_rate;    /* all arrival rates are higher by this share */
 };
 
 #endif

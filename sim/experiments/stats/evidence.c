@@ -1,40 +1,54 @@
-/* verdict_objectives.c - judges each objective at a point from all runs of that point. */
+#include "sim/experiments/stats/evidence.h"
+
 #include <math.h>
 #include <string.h>
 
 #include "sim/core/exec/length.h"
-#include "sim/experiments/run/verdict_work.h"
 #include "sim/experiments/stats/statistics.h"
+#include "workloads/workload.h"
 
 /* What one run shows about one objective. A latency_sample follows it in a worker's answer. */
-struct verdict_reading {
+struct evidence_reading {
     double value;
     bool is_overloaded, keeps_growing, fluctuates;
 };
 
-struct verdict_evidence {
-    VECTOR(double) values; /* in rising order, so that no sum depends on the order in which the runs finished */
-    bool is_overloaded, keeps_growing, lacks_value;
-    size_t fluctuating_runs;
-    struct latency_sample latency;
-};
+/* ---- One run ---- */
 
-/* ---- The evidence ---- */
+static double ended_of(const struct run_result *result) {
+    return (double)(result->commits + result->rollbacks + result->gave_up);
+}
 
-void verdict_pack_run(const struct verdict_request *request, const struct run_spec *spec,
-                      const struct run_result *result, struct text *out) {
-    for (size_t i = 0; i < request->objective_count; i++) {
-        const struct objective *objective = &request->objectives[i];
-        struct verdict_reading reading = {.value = (double)NAN};
+/* The totals can look good while a rare type falls behind. Only the expected number of its arrivals is known, so its
+ * backlog gets a wide allowance: 1%, four standard deviations and ten transactions. */
+static bool types_keep_up(const struct run_spec *spec, const struct run_result *result) {
+    const struct workload_types *types = &spec->workload->types;
+    for (size_t t = 0; types->load != NULL && t < result->type_count; t++) {
+        double arrivals = types->load(spec->workload_options, t).per_second * result->sim_seconds;
+        if (ended_of(&result->types[t]) < .99 * arrivals - 4 * sqrt(arrivals) - 10) {
+            return false;
+        }
+    }
+    return true;
+}
+
+bool evidence_keeps_up(const struct run_spec *spec, const struct run_result *result) {
+    /* Each arrival has either ended or raised the number of transactions in the system. */
+    double arrivals = ended_of(result) + (double)result->live_change;
+    return !objective_backlog_grows(spec, result, arrivals) && types_keep_up(spec, result);
+}
+
+void evidence_pack(const struct objective *objectives, size_t count, const struct run_spec *spec,
+                   const struct run_result *result, struct text *out) {
+    for (size_t i = 0; i < count; i++) {
+        const struct objective *objective = &objectives[i];
+        struct evidence_reading reading = {.value = (double)NAN};
         struct latency_sample sample = {0};
         struct latency_limit limit;
 
         if (result->status == RUN_OK) {
-            /* Each arrival has either ended or raised the number of transactions in the system. */
-            double arrivals =
-                (double)(result->commits + result->rollbacks + result->gave_up) + (double)result->live_change;
             reading.value = metric_name_value(&objective->of, spec, result);
-            reading.is_overloaded = objective_backlog_grows(spec, result, arrivals);
+            reading.is_overloaded = !evidence_keeps_up(spec, result);
             reading.fluctuates = result->has_fluctuation && result->fluctuation > LENGTH_MARKED_FLUCTUATION;
             reading.keeps_growing = objective_watch_grows(objective, result);
 
@@ -51,7 +65,7 @@ void verdict_pack_run(const struct verdict_request *request, const struct run_sp
     }
 }
 
-static void add_reading(struct verdict_evidence *evidence, const struct verdict_reading *reading) {
+static void add_reading(struct evidence *evidence, const struct evidence_reading *reading) {
     evidence->is_overloaded |= reading->is_overloaded;
     evidence->keeps_growing |= reading->keeps_growing;
     if (reading->fluctuates) {
@@ -70,17 +84,11 @@ static void add_reading(struct verdict_evidence *evidence, const struct verdict_
     }
 }
 
-/* Adds what verdict_pack_run wrote to the point's evidence. Returns the number of bytes read. */
-size_t verdict_take_run(struct runner_verdict *verdict, size_t point, const char *bytes) {
-    size_t objectives = verdict->request->objective_count;
-    if (objectives > 0 && verdict->evidence == NULL) {
-        verdict->evidence = mem_new(verdict->results->points * objectives, sizeof *verdict->evidence);
-    }
-
+size_t evidence_take(struct evidence *all, size_t count, const char *bytes) {
     const char *rest = bytes;
-    for (size_t i = 0; i < objectives; i++) {
-        struct verdict_evidence *evidence = &verdict->evidence[point * objectives + i];
-        struct verdict_reading reading;
+    for (size_t i = 0; i < count; i++) {
+        struct evidence *evidence = &all[i];
+        struct evidence_reading reading;
         memcpy(&reading, rest, sizeof reading);
         add_reading(evidence, &reading);
 
@@ -92,20 +100,17 @@ size_t verdict_take_run(struct runner_verdict *verdict, size_t point, const char
     return (size_t)(rest - bytes);
 }
 
-void verdict_free_evidence(struct runner_verdict *verdict) {
-    if (verdict->evidence == NULL) {
-        return;
+void evidence_free(struct evidence *all, size_t count) {
+    for (size_t i = 0; all != NULL && i < count; i++) {
+        vector_free(&all[i].values);
+        latency_free(&all[i].latency);
     }
-    for (size_t i = 0; i < verdict->results->points * verdict->request->objective_count; i++) {
-        vector_free(&verdict->evidence[i].values);
-        latency_free(&verdict->evidence[i].latency);
-    }
-    mem_free(verdict->evidence);
+    mem_free(all);
 }
 
 /* ---- The judgement ---- */
 
-static double worst_value(const struct objective *objective, const struct verdict_evidence *evidence) {
+static double worst_value(const struct objective *objective, const struct evidence *evidence) {
     if (evidence->values.count == 0) {
         return (double)NAN;
     }
@@ -120,7 +125,7 @@ static void add_value(const struct objective *objective, double value, struct te
 }
 
 static enum verdict_result judge_latency(const struct objective *objective, struct latency_limit limit,
-                                         const struct verdict_evidence *evidence, struct text *reason) {
+                                         const struct evidence *evidence, struct text *reason) {
     const struct latency_sample *sample = &evidence->latency;
     struct latency_estimate estimate = latency_judge(sample, limit);
     add_value(objective, estimate.value_ms, reason);
@@ -159,7 +164,7 @@ static enum verdict_result judge_latency(const struct objective *objective, stru
     return VERDICT_MET;
 }
 
-static enum verdict_result judge_watch(const struct objective *objective, const struct verdict_evidence *evidence,
+static enum verdict_result judge_watch(const struct objective *objective, const struct evidence *evidence,
                                        struct text *reason) {
     double worst = worst_value(objective, evidence);
     add_value(objective, worst, reason);
@@ -171,7 +176,7 @@ static enum verdict_result judge_watch(const struct objective *objective, const 
 }
 
 /* A single run has no interval, so its value decides. */
-static enum verdict_result judge_mean(const struct objective *objective, const struct verdict_evidence *evidence,
+static enum verdict_result judge_mean(const struct objective *objective, const struct evidence *evidence,
                                       struct text *reason) {
     double mean = statistics_mean(evidence->values.items, evidence->values.count);
     double half_width = 0;
@@ -191,9 +196,8 @@ static enum verdict_result judge_mean(const struct objective *objective, const s
     return objective_holds(objective, mean) ? VERDICT_MET : VERDICT_MISSED;
 }
 
-/* `shortfall` is NULL if the point did its work. */
-static enum verdict_result judge(const struct objective *objective, const struct verdict_evidence *evidence,
-                                 const char *shortfall, struct text *reason) {
+enum verdict_result evidence_judge(const struct objective *objective, const struct evidence *evidence,
+                                   const char *shortfall, struct text *reason) {
     struct latency_limit limit;
     if (evidence->is_overloaded) {
         text_add(reason, "the system does not keep up with its arrivals");
@@ -215,19 +219,4 @@ static enum verdict_result judge(const struct objective *objective, const struct
         return judge_watch(objective, evidence, reason);
     }
     return judge_mean(objective, evidence, reason);
-}
-
-void verdict_judge_objectives(struct runner_verdict *verdict, size_t point) {
-    size_t count = verdict->request->objective_count;
-    SCOPED_TEXT(shortfall);
-    bool is_done = count == 0 || verdict_work_is_done(verdict, point, &shortfall);
-    for (size_t i = 0; i < count; i++) {
-        const struct objective *objective = &verdict->request->objectives[i];
-        SCOPED_TEXT(requirement);
-        SCOPED_TEXT(reason);
-        objective_add(objective, &requirement);
-        enum verdict_result result =
-            judge(objective, &verdict->evidence[point * count + i], is_done ? NULL : shortfall.bytes, &reason);
-        verdict_note(verdict, point, requirement.bytes, result, reason.bytes);
-    }
 }

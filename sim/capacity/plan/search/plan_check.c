@@ -1,0 +1,188 @@
+#include "sim/capacity/plan/search/plan_check.h"
+
+#include <math.h>
+
+#include "sim/capacity/plan/answer/plan_lookup.h"
+#include "sim/capacity/plan/answer/plan_objective.h"
+#include "sim/capacity/plan/search/plan_estimate.h"
+#include "sim/capacity/plan/search/plan_pool.h"
+#include "sim/experiments/stats/statistics.h"
+
+#define STEP_MAX .6
+
+/* How carefully the check proceeds. All are shares of the load. */
+struct plan_caution {
+    double reserve;
+    double step;  /* the first step back */
+    double width; /* at which the bisection ends */
+};
+
+/* A collapse is a matter of chance, so small steps would only find a lucky value. */
+static struct plan_caution caution_of(const struct answer *answer) {
+    if (answer->can_collapse) {
+        return (struct plan_caution){.reserve = .1, .step = .15, .width = .3};
+    }
+    return (struct plan_caution){.reserve = .02, .step = .03, .width = .07};
+}
+
+/* ---- One value ---- */
+
+/* The answer reports the means of the short probes. They have no reserve, which could help to reach a throughput. */
+static bool means_hold(const struct plan *plan, const struct answer *answer) {
+    for (uint64_t r = 1; r <= (uint64_t)plan->facts->replications; r++) {
+        if (plan_find(plan, answer->point, r, answer->value)->outcome.end != PROBE_OK) {
+            return false;
+        }
+    }
+    for (size_t i = 0; i < plan->request->objective_count; i++) {
+        const struct objective *objective = &plan->request->objectives[i];
+        if (!objective_holds(objective, plan_mean(plan, answer->point, answer->value, objective->slot))) {
+            return false;
+        }
+    }
+    return true;
+}
+
+/* Judges the runs from the probe `first` on. Only runs that could not be long may stay undecided. */
+static enum verdict_result judge_runs(const struct plan *plan, size_t first, const struct evidence *evidence,
+                                      struct answer *answer) {
+    bool is_long = true;
+    for (size_t i = first; i < plan->probes.count; i++) {
+        const struct probe_outcome *outcome = &plan->probes.items[i].outcome;
+        if (!plan_meets(plan, outcome)) {
+            plan_note_overload(outcome, answer);
+            return VERDICT_MISSED;
+        }
+        is_long &= outcome->is_long;
+        answer->uses_up_tables |= outcome->uses_up_tables;
+    }
+    if (!is_long) {
+        return VERDICT_UNDECIDED;
+    }
+
+    for (size_t i = 0; i < plan->request->objective_count; i++) {
+        SCOPED_TEXT(reason);
+        if (evidence_judge(&plan->request->objectives[i], &evidence[i], /*shortfall=*/NULL, &reason) != VERDICT_MET) {
+            return VERDICT_MISSED;
+        }
+    }
+    return VERDICT_MET;
+}
+
+/* Sets answer->passed_check if the answer's value passes. */
+static enum exit_code check_value(struct probe_runner *runner, struct answer *answer, double usual_backlog) {
+    struct plan *plan = runner->plan;
+    struct probe probe = {.point = answer->point,
+                          .value = answer->value,
+                          .is_check = true,
+                          .reserve = caution_of(answer).reserve,
+                          .usual_backlog = usual_backlog};
+    size_t first = plan->probes.count;
+    for (uint64_t r = 1; r <= PLAN_CHECK_RUNS; r++) {
+        probe.replication = (uint64_t)plan->facts->replications + r;
+        vector_push(&plan->probes, probe);
+    }
+
+    runner->evidence = mem_new(plan->request->objective_count, sizeof *runner->evidence);
+    enum exit_code end = plan_compute_while(runner, plan_meets);
+    enum verdict_result result =
+        end == EXIT_CODE_DONE ? judge_runs(plan, first, runner->evidence, answer) : VERDICT_MISSED;
+    evidence_free(runner->evidence, plan->request->objective_count);
+    runner->evidence = NULL;
+    if (result == VERDICT_MISSED) {
+        return end;
+    }
+
+    /* After short runs, the value must also hold in every replication of the search. */
+    plan_request_replications(plan, answer->point, answer->value);
+    end = plan_compute(runner);
+    bool is_shown = result == VERDICT_MET || plan_summary_at(plan, answer->point, answer->value).met;
+    if (is_shown && means_hold(plan, answer)) {
+        answer->passed_check = answer->value;
+    }
+    return end;
+}
+
+/* ---- The next value ---- */
+
+static double last_failed(const struct answer *answer) {
+    return answer->failed_checks.items[answer->failed_checks.count - 1];
+}
+
+/* Returns a value between the best one that has passed and the safest one that has failed, or 0. */
+static double middle_of(const struct plan *plan, const struct answer *answer) {
+    if (answer->failed_checks.count == 0 || plan->goal == GOAL_BEST) {
+        return 0;
+    }
+
+    double low = fmin(answer->passed_check, last_failed(answer));
+    double high = fmax(answer->passed_check, last_failed(answer));
+    double middle = plan_is_whole(plan) ? round(sqrt(low * high)) : statistics_round(sqrt(low * high), 3);
+    bool is_wide = high > (1 + caution_of(answer).width) * low;
+    return is_wide && middle > low && middle < high ? middle : 0;
+}
+
+/* Returns 0 if no value is left to check. */
+static double next_value(const struct plan *plan, const struct answer *answer) {
+    if (answer->passed_check > 0) {
+        return middle_of(plan, answer);
+    }
+
+    double step = fmin(ldexp(caution_of(answer).step, (int)answer->failed_checks.count - 1), STEP_MAX);
+    double next = plan->goal == GOAL_BEST ? plan_best_pool(plan, answer)
+                                          : plan_safer_value(plan, answer, answer->value, 1 + step);
+    return next != answer->value ? next : 0;
+}
+
+/* The check starts at the estimated edge. A rate first makes room for the reserve, and for half a step. */
+static double first_value(const struct plan *plan, const struct answer *answer) {
+    if (plan->goal == GOAL_BEST || answer->stopped_at_bound) {
+        return answer->value;
+    }
+    struct plan_caution caution = caution_of(answer);
+    return plan_safer_value(plan, answer, answer->estimate,
+                            plan_is_rate(plan) ? 1 + caution.reserve + caution.step / 2 : 1);
+}
+
+/* If a second value has failed, the short probes were wrong about the edge. It then lies between the checked values. */
+static void correct_edge(const struct plan *plan, struct answer *answer) {
+    if (answer->failed_checks.count < 2 || plan->goal == GOAL_BEST) {
+        return;
+    }
+    double failed = last_failed(answer) * (plan_is_rate(plan) ? 1 + caution_of(answer).reserve : 1);
+    answer->low = fmin(answer->value, failed);
+    answer->high = fmax(answer->value, failed);
+    answer->estimate = plan_is_whole(plan) ? answer->value : sqrt(answer->low * answer->high);
+}
+
+enum exit_code plan_check_answer(struct probe_runner *runner, struct answer *answer) {
+    struct plan *plan = runner->plan;
+    if (!answer->found || answer->is_unlimited) {
+        return EXIT_CODE_DONE;
+    }
+
+    const struct probe *usual = plan_find(plan, answer->point, /*replication=*/1, answer->value);
+    double usual_backlog = plan_read_metric(usual->outcome.metrics, "throughput_tps") *
+                           plan_read_metric(usual->outcome.metrics, "in_system_ms") / 1e3;
+    double value = first_value(plan, answer);
+    while (value > 0) {
+        answer->value = value;
+        enum exit_code end = check_value(runner, answer, usual_backlog);
+        if (end != EXIT_CODE_DONE) {
+            return end;
+        }
+        if (answer->passed_check != value) {
+            vector_push(&answer->failed_checks, value);
+            answer->stopped_at_bound = false;
+        }
+        value = next_value(plan, answer);
+    }
+
+    answer->found = answer->passed_check > 0;
+    if (answer->found) {
+        answer->value = answer->passed_check;
+        correct_edge(plan, answer);
+    }
+    plan_request_replications(plan, answer->point, answer->value);
+    return plan_compute(runner);
+}

@@ -1,0 +1,16 @@
+/* plan_check.h - the final check: an answer must meet the objectives in long runs with new random numbers.
+ *
+ * Near full load, even a long run can show too short a queue. That error equals a change of the load by about 1%,
+ * however busy the system is. So the check adds a *reserve*: its arrivals come faster, and its clients think less.
+ * A system that can collapse gets a larger reserve, because the time until a collapse grows steeply as the load falls.
+ *
+ * A value that fails moves to the safe side in steps that double. After a long step, the check bisects. */
+#ifndef CCSIM_CAPACITY_PLAN_SEARCH_PLAN_CHECK_H
+#define CCSIM_CAPACITY_PLAN_SEARCH_PLAN_CHECK_H
+
+#include "sim/capacity/plan/search/plan_probe.h"
+
+/* Moves the answer to a value that passes, or clears `found`. Returns what plan_compute returns. */
+enum exit_code plan_check_answer(struct probe_runner *runner, struct answer *answer);
+
+#endif

@@ -1,0 +1,110 @@
+#include "sim/capacity/plan/search/plan_length.h"
+
+#include <math.h>
+#include <string.h>
+
+#include "sim/core/exec/length.h"
+#include "sim/core/exec/spec/demand.h"
+#include "sim/experiments/stats/pilot.h"
+#include "workloads/workload.h"
+
+static const struct run_size probe_size = {.transactions = PLAN_PROBE_TRANSACTIONS, .responses = 15, .work = 1.2e5};
+static const struct run_size check_size = {.transactions = PLAN_CHECK_TRANSACTIONS, .responses = 40, .work = 2e6};
+
+#define LIMITS_MIN      10 /* a queue needs several times an objective's limit to grow beyond it */
+#define BACKLOG_RESERVE 200
+#define MEAN_FACTOR     20 /* with exponential response times, 2 in 10^9 exceed this multiple of the mean */
+#define PLAUSIBLE_S     10 /* the longest response time of a system that keeps up, unless the warm-up is longer */
+
+/* The arrivals per second of all types together, at the highest step of the rate. */
+static double peak_rate(const struct run_spec *spec) {
+    const struct option_profile *profile = &spec->system.arrival_rate;
+    double peak = 0;
+    for (int i = 0; i < profile->count; i++) {
+        peak = fmax(peak, profile->period[i].per_second);
+    }
+    return peak + demand_of(spec).own_per_second;
+}
+
+static bool finds_length(const struct plan *plan, const struct probe *probe, const struct run_spec *spec) {
+    if (plan->needs_fixed_length || !length_has_constant_load(spec)) {
+        return false;
+    }
+    if (probe->is_check || !plan->facts->has_given_length || plan->request->server != NULL) {
+        return true;
+    }
+
+    /* A search reaches rates for which the given length was not meant. */
+    double arrivals = peak_rate(spec) * (double)spec->duration_ns / 1e9;
+    return plan_is_rate(plan) && (arrivals < PLAN_ARRIVALS_MIN || arrivals > PLAN_ARRIVALS_MAX);
+}
+
+static double highest_limit_ns(const struct plan *plan) {
+    double highest = 0;
+    for (size_t i = 0; i < plan->request->objective_count; i++) {
+        struct latency_limit limit;
+        if (objective_limits_latency(&plan->request->objectives[i], &limit)) {
+            highest = fmax(highest, 1e6 * limit.ms);
+        }
+    }
+    return highest;
+}
+
+/* Whether the objective covers all arrivals. Otherwise it says nothing about the backlog. */
+static bool covers_all_arrivals(const struct objective *objective, const struct run_spec *spec) {
+    const struct workload_types *types = &spec->workload->types;
+    for (size_t t = 0; types->load != NULL && t < types->count(spec->workload_options); t++) {
+        if (strcmp(types->name(spec->workload_options, t), objective->of.type) == 0) {
+            return types->load(spec->workload_options, t).per_second == peak_rate(spec);
+        }
+    }
+    return objective->of.type[0] == '\0';
+}
+
+/* Returns a backlog that proves a miss of the objective, or infinity. Only the arrivals of the last `limit.ms` can
+ * still be in time, and a percentile tolerates only a share of the run's arrivals beyond them. */
+static double hopeless_backlog(const struct objective *objective, const struct run_spec *spec, double arrivals) {
+    struct latency_limit limit;
+    if (!objective_limits_latency(objective, &limit) || !covers_all_arrivals(objective, spec)) {
+        return (double)INFINITY;
+    }
+
+    double in_time = peak_rate(spec) * limit.ms / 1e3;
+    if (limit.quantile == LATENCY_MEAN) {
+        return MEAN_FACTOR * in_time;
+    }
+    return in_time + 5 * sqrt(in_time) + (1 - limit.quantile) * arrivals;
+}
+
+/* A long queue is slow to simulate, so an overloaded run ends early. */
+static uint64_t backlog_max(const struct plan *plan, const struct probe *probe, const struct run_spec *spec) {
+    bool is_sized = length_is_sized(spec);
+    double arrivals = is_sized ? spec->size.transactions : peak_rate(spec) * (double)spec->duration_ns / 1e9;
+    double backlog = (double)INFINITY;
+    for (size_t i = 0; i < plan->request->objective_count; i++) {
+        backlog = fmin(backlog, hopeless_backlog(&plan->request->objectives[i], spec, arrivals));
+    }
+
+    if (is_sized && probe->is_check) {
+        backlog = fmin(backlog, arrivals / 20 + 10 * probe->usual_backlog);
+    } else if (!is_sized && isinf(backlog) && length_has_constant_load(spec)) {
+        backlog = peak_rate(spec) * fmax(PLAUSIBLE_S, (double)spec->warmup_ns / 1e9);
+    }
+    return (uint64_t)fmin(BACKLOG_RESERVE + (double)demand_of(spec).clients + backlog, SYSTEM_TERMINALS_MAX);
+}
+
+void plan_length_choose(const struct plan *plan, const struct probe *probe, struct run_spec *spec) {
+    spec->finds_length = finds_length(plan, probe, spec);
+    if (spec->finds_length) {
+        spec->size = probe->is_check ? check_size : probe_size;
+        spec->size.window_ns = LIMITS_MIN * highest_limit_ns(plan);
+        spec->series_ns = 0;
+        spec->batches = 0;
+        if (spec->warmup_ns == OPTION_AUTO) {
+            spec->warmup_ns = 0;
+        }
+    }
+
+    spec->live_max = backlog_max(plan, probe, spec);
+    spec->warmup_ns = pilot_warmup_ns(spec);
+}

@@ -1,0 +1,12 @@
+/* plan_length.h - decides how long a probe runs, and when it ends as overloaded.
+ *
+ * The precision of a percentile and the cost of a run both depend on the number of transactions. A fixed time gives a
+ * slow system too few of them, and a fast system too many. So a probe asks for a size (length.h). */
+#ifndef CCSIM_CAPACITY_PLAN_SEARCH_PLAN_LENGTH_H
+#define CCSIM_CAPACITY_PLAN_SEARCH_PLAN_LENGTH_H
+
+#include "sim/capacity/plan/answer/plan.h"
+
+void plan_length_choose(const struct plan *plan, const struct probe *probe, struct run_spec *spec);
+
+#endif
