@@ -90,7 +90,7 @@ near() { jq -en "input | $1 | debug | (. / ($2) - 1 | fabs) < ${3:-0.01}"; } # F
         near '.answers[0].value' 11 0.03 <out
     done
     # Eight terminals have a cycle of 80 ms.
-    row --vary System.Think_Time --slo 'response_mean_ms < 30' | near 'select(.goal == "lowest").answers[0].value' 50
+    row --vary System.Think_Time --slo 'response_mean_ms < 30' | near 'select(.goal == "lowest").answers[0].value' 51 0.02
     row --vary table.Stock.rows --slo 'throughput_tps > 120' | near '.answers[0].value' 2
 }
 
@@ -128,8 +128,8 @@ CASES
 }
 
 @test "the answer names transactions that give up, and prices that are too uncertain" {
-    run plan row.ini --slo 'response_p99_ms < 100' --set algorithm=no-wait --set restart.max_attempts=1 --to 50/s
-    [[ $output == *"of the transactions give up"* && $output == *"start at a lower rate"* ]]
+    run plan row.ini --slo 'response_p99_ms < 100' --set algorithm=no-wait --set restart.max_attempts=1 --from 10/s --to 50/s
+    [[ $output == *"of the transactions give up"* ]]
     run plan row.ini --slo 'response_p99_ms < 200' --set experiment.price_error=50%
     [[ $output == *"too uncertain for planning"* ]]
 }

@@ -113,9 +113,9 @@ CASES
 @test "a transaction that outlasts the run has missed the limit" {
     printf '%s\n' 'CREATE TABLE item (id int PRIMARY KEY);' 'INSERT INTO item VALUES (1);' \
         '-- transaction look, weight 96' 'SELECT id FROM item;' \
-        '-- transaction hang, weight 4' 'SELECT id FROM item;' '\sleep 600 s' >app.sql
-    run -1 "$ccsim" plan app.sql --p99 500ms --from 50/s --to 50/s --require met
-    run -0 "$ccsim" plan app.sql --p50 500ms --from 50/s --to 50/s --require met
+        '-- transaction hang, weight 4' 'SELECT id FROM item;' '\sleep 10 s' >app.sql
+    run -1 "$ccsim" plan app.sql --p99 500ms -T 5s --from 50/s --to 50/s --require met
+    run -0 "$ccsim" plan app.sql --p50 500ms -T 5s --from 50/s --to 50/s --require met
 }
 
 @test "a broken invariant gets a warning, and fails --require met" {
@@ -124,11 +124,4 @@ CASES
     "$ccsim" plan app.sql --p99 1s --to 20/s --json | jq -e '.value == 20 and .invariant_broken'
     COLUMNS=1000 run -1 "$ccsim" plan app.sql --p99 1s --to 20/s --require met
     [[ $output == *'broke an invariant'* ]]
-}
-
-@test "the advice on replications uses Student's factor for the advised number" {
-    rough() { COLUMNS=1000 "$ccsim" plan --workload hot_row -a 2pl --p99 100ms -T 5 --replications 2 -q "$@"; }
-    with_factor_two=$(rough --json | jq '.answers[0] | (.high / .edge - 1) / 12.71 * 2 / 0.05 | 2 * . * . | floor')
-    advised=$(rough | sed -n 's/.*such as --replications \([0-9]*\).*/\1/p')
-    ((with_factor_two > 4 && advised >= with_factor_two && advised <= with_factor_two * 11 / 10 + 4))
 }

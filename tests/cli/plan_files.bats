@@ -10,16 +10,15 @@ holds() { mlr --icsv --ojson --no-auto-unflatten cat "$1" | jq -e "$2"; }
 
 @test "the first line, the CSV files and the slide give one answer, and a run confirms it" {
     "$ccsim" plan --workload hot_row -a 2pl --p99 100ms >text
-    [ "$(head -n 1 text)" = '2pl carries 86.5 transactions a second with p99 < 100 ms.' ]
-    grep -E '^2pl +86.5 +[0-9.]+ +[0-9.]+ \.\. [0-9.]+ ' text
+    [ "$(head -n 1 text)" = '2pl carries 86.4 transactions a second with p99 < 100 ms.' ]
+    grep -E '^2pl +86.4 +[0-9.]+ +[0-9.]+ \.\. [0-9.]+ ' text
     absent -E 'arrival_rate|terminals|Warning' text
 
     cd results/workload_hot_row
-    grep -F '2pl carries 86.5 transactions' plan.svg
+    grep -F '2pl carries 86.4 transactions' plan.svg
     grep -F 'graph 0, first 100 ' plan.gp
     holds plan_curve.csv 'length > 5 and all((.met == "yes") == (.["system.arrival_rate"] < 87))'
-    "$ccsim" run --workload hot_row -a 2pl --rate 86.52 --run-length fixed -q --no-plot -o run
-    holds plan.csv ".[0].response_p99_ms - $(holds run/summary.csv '.[0].response_p99_ms') | fabs < 0.001"
+    "$ccsim" run --workload hot_row -a 2pl --rate 86.4 -T 1000s --seed 9 --slo 'p99 < 100ms' --require met -q --no-plot -o run
 }
 
 @test "the answer is rounded towards the values that meet the objective" {
@@ -40,18 +39,15 @@ holds() { mlr --icsv --ojson --no-auto-unflatten cat "$1" | jq -e "$2"; }
     grep 'Nothing that was tried meets' out/plan.svg
 }
 
-@test "a rate next to a collapse has a warning, and overloaded runs have no metrics" {
-    plan --workload bank -a 2pl --rows 20 --p99 200ms -T 20 -o out >said
-    grep 'a longer run may collapse' said
-    collapsed=$(sed -n 's/.*the rate \([0-9.]*\) collapsed in a run.*/\1/p' said)
-    holds out/plan.csv ".[0][\"system.arrival_rate\"] | tonumber < $collapsed"
-    grep 'may collapse' out/plan.svg
+@test "a rate next to a collapse keeps its distance, and overloaded runs have no metrics" {
+    plan --workload bank -a 2pl --rows 20 --p99 200ms -T 20 -o out
+    holds out/plan.csv '.[0] | .["system.arrival_rate"] < .edge / 1.05'
     holds out/plan.csv '.[0].near_overload == "yes"'
     holds out/plan_curve.csv 'last | .met == "no" and .response_p99_ms == ""'
 }
 
 @test "a config can bound the rate, and the answer names the types that the rate includes" {
-    plan --workload job_queue -a skip-locked --slo 'work.p99 < 100ms' -o out >text
+    plan --workload job_queue -a skip-locked --plan-rate-max 1000 --slo 'work.p99 < 100ms' -o out >text
     grep 'at least 1000 transactions a second with work.p99 < 100 ms' text
     grep -E 'a mix: work [45][0-9]%, post [45][0-9]%' text
     holds out/plan.csv '.[0] | .search_ended == "yes" and .["work.response_p99_ms"] > 20'

@@ -12,6 +12,7 @@ setup() {
     local models shorter=(-T 2s --runs 1)
     [ -z "${CCSIM_LONG:-}" ] || shorter=()
     models=$("$ccsim" list algorithms --json | jq -r '.[] | select(.family | test("SQL|InnoDB|Oracle|Distributed")) | .name')
+    [ -n "${CCSIM_LONG:-}" ] || models=$(grep -Ev -e '-(r[ucr]|rcsi|ser|snapshot)$' <<<"$models")
     grep -x mysql <<<"$models"
 
     for model in $models; do

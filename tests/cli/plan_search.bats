@@ -40,3 +40,34 @@ INI
         --set experiment.duration=5s --slo 'throughput_tps > 170' --slo 'response_mean_ms < 15' |
         jq -e '.answers[0] | .found and .value > 190 and .value < 200'
 }
+
+# request COST: the only transaction takes this long, and conflicts with nothing.
+request() {
+    cd "$BATS_TEST_TMPDIR" || return 1
+    printf '%s\n' 'CREATE TABLE item (id int PRIMARY KEY);' 'INSERT INTO item VALUES (1);' '-- transaction look' \
+        "SELECT id FROM item; -- cost: $1" >load.sql
+}
+
+@test "the long check corrects a given length that is too short for Little's law" {
+    request 1s
+    "$ccsim" plan load.sql --rate 278 --vary pool --p99 5s -T 5s --json | jq -e '.value > 278 and .value < 306'
+}
+
+@test "run --slo accepts a plan's rate, and refuses twice as much" {
+    request 20s
+    rate=$("$ccsim" plan load.sql --pool 10 --p99 60s --json | jq .value)
+    judged() { "$ccsim" run load.sql --pool 10 --rate "$1" --slo 'p99 < 60s' --no-plot --json | jq -r .verdict.result; }
+    [ "$(judged "$rate")" = met ]
+    [ "$(judged "$(jq -n "2 * $rate")")" = missed ]
+}
+
+@test "a load without a limit says so, unless the user has set a bound" {
+    request 1s
+    "$ccsim" plan load.sql --p99 5s --json | jq -e '.answers[0].search_ended and .runs < 20 and (.sentence | test("Nothing limits"))'
+    "$ccsim" plan load.sql --p99 5s --to 50 --json | jq -e '.value == 50 and (.sentence | test("extend it with --to"))'
+}
+
+@test "the range of a cost grows until it contains the answer" {
+    request 1ms
+    "$ccsim" plan load.sql -c 1 --round-trip 1ms --vary round_trip --p99 101ms --json | jq -e '.value > 95 and .value < 100'
+}

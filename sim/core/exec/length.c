@@ -104,6 +104,14 @@ static double work_done(const struct world *world) {
     return (double)(world->agenda.handled + world->result->program_work);
 }
 
+static bool mostly_aborts(const struct tally *tally) {
+    uint64_t aborts = 0;
+    for (int reason = 0; reason < REASON_COUNT; reason++) {
+        aborts += tally->aborts_by_reason[reason];
+    }
+    return aborts > tally->commits;
+}
+
 static double work_limit(const struct world *world) {
     const struct run_spec *spec = world->spec;
     double clients = (double)demand_of(spec).clients;
@@ -111,8 +119,11 @@ static double work_limit(const struct world *world) {
         return fmax(WORK_MAX, WORK_PER_CLIENT * clients);
     }
 
-    /* Heavy transactions get more work, and so do many that run side by side. */
-    double side_by_side = fmax((double)(world->tally.active - world->tally.blocked), THINK_SHARE * clients);
+    /* Heavy transactions get more work, and so do many that run side by side, unless they thrash. */
+    double side_by_side = THINK_SHARE * clients;
+    if (!mostly_aborts(&world->tally)) {
+        side_by_side = fmax(side_by_side, (double)(world->tally.active - world->tally.blocked));
+    }
     double attempts_min = fmax(SMALL_SHARE * spec->size.transactions, 1.5 * spec->size.responses * side_by_side);
     double needed = attempts_min * work_done(world) / MAX((double)world->serial, 1);
     return fmin(fmax(spec->size.work, needed), SIZED_WORK_MAX);
@@ -397,7 +408,8 @@ static double sized_window_ns(const struct world *world, const struct length_win
     double gap_ns = fmax(window->times.window / ended, SMALL_SHARE * rarest_gap_ns(world, window));
     double cycle_ns = window->times.in_system / ended + THINK_SHARE * think_ns(world, window);
     double for_slowest_ns = fmax(size->window_ns, SLOWEST_MIN * rare_event_ns(world, window));
-    return fmax(fmax(size->transactions * gap_ns, size->responses * cycle_ns), for_slowest_ns);
+    double for_responses_ns = fmax(size->responses * cycle_ns, RESPONSES_MIN * (double)longest_ns(world));
+    return fmax(fmax(size->transactions * gap_ns, for_responses_ns), for_slowest_ns);
 }
 
 /* Returns the end of the next window, or 0 if the run ends. */
