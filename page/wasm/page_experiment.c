@@ -287,7 +287,7 @@ char *page_summary(const char *config, uint32_t number, uint32_t planned, char *
     struct csv each = results_split(experiment, rows_runs_header, rows, count);
     struct csv each_type = results_split(experiment, rows_types_header, &types, 1);
     struct advice_point point = {.number = number, .means = {&summary.cells, 1}};
-    mark_point(&point, experiment, &each.cells, &each_type.cells);
+    mark_point(&point, experiment, &each.cells, &each_type.cells, /*blames=*/NULL);
     rows_summary_mark(&point.starvation, &row);
     starvation_add_sentence(&point.starvation, &starvation);
     csv_free(&each_type);
