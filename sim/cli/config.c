@@ -185,6 +185,7 @@ error_t cli_take_config(struct cli_config *config, int key, char *text) {
     case 'T': take_key(config, "duration"); break;
     case CLI_WORKLOAD: take_key(config, "workload"); break;
     case CLI_DRIVERS: take_key(config, "system.drivers"); break;
+    case CLI_CLIENT_TIMEOUT: take_key(config, "system.client_timeout"); break;
     case CLI_KEY: take_key(config, current_flag(config)->name); break;
     case CLI_SET: take_set(config, text); break;
     case CLI_LEVEL:

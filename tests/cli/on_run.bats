@@ -190,7 +190,7 @@ add=('-- transaction add' 'UPDATE c SET n = n + 1, version = version + 1 WHERE i
     app "${add[@]}"
     for case in '-j 2|-j' '--shard 1/2|--shard' '--history h|--history' '--html p.html|--html' \
         '--set experiment.warmup=auto|fixed warm-up' '--set system.terminals=10001|10,000 clients' \
-        '--set system.connection_timeout=1s|connection_timeout'; do
+        '--set system.connection_timeout=1s|connection_timeout' '--rate 10 --client-timeout 1s|does not measure system.client_timeout'; do
         read -ra flags <<<"${case%|*}"
         run "$ccsim" run app.sql --on sqlite "${flags[@]}"
         [ "$status" -eq 2 ]

@@ -70,7 +70,8 @@ void rehearsal_draw(struct rehearsal *rehearsal, uint64_t terminal, uint64_t num
     struct stream stream;
     rehearsal->terminal = terminal;
     stream_open(&stream, &(struct stream_key){1, 1, STREAM_PROGRAM, terminal, number});
-    rehearsal->ops->draw(rehearsal->state, &(struct draw){&stream, terminal, number, 0, NULL}, rehearsal->arguments);
+    rehearsal->ops->draw(rehearsal->state, &(struct draw){.stream = &stream, .terminal = terminal, .number = number},
+                         rehearsal->arguments);
 }
 
 /* ---- The database ---- */

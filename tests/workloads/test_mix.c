@@ -216,7 +216,7 @@ static bool toy_step(struct toy *toy, int number, struct reply *reply) {
 static void toy_draw(struct toy *toy, uint64_t number) {
     struct stream stream;
     stream_open(&stream, &(struct stream_key){1, 1, STREAM_PROGRAM, 1, number});
-    toy->ops->draw(toy->state, &(struct draw){&stream, 1, number, 0, NULL}, toy->arguments);
+    toy->ops->draw(toy->state, &(struct draw){.stream = &stream, .terminal = 1, .number = number}, toy->arguments);
 }
 
 /* A rollback takes back what was written. */

@@ -221,7 +221,10 @@ static void draw_payment(const struct tpcc_state *state, const struct draw *draw
     uint64_t district = stream_below(stream, TPCC_DISTRICTS);
     arguments->customer_district =
         warehouse == arguments->warehouse ? arguments->district : (uint32_t)(warehouse * TPCC_DISTRICTS + district);
-    arguments->history = (int64_t)(draw->terminal << HISTORY_NUMBER_BITS | draw->number);
+
+    /* Each send of a request adds a row of its own. Only arrivals are sent again, and their terminal is 0. */
+    uint64_t sender = draw->terminal + draw->resends;
+    arguments->history = (int64_t)(sender << HISTORY_NUMBER_BITS | draw->number);
 }
 
 void tpcc_draw(void *raw_state, const struct draw *draw, void *raw_arguments) {

@@ -245,7 +245,7 @@ static double needed_ns(const struct world *world, const struct length_window *w
 }
 
 static double edge_error(const struct world *world, const struct length_window *window) {
-    bool has_all_responses = world->tally.gave_up == 0;
+    bool has_all_responses = world->tally.gave_up == 0 && world->result->client_timeouts == 0;
     return has_all_responses ? length_edge_error(window->times, /*runs=*/1) : 0;
 }
 

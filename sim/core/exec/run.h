@@ -155,8 +155,9 @@ struct run_result {
     bool has_fluctuation;       /* the run was simulated under a constant load */
     double fluctuation;         /* see slices_fluctuation */
     struct run_ending ending;
-    uint64_t effects[EFFECT_KINDS]; /* the commits and rollbacks. Only `sql` tells their effects apart */
-    struct depletion depletion;     /* warm-up included. With several types, only their own results have it */
+    uint64_t effects[EFFECT_KINDS];         /* the commits and rollbacks. Only `sql` tells their effects apart */
+    struct depletion depletion;             /* warm-up included. With several types, only their own results have it */
+    uint64_t client_timeouts, late_commits; /* the sends that were abandoned, and their commits (client_timeout.h) */
 };
 
 /* `result` is overwritten; free it with run_result_free. Never returns half a result: a bug aborts the process. */

@@ -39,13 +39,14 @@ static void schedule_arrival(struct world *world) {
     }
 }
 
-void traffic_arrival(struct world *world) {
+/* Returns NULL if the run stops. */
+static struct actor *acquire_arrival(struct world *world, size_t only_type) {
     uint64_t live_max = world->spec->live_max;
     if (live_max > 0 && world->tally.live >= (int64_t)live_max) {
         world_stop(world, RUN_TOO_MANY_LIVE,
                    "run stopped: the backlog of transactions exceeded its limit, because the system is overloaded. "
                    "Lower system.arrival_rate.");
-        return;
+        return NULL;
     }
 
     struct actor *actor = actor_acquire(world);
@@ -53,24 +54,47 @@ void traffic_arrival(struct world *world) {
         world_stop(world, RUN_TOO_MANY_LIVE,
                    "run stopped: more than a million transactions are in the system, because it is overloaded. Lower"
                    " system.arrival_rate.");
-        return;
+        return NULL;
     }
 
     if (world->traffic.has_own_load) { /* some transaction type has its own clients or rate */
 
         /* The actor is an arrival and no client, which terminal 0 stands for. */
         actor_set_terminal(world, actor, /*terminal=*/0);
-        actor->only_type = (uint16_t)world->traffic.arrivals.only_type;
+        actor->only_type = (uint16_t)only_type;
     }
+    return actor;
+}
+
+/* A resend has the same arguments as the first send, but other random costs. */
+static void send_arrival(struct world *world, struct actor *actor, int resends) {
+    actor->resends = (uint8_t)resends;
+    actor->is_abandoned = false;
+    actor->owed_ns = 0; /* the actor's previous transaction may have given up before it paid */
+    open_streams(world, actor, /*owner=*/actor->resends, actor->number + 1); /* draw_next will give it this number */
+    actor->phase = PHASE_SUBMIT;
+    walker_run(world, actor);
+}
+
+void traffic_arrival(struct world *world) {
+    struct actor *actor = acquire_arrival(world, world->traffic.arrivals.only_type);
+    if (actor == NULL) {
+        return;
+    }
+
     actor->number = world->traffic.arrivals.number++;
     if (!is_the_last(world, world->traffic.arrivals.number)) {
         schedule_arrival(world);
     }
+    send_arrival(world, actor, /*resends=*/0);
+}
 
-    actor->owed_ns = 0; /* the actor's previous transaction may have given up before it paid */
-    open_streams(world, actor, /*owner=*/0, actor->number + 1); /* the number that draw_next will give it */
-    actor->phase = PHASE_SUBMIT;
-    walker_run(world, actor);
+void traffic_resend(struct world *world, const struct actor *earlier) {
+    struct actor *actor = acquire_arrival(world, earlier->only_type);
+    if (actor != NULL) {
+        actor->number = earlier->number - 1;
+        send_arrival(world, actor, earlier->resends + 1);
+    }
 }
 
 static void start_clients(struct world *world) {
@@ -194,7 +218,8 @@ static __attribute__((noinline)) void draw(const struct world *world, struct act
                         .terminal = actor->terminal,
                         .number = number,
                         .only_type = actor->only_type,
-                        .actor = actor};
+                        .actor = actor,
+                        .resends = actor->resends};
     world->spec->workload->draw(world->workload_state, &draw, arguments);
 }
 
@@ -312,6 +337,9 @@ bool traffic_enter(struct world *world, struct actor *actor) {
     actor->live = true;
     actor->account = (struct time_account){.since_ns = world->agenda.now_ns, .cause = TIME_USEFUL};
     tally_live(world, 1);
+    if (world->spec->system.client_timeout_ns > 0 && actor->terminal == 0) {
+        client_timeout_start(world, actor);
+    }
     return admission_enter(world, actor);
 }
 

@@ -15,6 +15,7 @@
 #include "sim/core/exec/actor.h"
 #include "sim/core/exec/admission.h"
 #include "sim/core/exec/charge.h"
+#include "sim/core/exec/client_timeout.h"
 #include "sim/core/exec/fast/ahead.h"
 #include "sim/core/exec/machine.h"
 #include "sim/core/exec/measure/tally.h"
@@ -92,6 +93,7 @@ struct world {
 
     struct runtime runtime;       /* the services for the workload */
     struct wait_order wait_order; /* kept only for a run that finds its length */
+    struct client_timeout client_timeout;
 };
 
 void world_init(struct world *world, const struct run_spec *spec, struct run_result *result);

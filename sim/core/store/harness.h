@@ -16,8 +16,8 @@ struct footprint;
 struct current_statement;
 struct cause;
 
-/* The timers that belong to no transaction. */
-enum timer { TIMER_DEADLOCK, TIMER_VACUUM, TIMER_NET, TIMER_STALLED, TIMER_COUNT };
+/* The timers that belong to no transaction. TIMER_STALLED must be last, because it waits for the others. */
+enum timer { TIMER_DEADLOCK, TIMER_VACUUM, TIMER_NET, TIMER_CLIENT, TIMER_STALLED, TIMER_COUNT };
 
 /* The state of a row as a reader sees it. */
 struct image {

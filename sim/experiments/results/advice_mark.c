@@ -125,7 +125,9 @@ static void add_remedy(const struct advice_finding *finding, const struct experi
             text_add(out, " The metric in_system_ms includes them.");
         }
         break;
-    case STARVATION_GAVE_UP: text_add(out, "See restart.max_attempts and system.connection_timeout."); break;
+    case STARVATION_GAVE_UP:
+        text_add(out, "See restart.max_attempts, system.connection_timeout and system.client_timeout.");
+        break;
     case STARVATION_SHORT: advice_add_longer_runs(experiment, finding->worst_point, out); break;
     case STARVATION_NONE:
     case STARVATION_KINDS: break;

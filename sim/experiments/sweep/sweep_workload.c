@@ -6,6 +6,7 @@
 
 #include "sim/core/base/memory.h"
 #include "sim/core/cc/product.h"
+#include "sim/core/exec/spec/demand.h"
 #include "sim/core/exec/spec/spec.h"
 #include "sim/experiments/sweep/sweep.h"
 #include "sim/experiments/sweep/sweep_sql.h"
@@ -20,12 +21,17 @@ static bool varies_sites(const struct target *target) {
     return target->area == AREA_ALGORITHM && strcmp(target->option->name, "rollback") == 0;
 }
 
+static const struct option *client_timeout_option(void) { return option_find(&system_options, "client_timeout"); }
+
 /* Returns true if the dimension can affect the check. The algorithm can: its section may set workload options, and
  * it supports only certain isolation levels. */
 static bool varies_workload(const struct experiment *experiment, const struct dimension *dimension) {
     for (size_t k = 0; k < dimension->axes.count; k++) {
         const struct target *target = &experiment->axes.items[dimension->axes.items[k]].target;
         if (varies_sites(target) || target->area == AREA_WORKLOAD || target->area == AREA_PROGRAM) {
+            return true;
+        }
+        if (target->option == client_timeout_option()) {
             return true;
         }
         bool is_algorithm = target->area == AREA_EXPERIMENT;
@@ -168,6 +174,19 @@ static bool can_run(struct experiment *experiment, const struct point *point, st
     return true;
 }
 
+/* A client of a closed system has one session, which cannot run a resend beside the abandoned transaction. */
+static bool check_client_timeout(struct experiment *experiment, const size_t *positions, const struct run_spec *spec) {
+    if (spec->system.client_timeout_ns == 0 || demand_of(spec).clients == 0) {
+        return true;
+    }
+
+    const struct candidate *candidate = &experiment->candidates.items[positions[experiment->algorithm_axis]];
+    mistakes_add(
+        &experiment->mistakes, *sweep_origin_of(experiment, candidate, AREA_SYSTEM, client_timeout_option()),
+        "system.client_timeout works only with arrivals, but this load has a fixed number of clients. Use --rate");
+    return false;
+}
+
 static bool check_workload_at(struct experiment *experiment, const size_t *positions) {
     struct point point;
     SCOPED_TEXT(error);
@@ -180,7 +199,8 @@ static bool check_workload_at(struct experiment *experiment, const size_t *posit
     if (experiment->workload->requests.levels != NULL) {
         check_levels(experiment, positions, &point);
     }
-    bool sound = sweep_check_sites(experiment, positions, &point);
+    bool sound =
+        sweep_check_sites(experiment, positions, &point) && check_client_timeout(experiment, positions, &point.spec);
     point_free(&point);
     return sound;
 }

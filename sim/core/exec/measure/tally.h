@@ -51,6 +51,7 @@ void tally_abort(struct world *world, struct actor *actor, enum reason reason);
 void tally_wait(struct world *world, const struct actor *actor);
 void tally_rollback(struct world *world, const struct actor *actor);
 void tally_give_up(struct world *world, const struct actor *actor);
+void tally_client_timeout(struct world *world, const struct actor *actor);
 /* The digest encodes the end of an attempt as an abort reason or as one of these values. tally_abort shifts the higher
  * reasons past them, so adding a reason changes no digest. */
 enum { OUTCOME_COMMIT = 14, OUTCOME_ROLLBACK };

@@ -39,6 +39,10 @@ void tally_time_start(struct world *world) {
 }
 
 static void record_age(const struct world *world, const struct actor *actor) {
+    if (actor->is_abandoned) { /* it will have no response time */
+        return;
+    }
+
     int64_t age_ns = world->agenda.now_ns - actor->submitted_ns;
     histogram_record(&world->result->unfinished, age_ns);
     if (actor->type != NULL) {
