@@ -290,6 +290,7 @@ const FACTORS: Record<string, number> = {
   h: 3600,
   "/ms": 1e3,
   "/min": 1 / 60,
+  "/h": 1 / 3600,
 };
 
 /** Estimates the size of a value, which only decides its position among the stops of a slider. */

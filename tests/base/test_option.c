@@ -237,7 +237,7 @@ static const struct {
      "backoff(duration, number, duration)"},
     {"delay", "5", "`5` has no unit (ns, us, ms, s, min, h)"},
     {"delay", "backoff(1ms, x, 1s)", "`backoff(1ms, x, 1s)`: `x` is not a number"},
-    {"rate", "500", "`500` has no unit (/s, /ms, /min)"},
+    {"rate", "500", "`500` has no unit (/s, /ms, /min, /h)"},
     {"rate", "fast", "`fast` is not a rate (such as 500/s)"},
     {"rate", "-5/s", "`-5/s` is negative"},
     {"rate", "1e12/s", "`1e12/s` is out of bounds (0/s .. 1000000000/s)"},

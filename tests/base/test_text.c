@@ -200,6 +200,7 @@ static void shares_sizes_and_rates_are_parsed(void **state) {
     assert_false(text_parse_size("1e30GiB", &bytes));
     assert_true(text_parse_rate("500/s", &value) && value == 500);
     assert_true(text_parse_rate("0.5/ms", &value) && value == 500);
+    assert_true(text_parse_rate("5400/h", &value) && value == 1.5);
     assert_true(text_parse_rate("90/min", &value) && value == 1.5);
     assert_false(text_parse_rate("500", &value));
     assert_false(text_parse_rate("500 /s", &value));

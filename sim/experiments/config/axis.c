@@ -41,9 +41,10 @@ static const struct axis_unit units[] = {
     {"MiB", FAMILY_BYTES, 1048576},
     {"GiB", FAMILY_BYTES, 1073741824},
     {"%", FAMILY_PERCENT, 1},
-    {"/min", FAMILY_RATE, 1},
-    {"/s", FAMILY_RATE, 60},
-    {"/ms", FAMILY_RATE, 60000},
+    {"/h", FAMILY_RATE, 1},
+    {"/min", FAMILY_RATE, 60},
+    {"/s", FAMILY_RATE, 3600},
+    {"/ms", FAMILY_RATE, 3600000},
 };
 
 struct quantity {

@@ -9,7 +9,7 @@
 #include "sim/core/base/memory.h"
 
 #define DURATION_UNITS  "ns, us, ms, s, min, h"
-#define RATE_UNITS      "/s, /ms, /min"
+#define RATE_UNITS      "/s, /ms, /min, /h"
 #define LETTERS         "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ"
 #define ROOM            8
 #define STAGES_MAX      1000

@@ -284,12 +284,13 @@ bool text_parse_size(const char *text, int64_t *bytes) {
 }
 
 bool text_parse_rate(const char *text, double *per_second) {
-    static const struct unit units[] = {{"/s", 1}, {"/ms", 1e3}, {"/min", 1.0 / 60}};
+    static const struct unit units[] = {{"/s", 1}, {"/ms", 1e3}, {"/min", 1.0 / 60}, {"/h", 1.0 / 3600}};
     double number, factor;
     if (!parse_with_unit(text, UNITS(units), &number, &factor) || !isfinite(number * factor)) {
         return false;
     }
-    *per_second = factor < 1 ? number / 60 : number * factor;
+    /* Dividing by the whole number of seconds rounds only once. */
+    *per_second = factor < 1 ? number / round(1 / factor) : number * factor;
     return true;
 }
 
