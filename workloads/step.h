@@ -25,7 +25,8 @@ enum step_kind {
     STEP_RETRY,    /* aborts the attempt with the reason of the last error reply, and restarts */
     STEP_HOLD,     /* no step yet: the transaction pauses until a player or runtime.resume continues it */
     STEP_FINISH, /* ends the snapshot and the short locks of the parts so far. With operand 1, the statement goes on */
-    STEP_UNDO    /* undoes all parts of the statement, or with operand 1 those from the latest STEP_MARK on */
+    STEP_UNDO,   /* undoes all parts of the statement, or with operand 1 those from the latest STEP_MARK on */
+    STEP_CPU     /* uses a CPU of the server for `operand` nanoseconds */
 } __attribute__((packed));
 enum step_locking {
     LOCKING_NONE,

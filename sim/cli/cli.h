@@ -108,7 +108,17 @@ const char *cli_require_name(const char *command, const char *what, const char *
 
 /* The arguments that all commands with configs share. Their argp keys are these constants and letters. Each command
  * lists the flags that it accepts in its own table. */
-enum { CLI_SET = 1024, CLI_ONLY, CLI_SEED, CLI_LEVEL, CLI_WORKLOAD, CLI_KEY, CLI_DRIVERS, CLI_CLIENT_TIMEOUT };
+enum {
+    CLI_SET = 1024,
+    CLI_ONLY,
+    CLI_SEED,
+    CLI_LEVEL,
+    CLI_WORKLOAD,
+    CLI_KEY,
+    CLI_DRIVERS,
+    CLI_CLIENT_TIMEOUT,
+    CLI_JOB_RATE
+};
 enum { CLI_WORKERS_MAX = 1024 };
 #define CLI_LEVEL_HELP       "the isolation level, as a product such as postgres names it: 'repeatable read'"
 #define CLI_CONFIG_HELP      " An EXPERIMENT is a name from `ccsim list experiments'."
@@ -122,6 +132,7 @@ enum { CLI_WORKERS_MAX = 1024 };
     {"rate", 'R', "N,...", 0, "the arrivals per second, in place of clients", 0},                   \
     {"client-timeout", CLI_CLIENT_TIMEOUT, "TIME", 0,                                               \
      "with a rate: send a request again after TIME, while the server still works on it", 0},        \
+    {"job-rate", CLI_JOB_RATE, "N,...", 0, "job_queue: the jobs per second for --workers", 0},      \
     {"duration", 'T', "TIME", 0, "the measured time; a bare number means seconds", 0},              \
     {"level", CLI_LEVEL, "LEVEL", 0, CLI_LEVEL_HELP, 0},                                            \
     {.doc = "Other settings:"},                                                                     \
@@ -138,6 +149,7 @@ struct cli_config {
     const char *workload; /* the value of --workload if it stands for the config, or NULL */
     const char *stem;     /* the name of that workload's results folder, or NULL */
     const char *folder;   /* NULL: not given */
+    const char *job_rate; /* the flag that makes the rate count jobs, as it was typed; or NULL */
     int64_t seed;
     bool has_seed, has_level;
     bool uses_server; /* --on was given */

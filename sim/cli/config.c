@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "sim/cli/cli.h"
+#include "sim/cli/job_rate.h"
 #include "sim/cli/preset.h"
 #include "sim/cli/setting.h"
 #include "sim/cli/shipped.h"
@@ -182,6 +183,10 @@ error_t cli_take_config(struct cli_config *config, int key, char *text) {
     case 'a': take_key(config, "algorithm"); break;
     case 'c': take_key(config, "clients"); break;
     case 'R': take_key(config, "rate"); break;
+    case CLI_JOB_RATE:
+        config->job_rate = current_flag(config)->typed;
+        take_key(config, "rate");
+        break;
     case 'T': take_key(config, "duration"); break;
     case CLI_WORKLOAD: take_key(config, "workload"); break;
     case CLI_DRIVERS: take_key(config, "system.drivers"); break;
@@ -217,10 +222,12 @@ static void refuse_clients_with_rate(const struct cli_config *config) {
     }
 
     if (clients->is_key || rate->is_key) {
+        const char *for_workers =
+            job_rate_key(clients->name) != NULL ? ". For the workers of job_queue, use --job-rate" : "";
         cli_bad_usage(
             config->command,
-            "%s and %s: a load has either clients or a rate. For arrivals that share connections, write --rate %s --pool %s",
-            clients->typed, rate->typed, rate->value, clients->value);
+            "%s and %s: a load has either clients or a rate. For arrivals that share connections, write --rate %s --pool %s%s",
+            clients->typed, rate->typed, rate->value, clients->value, for_workers);
     }
 }
 
@@ -292,9 +299,7 @@ static void use_preset(struct cli_config *config, const char *workloads) {
     complete_preset(config, &preset);
 }
 
-void cli_find_configs(struct cli_config *config, bool uses_server) {
-    config->uses_server = uses_server;
-    refuse_clients_with_rate(config);
+static void find_files(struct cli_config *config) {
     for (size_t i = 0; i < config->names.count; i++) {
         vector_push(&config->files, shipped_resolve_config(config->command, config->names.items[i]));
     }
@@ -308,6 +313,19 @@ void cli_find_configs(struct cli_config *config, bool uses_server) {
     } else {
         refuse_without_config(config);
     }
+}
+
+void cli_find_configs(struct cli_config *config, bool uses_server) {
+    config->uses_server = uses_server;
+    if (config->job_rate == NULL) {
+        refuse_clients_with_rate(config);
+        find_files(config);
+        return;
+    }
+
+    job_rate_take_flags(config);
+    find_files(config);
+    job_rate_set_workload(config);
 }
 
 /* --- the experiment --- */

@@ -1,6 +1,6 @@
 /* test_erlang.c - plans for random loads without conflicts, against queueing theory.
  *
- * A pool of c connections with exponential service times is M/M/c under arrivals (Erlang's C formula), and the
+ * A pool of c connections or workers with exponential service times is M/M/c under arrivals (Erlang's C formula), and the
  * machine-repairman model under thinking clients (Kleinrock, Queueing Systems, vol. 1, sections 3.5 and 3.10).
  * The formulas count time in mean service times. A long test plans 100 loads. */
 #include <gsl/gsl_cdf.h>
@@ -14,7 +14,7 @@
 #include "sim/core/base/text/text.h"
 #include "tests/support/harness.h"
 
-enum question { ASK_RATE, ASK_POOL, ASK_CLIENTS, QUESTIONS };
+enum question { ASK_RATE, ASK_POOL, ASK_CLIENTS, ASK_WORKERS, QUESTIONS };
 
 struct queue_load {
     enum question question;
@@ -81,7 +81,7 @@ static bool holds(const struct queue_load *load, double value, double limit) {
     }
 }
 
-/* Whether the exact answer is at most 10%, or one connection or client, away. */
+/* Whether the exact answer is at most 10%, or one connection, worker or client, away. */
 static bool is_close(const struct queue_load *load, double value) {
     switch (load->question) {
     case ASK_RATE: return !holds(load, value / 0.9, load->limit);
@@ -108,6 +108,12 @@ static struct queue_load draw_load(struct stream *stream, enum question question
 }
 
 static void add_question(const struct queue_load *load, struct text *command) {
+    if (load->question == ASK_WORKERS) {
+        text_add(command, " --vary workers --job-rate %.6f --work-time 'exp(%.9fs)'", load->rate / load->service_s,
+                 load->service_s);
+        return;
+    }
+
     text_add(command, " --set 'transaction.serve.steps=r(Item a) think(exp(%.9fs))'", load->service_s);
     if (load->question == ASK_RATE) {
         text_add(command, " --pool %g", load->pool);
@@ -124,9 +130,14 @@ static double plan_value(const struct queue_load *load) {
     text_add(&path, "%s/queue.ini", test_directory());
     FILE *file = fopen(path.bytes, "w");
     assert_non_null(file);
-    fputs("[experiment]\nalgorithm = none\ncertify = no\n[cost]\ncpu_access = 0\n[workload]\nname = mix\n"
-          "[table Item]\nrows = 1000\n[transaction serve]\nlet a = uniform(Item)\nsteps = r(Item a)\n",
-          file);
+    fputs("[cost]\ncpu_access = 0\n[experiment]\ncertify = no\n", file);
+    if (load->question == ASK_WORKERS) {
+        fputs("algorithm = 2pl\n[workload]\nname = job_queue\nclaim = skip_locked\n", file);
+    } else {
+        fputs("algorithm = none\n[workload]\nname = mix\n"
+              "[table Item]\nrows = 1000\n[transaction serve]\nlet a = uniform(Item)\nsteps = r(Item a)\n",
+              file);
+    }
     assert_int_equal(fclose(file), 0);
 
     SCOPED_TEXT(command);

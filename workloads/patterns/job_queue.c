@@ -14,6 +14,9 @@
  * token. A crash then leaves the job claimed. So claims are leases: one client periodically frees the claims that
  * it already saw in its previous round. A slow worker also loses its job, and the work is done twice.
  *
+ * With rate_counts = jobs, each arrival is one job, and the connections of the pool are the workers. The job's wait for a
+ * worker is its wait for a connection. The table keeps its length, and has one more row for each worker.
+ *
  *   kind       steps
  *   work       claim, work, delete. Rolls back if it gets no job or crashes
  *   claim      claim, and mark the job with the token. The work or the crash follows the commit
@@ -23,6 +26,7 @@
  *
  *   stage    follows          next step
  *   BEGIN    -                the first step of the kind
+ *   PASSED   passing held jobs  claim a job behind them
  *   FOUND    optimistic read  mark the job if it still waits
  *   TAKEN    the claim        kind work: spend work_time. Kind claim: mark the job, or commit if it is marked
  *   MARKED   the mark         commit
@@ -34,16 +38,18 @@
  * Invariant: every job that left the queue was done exactly once. RC is enough, because a claim locks the row or
  * tests it in the update. No level protects a job whose lease expired. */
 #include "sim/core/base/memory.h"
+#include "sim/core/exec/spec/run_spec.h"
 #include "workloads/program.h"
 
 #include <sys/param.h>
 
 enum claim { CLAIM_FOR_UPDATE, CLAIM_SKIP_LOCKED, CLAIM_NOWAIT, CLAIM_UPDATE_RETURNING, CLAIM_OPTIMISTIC };
 enum work { WORK_INSIDE, WORK_OUTSIDE };
+enum rate_counts { RATE_COUNTS_TRANSACTIONS, RATE_COUNTS_JOBS };
 
 struct job_queue_options {
     int64_t jobs, producers;
-    int claim, work;
+    int claim, work, rate_counts;
     struct distribution work_time, lease, post_every, poll, retry_delay;
     double crash, post_fraction;
 };
@@ -56,11 +62,14 @@ struct job_worker {
 
 struct job_queue_state {
     struct job_queue_options options;
+    const struct run_spec *spec;
     struct store *store;
     struct table *jobs;
     int64_t first_left;                /* all initial jobs with a lower id have left the table */
     VECTOR(struct job_worker) workers; /* one entry for each client */
     int64_t next_id;
+    int64_t last_claimed; /* id of the job that the latest claim took */
+    int64_t short_claims; /* claims since the last one that started at the head of the table */
     uint64_t posted, done;
     uint64_t repeated;       /* jobs that a worker finished after they had been deleted or freed */
     uint64_t expired_leases; /* jobs whose lease expired although their worker had not crashed */
@@ -75,10 +84,21 @@ struct job_queue_arguments {
     uint32_t terminal;
     uint8_t kind;
     bool crash;
-    bool refill; /* insert a new job after deleting one */
+    bool must_finish; /* the arrival stands for one job, so a failed claim is retried */
+    bool refill;      /* insert a new job after deleting one */
 };
 
-enum stage { STAGE_BEGIN, STAGE_FOUND, STAGE_TAKEN, STAGE_MARKED, STAGE_WORKED, STAGE_REMOVED, STAGE_SEEN, STAGE_END };
+enum stage {
+    STAGE_BEGIN,
+    STAGE_PASSED,
+    STAGE_FOUND,
+    STAGE_TAKEN,
+    STAGE_MARKED,
+    STAGE_WORKED,
+    STAGE_REMOVED,
+    STAGE_SEEN,
+    STAGE_END
+};
 
 struct job_queue_registers {
     int64_t job;
@@ -92,10 +112,12 @@ struct job_queue_registers {
  * count the jobs that were taken from live workers. */
 #define SEEN (INT64_C(1) << 62)
 enum { TERMINAL_BITS = 20, TOKEN_CRASHES = 1 };
+enum { WORKERS_RESERVE = 100, HELD_JOBS_VISITED_MAX = 16 };
 
 static const char *const claim_names[] = {"for_update",       "skip_locked", "nowait",
                                           "update_returning", "optimistic",  NULL};
 static const char *const work_names[] = {"inside", "outside", NULL};
+static const char *const rate_counts_names[] = {"transactions", "jobs", NULL};
 
 #define PAUSE_MIN_S  1e-7
 #define PAUSE_MAX_S  1e6
@@ -108,7 +130,7 @@ static const struct option option_rows[] = {
      "job, then claims it unless another worker was faster"},
     {"work", OPTION_CHOICE, FIELD(work), "inside", 0, 0, work_names, 0,
      "when a worker does its job. inside: in the claiming transaction. outside: after the claim has committed, "
-     "with no transaction open (closed system only)"},
+     "with no transaction open. No effect with an open system"},
     {"work_time", OPTION_DISTRIBUTION, FIELD(work_time), "10ms", 0, 0, NULL, 0,
      "time that a worker spends on a job. It uses no server CPU"},
     {"crash", OPTION_SHARE, FIELD(crash), "0", 0, 0, NULL, 0,
@@ -122,17 +144,27 @@ static const struct option option_rows[] = {
     {"post_every", OPTION_DISTRIBUTION, FIELD(post_every), "10ms", PAUSE_MIN_S, PAUSE_MAX_S, NULL, 0,
      "time that a producer waits between inserting two jobs. No effect with producers = 0. No effect with an open system"},
     {"post_fraction", OPTION_SHARE, FIELD(post_fraction), "50%", 0, 0, NULL, 0,
-     "share of the arrivals that insert a job (open system). The others claim and do a job in one transaction. No effect with a closed system"},
+     "share of the arrivals that insert a job (open system). The others claim and do a job in one transaction. No effect with a closed system. No effect with rate_counts = jobs"},
     {"poll", OPTION_DISTRIBUTION, FIELD(poll), "exp(10ms)", PAUSE_MIN_S, PAUSE_MAX_S, NULL, 0,
      "time that a worker waits after it found no job. No effect with an open system"},
     {"retry_delay", OPTION_DISTRIBUTION, FIELD(retry_delay), "exp(1ms)", PAUSE_MIN_S, PAUSE_MAX_S, NULL, 0,
      "time that a worker waits after its claim failed or another worker took the job. No effect with an open system"},
+    {"rate_counts", OPTION_CHOICE, FIELD(rate_counts), "transactions", 0, 0, rate_counts_names, OPTION_ADDED,
+     "what system.arrival_rate counts. transactions: an arrival inserts a job or tries to do one. jobs: an arrival is one "
+     "job, which waits for one of system.mpl workers. --job-rate selects this. No effect with a closed system"},
 };
 static const struct option_table option_table = OPTION_TABLE(option_rows, struct job_queue_options);
 
 static bool job_queue_check(const void *raw_options, struct text *error) {
     const struct job_queue_options *options = raw_options;
     bool leases = !distribution_is_zero(&options->lease);
+
+    if (options->rate_counts == RATE_COUNTS_JOBS && (options->work == WORK_OUTSIDE || options->crash > 0)) {
+        text_add(error,
+                 "a job rate (rate_counts = jobs) does not support %s. Remove it, or use --workers without --job-rate",
+                 options->work == WORK_OUTSIDE ? "work = outside" : "crash");
+        return false;
+    }
 
     if (options->work == WORK_INSIDE && leases) {
         text_add(error, "lease has no effect with work = inside. Remove lease or set work = outside");
@@ -146,10 +178,33 @@ static bool job_queue_check(const void *raw_options, struct text *error) {
     return true;
 }
 
+static void job_queue_join(void *raw_state, struct runtime *run) {
+    struct job_queue_state *state = raw_state;
+    state->spec = run->spec;
+}
+
+/* The most workers that a job rate can keep busy. An unlimited pool gets twice the mean of Little's law. */
+static int64_t busy_workers_max(const struct job_queue_state *state) {
+    const struct system_settings *system = &state->spec->system;
+    if (system->mpl != OPTION_UNLIMITED) {
+        return system->mpl;
+    }
+
+    double peak_rate = 0;
+    for (int i = 0; i < system->arrival_rate.count; i++) {
+        peak_rate = MAX(peak_rate, system->arrival_rate.period[i].per_second);
+    }
+    double busy = peak_rate * (double)(state->options.work_time.mean_ns + system->stall_ns) / 1e9;
+    return (int64_t)MIN(2 * busy + WORKERS_RESERVE, SYSTEM_TERMINALS_MAX);
+}
+
 static void job_queue_load(void *raw_state, const void *raw_options, struct store *store, struct stream *stream) {
     (void)stream;
     struct job_queue_state *state = raw_state;
     state->options = *(const struct job_queue_options *)raw_options;
+    if (state->options.rate_counts == RATE_COUNTS_JOBS && state->spec->system.terminals == 0) {
+        state->options.jobs += busy_workers_max(state);
+    }
     state->jobs = store_add_table(store, "jobs", PROGRAM_FIRST_KEY, state->options.jobs, 0, /* absent */ false);
     state->store = store;
     state->first_left = PROGRAM_FIRST_KEY;
@@ -203,10 +258,11 @@ static void job_queue_draw(void *raw_state, const struct draw *draw, void *raw_a
 
     /* The terminal 0 stands for an arrival of an open system. */
     bool is_client = draw->terminal > 0;
+    bool is_job = !is_client && options->rate_counts == RATE_COUNTS_JOBS;
     enum kind kind = KIND_WORK;
     if (is_client) {
         kind = kind_of_terminal(options, draw->terminal, worker);
-    } else if (arrives_to_post) {
+    } else if (arrives_to_post && !is_job) {
         kind = KIND_POST;
     }
     bool claims_job = kind == KIND_WORK || kind == KIND_CLAIM;
@@ -216,7 +272,8 @@ static void job_queue_draw(void *raw_state, const struct draw *draw, void *raw_a
     arguments->kind = (uint8_t)kind;
     arguments->crash = crash && claims_job;
     /* Without producers, the workers replace the jobs that they delete. */
-    arguments->refill = is_client && options->producers == 0;
+    arguments->refill = is_job || (is_client && options->producers == 0);
+    arguments->must_finish = is_job;
 
     if (kind == KIND_FINISH) {
         arguments->job = worker->job;
@@ -278,6 +335,37 @@ static void claim_first(struct job_queue_state *state, const struct job_queue_ar
     }
 }
 
+/* SKIP LOCKED visits every job that another worker holds, which is slow to simulate with many workers. Under a job rate,
+ * a claim pays for these visits in one step, and then starts behind the last claimed job. One claim in `held` still
+ * starts at the head, and finds the jobs that aborts have freed. Returns false if this claim must start at the head. */
+static bool pass_held_jobs(struct job_queue_state *state, const struct job_queue_arguments *arguments,
+                           struct job_queue_registers *registers, struct step *step) {
+    if (!arguments->must_finish || state->options.claim != CLAIM_SKIP_LOCKED) {
+        return false;
+    }
+
+    int64_t waiting = state->next_id - 1 - state->last_claimed;
+    int64_t held = state->jobs->committed_rows - waiting;
+    if (held <= HELD_JOBS_VISITED_MAX || state->short_claims >= held) {
+        state->short_claims = 0;
+        return false;
+    }
+
+    state->short_claims++;
+    registers->stage = STAGE_PASSED;
+    *step = (struct step){.kind = STEP_CPU, .operand = held * state->spec->cost.cpu_access.mean_ns};
+    return true;
+}
+
+/* Ends an attempt that got no job, or whose statement failed. */
+static void end_in_vain(const struct job_queue_arguments *arguments, struct step *step) {
+    if (arguments->must_finish) {
+        *step = (struct step){.kind = STEP_RETRY, .flags = STEP_FROM_START};
+    } else {
+        step_end_rollback(step);
+    }
+}
+
 static void mark_job(const struct job_queue_state *state, const struct job_queue_arguments *arguments,
                      const struct job_queue_registers *registers, struct step *step) {
     step_update(step, state->jobs, registers->job, VALUE_SET, arguments->token);
@@ -323,7 +411,11 @@ static void begin(struct job_queue_state *state, const struct job_queue_argument
                   struct job_queue_registers *registers, struct step *step) {
     switch ((enum kind)arguments->kind) {
     case KIND_WORK:
-    case KIND_CLAIM: claim_first(state, arguments, registers, step); break;
+    case KIND_CLAIM:
+        if (!pass_held_jobs(state, arguments, registers, step)) {
+            claim_first(state, arguments, registers, step);
+        }
+        break;
     case KIND_FINISH:
         registers->job = arguments->job;
         remove_job(state, arguments, registers, step);
@@ -339,7 +431,7 @@ static void after_optimistic_read(const struct job_queue_state *state, const str
                                   struct job_queue_registers *registers, const struct reply *reply, struct step *step) {
     if (reply->count == 0) {
         registers->found_queue_empty = true;
-        step_end_rollback(step);
+        end_in_vain(arguments, step);
         return;
     }
 
@@ -349,17 +441,18 @@ static void after_optimistic_read(const struct job_queue_state *state, const str
     step->condition = job_is_waiting;
 }
 
-static void after_claim(const struct job_queue_state *state, const struct job_queue_arguments *arguments,
+static void after_claim(struct job_queue_state *state, const struct job_queue_arguments *arguments,
                         struct job_queue_registers *registers, const struct reply *reply, struct step *step) {
     if (reply->count == 0) {
         /* registers->job is 0 unless an optimistic read has found a job. In that case the queue was not empty, but
          * another worker claimed the job first. */
         registers->found_queue_empty = registers->job == 0;
-        step_end_rollback(step);
+        end_in_vain(arguments, step);
         return;
     }
 
     registers->job = reply->rows[0].key;
+    state->last_claimed = registers->job;
     bool claim_has_marked_job =
         state->options.claim == CLAIM_UPDATE_RETURNING || state->options.claim == CLAIM_OPTIMISTIC;
     if (arguments->kind == KIND_WORK) {
@@ -391,12 +484,16 @@ static void job_queue_next(void *raw_state, const void *raw_arguments, void *raw
     struct job_queue_registers *registers = raw_registers;
 
     if (registers->stage != STAGE_BEGIN && reply->status == REPLY_ERROR) {
-        step_end_rollback(step);
+        end_in_vain(arguments, step);
         return;
     }
 
     switch ((enum stage)registers->stage) {
     case STAGE_BEGIN: begin(state, arguments, registers, step); break;
+    case STAGE_PASSED:
+        claim_first(state, arguments, registers, step);
+        step->first = state->last_claimed + 1;
+        break;
     case STAGE_FOUND: after_optimistic_read(state, arguments, registers, reply, step); break;
     case STAGE_TAKEN: after_claim(state, arguments, registers, reply, step); break;
     case STAGE_MARKED: step_end(step, /* rollback */ reply->count == 0); break;
@@ -571,6 +668,7 @@ const struct workload_ops workload_job_queue = {
     .next = job_queue_next,
     .audit = job_queue_audit,
     .check = job_queue_check,
+    .join = job_queue_join,
     .unload = job_queue_unload,
     .types = {.count = job_queue_type_count, .name = job_queue_type_name, .of = job_queue_type_of},
     .future = {.remaining = job_queue_remaining, .writes_again = job_queue_writes_again, .tells_last_lock = true},

@@ -7,11 +7,13 @@
 #include "sim/capacity/calibration/probes/probe_calibration.h"
 #include "sim/capacity/plan/planner.h"
 #include "sim/cli/cli.h"
+#include "sim/cli/job_rate.h"
 #include "sim/cli/on_flags.h"
 #include "sim/cli/setting.h"
 #include "sim/core/base/memory.h"
 #include "sim/core/base/text/text.h"
 #include "sim/core/cc/cc.h"
+#include "sim/experiments/config/short_key.h"
 #include "sim/servers/measure/server_experiment.h"
 #include "sim/servers/measure/server_measure.h"
 #include "sim/servers/target/server_target.h"
@@ -46,7 +48,8 @@ static const struct argp_option options[] = {
     {"max-abort-rate", KEY_MAX_ABORT_RATE, "SHARE", 0, "the same as --slo 'abort_rate <= SHARE'", 0},
     {.doc = "Search:"},
     {"vary", KEY_VARY, "KEY", 0,
-     "the key to vary: rate (the default), clients, pool, cpus, rates.TYPE, clients.TYPE, or any other numeric key", 0},
+     "the key to vary: rate (the default), clients, pool, cpus, workers, job-rate, rates.TYPE, clients.TYPE, or any other numeric key",
+     0},
     {"from", KEY_FROM, "VALUE", 0, "the lowest value of the varied option to try", 0},
     {"to", KEY_TO, "VALUE", 0, "the highest value of the varied option to try", 0},
     {"jobs", 'j', "N", 0, "use N worker processes (default: one per processor)", 0},
@@ -107,7 +110,8 @@ static void take_percentile(struct plan_arguments *arguments, int percent, const
 /* Replaces the word of --vary by its full key. */
 static void resolve_variable(struct plan_arguments *arguments) {
     const char *word = arguments->key;
-    arguments->key = setting_key(word);
+    bool is_about_jobs = arguments->config.job_rate != NULL && job_rate_key(word) != NULL;
+    arguments->key = is_about_jobs ? job_rate_key(word) : setting_key(word);
     bool lacks_section = strchr(arguments->key, '.') == NULL;
     if (lacks_section) {
         struct experiment_request request = cli_request(&arguments->config);
@@ -126,6 +130,13 @@ static void resolve_variable(struct plan_arguments *arguments) {
         if (strcasecmp(arguments->key, planner_keys[i]) == 0) {
             arguments->vary = (enum planner_variable)i;
         }
+    }
+}
+
+/* A plan for a job rate without a number of workers seeks that number. */
+static void choose_job_variable(struct plan_arguments *arguments) {
+    if (arguments->key == NULL && cli_setting(&arguments->config, "system.mpl") == NULL) {
+        arguments->key = "workers";
     }
 }
 
@@ -177,6 +188,7 @@ const struct argp cli_plan_parser = {
         "Finds the highest load that meets the objectives.\n\n"
         "  ccsim plan --workload hot_row -a 2pl --p99 100ms\n"
         "  ccsim plan --workload bank -a si --vary clients --p95 50ms\n"
+        "  ccsim plan --workload job_queue --job-rate 400 --vary workers --p99 1s\n"
         "  ccsim plan shop.sql --rate 500 --vary pool --p99 20ms\v"
         "With --vary, it finds the fewest workers, connections or CPUs that are "
         "enough, the best size of a pool, or the limit of any other numeric key. The answer has three lines: the number, what limits it, and how sure it is. The details follow, for each algorithm and each point of the sweep. With --on, a real server confirms or corrects the number. An SQL file without a config is calibrated on that server first." CLI_CONFIG_HELP};
@@ -365,6 +377,7 @@ static int plan(const struct plan_arguments *arguments) {
     struct planner_request request = {.experiment = &experiment,
                                       .vary = arguments->vary,
                                       .key = arguments->key,
+                                      .counts_jobs = arguments->config.job_rate != NULL,
                                       .from_text = arguments->from,
                                       .to_text = arguments->to,
                                       .objectives = arguments->objectives.items,
@@ -394,8 +407,14 @@ static int plan(const struct plan_arguments *arguments) {
 int cli_plan(int argc, char **argv) {
     struct plan_arguments arguments = {.config.command = argv[0], .command = argv[0], .vary = PLANNER_ARRIVAL_RATE};
     cli_parse(&cli_plan_parser, argc, argv, &arguments);
+    if (arguments.key != NULL && short_key_is_name(arguments.key, "job_rate")) {
+        arguments.config.job_rate = "--vary job-rate";
+    }
     cli_find_configs(&arguments.config, on_flags_has_target(&arguments.order));
     check_arguments(&arguments);
+    if (arguments.config.job_rate != NULL) {
+        choose_job_variable(&arguments);
+    }
     if (arguments.key != NULL) {
         resolve_variable(&arguments);
     }

@@ -27,6 +27,7 @@ struct planner_request {
     double from, to; /* bounds of the search; 0: the default bound */
     int workers;     /* 0: one per processor */
     bool quiet, json;
+    bool counts_jobs;    /* the arrivals are jobs, and the pool is their workers */
     const char *command; /* the start of a `ccsim run` command that replays a run, without --only */
     const char *folder;  /* for the page, the CSV files and the slide; NULL: none */
     bool requires_met;   /* exit with 1 if no value meets the objectives, or if an invariant broke */

@@ -56,6 +56,12 @@ static const char *replaced_key(const struct plan *plan) {
     }
 }
 
+static bool has_job_queue(const struct experiment_request *request) {
+    SCOPED_TEXT(key);
+    SCOPED_TEXT(ignored);
+    return experiment_full_key(request, "rate_counts", &key, &ignored);
+}
+
 /* A system has either clients or an arrival rate. Returns false with a message if the plan varies one of them, and a
  * flag sets the other. */
 static bool sets_agree(const struct plan *plan) {
@@ -70,6 +76,9 @@ static bool sets_agree(const struct plan *plan) {
         bool varies_rate = plan->request->vary == PLANNER_ARRIVAL_RATE;
         const char *varied = varies_rate ? "rate" : "clients";
         const char *alternative = varies_rate ? "--pool or --vary clients" : "--vary pool";
+        if (!varies_rate && has_job_queue(request)) {
+            alternative = "--vary pool. To find the workers for a rate of jobs, use --job-rate with --vary workers";
+        }
         fprintf(stderr,
                 "ccsim: %s: plan varies the %s, and a system has either a number of clients or an arrival rate. "
                 "Remove the flag, or use %s\n",

@@ -20,10 +20,11 @@ static void add_unit(const struct plan *plan, double value, struct text *out) {
         return;
     }
 
+    bool counts_jobs = plan->request->counts_jobs;
     switch (plan->request->vary) {
-    case PLANNER_ARRIVAL_RATE: text_add(out, " transaction%s a second", plural); break;
+    case PLANNER_ARRIVAL_RATE: text_add(out, " %s%s a second", counts_jobs ? "job" : "transaction", plural); break;
     case PLANNER_TERMINALS: text_add(out, " client%s", plural); break;
-    case PLANNER_MPL: text_add(out, " connection%s", plural); break;
+    case PLANNER_MPL: text_add(out, " %s%s", counts_jobs ? "worker" : "connection", plural); break;
     case PLANNER_CPUS: text_add(out, " CPU%s", plural); break;
     case PLANNER_OTHER:
         if (plan->unit == UNIT_MS) {

@@ -31,7 +31,7 @@ char *text_number(char *buffer, double value);
 
 /* These functions parse all of `text`, ignoring blanks around it. They return false if it is invalid or out of
  * range. Numbers are decimal, with an optional exponent. Durations other than 0 need a unit (ns, us, ms, s, min, h).
- * Shares are `35%` or 0.35. Sizes may have B, KiB, MiB or GiB. Rates need /s, /ms or /min. */
+ * Shares are `35%` or 0.35. Sizes may have B, KiB, MiB or GiB. Rates need /s, /ms, /min or /h. */
 bool text_parse_integer(const char *text, int64_t *value);
 bool text_parse_number(const char *text, double *value);
 bool text_parse_duration(const char *text, int64_t *value_ns);
