@@ -26,7 +26,7 @@
  *
  *   stage    follows          next step
  *   BEGIN    -                the first step of the kind
- *   PASSED   passing held jobs  claim a job behind them
+ *   PASSED   pass_held_jobs   claim a job behind the held ones
  *   FOUND    optimistic read  mark the job if it still waits
  *   TAKEN    the claim        kind work: spend work_time. Kind claim: mark the job, or commit if it is marked
  *   MARKED   the mark         commit

@@ -1,6 +1,7 @@
 #include "sim/capacity/plan/search/plan_measure.h"
 
 #include <math.h>
+#include <stdio.h>
 #include <string.h>
 
 #include "sim/capacity/plan/answer/plan_lookup.h"
@@ -137,6 +138,15 @@ static void put_admission_last(struct limits *limits) {
     }
 }
 
+static void name_queue_of_jobs(struct limits *limits) {
+    for (size_t i = 0; i < limits->count; i++) {
+        struct limit *limit = &limits->items[i];
+        if (limit->kind == LIMIT_ADMISSION) {
+            snprintf(limit->name, sizeof limit->name, "queue for a worker");
+        }
+    }
+}
+
 /* Ranks the bottlenecks at the answer's value, with the hotspots of all replications. */
 static void find_limits(const struct plan *plan, struct answer *answer) {
     struct hotspots hotspots = {0};
@@ -163,6 +173,9 @@ static void find_limits(const struct plan *plan, struct answer *answer) {
         double all_waits_ns = limit_rows_ns(&hotspots) + (double)hotspots.elsewhere_ns;
         evidence.sql_row_share = sql_row_ns / all_waits_ns;
         answer->limits = limit_rank(&evidence);
+    }
+    if (plan->request->counts_jobs) {
+        name_queue_of_jobs(&answer->limits);
     }
 
     /* If conflicts keep the connections busy, the queue for the pool is only their effect. */

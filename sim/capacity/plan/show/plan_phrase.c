@@ -7,6 +7,7 @@
 #include "sim/capacity/plan/answer/plan_result.h"
 #include "sim/capacity/plan/show/plan_number.h"
 #include "sim/experiments/stats/metrics.h"
+#include "workloads/workload.h"
 
 static void add_unit(const struct plan *plan, double value, struct text *out) {
     const char *plural = value == 1 ? "" : "s";
@@ -85,6 +86,23 @@ void plan_add_limit(const struct answer *answer, struct text *out) {
         plan_add_number(answer_limit(answer)->ms, out);
         text_add(out, " ms per commit");
     }
+}
+
+void plan_add_claim_advice(const struct plan *plan, struct text *out) {
+    if (!plan->request->counts_jobs) {
+        return;
+    }
+
+    for (size_t i = 0; i < plan->facts->points; i++) {
+        struct point point;
+        experiment_point(plan->experiment, i, &point);
+        bool skips = option_is(point.spec.workload->options, point.workload_options, "claim", "skip_locked");
+        point_free(&point);
+        if (skips) {
+            return;
+        }
+    }
+    text_add(out, " All workers want the first job. Try --claim skip_locked.");
 }
 
 void plan_add_slow_type(const struct plan *plan, const struct slow_type *slow, struct text *out) {

@@ -27,5 +27,7 @@ void plan_add_rollbacks(const struct probe_outcome *outcome, struct text *out);
 void plan_add_broken_invariant(const struct plan *plan, struct text *out);
 /* Names the statement if the next value beyond the answer failed because it left work undone. */
 void plan_add_shortfall(const struct plan *plan, struct text *out);
+/* Suggests SKIP LOCKED if the plan is about a job rate, and no point uses it. */
+void plan_add_claim_advice(const struct plan *plan, struct text *out);
 
 #endif
