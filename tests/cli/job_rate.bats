@@ -44,8 +44,17 @@ refuses() {
 }
 
 @test "500 busy workers all get a job, and pay 20 us for each job that they skip" {
-    simulate -a 2pl,postgres,mysql --claim skip_locked --job-rate 100 --workers 600,unlimited --work-time 5s --warmup 10 -T 40
+    simulate -a 2pl,mysql --claim skip_locked --job-rate 100 --workers 600,unlimited --work-time 5s --warmup 10 -T 40
     all_points "\$abort_rate == 0 && abs(\$response_mean_ms - 5010.6) < 1 && abs(16 * \$cpu_utilization - 1) < 0.1"
+}
+
+@test "a job rate costs as much as the same number of busy clients, also with snapshots" {
+    jobs=(-a '2pl,postgres,si' --claim skip_locked --workers 40 --work-time 'exp(40ms)' --warmup 1 -T 3)
+    simulate "${jobs[@]}" --think-time 0
+    mlr --csv cut -f algorithm,cpu_utilization 'then' rename cpu_utilization,closed_cpu out/summary.csv >closed.csv
+    simulate "${jobs[@]}" --job-rate 1200
+    mlr -I --csv join -j algorithm -f closed.csv out/summary.csv
+    all_points "abs(\$cpu_utilization / \$closed_cpu - 1) < 0.25 && (\$algorithm != \"si\" || \$abort_rate > 0.3)"
 }
 
 @test "settings that contradict a job rate are refused by name" {

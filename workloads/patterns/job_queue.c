@@ -69,7 +69,9 @@ struct job_queue_state {
     VECTOR(struct job_worker) workers; /* one entry for each client */
     int64_t next_id;
     int64_t last_claimed; /* id of the job that the latest claim took */
-    int64_t short_claims; /* claims since the last one that started at the head of the table */
+    int64_t short_claims; /* claims since the last full claim (pass_held_jobs) */
+    int64_t full_claims, full_claims_won;
+    int64_t deleted_records; /* the deleted jobs that a full claim visits */
     uint64_t posted, done;
     uint64_t repeated;       /* jobs that a worker finished after they had been deleted or freed */
     uint64_t expired_leases; /* jobs whose lease expired although their worker had not crashed */
@@ -104,6 +106,7 @@ struct job_queue_registers {
     int64_t job;
     int64_t count; /* number of jobs deleted; KIND_GIVE_BACK: jobs taken from live workers */
     int32_t stage;
+    bool is_full_claim;
     bool found_queue_empty; /* the claim found no waiting job */
 };
 
@@ -112,7 +115,7 @@ struct job_queue_registers {
  * count the jobs that were taken from live workers. */
 #define SEEN (INT64_C(1) << 62)
 enum { TERMINAL_BITS = 20, TOKEN_CRASHES = 1 };
-enum { WORKERS_RESERVE = 100, HELD_JOBS_VISITED_MAX = 16 };
+enum { WORKERS_RESERVE = 100, HELD_JOBS_VISITED_MAX = 16, CLAIMS_PER_FAILURE = 50 };
 
 static const char *const claim_names[] = {"for_update",       "skip_locked", "nowait",
                                           "update_returning", "optimistic",  NULL};
@@ -335,9 +338,19 @@ static void claim_first(struct job_queue_state *state, const struct job_queue_ar
     }
 }
 
+/* Counts the records that a scan meets up to the last claimed job. An old snapshot keeps deleted jobs among them. */
+static int64_t count_passed_records(struct job_queue_state *state) {
+    int64_t count = 0;
+    for (int64_t key = find_head(state); key <= state->last_claimed; count++) {
+        store_next(state->store, state->jobs, key + 1, state->store->bounds_gap, &key);
+    }
+    return count;
+}
+
 /* SKIP LOCKED visits every job that another worker holds, which is slow to simulate with many workers. Under a job rate,
- * a claim pays for these visits in one step, and then starts behind the last claimed job. One claim in `held` still
- * starts at the head, and finds the jobs that aborts have freed. Returns false if this claim must start at the head. */
+ * a *short claim* pays for these visits in one step, and then starts behind the last claimed job. One claim in `held` is
+ * still a *full claim* from the head. It finds the jobs that aborts have freed, and shows whether the visits cause
+ * aborts, as they do under snapshot isolation. Then all claims are full. Returns false for a full claim. */
 static bool pass_held_jobs(struct job_queue_state *state, const struct job_queue_arguments *arguments,
                            struct job_queue_registers *registers, struct step *step) {
     if (!arguments->must_finish || state->options.claim != CLAIM_SKIP_LOCKED) {
@@ -346,14 +359,22 @@ static bool pass_held_jobs(struct job_queue_state *state, const struct job_queue
 
     int64_t waiting = state->next_id - 1 - state->last_claimed;
     int64_t held = state->jobs->committed_rows - waiting;
-    if (held <= HELD_JOBS_VISITED_MAX || state->short_claims >= held) {
+    /* The latest full claim may still be running. */
+    bool full_claims_fail = state->full_claims - state->full_claims_won > 1 + state->full_claims / CLAIMS_PER_FAILURE;
+    if (held <= HELD_JOBS_VISITED_MAX || state->short_claims >= held || full_claims_fail) {
         state->short_claims = 0;
+        state->full_claims++;
+        registers->is_full_claim = true;
         return false;
     }
 
+    if (state->short_claims == 0) {
+        state->deleted_records = MAX(count_passed_records(state) - held, 0);
+    }
     state->short_claims++;
     registers->stage = STAGE_PASSED;
-    *step = (struct step){.kind = STEP_CPU, .operand = held * state->spec->cost.cpu_access.mean_ns};
+    int64_t visits = held + state->deleted_records;
+    *step = (struct step){.kind = STEP_CPU, .operand = visits * state->spec->cost.cpu_access.mean_ns};
     return true;
 }
 
@@ -453,6 +474,10 @@ static void after_claim(struct job_queue_state *state, const struct job_queue_ar
 
     registers->job = reply->rows[0].key;
     state->last_claimed = registers->job;
+    if (registers->is_full_claim) {
+        state->full_claims_won++;
+    }
+
     bool claim_has_marked_job =
         state->options.claim == CLAIM_UPDATE_RETURNING || state->options.claim == CLAIM_OPTIMISTIC;
     if (arguments->kind == KIND_WORK) {
