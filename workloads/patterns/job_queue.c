@@ -115,7 +115,7 @@ struct job_queue_registers {
  * count the jobs that were taken from live workers. */
 #define SEEN (INT64_C(1) << 62)
 enum { TERMINAL_BITS = 20, TOKEN_CRASHES = 1 };
-enum { WORKERS_RESERVE = 100, HELD_JOBS_VISITED_MAX = 16, CLAIMS_PER_FAILURE = 50 };
+enum { WORKERS_RESERVE = 100, HELD_JOBS_VISITED_MAX = 32, CLAIMS_PER_FAILURE = 50 };
 
 static const char *const claim_names[] = {"for_update",       "skip_locked", "nowait",
                                           "update_returning", "optimistic",  NULL};

@@ -4,6 +4,7 @@
 #include <string.h>
 #include <strings.h>
 
+#include "sim/core/base/assertion.h"
 #include "sim/core/base/text/encoding.h"
 #include "workloads/workload.h"
 
@@ -33,6 +34,7 @@ void shortfall_add_row(struct shortfall_evidence *evidence, const char *type, st
         vector_push(&evidence->types, (struct shortfall_type){.name = type});
     }
 
+    CHECK(evidence->types.items != NULL);
     struct shortfall_type *sum = &evidence->types.items[at];
     sum->seconds += read(row, "sim_seconds");
     sum->ended += read(row, "commits") + read(row, "rollbacks") + read(row, "gave_up");
@@ -89,7 +91,7 @@ static const struct blame_entry *find_blame(const struct shortfall_evidence *evi
  * between the versions. Such a type is found by its position. */
 static const struct shortfall_type *counterpart(const struct shortfall_evidence *evidence, size_t type,
                                                 const struct shortfall_evidence *base) {
-    if (base == NULL) {
+    if (base == NULL || base->types.items == NULL || evidence->types.items == NULL) {
         return NULL;
     }
     size_t at = find_type(base, evidence->types.items[type].name);

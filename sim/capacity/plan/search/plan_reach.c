@@ -96,7 +96,7 @@ void plan_reach_narrow(struct plan *plan) {
     }
 
     double lowest = plan->start;
-    double highest = plan->start;
+    double highest = 0;
     for (size_t i = 0; i < plan->probes.count; i++) {
         highest = fmax(highest, plan->probes.items[i].value);
         lowest = fmin(lowest, plan->probes.items[i].value);
