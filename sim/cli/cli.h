@@ -131,7 +131,7 @@ enum { CLI_WORKERS_MAX = 1024 };
     {"clients", 'c', "N,...", 0, "the numbers of clients", 0},                                      \
     {"rate", 'R', "N,...", 0, "the arrivals per second, in place of clients", 0},                   \
     {"client-timeout", CLI_CLIENT_TIMEOUT, "TIME", 0,                                               \
-     "with a rate: send a request again after TIME, while the server still works on it", 0},        \
+     "send a request again after TIME, while the server still works on it", 0},                     \
     {"job-rate", CLI_JOB_RATE, "N,...", 0, "job_queue: the jobs per second for --workers", 0},      \
     {"duration", 'T', "TIME", 0, "the measured time; a bare number means seconds", 0},              \
     {"level", CLI_LEVEL, "LEVEL", 0, CLI_LEVEL_HELP, 0},                                            \

@@ -56,6 +56,33 @@ static void independent_sends_are_late_by_chance(void **state) {
     run_result_free(&result);
 }
 
+/* As above, a request takes 10 ms * (1 - p^2) on average. Each client alternates between a request and 10 ms of thought. */
+static void fixed_clients_go_on_after_a_timeout(void **state) {
+    (void)state;
+    struct run_result result = run_of("2pl", "hot_row",
+                                      ONE_ACCESS "cost.cpu_access=exp(10ms) system.client_timeout=10ms "
+                                                 "system.terminals=20 system.think_time=10ms duration=100s");
+    double p = 1 / M_E;
+    double requests = 20 * 100 / (.01 * (1 - p * p) + .01);
+    runs_assert_within((double)result.commits, requests * (1 - p * p), .01, "commits");
+    runs_assert_within((double)result.gave_up, requests * p * p, .03, "requests that gave up");
+    runs_assert_within((double)result.late_commits, requests * (p + p * p), .02, "late commits");
+    run_result_free(&result);
+}
+
+/* One connection answers 10 of 50 clients in time. The other 40 send twice. */
+static void a_burst_lasts_until_every_send_has_ended(void **state) {
+    (void)state;
+    struct run_result result = run_of("2pl", "hot_row",
+                                      ONE_ACCESS "cost.cpu_access=10ms system.client_timeout=100ms system.mpl=1 "
+                                                 "system.terminals=50 system.burst=yes warmup=0s duration=10s");
+    assert_true(result.burst_ended);
+    assert_int_equal(result.commits, 10);
+    assert_int_equal(result.gave_up, 40);
+    assert_int_equal(result.late_commits, 80);
+    run_result_free(&result);
+}
+
 static void an_answer_at_the_timeout_is_in_time(void **state) {
     (void)state;
     expect_up(130, "system.mpl=unlimited system.stall=0 system.client_timeout=10ms");
@@ -81,5 +108,7 @@ static void each_request_ends_once_and_the_audit_holds(void **state) {
 
 TEST_GROUP(client_timeout, cmocka_unit_test(resends_keep_a_system_down_after_a_stall),
            cmocka_unit_test(independent_sends_are_late_by_chance),
+           cmocka_unit_test(fixed_clients_go_on_after_a_timeout),
+           cmocka_unit_test(a_burst_lasts_until_every_send_has_ended),
            cmocka_unit_test(an_answer_at_the_timeout_is_in_time),
            cmocka_unit_test(each_request_ends_once_and_the_audit_holds))

@@ -7,7 +7,8 @@
 
 enum { ITEM_A = 8191, CUSTOMER_A = 1023, NAME_A = 255 }; /* NURand's constant A at full scale */
 enum { QUANTITY_MAX = 10, PAYMENT_MAX = 5000, CARRIERS = 10, THRESHOLD_MIN = 10, THRESHOLD_MAX = 20 };
-enum { HISTORY_NUMBER_BITS = 40 }; /* the low bits of a history key, which hold the transaction's number */
+/* A history key holds the transaction's number in its low bits, then the resends, and then the terminal. */
+enum { HISTORY_NUMBER_BITS = 33, HISTORY_RESEND_BITS = 7 };
 
 static inline uint64_t draw_between(struct stream *stream, uint64_t min, uint64_t max) {
     return min + stream_below(stream, max - min + 1);
@@ -222,8 +223,8 @@ static void draw_payment(const struct tpcc_state *state, const struct draw *draw
     arguments->customer_district =
         warehouse == arguments->warehouse ? arguments->district : (uint32_t)(warehouse * TPCC_DISTRICTS + district);
 
-    /* Each send of a request adds a row of its own. Only arrivals are sent again, and their terminal is 0. */
-    uint64_t sender = draw->terminal + draw->resends;
+    /* Each send of a request adds a row of its own. */
+    uint64_t sender = draw->terminal << HISTORY_RESEND_BITS | draw->resends;
     arguments->history = (int64_t)(sender << HISTORY_NUMBER_BITS | draw->number);
 }
 

@@ -76,10 +76,17 @@ static void keep_sequences(struct sql_values *values, struct sql_index *index) {
     }
 }
 
+static void keep_variables(const struct sql_server *server, const int64_t *variables) {
+    for (size_t i = 0; i < server->script->variables.count; i++) {
+        sql_value_keep(server->schema->values, variables[i]);
+    }
+}
+
 static void keep_clients(const struct sql_collection *collector) {
     const struct sql_server *server = collector->server;
-    for (size_t i = 0; i < server->script->variables.count; i++) {
-        sql_value_keep(server->schema->values, server->variables[i]);
+    keep_variables(server, server->variables);
+    for (size_t i = 0; i < collector->request_starts->count; i++) {
+        keep_variables(server, collector->request_starts->items[i].variables);
     }
     for (size_t i = 0; i < server->metadata.tickets.count; i++) {
         sql_value_keep(server->schema->values, server->metadata.tickets.items[i].name);

@@ -21,6 +21,18 @@ struct sql_terminals {
     size_t count, capacity;
 };
 
+/* The state in which a client began its latest request. Kept only with system.client_timeout. */
+struct sql_request_start {
+    const struct sql_session *session; /* runs the latest send */
+    int64_t *variables;
+    struct sql_settings settings;
+};
+
+struct sql_request_starts {
+    struct sql_request_start *items; /* indexed by draw.terminal */
+    size_t count, capacity;
+};
+
 /* When a collection starts. Only tests use ALWAYS and NEVER, to show that collections change no result. */
 enum sql_collecting { SQL_COLLECTS_WHEN_DUE, SQL_COLLECTS_ALWAYS, SQL_COLLECTS_NEVER };
 
@@ -37,6 +49,7 @@ struct sql_collection {
     struct runtime *run;
     const struct sql_server *server;
     const struct sql_terminals *terminals;
+    const struct sql_request_starts *request_starts;
     enum sql_collecting pace;
     /* Private. */
     enum sql_collector_stage stage;

@@ -317,6 +317,7 @@ struct sql_load {
     struct sql_sample *samples; /* in a trial, for each step; or else NULL */
     struct sql_terminals terminals;
     struct sql_collection collector;
+    struct sql_request_starts request_starts;
 };
 
 struct sql_load_arguments {
@@ -452,8 +453,11 @@ static void open_load(void *state, const void *options, struct store *store, str
     load->step_work = step_work_of(store);
     sql_server_start_clock(&load->server, load->run->now_ns);
     sql_cost_raise(load->costs, &load->script, load->options->cost_surcharge);
-    load->collector = (struct sql_collection){
-        .run = load->run, .server = &load->server, .terminals = &load->terminals, .pace = load->options->collects};
+    load->collector = (struct sql_collection){.run = load->run,
+                                              .server = &load->server,
+                                              .terminals = &load->terminals,
+                                              .request_starts = &load->request_starts,
+                                              .pace = load->options->collects};
     load->blame = (struct sql_blame){.run = load->run, .bundle = load->options->bundle};
 
     /* The tables may have been filled for a run of another algorithm. */
@@ -499,6 +503,10 @@ static void unload(void *state) {
         mem_free(load->terminals.items[i]);
     }
     vector_free(&load->terminals);
+    for (size_t i = 0; i < load->request_starts.count; i++) {
+        mem_free(load->request_starts.items[i].variables);
+    }
+    vector_free(&load->request_starts);
 
     mem_free(load->finds);
     mem_free(load->samples);
@@ -527,6 +535,26 @@ static struct sql_terminal *new_terminal(struct sql_load *load) {
     return terminal;
 }
 
+/* After a timeout, a client continues in another session, with the state that it had before the unanswered request. */
+static void carry_client_state(struct sql_load *load, uint64_t terminal, struct sql_session *session) {
+    size_t count = load->script.variables.count;
+    while (load->request_starts.count <= terminal) {
+        struct sql_request_start empty = {.variables = mem_new(count + 1, sizeof(int64_t))};
+        vector_push(&load->request_starts, empty);
+    }
+
+    struct sql_request_start *start = &load->request_starts.items[terminal];
+    bool has_moved = start->session != NULL && start->session != session;
+    if (has_moved) {
+        memcpy(session->variables, start->variables, count * sizeof(int64_t));
+        session->settings = start->settings;
+    } else {
+        memcpy(start->variables, session->variables, count * sizeof(int64_t));
+        start->settings = session->settings;
+    }
+    start->session = session;
+}
+
 /* The statements make their random choices later, from a copy of the transaction's stream. */
 static void draw(void *state, const struct draw *draw, void *arguments) {
     struct sql_load *load = load_of(state);
@@ -547,6 +575,9 @@ static void draw(void *state, const struct draw *draw, void *arguments) {
     bool is_arrival = draw->terminal == 0;
     sql_terminal_start(drawn->terminal, &load->types[drawn->type], draw, /* is_new */ is_arrival);
     drawn->terminal->effect = (struct sql_effect){.type = &load->intents[drawn->type]};
+    if (!is_arrival && load->run->spec->system.client_timeout_ns > 0) {
+        carry_client_state(load, draw->terminal, &drawn->terminal->session);
+    }
 
     bool uses_client_id = load->client_id != SIZE_MAX;
     if (uses_client_id) {

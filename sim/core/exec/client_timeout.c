@@ -6,7 +6,7 @@ struct client_deadline {
     struct client_deadline *next;
     int64_t due_ns;
     struct actor *actor;
-    uint64_t number; /* of the request. After the answer, the actor may carry another one */
+    uint64_t terminal, number; /* of the request. After the answer, the actor may carry another one */
 };
 
 void client_timeout_open(struct world *world) {
@@ -16,7 +16,8 @@ void client_timeout_open(struct world *world) {
 void client_timeout_close(struct world *world) { pool_free(&world->client_timeout.deadlines); }
 
 static bool is_answered(const struct client_deadline *deadline) {
-    return !deadline->actor->live || deadline->actor->number != deadline->number;
+    const struct actor *actor = deadline->actor;
+    return !actor->live || actor->terminal != deadline->terminal || actor->number != deadline->number;
 }
 
 static void drop_first(struct client_timeout *timeout) {
@@ -47,8 +48,10 @@ void client_timeout_start(struct world *world, struct actor *actor) {
 
     drop_answered(timeout);
     struct client_deadline *deadline = pool_get(&timeout->deadlines);
-    *deadline =
-        (struct client_deadline){.due_ns = world->agenda.now_ns + delay_ns, .actor = actor, .number = actor->number};
+    *deadline = (struct client_deadline){.due_ns = world->agenda.now_ns + delay_ns,
+                                         .actor = actor,
+                                         .terminal = actor->terminal,
+                                         .number = actor->number};
     if (timeout->first == NULL) {
         timeout->first = deadline;
     } else {
@@ -64,6 +67,7 @@ static void abandon(struct world *world, struct actor *actor) {
         traffic_resend(world, actor);
     } else {
         tally_give_up(world, actor);
+        traffic_skip_request(world, actor);
     }
     actor->is_abandoned = true;
 }

@@ -1,8 +1,9 @@
-/* client_timeout.h - the client of an arrival waits only system.client_timeout for its answer.
+/* client_timeout.h - a client waits only system.client_timeout for its answer.
  *
  * It then sends the same request again, or gives up after system.client_resends resends. Each send has an actor of its
  * own. A send that has timed out is *abandoned*: it runs to its end like any transaction, but its answer does not
  * count. So an overload can sustain itself (Bronson et al., "Metastable Failures in Distributed Systems", HotOS 2021).
+ * A client of a closed system moves to a new actor at each timeout. The old actor is released when its send ends.
  *
  * Invariants:
  * 1. A request has at most one live send that is not abandoned. So the tally counts one end for each request.

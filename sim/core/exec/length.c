@@ -183,6 +183,9 @@ static double think_ns(const struct world *world, const struct length_window *wi
     if (demand.is_open) {
         return 0;
     }
+    if (world->result->client_timeouts > 0) { /* in_system includes sends for which no client waits */
+        return (double)world->spec->system.think_time.mean_ns;
+    }
     return ((double)demand.clients * window->times.window - window->times.in_system) / MAX(window->ended, 1);
 }
 
@@ -303,7 +306,8 @@ static bool is_overloaded(const struct world *world, const struct length_window 
     double backlog = (double)(world->tally.live - world->tally.live_before);
     double arrivals = backlog + window->ended;
     bool is_large = backlog > share_min * arrivals && backlog * backlog > deviations_min * deviations_min * arrivals;
-    if (!demand_of(world->spec).is_open || !is_large || (window->is_early && !has_seen_rare_events(world, window))) {
+    bool can_grow = demand_of(world->spec).is_open || world->result->client_timeouts > 0;
+    if (!can_grow || !is_large || (window->is_early && !has_seen_rare_events(world, window))) {
         return false;
     }
 

@@ -39,13 +39,13 @@ static void schedule_arrival(struct world *world) {
     }
 }
 
-/* Returns NULL if the run stops. */
-static struct actor *acquire_arrival(struct world *world, size_t only_type) {
+/* Returns an actor for an arrival (terminal 0), or for a client after a timeout. Returns NULL if the run stops. */
+static struct actor *acquire_sender(struct world *world, uint64_t terminal, size_t only_type) {
     uint64_t live_max = world->spec->live_max;
     if (live_max > 0 && world->tally.live >= (int64_t)live_max) {
         world_stop(world, RUN_TOO_MANY_LIVE,
                    "run stopped: the backlog of transactions exceeded its limit, because the system is overloaded. "
-                   "Lower system.arrival_rate.");
+                   "Lower system.arrival_rate or system.terminals.");
         return NULL;
     }
 
@@ -53,47 +53,64 @@ static struct actor *acquire_arrival(struct world *world, size_t only_type) {
     if (actor == NULL) {
         world_stop(world, RUN_TOO_MANY_LIVE,
                    "run stopped: more than a million transactions are in the system, because it is overloaded. Lower"
-                   " system.arrival_rate.");
+                   " system.arrival_rate or system.terminals.");
         return NULL;
     }
 
-    if (world->traffic.has_own_load) { /* some transaction type has its own clients or rate */
-
-        /* The actor is an arrival and no client, which terminal 0 stands for. */
-        actor_set_terminal(world, actor, /*terminal=*/0);
+    bool has_clients = terminal > 0 || world->traffic.has_own_load;
+    if (has_clients) { /* the actor may have had another terminal */
+        actor_set_terminal(world, actor, terminal);
         actor->only_type = (uint16_t)only_type;
+        actor->drawn = 0;
+        actor->still_transactions = 0;
+        actor->gave_up = false;
     }
     return actor;
 }
 
 /* A resend has the same arguments as the first send, but other random costs. */
-static void send_arrival(struct world *world, struct actor *actor, int resends) {
+static void prepare_send(struct world *world, struct actor *actor, uint64_t number, int resends) {
+    actor->number = number - 1; /* draw_next adds 1 */
     actor->resends = (uint8_t)resends;
     actor->is_abandoned = false;
     actor->owed_ns = 0; /* the actor's previous transaction may have given up before it paid */
-    open_streams(world, actor, /*owner=*/actor->resends, actor->number + 1); /* draw_next will give it this number */
+    open_streams(world, actor, /*owner=*/(uint64_t)resends << 32 | actor->terminal, number);
     actor->phase = PHASE_SUBMIT;
-    walker_run(world, actor);
 }
 
 void traffic_arrival(struct world *world) {
-    struct actor *actor = acquire_arrival(world, world->traffic.arrivals.only_type);
+    struct actor *actor = acquire_sender(world, /*terminal=*/0, world->traffic.arrivals.only_type);
     if (actor == NULL) {
         return;
     }
 
-    actor->number = world->traffic.arrivals.number++;
-    if (!is_the_last(world, world->traffic.arrivals.number)) {
+    uint64_t number = ++world->traffic.arrivals.number;
+    if (!is_the_last(world, number)) {
         schedule_arrival(world);
     }
-    send_arrival(world, actor, /*resends=*/0);
+    prepare_send(world, actor, number, /*resends=*/0);
+    walker_run(world, actor);
 }
 
 void traffic_resend(struct world *world, const struct actor *earlier) {
-    struct actor *actor = acquire_arrival(world, earlier->only_type);
+    struct actor *actor = acquire_sender(world, earlier->terminal, earlier->only_type);
     if (actor != NULL) {
-        actor->number = earlier->number - 1;
-        send_arrival(world, actor, earlier->resends + 1);
+        world->traffic.burst_left++; /* a burst lasts until the server has ended every send */
+        prepare_send(world, actor, earlier->number, earlier->resends + 1);
+        walker_run(world, actor);
+    }
+}
+
+void traffic_skip_request(struct world *world, const struct actor *earlier) {
+    if (earlier->terminal == 0 || world->result->is_burst) {
+        return;
+    }
+
+    struct actor *actor = acquire_sender(world, earlier->terminal, earlier->only_type);
+    if (actor != NULL) {
+        prepare_send(world, actor, earlier->number + 1, /*resends=*/0);
+        int64_t think_ns = distribution_draw(&world->spec->system.think_time, &actor->think);
+        agenda_schedule(&world->agenda, actor->txn.slot, world->agenda.now_ns + think_ns);
     }
 }
 
@@ -219,7 +236,7 @@ static __attribute__((noinline)) void draw(const struct world *world, struct act
                         .number = number,
                         .only_type = actor->only_type,
                         .actor = actor,
-                        .resends = actor->resends};
+                        .resends = number == actor->number ? actor->resends : 0};
     world->spec->workload->draw(world->workload_state, &draw, arguments);
 }
 
@@ -264,10 +281,13 @@ static void draw_next(struct world *world, struct actor *actor) {
     }
 }
 
+static inline bool has_start_time(const struct world *world, const struct actor *actor) {
+    return actor->only_type > 0 && !world->traffic.has_own_load;
+}
+
 /* Whether a client has run its last transaction. The client of a type with a start time runs only one. */
 static inline bool has_finished(const struct world *world, const struct actor *client) {
-    bool runs_once = client->only_type > 0 && !world->traffic.has_own_load;
-    if (runs_once && client->number > 0) {
+    if (has_start_time(world, client) && client->number > 0) {
         return true;
     }
     return is_the_last(world, client->number);
@@ -316,7 +336,7 @@ bool traffic_submit(struct world *world, struct actor *actor) {
     draw_next(world, actor);
     actor->phase = PHASE_ENTER;
     const struct workload_ops *workload = world->spec->workload;
-    if (is_client && workload->events.pause != NULL) {
+    if (is_client && workload->events.pause != NULL && actor->resends == 0) {
         int64_t pause_ns = workload->events.pause(world->workload_state, actor->arguments, &actor->think);
         return charge_delay(world, actor, pause_ns);
     }
@@ -337,7 +357,7 @@ bool traffic_enter(struct world *world, struct actor *actor) {
     actor->live = true;
     actor->account = (struct time_account){.since_ns = world->agenda.now_ns, .cause = TIME_USEFUL};
     tally_live(world, 1);
-    if (world->spec->system.client_timeout_ns > 0 && actor->terminal == 0) {
+    if (world->spec->system.client_timeout_ns > 0 && !has_start_time(world, actor)) {
         client_timeout_start(world, actor);
     }
     return admission_enter(world, actor);
@@ -389,11 +409,15 @@ static __attribute__((noinline)) bool rest(struct world *world, struct actor *ac
     tally_live(world, -1);
     actor->live = false;
     admission_leave(world, actor);
-    if (actor->terminal == 0) {
+    if (actor->terminal == 0 || actor->is_abandoned) {
         actor_release(world, actor);
+        if (actor->terminal > 0 && world->result->is_burst) {
+            leave_burst(world);
+        }
         return false;
     }
 
+    actor->resends = 0;
     actor->phase = PHASE_SUBMIT;
     int64_t pause_ns = rest_ns(world, actor, committed); /* also tells the workload that the transaction has ended */
     if (world->result->is_burst) {

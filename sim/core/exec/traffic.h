@@ -28,8 +28,10 @@ struct traffic {
 
 void traffic_start(struct world *world);
 void traffic_arrival(struct world *world);
-/* Starts the request of an arrival again, on another actor. */
+/* Starts the request again, on another actor. */
 void traffic_resend(struct world *world, const struct actor *earlier);
+/* The client gives up its request. If it has a next one, it thinks and continues on another actor. */
+void traffic_skip_request(struct world *world, const struct actor *earlier);
 /* Draws the arguments of the client's next transaction early, so that its rows can be prefetched. */
 void traffic_draw_ahead(struct world *world, struct actor *actor);
 /* Ends the transaction. Returns whether the actor continues in the same instant. */

@@ -505,6 +505,7 @@ struct run_result sweep_sql_try(const struct run_spec *spec, size_t rounds, sour
     trial.workload_options = options;
     trial.system.terminals = 1;
     trial.system.arrival_rate.count = 0; /* a closed system */
+    trial.system.client_timeout_ns = 0;
     trial.transactions_max = rounds * spec->workload->types.count(options);
     trial.warmup_ns = 0;
     trial.series_ns = 0;

@@ -174,16 +174,17 @@ static bool can_run(struct experiment *experiment, const struct point *point, st
     return true;
 }
 
-/* A client of a closed system has one session, which cannot run a resend beside the abandoned transaction. */
+/* events.ended chooses the next action of a client from its answer, and has no rule for a missing answer. */
 static bool check_client_timeout(struct experiment *experiment, const size_t *positions, const struct run_spec *spec) {
-    if (spec->system.client_timeout_ns == 0 || demand_of(spec).clients == 0) {
+    if (spec->system.client_timeout_ns == 0 || demand_of(spec).clients == 0 || spec->workload->events.ended == NULL) {
         return true;
     }
 
     const struct candidate *candidate = &experiment->candidates.items[positions[experiment->algorithm_axis]];
     mistakes_add(
         &experiment->mistakes, *sweep_origin_of(experiment, candidate, AREA_SYSTEM, client_timeout_option()),
-        "system.client_timeout works only with arrivals, but this load has a fixed number of clients. Use --rate");
+        "system.client_timeout needs --rate with the workload %s, because its clients cannot go on without an answer",
+        spec->workload->name);
     return false;
 }
 

@@ -218,9 +218,10 @@ void sites_wait_ends(struct world *world, const struct actor *actor) {
 
 void sites_hold_up_client(struct actor *branch) {
     struct actor *client = attempt_of(branch)->client;
-    /* In an open system, the actor may carry another arrival by now. */
+    /* In an open system or after a client timeout, the actor may carry another request by now. */
     bool is_same_transaction = client->live && client->number == branch->number;
-    if (branch->terminal > 0 || is_same_transaction) {
+    bool keeps_actor = branch->terminal > 0 && !client->is_abandoned;
+    if (client->terminal == branch->terminal && (keeps_actor || is_same_transaction)) {
         branch->member->holds_up = client;
         client->member->paying++;
     }
