@@ -24,7 +24,7 @@ static const struct short_key_words foreign_flags[] = {
     {{"-r", "--min-runs", "--max-runs", "--iterations"},
      "--runs N sets the number of replications, and -R N the arrivals per second"},
     {{"--qps", "--load", "--open", "--open-loop"}, "For 100 arrivals per second, write --rate 100"},
-    {{"--spike", "--ramp", "--surge"}, "For a load that changes, write --rate '50/s 20s, 150/s 5s, 50/s' --series 1s"},
+    {{"--spike", "--ramp", "--surge"}, "For a load that changes, write --rate '50/s 20s, 150/s 5s, 50/s'"},
     {{"--rand-type", "--contention", "--distribution", "--hotspot"},
      "Most workloads take their skew from --theta, such as --theta 0.8"},
     {{"--protocol", "--db", "--db-driver", "--database"}, "Choose algorithms or databases with -a 2pl,postgres"},

@@ -28,6 +28,8 @@ struct run_sample {
     double blocked_area_ns, active_area_ns, versions_area_ns, versions_dead_area_ns;
     bool is_measured;      /* the sample comes from a real server, so `waits` is not known */
     int64_t recent_p99_ns; /* of the response times since the previous sample. Only a series has it above 0 */
+    bool has_arrivals;     /* only the series of an open system counts them */
+    uint64_t arrivals;
 };
 struct run_samples {
     struct run_sample *items;

@@ -57,6 +57,8 @@ struct figure {
     bool limits;   /* write what limits each curve */
     struct figure_variant *variants;
     size_t variant_count;
+    const char *band; /* the name of a shaded range of x, such as "stall" */
+    double band_from, band_to;
 };
 
 /* The name of the standard figure with throughput, aborts and waits. */

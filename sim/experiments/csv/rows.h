@@ -67,7 +67,7 @@ const char *rows_series_column(size_t number); /* column 0 is time_s; NULL after
 /* The batch means of one run (Law and Kelton). The 95% half-widths assume independent batches. `lag1` checks that
  * assumption: it is the correlation between neighbouring batches, of the throughput or the response time, whichever
  * is larger. */
-enum { ROWS_BATCH_COLUMNS = 16 };
+enum { ROWS_BATCH_COLUMNS = 20 };
 struct rows_batches {
     size_t count;
     double half_widths[ROWS_BATCH_COLUMNS], lag1;
@@ -110,7 +110,9 @@ double rows_value(const char *cell);
 
 /* ---- Only for measurements ---- */
 
-#define ROWS_SERIES_P99 "response_p99_ms" /* this column is empty for batches */
+#define ROWS_SERIES_ARRIVALS "arrivals_tps"
+#define ROWS_SERIES_BACKLOG  "backlog_mean"
+#define ROWS_SERIES_P99      "response_p99_ms" /* this column is empty for batches */
 /* Like rows_series_cells, without the intervals before number `first`. */
 void rows_series_cells_from(const struct run_samples *samples, size_t first, struct text *lines);
 void rows_watches_header(const char *const *axes, size_t axis_count, struct text *row);

@@ -70,6 +70,15 @@ static double p99(const struct series_interval *interval) {
 static double dead(const struct series_interval *interval) {
     return average(interval, interval->to.versions_dead_area_ns - interval->from.versions_dead_area_ns);
 }
+static double arrivals(const struct series_interval *interval) {
+    if (!interval->to.has_arrivals) {
+        return NAN;
+    }
+    return per_second(interval, (double)(interval->to.arrivals - interval->from.arrivals));
+}
+static double backlog(const struct series_interval *interval) {
+    return average(interval, interval->to.live_area_ns - interval->from.live_area_ns);
+}
 
 /* The columns of series.csv, named as in runs.csv. `time_s` is the end of the interval, counted from the end of the
  * warm-up. */
@@ -94,6 +103,8 @@ static const struct column {
     {.name = "versions_dead_mean", .get = dead},
     {.name = METRIC_WAIT_PER_COMMIT, .get = wait_per_commit},
     {.name = ROWS_SERIES_P99, .get = p99},
+    {.name = ROWS_SERIES_ARRIVALS, .get = arrivals},
+    {.name = ROWS_SERIES_BACKLOG, .get = backlog},
 };
 enum { COLUMNS = sizeof columns / sizeof columns[0], TIME_COLUMN = 0 };
 _Static_assert((int)COLUMNS <= (int)ROWS_BATCH_COLUMNS, "room for all of them");

@@ -352,6 +352,20 @@ static void add_zeros(const struct chart *chart, const struct chart_curve *bars,
     }
 }
 
+static void add_band(const struct chart *chart, struct text *out) {
+    const struct figure *figure = chart->figure;
+    if (figure->band == NULL || figure->band_from < chart->x.from || figure->band_from > chart->x.to) {
+        return;
+    }
+    text_add(out,
+             "set object rectangle from first %.9g, graph 0 to first %.9g, graph 1 behind "
+             "fillcolor rgb '#e3e5e8' fillstyle solid border linecolor rgb '#e3e5e8'\n",
+             figure->band_from, figure->band_to);
+    text_add(out,
+             "set label '%s' at first %.9g, graph 1 right offset -0.4, -0.4 front textcolor rgb '" DRAWING_SOFT "'\n",
+             figure->band, figure->band_from);
+}
+
 void chart_add_plot(const struct chart *chart, struct text *out) {
     bool shows_all_values = chart->is_in_row && chart->curves.count == 1; /* chart_row.c writes them */
     if (chart->form == CHART_BARS && !shows_all_values) {
@@ -366,6 +380,7 @@ void chart_add_plot(const struct chart *chart, struct text *out) {
         add_point_marks(chart, &plot);
     }
 
+    add_band(chart, out);
     add_y_functions(chart, out);
     add_x_functions(chart, out);
     text_add(out, "plot %s\n", text_string(&plot));

@@ -245,6 +245,7 @@ static void plot_free(struct plot *plot) {
     vector_free(&plot->flags);
     csv_free(&plot->runs);
     csv_free(&plot->prediction);
+    csv_free(&plot->recovery);
     vector_free(&plot->selection.terms);
     mem_free(plot->judged);
     for (size_t i = 0; i < plot->loaded.count; i++) {

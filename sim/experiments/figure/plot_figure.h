@@ -17,10 +17,10 @@ struct plot {
     size_t first_own_set;                 /* the sets from this number on come from `ccsim plot` */
     VECTOR(struct experiment_flag) flags; /* how the user typed the sets that come from flags such as --y */
     struct csv data[FIGURE_SOURCES];
-    struct csv runs, prediction; /* each may have 0 rows */
-    struct advice_point *judged; /* for each row of summary.csv: its point, and whether it starved */
-    struct selection selection;  /* the rows of the figure that is being drawn */
-    bool is_unreadable;          /* a CSV file could not be read, or --only does not fit it */
+    struct csv runs, prediction, recovery; /* each may have 0 rows */
+    struct advice_point *judged;           /* for each row of summary.csv: its point, and whether it starved */
+    struct selection selection;            /* the rows of the figure that is being drawn */
+    bool is_unreadable;                    /* a CSV file could not be read, or --only does not fit it */
 };
 
 /* The figure's labels may be NULL. Returns the codes of plot_draw. */

@@ -15,6 +15,7 @@
 #include "sim/experiments/results/type_summary.h"
 #include "sim/experiments/table/method.h"
 #include "sim/experiments/table/percentile.h"
+#include "sim/experiments/table/recovery_table.h"
 
 enum { PAPER_CHARACTERS = 63 }; /* a column of 3.33 inches holds about this many characters of 8 points */
 
@@ -164,6 +165,7 @@ static void add_terminal_report(const struct report_folder *folder, struct text 
     }
 
     bool is_measured = manifest_is_measured(&folder->manifest);
+    recovery_table_add(&folder->recovery.cells, out);
     summary_add(&folder->table.cells, is_measured, out);
     report_types_add_lines(&folder->types.cells, &folder->table.cells, is_measured, out);
 

@@ -8,9 +8,11 @@
 
 #include "sim/experiments/csv/rows.h"
 #include "sim/experiments/figure/caption.h"
+#include "sim/experiments/results/headline.h"
 #include "sim/experiments/results/reload.h"
 #include "sim/experiments/results/summary_rows.h"
 #include "sim/experiments/table/method.h"
+#include "sim/experiments/table/recovery_table.h"
 
 static void table_add_points(const struct report_folder *folder, const struct cells *runs, struct summary_rows *table) {
     const struct cells *summary = &folder->summary.cells;
@@ -179,6 +181,8 @@ static enum exit_code tables_load(struct report_folder *folder, struct csv *runs
         {"waits", &folder->waits, true},
         {"types", &folder->types, folder->manifest.has_types},
         {"watches", &folder->watches, folder->manifest.has_watches},
+        {"recovery", &folder->recovery,
+         folder->experiment != NULL && experiment_facts(folder->experiment)->is_over_time},
         {"prediction", &folder->prediction, manifest_is_measured(&folder->manifest)},
     };
     for (size_t i = 0; i < sizeof optional / sizeof optional[0]; i++) {
@@ -227,9 +231,18 @@ void report_folder_close(struct report_folder *folder) {
     csv_free(&folder->waits);
     csv_free(&folder->types);
     csv_free(&folder->watches);
+    csv_free(&folder->recovery);
     csv_free(&folder->prediction);
     experiment_free(folder->experiment);
     manifest_figures_free(&folder->manifest);
+}
+
+void report_folder_add_finding(const struct report_folder *folder, struct text *out) {
+    if (folder->recovery.cells.rows > 0) {
+        recovery_table_add_finding(&folder->recovery.cells, out);
+    } else {
+        headline_add(folder->experiment, &folder->summary.cells, out);
+    }
 }
 
 const char *report_folder_verdict(const struct report_folder *folder) {
@@ -276,7 +289,7 @@ bool report_folder_has_only_zeros(const struct report_folder *folder, const char
 static bool adds_columns(const struct report_folder *folder, const struct figure *figure) {
     bool is_simulated_series = figure->source == FIGURE_SERIES && !manifest_is_measured(&folder->manifest);
     bool shows_details = is_simulated_series || strcmp(figure->name, FIGURE_TIME_BY_CAUSE) == 0;
-    return !figure->is_standard || !shows_details;
+    return !figure->is_standard || !shows_details || figure_is_overview(figure);
 }
 
 void report_folder_choose_plotted(const struct report_folder *folder, struct summary_columns *columns) {

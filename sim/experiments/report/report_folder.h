@@ -14,6 +14,7 @@ struct report_folder {
     struct text config_error;                              /* why `experiment` is NULL */
     struct csv summary, compare, waits, types, prediction; /* the last four may have 0 rows */
     struct csv watches;                                    /* 0 rows without watches */
+    struct csv recovery;                                   /* 0 rows unless the load changes */
     VECTOR(char *) command;                                /* the words of the stored command */
     struct csv table;                                      /* summary.csv with the extra columns of summary_table.h */
     struct text method;  /* a sentence about replications, times and seed, and one about missing runs */
@@ -37,6 +38,9 @@ static inline struct ceiling_source report_folder_source(const struct report_fol
     return (struct ceiling_source){folder->has_other_sql ? NULL : folder->experiment, &folder->summary.cells,
                                    &folder->waits.cells};
 }
+
+/* Adds the one finding of the results, if there is one. */
+void report_folder_add_finding(const struct report_folder *folder, struct text *out);
 
 /* The lines that answer --against, --slo and --require, or "". */
 const char *report_folder_verdict(const struct report_folder *folder);

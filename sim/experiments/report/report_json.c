@@ -4,7 +4,6 @@
 #include <string.h>
 
 #include "sim/experiments/csv/rows.h"
-#include "sim/experiments/results/headline.h"
 #include "sim/system/jsonout.h"
 
 static json_t *cell_value(const char *column, const char *cell) {
@@ -82,7 +81,7 @@ static void print_facts(const struct report_folder *folder) {
                               (json_int_t)manifest->runs_finished, "warnings", jsonout_lines(text_string(&warnings)));
     json_object_set_new(facts, "notes", notes_json(&folder->notes));
     SCOPED_TEXT(finding);
-    headline_add(folder->experiment, &folder->summary.cells, &finding);
+    report_folder_add_finding(folder, &finding);
     json_object_set_new(facts, "finding", finding.length > 0 ? jsonout_string(finding.bytes) : json_null());
     json_object_set_new(facts, "limits", limits_of(folder));
     if (manifest_is_measured(manifest)) {
@@ -103,6 +102,9 @@ void report_json_print(const struct report_folder *folder) {
     print_rows("comparisons", &folder->compare.cells, folder->compare.cells.width);
     if (manifest_is_measured(&folder->manifest)) {
         print_rows("simulated_points", &folder->prediction.cells, folder->prediction.cells.width);
+    }
+    if (folder->recovery.cells.rows > 0) {
+        print_rows("recovery", &folder->recovery.cells, folder->recovery.cells.width);
     }
     puts("}");
 }

@@ -14,7 +14,6 @@
 #include "sim/experiments/report/report_types.h"
 #include "sim/experiments/report/report_waits.h"
 #include "sim/experiments/report/report_watches.h"
-#include "sim/experiments/results/headline.h"
 #include "sim/experiments/sweep/sweep_cost.h"
 #include "sim/experiments/sweep/sweep_sql.h"
 #include "sim/system/outfile.h"
@@ -436,7 +435,7 @@ static enum exit_code add_page(const struct report_folder *folder, struct text *
     }
     add_description(folder, out);
     SCOPED_TEXT(finding);
-    headline_add(folder->experiment, &folder->summary.cells, &finding);
+    report_folder_add_finding(folder, &finding);
     add_section("Finding", text_string(&finding), out);
 
     enum exit_code status = add_figures(folder, out);

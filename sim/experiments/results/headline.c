@@ -456,7 +456,8 @@ char *headline_choose(const struct experiment *experiment, const struct cells *s
 void headline_add(const struct experiment *experiment, const struct cells *summary, struct text *out) {
     const struct experiment_facts *facts = experiment != NULL ? experiment_facts(experiment) : NULL;
     bool may_lack_points = facts != NULL && facts->points > RESULTS_REPORT_POINTS;
-    if (may_lack_points || summary->rows < 2) {
+    bool is_about_recovery = facts != NULL && facts->is_over_time && !facts->has_own_figures;
+    if (may_lack_points || is_about_recovery || summary->rows < 2) {
         return;
     }
 

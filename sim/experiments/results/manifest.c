@@ -117,6 +117,9 @@ static json_t *files_of(const struct manifest *manifest) {
     if (has_prediction) {
         json_array_append_new(files, json_string(MANIFEST_PREDICTION));
     }
+    if (facts->is_over_time) {
+        json_array_append_new(files, json_string(MANIFEST_RECOVERY));
+    }
     if (manifest->compared) {
         json_array_append_new(files, json_string("compare.csv"));
     }
@@ -143,6 +146,7 @@ static json_t *digests_of(const struct results *results) {
         put_digest(digests, &results->summary);
         put_digest(digests, &results->compare);
         put_digest(digests, &results->prediction);
+        put_digest(digests, &results->recovery);
         for (int i = 0; i < OUTCOME_TABLES; i++) {
             put_digest(digests, &results->tables[i]);
         }

@@ -18,6 +18,7 @@ struct results;
 
 #define MANIFEST_MEASURED_FOLDER "measured"
 #define MANIFEST_PREDICTION      "prediction.csv"
+#define MANIFEST_RECOVERY        "recovery.csv"
 
 /* What the manifest says about the real server. It never has the server's URL. */
 struct manifest_measured {

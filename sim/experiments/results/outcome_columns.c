@@ -89,7 +89,9 @@ static const char *missing_cell(const char *column, struct text *lacking) {
         return "0";
     }
     /* Only a series or waits.csv can lack these, and no mean depends on them there. */
-    if (strcmp(column, ROWS_SERIES_P99) == 0 || strcmp(column, rows_waits_words[BLAME_TYPE]) == 0) {
+    bool is_of_series = strcmp(column, ROWS_SERIES_P99) == 0 || strcmp(column, ROWS_SERIES_ARRIVALS) == 0 ||
+                        strcmp(column, ROWS_SERIES_BACKLOG) == 0;
+    if (is_of_series || strcmp(column, rows_waits_words[BLAME_TYPE]) == 0) {
         return "";
     }
 

@@ -10,6 +10,7 @@
 #include "sim/core/base/assertion.h"
 #include "sim/experiments/csv/rows.h"
 #include "sim/experiments/csv/stored_wait.h"
+#include "sim/experiments/results/recovery_rows.h"
 #include "sim/experiments/results/results.h"
 #include "workloads/workload.h"
 
@@ -21,12 +22,13 @@ static const struct reload_kind {
              {"compare", rows_compare_header, false},      {"series", rows_series_header, true},
              {"histograms", rows_histograms_header, true}, {"waits", rows_waits_header, true},
              {"prediction", rows_summary_header, false},   {"types", rows_types_header, true},
-             {"watches", rows_watches_header, true}};
+             {"watches", rows_watches_header, true},       {"recovery", recovery_rows_header, true}};
 
 static enum csv_type type_of(const char *name, size_t column, const void *context) {
     static const char *const texts[] = {"algorithm",       "workload", "compared_to", "metric",     "audit",
                                         "digest",          "kind",     "place",       "statement",  "other_place",
-                                        "other_statement", "cause",    "type",        "starvation", "watch"};
+                                        "other_statement", "cause",    "type",        "starvation", "watch",
+                                        "source",          "change",   "recovers"};
     const struct manifest_figures *manifest = context;
     for (size_t i = 0; i < sizeof texts / sizeof texts[0]; i++) {
         if (strcmp(name, texts[i]) == 0) {

@@ -11,6 +11,7 @@
 #include "sim/experiments/csv/rows.h"
 #include "sim/experiments/results/folder.h"
 #include "sim/experiments/results/manifest.h"
+#include "sim/experiments/results/recovery_rows.h"
 #include "workloads/workload.h"
 
 enum slot_state { SLOT_OPEN, SLOT_HELD, SLOT_WRITTEN, SLOT_MISSING };
@@ -38,13 +39,14 @@ static bool fail_with_errno(const char *path, int failure, struct text *error) {
 }
 
 /* The files are numbered in the order in which they are committed. The manifest is last. */
-enum { FILE_SUMMARY = OUTCOME_TABLES, FILE_COMPARE, FILE_PREDICTION, FILE_MANIFEST, FILES };
+enum { FILE_SUMMARY = OUTCOME_TABLES, FILE_COMPARE, FILE_PREDICTION, FILE_RECOVERY, FILE_MANIFEST, FILES };
 
 static struct outfile *file_of(struct results *results, int number) {
     switch (number) {
     case FILE_SUMMARY: return &results->summary;
     case FILE_COMPARE: return &results->compare;
     case FILE_PREDICTION: return &results->prediction;
+    case FILE_RECOVERY: return &results->recovery;
     case FILE_MANIFEST: return &results->manifest;
     default: return &results->tables[number];
     }
@@ -55,6 +57,7 @@ static const char *file_name(int number) {
     case FILE_SUMMARY: return "summary.csv";
     case FILE_COMPARE: return "compare.csv";
     case FILE_PREDICTION: return MANIFEST_PREDICTION;
+    case FILE_RECOVERY: return MANIFEST_RECOVERY;
     case FILE_MANIFEST: return "manifest.json";
     default: return results_table_names[number];
     }
@@ -276,18 +279,21 @@ size_t results_rows_of_point(struct results *results, enum outcome_table table, 
     return count;
 }
 
-struct csv results_read_waits(struct results *results) {
-    struct csv waits = {0};
-    if (!results_have(results, OUTCOME_WAITS)) {
-        return waits;
+static struct csv read_written(struct outfile *file) {
+    struct csv csv = {0};
+    if (!is_in_use(file)) {
+        return csv;
     }
-    struct outfile *file = &results->tables[OUTCOME_WAITS];
     char *content = mem_new(file->size + 1, 1);
     if (outfile_read(file, 0, content, file->size)) { /* results_commit reports a failure */
-        CHECK(csv_parse(&waits, content, file->path));
+        CHECK(csv_parse(&csv, content, file->path));
     }
     mem_free(content);
-    return waits;
+    return csv;
+}
+
+struct csv results_read_waits(struct results *results) {
+    return read_written(&results->tables[OUTCOME_WAITS]);
 }
 
 void results_write_all(struct results *results) { write_rows(results, SKIP_UNFINISHED); }
@@ -295,6 +301,47 @@ void results_write_all(struct results *results) { write_rows(results, SKIP_UNFIN
 bool results_add_prediction(struct results *results, const char *summary, struct text *error) {
     if (outfile_open(&results->prediction, results->folder, MANIFEST_PREDICTION)) {
         outfile_write(&results->prediction, summary, strlen(summary));
+    }
+    return results_check_files(results, error);
+}
+
+/* The prediction of a measurement is in the folder above. Returns no rows unless its file has the same columns. */
+static struct csv read_predicted_recovery(const struct results *results) {
+    struct csv csv = {0};
+    if (!is_in_use(&results->prediction)) {
+        return csv;
+    }
+
+    SCOPED_TEXT(path);
+    SCOPED_TEXT(header);
+    text_add(&path, "%s/../" MANIFEST_RECOVERY, results->folder);
+    results_add_header(results->experiment, recovery_rows_header, &header);
+    char *content = outfile_load(path.bytes);
+    if (content == NULL || strncmp(content, header.bytes, header.length) != 0 ||
+        !csv_parse(&csv, content, path.bytes)) {
+        csv.cells.rows = 0;
+    }
+    mem_free(content);
+    return csv;
+}
+
+bool results_add_recovery(struct results *results, struct text *error) {
+    if (!experiment_facts(results->experiment)->is_over_time) {
+        return true;
+    }
+
+    struct csv summary = read_written(&results->summary);
+    struct csv series = read_written(&results->tables[OUTCOME_SERIES]);
+    struct csv predicted = read_predicted_recovery(results);
+    SCOPED_TEXT(rows);
+    recovery_rows_add(results->experiment, &summary.cells, &series.cells, &predicted.cells, &rows);
+    csv_free(&summary);
+    csv_free(&series);
+    csv_free(&predicted);
+
+    if (rows.length > 0 && table_open(results, FILE_RECOVERY, recovery_rows_header) &&
+        outfile_write(&results->recovery, rows.bytes, rows.length)) {
+        results->recoveries = read_written(&results->recovery);
     }
     return results_check_files(results, error);
 }
@@ -367,6 +414,7 @@ void results_close(struct results *results) {
     }
 
     csv_free(&results->report);
+    csv_free(&results->recoveries);
     mem_free(results->folder);
     mem_free(results->batches);
     vector_free(&results->narrower);

@@ -34,6 +34,8 @@ struct results {
     struct outfile tables[OUTCOME_TABLES];          /* opened at their first row; runs.csv is opened at once */
     struct outfile summary, compare, manifest;      /* `compare` is opened only if experiment.compare is set */
     struct outfile prediction;                      /* opened only if a real server was measured */
+    struct outfile recovery;                        /* opened only if the load changes */
+    struct csv recoveries;                          /* the content of that file */
     struct rows_batches *batches; /* batch statistics for each point, if `batches` is set; count 0: not known */
     struct advice advice;
     /* for each compared point: the factor by which pairing narrows the throughput's confidence interval */
@@ -83,6 +85,9 @@ bool results_summarize(struct results *results, struct text *error);
 
 /* Writes the simulated summary beside the measured one. Returns false on a file error. */
 bool results_add_prediction(struct results *results, const char *summary, struct text *error);
+
+/* Writes recovery.csv if the load changes. Call it after the summary and the prediction. Returns false on a file error. */
+bool results_add_recovery(struct results *results, struct text *error);
 
 /* Writes `manifest` to manifest.json and gives all files their final names. Outdated files are cleared away first
  * (folder.h). */

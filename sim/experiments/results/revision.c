@@ -8,6 +8,7 @@
 #include "sim/core/exec/length.h"
 #include "sim/core/exec/spec/geography.h"
 #include "sim/experiments/results/journal.h"
+#include "sim/experiments/stats/load_change.h"
 #include "sim/experiments/sweep/sweep_sql.h"
 #include "sim/sql/read/sql_prose.h"
 #include "workloads/mix/mix.h"
@@ -32,6 +33,10 @@ static bool workload_has(const struct run_spec *spec, const char *option, const 
 }
 
 static bool marks_whole_tables(const struct run_spec *spec) { return algorithm_has(spec, "scan_marks", "table"); }
+
+static bool samples_changing_load(const struct run_spec *spec) {
+    return spec->series_ns > 0 && load_change_of(&spec->system).kind != LOAD_CONSTANT;
+}
 
 /* 2pl-conservative searches for deadlocks, but has no option for it. */
 static bool pays_for_detection(const struct run_spec *spec) {
@@ -306,6 +311,8 @@ static bool continues_invariant_without_indent(const struct run_spec *spec) {
 static const struct correction corrections[] = {
     /* A scan that marks the table also conflicts with earlier writes outside its range. */
     {"scan_marks", 1, marks_whole_tables},
+    /* The series has the arrivals and the backlog, from which the recovery is judged. */
+    {"backlog", 1, samples_changing_load},
     /* A search costs time even if no transaction waits for the requester. */
     {"cpu_detect", 1, pays_for_detection},
     /* An update or a locking read pays for one walk. */

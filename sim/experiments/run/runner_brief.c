@@ -11,6 +11,7 @@
 #include "sim/experiments/report/report_watches.h"
 #include "sim/experiments/results/headline.h"
 #include "sim/experiments/run/runner_private.h"
+#include "sim/experiments/table/recovery_table.h"
 
 enum { INDENT = 2 };
 
@@ -80,7 +81,9 @@ static void add_heading_and_tables(const struct runner *runner, const struct rep
     add_wrapped(&heading, INDENT, out);
     add_wrapped(&folder->caveats, INDENT, out);
 
-    text_add(out, "\n%s", text_string(&table));
+    text_add(out, "\n");
+    recovery_table_add(&folder->recovery.cells, out);
+    text_add(out, "%s", text_string(&table));
     report_types_add_lines(&folder->types.cells, &folder->table.cells, runner_is_measuring(runner), out);
     text_add(out, "\n");
 }

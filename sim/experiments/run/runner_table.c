@@ -15,6 +15,7 @@
 #include "sim/experiments/run/runner_private.h"
 #include "sim/experiments/sweep/sweep_sql.h"
 #include "sim/experiments/table/method.h"
+#include "sim/experiments/table/recovery_table.h"
 #include "sim/experiments/table/summary_table.h"
 
 static void print_at_table_width(const char *words, size_t indent) {
@@ -175,6 +176,9 @@ void runner_add_files(const struct runner *runner, struct text *out) {
     if (runner->facts->compare != NULL) {
         text_add(out, "%s/compare.csv\n", runner->folder);
     }
+    if (runner->results.recovery.path != NULL) {
+        text_add(out, "%s\n", runner->results.recovery.path);
+    }
     if (runner->results.prediction.path != NULL) {
         text_add(out, "%s\n", runner->results.prediction.path);
     }
@@ -207,6 +211,7 @@ static void print_simulated(const struct runner *runner) {
     }
 
     const bool is_measured = false;
+    recovery_table_add(&runner->results.recoveries.cells, &table);
     summary_add(&runner->results.report.cells, is_measured, &table);
     add_types(runner, &table);
     fputs(text_string(&table), stdout);

@@ -4,6 +4,7 @@
 
 #include "sim/experiments/csv/rows.h"
 #include "sim/experiments/run/verdict_work.h"
+#include "sim/experiments/stats/load_change.h"
 #include "sim/experiments/stats/metrics.h"
 #include "sim/system/jsonout.h"
 
@@ -103,8 +104,36 @@ bool verdict_check(const struct verdict_request *request, const struct experimen
     return true;
 }
 
+/* Whether the point's runs have seen the whole change of its load. If not, adds the reason. */
+static bool covers_change(const struct runner_verdict *verdict, size_t number, struct text *reason) {
+    struct point point;
+    experiment_point(verdict->results->experiment, number, &point);
+    bool is_covered = load_change_is_covered(&point.spec, reason);
+    bool is_burst = system_is_burst(&point.spec.system);
+    point_free(&point);
+    if (!is_burst) {
+        return is_covered;
+    }
+
+    struct csv runs = verdict_runs_of(verdict, number);
+    for (size_t row = 1; row < runs.cells.rows && is_covered; row++) {
+        if (cells_named(&runs.cells, row, "burst_s")[0] == '\0') {
+            text_add(reason, "the burst did not end. Set a longer --duration");
+            is_covered = false;
+        }
+    }
+    csv_free(&runs);
+    return is_covered;
+}
+
 void verdict_note(struct runner_verdict *verdict, size_t point, const char *requirement, enum verdict_result result,
                   const char *reason) {
+    SCOPED_TEXT(gap);
+    if (result == VERDICT_MET && !covers_change(verdict, point, &gap)) {
+        result = VERDICT_UNDECIDED;
+        reason = gap.bytes;
+    }
+
     const struct experiment *experiment = verdict->results->experiment;
     SCOPED_TEXT(words);
     experiment_tell(experiment, point, &words);
@@ -201,6 +230,10 @@ void verdict_reach(struct runner_verdict *verdict) {
         judge_invariants(verdict, point);
         if (request->is_required && request->objective_count == 0 && !request->limits_loss) {
             verdict_work_require(verdict, point);
+            SCOPED_TEXT(gap);
+            if (!covers_change(verdict, point, &gap)) {
+                verdict_note(verdict, point, "the outcome", VERDICT_UNDECIDED, gap.bytes);
+            }
         }
     }
 

@@ -306,7 +306,7 @@ static bool judge_early(const struct limit_evidence *evidence, const struct run_
     }
 
     /* The means of a run with several arrival rates describe none of its phases. */
-    bool has_phases = spec->system.arrival_rate.count > 1;
+    bool has_phases = spec->system.arrival_rate.count > 1 || spec->system.stall_ns > 0;
     bool lacks_data = commits < COMMITS_MIN || limit_metric(evidence, "in_system_ms") <= 0;
     if (lacks_data || has_phases || symptom_stuck(evidence->read, evidence->row, spec).in_pool) {
         *verdict = verdict_of(CAUSE_UNCLEAR, NO_SHARE);

@@ -4,6 +4,7 @@
 #include <strings.h>
 
 #include "sim/core/base/memory.h"
+#include "sim/experiments/stats/load_change.h"
 #include "sim/experiments/stats/statistics.h"
 #include "workloads/workload.h"
 
@@ -108,7 +109,7 @@ static double fallen_share(const struct run_result *result) {
 }
 
 void trend_add_warnings(const struct run_spec *spec, const struct run_result *result, struct text *warnings) {
-    bool has_constant_load = !system_is_burst(&spec->system) && spec->system.arrival_rate.count <= 1;
+    bool has_constant_load = load_change_of(&spec->system).kind == LOAD_CONSTANT;
     double share = fallen_share(result);
     if (has_constant_load && result->sim_seconds >= FALL_SECONDS && share > 0) {
         text_add(warnings,

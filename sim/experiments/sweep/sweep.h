@@ -148,6 +148,8 @@ struct experiment {
     } figures;
     bool has_own_figures;
     bool ignores_run_length;
+    bool has_usual_times; /* the warm-up and the duration in the configs are only defaults */
+    bool is_over_time;    /* as in the facts */
     char *title, *stem, *description;
     struct experiment_facts facts;
 };
@@ -351,6 +353,8 @@ uint64_t sweep_program_digest(const struct experiment *experiment, const struct 
 
 /* Gives a long measured run a series, unless experiment.series is set. */
 void sweep_default_series(struct experiment *experiment);
+/* Chooses the times of a load that changes (sweep_over_time.c). The candidates must be valid. */
+void sweep_cover_changes(struct experiment *experiment, const struct experiment_request *request);
 /* Turns run_length = auto into `fixed` if the user has given a length, or if the request needs equal lengths. */
 void sweep_choose_length(struct experiment *experiment, const struct experiment_request *request);
 void sweep_check_method(struct experiment *experiment);

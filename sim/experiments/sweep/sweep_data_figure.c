@@ -3,7 +3,9 @@
  * They show only rates, times and shares, because the runs may have different lengths. A section can change their look,
  * but not their data. */
 #include <string.h>
+#include <sys/param.h>
 
+#include "sim/experiments/stats/load_change.h"
 #include "sim/experiments/stats/metrics.h"
 #include "sim/experiments/sweep/sweep_figure.h"
 #include "sim/experiments/sweep/sweep_sql.h"
@@ -79,7 +81,9 @@ static bool has_figure_of(const struct experiment *experiment, enum figure_sourc
 }
 
 static void add_over_time(struct experiment *experiment) {
-    if (experiment->is_on_server) {
+    if (experiment->is_over_time) {
+        add_figure(experiment, "over_time", FIGURE_SERIES, "time_s", "throughput_tps backlog_mean response_p99_ms");
+    } else if (experiment->is_on_server) {
         add_figure(experiment, "over_time", FIGURE_SERIES, "time_s", "throughput_tps abort_rate response_p99_ms");
     } else if (!has_figure_of(experiment, FIGURE_SERIES)) {
         add_figure(experiment, "over_time", FIGURE_SERIES, "time_s", "throughput_tps response_p99_ms");
@@ -205,6 +209,82 @@ static void apply_sections(struct experiment *experiment) {
     }
 }
 
+/* Drops a sentence that a config has written for the overview of a steady load. */
+static void drop_sentence(const struct experiment *experiment, const char *key, char **sentence) {
+    const struct setting *setting = sweep_find(experiment, "figure " FIGURE_OVERVIEW, key);
+    if (setting == NULL || sweep_is_in_file(experiment, setting->place)) {
+        mem_free(*sentence);
+        *sentence = NULL;
+    }
+}
+
+static void replace_string(char **field, const char *value) {
+    mem_free(*field);
+    *field = mem_string(value);
+}
+
+/* The means of a changing load describe none of its parts. So the overview shows the series, and comes first. */
+static void turn_overview_to_time(struct experiment *experiment) {
+    static const char *const data_keys[] = {"x", "y", "source", "kind"};
+    for (size_t i = 0; i < sizeof data_keys / sizeof *data_keys; i++) {
+        if (sweep_find(experiment, "figure " FIGURE_OVERVIEW, data_keys[i]) != NULL) {
+            return;
+        }
+    }
+
+    struct figure *added = add_figure(experiment, FIGURE_OVERVIEW, FIGURE_SERIES, "time_s", "throughput_tps");
+    if (added != NULL) {
+        sweep_restyle_figure(experiment, "figure " FIGURE_OVERVIEW, added);
+    }
+    struct figure *figures = experiment->figures.items;
+    size_t at = 0;
+    while (strcmp(figures[at].name, FIGURE_OVERVIEW) != 0) {
+        at++;
+    }
+
+    struct figure overview = figures[at];
+    overview.source = FIGURE_SERIES;
+    overview.kind = FIGURE_CURVES;
+    overview.follows_data = true;
+    overview.is_crowded = false;
+    overview.log_x = false;
+    replace_string(&overview.x, "time_s");
+    replace_string(&overview.x_label, "time (s)");
+    replace_string(&overview.y, "throughput_tps");
+    replace_string(&overview.y_label, "commits per second");
+    drop_sentence(experiment, "finding", &overview.finding);
+    drop_sentence(experiment, "caption", &overview.caption);
+    drop_sentence(experiment, "note", &overview.note);
+    memmove(&figures[1], &figures[0], at * sizeof *figures);
+    figures[0] = overview;
+}
+
+/* Shades the time in which the load of some point changes. */
+static void shade_change(struct experiment *experiment) {
+    struct load_change all = {.start_ns = INT64_MAX};
+    for (size_t i = 0; i < experiment->points; i++) {
+        struct point point;
+        experiment_point(experiment, i, &point);
+        struct load_change change = load_change_of(&point.spec.system);
+        point_free(&point);
+        if (change.end_ns > 0) {
+            all.noun = change.noun;
+            all.start_ns = MIN(all.start_ns, change.start_ns);
+            all.end_ns = MAX(all.end_ns, change.end_ns);
+        }
+    }
+
+    int64_t warmup_ns = experiment->own.warmup_ns;
+    for (size_t i = 0; i < experiment->figures.count && warmup_ns != OPTION_AUTO; i++) {
+        struct figure *figure = &experiment->figures.items[i];
+        if (figure->source == FIGURE_SERIES) {
+            figure->band = all.noun;
+            figure->band_from = (double)(all.start_ns - warmup_ns) / 1e9;
+            figure->band_to = (double)(all.end_ns - warmup_ns) / 1e9;
+        }
+    }
+}
+
 void sweep_make_data_figures(struct experiment *experiment) {
     if (experiment->points == 0) {
         return;
@@ -228,4 +308,8 @@ void sweep_make_data_figures(struct experiment *experiment) {
         add_ratio(experiment);
     }
     apply_sections(experiment);
+    if (experiment->is_over_time) {
+        turn_overview_to_time(experiment);
+        shade_change(experiment);
+    }
 }

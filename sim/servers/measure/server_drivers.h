@@ -22,6 +22,8 @@ struct server_report_head {
     bool is_last;
     bool lacks_waits;        /* the lock waits could not be sampled */
     int64_t interval_end_ns; /* these three count from the end of the warm-up */
+    uint64_t departures;     /* the arrivals that have ended since the last report, warm-up included */
+    double departure_sum_ns; /* the sum of their end times. A time in the warm-up counts as 0 */
     int64_t measured_ns;     /* the same time, unless a burst has ended earlier */
     int64_t sampled_ns;      /* the lock waits are known up to this time */
     double late_ns;          /* by how much timers and arrivals were served too late */

@@ -210,6 +210,10 @@ void server_tally_end(struct server_bench *bench, struct server_user *user, enum
         tally->responses++;
         tally->response_mean_ns += (response_ns - tally->response_mean_ns) / (double)tally->responses;
     }
+    if (server_user_takes_arrivals(user) && now_ns < bench->end_ns) {
+        tally->report.head.departures++;
+        tally->report.head.departure_sum_ns += (double)in_window_ns(bench, 0, now_ns);
+    }
     if (end != SERVER_GAVE_UP) {
         count_effect(bench, user, end == SERVER_COMMITTED, now_ns);
     }

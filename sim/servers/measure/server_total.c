@@ -116,6 +116,8 @@ void server_total_add(struct server_total *total, const struct server_report *re
     }
 
     histogram_merge(&total->recent, &part->response);
+    total->backlog.count -= (double)report->head.departures;
+    total->backlog.time_sum_ns -= report->head.departure_sum_ns;
     total->late_ns += report->head.late_ns;
     if (report->head.is_last) {
         total->driver_cpu_share = fmax(total->driver_cpu_share, report->head.cpu_share);
@@ -134,8 +136,31 @@ static struct run_sample take_sample(const struct run_result *result, int64_t ti
                                .wait_sum_ns = result->wait_sum_ns,
                                .blocked_area_ns = result->blocked_area_ns,
                                .active_area_ns = result->active_area_ns,
+                               .live_area_ns = (double)NAN,
                                .versions_area_ns = (double)NAN,
                                .versions_dead_area_ns = (double)NAN};
+}
+
+static void sample_backlog(struct server_backlog *backlog, const struct run_spec *spec, struct run_sample *sample) {
+    if (!demand_of(spec).is_open) {
+        return;
+    }
+    if (backlog->arrivals.spec == NULL) {
+        arrivals_open(&backlog->arrivals, spec);
+        backlog->next_ns = arrivals_next_ns(&backlog->arrivals, 0);
+    }
+
+    while (backlog->next_ns <= spec->warmup_ns + sample->time_ns) {
+        backlog->count++;
+        if (backlog->next_ns >= spec->warmup_ns) {
+            backlog->measured_arrivals++;
+            backlog->time_sum_ns += (double)(backlog->next_ns - spec->warmup_ns);
+        }
+        backlog->next_ns = arrivals_next_ns(&backlog->arrivals, backlog->next_ns);
+    }
+    sample->has_arrivals = true;
+    sample->arrivals = backlog->measured_arrivals;
+    sample->live_area_ns = backlog->count * (double)sample->time_ns - backlog->time_sum_ns;
 }
 
 static void forget_waits(struct run_samples *samples) {
@@ -183,6 +208,7 @@ bool server_total_close_interval(struct server_total *total, const struct server
     }
     bool is_in_series = next_series_ns(spec, just_before_end_ns) == end_ns;
     if (is_in_series) {
+        sample_backlog(&total->backlog, spec, &sample);
         sample.recent_p99_ns = histogram_quantile_ns(&total->recent, .99);
         histogram_clear(&total->recent);
         vector_push(&result->samples, sample);

@@ -5,12 +5,23 @@
 #ifndef CCSIM_SERVERS_MEASURE_SERVER_TOTAL_H
 #define CCSIM_SERVERS_MEASURE_SERVER_TOTAL_H
 
+#include "sim/core/exec/arrivals.h"
 #include "sim/servers/measure/server_drivers.h"
+
+/* A driver sees an arrival only when a connection is free. So the backlog comes from a copy of the drivers' stream of
+ * arrivals. Its area up to the time T is the sum of T - t over the arrivals, minus that sum over the departures. */
+struct server_backlog {
+    struct arrivals arrivals;
+    int64_t next_ns;
+    uint64_t measured_arrivals;
+    double count, time_sum_ns; /* of the arrivals, minus those of the departures */
+};
 
 struct server_total {
     const struct run_spec *spec;
     struct run_result *result;
     struct histogram recent; /* the response times since the last sample of the series */
+    struct server_backlog backlog;
     double late_ns;
     double driver_cpu_share; /* of the busiest driver */
 };

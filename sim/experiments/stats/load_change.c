@@ -1,0 +1,76 @@
+#include "sim/experiments/stats/load_change.h"
+
+#include <sys/param.h>
+
+static struct load_change change_of_steps(const struct option_profile *rate) {
+    struct load_change change = {.kind = LOAD_STEPS, .noun = "change of load", .start_ns = rate->period[0].duration_ns};
+    double first = rate->period[0].per_second;
+    change.has_new_rate = rate->period[rate->count - 1].per_second != first;
+    for (int i = 0; i + 1 < rate->count; i++) {
+        change.end_ns += rate->period[i].duration_ns;
+        if (rate->period[i].per_second > first && !change.has_new_rate) {
+            change.kind = LOAD_SPIKE;
+            change.noun = "spike";
+        }
+    }
+    return change;
+}
+
+struct load_change load_change_of(const struct system_settings *system) {
+    if (system_is_burst(system)) {
+        return (struct load_change){.kind = LOAD_BURST, .noun = "burst"};
+    }
+
+    int64_t stall_end_ns = system->stall_at_ns + system->stall_ns;
+    if (system->terminals == 0 && system->arrival_rate.count > 1) {
+        struct load_change change = change_of_steps(&system->arrival_rate);
+        if (system->stall_ns > 0) {
+            change.kind = LOAD_STEPS;
+            change.noun = "change of load";
+            change.start_ns = MIN(change.start_ns, system->stall_at_ns);
+            change.end_ns = MAX(change.end_ns, stall_end_ns);
+        }
+        return change;
+    }
+
+    if (system->stall_ns > 0) {
+        return (struct load_change){
+            .kind = LOAD_STALL, .noun = "stall", .start_ns = system->stall_at_ns, .end_ns = stall_end_ns};
+    }
+    return (struct load_change){.kind = LOAD_CONSTANT};
+}
+
+/* A rate that only rises may do so in the warm-up, because the run then measures the hardest part. */
+static bool is_ramp(const struct system_settings *system) {
+    const struct option_profile *rate = &system->arrival_rate;
+    for (int i = 1; i < rate->count; i++) {
+        if (rate->period[i].per_second < rate->period[i - 1].per_second) {
+            return false;
+        }
+    }
+    return system->stall_ns == 0;
+}
+
+bool load_change_is_covered(const struct run_spec *spec, struct text *reason) {
+    struct load_change change = load_change_of(&spec->system);
+    if (change.kind == LOAD_CONSTANT || change.kind == LOAD_BURST) {
+        return true;
+    }
+
+    bool is_automatic = spec->warmup_ns == OPTION_AUTO;
+    if ((is_automatic || spec->warmup_ns > change.start_ns) && !is_ramp(&spec->system)) {
+        text_add(reason, "the warm-up hides the %s at %g s. Write --warmup 0", change.noun,
+                 (double)change.start_ns / 1e9);
+        return false;
+    }
+
+    /* The work of a stall arrives only at its end. */
+    int64_t needed_ns = change.end_ns + spec->system.stall_ns;
+    int64_t end_ns = spec->duration_ns + (is_automatic ? 0 : spec->warmup_ns);
+    if (end_ns <= needed_ns) {
+        text_add(reason, "the run ends at %g s, but the %s needs more than %g s. Set a longer --duration",
+                 (double)end_ns / 1e9, change.noun, (double)needed_ns / 1e9);
+        return false;
+    }
+    return true;
+}

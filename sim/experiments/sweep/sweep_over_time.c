@@ -1,0 +1,299 @@
+/* sweep_over_time.c - chooses the times of an experiment whose load changes.
+ *
+ * Such a run has no warm-up. It shows a calm period, the change and the outcome, and it keeps a series. All points get
+ * the same times, so that their curves share a graph. The times become settings, so a stored config repeats them. */
+#include <inttypes.h>
+#include <math.h>
+#include <string.h>
+
+#include "sim/core/exec/spec/demand.h"
+#include "sim/experiments/preload/preload.h"
+#include "sim/experiments/stats/load_change.h"
+#include "sim/experiments/sweep/sweep.h"
+
+#define CALM_S            10.0 /* the usual length of the calm period */
+#define CALM_ARRIVALS_MIN 100
+#define CALM_ARRIVALS_MAX 10000
+#define CALM_SERVICES     10     /* its least length, in the times that one transaction takes */
+#define STALLS_AFTER      5      /* the least time after a stall, in its lengths */
+#define LIMIT_S           3600.0 /* of a run that ends with its last transaction */
+#define BURST_RESERVE     1.25
+
+enum { INTERVALS = 60, INTERVALS_BEFORE = 5, INTERVALS_MAX = 2000, TRIAL_TRANSACTIONS = 20 };
+
+struct time_cover {
+    struct experiment *experiment;
+    const struct experiment_request *request;
+    struct place place; /* of the setting that changes the load */
+    bool has_change;
+    bool has_only_limit; /* the length of a burst is unknown, so the duration is only a limit */
+    double calm_s, first_change_s, end_s;
+};
+
+static double seconds_of(int64_t ns) { return (double)ns / 1e9; }
+
+/* Rounds up to 1, 2 or 5 times a power of ten. */
+static double round_time(double seconds) {
+    static const int64_t steps[] = {1, 2, 5};
+    for (int64_t power_us = 1;; power_us *= 10) {
+        for (size_t i = 0; i < sizeof steps / sizeof *steps; i++) {
+            double rounded = (double)(steps[i] * power_us) / 1e6;
+            if (rounded >= fmin(seconds, 1e7)) {
+                return rounded;
+            }
+        }
+    }
+}
+
+/* ---- The settings ---- */
+
+/* Finds the last setting that may change the load. Most experiments have none, and their points need no visit. */
+static bool find_change(const struct experiment *experiment, struct place *place) {
+    bool is_found = false;
+    for (size_t i = 0; i < experiment->settings.count; i++) {
+        const struct setting *setting = &experiment->settings.items[i];
+        const char *dot = strrchr(setting->key, '.');
+        const char *key = dot != NULL ? dot + 1 : setting->key;
+        bool is_stall = strcmp(key, "stall") == 0 && strcmp(setting->value, "0") != 0;
+        bool is_burst = strcmp(key, "burst") == 0 && strcmp(setting->value, "no") != 0;
+        bool may_have_steps = strcmp(key, "arrival_rate") == 0 && strchr(setting->value, ',') != NULL;
+        if ((is_stall || is_burst || may_have_steps) && setting->place.source >= place->source) {
+            *place = setting->place;
+            is_found = true;
+        }
+    }
+    return is_found;
+}
+
+static bool is_given(const struct time_cover *cover, const char *key) {
+    const struct experiment *experiment = cover->experiment;
+    const struct setting *setting = sweep_find(experiment, "experiment", key);
+    if (setting == NULL) {
+        return false;
+    }
+    bool is_in_earlier_file =
+        sweep_is_in_file(experiment, setting->place) && setting->place.source < cover->place.source;
+    return !(experiment->has_usual_times && is_in_earlier_file);
+}
+
+/* Returns the time in nanoseconds. */
+static int64_t put_time(const struct time_cover *cover, const char *section, const char *key, double seconds) {
+    int64_t us = llround(1e6 * fmin(seconds, 1e8));
+    SCOPED_TEXT(value);
+    if (us % 1000000 == 0) {
+        text_add(&value, "%" PRId64 "s", us / 1000000);
+    } else {
+        text_add(&value, "%" PRId64 "us", us);
+    }
+    sweep_put(cover->experiment, section, key, value.bytes, cover->place);
+    return 1000 * us;
+}
+
+/* ---- What the points need ---- */
+
+static void visit_changing_points(struct time_cover *cover,
+                                  void (*visit)(struct time_cover *, const struct run_spec *)) {
+    for (size_t i = 0; i < cover->experiment->points && cover->experiment->mistakes.count == 0; i++) {
+        struct point point;
+        experiment_point(cover->experiment, i, &point);
+        if (load_change_of(&point.spec.system).kind != LOAD_CONSTANT) {
+            cover->has_change = true;
+            visit(cover, &point.spec);
+        }
+        point_free(&point);
+    }
+}
+
+/* A server's time is real, and the model may not accept its SQL. Its prediction must have the same times. */
+static bool uses_server(const struct time_cover *cover) {
+    return cover->request->is_on_server || cover->request->has_server;
+}
+
+static struct run_result simulate_trial(struct run_spec spec, uint64_t replication) {
+    spec.replication = replication;
+    spec.warmup_ns = 0;
+    spec.duration_ns = (int64_t)(1e9 * LIMIT_S);
+    spec.series_ns = 0;
+    spec.batches = 0;
+    spec.certify = false;
+    struct run_result result = {0};
+    preload_simulate(&spec, &result);
+    return result;
+}
+
+/* Returns the time that a transaction takes alone, or 0 if the trial fails. */
+static double service_s(struct run_spec spec) {
+    spec.system.stall_ns = 0;
+    spec.system.mpl = 1;
+    spec.transactions_max = TRIAL_TRANSACTIONS;
+    struct run_result result = simulate_trial(spec, 1);
+    uint64_t ended = result.commits + result.rollbacks;
+    double seconds = 0;
+    if (result.status == RUN_OK && ended > 0) {
+        seconds = result.active_area_ns / 1e9 / (double)ended;
+    }
+    run_result_free(&result);
+    return seconds;
+}
+
+static void find_calm_period(struct time_cover *cover, const struct run_spec *spec) {
+    struct demand demand = demand_of(spec);
+    if (spec->system.stall_ns > 0 && !demand.is_open) {
+        mistakes_add(
+            &cover->experiment->mistakes, cover->place,
+            "system.stall holds arrivals back, but this load has only clients. Write --rate in place of clients");
+    }
+    if (!demand.is_open) {
+        return;
+    }
+    if (uses_server(cover) || is_given(cover, "duration")) {
+        cover->calm_s = CALM_S;
+        return;
+    }
+
+    const struct option_profile *profile = &spec->system.arrival_rate;
+    double rate = demand.own_per_second;
+    if (profile->count > 0) {
+        rate += profile->period[profile->count - 1].per_second;
+    }
+    double calm_s = CALM_S;
+    if (rate > 0) {
+        calm_s = fmin(fmax(CALM_S, CALM_ARRIVALS_MIN / rate), CALM_ARRIVALS_MAX / rate);
+    }
+    cover->calm_s = fmax(cover->calm_s, round_time(fmax(calm_s, CALM_SERVICES * service_s(*spec))));
+}
+
+/* Only the runs themselves tell how long a burst takes. */
+static void find_end_of_burst(struct time_cover *cover, const struct run_spec *spec) {
+    const struct experiment *experiment = cover->experiment;
+    bool are_runs_known = !uses_server(cover) && cover->request->varied == NULL &&
+                          sweep_replications_max(experiment) == experiment->own.replications;
+    cover->has_only_limit |= !are_runs_known || is_given(cover, "duration");
+    for (int64_t i = 1; i <= experiment->own.replications && !cover->has_only_limit; i++) {
+        struct run_result result = simulate_trial(*spec, (uint64_t)i);
+        cover->has_only_limit = !result.burst_ended;
+        cover->end_s = fmax(cover->end_s, BURST_RESERVE * result.sim_seconds);
+        run_result_free(&result);
+    }
+    if (cover->has_only_limit) {
+        cover->end_s = fmax(cover->end_s, LIMIT_S);
+    }
+}
+
+static void find_end(struct time_cover *cover, const struct run_spec *spec) {
+    struct load_change change = load_change_of(&spec->system);
+    if (change.kind == LOAD_BURST) {
+        find_end_of_burst(cover, spec);
+        return;
+    }
+
+    double after_s = fmax(2 * cover->calm_s, STALLS_AFTER * seconds_of(spec->system.stall_ns));
+    if (change.kind != LOAD_STALL) {
+        const struct option_profile *profile = &spec->system.arrival_rate;
+        after_s = fmax(after_s, seconds_of(profile->period[profile->count - 1].duration_ns));
+    }
+    after_s = fmax(after_s, seconds_of(change.end_ns));
+    cover->end_s = fmax(cover->end_s, seconds_of(change.end_ns) + after_s);
+    if (change.start_ns > 0) {
+        cover->first_change_s = fmin(cover->first_change_s, seconds_of(change.start_ns));
+    }
+}
+
+/* A plan would size for a load that it has never seen, so it is refused. */
+static void check_cover(struct time_cover *cover, const struct run_spec *spec) {
+    struct experiment *experiment = cover->experiment;
+    SCOPED_TEXT(reason);
+    if (!load_change_is_covered(spec, &reason)) {
+        bool is_plan = cover->request->varied != NULL;
+        mistakes_add(is_plan ? &experiment->mistakes : &experiment->notes, cover->place, "%s", reason.bytes);
+    }
+}
+
+/* ---- The times ---- */
+
+static void choose_stall_start(const struct time_cover *cover) {
+    struct experiment *experiment = cover->experiment;
+    bool has_stall = false;
+    for (size_t i = 0; i < experiment->candidates.count; i++) {
+        const struct candidate *candidate = &experiment->candidates.items[i];
+        if (sweep_origin_of(experiment, candidate, AREA_SYSTEM, option_find(&system_options, "stall_at")) != NULL) {
+            return;
+        }
+        has_stall |= sweep_origin_of(experiment, candidate, AREA_SYSTEM, option_find(&system_options, "stall")) != NULL;
+    }
+    if (!has_stall) {
+        return;
+    }
+
+    int64_t start_ns = put_time(cover, "system", "stall_at", cover->calm_s);
+    for (size_t i = 0; i < experiment->candidates.count; i++) {
+        experiment->candidates.items[i].spec.system.stall_at_ns = start_ns;
+    }
+}
+
+static double interval_s(const struct time_cover *cover, double duration_s) {
+    double wanted_s = fmin(duration_s / INTERVALS, cover->first_change_s / INTERVALS_BEFORE);
+    return round_time(fmax(wanted_s, duration_s / INTERVALS_MAX));
+}
+
+static bool needs_series(const struct time_cover *cover) {
+    const struct experiment *experiment = cover->experiment;
+    bool is_set = sweep_find(experiment, "experiment", "series") != NULL && !experiment->has_default_series;
+    bool config_shows_change = experiment->has_own_figures && sweep_is_in_file(experiment, cover->place);
+    return !is_set && !config_shows_change && !cover->has_only_limit;
+}
+
+static void choose_times(const struct time_cover *cover) {
+    struct experiment *experiment = cover->experiment;
+    struct experiment_settings *own = &experiment->own;
+    if (!is_given(cover, "warmup")) {
+        own->warmup_ns = put_time(cover, "experiment", "warmup", 0);
+    }
+    if (!is_given(cover, "duration")) {
+        double step_s = interval_s(cover, cover->end_s);
+        own->duration_ns = put_time(cover, "experiment", "duration", step_s * fmax(1, ceil(cover->end_s / step_s)));
+        if (own->longer_above > 0) {
+            own->longer_above = 0;
+            sweep_put(experiment, "experiment", "longer_above", "0", cover->place);
+        }
+    }
+    if (needs_series(cover)) {
+        own->series_ns = put_time(cover, "experiment", "series", interval_s(cover, seconds_of(own->duration_ns)));
+        experiment->has_default_series = true;
+    }
+
+    experiment->is_over_time = own->series_ns > 0;
+    if (experiment->is_over_time && own->run_length != RUN_LENGTH_FIXED) {
+        own->run_length = RUN_LENGTH_FIXED;
+        sweep_put(experiment, "experiment", "run_length", "fixed", cover->place);
+    }
+    for (size_t i = 0; i < experiment->candidates.count; i++) {
+        struct run_spec *spec = &experiment->candidates.items[i].spec;
+        spec->warmup_ns = own->warmup_ns;
+        spec->duration_ns = own->duration_ns;
+        spec->series_ns = own->series_ns;
+        spec->finds_length &= !experiment->is_over_time;
+    }
+}
+
+/* Such a plan seeks a steady rate, and makes its own test of a stall. */
+static bool varies_rate(const struct experiment_request *request) {
+    const char *key = request->varied;
+    return key != NULL && (strcmp(key, "system.arrival_rate") == 0 || strncmp(key, "rates.", strlen("rates.")) == 0);
+}
+
+void sweep_cover_changes(struct experiment *experiment, const struct experiment_request *request) {
+    struct time_cover cover = {.experiment = experiment, .request = request, .first_change_s = (double)INFINITY};
+    if (varies_rate(request) || !find_change(experiment, &cover.place)) {
+        return;
+    }
+    visit_changing_points(&cover, find_calm_period);
+    if (!cover.has_change || experiment->mistakes.count > 0) {
+        return;
+    }
+
+    choose_stall_start(&cover);
+    visit_changing_points(&cover, find_end);
+    choose_times(&cover);
+    visit_changing_points(&cover, check_cover);
+}

@@ -1,0 +1,15 @@
+/* recovery_table.h - shows the rows of recovery.csv as a table, and as one sentence. Without rows, nothing is added. */
+#ifndef CCSIM_EXPERIMENTS_TABLE_RECOVERY_TABLE_H
+#define CCSIM_EXPERIMENTS_TABLE_RECOVERY_TABLE_H
+
+#include "sim/core/base/text/text.h"
+#include "sim/experiments/csv/cells.h"
+
+/* Adds the table, the sentences below and a blank line. */
+void recovery_table_add(const struct cells *rows, struct text *out);
+/* Adds a sentence without a full stop, unless some outcome is unknown. */
+void recovery_table_add_finding(const struct cells *rows, struct text *out);
+/* If the rows are measured and simulated, adds a line that says how often they agree. */
+void recovery_table_add_agreement(const struct cells *rows, struct text *out);
+
+#endif
