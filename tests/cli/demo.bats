@@ -27,7 +27,7 @@ warns_only_of_collapse() {
 }
 
 @test "each workload of the demo states its finding without a warning, and matches its reference (else: make reference)" {
-    diff <(printf '%s\n' "${names[@]/#/workload_}" "${names[@]/#/lecture_}" sql_hot_row | sort) <(ls "$root/results/reference" | sort)
+    diff <(printf '%s\n' "${names[@]/#/workload_}" "${names[@]/#/lecture_}" sql_hot_row stall | sort) <(ls "$root/results/reference" | sort)
     fewer=(--runs 1)
     [ -z "${CCSIM_LONG:-}" ] || fewer=()
     for name in "${names[@]}"; do

@@ -78,7 +78,7 @@ length_of() { "$ccsim" run "$@" --dry-run 2>said | awk '$1 == "run_length" { pri
     [ "$(length_of hot_row --run-length auto --series 1s)" = fixed ]
     grep -q 'run_length = auto has no effect, because series needs a fixed length' said
     simulate app.sql --rate '1/s 3s, 5/s'
-    holds '$warmup_s == 1 && $sim_seconds == 5'
+    holds '$warmup_s == 0 && $sim_seconds == 43'
 }
 
 @test "the three main workloads keep their lengths" {

@@ -256,7 +256,8 @@ static void points_check(struct chart *chart, struct chart_curve *curve) {
 
 static void add_group_name(const struct chart *chart, size_t row, struct text *name) {
     bool has_long_names = chart->is_in_row && chart->keys.count > 1;
-    bool is_brief = has_long_names || chart->groups.count * chart->metrics.count > CHART_CURVES_FEW;
+    bool is_busy_series = chart->figure->band != NULL && chart->keys.count > 1;
+    bool is_brief = has_long_names || is_busy_series || chart->groups.count * chart->metrics.count > CHART_CURVES_FEW;
     bool is_only_curve = chart->keys.count == 0 && chart->form == CHART_LINES;
     if (is_only_curve) {
         const size_t column = DRAWING_ALGORITHM_COLUMN;

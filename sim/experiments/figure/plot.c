@@ -17,6 +17,12 @@
 /* Gives a figure of the manifest the keys that only the config has. Labels that the config does not set are made
  * again, because they must match the units that this build draws. */
 static void complete_stored(struct figure *stored, const struct figure *loaded) {
+    if (stored->source != loaded->source) {
+        return; /* an earlier release drew another figure under this name */
+    }
+    stored->band = loaded->band;
+    stored->band_from = loaded->band_from;
+    stored->band_to = loaded->band_to;
     stored->x_label = loaded->x_label;
     stored->y_label = loaded->y_label;
     stored->follows_data = loaded->follows_data;

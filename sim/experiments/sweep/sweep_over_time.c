@@ -15,19 +15,21 @@
 #define CALM_ARRIVALS_MIN 100
 #define CALM_ARRIVALS_MAX 10000
 #define CALM_SERVICES     10     /* its least length, in the times that one transaction takes */
-#define STALLS_AFTER      5      /* the least time after a stall, in its lengths */
+#define STALLS_AFTER      3      /* the least time after a stall, in its lengths */
 #define LIMIT_S           3600.0 /* of a run that ends with its last transaction */
 #define BURST_RESERVE     1.25
 
-enum { INTERVALS = 60, INTERVALS_BEFORE = 5, INTERVALS_MAX = 2000, TRIAL_TRANSACTIONS = 20 };
+enum { INTERVALS = 60, INTERVALS_BEFORE = 5, INTERVALS_MAX = 400, TRIAL_TRANSACTIONS = 20 };
 
 struct time_cover {
     struct experiment *experiment;
     const struct experiment_request *request;
     struct place place; /* of the setting that changes the load */
     bool has_change;
-    bool has_only_limit; /* the length of a burst is unknown, so the duration is only a limit */
-    double calm_s, first_change_s, end_s;
+    bool has_only_limit;                         /* the length of a burst is unknown, so the duration is only a limit */
+    double lowest_rate, highest_rate, service_s; /* over the points whose times adapt */
+    double calm_s, end_s;
+    double detail_s; /* the longest interval that shows the calm period and the change */
 };
 
 static double seconds_of(int64_t ns) { return (double)ns / 1e9; }
@@ -136,18 +138,14 @@ static double service_s(struct run_spec spec) {
     return seconds;
 }
 
-static void find_calm_period(struct time_cover *cover, const struct run_spec *spec) {
+static void survey_load(struct time_cover *cover, const struct run_spec *spec) {
     struct demand demand = demand_of(spec);
     if (spec->system.stall_ns > 0 && !demand.is_open) {
         mistakes_add(
             &cover->experiment->mistakes, cover->place,
             "system.stall holds arrivals back, but this load has only clients. Write --rate in place of clients");
     }
-    if (!demand.is_open) {
-        return;
-    }
-    if (uses_server(cover) || is_given(cover, "duration")) {
-        cover->calm_s = CALM_S;
+    if (!demand.is_open || uses_server(cover) || is_given(cover, "duration")) {
         return;
     }
 
@@ -156,11 +154,19 @@ static void find_calm_period(struct time_cover *cover, const struct run_spec *sp
     if (profile->count > 0) {
         rate += profile->period[profile->count - 1].per_second;
     }
-    double calm_s = CALM_S;
     if (rate > 0) {
-        calm_s = fmin(fmax(CALM_S, CALM_ARRIVALS_MIN / rate), CALM_ARRIVALS_MAX / rate);
+        cover->lowest_rate = fmin(cover->lowest_rate, rate);
+        cover->highest_rate = fmax(cover->highest_rate, rate);
     }
-    cover->calm_s = fmax(cover->calm_s, round_time(fmax(calm_s, CALM_SERVICES * service_s(*spec))));
+    cover->service_s = fmax(cover->service_s, service_s(*spec));
+}
+
+static double calm_period_s(const struct time_cover *cover) {
+    double seconds = fmax(CALM_S, CALM_ARRIVALS_MIN / cover->lowest_rate);
+    if (cover->highest_rate > 0) {
+        seconds = fmin(seconds, CALM_ARRIVALS_MAX / cover->highest_rate);
+    }
+    return round_time(fmax(seconds, CALM_SERVICES * cover->service_s));
 }
 
 /* Only the runs themselves tell how long a burst takes. */
@@ -195,7 +201,10 @@ static void find_end(struct time_cover *cover, const struct run_spec *spec) {
     after_s = fmax(after_s, seconds_of(change.end_ns));
     cover->end_s = fmax(cover->end_s, seconds_of(change.end_ns) + after_s);
     if (change.start_ns > 0) {
-        cover->first_change_s = fmin(cover->first_change_s, seconds_of(change.start_ns));
+        cover->detail_s = fmin(cover->detail_s, seconds_of(change.start_ns) / INTERVALS_BEFORE);
+    }
+    if (change.end_ns > change.start_ns) {
+        cover->detail_s = fmin(cover->detail_s, seconds_of(change.end_ns - change.start_ns));
     }
 }
 
@@ -232,7 +241,7 @@ static void choose_stall_start(const struct time_cover *cover) {
 }
 
 static double interval_s(const struct time_cover *cover, double duration_s) {
-    double wanted_s = fmin(duration_s / INTERVALS, cover->first_change_s / INTERVALS_BEFORE);
+    double wanted_s = fmin(duration_s / INTERVALS, cover->detail_s);
     return round_time(fmax(wanted_s, duration_s / INTERVALS_MAX));
 }
 
@@ -263,7 +272,7 @@ static void choose_times(const struct time_cover *cover) {
     }
 
     experiment->is_over_time = own->series_ns > 0;
-    if (experiment->is_over_time && own->run_length != RUN_LENGTH_FIXED) {
+    if (own->run_length != RUN_LENGTH_FIXED) {
         own->run_length = RUN_LENGTH_FIXED;
         sweep_put(experiment, "experiment", "run_length", "fixed", cover->place);
     }
@@ -272,7 +281,7 @@ static void choose_times(const struct time_cover *cover) {
         spec->warmup_ns = own->warmup_ns;
         spec->duration_ns = own->duration_ns;
         spec->series_ns = own->series_ns;
-        spec->finds_length &= !experiment->is_over_time;
+        spec->finds_length = false;
     }
 }
 
@@ -283,15 +292,17 @@ static bool varies_rate(const struct experiment_request *request) {
 }
 
 void sweep_cover_changes(struct experiment *experiment, const struct experiment_request *request) {
-    struct time_cover cover = {.experiment = experiment, .request = request, .first_change_s = (double)INFINITY};
+    struct time_cover cover = {
+        .experiment = experiment, .request = request, .lowest_rate = (double)INFINITY, .detail_s = (double)INFINITY};
     if (varies_rate(request) || !find_change(experiment, &cover.place)) {
         return;
     }
-    visit_changing_points(&cover, find_calm_period);
+    visit_changing_points(&cover, survey_load);
     if (!cover.has_change || experiment->mistakes.count > 0) {
         return;
     }
 
+    cover.calm_s = calm_period_s(&cover);
     choose_stall_start(&cover);
     visit_changing_points(&cover, find_end);
     choose_times(&cover);
