@@ -165,6 +165,8 @@ void cli_find_configs(struct cli_config *config, bool uses_server);
 /* Returns the last of `sets` with this key, or NULL. */
 const char *cli_setting(const struct cli_config *config, const char *key);
 struct experiment_request cli_request(const struct cli_config *config);
+/* The notes that loading the configs has printed. The text grows with later loads. */
+const struct text *cli_printed_notes(void);
 /* Adds the start of a replay command: `ccsim run` with the configs, --set and --seed. */
 void cli_add_run(const struct cli_config *config, struct text *out);
 void cli_config_free(struct cli_config *config);

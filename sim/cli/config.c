@@ -330,12 +330,17 @@ void cli_find_configs(struct cli_config *config, bool uses_server) {
 
 /* --- the experiment --- */
 
+static struct text printed_notes;
+
+const struct text *cli_printed_notes(void) { return &printed_notes; }
+
 /* A command may load its configs several times. The same notes are printed once. */
 static void print_notes(const char *lines) {
     static uint64_t printed;
     uint64_t digest = text_digest(0, lines);
     if (digest != printed) {
         fputs(lines, stderr);
+        text_add(&printed_notes, "%s", lines);
     }
     printed = digest;
 }

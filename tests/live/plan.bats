@@ -36,3 +36,9 @@ plan() { "$ccsim" plan "$@" --on "$url" -q --vary system.terminals --to 1 --sear
     [[ $output == *"needs 2 connections"*"The limit is the pool"*"as a reserve"* ]]
     grep -F 'app.sql --set system.terminals=2' out/plan.html
 }
+
+@test "--stall tests the confirmed rate on the server" {
+    printf '%s\n' '-- transaction ask' 'SELECT 1;' >app.sql
+    "$ccsim" plan app.sql --on "$url" --skip-simulation --search-time 10s --to 100 --pool 2 --p50 1s --stall 300ms --json >answer
+    jq -e '.server.recovers_up_to == .value and (.sentence | contains("stall of 0.3 s. The plan assumes a pool of 2."))' answer
+}

@@ -191,7 +191,7 @@ const struct argp cli_plan_parser = {
         "  ccsim plan --workload job_queue --job-rate 400 --vary workers --p99 1s\n"
         "  ccsim plan shop.sql --rate 500 --vary pool --p99 20ms\v"
         "With --vary, it finds the fewest workers, connections or CPUs that are "
-        "enough, the best size of a pool, or the limit of any other numeric key. The answer has three lines: the number, what limits it, and how sure it is. The details follow, for each algorithm and each point of the sweep. With --on, a real server confirms or corrects the number. An SQL file without a config is calibrated on that server first." CLI_CONFIG_HELP};
+        "enough, the best size of a pool, or the limit of any other numeric key. The answer has three lines: the number, what limits it, and how sure it is. A simulated rate is also tested with a stall of 1 s, or as long as --stall says. The details follow, for each algorithm and each point of the sweep. With --on, a real server confirms or corrects the number. An SQL file without a config is calibrated on that server first." CLI_CONFIG_HELP};
 
 /* Parses --from or --to: a rate such as 50/s or 50 if the arrival rate varies, else an integer. Returns 0 if the
  * flag was not given, or if only the config can tell the unit. */
@@ -320,6 +320,8 @@ static enum exit_code open_and_plan(struct planner_request request, const struct
         return EXIT_CODE_USAGE;
     }
 
+    request.connections = connections;
+
     /* An existing server limits its connections, so without --to the search ends at that limit. */
     bool varies_connections = request.vary == PLANNER_TERMINALS || request.vary == PLANNER_MPL;
     bool is_existing_server = strchr(order.word, ':') != NULL; /* a URL or env:NAME */
@@ -388,6 +390,7 @@ static int plan(const struct plan_arguments *arguments) {
                                       .quiet = arguments->quiet,
                                       .json = arguments->json,
                                       .folder = folder_of(&arguments->config),
+                                      .printed_notes = cli_printed_notes(),
                                       .requires_met = arguments->requires_met,
                                       .skips_simulation = arguments->skips_simulation,
                                       .budget_s = SEARCH_SECONDS,

@@ -29,6 +29,15 @@ bool answer_ends_in_deadlocks(const struct answer *answer) {
     return limit == NULL || limit->kind == LIMIT_ROWS;
 }
 
+bool plan_simulates_stall(const struct plan *plan, const struct answer *answer) {
+    return plan->stall_ns > 0 && plan->request->server == NULL && answer->found && !answer->is_unlimited;
+}
+
+double stall_capacity_rate(const struct stall_capacity *capacity) {
+    bool is_tested = capacity->recovers_up_to > 0 || capacity->fails_at > 0;
+    return is_tested ? capacity->recovers_up_to : (double)NAN;
+}
+
 /* Ranks two answers at their recommended values. An answer without starvation wins. Then the goal decides, and then
  * the throughput. */
 static bool is_better(const struct plan *plan, const struct answer *first, const struct answer *second) {

@@ -25,4 +25,8 @@ double plan_headroom(const struct plan *plan, const struct answer *answer);
  * the runs of the recommended point. */
 double plan_broken_at(const struct plan *plan);
 
+bool plan_simulates_stall(const struct plan *plan, const struct answer *answer);
+/* Returns recovers_up_to, or NaN if no stall was tested. */
+double stall_capacity_rate(const struct stall_capacity *capacity);
+
 #endif

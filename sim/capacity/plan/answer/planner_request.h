@@ -27,14 +27,16 @@ struct planner_request {
     double from, to; /* bounds of the search; 0: the default bound */
     int workers;     /* 0: one per processor */
     bool quiet, json;
-    bool counts_jobs;    /* the arrivals are jobs, and the pool is their workers */
-    const char *command; /* the start of a `ccsim run` command that replays a run, without --only */
-    const char *folder;  /* for the page, the CSV files and the slide; NULL: none */
-    bool requires_met;   /* exit with 1 if no value meets the objectives, or if an invariant broke */
+    bool counts_jobs;                 /* the arrivals are jobs, and the pool is their workers */
+    const char *command;              /* the start of a `ccsim run` command that replays a run, without --only */
+    const char *folder;               /* for the page, the CSV files and the slide; NULL: none */
+    const struct text *printed_notes; /* the notes on the input, which stand above the answer; may be NULL */
+    bool requires_met;                /* exit with 1 if no value meets the objectives, or if an invariant broke */
 
     /* The real server that confirms the answer; NULL: only simulate, and ignore the fields below. */
     const struct runner_server *server;
     const char *calibration; /* a sentence on the origin of the costs, or "" */
+    size_t connections;      /* the most that a run opens */
     bool skips_simulation;
     double budget_s;       /* the time for all runs on the server */
     struct timespec began; /* the start of the command, on the monotonic clock */

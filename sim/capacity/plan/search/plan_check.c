@@ -4,6 +4,7 @@
 
 #include "sim/capacity/plan/answer/plan_lookup.h"
 #include "sim/capacity/plan/answer/plan_objective.h"
+#include "sim/capacity/plan/answer/plan_result.h"
 #include "sim/capacity/plan/search/plan_estimate.h"
 #include "sim/capacity/plan/search/plan_pool.h"
 #include "sim/experiments/stats/statistics.h"
@@ -69,11 +70,12 @@ static enum verdict_result judge_runs(const struct plan *plan, size_t first, con
     return VERDICT_MET;
 }
 
-/* Sets answer->passed_check if the answer's value passes. */
-static enum exit_code check_value(struct probe_runner *runner, struct answer *answer, double usual_backlog) {
+static enum exit_code run_check(struct probe_runner *runner, struct answer *answer, int64_t pool, double usual_backlog,
+                                enum verdict_result *result) {
     struct plan *plan = runner->plan;
     struct probe probe = {.point = answer->point,
                           .value = answer->value,
+                          .pool = pool,
                           .is_check = true,
                           .reserve = caution_of(answer).reserve,
                           .usual_backlog = usual_backlog};
@@ -85,10 +87,26 @@ static enum exit_code check_value(struct probe_runner *runner, struct answer *an
 
     runner->evidence = mem_new(plan->request->objective_count, sizeof *runner->evidence);
     enum exit_code end = plan_compute_while(runner, plan_meets);
-    enum verdict_result result =
-        end == EXIT_CODE_DONE ? judge_runs(plan, first, runner->evidence, answer) : VERDICT_MISSED;
+    *result = end == EXIT_CODE_DONE ? judge_runs(plan, first, runner->evidence, answer) : VERDICT_MISSED;
     evidence_free(runner->evidence, plan->request->objective_count);
     runner->evidence = NULL;
+    return end;
+}
+
+enum exit_code plan_check_pool(struct probe_runner *runner, const struct answer *answer, int64_t pool, bool *passes) {
+    struct answer copy = *answer; /* an overload with this pool says nothing about the answer */
+    double usual_backlog = answer_metric(answer, "throughput_tps") * answer_metric(answer, "in_system_ms") / 1e3;
+    enum verdict_result result;
+    enum exit_code end = run_check(runner, &copy, pool, usual_backlog, &result);
+    *passes = result != VERDICT_MISSED;
+    return end;
+}
+
+/* Sets answer->passed_check if the answer's value passes. */
+static enum exit_code check_value(struct probe_runner *runner, struct answer *answer, double usual_backlog) {
+    struct plan *plan = runner->plan;
+    enum verdict_result result;
+    enum exit_code end = run_check(runner, answer, /*pool=*/0, usual_backlog, &result);
     if (result == VERDICT_MISSED) {
         return end;
     }

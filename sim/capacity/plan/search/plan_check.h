@@ -12,5 +12,7 @@
 
 /* Moves the answer to a value that passes, or clears `found`. Returns what plan_compute returns. */
 enum exit_code plan_check_answer(struct probe_runner *runner, struct answer *answer);
+/* Checks the final value again, with another pool. */
+enum exit_code plan_check_pool(struct probe_runner *runner, const struct answer *answer, int64_t pool, bool *passes);
 
 #endif

@@ -5,9 +5,12 @@
 #include <string.h>
 
 #include "sim/capacity/plan/answer/plan_key.h"
+#include "sim/capacity/plan/answer/plan_lookup.h"
 #include "sim/capacity/plan/answer/plan_objective.h"
 #include "sim/capacity/plan/answer/plan_result.h"
 #include "sim/capacity/plan/search/plan_outcome.h"
+#include "sim/capacity/plan/search/plan_stall.h"
+#include "sim/capacity/plan/search/stall_run.h"
 #include "sim/capacity/plan/server/confirm.h"
 #include "sim/capacity/plan/server/offer.h"
 #include "sim/capacity/plan/server/plan_judge.h"
@@ -25,12 +28,17 @@
 /* A queue of thinking clients reaches 95% of its final length within this many think times. */
 #define THINK_TIMES 3
 
-enum { STATEMENT_BYTES = 60 };
+/* A run with a stall goes on for this share of the search's time, and for at least this many stalls and response times. */
+#define AFTER_STALL_SHARE 0.1
+#define AFTER_STALL_MIN   5
+
+enum { STATEMENT_BYTES = 60, STALL_RUNS_MAX = 4 };
 
 /* The state of the run that is being measured. */
 struct plan_measurement {
     struct plan *plan;
     const struct confirm_run *run;
+    bool has_stall;
     struct plan_reading reading;
     struct latency_sample *samples; /* for each objective: the response times of the latest check or short run */
     enum exit_code end;
@@ -71,6 +79,11 @@ static void name_statement(const struct run_result *result, struct plan_reading 
     }
 }
 
+static double confirmed_response_s(const struct plan *plan) {
+    const double *metrics = plan->readings.items[plan->confirm.check].outcome.metrics;
+    return fmax(plan_read_metric(metrics, "response_mean_ms") / 1e3, 0);
+}
+
 /* ---- In a worker ---- */
 
 /* Each run draws other transactions. */
@@ -94,6 +107,9 @@ static void take_reading(struct plan_measurement *measurement, const struct run_
 
     struct plan_reading *reading = &measurement->reading;
     plan_summarize(plan, spec, &result, &reading->outcome);
+    if (measurement->has_stall && result.status == RUN_OK) {
+        reading->outcome.recovers = stall_run_judge(spec, &result, confirmed_response_s(plan)) != RECOVERY_NONE;
+    }
     name_statement(&result, reading);
     reading->replication = spec->replication;
     reading->think_s = (double)spec->system.think_time.mean_ns / 1e9;
@@ -137,6 +153,10 @@ static void run_on_server(void *context, size_t job, struct text *out) {
     struct point point;
     if (plan_point(measurement->plan, job, measurement->run->value, &point)) {
         prepare_run(measurement->plan, measurement->run, &point.spec);
+        if (measurement->has_stall) {
+            stall_run_prepare(measurement->plan, confirmed_response_s(measurement->plan), measurement->run->duration_s,
+                              &point.spec);
+        }
         take_reading(measurement, &point.spec);
     }
     point_free(&point);
@@ -176,6 +196,20 @@ static void lost(void *context, size_t job, int wait_status) {
     (void)wait_status;
 }
 
+/* On a terminal, the line takes the place of the progress bar, and progress_clear removes it. */
+static void announce(const struct plan_measurement *measurement, struct progress *progress) {
+    const struct plan *plan = measurement->plan;
+    const struct confirm_run *run = measurement->run;
+    const double long_run_s = 10; /* such a run is announced even without a terminal */
+    progress_start(progress, 1, plan->request->quiet);
+    if (progress->on || (run->duration_s >= long_run_s && !plan->request->quiet)) {
+        fprintf(stderr, "ccsim: %s %s=%g for %.1f s%s%s", run->is_check ? "checking" : "trying",
+                short_key_shown(plan->key), run->value, run->duration_s, measurement->has_stall ? " after a stall" : "",
+                progress->on ? "\r" : "\n");
+        progress->shown = progress->on;
+    }
+}
+
 /* Fills measurement->reading. If the result is not EXIT_CODE_DONE, a message has been printed. */
 static enum exit_code run_worker(struct plan_measurement *measurement) {
     const struct probe_outcome *outcome = &measurement->reading.outcome;
@@ -183,7 +217,11 @@ static enum exit_code run_worker(struct plan_measurement *measurement) {
         (struct plan_reading){.outcome.end = PROBE_LOST, .message = "a worker crashed or could not start"};
     struct workers_order order = {
         .jobs = 1, .workers = 1, .context = measurement, .run = run_on_server, .done = done, .lost = lost};
-    if (workers_run(&order) == WORKERS_INTERRUPTED) {
+    struct progress progress = {0};
+    announce(measurement, &progress);
+    enum workers_end end = workers_run(&order);
+    progress_clear(&progress);
+    if (end == WORKERS_INTERRUPTED) {
         fputs("ccsim: interrupted before the search had an answer\n", stderr);
         return EXIT_CODE_INTERRUPTED;
     }
@@ -200,15 +238,6 @@ static bool measure(void *context, struct confirm_run *run) {
     struct plan_measurement *measurement = context;
     struct plan *plan = measurement->plan;
     const char *key = short_key_shown(plan->key);
-    /* No bar is drawn. progress_start only decides whether progress is shown. */
-    struct progress progress = {0};
-    progress_start(&progress, 1, plan->request->quiet);
-    const double long_run_s = 10; /* such a run is announced even without a terminal */
-    if (progress.on || (run->duration_s >= long_run_s && !plan->request->quiet)) {
-        fprintf(stderr, "ccsim: %s %s=%g for %.1f s\n", run->is_check ? "checking" : "trying", key, run->value,
-                run->duration_s);
-    }
-
     measurement->run = run;
     if (!run->continues) {
         empty_samples(measurement);
@@ -244,6 +273,24 @@ static double cycles_s(const struct plan *plan) {
     return cycles_ns / 1e9;
 }
 
+/* Stalls the confirmed rate, and lower rates if the server does not recover. */
+static void measure_stalls(struct plan_measurement *measurement) {
+    struct plan *plan = measurement->plan;
+    double slowest_s = fmax((double)plan->stall_ns / 1e9, confirmed_response_s(plan));
+    struct confirm_run run = {.value = plan->confirm.value,
+                              .duration_s =
+                                  fmax(AFTER_STALL_SHARE * plan->confirm.budget_s, AFTER_STALL_MIN * slowest_s)};
+    measurement->run = &run;
+    measurement->has_stall = true;
+
+    for (int i = 0; i < STALL_RUNS_MAX && run.value > 0 && measurement->end == EXIT_CODE_DONE; i++) {
+        measurement->end = run_worker(measurement);
+        run.value = plan_stall_advance(&plan->measured_stall, run.value, measurement->reading.outcome.recovers,
+                                       plan->confirm.value);
+    }
+    measurement->run = NULL;
+}
+
 enum exit_code plan_confirm(struct plan *plan) {
     const struct planner_request *request = plan->request;
     const struct answer *best = plan_best(plan);
@@ -269,6 +316,9 @@ enum exit_code plan_confirm(struct plan *plan) {
     measurement.samples = mem_new(request->objective_count, sizeof *measurement.samples);
     struct confirm_server server = {.context = &measurement, .measure = measure};
     confirm_search(search, &server);
+    if (plan->stall_ns > 0 && search->value > 0) {
+        measure_stalls(&measurement);
+    }
     empty_samples(&measurement);
     mem_free(measurement.samples);
 

@@ -9,6 +9,9 @@
 #include "sim/capacity/plan/setup/plan_range.h"
 #include "sim/experiments/config/short_key.h"
 #include "sim/experiments/run/verdict.h"
+#include "sim/experiments/sweep/sweep.h"
+
+enum { DEFAULT_STALL_NS = 1000000000 };
 
 static bool needs_throughput(const struct planner_request *request) {
     for (size_t i = 0; i < request->objective_count; i++) {
@@ -114,6 +117,9 @@ static struct experiment *load(const struct plan *plan, const char *set, bool is
     }
     if (set != NULL) {
         vector_push(&sets, set);
+    }
+    if (plan->has_given_stall) {
+        vector_push(&sets, "system.stall=0");
     }
 
     VECTOR(const char *) onlys = {0};
@@ -224,6 +230,33 @@ static struct experiment *load_unvaried(const struct plan *plan, bool *has_place
     return load_and_report(plan, placeholder.bytes);
 }
 
+/* If a rate is varied, system.stall is the length of the test. Returns false with a message if it has several values. */
+static bool choose_stall(struct plan *plan, const struct experiment *experiment) {
+    if (!plan_is_rate(plan)) {
+        return true;
+    }
+
+    for (size_t i = 0; i < plan->facts->points; i++) {
+        struct point point;
+        experiment_point(experiment, i, &point);
+        int64_t stall_ns = point.spec.system.stall_ns;
+        point_free(&point);
+        if (i > 0 && stall_ns != plan->stall_ns) {
+            fputs("ccsim: system.stall has several values, but a plan tests one stall. Choose it with --stall\n",
+                  stderr);
+            return false;
+        }
+        plan->stall_ns = stall_ns;
+    }
+
+    plan->has_given_stall = plan->stall_ns > 0;
+    bool is_set = plan->has_given_stall || sweep_find(experiment, "system", "stall") != NULL;
+    if (!is_set && !plan->request->experiment->is_on_server) {
+        plan->stall_ns = DEFAULT_STALL_NS;
+    }
+    return true;
+}
+
 /* Sets the bounds from the configs. `set` receives the KEY=VALUE with which the search loads them, if it needs one. */
 static bool choose_range(struct plan *plan, struct text *set) {
     bool has_placeholder = false;
@@ -238,7 +271,8 @@ static bool choose_range(struct plan *plan, struct text *set) {
         plan->current = 0;
     }
 
-    bool is_sound = can_vary && objectives_fit(plan, unvaried) && plan_check_range(plan);
+    bool is_sound =
+        can_vary && objectives_fit(plan, unvaried) && plan_check_range(plan) && choose_stall(plan, unvaried);
     plan->facts = NULL;
     experiment_free(unvaried);
     return is_sound;

@@ -5,6 +5,7 @@
 
 #include "sim/capacity/plan/answer/plan_lookup.h"
 #include "sim/capacity/plan/answer/plan_objective.h"
+#include "sim/capacity/plan/answer/plan_result.h"
 #include "sim/capacity/plan/show/plan_verdict.h"
 #include "sim/core/base/assertion.h"
 #include "sim/experiments/csv/csv.h"
@@ -49,7 +50,6 @@ static void add_header(const struct plan *plan, const char *own_columns, struct 
     if (plan->request->server == NULL) {
         rows_cell(out, "starvation");
     }
-    text_add(out, "\n");
 }
 
 static void begin_row(const struct plan *plan, size_t number, double value, struct text *out) {
@@ -88,7 +88,7 @@ static void add_mean(const struct plan *plan, size_t point, double value, size_t
     rows_cell_number(out, plan_mean(plan, point, value, slot));
 }
 
-static void end_row(const struct plan *plan, size_t point, double value, struct text *out) {
+static void add_results(const struct plan *plan, size_t point, double value, struct text *out) {
     size_t count;
     metrics_all(&count);
     for (size_t slot = 0; slot < count; slot++) {
@@ -106,7 +106,6 @@ static void end_row(const struct plan *plan, size_t point, double value, struct 
         starvation_add_sentence(&starvation, &sentence);
     }
     rows_cell(out, text_string(&sentence));
-    text_add(out, "\n");
 }
 
 static void add_truth(bool holds, struct text *out) { rows_cell(out, holds ? "yes" : "no"); }
@@ -115,6 +114,7 @@ static void add_truth(bool holds, struct text *out) { rows_cell(out, holds ? "ye
 
 void plan_add_answers_csv(const struct plan *plan, struct text *out) {
     add_header(plan, "met,search_ended,near_overload,edge,low,high", out);
+    text_add(out, ",recovers_up_to\n");
     for (size_t i = 0; i < plan->answers.count; i++) {
         const struct answer *answer = &plan->answers.items[i];
         bool has_edge = answer->found && !answer->stopped_at_bound;
@@ -127,19 +127,23 @@ void plan_add_answers_csv(const struct plan *plan, struct text *out) {
         rows_cell_number(out, has_edge ? answer->estimate : (double)NAN);
         rows_cell_number(out, has_interval ? answer->low : (double)NAN);
         rows_cell_number(out, has_interval ? answer->high : (double)NAN);
-        end_row(plan, answer->point, answer->value, out);
+        add_results(plan, answer->point, answer->value, out);
+        rows_cell_number(out, stall_capacity_rate(&answer->stall));
+        text_add(out, "\n");
     }
 }
 
 void plan_add_curve_csv(const struct plan *plan, struct text *out) {
     add_header(plan, "met", out);
+    text_add(out, "\n");
     for (size_t i = 0; i < plan->answers.count; i++) {
         size_t point = plan->answers.items[i].point;
         struct plan_curve curve = plan_curve_of(plan, &plan->answers.items[i]);
         for (size_t k = 0; k < curve.count; k++) {
             begin_row(plan, point, curve.values[k], out);
             add_truth(plan_summary_at(plan, point, curve.values[k]).met, out);
-            end_row(plan, point, curve.values[k], out);
+            add_results(plan, point, curve.values[k], out);
+            text_add(out, "\n");
         }
     }
 }
@@ -160,6 +164,7 @@ static void add_measured_metrics(const struct plan *plan, const double *metrics,
 void plan_add_server_csv(const struct plan *plan, struct text *out) {
     const struct confirmation *search = &plan->confirm;
     add_header(plan, "met,verdict,check,confirmed,search_time_needed_s,invariant_broken,seconds,overdue", out);
+    text_add(out, "\n");
     for (size_t i = 0; i < search->runs.count; i++) {
         const struct confirm_run *run = &search->runs.items[i];
         const struct plan_reading *reading = &plan->readings.items[i];

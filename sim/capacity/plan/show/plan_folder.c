@@ -28,7 +28,7 @@ static void announce(const struct plan *plan, const char *name) {
     bool is_page = strcmp(name, PLAN_NAME ".html") == 0;
     if (planner_is_brief(plan->request)) {
         if (is_page) {
-            printf("The details are in %s/%s, and the files beside it.\n", plan->request->folder, name);
+            printf("The details are in %s/%s.\n", plan->request->folder, name);
         }
     } else if (!plan->request->quiet) {
         fprintf(stderr, "ccsim: wrote %s/%s\n", plan->request->folder, name);

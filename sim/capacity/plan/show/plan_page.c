@@ -9,6 +9,7 @@
 #include "sim/capacity/plan/show/plan_basis.h"
 #include "sim/capacity/plan/show/plan_number.h"
 #include "sim/capacity/plan/show/plan_phrase.h"
+#include "sim/capacity/plan/show/plan_recovery.h"
 #include "sim/capacity/plan/show/plan_report.h"
 #include "sim/capacity/plan/show/plan_sentence.h"
 #include "sim/experiments/config/short_key.h"
@@ -177,6 +178,15 @@ static void add_result_line(const struct plan *plan, const struct sketch *sketch
     text_add(out, "<text x=\"%.1f\" y=\"%d\">plan with %g</text>\n", x, TOP - 12, value);
 }
 
+static void add_recovery_line(const struct plan *plan, const struct sketch *sketch, struct text *out) {
+    double rate = plan_recovery_border(plan);
+    if (rate > 0) {
+        double x = x_of(sketch, rate);
+        text_add(out, "<path class=\"mark\" d=\"M%.1f %dV%d\"/>", x, TOP + 16, BOTTOM);
+        text_add(out, "<text x=\"%.1f\" y=\"%d\">recovers up to %g</text>\n", x, TOP + 10, rate);
+    }
+}
+
 static void add_objective_line(const struct objective *objective, const struct sketch *sketch, struct text *out) {
     double y = y_of(sketch, objective->limit);
     text_add(out, "<path class=\"mark\" d=\"M%d %.1fH%d\"/>", LEFT, y, RIGHT);
@@ -234,6 +244,7 @@ static void add_figure(const struct plan *plan, const struct objective *objectiv
     add_curve(&sketch, out);
     add_server_runs(plan, &sketch, slot, out);
     add_result_line(plan, &sketch, out);
+    add_recovery_line(plan, &sketch, out);
 
     text_add(out, "</svg>\n<figcaption>");
     add_caption(plan, answer, out);
@@ -251,8 +262,14 @@ void plan_add_page(const struct plan *plan, struct text *out) {
     markup_add_html("<title>Capacity plan: ", plan->facts->title, "</title>\n</head>\n<body>\n<main>\n", out);
 
     markup_add_html("<h1>", text_string(&words.number), "</h1>\n", out);
+    if (words.stall.length > 0) {
+        markup_add_html("<p>", words.stall.bytes, "</p>\n", out);
+    }
     markup_add_lines(MARKUP_HTML, "<p>", text_string(&words.limit), "</p>\n", out);
     markup_add_lines(MARKUP_HTML, "<p>", text_string(&words.certainty), "</p>\n", out);
+    if (words.stall_command.length > 0) {
+        markup_add_html("<p>To see the stall: <code>", words.stall_command.bytes, "</code></p>\n", out);
+    }
     markup_add_html("<p>Apart from the varied value, the settings are those of <code>", plan->request->command,
                     "</code>.</p>\n", out);
 

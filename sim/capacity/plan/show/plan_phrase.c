@@ -144,6 +144,9 @@ void plan_add_shortfall(const struct plan *plan, struct text *out) {
     const struct answer *best = plan_best(plan);
     for (size_t i = 0; plan->request->server == NULL && i < plan->probes.count; i++) {
         const struct probe *probe = &plan->probes.items[i];
+        if (probe->has_stall || probe->pool > 0) {
+            continue;
+        }
         struct failed_value run = {probe->value, &probe->outcome};
         if (best != NULL && probe->point == best->point) {
             keep_nearest(plan, best->value, run, &nearest);

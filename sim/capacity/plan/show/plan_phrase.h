@@ -9,6 +9,7 @@
 /* The three lines of the answer, and further sentences, each with a blank before it. */
 struct plan_words {
     struct text number, limit, certainty, notes;
+    struct text stall, stall_command; /* see plan_recovery.h. Both may be empty */
 };
 
 /* Adds a value of the varied key with its unit, such as "12 CPUs". */

@@ -8,7 +8,7 @@
 /* Adds the tables that follow the three lines. */
 void plan_add_details(const struct plan *plan, size_t width, struct text *out);
 
-/* A brief report does not repeat the limit. */
+/* A brief report leaves out the details. */
 void plan_add_report(const struct plan *plan, bool is_brief, size_t width, struct text *out);
 
 #endif

@@ -4,6 +4,7 @@
 
 #include "sim/capacity/plan/answer/plan_result.h"
 #include "sim/capacity/plan/show/plan_csv.h"
+#include "sim/capacity/plan/show/plan_recovery.h"
 #include "sim/capacity/plan/show/plan_sentence.h"
 #include "sim/core/base/assertion.h"
 #include "sim/experiments/config/label.h"
@@ -52,6 +53,15 @@ static void show_objective(const struct objective *objective, struct figure *fig
     if (objective->limit > 0 && objective->limit <= highest) {
         data->rule = objective->limit;
         text_add(caption, " Dotted line: the objective.");
+    }
+}
+
+static void show_recovery(const struct plan *plan, struct cells *data, struct text *caption) {
+    data->shaded_from = plan_recovery_border(plan);
+    SCOPED_TEXT(finding);
+    plan_recovery_add_finding(plan, &finding);
+    if (finding.length > 0) {
+        text_add(caption, " %s%s", data->shaded_from > 0 ? "Shaded: " : "", finding.bytes);
     }
 }
 
@@ -105,6 +115,7 @@ void plan_add_slide(const struct plan *plan, const char *curve_csv, struct text 
     bool *marks = mark_starved(&data, metric, &caption);
     data.misleading = marks;
     plan_add_mix(plan, &caption);
+    show_recovery(plan, &data, &caption);
 
     SCOPED_TEXT(title);
     SCOPED_TEXT(x_label);

@@ -1,0 +1,124 @@
+#include "sim/capacity/plan/search/plan_stall.h"
+
+#include <math.h>
+
+#include "sim/capacity/plan/answer/plan_key.h"
+#include "sim/capacity/plan/answer/plan_result.h"
+#include "sim/capacity/plan/search/plan_check.h"
+#include "sim/capacity/plan/search/stall_run.h"
+#include "sim/experiments/stats/statistics.h"
+
+enum { FIRST_BURST = 250, BURST_MAX = 12500 }; /* each arrival in the system takes up to 8 KB */
+enum { RISE = 3, RUNS_MAX = 20, POOL_CHECKS_MAX = 2 };
+
+#define BURSTS_PER_RATE 3000  /* the bursts of one rate add up to this. Chance matters most in small bursts */
+#define WIDTH           1.15  /* the bisection ends at this ratio */
+#define LOWEST_SHARE    0.001 /* of the planned rate */
+#define WORK_MAX        4e6   /* after this many events, the search keeps the best rate so far */
+
+struct stall_search {
+    struct probe_runner *runner;
+    struct answer *answer;
+    double other_rate; /* of the types whose rate is not varied */
+    double work;
+    enum exit_code end;
+};
+
+double plan_stall_advance(struct stall_capacity *capacity, double rate, bool recovers, double highest) {
+    if (recovers) {
+        capacity->recovers_up_to = rate;
+    } else {
+        capacity->fails_at = rate;
+    }
+
+    double low = capacity->recovers_up_to;
+    double high = capacity->fails_at;
+    if (high == 0) {
+        return low < highest ? fmin(statistics_round(RISE * low, 2), highest) : 0;
+    }
+    if (low == 0) {
+        return high > LOWEST_SHARE * highest ? statistics_round(high / 2, 2) : 0;
+    }
+    return high > WIDTH * low ? statistics_round(sqrt(low * high), 2) : 0;
+}
+
+static double stall_s(const struct stall_search *search) { return (double)search->runner->plan->stall_ns / 1e9; }
+
+static bool has_recovered(const struct plan *plan, const struct probe_outcome *outcome) {
+    (void)plan;
+    return outcome->recovers;
+}
+
+/* Whether all runs recover. A pool of 0 stands for the config's pool. */
+static bool recovers_at(struct stall_search *search, double rate, int64_t pool) {
+    struct plan *plan = search->runner->plan;
+    double burst = (rate + search->other_rate) * stall_s(search);
+    uint64_t runs = (uint64_t)fmin(fmax(BURSTS_PER_RATE / burst, 1), RUNS_MAX);
+    size_t first = plan->probes.count;
+    for (uint64_t r = 1; r <= runs; r++) {
+        struct probe probe = {
+            .point = search->answer->point, .replication = r, .value = rate, .pool = pool, .has_stall = true};
+        vector_push(&plan->probes, probe);
+    }
+
+    search->end = plan_compute_while(search->runner, has_recovered);
+    for (size_t i = first; i < plan->probes.count; i++) {
+        search->work += plan->probes.items[i].outcome.work;
+    }
+    return search->end == EXIT_CODE_DONE && plan->probes.items[plan->probes.count - 1].outcome.recovers;
+}
+
+static void find_rate(struct stall_search *search, double highest) {
+    struct stall_capacity *capacity = &search->answer->stall;
+    double rate = fmin(statistics_round(FIRST_BURST / stall_s(search), 2), highest);
+    while (rate > 0 && search->end == EXIT_CODE_DONE) {
+        rate = plan_stall_advance(capacity, rate, recovers_at(search, rate, /*pool=*/0), highest);
+        if (search->work > WORK_MAX && capacity->recovers_up_to > 0) {
+            return;
+        }
+    }
+}
+
+/* A pool keeps the burst out of the database. The largest pool that recovers delays the usual load the least. */
+static void find_pool(struct stall_search *search, int64_t given_pool) {
+    struct answer *answer = search->answer;
+    double active = fmax(answer_metric(answer, "active_mean"), 1);
+    int checks = 0;
+    for (int64_t pool = (int64_t)exp2(ceil(log2(4 * active))); (double)pool > active / 2; pool /= 2) {
+        bool is_smaller = given_pool == OPTION_UNLIMITED || pool < given_pool;
+        bool passes = false;
+        if (is_smaller && recovers_at(search, answer->value, pool)) {
+            search->end = plan_check_pool(search->runner, answer, pool, &passes);
+            checks++;
+        }
+        if (passes) {
+            answer->stall.pool = pool;
+        }
+        if (passes || checks == POOL_CHECKS_MAX || search->end != EXIT_CODE_DONE) {
+            return;
+        }
+    }
+}
+
+enum exit_code plan_stall_search(struct probe_runner *runner, struct answer *answer) {
+    const struct plan *plan = runner->plan;
+    if (!plan_simulates_stall(plan, answer)) {
+        return EXIT_CODE_DONE;
+    }
+
+    struct point point;
+    plan_point(plan, answer->point, answer->value, &point);
+    struct stall_search search = {.runner = runner,
+                                  .answer = answer,
+                                  .other_rate = stall_run_rate(&point.spec) - answer->value,
+                                  .end = EXIT_CODE_DONE};
+    int64_t given_pool = point.spec.system.mpl;
+    point_free(&point);
+
+    double affordable = statistics_round(BURST_MAX / stall_s(&search) - search.other_rate, 3);
+    find_rate(&search, fmin(answer->value, affordable));
+    if (search.end == EXIT_CODE_DONE && answer->stall.fails_at > 0 && answer->value <= affordable) {
+        find_pool(&search, given_pool);
+    }
+    return search.end;
+}

@@ -1,0 +1,16 @@
+/* plan_stall.h - finds the second capacity: the highest rate at which the system recovers from a stall.
+ *
+ * A large burst is slow to simulate, and most of all if the system collapses. So the search rises from a low rate, and
+ * has limits on the burst and on its work. If the planned rate does not recover, it looks for a pool that helps. */
+#ifndef CCSIM_CAPACITY_PLAN_SEARCH_PLAN_STALL_H
+#define CCSIM_CAPACITY_PLAN_SEARCH_PLAN_STALL_H
+
+#include "sim/capacity/plan/search/plan_probe.h"
+
+/* Records a test of `rate`. Returns the next rate to test, which is at most `highest`, or 0 if the search is done. */
+double plan_stall_advance(struct stall_capacity *capacity, double rate, bool recovers, double highest);
+
+/* Fills answer->stall. The answer must have its metrics. Returns what plan_compute returns. */
+enum exit_code plan_stall_search(struct probe_runner *runner, struct answer *answer);
+
+#endif

@@ -1,0 +1,91 @@
+#include "sim/capacity/plan/search/stall_run.h"
+
+#include <math.h>
+
+#include "sim/capacity/plan/answer/plan_result.h"
+#include "sim/core/exec/spec/demand.h"
+#include "sim/experiments/preload/preload.h"
+
+enum { INTERVALS = 40, RESPONSES_BEFORE = 3, RESPONSES_AFTER = 10, GROWTH = 3, ROUNDS_MAX = 8 };
+
+/* Retries and deadlocks let the backlog grow for a while even if the system recovers, but not to this many bursts. */
+#define HOPELESS_BURSTS 4
+#define BACKLOG_RESERVE 100
+
+/* After this much work, the trend of the backlog decides. A flat backlog gets more, because it may drain slowly. */
+#define DRAINING_WORK 5e4
+#define FLAT_WORK     1e6
+
+double stall_run_rate(const struct run_spec *spec) {
+    const struct option_profile *profile = &spec->system.arrival_rate;
+    bool has_shared_rate = spec->system.terminals == 0 && profile->count > 0;
+    return demand_of(spec).own_per_second + (has_shared_rate ? profile->period[0].per_second : 0);
+}
+
+static double usual_backlog(const struct run_spec *spec, double response_s) {
+    return stall_run_rate(spec) * response_s + (double)demand_of(spec).clients;
+}
+
+void stall_run_prepare(const struct plan *plan, double response_s, double after_s, struct run_spec *spec) {
+    spec->system.stall_ns = plan->stall_ns;
+    spec->system.stall_at_ns = (int64_t)(RESPONSES_BEFORE * response_s * 1e9);
+
+    /* The measured window begins with the burst. */
+    spec->finds_length = false;
+    spec->warmup_ns = spec->system.stall_at_ns + plan->stall_ns;
+    spec->series_ns = (int64_t)(after_s * 1e9 / INTERVALS);
+    spec->duration_ns = INTERVALS * spec->series_ns;
+    spec->batches = 0;
+    spec->certify = false;
+    spec->asks_hotspots = false;
+}
+
+enum recovery_state stall_run_judge(const struct run_spec *spec, const struct run_result *result, double response_s) {
+    struct recovery_interval *intervals = mem_new(result->samples.count, sizeof *intervals);
+    struct run_sample before = {0};
+    for (size_t i = 0; i < result->samples.count; i++) {
+        const struct run_sample *sample = &result->samples.items[i];
+        intervals[i].end_s = (double)sample->time_ns / 1e9;
+        intervals[i].backlog =
+            (sample->live_area_ns - before.live_area_ns) / (double)(sample->time_ns - before.time_ns);
+        before = *sample;
+    }
+
+    struct recovery recovery =
+        recovery_judge(intervals, result->samples.count, usual_backlog(spec, response_s), /*after_s=*/0);
+    mem_free(intervals);
+    return recovery.state;
+}
+
+static bool is_decided(enum recovery_state state, const struct run_result *result, int round) {
+    if (state == RECOVERY_DONE || round == ROUNDS_MAX) {
+        return true;
+    }
+    double work = (double)(result->events + result->program_work);
+    return round > 1 && work > (state == RECOVERY_DRAINING ? DRAINING_WORK : FLAT_WORK);
+}
+
+bool stall_run_simulate(const struct plan *plan, const struct probe *probe, struct run_spec *spec,
+                        struct run_result *result) {
+    double response_s = fmax(answer_metric(&plan->answers.items[probe->point], "response_mean_ms") / 1e3, 0);
+    double stall_s = fmax((double)plan->stall_ns / 1e9, 1); /* a deadlock can add a second to a shorter stall */
+    double burst = stall_run_rate(spec) * stall_s;
+    spec->live_max = (uint64_t)(HOPELESS_BURSTS * burst + 10 * usual_backlog(spec, response_s) + BACKLOG_RESERVE);
+
+    /* Most systems recover or collapse soon, so the short runs come first. */
+    double after_s = fmax(1.5 * stall_s, RESPONSES_AFTER * response_s);
+    for (int round = 1;; round++) {
+        stall_run_prepare(plan, response_s, after_s, spec);
+        preload_simulate(spec, result);
+        if (result->status != RUN_OK) {
+            return false;
+        }
+
+        enum recovery_state state = stall_run_judge(spec, result, response_s);
+        if (is_decided(state, result, round)) {
+            return state != RECOVERY_NONE;
+        }
+        run_result_free(result);
+        after_s *= GROWTH;
+    }
+}

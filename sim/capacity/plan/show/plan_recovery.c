@@ -1,0 +1,95 @@
+#include "sim/capacity/plan/show/plan_recovery.h"
+
+#include <inttypes.h>
+#include <math.h>
+
+#include "sim/capacity/plan/answer/plan_key.h"
+#include "sim/capacity/plan/answer/plan_result.h"
+#include "sim/capacity/plan/show/plan_number.h"
+
+/* Returns NULL if the recommendation needs no test of a stall. */
+static const struct stall_capacity *capacity_of(const struct plan *plan) {
+    if (plan->request->server != NULL) {
+        return isnan(stall_capacity_rate(&plan->measured_stall)) ? NULL : &plan->measured_stall;
+    }
+    const struct answer *best = plan_best(plan);
+    return best != NULL && plan_simulates_stall(plan, best) ? &best->stall : NULL;
+}
+
+double plan_recovery_border(const struct plan *plan) {
+    const struct stall_capacity *capacity = capacity_of(plan);
+    return capacity != NULL && capacity->fails_at > 0 ? capacity->recovers_up_to : 0;
+}
+
+void plan_recovery_add_finding(const struct plan *plan, struct text *out) {
+    const struct stall_capacity *capacity = capacity_of(plan);
+    if (capacity == NULL) {
+        return;
+    }
+
+    double stall_s = (double)plan->stall_ns / 1e9;
+    double rate = capacity->recovers_up_to;
+    if (capacity->fails_at > 0 && rate > 0) {
+        text_add(out, "Above %g a second, it may never recover from a stall of %g s.", rate, stall_s);
+    } else if (capacity->fails_at > 0) {
+        text_add(out, "Even at %g a second, it may never recover from a stall of %g s.", capacity->fails_at, stall_s);
+    } else if (rate == 0) {
+        text_add(out, "The load is too large to simulate a stall of %g s.", stall_s);
+    } else if (rate < plan_result(plan)) {
+        text_add(out, "It recovers from a stall of %g s at %g a second. Higher rates were too large to test.", stall_s,
+                 rate);
+    } else if (plan->request->server != NULL) {
+        text_add(out, "At that rate, it recovered from a stall of %g s.", stall_s);
+    }
+
+    if (capacity->pool > 0) {
+        text_add(out, " With --pool %" PRId64 ", it recovers at %g too.", capacity->pool,
+                 plan_round(plan, plan_best(plan)).value);
+    }
+}
+
+static void add_assumed_pool(const struct plan *plan, size_t number, struct text *out) {
+    struct point point;
+    plan_point(plan, number, plan_result(plan), &point);
+    int64_t pool = plan->request->server != NULL ? (int64_t)plan->request->connections : point.spec.system.mpl;
+    if (pool == OPTION_UNLIMITED) {
+        text_add(out, " The plan assumes an unlimited pool.");
+    } else {
+        text_add(out, " The plan assumes a pool of %" PRId64 ".", pool);
+    }
+    point_free(&point);
+}
+
+static void add_command(const struct plan *plan, const struct answer *answer, struct text *out) {
+    text_add(out, "%s", plan->request->command);
+    if (plan->answers.count > 1 || plan->request->experiment->only_count > 0) {
+        plan_add_selection(plan, answer->point, out);
+    }
+
+    double rate = plan_round(plan, answer).value;
+    if (plan->request->vary == PLANNER_ARRIVAL_RATE) {
+        text_add(out, " --rate %.9g", rate);
+    } else {
+        SCOPED_TEXT(set);
+        text_add(&set, "%s=%.9g/s", plan->key, rate);
+        text_add(out, " --set ");
+        text_add_shell_word(out, set.bytes);
+    }
+    if (!plan->has_given_stall) {
+        text_add(out, " --stall %gs", (double)plan->stall_ns / 1e9);
+    }
+}
+
+void plan_recovery_word(const struct plan *plan, struct plan_words *words) {
+    if (!plan_is_rate(plan) || plan_result(plan) == 0) {
+        return;
+    }
+
+    const struct answer *simulated = plan->request->server == NULL ? plan_best(plan) : NULL;
+    plan_recovery_add_finding(plan, &words->stall);
+    add_assumed_pool(plan, simulated != NULL ? simulated->point : 0,
+                     words->stall.length > 0 ? &words->stall : &words->notes);
+    if (simulated != NULL && simulated->stall.fails_at > 0) {
+        add_command(plan, simulated, &words->stall_command);
+    }
+}
