@@ -189,7 +189,6 @@ void plan_summarize(const struct plan *plan, const struct run_spec *spec, const 
         bool breaks_promised_invariant = outcome->fails_audit && result->audit_promised;
         outcome->broken = breaks_promised_invariant || result->promise_broken;
     }
-    outcome->work = (double)(result->events + result->program_work);
     outcome->differences = result->differences;
     outcome->warmup_s = result->warmup_seconds;
     outcome->is_long = is_long(plan, spec, result);

@@ -11,10 +11,11 @@
 enum { FIRST_BURST = 250, BURST_MAX = 12500 }; /* each arrival in the system takes up to 8 KB */
 enum { RISE = 3, RUNS_MAX = 20, POOL_CHECKS_MAX = 2 };
 
-#define BURSTS_PER_RATE 3000  /* the bursts of one rate add up to this. Chance matters most in small bursts */
+#define BURSTS_PER_RATE 2000  /* the bursts of one rate add up to this. Chance matters most in small bursts */
 #define WIDTH           1.15  /* the bisection ends at this ratio */
 #define LOWEST_SHARE    0.001 /* of the planned rate */
-#define WORK_MAX        4e6   /* after this many events, the search keeps the best rate so far */
+#define WORK_MAX        4e6   /* after this many events, the rate rises no further, */
+#define ROUGH_WIDTH     1.4   /* and the bisection ends at this ratio */
 
 struct stall_search {
     struct probe_runner *runner;
@@ -73,7 +74,8 @@ static void find_rate(struct stall_search *search, double highest) {
     double rate = fmin(statistics_round(FIRST_BURST / stall_s(search), 2), highest);
     while (rate > 0 && search->end == EXIT_CODE_DONE) {
         rate = plan_stall_advance(capacity, rate, recovers_at(search, rate, /*pool=*/0), highest);
-        if (search->work > WORK_MAX && capacity->recovers_up_to > 0) {
+        bool is_roughly_known = capacity->fails_at < ROUGH_WIDTH * capacity->recovers_up_to;
+        if (search->work > WORK_MAX && is_roughly_known) {
             return;
         }
     }

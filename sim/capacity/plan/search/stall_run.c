@@ -14,7 +14,10 @@ enum { INTERVALS = 40, RESPONSES_BEFORE = 3, RESPONSES_AFTER = 10, GROWTH = 3, R
 
 /* After this much work, the trend of the backlog decides. A flat backlog gets more, because it may drain slowly. */
 #define DRAINING_WORK 5e4
-#define FLAT_WORK     1e6
+#define FLAT_WORK     5e5
+
+#define BLOCKED_PER_EVENT 50 /* so many blocked transactions double the weight of an event */
+#define EVENT_WEIGHT_MAX  5
 
 double stall_run_rate(const struct run_spec *spec) {
     const struct option_profile *profile = &spec->system.arrival_rate;
@@ -57,12 +60,16 @@ enum recovery_state stall_run_judge(const struct run_spec *spec, const struct ru
     return recovery.state;
 }
 
+double stall_run_work(const struct run_result *result) {
+    double blocked = fmax(result->blocked_area_ns / (1e9 * result->sim_seconds), 0);
+    return (double)(result->events + result->program_work) * fmin(1 + blocked / BLOCKED_PER_EVENT, EVENT_WEIGHT_MAX);
+}
+
 static bool is_decided(enum recovery_state state, const struct run_result *result, int round) {
     if (state == RECOVERY_DONE || round == ROUNDS_MAX) {
         return true;
     }
-    double work = (double)(result->events + result->program_work);
-    return round > 1 && work > (state == RECOVERY_DRAINING ? DRAINING_WORK : FLAT_WORK);
+    return round > 1 && stall_run_work(result) > (state == RECOVERY_DRAINING ? DRAINING_WORK : FLAT_WORK);
 }
 
 bool stall_run_simulate(const struct plan *plan, const struct probe *probe, struct run_spec *spec,

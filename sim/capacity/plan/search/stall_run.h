@@ -14,6 +14,8 @@ double stall_run_rate(const struct run_spec *spec);
 void stall_run_prepare(const struct plan *plan, double response_s, double after_s, struct run_spec *spec);
 enum recovery_state stall_run_judge(const struct run_spec *spec, const struct run_result *result, double response_s);
 
+/* What the run cost to simulate, in events. An event counts for more if long queues for locks make it slow. */
+double stall_run_work(const struct run_result *result);
 /* Simulates for as long as the verdict needs. Returns true if the system recovers. The caller frees `result`. */
 bool stall_run_simulate(const struct plan *plan, const struct probe *probe, struct run_spec *spec,
                         struct run_result *result);
