@@ -234,7 +234,15 @@ static void choose_stall_start(const struct time_cover *cover) {
         return;
     }
 
-    int64_t start_ns = put_time(cover, "system", "stall_at", cover->calm_s);
+    /* Given times must still contain the stall. */
+    double start_s = cover->calm_s;
+    if (is_given(cover, "duration")) {
+        start_s = fmin(start_s, seconds_of(experiment->own.duration_ns) / 3);
+    }
+    if (is_given(cover, "warmup") && experiment->own.warmup_ns != OPTION_AUTO) {
+        start_s += seconds_of(experiment->own.warmup_ns);
+    }
+    int64_t start_ns = put_time(cover, "system", "stall_at", start_s);
     for (size_t i = 0; i < experiment->candidates.count; i++) {
         experiment->candidates.items[i].spec.system.stall_at_ns = start_ns;
     }

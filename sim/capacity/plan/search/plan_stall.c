@@ -86,7 +86,12 @@ static void find_pool(struct stall_search *search, int64_t given_pool) {
     struct answer *answer = search->answer;
     double active = fmax(answer_metric(answer, "active_mean"), 1);
     int checks = 0;
-    for (int64_t pool = (int64_t)exp2(ceil(log2(4 * active))); (double)pool > active / 2; pool /= 2) {
+    int64_t largest = 1;
+    while ((double)largest < 4 * active) {
+        largest *= 2;
+    }
+
+    for (int64_t pool = largest; (double)pool > active / 2; pool /= 2) {
         bool is_smaller = given_pool == OPTION_UNLIMITED || pool < given_pool;
         bool passes = false;
         if (is_smaller && recovers_at(search, answer->value, pool)) {
