@@ -417,11 +417,10 @@ static double sized_window_ns(const struct world *world, const struct length_win
 }
 
 /* Returns the end of the next window, or 0 if the run ends. */
-static int64_t sized_next_end_ns(struct world *world, const struct length_window *window) {
+static int64_t sized_next_end_ns(const struct world *world, const struct length_window *window) {
     double wanted_ns = sized_window_ns(world, window);
     bool is_complete = window->times.window >= NEAR_ENOUGH * wanted_ns && have_all_started(world);
     if (is_complete || is_overloaded(world, window) || !has_room_after(world, world->agenda.now_ns)) {
-        world->result->ending.may_miss_rare_events = !has_seen_rare_events(world, window);
         return 0;
     }
 
@@ -437,6 +436,7 @@ int64_t length_next_window_ns(struct world *world, const struct run_samples *sli
     struct run_ending *ending = &world->result->ending;
     int64_t now_ns = world->agenda.now_ns;
     int64_t usual_end_ns = world->spec->warmup_ns + world->spec->duration_ns;
+    ending->deadlock_ns = deadlock_ns(world);
     if (now_ns >= usual_end_ns && is_depleted(world)) {
         ending->is_depleted = now_ns > usual_end_ns;
         return 0;

@@ -69,6 +69,7 @@ enum run_status {
 /* What kept a run of automatic length from going on (length.h). */
 struct run_ending {
     bool may_miss_rare_events;      /* the limit on work came before the slowest thing in the model had its time */
+    double deadlock_ns;             /* how long a deadlock waits for a timer; 0 if deadlocks are too rare to matter */
     bool is_depleted;               /* a window behind the usual one has used up the tables, or has failed */
     int64_t warmup_ns, duration_ns; /* of the window before the last */
 };

@@ -20,6 +20,9 @@ struct plan_caution {
 
 /* A collapse is a matter of chance, so small steps would only find a lucky value. */
 static struct plan_caution caution_of(const struct answer *answer) {
+    if (answer->stalls_itself) {
+        return (struct plan_caution){.reserve = .4, .step = .4, .width = .3};
+    }
     if (answer->can_collapse) {
         return (struct plan_caution){.reserve = .1, .step = .15, .width = .3};
     }
@@ -44,13 +47,22 @@ static bool means_hold(const struct plan *plan, const struct answer *answer) {
     return true;
 }
 
+/* For a system that stalls itself, a blind run proves nothing. At a lower rate, the same work gives a longer run. */
+static bool meets_with_deadlocks(const struct plan *plan, const struct probe_outcome *outcome) {
+    return plan_meets(plan, outcome) && !outcome->is_blind;
+}
+
+static probe_test *test_of(const struct plan *plan, const struct answer *answer) {
+    return answer->stalls_itself && plan_is_rate(plan) ? meets_with_deadlocks : plan_meets;
+}
+
 /* Judges the runs from the probe `first` on. Only runs that could not be long may stay undecided. */
 static enum verdict_result judge_runs(const struct plan *plan, size_t first, const struct evidence *evidence,
                                       struct answer *answer) {
     bool is_long = true;
     for (size_t i = first; i < plan->probes.count; i++) {
         const struct probe_outcome *outcome = &plan->probes.items[i].outcome;
-        if (!plan_meets(plan, outcome)) {
+        if (!test_of(plan, answer)(plan, outcome)) {
             plan_note_overload(outcome, answer);
             return VERDICT_MISSED;
         }
@@ -86,7 +98,7 @@ static enum exit_code run_check(struct probe_runner *runner, struct answer *answ
     }
 
     runner->evidence = mem_new(plan->request->objective_count, sizeof *runner->evidence);
-    enum exit_code end = plan_compute_while(runner, plan_meets);
+    enum exit_code end = plan_compute_while(runner, test_of(plan, answer));
     *result = end == EXIT_CODE_DONE ? judge_runs(plan, first, runner->evidence, answer) : VERDICT_MISSED;
     evidence_free(runner->evidence, plan->request->objective_count);
     runner->evidence = NULL;

@@ -3,6 +3,7 @@
  * Near full load, even a long run can show too short a queue. That error equals a change of the load by about 1%,
  * however busy the system is. So the check adds a *reserve*: its arrivals come faster, and its clients think less.
  * A system that can collapse gets a larger reserve, because the time until a collapse grows steeply as the load falls.
+ * It grows slowly if deadlocks wait for a timer, because each of them is a stall. That case gets the largest reserve.
  *
  * A value that fails moves to the safe side in steps that double. After a long step, the check bisects. */
 #ifndef CCSIM_CAPACITY_PLAN_SEARCH_PLAN_CHECK_H

@@ -8,8 +8,8 @@
 #include "sim/experiments/stats/pilot.h"
 #include "workloads/workload.h"
 
-static const struct run_size probe_size = {.transactions = PLAN_PROBE_TRANSACTIONS, .responses = 15, .work = 1.2e5};
-static const struct run_size check_size = {.transactions = PLAN_CHECK_TRANSACTIONS, .responses = 40, .work = 2e6};
+static const struct run_size probe_size = {.transactions = PLAN_PROBE_TRANSACTIONS, .responses = 15, .work = 1e5};
+static const struct run_size check_size = {.transactions = PLAN_CHECK_TRANSACTIONS, .responses = 40, .work = 1.5e6};
 
 #define LIMITS_MIN      10 /* a queue needs several times an objective's limit to grow beyond it */
 #define BACKLOG_RESERVE 200

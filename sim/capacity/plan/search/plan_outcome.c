@@ -16,6 +16,7 @@
 #include "sim/experiments/stats/shortfall.h"
 #include "workloads/workload.h"
 
+#define TIMERS_MIN 2.5
 enum { SIDE_BY_SIDE_MAX = 2500 };
 enum { PILE_MIN = 20 }; /* a backlog that grows by fewer transactions does not count as piling up */
 
@@ -192,7 +193,9 @@ void plan_summarize(const struct plan *plan, const struct run_spec *spec, const 
     outcome->differences = result->differences;
     outcome->warmup_s = result->warmup_seconds;
     outcome->is_long = is_long(plan, spec, result);
-    outcome->is_rough = result->ending.may_miss_rare_events;
+    outcome->is_blind = 1e9 * result->sim_seconds < TIMERS_MIN * result->ending.deadlock_ns;
+    outcome->has_slow_deadlocks =
+        result->ending.deadlock_ns > 0 && result->blocked_area_ns > result->active_area_ns / 4;
     outcome->uses_up_tables = result->ending.is_depleted;
     outcome->lacks_resource = lacks_resource(plan, spec, result);
     outcome->is_unlimited = is_unlimited(plan, spec, result);
