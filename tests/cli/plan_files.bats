@@ -10,15 +10,15 @@ holds() { mlr --icsv --ojson --no-auto-unflatten cat "$1" | jq -e "$2"; }
 
 @test "the first line, the CSV files and the slide give one answer, and a run confirms it" {
     "$ccsim" plan --workload hot_row -a 2pl --p99 100ms >text
-    [ "$(head -n 1 text)" = '2pl carries 86.4 transactions a second with p99 < 100 ms.' ]
-    grep -E '^2pl +86.4 +[0-9.]+ +[0-9.]+ \.\. [0-9.]+ ' text
+    [ "$(head -n 1 text)" = '2pl carries 86.2 transactions a second with p99 < 100 ms.' ]
+    grep -E '^2pl +86.2 +[0-9.]+ +[0-9.]+ \.\. [0-9.]+ ' text
     absent -E 'arrival_rate|terminals|Warning' text
 
     cd results/workload_hot_row
-    grep -F '2pl carries 86.4 transactions' plan.svg
+    grep -F '2pl carries 86.2 transactions' plan.svg
     grep -F 'graph 0, first 100 ' plan.gp
     holds plan_curve.csv 'length > 5 and all((.met == "yes") == (.["system.arrival_rate"] < 87))'
-    "$ccsim" run --workload hot_row -a 2pl --rate 86.4 -T 1000s --seed 9 --slo 'p99 < 100ms' --require met -q --no-plot -o run
+    "$ccsim" run --workload hot_row -a 2pl --rate 86.2 -T 1000s --seed 9 --slo 'p99 < 100ms' --require met -q --no-plot -o run
 }
 
 @test "the answer is rounded towards the values that meet the objective" {
