@@ -7,12 +7,12 @@ load common
 # Columns that the run below does not write.
 other_columns=(type watch value)
 # Strings that resemble a metric, and are right.
-words=(abort aborts_ commit deadlock error escalation fluctuating lost_update response_p999_ms rollback vacuum)
+words=(abort aborts_ client_timeout commit deadlock error escalation fluctuating lost_update response_p999_ms rollback vacuum)
 
 setup() {
     cd "$BATS_TEST_TMPDIR" || return 1
     printf '%s\n' 'CREATE TABLE t (n int); INSERT INTO t VALUES (0);' '-- transaction add' 'UPDATE t SET n = n + 1;' >app.sql
-    "$ccsim" run app.sql -a 2pl,occ --compare 2pl -c 2 -T 20ms --warmup 0 --series 10ms --histograms yes --no-plot -q -j1 -o out
+    "$ccsim" run app.sql -a 2pl,occ --compare 2pl --rate 500 --stall 2ms -T 20ms --warmup 0 --series 10ms --histograms yes --no-plot -q -j1 -o out
     {
         "$ccsim" list metrics --json | jq -r '"metric " + .[].name'
         head -qn 1 out/*.csv | tr , '\n' | sed 's/^/column /'
