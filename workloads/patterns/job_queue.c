@@ -38,7 +38,7 @@
  * Invariant: every job that left the queue was done exactly once. RC is enough, because a claim locks the row or
  * tests it in the update. No level protects a job whose lease expired. */
 #include "sim/core/base/memory.h"
-#include "sim/core/exec/spec/run_spec.h"
+#include "sim/core/exec/spec/demand.h"
 #include "workloads/program.h"
 
 #include <sys/param.h>
@@ -193,11 +193,7 @@ static int64_t busy_workers_max(const struct job_queue_state *state) {
         return system->mpl;
     }
 
-    double peak_rate = 0;
-    for (int i = 0; i < system->arrival_rate.count; i++) {
-        peak_rate = MAX(peak_rate, system->arrival_rate.period[i].per_second);
-    }
-    double busy = peak_rate * (double)(state->options.work_time.mean_ns + system->stall_ns) / 1e9;
+    double busy = demand_peak_rate(state->spec) * (double)(state->options.work_time.mean_ns + system->stall_ns) / 1e9;
     return (int64_t)MIN(2 * busy + WORKERS_RESERVE, SYSTEM_TERMINALS_MAX);
 }
 

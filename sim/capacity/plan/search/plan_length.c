@@ -16,16 +16,6 @@ static const struct run_size check_size = {.transactions = PLAN_CHECK_TRANSACTIO
 #define MEAN_FACTOR     20 /* with exponential response times, 2 in 10^9 exceed this multiple of the mean */
 #define PLAUSIBLE_S     10 /* the longest response time of a system that keeps up, unless the warm-up is longer */
 
-/* The arrivals per second of all types together, at the highest step of the rate. */
-static double peak_rate(const struct run_spec *spec) {
-    const struct option_profile *profile = &spec->system.arrival_rate;
-    double peak = 0;
-    for (int i = 0; i < profile->count; i++) {
-        peak = fmax(peak, profile->period[i].per_second);
-    }
-    return peak + demand_of(spec).own_per_second;
-}
-
 static bool finds_length(const struct plan *plan, const struct probe *probe, const struct run_spec *spec) {
     if (plan->needs_fixed_length || !length_has_constant_load(spec)) {
         return false;
@@ -35,7 +25,7 @@ static bool finds_length(const struct plan *plan, const struct probe *probe, con
     }
 
     /* A search reaches rates for which the given length was not meant. */
-    double arrivals = peak_rate(spec) * (double)spec->duration_ns / 1e9;
+    double arrivals = demand_peak_rate(spec) * (double)spec->duration_ns / 1e9;
     return plan_is_rate(plan) && (arrivals < PLAN_ARRIVALS_MIN || arrivals > PLAN_ARRIVALS_MAX);
 }
 
@@ -55,7 +45,7 @@ static bool covers_all_arrivals(const struct objective *objective, const struct 
     const struct workload_types *types = &spec->workload->types;
     for (size_t t = 0; types->load != NULL && t < types->count(spec->workload_options); t++) {
         if (strcmp(types->name(spec->workload_options, t), objective->of.type) == 0) {
-            return types->load(spec->workload_options, t).per_second == peak_rate(spec);
+            return types->load(spec->workload_options, t).per_second == demand_peak_rate(spec);
         }
     }
     return objective->of.type[0] == '\0';
@@ -69,7 +59,7 @@ static double hopeless_backlog(const struct objective *objective, const struct r
         return (double)INFINITY;
     }
 
-    double in_time = peak_rate(spec) * limit.ms / 1e3;
+    double in_time = demand_peak_rate(spec) * limit.ms / 1e3;
     if (limit.quantile == LATENCY_MEAN) {
         return MEAN_FACTOR * in_time;
     }
@@ -79,7 +69,7 @@ static double hopeless_backlog(const struct objective *objective, const struct r
 /* A long queue is slow to simulate, so an overloaded run ends early. */
 static uint64_t backlog_max(const struct plan *plan, const struct probe *probe, const struct run_spec *spec) {
     bool is_sized = length_is_sized(spec);
-    double arrivals = is_sized ? spec->size.transactions : peak_rate(spec) * (double)spec->duration_ns / 1e9;
+    double arrivals = is_sized ? spec->size.transactions : demand_peak_rate(spec) * (double)spec->duration_ns / 1e9;
     double backlog = (double)INFINITY;
     for (size_t i = 0; i < plan->request->objective_count; i++) {
         backlog = fmin(backlog, hopeless_backlog(&plan->request->objectives[i], spec, arrivals));
@@ -88,7 +78,7 @@ static uint64_t backlog_max(const struct plan *plan, const struct probe *probe, 
     if (is_sized && probe->is_check) {
         backlog = fmin(backlog, arrivals / 20 + 10 * probe->usual_backlog);
     } else if (!is_sized && isinf(backlog) && length_has_constant_load(spec)) {
-        backlog = peak_rate(spec) * fmax(PLAUSIBLE_S, (double)spec->warmup_ns / 1e9);
+        backlog = demand_peak_rate(spec) * fmax(PLAUSIBLE_S, (double)spec->warmup_ns / 1e9);
     }
     return (uint64_t)fmin(BACKLOG_RESERVE + (double)demand_of(spec).clients + backlog, SYSTEM_TERMINALS_MAX);
 }

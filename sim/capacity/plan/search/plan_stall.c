@@ -6,6 +6,7 @@
 #include "sim/capacity/plan/answer/plan_result.h"
 #include "sim/capacity/plan/search/plan_check.h"
 #include "sim/capacity/plan/search/stall_run.h"
+#include "sim/core/exec/spec/demand.h"
 #include "sim/experiments/stats/statistics.h"
 
 enum { FIRST_BURST = 250, BURST_MAX = 12500 }; /* each arrival in the system takes up to 8 KB */
@@ -117,7 +118,7 @@ enum exit_code plan_stall_search(struct probe_runner *runner, struct answer *ans
     plan_point(plan, answer->point, answer->value, &point);
     struct stall_search search = {.runner = runner,
                                   .answer = answer,
-                                  .other_rate = stall_run_rate(&point.spec) - answer->value,
+                                  .other_rate = demand_peak_rate(&point.spec) - answer->value,
                                   .end = EXIT_CODE_DONE};
     int64_t given_pool = point.spec.system.mpl;
     point_free(&point);

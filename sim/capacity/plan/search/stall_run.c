@@ -19,14 +19,8 @@ enum { INTERVALS = 40, RESPONSES_BEFORE = 3, RESPONSES_AFTER = 10, GROWTH = 3, R
 #define BLOCKED_PER_EVENT 50 /* so many blocked transactions double the weight of an event */
 #define EVENT_WEIGHT_MAX  5
 
-double stall_run_rate(const struct run_spec *spec) {
-    const struct option_profile *profile = &spec->system.arrival_rate;
-    bool has_shared_rate = spec->system.terminals == 0 && profile->count > 0;
-    return demand_of(spec).own_per_second + (has_shared_rate ? profile->period[0].per_second : 0);
-}
-
 static double usual_backlog(const struct run_spec *spec, double response_s) {
-    return stall_run_rate(spec) * response_s + (double)demand_of(spec).clients;
+    return demand_peak_rate(spec) * response_s + (double)demand_of(spec).clients;
 }
 
 void stall_run_prepare(const struct plan *plan, double response_s, double after_s, struct run_spec *spec) {
@@ -76,7 +70,7 @@ bool stall_run_simulate(const struct plan *plan, const struct probe *probe, stru
                         struct run_result *result) {
     double response_s = fmax(answer_metric(&plan->answers.items[probe->point], "response_mean_ms") / 1e3, 0);
     double stall_s = fmax((double)plan->stall_ns / 1e9, 1); /* a deadlock can add a second to a shorter stall */
-    double burst = stall_run_rate(spec) * stall_s;
+    double burst = demand_peak_rate(spec) * stall_s;
     spec->live_max = (uint64_t)(HOPELESS_BURSTS * burst + 10 * usual_backlog(spec, response_s) + BACKLOG_RESERVE);
 
     /* Most systems recover or collapse soon, so the short runs come first. */

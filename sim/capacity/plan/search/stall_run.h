@@ -7,9 +7,6 @@
 #include "sim/capacity/plan/answer/plan.h"
 #include "sim/experiments/stats/recovery.h"
 
-/* The arrivals per second of all types together. */
-double stall_run_rate(const struct run_spec *spec);
-
 /* Makes the run last until `after_s` behind the stall. `response_s` is the usual mean response time. */
 void stall_run_prepare(const struct plan *plan, double response_s, double after_s, struct run_spec *spec);
 enum recovery_state stall_run_judge(const struct run_spec *spec, const struct run_result *result, double response_s);

@@ -1,5 +1,7 @@
 #include "sim/core/exec/spec/demand.h"
 
+#include <math.h>
+
 #include "workloads/workload.h"
 
 static size_t type_count(const struct run_spec *spec) {
@@ -22,6 +24,17 @@ struct demand demand_of(const struct run_spec *spec) {
     bool has_shared_rate = spec->system.terminals == 0 && spec->system.arrival_rate.count > 0;
     demand.is_open = demand.own_per_second > 0 || demand.clients == 0 || has_shared_rate;
     return demand;
+}
+
+double demand_peak_rate(const struct run_spec *spec) {
+    const struct option_profile *profile = &spec->system.arrival_rate;
+    double shared = 0;
+    if (spec->system.terminals == 0) {
+        for (int i = 0; i < profile->count; i++) {
+            shared = fmax(shared, profile->period[i].per_second);
+        }
+    }
+    return shared + demand_of(spec).own_per_second;
 }
 
 size_t demand_type_of_client(const struct run_spec *spec, int64_t terminal) {
