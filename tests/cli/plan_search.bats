@@ -71,3 +71,24 @@ request() {
     request 1ms
     "$ccsim" plan load.sql -c 1 --round-trip 1ms --vary round_trip --p99 101ms --json | jq -e '.value > 95 and .value < 100'
 }
+
+@test "stock that a long run would use up shortens the check" {
+    cd "$BATS_TEST_TMPDIR"
+    printf '%s\n' 'CREATE TABLE item (id int PRIMARY KEY, n int);' 'INSERT INTO item VALUES (1, 3000);' '-- transaction buy' \
+        'UPDATE item SET n = n - 1 WHERE id = 1 AND n > 0; -- cost: 20ms' >load.sql
+    "$ccsim" plan load.sql --pool 1 --p99 200ms -j1 --json | jq -e '.value > 25 and .value < 39 and (.sentence | test("uses up the stock"))'
+}
+
+@test "a probe that misses a rare type runs longer" {
+    request 1ms
+    sed -i 's/transaction look/&, weight 20000/' load.sql
+    printf '%s\n' '-- transaction rare, weight 1' 'SELECT id FROM item;' >>load.sql
+    "$ccsim" plan load.sql --slo 'rare.p99 < 1s' --from 50 --to 50 -j1 --json | jq -e '.value == 50'
+}
+
+@test "thinking clients keep a reserve against a collapse" {
+    # 6,150 clients pass runs of a minute, but collapse within ten.
+    cd "$BATS_TEST_TMPDIR"
+    "$ccsim" plan --workload bank -a 2pl --think-time 'exp(5s)' --vary clients --from 4096 --to 8192 --p99 400ms -j1 --json |
+        jq -e '.value > 4500 and .value < 5700'
+}

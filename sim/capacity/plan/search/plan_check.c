@@ -164,14 +164,15 @@ static double next_value(const struct plan *plan, const struct answer *answer) {
     return next != answer->value ? next : 0;
 }
 
-/* The check starts at the estimated edge. A rate first makes room for the reserve, and for half a step. */
+/* The check starts at the estimated edge. A rate first makes room for the reserve, and for half a step. So do clients
+ * that can collapse. */
 static double first_value(const struct plan *plan, const struct answer *answer) {
     if (plan->goal == GOAL_BEST || answer->stopped_at_bound) {
         return answer->value;
     }
     struct plan_caution caution = caution_of(answer);
-    return plan_safer_value(plan, answer, answer->estimate,
-                            plan_is_rate(plan) ? 1 + caution.reserve + caution.step / 2 : 1);
+    bool makes_room = plan_is_rate(plan) || (plan->request->vary == PLANNER_TERMINALS && answer->can_collapse);
+    return plan_safer_value(plan, answer, answer->estimate, makes_room ? 1 + caution.reserve + caution.step / 2 : 1);
 }
 
 /* If a second value has failed, the short probes were wrong about the edge. It then lies between the checked values. */

@@ -5,12 +5,14 @@
 
 #include "sim/core/exec/length.h"
 #include "sim/core/exec/spec/demand.h"
+#include "sim/experiments/preload/preload.h"
 #include "sim/experiments/stats/pilot.h"
 #include "workloads/workload.h"
 
 static const struct run_size probe_size = {.transactions = PLAN_PROBE_TRANSACTIONS, .responses = 15, .work = 1e5};
 static const struct run_size check_size = {.transactions = PLAN_CHECK_TRANSACTIONS, .responses = 40, .work = 1.5e6};
 
+#define WORK_GROWTH     3  /* of a probe that is repeated for a rare type */
 #define LIMITS_MIN      10 /* a queue needs several times an objective's limit to grow beyond it */
 #define BACKLOG_RESERVE 200
 #define MEAN_FACTOR     20 /* with exponential response times, 2 in 10^9 exceed this multiple of the mean */
@@ -83,7 +85,7 @@ static uint64_t backlog_max(const struct plan *plan, const struct probe *probe, 
     return (uint64_t)fmin(BACKLOG_RESERVE + (double)demand_of(spec).clients + backlog, SYSTEM_TERMINALS_MAX);
 }
 
-void plan_length_choose(const struct plan *plan, const struct probe *probe, struct run_spec *spec) {
+static void choose_length(const struct plan *plan, const struct probe *probe, struct run_spec *spec) {
     spec->finds_length = finds_length(plan, probe, spec);
     if (spec->finds_length) {
         spec->size = probe->is_check ? check_size : probe_size;
@@ -97,4 +99,29 @@ void plan_length_choose(const struct plan *plan, const struct probe *probe, stru
 
     spec->live_max = backlog_max(plan, probe, spec);
     spec->warmup_ns = pilot_warmup_ns(spec);
+}
+
+/* Whether an objective is about a transaction type that has not occurred in this run. */
+static bool lacks_type(const struct plan *plan, const struct run_spec *spec, const struct run_result *result) {
+    for (size_t i = 0; i < plan->request->objective_count; i++) {
+        const struct run_result *own = metric_name_result(&plan->request->objectives[i].of, spec, result);
+        if (own != NULL && own != result && own->commits == 0 && own->unfinished.count == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+void plan_length_simulate(const struct plan *plan, const struct probe *probe, struct run_spec *spec,
+                          struct run_result *result) {
+    choose_length(plan, probe, spec);
+    length_simulate(spec, result, preload_simulate);
+
+    /* A short run can miss a rare type by chance. Less load would not help, so the run gets more work. */
+    while (length_is_sized(spec) && spec->size.work < check_size.work && result->status == RUN_OK &&
+           lacks_type(plan, spec, result)) {
+        spec->size.work *= WORK_GROWTH;
+        run_result_free(result);
+        length_simulate(spec, result, preload_simulate);
+    }
 }

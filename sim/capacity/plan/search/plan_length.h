@@ -7,6 +7,8 @@
 
 #include "sim/capacity/plan/answer/plan.h"
 
-void plan_length_choose(const struct plan *plan, const struct probe *probe, struct run_spec *spec);
+/* Sets the length in `spec`, and simulates the probe. The caller frees `result`. */
+void plan_length_simulate(const struct plan *plan, const struct probe *probe, struct run_spec *spec,
+                          struct run_result *result);
 
 #endif
