@@ -32,4 +32,15 @@ static void only_an_overload_that_lowers_the_throughput_gets_a_note(void **state
     expect_notes(105, "");
 }
 
-TEST_GROUP(plan_verdict, cmocka_unit_test(only_an_overload_that_lowers_the_throughput_gets_a_note))
+static void a_run_with_errors_is_no_overload(void **state) {
+    (void)state;
+    struct confirm_run runs[] = {{.verdict = CONFIRM_MISSED}, {.verdict = CONFIRM_MISSED}};
+    struct plan_reading readings[] = {{.is_served = false},
+                                      {.outcome.shortfall = "the transactions ended in an error"}};
+    struct plan plan = {.confirm.runs = {.items = runs, .count = 2}, .readings = {.items = readings, .count = 2}};
+    assert_string_equal(plan_verdict_of(&plan, 0), "overload");
+    assert_string_equal(plan_verdict_of(&plan, 1), "missed");
+}
+
+TEST_GROUP(plan_verdict, cmocka_unit_test(only_an_overload_that_lowers_the_throughput_gets_a_note),
+           cmocka_unit_test(a_run_with_errors_is_no_overload))

@@ -66,3 +66,20 @@ values() { mlr --icsv --onidx put -q "print $2" "out/$1.csv" | xargs; }
     [ "$(values measured/series '$arrivals_tps')" = "$(values series '$arrivals_tps')" ]
     [[ $(values measured/series '$backlog_mean > 100') == *true ]]
 }
+
+@test "the slide of a stall begins with the verdict, and the report has the recovery table" {
+    "$ccsim" run load.sql --rate 70 --pool 1 --stall 1s --slo 'p99 < 100ms' --runs 2 -j1 -o out
+    grep 'p99 &lt; 100 ms is missed' out/overview.svg
+    "$ccsim" report out -o report.html
+    grep '<td.*>after [0-9.]* s' report.html
+}
+
+@test "a plan does not say that a draining backlog grows" {
+    sed -i s/10ms/50ms/ load.sql
+    "$ccsim" plan load.sql --rate 70 --stall 3s --vary pool --p99 4s -j1 --json | jq -e '.sentence | test("a backlog remains")'
+}
+
+@test "a plan for a rate says why it ignores the start of the stall" {
+    run "$ccsim" plan load.sql --pool 1 --p99 1s --from 500 --stall 2s --stall-at 3s -j1
+    [[ $output == *'stall_at has no effect with a plan for the highest rate'* && $output != *'nothing queues'* ]]
+}

@@ -16,6 +16,7 @@
 #include "sim/experiments/report/report_watches.h"
 #include "sim/experiments/sweep/sweep_cost.h"
 #include "sim/experiments/sweep/sweep_sql.h"
+#include "sim/experiments/table/recovery_table.h"
 #include "sim/system/outfile.h"
 #include "sim/system/seal.h"
 
@@ -253,6 +254,18 @@ static void add_caveats(const struct report_folder *folder, struct text *out) {
     markup_add_lines(MARKUP_HTML, "<p class=\"warning\">", text_string(&folder->caveats), "</p>\n", out);
 }
 
+static void add_recovery(const struct cells *rows, struct text *out) {
+    if (rows->rows < 2) {
+        return;
+    }
+
+    struct summary_table table = {.grid = recovery_table_grid(rows)};
+    recovery_table_add_agreement(rows, &table.notes);
+    text_add(out, "<h2>Recovery</h2>\n");
+    markup_add_table(MARKUP_HTML, &table, "A point recovers only if all of its runs do.", out);
+    summary_table_free(&table);
+}
+
 static void add_table(const struct report_folder *folder, struct text *out) {
     static const char *const usual[] = {"throughput_tps",     "throughput_tps_ci95", "abort_rate",
                                         "wait_per_commit_ms", "response_p50_ms",     "response_p99_ms"};
@@ -443,6 +456,7 @@ static enum exit_code add_page(const struct report_folder *folder, struct text *
         return status;
     }
 
+    add_recovery(&folder->recovery.cells, out);
     add_table(folder, out);
     add_watches(folder, out);
     add_unread_config(folder, out);

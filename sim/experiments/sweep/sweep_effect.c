@@ -45,6 +45,7 @@ static bool is_closed(const struct effect_context *context) { return !demand_of(
 static bool is_open(const struct effect_context *context) {
     return !is_closed(context) && !demand_of(context->spec).has_own;
 }
+static bool plans_rate(const struct effect_context *context) { return sweep_varies_rate(context->varied); }
 static bool has_one_site(const struct effect_context *context) { return geography_count(context->spec) == 1; }
 
 static bool has_own_pool(const struct type_rules *rules) { return rules->mpl > 0 && rules->mpl != OPTION_UNLIMITED; }
@@ -108,6 +109,7 @@ static const struct phrase {
 } phrases[] = {
     {"a closed system", is_closed, {"system.terminals", "system.arrival_rate"}},
     {"an open system", is_open, {"system.terminals", "system.arrival_rate"}},
+    {"a plan for the highest rate", plans_rate, {NULL}},
     {"one site", has_one_site, {"sites.names", "sites.count"}},
     {"a pool (system.mpl) that never runs out",
      has_ample_pool,

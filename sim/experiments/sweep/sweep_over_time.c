@@ -293,16 +293,14 @@ static void choose_times(const struct time_cover *cover) {
     }
 }
 
-/* Such a plan seeks a steady rate, and makes its own test of a stall. */
-static bool varies_rate(const struct experiment_request *request) {
-    const char *key = request->varied;
+bool sweep_varies_rate(const char *key) {
     return key != NULL && (strcmp(key, "system.arrival_rate") == 0 || strncmp(key, "rates.", strlen("rates.")) == 0);
 }
 
 void sweep_cover_changes(struct experiment *experiment, const struct experiment_request *request) {
     struct time_cover cover = {
         .experiment = experiment, .request = request, .lowest_rate = (double)INFINITY, .detail_s = (double)INFINITY};
-    if (varies_rate(request) || !find_change(experiment, &cover.place)) {
+    if (sweep_varies_rate(request->varied) || !find_change(experiment, &cover.place)) {
         return;
     }
     visit_changing_points(&cover, survey_load);

@@ -7,7 +7,6 @@
 #include "sim/experiments/config/label.h"
 #include "sim/experiments/csv/rows.h"
 #include "sim/experiments/stats/statistics.h"
-#include "sim/experiments/table/grid.h"
 #include "sim/experiments/table/summary_table.h"
 
 enum { NAMED_POINTS_MAX = 2 };
@@ -176,11 +175,7 @@ static void add_column(struct grid *grid, const struct cells *rows, const char *
     vector_push(&grid->columns, column);
 }
 
-void recovery_table_add(const struct cells *rows, struct text *out) {
-    if (rows->rows < 2) {
-        return;
-    }
-
+struct grid recovery_table_grid(const struct cells *rows) {
     struct grid grid = {.rows = rows->rows - 1, .starts_group = mem_new(rows->rows, sizeof(bool))};
     for (size_t column = 0; column < rows->width; column++) {
         const char *name = cells_at(rows, 0, column);
@@ -193,6 +188,15 @@ void recovery_table_add(const struct cells *rows, struct text *out) {
     add_column(&grid, rows, "before_tps", "commits/s before", /* has_words */ false);
     add_column(&grid, rows, "end_tps", "at the end", /* has_words */ false);
     add_column(&grid, rows, "recovers", "recovers", /* has_words */ true);
+    return grid;
+}
+
+void recovery_table_add(const struct cells *rows, struct text *out) {
+    if (rows->rows < 2) {
+        return;
+    }
+
+    struct grid grid = recovery_table_grid(rows);
     grid_add(&grid, summary_width(), out);
     grid_free(&grid);
 

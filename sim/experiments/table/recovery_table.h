@@ -4,7 +4,10 @@
 
 #include "sim/core/base/text/text.h"
 #include "sim/experiments/csv/cells.h"
+#include "sim/experiments/table/grid.h"
 
+/* Returns the table alone. `rows` must have a row below its header. */
+struct grid recovery_table_grid(const struct cells *rows);
 /* Adds the table, the sentences below and a blank line. */
 void recovery_table_add(const struct cells *rows, struct text *out);
 /* Adds a sentence without a full stop, unless some outcome is unknown. */

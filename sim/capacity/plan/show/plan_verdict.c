@@ -142,10 +142,15 @@ static void add_limit(const struct plan *plan, struct text *out) {
     }
 }
 
+/* Errors and empty commits fail a run at any load. */
+static bool is_overload(const struct plan_reading *reading) {
+    return !reading->is_served && reading->outcome.shortfall[0] == '\0';
+}
+
 const char *plan_verdict_of(const struct plan *plan, size_t number) {
     const struct confirm_run *run = &plan->confirm.runs.items[number];
     if (run->verdict == CONFIRM_MISSED) {
-        return plan->readings.items[number].is_served ? "missed" : "overload";
+        return is_overload(&plan->readings.items[number]) ? "overload" : "missed";
     }
     return plan_has_met(plan, number) ? "met" : "too short";
 }
@@ -156,8 +161,10 @@ static void add_run(const struct plan *plan, size_t number, struct text *out) {
                                         [CONFIRM_MET] = "met the objective"};
     const struct confirm_run *run = &plan->confirm.runs.items[number];
     const struct plan_reading *reading = &plan->readings.items[number];
-    bool is_overload = run->verdict == CONFIRM_MISSED && !reading->is_served;
-    const char *verb = is_overload ? "was an overload" : verbs[run->verdict];
+    const char *verb = verbs[run->verdict];
+    if (run->verdict == CONFIRM_MISSED && !reading->is_served) {
+        verb = is_overload(reading) ? "was an overload" : "failed";
+    }
     const char *runs = run->continues ? "runs of altogether" : "a run of";
     text_add(out, "%g %s in %s %g s", run->value, verb, runs, statistics_round(run->judged_s, 3));
 
@@ -226,8 +233,8 @@ static void add_collapse(const struct plan *plan, struct text *out) {
     double checked_throughput = search->runs.items[search->check].throughput;
     for (size_t i = 0; i < search->runs.count; i++) {
         const struct confirm_run *run = &search->runs.items[i];
-        bool is_overload = run->value > search->value && !plan->readings.items[i].is_served;
-        if (run->is_check && is_overload && run->throughput < COLLAPSED * checked_throughput) {
+        bool is_higher_overload = run->value > search->value && is_overload(&plan->readings.items[i]);
+        if (run->is_check && is_higher_overload && run->throughput < COLLAPSED * checked_throughput) {
             text_add(out, " At %g, the commits fell to %g a second, so the server may not recover from a peak.",
                      run->value, statistics_round(run->throughput, 3));
             if (i != bottleneck_run(search)) {
