@@ -270,7 +270,7 @@ static void nothing_is_tried_in_vain(void **state) {
     const struct edge_search *search = run_search(&bench);
     assert_edge(edge_search_edge(search, EDGE_UPPER), 100);
     assert_true(edge_search_edge(search, EDGE_LOWER).inside == 60 && edge_search_edge(search, EDGE_LOWER).outside == 0);
-    assert_int_equal(bench.plan.probes.count, 2 + 5); /* 60, 120, then five trials; bisection needs eight */
+    assert_int_equal(bench.plan.probes.count, 2 + 4); /* 60, 120, then four trials */
     bench_free(&bench);
 }
 

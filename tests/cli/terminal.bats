@@ -14,9 +14,10 @@ on_terminal() {
     tr -d '\r' <raw | tee shown
 }
 
-# Counts the lines before the table's heading and after its last row, with footnotes and blank lines.
+# Counts the lines outside the tables, with footnotes and blank lines. The table of recoveries has no blank line.
 lines_beside_table() {
-    awk '/ aborted / && !first { first = NR } /[0-9]\.[0-9]% +[0-9]/ { last = NR } END { print NR - (last - first + 1) }' shown
+    sed '/ commits  *at the/,/^$/{/./d}' shown |
+        awk '/ aborted / && !first { first = NR } /[0-9]\.[0-9]% +[0-9]/ { last = NR } END { print NR - (last - first + 1) }'
 }
 
 @test "each simulated run of the README prints at most twelve lines beside its table" {

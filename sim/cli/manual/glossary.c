@@ -91,6 +91,14 @@ const struct glossary_term glossary_terms[] = {
      "An open system is overloaded if transactions arrive faster than they end. The backlog of unfinished "
      "transactions then grows without a bound.",
      "backlog_growth_tps, rate"},
+    {"arrivals_tps, backlog_mean",
+     "In series.csv, arrivals_tps counts the arrivals per second in an interval. backlog_mean is the mean number of "
+     "transactions that are queued or running.",
+     "experiment.series, backlog"},
+    {"recovery, recovers, recovery.csv, before_tps, end_tps, recovery_s",
+     "A system recovers from a stall, a spike or a burst if its backlog shrinks afterwards. recovery.csv has the "
+     "commits per second before the change and at the end, and the time until the backlog has its usual size.",
+     "system.stall, backlog"},
     {"csv, results, output, runs.csv, summary.csv, manifest, manifest.json",
      "The results folder holds runs.csv with one row per run, summary.csv with one row per point, and "
      "manifest.json with the config that produced them. `ccsim list metrics' explains the columns.",

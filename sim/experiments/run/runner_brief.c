@@ -81,11 +81,10 @@ static void add_heading_and_tables(const struct runner *runner, const struct rep
     add_wrapped(&heading, INDENT, out);
     add_wrapped(&folder->caveats, INDENT, out);
 
-    text_add(out, "\n");
-    recovery_table_add(&folder->recovery.cells, out);
-    text_add(out, "%s", text_string(&table));
+    text_add(out, "\n%s", text_string(&table));
     report_types_add_lines(&folder->types.cells, &folder->table.cells, runner_is_measuring(runner), out);
     text_add(out, "\n");
+    recovery_table_add(&folder->recovery.cells, out); /* it ends with the finding */
 }
 
 /* A measurement has no verdicts on its curves, so it may have a limit. */

@@ -37,6 +37,8 @@ enum limit_kind {
 };
 enum { LIMITS_MAX = 13 };
 
+#define LIMIT_IDLE_BELOW .75 /* a station that is less busy than this is ruled out as the limit */
+
 struct limit {
     enum limit_kind kind;
     double ms;          /* the time that is lost here for each commit */

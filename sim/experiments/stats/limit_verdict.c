@@ -19,7 +19,6 @@
 #include "sim/experiments/stats/symptom.h"
 
 #define SATURATED_FROM      .9  /* a station is saturated if it is busy for this share of the time */
-#define IDLE_BELOW          .75 /* a station that is less busy than this is ruled out as the limit */
 #define LARGE_FROM          .25 /* one loss is large if it takes this share of the time */
 #define SMALL_BELOW         .2  /* the losses are small if together they take less than this share of the time */
 #define MAJORITY            .5
@@ -278,7 +277,7 @@ static struct limit_verdict judge_losses(const struct limit_evidence *evidence, 
 
     /* A serial run cannot show whether more clients would conflict. Many rollbacks can mean that the work has run
      * out. The verdict is unclear in these cases too. */
-    bool may_have_other_limit = lost_ms >= SMALL_BELOW * admitted_ms || utilization_max >= IDLE_BELOW;
+    bool may_have_other_limit = lost_ms >= SMALL_BELOW * admitted_ms || utilization_max >= LIMIT_IDLE_BELOW;
     bool is_serial = demand.clients == 1 || (system->mpl == 1 && !is_pool_full);
     bool has_many_rollbacks = limit_metric(evidence, "rollbacks") > SMALL_BELOW * limit_metric(evidence, "commits");
     if (may_have_other_limit || is_serial || has_many_rollbacks) {

@@ -11,8 +11,10 @@ double answer_metric(const struct answer *answer, const char *name) { return ans
 
 const struct limit *answer_limit(const struct answer *answer) {
     for (size_t i = 0; i < answer->limits.count; i++) {
-        if (answer->limits.items[i].ms >= LIMIT_FROM * answer_metric(answer, "response_mean_ms")) {
-            return &answer->limits.items[i];
+        const struct limit *limit = &answer->limits.items[i];
+        bool is_busy = limit->utilization >= LIMIT_IDLE_BELOW; /* its queue grows with a little more load */
+        if (is_busy || limit->ms >= LIMIT_FROM * answer_metric(answer, "response_mean_ms")) {
+            return limit;
         }
     }
     return NULL;
