@@ -133,3 +133,8 @@ CASES
     run plan row.ini --slo 'response_p99_ms < 200' --set experiment.price_error=50%
     [[ $output == *"too uncertain for planning"* ]]
 }
+
+@test "an objective on a count names the length for which the answer holds" {
+    row --vary clients --to 4 --duration 4s --slo 'commits > 300' | jq -r .sentence | grep 'holds only for runs of 4 s'
+    row --vary clients --to 4 --duration 4s --slo 'throughput > 75' | jq -e '.sentence | contains("holds only") | not'
+}

@@ -340,7 +340,8 @@ static void set_of_arrivals_takes_the_terminals_away(void **state) {
                                          LIST("system.arrival_rate=500/s 10s, 100/s", ));
     struct run_spec spec = spec_of(experiment, 0);
     assert_int_equal(experiment_facts(experiment)->points, 1);
-    assert_string_equal(experiment_facts(experiment)->figures[0].x, "algorithm");
+    assert_string_equal(experiment_facts(experiment)->figures[0].x, "time_s"); /* the overview of a changing load */
+    assert_string_equal(experiment_facts(experiment)->figures[1].x, "algorithm");
     assert_int_equal(spec.system.terminals, 0);
     assert_int_equal(spec.system.arrival_rate.count, 2);
     experiment_free(experiment);
