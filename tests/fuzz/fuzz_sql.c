@@ -126,7 +126,7 @@ static void guard(const struct server_target *target, struct sql_script *script,
 }
 
 static void read_verbatim(const char *bytes, size_t size, const struct server_driver *driver) {
-    const struct sql_pgbench pgbench = {has_line, defines};
+    const struct sql_pgbench pgbench = {.has_line = has_line, .defines = defines};
     struct sql_script script;
     struct sql_mistake mistake = {0};
     if (sql_script_read_verbatim(&script, bytes, size, driver->dialect, size % 2 == 0 ? &pgbench : NULL, &mistake)) {

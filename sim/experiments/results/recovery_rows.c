@@ -104,7 +104,7 @@ static void add_judgement(const struct recovery_tally *tally, struct text *row) 
     }
 
     size_t worst = RECOVERY_NONE;
-    while (tally->in_state[worst] == 0) {
+    while (worst > RECOVERY_DONE && tally->in_state[worst] == 0) {
         worst--;
     }
     rows_cell(row, answers[worst]);
