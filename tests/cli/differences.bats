@@ -64,12 +64,6 @@ mix() {
     omits 'no locking clauses' "$ccsim" play -a postgres 'u1(x) u2(y) c1 c2'
 }
 
-@test "MySQL: a heavier waiter overtakes a long waiter" {
-    waits=$(for t in 5 6 7 8; do printf 'w%s(z) w1%s(z) c%s c1%s ' $t $t $t $t; done)
-    says 'long waiters' "$ccsim" play -a mysql "w1(x) w2(x) $waits w3(y) w4(y) w3(x) c1 c2 c3 c4"
-    omits 'long waiters' "$ccsim" play -a mysql 'w1(x) w2(x) w3(y) w4(y) w3(x) c1 c2 c3 c4'
-}
-
 @test "InnoDB: uncertain victims" {
     says 'another victim' "$ccsim" play -a mariadb 'r1(x) w2(y) w1(P,@x) w2(x) c1 c2'
     omits 'another victim' "$ccsim" play -a mariadb 'r1(x) w2(y) w1(P,5) w2(x) c1 c2'

@@ -55,16 +55,6 @@ under_load() {
     notes race sqlite 'PRAGMA busy_timeout = 9000' 'T1: BEGIN' T{1,2,3}": $add" 'T1: COMMIT'
 }
 
-@test "MySQL favours a long waiter" {
-    local add='UPDATE t SET v = v + 1 WHERE id ='
-    local first=('T1: BEGIN' T{1,2}": $add 1") last=('T3: BEGIN' T{3,4}": $add 2" "T3: $add 1" T{1,3}': COMMIT')
-    lacks 'long waiter' mysql "${first[@]}" "${last[@]}"
-    for _ in 1 2 3 4 5 6; do
-        first+=('T3: BEGIN' T{3,4}": $add 3" 'T3: COMMIT')
-    done
-    notes 'long waiter' mysql "${first[@]}" "${last[@]}"
-}
-
 @test "ignored settings of the logs get a note if a statement writes" {
     under_load "${table/TABLE/UNLOGGED TABLE}" 'UPDATE t SET v = v + 1 WHERE id = 1'
     [[ $output == *'ignores UNLOGGED'* ]]

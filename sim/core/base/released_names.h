@@ -1,4 +1,4 @@
-/* released_names.h - names from the headers of 0.4.0, which a user's own algorithm or workload may use.
+/* released_names.h - names from released headers, which a user's own algorithm or workload may use.
  * The code of ccsim does not use them. */
 #ifndef CCSIM_CORE_BASE_RELEASED_NAMES_H
 #define CCSIM_CORE_BASE_RELEASED_NAMES_H
@@ -18,6 +18,9 @@
 #define LOCK_SLOT_MOST          LOCK_SLOT_MAX
 #define STORE_STAMP_MOST        STORE_STAMP_MAX
 #define VERSION_STATEMENT_MOST  VERSION_STATEMENT_MAX
+
+/* The model follows this rule, so it is no difference. */
+#define DIFFERENCE_LONG_WAITER 0
 
 /* The hooks of fast paths that ccsim does not have. An algorithm that calls them takes its general path. */
 #define FAST_DEFERRED    FAST_PATH_COUNT

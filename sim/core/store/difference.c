@@ -4,7 +4,6 @@ static const struct {
     enum difference difference;
     const char *words;
 } cases[] = {
-    {DIFFERENCE_LONG_WAITER, "the real MySQL gives priority to long waiters, so it may grant locks in another order"},
     {DIFFERENCE_SUBQUERY_VICTIM, "after an UPDATE with a subquery on its table, the server may choose another victim"},
     {DIFFERENCE_PAGES_VICTIM, "the server has other pages in a large table, and may choose another victim"},
     {DIFFERENCE_INDEX_ORDER, "the index sorts very large numbers inexactly, so the server may lock other gaps"},

@@ -8,7 +8,6 @@
 
 enum difference {
     /* A real server may behave differently. */
-    DIFFERENCE_LONG_WAITER = 1 << 0,
     DIFFERENCE_SUBQUERY_VICTIM = 1 << 1,
     DIFFERENCE_PAGES_VICTIM = 1 << 2,
     DIFFERENCE_INDEX_ORDER = 1 << 3,

@@ -331,8 +331,8 @@ static const struct correction corrections[] = {
     {"branch_costs", 1, pays_late_at_sites},
     /* All branches use the granularity that suits the whole transaction. Every rollback recounts the local locks. */
     {"branch_granules", 1, chooses_granules_at_sites},
-    /* MySQL has its own order of grants, deadlock search and victims. */
-    {"mysql", 1, has_mysql_flavour},
+    /* `flavour = mysql` has its own order of grants, deadlock search and victims. It favours long waiters. */
+    {"mysql", 2, has_mysql_flavour},
     /* A range of one key is a lookup. RU and RC lock neither an UPDATE's subquery nor a row whose deletion is committed.
      * A DELETE by the index goes row by row. A gap lock makes the next record's implicit lock explicit. */
     {"innodb_scans", 1, scans_in_innodb},

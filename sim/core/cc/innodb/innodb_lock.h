@@ -86,7 +86,7 @@ struct innodb_edge {
 
 struct innodb_candidate {
     struct innodb_lock *request;
-    uint64_t blocked; /* the number of transactions that wait for its owner */
+    uint64_t blocked; /* the number of transactions that wait for its owner, plus the bonuses of long waiters */
 };
 
 /* The start of txn->tail. */
@@ -113,6 +113,7 @@ struct innodb_locks {
     int flavour;
     uint64_t order;
     uint64_t waits, waiting;                    /* the numbers of all waits so far, and of the current ones */
+    uint64_t waiting_at_release;                /* MySQL: `waiting` before the grants of the current release */
     VECTOR(struct innodb_lock *) stack;         /* scratch */
     VECTOR(struct innodb_candidate) candidates; /* scratch */
     struct txn_list postponed;                  /* scratch */
@@ -199,6 +200,8 @@ void innodb_edge_remove(struct cc *cc, struct innodb_owner *waiter);
 /* Call it when a lock or a request of `txn` has left the record's queue. It tests again each waiter whose stored
  * blocker is `txn`. */
 void innodb_edge_release(struct cc *cc, struct txn *txn, struct innodb_head *head);
+/* The number of waits that have begun since the transaction's own, which is included. 0 if it has no edge. */
+uint64_t innodb_wait_age(const struct cc *cc, const struct txn *txn);
 
 /* ---- innodb_wait.c ---- */
 
