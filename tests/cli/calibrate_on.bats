@@ -55,6 +55,14 @@ within() { awk -F, -v most="$1" 'NR > 1 { n += (100 * ($5 / $4 - 1)) ^ 2 <= most
     grep 'curve puts 2 of 4' said
 }
 
+@test "a point with few commits is predicted for its own length" {
+    mkdir few
+    grep -E '^(variant|tpcb.(base|pause)),' "$stored/variants.csv" >few/variants.csv
+    for file in probes curves; do grep -E '^(server|postgres,[a-z.]*,[18]),' "$stored/$file.csv" >few/$file.csv; done
+    "$ccsim" calibrate --from few "$stored/sql" >points.csv
+    [ "$(within 30)" -eq 2 ]
+}
+
 @test "the fit predicts most of the 112 stored points" {
     [ -n "${CCSIM_LONG:-}" ] || skip "make check-long"
     "$ccsim" calibrate --from "$stored" >points.csv

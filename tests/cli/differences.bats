@@ -147,7 +147,7 @@ mix() {
 @test "MariaDB: a queue with SKIP LOCKED" {
     printf '%s\n' 'CREATE TABLE t (id int PRIMARY KEY);' 'INSERT INTO t VALUES (1), (2);' '-- transaction a' 'BEGIN;' \
         'SELECT id FROM t ORDER BY id LIMIT 1 FOR UPDATE SKIP LOCKED;' 'COMMIT;' >in.sql
-    says 'more slowly' simulate in.sql -a mariadb
+    says 'more slowly. Prefer READ COMMITTED' simulate in.sql -a mariadb
     omits 'more slowly' simulate in.sql -a mysql
 }
 

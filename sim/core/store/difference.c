@@ -17,7 +17,7 @@ static const struct {
     {DIFFERENCE_DOUBLE_READ, "a sort or a join counted as reading a changed row twice, which can give a false anomaly"},
     {DIFFERENCE_DISTANT_COLUMNS, "lost updates may be too many, because columns 32 places apart count as one"},
     {DIFFERENCE_SLOW_SKIPS,
-     "above READ COMMITTED, a real MariaDB can run a queue with SKIP LOCKED ten times more slowly"},
+     "above READ COMMITTED, a real MariaDB can run a queue with SKIP LOCKED ten times more slowly. Prefer READ COMMITTED for such a queue"},
     {DIFFERENCE_UNDONE_CHECK,
      "a constraint saw data newer than the snapshot. If ROLLBACK TO undid that statement, the verdict may miss an anomaly"},
     {DIFFERENCE_MANY_ROWS, "transactions waited for over 1,024 rows, so the waits for single rows are lower bounds"},

@@ -141,6 +141,7 @@ struct run_spec rate_curve_spec(const struct rate_curve *curve, const struct rat
     spec.replication = 1;
     spec.warmup_ns = duration_ns / 3;
     spec.duration_ns = duration_ns;
+    spec.finds_length = false;
     spec.series_ns = 0;
     spec.batches = 0;
     spec.certify = false;
