@@ -31,6 +31,8 @@ bool charge_message(struct world *world, struct actor *actor);
 void charge_expect_message(const struct world *world, struct actor *actor);
 /* The function of PHASE_RECEIVE. */
 bool charge_receive(struct world *world, struct actor *actor);
+/* Charges the CPU time that a woken actor needs before it repeats its call. */
+bool charge_wake(struct world *world, struct actor *actor);
 bool charge_think(struct world *world, struct actor *actor);
 /* Ends the actor's CPU service and calls `go_on`. The queue gets the CPU unless the same transaction asks for it again. */
 void charge_keep_cpu(struct world *world, struct actor *actor, void (*go_on)(struct world *, struct actor *));

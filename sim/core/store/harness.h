@@ -29,6 +29,8 @@ struct harness {
     void *world; /* first argument of every callback */
     /* Ends the transaction's wait. The call that waited is repeated in a later event, after cost.wake. */
     void (*wake)(void *world, struct txn *txn);
+    /* Like `wake`, for a part of an SQL statement that has been granted nothing (txn_wake_racer). */
+    void (*wake_racer)(void *world, struct txn *txn);
     /* Makes the transaction abort in an urgent event of the same instant. It leaves its CPU or disk at once. Returns
      * false and does nothing if the transaction is sealed or has ended. `reason` is an enum reason. */
     bool (*doom)(void *world, struct txn *txn, int reason);

@@ -307,6 +307,11 @@ static bool continues_invariant_without_indent(const struct run_spec *spec) {
     return false;
 }
 
+/* An update of an indexed column inserts an entry too. */
+static bool inserts_in_sql_of_mysql(const struct run_spec *spec) {
+    return product_dialect(spec->algorithm, spec->algorithm_options) == SQL_MYSQL && sweep_sql_facts(spec).changes_keys;
+}
+
 /* Each correction names the runs that it can change. Its comment gives the rule that a stored run without it may break. */
 static const struct correction corrections[] = {
     /* A scan that marks the table also conflicts with earlier writes outside its range. */
@@ -391,6 +396,8 @@ static const struct correction corrections[] = {
     {"run_length", 1, length_is_automatic},
     /* A clause in lower case continues an invariant. */
     {"invariant_clauses", 1, continues_invariant_without_indent},
+    /* MySQL's woken inserts race for their gap. */
+    {"racing_inserts", 1, inserts_in_sql_of_mysql},
     {0},
 };
 

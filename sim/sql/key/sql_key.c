@@ -69,6 +69,10 @@ static int64_t label_of(struct sql_values *values, struct sql_index *index, cons
     if (index->descending != 0) {
         sql_labels_reverse(&index->labels, index->descending);
     }
+    bool has_twins = index->unique && index->columns.count > index->declared && !stands_alone(values, index);
+    if (has_twins) {
+        sql_labels_expect_twins(&index->labels);
+    }
     int64_t label = sql_label_of(values, &index->labels, items, count, side, is_row);
     if (!had_failed && values->failure.kind == SQL_FAILS_LIMIT) {
         values->failure.index = index;

@@ -41,6 +41,7 @@ struct sql_respelled {
 struct sql_labels {
     struct btree tree;   /* the nodes by their labels, which is also the order of their items */
     uint64_t descending; /* see sql_labels_reverse */
+    bool has_twins;      /* see sql_labels_expect_twins */
     uint32_t count;
     /* The number of nodes that were added at an edge, by the similarity of their farther neighbour. */
     uint32_t edges[SQL_LABEL_ITEMS_MAX + 1];
@@ -302,7 +303,8 @@ static inline void continue_path(struct sql_path *path, struct label_neighbours 
 static bool assign_label(struct sql_values *values, struct sql_labels *labels, struct sql_label *node,
                          struct label_neighbours around) {
     enum { BOUND_CLOSENESS = 8 }; /* a bound lies this many times closer to its neighbour than the path predicts */
-    struct sql_gap gap = gap_between(&around, home_of(values, labels->descending, node));
+    struct sql_gap home = labels->has_twins ? all_labels : home_of(values, labels->descending, node);
+    struct sql_gap gap = gap_between(&around, home);
     int64_t room = gap.high - gap.low;
 
     struct sql_spot spot = {.is_low = true};
@@ -535,6 +537,8 @@ static struct sql_labels *open_labels(struct sql_labels **labels) {
 void sql_labels_reverse(struct sql_labels **labels, uint64_t descending) {
     open_labels(labels)->descending = descending;
 }
+
+void sql_labels_expect_twins(struct sql_labels **labels) { open_labels(labels)->has_twins = true; }
 
 int64_t sql_label_of(struct sql_values *values, struct sql_labels **labels, const int64_t *items, size_t count,
                      enum sql_side side, bool is_row) {

@@ -7,7 +7,7 @@
  *
  * A sequence that begins with numbers of moderate size has a *home*: a range of labels that only these numbers decide.
  * Its label stays in the home while there is room. Otherwise keys that wander, like balances, would push each other's
- * labels together.
+ * labels together. A home is too small for a group that grows without end, so an index with such groups has no homes.
  *
  * Two more rules serve keys that wander without a home, such as a stock level behind the name of a store:
  *  - A sequence that shares more leading items with one neighbour than with the other is at the *edge* of a group. It
@@ -35,6 +35,9 @@ int64_t sql_label_of(struct sql_values *values, struct sql_labels **labels, cons
                      enum sql_side side, bool is_row);
 /* Reverses the order at each position whose bit is set. It must be called before the first label is added. */
 void sql_labels_reverse(struct sql_labels **labels, uint64_t descending);
+/* Turns the homes off for an index with twins (sim/core/store/part.h). Each upsert with a new id labels another twin, even
+ * if it then finds a duplicate. It must be called before the first label is added. */
+void sql_labels_expect_twins(struct sql_labels **labels);
 /* The items of a label. *count is 0 if there is no such label. */
 const int64_t *sql_label_items(struct sql_labels *labels, int64_t label, size_t *count);
 /* sql_labels_rewind returns to the labels and spellings at the time of sql_labels_keep. */

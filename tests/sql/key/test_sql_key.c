@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "sim/core/base/digest.h"
+#include "sim/core/base/memory.h"
 #include "sim/core/store/key_order.h"
 #include "sim/sql/data/sql_evaluate.h"
 #include "sim/sql/data/sql_object.h"
@@ -310,6 +311,97 @@ static void keys_that_wander_behind_a_text_find_labels(void **state) {
     sql_values_free(&values);
 }
 
+/* A counter with slots in a unique index of InnoDB. An entry has the leading columns, the slot and a new id. */
+struct counter {
+    size_t leading_count;
+    int64_t leading[4], first_slot;
+    int64_t slots;
+    bool is_loaded; /* the slots are first inserted in order */
+    bool replaces;  /* the new entry replaces the old one. Otherwise it is a duplicate */
+};
+
+static int64_t label_entry(struct keyed *k, const struct counter *counter, int64_t slot, int64_t id) {
+    int64_t items[6];
+    size_t declared = counter->leading_count + 1;
+    memcpy(items, counter->leading, sizeof counter->leading);
+    items[declared - 1] = counter->first_slot + slot;
+    items[declared] = id;
+
+    int64_t label = sql_label_of(&k->values, &k->index.labels, items, declared + 1, SQL_AT, true);
+    int64_t first = sql_label_of(&k->values, &k->index.labels, items, declared, SQL_BEFORE, false);
+    int64_t last = sql_label_of(&k->values, &k->index.labels, items, declared, SQL_BEHIND, false);
+    return first < label && label < last ? label : 0;
+}
+
+/* The clients draw their ids in order, but reach the index in any order. Returns how many of them found a label. */
+static int64_t run_counter(const struct counter *counter, int64_t count) {
+    enum { CLIENTS = 128, COLLECTION_PERIOD = 4000, GRACE = 1000 };
+    struct keyed k;
+    keyed_init(&k, SQL_MYSQL, 1, 1);
+    sql_labels_expect_twins(&k.index.labels);
+    struct key_order *no_records = key_order_new(0);
+    int64_t *live = mem_new((size_t)counter->slots, sizeof *live);
+    int64_t ids[CLIENTS], next_id = 1;
+    for (int64_t slot = 0; counter->is_loaded && slot < counter->slots; slot++) {
+        live[slot] = label_entry(&k, counter, slot, next_id++);
+    }
+    for (int i = 0; i < CLIENTS; i++) {
+        ids[i] = next_id++;
+    }
+
+    int64_t n = 0;
+    for (; n < count && k.values.failure.kind == SQL_NO_FAILURE; n++) {
+        int64_t client = draw(&k, CLIENTS), slot = draw(&k, (uint64_t)counter->slots);
+        int64_t label = label_entry(&k, counter, slot, ids[client]);
+        ids[client] = next_id++;
+        if (label == 0) {
+            break;
+        }
+        if (counter->replaces || live[slot] == 0) {
+            live[slot] = label;
+        }
+
+        if (n % COLLECTION_PERIOD == 0) {
+            sql_labels_unmark(k.index.labels);
+        } else if (n % COLLECTION_PERIOD == GRACE) {
+            for (int64_t i = 0; i < counter->slots; i++) {
+                sql_label_keep(k.index.labels, live[i]);
+            }
+            sql_labels_sweep(&k.values, k.index.labels, no_records);
+        }
+    }
+
+    k.values.failure.kind = SQL_NO_FAILURE;
+    mem_free(live);
+    key_order_free(no_records);
+    keyed_free(&k);
+    return n;
+}
+
+static void counters_with_slots_find_labels(void **state) {
+    (void)state;
+    static const struct counter shapes[] = {{0},
+                                            {.first_slot = 1000000000},
+                                            {.leading_count = 1, .leading = {40}},
+                                            {.leading_count = 1, .leading = {20261230}},
+                                            {.leading_count = 2, .leading = {40, 700}},
+                                            {.leading_count = 4, .leading = {1, 2, 3, 4}}};
+    static const int64_t slots[] = {1, 8, 100, 5000};
+    int64_t count = test_long() ? 200000 : 20000;
+    for (size_t shape = 0; shape < sizeof shapes / sizeof *shapes; shape++) {
+        for (unsigned variant = 0; variant < 4 * sizeof slots / sizeof *slots; variant++) {
+            struct counter counter = shapes[shape];
+            counter.slots = slots[variant / 4];
+            counter.is_loaded = (variant & 1) != 0;
+            counter.replaces = (variant & 2) != 0;
+            int64_t labelled = run_counter(&counter, count);
+            if (labelled < count) {
+                fail_msg("shape %zu, variant %u has no label for entry %d", shape, variant, (int)labelled);
+            }
+        }
+    }
+}
+
 static void a_gap_that_is_used_up_is_a_limit(void **state) {
     (void)state;
     struct keyed k;
@@ -363,4 +455,5 @@ TEST_GROUP(sql_key, cmocka_unit_test(hints_agree_with_comparisons),
            cmocka_unit_test(wandering_keys_find_labels), cmocka_unit_test(keys_that_wander_behind_a_text_find_labels),
            cmocka_unit_test(rows_of_every_size_keep_their_values), cmocka_unit_test(keys_keep_the_order_and_the_values),
            cmocka_unit_test(ranges_equal_a_filter), cmocka_unit_test(long_series_find_labels),
-           cmocka_unit_test(a_gap_that_is_used_up_is_a_limit), cmocka_unit_test(an_integer_is_its_own_key))
+           cmocka_unit_test(counters_with_slots_find_labels), cmocka_unit_test(a_gap_that_is_used_up_is_a_limit),
+           cmocka_unit_test(an_integer_is_its_own_key))

@@ -474,9 +474,20 @@ static void dequeue(struct cc *cc, struct innodb_lock *request) {
     locks_of(cc)->waiting--;
 }
 
+/* A woken insert holds nothing, and tests its gap again. In MySQL, an insert of SQL that runs before it may have locked
+ * that gap by then: it undoes its row if it meets a duplicate in another index (innodb_undo_locks). */
+static void wake(struct cc *cc, const struct innodb_lock *request) {
+    bool is_part_of_sql = request->owner->current.part != NULL;
+    if (innodb_is_insert(request->type) && innodb_is_mysql(cc) && is_part_of_sql) {
+        txn_wake_racer(cc, request->owner);
+    } else {
+        txn_wake(cc, request->owner);
+    }
+}
+
 static void end_wait(struct cc *cc, struct innodb_lock *request) {
     dequeue(cc, request);
-    txn_wake(cc, request->owner);
+    wake(cc, request);
     if (innodb_is_insert(request->type)) {
         pool_put(&locks_of(cc)->locks, request);
         return;
