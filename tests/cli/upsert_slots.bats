@@ -53,7 +53,7 @@ gain() {
 
 @test "the entries of duplicates and of REPLACE do not use up the labels of the index" {
     counter "$numbered"
-    "$ccsim" run schema.sql slots.sql -a mariadb -c 32 -T 5s --runs 1 -j1 --no-plot -q -o upsert
+    "$ccsim" run schema.sql slots.sql -a mysql -c 128 -T 10s --runs 2 -j1 --no-plot -q -o upsert
     sed -i 's/^INSERT/REPLACE/; s/ ON DUPLICATE.*/;/' slots.sql
-    "$ccsim" run schema.sql slots.sql -a mariadb -c 32 -T 5s --runs 1 -j1 --no-plot -q -o replace
+    "$ccsim" run schema.sql slots.sql -a mariadb -c 128 -T 3s --runs 1 -j1 --no-plot -q -o replace
 }
