@@ -118,7 +118,8 @@ static const char *revision_of(struct runner *runner, size_t number) {
 }
 
 bool runner_keep(struct runner *runner, size_t point, uint64_t key, const char *bytes, size_t length) {
-    if (!journal_add(&runner->journal, key, revision_of(runner, point), bytes, length)) {
+    bool has_journal = runner->journal.descriptor >= 0; /* a merge has none */
+    if (has_journal && !journal_add(&runner->journal, key, revision_of(runner, point), bytes, length)) {
         text_add(&runner->error, "%s: %s", runner->journal.path, strerror(errno));
         return false;
     }

@@ -212,6 +212,18 @@ static void report_missing(const struct runner *runner, const struct merge_reque
     mem_free(missing);
 }
 
+/* Shards that were complete must still merge after a correction. The part files stay as they are. */
+static enum exit_code compute_outdated(struct runner *runner, const struct merge_request *request) {
+    enum workers_end end = runner_compute(runner);
+    if (end == WORKERS_DONE) {
+        return EXIT_CODE_DONE;
+    }
+
+    fprintf(stderr, "ccsim: the outdated runs were not computed, and nothing was written\n");
+    report_missing(runner, request);
+    return end == WORKERS_INTERRUPTED ? EXIT_CODE_INTERRUPTED : EXIT_CODE_INCOMPLETE;
+}
+
 /* Writes the result files from the stored runs, or reports the runs that are missing. */
 static enum exit_code join(struct runner *runner, const struct merge_request *request, const char *empty_folder) {
     if (!runner_may_write(runner)) {
@@ -226,13 +238,20 @@ static enum exit_code join(struct runner *runner, const struct merge_request *re
     }
 
     runner_report_stored(runner);
-    bool lacks_runs = runner->todo.count > 0;
+    bool lacks_runs = runner->todo.count > runner->stored.unusable;
     if (lacks_runs) {
         if (empty_folder != NULL) {
             report_no_parts(empty_folder);
         }
         report_missing(runner, request);
         return empty_folder != NULL ? EXIT_CODE_USAGE : EXIT_CODE_INCOMPLETE;
+    }
+
+    if (runner->todo.count > 0) {
+        enum exit_code computed = compute_outdated(runner, request);
+        if (computed != EXIT_CODE_DONE) {
+            return computed;
+        }
     }
 
     enum exit_code end = runner_conclude(runner);
@@ -242,8 +261,8 @@ static enum exit_code join(struct runner *runner, const struct merge_request *re
 static void add_merge_command(const struct merge_request *request, struct text *out) {
     text_add(out, "ccsim merge");
     for (size_t i = 0; i < request->folder_count; i++) {
-        text_add(out, " %s", request->folders[i][0] == '-' ? "./" : "");
-        text_add_shell_word(out, request->folders[i]);
+        text_add(out, " ");
+        text_add_shell_path(out, request->folders[i]);
     }
     picture_add_flags(&request->style, out);
     if (request->folder != NULL) {

@@ -17,6 +17,8 @@ void text_add(struct text *text, const char *format, ...) __attribute__((format(
 void text_add_bytes(struct text *text, const char *bytes, size_t count);
 /* Adds one word of a shell command, in single quotes if necessary. */
 void text_add_shell_word(struct text *text, const char *word);
+/* Like text_add_shell_word, for a path that must not be read as a flag. */
+void text_add_shell_path(struct text *text, const char *path);
 void text_clear(struct text *text);
 void text_free(struct text *text);
 const char *text_string(const struct text *text); /* "" if nothing was added */
