@@ -69,7 +69,7 @@ rates() { mlr --icsv --onidx put -q 'print int(roundm($throughput_tps, 250))' ou
 
 @test "any number of replications works with an experiment that has a precision" {
     for runs in 1 16; do
-        "$ccsim" run sql_hot_row -c 1 --replications $runs --no-plot -o out
+        "$ccsim" run "$root/configs/released/0.5.0/sql_hot_row.ini" -c 1 --replications $runs --no-plot -o out
         [ "$(wc -l <out/runs.csv)" -eq $((2 * runs + 1)) ]
     done
 }

@@ -74,7 +74,7 @@ load common
 }
 
 @test "the overviews of the bank and the queue in SQL state their findings" {
-    "$ccsim" run sql_bank -c 32,128 -q -o bank
+    "$ccsim" run sql_bank -c 16,128 -q -o bank
     grep -q 'lock order prevents the jam' bank/overview.svg
     "$ccsim" run sql_job_queue -c 1,64 -q -o queue
     grep -q 'times as many jobs' queue/overview.svg

@@ -85,11 +85,14 @@ static bool panels_add(struct panels *panels, const struct figure *figure, const
 static void explain_error_bars(const struct overlay *overlay, struct text *out) {
     if (overlay == NULL) {
         text_add(out, "Error bars: 95%% confidence intervals of the mean. ");
-    } else if (overlay->runs_min < overlay->runs_max) {
-        text_add(out, "Bars: lowest to highest of up to %zu runs. ", overlay->runs_max);
-    } else {
-        text_add(out, "Bars: lowest to highest of %zu runs. ", overlay->runs_max);
+        return;
     }
+
+    if (overlay->measured->has_short_rounds) {
+        text_add(out, "Points: medians. ");
+    }
+    const char *up_to = overlay->runs_min < overlay->runs_max ? "up to " : "";
+    text_add(out, "Bars: lowest to highest of %s%zu runs. ", up_to, overlay->runs_max);
 }
 
 /* Adds the sentences that explain the marks in the charts. */

@@ -6,6 +6,8 @@
 
 #include "sim/core/base/assertion.h"
 #include "sim/core/base/memory.h"
+#include "sim/experiments/csv/median.h"
+#include "sim/experiments/csv/point_index.h"
 #include "sim/experiments/csv/rows.h"
 #include "sim/system/outfile.h"
 #include "sim/system/picture/picture.h"
@@ -100,11 +102,53 @@ static void add_ranges(struct overlay *overlay, const struct figure *figure, con
     mem_free(metrics);
 }
 
-bool overlay_make(struct overlay *overlay, const char *folder, const struct figure *figure, const struct cells *data,
+/* Adds a row of the data, with the median of `runs` in each column that the figure draws. */
+static void add_medians(const struct figure *figure, const struct cells *data, size_t row, const struct cells *runs,
+                        struct text *out) {
+    SCOPED_TEXT(drawn);
+    text_add(&drawn, " %s ", figure->y);
+    rows_quoted(out, cells_at(data, row, 0));
+    for (size_t column = 1; column < data->width; column++) {
+        const char *name = cells_at(data, 0, column);
+        SCOPED_TEXT(word);
+        text_add(&word, " %s ", name);
+
+        bool is_drawn = strstr(drawn.bytes, word.bytes) != NULL;
+        double median = is_drawn ? median_of_column(runs, name) : (double)NAN;
+        if (isnan(median)) {
+            rows_cell(out, cells_at(data, row, column));
+        } else {
+            rows_cell_number(out, median);
+        }
+    }
+    text_add(out, "\n");
+}
+
+static void medians_make(struct csv *medians, const struct figure *figure, const struct cells *data,
+                         const struct cells *runs) {
+    SCOPED_TEXT(content);
+    csv_add(&(struct cells){.cells = data->cells, .width = data->width, .rows = 1}, &content);
+
+    struct point_index index = point_index_new(runs, cells_keys(data));
+    for (size_t row = 1; row < data->rows; row++) {
+        struct cells its_runs = point_index_rows(&index, (struct cells_row){data, row});
+        add_medians(figure, data, row, &its_runs, &content);
+        mem_free(its_runs.cells);
+    }
+    point_index_free(&index);
+    CHECK(csv_parse(medians, content.bytes, "medians"));
+}
+
+bool overlay_make(struct overlay *overlay, const char *folder, const struct figure *figure, struct cells *data,
                   const struct cells *prediction, const struct cells *runs) {
     bool has_curves_or_bars = figure->kind == FIGURE_CURVES || figure->kind == FIGURE_BARS;
     if (figure->source != FIGURE_SUMMARY || !has_curves_or_bars || data->rows == 0) {
         return true; /* such a figure needs no tables */
+    }
+
+    if (overlay->measured->has_short_rounds && runs->rows > 0) {
+        medians_make(&overlay->medians, figure, data, runs);
+        data->cells = overlay->medians.cells.cells;
     }
 
     SCOPED_TEXT(predicted);
@@ -126,6 +170,7 @@ bool overlay_make(struct overlay *overlay, const char *folder, const struct figu
 void overlay_free(struct overlay *overlay) {
     csv_free(&overlay->prediction.csv);
     csv_free(&overlay->ranges.csv);
+    csv_free(&overlay->medians);
     text_free(&overlay->prediction.file);
     text_free(&overlay->ranges.file);
 }

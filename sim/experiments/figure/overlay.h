@@ -18,12 +18,14 @@ struct overlay {
     const struct measured *measured;
     struct overlay_table prediction; /* the columns of prediction.csv */
     struct overlay_table ranges;     /* METRIC, METRIC_lowest and METRIC_highest for each metric of the figure */
+    struct csv medians;              /* replaces the figure's data after short rounds; otherwise 0 rows */
     size_t runs_min, runs_max;       /* the smallest and the largest number of runs of a point */
 };
 
 /* Fills the tables and writes the files that the script needs. Only curves and bars of the summary get tables.
+ * After short rounds, `data` gets the medians of the figure's metrics, because one stalled run would move their means.
  * `prediction` and `runs` may have 0 rows. Returns false after a message if a file cannot be written. */
-bool overlay_make(struct overlay *overlay, const char *folder, const struct figure *figure, const struct cells *data,
+bool overlay_make(struct overlay *overlay, const char *folder, const struct figure *figure, struct cells *data,
                   const struct cells *prediction, const struct cells *runs);
 void overlay_free(struct overlay *overlay);
 

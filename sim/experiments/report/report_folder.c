@@ -90,6 +90,9 @@ static void method_make(struct report_folder *folder) {
     if (manifest_is_measured(&folder->manifest)) {
         text_add(out, "Measured on %s. ", text_string(&folder->manifest.measured.place));
     }
+    if (folder->manifest.measured.method.length > 0) {
+        text_add(out, "%s ", folder->manifest.measured.method.bytes);
+    }
     text_add(out, "Each point has ");
     method_add(folder->experiment != NULL ? experiment_facts(folder->experiment) : NULL, summary, replications_min,
                replications_max, out);

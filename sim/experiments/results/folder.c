@@ -261,7 +261,7 @@ static void clear_figure(struct folder *folder, const json_t *figure, bool keep_
     for (size_t i = 0; i < sizeof overlay_tables / sizeof overlay_tables[0]; i++) {
         text_clear(&file);
         text_add(&file, PICTURE_TABLE_NAME, name, overlay_tables[i]);
-        clear_file(folder, text_string(&file), ACTION_SET_ASIDE);
+        clear_file(folder, text_string(&file), keep_all ? ACTION_SET_ASIDE : ACTION_DELETE);
     }
 }
 
@@ -339,7 +339,8 @@ static void clear_outdated(struct folder *folder) {
     }
 }
 
-bool folder_prepare(const char *name, const char *manifest, const char *summary_path, struct text *error) {
+bool folder_prepare(const char *name, const char *manifest, const char *summary_path, bool holds_draft,
+                    struct text *error) {
     if (!folder_accepts(name, manifest, error)) {
         return false;
     }
@@ -355,7 +356,8 @@ bool folder_prepare(const char *name, const char *manifest, const char *summary_
     /* Two config files with the same name, such as a/shop.ini and b/shop.ini, can get the same default folder. */
     bool is_other_experiment = !same_config && share_a_name(text_string(&previous_config), text_string(&next_config));
     /* A measurement cannot be computed again, so it is never overwritten. */
-    if (is_measured(folder.previous) || is_other_experiment) {
+    bool is_other_measurement = is_measured(folder.previous) && !holds_draft;
+    if (is_other_measurement || is_other_experiment) {
         set_aside_results(&folder, text_string(&previous_config), text_string(&next_config));
     } else if (folder.previous != NULL) {
         bool same_results =

@@ -20,7 +20,9 @@ bool folder_needs(const char *name, const char *manifest, const char *path);
 
 /* Clears the folder of outdated files and reports on stderr which were set aside. Call it just before the new files
  * get their final names. `manifest` is the text of the new manifest, and `summary_path` is the path of the new
- * summary. Returns false with a message if a file cannot be moved, or if folder_accepts fails. */
-bool folder_prepare(const char *name, const char *manifest, const char *summary_path, struct text *error);
+ * summary. With `holds_draft`, the folder's results are a part of the new ones. Returns false with a message if a file
+ * cannot be moved, or if folder_accepts fails. */
+bool folder_prepare(const char *name, const char *manifest, const char *summary_path, bool holds_draft,
+                    struct text *error);
 
 #endif

@@ -24,6 +24,9 @@ struct results;
 struct manifest_measured {
     const char *server; /* the product and its version */
     bool is_temporary, has_existing_tables;
+    bool is_confined;          /* the server had only the CPUs of system.cpus */
+    bool has_short_rounds;     /* the figures show medians */
+    const char *method;        /* sentences on the server's CPUs, its disk and the fitted cost; may be NULL */
     const char *settings;      /* lines NAME=VALUE */
     const char *no_prediction; /* why the folder has no prediction.csv, or NULL */
     double load_before;        /* the client machine's load average before the simulation */

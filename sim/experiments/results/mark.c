@@ -60,6 +60,13 @@ static bool has_shortfall(const struct cells *runs, const struct cells *types, c
     return kind != SHORTFALL_NONE && kind != SHORTFALL_GAVE_UP;
 }
 
+/* A short round has few commits at a slow point. That matters only if the error exceeds the accuracy of the method. */
+static bool is_usual_in_short_rounds(const struct starvation *starvation, const struct experiment *experiment) {
+    const double error_max = 0.2;
+    return experiment_facts(experiment)->fit_cost != FIT_COST_NONE && starvation->kind == STARVATION_SHORT &&
+           starvation->severity <= error_max;
+}
+
 void mark_point(struct advice_point *point, const struct experiment *experiment, const struct cells *runs,
                 const struct cells *types, const struct blames *blames) {
     struct starvation_evidence evidence = {.read = cells_read_value, .means = &point->means};
@@ -87,6 +94,9 @@ void mark_point(struct advice_point *point, const struct experiment *experiment,
     }
 
     point->starvation = starvation_judge_point(&evidence);
+    if (is_known_point && is_usual_in_short_rounds(&point->starvation, experiment)) {
+        point->starvation = (struct starvation){.kind = STARVATION_NONE};
+    }
 
     mem_free(type_means);
     mem_free(addresses);

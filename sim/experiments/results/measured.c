@@ -20,11 +20,15 @@ void measured_read(const json_t *manifest, struct measured *measured) {
     }
     measured->object = json_incref(object);
 
+    measured->is_confined = json_is_true(json_object_get(object, "confined"));
+    measured->has_short_rounds = json_is_true(json_object_get(object, "short_rounds"));
+    add_words(json_object_get(object, "method"), REASON_BYTES, &measured->method);
+
     add_words(json_object_get(object, "server"), SERVER_BYTES, &measured->server);
     text_add(&measured->place, "%s", text_string(&measured->server));
     /* Only a temporary server is known to have run on this host, and so to have had its CPUs. */
     json_int_t cpus = json_integer_value(json_object_get(json_object_get(manifest, "host"), "processors"));
-    if (json_is_true(json_object_get(object, "temporary")) && cpus > 0) {
+    if (json_is_true(json_object_get(object, "temporary")) && !measured->is_confined && cpus > 0) {
         text_add(&measured->place, " with %lld CPU%s", (long long)cpus, text_plural((uint64_t)cpus));
     }
 
@@ -55,6 +59,7 @@ void measured_free(struct measured *measured) {
     json_decref(measured->object);
     text_free(&measured->server);
     text_free(&measured->place);
+    text_free(&measured->method);
     text_free(&measured->no_prediction);
     text_free(&measured->settings);
     text_free(&measured->notes);
@@ -79,7 +84,11 @@ struct measured_folders measured_folders(const char *folder) {
     return folders;
 }
 
-bool measured_ignores_key(const char *key) {
+bool measured_ignores_key(const char *key, bool is_confined) {
+    if (is_confined && strncmp(key, "system.cpus", strlen("system.cpus")) == 0) {
+        return false;
+    }
+
     static const char *const starts[] = {"cost.", "system.cpus", "system.disk", "system.io_", "system.log_"};
     for (size_t i = 0; i < sizeof starts / sizeof *starts; i++) {
         if (strncmp(key, starts[i], strlen(starts[i])) == 0) {

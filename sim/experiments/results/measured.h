@@ -12,7 +12,9 @@
 struct measured {
     json_t *object; /* the manifest's field `measured`. NULL: the results are simulated, and the rest is empty */
     struct text server;
-    struct text place;           /* the server, with its CPUs if they are known */
+    struct text place;  /* the server, with its CPUs if they are known */
+    struct text method; /* as in manifest_measured; may be empty */
+    bool is_confined, has_short_rounds;
     struct text no_prediction;   /* the sentence that says why the model refused; may be empty */
     struct text settings, notes; /* one on each line */
 };
@@ -21,7 +23,7 @@ void measured_read(const json_t *manifest, struct measured *measured);
 void measured_free(struct measured *measured);
 
 /* Whether the key describes the simulated machine, and so has no effect on a server. `key` may be KEY=VALUE. */
-bool measured_ignores_key(const char *key);
+bool measured_ignores_key(const char *key, bool is_confined);
 
 /* The folders that a command reads when the user names one. */
 struct measured_folders {

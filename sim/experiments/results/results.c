@@ -381,7 +381,8 @@ bool results_commit(struct results *results, const struct text *manifest, struct
         }
     }
 
-    if (!folder_prepare(results->folder, text_string(manifest), results->summary.temporary, error)) {
+    if (!folder_prepare(results->folder, text_string(manifest), results->summary.temporary, results->replaces_draft,
+                        error)) {
         return false;
     }
 

@@ -28,6 +28,7 @@ struct results {
     bool folder_is_new;
     int folder_lock; /* locked descriptor of the folder, which keeps other processes from writing */
     int64_t only_replication;
+    bool replaces_draft;    /* the folder holds the first round of the same measurement */
     bool omits_differences; /* the printed table leaves them to a verdict, which has its own metric and interval */
     size_t points, jobs, first_unwritten, finished; /* `jobs` counts all possible jobs */
     struct results_slot *slots;                     /* one slot for each job */

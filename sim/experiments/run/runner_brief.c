@@ -60,6 +60,9 @@ static void add_measured_title(const struct runner *runner, const char *constant
     }
     text_add(out, "%s\n", constants);
 
+    if (measured->method != NULL) {
+        text_add(out, "%s\n", measured->method);
+    }
     if (runner_lacks_prediction(runner)) {
         text_add(out, "no prediction: %s\n", measured->no_prediction);
     }

@@ -163,6 +163,10 @@ static bool is_marked(const struct advice *advice, size_t point) {
     return false;
 }
 
+static bool is_about_unfinished(const struct note *warning) {
+    return strncmp(text_string(&warning->sentence), STARVATION_WARNING, strlen(STARVATION_WARNING)) == 0;
+}
+
 /* Whether the marks of the table already say what the warning says. */
 static bool repeats_marks(const struct runner *runner, const struct note *warning) {
     for (size_t i = 0; i < warning->points.count; i++) {
@@ -170,13 +174,14 @@ static bool repeats_marks(const struct runner *runner, const struct note *warnin
             return false;
         }
     }
-    return strncmp(text_string(&warning->sentence), STARVATION_WARNING, strlen(STARVATION_WARNING)) == 0;
+    return is_about_unfinished(warning);
 }
 
 void runner_add_warnings(const struct runner *runner, struct notes *notes) {
     for (size_t i = 0; i < runner->measured.notes.count; i++) {
         const struct note *warning = &runner->measured.notes.items[i];
-        if (!runner->request->quiet && repeats_marks(runner, warning)) {
+        bool is_intended = runner->facts->has_short_rounds && is_about_unfinished(warning);
+        if (is_intended || (!runner->request->quiet && repeats_marks(runner, warning))) {
             continue;
         }
         struct text *out = &notes_add(notes, warning->kind, warning->severity, &warning->points)->sentence;

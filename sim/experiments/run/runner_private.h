@@ -83,6 +83,9 @@ struct runner {
 
 static inline bool runner_is_measuring(const struct runner *runner) { return runner->request->server != NULL; }
 static inline bool runner_is_shard(const struct runner *runner) { return runner->request->shard.count > 0; }
+static inline bool runner_measures_in_rounds(const struct runner *runner) {
+    return runner_is_measuring(runner) && runner->request->server->facts.has_short_rounds;
+}
 /* Whether this simulation only supplies the prediction for a measurement. */
 static inline bool runner_is_predicting(const struct runner *runner) { return runner->request->summary != NULL; }
 /* Whether replications are added until the points reach `precision`. */
@@ -95,6 +98,8 @@ static inline size_t runner_ended_runs(const struct runner *runner) { return run
 
 /* Writes the result files from the finished runs and prints the table. */
 enum exit_code runner_conclude(struct runner *runner);
+/* Writes and draws the results of a measurement's first round. The later rounds then add to its runs. */
+enum workers_end runner_write_first_round(struct runner *runner);
 /* Writes the manifest, and puts the result files in place. False with runner->error set. */
 bool runner_commit(struct runner *runner);
 /* Returns false after a message if a planned output would replace a file that ccsim did not write. */
@@ -201,13 +206,14 @@ bool runner_rewrites_interval(const struct runner *runner);
 /* --- runner_recording.c --- */
 
 /* These four return false with runner->error set. */
-bool runner_record_start(struct runner *runner);
+bool runner_record_prediction(struct runner *runner); /* and the facts */
 bool runner_record_facts(struct runner *runner);
 bool runner_record_interval(struct runner *runner, size_t job, const struct text *outcome);
 bool runner_record_run(struct runner *runner, size_t job, const char *outcome, size_t length);
 void runner_remove_recording(const struct runner *runner);
-/* Gives the results the recorded intervals of a run that has stopped. Returns false if there are none. */
-bool runner_keep_unfinished(struct runner *runner, size_t job);
+/* Gives the results what the journal has of the job: its run, or the intervals of a run that has stopped. Returns false
+ * if there is nothing. */
+bool runner_restore(struct runner *runner, size_t job);
 
 /* --- runner_journals.c --- */
 

@@ -183,7 +183,7 @@ static bool settle(struct runner *runner, size_t job, const struct outcome *outc
         return results_row(&runner->results, job, outcome, &runner->error);
     }
     /* A refused run has no rows, unless a server recorded some intervals before it stopped. */
-    if (!runner_keep_unfinished(runner, job)) {
+    if (!runner_restore(runner, job)) {
         results_missing(&runner->results, job);
     }
     return true;
@@ -236,7 +236,7 @@ static void run_lost(void *context, size_t number, int wait_status) {
     size_t job = runner->todo.items[runner->round.first + number];
     runner->computed++;
     runner->lost = true;
-    if (is_open(&runner->results) && !runner_keep_unfinished(runner, job)) {
+    if (is_open(&runner->results) && !runner_restore(runner, job)) {
         results_missing(&runner->results, job);
     }
 
@@ -370,6 +370,17 @@ static bool plan_next_round(struct runner *runner) {
     return true;
 }
 
+/* Measures each point once, and writes these results. */
+static enum workers_end measure_first_round(struct runner *runner) {
+    runner->round.count = runner->facts->points;
+    enum workers_end end = runner_work(runner, run_job, measurement_done, run_lost);
+    if (end != WORKERS_DONE) {
+        return end;
+    }
+    runner->round.first = runner->facts->points;
+    return runner_write_first_round(runner);
+}
+
 static enum workers_end compute_rounds(struct runner *runner) {
     enum workers_end end = runner_run_pilots(runner);
     if (end != WORKERS_DONE) {
@@ -378,6 +389,13 @@ static enum workers_end compute_rounds(struct runner *runner) {
 
     bool is_measured = runner_is_measuring(runner);
     runner->round.first = 0;
+    if (runner_measures_in_rounds(runner) && runner->todo.count > runner->facts->points) {
+        end = measure_first_round(runner);
+        if (end != WORKERS_DONE) {
+            return end;
+        }
+    }
+
     while (runner->round.first < runner->todo.count) {
         runner->round.count = runner->todo.count - runner->round.first;
         if (is_measured && runner->facts->compare != NULL) {

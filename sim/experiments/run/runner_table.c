@@ -107,6 +107,9 @@ static void print_method(const struct runner *runner) {
             text_add(&out, ", in existing tables");
         }
         text_add(&out, "\n");
+        if (measured->method != NULL) {
+            text_add(&out, "%s\n", measured->method);
+        }
         if (runner_lacks_prediction(runner)) {
             text_add(&out, "no prediction: %s\n", measured->no_prediction);
         }

@@ -309,6 +309,8 @@ bool sweep_needs_remote_clients(const struct experiment *experiment, const char 
 void sweep_move_clients(struct cost_settings *cost);
 /* Whether the costs were fitted to other SQL than the experiment has. */
 bool sweep_has_unfitted_sql(const struct experiment *experiment);
+/* Returns experiment.fit_cost if it applies to the experiment's SQL. */
+enum fit_cost sweep_fit_cost(const struct experiment *experiment);
 /* A calibration of 0.4.0 keeps its results. It inherits no key from an earlier file that its version lacked. */
 void sweep_keep_old_calibration(struct experiment *experiment);
 /* A calibration sets a short start_within, so that clients without a think time do not run in step. Drops that setting
@@ -362,7 +364,8 @@ void sweep_choose_length(struct experiment *experiment, const struct experiment_
 void sweep_check_method(struct experiment *experiment);
 int64_t sweep_replications_max(const struct experiment *experiment);
 bool sweep_has_given_length(const struct experiment *experiment);
-bool sweep_has_default_runs(const struct experiment *experiment);
+/* Whether the command line sets the length or the number of the runs. */
+bool sweep_flag_sets_runs(const struct experiment *experiment);
 /* Returns true if `compare` names an algorithm that --only has not removed. */
 bool sweep_compares(const struct experiment *experiment);
 

@@ -100,12 +100,35 @@ uint64_t experiment_sql_digest(const struct experiment *experiment) {
     return digest;
 }
 
-bool sweep_has_unfitted_sql(const struct experiment *experiment) {
-    const char *fitted = experiment->own.fitted_sql;
-    if (fitted[0] == '\0') {
+/* An empty digest stands for any SQL. */
+static bool has_other_sql(const struct experiment *experiment, const char *digest) {
+    if (digest[0] == '\0') {
         return false;
     }
-    return sweep_sql_differs_by_variant(experiment) || strtoull(fitted, NULL, 16) != experiment_sql_digest(experiment);
+    return sweep_sql_differs_by_variant(experiment) || strtoull(digest, NULL, 16) != experiment_sql_digest(experiment);
+}
+
+bool sweep_has_unfitted_sql(const struct experiment *experiment) {
+    return has_other_sql(experiment, experiment->own.fitted_sql);
+}
+
+/* A fitted value cannot replace the value of a flag or of an axis. */
+static bool is_cost_chosen(const struct experiment *experiment, const char *key) {
+    for (size_t i = 0; i < experiment->axes.count; i++) {
+        if (experiment->axes.items[i].target.option == option_find(&cost_options, key)) {
+            return true;
+        }
+    }
+    const struct setting *setting = sweep_find(experiment, "cost", key);
+    return setting != NULL && !sweep_is_in_file(experiment, setting->place);
+}
+
+enum fit_cost sweep_fit_cost(const struct experiment *experiment) {
+    if (experiment->own.fit_cost == FIT_COST_NONE || has_other_sql(experiment, experiment->own.fit_sql) ||
+        is_cost_chosen(experiment, fit_cost_keys[experiment->own.fit_cost])) {
+        return FIT_COST_NONE;
+    }
+    return (enum fit_cost)experiment->own.fit_cost;
 }
 
 void sweep_keep_old_calibration(struct experiment *experiment) {

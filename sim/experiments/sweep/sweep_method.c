@@ -30,14 +30,14 @@ bool sweep_has_given_length(const struct experiment *experiment) {
     return has_setting && experiment->own.run_length == RUN_LENGTH_FIXED;
 }
 
-bool sweep_has_default_runs(const struct experiment *experiment) {
+bool sweep_flag_sets_runs(const struct experiment *experiment) {
     static const char *const keys[] = {"duration", "warmup", "replications", "precision", "batches", "series"};
     for (size_t i = 0; i < sizeof keys / sizeof *keys; i++) {
         if (!sweep_is_in_file(experiment, place_of(experiment, keys[i]))) {
-            return false;
+            return true;
         }
     }
-    return experiment->is_sql_alone;
+    return false;
 }
 
 /* A long run on a real server gets a time series, unless the user has set experiment.series. */

@@ -345,14 +345,18 @@ static void *copy_options(const void *options, const struct option_table *table)
 }
 
 /* On a saturated system, the response time grows with the clients. A run must last for several response times. */
-static void lengthen_for_many_clients(struct run_spec *spec, int64_t above_clients) {
+static void lengthen_for_many_clients(struct run_spec *spec, const struct experiment_settings *own) {
     enum { FACTOR_MAX = 100 };
     const double time_max_ns = 1e18; /* the sum of both times must not overflow */
-    if (above_clients == 0 || spec->system.terminals <= above_clients) {
+    int64_t clients = spec->system.terminals;
+    if (own->longer_until > 0 && clients > own->longer_until) {
+        clients = own->longer_until;
+    }
+    if (own->longer_above == 0 || clients <= own->longer_above) {
         return;
     }
 
-    double factor = fmin(FACTOR_MAX, (double)spec->system.terminals / (double)above_clients);
+    double factor = fmin(FACTOR_MAX, (double)clients / (double)own->longer_above);
     spec->duration_ns = (int64_t)fmin(time_max_ns, factor * (double)spec->duration_ns);
     if (spec->warmup_ns != OPTION_AUTO) {
         spec->warmup_ns = (int64_t)fmin(time_max_ns, factor * (double)spec->warmup_ns);
@@ -378,7 +382,7 @@ bool sweep_point(const struct experiment *experiment, const size_t *positions, s
         }
     }
 
-    lengthen_for_many_clients(&point->spec, experiment->own.longer_above);
+    lengthen_for_many_clients(&point->spec, &experiment->own);
     sweep_spread_calibrated_clients(experiment, &point->spec.system);
     if (experiment->has_remote_clients) {
         sweep_move_clients(&point->spec.cost);

@@ -15,6 +15,7 @@
 #include "sim/servers/measure/server_watch.h"
 #include "sim/servers/target/server_outage.h"
 #include "sim/sql/host/sql_host.h"
+#include "sim/system/cpus.h"
 
 enum { SEED_MAX = 999999999 }; /* short enough to type, and exact in a spreadsheet */
 
@@ -290,6 +291,16 @@ static void report_failure(struct server_bench *bench, struct run_result *result
     }
 }
 
+/* The drivers get the server's CPUs too, because they share them in the model. */
+static void confine(const struct server_target *target, const struct run_spec *spec) {
+    if (target->server.cpus == 0) {
+        return;
+    }
+    int64_t cpus = MIN(spec->system.cpus, target->server.cpus);
+    cpus_confine(target->server.process, cpus);
+    cpus_confine(getpid(), cpus);
+}
+
 void server_measure(const void *target, const struct run_spec *spec, struct run_result *result,
                     struct runner_remarks *remarks) {
     struct server_bench bench = {.instance.target = target,
@@ -300,6 +311,7 @@ void server_measure(const void *target, const struct run_spec *spec, struct run_
                                  .end_ns = spec->warmup_ns + spec->duration_ns};
     struct server_script *instance = &bench.instance;
     signal(SIGPIPE, SIG_IGN); /* a broken connection must not kill the process */
+    confine(instance->target, spec);
 
     if (load(&bench)) {
         report_settings(instance, remarks);

@@ -217,3 +217,8 @@ bool server_order_url(const struct server_order *order, struct text *url) {
     mem_free(word);
     return length > 0;
 }
+
+bool server_order_starts_server(const struct server_order *order) {
+    SCOPED_TEXT(url);
+    return !server_order_url(order, &url) && server_order_dialect(order) != SQL_SQLITE;
+}

@@ -12,6 +12,7 @@ struct server_process {
     const struct server_driver *driver;
     const char *folder;
     bool skips_sync; /* give up durability for speed */
+    int64_t cpus;    /* confines the server to this many CPUs; 0: it gets all */
     pid_t process;   /* 0: there is no temporary server */
 };
 

@@ -267,8 +267,10 @@ static bool locate(struct server_target *target, struct text *error) {
         return true;
     }
 
-    target->server = (struct server_process){
-        .driver = target->driver, .folder = target->folder.work.bytes, .skips_sync = target->order.skips_sync};
+    target->server = (struct server_process){.driver = target->driver,
+                                             .folder = target->folder.work.bytes,
+                                             .skips_sync = target->order.skips_sync,
+                                             .cpus = target->order.cpus};
     size_t connections = target->order.connections + SERVER_SPARE_CONNECTIONS + RESERVED_CONNECTIONS;
     return server_process_start(&target->server, connections, &target->url, error);
 }

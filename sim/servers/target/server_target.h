@@ -25,7 +25,8 @@ struct server_order {
     bool keeps_copy;      /* even a large database is copied on an existing server */
     bool has_one_run;
     bool skips_watches; /* a calibration measures only what the model runs */
-    bool skips_sync;    /* nothing is timed, so a temporary database need not wait for the disk */
+    bool skips_sync;    /* a temporary database does not wait for the disk */
+    int64_t cpus; /* the most CPUs of any run, if a temporary server is confined to those of each run; otherwise 0 */
     size_t connections; /* the most connections that the caller's clients need at one time */
 };
 
@@ -65,6 +66,8 @@ bool server_order_check(const struct server_order *order, struct text *error);
 /* Returns the product that --on names, after server_order_check. A URL of MySQL may lead to MariaDB, and the other way
  * round. */
 enum sql_dialect server_order_dialect(const struct server_order *order);
+/* Whether --on names a temporary PostgreSQL, MySQL or MariaDB, after server_order_check. */
+bool server_order_starts_server(const struct server_order *order);
 /* server_close must follow in either case. Signals are held in between: after a failure or after server_close,
  * server_interrupted tells whether the exit code is 130. */
 bool server_open(struct server_target *target, const struct server_order *order, struct text *error);

@@ -1,0 +1,70 @@
+#include "sim/system/cpus.h"
+
+#include <dirent.h>
+#include <sched.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "sim/core/base/text/text.h"
+
+/* The set is empty if the system refuses to tell or to change the CPUs of a process. */
+static const cpu_set_t *allowed_cpus(void) {
+    static cpu_set_t allowed;
+    static bool is_known;
+    if (is_known) {
+        return &allowed;
+    }
+
+    is_known = true;
+    if (sched_getaffinity(0, sizeof allowed, &allowed) != 0 || sched_setaffinity(0, sizeof allowed, &allowed) != 0) {
+        CPU_ZERO(&allowed);
+    }
+    return &allowed;
+}
+
+bool cpus_can_confine(int64_t count) { return count <= CPU_COUNT(allowed_cpus()); }
+
+/* The list of a core's hyperthreads begins with the lowest number. */
+static bool is_first_of_its_core(size_t cpu) {
+    SCOPED_TEXT(path);
+    text_add(&path, "/sys/devices/system/cpu/cpu%zu/topology/thread_siblings_list", cpu);
+    FILE *file = fopen(path.bytes, "re");
+    if (file == NULL) {
+        return true;
+    }
+
+    char line[64];
+    bool is_first = fgets(line, sizeof line, file) == NULL || strtoul(line, NULL, 10) == cpu;
+    fclose(file);
+    return is_first;
+}
+
+static void add_cpus(cpu_set_t *chosen, int64_t count, bool one_for_each_core) {
+    for (size_t cpu = 0; cpu < CPU_SETSIZE && CPU_COUNT(chosen) < count; cpu++) {
+        if (CPU_ISSET(cpu, allowed_cpus()) && (!one_for_each_core || is_first_of_its_core(cpu))) {
+            CPU_SET(cpu, chosen);
+        }
+    }
+}
+
+void cpus_confine(pid_t process, int64_t count) {
+    cpu_set_t chosen;
+    CPU_ZERO(&chosen);
+    add_cpus(&chosen, count, /* one_for_each_core */ true);
+    add_cpus(&chosen, count, /* one_for_each_core */ false);
+    sched_setaffinity(process, sizeof chosen, &chosen);
+
+    /* Each further thread has a set of its own. A thread may end meanwhile, so a failure is ignored. */
+    SCOPED_TEXT(path);
+    text_add(&path, "/proc/%ld/task", (long)process);
+    DIR *threads = opendir(path.bytes);
+    if (threads == NULL) {
+        return;
+    }
+    for (const struct dirent *entry = readdir(threads); entry != NULL; entry = readdir(threads)) {
+        if (entry->d_name[0] != '.') {
+            sched_setaffinity((pid_t)strtol(entry->d_name, NULL, 10), sizeof chosen, &chosen);
+        }
+    }
+    closedir(threads);
+}

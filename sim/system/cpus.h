@@ -1,0 +1,19 @@
+/* cpus.h - confines a process to some of the CPUs.
+ *
+ * The CPUs to choose from are those that ccsim may use at the first call of either function. So make that call before
+ * any process forks. */
+#ifndef CCSIM_SYSTEM_CPUS_H
+#define CCSIM_SYSTEM_CPUS_H
+
+#include <stdbool.h>
+#include <stdint.h>
+#include <sys/types.h>
+
+/* Whether ccsim has this many CPUs, and the system lets it confine processes. */
+bool cpus_can_confine(int64_t count);
+
+/* Confines all threads of the process, and the children that it starts later. The same count always gives the same
+ * CPUs. They belong to different cores if possible. */
+void cpus_confine(pid_t process, int64_t count);
+
+#endif
