@@ -215,3 +215,19 @@ INI
     run -3 "$ccsim" merge a -o file/out
     [[ "$output" == *"Not a directory; nothing was written"* ]]
 }
+
+@test "merge computes the runs that a correction has outdated, but no missing runs" {
+    cp -r "$root/tests/cli/stored/mysql-0.5.0" parts
+    cp parts/stored.ini .
+    "$ccsim" run stored.ini --shard 2/3 -o parts -q
+    run -3 "$ccsim" merge parts -o merged -q --no-plot
+    "$ccsim" run stored.ini --shard 3/3 -o parts -q
+    run -0 "$ccsim" merge parts -o merged -q --no-plot
+    [[ $output == *'4 stored runs that must be computed again'*algorithm=mysql* ]]
+
+    "$ccsim" run stored.ini -o whole -q --no-plot
+    for folder in merged whole; do
+        mlr --csv filter '$algorithm == "mysql"' $folder/runs.csv >$folder.csv
+    done
+    cmp merged.csv whole.csv
+}

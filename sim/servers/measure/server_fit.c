@@ -3,6 +3,7 @@
 #include <inttypes.h>
 #include <math.h>
 
+#include "sim/experiments/config/catalog.h"
 #include "sim/experiments/csv/median.h"
 #include "sim/experiments/preload/preload.h"
 #include "sim/system/workers.h"
