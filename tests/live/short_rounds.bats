@@ -41,7 +41,7 @@ has_second_round() { (($(wc -l <out/measured/.runs.part) > 20)); }
     simulated=$(mlr --icsv --onidx filter '${system.terminals} == 1' then stats1 -a mean -f response_mean_ms out/measured/prediction.csv)
     mlr -n put "end { print abs($simulated / $measured - 1) < 0.1 }" | grep -qx true
 
-    "$ccsim" run sql_job_queue out/calibration/costs.ini -c 1,4 -q --no-plot -o again
+    "$ccsim" run sql_job_queue out/calibration/costs.ini -c 1,4 --replications 6 -q --no-plot -o again
     cmp again/summary.csv out/measured/prediction.csv
     run -0 "$ccsim" plan sql_job_queue out/calibration/costs.ini --only skips=1 --vary clients --to 4 --slo 'throughput > 30'
     [[ $output == *'with assumed costs'* ]]
@@ -87,8 +87,14 @@ has_second_round() { (($(wc -l <out/measured/.runs.part) > 20)); }
     [ "$(fact confined)" = false ]
 }
 
-@test "a curve with aborts alone gets no fitted prediction" {
+@test "a curve with aborts alone is predicted with assumed costs" {
     run -0 "$ccsim" run sql_hot_row --on postgres -c 16 --only optimistic=1 --replications 1 --no-plot -o out
-    [[ $(fact no_prediction) == *'cannot be fitted'* ]]
+    [[ $(fact method) == *'costs are assumed'* ]]
+    [ -s out/measured/prediction.csv ]
     [ ! -e out/calibration ]
+}
+
+@test "a fit that cannot reach the measurement says so" {
+    "$ccsim" run sql_bank --on postgres -c 1 --replications 1 --set cost.statement=20ms --no-plot -o out
+    [[ $(fact method) == *'The fit failed'* ]]
 }

@@ -52,6 +52,10 @@ bool results_open(struct results *results, const struct experiment *experiment, 
 
 /* Returns the largest possible number of jobs. */
 size_t results_jobs(const struct experiment *experiment, int64_t only_replication);
+/* The number of finished runs for each point, rounded up. */
+static inline uint64_t results_rounds(const struct results *results) {
+    return (results->finished + results->points - 1) / results->points;
+}
 uint64_t results_replication(const struct results *results, size_t job);
 
 /* results_row stores the rows of a job, and returns false on a write error. results_missing notes that a job has no

@@ -2,6 +2,7 @@
 
 #include <inttypes.h>
 #include <math.h>
+#include <sys/param.h>
 
 #include "sim/experiments/config/catalog.h"
 #include "sim/experiments/csv/median.h"
@@ -10,17 +11,13 @@
 
 /* A delay shows in the response time of one client. CPU time shows in the throughput of a row that is always locked. */
 static const struct fit_method {
-    const char *sentence;
+    const char *words;
     int64_t clients_min, clients_max;
     int64_t low_ns, high_ns; /* two trial values, around those of usual servers */
 } methods[] = {
-    [FIT_COST_ROUND_TRIP] = {"The simulated round trip was fitted to the points with one client.", 1, 1, 50000, 200000},
-    [FIT_COST_CPU_ACCESS] = {"The simulated CPU time of a row was fitted to the points without aborts, with 16 to 64 "
-                             "clients.",
-                             16, 64, 4000, 16000},
+    [FIT_COST_ROUND_TRIP] = {"round trip", 1, 1, 50000, 200000},
+    [FIT_COST_CPU_ACCESS] = {"CPU time of a row", 16, 64, 4000, 16000},
 };
-
-const char *server_fit_sentence(enum fit_cost cost) { return methods[cost].sentence; }
 
 static bool has_suitable_clients(enum fit_cost cost, const struct run_spec *spec) {
     int64_t clients = spec->system.terminals;
@@ -85,12 +82,16 @@ static double simulated_ms(enum fit_cost cost, struct run_spec spec, int64_t cos
     return total_ns / 1e6 / commits;
 }
 
-/* Without aborts, the time of a commit is a straight line in the cost. Two simulations give that line. */
-static double find_cost_ns(const struct experiment *model, struct results *measured, bool is_confined,
-                           uint64_t rounds) {
+/* The points to which the cost is fitted. The times are sums over these points. */
+struct fit_points {
+    double measured_ms, low_ms, high_ms;
+    int64_t clients_min, clients_max;
+};
+
+static struct fit_points collect_points(const struct experiment *model, struct results *measured, bool is_confined) {
     enum fit_cost cost = experiment_facts(model)->fit_cost;
-    const struct fit_method *method = &methods[cost];
-    double real_ms = 0, low_ms = 0, high_ms = 0;
+    uint64_t rounds = results_rounds(measured);
+    struct fit_points points = {.clients_min = INT64_MAX};
     for (size_t i = 0; i < experiment_facts(model)->points; i++) {
         struct point point;
         experiment_point(model, i, &point);
@@ -98,36 +99,56 @@ static double find_cost_ns(const struct experiment *model, struct results *measu
             point.spec.system.cpus = workers_default();
         }
         if (has_suitable_clients(cost, &point.spec) && measured_median(measured, i, "abort_rate") == 0) {
-            real_ms += measured_ms(cost, measured, i);
-            low_ms += simulated_ms(cost, point.spec, method->low_ns, rounds);
-            high_ms += simulated_ms(cost, point.spec, method->high_ns, rounds);
+            points.measured_ms += measured_ms(cost, measured, i);
+            points.low_ms += simulated_ms(cost, point.spec, methods[cost].low_ns, rounds);
+            points.high_ms += simulated_ms(cost, point.spec, methods[cost].high_ns, rounds);
+            points.clients_min = MIN(points.clients_min, point.spec.system.terminals);
+            points.clients_max = MAX(points.clients_max, point.spec.system.terminals);
         }
         point_free(&point);
     }
-
-    if (!(high_ms > low_ms)) {
-        return (double)NAN;
-    }
-    double share = (real_ms - low_ms) / (high_ms - low_ms);
-    return (double)method->low_ns + share * (double)(method->high_ns - method->low_ns);
+    return points;
 }
 
-bool server_fit_add_config(const struct experiment *model, struct results *measured, bool is_confined,
-                           struct text *config) {
-    const struct experiment_facts *facts = experiment_facts(model);
-    uint64_t rounds = (measured->finished + facts->points - 1) / facts->points;
-    double cost_ns = find_cost_ns(model, measured, is_confined, rounds);
-    if (!isfinite(cost_ns)) {
-        return false;
+static void add_clients(const struct fit_points *points, struct text *out) {
+    if (points->clients_max == 1) {
+        text_add(out, "with one client");
+    } else if (points->clients_min == points->clients_max) {
+        text_add(out, "without aborts, with %" PRId64 " clients", points->clients_max);
+    } else {
+        text_add(out, "without aborts, with %" PRId64 " to %" PRId64 " clients", points->clients_min,
+                 points->clients_max);
+    }
+}
+
+void server_fit(const struct experiment *model, struct results *measured, bool is_confined, struct text *config,
+                struct text *sentence) {
+    enum fit_cost cost = experiment_facts(model)->fit_cost;
+    const struct fit_method *method = &methods[cost];
+    struct fit_points points = collect_points(model, measured, is_confined);
+
+    /* Without aborts, the time of a commit is a straight line in the cost. The two trial values give that line. */
+    double ms_per_ns = (points.high_ms - points.low_ms) / (double)(method->high_ns - method->low_ns);
+    double cost_ns = (double)method->low_ns + (points.measured_ms - points.low_ms) / ms_per_ns;
+    if (ms_per_ns <= 0 || !isfinite(cost_ns)) {
+        text_add(sentence, "The simulated costs are assumed, because no point was suitable for a fit.");
+        return;
     }
 
-    const struct fit_method *method = &methods[facts->fit_cost];
-    text_add(config, "; %s\n; This is no calibration. Do not plan with these costs.\n\n", method->sentence);
-    /* Simulated runs are cheap, so the lines get twice as many as the points. */
-    text_add(config, "[experiment]\nreplications = %" PRIu64 "\n\n", 2 * rounds);
+    const double excess_share_max = 0.1;
+    double excess_ms = -cost_ns * ms_per_ns; /* what remains if the cost is 0 */
+    if (excess_ms > excess_share_max * points.measured_ms) {
+        text_add(sentence, "The fit failed: even with a %s of 0, the simulation is slower than the points ",
+                 method->words);
+    } else {
+        text_add(sentence, "The simulated %s was fitted to the points ", method->words);
+    }
+    add_clients(&points, sentence);
+    text_add(sentence, ".");
+
+    text_add(config, "; %s\n; This is no calibration. Do not plan with these costs.\n\n", sentence->bytes);
     if (!is_confined) {
         text_add(config, "[system]\ncpus = %d\n\n", workers_default());
     }
-    text_add(config, "[cost]\n%s = %.0fns\n", fit_cost_keys[facts->fit_cost], fmax(cost_ns, 0));
-    return true;
+    text_add(config, "[cost]\n%s = %.0fns\n", fit_cost_keys[cost], fmax(cost_ns, 0));
 }

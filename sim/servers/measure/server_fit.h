@@ -13,12 +13,10 @@
 /* Whether the experiment names a cost, and has a number of clients at which that cost can be fitted. */
 bool server_fit_is_possible(const struct experiment *experiment);
 
-/* Adds a config with the fitted cost. `model` is the simulated form of the experiment of `measured`. A server that is not
- * confined has this machine's CPUs. Returns false if no finished point is suitable. */
-bool server_fit_add_config(const struct experiment *model, struct results *measured, bool is_confined,
-                           struct text *config);
-
-/* Says what is fitted to which points, as a sentence. */
-const char *server_fit_sentence(enum fit_cost cost);
+/* Adds a config with the fitted cost, and a sentence that says what was fitted to which points. `model` is the simulated
+ * form of the experiment of `measured`. A server that is not confined has this machine's CPUs. The config stays empty if no
+ * finished point is suitable. */
+void server_fit(const struct experiment *model, struct results *measured, bool is_confined, struct text *config,
+                struct text *sentence);
 
 #endif

@@ -1,0 +1,149 @@
+#include "sim/servers/measure/server_prediction.h"
+
+#include <inttypes.h>
+#include <string.h>
+
+#include "sim/experiments/results/calibration_folder.h"
+#include "sim/servers/measure/server_fit.h"
+
+/* Returns a copy of the words, with one more unless `word` is NULL. Free the array with mem_free. */
+static const char **append_word(const char *const *words, size_t *count, const char *word) {
+    const char **copy = mem_new(*count + 1, sizeof *copy);
+    for (size_t i = 0; i < *count; i++) {
+        copy[i] = words[i];
+    }
+    if (word != NULL) {
+        copy[(*count)++] = word;
+    }
+    return copy;
+}
+
+/* What a fit adds to the simulated experiment. Both may be NULL. */
+struct model_additions {
+    const char *config, *set;
+};
+
+/* Loads the experiment for the simulator. Returns NULL, and stores the reason, if the model refuses the SQL. */
+static struct experiment *load_model(struct server_prediction *prediction, struct model_additions additions) {
+    struct experiment_request request = *prediction->experiment;
+    request.is_on_server = false; /* the model must accept the SQL */
+    request.has_server = true;    /* its refusal must not suggest --on */
+    const char **files = append_word(request.files, &request.file_count, additions.config);
+    const char **sets = append_word(request.sets, &request.set_count, additions.set);
+    request.files = files;
+    request.sets = sets;
+
+    SCOPED_TEXT(errors);
+    struct experiment *experiment = experiment_load(&request, &errors);
+    if (experiment == NULL) {
+        text_clear(&prediction->failure);
+        text_add_bytes(&prediction->failure, text_string(&errors), strcspn(text_string(&errors), "\n"));
+    }
+    mem_free(files);
+    mem_free(sets);
+    return experiment;
+}
+
+static void add_set(const char *set, struct text *command) {
+    if (set != NULL) {
+        text_add(command, " --set ");
+        text_add_shell_word(command, set);
+    }
+}
+
+/* Simulates the experiment, and stores its summary or the reason why there is none. Returns the exit code. */
+static enum exit_code predict(struct server_prediction *prediction, struct model_additions additions) {
+    struct experiment *experiment = load_model(prediction, additions);
+    if (experiment == NULL) {
+        return EXIT_CODE_DONE;
+    }
+
+    struct runner_request runner = *prediction->runner;
+    SCOPED_TEXT(command);
+    text_add(&command, "%s", runner.command);
+    if (additions.config != NULL) {
+        text_add(&command, " ");
+        text_add_shell_path(&command, additions.config);
+    }
+    add_set(prediction->choice, &command);
+    add_set(additions.set, &command);
+    runner.command = command.bytes;
+    runner.verdict = (struct verdict_request){0}; /* only the measurement is judged */
+    runner.fresh = runner.fresh && prediction->summary.length == 0;
+    SCOPED_TEXT(summary);
+    struct notes notes = {0};
+    runner.summary = &summary;
+    runner.prediction_notes = &notes;
+    struct notes input = {0};
+    notes_add_all(&input, runner.notes);
+    runner_note_input(experiment, &input);
+    runner.notes = &input;
+
+    enum exit_code end = runner_run(experiment, &runner);
+    notes_free(&input);
+    experiment_free(experiment);
+
+    /* After a failure, the prediction from the first round stays. */
+    text_clear(&prediction->failure);
+    if (summary.length > 0) {
+        text_clear(&prediction->summary);
+        text_add(&prediction->summary, "%s", summary.bytes);
+        notes_free(&prediction->notes);
+        prediction->notes = notes;
+        notes_add_all(&prediction->notes, prediction->runner->notes);
+    } else {
+        notes_free(&notes);
+        text_add(&prediction->failure, "the simulation failed");
+    }
+    return end;
+}
+
+enum exit_code server_prediction_make(struct server_prediction *prediction) {
+    return predict(prediction, (struct model_additions){0});
+}
+
+/* Writes the config with the fitted cost, and adds its path. Returns false after a message. */
+static bool write_costs(struct server_prediction *prediction, const char *results, const struct text *config,
+                        struct text *path) {
+    calibration_folder_add(results, path);
+    if (!prediction->has_written_costs && !calibration_folder_clear(path->bytes, prediction->runner->quiet)) {
+        return false;
+    }
+    prediction->has_written_costs = true;
+    bool is_written = picture_write(path->bytes, CALIBRATION_FOLDER_COSTS, config);
+    text_add(path, "/" CALIBRATION_FOLDER_COSTS);
+    return is_written;
+}
+
+enum exit_code server_prediction_fit(struct server_prediction *prediction, struct results *measured, bool is_confined) {
+    struct experiment *model = load_model(prediction, (struct model_additions){0});
+    if (model == NULL) {
+        return EXIT_CODE_DONE;
+    }
+    SCOPED_TEXT(config);
+    text_clear(&prediction->fit);
+    server_fit(model, measured, is_confined, &config, &prediction->fit);
+    bool has_precision = experiment_facts(model)->precision > 0;
+    experiment_free(model);
+
+    SCOPED_TEXT(path);
+    if (config.length > 0 && !write_costs(prediction, measured->folder, &config, &path)) {
+        text_clear(&prediction->failure);
+        text_add(&prediction->failure, "the fitted cost could not be written");
+        return EXIT_CODE_INCOMPLETE;
+    }
+
+    /* Simulated runs are cheap, so the lines get twice as many as the points. */
+    SCOPED_TEXT(set);
+    if (!has_precision && prediction->runner->only_replication == 0) {
+        text_add(&set, "experiment.replications=%" PRIu64, 2 * results_rounds(measured));
+    }
+    return predict(prediction, (struct model_additions){path.bytes, set.bytes});
+}
+
+void server_prediction_free(struct server_prediction *prediction) {
+    text_free(&prediction->summary);
+    text_free(&prediction->failure);
+    text_free(&prediction->fit);
+    notes_free(&prediction->notes);
+}
