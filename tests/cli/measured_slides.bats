@@ -23,7 +23,7 @@ cell() { mlr --icsv --onidx filter "\${variables.optimistic} == 1 && \${system.t
     copy_reference
     for file in summary runs; do
         mlr -I --csv put 'if (${variables.optimistic} == 1) { $wait_per_commit_ms = 1 }
-            if (${variables.optimistic} == 1 && ${system.terminals} == 128) { $throughput_tps = 5; $active_mean = 120 }' measured/$file.csv
+            if (${variables.optimistic} == 1 && ${system.terminals} == 128) { $throughput_tps = 5; $active_mean = 120; $wait_per_commit_ms = 900 }' measured/$file.csv
     done
     "$ccsim" plot measured --no-prediction
     grep -q 'time per commit reaches 24.s' measured/overview.svg

@@ -424,10 +424,11 @@ static const char *x_of(const struct figure *figure, const struct cells *summary
     return best != NULL ? best : "algorithm";
 }
 
-/* Returns the finding of the first figure that draws all throughputs over `x`, or NULL. */
+/* Returns the finding of the first figure that draws all throughputs over `x`, or NULL. It serves an overview whose own
+ * finding is missing or false. */
 static const char *finding_on_throughput(const struct experiment_facts *facts, const char *x) {
     const struct figure *overview = main_figure(facts);
-    if (overview == NULL || overview->finding != NULL) {
+    if (overview == NULL) {
         return NULL;
     }
 
