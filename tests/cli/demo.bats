@@ -27,7 +27,7 @@ warns_only_of_collapse() {
 }
 
 @test "each workload of the demo states its finding without a warning, and matches its reference (else: make reference)" {
-    diff <(printf '%s\n' "${names[@]/#/workload_}" "${names[@]/#/lecture_}" sql_hot_row stall | sort) <(ls "$root/results/reference" | sort)
+    diff <(printf '%s\n' "${names[@]/#/workload_}" "${names[@]/#/lecture_}" "${names[@]/#/sql_}" stall | sort) <(ls "$root/results/reference" | sort)
     fewer=(--runs 1)
     [ -z "${CCSIM_LONG:-}" ] || fewer=()
     for name in "${names[@]}"; do
@@ -84,9 +84,9 @@ warns_only_of_collapse() {
     run -0 "$ccsim" report measured --table csv
     [[ "$output" == *simulated_throughput_tps* ]]
     "$ccsim" plot measured --size slide
-    grep -q 'fitted to .* 128 clients' measured/throughput.gp
+    grep -q 'CPU time of a row was fitted' measured/throughput.gp
     "$ccsim" run sql_hot_row "$root/results/reference/sql_hot_row/calibration/costs.ini" \
-        --only system.terminals=1 --only variables.optimistic=0 -q --no-plot -o out
+        --only system.terminals=1 --only variables.optimistic=0 --replications 10 -q --no-plot -o out
     mlr --csv cut -o -f "$(head -n 1 measured/prediction.csv)" out/summary.csv | cmp - <(head -n 2 measured/prediction.csv)
 }
 
