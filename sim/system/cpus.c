@@ -4,8 +4,26 @@
 #include <sched.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <sys/param.h>
+#include <unistd.h>
 
 #include "sim/core/base/text/text.h"
+#include "sim/system/platform.h"
+
+#ifdef PLATFORM_LINUX
+
+int cpus_count(void) {
+    cpu_set_t allowed;
+    if (sched_getaffinity(0, sizeof allowed, &allowed) != 0) {
+        return 1;
+    }
+    return CPU_COUNT(&allowed);
+}
+
+bool cpus_may_use(size_t cpu) {
+    cpu_set_t allowed;
+    return sched_getaffinity(0, sizeof allowed, &allowed) == 0 && CPU_ISSET(cpu, &allowed);
+}
 
 /* The set is empty if the system refuses to tell or to change the CPUs of a process. */
 static const cpu_set_t *allowed_cpus(void) {
@@ -68,3 +86,24 @@ void cpus_confine(pid_t process, int64_t count) {
     }
     closedir(threads);
 }
+
+#else
+
+int cpus_count(void) {
+    int online = (int)sysconf(_SC_NPROCESSORS_ONLN);
+    return MAX(online, 1);
+}
+
+bool cpus_may_use(size_t cpu) { return cpu < (size_t)cpus_count(); }
+
+bool cpus_can_confine(int64_t count) {
+    (void)count;
+    return false;
+}
+
+void cpus_confine(pid_t process, int64_t count) {
+    (void)process;
+    (void)count;
+}
+
+#endif

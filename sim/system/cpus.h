@@ -1,13 +1,17 @@
-/* cpus.h - confines a process to some of the CPUs.
+/* cpus.h - counts the CPUs, and confines a process to some of them. Only Linux can confine a process.
  *
- * The CPUs to choose from are those that ccsim may use at the first call of either function. So make that call before
- * any process forks. */
+ * The CPUs to choose from are those that ccsim may use at the first call of cpus_can_confine or cpus_confine. So make
+ * that call before any process forks. */
 #ifndef CCSIM_SYSTEM_CPUS_H
 #define CCSIM_SYSTEM_CPUS_H
 
 #include <stdbool.h>
 #include <stdint.h>
 #include <sys/types.h>
+
+/* The CPUs that this process may use now. taskset and cpus_confine limit them. */
+int cpus_count(void);
+bool cpus_may_use(size_t cpu);
 
 /* Whether ccsim has this many CPUs, and the system lets it confine processes. */
 bool cpus_can_confine(int64_t count);

@@ -11,6 +11,8 @@ const char *disturbance_sentence(enum disturbance kind) {
         [DISTURBANCE_QUOTA] =
             "a CPU quota paused ccsim in more than a tenth of the quota's periods, so the results may be too slow. Raise the container's CPU limit.",
         [DISTURBANCE_DRIVER] =
-            "ccsim's driver shared the server's CPUs, which were all busy. Clients on another machine can get other results, and a sampled wait may name the wrong statement."};
+            "ccsim's driver shared the server's CPUs, which were all busy. Clients on another machine can get other results, and a sampled wait may name the wrong statement.",
+        [DISTURBANCE_UNKNOWN] =
+            "ccsim cannot see whether other programs used the CPUs, because this system has no /proc. Measure on an idle machine."};
     return sentences[kind];
 }

@@ -10,6 +10,7 @@ enum disturbance {
     DISTURBANCE_DRIVER,   /* the driver and the server shared CPUs that were all busy. A calibration models this */
     DISTURBANCE_OUTSIDE,  /* programs ran that a container hides */
     DISTURBANCE_QUOTA,    /* a CPU quota paused ccsim */
+    DISTURBANCE_UNKNOWN,  /* the system does not show what else ran */
     DISTURBANCE_KINDS
 };
 

@@ -3,11 +3,13 @@
 #include <dlfcn.h>
 #include <string.h>
 
+#include "sim/system/platform.h"
+
 bool server_library_load(const struct server_library *library, struct text *error) {
     bool is_driver_left_out = library->names == NULL;
     if (is_driver_left_out) {
         text_add(error,
-                 "this ccsim was built without the driver for %s. Run `sudo apt-get install %s', and build again",
+                 "this ccsim was built without the driver for %s. Run `" PLATFORM_INSTALL " %s', and build again",
                  library->file, library->header_package);
         return false;
     }
@@ -18,7 +20,7 @@ bool server_library_load(const struct server_library *library, struct text *erro
         text_add(error, "%s", reason);
         bool blames_library_file = strstr(reason, library->file) != NULL;
         if (blames_library_file) {
-            text_add(error, ". Install it: sudo apt-get install %s", library->package);
+            text_add(error, ". Install it: " PLATFORM_INSTALL " %s", library->package);
         }
         return false;
     }

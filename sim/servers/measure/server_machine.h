@@ -13,7 +13,7 @@ struct server_machine {
     double periods, throttled_periods; /* of the CPU quotas that apply to this process. These are counts */
 };
 
-/* `proc` is "/proc" and `cgroups` is "/sys/fs/cgroup", except in tests. */
+/* The folders are those of platform_facts, except in tests. They may be NULL. */
 struct server_machine server_machine_read(const char *proc, const char *cgroups);
 struct disturbances server_machine_judge(const struct server_machine *before, const struct server_machine *after,
                                          bool is_server_local);

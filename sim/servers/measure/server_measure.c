@@ -16,6 +16,7 @@
 #include "sim/servers/target/server_outage.h"
 #include "sim/sql/host/sql_host.h"
 #include "sim/system/cpus.h"
+#include "sim/system/platform.h"
 
 enum { SEED_MAX = 999999999 }; /* short enough to type, and exact in a spreadsheet */
 
@@ -112,7 +113,7 @@ static bool take_reports(struct server_collector *collector) {
 static void collect(struct server_collector *collector) {
     const struct server_drivers *drivers = &collector->bench->drivers;
     struct runner_remarks *remarks = collector->remarks;
-    struct server_machine before = server_machine_read("/proc", "/sys/fs/cgroup");
+    struct server_machine before = server_machine_read(platform_facts.proc, platform_facts.cgroups);
     drivers->shared->origin_ns = server_now_ns();
     server_drivers_wake(drivers, /* first */ 0); /* this starts the run */
 
@@ -130,7 +131,7 @@ static void collect(struct server_collector *collector) {
 
     /* SQLite has no control connection. It runs inside the drivers, so they compete with no local server. */
     const struct server_link *control = collector->bench->instance.target->control;
-    struct server_machine after = server_machine_read("/proc", "/sys/fs/cgroup");
+    struct server_machine after = server_machine_read(platform_facts.proc, platform_facts.cgroups);
     bool is_server_local = control != NULL && !server_is_remote(control);
     remarks->disturbances = server_machine_judge(&before, &after, is_server_local);
     remarks->driver_cpu_share = collector->total.driver_cpu_share;

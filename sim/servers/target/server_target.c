@@ -4,7 +4,6 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/resource.h>
 
 #include "sim/servers/target/server_claim.h"
 #include "sim/servers/target/server_order.h"
@@ -13,6 +12,7 @@
 #include "sim/servers/target/server_settings.h"
 #include "sim/servers/target/server_template.h"
 #include "sim/sql/host/sql_host.h"
+#include "sim/system/platform.h"
 
 enum { CLEANUP_SECONDS = 30, PROXY_SECONDS = 20, PROXY_QUESTIONS = 4, RESERVED_CONNECTIONS = 8 };
 
@@ -275,13 +275,6 @@ static bool locate(struct server_target *target, struct text *error) {
     return server_process_start(&target->server, connections, &target->url, error);
 }
 
-static void allow_many_files(void) {
-    struct rlimit limit;
-    if (getrlimit(RLIMIT_NOFILE, &limit) == 0) {
-        setrlimit(RLIMIT_NOFILE, &(struct rlimit){limit.rlim_max, limit.rlim_max});
-    }
-}
-
 /* A pooler would hand a connection with changed settings to the application. So the server is identified first. */
 static bool open_control(struct server_target *target, struct text *error) {
     target->control = open_link(target, NULL, "", (struct server_deadline){0}, error);
@@ -318,7 +311,7 @@ bool server_open(struct server_target *target, const struct server_order *order,
     }
 
     server_claim_take(target);
-    allow_many_files();
+    platform_allow_many_files();
     server_folder_sweep(server_process_stop_orphan);
     target->driver = server_order_driver(order);
     if (!server_library_load(target->driver->library, error) || !locate(target, error)) {

@@ -15,7 +15,10 @@
 #include "sim/system/outfile.h"
 #include "sim/system/ownership.h"
 #include "sim/system/picture/font.h"
+#include "sim/system/platform.h"
 #include "sim/system/seal.h"
+
+#define INSTALL_ADVICE PLATFORM_TEXT("Debian: apt-get install", "brew install")
 
 const char *const picture_formats[PICTURE_FORMATS] = {"svg", "png", "pdf"};
 
@@ -97,7 +100,8 @@ void picture_head(const struct canvas *canvas, const char *name, const char *sou
 
 static const struct {
     const char *name, *ending, *package;
-} programs[] = {[PICTURE_GNUPLOT] = {"gnuplot", "gp", "gnuplot-nox"}, [PICTURE_DOT] = {"dot", "dot", "graphviz"}};
+} programs[] = {[PICTURE_GNUPLOT] = {"gnuplot", "gp", PLATFORM_TEXT("gnuplot-nox", "gnuplot")},
+                [PICTURE_DOT] = {"dot", "dot", "graphviz"}};
 
 bool picture_write(const char *folder, const char *file_name, const struct text *content) {
     struct outfile file;
@@ -461,7 +465,7 @@ static bool has_fonts(enum picture_program program, const char *folder, const ch
     } else if (coverage == FONT_UNKNOWN) {
         fprintf(stderr,
                 "ccsim: warning: the fonts for %s/%s.%s were not checked, because fc-list could not be run "
-                "(Debian: apt-get install fontconfig).\n",
+                "(" INSTALL_ADVICE " fontconfig).\n",
                 folder, name, format);
     }
     mem_free(script);
@@ -506,7 +510,7 @@ static void report_failure(const struct picture_job *job, const char *script, co
     if (status == STATUS_NOT_FOUND) {
         fprintf(stderr,
                 "ccsim: %s is not installed, so %s was not drawn. The CSV files are not affected. run, merge and "
-                "trace accept --no-plot. Install the program (Debian: apt-get install %s); then: %s\n",
+                "trace accept --no-plot. Install the program (" INSTALL_ADVICE " %s); then: %s\n",
                 program, file->path, programs[job->program].package, job->again);
     } else if (file->error != 0) {
         fprintf(stderr, "ccsim: %s: %s; then: %s\n", file->path, strerror(file->error), job->again);

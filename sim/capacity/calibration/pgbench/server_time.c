@@ -8,6 +8,8 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "sim/system/platform.h"
+
 struct process_times {
     bool is_postgres;
     int64_t parent, own_ticks, ended_ticks; /* ended_ticks: the CPU time of the children that have ended */
@@ -17,7 +19,7 @@ struct process_times {
 static struct process_times read_process(int64_t id) {
     enum { FIELD_PARENT = 4, FIELD_USER = 14, FIELD_SYSTEM, FIELD_CHILD_USER, FIELD_CHILD_SYSTEM, FIELDS };
     char path[64];
-    snprintf(path, sizeof path, "/proc/%" PRId64 "/stat", id);
+    snprintf(path, sizeof path, "%s/%" PRId64 "/stat", platform_facts.proc, id);
     FILE *file = fopen(path, "r");
     if (file == NULL) {
         return (struct process_times){0};
@@ -45,13 +47,16 @@ static struct process_times read_process(int64_t id) {
 }
 
 int64_t server_time_find(int64_t member) {
+    if (platform_facts.proc == NULL) {
+        return 0;
+    }
     struct process_times process = read_process(member);
     return process.is_postgres && read_process(process.parent).is_postgres ? process.parent : 0;
 }
 
 static int64_t ticks_of_children(int64_t server) {
     int64_t ticks = 0;
-    DIR *folder = opendir("/proc");
+    DIR *folder = opendir(platform_facts.proc);
     if (folder == NULL) {
         return 0;
     }

@@ -4,7 +4,8 @@
 
 #include <stdint.h>
 
-/* Returns the first process of the server to which `member` belongs, or 0 if `member` is no process of PostgreSQL. */
+/* Returns the first process of the server to which `member` belongs, or 0 if `member` is no process of PostgreSQL.
+ * Without /proc, it always returns 0. */
 int64_t server_time_find(int64_t member);
 /* The CPU time of the server's first process and of its children, including those that have ended. */
 double server_time_seconds(int64_t server);
