@@ -1,4 +1,5 @@
-# Checks C files line by line: layers, own header first, unique names, lengths, calls that are not allowed.
+# Checks C files line by line: layers, own header first, unique names, lengths, calls that are not allowed,
+# code for one operating system.
 # Prints `file:line: what`.
 #   awk -f scripts/lint.awk scripts/layers.txt FILE...
 # A line that must call what is not allowed says so and why: free(line); /* lint: free, getline allocated it */
@@ -8,6 +9,13 @@ function ban(names, kept, why,    list, count, i) {
     for (i = 1; i <= count; i++) {
         banned[list[i]] = why
         allowed_in[list[i]] = kept
+    }
+}
+
+function confine(names,    list, count, i) {
+    count = split(names, list, " ")
+    for (i = 1; i <= count; i++) {
+        confined[list[i]]
     }
 }
 
@@ -30,6 +38,18 @@ BEGIN {
     ban("run_simulate", "^(sim/core/(exec|example)/|sim/explore/|sim/experiments/preload/|sim/storm/|page/|tests/)",
         "it fills the tables again; preload_simulate")
     ban("alloca", "^$", "the stack has no message for its end")
+
+    # Only these files may have code for one operating system. `make check-posix` compiles their other paths.
+    platform_files = "^sim/system/(platform\\.[ch]|poller\\.c|cpus\\.c)$"
+    confine("__linux__ __linux __APPLE__ __MACH__ __FreeBSD__ __GLIBC__ _WIN32 PLATFORM_LINUX CCSIM_POSIX")
+    confine("pipe2 dup3 accept4 ppoll sigtimedwait sigwaitinfo eventfd signalfd sendfile copy_file_range getrandom " \
+        "prctl getauxval syscall sched_getaffinity sched_setaffinity sched_getcpu clock_nanosleep timer_create mremap " \
+        "memfd_create fallocate posix_fallocate posix_fadvise fdatasync renameat2 close_range execvpe fopencookie " \
+        "qsort_r memrchr mempcpy rawmemchr strchrnul strverscmp secure_getenv get_current_dir_name le64toh htole64 " \
+        "program_invocation_name program_invocation_short_name ru_maxrss st_mtim st_atim st_ctim")
+    confine("SOCK_CLOEXEC SOCK_NONBLOCK SO_DOMAIN SO_PEERCRED O_PATH O_TMPFILE F_SETPIPE_SZ POLLRDHUP MAP_POPULATE")
+    confined_headers = "<((linux|mach|mach-o)/.*|sys/(auxv|epoll|event|eventfd|inotify|prctl|sendfile|signalfd|syscall|" \
+        "sysctl|sysinfo|timerfd)|elf|endian|link|malloc)\\.h>"
 }
 
 # Blanks comments, strings and characters, so that only code is left. Keeps `in_comment` from line to line.
@@ -141,6 +161,28 @@ function check_calls(code,    rest, name, before, before_name) {
     }
 }
 
+function report_unportable(what) {
+    if (index($0, "lint: " what) == 0) {
+        problem(what " differs between systems; use POSIX, or sim/system/platform.h")
+    }
+}
+
+function check_portability(code,    words, count, i) {
+    count = split(code, words, /[^A-Za-z_0-9]+/)
+    for (i = 1; i <= count; i++) {
+        if (words[i] in confined) {
+            report_unportable(words[i])
+        }
+    }
+    if (match(code, confined_headers)) {
+        report_unportable(substr(code, RSTART, RLENGTH))
+    }
+    # `code` has lost the text of its strings.
+    if (code ~ /""/ && match($0, /"\/(proc|sys)[\/"]/)) {
+        report_unportable(substr($0, RSTART + 1, RLENGTH - 2))
+    }
+}
+
 function check_length(code,    lines) {
     if (in_function == 0 && code ~ /\)[ ]*\{[ ]*$/ && code !~ /^#/) {
         in_function = FNR
@@ -171,7 +213,7 @@ function check_module(    name, module) {
 function check_struct(code,    name) {
     if (match(code, /(struct|union) [A-Za-z_0-9]+ \{/)) {
         name = substr(code, RSTART, RLENGTH - 2)
-        if (name in structs) {
+        if (name in structs && structs[name] != FILENAME) {
             problem(name " is also defined in " structs[name])
         }
         structs[name] = FILENAME
@@ -223,6 +265,9 @@ FNR == 1 {
     check_length(code)
     if (is_product) {
         check_struct(code)
+    }
+    if (is_product && FILENAME !~ platform_files) {
+        check_portability(code)
     }
 }
 

@@ -44,6 +44,29 @@ sim/servers/measure sim/capacity/plan/planner.h
 END
 }
 
+@test "code for one operating system stays in the platform's files" {
+    cd "$tree"
+    mkdir sim/system
+    while IFS='|' read -r name line; do
+        for file in sim/experiments/csv/planted.c sim/system/workers.c; do
+            echo "$line" >"$file"
+            awk -f scripts/lint.awk scripts/layers.txt "$file" | grep -F "$file:1: $name differs between systems"
+        done
+        echo "$line" >sim/system/platform.c
+        echo "/* $line */" >sim/system/workers.c
+        [ -z "$(awk -f scripts/lint.awk scripts/layers.txt sim/system/{platform,workers}.c)" ]
+    done <<'END'
+__linux__|#ifdef __linux__
+__APPLE__|#if defined(__APPLE__)
+<sys/epoll.h>|#include <sys/epoll.h>
+<linux/fs.h>|#include <linux/fs.h>
+pipe2|int made = pipe2(ends, 0);
+SOCK_CLOEXEC|int type = SOCK_STREAM + SOCK_CLOEXEC;
+/proc|FILE *file = fopen("/proc/self/statm", "r");
+/sys|const char *folder = "/sys";
+END
+}
+
 @test "a clean tree has no problems" {
     lint
     echo "$output"

@@ -71,6 +71,13 @@ static void a_container_hides_programs_and_has_a_quota(void **state) {
     assert_only(judge(850, 0, "postgres", 0, true), DISTURBANCE_KINDS);
 }
 
+static void a_system_without_proc_is_not_called_quiet(void **state) {
+    (void)state;
+    struct server_machine machine = server_machine_read(NULL, NULL);
+    assert_only(server_machine_judge(&machine, &machine, true), DISTURBANCE_UNKNOWN);
+}
+
 TEST_GROUP(server_machine, cmocka_unit_test(names_each_disturbance),
+           cmocka_unit_test(a_system_without_proc_is_not_called_quiet),
            cmocka_unit_test(a_container_hides_programs_and_has_a_quota),
            cmocka_unit_test(the_kernel_and_a_remote_server_disturb_nothing))

@@ -296,8 +296,8 @@ static void add_table(const struct report_folder *folder, struct text *out) {
 
 static bool is_stream(const char *path) {
     bool is_stdin = strcmp(path, "-") == 0 || strcmp(path, "/dev/stdin") == 0;
-    bool is_descriptor =
-        strncmp(path, "/dev/fd/", strlen("/dev/fd/")) == 0 || strncmp(path, "/proc/", strlen("/proc/")) == 0;
+    bool is_descriptor = strncmp(path, "/dev/fd/", strlen("/dev/fd/")) == 0 ||
+                         strncmp(path, "/proc/", strlen("/proc/")) == 0; /* lint: /proc, a user may give this path */
     return is_stdin || is_descriptor;
 }
 
