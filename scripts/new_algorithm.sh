@@ -52,6 +52,6 @@ TEST_GROUP($symbol, cmocka_unit_test(plays_its_schedules))
 END
 # The declaration follows the last declaration, and the entry ends the array.
 last=$(grep -n '^extern ' $registry | tail -n 1 | cut -d: -f1)
-sed -i -e "${last}a extern const struct cc_ops cc_$symbol;" -e "/cc_registry\[\] = {/,/^};/s/^};/    \&cc_$symbol,\n};/" $registry
+sed -i -e "${last}a extern const struct cc_ops cc_$symbol;" -e "/built_in\[\] = {/,/^};/s/^};/    \&cc_$symbol,\n};/" $registry
 echo "Wrote $source and $test, and added $name to $registry."
 echo "Next: make dev && build-dev/ccsim storm --algorithm $name"

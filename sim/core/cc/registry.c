@@ -1,4 +1,4 @@
-/* registry.c - the list of all algorithms. To add one, declare its cc_ops here and add it to cc_registry. */
+/* registry.c - the list of all algorithms. To add one, declare its cc_ops here and add it to built_in. */
 #include <string.h>
 
 #include "sim/core/cc/cc.h"
@@ -72,7 +72,7 @@ extern const struct cc_ops cc_tidb_optimistic;
 extern const struct cc_ops cc_tidb_pessimistic;
 
 /* clang-format off */
-const struct cc_ops *const cc_registry[] = {
+static const struct cc_ops *const built_in[] = {
     &cc_none,
     &cc_2pl,
     &cc_2pl_strict,
@@ -142,7 +142,19 @@ const struct cc_ops *const cc_registry[] = {
     &cc_tidb_pessimistic,
 };
 /* clang-format on */
-const size_t cc_registry_count = sizeof cc_registry / sizeof cc_registry[0];
+
+const struct cc_ops *const *cc_registry = built_in;
+size_t cc_registry_count = sizeof built_in / sizeof built_in[0];
+
+void cc_register(const struct cc_ops *ops) {
+    static VECTOR(const struct cc_ops *) all;
+    for (size_t i = all.count; i < cc_registry_count; i++) {
+        vector_push(&all, built_in[i]);
+    }
+    vector_push(&all, ops);
+    cc_registry = all.items;
+    cc_registry_count = all.count;
+}
 
 const char *cc_family(const struct cc_ops *ops) {
     if (ops->engine != NULL) {
