@@ -54,4 +54,4 @@ END
 last=$(grep -n '^extern ' $registry | tail -n 1 | cut -d: -f1)
 sed -i -e "${last}a extern const struct cc_ops cc_$symbol;" -e "/built_in\[\] = {/,/^};/s/^};/    \&cc_$symbol,\n};/" $registry
 echo "Wrote $source and $test, and added $name to $registry."
-echo "Next: make dev && build-dev/ccsim storm --algorithm $name"
+echo "Next: make && build/ccsim storm --algorithm $name"

@@ -4,6 +4,7 @@
 #include "sim/cli/cli.h"
 #include "sim/cli/manual/glossary.h"
 #include "sim/cli/manual/manual.h"
+#include "sim/cli/own_algorithm.h"
 #include "sim/core/base/text/spelling.h"
 #include "sim/core/cc/cc.h"
 
@@ -36,8 +37,13 @@ static const struct glossary_term *term_named(const char *word) {
     return NULL;
 }
 
-/* If the unknown algorithm is a term of the glossary, adds advice such as ". Try si", and returns true. */
+/* If the unknown algorithm is a file or a term of the glossary, adds advice such as ". Try si", and returns true. */
 bool cli_explain_algorithm(const char *word, struct text *out) {
+    if (own_algorithm_is_file(word)) {
+        text_add(out, ". Only the command line can name a source file, between commas: -a mine.c,2pl");
+        return true;
+    }
+
     const struct glossary_term *term = term_named(word);
     if (term == NULL) {
         return false;

@@ -50,6 +50,7 @@ const struct cli_command *cli_find_command(const char *word);
     "  ccsim run --workload hot_row\n"                                              \
     "  ccsim run --workload bank -a 2pl,occ,postgres -c 32 --theta 0,0.4,0.8,1.2\n" \
     "  ccsim plan --workload hot_row -a 2pl --p99 100ms"
+extern const char *cli_program; /* the program as the user started it, such as build/ccsim */
 extern const char cli_about[], cli_exit_codes[];
 extern const struct argp_option cli_common_options[]; /* argp adds these to every command */
 
@@ -127,7 +128,7 @@ enum { CLI_WORKERS_MAX = 1024 };
 #define CLI_LOAD_FLAGS                                                                              \
     {.doc = "Load:"},                                                                               \
     {"workload", CLI_WORKLOAD, "NAME", 0, "a built-in workload; it needs no config", 0},            \
-    {"algorithm", 'a', "NAME,...", 0, "the algorithms", 0},                                         \
+    {"algorithm", 'a', "NAME,...", 0, "the algorithms. FILE.c is your own: see `ccsim copy --help'", 0}, \
     {"clients", 'c', "N,...", 0, "the numbers of clients", 0},                                      \
     {"rate", 'R', "N,...", 0, "the arrivals per second, in place of clients", 0},                   \
     {"client-timeout", CLI_CLIENT_TIMEOUT, "TIME", 0,                                               \

@@ -10,6 +10,7 @@
 #include "sim/cli/abbreviation.h"
 #include "sim/cli/cli.h"
 #include "sim/cli/flags.h"
+#include "sim/cli/own_algorithm.h"
 #include "sim/cli/password.h"
 #include "sim/cli/shipped.h"
 #include "sim/cli/unknown_flag.h"
@@ -313,6 +314,11 @@ static error_t call_command_parser(int key, char *text, struct argp_state *state
     state->hook = NULL;
     if (line->delivered < line->flags.count && line->flags.items[line->delivered].option->key == key) {
         struct cli_flag *flag = &line->flags.items[line->delivered++];
+        char *with_names = own_algorithm_take(line->command, flag);
+        if (with_names != NULL) {
+            flag->value = with_names;
+            text = with_names;
+        }
         text = flags_spelling(line->command, flag->option->name, text);
         state->hook = flag;
     }

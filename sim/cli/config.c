@@ -7,6 +7,7 @@
 
 #include "sim/cli/cli.h"
 #include "sim/cli/job_rate.h"
+#include "sim/cli/own_algorithm.h"
 #include "sim/cli/preset.h"
 #include "sim/cli/setting.h"
 #include "sim/cli/shipped.h"
@@ -379,7 +380,7 @@ void cli_add_run(const struct cli_config *config, struct text *out) {
     /* The first settings are left out, because --workload implies them. */
     for (size_t i = config->preset_sets; i < config->sets.count; i++) {
         text_add(out, " --set ");
-        text_add_shell_word(out, config->sets.items[i]);
+        text_add_shell_word(out, own_algorithm_with_files(config->sets.items[i]));
     }
     if (config->has_seed) {
         text_add(out, " --seed %" PRId64, config->seed);

@@ -11,6 +11,7 @@
 #include "sim/core/base/assertion.h"
 #include "sim/core/base/text/encoding.h"
 #include "sim/core/cc/cc.h"
+#include "sim/experiments/results/own_file.h"
 #include "sim/experiments/run/runner.h"
 #include "sim/schedules/notation/schedule_override.h"
 #include "sim/system/outfile.h"
@@ -93,6 +94,12 @@ static bool check_utf8(const char *source, const char *text) {
 }
 
 static int write_page(const char *path, json_t *content, const char *text) {
+    const struct cc_ops *own = own_file_first();
+    if (own != NULL) {
+        fprintf(stderr, "ccsim: --html: the web page cannot run %s. It has only the built-in algorithms\n",
+                own->file->path);
+        return EXIT_CODE_USAGE;
+    }
     if (!check_utf8("the merged input", text)) {
         return EXIT_CODE_USAGE;
     }

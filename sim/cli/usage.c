@@ -13,6 +13,7 @@
 #include "sim/core/base/text/text.h"
 #include "sim/experiments/run/runner.h"
 
+const char *cli_program = "ccsim";
 const char cli_about[] =
     "A deterministic simulator of database concurrency control. It compares algorithms under load. For your own SQL, "
     "it says what can go wrong and how much load the database carries.";
@@ -47,7 +48,7 @@ const struct cli_command cli_commands[] = {
     {"exercises", cli_exercises, &cli_exercises_parser, "write homework with solutions, and mark the answers", NULL},
     {"list", cli_list, &cli_list_parser, "list the experiments, algorithms, metrics, options and more",
      "Find examples and explanations"},
-    {"copy", cli_copy, &cli_copy_parser, "copy an experiment or an example into the current folder", NULL},
+    {"copy", cli_copy, &cli_copy_parser, "copy an experiment, an example or the skeleton of an algorithm", NULL},
     {"help", cli_help, &cli_help_parser, "explain a command, key, algorithm, workload, metric or term", NULL},
 };
 const size_t cli_command_count = sizeof cli_commands / sizeof cli_commands[0];

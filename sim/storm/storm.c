@@ -8,6 +8,7 @@
 #include <stdio.h>
 #include <string.h>
 #include <sys/param.h>
+#include <sys/time.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -15,16 +16,18 @@
 #include "sim/core/base/memory.h"
 #include "sim/core/base/text/terminal.h"
 #include "sim/core/exec/spec/geography.h"
+#include "sim/experiments/results/own_file.h"
 #include "sim/experiments/table/grid.h"
 #include "sim/storm/storm_sql.h"
+#include "sim/storm/storm_steps.h"
 #include "sim/storm/storm_twin.h"
 #include "sim/system/jsonout.h"
 #include "sim/system/progress.h"
 #include "sim/system/workers.h"
 
 /* Every eighth world runs again to check determinism and the law of storm_twin.h.
- * A world normally takes milliseconds, so one that reaches
- * WORLD_SECONDS_MAX counts as hung. */
+ * A world normally takes milliseconds, so one that uses
+ * WORLD_SECONDS_MAX of CPU time counts as hung. */
 enum { REPEATED_ONE_IN = 8, VIOLATIONS_MAX = 20, WORLD_SECONDS_MAX = 60 };
 /* Among this many worlds with several sites, the canary must contradict real time at least once. */
 enum { SITE_WORLDS_ENOUGH = 100 };
@@ -75,8 +78,11 @@ static double seconds_since_start(const struct storm *storm) { return progress_s
 
 /* Adds the command that runs this job again. */
 static void add_replay(const struct storm *storm, size_t job, struct text *out) {
-    text_add(out, "ccsim storm --seed %" PRIu64 " --world %" PRIu64 " --algorithm %s", storm->request->seed,
-             world_of(storm, job), algorithm_of(storm, job)->name);
+    const struct cc_ops *algorithm = algorithm_of(storm, job);
+    text_add_shell_word(out, storm->request->program);
+    text_add(out, " storm --seed %" PRIu64 " --world %" PRIu64 " --algorithm ", storm->request->seed,
+             world_of(storm, job));
+    text_add_shell_path(out, algorithm->file != NULL ? algorithm->file->path : algorithm->name);
 
     if (storm->request->workload.name != NULL) {
         text_add(out, " --workload ");
@@ -196,6 +202,12 @@ static struct found run_world(const struct storm *storm, size_t job, struct text
     found.has_sites = geography_count(&world.spec) > 1;
     found.breaks_real_time = found.has_sites && result.stale_reads + result.causal_reverses > 0;
     judge(&world.spec, &result, &found, wrong);
+    bool has_witness = result.promise_broken && !is_canary(world.spec.algorithm);
+    if (has_witness && storm->request->world > 0) {
+        storm_steps_add(&world.spec, text_string(&result.witness), wrong);
+    } else if (has_witness) {
+        text_add(wrong, "  The replay prints the statements of these transactions.\n");
+    }
 
     /* A sample of the worlds runs again, to check that the result is reproducible. */
     if (world_of(storm, job) % REPEATED_ONE_IN == 0) {
@@ -209,12 +221,18 @@ static struct found run_world(const struct storm *storm, size_t job, struct text
     return found;
 }
 
+/* Ends this worker with SIGPROF after so much CPU time; 0 removes the limit. A suspended process uses none. */
+static void limit_cpu_time(int seconds) {
+    struct itimerval timer = {.it_value.tv_sec = seconds};
+    setitimer(ITIMER_PROF, &timer, NULL);
+}
+
 static void run_job(void *context, size_t job, struct text *answer) {
     struct storm *storm = context;
     struct found found = {0};
     SCOPED_TEXT(wrong);
 
-    alarm(WORLD_SECONDS_MAX); /* kills a hung worker; on_worker_death reports it */
+    limit_cpu_time(WORLD_SECONDS_MAX); /* on_worker_death reports a hung worker */
     if (seconds_since_start(storm) >= storm->request->seconds) {
         found.late = true;
     } else if (storm->request->sql) {
@@ -223,7 +241,7 @@ static void run_job(void *context, size_t job, struct text *answer) {
         found = run_world(storm, job, &wrong);
         add_sql_violations(storm, job, &wrong);
     }
-    alarm(0);
+    limit_cpu_time(0);
 
     text_add_bytes(answer, (const char *)&found, sizeof found);
     text_add(answer, "%s", text_string(&wrong));
@@ -314,7 +332,7 @@ static void on_worker_death(void *context, size_t job, int wait_status) {
     int signal_number = WIFSIGNALED(wait_status) ? WTERMSIG(wait_status) : 0;
     struct score *score = score_of(storm, job);
     score->worlds++;
-    bool timed_out = signal_number == SIGALRM;
+    bool timed_out = signal_number == SIGPROF;
     if (timed_out && is_canary(algorithm_of(storm, job))) {
         /* Not a violation: without concurrency control, the dependency graph can be too dense to certify in time. */
         score->cut_off++;
@@ -323,7 +341,7 @@ static void on_worker_death(void *context, size_t job, int wait_status) {
 
     SCOPED_TEXT(wrong);
     if (timed_out) {
-        text_add(&wrong, "was not done after %d seconds\n", WORLD_SECONDS_MAX);
+        text_add(&wrong, "was not done after %d seconds of CPU time\n", WORLD_SECONDS_MAX);
     } else if (signal_number != 0) {
         text_add(&wrong, "crashed: %s\n", strsignal(signal_number));
     } else {

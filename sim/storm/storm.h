@@ -15,6 +15,7 @@
 #include "sim/storm/storm_workload.h"
 
 struct storm_request {
+    const char *program;                    /* the first word of a replay command */
     const struct cc_ops *const *algorithms; /* at least one */
     size_t algorithm_count;
     const char *settings; /* options of the algorithms, "name=value name=value", the others are random; may be NULL */

@@ -191,12 +191,15 @@ copy_sources() {
     sed 's/cautious/page_example/g' docs/tutorials/new-algorithm.md >page.md
 }
 
-@test "docs/tutorials/new-algorithm.md: the commands of ccsim, with a similar algorithm" {
-    ln -s build build-dev
-    sed -E '/^scripts\/new_|ccsim_tests/d; s/ cautious/ wait-depth/' docs/tutorials/new-algorithm.md >page.md
-    write_configs docs/tutorials/first-experiment.md
+@test "docs/tutorials/new-algorithm.md: the steps with a source file" {
+    sed '/^## Adding the algorithm to ccsim/,$d' docs/tutorials/new-algorithm.md >page.md
+    bash -c "$(commands page.md | head -n 1)"
+    awk -f scripts/doc_example.awk page.md cautious.c >edited
+    mv edited cautious.c
+    grep -q REASON_DEPTH cautious.c
+    sed -i '/^ccsim copy/d' page.md
     run_all page.md
-    grep -q wait-depth results/cautious/throughput.svg
+    grep -q cautious results/cautious/overview.svg
 }
 
 @test "new_algorithm.sh: each family compiles, and a refused name changes nothing" {
@@ -223,24 +226,20 @@ copy_sources() {
     rm bin/make
     unset CCSIM_LONG MAKEFLAGS MAKELEVEL
     export OPT=-O0 WERROR=no
-    bash -c "$(commands page.md | head -n 1)"
+    bash -c "$(commands page.md | grep ^scripts/new_)"
     for file in sim/core/cc/locking/page_example.c tests/cc/locking/test_page_example.c; do
         awk -f scripts/doc_example.awk page.md $file >edited
         mv edited $file
         grep -qi depth $file
     done
-    sed -i '/^scripts\/new_/d' page.md
-    write_configs docs/tutorials/first-experiment.md
-    run_all page.md
-    grep -q 'page.*example' results/page_example/throughput.svg
+    mv build wrapper
+    sed '1,/^scripts\/new_/d' page.md | sed '1i```sh' >built_in.md
+    run_all built_in.md
     # Each line has a name, a skeleton, a sed script that makes the mistake, and flags of storm.
-    while IFS='|' read -r name family edit _; do
-        scripts/new_algorithm.sh "$name" "$family"
-        sed -i "$edit" "sim/core/cc/$family/$name.c"
-    done <"$root/tests/cli/planted_mistakes.txt"
-    make dev
-    while IFS='|' read -r name _ _ flags; do
-        build-dev/ccsim storm -a "$name" --seed 1 --worlds 16 -j 1 $flags || [ $? -eq 1 ]
+    while IFS='|' read -r name family edit flags; do
+        "$ccsim" copy "$family.c" "$name.c"
+        sed -i "$edit" "$name.c"
+        "$ccsim" storm -a "$name.c" --seed 1 --worlds 16 -j 1 $flags || [ $? -eq 1 ]
     done <"$root/tests/cli/planted_mistakes.txt" >reports 2>&1
     without_numbers() { sed -E 's/[0-9a-f]{16}|[0-9]+/N/g; s/ +/ /g'; }
     run grep -vxFf <(without_numbers <reports) <(awk -v kind=text -f scripts/doc_blocks.awk page.md | without_numbers)

@@ -58,12 +58,13 @@ refused() {
     [ "$status" -eq 1 ]
     grep -Eq "^2pl +SER +$worlds .* [1-9][0-9]*$" out
     grep -q '^world [0-9]*: 2pl breaks what it promises: .*phantom' err
-    replay=$(sed -n 's/^  replay: ccsim //p' err | head -n 1)
+    replay=$(sed -n 's/^  replay: .*ccsim.\? storm/storm/p' err | head -n 1)
     status=0
     # shellcheck disable=SC2086 # the words of a command
     "$ccsim" $replay >again 2>witness || status=$?
     [ "$status" -eq 1 ]
-    head -n "$(wc -l <witness)" err | diff witness -
+    grep -Eq '^ +[0-9.]+ ms  T[0-9]+ has scanned ' witness
+    diff <(sed '/The replay prints/,$d' err) <(sed '/The statements of/,$d' witness)
     grep -q '^2pl on wild, .* algorithm.phantoms=none' again
     # with them that world is whole
     replay=${replay% --set *}
@@ -101,7 +102,7 @@ refused() {
     wait $pid || status=$?
     [ "$status" -eq 1 ]
     grep -Eq '^world [0-9]+: [-a-z0-9]+ crashed: Aborted$' err
-    grep -Eq '^  replay: ccsim storm --seed 1 --world [0-9]+ --algorithm [-a-z0-9]+$' err
+    grep -Eq '^  replay: .*ccsim.? storm --seed 1 --world [0-9]+ --algorithm [-a-z0-9]+$' err
     grep -q '^1 violations' out
 }
 

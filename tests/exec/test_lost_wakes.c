@@ -145,7 +145,8 @@ static void a_pointer_to_an_ended_blocker_hides_nothing(void **state) {
 
 static int storm(const char *settings) {
     const struct cc_ops *algorithm = &broken;
-    struct storm_request request = {.algorithms = &algorithm,
+    struct storm_request request = {.program = "ccsim",
+                                    .algorithms = &algorithm,
                                     .algorithm_count = 1,
                                     .settings = settings,
                                     .seed = 1,

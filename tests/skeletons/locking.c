@@ -7,6 +7,17 @@
 #include "sim/core/kit/locking/locking.h"
 #include "sim/core/cc/cc.h"
 
+/* Your own data: cc->state, txn->tail and record_tail(row->record). It starts zeroed. Add members at the end. */
+struct skeleton_locking_state {
+    struct locking locking; /* must stay first */
+};
+struct skeleton_locking_txn {
+    int unused; /* C has no empty struct */
+};
+struct skeleton_locking_record {
+    struct lock_head lock; /* must stay first */
+};
+
 /* Each entry of `options` becomes a key for configs, with its help text. */
 struct skeleton_locking_options {
     int phantoms;
@@ -34,13 +45,15 @@ const struct cc_ops cc_skeleton_locking = {
     .family = CC_FAMILY_LOCKING,
     .summary = "a variant of rigorous two-phase locking",
     .paper = "none",
-    .draft = true, /* each build computes its results again */
+    .draft = true, /* each change computes its results again */
     .levels = LOCKING_LEVELS,
     .level = LEVEL_SER, /* the promise that the certifier tests */
     .mixed = LEVEL_SER,
     .flags = CC_RESTART_ADAPTIVE, /* an immediate restart would meet the same lock */
     .options = &table,
-    .state_size = sizeof(struct locking),
+    .state_size = sizeof(struct skeleton_locking_state),
+    .txn_size = sizeof(struct skeleton_locking_txn),
+    .record_size = sizeof(struct skeleton_locking_record),
     .start = on_start,
-    LOCKING_OPS,
+    LOCKING_CALLS,
 };

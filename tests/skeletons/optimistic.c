@@ -10,6 +10,17 @@
 #include "sim/core/kit/validate/writelock.h"
 #include "sim/core/kit/version/snapshot.h"
 
+/* Your own data: cc->state, txn->tail and record_tail(row->record). It starts zeroed. Add members at the end. */
+struct skeleton_optimistic_state {
+    int unused; /* C has no empty struct */
+};
+struct skeleton_optimistic_txn {
+    struct writelock_txn lock; /* must stay first */
+};
+struct skeleton_optimistic_record {
+    struct writelock_head lock; /* must stay first */
+};
+
 /* The snapshot is never read. It makes the store keep deleted rows, which the validation of scans must see. */
 static enum cc_status on_statement(struct cc *cc, struct txn *txn, enum intent intent) {
     (void)intent;
@@ -65,12 +76,13 @@ const struct cc_ops cc_skeleton_optimistic = {
     .family = CC_FAMILY_OPTIMISTIC,
     .summary = "a variant of optimistic concurrency control",
     .paper = "none",
-    .draft = true, /* each build computes its results again */
+    .draft = true, /* each change computes its results again */
     .levels = 1u << LEVEL_SER,
     .level = LEVEL_SER, /* the promise that the certifier tests */
     .flags = CC_PRIVATE_WRITES | CC_KEEPS_TOMBSTONES | CC_LOOKS_AGAIN,
-    .txn_size = sizeof(struct writelock_txn),
-    .record_size = sizeof(struct writelock_head),
+    .state_size = sizeof(struct skeleton_optimistic_state),
+    .txn_size = sizeof(struct skeleton_optimistic_txn),
+    .record_size = sizeof(struct skeleton_optimistic_record),
     .statement = on_statement,
     .read = on_read,
     .claim = on_claim,

@@ -8,6 +8,17 @@
 #include "sim/core/kit/locking/rowlock.h"
 #include "sim/core/kit/version/snapshot.h"
 
+/* Your own data: cc->state, txn->tail and record_tail(row->record). It starts zeroed. Add members at the end. */
+struct skeleton_snapshots_state {
+    int unused; /* C has no empty struct */
+};
+struct skeleton_snapshots_txn {
+    int unused; /* C has no empty struct */
+};
+struct skeleton_snapshots_record {
+    struct lock_head lock; /* must stay first */
+};
+
 /* Each entry of `options` becomes a key for configs, with its help text. */
 struct skeleton_snapshots_options {
     struct deadlock_options deadlock;
@@ -74,12 +85,14 @@ const struct cc_ops cc_skeleton_snapshots = {
     .family = CC_FAMILY_SNAPSHOTS,
     .summary = "a variant of snapshot isolation",
     .paper = "none",
-    .draft = true, /* each build computes its results again */
+    .draft = true, /* each change computes its results again */
     .levels = 1u << LEVEL_SI,
     .level = LEVEL_SI, /* the promise that the certifier tests */
     .flags = CC_KEEPS_VERSIONS | CC_KEEPS_TOMBSTONES,
     .options = &table,
-    .record_size = sizeof(struct lock_head),
+    .state_size = sizeof(struct skeleton_snapshots_state),
+    .txn_size = sizeof(struct skeleton_snapshots_txn),
+    .record_size = sizeof(struct skeleton_snapshots_record),
     .start = rowlock_start,
     .stop = lock_table_stop,
     .statement = on_statement,

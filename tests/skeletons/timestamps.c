@@ -7,6 +7,17 @@
 #include "sim/core/cc/cc.h"
 #include "sim/core/kit/version/timestamp_versions.h"
 
+/* Your own data: cc->state, txn->tail and record_tail(row->record). It starts zeroed. Add members at the end. */
+struct skeleton_timestamps_state {
+    struct timestamp_state timestamps; /* must stay first */
+};
+struct skeleton_timestamps_txn {
+    struct timestamp_txn timestamp; /* must stay first */
+};
+struct skeleton_timestamps_record {
+    struct timestamp_mark mark; /* must stay first */
+};
+
 static enum cc_status on_read(struct cc *cc, struct txn *txn, struct row *row, enum intent intent,
                               enum patience patience, struct version **seen) {
     (void)intent;
@@ -53,13 +64,13 @@ const struct cc_ops cc_skeleton_timestamps = {
     .family = CC_FAMILY_TIMESTAMPS,
     .summary = "a variant of multiversion timestamp ordering",
     .paper = "none",
-    .draft = true, /* each build computes its results again */
+    .draft = true, /* each change computes its results again */
     .levels = 1u << LEVEL_SER,
     .level = LEVEL_SER, /* the promise that the certifier tests */
     .flags = CC_KEEPS_VERSIONS | CC_KEEPS_TOMBSTONES | CC_LOOKS_AGAIN,
-    .state_size = sizeof(struct timestamp_state),
-    .txn_size = sizeof(struct timestamp_txn),
-    .record_size = sizeof(struct timestamp_mark),
+    .state_size = sizeof(struct skeleton_timestamps_state),
+    .txn_size = sizeof(struct skeleton_timestamps_txn),
+    .record_size = sizeof(struct skeleton_timestamps_record),
     .version_size = sizeof(struct timestamp_version),
     .stop = timestamp_stop,
     .begin = timestamp_begin,

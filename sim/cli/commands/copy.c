@@ -1,4 +1,4 @@
-/* copy.c - `ccsim copy NAME [FILE|DIR]`: copies a shipped experiment or schedule. It never overwrites a file. */
+/* copy.c - `ccsim copy NAME [FILE|DIR]`: copies a shipped experiment, schedule or skeleton. It never overwrites a file. */
 #include <errno.h>
 #include <signal.h>
 #include <stdio.h>
@@ -7,8 +7,10 @@
 #include <unistd.h>
 
 #include "sim/cli/cli.h"
+#include "sim/cli/own_algorithm.h"
 #include "sim/cli/preset.h"
 #include "sim/cli/shipped.h"
+#include "sim/cli/skeleton.h"
 #include "sim/experiments/run/runner.h"
 #include "sim/system/jsonout.h"
 #include "sim/system/outfile.h"
@@ -57,15 +59,27 @@ const struct argp cli_copy_parser = {
     .options = options,
     .parser = parse,
     .args_doc = "NAME [FILE|DIR]",
-    .doc = "Copies an experiment or an example that comes with ccsim.\n\n"
-           "  ccsim copy hot_row\n"
-           "  ccsim copy --workload bank mine.ini\v"
-           "The copy goes into the current folder, or to FILE or DIR, and its name is printed."
-           " An existing file is never overwritten. After `ccsim copy hot_row', "
-           "`ccsim run hot_row' in the same folder reads the copy. If an experiment and a schedule share a name, "
-           "NAME.txt selects the schedule."};
+    .doc =
+        "Copies an experiment, an example or the skeleton of an algorithm.\n\n"
+        "  ccsim copy hot_row\n"
+        "  ccsim copy --workload bank mine.ini\n"
+        "  ccsim copy locking.c mine.c\v"
+        "The copy goes into the current folder, or to FILE or DIR, and its name is printed."
+        " An existing file is never overwritten. After `ccsim copy hot_row', "
+        "`ccsim run hot_row' in the same folder reads the copy. If an experiment and a schedule share a name, "
+        "NAME.txt selects the schedule.\n\n"
+        "The skeletons are locking.c, optimistic.c, snapshots.c and timestamps.c. Each is a short, correct algorithm "
+        "in C, and its copy is named after FILE. Edit it, and give the file to run, plan, play, explore, trace or "
+        "storm: -a mine.c,2pl. They compile it with $CC or cc. The manual's page tutorials/new-algorithm.md shows "
+        "each step."};
 
 static _Noreturn void exit_for_unknown_name(const struct copy_arguments *arguments, const struct shipped_list *list) {
+    if (own_algorithm_is_file(arguments->name) || strncmp(arguments->name, "skeleton", strlen("skeleton")) == 0) {
+        cli_bad_usage(arguments->command,
+                      "there is no skeleton `%s'. Name " SKELETON_NAMES ": ccsim copy locking.c mine.c",
+                      arguments->name);
+    }
+
     const char *nearest = shipped_nearest(list, arguments->name);
     if (nearest != NULL) {
         cli_bad_usage(arguments->command, "there is no experiment or schedule `%s'; did you mean %s?", arguments->name,
@@ -125,23 +139,8 @@ static int write_new(const char *path, const char *content) {
     return error;
 }
 
-static int copy_file(const struct shipped_file *file, const struct preset *preset, const char *target, bool as_json) {
-    char *content = outfile_load(file->path);
-    if (content == NULL) {
-        fprintf(stderr, "ccsim: cannot read %s: %s\n", file->path, strerror(errno));
-        return EXIT_CODE_INCOMPLETE;
-    }
-
-    bool is_shared_config = preset->title != NULL;
-    if (is_shared_config) {
-        SCOPED_TEXT(own);
-        preset_add_config(preset, content, &own);
-        mem_free(content);
-        content = mem_string(text_string(&own));
-    }
-
+static int save_copy(const struct shipped_file *file, const char *content, const char *target, bool as_json) {
     int error = write_new(target, content);
-    mem_free(content);
     if (error == EEXIST) {
         fprintf(stderr,
                 "ccsim: %s already exists and was not changed. Give the copy another name: ccsim copy %s FILE\n",
@@ -161,12 +160,49 @@ static int copy_file(const struct shipped_file *file, const struct preset *prese
     return EXIT_CODE_DONE;
 }
 
+static int copy_file(const struct shipped_file *file, const struct preset *preset, const char *target, bool as_json) {
+    char *content = outfile_load(file->path);
+    if (content == NULL) {
+        fprintf(stderr, "ccsim: cannot read %s: %s\n", file->path, strerror(errno));
+        return EXIT_CODE_INCOMPLETE;
+    }
+
+    bool is_shared_config = preset->title != NULL;
+    if (is_shared_config) {
+        SCOPED_TEXT(own);
+        preset_add_config(preset, content, &own);
+        mem_free(content);
+        content = mem_string(text_string(&own));
+    }
+
+    int end = save_copy(file, content, target, as_json);
+    mem_free(content);
+    return end;
+}
+
+static int copy_skeleton(const struct copy_arguments *arguments, const char *family) {
+    struct shipped_file file = {.name = cli_keep("%s", family), .file_name = cli_keep("%s.c", family)};
+    file.path = cli_keep("the skeleton in a copy");
+    SCOPED_TEXT(target);
+    SCOPED_TEXT(source);
+    add_target(arguments, &(struct shipped_list){0}, &file, &target);
+    skeleton_add(arguments->command, family, target.bytes, &source);
+    return save_copy(&file, source.bytes, target.bytes, arguments->json);
+}
+
 int cli_copy(int argc, char **argv) {
     struct copy_arguments arguments = {.command = argv[0]};
     cli_parse(&cli_copy_parser, argc, argv, &arguments);
 
     struct shipped_list list = shipped_list(SHIPPED_ANY);
     const struct shipped_file *file = shipped_find(&list, arguments.name);
+    const char *family = skeleton_find(arguments.name);
+    bool wants_source = arguments.target != NULL && own_algorithm_is_file(arguments.target);
+    if (family != NULL && (file == NULL || wants_source)) {
+        shipped_list_free(&list);
+        return copy_skeleton(&arguments, family);
+    }
+
     /* The name may also mean a workload, whose config is called workload_NAME. */
     const char *workload = arguments.workload != NULL ? arguments.workload : preset_meant(arguments.name);
     if (file == NULL && workload != NULL) {

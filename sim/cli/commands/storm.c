@@ -101,7 +101,8 @@ static error_t take(int key, char *text, struct argp_state *state) {
 
 static const struct argp_option storm_options[] = {
     {.doc = "What to test:"},
-    {"algorithm", 'a', "NAME,...", 0, "the algorithms to test (default: all)", 0},
+    {"algorithm", 'a', "NAME,...", 0,
+     "the algorithms to test (default: all). FILE.c is your own: see `ccsim copy --help'", 0},
     {"set", KEY_SET, "KEY=VALUE", 0, "set this option in every world, for all algorithms that have it", 0},
     {"workload", KEY_WORKLOAD, "NAME|CONFIG", 0,
      "use only this workload: one of `ccsim list workloads' except sql, with random options, or the workload of a config with its options. Algorithms that cannot run it are skipped",
@@ -116,7 +117,8 @@ static const struct argp_option storm_options[] = {
     {"seconds", KEY_SECONDS, "N", 0, "stop after N seconds (default: 10, or no limit with --worlds)", 0},
     {"worlds", KEY_WORLDS, "N", 0, "stop after N random worlds", 0},
     {"seed", KEY_SEED, "N", 0, "the seed from which the worlds are drawn (default: taken from the clock)", 0},
-    {"world", KEY_WORLD, "N", 0, "run only the N-th world of the seed, and print its settings", 0},
+    {"world", KEY_WORLD, "N", 0,
+     "run only the N-th world of the seed, and print its settings and the statements of a cycle", 0},
     {"jobs", 'j', "N", 0, "use N worker processes (default: one per processor)", 0},
     {.doc = "Output:"},
     {"json", KEY_JSON, NULL, 0, "print the result as one JSON object", 0},
@@ -301,7 +303,8 @@ int cli_storm(int argc, char **argv) {
     if (!arguments.has_seed) {
         seed = (uint64_t)time(NULL) % CLOCK_SEEDS;
     }
-    struct storm_request request = {.algorithms = arguments.algorithms.items,
+    struct storm_request request = {.program = cli_program,
+                                    .algorithms = arguments.algorithms.items,
                                     .algorithm_count = arguments.algorithms.count,
                                     .settings = text_string(&arguments.settings),
                                     .workload = arguments.workload,

@@ -8,6 +8,7 @@
 #include "sim/cli/play/play_sessions.h"
 #include "sim/cli/schedule_input.h"
 #include "sim/core/cc/cc.h"
+#include "sim/experiments/results/own_file.h"
 #include "sim/system/outfile.h"
 #include "sim/system/ownership.h"
 #include "sim/system/release.h"
@@ -136,7 +137,9 @@ static void add_command(const struct explore_arguments *arguments, const struct 
     struct text *out = file->commands;
     text_add(out, "ccsim %s ", file->verb);
     text_add_shell_word(out, file->path.bytes);
-    text_add(out, " -a %s", result->input.algorithm->name);
+    const struct cc_ops *algorithm = result->input.algorithm;
+    text_add(out, " -a ");
+    text_add_shell_path(out, algorithm->file != NULL ? algorithm->file->path : algorithm->name);
     if (request.level != NULL) {
         text_add(out, " --level ");
         text_add_shell_word(out, request.level);

@@ -240,7 +240,7 @@ static error_t take(int key, char *argument, struct argp_state *state) {
 static const struct argp_option play_options[] = {
     {.doc = "Algorithms:"},
     {"algorithm", KEY_ALGORITHM, "NAME,...|all", 0,
-     "the algorithms that run the schedule, one after another (default: 2pl). A lesson file names its own default. For SQL, the default is the product that the dialect shows, or postgres",
+     "the algorithms that run the schedule, one after another (default: 2pl). FILE.c is your own. A lesson file names its own default. For SQL, the default is the product that the dialect shows, or postgres",
      0},
     {"level", KEY_LEVEL, "LEVEL", 0, CLI_LEVEL_HELP, 0},
     {"set", KEY_SET, "KEY=VALUE", 0, "set an option for all algorithms (victim=oldest) or for one (2pl.victim=oldest)",

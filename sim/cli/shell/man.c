@@ -158,6 +158,9 @@ void man_print_program(void) {
     print_options(cli_common_options);
 
     puts(".SH ENVIRONMENT\n.TP\n.B CCSIM_CONFIGS\nA folder that replaces the installed experiments and schedules.");
+    puts(".TP\n.B CC\nThe C compiler for an algorithm in a source file. The default is cc.");
+    puts(".TP\n.B CCSIM_HEADERS\nA folder that replaces the installed include/ccsim.");
+    puts(".TP\n.B CCSIM_SKELETONS\nA folder that replaces the installed skeletons of algorithms.");
     puts(".TP\n.B CCSIM_PAGE\nA copy of ccsim.html that replaces the installed web page.");
 
     puts(".SH FILES\n.TP\n.I PREFIX/share/ccsim");

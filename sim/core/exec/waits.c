@@ -49,7 +49,8 @@ static void report_lost(struct world *world, const struct actor *actor) {
     add_wait(actor, &wait);
     assertion_failed("a waiting transaction has a live blocker or a timer", __FILE__, __LINE__,
                      "lost wake-up: %s, but no transaction blocks it.\n"
-                     "This is a bug in %s. Call txn_wake when a wait ends, and list every blocker in cc_ops.blockers.",
+                     "This is a bug in %s. Release the locks at each commit and each abort.\n"
+                     "Call txn_wake when a wait ends, and list every blocker in cc_ops.blockers.",
                      text_string(&wait), world->ops->name);
 }
 

@@ -10,6 +10,7 @@
 #include "sim/experiments/figure/plot_choice.h"
 #include "sim/experiments/figure/plot_figure.h"
 #include "sim/experiments/figure/timeline.h"
+#include "sim/experiments/results/own_file.h"
 #include "sim/system/outfile.h"
 
 /* ---- The list of figures ---- */
@@ -150,6 +151,7 @@ static bool config_load(struct plot *plot, struct text *errors) {
     }
 
     text_clear(errors);
+    own_file_register_stand_ins(plot->manifest.own_algorithms);
     plot->experiment = experiment_load(&request, errors);
     vector_push(&plot->loaded, plot->experiment);
     return plot->experiment != NULL || request.set_count == 0;

@@ -9,6 +9,7 @@
 #include "sim/experiments/csv/rows.h"
 #include "sim/experiments/figure/caption.h"
 #include "sim/experiments/results/headline.h"
+#include "sim/experiments/results/own_file.h"
 #include "sim/experiments/results/reload.h"
 #include "sim/experiments/results/summary_rows.h"
 #include "sim/experiments/table/method.h"
@@ -116,6 +117,7 @@ static void config_load(struct report_folder *folder) {
                                          .file_count = 1,
                                          .text = manifest->config,
                                          .is_on_server = manifest_is_measured(manifest)};
+    own_file_register_stand_ins(manifest->own_algorithms);
     /* The user's own SQL files come first, because only they can show a change. */
     folder->experiment = experiment_load(&request, &folder->config_error);
     folder->has_other_sql = manifest_sql_has_changed(manifest, folder->experiment);

@@ -2,6 +2,7 @@
 #include "sim/experiments/report/report_page.h"
 
 #include <errno.h>
+#include <fnmatch.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
@@ -329,6 +330,9 @@ static bool config_lacks(const char *flag, const char *value) {
     if (strcmp(flag, "--against") == 0) {
         return !sweep_sql_is_file(value);
     }
+    if (strcmp(flag, "--set") == 0) { /* a config cannot name the file of an algorithm */
+        return fnmatch("*algorithm=*.c", value, 0) == 0 || fnmatch("*algorithm=*.c,*", value, 0) == 0;
+    }
     return strcmp(flag, "--on") == 0;
 }
 
@@ -358,7 +362,9 @@ static void add_script(const struct report_folder *folder, struct text *out) {
     }
 
     text_add(out, "<p class=\"caption\">These commands contain all settings");
-    if (folder->experiment != NULL) {
+    if (folder->manifest.own_algorithms != NULL) {
+        text_add(out, ", but need the source files of your algorithms, and any SQL files");
+    } else if (folder->experiment != NULL) {
         bool needs_files = sweep_sql_needs_files(folder->experiment);
         text_add(out, needs_files ? ", but need the SQL files" : " and need no other file");
     }

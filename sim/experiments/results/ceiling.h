@@ -2,7 +2,8 @@
  *
  * The verdicts come from summary.csv and waits.csv. These files lack the hot row of a built-in workload, the waits
  * behind deadlocks, and the busy share of disks, log and latch. If a verdict depends on those, the start of the point's
- * first runs is simulated again to count its hotspots. */
+ * first runs is simulated again to count its hotspots. An algorithm from a user's file cannot be simulated later, so the
+ * manifest keeps its verdicts (own_file.h). */
 #ifndef CCSIM_EXPERIMENTS_RESULTS_CEILING_H
 #define CCSIM_EXPERIMENTS_RESULTS_CEILING_H
 
@@ -29,6 +30,9 @@ struct ceilings {
 /* `axis` names the column along which the curves run, and its largest value is judged. NULL chooses the load. If the
  * load does not vary, it chooses the x of a figure, at the value where commits take longest. */
 struct ceilings ceilings_find(const struct ceiling_source *source, const char *axis);
+/* Judges the curves of the tables that are about to be written. The algorithms from files keep their verdicts. */
+struct results;
+void ceilings_remember(const struct experiment *experiment, const struct results *results);
 /* The swept key that sets the load, even if it has one value, or NULL. */
 const char *ceilings_load_key(const struct cells *summary);
 void ceilings_free(struct ceilings *ceilings);

@@ -10,6 +10,8 @@
 #include "sim/core/base/assertion.h"
 #include "sim/core/base/memory.h"
 #include "sim/experiments/config/label.h"
+#include "sim/experiments/results/ceiling.h"
+#include "sim/experiments/results/own_file.h"
 #include "sim/experiments/results/results.h"
 #include "sim/experiments/sweep/sweep_sql.h"
 #include "sim/system/jsonout.h"
@@ -296,6 +298,12 @@ void manifest_add(const struct manifest *manifest, struct text *out) {
         put_words(root, "sql_digest", sql_digest(manifest->experiment, digits));
         put(root, "sql_files", manifest_sql_files(manifest->experiment));
     }
+    if (own_file_first() != NULL) {
+        if (manifest->results != NULL && manifest->measured == NULL) {
+            ceilings_remember(manifest->experiment, manifest->results);
+        }
+        put(root, "own_algorithms", own_file_describe_all());
+    }
     if (manifest->notes != NULL) {
         put(root, "notes", notes_json(manifest->notes));
     }
@@ -515,6 +523,7 @@ bool manifest_read_figures(const char *folder, struct manifest_figures *out, str
     out->has_watches = manifest_lists(root, "watches.csv");
     out->verdict = json_incref(json_object_get(root, "verdict"));
     out->notes = json_incref(json_object_get(root, "notes"));
+    out->own_algorithms = json_incref(json_object_get(root, "own_algorithms"));
     manifest_read_sql_files(json_object_get(root, "sql_files"), &out->sql_files);
     out->config = words_of(root, "config");
     out->sql_digest = words_of(root, "sql_digest");
@@ -570,6 +579,7 @@ void manifest_figures_free(struct manifest_figures *figures) {
 
     json_decref(figures->verdict);
     json_decref(figures->notes);
+    json_decref(figures->own_algorithms);
     experiment_copies_free(&figures->sql_files);
     mem_free(figures->restore);
     mem_free(figures->command);

@@ -77,6 +77,7 @@ struct manifest_figures {
     bool has_watches;                     /* the same for watches.csv */
     json_t *verdict;                      /* the answer to --against, --slo and --require, or NULL */
     json_t *notes;                        /* for notes_read; NULL in the folders of older versions */
+    json_t *own_algorithms;               /* for own_file_register_stand_ins, or NULL */
     struct experiment_copies sql_files;
     struct measured measured;
 };

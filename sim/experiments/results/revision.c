@@ -8,6 +8,7 @@
 #include "sim/core/exec/length.h"
 #include "sim/core/exec/spec/geography.h"
 #include "sim/experiments/results/journal.h"
+#include "sim/experiments/results/own_file.h"
 #include "sim/experiments/stats/load_change.h"
 #include "sim/experiments/sweep/sweep_sql.h"
 #include "sim/sql/read/sql_prose.h"
@@ -429,7 +430,12 @@ static void add_component(const char *kind, const char *name, unsigned revision,
 
 void revisions_add(const struct revisions *revisions, const struct run_spec *spec, struct text *out) {
     add_number("", "kernel", revisions->kernel, out);
-    add_component("algorithm.", spec->algorithm->name, spec->algorithm->revision, spec->algorithm->draft, out);
+    if (spec->algorithm->file != NULL) {
+        add_key("algorithm.", spec->algorithm->name, out);
+        text_add(out, "file-%s", spec->algorithm->file->revision);
+    } else {
+        add_component("algorithm.", spec->algorithm->name, spec->algorithm->revision, spec->algorithm->draft, out);
+    }
     add_component("workload.", spec->workload->name, spec->workload->revision, spec->workload->draft, out);
     for (const struct correction *correction = revisions->corrections; correction->name != NULL; correction++) {
         if (correction->concerns(spec)) {

@@ -31,7 +31,7 @@ extern const struct revisions revisions_now;
 
 /* Adds the non-zero revision numbers that apply to the run, such as `algorithm.ssi=1,cpu_detect=2`. Adds nothing if
  * the run is unchanged since version 0.1.0. An algorithm or workload marked `.draft` gets the digest of this build
- * instead of a number. */
+ * instead of a number. An algorithm from a user's file gets the revision of that file (own_file.h). */
 void revisions_add(const struct revisions *revisions, const struct run_spec *spec, struct text *out);
 
 /* revision_sql.c: whether the run has SQL that the correction `sql_meaning` can concern. */

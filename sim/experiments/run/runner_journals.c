@@ -6,6 +6,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "sim/experiments/results/own_file.h"
 #include "sim/experiments/results/revision.h"
 #include "sim/experiments/run/runner_private.h"
 #include "sim/experiments/stats/metrics.h"
@@ -49,6 +50,11 @@ bool runner_open_journals(struct runner *runner) {
         add_json(manifest_sql_files(runner->experiment), &sql_files);
     }
 
+    SCOPED_TEXT(own_algorithms);
+    if (own_file_first() != NULL) {
+        add_json(own_file_describe_all(), &own_algorithms);
+    }
+
     SCOPED_TEXT(config);
     SCOPED_TEXT(command);
     experiment_echo(runner->experiment, &config);
@@ -60,6 +66,7 @@ bool runner_open_journals(struct runner *runner) {
                                     .description = runner->facts->description,
                                     .notes = text_string(&notes),
                                     .sql_files = text_string(&sql_files),
+                                    .own_algorithms = text_string(&own_algorithms),
                                     .command = text_string(&command),
                                     .config = text_string(&config),
                                     .columns = text_string(&runner->columns)};

@@ -6,6 +6,7 @@
 
 #include "sim/core/base/assertion.h"
 #include "sim/core/base/memory.h"
+#include "sim/experiments/results/own_file.h"
 #include "sim/experiments/run/runner_private.h"
 
 static struct experiment *load(const struct journal_header *header) {
@@ -42,6 +43,24 @@ static uint64_t sweep_of(const struct journal_header *header) {
     return sweep;
 }
 
+/* Registers stand-ins for the part's algorithms from files. Returns false after a message if an earlier part ran another
+ * version of one. */
+static bool take_own_algorithms(const struct journal *part, const struct journal *first) {
+    json_t *descriptions = json_loads(part->header.own_algorithms, /*flags=*/0, /*error=*/NULL);
+    own_file_register_stand_ins(descriptions);
+    const char *changed = own_file_find_changed(descriptions);
+    if (changed != NULL && part == first) {
+        fprintf(stderr, "ccsim: %s: this ccsim cannot use its description of %s. Compute the shard again\n", part->path,
+                changed);
+    } else if (changed != NULL) {
+        fprintf(stderr,
+                "ccsim: %s and %s ran different versions of %s, or of ccsim. Compute the outdated shard again\n",
+                first->path, part->path, changed);
+    }
+    json_decref(descriptions);
+    return changed == NULL;
+}
+
 /* Checks that all part files belong to the same experiment. Prints a message if they do not. */
 static bool are_of_one_experiment(const struct journals *parts) {
     CHECK(parts->count > 0 && parts->items != NULL);
@@ -50,6 +69,9 @@ static bool are_of_one_experiment(const struct journals *parts) {
         const struct journal *part = &parts->items[i];
         if (part->header.build == 0) {
             fprintf(stderr, "ccsim: %s: the file has no valid part file header\n", part->path);
+            return false;
+        }
+        if (!take_own_algorithms(part, first)) {
             return false;
         }
         if (part->header.sweep != first->header.sweep && sweep_of(&part->header) != sweep_of(&first->header)) {
@@ -212,8 +234,30 @@ static void report_missing(const struct runner *runner, const struct merge_reque
     mem_free(missing);
 }
 
+/* Returns a stand-in that has runs to compute, or NULL. */
+static const struct cc_ops *outdated_stand_in(const struct runner *runner) {
+    for (size_t i = 0; i < runner->todo.count; i++) {
+        struct point point;
+        experiment_point(runner->experiment, runner_point_of(runner, runner->todo.items[i]), &point);
+        const struct cc_ops *algorithm = point.spec.algorithm;
+        point_free(&point);
+        if (own_file_is_stand_in(algorithm)) {
+            return algorithm;
+        }
+    }
+    return NULL;
+}
+
 /* Shards that were complete must still merge after a correction. The part files stay as they are. */
 static enum exit_code compute_outdated(struct runner *runner, const struct merge_request *request) {
+    const struct cc_ops *stand_in = outdated_stand_in(runner);
+    if (stand_in != NULL) {
+        fprintf(stderr, "ccsim: a merge loads no code, so it cannot compute the outdated runs of %s\n",
+                stand_in->file->path);
+        report_missing(runner, request);
+        return EXIT_CODE_INCOMPLETE;
+    }
+
     enum workers_end end = runner_compute(runner);
     if (end == WORKERS_DONE) {
         return EXIT_CODE_DONE;
