@@ -16,7 +16,13 @@ import {
   shape,
 } from "./chart_svg";
 
-export type Plot = Curves | WinnerMap;
+/** The overview: the same curves for several metrics. */
+interface Panels {
+  kind: "panels";
+  panels: Curves[];
+}
+
+export type Plot = Curves | WinnerMap | Panels;
 
 export interface Chart {
   title: string;
@@ -30,12 +36,54 @@ const FILE_CELL_MIN = 60;
 const FILE_PLOT_SHARE_MIN = 0.6;
 const FILE_MARGIN = 20;
 
+const PANEL_GAP = 16;
+/** Narrower panels stand below each other. */
+const PANEL_WIDTH_MIN = 200;
+
+/** The graphs of a plot. A map has none. */
+export function curvesOf(plot: Plot): Curves[] {
+  if (plot.kind === "map") return [];
+  return plot.kind === "panels" ? plot.panels : [plot];
+}
+
 const widthOf = (plot: Plot, wanted: number) =>
-  Math.max(wanted, plot.kind === "map" ? mapWidth(plot) : curvesWidth(plot));
+  Math.max(wanted, plot.kind === "map" ? mapWidth(plot) : 0, ...curvesOf(plot).map(curvesWidth));
+
+const heightOf = (blocks: Block[]) => blocks.reduce((sum, { height }) => sum + height, 0);
+const headingOf = (axis: { label: string; log?: boolean }) => axis.label + (axis.log ? " (log scale)" : "");
+
+/** Puts the blocks below each other. */
+function column(blocks: Block[], left: number, top: number): Shape[] {
+  return blocks.map((block, index) => {
+    const transform = `translate(${round(left)} ${round(top + heightOf(blocks.slice(0, index)))})`;
+    return shape("g", { transform }, ...block.shapes);
+  });
+}
+
+function panelBlocks({ panels }: Panels, width: number, height: number, palette: Palette): Block[] {
+  const legend = panels.slice(0, 1).map((panel) => drawLegend(panel, width, palette));
+  const step = (width + PANEL_GAP) / panels.length;
+  const isRow = step - PANEL_GAP >= Math.max(PANEL_WIDTH_MIN, ...panels.map(curvesWidth));
+  const each = isRow ? step - PANEL_GAP : width;
+
+  // All headings get the same height, so that the graphs are level.
+  const headingHeight = Math.max(...panels.map(({ y }) => paragraph(headingOf(y), each).height));
+  const columns = panels.map((panel) => {
+    const above = { ...paragraph(headingOf(panel.y), each), height: headingHeight };
+    const below = paragraph(panel.x.label, each, FONT_SIZE, "middle");
+    const room = isRow ? height - heightOf([...legend, above, below]) : 0;
+    return [above, drawCurves(panel, each, room, palette), below];
+  });
+  if (!isRow) return [...legend, ...columns.flat()];
+
+  const shapes = columns.flatMap((blocks, index) => column(blocks, index * step, 0));
+  return [...legend, { shapes, height: Math.max(...columns.map(heightOf)) }];
+}
 
 function blocksOf(plot: Plot, width: number, height: number, palette: Palette): Block[] {
-  const heading = (axis: { label: string; log?: boolean }) => axis.label + (axis.log ? " (log scale)" : "");
-  const above = paragraph(heading(plot.y), width);
+  if (plot.kind === "panels") return panelBlocks(plot, width, height, palette);
+
+  const above = paragraph(headingOf(plot.y), width);
   const below = paragraph(plot.x.label, width, FONT_SIZE, "middle");
   if (plot.kind === "map") return [above, drawMap(plot, width, palette), below];
 
@@ -43,16 +91,7 @@ function blocksOf(plot: Plot, width: number, height: number, palette: Palette): 
   return [above, drawCurves(plot, width, height - above.height - below.height - legend.height, palette), below, legend];
 }
 
-const heightOf = (blocks: Block[]) => blocks.reduce((sum, { height }) => sum + height, 0);
-
 function stack(chart: Chart, blocks: Block[], width: number, height: number, margin: number, palette: Palette): Shape {
-  let top = margin;
-  const groups = blocks.map((block) => {
-    const transform = `translate(${margin} ${round(top)})`;
-    top += block.height;
-    return shape("g", { transform }, ...block.shapes);
-  });
-
   return shape(
     "svg",
     {
@@ -66,7 +105,7 @@ function stack(chart: Chart, blocks: Block[], width: number, height: number, mar
       "font-family": "system-ui, sans-serif",
     },
     shape("rect", { width, height, fill: palette.paper }),
-    ...groups,
+    ...column(blocks, margin, margin),
   );
 }
 
@@ -105,7 +144,10 @@ export function drawForFile(chart: Chart): string {
 /** Describes the picture for a screen reader: where each curve starts, peaks and ends. */
 export function describe({ plot }: Chart): string {
   if (plot.kind === "map") return `Map of the best choice by ${plot.x.label} and ${plot.y.label}.`;
+  return curvesOf(plot).map(describeCurves).join(" ");
+}
 
+function describeCurves(plot: Curves): string {
   const courses = plot.curves.map(({ name, samples }) => {
     const known = samples.filter(({ y }) => Number.isFinite(y));
     if (known.length === 0) return `${name}: no values.`;
@@ -119,7 +161,7 @@ export function describe({ plot }: Chart): string {
 }
 
 /** The first row and the first column are headings. */
-export function tabulate({ plot }: Chart): string[][] {
+export function tabulate(plot: Curves | WinnerMap): string[][] {
   if (plot.kind === "map") {
     const rows = plot.cells.map((cells, row) => [
       plot.y.names[row] ?? "",

@@ -41,6 +41,8 @@ export interface Curves {
   previous?: Curve[];
   /** Time series and distributions have too many samples for markers. */
   dense: boolean;
+  /** The panels of an overview share one legend. */
+  isPanel?: boolean;
 }
 
 interface Frame {
@@ -184,10 +186,10 @@ function drawPrevious(plot: Curves, curve: Curve, frame: Frame, palette: Palette
 }
 
 /** The width of the names at the right of the curves. It is 0 if the chart needs a legend. */
-function namesWidth({ curves, previous = [], x }: Curves, width: number): number {
+function namesWidth({ curves, previous = [], x, isPanel }: Curves, width: number): number {
   // Only the curves of a sweep all end at the right.
   const isSweep = x.values !== undefined || x.names !== undefined;
-  if (!isSweep || curves.length > END_NAMES_MAX || width < 560) return 0;
+  if (!isSweep || isPanel || curves.length > END_NAMES_MAX || width < 560) return 0;
 
   const widest = Math.max(...[...curves, ...previous].map(({ name }) => textWidth(name)));
   const linesEach = curves.length <= 5 ? 2 : 1;

@@ -1,5 +1,5 @@
 // chart_view.ts - shows a chart in the page, with its caption and a table of its numbers.
-import { type Chart, drawForPage, tabulate } from "./chart";
+import { type Chart, curvesOf, drawForPage, tabulate } from "./chart";
 import { type Shape, FONT_SIZE, directed } from "./chart_svg";
 import { el, svg } from "../ui/dom";
 
@@ -9,8 +9,7 @@ function toElement({ tag, attributes, children }: Shape): SVGElement {
   return svg(tag, attributes, ...children.map((child) => (typeof child === "string" ? child : toElement(child))));
 }
 
-function tableOf(chart: Chart): HTMLElement {
-  const [header = [], ...rows] = tabulate(chart);
+function tableOf(caption: string, [header = [], ...rows]: string[][]): HTMLElement {
   const body = el("tbody", {});
   for (const [first = "", ...cells] of rows)
     body.append(el("tr", {}, el("th", { scope: "row" }, first), ...cells.map((cell) => el("td", {}, cell))));
@@ -18,10 +17,15 @@ function tableOf(chart: Chart): HTMLElement {
   return el(
     "table",
     {},
-    el("caption", {}, chart.plot.kind === "map" ? chart.title : chart.plot.y.label),
+    el("caption", {}, caption),
     el("thead", {}, el("tr", {}, ...header.map((name) => el("th", { scope: "col" }, name)))),
     body,
   );
+}
+
+function tablesOf({ title, plot }: Chart): HTMLElement[] {
+  if (plot.kind === "map") return [tableOf(title, tabulate(plot))];
+  return curvesOf(plot).map((curves) => tableOf(curves.y.label, tabulate(curves)));
 }
 
 export class ChartView {
@@ -52,6 +56,7 @@ export class ChartView {
 
   show(chart: Chart): void {
     this.chart = chart;
+    this.picture.dataset.kind = chart.plot.kind;
     this.picture.style.minHeight = "";
     this.draw();
   }
@@ -60,7 +65,7 @@ export class ChartView {
     const { chart, picture } = this;
     if (!chart || !picture.isConnected) return;
     this.caption.replaceChildren(chart.notes.map((note) => directed(note)).join(" "));
-    this.table.replaceChildren(this.numbers.open ? tableOf(chart) : "");
+    this.table.replaceChildren(...(this.numbers.open ? tablesOf(chart) : []));
     picture.replaceChildren(this.svgOf(chart));
   }
 

@@ -6,10 +6,11 @@ import { chartOf } from "./experiment_chart";
 import { lineRange } from "./experiment_config";
 import { Controls } from "./experiment_controls";
 import { Downloads } from "./experiment_downloads";
-import { figuresOf } from "./experiment_figures";
+import { figuresOf, isOverview, metricsOf } from "./experiment_figures";
 import { History, type Run } from "./experiment_history";
 import { Labels } from "./experiment_labels";
-import { FIRST_CONFIG } from "./experiment_settings";
+import { presetOf } from "./experiment_presets";
+import { presets } from "../runtime/embedded";
 import { messageOf } from "../runtime/instance";
 import type { Experiment, Figure, Mistake, Simulator } from "../runtime/simulator";
 import type { View } from "../ui/view";
@@ -49,6 +50,7 @@ export class ExperimentView implements View {
     },
     { id: "fit", title: "Removes the faint curves, and fits the axes to the current ones" },
   );
+  private readonly limits = el("p", { id: "limits" });
   private readonly status = el("span", { role: "status" });
   private readonly progress = el("progress", { "aria-label": "Finished runs" });
   private readonly toggle = el("button", { type: "button" });
@@ -83,12 +85,13 @@ export class ExperimentView implements View {
     },
   );
 
+  /** Without the config of a lesson or a handout, the view begins with the hot row. */
   constructor(
     private readonly simulator: Simulator,
-    config = FIRST_CONFIG,
+    config?: string,
     private readonly hooks: Hooks = {},
   ) {
-    this.controls = new Controls(simulator.algorithms, (changed) => {
+    this.controls = new Controls(simulator.algorithms, config !== undefined, (changed) => {
       this.editor.value = changed;
       this.restart(SLIDER_PAUSE_MS);
     });
@@ -109,6 +112,7 @@ export class ExperimentView implements View {
         { class: "experiment-result card" },
         this.figureButtons,
         this.chart.figure,
+        this.limits,
         this.problems,
         el("div", { class: "bar experiment-progress" }, this.toggle, this.status, this.progress, this.fit),
       ),
@@ -116,7 +120,7 @@ export class ExperimentView implements View {
       el("div", { class: "experiment-files" }, this.downloads.element, this.chart.numbers, this.configPanel),
     );
 
-    this.editor.value = config;
+    this.editor.value = config ?? presetOf(presets, "hot_row");
     this.controls.show(this.editor.value);
     this.restart(0);
   }
@@ -201,6 +205,12 @@ export class ExperimentView implements View {
     this.title.dir = isRightToLeft(title) ? "rtl" : "ltr";
   }
 
+  private showLimits(): void {
+    const [heading = "", ...causes] = this.experiment?.conclusions?.limits.trim().split("\n") ?? [];
+    this.limits.hidden = !this.figure || !isOverview(this.figure);
+    fill(this.limits, el("b", {}, heading), ...causes.map((cause) => `\n${cause}`));
+  }
+
   private showProblems(sentences: string[]): void {
     const shown = sentences.slice(0, 1);
     if (sentences.length > 1) shown.push(`This is the first of ${sentences.length} errors.`);
@@ -236,7 +246,8 @@ export class ExperimentView implements View {
   }
 
   private runOf(experiment: Experiment): Run {
-    const { axes, workloads, colours } = experiment.facts;
+    const { axes, workloads, colours, figures, title } = experiment.facts;
+    const overview = figures.find(isOverview);
     const results = {
       axes,
       colours,
@@ -252,12 +263,20 @@ export class ExperimentView implements View {
       chartOf: (figure) => {
         const { summaries, finding } = experiment.select(figure);
         const chart = chartOf(figure, { ...results, summaries });
-        if (experiment.done < experiment.total) return chart;
+        const { conclusions } = experiment;
+        if (!conclusions) return chart;
+
+        const showsAllWaits = metricsOf(figure).includes("wait_per_commit_ms") && figure.only === overview?.only;
+        if (showsAllWaits && conclusions.otherDelay) chart.notes.unshift(conclusions.otherDelay);
 
         // A caption has formulas like a finding, and can also refer to results that the figure omits.
         const caption = experiment.select({ finding: figure.caption }).finding;
         if (caption) chart.notes.unshift(caption);
+
+        const wantsFinding =
+          isOverview(figure) && figure.title === title && metricsOf(figure).includes("throughput_tps");
         if (finding) chart.title = finding;
+        else if (wantsFinding && conclusions.finding) chart.title = conclusions.finding;
         return chart;
       },
     };
@@ -285,6 +304,7 @@ export class ExperimentView implements View {
     this.downloads.offer(undefined);
     this.fit.setAttribute("aria-disabled", String(this.history.isEmpty));
     this.showTitle(figure?.title ?? "");
+    this.showLimits();
     if (!experiment || !figure || summaries.length === 0) return;
 
     const run = this.runOf(experiment);

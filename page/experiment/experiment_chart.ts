@@ -1,10 +1,11 @@
 // experiment_chart.ts - turns the results that have arrived so far into the chart of one figure. The rules are those of docs/reference/figures.md.
-import type { Chart } from "../chart/chart";
+import { type Chart, curvesOf } from "../chart/chart";
 import { type Axis, canShow, positionWords } from "../chart/chart_axis";
 import { type Curve, type Curves, type Sample } from "../chart/chart_curves";
 import type { MapCell } from "../chart/chart_map";
 import { type Colour, directed, formatShare, isolated } from "../chart/chart_svg";
 import type { Algorithm, Figure, Row, Summary } from "../runtime/simulator";
+import { metricsOf } from "./experiment_figures";
 
 export interface Results {
   /** The swept keys, without the algorithm and the workload. */
@@ -254,11 +255,6 @@ function curvesChart(figure: Figure, results: Results): Chart {
   }
   if (omitted > 0) notes.push(`Only the first ${CURVES_MAX} curves are drawn. The CSV files contain all results.`);
 
-  const abortsOften = results.summaries.some(({ cells }) => valueOf(cells, "abort_rate") > 0.5);
-  if (figure.y === "wait_per_commit_ms" && abortsOften) {
-    notes.push("An algorithm that aborts can be slow without being blocked.");
-  }
-
   const reasons = reasonsOf(results).map((reason) => `* Here ${reason}.`);
   const starved = plot.dense ? reasons : starvedNotes(plot.curves, plot.x);
   notes.push(...starved);
@@ -332,6 +328,15 @@ function mapChart(figure: Figure, results: Results): Chart {
   return { title: figure.title, plot: { kind: "map", x, y, cells }, notes };
 }
 
+function panelsChart(figure: Figure, metrics: string[], results: Results): Chart {
+  const charts = metrics.map((y) => curvesChart({ ...figure, y, y_label: null }, results));
+  const panels = charts.flatMap(({ plot }) => curvesOf(plot)).map((panel) => ({ ...panel, isPanel: true }));
+  const notes = [...new Set(charts.flatMap((chart) => chart.notes))];
+  return { title: figure.title, plot: { kind: "panels", panels }, notes };
+}
+
 export function chartOf(figure: Figure, results: Results): Chart {
-  return figure.kind === "map" ? mapChart(figure, results) : curvesChart(figure, results);
+  if (figure.kind === "map") return mapChart(figure, results);
+  const metrics = metricsOf(figure);
+  return metrics.length > 1 ? panelsChart(figure, metrics, results) : curvesChart(figure, results);
 }

@@ -1,15 +1,15 @@
 // experiment_controls.ts - the sliders and lists of the experiment view. They show a config and report each changed config.
+import { presets } from "../runtime/embedded";
 import { USUAL } from "../ui/algorithm_menu";
 import { el } from "../ui/dom";
 import { variantsOf, writeValue } from "./experiment_config";
+import { axisSliders, changeAxis, isVaried, presetOf } from "./experiment_presets";
 import {
   type Slider,
   type Track,
   COST_SLIDERS,
   WORKLOADS,
   algorithmsOf,
-  canChangeWorkload,
-  changeWorkload,
   systemSliders,
   toggleAlgorithm,
   trackOf,
@@ -22,24 +22,34 @@ export class Controls {
   readonly element: HTMLElement;
   private config = "";
   private readonly workload = el("select", { name: "workload" });
+  private readonly axis = el("select", { name: "axis" });
   private readonly sliders = el("div", { class: "sliders" });
   private readonly costs = el("div", { class: "sliders" });
   private readonly boxes = el("div", { class: "algorithm-boxes", role: "group", "aria-label": "Algorithms" });
   private readonly moreBoxes = el("div", { class: "algorithm-boxes" });
 
+  /** The config of a lesson or a handout `isGiven`. It keeps its workload and its axis. */
   constructor(
     private readonly algorithms: Algorithm[],
+    isGiven: boolean,
     private readonly onChange: (config: string) => void,
   ) {
+    this.workload.disabled = isGiven;
     this.workload.addEventListener("change", () => {
-      this.change(changeWorkload(this.config, this.workload.value));
-      this.showSliders();
+      this.change(presetOf(presets, this.workload.value));
+      this.show(this.config);
+    });
+    this.axis.addEventListener("change", () => {
+      const slider = axisSliders(this.config).find(({ key }) => key === this.axis.value);
+      if (slider) this.change(changeAxis(this.config, slider, presetOf(presets, workloadOf(this.config))));
+      this.show(this.config);
     });
 
     this.element = el(
       "div",
       { class: "experiment-controls card", role: "group", "aria-label": "Settings" },
       el("label", { class: "list" }, "Workload", this.workload),
+      isGiven ? undefined : el("label", { class: "list" }, "Vary", this.axis),
       this.sliders,
       el("details", {}, el("summary", {}, "Costs"), this.costs),
       el(
@@ -61,7 +71,7 @@ export class Controls {
     const workloads = known ? WORKLOADS : [{ name: current, title: "Set by the config" }];
     this.workload.replaceChildren(...workloads.map(({ name, title }) => el("option", { value: name }, title)));
     this.workload.value = current;
-    this.workload.disabled = !canChangeWorkload(config);
+    this.showAxes();
     this.showSliders();
 
     const chosen = algorithmsOf(config);
@@ -76,6 +86,15 @@ export class Controls {
     if (config === this.config) return;
     this.config = config;
     this.onChange(config);
+  }
+
+  private showAxes(): void {
+    const sliders = axisSliders(this.config);
+    const [varied, ...others] = sliders.filter((slider) => isVaried(this.config, slider));
+    const current = varied && others.length === 0 ? varied.key : "";
+    const choices = current ? sliders : [{ key: "", label: "Set by the config" }, ...sliders];
+    this.axis.replaceChildren(...choices.map(({ key, label }) => el("option", { value: key }, label)));
+    this.axis.value = current;
   }
 
   private showSliders(): void {

@@ -1,5 +1,5 @@
-// experiment_figures.ts - lists the figures that the experiment view offers. The page draws one metric at a time, so it
-// replaces the program's overview with a figure for each standard metric that has none.
+// experiment_figures.ts - lists the figures that the experiment view offers: those of the config, the overview, and one
+// for each standard metric that has none. Only the overview can have several metrics.
 import type { Facts, Figure } from "../runtime/simulator";
 
 const METRICS = [
@@ -10,6 +10,9 @@ const METRICS = [
   { y: "response_p99_ms", name: "Response time" },
   { y: "anomalies", name: "Anomalies" },
 ];
+
+export const metricsOf = ({ y }: Figure): string[] => y?.match(/\S+/g) ?? [];
+export const isOverview = ({ name, source }: Figure) => name.toLowerCase() === "overview" && source === "summary";
 
 const showsResponse = ({ y }: Pick<Figure, "y">) => y?.startsWith("response_") === true;
 const metricOf = ({ source, y }: Figure) => METRICS.find((metric) => source === "summary" && metric.y === y);
@@ -24,26 +27,19 @@ function standardFigure(title: string, overview: Figure | undefined, metric: Pic
 
 /** Each figure's `name` is unique, and is the text of its button. */
 export function figuresOf({ figures, title }: Facts): Figure[] {
-  const overview = figures.find(({ name, source }) => name === "overview" && source === "summary");
+  const overview = figures.find(isOverview);
   const all = figures
-    .filter(({ kind, y }) => kind === "map" || !y?.includes(" "))
+    .filter((figure) => figure === overview || metricsOf(figure).length <= 1)
     .map((figure) => ({
       ...figure,
       name: figure.name.replaceAll("_", " ").replace(/^[a-z]/, (first) => first.toUpperCase()),
     }));
 
   for (const metric of METRICS) {
-    const own = all.find((figure) => metricOf(figure) === metric);
+    const own = all.find((figure) => metricOf(figure) === metric && !isOverview(figure));
     const isCovered = showsResponse(metric) && all.some(showsResponse);
     if (own) own.name = metric.name;
     else if (!isCovered) all.push(standardFigure(title, overview, metric));
-  }
-
-  // The figure of the overview's first metric gets its sentences.
-  const main = all.find(({ source, y }) => source === "summary" && y === overview?.y?.split(" ")[0]);
-  if (main) {
-    main.finding ??= overview?.finding;
-    main.caption ??= overview?.caption;
   }
 
   return all.map((figure, index) => {

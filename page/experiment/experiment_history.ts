@@ -1,5 +1,5 @@
 // experiment_history.ts - makes a chart comparable with the one before it: the same axes, and the previous curves.
-import type { Chart } from "../chart/chart";
+import { type Chart, curvesOf } from "../chart/chart";
 import { type Curves, keepAxes } from "../chart/chart_curves";
 import type { Figure } from "../runtime/simulator";
 import { differencesOf } from "./experiment_config";
@@ -20,8 +20,8 @@ const keyOf = ({ kind, source, x, y, log_x, log_y }: Figure) => JSON.stringify([
 export class History {
   private finished: Run | undefined;
   private previous: Run | undefined;
-  /** The last plot of each figure. Its axes have their ranges. */
-  private readonly plots = new Map<string, Curves>();
+  /** The last graphs of each figure. Their axes have their ranges. */
+  private readonly plots = new Map<string, Curves[]>();
 
   get isEmpty(): boolean {
     return !this.previous;
@@ -52,13 +52,17 @@ export class History {
     if (chart.plot.kind === "map" || !this.finished) return chart;
 
     const hadFigure = previous?.figures.some((other) => keyOf(other) === key);
-    const old = hadFigure ? previous?.chartOf(figure).plot : undefined;
-    const isComparable = old?.kind === "curves" && String(old.x.names) === String(chart.plot.x.names);
+    const old = previous && hadFigure ? curvesOf(previous.chartOf(figure).plot) : [];
+    const graphs = curvesOf(chart.plot);
+    const isComparable = old.length > 0 && String(old[0]?.x.names) === String(graphs[0]?.x.names);
+    const faint = isComparable ? old : [];
 
-    let earlier = this.plots.get(key);
-    if (!earlier && isComparable) earlier = keepAxes(old);
-    const plot = keepAxes({ ...chart.plot, previous: isComparable ? old.curves : [] }, earlier);
-    this.plots.set(key, plot);
+    const earlier = this.plots.get(key) ?? faint.map((graph) => keepAxes(graph));
+    const panels = graphs.map((graph, index) =>
+      keepAxes({ ...graph, previous: faint[index]?.curves ?? [] }, earlier[index]),
+    );
+    this.plots.set(key, panels);
+    const plot = chart.plot.kind === "panels" ? { ...chart.plot, panels } : (panels[0] ?? chart.plot);
     if (!previous || !isComparable) return { ...chart, plot };
 
     const differences = differencesOf(previous.config, run.config);

@@ -1,44 +1,6 @@
 // experiment_settings.ts - defines what the sliders and lists of the experiment view do to a config. The config's text is their only state.
 import { entriesOf, readValue, removeEntries, writeValue } from "./experiment_config";
 
-export const FIRST_CONFIG = `[experiment]
-title        = Does optimistic control survive a hot row?
-seed         = 1
-replications = 3
-warmup       = 2s
-duration     = 10s
-
-[system]
-cpus         = 8
-think_time   = 0
-
-[cost]
-cpu_access   = exp(1ms)
-log_force    = 1ms
-
-[workload]
-name         = hot_row
-hot_rows     = 1
-
-[no-wait]
-restart.delay = adaptive
-
-[wait-die]
-restart.delay = adaptive
-
-[sweep]
-algorithm        = 2pl occ
-system.terminals = 1..128 *2
-
-[figure throughput]
-x     = system.terminals
-y     = throughput_tps
-group = algorithm
-log   = x
-finding = At 128 clients, locking is {throughput_tps(2pl, 128) / throughput_tps(occ, 128)} times as fast as optimistic control
-    {if throughput_tps(2pl, 128) > 1.5 * throughput_tps(occ, 128)}
-`;
-
 export interface Slider {
   label: string;
   key: string;
@@ -64,7 +26,7 @@ const SIZES = ["20", "50", "100", "200", "500", "1000", "10000", "100000"];
 const SHARES = ["0%", "5%", "10%", "25%", "50%", "75%", "90%", "95%", "100%"];
 const COSTS = ["0", "10us", "100us", "200us", "500us", "1ms", "2ms", "5ms", "10ms", "20ms"];
 
-const CLIENTS = slider("Clients", "system.terminals", "1", [...COUNTS, "512"]);
+export const CLIENTS = slider("Clients", "system.terminals", "1", [...COUNTS, "512"]);
 const THINK_TIME = slider("Think time", "system.think_time", "0", [
   "0",
   "1ms",
@@ -113,6 +75,11 @@ const CLAIM: Slider = {
   words: ["Wait (FOR UPDATE)", "Skip (SKIP LOCKED)", "Fail (NOWAIT)", "Mark in one UPDATE", "Read, then mark"],
 };
 
+const LOCK_ORDER: Slider = {
+  ...slider("Order", "workload.order", "random", ["random", "by_id"]),
+  words: ["Payer first", "Lower id first (by_id)"],
+};
+
 export const COST_SLIDERS = [
   slider("CPU per row", "cost.cpu_access", "exp(1ms)", [
     "20us",
@@ -134,8 +101,6 @@ interface Workload {
   name: string;
   title: string;
   sliders: Slider[];
-  /** Replaces defaults and values of the first config that do not suit this workload in a run of a few seconds. */
-  settings?: Record<string, string>;
 }
 
 export const WORKLOADS: Workload[] = [
@@ -157,7 +122,11 @@ export const WORKLOADS: Workload[] = [
       { ...slider("Write share", "workload.read_fraction", "50%", SHARES), complement: true },
     ],
   },
-  { name: "bank", title: "Bank transfers", sliders: [slider("Accounts", "workload.rows", "1000", SIZES), SKEW] },
+  {
+    name: "bank",
+    title: "Bank transfers",
+    sliders: [slider("Accounts", "workload.rows", "1000", SIZES), SKEW, LOCK_ORDER],
+  },
   {
     name: "acl87",
     title: "Read, then write pages",
@@ -171,28 +140,16 @@ export const WORKLOADS: Workload[] = [
     name: "job_queue",
     title: "Job queue",
     sliders: [CLAIM, slider("Time per job", "workload.work_time", "10ms", COSTS)],
-    // As in configs/lecture_job_queue.ini. A claim pays the CPU time of a row for each job that it skips.
-    settings: {
-      "workload.work_time": "20ms",
-      "cost.cpu_access": "exp(20us)",
-      "system.cpus": "16",
-      "system.think_time": "exp(1ms)",
-      "sweep.system.terminals": "1..64 *2",
-      "experiment.warmup": "200ms",
-      "experiment.duration": "2s",
-    },
   },
   {
     name: "seats",
     title: "Seat bookings",
     sliders: [slider("Trains", "workload.trains", "1", COUNTS), SKEW],
-    settings: { "workload.seats": "1000000" },
   },
   {
     name: "edit_form",
     title: "Edit forms",
     sliders: [slider("Documents", "workload.rows", "100", SIZES), SKEW],
-    settings: { "workload.editing": "200ms" },
   },
   {
     name: "phantom",
@@ -203,7 +160,6 @@ export const WORKLOADS: Workload[] = [
     name: "report",
     title: "Long report",
     sliders: [slider("Accounts", "workload.rows", "10000", SIZES), SKEW],
-    settings: { "workload.rows": "1000" },
   },
   {
     name: "smallbank",
@@ -214,7 +170,6 @@ export const WORKLOADS: Workload[] = [
     name: "tpcc",
     title: "TPC-C",
     sliders: [slider("Warehouses", "workload.warehouses", "1", ["1", "2", "4", "8"])],
-    settings: { "workload.scale": "5%" },
   },
 ];
 
@@ -227,35 +182,6 @@ export function workloadSliders(config: string): Slider[] {
 export function systemSliders(config: string): Slider[] {
   const rate = readValue(config, ARRIVALS.key) ?? readValue(config, `sweep.${ARRIVALS.key}`);
   return rate === undefined ? [CLIENTS, CPUS, THINK_TIME, POOL] : [ARRIVALS, CPUS, POOL];
-}
-
-/** The workload is fixed if the config defines it, or if an axis or an algorithm sets one of its options. */
-export function canChangeWorkload(config: string): boolean {
-  const isTied = entriesOf(config).some(
-    ({ section, key }) => key.startsWith("workload.") || section.startsWith("workload "),
-  );
-  return !isTied && workloadSliders(config).length > 0;
-}
-
-/** Also removes the settings, titles, findings and labels that describe the previous workload. */
-export function changeWorkload(config: string, name: string): string {
-  const workload = WORKLOADS.find((known) => known.name === name);
-  let text = removeEntries(config, ({ section, key }) => {
-    if (section === "workload") return key !== "name";
-    return section.startsWith("figure ") && /^(title|finding|note|note_at|caption)$|_label$/.test(key);
-  });
-  text = writeValue(text, "experiment.title", workload?.title ?? name);
-
-  // A value that the user has changed stays as it is.
-  const previous = WORKLOADS.find((known) => known.name === workloadOf(config));
-  for (const [key, value] of Object.entries(previous?.settings ?? {})) {
-    if (readValue(text, key) === value) text = writeValue(text, key, readValue(FIRST_CONFIG, key) ?? value);
-  }
-  for (const [key, value] of Object.entries(workload?.settings ?? {})) {
-    if (readValue(text, key) === readValue(FIRST_CONFIG, key)) text = writeValue(text, key, value);
-  }
-
-  return writeValue(text, "workload.name", name);
 }
 
 function algorithmKey(config: string): string {
@@ -323,6 +249,24 @@ function trackThrough(values: string[], current: string, stopOf: (value: string)
   return { stops: [...below, current, ...above].map(stopOf), position: below.length };
 }
 
+const timeWords = (value: string) => value.replace(/^([\d.]+)(us|ms|s)$/, "$1 $2").replace(" us", " µs");
+
+/** The slider moves the mean of a uniform distribution, and scales both of its ends. These are in seconds. */
+function uniformTrack(stops: string[], { key, value }: Omit<Stop, "words">, low: number, high: number): Track {
+  const milliseconds = (seconds: number) => `${Number((1000 * seconds).toPrecision(4))}ms`;
+  const mean = (low + high) / 2;
+  const current = milliseconds(mean);
+
+  return trackThrough(stops, current, (stop) => {
+    const words = `mean ${timeWords(stop)}`;
+    if (stop === current) return { words, key, value };
+    if (stop === "0" || mean === 0) return { words: timeWords(stop), key, value: stop };
+
+    const factor = magnitude(stop) / mean;
+    return { words, key, value: `uniform(${milliseconds(factor * low)}, ${milliseconds(factor * high)})` };
+  });
+}
+
 /** On an axis that is a range, the slider moves the end of the range. A list of values cannot be moved. */
 function axisTrack({ key, stops, complement }: Slider, axis: string): Track {
   const [, from, to, step] = /^(\S+?)\s*\.\.\s*(\S+?)\s*([*+]\s*\S+)$/.exec(axis) ?? [];
@@ -339,10 +283,12 @@ function axisTrack({ key, stops, complement }: Slider, axis: string): Track {
   }));
 }
 
+export const hasSeveralValues = (axis: string) => /[\s,]|\.\./.test(axis);
+
 /** The key that holds the value. That can also be an axis with a single value, or a key of [workload NAME]. */
-function keyIn(config: string, { key }: Slider): string {
+export function keyIn(config: string, { key }: Slider): string {
   const axis = readValue(config, `sweep.${key}`);
-  if (axis && !/[\s,]|\.\./.test(axis)) return `sweep.${key}`;
+  if (axis && !hasSeveralValues(axis)) return `sweep.${key}`;
 
   const ofSection = key.replace(/^workload\./, () => `workload ${workloadOf(config)}.`);
   return readValue(config, ofSection) === undefined ? key : ofSection;
@@ -365,9 +311,12 @@ export function trackOf(config: string, definition: Slider): Track {
   if (complement)
     return trackThrough(stops, complementOf(current), (share) => ({ words: share, key, value: complementOf(share) }));
 
+  const [, low, high] = /^uniform\((.*),(.*)\)$/i.exec(current) ?? [];
+  if (low && high) return uniformTrack(stops, { key, value: current }, magnitude(low), magnitude(high));
+
   const mean = /^exp\((.*)\)$/i.exec(current)?.[1];
   return trackThrough(stops, mean ?? current, (value) => {
-    const words = value.replace(/^([\d.]+)(us|ms|s)$/, "$1 $2").replace(" us", " µs");
+    const words = timeWords(value);
     return mean && value !== "0" ? { words: `mean ${words}`, key, value: `exp(${value})` } : { words, key, value };
   });
 }

@@ -13,6 +13,7 @@ export type Entry =
   | "run"
   | "select"
   | "summary"
+  | "conclusions"
   | "rates"
   | "trace"
   | "orders"

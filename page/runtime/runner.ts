@@ -54,6 +54,16 @@ export interface Summary {
   starvation: string;
 }
 
+/** What `ccsim run` says about the whole experiment. Each text can be empty. */
+export interface Conclusions {
+  /** The title of the overview. */
+  finding: string;
+  /** "Waiting omits retries. ..." */
+  otherDelay: string;
+  /** What limits the throughput: a heading, and a line for each cause. */
+  limits: string;
+}
+
 export interface Job {
   config: string;
   point: number;
@@ -63,7 +73,7 @@ export interface Job {
 }
 
 export interface Outcome {
-  rows: Partial<Record<RunTable, string>>;
+  rows: Partial<Record<RunTable | "waits.csv", string>>;
   warmup: string;
   /** Why the run has no rows, or which promise it broke. Otherwise "". */
   problem: string;
@@ -103,6 +113,8 @@ export class Experiment {
   done = 0;
   /** The number of planned runs. It can grow if the config asks for a precision. */
   total: number;
+  /** They are known when all runs have finished. */
+  conclusions: Conclusions | undefined;
   private readonly points: Point[];
   private readonly outcomes: (Outcome | undefined)[] = [];
   private readonly workers: JobWorker[] = [];
@@ -134,6 +146,7 @@ export class Experiment {
         const queue = jobs.values();
         await Promise.all(this.workers.map((worker) => this.work(worker, queue, onProgress)));
       }
+      await this.conclude();
     } catch (error) {
       if (!this.cancelled) throw error;
     } finally {
@@ -182,6 +195,18 @@ export class Experiment {
 
   private stopWorkers(): void {
     for (const worker of this.workers.splice(0)) worker.stop();
+  }
+
+  /** A worker does this, because finding a limit can take further runs. */
+  private async conclude(): Promise<void> {
+    const [worker] = this.workers;
+    const summary = this.points.map(({ row }) => row).join("");
+    if (!worker || summary === "") return;
+
+    const waits = this.outcomes.map((run) => run?.rows["waits.csv"]).join("");
+    const reply = await worker.call({ entry: "conclusions", values: [this.config, summary, waits] });
+    if ("problem" in reply) throw new Error(reply.problem);
+    this.conclusions = reply.answer as Conclusions;
   }
 
   private jobsOf(point: number, { wanted }: Point): number[] {

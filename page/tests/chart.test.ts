@@ -50,7 +50,11 @@ function chart(summary: string, figure: Partial<Figure> = {}, details = "") {
   );
 }
 
-const table = (...input: Parameters<typeof chart>) => tabulate(chart(...input)).map((row) => row.join(";"));
+const table = (...input: Parameters<typeof chart>) => {
+  const { plot } = chart(...input);
+  assert.ok(plot.kind !== "panels");
+  return tabulate(plot).map((row) => row.join(";"));
+};
 
 test("each group has a curve, and an empty cell is not zero", () => {
   assert.deepEqual(table("algorithm,s.n,y,y_ci95 | a,10,5,0.5 | a,2,4, | b,10,,"), [
@@ -150,13 +154,24 @@ test("text without blanks is wrapped too", () => {
 test("the standard metrics follow the config's figures and use the axis of the overview", () => {
   const overview = { ...FIGURE, name: "overview", y: "throughput_tps abort_rate", finding: "Locking wins" };
   const figures = figuresOf({ figures: [FIGURE, { ...FIGURE, y: "abort_rate" }, overview] } as Facts);
-  assert.equal(figures.find(({ finding }) => finding)?.name, "Throughput");
+  assert.equal(figures.find(({ finding }) => finding)?.name, "Overview");
   assert.equal(figures.find(({ name }) => name === "Waits")?.y, "wait_per_commit_ms");
   assert.deepEqual(
     figures.map(({ name }) => name),
-    ["Main", "Aborts", "Throughput", "Waits", "Fairness", "Response time", "Anomalies"],
+    ["Main", "Aborts", "Overview", "Throughput", "Waits", "Fairness", "Response time", "Anomalies"],
   );
   assert.ok(figures.every(({ x }) => x === "s.n"));
+});
+
+test("an overview has a panel for each metric and one legend, also on a phone", () => {
+  const overview = chart("algorithm,s.n,y,z | 2pl,1,5,70 | 2pl,2,9,80", { y: "y z" });
+  assert.match(describe(overview), /Chart of y by s.n.*9 at 2.*Chart of z by s.n.*80 at 2/);
+  const svg = drawForFile(overview);
+  assert.equal(svg.match(/class="axes"/g)?.length, 2);
+  assert.equal(svg.match(/>Locking \(2pl\)</g)?.length, 1);
+
+  const heightAt = (width: number) => Number(drawForPage(overview, width, 400).attributes.height);
+  assert.ok(heightAt(800) <= 400 && heightAt(300) > 500);
 });
 
 test("the order of a sweep does not change a chart", () => {

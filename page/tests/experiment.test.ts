@@ -4,6 +4,8 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { test } from "node:test";
 import type { Page } from "puppeteer-core";
+import { writeValue } from "../experiment/experiment_config";
+import { WORKLOADS } from "../experiment/experiment_settings";
 import { experimentEnd, shown } from "./browser";
 import {
   assertAccessible,
@@ -29,6 +31,9 @@ async function assertFinishes(page: Page): Promise<void> {
 async function slidesAndDownloads(page: Page): Promise<void> {
   await page.setViewport({ width: 1280, height: 720 });
   await assertFinishes(page);
+  assert.equal(await shown(page, "h1"), "On a hot row, optimistic collapses and locking holds");
+  assert.match(await shown(page, "figcaption"), /Waiting omits retries\. .* 5\.7 s under Optimistic \(occ\)\./);
+  assert.equal((await curves(page)).length, 3 * 4);
   const [first, axes] = [await curves(page), await drawn(page, ".axes")];
   await page.focus('input[name="system.cpus"]');
   await page.keyboard.press("ArrowLeft");
@@ -36,20 +41,53 @@ async function slidesAndDownloads(page: Page): Promise<void> {
   assert.notDeepEqual(await curves(page), first);
   assert.deepEqual(await curves(page, ".previous"), first);
   assert.equal(await drawn(page, ".axes"), axes);
-  assert.match(await shown(page, "figcaption"), /previous run, with cpus = 8/);
+  assert.match(await shown(page, "figcaption"), /previous run, with cpus = 4/);
   assert.ok(await page.evaluate(() => document.documentElement.scrollHeight <= innerHeight));
 
-  assert.match(String(await download(page, "config", "experiment.ini")), /^cpus *= 4$/m);
+  assert.match(String(await download(page, "config", "experiment.ini")), /^cpus *= 2$/m);
   ccsim("run", "experiment.ini", "--no-plot", "-o", "slider");
   for (const name of ["runs.csv", "summary.csv"]) {
     assert.ok((await download(page, name, name)).equals(readFileSync(join(folder, "slider", name))), `${name} differs`);
   }
-  assert.deepEqual(pngSize(await download(page, "png", "throughput.png")), [1920, 1080]);
-  const svg = String(await download(page, "svg", "throughput.svg"));
+  assert.deepEqual(pngSize(await download(page, "png", "overview.png")), [1920, 1080]);
+  const svg = String(await download(page, "svg", "overview.svg"));
   assert.match(svg, /<svg.*occ.*<\/svg>/s);
   assert.doesNotMatch(svg, /var\(--|light-dark|previous/);
   await page.bringToFront();
   await assertAccessible(page);
+}
+
+const oneLine = (text: string) => text.replace(/\s+/g, " ").trim();
+
+/** Shortens the page's experiment, and compares its file and its sentences with those of `ccsim run --workload`. */
+async function assertEqualsProgram(page: Page, workload: string, axis: string, values: string, ...flags: string[]) {
+  const config = await page.$eval("textarea", ({ value }) => value);
+  const short = writeValue(writeValue(config, `sweep.${axis}`, values), "experiment.replications", "1");
+  await replaceText(page, "[name=config]", short);
+  const sets = ["--set", `${axis}=${values}`, "--set", "experiment.replications=1"];
+  const out = `${workload}_${axis}`;
+  const printed = oneLine(ccsim("run", "--workload", workload, ...flags, ...sets, "--no-plot", "-o", out));
+  await assertFinishes(page);
+
+  const summary = String(await download(page, "summary.csv", "summary.csv"));
+  assert.equal(summary, readFileSync(join(folder, out, "summary.csv"), "utf8"), workload);
+  const sentences = oneLine(`${await shown(page, "#limits")} ${await shown(page, "h1")}.`);
+  assert.ok(printed.includes(sentences), `${sentences}\n${printed}`);
+  assert.equal(sentences.includes("What limits"), printed.includes("What limits"), workload);
+}
+
+async function runsEachWorkload(page: Page): Promise<void> {
+  for (const { name } of WORKLOADS) {
+    await page.select("[name=workload]", name);
+    await assertEqualsProgram(page, name, "system.terminals", "2,8");
+  }
+}
+
+async function changesTheAxis(page: Page): Promise<void> {
+  await page.select("[name=workload]", "bank");
+  await page.select("[name=axis]", "workload.theta");
+  await assertEqualsProgram(page, "bank", "workload.theta", "0,1.2", "-c", "32");
+  assert.match(await shown(page, ".chart"), /Zipf skew/);
 }
 
 const QUEUE = `[experiment]
@@ -75,6 +113,7 @@ finding = {throughput_tps(postgres-rc, 8)} jobs {if throughput_tps(postgres-rc, 
   const config = `${QUEUE.replace(/algorithm.*\n/, "")}\n${figure}`;
   await replaceText(page, "[name=config]", config);
   await assertFinishes(page);
+  await press(page, ".figure-buttons button");
   writeFileSync(join(folder, "queue.ini"), config);
   ccsim("run", "queue.ini", "--no-plot", "-o", "queue");
   const rows = readFileSync(join(folder, "queue/summary.csv"), "utf8")
@@ -98,6 +137,7 @@ async function claimsJobs(page: Page): Promise<void> {
     await page.$$eval(".axes text[text-anchor=end]", (ticks) => Number(ticks.at(-1)?.textContent.replace(",", "")));
   await replaceText(page, "[name=config]", QUEUE);
   await assertFinishes(page);
+  await press(page, ".figure-buttons button:nth-of-type(2)");
   const waiting = await peak();
   await page.select('[name="workload.claim"]', "Skip (SKIP LOCKED)");
   await assertFinishes(page);
@@ -130,6 +170,7 @@ async function opensWrittenExperiment(): Promise<void> {
   ccsim("run", ...words, "--no-plot", "-o", "written");
   const check = async (page: Page) => {
     await assertFinishes(page);
+    assert.equal(await page.$("[name=workload]:enabled, [name=axis]"), null);
     assert.equal(
       String(await download(page, "runs.csv", "runs.csv")),
       readFileSync(join(folder, "written/runs.csv"), "utf8"),
@@ -144,6 +185,8 @@ async function opensWrittenExperiment(): Promise<void> {
 inBrowsers(() => {
   void test("a slider keeps the axes and the previous curves; downloads equal ccsim run", () =>
     withPage("#experiment", slidesAndDownloads));
+  void test("each workload of the menu equals --workload", () => withPage("#experiment", runsEachWorkload));
+  void test("another axis equals the program's flags", () => withPage("#experiment", changesTheAxis));
   void test("the way of claiming changes the job queue, and the axis only grows", () =>
     withPage("#experiment", claimsJobs));
   void test("a figure selects and names its curves, and states a finding while it holds", () =>

@@ -3,16 +3,15 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { lineRange, readValue, variantsOf, writeValue } from "../experiment/experiment_config";
 import {
-  FIRST_CONFIG,
   COST_SLIDERS,
   algorithmsOf,
-  canChangeWorkload,
-  changeWorkload,
   systemSliders,
   toggleAlgorithm,
   trackOf,
   workloadSliders,
 } from "../experiment/experiment_settings";
+
+const SWEEP = "[sweep]\nalgorithm = 2pl occ\nsystem.terminals = 1..128 *2";
 
 function track(config: string, label: string) {
   const slider = [...systemSliders(config), ...workloadSliders(config), ...COST_SLIDERS].find(
@@ -56,12 +55,14 @@ test("a typed value becomes a stop between its neighbours", () => {
   }
 });
 
-test("a slider keeps an exponential distribution", () => {
-  assert.equal(track(FIRST_CONFIG, "CPU per row").right?.value, "exp(2ms)");
+test("a slider keeps the shape of a distribution", () => {
+  assert.equal(track("[cost]\ncpu_access = exp(1ms)", "CPU per row").right?.value, "exp(2ms)");
+  const { left, here } = track("[cost]\ncpu_access = uniform(500us, 1.5ms)", "CPU per row");
+  assert.deepEqual([left?.value, here?.words], ["uniform(0.25ms, 0.75ms)", "mean 1 ms"]);
 });
 
 test("a slider moves the end of a swept range, and leaves a swept list alone", () => {
-  assert.deepEqual(track(FIRST_CONFIG, "Clients").left, {
+  assert.deepEqual(track(SWEEP, "Clients").left, {
     words: "1 to 64",
     key: "sweep.system.terminals",
     value: "1..64 *2",
@@ -75,14 +76,8 @@ test("a larger write share is a smaller share of reads", () => {
   assert.deepEqual([here?.words, right?.words, right?.value], ["10%", "25%", "75%"]);
 });
 
-test("another workload drops the old options and titles", () => {
-  assert.doesNotMatch(changeWorkload(FIRST_CONFIG, "bank"), /hot.row/);
-  assert.ok(canChangeWorkload(FIRST_CONFIG));
-  assert.ok(!canChangeWorkload(writeValue(FIRST_CONFIG, "sweep.workload.theta", "0 1")));
-});
-
 test("algorithms are toggled where the config lists them, and one remains", () => {
-  assert.deepEqual(algorithmsOf(toggleAlgorithm(FIRST_CONFIG, "si")), ["2pl", "occ", "si"]);
+  assert.deepEqual(algorithmsOf(toggleAlgorithm(SWEEP, "si")), ["2pl", "occ", "si"]);
   const single = toggleAlgorithm("[experiment]\nalgorithm = 2pl, occ", "2pl");
   assert.equal(single, "[experiment]\nalgorithm = occ");
   assert.equal(toggleAlgorithm(single, "occ"), single);

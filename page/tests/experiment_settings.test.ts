@@ -3,15 +3,16 @@ import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { test } from "node:test";
 import { removeEntries, writeValue } from "../experiment/experiment_config";
+import { axisSliders, changeAxis, isVaried } from "../experiment/experiment_presets";
 import {
-  FIRST_CONFIG,
+  CLIENTS,
   COST_SLIDERS,
   WORKLOADS,
-  changeWorkload,
   systemSliders,
   trackOf,
   workloadSliders,
 } from "../experiment/experiment_settings";
+import { preset } from "./module";
 
 const program = `${process.env.CCSIM_BUILD_DIR ?? "build"}/ccsim`;
 
@@ -22,9 +23,13 @@ const dryRun = (input: string) =>
     "= 0",
   );
 
+/** A variant of the job queue sets this key, which disables its list. */
+const withoutVariedClaim = (config: string) => removeEntries(config, ({ key }) => key === "workload.claim");
+
+const HOT_ROW = preset("hot_row");
 const cases = [
-  { name: "system and costs", config: FIRST_CONFIG, sliders: [...systemSliders(FIRST_CONFIG), ...COST_SLIDERS] },
-  ...WORKLOADS.map(({ name, sliders }) => ({ name, config: changeWorkload(FIRST_CONFIG, name), sliders })),
+  { name: "system and costs", config: HOT_ROW, sliders: [...systemSliders(HOT_ROW), ...COST_SLIDERS] },
+  ...WORKLOADS.map(({ name, sliders }) => ({ name, config: withoutVariedClaim(preset(name)), sliders })),
 ];
 
 for (const { name, config, sliders } of cases) {
@@ -38,22 +43,31 @@ for (const { name, config, sliders } of cases) {
 
   test(`${name}: the slider of a missing key shows the program's default`, () => {
     for (const slider of sliders.filter(({ key }) => key !== "system.terminals")) {
-      const bare = removeEntries(config, ({ section, key }) => `${section}.${key}` === slider.key);
+      const bare = removeEntries(config, ({ section, key }) => `${section.split(" ")[0]}.${key}` === slider.key);
       assert.equal(dryRun(writeValue(bare, slider.key, slider.fallback)), dryRun(bare), slider.key);
     }
   });
 }
 
-test("the job queue's settings leave with it, unless the user has changed them", () => {
-  const queue = changeWorkload(FIRST_CONFIG, "job_queue");
-  const bank = changeWorkload(FIRST_CONFIG, "bank");
-  assert.equal(dryRun(changeWorkload(queue, "bank")), dryRun(bank));
-  const withCpus = (config: string) => writeValue(config, "system.cpus", "2");
-  assert.equal(dryRun(changeWorkload(withCpus(queue), "bank")), dryRun(withCpus(bank)));
-});
+for (const { name } of WORKLOADS) {
+  test(`${name}: each setting can become the only axis, and the clients bring the first experiment back`, () => {
+    const first = preset(name);
+    const sliders = axisSliders(first);
+    let config = first;
+    for (const slider of sliders) {
+      config = changeAxis(config, slider, first);
+      assert.deepEqual(
+        sliders.filter((other) => isVaried(config, other)),
+        [slider],
+      );
+      assert.ok(/^; axes: .*/m.exec(dryRun(config))?.[0].includes(slider.key), slider.key);
+    }
+    assert.equal(dryRun(changeAxis(config, CLIENTS, first)), dryRun(first));
+  });
+}
 
 test("a slider shows and changes a value in the workload's own section", () => {
-  const config = `${changeWorkload(FIRST_CONFIG, "smallbank")}\n[workload smallbank]\nhot_customers = 20\n`;
+  const config = preset("smallbank");
   const [slider] = workloadSliders(config);
   assert.ok(slider);
   const { stops, position } = trackOf(config, slider);
@@ -62,7 +76,7 @@ test("a slider shows and changes a value in the workload's own section", () => {
 });
 
 test("a slider moves an axis that has a single value", () => {
-  const config = writeValue(FIRST_CONFIG, "sweep.system.terminals", "32");
+  const config = writeValue(HOT_ROW, "sweep.system.terminals", "32");
   const [clients] = systemSliders(config);
   assert.ok(clients);
   const { stops, position } = trackOf(config, clients);

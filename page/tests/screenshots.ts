@@ -2,7 +2,7 @@
 import { tmpdir } from "node:os";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Browser } from "puppeteer-core";
-import { launch, visit, waitForText } from "./browser";
+import { experimentEnd, launch, visit, waitForText } from "./browser";
 
 /** The animation needs this long to pile up the aborted attempts. */
 const ANIMATION_MS = 3_000;
@@ -26,10 +26,19 @@ async function takeLastSeat(browser: Browser): Promise<void> {
   await page.screenshot({ path: "docs/how-to/scheduler.png", clip });
 }
 
+async function takeOverview(browser: Browser): Promise<void> {
+  const { page } = await visit(browser, "#experiment");
+  await page.setViewport({ width: clip.width, height: clip.height });
+  await experimentEnd(page);
+  await sleep(TRANSITION_MS);
+  await page.screenshot({ path: "docs/how-to/web-page-overview.png", clip });
+}
+
 const browser = await launch("Chromium", tmpdir());
 try {
   await takeHotRow(browser);
   await takeLastSeat(browser);
+  await takeOverview(browser);
 } finally {
   await browser.close();
 }

@@ -1,4 +1,4 @@
-/* page_experiment.c - loads configs, simulates single runs and summarises points, with the code of `ccsim run`. */
+/* page_experiment.c - loads configs, simulates runs and sums up their results, with the code of `ccsim run`. */
 #include <inttypes.h>
 #include <math.h>
 #include <string.h>
@@ -11,6 +11,9 @@
 #include "sim/experiments/config/label.h"
 #include "sim/experiments/config/look.h"
 #include "sim/experiments/config/selection.h"
+#include "sim/experiments/figure/overview.h"
+#include "sim/experiments/results/ceiling.h"
+#include "sim/experiments/results/headline.h"
 #include "sim/experiments/results/mark.h"
 #include "sim/experiments/run/runner_private.h"
 #include "workloads/workload.h"
@@ -143,32 +146,42 @@ char *page_is_share(const char *column, const char *workload) {
     return page_answer(json_boolean(label_is_share(column, workload)));
 }
 
+/* Returns the header and the rows that `only` selects. Free its `cells` with mem_free. `numbers` receives the number
+ * of each row, counted from 0, and may be NULL. */
+static struct cells select_rows(const struct cells *all, const char *only, json_t *numbers) {
+    VECTOR(char *) kept = {0};
+    size_t rows = 0;
+    struct selection selection = {0};
+    SCOPED_TEXT(reason);
+    selection_add(&selection, all, only, &reason);
+    for (size_t row = 0; row < all->rows; row++) {
+        bool is_header = row == 0;
+        if (!is_header && !selection_has(&selection, all, row)) {
+            continue;
+        }
+        for (size_t column = 0; column < all->width; column++) {
+            vector_push(&kept, all->cells[row * all->width + column]);
+        }
+        rows++;
+        if (!is_header && numbers != NULL) {
+            json_array_append_new(numbers, json_integer((int)row - 1));
+        }
+    }
+
+    vector_free(&selection.terms);
+    return (struct cells){.cells = kept.items, .width = all->width, .rows = rows};
+}
+
 char *page_select(char *summary, uint32_t width, const char *only, const char *finding) {
     VECTOR(char *) cells = {0};
-    VECTOR(char *) kept = {0};
     while (summary != NULL) {
         vector_push(&cells, strsep(&summary, "\n"));
     }
     struct cells all = {.cells = cells.items, .width = width, .rows = cells.count / width};
 
-    struct selection selection = {0};
-    SCOPED_TEXT(reason);
     json_t *rows = json_array();
-    selection_add(&selection, &all, only, &reason);
-    for (size_t row = 0; row < all.rows; row++) {
-        bool is_header = row == 0;
-        if (!is_header && !selection_has(&selection, &all, row)) {
-            continue;
-        }
-        for (size_t column = 0; column < width; column++) {
-            vector_push(&kept, cells.items[row * width + column]);
-        }
-        if (!is_header) {
-            json_array_append_new(rows, json_integer((int)row - 1));
-        }
-    }
-
-    struct cells drawn = {.cells = kept.items, .width = width, .rows = kept.count / width};
+    struct cells drawn = select_rows(&all, only, rows);
+    SCOPED_TEXT(reason);
     char *sentence = NULL;
     if (*finding != '\0' && drawn.rows > 1) {
         sentence = finding_fill(finding, &drawn, &reason);
@@ -176,10 +189,56 @@ char *page_select(char *summary, uint32_t width, const char *only, const char *f
     json_t *answer = json_pack("{s:o, s:s?}", "rows", rows, "finding", sentence);
 
     mem_free(sentence);
-    vector_free(&selection.terms);
-    vector_free(&kept);
+    mem_free(drawn.cells);
     vector_free(&cells);
     return page_answer(answer);
+}
+
+/* Returns NULL unless the overview draws summary.csv. */
+static const struct figure *overview_of(const struct experiment_facts *facts) {
+    for (size_t i = 0; i < facts->figure_count; i++) {
+        if (figure_is_overview(&facts->figures[i]) && facts->figures[i].source == FIGURE_SUMMARY) {
+            return &facts->figures[i];
+        }
+    }
+    return NULL;
+}
+
+static void add_other_delay(const struct figure *overview, const struct cells *drawn, struct text *out) {
+    struct chart waits = {.figure = overview, .data = drawn, .is_in_row = true};
+    vector_push(&waits.metrics, METRIC_WAIT_PER_COMMIT);
+    chart_read(&waits);
+    chart_choose_ranges(&waits);
+    overview_add_other_delay(&waits, out);
+    chart_free(&waits);
+}
+
+char *page_conclusions(const char *config, char *summary_rows, char *waits_rows) {
+    const struct experiment *experiment = load(config);
+    CHECK(experiment != NULL);
+    struct csv summary = results_split(experiment, rows_summary_header, &summary_rows, 1);
+    struct csv waits = results_split(experiment, rows_waits_header, &waits_rows, 1);
+
+    struct text finding = {0}, other_delay = {0}, limits = {0};
+    const struct figure *overview = overview_of(experiment_facts(experiment));
+    if (overview != NULL) {
+        struct cells drawn = select_rows(&summary.cells, overview->only != NULL ? overview->only : "", NULL);
+        headline_add(experiment, &drawn, &finding);
+        if (drawn.rows > 1 && overview->kind == FIGURE_CURVES) {
+            add_other_delay(overview, &drawn, &other_delay);
+        }
+        mem_free(drawn.cells);
+
+        struct ceiling_source source = {.experiment = experiment, .summary = &summary.cells, .waits = &waits.cells};
+        struct ceilings ceilings = ceilings_find(&source, NULL);
+        ceilings_add(&ceilings, &limits);
+        ceilings_free(&ceilings);
+    }
+
+    csv_free(&summary);
+    csv_free(&waits);
+    return page_answer(json_pack("{s:o, s:o, s:o}", "finding", page_string(&finding), "otherDelay",
+                                 page_string(&other_delay), "limits", page_string(&limits)));
 }
 
 /* Adds the first cells of a run's rows, from the algorithm to the seed. */

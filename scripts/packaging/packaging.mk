@@ -31,7 +31,8 @@ release: all ## check versions, promises, docs and packages, each with the web p
 	@scripts/packaging/check_version.sh $(BUILD)/ccsim
 	@rm -rf $(PACKAGES)
 	@+set -e; for target in check-promises test check-slow check-packages conda; do $(MAKE) --no-print-directory $$target; done
-	@cd $(PACKAGES) && sha256sum *.deb *.tar.gz conda/*/*.conda > SHA256SUMS && cat SHA256SUMS
+	@cp page/ccsim.html $(PACKAGES)
+	@cd $(PACKAGES) && sha256sum ccsim.html *.deb *.tar.gz conda/*/*.conda > SHA256SUMS && cat SHA256SUMS
 	@echo "$$($(BUILD)/ccsim --version) passed all checks. The packages are in $(PACKAGES). Nothing was published or tagged."
 
 $(BUILD)/ccsim-static: $(call objects,$(MAIN) scripts/packaging/no_dlopen.c) $(COMMON) $(BUILD)/objects
