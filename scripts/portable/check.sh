@@ -4,7 +4,7 @@
 set -euo pipefail
 native=$(realpath "$1/ccsim")
 shift
-[ $# -gt 0 ] || set -- musl i386 s390x
+[ $# -gt 0 ] || set -- musl i386 s390x macos
 tree=$PWD
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
@@ -17,7 +17,7 @@ choose_tools() {
     i386) compiler=i686-linux-gnu-gcc emulator=qemu-i386 ;;
     s390x) compiler=s390x-linux-gnu-gcc emulator=qemu-s390x ;;
     *)
-        echo "unknown platform $platform. Choose musl, i386 or s390x." >&2
+        echo "unknown platform $platform. Choose musl, i386, s390x or macos." >&2
         exit 2
         ;;
     esac
@@ -62,11 +62,22 @@ write_answers() ( # FOLDER
     ccsim trace "$tree/configs/trace/two_phase_commit.ini" -o trace --no-plot >trace.txt
 )
 
-program=("$native")
-write_answers "$work/native"
+write_native_answers() {
+    if [ -e "$work/native" ]; then return; fi
+    program=("$native")
+    write_answers "$work/native"
+}
+
 for platform in "$@"; do
     build=build-portable/$platform
+    if [ "$platform" = macos ]; then
+        scripts/portable/macos.sh "$build"
+        continue
+    fi
+
     choose_tools
+    scripts/setup.sh portable
+    write_native_answers
     echo "$platform: building"
     build_programs
     # Most x86-64 kernels run 32-bit programs directly, which is much faster.
