@@ -15,14 +15,14 @@ install_zig() {
     micromamba create --quiet --yes --prefix "$PWD/$zig" --override-channels -c conda-forge zig
 }
 
-# These headers are the same on every system. glibc's argp.h needs a few of glibc's macros.
+# These headers are the same on every system. glibc's argp.h stands in for that of Homebrew's argp-standalone.
 copy_headers() {
     mkdir -p "$build/include"
     cp -pr /usr/include/{gsl,ini.h,jansson*.h,uthash.h,sqlite3.h,postgresql,mariadb} "$build/include"
-    cp -p scripts/portable/macos_argp.h "$build/include/argp.h"
-    cp -p /usr/include/argp.h "$build/include/glibc_argp.h"
-    mkdir -p "$build/include/bits/types"
-    touch -r /usr/include/argp.h "$build/include/bits/types/error_t.h"
+    {
+        printf '%s\n' '#define __THROW' '#define __NTH(function) function' '#define __attribute_maybe_unused__'
+        grep -v '<bits/' /usr/include/argp.h
+    } >"$build/include/argp.h"
 }
 
 scripts/setup.sh build
