@@ -29,7 +29,7 @@ scripts/setup.sh build
 install_zig
 copy_headers
 export ZIG_GLOBAL_CACHE_DIR=$PWD/$zig/cache
-make --no-print-directory BUILD="$build" CC="$zig/bin/zig cc -target aarch64-macos" CPPFLAGS="-isystem $build/include" \
+make --no-print-directory --keep-going BUILD="$build" CC="$zig/bin/zig cc -target aarch64-macos" CPPFLAGS="-isystem $build/include" \
     OPT='-O0 -g0 -fno-sanitize=undefined' WERROR=yes compile >/dev/null
 echo "macos: all sources compile without a warning"
 

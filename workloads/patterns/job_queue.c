@@ -194,7 +194,7 @@ static int64_t busy_workers_max(const struct job_queue_state *state) {
     }
 
     double busy = demand_peak_rate(state->spec) * (double)(state->options.work_time.mean_ns + system->stall_ns) / 1e9;
-    return (int64_t)MIN(2 * busy + WORKERS_RESERVE, SYSTEM_TERMINALS_MAX);
+    return (int64_t)MIN(2 * busy + (double)WORKERS_RESERVE, (double)SYSTEM_TERMINALS_MAX);
 }
 
 static void job_queue_load(void *raw_state, const void *raw_options, struct store *store, struct stream *stream) {

@@ -148,7 +148,7 @@ void blames_finish(struct blames *blames) {
     for (struct blame_node *node = blames->nodes, *next; node != NULL; node = next) {
         next = node->hh.next;
         node->error_ns = 0;
-        if (node->blame.kind == BLAME_UNMATCHED && node->blame.count < BLAME_UNMATCHED_MIN) {
+        if (node->blame.kind == BLAME_UNMATCHED && node->blame.count < (double)BLAME_UNMATCHED_MIN) {
             HASH_DEL(blames->nodes, node);
             free_node(node);
         }

@@ -153,7 +153,7 @@ static bool exceeds_limit(enum shortfall_kind kind, const struct shortfall_type 
     }
 
     /* One or two events say little about a rare type. */
-    bool is_chance = type->name[0] != '\0' && count < EVENTS_MIN && count < type->ended;
+    bool is_chance = type->name[0] != '\0' && count < (double)EVENTS_MIN && count < type->ended;
     double limit = kind == SHORTFALL_ERRORS ? ERRORS_MAX : OBJECTIVE_GIVE_UP_MAX;
     return count > limit * type->ended && !is_chance;
 }
@@ -175,7 +175,7 @@ static const struct blame_entry *find_unmatched(const struct shortfall_evidence 
     for (size_t i = 0; i < evidence->types.count; i++) {
         produced += evidence->types.items[i].changes;
     }
-    bool ignores_jobs = type->idle == type->ended && produced >= PRODUCED_MIN;
+    bool ignores_jobs = type->idle == type->ended && produced >= (double)PRODUCED_MIN;
     return find_blame(evidence, type, BLAME_UNMATCHED, ignores_jobs ? NULL : BLAME_MISSING_KEY);
 }
 
@@ -204,7 +204,7 @@ static struct shortfall judge_type(enum shortfall_kind kind, const struct shortf
         double count = partial_commits(evidence, type);
         found.statement = find_blame(evidence, type, BLAME_PARTIAL, NULL);
         found.share = count / type->ended;
-        applies = found.share > PARTIAL_MAX && count >= BLAME_UNMATCHED_MIN;
+        applies = found.share > PARTIAL_MAX && count >= (double)BLAME_UNMATCHED_MIN;
         if (base != NULL) {
             double base_count = partial_commits(other, base);
             found.base_share = base_count / base->ended;

@@ -201,7 +201,7 @@ static void find_end(struct time_cover *cover, const struct run_spec *spec) {
     after_s = fmax(after_s, seconds_of(change.end_ns));
     cover->end_s = fmax(cover->end_s, seconds_of(change.end_ns) + after_s);
     if (change.start_ns > 0) {
-        cover->detail_s = fmin(cover->detail_s, seconds_of(change.start_ns) / INTERVALS_BEFORE);
+        cover->detail_s = fmin(cover->detail_s, seconds_of(change.start_ns) / (double)INTERVALS_BEFORE);
     }
     if (change.end_ns > change.start_ns) {
         cover->detail_s = fmin(cover->detail_s, seconds_of(change.end_ns - change.start_ns));
@@ -249,8 +249,8 @@ static void choose_stall_start(const struct time_cover *cover) {
 }
 
 static double interval_s(const struct time_cover *cover, double duration_s) {
-    double wanted_s = fmin(duration_s / INTERVALS, cover->detail_s);
-    return round_time(fmax(wanted_s, duration_s / INTERVALS_MAX));
+    double wanted_s = fmin(duration_s / (double)INTERVALS, cover->detail_s);
+    return round_time(fmax(wanted_s, duration_s / (double)INTERVALS_MAX));
 }
 
 static bool needs_series(const struct time_cover *cover) {

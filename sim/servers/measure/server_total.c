@@ -246,7 +246,7 @@ static void warn_of_growing_delays(const struct run_spec *spec, const struct run
     if (is_warmup_short && count_aborts(result) > result->commits) {
         text_add(warnings,
                  "the throughput may be too low, because the backoff's delays had no time to grow. Add --warmup %gs.\n",
-                 SETTLING_DELAYS * (double)longest_ns / 1e9);
+                 (double)SETTLING_DELAYS * (double)longest_ns / 1e9);
     }
 }
 

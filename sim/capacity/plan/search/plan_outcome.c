@@ -147,7 +147,7 @@ static void describe_mix(const struct run_spec *spec, const struct run_result *r
 static bool is_long(const struct plan *plan, const struct run_spec *spec, const struct run_result *result) {
     for (size_t i = 0; i < plan->request->objective_count; i++) {
         const struct run_result *own = metric_name_result(&plan->request->objectives[i].of, spec, result);
-        if (own == NULL || ended_of(own) < PLAN_PROBE_TRANSACTIONS) {
+        if (own == NULL || ended_of(own) < (double)PLAN_PROBE_TRANSACTIONS) {
             return false;
         }
     }
@@ -168,7 +168,7 @@ static bool is_unlimited(const struct plan *plan, const struct run_spec *spec, c
         plan->request->to_text != NULL || plan->facts->plan_rate_max > 0 || spec->system.mpl != OPTION_UNLIMITED;
     bool has_busy_cpus = result->cpus_limited && result->cpu_busy_ns > result->cpu_capacity_ns / 4;
     double side_by_side = (result->active_area_ns - result->blocked_area_ns) / (1e9 * result->sim_seconds);
-    return !has_bound && !has_busy_cpus && side_by_side > SIDE_BY_SIDE_MAX;
+    return !has_bound && !has_busy_cpus && side_by_side > (double)SIDE_BY_SIDE_MAX;
 }
 
 static enum probe_end end_of(const struct run_result *result) {

@@ -25,12 +25,12 @@ static double usual_backlog(const struct run_spec *spec, double response_s) {
 
 void stall_run_prepare(const struct plan *plan, double response_s, double after_s, struct run_spec *spec) {
     spec->system.stall_ns = plan->stall_ns;
-    spec->system.stall_at_ns = (int64_t)(RESPONSES_BEFORE * response_s * 1e9);
+    spec->system.stall_at_ns = (int64_t)((double)RESPONSES_BEFORE * response_s * 1e9);
 
     /* The measured window begins with the burst. */
     spec->finds_length = false;
     spec->warmup_ns = spec->system.stall_at_ns + plan->stall_ns;
-    spec->series_ns = (int64_t)(after_s * 1e9 / INTERVALS);
+    spec->series_ns = (int64_t)(after_s * 1e9 / (double)INTERVALS);
     spec->duration_ns = INTERVALS * spec->series_ns;
     spec->batches = 0;
     spec->certify = false;
@@ -74,7 +74,7 @@ bool stall_run_simulate(const struct plan *plan, const struct probe *probe, stru
     spec->live_max = (uint64_t)(HOPELESS_BURSTS * burst + 10 * usual_backlog(spec, response_s) + BACKLOG_RESERVE);
 
     /* Most systems recover or collapse soon, so the short runs come first. */
-    double after_s = fmax(1.5 * stall_s, RESPONSES_AFTER * response_s);
+    double after_s = fmax(1.5 * stall_s, (double)RESPONSES_AFTER * response_s);
     for (int round = 1;; round++) {
         stall_run_prepare(plan, response_s, after_s, spec);
         preload_simulate(spec, result);
@@ -87,6 +87,6 @@ bool stall_run_simulate(const struct plan *plan, const struct probe *probe, stru
             return state != RECOVERY_NONE;
         }
         run_result_free(result);
-        after_s *= GROWTH;
+        after_s *= (double)GROWTH;
     }
 }
