@@ -24,7 +24,7 @@ $(POSIX_OBJECTS): $(POSIX_BUILD)/%.o: %.c $(BUILD)/flags
 	@mkdir -p $(@D)
 	$(progress)$(COMPILE) -DCCSIM_POSIX -MMD -MP -c -o $@ $<
 $(POSIX_BUILD)/ccsim: $(call objects,$(MAIN)) $(POSIX_COMMON) $(BUILD)/objects
-	$(call say,link)$(LINK) -o $@ $(filter %.o,$^) $(LIBRARIES)
+	$(call say,link)$(LINK) -rdynamic -o $@ $(filter %.o,$^) $(LIBRARIES)
 $(POSIX_BUILD)/ccsim_tests: $(TEST_OBJECTS) $(POSIX_COMMON) $(BUILD)/objects
 	$(call say,link)$(LINK) -o $@ $(filter %.o,$^) -lcmocka $(LIBRARIES)
 
