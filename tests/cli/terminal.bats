@@ -23,6 +23,7 @@ lines_beside_table() {
 @test "each simulated run of the README prints at most twelve lines beside its table" {
     grep -oE 'ccsim run [^`#]+' "$root/README.md" | grep -vE -- '--on|--table' >commands
     [ "$(wc -l <commands)" -ge 3 ]
+    "$ccsim" copy locking.c mine.c
     while read -r _ arguments; do
         on_terminal "$arguments"
         [ "$(lines_beside_table)" -le 12 ]
