@@ -168,8 +168,12 @@ static const struct cc_ops *load(const char *command, const char *path) {
         refuse(command, path, error.bytes);
     }
     struct cc_ops ops = *found;
-    ops.summary = ops.summary != NULL ? ops.summary : "";
-    ops.paper = ops.paper != NULL ? ops.paper : "none";
+    if (ops.summary == NULL) {
+        ops.summary = "";
+    }
+    if (ops.paper == NULL) {
+        ops.paper = "none";
+    }
     return own_file_register(&ops, path, hashes);
 }
 

@@ -32,7 +32,7 @@ static const struct cc_ops *register_copy(const struct cc_ops *ops, struct own_f
 }
 
 const struct cc_ops *own_file_register(const struct cc_ops *ops, const char *path, json_t *hashes) {
-    /* ccsim's source counts too: nobody raises the revision of a user's file when a building block changes. */
+    /* The revision includes ccsim's source, because a changed building block can change the file's results. */
     SCOPED_TEXT(sources);
     text_add(&sources, "%s", origin_of_program.sha256);
     for (size_t i = 0; i < json_array_size(hashes); i++) {
@@ -193,9 +193,14 @@ static void register_stand_in(const json_t *description) {
                          .levels = field_number(traits, "levels"),
                          .mixed = (enum level)field_number(traits, "mixed"),
                          .flags = field_number(traits, "flags"),
-                         .options = read_options(json_object_get(traits, "options")),
-                         .timer = json_is_true(json_object_get(traits, "timer")) ? absent_timer : NULL,
-                         .vanished = json_is_true(json_object_get(traits, "vanished")) ? absent_vanished : NULL};
+                         .options = read_options(json_object_get(traits, "options"))};
+    if (json_is_true(json_object_get(traits, "timer"))) {
+        ops.timer = absent_timer;
+    }
+    if (json_is_true(json_object_get(traits, "vanished"))) {
+        ops.vanished = absent_vanished;
+    }
+
     struct own_file file = {.path = described_path(description),
                             .revision = field_text(description, "revision"),
                             .hashes = json_object_get(description, "files"),
