@@ -102,3 +102,10 @@ refuses() {
     run -1 bash -c "$(sed -n 's/^  replay: //p' <<<"$output" | head -n 1)"
     [[ $output == *" ms  T"*" begins"*" reads "*" installs "*" commits"*"--algorithm trusting.c"* ]]
 }
+
+@test "explore says that it cannot test the commits of a file's algorithm" {
+    run -0 "$ccsim" explore 'r1(x) w1(y) c1 r2(y) w2(x) c2' -a mine.c
+    [[ $output == *'can miss a bug in mine.c'* ]]
+    run -0 "$ccsim" explore 'r1(x) w1(y) c1 r2(y) w2(x) c2' -a no-wait
+    [[ $output != *'can miss a bug'* ]]
+}

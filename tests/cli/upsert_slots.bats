@@ -35,6 +35,15 @@ gain() {
     [[ $output != *'waits for'* ]]
 }
 
+@test "a play notes that two woken upserts race" {
+    counter "$numbered"
+    printf '%s\n' 'T1: BEGIN;' "T1: $(upsert 0)" 'T2: BEGIN;' "T2: $(upsert 1)" | cat schema.sql - >start.sql
+    printf '%s\n' 'T1: COMMIT;' 'T2: COMMIT;' | cat start.sql - >one.sql
+    printf '%s\n' "T3: $(upsert 2)" 'T1: COMMIT;' 'T2: COMMIT;' | cat start.sql - >two.sql
+    "$ccsim" play two.sql -a mysql 2>&1 | grep 'woken insert'
+    "$ccsim" play one.sql -a mysql 2>&1 | absent 'woken insert'
+}
+
 # MySQL 8.4 on two CPUs gave 88% with an AUTO_INCREMENT key, and 416% at READ COMMITTED.
 @test "slots gain nothing in MySQL if the table has an AUTO_INCREMENT key" {
     counter "$numbered"

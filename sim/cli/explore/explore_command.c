@@ -17,6 +17,7 @@
 #include "sim/cli/shipped.h"
 #include "sim/core/base/text/terminal.h"
 #include "sim/core/cc/cc.h"
+#include "sim/experiments/results/own_file.h"
 #include "sim/experiments/sweep/sweep_sql.h"
 #include "sim/explore/costs/explore_config.h"
 #include "sim/explore/cure/explore_level.h"
@@ -574,6 +575,17 @@ static bool prepare(struct explore_command *command) {
     return true;
 }
 
+/* An order runs each commit as one step. The suite's storms cover the built-in algorithms, but not a user's file. */
+static void note_own_algorithm(void) {
+    const struct cc_ops *own = own_file_first();
+    if (own != NULL) {
+        fprintf(
+            stderr,
+            "ccsim: note: explore never overlaps two commits, so it can miss a bug in %s. Use `ccsim storm' to test the algorithm.\n",
+            own->file->path);
+    }
+}
+
 int cli_explore(int argc, char **argv) {
     struct explore_command command = {0};
     struct explore_arguments *arguments = &command.arguments;
@@ -581,6 +593,7 @@ int cli_explore(int argc, char **argv) {
     arguments->is_sql = explore_files_read(&arguments->files, &arguments->play, &command.input);
     if (prepare(&command)) {
         answer(&command);
+        note_own_algorithm();
     } else {
         raise_status(&command, EXIT_CODE_USAGE);
     }

@@ -4,6 +4,8 @@ static const struct {
     enum difference difference;
     const char *words;
 } cases[] = {
+    {DIFFERENCE_RACING_INSERTS,
+     "a woken insert had to wait again. On the server, it may pass before the other insert blocks it"},
     {DIFFERENCE_SUBQUERY_VICTIM, "after an UPDATE with a subquery on its table, the server may choose another victim"},
     {DIFFERENCE_PAGES_VICTIM, "the server has other pages in a large table, and may choose another victim"},
     {DIFFERENCE_INDEX_ORDER, "the index sorts very large numbers inexactly, so the server may lock other gaps"},

@@ -8,6 +8,7 @@
 
 enum difference {
     /* A real server may behave differently. */
+    DIFFERENCE_RACING_INSERTS = 1 << 0,
     DIFFERENCE_SUBQUERY_VICTIM = 1 << 1,
     DIFFERENCE_PAGES_VICTIM = 1 << 2,
     DIFFERENCE_INDEX_ORDER = 1 << 3,
