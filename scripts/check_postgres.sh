@@ -11,7 +11,7 @@ set -euo pipefail
 ccsim=$(realpath "${1:?usage: scripts/check_postgres.sh BUILD [SCRIPT...]}")/ccsim
 shift
 given=$#
-[ -n "$*${POSTGRES_CPUS-}${POSTGRES_FLUSH_US-}" ] || set -- "$(dirname "$0")"/../tests/cli/pgbench/{hot,warm,pause}.sql
+[ -n "$*${POSTGRES_CPUS-}${POSTGRES_FLUSH_US-}" ] || set -- "$(dirname "$0")"/../tests/cli/capacity/pgbench/{hot,warm,pause}.sql
 seconds=${POSTGRES_SECONDS:-4}
 repeats=${POSTGRES_REPEATS:-5}
 export LC_ALL=C

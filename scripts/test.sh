@@ -12,7 +12,7 @@ export CCSIM_BUILD_DIR scratch
 [ ! -e build-libraries/lib/libcmocka.so ] || export LD_LIBRARY_PATH=$PWD/build-libraries/lib${LD_LIBRARY_PATH:+:$LD_LIBRARY_PATH}
 unset COLUMNS # the program would wrap the messages that the tests match
 
-[ $# -gt 0 ] || set -- tests/cli/*.bats tests/**/test_*.c
+[ $# -gt 0 ] || set -- tests/cli/*/*.bats tests/**/test_*.c
 files=("$@")
 
 # Each missing program gets a stand-in, which records the number of the test that calls it. Outside a test, that is 0.

@@ -1,4 +1,4 @@
-// The goals of the lessons can be reached, and the page says so. tests/cli/lessons.bats checks the answers.
+// The goals of the lessons can be reached, and the page says so. tests/cli/schedules/lessons.bats checks the answers.
 import assert from "node:assert/strict";
 import { readdirSync, writeFileSync } from "node:fs";
 import { join, parse, resolve } from "node:path";

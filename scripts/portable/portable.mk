@@ -6,7 +6,7 @@ POSIX_SOURCES := $(addprefix sim/system/,cpus.c platform.c poller.c)
 POSIX_OBJECTS := $(POSIX_SOURCES:%.c=$(POSIX_BUILD)/%.o)
 POSIX_COMMON := $(POSIX_OBJECTS) $(filter-out $(call objects,$(POSIX_SOURCES)),$(COMMON))
 POSIX_TESTS := tests/golden/test_revisions.c tests/experiments/test_poller.c tests/experiments/test_workers.c \
-               tests/cli/golden.bats tests/portable/posix.bats
+               tests/cli/core/golden.bats tests/portable/posix.bats
 
 .PHONY: check-portable check-posix check-demo compile
 check-portable: all ## compare builds for musl, 32-bit and big-endian processors; compile for macOS (PLATFORMS="musl macos")

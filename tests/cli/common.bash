@@ -1,6 +1,6 @@
 # shellcheck shell=bash disable=SC2034
-# The set-up that the tests of the commands share. A bats file gets it with `load common`.
-root=$(cd "$BATS_TEST_DIRNAME/../.." && pwd)
+# The set-up that the tests of the commands share. A bats file gets it with `load ../common`.
+root=$(cd "${BASH_SOURCE[0]%/*}/../.." && pwd)
 build=$(cd "${CCSIM_BUILD_DIR:-$root/build}" && pwd)
 ccsim=$build/ccsim
 configs=$root/configs

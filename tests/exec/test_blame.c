@@ -1,4 +1,4 @@
-/* test_blame.c - the sketch of rows against exact counts. tests/cli/waits.bats tests whole runs. */
+/* test_blame.c - the sketch of rows against exact counts. tests/cli/sql/waits.bats tests whole runs. */
 #include "sim/core/store/blame.h"
 #include "tests/support/runs.h"
 

@@ -1,5 +1,5 @@
 /* test_experiment.c - configs as sweeps: which points there are, in which order, and what holds at each. The texts of
- * mistakes are the business of tests/cli/bad_input.bats. */
+ * mistakes are the business of tests/cli/usage/bad_input.bats. */
 #include "sim/experiments/sweep/experiment.h"
 
 #include <stdio.h>

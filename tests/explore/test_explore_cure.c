@@ -1,5 +1,5 @@
 /* test_explore_cure.c - the changes that the cures make, and the choice among them. The searcher here only reads each
- * file, and calls it safe if it contains certain words. tests/cli/explore_cures.bats uses the real search. */
+ * file, and calls it safe if it contains certain words. tests/cli/explore/explore_cures.bats uses the real search. */
 #include "sim/explore/cure/explore_cure.h"
 
 #include <string.h>

@@ -1,5 +1,5 @@
 #!/usr/bin/env bats
-# `ccsim play --on` on PostgreSQL, MariaDB and MySQL. tests/cli/on_play.bats has SQLite.
+# `ccsim play --on` on PostgreSQL, MariaDB and MySQL. tests/cli/servers/on_play.bats has SQLite.
 
 load common
 

@@ -6,7 +6,7 @@
  *    queue is saturated, so it is the limit even if the clients pause for most of their time.
  * 4. With small losses and idle stations, only the pool or the number of clients is left.
  *
- * tests/cli/limits.bats relieves each named cause and checks that the throughput rises. */
+ * tests/cli/experiments/limits.bats relieves each named cause and checks that the throughput rises. */
 #include <math.h>
 #include <stdio.h>
 #include <string.h>

@@ -1,4 +1,4 @@
-/* test_deleted_rows.c - scans pass over deleted rows, and their gaps stay protected. tests/cli/queues.bats tests the
+/* test_deleted_rows.c - scans pass over deleted rows, and their gaps stay protected. tests/cli/core/queues.bats tests the
  * effect on job queues. */
 #include "sim/core/kit/lock/lock.h"
 #include "tests/support/script.h"

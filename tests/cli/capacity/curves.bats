@@ -1,0 +1,26 @@
+#!/usr/bin/env bats
+# Prices of one client predict the curves of real servers: docs/explanation/accuracy.md.
+
+predict() { "$BATS_TEST_DIRNAME/../../curves/predict.sh" "$BATS_TEST_TMPDIR/out" "$1" >"$BATS_TEST_TMPDIR/points.csv"; }
+
+# fits METRIC PERCENT: at least this share of the 113 points fits.
+fits() {
+    mlr --c2p filter "\$$1_fits == 0" "$BATS_TEST_TMPDIR/points.csv"
+    read -r fitting points < <(mlr --icsv --onidx stats1 -a sum,count -f "$1_fits" "$BATS_TEST_TMPDIR/points.csv")
+    [ "$points" -eq 113 ] && [ $((100 * fitting)) -ge $(($2 * points)) ]
+}
+
+@test "throughput is within 10% at 95% of the measured points" {
+    runs=2
+    [ -z "${CCSIM_LONG:-}" ] || runs=4
+    predict $runs
+    fits tps 95
+}
+
+@test "the range of 20 runs contains a measured p95 and fairness at 80% of the points" {
+    [ -n "${CCSIM_LONG:-}" ] || skip "make check-long"
+    predict 20
+    fits tps 95
+    fits p95 80
+    fits jain 80
+}

@@ -1,0 +1,66 @@
+#!/usr/bin/env bats
+# Each run states one finding. CCSIM_SEED chooses other sweeps.
+
+load ../common
+
+# The words of the overview on one line.
+overview() { sed -n "s/^set label ['\"]\(.*\)['\"] at .*/\1/p" out/overview.gp | tr '\n' ' '; }
+hot_row() { "$ccsim" run --workload hot_row -T 20 --runs 2 -j1 -o out "$@"; }
+
+@test "the findings of 200 random sweeps are true of summary.csv" {
+    command -v python3 || skip "needs python3"
+    python3 "$BATS_TEST_DIRNAME/finding_check.py" "$ccsim" "${CCSIM_SEED:-1}" 200 >log || { tail -n 1 log && false; }
+}
+
+@test "the output, the overview, the JSON and the report have the same finding" {
+    COLUMNS=200 hot_row -a 2pl,occ -c 4,32 >text
+    finding=$("$ccsim" report out --json | jq -r .finding)
+    [[ $finding == "At 32 clients, occ falls from "*", and 2pl leads with 11"? ]]
+    grep -Fx "$finding." text
+    overview | grep -F "$finding"
+    "$ccsim" report out
+    grep -F "<p>$finding</p>" out/report.html
+}
+
+@test "the overview's finding is about the drawn curves, and yields to a title" {
+    hot_row -a 2pl,occ -c 4,32 -q
+    "$ccsim" plot out --only 2pl
+    overview | grep '2pl reaches'
+    "$ccsim" plot out --title Mine
+    overview | grep Mine | absent 'falls from'
+}
+
+@test "a config's finding comes first, unless the last point contradicts it" {
+    hot_row -a 2pl,occ -c 8,64 --no-plot | grep 'locking holds'
+    hot_row -a 2pl,occ -c 8,64,1024 --cpu-detect 10us --no-plot --json | jq -e '.finding | test("^At .*occ")'
+}
+
+@test "the line under the title names the settings that all points share" {
+    "$ccsim" run --workload bank -a 2pl,occ -c 8 --cpus 1,2 --rows 50 --cpu-lock 100us --theta 0.5 -T 2 --runs 2 -q -o out
+    overview | grep -F 'Bank transfers, simulated: 50 rows, 8 clients, a lock costs 0.1 ms, retries after 30 ms. Changed: '
+    overview | grep -F 'theta=0.5' | absent -E 'duration|replications|rows='
+}
+
+@test "an algorithm that loses money neither leads nor wins the map" {
+    "$ccsim" run --workload bank -a innodb-rc,occ --access read_write --rows 10,20 --order by_id -c 8,16 -T 5 --runs 3 \
+        -o out --json >run.json
+    jq -e '.points | max_by(.throughput_tps) | .algorithm == "innodb-rc" and .audit == "broken"' run.json
+    jq -e '.finding | test("^(At [^,]*, )?innodb-rc") | not' run.json
+    [ "$(grep -c '^[12],[12],[0-9],".*occ' out/winner.gp)" -eq 4 ]
+}
+
+@test "a finding changes one setting at a time, and names the best rival of a livelock" {
+    hot_row -a 2pl,occ -c 32 --cpus 1,16 --hot-rows 10000,20000 --no-plot --json >run.json
+    jq -e '.finding | test("2pl") and test("occ") | not' run.json
+    hot_row -a si,occ,to -c 512 --cpus 16 --no-plot --json | jq -e '.finding | startswith("si ")'
+}
+
+@test "the finding of a config's throughput figure is the run's finding while it is true" {
+    own='If locks cost time, optimistic wins when conflicts are rare'
+    "$ccsim" run contention --hot-rows 1,4096 -o out | grep -Fx "$own."
+    overview | grep -F "$own"
+    [ "$("$ccsim" report out --json | jq -r .finding)" = "$own" ]
+    "$ccsim" report out
+    grep -F "<p>$own</p>" out/report.html
+    "$ccsim" run contention --hot-rows 1,4096 --cpu-lock 0 -o free --no-plot | grep 'times as much as occ'
+}

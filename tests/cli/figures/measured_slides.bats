@@ -1,0 +1,64 @@
+#!/usr/bin/env bats
+# The three sql_* experiments without a server, and the slides of their stored measurements.
+
+bats_require_minimum_version 1.5.0
+load ../common
+
+copy_reference() { cp -r "$root/results/reference/sql_hot_row/measured" .; }
+
+# cell FILE CLIENTS COLUMN: of the version column.
+cell() { mlr --icsv --onidx filter "\${variables.optimistic} == 1 && \${system.terminals} == $2" then cut -f "$3" "$1"; }
+
+@test "a slide of short rounds shows the median of the runs, and the summary keeps their mean" {
+    copy_reference
+    mlr -I --csv put 'if (${system.terminals} == 8) { $throughput_tps = $replication == 1 ? 0 : 100 + $replication }' measured/runs.csv
+    cp measured/summary.csv before.csv
+    "$ccsim" plot measured
+    [ "$(cell measured/.overview.ccsim.csv 8 throughput_tps)" = 103 ]
+    grep -q 'Points: medians' measured/overview.svg
+    cmp before.csv measured/summary.csv
+}
+
+@test "the whole time per commit of a measurement follows Little's law" {
+    copy_reference
+    for file in summary runs; do
+        mlr -I --csv put 'if (${variables.optimistic} == 1) { $wait_per_commit_ms = 1 }
+            if (${variables.optimistic} == 1 && ${system.terminals} == 128) { $throughput_tps = 5; $active_mean = 120; $wait_per_commit_ms = 900 }' measured/$file.csv
+    done
+    "$ccsim" plot measured --no-prediction
+    grep -q 'time per commit reaches 24.s' measured/overview.svg
+}
+
+@test "a slide names a failed calibration" {
+    printf '%s\n' '[experiment]' 'price_error = 50%' 'fitted_to = probes' >costs.ini
+    "$ccsim" run sql_job_queue costs.ini -c 1,8 -q -o out
+    grep -q 'The calibration failed' out/overview.svg
+}
+
+@test "the experiments give no advice on their own short runs, but on those of a flag" {
+    for name in sql_hot_row sql_bank sql_job_queue; do
+        run -0 --separate-stderr "$ccsim" run $name -c 1,64 --no-plot
+        [ -z "$stderr" ] # otherwise, fit_sql may no longer be the digest of the SQL
+    done
+    run -0 "$ccsim" run sql_bank -c 1,64 --replications 2 --no-plot
+    [[ $output == *'not precise enough'* ]]
+}
+
+@test "longer_until ends the growth of the runs" {
+    "$ccsim" run sql_bank -c 16,32,64,128 --only ordered=1 --replications 1 -q --no-plot -o out
+    [ "$(mlr --icsv --onidx cut -f sim_seconds out/summary.csv | xargs)" = '0.35 0.7 1.4 1.4' ]
+}
+
+@test "fit_cost accepts only the costs that can be fitted" {
+    run -2 "$ccsim" run sql_bank --set experiment.fit_cost=log_force --dry-run
+    [[ $output == *round_trip*cpu_access* ]]
+}
+
+@test "a calibration of 0.5.0 fits the settings of 0.5.0, and is marked as untested for today's SQL" {
+    costs=$root/tests/cli/stored/bank_costs_0.5.0.ini
+    run -0 "$ccsim" run "$root/configs/released/0.5.0/sql_bank.ini" "$costs" -c 1 --only ordered=0 --replications 2 --no-plot
+    [[ $output != *'SQL has changed'* ]]
+    [ "$(mlr --icsv --onidx cut -f throughput_tps results/sql_bank/summary.csv)" = 87.5 ]
+    run -0 "$ccsim" run sql_bank "$costs" -c 1 --no-plot
+    [[ $output == *'SQL has changed'* ]]
+}

@@ -1,0 +1,53 @@
+#!/usr/bin/env bats
+# Figures and tables for a paper: legible captions, lists of metrics, stored runs, and abbreviated flags.
+
+load ../common
+
+setup() {
+    cd "$BATS_TEST_TMPDIR" || return 1
+    cp "$BATS_TEST_DIRNAME/../stored/stored.ini" .
+}
+
+@test "abbreviated flags keep the meaning that they have in version 0.1.0" {
+    "$ccsim" run stored.ini -q -o out --no
+    [ ! -e out/speed.svg ]
+    "$ccsim" run stored.ini -q -o out --f --n 2>messages
+    [ "$(grep -c 'are known' messages)" -eq 0 ]
+    "$ccsim" plot out --s=figure.speed.title=Short --f svg
+    grep -q Short out/speed.svg
+    "$ccsim" play --h | grep Usage
+    "$ccsim" play 'w1(x)' --l --i x=7 | grep 'x=7'
+    "$ccsim" play last_seat --exp
+    run "$ccsim" calibrate tpcb-like --s 5 --t eight.txt --lo one.log
+    [[ $output == *'no measurement given'* ]]
+    "$ccsim" run stored.ini --dry-run -qo --f | grep 'into --f$'
+    run "$ccsim" run stored.ini --se 1
+    [[ $status -eq 2 && $output == *ambiguous* ]]
+}
+
+@test "the table shows the metrics of a list, except those that are always 0" {
+    "$ccsim" run stored.ini -o out --no-plot --table csv \
+        --set 'figure.speed.y=time_admission_ms response_p50_ms response_p95_ms' >table
+    grep '^algorithm,system.terminals,response_p50_ms,response_p95_ms' table
+}
+
+@test "a figure says that stored runs lack the time by cause" {
+    mkdir out
+    cp "$BATS_TEST_DIRNAME/../stored/runs-1-of-2.part" out
+    "$ccsim" run stored.ini -q -o out --set 'figure.speed.y=time_*' 2>messages
+    grep '2 of 4 points lack the time by cause' messages
+    grep -q '2 of 4 points lack the time by cause' out/speed.svg
+    "$ccsim" run stored.ini -q -o out --set 'figure.speed.y=time_*' --fresh
+    [ "$(grep -c 'lack the time' out/speed.svg)" -eq 0 ]
+}
+
+@test "long captions and changes have 6 points at paper size, and the report splits a wide table" {
+    "$ccsim" run "$BATS_TEST_DIRNAME/../../../configs/hot_row.ini" -q -o out --size paper --set experiment.duration=1s \
+        --set experiment.warmup=100ms --set experiment.replications=2 --set 'system.terminals=8 16'
+    # The picture is 640 units and 240 points wide, so 6 points are 16 units.
+    [ "$(grep -c "^set label .* left font ',16'" out/response.gp)" -eq 2 ]
+    grep -q 'Crossed-out points' out/response.svg
+    "$ccsim" report out
+    [ "$(grep -c '<table' out/report.html)" -eq 2 ]
+    grep -q '<th>useful work' out/report.html
+}

@@ -1,0 +1,71 @@
+#!/usr/bin/env bats
+# ccsim plot draws the figure that its flags ask for.
+
+bats_require_minimum_version 1.5.0
+load ../common
+
+simulate() { "$ccsim" run --workload hot_row -a 2pl,occ -c 1,4,16 --warmup 0 -T 1 --runs 1 -q --no-plot "$@"; }
+
+@test "another metric gets its own file, and a new style does not" {
+    simulate -o out
+    [ "$("$ccsim" plot out --y p99)" = out/response.svg ]
+    [ "$("$ccsim" plot out --metric abort_rate)" = out/abort_rate.svg ]
+    [ "$("$ccsim" plot out -x throughput -y p99)" = out/response_p99_ms_by_throughput_tps.svg ]
+    [ "$("$ccsim" plot out --y p50 -o mine.svg)" = mine.svg ]
+    [ ! -e out/throughput.svg ]
+    [ "$("$ccsim" plot out --kind bars --title Mine)" = out/overview.svg ]
+}
+
+@test "a new figure takes neither the config's title nor the user's file" {
+    printf '%s\n' '[workload]' 'name = bank' '[figure main]' 'title = Commits' 'x = system.terminals' 'y = throughput_tps' \
+        'limits = yes' >own.ini
+    "$ccsim" run own.ini -a 2pl,occ -c 1,4 --cpus 1,2 --warmup 0 -T 1 --runs 1 -q --no-plot -o out
+    [ "$("$ccsim" plot out --kind map)" = out/winner.svg ]
+    "$ccsim" plot out --y p50
+    grep -q ': median' out/response_p50_ms.svg
+    echo mine >out/response_p95_ms.svg
+    run -2 "$ccsim" plot out --y p95
+    [ "$(cat out/response_p95_ms.svg)" = mine ]
+}
+
+@test "shares show the time by cause, and one metric has none" {
+    simulate -o out
+    "$ccsim" plot out --kind shares
+    grep -q 'useful work' out/time_by_cause.svg
+    run -2 "$ccsim" plot out --kind shares --y throughput
+}
+
+@test "a map finds its two settings, or says that it needs them" {
+    simulate -o out --cpus 1,4
+    "$ccsim" plot out --kind map
+    grep -qF "set ytics ('1' 1, '4' 2)" out/winner.gp
+    picture=$("$ccsim" plot out --kind map --x cpus)
+    grep -qF "set ytics ('1' 1, '4' 2, '16' 3)" "${picture%svg}gp"
+    simulate -o one
+    run -2 "$ccsim" plot one --kind map
+    [[ $output == *'needs two varied settings'* ]]
+}
+
+@test "--logy keeps a logarithmic x, and --log y does not" {
+    simulate -o out
+    "$ccsim" plot out -y throughput --logy
+    [ "$(grep -c '^set logscale [xy]' out/throughput.gp)" -eq 2 ]
+    "$ccsim" plot out -y throughput --log y
+    absent 'logscale x' out/throughput.gp
+}
+
+@test "plot points to newer results of the same name, and to large letters" {
+    simulate -o results/hot_row
+    simulate
+    touch -d yesterday results/hot_row/manifest.json
+    run -0 "$ccsim" plot hot_row -o one.svg
+    [[ $output == *'newer results'*results/workload_hot_row* ]]
+    run -2 "$ccsim" plot hot_row --font-size 24
+    [[ $output == *'--size slide'* ]]
+}
+
+@test "an error quotes the flag as it was typed" {
+    simulate -o out
+    run -2 "$ccsim" plot out --y nonsense
+    [[ $output == *'--y nonsense'* && $output != *figure.* ]]
+}

@@ -1,0 +1,107 @@
+#!/usr/bin/env bats
+# SQL has the assumed costs unless a config sets a cost.
+
+bats_require_minimum_version 1.5.0
+load ../common
+
+brief=(-T 200ms --warmup 20ms --runs 2 -j1)
+points=(-a postgres,mysql -c 8 "${brief[@]}" --no-plot)
+
+setup() {
+    cd "$BATS_TEST_TMPDIR" || return 1
+    printf '%s\n' 'CREATE TABLE account (id int PRIMARY KEY, n int);' 'INSERT INTO account VALUES (1, 0);' \
+        '-- transaction pay' 'BEGIN; UPDATE account SET n = n - 1 WHERE id = 1; COMMIT;' >shop.sql
+    printf '[experiment]\ntitle = My shop\n' >title.ini
+    printf '[cost]\ncpu_access = exp(1ms)\n' >general.ini
+}
+
+# numbers ARGUMENT...: simulates into the folder `out`, and prints what the runs did. Messages go to the file `said`.
+numbers() {
+    "$ccsim" run "$@" "${points[@]}" -o out >table 2>said
+    mlr --icsv --ocsv cut -f throughput_tps,wait_mean_ms,cpu_utilization,digest out/runs.csv
+}
+
+# value_of KEY ARGUMENT...
+value_of() { "$ccsim" run "${@:2}" "${points[@]}" --dry-run | sed -n "s/^$1 *= //p" | xargs; }
+
+@test "a config without a cost changes no number, wherever the SQL is" {
+    printf '[workload]\nname = sql\nfile = shop.sql\n' >file.ini
+    printf '[cost]\n[workload]\nname = sql\n[sql]\n' | cat - shop.sql >section.ini
+    numbers shop.sql >alone
+    for files in 'shop.sql title.ini' 'title.ini shop.sql' file.ini section.ini; do
+        rm -r out
+        numbers $files | diff alone -
+        grep 'the costs are defaults' said
+        jq -e '.description | test("The costs are assumed: 8 CPUs")' out/manifest.json
+    done
+}
+
+@test "a flag changes only its own cost, and a config may set the CPUs" {
+    numbers shop.sql --round-trip 1ms --cpus 2 >alone
+    rm -r out
+    printf '[system]\ncpus = 2\n' >cpus.ini
+    numbers cpus.ini shop.sql --round-trip 1ms | diff alone -
+    [ "$(value_of log_force shop.sql title.ini --round-trip 1ms,2ms)" = 1ms ]
+}
+
+@test "a cost in any section of a config turns all assumed costs off" {
+    for config in '[cost]\nround_trip = 1ms' '[sweep]\ncost.round_trip = 1ms, 2ms' '[mysql]\ncost.round_trip = 1ms' \
+        '[algorithm far]\ntype = mysql\ncost.round_trip = 1ms'; do
+        printf '%b\n' "$config" >own.ini
+        [ "$(value_of log_force shop.sql own.ini)" = 0 ]
+        [ "$(value_of log_force own.ini shop.sql --round-trip 3ms)" = 0 ]
+        [ "$(value_of cpus shop.sql own.ini)" = unlimited ]
+        [ -z "$(value_of cost.cpu_waiter shop.sql own.ini)" ]
+    done
+}
+
+@test "a config that sets a cost gets a note if it omits the cost of a row" {
+    printf '[cost]\nround_trip = 1ms\n' >own.ini
+    numbers shop.sql own.ini
+    grep 'own.ini:2: note: .*assumed costs of SQL do not apply.*exp(1ms)' said
+    numbers shop.sql own.ini general.ini
+    absent costs said
+}
+
+@test "plan and trace assume the same costs" {
+    local question=(-a mysql --vary clients --to 16 --p99 10ms "${brief[@]}" --json)
+    "$ccsim" plan shop.sql "${question[@]}" | jq -e '.answers[0].value, .assumed' >alone
+    "$ccsim" plan shop.sql title.ini "${question[@]}" 2>said | jq '.answers[0].value, .assumed' | diff alone -
+    grep 'the costs are defaults' said
+
+    "$ccsim" trace shop.sql -a mysql -c 2 --warmup 0 --no-plot -o first
+    "$ccsim" trace shop.sql title.ini -a mysql -c 2 --warmup 0 --no-plot -o second 2>said
+    cmp first/trace.csv second/trace.csv
+    grep 'the costs are defaults' said
+}
+
+@test "explore assumes the costs of run" {
+    speed() { "$ccsim" explore "$configs/sql/last_seat.sql" -a postgres --fix --json "$@" | jq -e '.. | .throughput? | numbers'; }
+    "$ccsim" run shop.sql -a postgres --dry-run >all.ini
+    printf '[experiment]\nalgorithm = postgres\n[system]\nterminals = 1\n[workload]\nname = bank\n' >none.ini
+    speed --costs all.ini >stated
+    speed | diff stated -
+    speed --costs none.ini | diff stated -
+}
+
+@test "shards merge with the costs that they were computed with" {
+    for config in title.ini general.ini; do
+        rm -rf out parts
+        numbers shop.sql $config
+        "$ccsim" run shop.sql $config "${points[@]}" --shard 1/2 -o parts
+        "$ccsim" run shop.sql $config "${points[@]}" --shard 2/2 -o parts
+        "$ccsim" merge parts --no-plot
+        cmp out/runs.csv parts/runs.csv
+    done
+}
+
+@test "runs that were stored without the assumed costs are set aside, and stay usable" {
+    numbers shop.sql title.ini general.ini --log-force 2ms >general
+    numbers shop.sql title.ini --log-force 2ms >assumed
+    grep 'set aside 4 stored runs that must be computed again: SQL gets the assumed costs' said
+    run -1 cmp general assumed
+
+    numbers shop.sql title.ini --log-force 2ms
+    absent 'set aside' said
+    numbers shop.sql title.ini general.ini --log-force 2ms | diff general -
+}

@@ -1,0 +1,160 @@
+#!/usr/bin/env bats
+# waits.csv: the statements and rows that cause the waits, deadlocks and aborts of a run of SQL.
+
+load ../common
+
+short=(--set experiment.warmup=50ms --set experiment.duration=300ms --set experiment.replications=2 --no-plot
+    --set 'system.terminals=2,6')
+under() { "$ccsim" run app.sql "${short[@]}" --set "experiment.algorithm=$1" "${@:2}" 2>/dev/null; }
+
+# Writes app.sql: two lines of set-up, then the arguments as lines.
+app() {
+    printf '%s\n' 'CREATE TABLE a (id int PRIMARY KEY, tag varchar(9), num int, n int); CREATE INDEX by_num ON a (num);' \
+        "INSERT INTO a VALUES (11, 'x', 10, 0), (12, 'y', 20, 0), (13, 'z', 30, 0);" "$@" >app.sql
+}
+add() { echo "UPDATE a SET n = n + 1 WHERE $1;"; }
+
+opposite() {
+    app '-- transaction up' 'BEGIN;' "$(add 'id = 11')" '\sleep 1 ms' "$(add 'id = 13')" 'COMMIT;' \
+        '-- transaction down' 'BEGIN;' "$(add 'id = 13')" "$(add 'id = 11')" 'COMMIT;'
+}
+
+# first KIND COLUMNS: the different values that the first entry of this kind has in the runs.
+first() {
+    mlr --icsv --onidx --ofs '|' filter "\$kind == \"$1\"" 'then' head -n 1 -g algorithm,system.terminals,replication \
+        'then' cut -o -f "$2" out/waits.csv | sort -u
+}
+
+@test "the lists add up to the waits, the waiting time, the deadlocks and the aborts of each run" {
+    opposite
+    under postgres,mysql,2pl,wound-wait,occ,si,ssi,cockroachdb --set postgres.detect=wait -q -o out
+    local run=algorithm,system.terminals,replication
+    mlr --icsv --onidx stats1 -a sum -f count,wait_ms -g "$run,kind" out/waits.csv >sums
+    mlr --icsv --onidx cut -o -f "$run,waits,blocked_mean,sim_seconds,deadlocks,aborts" out/runs.csv >runs
+    awk 'function check(kind, n, ms) { if (count[$1, $2, $3, kind] != n || (time[$1, $2, $3, kind] - ms) ^ 2 > 1e-8) bad++ }
+        NR == FNR { count[$1, $2, $3, $4] = $5; time[$1, $2, $3, $4] = $6; next }
+        { ms = 1000 * $5 * $6; check("statement", $4, ms); check("row", $4, ms); check("table", $4, ms)
+          check("deadlock", $7, 0); check("failure", $8, 0); deadlocked += $7 > 0 }
+        END { exit bad > 0 || deadlocked < 24 }' sums runs
+}
+
+@test "one hot row: its statement and its key are named" {
+    app '-- transaction t' '\set k 11 + 2 * random(0, 1)' 'BEGIN;' 'SELECT n FROM a WHERE id = :k;' \
+        "$(add 'id = 12')" 'COMMIT;'
+    under postgres,mysql,lock-rc -o out >said
+    [ "$(first statement place,statement)" = 'app.sql:7|UPDATE a SET n = n + 1 WHERE id = 12' ]
+    [ "$(first row cause)" = 'the row id = 12 of a' ]
+    [ "$(first table cause)" = 'the table a' ]
+    grep -q 'loses the most time at clients=6' said
+    grep -q '%  app.sql:7  UPDATE a SET n = n + 1 WHERE id = 12$' said
+    grep -q '100%  the row id = 12 of a$' said
+}
+
+@test "an advisory lock is named by its key" {
+    app '-- transaction t' 'BEGIN;' 'SELECT pg_advisory_xact_lock(42);' '\sleep 1 ms' 'COMMIT;'
+    under postgres -q -o out
+    [ "$(first row cause)" = 'the advisory lock 42' ]
+    [ "$(first table cause)" = 'advisory locks' ]
+}
+
+@test "opposite transfers: the second statements deadlock" {
+    opposite
+    under postgres,mysql,2pl --set postgres.detect=wait --only system.terminals=2 -o out >said
+    [ "$(first deadlock place,other_place,share)" = 'app.sql:7|app.sql:12|1' ]
+    grep -A1 '100%  app.sql:7  ' said | grep -q 'with  app.sql:12  UPDATE a SET n = n + 1 WHERE id = 11'
+}
+
+@test "MySQL: a scan without an index waits at the first row, and an insert waits for a gap" {
+    app '-- transaction t' 'BEGIN;' "$(add "tag = 'z'")" 'COMMIT;'
+    under mysql -q -o out
+    [ "$(first statement place,cause)" = 'app.sql:5|it scans a without an index' ]
+    [ "$(first row cause)" = 'the row id = 11 of a' ]
+    app '-- transaction look' 'BEGIN;' 'SELECT id FROM a WHERE num = 25 FOR UPDATE;' '\sleep 5 ms' 'COMMIT;' \
+        '-- transaction insert' '\set k random(100, 1000000000)' 'BEGIN;' "INSERT INTO a VALUES (:k, 'w', 26, 0);" 'ROLLBACK;'
+    under mysql --only system.terminals=2 -q -o out
+    [ "$(first statement place,cause)" = 'app.sql:11|' ]
+    [ "$(first row cause)" = 'the gap before num = 30, id = 13 in the index by_num on a' ]
+    [ "$(first table cause)" = 'the index by_num on a' ]
+}
+
+@test "without waits, the statements that fail come first, at their lines in a script" {
+    app
+    printf '%s\n' 'BEGIN;' "$(add 'id = 12')" 'COMMIT;' >t.sql
+    under no-wait t.sql -o out >said
+    [ "$(first failure place,cause)" = 't.sql:2|nowait' ]
+    grep -A3 'loses the most time' said | grep -q '^Statements that fail, by share of [0-9]* aborts:$'
+    under silo t.sql -q -o out
+    [ "$(first failure place,statement,cause)" = 't.sql:3|COMMIT|validation' ]
+}
+
+@test "workers, resumed runs and shards give the same bytes, and another file name gives other places" {
+    opposite
+    under mysql -q -j 1 -o one
+    under mysql -q -j 3 --only replication=2 -o out
+    under mysql -q -j 3 -o out
+    cmp one/waits.csv out/waits.csv
+    under mysql -q --shard 1/2 -o parts
+    under mysql -q --shard 2/2 -o parts
+    "$ccsim" merge parts -q --no-plot -o merged
+    cmp one/waits.csv merged/waits.csv
+    mv app.sql =new.sql
+    "$ccsim" run =new.sql "${short[@]}" --set experiment.algorithm=mysql -q -o out
+    [ "$(first deadlock place | cut -d: -f1 | sort -u)" = ./=new.sql ]
+}
+
+@test "SQL in a config is named by its line in the section, also after a merge" {
+    opposite
+    printf '%s\n' '; A comment.' '[experiment]' 'algorithm = mysql' '[workload]' 'name = sql' '[sql]' | cat - app.sql >app.ini
+    "$ccsim" run app.ini "${short[@]}" --set cost.round_trip=1ms -q --shard 1/1 -o parts
+    "$ccsim" merge parts -q --no-plot -o out
+    first deadlock place,other_place | grep -qxF '[sql]:7|[sql]:12'
+}
+
+@test "keys and statements stay text in the file, the report, the terminal and a trace" {
+    local key=$'<b>,"\e\\'
+    printf '%s\n' 'CREATE TABLE u (name text PRIMARY KEY, n int);' "INSERT INTO u VALUES ('$key', 0);" '-- transaction t' \
+        'UPDATE u SET n = n + 1' "  WHERE name = '$key';" >app.sql
+    under postgres -o out >said
+    local shown="name = '<b>,\"\\x1B\\'"
+    [ "$(first row cause)" = "the row $shown of u" ]
+    [ "$(first statement place,statement)" = "app.sql:4|UPDATE u SET n = n + 1 WHERE $shown" ]
+    grep -qF "100%  the row $shown of u" said
+    "$ccsim" report out --table text | grep -qF "100%  the row $shown of u"
+    "$ccsim" report out
+    grep -q 'the row name = .*&lt;b&gt;,.* of u</td>' out/report.html
+    "$ccsim" trace app.sql --set system.terminals=3 --from 0 --for 20ms --no-plot -o traced
+    [ "$(mlr --icsv --onidx filter "\$what == \"wait\"" 'then' cut -f on traced/trace.csv | sort -u)" = "the row $shown of u" ]
+}
+
+@test "the report has the lists of each algorithm once" {
+    app '-- transaction t' "$(add 'id = 11')"
+    for terminals in 6 2,6; do
+        under postgres,mysql,2pl -o out --set "system.terminals=$terminals" >/dev/null
+        "$ccsim" report out
+        [ "$(grep -o '[a-z0-9]* loses the most time' out/report.html | cut -d' ' -f1 | xargs)" = 'postgres mysql 2pl' ]
+    done
+}
+
+@test "a rollback names the constraint that its statement violates" {
+    app 'CREATE TABLE b (id int PRIMARY KEY, a int NOT NULL, n int, CONSTRAINT small CHECK (n < 5),' \
+        'CONSTRAINT owner FOREIGN KEY (a) REFERENCES a (id)); INSERT INTO b VALUES (1, 11, 0);' \
+        '-- transaction big' 'BEGIN;' 'UPDATE b SET n = 9;' 'COMMIT;' '-- transaction orphan' 'UPDATE b SET a = 99;' \
+        '-- transaction empty' 'UPDATE b SET a = NULL;' '-- transaction twin' 'INSERT INTO b VALUES (1, 11, 0);' \
+        '-- transaction unwilling' 'BEGIN;' 'UPDATE b SET n = 1;' 'ROLLBACK;'
+    under postgres -o out >said
+    diff - <(mlr --icsv --onidx filter "\$kind == \"rollback\"" 'then' cut -o -f place,cause out/waits.csv | LC_ALL=C sort -u) <<'END'
+app.sql:10 the constraint owner
+app.sql:12 NOT NULL of a
+app.sql:14 the constraint b_pkey
+app.sql:7 the constraint small
+END
+    grep -q '%  app.sql:7 (the constraint small)  UPDATE b SET n = 9$' said
+}
+
+@test "the report leaves out rows that hardly cause waits" {
+    app '-- transaction slow' "$(add 'id = 11') -- cost: 20ms" '-- transaction quick' "$(add 'id = 12')"
+    under postgres -q -o out --set system.terminals=30 --set cost.log_force=0 --set experiment.warmup=0 --set experiment.duration=3s
+    "$ccsim" report out
+    grep -q 'the row id = 12' out/waits.csv
+    [ "$(grep -o 'the row id = 1[0-9] of a</td>' out/report.html)" = 'the row id = 11 of a</td>' ]
+}

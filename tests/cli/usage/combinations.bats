@@ -1,0 +1,180 @@
+#!/usr/bin/env bats
+# Runs ordinary commands with ordinary flags in random combinations. Each feature has its own tests, and this file looks
+# between them. A command may answer, or refuse with exit code 2. It must not crash, run very long, print "nan", write
+# broken JSON or SVG, or draw an empty figure.
+#
+# Add each new flag to one of the lists below. CCSIM_SEED=N draws other combinations.
+
+bats_require_minimum_version 1.5.0
+load ../common
+
+# An entry that appears twice is drawn twice as often.
+commands=(run run run run run plan plan plan plan trace)
+inputs=(shop.sql shop.sql shop.sql 'shop.sql title.ini'
+    '--workload '{hot_row,hot_row,bank,bank,job_queue,job_queue,ycsb,doctors,seats,report,smallbank})
+algorithms=(2pl occ to si ssi mvto wait-die wound-wait no-wait silo tictoc version-column postgres postgres-ser mysql
+    mariadb innodb-rc sqlite sqlserver oracle cockroachdb spanner tidb-optimistic)
+
+# For run and plan.
+lengths=('-T 3 --warmup 1s' '-T 3 --warmup 0' '-T 2' '-T auto' '')
+replications=('--runs 2' '--runs 2' '--runs 1')
+settings=('--cpus 1' '--cpus 2,8' '--pool 4' '--pool 2,8' '--max-attempts 1' '--max-attempts 3' '--tick 4ms'
+    "--delay 'backoff(1ms,2,1s)'" '--delay 1ms,20ms' '--round-trip 2ms' '--log-force 5ms' '--think-time 100ms'
+    '--client-start together' '--start-within 2s' '--certify no' '--seed 7' '--precision 20%' --json)
+
+# For run.
+loads=('-c 1' '-c 8' '-c 2,16' '-c 1,4,16' '--rate 20' '--rate 10,40,160' "--rate '20/s 1s, 200/s 1s, 20/s'")
+run_flags=('--series 500ms' '--histograms yes' '--table md' '--table latex' '--metrics p99,abort_rate' '--csv out.csv'
+    "--slo 'p99 < 100ms'" '--size paper' "--title 'A & B_1'" --dry-run)
+sql_flags=('' '' '--against new.sql')
+afterwards=('report out' 'report out --json' 'report out --table csv' 'plot out --y p99' 'plot out --y p50,p99'
+    'plot out --x throughput --y p99' 'plot out --kind bars' 'plot out --logy' 'plot out --y abort_rate --logy'
+    'plot out --y wait -o out/mine.svg' 'plot out --kind shares' 'plot out --kind map' 'plot out -x throughput -y p50 --logx')
+
+# For plan.
+questions=('--to 300' '--vary clients --to 16' '--vary pool -c 16' '--vary pool --rate 30 --to 16' '--vary cpus -c 8 --to 8')
+objectives=('--p99 200ms' '--p95 50ms' '--p50 1ms' '--max-abort-rate 10%' "--slo 'throughput > 25'" "--slo 'wait < 10ms'")
+
+# For trace.
+trace_loads=('-c 3' '--rate 50')
+
+cpu_seconds_max=60
+
+# shop MS: prints SQL whose orders hold a lock for this time.
+shop() {
+    cat <<END
+CREATE TABLE stock (id int PRIMARY KEY, quantity int);
+INSERT INTO stock VALUES (1, 1000000), (2, 1000000), (3, 1000000);
+-- transaction order, weight 3
+\set id random(1, 3)
+BEGIN;
+UPDATE stock SET quantity = quantity - 1 WHERE id = :id;
+\sleep $1 ms
+COMMIT;
+-- transaction look
+SELECT sum(quantity) FROM stock;
+END
+}
+
+# ---- Drawing a command ----
+
+# draw ENTRY...: sets $drawn. The generator is Park and Miller's, because $RANDOM differs between versions of bash.
+draw() {
+    state=$((state * 48271 % 2147483647))
+    shift $((state % $#))
+    drawn=$1
+}
+
+# add_one ENTRY...: adds one of them to $line, unless the line has that flag.
+add_one() {
+    draw "$@"
+    [[ -z $drawn || "$line " == *" ${drawn%% *} "* ]] || line+=" $drawn"
+}
+
+add_up_to_two() {
+    local left
+    draw 0 1 2
+    for ((left = drawn; left > 0; left--)); do add_one "$@"; done
+}
+
+# Sets $line.
+draw_command() {
+    draw "${commands[@]}"
+    line=$drawn
+    add_one "${inputs[@]}"
+    add_one "${algorithms[@]/#/-a }"
+    if [[ $line == trace* ]]; then
+        add_one "${trace_loads[@]}"
+        return
+    fi
+
+    draw one two
+    if [ "$drawn" = two ]; then
+        draw "${algorithms[@]}"
+        line+=,$drawn
+    fi
+    line+=' -j1'
+    add_one "${lengths[@]}"
+    add_one "${replications[@]}"
+    add_up_to_two "${settings[@]}"
+
+    if [[ $line == plan* ]]; then
+        add_one "${questions[@]}"
+        add_one "${objectives[@]}"
+    else
+        add_one "${loads[@]}"
+        add_up_to_two "${run_flags[@]}"
+        [[ $line != *shop.sql* ]] || add_one "${sql_flags[@]}"
+    fi
+}
+
+# ---- Judging it ----
+
+# outcome ARGUMENTS: runs ccsim, and prints `answered`, `refused` or the fault.
+outcome() {
+    local code=0 figures
+    (ulimit -t $cpu_seconds_max && eval "\"\$ccsim\" $1") </dev/null >stdout 2>stderr || code=$?
+    mapfile -t figures < <(compgen -G 'out/*.svg')
+
+    if ((code == 2)); then
+        echo refused
+    elif ((code != 0)); then
+        echo "exit code $code: $(tail -n 3 stderr)"
+    elif grep -E '\b(nan|inf)\b|\(null\)|\.gp" line' stdout stderr >found; then
+        echo "garbage: $(<found)"
+    elif [[ $1 == *--json* ]] && ! jq -es 'length == 1' stdout &>found; then
+        echo "broken JSON: $(<found)"
+    elif ((${#figures[@]} > 0)) && ! xmllint --nonet --noout "${figures[@]}" 2>found; then
+        echo "broken figure: $(<found)"
+    elif grep -liE 'no values|\bnan\b' /dev/null "${figures[@]}" >found; then
+        echo "empty figure: $(<found)"
+    else
+        echo answered
+    fi
+}
+
+# try ARGUMENTS: adds the outcome to the file `outcomes`. A fault is printed with the commands that led to it.
+try() {
+    local result
+    result=$(outcome "$1")
+    story+="ccsim $1; "
+    echo "$result" >>outcomes
+    [[ $result == answered || $result == refused ]] || printf '%s\n    %s\n' "$story" "$result"
+}
+
+@test "random combinations of ordinary commands and flags never crash" {
+    local state=${CCSIM_SEED:-1} count=30 line drawn story
+    [ -z "${CCSIM_LONG:-}" ] || count=600
+    echo "CCSIM_SEED=$state"
+    ((state > 0))
+    shop 10 >shop.sql
+    shop 5 >new.sql
+    printf '[experiment]\ntitle = My shop\n' >title.ini
+
+    for ((; count > 0; count--)); do
+        rm -rf out out.csv
+        story=
+        draw_command
+        try "$line -o out"
+        for _ in 1 2; do
+            draw "${afterwards[@]}" # also without results, so that no outcome changes the later commands
+            [[ $line != run* || ! -e out/summary.csv ]] || try "$drawn"
+        done
+    done
+
+    absent -qvxE 'answered|refused' outcomes
+    (($(grep -cx answered outcomes) >= 3 * $(grep -cx refused outcomes))) # a refused command tests little
+}
+
+@test "canary: each kind of fault is found" {
+    local ccsim=eval
+    mkdir out
+    [[ $(outcome 'echo 1') == answered ]]
+    [[ $(outcome 'exit 134') == 'exit code 134'* ]]
+    [[ $(outcome 'echo p99 is -nan ms') == garbage* ]]
+    [[ $(outcome 'echo --json') == 'broken JSON'* ]]
+    echo '<svg>A & B</svg>' >out/figure.svg
+    [[ $(outcome true) == 'broken figure'* ]]
+    echo '<svg>No values</svg>' >out/figure.svg
+    [[ $(outcome true) == 'empty figure'* ]]
+}

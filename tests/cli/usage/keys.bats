@@ -1,0 +1,264 @@
+#!/usr/bin/env bats
+# Keys without a section, keys as flags, and --workload.
+
+bats_require_minimum_version 1.5.0
+load ../common
+
+quick=(-T 0.2 --warmup 0 --runs 2 -q)
+
+# same CONFIG 'SHORT FLAGS' KEY=VALUE...: the flags give the same experiment as --set with the full keys.
+same() {
+    local sets=("${@:3}")
+    "$ccsim" run $1 --dry-run $2 >short
+    "$ccsim" run $1 --dry-run "${sets[@]/#/--set=}" >full
+    diff short full
+}
+
+refused() {
+    run -2 "$ccsim" "${@:2}"
+    echo "$output"
+    [[ $output == *"$1"* ]]
+}
+
+write_sql() {
+    printf '%s\n' 'CREATE TABLE t (id int PRIMARY KEY, n int);' 'INSERT INTO t VALUES (1, 0);' '-- transaction add' \
+        '\set step 1' 'UPDATE t SET n = n + :step::int WHERE id = 1;' >add.sql
+}
+
+@test "aliases and keys need no section, and are flags" {
+    same bank '-a si,occ -c1,8 -T 10' algorithm=si,occ system.terminals=1,8 experiment.duration=10s
+    same bank '--threads=4 --time=2 --warmup 1' system.terminals=4 experiment.duration=2s experiment.warmup=1s
+    same bank '--set clients=8 --set connections=4 --runs 3' system.terminals=8 system.mpl=4 experiment.replications=3
+    same bank '--theta 0,0.5 --cpus 2,4 --think-time 1ms' workload.theta=0,0.5 system.cpus=2,4 system.think_time=1ms
+    same bank '--system.think-time 1ms --system.connections 2' system.think_time=1ms system.connections=2
+    same bank '-R 50,100' system.arrival_rate=50/s,100/s
+    same bank '--isolation serializable --engine postgres' algorithm=postgres postgres.level=serializable
+    same bank '--rows 7 --set workload.rows=9' workload.rows=9
+    same placement '--replicas 3' sites.replicas=3
+}
+
+@test "an option applies to the chosen algorithms that have it, and a list is one dimension" {
+    same bank '--victim oldest -a 2pl,occ,mgl' algorithm=2pl,occ,mgl 2pl.victim=oldest mgl.victim=oldest
+    "$ccsim" run hot_row_minimal --dry-run -c 2 -a postgres,mysql --level rc,ser | grep '^; 4 points'
+    "$ccsim" run hot_row_minimal --dry-run -c 2 -a 2pl,mgl --victim oldest,youngest --only victim=oldest | grep '^; 2 points'
+    refused 'an option of the algorithm 2pl' run bank -a occ --victim oldest
+}
+
+@test "variables are flags, and a key of several sections is refused" {
+    write_sql
+    same add.sql '--step 5' variables.step=5
+    same sql_bank '--ordered 1' variables.ordered=1
+    "$ccsim" run inventory --dry-run --newest 'uniform(1,2)' | grep 'let newest *= uniform(1, *2)'
+    refused 'no flag or key `int`' run add.sql --int 5
+    refused 'table.stock.rows, table.reservation.rows or table.sale.rows' run inventory --rows 5
+}
+
+@test "a yes/no key needs no value; algorithms add up; for other keys the last flag wins" {
+    same bank '--histograms --certify off' experiment.histograms=yes experiment.certify=no
+    "$ccsim" run --dry-run --no-certify --histograms bank | diff - full
+    same bank '-a si -a occ -c 2 -c 4' algorithm=si,occ system.terminals=4 2>notes
+    grep -e '-c 4 replaces -c 2' notes
+    "$ccsim" run --workload job_queue -a all --dry-run >all
+    grep '^\[tidb-optimistic]' all
+    absent '^algorithm *= none' all
+}
+
+@test "--only, --vary and plot take short keys" {
+    "$ccsim" run bank --dry-run -R 5,50 --only rate=50 --only order=random | grep '^; 1 point'
+    "$ccsim" run hot_row_minimal "${quick[@]}" --no-plot -c 1,2,4
+    "$ccsim" plot hot_row_minimal --only clients=1,2
+    local plan=("$ccsim" plan hot_row_minimal "${quick[@]}" -a 2pl --to 4)
+    "${plan[@]}" --vary clients --p95 1s >short
+    "${plan[@]}" --vary system.terminals --slo 'response_p95_ms < 1s' | diff short -
+    "${plan[@]}" -c 2 --vary accesses --p50 1s >short
+    "${plan[@]}" -c 2 --vary workload.accesses --slo 'response_p50_ms < 1s' | diff short -
+}
+
+@test "a wrong guess leads to the right command" {
+    refused 'The workload bank has: rows, order' run bank --accounts 50
+    refused '-c many: `many` is not' run bank -c many
+    refused '--rate 100 --pool 8' run bank -c 8 -R 100
+    refused '-T 10' run bank -t100
+    refused '--rows needs a value' run bank --rows -q
+    refused '-c -T: the value is missing' run bank -c -T 5
+    refused 'did you mean --quiet?' run --quite bank
+    refused 'did you mean --seed?' run bank --sede 3
+    refused 'a flag of ccsim plan' run bank --p99 1s
+    refused 'a list needs commas' run bank -a 2pl occ
+    refused 'thousands separator' run bank -R 1,000
+    refused '-a postgres' run bank --level serializable
+    refused 'si, ssi, mvcc-rc or mvto' run bank -a mvcc
+    refused 'si, ssi, mvcc-rc or mvto' play last_seat -a mvcc
+    refused 'ccsim run sql_job_queue' run job_queue.sql
+    printf '[system]\nclients = 8\n' >more.ini
+    refused 'did you mean system.terminals?' run bank more.ini
+}
+
+@test "a synonym works, but hides no key or variable" {
+    same bank '--cores 2 --seconds 3 --keys 50 --tps 5' system.cpus=2 experiment.duration=3s workload.rows=50 system.arrival_rate=5/s
+    same '-w bank' '--algo pg,wait_die --fsync off' algorithm=postgres,wait-die cost.log_force=0
+    same '--workload phantom' '--keys 7' workload.keys=7
+    write_sql
+    sed -i s/step/users/ add.sql
+    same add.sql '--users 5 -R 9' variables.users=5 system.arrival_rate=9/s
+    "$ccsim" trace -w bank --no-plot --users 3 --seconds 0.05 -o synonyms
+    "$ccsim" trace -w bank --no-plot -c 3 -T 0.05 -o keys
+    cmp synonyms/trace.csv keys/trace.csv
+    refused 'cost.round_trip or sites.round_trip' run placement --rtt 1ms
+    "$ccsim" run hot_row_minimal "${quick[@]}" --no-plot -c 2 --cores 1,2,4 --metrics p99 | grep '^|'
+    "$ccsim" plot hot_row_minimal --x cores --only cores=1,2 --metric p99
+}
+
+@test "short values work, or the message shows the full form" {
+    same bank '-c 4..32 --cpus 1,inf --pool 1-3' 'system.terminals=4..32*2' system.cpus=1,unlimited system.mpl=1..3+1
+    same bank '--theta 0:0.6:0.3' workload.theta=0..0.6+0.3
+    same bank '--theta 0:0.3:0.6' workload.theta=0..0.6+0.3
+    refused "'1..100*2'" run bank -c 1-100
+    refused 'write 5ms' run bank --think 5
+    refused "'0,backoff(1ms,2,1s)'" run bank --backoff none,exponential
+    refused '--runs 5' run bank --seed 1,2
+}
+
+@test "an unknown word leads to the key, workload or command" {
+    refused 'did you mean rows?' run bank --accounts 5
+    refused '--claim skip_locked' run job_queue --skip-locked
+    refused 'add -a 2pl' run --workload job_queue --claim for_update,skip_locked
+    refused 'ccsim list options' run bank --xyzzy 1
+    refused '--workload doctors' run --workload write-skew
+    refused 'ccsim help' explain occ
+    refused 'ccsim plot DIR --y p99' run bank --y p99
+    refused '--only' plot bank -c 8
+}
+
+# follows_hint 'FLAGS' GUESS...: the message about the guess proposes other flags, and those run.
+follows_hint() {
+    run "$ccsim" run $1 "${@:2}" --dry-run
+    hint=$(sed -nE 's/.*(write|Write, for example,) (--[a-z-]+ [^ ]+).*/\2/p' <<<"$output" | tr -d "'")
+    [ -n "$hint" ]
+    "$ccsim" run $1 $hint -c 4 -T 2 --warmup 0 --runs 1 -q --no-plot --fresh -o out
+}
+
+@test "a guess works, or the flags that its message proposes do" {
+    same '--workload job_queue' '-a 2pl,skip_locked' algorithm=2pl,skip-locked
+
+    for policies in none,exponential,jitter backoff,full_jitter,decorrelated no_jitter,exponential,equal_jitter; do
+        follows_hint '--workload hot_row -a occ' --backoff $policies
+        [ "$(wc -l <out/summary.csv)" -eq 4 ]
+    done
+    follows_hint '--workload hot_row -a occ' --plot cdf
+    [ -s out/histograms.csv ]
+    follows_hint '--workload hot_row -a occ' --timeseries
+    [ -s out/series.csv ]
+    follows_hint '--workload hot_row -a occ' --rows 1,2,4,8,16
+    grep -q workload.hot_rows out/summary.csv
+    follows_hint '--workload bank -a occ,postgres' --deadlock-timeout 10ms
+    grep -qF 'after(100ms)' out/manifest.json
+}
+
+@test "an included experiment with the name of a workload leads to that workload" {
+    follows_hint '-a to' hot_row
+    [ "$hint" = '--workload hot_row' ]
+    "$ccsim" run hot_row --dry-run 2>&1 | absent -e --workload
+    "$ccsim" copy hot_row
+    "$ccsim" run hot_row -a to --dry-run 2>&1 | absent -e --workload
+}
+
+@test "the value of an unknown flag is not printed" {
+    for flag in --password=secret -psecret '--url secret'; do
+        run -2 "$ccsim" run bank $flag
+        [[ $output != *secret* ]]
+    done
+}
+
+@test "new flags match only in full, and a hidden key gets a note" {
+    refused 'did you mean --algorithm?' run bank --algor occ
+    refused '--calibrate needs --on' run bank --c 8
+    refused 'is not a value of the axis' plan bank --p99 1s --o algorithm=silo
+    "$ccsim" run --workload job_queue --d --jobs 8 2>&1 | grep -e '--set workload.jobs=8'
+    "$ccsim" run --workload tpcc --d --think-time 1s 2>&1 | grep -e '--set workload.think_time=1s'
+    "$ccsim" run --workload bank --d --jobs 8 -R 50 --delay 0,10ms,100ms,adaptive 2>&1 >/dev/null | absent .
+    refused '--set jobs=5000' run --workload job_queue --jobs 5000
+    "$ccsim" check -h | diff - <("$ccsim" check --help)
+}
+
+@test "--csv copies the summary, and replaces no other file" {
+    local command=(run hot_row_minimal "${quick[@]}" --no-plot)
+    "$ccsim" "${command[@]}" -c 1 --csv out.csv
+    "$ccsim" "${command[@]}" -c 2 --csv out.csv
+    cmp out.csv results/hot_row_minimal/summary.csv
+    echo mine >mine.csv
+    refused mine.csv "${command[@]}" --csv mine.csv
+    [ "$(cat mine.csv)" = mine ]
+    refused 'need the name' "${command[@]}" --csv results/hot_row_minimal/runs.csv
+    "$ccsim" "${command[@]}" --dry-run -o new.csv 2>&1 | grep 'names a folder.*--csv'
+}
+
+@test "the note on default costs is one line, and follows only a success" {
+    write_sql
+    run -0 "$ccsim" run add.sql "${quick[@]}" -c 1 --no-plot
+    [[ ${#lines[@]} -eq 1 && $output == *'costs are defaults'* ]]
+    run -2 "$ccsim" run add.sql "${quick[@]}" --only replication=9
+    [[ $output != *costs* ]]
+}
+
+@test "the copy of each workload's config is the same experiment" {
+    mkdir copies
+    for name in $("$ccsim" list workloads --json | jq -r '.workloads[].name' | grep -vx 'mix\|sql'); do
+        "$ccsim" run --workload "$name" --dry-run >direct
+        grep "into results/workload_$name\$" direct
+        "$ccsim" copy --workload "$name" copies
+        "$ccsim" run "copies/workload_$name.ini" --dry-run | diff direct -
+    done
+    "$ccsim" copy workload_ycsb
+    "$ccsim" run --workload ycsb --dry-run 2>&1 | grep 'reads your workload_ycsb.ini'
+}
+
+@test "the results of --workload can be merged, repeated and found by the workload's name" {
+    for shard in 1/2 2/2; do
+        "$ccsim" run --workload seats "${quick[@]}" -a occ -c 1,2 --shard $shard
+    done
+    "$ccsim" merge results/workload_seats -q --no-plot
+    command=$(jq -r .command results/workload_seats/manifest.json)
+    [[ $command != *workload.name* && $command != *title* ]]
+    PATH=$build:$PATH bash -c "$command -o again -q --no-plot"
+    cmp again/runs.csv results/workload_seats/runs.csv
+    "$ccsim" report seats --table csv | grep occ
+    "$ccsim" trace --workload Hot-Row --no-plot -T 0.05 --from 0
+    mlr --icsv --onidx stats1 -a max -f to_ms results/workload_hot_row/trace.csv | grep -x '50[.0]*'
+}
+
+@test "--workload with a list, a config, a server or a wrong name" {
+    "$ccsim" run --workload bank,ycsb --dry-run | grep 'into results/workload_bank_ycsb$'
+    run -0 "$ccsim" run --workload bank --on postgres --dry-run
+    [[ $output == *'experiment sql_bank'*'results/workload_bank_sql/measured'* ]]
+    refused '--workload ycsb has none' run --workload ycsb --on postgres
+    refused 'without a config' run hot_row_minimal --workload bank
+    refused 'did you mean bank?' run --workload bnak
+    refused 'shop.sql' run --workload sql
+    refused '--workload hot_row' run
+}
+
+@test "completion offers keys as flags, with their values" {
+    "$ccsim" help --complete 'ccsim run --workload bank --over' | grep '^--overdraft'
+    "$ccsim" help --complete 'ccsim run bank -a occ-forward --res' | grep '^--resolve'
+    "$ccsim" help --complete 'ccsim run --workload=bank --victim o' | grep '^oldest'
+    "$ccsim" help --complete 'ccsim plan bank --vary po' | grep '^pool'
+    "$ccsim" help --complete 'ccsim run hot_row_minimal --only clients=6' | grep '^clients=64'
+}
+
+@test "guessed flags and values get advice" {
+    refused 'takes yes or no' run --workload bank --burst 3x
+    refused '--kind map' plot bank --heatmap
+    refused '--max-abort-rate' plan --workload bank --p99 1s --max-errors 1%
+    refused '--price-error' plan --workload bank --p99 1s --headroom 30%
+    "$ccsim" trace --workload bank -a 2pl -c 2 --no-plot -o timeline.png 2>&1 | grep 'names a folder'
+}
+
+@test "a variable whose name abbreviates a switch gets a hint that works" {
+    printf '%s\n' 'CREATE TABLE t (id int PRIMARY KEY);' 'INSERT INTO t VALUES (10);' '-- transaction a' 'SELECT id FROM t WHERE id = :n;' >n.sql
+    for flag in '--n 10' --n=10; do
+        run -2 "$ccsim" run n.sql $flag
+        [[ $output == *"write --set variables.n=10"* ]]
+    done
+    "$ccsim" run --n n.sql --set variables.n=10 -c 1 -T 1 --runs 1
+}

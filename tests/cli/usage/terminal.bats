@@ -1,0 +1,90 @@
+#!/usr/bin/env bats
+# On a terminal, `run` and `plan` say each fact once.
+
+load ../common
+
+setup() {
+    cd "$BATS_TEST_TMPDIR" || return 1
+    awk -v kind=sql -f "$root/scripts/doc_blocks.awk" "$root/README.md" >shop.sql
+}
+
+# Runs ccsim on a terminal of 80 columns, and leaves its standard output in the file `shown`.
+on_terminal() {
+    script -qec "stty cols 80; '$ccsim' $* 2>messages" /dev/null </dev/null >raw
+    tr -d '\r' <raw | tee shown
+}
+
+# Counts the lines outside the tables, with footnotes and blank lines. The table of recoveries has no blank line.
+lines_beside_table() {
+    sed '/ commits  *at the/,/^$/{/./d}' shown |
+        awk '/ aborted / && !first { first = NR } /[0-9]\.[0-9]% +[0-9]/ { last = NR } END { print NR - (last - first + 1) }'
+}
+
+@test "each simulated run of the README prints at most twelve lines beside its table" {
+    grep -oE 'ccsim run [^`#]+' "$root/README.md" | grep -vE -- '--on|--table' >commands
+    [ "$(wc -l <commands)" -ge 3 ]
+    "$ccsim" copy locking.c mine.c
+    while read -r _ arguments; do
+        on_terminal "$arguments"
+        [ "$(lines_beside_table)" -le 12 ]
+        [ "$(wc -L <shown)" -le 80 ]
+        cat shown >>all
+    done <commands
+
+    awk '/^```text/ { inside = 1; next } inside && /^```/ { exit } inside' "$root/README.md" >sample
+    absent -vxFf all sample
+}
+
+@test "one line counts the files that a pipe lists" {
+    files=$("$ccsim" run shop.sql -c 1,4 -o out | grep -c '^out/')
+    on_terminal run shop.sql -c 1,4 -o out
+    [ "$(grep out/ shown)" = "Wrote out/overview.svg, summary.csv and $((files - 2)) more files." ]
+    on_terminal run shop.sql -c 1,4 -o out --no-plot
+    [ "$(grep out/ shown)" = 'Wrote out/summary.csv and 3 more files.' ]
+    on_terminal run shop.sql -c 1,4 -o part --shard 1/2
+    absent summary.csv shown
+}
+
+@test "constant columns move into the heading, but a broken audit stays in the table" {
+    on_terminal run --workload bank -a 2pl -c 32 --theta 0,0.5 -T 2s --no-plot
+    [ "$(head -n 1 shown)" = 'Bank transfers, simulated, 2pl, clients 32, audit ok' ]
+    grep -x 'theta  *commits/s .* p99 ms' shown
+    on_terminal run --workload doctors -a 2pl,si -c 32 -T 2s --no-plot
+    grep '^si .* broken' shown
+    absent 'audit ok' shown
+}
+
+@test "a wait is described once, and only if something limits the run" {
+    on_terminal run shop.sql -c 16 --no-plot
+    grep -x 'shop, simulated with assumed costs' shown
+    [ "$(grep -c 'row id = 1' shown)" -eq 1 ]
+    [ "$(grep -c 'UPDATE stock' shown)" -eq 1 ]
+    on_terminal run shop.sql --rate 10 -T 60s --no-plot
+    absent 'UPDATE stock' shown
+    "$ccsim" run shop.sql --rate 10 -T 60s --no-plot | grep 'UPDATE stock'
+}
+
+@test "--table and --quiet print the same on a terminal as in a pipe" {
+    for flag in --table=text --table=csv --quiet; do
+        on_terminal run shop.sql -c 1,4 --no-plot "$flag"
+        "$ccsim" run shop.sql -c 1,4 --no-plot "$flag" | diff - shown
+    done
+}
+
+@test "plan names its limit once" {
+    on_terminal plan shop.sql --p99 100ms
+    [ "$(grep -c 'row id = 1' shown)" -eq 1 ]
+    on_terminal plan shop.sql --p99 100ms --quiet
+    grep '^Time lost per commit' shown
+}
+
+@test "a long measurement rewrites one line, unless --series asks for all" {
+    printf '%s\n' 'CREATE TABLE t (id int PRIMARY KEY);' '-- transaction a' 'SELECT id FROM t;' >t.sql
+    measure="timeout --foreground 3 '$ccsim' run t.sql --on sqlite --rate 50 --warmup 0 -T 30 --runs 1 --skip-simulation --no-plot"
+    script -qc "$measure -o all --series 1s" /dev/null </dev/null >table &
+    script -qc "$measure -o latest" /dev/null </dev/null >line
+    wait $!
+    grep -E '^ +1 s ' table
+    grep -E $'\\[K1 s: [0-9.]+ commits/s[^\r]*\r\e\\[K' line
+    absent -E '^ +1 s ' line
+}
