@@ -27,7 +27,7 @@ warns_only_of_collapse() {
 }
 
 @test "each workload of the demo states its finding without a warning, and matches its reference (else: make reference)" {
-    diff <(printf '%s\n' "${names[@]/#/workload_}" "${names[@]/#/lecture_}" "${names[@]/#/sql_}" stall | sort) <(ls "$root/results/reference" | sort)
+    diff <(printf '%s\n' "${names[@]/#/workload_}" "${names[@]/#/lecture_}" "${names[@]/#/sql_}" plan stall | sort) <(ls "$root/results/reference" | sort)
     fewer=(--runs 1)
     [ -z "${CCSIM_LONG:-}" ] || fewer=()
     for name in "${names[@]}"; do
@@ -77,6 +77,17 @@ warns_only_of_collapse() {
     done
     "$ccsim" run --workload hot_row -a occ -c 8,64 --hot-position last --runs 1 -q -o last
     grep -F 'Position of the hot row: last' last/overview.svg
+}
+
+@test "the README's plans give the stored slide and the printed answer (else: make reference)" {
+    "$ccsim" plan --workload hot_row -a 2pl,occ --p99 500ms -o out --quiet
+    cmp out/plan.csv "$root/results/reference/plan/plan.csv"
+
+    awk -v kind=sql -f "$root/scripts/doc_blocks.awk" "$root/README.md" >shop.sql
+    sed -n '/^\$ ccsim plan shop.sql --p99 100ms$/,/^```/p' "$root/README.md" | sed '1d; $d' >printed
+    [ -s printed ]
+    "$ccsim" plan shop.sql --p99 100ms >answer
+    absent -vxFf answer printed
 }
 
 @test "the measured reference opens, and its prediction is still the simulator's" {

@@ -19,10 +19,11 @@ has_no_dead_link() {
     has_no_dead_link prefix/share/doc/ccsim
 }
 
-@test "the README links to every page of the manual, and the names under docs are in lower case" {
-    cd "$root"
-    for page in docs/*/*.md; do grep -qF "]($page)" README.md || { echo "no link to $page" && false; }; done
-    diff /dev/null <(LC_ALL=C find docs -name '*[A-Z]*')
+@test "the index links to every page of the manual, and the names under docs are in lower case" {
+    grep -F '](docs/index.md)' "$root/README.md"
+    cd "$root/docs"
+    for page in */*.md */*/*.md; do grep -qF "]($page)" index.md || { echo "no link to $page" && false; }; done
+    diff /dev/null <(LC_ALL=C find . -name '*[A-Z]*')
 }
 
 @test "missing files, pictures and headings are found, and code is no link" {

@@ -20,19 +20,15 @@ lines_beside_table() {
         awk '/ aborted / && !first { first = NR } /[0-9]\.[0-9]% +[0-9]/ { last = NR } END { print NR - (last - first + 1) }'
 }
 
-@test "each simulated run of the README prints at most twelve lines beside its table" {
+@test "each simulated run of the README, and a stall, prints at most twelve lines beside its table" {
     grep -oE 'ccsim run [^`#]+' "$root/README.md" | grep -vE -- '--on|--table' >commands
-    [ "$(wc -l <commands)" -ge 3 ]
-    "$ccsim" copy locking.c mine.c
+    [ "$(wc -l <commands)" -ge 2 ]
+    echo 'ccsim run --workload hot_row -a 2pl,occ --rate 50 --stall 1s --pool unlimited,8' >>commands
     while read -r _ arguments; do
         on_terminal "$arguments"
         [ "$(lines_beside_table)" -le 12 ]
         [ "$(wc -L <shown)" -le 80 ]
-        cat shown >>all
     done <commands
-
-    awk '/^```text/ { inside = 1; next } inside && /^```/ { exit } inside' "$root/README.md" >sample
-    absent -vxFf all sample
 }
 
 @test "one line counts the files that a pipe lists" {
