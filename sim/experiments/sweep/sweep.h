@@ -17,6 +17,8 @@
 #include "sim/experiments/config/mistakes.h"
 #include "sim/experiments/sweep/experiment.h"
 
+enum { SWEEP_KEY_BYTES = 200 };
+
 struct setting {
     enum area area;
     char *section, *key, *value;
@@ -164,15 +166,28 @@ static inline const struct experiment *sweep_of_workload(const struct experiment
     return number == 0 ? experiment : experiment->others.items[number - 1];
 }
 
-/* --- sweep_read.c: files and keys --- */
+/* --- sweep_read.c: files and arguments --- */
 
 /* Reads the files and the arguments. `workload` selects one of several workloads; NULL selects the first. */
 void sweep_read(struct experiment *experiment, const struct experiment_request *request, const char *workload);
+
+/* --- sweep_settings.c: settings, variants and sections --- */
+
 /* Sets the key, replacing what is there. */
 struct setting *sweep_put(struct experiment *experiment, const char *section, const char *key, const char *value,
                           struct place place);
 void sweep_drop(struct experiment *experiment, struct setting *setting);
 struct setting *sweep_find(const struct experiment *experiment, const char *section, const char *key);
+struct place sweep_default_place(void); /* the place for mistakes without a line: the first file */
+const struct variant *sweep_variant(const struct experiment *experiment, const char *name);
+/* Whether the workload is written in the config. */
+bool sweep_has_program(const struct experiment *experiment);
+/* Adds the header in the form used in keys: [transaction transfer] becomes `transaction.transfer`. */
+void sweep_add_dotted(const char *header, struct text *out);
+/* Returns the header of the section that a dotted name such as `transaction.transfer` refers to, or NULL. */
+const char *sweep_program_section(const struct experiment *experiment, const char *name);
+
+/* --- sweep_target.c: full keys --- */
 
 /* Resolves a full key. Returns false with a message if it is unknown. */
 bool sweep_key(const struct experiment *experiment, const char *key, struct target *target, struct text *error);
@@ -184,7 +199,6 @@ bool sweep_algorithm_key(const struct experiment *experiment, const char *scope,
 const char *target_section(const struct target *target);
 /* May the key differ from point to point, or from algorithm to algorithm? */
 bool target_may_differ(const struct target *target);
-struct place sweep_default_place(void); /* the place for mistakes without a line: the first file */
 
 /* --- sweep_resolve.c: keys without a section --- */
 
@@ -253,7 +267,6 @@ bool sweep_value_fits(const struct option *option, const char *value, struct tex
 void sweep_report_value(struct experiment *experiment, struct place place, const char *key, const char *problem);
 /* The option that the setting sets or sweeps, or NULL if it is unknown. */
 const struct option *sweep_option_of(const struct experiment *experiment, const struct setting *setting);
-const struct variant *sweep_variant(const struct experiment *experiment, const char *name);
 
 /* --- sweep_axes.c: the grid --- */
 
@@ -335,11 +348,6 @@ void sweep_note_effects(struct experiment *experiment, const char *varied);
 
 /* --- sweep_program.c: a workload that is written in the config --- */
 
-bool sweep_has_program(const struct experiment *experiment);
-/* Adds the header in the form used in keys: [transaction transfer] becomes `transaction.transfer`. */
-void sweep_add_dotted(const char *header, struct text *out);
-/* Returns the header of the section that a dotted name such as `transaction.transfer` refers to, or NULL. */
-const char *sweep_program_section(const struct experiment *experiment, const char *name);
 /* Compiles the workload's sections at the first point of the grid and reports all mistakes. */
 void sweep_check_program(struct experiment *experiment);
 /* Reports the entries that name a site which the point lacks. Returns false if there is such an entry. */

@@ -8,15 +8,6 @@
 
 enum { SUGGESTION_BYTES = 160 };
 
-const struct variant *sweep_variant(const struct experiment *experiment, const char *name) {
-    for (size_t i = 0; i < experiment->variants.count; i++) {
-        if (strcmp(experiment->variants.items[i].name, name) == 0) {
-            return &experiment->variants.items[i];
-        }
-    }
-    return NULL;
-}
-
 bool sweep_value_fits(const struct option *option, const char *value, struct text *error) {
     /* Parse into scratch space. It holds only this value, so the copy of the option gets the offset 0. */
     struct option alone = *option;

@@ -33,33 +33,6 @@ static void script_free(struct sweep_script *script) {
     vector_free(&script->origins);
 }
 
-bool sweep_has_program(const struct experiment *experiment) {
-    return experiment->workload != NULL && experiment->workload->config.compile != NULL;
-}
-
-void sweep_add_dotted(const char *header, struct text *out) {
-    size_t word = strcspn(header, " ");
-    text_add_bytes(out, header, word);
-    header += word;
-    header += strspn(header, " ");
-    if (*header != '\0') {
-        text_add(out, ".%s", header);
-    }
-}
-
-const char *sweep_program_section(const struct experiment *experiment, const char *name) {
-    const char *found = NULL;
-    for (size_t i = 0; i < experiment->sections.count; i++) {
-        const struct sweep_section *section = &experiment->sections.items[i];
-        SCOPED_TEXT(dotted);
-        sweep_add_dotted(section->header, &dotted);
-        if (section->area == AREA_PROGRAM && strcmp(text_string(&dotted), name) == 0) {
-            found = section->header;
-        }
-    }
-    return found;
-}
-
 /* ---- The entries at a point ---- */
 
 static const struct setting *find_override(const struct experiment *experiment, const struct candidate *candidate,
