@@ -23,12 +23,17 @@ bool drawing_script(const struct figure *figure, const struct cells *data, struc
 
 enum { DRAWING_ALGORITHM_COLUMN, DRAWING_WORKLOAD_COLUMN }; /* the first columns of a file of results */
 
+/* ---- drawing_data.c ---- */
+
 /* Whether one of the metrics is the throughput or its ratio. */
 bool drawing_has_throughput(const char *metrics);
 /* Whether starvation makes the row's point misleading in a graph of this metric. */
 bool drawing_misleads(const struct figure *figure, const struct cells *data, size_t row, const char *metric);
 const char *drawing_x_column(const struct figure *figure);
 bool drawing_varies(const struct cells *data, size_t column);
+
+/* ---- drawing_text.c ---- */
+
 /* Adds `words` as a single-quoted gnuplot string. */
 void drawing_add_quoted(struct text *out, const char *words);
 /* Adds the quoted label of a tick. gnuplot reads it as a format, so each % is doubled. */

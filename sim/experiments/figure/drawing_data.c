@@ -1,0 +1,31 @@
+/* drawing_data.c - the questions about a figure's data that all kinds of figures ask. */
+#include <string.h>
+
+#include "sim/experiments/figure/drawing.h"
+#include "sim/experiments/stats/starvation.h"
+
+bool drawing_varies(const struct cells *data, size_t column) {
+    for (size_t r = 2; r < data->rows; r++) {
+        if (strcmp(cells_at(data, r, column), cells_at(data, 1, column)) != 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+bool drawing_has_throughput(const char *metrics) { return strstr(metrics, "throughput_tps") != NULL; }
+
+bool drawing_misleads(const struct figure *figure, const struct cells *data, size_t row, const char *metric) {
+    if (data->misleading_throughput != NULL && data->misleading_throughput[row] && drawing_has_throughput(metric)) {
+        return true;
+    }
+
+    /* The cross on a stack stands for all its layers. */
+    bool marks_whole_row = figure->source == FIGURE_HISTOGRAMS || figure_is_stacked(figure->kind);
+    bool shows_time = marks_whole_row || starvation_distorts(figure->x) || starvation_distorts(metric);
+    return shows_time && data->misleading != NULL && data->misleading[row];
+}
+
+const char *drawing_x_column(const struct figure *figure) {
+    return figure->source == FIGURE_HISTOGRAMS ? "below_ms" : figure->x;
+}
