@@ -12,7 +12,6 @@
 #include "sim/core/base/memory.h"
 #include "sim/core/base/text/spelling.h"
 #include "sim/core/store/level.h"
-#include "sim/sql/read/sql_plain.h"
 #include "sim/sql/read/sql_script.h"
 
 enum { SHOWN_BYTES = 40, PATH_NAMES_MAX = 4 };
@@ -497,6 +496,35 @@ static void refuse_splice(struct sql_parse *file, const struct sql_token *token)
     }
 }
 
+/* Returns a message if the token has a character that a word processor puts in place of ASCII. Otherwise returns NULL.
+ * Such a character is not replaced, because a dash may have been a minus or the start of a comment. */
+static const char *typographic_problem(const struct sql_token *token) {
+    static const struct {
+        const char *characters, *message;
+    } kinds[] = {{"‐‑‒–—―−", "this is a typographic dash; write - for a minus, and -- before a comment"},
+                 {"´‚„«»′″", "this is a typographic quote; write ' around a text, and \" around a name"},
+                 {"；，（）＝：", "this is a full-width sign; write its ASCII form"},
+                 {"\u2028\u2029", "this is a word processor's line separator; write a plain line break"}};
+    enum { FIRST_LEAD_OF_2_BYTES = 0xC2, FIRST_LEAD_OF_3_BYTES = 0xE0 };
+    if (token->kind != SQL_TOKEN_WORD) {
+        return NULL;
+    }
+
+    for (size_t i = 0; i < token->length; i++) {
+        unsigned char lead = (unsigned char)token->start[i];
+        size_t size = lead < FIRST_LEAD_OF_3_BYTES ? 2 : 3;
+        if (lead < FIRST_LEAD_OF_2_BYTES || i + size > token->length) {
+            continue;
+        }
+        for (size_t k = 0; k < sizeof kinds / sizeof *kinds; k++) {
+            if (memmem(kinds[k].characters, strlen(kinds[k].characters), token->start + i, size) != NULL) {
+                return kinds[k].message;
+            }
+        }
+    }
+    return NULL;
+}
+
 static void read_tokens(struct sql_parser *parser, struct sql_lexer lexer, struct tokens *tokens, bool in_comment) {
     struct sql_mistake *mistake = parser->file->mistake;
     struct sql_token token;
@@ -507,8 +535,8 @@ static void read_tokens(struct sql_parser *parser, struct sql_lexer lexer, struc
         } else if (token.kind != SQL_TOKEN_COMMENT) {
             if (memchr(token.start, '\0', token.length) != NULL) {
                 sql_refuse(mistake, token.place, "the statement contains a zero byte");
-            } else if (sql_plain_problem(&token) != NULL) {
-                sql_refuse(mistake, token.place, "%s", sql_plain_problem(&token));
+            } else if (typographic_problem(&token) != NULL) {
+                sql_refuse(mistake, token.place, "%s", typographic_problem(&token));
             }
             refuse_splice(parser->file, &token);
             add_token(tokens, token);

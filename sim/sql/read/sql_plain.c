@@ -221,33 +221,6 @@ void sql_plain_add(const char *bytes, size_t length, struct text *out) {
     }
 }
 
-const char *sql_plain_problem(const struct sql_token *token) {
-    static const struct {
-        const char *characters, *message;
-    } kinds[] = {{"‐‑‒–—―−", "this is a typographic dash; write - for a minus, and -- before a comment"},
-                 {"´‚„«»′″", "this is a typographic quote; write ' around a text, and \" around a name"},
-                 {"；，（）＝：", "this is a full-width sign; write its ASCII form"},
-                 {"\u2028\u2029", "this is a word processor's line separator; write a plain line break"}};
-    enum { FIRST_LEAD_OF_2_BYTES = 0xC2, FIRST_LEAD_OF_3_BYTES = 0xE0 };
-    if (token->kind != SQL_TOKEN_WORD) {
-        return NULL;
-    }
-
-    for (size_t i = 0; i < token->length; i++) {
-        unsigned char lead = (unsigned char)token->start[i];
-        size_t size = lead < FIRST_LEAD_OF_3_BYTES ? 2 : 3;
-        if (lead < FIRST_LEAD_OF_2_BYTES || i + size > token->length) {
-            continue;
-        }
-        for (size_t k = 0; k < sizeof kinds / sizeof *kinds; k++) {
-            if (memmem(kinds[k].characters, strlen(kinds[k].characters), token->start + i, size) != NULL) {
-                return kinds[k].message;
-            }
-        }
-    }
-    return NULL;
-}
-
 const char *sql_plain_after_key(const char *text, const char *key) {
     size_t length = strlen(key) - 1; /* without its colon or blank */
     const char *word = sql_behind_blanks(text);

@@ -13,10 +13,6 @@
  * and the prose around the fences of Markdown becomes comments. */
 void sql_plain_add(const char *bytes, size_t length, struct text *out);
 
-/* Returns a message if the token has a character that a word processor puts in place of ASCII. Otherwise returns NULL.
- * Such a character is not replaced, because a dash may have been a minus or the start of a comment. */
-const char *sql_plain_problem(const struct sql_token *token);
-
 /* If the terminated text begins with a comment such as `-- KEY`, returns what follows the key and its blanks. Otherwise
  * returns NULL. Case and blanks do not matter. `key` ends with a colon or a blank. */
 const char *sql_plain_after_key(const char *text, const char *key);

@@ -1,0 +1,14 @@
+/* sql_line.c - finds the ends of lines. */
+#include <string.h>
+
+#include "sim/sql/read/sql_reader.h"
+
+const char *sql_line_end(const char *at, const char *end) {
+    const char *found = memchr(at, '\n', (size_t)(end - at));
+    return found != NULL ? found : end;
+}
+
+const char *sql_next_line(const char *at, const char *end) {
+    const char *stop = sql_line_end(at, end);
+    return stop < end ? stop + 1 : end;
+}
