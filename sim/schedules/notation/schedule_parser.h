@@ -222,16 +222,18 @@ bool schedule_read_step(struct schedule_parser *parser);
 /* schedule_flags.c: reads the flags after a step. Returns false after a mistake. */
 bool schedule_take_flags(struct schedule_parser *parser, struct schedule_step *step);
 
-/* --- schedule.c --- */
+/* --- schedule_assembly.c --- */
 
 void schedule_open(struct schedule_parser *parser);
 /* Adds the open schedule, if there is one, to the book. */
 void schedule_close(struct schedule_parser *parser);
 /* Whether a transaction of the open schedule has not ended. */
 bool schedule_has_running_txn(const struct schedule_parser *parser);
-/* Reads steps up to parser->end. */
+
+/* schedule_sequence.c: reads steps up to parser->end. */
 void schedule_read_steps(struct schedule_parser *parser);
-/* Returns a terminated copy that lives as long as the book. */
+
+/* schedule_book.c: returns a terminated copy that lives as long as the book. */
 char *schedule_keep(struct schedule_book *book, const char *text, size_t size);
 
 /* --- schedule_lines.c --- */
