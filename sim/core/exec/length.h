@@ -5,7 +5,7 @@
  *
  * One of the windows is the *usual* one, with the spec's warm-up and duration. A run ends before the usual window only
  * if it is overloaded, or if that window would exceed the limit on *work*. Work counts the events and the steps of SQL.
- * No clock is read, so every machine decides alike. docs/explanation/run-length.md lists the rules.
+ * No clock is read, so every machine decides alike. README.md in this folder lists the rules.
  *
  * A search needs many rough runs and a few very precise ones. Such a *sized* run (run_spec.size) has no usual window.
  * Its warm-up shows how long the wanted window must be. */

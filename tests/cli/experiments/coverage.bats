@@ -1,6 +1,6 @@
 #!/usr/bin/env bats
 # How often the 95% interval of five runs of automatic length contains the value of very long runs.
-# It prints the table of docs/explanation/run-length.md. CCSIM_SEED chooses other seeds.
+# docs/explanation/run-length.md cites this test. CCSIM_SEED chooses other seeds.
 
 load ../common
 
