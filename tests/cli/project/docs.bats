@@ -135,6 +135,7 @@ SQL
 }
 
 @test "docs/how-to/plan-capacity.md: every command gives an answer" {
+    write_configs docs/how-to/plan-capacity.md
     commands docs/how-to/plan-capacity.md >questions
     sed -n 's/^|.*| `\(ccsim plan [^`]*\)` |.*/\1/p' docs/how-to/plan-capacity.md >>questions
     [ "$(wc -l <questions)" -ge 12 ]
