@@ -18,7 +18,7 @@ static void columns_become_words_with_units(void **state) {
         {"workload.rows", "ycsb", "5", "rows: 5"},
         {"workload.read_fraction", "ycsb", "0.995", "share of reads: 99.5%"},
         {"patient.lock_timeout", "bank", "50", "lock timeout (ms): 50 ms"},
-        {"2pl.restart.delay", "bank", "adaptive", "restart delay (ms): adaptive"},
+        {"2pl.restart.delay", "bank", "adaptive", "retry delay (ms): adaptive"},
         {"transaction.pay.rollback", "mix", "0.5", "share of rollbacks of pay: 50%"},
         {"transaction.batch.let size", "mix", "4", "size of batch: 4"},
         {"table.system.rows", "mix", "4", "rows of system: 4"},

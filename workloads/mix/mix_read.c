@@ -95,7 +95,7 @@ static const struct option type_rows[] = {
      OPTION_OPTIONAL | OPTION_MAY_BE_UNLIMITED,
      "number of attempts after which a transaction of this type gives up. Overrides restart.max_attempts"},
     {"delay", OPTION_CALL, offsetof(struct type_settings, delay), "10ms", 0, 0, delay_choices, OPTION_OPTIONAL,
-     "time before an aborted transaction of this type restarts. Overrides restart.delay"},
+     "time before an aborted transaction of this type is retried. Overrides restart.delay"},
     {"site", OPTION_NAME, offsetof(struct type_settings, site), "eu", 0, 0, NULL, OPTION_OPTIONAL | OPTION_ADDED,
      "site of the clients that run this transaction type. Overrides sites.clients"},
     {"read", OPTION_CHOICE, offsetof(struct type_settings, read), "leader", 0, 0, read_names, OPTION_ADDED,

@@ -131,7 +131,7 @@ const struct argp cli_storm_parser = {
     .doc = "Tests the algorithms in small random simulations, called worlds.\n\n"
            "  ccsim storm -a ssi --seconds 5\n"
            "  ccsim storm -a 2pl,occ --workload bank --worlds 100\v"
-           "Each world has random resources, costs, restart rules and algorithm options, and a random workload. "
+           "Each world has random resources, costs, retry rules and algorithm options, and a random workload. "
            "Every run is certified and audited. It must finish and release everything that it held. One run in eight "
            "is repeated and must give the same result.\n\n"
            "A violation is reported on standard error with a command that replays its world, and the exit code is 1. "

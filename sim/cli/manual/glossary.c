@@ -34,14 +34,14 @@ const struct glossary_term glossary_terms[] = {
      "experiment.replications, experiment.precision"},
     {"aborted, abort, attempt, retry",
      "An attempt is one execution of a transaction. If the algorithm aborts it, its changes are undone and the "
-     "transaction restarts. The column `aborted' is aborts / (commits + aborts).",
+     "transaction is retried. The column `aborted' is aborts / (commits + aborts).",
      "abort_rate, restart.delay, rollbacks"},
     {"wait ms, wait, blocked, blocking",
      "A transaction is blocked while concurrency control makes it wait for another transaction. The column `wait "
      "ms' is the blocked time of all transactions, divided by the commits.",
      "wait_per_commit_ms, wait_mean_ms, blocked_mean"},
     {"response, response time, latency, response p50, p50 ms, p99 ms",
-     "The time from the submission of a transaction to the end of its commit, in milliseconds. It includes restarts "
+     "The time from the submission of a transaction to the end of its commit, in milliseconds. It includes retries "
      "and the queue for a connection. Only committed transactions count.",
      "response_p50_ms, response_p99_ms, percentile, starvation"},
     {"percentile, p50, p95, p99, median, tail latency",
@@ -170,7 +170,7 @@ const struct glossary_term glossary_terms[] = {
      "accesses. theta = 0 spreads the accesses evenly.",
      "hot_row, workload.theta"},
     {"backoff, jitter, adaptive",
-     "A random delay before a restart makes it less likely that the same transactions collide again.",
+     "A random delay before a retry makes it less likely that the same transactions collide again.",
      "restart.delay, livelock"},
 
     /* Concurrency control */

@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "sim/cli/manual/manual.h"
+#include "sim/core/base/memory.h"
 #include "sim/core/base/text/terminal.h"
 #include "sim/core/store/level.h"
 #include "sim/experiments/stats/metrics.h"
@@ -110,8 +111,9 @@ void manual_options_markdown(struct text *out) {
         "cpus = 8\n"
         "[workload]\nname = hot_row\n"
         "```\n\n"
-        "On the command line and in `[sweep]`, write the section before the key: `--set system.cpus=4`.\n"
-        "`ccsim help cpus` explains one key, and `ccsim help --options-markdown` prints all of them.\n\n"
+        "Every key is also a flag, such as `--cpus 4`, and `ccsim help cpus` explains it.\n"
+        "This page lists the keys of [experiments](#experiment), the [load and hardware](#system), [costs](#cost),\n"
+        "[retries](#restart), [figures](#figure-name), [workloads](#workloads) and [algorithms](#algorithms).\n\n"
         "- A *duration* has a unit: `ns`, `us`, `ms`, `s`, `min` or `h`. A *share* is written `25%%` or `0.25`.\n"
         "- A *distribution* gives random durations: `exp(1ms)`, `uniform(1ms, 3ms)`, `erlang(4, 1ms)` or\n"
         "  `lognormal(1ms, 0.8)`. The arguments of `lognormal` are the mean and the coefficient of variation.\n"
@@ -159,36 +161,81 @@ static void add_by_type(const struct metric *metrics, size_t count, struct text 
     terminal_add_wrapped(out, text_string(&words), 0, LINE_WIDTH);
 }
 
+enum { GROUP_NAMES_MAX = 12 };
+
+/* A metric stands in the first group that names it. A name that ends in * stands for all names that begin with it. */
+static const struct metric_group {
+    const char *title;
+    const char *names[GROUP_NAMES_MAX + 1]; /* ends with NULL */
+} metric_groups[] = {
+    {"Everyday metrics", {"throughput_tps", "abort_rate", "wait_per_commit_ms", "response_p50_ms", "response_p99_ms"}},
+    {"How transactions end",
+     {"commits", "aborts", "restarts_per_commit", "deadlocks", "rollbacks", "gave_up", "client_timeouts",
+      "late_commits"}},
+    {"Response times and waits", {"response_*", "wait_*", "waits", "admission_mean_ms", "rollback_*", "burst_s"}},
+    {"Time by cause", {"in_system_ms", "time_*"}},
+    {"Load", {"cpu_*", "active_mean", "blocked_mean", "backlog_growth_tps", "fairness_jain"}},
+    {"Reasons of aborts", {"aborts_*", "false_positives"}},
+    {"Work done by SQL", {"errors", "empty_commits", "idle_commits", "changing_tps", "ran_dry"}},
+    {"Isolation", {"lost_updates", "anomalies*", "levels_broken", "unrecoverable"}},
+    {"Locks and versions",
+     {"lock_upgrades", "escalations", "partial_rollbacks", "statements_kept", "versions_*", "chain_*", "vacuums"}},
+    {"Several sites",
+     {"commit_*", "messages_per_commit", "remote_share", "stale_reads", "causal_reverses", "timestamp*",
+      "uncertain_reads_per_commit", "refreshes_per_commit", "statement_retries_per_commit"}},
+    {"The run", {"*"}},
+};
+
+static bool matches_name(const char *pattern, const char *name) {
+    size_t length = strcspn(pattern, "*");
+    if (pattern[length] == '*') {
+        return strncmp(pattern, name, length) == 0;
+    }
+    return strcmp(pattern, name) == 0;
+}
+
+/* `is_listed` has an entry for each metric, and says whether an earlier group has its row. */
+static void add_metric_group(const struct metric_group *group, bool *is_listed, struct text *out) {
+    size_t count;
+    const struct metric *metrics = metrics_all(&count);
+    text_add(out, "\n## %s\n\n| column | unit | meaning |\n|---|---|---|\n", group->title);
+
+    for (const char *const *name = group->names; *name != NULL; name++) {
+        for (size_t i = 0; i < count; i++) {
+            if (is_listed[i] || !matches_name(*name, metrics[i].name)) {
+                continue;
+            }
+            is_listed[i] = true;
+            text_add(out, "| `%s` | %s | ", metrics[i].name, metrics[i].unit);
+            add_cell(metrics[i].help, out);
+            text_add(out, " |\n");
+        }
+    }
+}
+
 void manual_metrics_markdown(struct text *out) {
     size_t count;
     const struct metric *metrics = metrics_all(&count);
     text_add(
         out,
         "# Metrics\n\n"
-        "Most questions need three metrics: the throughput, the share of aborts and the response time. This prints them:\n\n"
-        "    ccsim run hot_row_minimal --table md --metrics throughput_tps,abort_rate,response_p99_ms\n\n"
-        "Each metric is a column of runs.csv, which has one row for each run. summary.csv has the mean over the\n"
-        "replications. Its column `<metric>_ci95` says how far the 95%% confidence interval reaches on each side of the mean.\n"
-        "The metrics exclude the warm-up. A value that is not defined, such as a percentile without commits, is empty.\n\n"
-        "An *attempt* is one try of a transaction. A run is *certified* unless `experiment.certify = no`.\n"
-        "In runs.csv, the metrics follow `algorithm`, `workload`, the keys of the sweep, `replication`, `seed` and\n"
-        "`sim_seconds`. `ccsim help --metrics-markdown` prints this page.\n\n"
-        "| column | unit | meaning |\n|---|---|---|\n");
+        "Most questions need only the [everyday metrics](#everyday-metrics), which a run's table shows. This prints others:\n\n"
+        "    ccsim run --workload hot_row --table md --metrics cpu_utilization,response_p95_ms\n\n"
+        "Each metric is a column of `summary.csv` and `runs.csv` in the [results](results.md#files). The metrics exclude the\n"
+        "warm-up. An *attempt* is one try of a transaction. A run is *certified* unless `experiment.certify = no`.\n");
 
-    for (size_t i = 0; i < count; i++) {
-        text_add(out, "| `%s` | %s | ", metrics[i].name, metrics[i].unit);
-        add_cell(metrics[i].help, out);
-        text_add(out, " |\n");
+    bool *is_listed = mem_new(count, sizeof *is_listed);
+    for (size_t i = 0; i < sizeof metric_groups / sizeof *metric_groups; i++) {
+        add_metric_group(&metric_groups[i], is_listed, out);
     }
+    mem_free(is_listed);
+
+    /* The text columns continue the last table. */
     for (size_t i = 0; i < manual_column_count; i++) {
         text_add(out, "| `%s` | | %s |\n", manual_columns[i].name, manual_columns[i].sentence);
     }
 
     add_by_type(metrics, count, out);
-
-    text_add(out,
-             "\n## Reasons of aborts\n\nEach column `aborts_REASON` above explains one reason. `ccsim play` prints "
-             "the same names.\n");
 
     text_add(
         out,

@@ -84,7 +84,7 @@ static void add_notes(const struct run_result *result, struct text *out) {
     if (result->restarts_stalled) {
         begin_note(out);
         text_add(out,
-                 "transactions aborted again and again at one instant, so their restarts waited for the next event. "
+                 "transactions aborted again and again at one instant, so their retries waited for the next event. "
                  "The number of aborts depends on this rule. To model the pause of a client, set restart.delay.");
     }
 

@@ -115,7 +115,7 @@ static const struct phrase {
      has_ample_pool,
      {"system.mpl", "system.terminals", "system.arrival_rate", "system.connections", "transaction.connections",
       "transaction.mpl"}},
-    {"immediate restarts",
+    {"immediate retries",
      restarts_at_once,
      {"restart.delay", "cost.begin_trip", "cost.round_trip", "transaction.delay"}},
     {"locking algorithms that write in place", locks_in_place, {NULL}},

@@ -198,8 +198,8 @@ INI
     [[ $output == *"overload with deadlocks"*"Assumed for postgres"*"Sensitivity"*" p99 "* ]]
 }
 
-@test "a long queue for the pool does not hide the conflicts that cause it" {
+@test "a long queue for the pool does not hide the retries that cause it" {
     "$ccsim" run --workload hot_row -a 2pl,occ -c 512 --pool 2 -T 20 --runs 1 --no-plot >text
     grep '2pl: the hot row' text
-    grep 'occ: conflicts' text
+    grep 'occ: retries' text
 }

@@ -21,6 +21,12 @@ load ../common
     diff -u "$root/docs/reference/metrics.md" <("$ccsim" help --metrics-markdown)
 }
 
+@test "the page of metrics has one row for each metric, and begins with those of a run's table" {
+    "$ccsim" help --metrics-markdown | sed -n '/^## By type/q; s/^| `\([a-z0-9_]*\)` |.*/\1/p' >rows
+    diff <(sort rows) <({ "$ccsim" list metrics --json | jq -r '.[].name' && printf 'audit\ndigest\n'; } | sort -u)
+    [ "$(head -n 3 rows | xargs)" = 'throughput_tps abort_rate wait_per_commit_ms' ]
+}
+
 @test "docs/reference/functions.md is what the program prints (else: make docs)" {
     diff -u "$root/docs/reference/functions.md" <("$ccsim" help --functions-markdown)
 }
