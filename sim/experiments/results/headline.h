@@ -7,7 +7,9 @@
  * 2. The leader changes along the x axis.
  * 3. One setting, such as the algorithm, makes a difference. The sentence gives the largest factor.
  * 4. All curves are close together.
- * 5. There is only one curve. The sentence gives its highest throughput. */
+ * 5. There is only one curve. The sentence gives its highest throughput.
+ *
+ * If the curves differ in several settings, the sentence names no leader. */
 #ifndef CCSIM_EXPERIMENTS_RESULTS_HEADLINE_H
 #define CCSIM_EXPERIMENTS_RESULTS_HEADLINE_H
 

@@ -236,11 +236,13 @@ x_of() {
 }
 
 @test "each command of the manual's classic graphs draws its file" {
-    sed -n 's/^| .* | `ccsim \(run .*\)` | `\(.*\.svg\)` |$/\2 \1/p' "$root/docs/reference/figures.md" >graphs
-    [ "$(wc -l <graphs)" -ge 7 ]
+    sed -n 's/^| .* | `ccsim \(run .*\)` | `\(.*\.svg\)` |$/\2 \1/p' "$root/docs/reference/figures.md" |
+        grep -v ' --on ' >graphs # that command needs a server
+    [ "$(wc -l <graphs)" -ge 12 ]
     while read -r file command; do
-        eval "\"\$ccsim\" $command --runs 1 -q -o ${file%.svg}" </dev/null
-        [ -s "${file%.svg}/$file" ]
-        absent 'no values' "${file%.svg}/$file"
+        rm -rf out
+        eval "\"\$ccsim\" $command --runs 1 -q -o out" </dev/null
+        [ -s "out/$file" ]
+        absent 'no values' "out/$file"
     done <graphs
 }
