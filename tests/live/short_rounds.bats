@@ -98,3 +98,11 @@ has_second_round() { (($(wc -l <out/measured/.runs.part) > 20)); }
     "$ccsim" run sql_bank --on postgres -c 1 --replications 1 --set cost.statement=20ms --no-plot -o out
     [[ $(fact method) == *'The fit failed'* ]]
 }
+
+@test "the fit also holds where the clients hardly queue for the row" {
+    "$ccsim" run sql_hot_row --on postgres -c 16 --only optimistic=0 --think-time 'uniform(100ms,200ms)' --replications 3 --no-plot -o out
+    [[ $(fact method) == *'was fitted'* ]]
+    measured=$(mlr --icsv --onidx stats1 -a p50 -f response_mean_ms out/measured/runs.csv)
+    simulated=$(mlr --icsv --onidx stats1 -a mean -f response_mean_ms out/measured/prediction.csv)
+    mlr -n put "end { print abs($simulated / $measured - 1) < 0.15 }" | grep -qx true
+}

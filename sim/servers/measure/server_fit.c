@@ -1,5 +1,7 @@
 #include "sim/servers/measure/server_fit.h"
 
+#include <gsl/gsl_errno.h>
+#include <gsl/gsl_roots.h>
 #include <inttypes.h>
 #include <math.h>
 #include <sys/param.h>
@@ -9,14 +11,19 @@
 #include "sim/experiments/preload/preload.h"
 #include "sim/system/workers.h"
 
-/* A delay shows in the response time of one client. CPU time shows in the throughput of a row that is always locked. */
+#define TOLERANCE     0.01 /* of the fitted cost */
+#define FAILED_FROM   0.1  /* the remaining error of the response time */
+#define COST_LIMIT_NS 1e9
+enum { STEPS_MAX = 12 };
+
+/* A delay shows in the response time of one client. CPU time shows best where clients queue for a row. */
 static const struct fit_method {
     const char *words;
     int64_t clients_min, clients_max;
-    int64_t low_ns, high_ns; /* two trial values, around those of usual servers */
+    double usual_ns; /* the first trial value */
 } methods[] = {
-    [FIT_COST_ROUND_TRIP] = {"round trip", 1, 1, 50000, 200000},
-    [FIT_COST_CPU_ACCESS] = {"CPU time of a row", 16, 64, 4000, 16000},
+    [FIT_COST_ROUND_TRIP] = {"round trip", 1, 1, 200000},
+    [FIT_COST_CPU_ACCESS] = {"CPU time of a row", 16, 64, 4000},
 };
 
 static bool has_suitable_clients(enum fit_cost cost, const struct run_spec *spec) {
@@ -54,60 +61,110 @@ static double measured_median(struct results *measured, size_t point, const char
     return median;
 }
 
-/* Returns the time of one commit, in the form that reveals the cost. */
-static double measured_ms(enum fit_cost cost, struct results *measured, size_t point) {
-    if (cost == FIT_COST_ROUND_TRIP) {
-        return measured_median(measured, point, "response_mean_ms");
-    }
-    return 1e3 / measured_median(measured, point, "throughput_tps");
-}
+struct fit_point {
+    struct point point;
+    double measured_ms; /* the mean response time */
+};
 
-/* Like measured_ms. The replications draw the same pauses as the measured rounds. */
-static double simulated_ms(enum fit_cost cost, struct run_spec spec, int64_t cost_ns, uint64_t rounds) {
-    if (cost == FIT_COST_ROUND_TRIP) {
-        spec.cost.round_trip = distribution_constant(cost_ns);
-    } else {
-        spec.cost.cpu_access = distribution_constant(cost_ns);
-    }
-    spec.certify = false;
-
-    double total_ns = 0, commits = 0;
-    for (spec.replication = 1; spec.replication <= rounds; spec.replication++) {
-        struct run_result result;
-        preload_simulate(&spec, &result);
-        total_ns += cost == FIT_COST_ROUND_TRIP ? result.response_sum_ns : (double)spec.duration_ns;
-        commits += (double)result.commits;
-        run_result_free(&result);
-    }
-    return total_ns / 1e6 / commits;
-}
-
-/* The points to which the cost is fitted. The times are sums over these points. */
+/* The points to which the cost is fitted. */
 struct fit_points {
-    double measured_ms, low_ms, high_ms;
+    enum fit_cost cost;
+    uint64_t rounds;
+    VECTOR(struct fit_point) all;
     int64_t clients_min, clients_max;
 };
 
 static struct fit_points collect_points(const struct experiment *model, struct results *measured, bool is_confined) {
-    enum fit_cost cost = experiment_facts(model)->fit_cost;
-    uint64_t rounds = results_rounds(measured);
-    struct fit_points points = {.clients_min = INT64_MAX};
+    struct fit_points points = {
+        .cost = experiment_facts(model)->fit_cost, .rounds = results_rounds(measured), .clients_min = INT64_MAX};
     for (size_t i = 0; i < experiment_facts(model)->points; i++) {
-        struct point point;
-        experiment_point(model, i, &point);
+        struct fit_point fitted = {.measured_ms = measured_median(measured, i, "response_mean_ms")};
+        experiment_point(model, i, &fitted.point);
+        struct system_settings *system = &fitted.point.spec.system;
+        bool is_suitable = has_suitable_clients(points.cost, &fitted.point.spec) && fitted.measured_ms > 0 &&
+                           measured_median(measured, i, "abort_rate") == 0;
+        if (!is_suitable) {
+            point_free(&fitted.point);
+            continue;
+        }
+
         if (!is_confined) {
-            point.spec.system.cpus = workers_default();
+            system->cpus = workers_default();
         }
-        if (has_suitable_clients(cost, &point.spec) && measured_median(measured, i, "abort_rate") == 0) {
-            points.measured_ms += measured_ms(cost, measured, i);
-            points.low_ms += simulated_ms(cost, point.spec, methods[cost].low_ns, rounds);
-            points.high_ms += simulated_ms(cost, point.spec, methods[cost].high_ns, rounds);
-            points.clients_min = MIN(points.clients_min, point.spec.system.terminals);
-            points.clients_max = MAX(points.clients_max, point.spec.system.terminals);
-        }
-        point_free(&point);
+        points.clients_min = MIN(points.clients_min, system->terminals);
+        points.clients_max = MAX(points.clients_max, system->terminals);
+        vector_push(&points.all, fitted);
     }
     return points;
+}
+
+static void free_points(struct fit_points *points) {
+    for (size_t i = 0; i < points->all.count; i++) {
+        point_free(&points->all.items[i].point);
+    }
+    vector_free(&points->all);
+}
+
+/* Returns the mean response time. The replications draw the same pauses as the measured rounds. */
+static double simulated_ms(const struct fit_points *points, struct run_spec spec, double cost_ns) {
+    if (points->cost == FIT_COST_ROUND_TRIP) {
+        spec.cost.round_trip = distribution_constant(llround(cost_ns));
+    } else {
+        spec.cost.cpu_access = distribution_constant(llround(cost_ns));
+    }
+    spec.certify = false;
+
+    double total_ns = 0, commits = 0;
+    for (spec.replication = 1; spec.replication <= points->rounds; spec.replication++) {
+        struct run_result result;
+        preload_simulate(&spec, &result);
+        total_ns += result.response_sum_ns;
+        commits += (double)result.commits;
+        run_result_free(&result);
+    }
+    if (commits == 0) { /* a transaction outlasts the run */
+        return (double)(spec.warmup_ns + spec.duration_ns) / 1e6;
+    }
+    return total_ns / 1e6 / commits;
+}
+
+/* Returns the mean share by which the simulated response times exceed the measured ones. */
+static double excess_at(double cost_ns, void *context) {
+    const struct fit_points *points = context;
+    double sum = 0;
+    for (size_t i = 0; i < points->all.count; i++) {
+        const struct fit_point *fitted = &points->all.items[i];
+        sum += simulated_ms(points, fitted->point.spec, cost_ns) / fitted->measured_ms - 1;
+    }
+    return sum / (double)points->all.count;
+}
+
+/* The response time bends where a queue begins, so no straight line through two trial values finds the cost. */
+static double find_cost_ns(struct fit_points *points) {
+    if (excess_at(0, points) >= 0) {
+        return 0;
+    }
+    double high_ns = methods[points->cost].usual_ns;
+    while (excess_at(high_ns, points) < 0) {
+        if (high_ns > COST_LIMIT_NS) {
+            return high_ns;
+        }
+        high_ns *= 2;
+    }
+
+    gsl_function function = {excess_at, points};
+    gsl_root_fsolver *solver = gsl_root_fsolver_alloc(gsl_root_fsolver_brent);
+    gsl_root_fsolver_set(solver, &function, 0, high_ns);
+    for (int step = 0; step < STEPS_MAX; step++) {
+        gsl_root_fsolver_iterate(solver);
+        double low_ns = gsl_root_fsolver_x_lower(solver);
+        if (gsl_root_test_interval(low_ns, gsl_root_fsolver_x_upper(solver), 1, TOLERANCE) == GSL_SUCCESS) {
+            break;
+        }
+    }
+    double cost_ns = gsl_root_fsolver_root(solver);
+    gsl_root_fsolver_free(solver);
+    return cost_ns;
 }
 
 static void add_clients(const struct fit_points *points, struct text *out) {
@@ -123,25 +180,18 @@ static void add_clients(const struct fit_points *points, struct text *out) {
 
 void server_fit(const struct experiment *model, struct results *measured, bool is_confined, struct text *config,
                 struct text *sentence) {
-    enum fit_cost cost = experiment_facts(model)->fit_cost;
-    const struct fit_method *method = &methods[cost];
     struct fit_points points = collect_points(model, measured, is_confined);
-
-    /* Without aborts, the time of a commit is a straight line in the cost. The two trial values give that line. */
-    double ms_per_ns = (points.high_ms - points.low_ms) / (double)(method->high_ns - method->low_ns);
-    double cost_ns = (double)method->low_ns + (points.measured_ms - points.low_ms) / ms_per_ns;
-    if (ms_per_ns <= 0 || !isfinite(cost_ns)) {
+    if (points.all.count == 0) {
         text_add(sentence, "The simulated costs are assumed, because no point was suitable for a fit.");
         return;
     }
 
-    const double excess_share_max = 0.1;
-    double excess_ms = -cost_ns * ms_per_ns; /* what remains if the cost is 0 */
-    if (excess_ms > excess_share_max * points.measured_ms) {
-        text_add(sentence, "The fit failed: even with a %s of 0, the simulation is slower than the points ",
-                 method->words);
+    const char *words = methods[points.cost].words;
+    double cost_ns = find_cost_ns(&points);
+    if (fabs(excess_at(cost_ns, &points)) > FAILED_FROM) {
+        text_add(sentence, "The fit failed: no %s lets the simulation match the points ", words);
     } else {
-        text_add(sentence, "The simulated %s was fitted to the points ", method->words);
+        text_add(sentence, "The simulated %s was fitted to the points ", words);
     }
     add_clients(&points, sentence);
     text_add(sentence, ".");
@@ -150,5 +200,6 @@ void server_fit(const struct experiment *model, struct results *measured, bool i
     if (!is_confined) {
         text_add(config, "[system]\ncpus = %d\n\n", workers_default());
     }
-    text_add(config, "[cost]\n%s = %.0fns\n", fit_cost_keys[cost], fmax(cost_ns, 0));
+    text_add(config, "[cost]\n%s = %.0fns\n", fit_cost_keys[points.cost], cost_ns);
+    free_points(&points);
 }
