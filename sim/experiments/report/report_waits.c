@@ -94,10 +94,10 @@ static void add_axes(const struct cells *summary, size_t point, struct text *out
     }
 }
 
-/* Adds "occ loses the most time at clients=8: for each commit, ...". `point` is a row of the summary. */
+/* Adds "occ loses the most time to contention at clients=8: ...". `point` is a row of the summary. */
 static void add_heading(const struct cells *summary, size_t point, struct text *out) {
     const char *algorithm = cells_at(summary, point, 0);
-    text_add(out, "%s loses the most time", algorithm);
+    text_add(out, "%s loses the most time to contention", algorithm);
     add_axes(summary, point, out);
     if (isinf(lost_ms(summary, point))) {
         text_add(out, ": nothing commits.");

@@ -138,8 +138,8 @@ step  clients  commits/s     +-  simulated  aborted  wait ms
    2        1      300.0   50.0          -     0.0%     0.00
    2        2      600.0  900.0      440.0    66.7%    12.00
 
-sqlite loses the most time at variables.step=2 clients=2: for each commit, 12 ms
-in waits and 2 aborts.
+sqlite loses the most time to contention at variables.step=2 clients=2: for each
+commit, 12 ms in waits and 2 aborts.
 Statements that wait, by share of all waiting:
   100%  c.ini:23  UPDATE t
 

@@ -45,7 +45,7 @@ first() {
     [ "$(first statement place,statement)" = 'app.sql:7|UPDATE a SET n = n + 1 WHERE id = 12' ]
     [ "$(first row cause)" = 'the row id = 12 of a' ]
     [ "$(first table cause)" = 'the table a' ]
-    grep -q 'loses the most time at clients=6' said
+    grep -q 'loses the most time to contention at clients=6' said
     grep -q '%  app.sql:7  UPDATE a SET n = n + 1 WHERE id = 12$' said
     grep -q '100%  the row id = 12 of a$' said
 }
