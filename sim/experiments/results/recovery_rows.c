@@ -20,14 +20,15 @@ struct series_span {
 /* The runs of one point. */
 struct recovery_tally {
     size_t runs, in_state[RECOVERY_NONE + 1];
+    size_t undecided;  /* these runs end too early, and have no state */
+    size_t overloaded; /* these runs do not recover, and fell behind even before the change */
     double seconds_sum, growth_sum[RECOVERY_NONE + 1];
 };
 
 void recovery_rows_header(const char *const *axes, size_t axis_count, struct text *row) {
     rows_point_header(axes, axis_count, row);
-    text_add(
-        row,
-        ",replications,source,change,change_s,before_tps,end_tps,recovers,recovered_runs,recovery_s,backlog_growth_tps\n");
+    text_add(row, ",replications,source,change,change_s,before_tps,end_tps,recovers,recovered_runs,recovery_s,"
+                  "backlog_growth_tps,overloaded_runs\n");
 }
 
 static double value_at(const struct cells *series, size_t row, const char *column) {
@@ -63,8 +64,39 @@ static double healthy_backlog(struct series_span span, double after_s) {
     return fmax(0, rate * QUEUING_FACTOR * lowest_ms / 1e3);
 }
 
-/* A run with too few intervals after the change gets no state. */
-static void judge_run(struct series_span run, double usual, double after_s, struct recovery_tally *tally) {
+/* Whether a gap of so many transactions is more than the random variation of the arrivals in that time. */
+static bool is_beyond_chance(double transactions, struct series_span run, double from_s, double to_s) {
+    double arrivals = mean_between(run, ROWS_SERIES_ARRIVALS, from_s, to_s) * (to_s - from_s);
+    return transactions > 3 * sqrt(arrivals);
+}
+
+static bool backlog_grows(struct series_span run, double from_s, double to_s) {
+    double first = (double)NAN, last = (double)NAN;
+    for (size_t row = run.first; row < run.end && value_at(run.series, row, "time_s") <= to_s; row++) {
+        last = value_at(run.series, row, ROWS_SERIES_BACKLOG);
+        if (isnan(first) && value_at(run.series, row, "time_s") > from_s) {
+            first = last;
+        }
+    }
+    return is_beyond_chance(last - first, run, from_s, to_s);
+}
+
+/* A backlog that stays high may drain too slowly for the run to show it. So a failure needs evidence: the backlog
+ * grows, or fewer of the arrivals commit than before the change. */
+static bool stays_down(struct series_span run, double start_s, double after_s) {
+    double end_s = value_at(run.series, run.end - 1, "time_s");
+    double middle_s = (after_s + end_s) / 2;
+    double usual_share =
+        fmin(1, mean_before(run, "throughput_tps", start_s) / mean_before(run, ROWS_SERIES_ARRIVALS, start_s));
+    double missing_tps = usual_share * mean_between(run, ROWS_SERIES_ARRIVALS, middle_s, end_s) -
+                         mean_between(run, "throughput_tps", middle_s, end_s);
+    return backlog_grows(run, after_s, end_s) ||
+           is_beyond_chance(missing_tps * (end_s - middle_s), run, middle_s, end_s);
+}
+
+/* The change lasts from `start_s` to `after_s`. */
+static void judge_run(struct series_span run, double usual, double start_s, double after_s,
+                      struct recovery_tally *tally) {
     VECTOR(struct recovery_interval) intervals = {0};
     for (size_t row = run.first; row < run.end; row++) {
         struct recovery_interval interval = {value_at(run.series, row, "time_s"),
@@ -73,7 +105,10 @@ static void judge_run(struct series_span run, double usual, double after_s, stru
     }
     struct recovery recovery = recovery_judge(intervals.items, intervals.count, usual, after_s);
     vector_free(&intervals);
-    if (isnan(recovery.growth_per_s)) {
+
+    bool has_too_few_intervals = isnan(recovery.growth_per_s);
+    if (has_too_few_intervals || (recovery.state == RECOVERY_NONE && !stays_down(run, start_s, after_s))) {
+        tally->undecided++;
         return;
     }
 
@@ -81,14 +116,17 @@ static void judge_run(struct series_span run, double usual, double after_s, stru
     tally->in_state[recovery.state]++;
     tally->growth_sum[recovery.state] += recovery.growth_per_s;
     tally->seconds_sum += recovery.seconds;
+    if (recovery.state == RECOVERY_NONE && backlog_grows(run, start_s / 4, start_s)) {
+        tally->overloaded++;
+    }
 }
 
-static struct recovery_tally judge_runs(const struct cells *series, double usual, double after_s) {
+static struct recovery_tally judge_runs(const struct cells *series, double usual, double start_s, double after_s) {
     struct recovery_tally tally = {0};
     size_t first = 1;
     for (size_t end = 2; end <= series->rows; end++) {
         if (end == series->rows || value_at(series, end, "replication") != value_at(series, first, "replication")) {
-            judge_run((struct series_span){series, first, end}, usual, after_s, &tally);
+            judge_run((struct series_span){series, first, end}, usual, start_s, after_s, &tally);
             first = end;
         }
     }
@@ -98,8 +136,9 @@ static struct recovery_tally judge_runs(const struct cells *series, double usual
 static void add_judgement(const struct recovery_tally *tally, struct text *row) {
     static const char *const answers[] = {
         [RECOVERY_DONE] = "yes", [RECOVERY_DRAINING] = "draining", [RECOVERY_NONE] = "no"};
-    if (tally->runs == 0) {
-        text_add(row, ",unknown,,,");
+    bool has_failure = tally->in_state[RECOVERY_NONE] > 0;
+    if (tally->runs == 0 || (tally->undecided > 0 && !has_failure)) {
+        text_add(row, ",unknown,,,,");
         return;
     }
 
@@ -111,6 +150,7 @@ static void add_judgement(const struct recovery_tally *tally, struct text *row) 
     rows_cell_number(row, (double)(tally->runs - tally->in_state[RECOVERY_NONE]));
     rows_cell_number(row, tally->seconds_sum / (double)tally->runs);
     rows_cell_number(row, tally->growth_sum[worst] / (double)tally->in_state[worst]);
+    rows_cell_number(row, (double)tally->overloaded);
 }
 
 /* Adds the cells from change_s on. The times of a series count from the end of the warm-up. */
@@ -131,7 +171,7 @@ static void add_outcome(const struct run_spec *spec, const struct cells *series,
     SCOPED_TEXT(ignored);
     struct recovery_tally tally = {0};
     if (load_change_is_covered(spec, &ignored)) {
-        tally = judge_runs(series, usual, after_s);
+        tally = judge_runs(series, usual, start_s, after_s);
     }
     add_judgement(&tally, row);
 }

@@ -129,6 +129,15 @@ static enum verdict_result judge_latency(const struct objective *objective, stru
     const struct latency_sample *sample = &evidence->latency;
     struct latency_estimate estimate = latency_judge(sample, limit);
     add_value(objective, estimate.value_ms, reason);
+
+    /* The tables show the mean of the runs' percentiles. */
+    double mean_ms = statistics_mean(evidence->values.items, evidence->values.count);
+    if (evidence->values.count > 1 && sample->overdue == 0 && fabs(estimate.value_ms - mean_ms) > mean_ms / 10) {
+        text_add(reason, " over all runs together (the mean of the runs is ");
+        objective_add_amount(objective->of.metric, mean_ms, reason);
+        text_add(reason, ")");
+    }
+
     if (!objective_holds(objective, estimate.value_ms)) {
         if (sample->overdue > 0) {
             text_add(reason, ", with the ages of unfinished transactions");

@@ -15,7 +15,7 @@
 #define CALM_ARRIVALS_MIN 100
 #define CALM_ARRIVALS_MAX 10000
 #define CALM_SERVICES     10     /* its least length, in the times that one transaction takes */
-#define STALLS_AFTER      3      /* the least time after a stall, in its lengths */
+#define STALLS_AFTER      10     /* the least time after a stall, in its lengths. It drains at 90% load */
 #define LIMIT_S           3600.0 /* of a run that ends with its last transaction */
 #define BURST_RESERVE     1.25
 

@@ -61,9 +61,13 @@ static void add_point(const struct cells *rows, size_t row, struct text *out) {
     }
 }
 
-static void add_change(const struct cells *rows, struct text *out) {
+static const char *change_noun(const struct cells *rows) {
     bool has_several_kinds = varies(rows, cells_column(rows, "change"));
-    text_add(out, "After a %s", has_several_kinds ? "change of load" : cells_named(rows, 1, "change"));
+    return has_several_kinds ? "change of load" : cells_named(rows, 1, "change");
+}
+
+static void add_change(const struct cells *rows, struct text *out) {
+    text_add(out, "After a %s", change_noun(rows));
     if (value_at(rows, 1, "change_s") > 0 && !varies(rows, cells_column(rows, "change_s"))) {
         text_add(out, " of %g s", value_at(rows, 1, "change_s"));
     }
@@ -71,7 +75,7 @@ static void add_change(const struct cells *rows, struct text *out) {
 }
 
 void recovery_table_add_finding(const struct cells *rows, struct text *out) {
-    size_t points = 0, failed = 0;
+    size_t points = 0, failed = 0, overloaded = 0, unknown = 0;
     double longest_s = 0;
     const char *adverb = "";
     SCOPED_TEXT(names);
@@ -80,7 +84,7 @@ void recovery_table_add_finding(const struct cells *rows, struct text *out) {
             continue;
         }
         if (has_answer(rows, row, "unknown")) {
-            return;
+            unknown++;
         }
 
         points++;
@@ -92,9 +96,18 @@ void recovery_table_add_finding(const struct cells *rows, struct text *out) {
             if (value_at(rows, row, "recovered_runs") > 0) {
                 adverb = " always";
             }
+            if (value_at(rows, row, "overloaded_runs") > 0) {
+                overloaded++;
+            }
         }
     }
-    if (points == 0) {
+    if (points == 0 || (unknown > 0 && failed == 0)) {
+        return;
+    }
+
+    if (failed > 0 && failed <= NAMED_POINTS_MAX && overloaded == failed) {
+        text_add(out, "%s %s overloaded even before the %s", names.bytes, failed == 1 ? "is" : "are",
+                 change_noun(rows));
         return;
     }
 
@@ -137,7 +150,9 @@ static void add_answer(const struct cells *rows, size_t row, struct text *out) {
     } else if (has_answer(rows, row, "draining")) {
         text_add(out, "after about %g s: still draining", seconds);
     } else if (!has_answer(rows, row, "no")) {
-        text_add(out, "unknown: the run does not show it");
+        text_add(out, "unknown: set a longer --duration");
+    } else if (value_at(rows, row, "overloaded_runs") > 0) {
+        text_add(out, "no: overloaded before the %s", cells_named(rows, row, "change"));
     } else if (recovered > 0) {
         text_add(out, "only in %g of %g runs", recovered, value_at(rows, row, "replications"));
     } else if (growth > 0) {

@@ -25,7 +25,7 @@ values() { mlr --icsv --onidx put -q "print $2" "out/$1.csv" | xargs; }
 
 @test "the backlog drains at the spare capacity" {
     # The capacity is 293 a second, so draining takes 10 s * rate / (293 - rate).
-    simulate load.sql --pool 3 --rate 130,250,320 --stall 10s
+    simulate load.sql --pool 3 --rate 130,250,320 --stall 10s -T 50s
     [ "$(values recovery '$recovers')" = "yes draining no" ]
     [ "$(values recovery '$recovers == "no" || abs($recovery_s * (293 / ${system.arrival_rate} - 1) - 10) < 3')" = "true true true" ]
 }
@@ -76,10 +76,35 @@ values() { mlr --icsv --onidx put -q "print $2" "out/$1.csv" | xargs; }
 
 @test "a plan does not say that a draining backlog grows" {
     sed -i s/10ms/50ms/ load.sql
-    "$ccsim" plan load.sql --rate 70 --stall 3s --vary pool --p99 4s -j1 --json | jq -e '.sentence | test("a backlog remains")'
+    "$ccsim" plan load.sql --rate 70 --stall 3s -T 33s --vary pool --p99 4s -j1 --json | jq -e '.sentence | test("a backlog remains")'
 }
 
 @test "a plan for a rate says why it ignores the start of the stall" {
     run "$ccsim" plan load.sql --pool 1 --p99 1s --from 500 --stall 2s --stall-at 3s -j1
     [[ $output == *'stall_at has no effect with a plan for the highest rate'* && $output != *'nothing queues'* ]]
+}
+
+@test "a backlog that drains slowly is never called a failure" {
+    # The capacity is 97.7 a second.
+    "$ccsim" run load.sql --pool 1 --rate 86,93,96 --stall 6s --runs 10 -j1 --no-plot -o out >said
+    [[ "$(values recovery '$recovers')" =~ ^(yes|draining)\ (draining|unknown)\ unknown$ ]]
+    grep 'unknown: set a longer --duration' said
+    absent 'not .*recover' said
+}
+
+@test "a backlog that stays is a failure if the transactions give up" {
+    simulate --workload hot_row -a occ --rate 50 --stall 2s --pool 64 --connection-timeout 3s -T 100s
+    [ "$(values recovery '$recovers . " " . (abs($backlog_growth_tps) < 1)')" = "no true" ]
+}
+
+@test "the stall is not blamed for an earlier overload" {
+    simulate load.sql --pool 1 --rate 50,150 --stall 1s >said
+    [ "$(values recovery '$overloaded_runs')" = "0 2" ]
+    grep 'no: overloaded before the stall' said
+    grep 'with rate 150 is overloaded even before the stall' said
+}
+
+@test "a verdict says why its percentile differs from the table's" {
+    "$ccsim" run load.sql --pool 1 --rate '50/s 20s, 100/s 10s, 50/s' --runs 10 --slo 'p99 < 20ms' -j1 --no-plot -o out >said
+    tr '\n' ' ' <said | grep 'over all runs together (the mean of the runs is [0-9.]* ms)'
 }
