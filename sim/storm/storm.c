@@ -23,7 +23,7 @@
 #include "sim/storm/storm_twin.h"
 #include "sim/system/jsonout.h"
 #include "sim/system/progress.h"
-#include "sim/system/workers.h"
+#include "sim/system/workers_in_order.h"
 
 /* Every eighth world runs again to check determinism and the law of storm_twin.h.
  * A world normally takes milliseconds, so one that uses
@@ -572,7 +572,9 @@ enum exit_code storm_run(const struct storm_request *request) {
                                   .done = take_answer,
                                   .lost = on_worker_death,
                                   .tick = show_progress};
-    enum workers_end end = workers_run(&order);
+
+    /* A storm that only the clock ends differs from run to run anyway, and should not wait for a slow world. */
+    enum workers_end end = request->worlds_max > 0 ? workers_run_in_order(&order) : workers_run(&order);
     clear_progress(&storm);
     if (end == WORKERS_NO_PROCESS) {
         fprintf(stderr, "ccsim storm: cannot start a process\n");

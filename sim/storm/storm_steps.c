@@ -21,10 +21,11 @@ struct steps {
     size_t count;
 };
 
+/* With several sites, an attempt's id may have the form ID@SITE. */
 static bool is_named(const char *witness, const char *id) {
     for (const char *at = strchr(witness, 'T'); at != NULL; at = strchr(at + 1, 'T')) {
         size_t digits = strspn(at + 1, "0123456789");
-        if (digits > 0 && digits == strlen(id) && strncmp(at + 1, id, digits) == 0) {
+        if (digits > 0 && digits == strcspn(id, "@") && strncmp(at + 1, id, digits) == 0) {
             return true;
         }
     }

@@ -167,3 +167,17 @@ refused() {
         grep -q "$setting" told
     done
 }
+
+@test "the reports do not depend on the number of workers" {
+    for workers in 1 3; do
+        "$ccsim" storm --seed 5 --worlds 150 --algorithm 2pl --set phantoms=none -j $workers >/dev/null 2>err$workers || [ $? -eq 1 ]
+    done
+    [ "$(grep -c '^world' err1)" -eq 20 ]
+    cmp err1 err3
+}
+
+@test "the replay of a world with several sites prints its statements" {
+    run "$ccsim" storm --seed 5 --world 5 --algorithm 2pl --set phantoms=none
+    [[ $output == *sites.count=4* ]]
+    grep -E ' ms  T[0-9]+@[0-9] has scanned ' <<<"$output"
+}
