@@ -4,14 +4,14 @@
  * (option `order`). An audit transaction reads all accounts in key order, in one statement. With theta > 0, account
  * 1 is the most popular.
  *
- *   stage       follows        next step
- *   BEGIN       -              audit: read all accounts. Transfer: read the first account (increment: update it)
- *   READ        first read     read the second account
- *   DECIDE      second read    roll back a refused overdraft. Otherwise spend app_time, if any, and go to WRITE
- *   WRITE       app_time       write the first account
- *   WRITE_NEXT  first write    write the second account, or roll back a refused overdraft (increment only)
- *   AUDIT       audit's scan   commit, unless a rollback was drawn
- *   END         second write   commit, unless a rollback was drawn or an overdraft refused (increment only)
+ *   stage         follows        next step
+ *   BEGIN         -              audit: read all accounts. Transfer: read the first account (increment: update it)
+ *   READ_SECOND   first read     read the second account
+ *   DECIDE        second read    roll back a refused overdraft. Otherwise spend app_time, or else write the first account
+ *   WRITE_FIRST   app_time       write the first account
+ *   WRITE_SECOND  first write    write the second account, or roll back a refused overdraft (increment only)
+ *   AUDIT         audit's scan   commit, unless a rollback was drawn
+ *   END           second write   commit, unless a rollback was drawn or an overdraft refused (increment only)
  *
  * Invariants
  *  1. The total of all accounts never changes. One-statement increments need only RC, which prevents dirty writes. A
