@@ -4,6 +4,11 @@
  * gets a branch, another actor, which executes the statements that the coordinator sends. sim/core/cc/distributed.h has the
  * contract. Sites replace some entries of world->phases, so a run with one site pays nothing for them.
  *
+ * All sites share one store and one lock table, because each row has one site. Gaps and granules are separate for each
+ * site, so two branches of an attempt never block each other. Each message carries a copy of the algorithm's data for
+ * the sender, such as its timestamps. The certifier has one node for an attempt. It gets all writes at the commit point,
+ * although the sites install them later.
+ *
  *   sites.c             the members of an attempt: begin, abort and end
  *   sites_message.c     messages, and rounds of requests and replies
  *   sites_statement.c   splits a statement by site, and merges the replies
