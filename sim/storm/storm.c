@@ -413,8 +413,9 @@ static void add_totals(const struct storm *storm, struct text *out) {
     for (size_t i = 0; i < storm->request->algorithm_count; i++) {
         repeated += storm->scores[i].repeated;
     }
-    text_add(out, "\n%" PRIu64 " violations in %.1f s; %" PRIu64 " runs were repeated\n", storm->violations,
-             seconds_since_start(storm), repeated);
+    text_add(out, "\n%" PRIu64 " violation%s in %.1f s; %" PRIu64 " %s repeated\n", storm->violations,
+             text_plural(storm->violations), seconds_since_start(storm), repeated,
+             repeated == 1 ? "run was" : "runs were");
     if (storm->violations >= VIOLATIONS_MAX) {
         text_add(out, "stopped early: too many violations\n");
     }
@@ -424,8 +425,8 @@ static void add_totals(const struct storm *storm, struct text *out) {
 static bool add_real_time_catches(const char *name, const struct score *score, struct text *out) {
     if (score->real_time_breaks > 0) {
         text_add(out,
-                 "%s contradicted real time, as expected, in %" PRIu64 " of %" PRIu64 " worlds with several sites\n",
-                 name, score->real_time_breaks, score->site_worlds);
+                 "%s contradicted real time, as expected, in %" PRIu64 " of %" PRIu64 " world%s with several sites\n",
+                 name, score->real_time_breaks, score->site_worlds, text_plural(score->site_worlds));
     } else if (score->site_worlds >= SITE_WORLDS_ENOUGH) {
         text_add(out, "%s was NOT caught by the check of real time in any of %" PRIu64 " worlds with several sites\n",
                  name, score->site_worlds);
@@ -440,9 +441,10 @@ static bool add_catches(const struct storm_request *request, const char *name, c
                         struct text *out) {
     if (score->caught > 0) {
         text_add(out,
-                 "%s was caught, as expected, in %" PRIu64 " of %" PRIu64 " worlds, first in number %" PRIu64
+                 "%s was caught, as expected, in %" PRIu64 " of %" PRIu64 " world%s, first in number %" PRIu64
                  ", after %.2f s\n",
-                 name, score->caught, score->worlds, score->first_caught, score->first_seconds);
+                 name, score->caught, score->worlds, text_plural(score->worlds), score->first_caught,
+                 score->first_seconds);
         return true;
     }
 
@@ -458,7 +460,8 @@ static bool add_catches(const struct storm_request *request, const char *name, c
         return true;
     }
 
-    text_add(out, "%s is unsafe on purpose but was NOT caught in any of %" PRIu64 " worlds\n", name, score->worlds);
+    text_add(out, "%s is unsafe on purpose but was NOT caught in %" PRIu64 " world%s\n", name, score->worlds,
+             text_plural(score->worlds));
     return false;
 }
 

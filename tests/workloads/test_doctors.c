@@ -79,7 +79,7 @@ static void abandoned_shifts_are_counted(void **state) {
     struct workload_audit audit = rehearsal_audit(&world);
     assert_int_equal(audit.verdict, AUDIT_BROKEN);
     assert_int_equal(audit.level, LEVEL_SER);
-    assert_string_equal(text_string(&audit.message), "1 times a shift was left with no doctor on call, shift 1 first");
+    assert_string_equal(text_string(&audit.message), "1 time a shift was left with no doctor on call, shift 1 first");
     text_free(&audit.message);
     rehearsal_close(&world);
 }

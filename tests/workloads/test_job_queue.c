@@ -213,9 +213,9 @@ static void a_short_lease_doubles_the_work(void **state) {
     play(&world, 1, 4); /* taken away */
     play(&world, 3, 1);
     expect(&world, 2, 4, "d(x,if%4611686018427387904=6291460) c");
-    expect_broken(&world, LEVEL_COUNT, "1 jobs were worked on twice: their lease ended before their work did");
+    expect_broken(&world, LEVEL_COUNT, "1 job was worked on twice: the lease ended before the work did");
     expect(&world, 3, 2, "d(x,if%4611686018427387904=2097158) i(3)! c");
-    expect_broken(&world, LEVEL_COUNT, "1 jobs were worked on twice: their lease ended before their work did");
+    expect_broken(&world, LEVEL_COUNT, "1 job was worked on twice: the lease ended before the work did");
     play(&world, 3, 3);
     rehearsal_set(&world, 3, REHEARSAL_ABSENT); /* two workers for one job, by no lease */
     play(&world, 3, 4);
@@ -249,7 +249,7 @@ static void the_audit_finds_what_is_wrong(void **state) {
     world.ops->next(world.state, world.arguments, world.registers, &reply, &step);
     assert_int_equal(step.kind, STEP_COMMIT); /* and posts no other */
     world.ops->events.committed(world.state, world.arguments, world.registers);
-    expect_broken(&world, LEVEL_RC, "1 jobs were worked on twice");
+    expect_broken(&world, LEVEL_RC, "1 job was worked on twice");
     rehearsal_close(&world);
 }
 

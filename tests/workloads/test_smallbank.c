@@ -272,7 +272,7 @@ static void audit_finds_the_anomaly(void **state) {
         struct workload_audit audit = rehearsal_audit(&cheque);
         assert_int_equal(audit.verdict, AUDIT_BROKEN);
         assert_non_null(
-            strstr(text_string(&audit.message), "1 times a cheque and a balance query contradict each other"));
+            strstr(text_string(&audit.message), "1 time a cheque and a balance query contradict each other"));
         text_free(&audit.message);
         rehearsal_close(&cheque);
         rehearsal_close(&balance);

@@ -405,8 +405,8 @@ static void smallbank_audit(const void *raw_state, const struct store *store, st
     if (state->books.contradictions > 0) {
         audit->verdict = AUDIT_BROKEN;
         text_add(&audit->message,
-                 "%" PRIu64 " times a cheque and a balance query contradict each other: no serial order explains both",
-                 state->books.contradictions);
+                 "%" PRIu64 " time%s a cheque and a balance query contradict each other: no serial order explains both",
+                 state->books.contradictions, text_plural(state->books.contradictions));
     }
 
     int64_t savings_surplus = state->tables[SAVINGS]->committed_sum - state->expected[SAVINGS];

@@ -251,8 +251,8 @@ static void doctors_audit(const void *raw_state, const struct store *store, stru
     audit->level = state->options.access == ACCESS_FOR_UPDATE ? LEVEL_RC : LEVEL_SER;
     audit->verdict = state->abandoned == 0 ? AUDIT_OK : AUDIT_BROKEN;
     if (state->abandoned > 0) {
-        text_add(&audit->message, "%" PRIu64 " times a shift was left with no doctor on call, shift %" PRId64 " first",
-                 state->abandoned, state->first_abandoned + 1);
+        text_add(&audit->message, "%" PRIu64 " time%s a shift was left with no doctor on call, shift %" PRId64 " first",
+                 state->abandoned, text_plural(state->abandoned), state->first_abandoned + 1);
     }
 }
 

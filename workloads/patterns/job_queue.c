@@ -669,10 +669,11 @@ static void job_queue_audit(const void *raw_state, const struct store *store, st
         bool is_due_to_leases = audit->verdict == AUDIT_OK && state->repeated <= state->expired_leases;
         audit->verdict = AUDIT_BROKEN;
         audit_separate_finding(audit);
-        text_add(&audit->message, "%" PRIu64 " jobs were worked on twice", state->repeated);
+        text_add(&audit->message, "%" PRIu64 " %s worked on twice", state->repeated,
+                 state->repeated == 1 ? "job was" : "jobs were");
         if (is_due_to_leases) {
             audit->level = LEVEL_COUNT; /* no level prevents an expired lease */
-            text_add(&audit->message, ": their lease ended before their work did");
+            text_add(&audit->message, ": the lease ended before the work did");
         }
     }
 }

@@ -46,7 +46,8 @@ static void add_answer(const struct recording_verdict *verdict, struct text *out
     }
 
     uint64_t broken = verdict->counts.broken;
-    text_add(out, "%s %s: %" PRIu64 " commits broke it\n", level, broken == 0 ? "holds" : "does not hold", broken);
+    text_add(out, "%s %s: %" PRIu64 " commit%s broke it\n", level, broken == 0 ? "holds" : "does not hold", broken,
+             text_plural(broken));
     if (broken > 0 && verdict->is_waived) {
         text_add(out, "  the run used a rule by which the real database breaks its level too\n");
     }
@@ -67,22 +68,23 @@ static void add_real_time(const struct recording_verdict *verdict, struct text *
     if (verdict->real_time != CERTIFIER_ANY_TIME) {
         const char *promise = verdict->real_time == CERTIFIER_STRICT ? "real-time order" : "freshness of reads";
         const char *answer = broken == 0 ? "holds" : "does not hold";
-        text_add(out, "%s %s: %" PRIu64 " commits broke it\n", promise, answer, broken);
+        text_add(out, "%s %s: %" PRIu64 " commit%s broke it\n", promise, answer, broken, text_plural(broken));
     }
 
-    text_add(out, "%" PRIu64 " commits with stale reads, %" PRIu64 " with causal reverses\n", counts->stale_reads,
-             counts->causal_reverses);
+    text_add(out, "%" PRIu64 " commit%s with stale reads, %" PRIu64 " with causal reverses\n", counts->stale_reads,
+             text_plural(counts->stale_reads), counts->causal_reverses);
     add_witness(&verdict->real_time_witness, broken, out);
 }
 
 static void print_text(const struct recording_verdict *verdict, const struct text *note) {
     const struct certifier_counts *counts = &verdict->counts;
     SCOPED_TEXT(out);
-    text_add(&out, "%" PRIu64 " transactions committed, %" PRIu64 " attempts rolled back, %" PRIu64 " unfinished\n",
-             counts->commits, verdict->aborts, verdict->unfinished);
+    text_add(&out, "%" PRIu64 " transaction%s committed, %" PRIu64 " attempt%s rolled back, %" PRIu64 " unfinished\n",
+             counts->commits, text_plural(counts->commits), verdict->aborts, text_plural(verdict->aborts),
+             verdict->unfinished);
     add_answer(verdict, &out);
 
-    text_add(&out, "%" PRIu64 " commits with anomalies\n", counts->anomalies);
+    text_add(&out, "%" PRIu64 " commit%s with anomalies\n", counts->anomalies, text_plural(counts->anomalies));
     if (counts->is_incomplete) {
         text_add(&out, "  not all dependencies could be followed, so the counts may be too low\n");
     }

@@ -376,7 +376,8 @@ static void add_caveats(struct text *out, const struct caveats *caveats) {
         add_at_column(out, strlen("Note: "), text_string(&caveats->items[i].sentence));
     }
     if (caveats->count > CAVEATS_SHOWN) {
-        text_add(out, "%zu more notes are listed with --json.\n", caveats->count - CAVEATS_SHOWN);
+        size_t omitted = caveats->count - CAVEATS_SHOWN;
+        text_add(out, "%zu more %s listed with --json.\n", omitted, omitted == 1 ? "note is" : "notes are");
     }
 }
 

@@ -377,8 +377,9 @@ static bool rows_take(struct csv_reader *reader) {
             count--;
         }
         if (count < reader->width_min || count > width) {
-            fprintf(stderr, "ccsim: %s:%zu: the row has %zu cells, but the header has %zu. To restore the file: %s\n",
-                    reader->path, reader->line, reader->starts.count, width, reader->layout->restore);
+            fprintf(stderr, "ccsim: %s:%zu: the row has %zu cell%s, but the header has %zu. To restore the file: %s\n",
+                    reader->path, reader->line, reader->starts.count, text_plural(reader->starts.count), width,
+                    reader->layout->restore);
             return false;
         }
 

@@ -192,8 +192,8 @@ static void report_shard(const struct runner *runner, const struct merge_request
         fprintf(stderr, "ccsim: %zu of %zu runs are missing: %s\n", missing, size, text_string(&command));
     } else if (part == NULL) {
         fprintf(stderr,
-                "ccsim: shard %" PRIu32 " of %" PRIu32 " is missing (%zu runs). Compute it, then merge again: %s\n",
-                shard.number, shard.count, missing, text_string(&command));
+                "ccsim: shard %" PRIu32 " of %" PRIu32 " is missing (%zu run%s). Compute it, then merge again: %s\n",
+                shard.number, shard.count, missing, text_plural(missing), text_string(&command));
     } else {
         fprintf(stderr,
                 "ccsim: shard %" PRIu32 " of %" PRIu32 " is not complete, %zu of its %zu runs are missing: %s\n",

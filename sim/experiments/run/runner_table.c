@@ -141,8 +141,8 @@ static void print_narrower(struct runner *runner) {
         SCOPED_TEXT(out);
         text_add(&out,
                  "against %s: the difference in throughput, from pairs of runs with the same transactions. Without "
-                 "pairing, the intervals would be %.3g times as wide (median of %zu points).\n\n",
-                 runner->facts->compare, median, count);
+                 "pairing, the intervals would be %.3g times as wide (median of %zu point%s).\n\n",
+                 runner->facts->compare, median, count, text_plural(count));
         print_at_table_width(text_string(&out), 2);
     }
 }
@@ -219,7 +219,8 @@ static void print_simulated(const struct runner *runner) {
     add_types(runner, &table);
     fputs(text_string(&table), stdout);
     if (runner->facts->points > RESULTS_REPORT_POINTS) {
-        printf("... and %zu points more\n", runner->facts->points - RESULTS_REPORT_POINTS);
+        size_t omitted = runner->facts->points - RESULTS_REPORT_POINTS;
+        printf("... and %zu point%s more\n", omitted, text_plural(omitted));
     }
 
     print_causes(runner);

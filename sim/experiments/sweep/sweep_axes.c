@@ -314,8 +314,8 @@ static void zip_axis(struct experiment *experiment, const struct setting *zip, s
 
     const struct axis *first = dimension->axes.count > 0 ? &experiment->axes.items[dimension->axes.items[0]] : axis;
     if (axis->values.total != first->values.total) {
-        mistakes_add(&experiment->mistakes, zip->place, "zip: %s has %" PRIu64 " values, but %s has %" PRIu64,
-                     first->key, first->values.total, axis->key, axis->values.total);
+        mistakes_add(&experiment->mistakes, zip->place, "zip: %s has %" PRIu64 " value%s, but %s has %" PRIu64,
+                     first->key, first->values.total, text_plural(first->values.total), axis->key, axis->values.total);
         return;
     }
     vector_push(&dimension->axes, index);

@@ -158,7 +158,8 @@ static void add_outcome(const struct explore_cure *cure, struct text *out) {
         text_add(out, "with a second copy of a session, leaves ");
         add_fault(&answer->warnings.items[0], out);
     } else if (!explore_is_cured(answer)) {
-        text_add(out, "nothing found in %" PRIu64 " orders, not complete", answer->orders);
+        text_add(out, "nothing found in %" PRIu64 " order%s, not complete", answer->orders,
+                 text_plural(answer->orders));
     } else {
         add_proof(answer, out);
         bool needs_retry = add_retry(cure, "; the application must ", out);

@@ -40,7 +40,7 @@ END
     [ "$stale" -gt 0 ]
     [ "$(head -1 h.txt)" = "ccsim-history 2" ]
     "$ccsim" check h.txt >out.txt
-    grep -q "^$stale commits with stale reads" out.txt
+    grep -qE "^$stale commits? with stale reads" out.txt
     grep -Eq 'T[0-9]+ was answered at .* ms, and then T[0-9]+ began at' out.txt
 }
 
@@ -48,7 +48,7 @@ END
     sed 's/^real-time none/real-time fresh/; s/$/\r/' h.txt >fresh.txt
     run "$ccsim" check fresh.txt
     [ "$status" -eq 1 ]
-    [[ "$output" == *"SER holds"*"freshness of reads does not hold: $stale commits broke it"* ]]
+    [[ "$output" == *"SER holds"*"freshness of reads does not hold: $stale commit"*" broke it"* ]]
     run "$ccsim" check fresh.txt --json
     [[ "$output" == *'"holds":true'*'"real_time":{"promise":"fresh","holds":false,"broken":'"$stale,"* ]]
     "$ccsim" check fresh.txt --require ser

@@ -83,7 +83,7 @@ refused() {
         fi
     done
     [ -n "$missed" ]
-    grep -q '^none is unsafe on purpose but was NOT caught in any of 1 worlds$' out
+    grep -q '^none is unsafe on purpose but was NOT caught in 1 world$' out
     "$ccsim" storm --seed "$missed" --world 1 --algorithm none >out
     absent=$(grep -c 'was NOT' out || true)
     [ "$absent" -eq 0 ]
@@ -103,7 +103,7 @@ refused() {
     [ "$status" -eq 1 ]
     grep -Eq '^world [0-9]+: [-a-z0-9]+ crashed: Aborted$' err
     grep -Eq '^  replay: .*ccsim.? storm --seed 1 --world [0-9]+ --algorithm [-a-z0-9]+$' err
-    grep -q '^1 violations' out
+    grep -q '^1 violation in ' out
 }
 
 @test "interrupted: what was found so far" {
