@@ -63,7 +63,7 @@ bool product_add_caveat(const char *name, struct text *out) {
                    "only if the row itself has changed, and not its block"},
         {"Spanner", "lets no blind writes share a lock"},
         {"CockroachDB", "repeats a statement without a pause, and by default only 10 times. Its scans and "
-                        "uncertain reads can cause more retries"},
+                        "uncertain reads can cause more retries, and a waiting read can resume earlier"},
         {"TiDB", "treats FOR SHARE as FOR UPDATE, locks a missing key only to insert it, wakes the first waiter, "
                  "aborts at a lock timeout, and never defers the test for a duplicate"}};
 

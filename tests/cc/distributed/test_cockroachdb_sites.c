@@ -72,6 +72,17 @@ static void a_slow_clock_allows_a_causal_reverse(void **state) {
     scenario_expect(RC, B_IS_SLOW, "A: r(x)=0 @30 r(y)=1 r(x)=1 c; %s", writers);
 }
 
+static void a_waiting_scan_has_read_nothing(void **state) {
+    (void)state;
+    scenario_expect(SER, FAR, "A: w(y2,1) @100 w(y,1) c; B @40: r(y1..2)=1,1 c");
+}
+
+/* Each row takes 10 ms, so the older writer reaches x5 before the scan does. */
+static void a_running_scan_pushes_the_writers_of_its_whole_range(void **state) {
+    (void)state;
+    scenario_expect(SER, "cost.cpu_access=10ms", "A: @5 w(x5,1) @200 c; A @1: r(x1..5)=0,0,0,0,0 c");
+}
+
 static void intents_are_resolved_after_the_answer(void **state) {
     (void)state;
     scenario_expect(SER, FAR, "A: w(x,1)>0 w(y,1)>60 c>120; B @40: w(y,2)=1>150 c");
@@ -141,6 +152,8 @@ TEST_GROUP(cockroachdb_sites, cmocka_unit_test(an_uncertain_first_read_moves_wit
            cmocka_unit_test(versions_after_the_first_visit_are_certain),
            cmocka_unit_test(a_read_is_stale_exactly_beyond_max_offset), cmocka_unit_test(a_message_raises_a_slow_clock),
            cmocka_unit_test(an_answered_intent_is_uncertain), cmocka_unit_test(a_slow_clock_allows_a_causal_reverse),
+           cmocka_unit_test(a_waiting_scan_has_read_nothing),
+           cmocka_unit_test(a_running_scan_pushes_the_writers_of_its_whole_range),
            cmocka_unit_test(intents_are_resolved_after_the_answer), cmocka_unit_test(parallel_commits_save_a_round),
            cmocka_unit_test(a_pushed_commit_visits_the_sites_read),
            cmocka_unit_test(a_deadlock_takes_a_round_trip_for_each_edge),

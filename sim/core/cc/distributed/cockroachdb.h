@@ -68,6 +68,7 @@ struct cockroachdb_txn {
     int64_t sent_ts;            /* in a message: the sender's clock */
     uint64_t awaited;           /* the id of the writer for which the timer was set; 0: a lock request */
     uint32_t first_read;        /* the first statement whose reads a refresh must check, or 0 */
+    uint32_t opened_scan;       /* the last statement whose scan has been opened at this site, or 0 */
     uint32_t first_try;         /* the number that the current statement had before it was repeated */
     uint32_t repeats;           /* how often the current statement has been repeated */
     bool is_repeating;          /* the statement is undone, and will start again */

@@ -4,6 +4,7 @@
  *  1. A record with an entry for its gap bounds that gap, so the entries of two gaps never need merging.
  *  2. An absent row with an entry is in state->expiries. */
 #include "sim/core/cc/distributed/cockroachdb.h"
+#include "sim/core/kit/txn/current_statement.h"
 
 static int64_t latest_read(const struct cockroachdb_record *cache) {
     return cockroachdb_later(cache->read_ts[SPAN_ROW], cache->read_ts[SPAN_GAP]);
@@ -79,16 +80,77 @@ static void record_read(struct cc *cc, const struct txn *txn, const struct row *
     cockroachdb_cache_expire_later(cc, row);
 }
 
+/* ---- Scans ---- */
+
+/* Called for one row, or for the gap before it. Returns false to stop. */
+typedef bool span_visit(struct cc *cc, struct txn *txn, const struct row *row, enum cockroachdb_span span);
+
+static bool record_visit(struct cc *cc, struct txn *txn, const struct row *row, enum cockroachdb_span span) {
+    record_read(cc, txn, row, span);
+    return true;
+}
+
+static bool visit_scan(struct cc *cc, struct txn *txn, const struct scan *scan, span_visit *visit) {
+    for (int64_t key = scan->first; key <= scan->last;) {
+        struct row row = next_bound(cc, txn, scan->table, key);
+
+        if (row.key > key) {
+            visit(cc, txn, &row, SPAN_GAP);
+        }
+        if (row.key > scan->last || row.key == INT64_MAX) {
+            break;
+        }
+        if (!visit(cc, txn, &row, SPAN_ROW)) {
+            return false;
+        }
+        key = row.key + 1;
+    }
+    return true;
+}
+
 static struct scan *current_scan(const struct txn *txn) {
     struct scan *last = txn->scans.count > 0 ? &txn->scans.items[txn->scans.count - 1] : NULL;
     return last != NULL && last->statement == txn->statement ? last : NULL;
 }
 
+/* A plain scan first waits until no lock in its range blocks it, and then records the whole range at once. So a waiting
+ * scan pushes no writer. After each wait it checks the range from its start, which may have new locks by then.
+ * Source: Replica.executeBatchWithConcurrencyRetries and Replica.canDropLatchesBeforeEval in pkg/kv/kvserver. */
+static enum cc_status open_scan(struct cc *cc, struct txn *txn, const struct range *range, enum patience patience) {
+    struct row row = next_bound(cc, txn, range->table, range->first);
+    while (row.key <= range->last && row.key != INT64_MAX) {
+        enum cc_status status = cockroachdb_pass_lock(cc, txn, &row, patience);
+        if (status != CC_OK) {
+            return status;
+        }
+        row = next_bound(cc, txn, range->table, row.key + 1);
+    }
+
+    struct scan whole = {.table = range->table, .first = range->first, .last = range->last};
+    visit_scan(cc, txn, &whole, record_visit);
+    cockroachdb_txn(txn)->opened_scan = txn->statement;
+    return CC_OK;
+}
+
+/* With LIMIT or SKIP LOCKED, the rows that a scan will read are not known at its start. */
+static bool must_open_scan(struct cc *cc, const struct txn *txn, enum intent intent, enum patience patience) {
+    bool is_open = cockroachdb_txn(txn)->opened_scan == txn->statement;
+    if (is_open || intent != SEE || patience == SKIP_LOCKED) {
+        return false;
+    }
+    return current_statement(cc, txn).limit == 0;
+}
+
 /* Records in the timestamp cache that a scan has read the gap before range->row. */
 enum cc_status cockroachdb_range(struct cc *cc, struct txn *txn, const struct range *range, enum intent intent,
                                  enum patience patience) {
-    (void)intent;
-    (void)patience;
+    if (must_open_scan(cc, txn, intent, patience)) {
+        enum cc_status status = open_scan(cc, txn, range, patience);
+        if (status != CC_OK) {
+            return status;
+        }
+    }
+
     struct cockroachdb_txn *tail = txn->tail;
     bool is_first_read = tail->first_read == 0;
     if (is_first_read) {
@@ -139,9 +201,6 @@ static const struct version *find_change(const struct txn *txn, const struct row
     return NULL;
 }
 
-/* A step of the refresh, for one row or the gap before it. Returns false to stop. */
-typedef bool span_visit(struct cc *cc, struct txn *txn, const struct row *row, enum cockroachdb_span span);
-
 static bool is_unchanged(struct cc *cc, struct txn *txn, const struct row *row, enum cockroachdb_span span) {
     if (span != SPAN_ROW) {
         return true;
@@ -153,29 +212,6 @@ static bool is_unchanged(struct cc *cc, struct txn *txn, const struct row *row, 
         txn_explain(cc, txn, change->writer, CAUSE_REFRESH, row);
     }
     return change == NULL;
-}
-
-static bool record_again(struct cc *cc, struct txn *txn, const struct row *row, enum cockroachdb_span span) {
-    record_read(cc, txn, row, span);
-    return true;
-}
-
-static bool visit_scan(struct cc *cc, struct txn *txn, const struct scan *scan, span_visit *visit) {
-    for (int64_t key = scan->first; key <= scan->last;) {
-        struct row row = next_bound(cc, txn, scan->table, key);
-
-        if (row.key > key) {
-            visit(cc, txn, &row, SPAN_GAP);
-        }
-        if (row.key > scan->last || row.key == INT64_MAX) {
-            break;
-        }
-        if (!visit(cc, txn, &row, SPAN_ROW)) {
-            return false;
-        }
-        key = row.key + 1;
-    }
-    return true;
 }
 
 static inline bool visit_reads(struct cc *cc, struct txn *txn, span_visit *visit) {
@@ -202,7 +238,7 @@ enum cc_status cockroachdb_refresh(struct cc *cc, struct txn *txn) {
         if (!visit_reads(cc, txn, is_unchanged)) {
             return txn_refuse(txn, tail->is_too_old ? REASON_WRITE_TOO_OLD : REASON_RETRY_SERIALIZABLE);
         }
-        visit_reads(cc, txn, record_again);
+        visit_reads(cc, txn, record_visit);
     }
 
     tail->read_ts = tail->target_ts;
