@@ -5,7 +5,8 @@
  * DELETE gives the walker each row as it finds it.
  *
  * The key of an entry is a code of the value, then a spare bit, then the row's key in table.key_bits bits. Large values
- * share a code. A row whose key has more bits takes the next free entry. */
+ * share a code. A row whose key has more bits takes the next free entry. In `mix`, values beyond 2^30 are sorted by
+ * their leading 24 bits, and equal values by their keys modulo 2^31. A schedule uses only the bits that its keys need. */
 #include "sim/core/base/assertion.h"
 #include "sim/core/cc/innodb/innodb.h"
 #include "sim/core/kit/version/snapshot.h"
