@@ -116,3 +116,12 @@ warns_only_of_collapse() {
     touch results/{hot_row,reference}/{summary.csv,throughput.svg}
     [ "$(git ls-files --others --exclude-standard results | sort)" = "$expected" ]
 }
+
+@test "each cure of a hot row gives the throughput that the manual states" {
+    sed -n 's/^|[^|]*| `\(-a [^`]*\)` | \([0-9]*\) |.*/\2 \1/p' "$root/docs/how-to/hot-row.md" >cures
+    [ "$(wc -l <cures)" -ge 8 ]
+    while read -r stated flags; do
+        xargs "$ccsim" run --workload hot_row -c 64 -q --no-plot -o out <<<"$flags"
+        [ "$(mlr --icsv --onidx put -q 'print round($throughput_tps)' out/summary.csv)" = "$stated" ]
+    done <cures
+}
