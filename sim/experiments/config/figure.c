@@ -31,3 +31,28 @@ void figure_add_title(const struct figure *figure, const char *experiment_title,
         text_add(out, " over time");
     }
 }
+
+bool figure_add_given_name(const struct figure *figure, const char *column, const char *value, struct text *out) {
+    if (figure == NULL || figure->names == NULL) {
+        return false;
+    }
+
+    const char *shown = strcmp(value, "inf") == 0 ? "unlimited" : value;
+    SCOPED_TEXT(names); /* KEY: NAME | KEY: NAME */
+    text_add(&names, "%s", figure->names);
+    for (char *rest = names.bytes; rest != NULL;) {
+        char *entry = strsep(&rest, "|");
+        char *colon = strchr(entry, ':');
+        if (colon == NULL) {
+            continue;
+        }
+
+        *colon = '\0';
+        const char *key = label_after_axis(column, text_trim(entry)); /* `cpus=8` becomes `8` */
+        if (strcmp(key, shown) == 0) {
+            text_add(out, "%s", text_trim(colon + 1));
+            return true;
+        }
+    }
+    return false;
+}

@@ -82,5 +82,8 @@ static inline bool figure_is_overview(const struct figure *figure) {
 
 /* Adds the figure's title. A standard figure that has only the experiment's title adds its subject: `shop: abort rate`. */
 void figure_add_title(const struct figure *figure, const char *experiment_title, struct text *out);
+/* Adds the name that the figure's `names` gives to a value of the column, or to a metric if `column` is "". Returns
+ * false if it gives none, or if `figure` is NULL. */
+bool figure_add_given_name(const struct figure *figure, const char *column, const char *value, struct text *out);
 
 #endif

@@ -284,7 +284,7 @@ static void curve_name(const struct chart *chart, struct chart_curve *curve) {
         if (curve->name.length > 0) {
             text_add(&curve->name, ": ");
         }
-        if (!drawing_add_given_name(chart->figure, /* column */ "", metric, &curve->name)) {
+        if (!figure_add_given_name(chart->figure, /* column */ "", metric, &curve->name)) {
             label_add_words(metric, /* workload */ NULL, &curve->name);
         }
     }

@@ -175,6 +175,8 @@ void chart_add_line_style(const struct chart *chart, const struct chart_curve *c
 void chart_add_fill_style(const struct chart_curve *curve, struct text *out);
 /* Adds a command that draws the curve's point symbol, if it has one. */
 void chart_add_symbol(const struct chart *chart, const struct chart_curve *curve, double x, double y, struct text *out);
+/* The height that the name of a shaded band needs above the graph, or 0. */
+double chart_band_room(const struct chart *chart);
 void chart_add_plot(const struct chart *chart, struct text *out);
 
 #endif

@@ -246,7 +246,7 @@ static void numeric_tics(struct chart_axis *axis, double tics_that_fit) {
 static bool has_full_name(const struct chart *chart, const char *cell) {
     SCOPED_TEXT(unused);
     return chart->x_column == DRAWING_ALGORITHM_COLUMN ||
-           drawing_add_given_name(chart->figure, chart->figure->x, cell, &unused);
+           figure_add_given_name(chart->figure, chart->figure->x, cell, &unused);
 }
 
 /* Adds the label for the row's value of x. Returns whether it is a number. */
@@ -524,13 +524,16 @@ static void add_numbered_axis(struct chart *chart, double font, struct text *out
 
 static const double VALUE_TIC_FONT = 0.83;
 
-/* Puts a tic at each value of x. Returns false, and adds none, if their labels would touch. */
-static bool try_value_tics(struct chart *chart, double font) {
-    enum { VALUES_MAX = 8 };
-    if (chart->x_rows.count > VALUES_MAX || chart->x_column >= cells_keys(chart->data)) {
+/* Puts a tic at one in `stride` values of x, counted back from the last. Returns false, and adds none, if their labels
+ * would touch. */
+static bool try_value_tics(struct chart *chart, double font, size_t stride) {
+    size_t values_max = chart->is_in_row ? 8 : 12;
+    bool is_searched = chart->data->file != NULL; /* the points of a plan have no round values */
+    bool is_setting = chart->x_rows.count > 0 && chart->x_column < cells_keys(chart->data);
+    if (!is_setting || is_searched || chart->x_rows.count > values_max) {
         return false;
     }
-    for (size_t i = 0; i < chart->x_rows.count; i++) {
+    for (size_t i = (chart->x_rows.count - 1) % stride; i < chart->x_rows.count; i += stride) {
         tic_add(&chart->x, cells_number(chart->data, chart->x_rows.items[i], chart->x_column));
     }
 
@@ -543,6 +546,15 @@ static bool try_value_tics(struct chart *chart, double font) {
         }
     }
     return true;
+}
+
+/* A reader can hardly interpolate on a logarithmic axis, so even every second value is better than round numbers. */
+static bool value_tics(struct chart *chart, double font) {
+    if (try_value_tics(chart, font, /* stride */ 1)) {
+        return true;
+    }
+    bool keeps_three = chart->x_rows.count >= 5;
+    return chart->x.log_base == 10 && keeps_three && try_value_tics(chart, font, /* stride */ 2);
 }
 
 /* The label stands to the right of the tics if there is room, and otherwise under them. */
@@ -595,10 +607,11 @@ void chart_add_x_axis(struct chart *chart, const char *label, struct text *out) 
     }
 
     double font = chart->data->canvas.font;
+    double value_font = (chart->is_in_row ? VALUE_TIC_FONT : TIC_FONT) * font;
     if (chart->is_numbered) {
         add_numbered_axis(chart, TIC_FONT * font, out);
-    } else if (chart->is_in_row && try_value_tics(chart, VALUE_TIC_FONT * font)) {
-        add_axis(&chart->x, 'x', unrotated_style(chart), VALUE_TIC_FONT * font, out);
+    } else if (value_tics(chart, value_font)) {
+        add_axis(&chart->x, 'x', unrotated_style(chart), value_font, out);
     } else {
         const double digit_width = 0.55;
         const double gap = 0.4;

@@ -203,8 +203,9 @@ static bool place_inside(const struct chart *chart, struct legend *legend) {
 static void place_above(struct chart *chart, struct legend *legend) {
     double edge = chart->data->canvas.width - legend->font / 2;
     double height = HEIGHT_MAX * (chart->graph.top - chart->graph.bottom);
-    *legend = (struct legend){
-        .top = chart->graph.top + legend->font / 2, .font = legend->font, .room = edge - chart->graph.left};
+    *legend = (struct legend){.top = chart->graph.top + chart_band_room(chart) + legend->font / 2,
+                              .font = legend->font,
+                              .room = edge - chart->graph.left};
 
     legend_lay_out(chart, legend, NULL);
     while ((legend->height > height || legend->width > legend->room) && legend->font > 1) {

@@ -1,4 +1,5 @@
 /* chart_plot.c - the styles of a chart's curves, and its gnuplot `plot` command. */
+#include <math.h>
 #include <string.h>
 
 #include "sim/experiments/figure/chart.h"
@@ -16,7 +17,7 @@ static const char *point_colour(const struct chart *chart, const struct chart_cu
 void chart_add_line_style(const struct chart *chart, const struct chart_curve *curve, struct text *out) {
     bool is_over_time = chart->figure->source == FIGURE_SERIES || chart->figure->source == FIGURE_WATCHES;
     bool joins_measurements = chart->overlay != NULL && !chart->has_prediction;
-    bool is_thin = chart->curves.count > CHART_CURVES_FEW || is_over_time || joins_measurements;
+    bool is_thin = chart->curves.count > CHART_CURVES_FEW || (is_over_time && !chart->is_in_row) || joins_measurements;
     double width = (is_thin ? 0.13 : 0.215) * chart->data->canvas.font;
     if (chart->is_in_row) {
         width *= CHART_ROW_SCALE;
@@ -352,18 +353,30 @@ static void add_zeros(const struct chart *chart, const struct chart_curve *bars,
     }
 }
 
+static bool has_band(const struct chart *chart) {
+    const struct figure *figure = chart->figure;
+    return figure->band != NULL && figure->band_from >= chart->x.from && figure->band_from <= chart->x.to;
+}
+
+double chart_band_room(const struct chart *chart) { return has_band(chart) ? 0.5 * chart->data->canvas.font : 0; }
+
+/* The band's name stands above the graph, where no curve runs. */
 static void add_band(const struct chart *chart, struct text *out) {
     const struct figure *figure = chart->figure;
-    if (figure->band == NULL || figure->band_from < chart->x.from || figure->band_from > chart->x.to) {
+    if (!has_band(chart)) {
         return;
     }
     text_add(out,
              "set object rectangle from first %.9g, graph 0 to first %.9g, graph 1 behind "
              "fillcolor rgb '#e3e5e8' fillstyle solid border linecolor rgb '#e3e5e8'\n",
              figure->band_from, figure->band_to);
-    text_add(out,
-             "set label '%s' at first %.9g, graph 1 right offset -0.4, -0.4 front textcolor rgb '" DRAWING_SOFT "'\n",
-             figure->band, figure->band_from);
+
+    double font = 0.8 * chart->data->canvas.font;
+    double half_width = canvas_text_width(figure->band, font) / 2;
+    double middle = (chart_x(chart, figure->band_from) + chart_x(chart, fmin(figure->band_to, chart->x.to))) / 2;
+    double x = fmin(fmax(middle, chart->graph.left + half_width), chart->graph.right - half_width);
+    chart_add_label(chart, figure->band, x, chart->graph.top + 0.65 * font, font, out);
+    text_add(out, " center textcolor rgb '" DRAWING_SOFT "'\n");
 }
 
 void chart_add_plot(const struct chart *chart, struct text *out) {

@@ -8,6 +8,7 @@
 #include "sim/experiments/figure/chart.h"
 #include "sim/experiments/figure/overview.h"
 #include "sim/experiments/stats/metrics.h"
+#include "sim/experiments/stats/starvation.h"
 
 /* Sizes and distances, relative to the charts' font. */
 static const double HEADING_FONT = 1.15;
@@ -20,6 +21,8 @@ static const struct heading {
 } headings[] = {
     {"throughput_tps", "Throughput", "commits per second"},
     {"abort_rate", "Aborts", "share of all attempts"},
+    {"backlog_mean", "Backlog", "transactions"},
+    {"response_p99_ms", "Response time", "ms, 99th percentile"},
     {METRIC_WAIT_PER_COMMIT, "Waiting", "ms blocked per commit"},
 };
 
@@ -64,7 +67,7 @@ static void add_heading(struct chart *chart, bool is_first, struct text *out) {
     chart_add_label(chart, text_string(&unit), box->left, box->top - LINE / 2 * UNIT_FONT * font, size, out);
     text_add(out, " textcolor rgb '" DRAWING_SOFT "'\n");
     const double gap_below = 0.9;
-    box->top -= (LINE * UNIT_FONT + gap_below) * font;
+    box->top -= (LINE * UNIT_FONT + gap_below) * font + chart_band_room(chart);
 }
 
 /* Adds the label of the x axis at the bottom of chart->graph, and takes its room from it. */
@@ -172,6 +175,16 @@ static void add_columns(struct chart *charts, size_t count, struct chart_box roo
     }
 }
 
+/* In a series, only a chart of times has the stars in the names of its curves. */
+static const struct chart *legend_chart(const struct chart *charts, size_t count) {
+    for (size_t i = 0; i < count; i++) {
+        if (charts[i].figure->source == FIGURE_SERIES && starvation_distorts(charts[i].metrics.items[0])) {
+            return &charts[i];
+        }
+    }
+    return &charts[0];
+}
+
 void chart_add_row(struct chart *charts, size_t count, struct drawing_room height, struct text *commands) {
     const struct canvas *canvas = &charts[0].data->canvas;
     struct chart_box room = {.left = DRAWING_MARGIN * canvas->width,
@@ -179,7 +192,7 @@ void chart_add_row(struct chart *charts, size_t count, struct drawing_room heigh
                              .bottom = height.bottom * canvas->height,
                              .top = height.top * canvas->height};
 
-    room.top -= chart_add_shared_legend(&charts[0], room, &commands[0]);
+    room.top -= chart_add_shared_legend(legend_chart(charts, count), room, &commands[0]);
     if (charts[0].has_prediction) {
         charts[0].graph.right = room.left; /* the key starts at the left margin */
         double extra_height = chart_add_key(&charts[0], /* unit */ "", room.top, &commands[0]);

@@ -188,7 +188,7 @@ static void add_x_axes(struct panels *panels, struct drawing_room room, struct t
             label_height += chart_add_key(chart, text_string(&label), chart->graph.top, &commands[i]);
             is_key_drawn = true;
         }
-        chart->graph.top -= label_height;
+        chart->graph.top -= label_height + chart_band_room(chart);
 
         chart_add_x_axis(chart, is_last ? chart->figure->x_label : NULL, &commands[i]);
         double graph_height_min = canvas->font;
@@ -264,10 +264,12 @@ static void add_panels(struct panels *panels, struct drawing_room room, struct t
     }
 }
 
-/* Charts can share a legend if they have the same curves. A note and the curves' limits need a wide chart. */
+/* Charts can share a legend if they have the same curves. A note and the curves' limits need a wide chart.
+ * Series stand one above the other, so that their times line up, but a slide is too low for that. */
 static bool fit_in_row(const struct panels *panels, const struct figure *figure, const struct canvas *canvas) {
     bool needs_wide_chart = figure->note != NULL || figure->limits;
-    if (panels->count < 2 || figure->source != FIGURE_SUMMARY || needs_wide_chart) {
+    bool suits_row = figure->source == FIGURE_SUMMARY || (figure->source == FIGURE_SERIES && canvas->is_slide);
+    if (panels->count < 2 || !suits_row || needs_wide_chart) {
         return false;
     }
     for (size_t i = 0; i < panels->count; i++) {

@@ -66,9 +66,6 @@ struct drawing_room drawing_head(const struct figure *figure, const struct cells
 
 /* Returns the value for display: "inf" becomes "unlimited". */
 const char *drawing_shown(const char *value);
-/* Adds the name that the figure's `names` gives to a value of the column, or to a metric if `column` is "". Returns
- * false if it gives none. */
-bool drawing_add_given_name(const struct figure *figure, const char *column, const char *value, struct text *out);
 /* Adds "Locking (2pl)", or the name of a variant as it is. */
 void drawing_add_algorithm(const char *name, struct text *out);
 /* Adds the name of a curve from these columns of one of its rows: "Locking (2pl), cpus 4", or briefly "2pl, cpus 4".

@@ -8,31 +8,6 @@
 
 const char *drawing_shown(const char *value) { return strcmp(value, "inf") == 0 ? "unlimited" : value; }
 
-/* Adds the name that the figure's `names` gives to the value. Returns false if it gives none. */
-bool drawing_add_given_name(const struct figure *figure, const char *column, const char *value, struct text *out) {
-    if (figure == NULL || figure->names == NULL) {
-        return false;
-    }
-
-    SCOPED_TEXT(names); /* KEY: NAME | KEY: NAME */
-    text_add(&names, "%s", figure->names);
-    for (char *rest = names.bytes; rest != NULL;) {
-        char *entry = strsep(&rest, "|");
-        char *colon = strchr(entry, ':');
-        if (colon == NULL) {
-            continue;
-        }
-
-        *colon = '\0';
-        const char *key = label_after_axis(column, text_trim(entry)); /* `cpus=8` becomes `8` */
-        if (strcmp(key, drawing_shown(value)) == 0) {
-            text_add(out, "%s", text_trim(colon + 1));
-            return true;
-        }
-    }
-    return false;
-}
-
 void drawing_add_algorithm(const char *name, struct text *out) {
     const struct cc_ops *algorithm = cc_find(name);
     if (algorithm != NULL) {
@@ -88,7 +63,7 @@ void drawing_add_label(const struct figure *figure, const struct cells *data, co
         const char *name = cells_at(data, 0, column);
         const char *value = cells_at(data, row, column);
         bool is_algorithm = strcmp(name, "algorithm") == 0;
-        if (drawing_add_given_name(figure, name, value, label)) {
+        if (figure_add_given_name(figure, name, value, label)) {
             continue;
         }
         if (is_algorithm && !is_brief) {

@@ -143,7 +143,7 @@ static void add_name(const struct map *map, size_t row, struct text *out) {
     if (map->group == DRAWING_ALGORITHM_COLUMN) {
         bool is_brief = map->x_rows.count > COLUMNS_FEW;
         drawing_add_label(map->figure, map->data, &map->group, 1, row, is_brief, out);
-    } else if (!drawing_add_given_name(map->figure, map->figure->group, value, out)) {
+    } else if (!figure_add_given_name(map->figure, map->figure->group, value, out)) {
         text_add(out, "%s", drawing_shown(value));
     }
 
@@ -196,7 +196,7 @@ static const char *tic_text(const struct map *map, size_t row, size_t column, st
     const char *workload = cells_at(map->data, row, 1);
     const char *cell = cells_at(map->data, row, column);
     text_clear(buffer);
-    if (drawing_add_given_name(map->figure, name, cell, buffer)) {
+    if (figure_add_given_name(map->figure, name, cell, buffer)) {
         return text_string(buffer);
     }
 

@@ -22,6 +22,10 @@ struct overlay {
     size_t runs_min, runs_max;       /* the smallest and the largest number of runs of a point */
 };
 
+static inline bool overlay_has_prediction(const struct overlay *overlay) {
+    return overlay->prediction.csv.cells.rows > 0;
+}
+
 /* Fills the tables and writes the files that the script needs. Only curves and bars of the summary get tables.
  * After short rounds, `data` gets the medians of the figure's metrics, because one stalled run would move their means.
  * `prediction` and `runs` may have 0 rows. Returns false after a message if a file cannot be written. */

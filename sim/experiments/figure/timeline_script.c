@@ -256,6 +256,13 @@ static void add_instant(const struct timeline_view *view, int lanes, struct text
     }
 }
 
+static void add_line_under_title(const struct timeline_view *view, struct text *out) {
+    if (view->canvas.is_slide) {
+        text_add(out, "Simulated%s", view->words.changes[0] != '\0' ? ". " : "");
+    }
+    text_add(out, "%s", view->words.changes);
+}
+
 /* Adds all text above the lanes, and returns its height. */
 static double add_top_text(const struct timeline_view *view, int lanes, struct text *out) {
     SCOPED_TEXT(title);
@@ -263,7 +270,7 @@ static double add_top_text(const struct timeline_view *view, int lanes, struct t
     drawing_add_algorithm(view->words.algorithm, &title);
 
     SCOPED_TEXT(note);
-    text_add(&note, "%s", view->words.changes);
+    add_line_under_title(view, &note);
     if (lanes < view->lanes) {
         if (note.length > 0) {
             text_add(&note, " ");
@@ -368,7 +375,9 @@ void timeline_graph_script(const struct timeline_view *view, struct text *out) {
     if (canvas->has_title) {
         add_heading(view->words.title, GRAPH_TITLE_FONT, out);
     }
-    add_heading(view->words.changes, GRAPH_FONT, out);
+    SCOPED_TEXT(line);
+    add_line_under_title(view, &line);
+    add_heading(text_string(&line), GRAPH_FONT, out);
     /* An empty graph always gets this heading, which then says that no transaction waits. */
     if (canvas->has_title || is_empty) {
         add_instant_heading(view, out);

@@ -89,6 +89,10 @@ static void add_evidence(const struct advice_finding *finding, const struct run_
     case STARVATION_SHORT:
         text_add(out, ": the throughput or the times may be wrong by %.2g%% or more", 100 * fmin(worst, 0.99));
         break;
+    case STARVATION_SHORT_TIMES:
+        text_add(out, ": the times may be wrong by %.2g%% or more, but the throughput is steady",
+                 100 * fmin(worst, 0.99));
+        break;
     default: break;
     }
 }
@@ -128,7 +132,8 @@ static void add_remedy(const struct advice_finding *finding, const struct experi
     case STARVATION_GAVE_UP:
         text_add(out, "See restart.max_attempts, system.connection_timeout and system.client_timeout.");
         break;
-    case STARVATION_SHORT: advice_add_longer_runs(experiment, finding->worst_point, out); break;
+    case STARVATION_SHORT:
+    case STARVATION_SHORT_TIMES: advice_add_longer_runs(experiment, finding->worst_point, out); break;
     case STARVATION_NONE:
     case STARVATION_KINDS: break;
     }
@@ -141,7 +146,7 @@ void advice_add_mark(const struct advice_finding *finding, const struct experime
         [STARVATION_SHORTFALL] = "shortfall",   [STARVATION_ONE_TERMINAL] = "one_client",
         [STARVATION_TYPE] = "starved_type",     [STARVATION_STUCK] = "stuck",
         [STARVATION_SOME] = "starvation",       [STARVATION_GAVE_UP] = "gave_up",
-        [STARVATION_SHORT] = "short_runs"};
+        [STARVATION_SHORT] = "short_runs",      [STARVATION_SHORT_TIMES] = "short_runs"};
     const struct starvation *starvation = &finding->starvation;
     CHECK(starvation->kind > STARVATION_NONE && starvation->kind < STARVATION_KINDS);
 

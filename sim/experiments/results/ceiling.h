@@ -21,14 +21,21 @@ struct ceiling {
     struct limit_verdict verdict;
 };
 
+struct ceiling_list {
+    struct ceiling *items;
+    size_t count, capacity;
+};
+
 struct ceilings {
     const struct cells *summary;
     size_t axis; /* the column along which the curves run; 0: each point is a curve */
-    VECTOR(struct ceiling) curves;
+    struct ceiling_list curves;
+    struct ceiling_list far_end; /* the curves at the other end of an axis that is no load; otherwise empty */
 };
 
 /* `axis` names the column along which the curves run, and its largest value is judged. NULL chooses the load. If the
- * load does not vary, it chooses the x of a figure, at the value where commits take longest. */
+ * load does not vary, it chooses the x of a figure, at the value where commits take longest, and also judges
+ * the other end of that axis. */
 struct ceilings ceilings_find(const struct ceiling_source *source, const char *axis);
 /* Judges the curves of the tables that are about to be written. The algorithms from files keep their verdicts. */
 struct results;
@@ -37,7 +44,8 @@ void ceilings_remember(const struct experiment *experiment, const struct results
 const char *ceilings_load_key(const struct cells *summary);
 void ceilings_free(struct ceilings *ceilings);
 
-/* Adds a heading, and one line for all curves that have the same clear verdict. Adds nothing if no verdict is clear. */
+/* Adds a heading, and one line for all curves that have the same clear verdict. Adds nothing if no verdict is clear.
+ * The far end gets its own heading and lines if a curve has another limit there. */
 void ceilings_add(const struct ceilings *ceilings, struct text *out);
 /* Like ceilings_add, indented and wrapped for the terminal. */
 void ceilings_add_list(const struct ceilings *ceilings, struct text *out);

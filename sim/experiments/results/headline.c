@@ -28,6 +28,7 @@ struct curve_dot {
 };
 
 struct curve_graph {
+    const struct figure *figure; /* names the curves; may be NULL */
     const struct cells *summary;
     bool has_x;
     size_t x_column;
@@ -164,19 +165,35 @@ static void add_value(const struct curve_graph *graph, const struct curve_dot *d
     label_add_value(cells_at(summary, 0, column), workload, cells_at(summary, dot->row, column), out);
 }
 
-/* Adds `2pl`, or `2pl (cpus=4)`. */
+/* Adds `2pl`, or `2pl (cpus=4)`. The figure's names replace these words. If they alone tell the curves apart, the
+ * algorithm is left out, as in the legend. */
 static void add_curve(const struct curve_graph *graph, const struct curve_dot *dot, struct text *out) {
     SCOPED_TEXT(settings);
+    bool needs_algorithm = graph->name_columns.count == 0;
     for (size_t i = 0; i < graph->name_columns.count; i++) {
         size_t column = graph->name_columns.items[i];
-        bool is_algorithm = column == cells_column(graph->summary, "algorithm");
-        if (!is_algorithm && cells_at(graph->summary, dot->row, column)[0] != '\0') {
-            text_add(&settings, "%s%s=", settings.length > 0 ? ", " : "", key_of(graph, column));
+        const char *cell = cells_at(graph->summary, dot->row, column);
+        if (column == cells_column(graph->summary, "algorithm") || cell[0] == '\0') {
+            needs_algorithm = true;
+            continue;
+        }
+
+        text_add(&settings, "%s", settings.length > 0 ? ", " : "");
+        if (!figure_add_given_name(graph->figure, cells_at(graph->summary, 0, column), cell, &settings)) {
+            text_add(&settings, "%s=", key_of(graph, column));
             add_value(graph, dot, column, &settings);
+            needs_algorithm = true;
         }
     }
+    if (!needs_algorithm) {
+        text_add(out, "%s", text_string(&settings));
+        return;
+    }
 
-    text_add(out, "%s", cells_named(graph->summary, dot->row, "algorithm"));
+    const char *algorithm = cells_named(graph->summary, dot->row, "algorithm");
+    if (!figure_add_given_name(graph->figure, "algorithm", algorithm, out)) {
+        text_add(out, "%s", algorithm);
+    }
     if (settings.length > 0) {
         text_add(out, " (%s)", settings.bytes);
     }
@@ -383,7 +400,7 @@ static void add_only_curve(const struct curve_graph *graph, struct text *out) {
     add_range(graph, from, to, out);
 }
 
-static char *compute_sentence(const struct cells *summary, const char *x) {
+static char *compute_sentence(const struct cells *summary, const char *x, const struct figure *figure) {
     if (summary->rows == 0 || summary->rows - 1 > RESULTS_REPORT_POINTS) {
         return NULL;
     }
@@ -391,6 +408,7 @@ static char *compute_sentence(const struct cells *summary, const char *x) {
     typedef void rule(const struct curve_graph *graph, struct text *out);
     static rule *const rules[] = {add_collapse, add_crossing, add_difference, add_tie, add_only_curve};
     struct curve_graph graph = graph_of(summary, x);
+    graph.figure = figure;
     struct text sentence = {0};
     for (size_t i = 0; i < sizeof rules / sizeof rules[0] && graph.dots.count > 1 && sentence.length == 0; i++) {
         rules[i](&graph, &sentence);
@@ -442,7 +460,8 @@ static const char *finding_on_throughput(const struct experiment_facts *facts, c
     return NULL;
 }
 
-char *headline_choose(const struct experiment *experiment, const struct cells *summary, const char *x) {
+char *headline_choose(const struct experiment *experiment, const struct cells *summary, const char *x,
+                      const struct figure *figure) {
     const char *pattern = experiment != NULL ? finding_on_throughput(experiment_facts(experiment), x) : NULL;
     if (pattern != NULL && summary->rows > 1) {
         SCOPED_TEXT(reason);
@@ -451,7 +470,7 @@ char *headline_choose(const struct experiment *experiment, const struct cells *s
             return sentence;
         }
     }
-    return compute_sentence(summary, x);
+    return compute_sentence(summary, x, figure);
 }
 
 void headline_add(const struct experiment *experiment, const struct cells *summary, struct text *out) {
@@ -469,7 +488,7 @@ void headline_add(const struct experiment *experiment, const struct cells *summa
         sentence = finding_fill(figure->finding, summary, &reason);
     }
     if (sentence == NULL) {
-        sentence = headline_choose(experiment, summary, x_of(figure, summary));
+        sentence = headline_choose(experiment, summary, x_of(figure, summary), /* figure */ NULL);
     }
     if (sentence != NULL) {
         text_add(out, "%s", sentence);

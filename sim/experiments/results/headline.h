@@ -21,8 +21,10 @@ bool headline_is_fair(const struct cells *summary, size_t row);
 
 /* Chooses the finding for a figure that has no true one of its own. `experiment` may be NULL.
  * `summary` holds rows of summary.csv. If the column `x` is no varied number, all rows are compared with each other.
+ * The curves get the `names` of `figure`. With NULL, they have the names that a table shows.
  * Returns a sentence without a full stop, or NULL if there is nothing to say. Free it with mem_free. */
-char *headline_choose(const struct experiment *experiment, const struct cells *summary, const char *x);
+char *headline_choose(const struct experiment *experiment, const struct cells *summary, const char *x,
+                      const struct figure *figure);
 
 /* Adds the finding of the overview, or else of the first figure, if there is one. `experiment` may be NULL. */
 void headline_add(const struct experiment *experiment, const struct cells *summary, struct text *out);

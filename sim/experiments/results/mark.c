@@ -63,7 +63,7 @@ static bool has_shortfall(const struct cells *runs, const struct cells *types, c
 /* A short round has few commits at a slow point. That matters only if the error exceeds the accuracy of the method. */
 static bool is_usual_in_short_rounds(const struct starvation *starvation, const struct experiment *experiment) {
     const double error_max = 0.2;
-    return experiment_facts(experiment)->fit_cost != FIT_COST_NONE && starvation->kind == STARVATION_SHORT &&
+    return experiment_facts(experiment)->fit_cost != FIT_COST_NONE && starvation_is_short(starvation->kind) &&
            starvation->severity <= error_max;
 }
 

@@ -2,6 +2,7 @@
 # ccsim names what limits a curve. The oracle: relieving the named cause raises the throughput, and relieving another
 # one does not.
 
+bats_require_minimum_version 1.5.0
 load ../common
 
 setup() {
@@ -202,4 +203,18 @@ INI
     "$ccsim" run --workload hot_row -a 2pl,occ -c 512 --pool 2 -T 20 --runs 1 --no-plot >text
     grep '2pl: the hot row' text
     grep 'occ: retries' text
+}
+
+@test "an axis that is no load gets the limits of both ends, if they differ" {
+    costs=(--cpus 12 --accesses 5 --cpu-access 'uniform(4ms,6ms)' --log-force 3ms -c 90 -a occ --replications 2 --no-plot)
+    run -0 "$ccsim" run contention "${costs[@]}" --hot-rows 2,50,6000
+    [[ $output == *$'at hot_rows=2:\n  occ: wasted work'*$'\nWhat limits the throughput at hot_rows=6000:\n  occ: the log'*occ-parallel* ]]
+    run -0 "$ccsim" run contention "${costs[@]}" --hot-rows 2,3
+    [ "$(grep -c 'What limits' <<<"$output")" -eq 1 ]
+}
+
+@test "a row that is read and then written pays for two lock requests" {
+    "$ccsim" run contention -a 2pl -c 1 --accesses 5 --hot-rows 1 --hot-access for_update,increment --cpu-lock 1s \
+        -T 100 --replications 1 --no-plot -q -o out
+    [ "$(mlr --icsv --onidx put -q 'print round($response_mean_ms / 1000)' out/summary.csv | xargs)" = '6 5' ]
 }

@@ -229,6 +229,22 @@ length_of() { "$ccsim" run "$@" --dry-run 2>said | awk '$1 == "run_length" { pri
     holds 'is_empty($starvation)'
 }
 
+@test "retries and queues that outlast a short run mark its times, but not its steady throughput" {
+    slow=(--workload hot_row --cpus 12 --accesses 5 --cpu-access 'uniform(4ms,6ms)' --log-force 3ms --think-time 'exp(400ms)')
+    for point in 'occ 100' '2pl 400'; do
+        simulate "${slow[@]}" -a "${point% *}" -c "${point#* }" --warmup 100s -T 200 --replications 2
+        long=$(mlr --icsv --onidx cut -f throughput_tps out/summary.csv)
+        simulate "${slow[@]}" -a "${point% *}" -c "${point#* }" --warmup 5s -T 45
+        holds '$starvation == "the runs are too short for the response times"'
+        holds "abs(\$throughput_tps / $long - 1) < 0.01"
+        grep -qE '^(occ|2pl) +[0-9]+ +[0-9.]+ .*\*' table
+        "$ccsim" plot out --y throughput -o throughput.svg
+        absent -E 'Cross|too short' throughput.svg
+        "$ccsim" plot out --y p99 -o p99.svg
+        grep -q 'Crossed-out' p99.svg
+    done
+}
+
 @test "the write skew of the doctors shows, and counts of different lengths are not compared" {
     simulate --workload doctors -a si -c 16,32
     holds '$anomalies_write_skew > 0'

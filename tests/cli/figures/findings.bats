@@ -119,13 +119,10 @@ colour() { sed -n "s/.*linecolor rgb '\([^']*\)'.* title '$1'.*/\1/p" out/f.gp; 
     grep -q "title '.*silo" out/f.gp
 }
 
-@test "a slide has one line of caption, and --no-caption removes it" {
+@test "a slide wraps a long caption, and --no-caption removes it" {
     "$ccsim" plot out --size slide --set "figure.f.caption=First. $(printf 'word %.0s' {1..60})end."
-    shows First.
-    run ! grep word out/f.svg
-    "$ccsim" plot out --size slide --set "figure.f.caption=$(printf 'word %.0s' {1..60})end."
-    [ "$(grep -c word out/f.svg)" -eq 1 ]
-    grep -qF 'word...<' out/f.svg
+    [ "$(grep -o word out/f.svg | wc -l)" -eq 60 ]
+    [ "$(grep -c word out/f.svg)" -gt 1 ]
     "$ccsim" plot out --no-caption
     run ! grep reaches out/f.svg
 }

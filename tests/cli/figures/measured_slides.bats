@@ -62,3 +62,21 @@ cell() { mlr --icsv --onidx filter "\${variables.optimistic} == 1 && \${system.t
     run -0 "$ccsim" run sql_bank "$costs" -c 1 --no-plot
     [[ $output == *'SQL has changed'* ]]
 }
+
+@test "a slide without the prediction says nothing about its fit" {
+    copy_reference
+    "$ccsim" plot measured --size slide -o both.svg
+    grep -q fitted both.svg
+    "$ccsim" plot measured --no-prediction --title Mine --size slide -o alone.svg
+    absent -iE 'fitted|simulat' alone.svg
+    grep -q 'Commits did not wait for the disk' alone.svg
+    grep -q '>Measured<' alone.svg
+}
+
+@test "a computed title has the names of the legend, and the medians that are drawn" {
+    copy_reference
+    mlr -I --csv put 'if (${variables.optimistic} == 0 && ${system.terminals} == 64) { $throughput_tps = $replication == 1 ? 0 : 777 }' measured/runs.csv
+    "$ccsim" plot measured --only clients=1,8,64
+    title=$(grep -m1 '^set label' measured/overview.gp | sed 's/. \. "\\n" \. ./ /g')
+    [[ $title == *'At 64 clients, Version column (optimistic) falls'*'FOR UPDATE leads with 777'* ]]
+}

@@ -51,3 +51,44 @@ write_skew() { simulate --workload doctors -a postgres-rr,postgres-ser -c 16 --s
     [[ $status -eq 2 && $output == *'cannot read one.sql'*'Start it where you started the run' ]]
     env -C project "$ccsim" plot out --y abort_rate
 }
+
+write_collapse() { simulate --workload hot_row -a occ -c "$1" --warmup 0 -T 1s; }
+x_tics() { grep -m1 '^set xtics' "$1" | grep -oE "'[0-9]+'" | tr -d "'" | xargs; }
+
+@test "a slide keeps its whole caption beside a warning" {
+    write_collapse 1,64
+    long=$(printf 'This sentence only fills the line. %.0s' 1 2 3 4 5)
+    "$ccsim" plot r --y p99 --set "caption=${long}Finally" --size slide -o s.svg
+    grep -q 'Finally<' s.svg
+    grep -q 'Crossed-out points' s.svg
+}
+
+@test "the x axis names the values of the sweep, and at least the last one" {
+    write_collapse 3,10,20,40
+    "$ccsim" plot r --y throughput --log x --size slide
+    [ "$(x_tics r/throughput.gp)" = '3 10 20 40' ]
+    write_collapse 3,6,12,25,50,100,200,400
+    "$ccsim" plot r --log x
+    [ "$(x_tics r/overview.gp)" = '6 25 100 400' ]
+}
+
+@test "each slide says that it is simulated, whatever its title" {
+    write_skew
+    "$ccsim" plot r --title Mine -o overview.svg
+    "$ccsim" plot r --y throughput --title Mine --size slide --no-caption -o one.svg
+    "$ccsim" trace --workload hot_row -a 2pl --size slide -o t
+    for picture in overview.svg one.svg t/*.svg; do
+        grep -q '>Simulated' "$picture"
+    done
+}
+
+@test "the graphs of a stall stand side by side on a slide, below the name of the stall" {
+    simulate --workload hot_row -a occ --rate 60 --stall 2s --pool unlimited,4
+    "$ccsim" plot r --size slide
+    top=$(sed -n 's/^set tmargin at screen //p' r/over_time.gp | sort -u)
+    bottom=$(sed -n 's/^set bmargin at screen //p' r/over_time.gp | sort -u)
+    name=$(sed -n "s/^set label 'stall' at screen [0-9.]*, \([0-9.]*\).*/\1/p" r/over_time.gp | sort -u)
+    awk "BEGIN { exit !($top - $bottom > 0.3 && $name > $top) }"
+    grep -q '>pool unlimited \*<' r/over_time.svg
+    grep -q 'occ at pool = unlimited' r/over_time.svg
+}

@@ -24,7 +24,7 @@ set label 'throughput (commits/s)' at screen 0.035, 0.885 left font ',20' textco
 set label 'clients' at screen 0.8395, 0.1094 front font ',19.8' textcolor rgb '#565d69'
 set xrange [1.86606598:34.2967508]
 set logscale x 2
-set xtics scale 0 norotate offset 0, 0.1 font ',19.8' ('2' 2, '4' 4, '8' 8, '16' 16, '32' 32)
+set xtics scale 0 norotate offset 0, 0.1 font ',19.8' ('2' 2, '32' 32)
 set label '' at screen 0.8342, 0.1944 front point pointtype 5 pointsize 0.80 linewidth 1.8 linecolor rgb '#ee9a00'
 set label 'Optimistic (occ)' at screen 0.8471, 0.1944 font bold . ',19.8' textcolor rgb '#9c5c00'
 set label '' at screen 0.8342, 0.5549 front point pointtype 7 pointsize 0.86 linewidth 1.8 linecolor rgb '#0072b2'
@@ -52,4 +52,4 @@ plot data using (x_1(0)):(number('throughput_tps')) with lines linecolor rgb '#0
     data using (x_1(0)):(number('throughput_tps')) with points pointtype 7 pointsize 0.86 linewidth 1.8 linecolor rgb '#0072b2' notitle, \
     data using (x_2(0)):(number('throughput_tps')):(low('throughput_tps')):(high('throughput_tps')) with yerrorbars pointtype -1 linewidth 1 linecolor rgb '#ee9a00' notitle, \
     data using (x_2(0)):(number('throughput_tps')) with points pointtype 5 pointsize 0.80 linewidth 1.8 linecolor rgb '#ee9a00' notitle
-# b66e912b2148f2bd: as ccsim wrote it; who edits it keeps it
+# c64b46c7083e80a0: as ccsim wrote it; who edits it keeps it

@@ -24,7 +24,7 @@ set label 'throughput, divided by that of 2pl' at screen 0.035, 0.885 left font 
 set label 'clients' at screen 0.7516, 0.2050 front font ',19.8' textcolor rgb '#565d69'
 set xrange [1.86606598:34.2967508]
 set logscale x 2
-set xtics scale 0 norotate offset 0, 0.1 font ',19.8' ('2' 2, '4' 4, '8' 8, '16' 16, '32' 32)
+set xtics scale 0 norotate offset 0, 0.1 font ',19.8' ('2' 2, '32' 32)
 set arrow from screen 0.7385, 0.2554 to screen 0.7729, 0.2554 front nohead linecolor rgb '#ee9a00' linewidth 4.73 dashtype solid
 set label '' at screen 0.7557, 0.2554 front point pointtype 9 pointsize 1.00 linewidth 1.8 linecolor rgb '#ee9a00'
 set label 'Optimistic (occ), cpus 1' at screen 0.7780, 0.2554 font bold . ',19.8' textcolor rgb '#9c5c00'
@@ -59,4 +59,4 @@ plot data using (x_1(0)):(number('throughput_tps_ratio')) with lines linecolor r
     data using (x_3(0)):(number('throughput_tps_ratio')) with points pointtype 9 pointsize 1.00 linewidth 1.8 linecolor rgb '#ee9a00' notitle, \
     data using (x_4(0)):(number('throughput_tps_ratio')):(low('throughput_tps_ratio')):(high('throughput_tps_ratio')) with yerrorbars pointtype -1 linewidth 1 linecolor rgb '#ee9a00' notitle, \
     data using (x_4(0)):(number('throughput_tps_ratio')) with points pointtype 13 pointsize 0.86 linewidth 1.8 linecolor rgb '#ee9a00' notitle
-# f73e8bef894a2088: as ccsim wrote it; who edits it keeps it
+# af61b864dc517020: as ccsim wrote it; who edits it keeps it
