@@ -11,6 +11,8 @@ enum { VERDICT_KEY_AGAINST = 2560, VERDICT_KEY_SLO, VERDICT_KEY_REQUIRE };
     {.doc = "Verdicts:"},                                                                                           \
     {"against", VERDICT_KEY_AGAINST, "FILE|TARGET", 0,                                                              \
      "compare with another version of the SQL, or with --on, with another server", 0},                              \
+    {"compare-time", CLI_KEY, "TIME", 0,                                                                            \
+     "with --against and --on: add pairs of runs to the first ones until the verdict is decided, or TIME is over", 0}, \
     {"slo", VERDICT_KEY_SLO, "OBJECTIVE", 0, "test an objective such as 'order.p99 < 200ms'; may be repeated", 0},  \
     {"require", VERDICT_KEY_REQUIRE, "met|'loss<5%'", 0,                                                            \
      "exit with 1 unless the objectives and invariants hold, and the other version loses less than this", 0}

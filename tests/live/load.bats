@@ -107,7 +107,8 @@ END
     printf '%s\n' 'CREATE TABLE visit (n int);' '-- transaction log' 'INSERT INTO visit VALUES (1);' '\sleep 2 ms' >quick.sql
     cp quick.sql same.sql
     { cat quick.sql && echo 'SELECT count(*) FROM visit;'; } >grows.sql
-    announced() { timeout -s INT "$2" "$ccsim" run quick.sql --against "$1" --on "$url" -c 2 --require 'loss < 5%' --no-plot -o r 2>&1 || true; }
+    announced() { timeout -s INT "$2" "$ccsim" run quick.sql --against "$1" --on "$url" -c 2 --require 'loss < 5%' --no-plot -o r "${@:3}" 2>&1 || true; }
     announced same.sql 8 | grep 'for up to 78 s'
     announced grows.sql 3 | grep 'for up to 300 s'
+    announced grows.sql 3 --compare-time 30s | grep '5 pairs of runs, for 60 s plus their set-ups. That exceeds --compare-time'
 }

@@ -61,11 +61,14 @@ const struct glossary_term glossary_terms[] = {
      "must not change the sum of all accounts.",
      "audit, lost_updates"},
     {"against, compared_to, pairs, narrower, common random numbers",
+     "`ccsim run schema.sql buy.sql --against index.sql' compares two versions of your SQL. The file replaces its "
+     "counterpart, or is added to the set-up. With --on, a server measures both versions, and only that can judge an "
+     "index. --require 'loss < 5%' makes it a check for CI. "
      "The column `against' gives the relative difference in throughput from a baseline: the algorithm that "
      "experiment.compare names. All algorithms get the same transactions, so their runs are compared in "
      "pairs. In compare.csv, `compared_to' is the baseline, and `narrower' is the factor by which pairing "
      "narrows the confidence interval.",
-     "experiment.compare"},
+     "experiment.compare, experiment.compare_time"},
     {"point, axis, axes",
      "An axis is a key that the sweep varies. A point is one combination of an algorithm and values of the axes, "
      "and one row of summary.csv.",
