@@ -295,6 +295,42 @@ void sql_blame_rollback(struct sql_blame *blame, const struct sql_terminal *term
     entry->count++;
 }
 
+void sql_blame_begin_step(struct sql_blame *blame, const struct sql_terminal *terminal, const struct step *step,
+                          double type_share) {
+    if (!step_accesses_rows(step)) {
+        return;
+    }
+    const struct sql_index *index = sql_index_of(terminal->session.server->schema, step->table);
+    if (index != NULL) {
+        blame->timed = (struct sql_timed_step){.statement = statement_of(terminal),
+                                               .relation = index->relation,
+                                               .is_scan = step->scan,
+                                               .type_share = type_share,
+                                               .since_ns = *blame->run->now_ns};
+    }
+}
+
+void sql_blame_end_step(struct sql_blame *blame) {
+    struct sql_timed_step step = blame->timed;
+    if (step.statement == NULL) {
+        return;
+    }
+    blame->timed.statement = NULL;
+
+    uint64_t id = text_digest(digest_add(0, sql_blame_id(step.statement)), step.relation->name);
+    struct blame_entry *entry = blames_at(blame->run->blames, BLAME_STATEMENT, id);
+    if (entry->words[BLAME_CAUSE] == NULL) {
+        sql_blame_name(blame->bundle, step.statement, entry->words);
+        entry->words[BLAME_CAUSE] = short_copy(step.relation->name);
+    }
+
+    double ns = (double)(*blame->run->now_ns - step.since_ns);
+    entry->wait_ns += step.type_share * ns;
+    if (step.is_scan) {
+        entry->count += ns;
+    }
+}
+
 static enum txn_effect on_end(void *state, const void *arguments, bool has_committed) {
     return sql_effect_end(&sql_terminal_of(arguments)->effect, has_committed, blame_of(state)->run->blames);
 }

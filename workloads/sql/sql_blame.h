@@ -8,18 +8,33 @@
 #include "workloads/sql/sql_bundle.h"
 #include "workloads/sql/sql_terminal.h"
 
+/* The step on rows that the client of a trial has sent. */
+struct sql_timed_step {
+    const struct sql_statement *statement; /* NULL: there is none */
+    const struct sql_relation *relation;
+    bool is_scan;
+    double type_share; /* of all transactions; 0 if that is not known */
+    int64_t since_ns;
+};
+
 struct sql_blame {
     struct runtime *run;
     const struct sql_bundle *bundle;
     uint32_t windows;    /* how many measured windows have started. Only the last one counts */
     int64_t start_ns;    /* the start of the measured window */
     VECTOR(int64_t) row; /* room for the columns of one row */
+    struct sql_timed_step timed;
 };
 
 /* The workload's state must begin with a pointer to a struct sql_blame, and its arguments with one to the terminal. */
 extern const struct workload_watch sql_blame_watch;
 /* Charges a rollback to the client's latest statement, which has violated a constraint. */
 void sql_blame_rollback(struct sql_blame *blame, const struct sql_terminal *terminal);
+/* A trial has one client, and so no waits. If it asks for hotspots, each BLAME_STATEMENT is the work of a statement on the
+ * table in BLAME_CAUSE. `count` is the nanoseconds of its scans. `wait_ns` is those of all its steps, times type_share. */
+void sql_blame_begin_step(struct sql_blame *blame, const struct sql_terminal *terminal, const struct step *step,
+                          double type_share);
+void sql_blame_end_step(struct sql_blame *blame);
 uint64_t sql_blame_id(const struct sql_statement *statement); /* for blames_at */
 /* Sets words[BLAME_PLACE] and words[BLAME_TEXT], unless they are set or `statement` is NULL. */
 void sql_blame_name(const struct sql_bundle *bundle, const struct sql_statement *statement, char **words);

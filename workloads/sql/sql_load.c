@@ -311,6 +311,7 @@ struct sql_load {
     const struct sql_type_intent *intents;
     size_t client_id;           /* the number of pgbench's variable client_id, or SIZE_MAX */
     bool keeps_locks;           /* a type takes a session-level lock */
+    bool times_steps;           /* see sql_blame_begin_step */
     uint64_t step_work;         /* what one step adds to run_result.program_work */
     uint8_t *finds;             /* an enum sql_find for each line if options->miss is set, or else NULL */
     bool *starts_false;         /* in a trial, for each invariant; or else NULL */
@@ -451,6 +452,7 @@ static void open_load(void *state, const void *options, struct store *store, str
     struct sql_load *load = load_of(state);
     load->options = options;
     load->step_work = step_work_of(store);
+    load->times_steps = load->options->is_trial && load->run->spec->asks_hotspots;
     sql_server_start_clock(&load->server, load->run->now_ns);
     sql_cost_raise(load->costs, &load->script, load->options->cost_surcharge);
     load->collector = (struct sql_collection){.run = load->run,
@@ -630,6 +632,22 @@ static inline void run_to_step(struct sql_load *load, struct sql_terminal *termi
     }
 }
 
+/* The type's share of all transactions. It is 0 if types have their own loads, because only a run shows the share then. */
+static double share_of_type(const struct source_types *types, size_t type) {
+    for (size_t i = 0; i < types->count; i++) {
+        if (types->items[i].load.is_own) {
+            return 0;
+        }
+    }
+    return (double)types->items[type].weight / (double)weight_sum(types);
+}
+
+static void begin_timed_step(struct sql_load *load, const struct sql_load_arguments *drawn, const struct step *step) {
+    if (!type_is_off(load->options, drawn->type)) {
+        sql_blame_begin_step(&load->blame, drawn->terminal, step, share_of_type(&load->options->types, drawn->type));
+    }
+}
+
 static void next(void *state, const void *arguments, void *registers, const struct reply *reply, struct step *step) {
     (void)registers;
     struct sql_load *load = load_of(state);
@@ -640,6 +658,9 @@ static void next(void *state, const void *arguments, void *registers, const stru
     if (load->mistake.found) {
         stop(load);
         *step = (struct step){.kind = STEP_HOLD};
+    } else if (load->times_steps) {
+        sql_blame_end_step(&load->blame);
+        begin_timed_step(load, arguments, step);
     }
 }
 

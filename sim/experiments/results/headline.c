@@ -25,6 +25,7 @@ struct curve_dot {
     double x;
     double tps, half_width;
     bool may_lead;
+    bool is_unmeasured; /* the runs ended before any attempt did */
 };
 
 struct curve_graph {
@@ -43,6 +44,12 @@ static bool has_mark(const struct cells *summary, size_t row, enum starvation_ki
 bool headline_is_fair(const struct cells *summary, size_t row) {
     bool is_broken = strcmp(cells_named(summary, row, "audit"), "broken") == 0;
     return !is_broken && !has_mark(summary, row, STARVATION_TYPE) && !has_mark(summary, row, STARVATION_SHORTFALL);
+}
+
+static bool is_unmeasured(const struct cells_row *row) {
+    bool has_ended = cells_read_value(row, "commits") > 0 || cells_read_value(row, "late_commits") > 0 ||
+                     cells_read_value(row, "aborts") > 0 || cells_read_value(row, "rollbacks") > 0;
+    return !has_ended && cells_read_value(row, "active_mean") > cells_read_value(row, "blocked_mean");
 }
 
 static int by_x(const void *left, const void *right) {
@@ -74,6 +81,8 @@ static struct curve_graph graph_of(const struct cells *summary, const char *x) {
                                 .half_width = cells_read_value(&cells, "throughput_tps_ci95"),
                                 .may_lead =
                                     headline_is_fair(summary, row) && !has_mark(summary, row, STARVATION_SHORT)};
+        dot.is_unmeasured = is_unmeasured(&cells);
+        dot.may_lead &= !dot.is_unmeasured;
         if (!isnan(dot.x) && !isnan(dot.tps)) {
             vector_push(&graph.dots, dot);
         }
@@ -84,7 +93,7 @@ static struct curve_graph graph_of(const struct cells *summary, const char *x) {
 }
 
 static bool is_above(const struct curve_dot *dot, const struct curve_dot *other) {
-    return dot->tps > CLEAR_FACTOR * other->tps &&
+    return !other->is_unmeasured && dot->tps > CLEAR_FACTOR * other->tps &&
            !finding_is_noise(dot->tps - other->tps, dot->half_width, other->half_width);
 }
 

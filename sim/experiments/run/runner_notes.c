@@ -81,9 +81,10 @@ void runner_collect_notes(struct runner *runner) {
         notes_add_lines(&runner->notes, NOTE_KIND_CALIBRATION, NOTE_WARNING, failed_test.bytes);
     }
 
-    /* A decided verdict needs no narrower intervals, unless the user has asked for a precision. */
+    /* A decided verdict needs no narrower intervals, and an undecided loss has its own advice. */
     struct advice advice = runner->results.advice;
-    if (stored_verdict_is_decided(runner->verdict.json) && runner->facts->precision <= 0) {
+    bool is_answered = stored_verdict_is_decided(runner->verdict.json) || runner->request->verdict.limits_loss;
+    if (is_answered && runner->facts->precision <= 0) {
         advice.kinds[ADVICE_WIDE].points.count = 0;
     }
     advice_add_notes(&advice, runner->experiment, &runner->notes);

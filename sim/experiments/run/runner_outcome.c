@@ -60,16 +60,30 @@ static void add_differences(unsigned differences, struct text *out) {
     }
 }
 
+/* The sentence has no figure of the run, so that all points share one note. */
+static void add_limit_on_work(const struct run_result *result, struct text *out) {
+    enum { FEW_ATTEMPTS = 400 };
+    uint64_t attempts = result->commits + result->rollbacks;
+    for (int reason = 0; reason < REASON_COUNT; reason++) {
+        attempts += result->aborts_by_reason[reason];
+    }
+
+    text_add(out, "the run reached its limit on work");
+    if (attempts < FEW_ATTEMPTS) {
+        text_add(out, " after few transactions, as happens if they read many rows.");
+    } else {
+        text_add(
+            out,
+            ". It is too short for the slowest thing in its model, such as a rare transaction type or the deadlock timer.");
+    }
+    text_add(out, " The throughput may be wrong, so set a longer --duration.");
+}
+
 static void add_ending(const struct run_result *result, struct text *out) {
     double seconds = statistics_round(result->sim_seconds, 3);
     if (result->ending.may_miss_rare_events) {
         begin_note(out);
-        text_add(
-            out,
-            "the run reached its limit on work after measuring %.9g s. That is too short for the slowest thing in "
-            "its model, such as a rare transaction type or the deadlock timer. The throughput may be wrong, so set a "
-            "longer --duration.",
-            seconds);
+        add_limit_on_work(result, out);
     }
     if (result->ending.is_depleted) {
         begin_note(out);

@@ -73,7 +73,9 @@ struct runner {
     struct progress progress;
     size_t jobs, known, computed; /* numbers of jobs: possible, found in a journal, run by this process */
     size_t messages;
-    size_t remarks;    /* counted apart from the messages, so that notes never hide an error */
+    size_t remarks; /* counted apart from the messages, so that notes never hide an error */
+    struct text printed_remarks;
+    size_t repeated_remarks;
     size_t refused;    /* runs that the simulator stopped, such as for an endless backlog */
     bool broken, lost; /* an algorithm broke its promise; a worker died, or a server failed */
     struct text error; /* a file error, which ends the experiment */

@@ -122,11 +122,20 @@ static bool message_begin(struct runner *runner, size_t job) {
     return true;
 }
 
+/* Prints each note once, and counts its repetitions. */
 static void print_note(struct runner *runner, size_t job, const struct outcome_section *note) {
+    SCOPED_TEXT(line);
+    text_add(&line, "%.*s\n", (int)note->length, note->bytes);
+    if (strstr(text_string(&runner->printed_remarks), line.bytes) != NULL) {
+        runner->repeated_remarks++;
+        return;
+    }
+
     runner->remarks++;
     if (runner->remarks <= MESSAGES_MAX) {
         print_run(runner, job);
-        fprintf(stderr, "%.*s\n", (int)note->length, note->bytes);
+        fputs(line.bytes, stderr);
+        text_add(&runner->printed_remarks, "%s", line.bytes);
     }
 }
 
@@ -350,6 +359,11 @@ enum workers_end runner_work(struct runner *runner, void (*run)(void *context, s
 
     int failure = errno; /* the caller reports why no worker could be started */
     progress_clear(&runner->progress);
+    if (runner->repeated_remarks > 0) {
+        fprintf(stderr, "ccsim: ... and the same at %zu more point%s\n", runner->repeated_remarks,
+                text_plural(runner->repeated_remarks));
+        runner->repeated_remarks = 0;
+    }
     if (runner->remarks > MESSAGES_MAX) {
         fprintf(stderr, "ccsim: ... and %zu notes more\n", runner->remarks - MESSAGES_MAX);
     }

@@ -5,12 +5,14 @@
 #include <math.h>
 #include <string.h>
 
+#include "sim/core/exec/length.h"
 #include "sim/core/exec/spec/demand.h"
 #include "sim/experiments/run/verdict_work.h"
 #include "sim/experiments/stats/statistics.h"
 #include "sim/system/jsonout.h"
 
 #define NEGLIGIBLE 0.02 /* no pairs are added to find a smaller change */
+#define TURNS_MIN  5    /* a run is short if fewer attempts have ended for each one that was running */
 
 struct verdict_difference {
     const char *metric, *label;
@@ -18,6 +20,7 @@ struct verdict_difference {
     size_t pairs;
     double mean, base_mean;
     double change, low, high; /* with its interval, as shares of the baseline's value */
+    bool is_short;            /* the runs were short for their transactions, so more pairs would not help */
 };
 
 /* Arrivals and thinking clients set the throughput themselves. A slower version then shows in the response time. */
@@ -114,7 +117,52 @@ static struct verdict_difference choose_difference(const struct run_spec *spec, 
     return loses_commits && !response_shows_more ? throughput : response;
 }
 
+static double mean_of(const struct cells *runs, const char *metric) {
+    double sum = 0;
+    for (size_t row = 1; row < runs->rows; row++) {
+        sum += fmax(cells_number(runs, row, cells_column(runs, metric)), 0); /* an empty cell counts as 0 */
+    }
+    return sum / (double)(runs->rows - 1);
+}
+
+/* The factor by which the attempts that were running at the edges of the runs may have changed their throughput. It is 1
+ * if the runs are long enough, and infinite if they measured nothing. */
+static double edge_factor(const struct experiment *experiment, const struct run_spec *spec, const struct cells *runs) {
+    double running = mean_of(runs, "active_mean") - mean_of(runs, "blocked_mean");
+    double ended =
+        mean_of(runs, "commits") + mean_of(runs, "late_commits") + mean_of(runs, "aborts") + mean_of(runs, "rollbacks");
+    if (ended == 0 && running > 0) {
+        return (double)INFINITY;
+    }
+
+    /* Simulated clients run in step, so all replications have the same error, and the interval does not show it. */
+    bool may_be_in_step = !experiment_facts(experiment)->is_on_server && !demand_of(spec).is_open &&
+                          spec->system.client_timeout_ns == 0 && length_has_constant_load(spec);
+    if (!may_be_in_step || ended >= TURNS_MIN * running) {
+        return 1;
+    }
+    return ended > running ? ended / (ended - running) : (double)INFINITY;
+}
+
+static void allow_for_edges(struct verdict_difference *difference, double factor) {
+    bool are_runs_equal = difference->low == 0 && difference->high == 0; /* their errors are equal too */
+    if (factor == 1 || are_runs_equal) {
+        return;
+    }
+
+    difference->is_short = true;
+    if (isinf(factor)) {
+        difference->change = difference->low = difference->high = (double)NAN;
+    } else {
+        difference->low = (1 + difference->low) / factor - 1;
+        difference->high = (1 + difference->high) * factor - 1;
+    }
+}
+
 static const char *word_of(const struct verdict_difference *difference) {
+    if (isnan(difference->change)) {
+        return difference->is_short ? "not measured" : "not comparable";
+    }
     if (least_loss(difference) > 0) {
         return "slower";
     }
@@ -125,7 +173,9 @@ static const char *word_of(const struct verdict_difference *difference) {
 }
 
 static void add_change(const struct verdict_difference *difference, struct text *out) {
-    if (isnan(difference->change)) {
+    if (isnan(difference->change) && difference->is_short) {
+        text_add(out, "the runs were too short for their transactions");
+    } else if (isnan(difference->change)) {
         text_add(out, "a version had runs without commits");
     } else if (isnan(difference->low)) {
         text_add(out, "%+.1f%%, but one pair of runs gives no interval", 100 * difference->change);
@@ -137,7 +187,15 @@ static void add_change(const struct verdict_difference *difference, struct text 
 
 static json_t *json_of(double value) { return isfinite(value) ? json_real(statistics_round(value, 6)) : json_null(); }
 
-static void report_difference(struct runner_verdict *verdict, const struct point *point,
+static void add_means(const struct verdict_difference *difference, struct text *out) {
+    size_t metric = metric_number(difference->metric);
+    text_add(out, "%s ", difference->label);
+    objective_add_amount(metric, difference->mean, out);
+    text_add(out, " against ");
+    objective_add_amount(metric, difference->base_mean, out);
+}
+
+static void report_difference(struct runner_verdict *verdict, const struct point *point, size_t base,
                               const struct verdict_difference *difference, const char *word) {
     const struct experiment *experiment = verdict->results->experiment;
     SCOPED_TEXT(place);
@@ -149,13 +207,18 @@ static void report_difference(struct runner_verdict *verdict, const struct point
     if (place.length > 0) {
         text_add(out, " at%s", text_string(&place));
     }
-    text_add(out, ": %s (%s ", word, difference->label);
-    objective_add_amount(metric, difference->mean, out);
-    text_add(out, " against ");
-    objective_add_amount(metric, difference->base_mean, out);
-    text_add(out, ", ");
+    bool rests_on_scan = verdict->scans[point->number].rows > 0 || verdict->scans[base].rows > 0;
+    text_add(out, ": %s%s (", word, rests_on_scan ? " in the simulator" : "");
+    bool is_measured = !difference->is_short || !isnan(difference->change);
+    if (is_measured) {
+        add_means(difference, out);
+        text_add(out, ", ");
+    }
     add_change(difference, out);
     text_add(out, ")\n");
+    if (!is_measured && !verdict->request->limits_loss) {
+        text_add(out, "Set a longer --duration.\n");
+    }
 
     SCOPED_TEXT(point_name);
     experiment_tell(experiment, point->number, &point_name);
@@ -178,6 +241,41 @@ static enum verdict_result loss_result(const struct verdict_difference *differen
     return least_loss(difference) > limit ? VERDICT_MISSED : VERDICT_UNDECIDED;
 }
 
+/* Adds the end of the interval that has decided the result. */
+static void add_loss(const struct verdict_difference *difference, enum verdict_result result, struct text *out) {
+    if (isnan(difference->low)) {
+        text_add(out, "the change is unknown, because ");
+        if (isnan(difference->change)) {
+            add_change(difference, out);
+        } else {
+            text_add(out, "one pair of runs gives no interval");
+        }
+    } else if (result == VERDICT_MISSED) {
+        text_add(out, "the loss is at least %.1f%%", 100 * least_loss(difference));
+    } else if (result == VERDICT_UNDECIDED) {
+        text_add(out, "the loss may be up to %.1f%%", 100 * most_loss(difference));
+    } else if (most_loss(difference) > 0) {
+        text_add(out, "the loss is at most %.1f%%", 100 * most_loss(difference));
+    } else {
+        text_add(out, "there is no loss");
+    }
+}
+
+/* Adds the one flag that helps most to decide the loss. */
+static void add_advice(const struct experiment_facts *facts, const struct verdict_difference *difference,
+                       struct text *out) {
+    bool may_add_pairs = facts->compare_ns > 0 && (int64_t)difference->pairs < facts->replications_max;
+    if (difference->is_short || isnan(difference->change)) {
+        text_add(out, "Set a longer --duration");
+    } else if (facts->is_on_server && may_add_pairs) {
+        /* Four times the pairs halve the interval. The first pairs may have taken longer than the given time. */
+        double spent_ns = 2 * (double)difference->pairs * (double)(facts->warmup_ns + facts->duration_ns);
+        text_add(out, "Set --compare-time %.0fmin", ceil(4 * fmax(spent_ns, (double)facts->compare_ns) / 60e9));
+    } else {
+        text_add(out, "Set --replications %zu", 4 * difference->pairs);
+    }
+}
+
 static void judge_loss(struct runner_verdict *verdict, size_t point, const struct verdict_difference *difference,
                        const struct verdict_work *work) {
     double limit = verdict->request->loss_max;
@@ -186,13 +284,10 @@ static void judge_loss(struct runner_verdict *verdict, size_t point, const struc
     SCOPED_TEXT(requirement);
     SCOPED_TEXT(reason);
     text_add(&requirement, "loss < %g%%", 100 * limit);
-    add_change(difference, &reason);
-    const struct experiment_facts *facts = experiment_facts(verdict->results->experiment);
-    bool is_out_of_time = facts->compare_ns > 0 && (int64_t)difference->pairs < facts->replications_max;
-    if (result == VERDICT_UNDECIDED && is_out_of_time) {
-        text_add(&reason, ". Set a longer --compare-time");
-    } else if (result == VERDICT_UNDECIDED) {
-        text_add(&reason, ". Use more --replications, or a longer --duration");
+    add_loss(difference, result, &reason);
+    if (result == VERDICT_UNDECIDED) {
+        text_add(&reason, ". ");
+        add_advice(experiment_facts(verdict->results->experiment), difference, &reason);
     }
     verdict_work_overrule(work, &result, &reason);
     verdict_note(verdict, point, requirement.bytes, result, reason.bytes);
@@ -200,18 +295,21 @@ static void judge_loss(struct runner_verdict *verdict, size_t point, const struc
 
 static struct verdict_difference difference_at(const struct runner_verdict *verdict, size_t number, size_t base,
                                                const struct verdict_work *work) {
+    const struct experiment *experiment = verdict->results->experiment;
     struct point point;
-    experiment_point(verdict->results->experiment, number, &point);
+    experiment_point(experiment, number, &point);
     struct csv runs = verdict_runs_of(verdict, number);
     struct csv base_runs = verdict_runs_of(verdict, base);
 
-    size_t intervals = count_intervals(verdict->results->experiment);
+    size_t intervals = count_intervals(experiment);
     struct verdict_difference difference;
     if (work->compares_changes) {
         difference = compare_runs(&runs.cells, &base_runs.cells, COMPARE_CHANGES, intervals);
     } else {
         difference = choose_difference(&point.spec, &runs.cells, &base_runs.cells, intervals);
     }
+    allow_for_edges(&difference, edge_factor(experiment, &point.spec, &runs.cells) *
+                                     edge_factor(experiment, &point.spec, &base_runs.cells));
 
     csv_free(&runs);
     csv_free(&base_runs);
@@ -223,7 +321,7 @@ bool verdict_is_decided(const struct runner_verdict *verdict, size_t number, siz
     struct verdict_work work = verdict_work_compare(verdict, number, base);
     struct verdict_difference difference = difference_at(verdict, number, base, &work);
     text_free(&work.lines);
-    if (work.is_flattered || work.is_base_flattered || isnan(difference.change)) {
+    if (work.is_flattered || work.is_base_flattered || difference.is_short || isnan(difference.change)) {
         return true;
     }
 
@@ -240,7 +338,7 @@ static void compare_point(struct runner_verdict *verdict, size_t number, size_t 
     struct verdict_work work = verdict_work_compare(verdict, number, base);
     struct verdict_difference difference = difference_at(verdict, number, base, &work);
 
-    report_difference(verdict, &point, &difference, verdict_work_word(&work, word_of(&difference)));
+    report_difference(verdict, &point, base, &difference, verdict_work_word(&work, word_of(&difference)));
     text_add(&verdict->lines, "%s", text_string(&work.lines));
     bool has_type_with_own_load = demand_of(&point.spec).has_own;
     if (has_type_with_own_load) {

@@ -90,6 +90,8 @@ enum limit_cause {
     CAUSE_DISKS,
     CAUSE_LOG,
     CAUSE_LATCH,
+    CAUSE_SCAN, /* these two come from limit_name_scan */
+    CAUSE_CPUS_BY_SCAN,
     LIMIT_CAUSES
 };
 
@@ -103,14 +105,21 @@ extern const struct limit_words limit_words[LIMIT_CAUSES];
 struct limit_verdict {
     enum limit_cause cause;
     double share;       /* NaN if the sentence has no share */
-    char place[64];     /* the hot row or the busiest site, or empty */
+    char place[160];    /* the hot row, the scan or the busiest site, or empty */
     const char *remedy; /* the sentence of limit_remedy, or NULL */
 };
 
-/* Returns a sentence that names a form of the point's algorithm without this limit, or NULL. */
+#define LIMIT_SCAN_ADVICE "A server may choose another plan, and scan far faster. Measure it with --on"
+
+/* Returns a sentence that says what to try against this limit, or NULL. */
 const char *limit_remedy(enum limit_cause cause, const struct run_spec *spec);
 
 struct limit_verdict limit_judge(const struct limit_evidence *evidence, const struct run_spec *spec);
+/* Whether the transactions spend their time on their own work, so that a scan could be the cause behind the verdict. */
+bool limit_may_be_scan(const struct limit_verdict *verdict);
+/* Names the scan as the cause if its `scan_ms` for each transaction are most of the time. */
+void limit_name_scan(const struct limit_evidence *evidence, const struct run_spec *spec, const char *scan,
+                     double scan_ms, struct limit_verdict *verdict);
 /* Whether the row that `other` waited for most is hot in `hotspots` too. */
 bool limit_same_rows(const struct hotspots *hotspots, const struct hotspots *other);
 /* Whether the hotspots could change the verdict that limit_judge gives without them. */

@@ -6,6 +6,8 @@
  *    queue is saturated, so it is the limit even if the clients pause for most of their time.
  * 4. With small losses and idle stations, only the pool or the number of clients is left.
  *
+ * A scan that takes most of the time then replaces the CPUs or the clients as the cause.
+ *
  * tests/cli/experiments/limits.bats relieves each named cause and checks that the throughput rises. */
 #include <math.h>
 #include <stdio.h>
@@ -56,6 +58,8 @@ const struct limit_words limit_words[LIMIT_CAUSES] = {
     [CAUSE_DISKS] = {"disks", "the disks", "They are ", " busy"},
     [CAUSE_LOG] = {"log", "the log", "It is ", " busy"},
     [CAUSE_LATCH] = {"latch", "the latch of the lock table", "It is ", " busy"},
+    [CAUSE_SCAN] = {"scan", "a scan", "It takes ", OF_THE_TIME},
+    [CAUSE_CPUS_BY_SCAN] = {"cpus", "the CPUs", "They are ", " busy"},
 };
 
 static struct limit_verdict verdict_of(enum limit_cause cause, double share) {
@@ -160,7 +164,8 @@ bool limit_same_rows(const struct hotspots *hotspots, const struct hotspots *oth
 
 /* A name that is too long is cut, and ends with dots. */
 static void set_place(struct limit_verdict *verdict, const char *name) {
-    size_t length = encoding_prefix_length(name, strlen(name), sizeof verdict->place - sizeof "...");
+    enum { NAME_BYTES_MAX = 60 };
+    size_t length = encoding_prefix_length(name, strlen(name), NAME_BYTES_MAX);
     if (length < strlen(name)) {
         snprintf(verdict->place, sizeof verdict->place, "%.*s...", (int)length, name);
     } else {
@@ -345,7 +350,30 @@ struct limit_verdict limit_judge(const struct limit_evidence *evidence, const st
     return judge_losses(evidence, spec, station.share);
 }
 
+bool limit_may_be_scan(const struct limit_verdict *verdict) {
+    return verdict->cause == CAUSE_CLIENTS || verdict->cause == CAUSE_CPUS || verdict->cause == CAUSE_UNCLEAR;
+}
+
+void limit_name_scan(const struct limit_evidence *evidence, const struct run_spec *spec, const char *scan,
+                     double scan_ms, struct limit_verdict *verdict) {
+    /* Compare the mean number of running scans with that of the busy CPUs, or else with the clients. */
+    bool is_by_cpus = verdict->cause == CAUSE_CPUS;
+    double scanning = scan_ms * limit_metric(evidence, "throughput_tps") / 1e3; /* by Little's law */
+    double busy_cpus = limit_metric(evidence, "cpu_utilization") * (double)spec->system.cpus;
+    double all = is_by_cpus ? busy_cpus : (double)demand_of(spec).clients;
+    if (all <= 0 || scanning < MAJORITY * all) {
+        return;
+    }
+
+    double share = scanning / all;
+    *verdict = is_by_cpus ? verdict_of(CAUSE_CPUS_BY_SCAN, verdict->share) : verdict_of(CAUSE_SCAN, share);
+    snprintf(verdict->place, sizeof verdict->place, "%s", scan);
+}
+
 const char *limit_remedy(enum limit_cause cause, const struct run_spec *spec) {
+    if (cause == CAUSE_SCAN || cause == CAUSE_CPUS_BY_SCAN) {
+        return LIMIT_SCAN_ADVICE;
+    }
     bool is_serial_commit = cause == CAUSE_SERIAL_LOG || cause == CAUSE_VALIDATION;
     if (is_serial_commit && spec->algorithm == cc_find("occ")) {
         return "Try occ-parallel, which commits several transactions at a time";

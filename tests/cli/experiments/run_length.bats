@@ -134,7 +134,7 @@ length_of() { "$ccsim" run "$@" --dry-run 2>said | awk '$1 == "run_length" { pri
 
 @test "a note says that the limit on work came before a rare type" {
     simulate --workload bank -a 2pl -c 8 --audit-fraction 0.0000001 --certify no
-    grep -q 'reached its limit on work .* rare transaction type' said
+    grep -q 'reached its limit on work.* rare transaction type' said
 }
 
 @test "a run waits for the deadlock timer only if its transactions can deadlock" {
