@@ -6,9 +6,11 @@
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>
+#include <sys/stat.h>
 
 #include "sim/cli/setting.h"
 #include "sim/cli/shipped.h"
+#include "sim/core/base/text/spelling.h"
 #include "sim/experiments/config/catalog.h"
 #include "sim/experiments/results/own_file.h"
 #include "sim/system/compiler.h"
@@ -19,7 +21,7 @@
 #include "sim/system/sha256.h"
 
 #define CONTRACT "sim/core/cc/cc.h"
-enum { NAME_LENGTH_MAX = 24 };
+enum { NAME_LENGTH_MAX = 24, SOURCE_MIB_MAX = 16 };
 
 static bool has_ending(const char *text, const char *ending) {
     size_t length = strlen(text);
@@ -75,9 +77,12 @@ static bool check_ops(const struct cc_ops *ops, struct text *error) {
 /* Finds the first `struct cc_ops cc_NAME =` that the library exports. So a user may rename the file. */
 static const struct cc_ops *find_ops(const char *source, void *library) {
     for (const char *at = strstr(source, "cc_ops"); at != NULL; at = strstr(at + 1, "cc_ops")) {
+        /* sscanf takes the length of its whole input first, so it gets only a short piece. */
+        SCOPED_TEXT(piece);
+        text_add_bytes(&piece, at, strnlen(at, 256));
         char symbol[128];
         char next = '\0';
-        if (sscanf(at, "cc_ops %127[A-Za-z0-9_] %c", symbol, &next) != 2 || next != '=') {
+        if (sscanf(piece.bytes, "cc_ops %127[A-Za-z0-9_] %c", symbol, &next) != 2 || next != '=') {
             continue;
         }
         const struct cc_ops *ops = dlsym(library, symbol);
@@ -139,6 +144,17 @@ static const char *find_include(const char *command, const char *path) {
     return include;
 }
 
+/* A file that cannot be read gets its message later. */
+static void check_source(const char *command, const char *path) {
+    struct stat status;
+    if (stat(path, &status) != 0 || S_ISDIR(status.st_mode)) {
+        return;
+    }
+    if (!S_ISREG(status.st_mode) || status.st_size > SOURCE_MIB_MAX << 20) {
+        refuse(command, path, cli_keep("an algorithm must be a regular file of at most %d MiB", SOURCE_MIB_MAX));
+    }
+}
+
 static const struct cc_ops *load(const char *command, const char *path) {
     for (size_t i = 0; i < cc_registry_count; i++) {
         if (cc_registry[i]->file != NULL && ownership_same_file(cc_registry[i]->file->path, path)) {
@@ -146,6 +162,7 @@ static const struct cc_ops *load(const char *command, const char *path) {
         }
     }
 
+    check_source(command, path);
     SCOPED_TEXT(source);
     json_t *hashes = json_array();
     read_and_hash(command, path, &source, hashes);
@@ -226,10 +243,14 @@ char *own_algorithm_take(const char *command, const struct cli_flag *flag) {
     bool has_file = false;
     for (char *rest = cli_keep("%s", list); rest != NULL;) {
         const char *word = text_trim(strsep(&rest, ","));
-        if (own_algorithm_is_file(word)) {
-            word = load(command, word)->name;
+        char *path = spelling_unquoted(word);
+        if (own_algorithm_is_file(path)) {
+            word = load(command, cli_keep("%s", path))->name;
             has_file = true;
+        } else if (has_ending(path, ".C") || has_ending(path, ".cpp") || has_ending(path, ".cc")) {
+            refuse(command, path, "this ending means C++. Write the algorithm in C, in a file that ends in .c");
         }
+        mem_free(path);
         text_add(&value, "%s%s", word, rest != NULL ? "," : "");
     }
     return has_file ? cli_keep("%s", value.bytes) : NULL;

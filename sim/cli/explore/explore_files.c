@@ -83,7 +83,8 @@ static void add_piece(const struct text *text, struct server_file *file, struct 
 
 static void add_opened_file(struct explore_files *files, const struct play_request *request) {
     vector_push(files, (struct server_file){.path = mem_string(play_request_source(request))});
-    text_add(&files->arguments, "%s%s", files->count > 1 ? " " : "", request->argument);
+    text_add(&files->arguments, "%s", files->count > 1 ? " " : "");
+    text_add_shell_word(&files->arguments, request->argument);
 }
 
 /* Joins all arguments into `input`. Returns whether that is SQL, and not a schedule. */

@@ -107,7 +107,9 @@ void play_sessions_report(const struct play_request *request, const struct cc_op
     if (request->algorithms.count > 1) {
         text_add(&line, " (under %s)", algorithm->name);
     }
-    sql_mistake_add_offer(mistake, "play", request->argument, &line);
+    SCOPED_TEXT(argument);
+    text_add_shell_word(&argument, request->argument);
+    sql_mistake_add_offer(mistake, "play", argument.bytes, &line);
 
     if (request->show.json) {
         print_json(request,

@@ -8,6 +8,7 @@
 
 #include "sim/core/base/assertion.h"
 #include "sim/core/base/memory.h"
+#include "sim/core/base/text/encoding.h"
 
 /* Mistakes beyond this number are not recorded. */
 enum { MISTAKES_MAX = 1000 };
@@ -63,7 +64,7 @@ void mistakes_print_labelled(struct mistakes *mistakes, const char *const *names
     for (size_t i = 0; i < mistakes->count; i++) {
         const struct mistake *mistake = &mistakes->items[i];
         const struct place *place = &mistake->place;
-        text_add(out, "%s", names[place->source]);
+        encoding_add_visible(names[place->source], out);
         if (place->line != 0) {
             text_add(out, ":%zu", place->line);
             if (place->column > 0) {
@@ -72,7 +73,9 @@ void mistakes_print_labelled(struct mistakes *mistakes, const char *const *names
         } else if (place->column > 1) { /* the start of a flag's value needs no number */
             text_add(out, ": byte %zu", place->column);
         }
-        text_add(out, ": %s%s\n", label, mistake->sentence);
+        text_add(out, ": %s", label);
+        encoding_add_visible(mistake->sentence, out);
+        text_add(out, "\n");
     }
 }
 

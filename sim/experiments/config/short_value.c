@@ -54,7 +54,8 @@ char *short_value_with_unit(const char *key, const char *value) {
     bool is_rate = strcasecmp(key, "system.arrival_rate") == 0 || strncasecmp(key, "rates.", strlen("rates.")) == 0;
     bool may_have_decimal_comma = is_time && strchr(value, ',') != NULL; /* these times take no list */
     bool has_obvious_unit = is_time || is_rate;
-    if (!has_obvious_unit || may_have_decimal_comma || strcmp(value, "0") == 0) {
+    bool needs_no_unit = strcmp(value, "0") == 0 && strcasecmp(key, "system.arrival_rate") != 0;
+    if (!has_obvious_unit || may_have_decimal_comma || needs_no_unit) {
         return mem_string(value);
     }
 

@@ -51,7 +51,8 @@ void markup_add_text(enum markup markup, const char *text, struct text *out) {
         unsigned char byte = (unsigned char)*at;
         bool starts_ligature = markup == MARKUP_LATEX && at[1] == at[0] && strchr("-',", byte) != NULL;
 
-        if (markup != MARKUP_HTML && iscntrl(byte)) {
+        bool is_kept = markup == MARKUP_HTML && strchr("\t\n\r", byte) != NULL;
+        if (iscntrl(byte) && !is_kept) {
             text_add(out, " ");
         } else if (markup == MARKUP_MARKDOWN) {
             add_markdown_byte(byte, out);

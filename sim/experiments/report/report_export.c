@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "sim/core/base/text/encoding.h"
 #include "sim/core/base/text/terminal.h"
 #include "sim/experiments/report/markup.h"
 #include "sim/experiments/report/report_folder.h"
@@ -195,7 +196,9 @@ static void print_table(const struct report_folder *folder, const struct summary
 
     SCOPED_TEXT(out);
     if (format == EXPORT_TEXT) {
-        add_terminal_report(folder, &out);
+        SCOPED_TEXT(report); /* its words come from files that another program may have saved */
+        add_terminal_report(folder, &report);
+        encoding_add_visible(text_string(&report), &out);
     } else if (format == EXPORT_CSV) {
         /* CSV has no place for notes, so they go to stderr. */
         fputs(text_string(&folder->caveats), stderr);

@@ -72,10 +72,15 @@ static void add_evidence(const struct advice_finding *finding, const struct run_
             statistics_round(worst, 3));
         break;
     case STARVATION_OVERLOAD:
+        if (demand_of(spec).is_open) {
+            text_add(out, ": %.9g transactions arrive per second",
+                     statistics_round(arrival_rate(spec, finding->warmup_s), 4));
+        } else {
+            text_add(out, ": the clients abandon their requests");
+        }
         text_add(out,
-                 ": %.9g transactions arrive per second, and the backlog grows by %.9g per second. The response time "
-                 "there depends on the length of the run",
-                 statistics_round(arrival_rate(spec, finding->warmup_s), 4), statistics_round(worst, 3));
+                 ", and the backlog grows by %.9g per second. The response time there depends on the length of the run",
+                 statistics_round(worst, 3));
         break;
     case STARVATION_BURST:
         text_add(out, ": only %.9g transactions ended, and burst_s omits such runs",
@@ -105,8 +110,12 @@ static void add_remedy(const struct advice_finding *finding, const struct experi
         text_add(out, "Raise --pool or the type's own pool (its key mpl), or set system.connection_timeout.");
         break;
     case STARVATION_OVERLOAD:
-        text_add(out, "Lower %s, or remove the bottleneck.",
-                 demand_of(spec).own_per_second > 0 ? "the rates of the types" : "--rate");
+        if (demand_of(spec).is_open) {
+            text_add(out, "Lower %s, or remove the bottleneck.",
+                     demand_of(spec).own_per_second > 0 ? "the rates of the types" : "--rate");
+        } else {
+            text_add(out, "Set a longer --client-timeout, or remove the bottleneck.");
+        }
         if (spec->system.mpl == OPTION_UNLIMITED) {
             text_add(out, " Without --pool, a longer backlog can also lower the throughput.");
         }

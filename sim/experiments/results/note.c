@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "sim/core/base/text/encoding.h"
 #include "sim/system/jsonout.h"
 
 static const char *const severity_names[NOTE_SEVERITIES] = {
@@ -127,7 +128,7 @@ void notes_read(struct notes *notes, const json_t *array) {
         }
 
         struct note *note = notes_add(notes, kind, severity_named(severity), /*points=*/NULL);
-        text_add(&note->sentence, "%s", sentence);
+        encoding_add_visible(sentence, &note->sentence);
         for (size_t k = 0; k < json_array_size(points); k++) {
             note_points_add(&note->points, (size_t)json_integer_value(json_array_get(points, k)));
         }

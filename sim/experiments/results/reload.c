@@ -8,6 +8,7 @@
 #include <unistd.h>
 
 #include "sim/core/base/assertion.h"
+#include "sim/core/base/text/encoding.h"
 #include "sim/experiments/csv/rows.h"
 #include "sim/experiments/csv/stored_wait.h"
 #include "sim/experiments/results/recovery_rows.h"
@@ -176,7 +177,9 @@ static bool ranks_find(const struct csv *csv, const struct reload_points *points
         if (is_unknown && !is_renamed(points, cells, row)) {
             fprintf(stderr, "ccsim: %s:%zu: the experiment has no point with", path, csv->lines[row]);
             for (size_t column = 0; column < points->table.cells.width; column++) {
-                fprintf(stderr, " %s=%s", cells_at(cells, 0, column), cells_at(cells, row, column));
+                SCOPED_TEXT(value);
+                encoding_add_plain(cells_at(cells, row, column), &value);
+                fprintf(stderr, " %s=%s", cells_at(cells, 0, column), text_string(&value));
             }
             fprintf(stderr, ". Remove the row, or restore the file: %s\n", restore);
             return false;
@@ -195,9 +198,11 @@ static void note_renamed(const struct csv *csv, const struct csv_rank *ranks, si
     for (size_t row = 1; row < csv->cells.rows; row++) {
         bool has_known_point = ranks[row - 1].second < (double)points;
         if (!has_known_point) {
+            SCOPED_TEXT(name);
+            encoding_add_plain(cells_at(&csv->cells, row, 0), &name);
             fprintf(stderr,
                     "ccsim: %s:%zu: note: the experiment has no algorithm `%s', so its rows get their own curve\n",
-                    path, csv->lines[row], cells_at(&csv->cells, row, 0));
+                    path, csv->lines[row], text_string(&name));
             return;
         }
     }

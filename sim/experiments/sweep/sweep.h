@@ -367,6 +367,8 @@ void sweep_default_series(struct experiment *experiment);
 bool sweep_varies_rate(const char *key);
 /* Chooses the times of a load that changes (sweep_over_time.c). The candidates must be valid. */
 void sweep_cover_changes(struct experiment *experiment, const struct experiment_request *request);
+/* Refuses a changing load that would exhaust the memory, or whose chosen length would take too long (sweep_size.c). */
+void sweep_check_size(struct experiment *experiment, const struct experiment_request *request, bool has_chosen_length);
 /* Turns run_length = auto into `fixed` if the user has given a length, or if the request needs equal lengths. */
 void sweep_choose_length(struct experiment *experiment, const struct experiment_request *request);
 void sweep_check_method(struct experiment *experiment);

@@ -3,6 +3,7 @@
  * Both readings are tried against the option. If only the decimal number is valid, the value is refused. If both are
  * valid, the value is a list and a note says so. A lone `0,5ms` is always refused. */
 #include <ctype.h>
+#include <stdio.h>
 #include <string.h>
 
 #include "sim/core/base/memory.h"
@@ -125,10 +126,29 @@ static bool mixes_separators(const char *text) {
     return false;
 }
 
+/* Whether the text is like `1min 30s` or `1h 30min`. */
+static bool looks_like_one_time(const struct option *option, const char *text) {
+    char first[4], second[4], more;
+    char *standard = option_spelling(option, text);
+    int count = sscanf(standard, "%*[0-9]%3[a-z] %*[0-9]%3[a-z]%c", first, second, &more);
+    mem_free(standard);
+    if (count != 2) {
+        return false;
+    }
+    return (strcmp(first, "min") == 0 && strcmp(second, "s") == 0) ||
+           (strcmp(first, "h") == 0 && strcmp(second, "min") == 0);
+}
+
 void sweep_note_commas(struct experiment *experiment, const struct option *option, const char *text,
                        struct place place) {
     if (option->type == OPTION_WORDS && is_plain_text(text) && mixes_separators(text)) {
         mistakes_add(&experiment->notes, place, "each word of `%s` is a value, because a blank separates values too",
+                     text);
+    }
+    if (looks_like_one_time(option, text)) {
+        mistakes_add(&experiment->notes, place,
+                     "`%s` is read as two values. For one time, use one unit. For a list without this note, "
+                     "write a comma",
                      text);
     }
     if (is_tight_list(text)) {
@@ -147,10 +167,15 @@ void sweep_note_commas(struct experiment *experiment, const struct option *optio
 }
 
 /* Returns true if the words form one profile of arrival rates rather than a list. A profile's second word is a
- * duration. */
-static bool is_profile(const struct option *option, const struct axis_values *words) {
+ * duration. A mistyped profile, such as `50/s 10, 200/s`, still has pairs of words between commas. */
+static bool is_profile(const struct option *option, const char *text, const struct axis_values *words) {
+    if (option->type != OPTION_PROFILE) {
+        return false;
+    }
     int64_t duration_ns;
-    return option->type == OPTION_PROFILE && text_parse_duration(words->items[1], &duration_ns);
+    double rate;
+    return text_parse_duration(words->items[1], &duration_ns) ||
+           (mixes_separators(text) && !text_parse_rate(words->items[1], &rate));
 }
 
 /* OPTION_WORDS accepts any text, but a single value with several words begins with a name, or is a plain
@@ -172,7 +197,7 @@ static bool has_several_values(const struct option *option, const char *text) {
 
     SCOPED_TEXT(ignored);
     struct axis_values values = {0};
-    bool has_several = axis_parse(text, &values, &ignored) && values.total > 1 && !is_profile(option, &values);
+    bool has_several = axis_parse(text, &values, &ignored) && values.total > 1 && !is_profile(option, text, &values);
     axis_free(&values);
     return has_several;
 }

@@ -9,6 +9,7 @@
 #include "sim/core/base/memory.h"
 #include "sim/core/base/text/spelling.h"
 #include "sim/experiments/sweep/sweep.h"
+#include "sim/experiments/sweep/sweep_sql.h"
 
 /* --- headers and keys --- */
 
@@ -238,6 +239,9 @@ void sweep_spell_values(struct experiment *experiment) {
         if (option == NULL || option->type == OPTION_TEXT) {
             unquote(setting);
             continue;
+        }
+        if (sweep_sql_is_file_key(option)) {
+            continue; /* the stored config must keep a name such as 20240101_1200_init.sql */
         }
 
         blank_comments(setting);

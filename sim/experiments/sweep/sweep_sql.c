@@ -33,6 +33,10 @@ bool sweep_sql_is_alone(const struct experiment_request *request) {
 
 bool sweep_sql_is_used(const struct experiment *experiment) { return experiment->workload == workload_find("sql"); }
 
+bool sweep_sql_is_file_key(const struct option *option) {
+    return option == option_find(workload_find("sql")->options, "file");
+}
+
 /* Returns the copy of a file. A new copy has no bytes yet. */
 static struct text *copy_of(void *context, const char *name) {
     struct experiment_copies *copies = context;
@@ -68,7 +72,8 @@ void sweep_sql_config(const struct experiment_request *request, size_t source, s
 
 void sweep_sql_add_path(const char *path, struct text *out) {
     for (size_t i = 0; path[i] != '\0'; i++) {
-        if (path[i] == ' ' || path[i] == '\\') {
+        bool starts_comment = path[i] == ';' && (i == 0 || path[i - 1] == ' ');
+        if (path[i] == ' ' || path[i] == '\\' || starts_comment) {
             text_add(out, "\\");
         }
         text_add(out, "%c", path[i]);
@@ -266,6 +271,17 @@ static void resolve_file_key(struct experiment *experiment, const struct experim
     }
 }
 
+static void add_argument(struct workload_source *source, const char *word) {
+    if (source->arguments.length > 0) {
+        text_add(&source->arguments, " ");
+    }
+    if (strcmp(word, "-") == 0) { /* standard input */
+        text_add(&source->arguments, "-");
+    } else {
+        text_add_shell_path(&source->arguments, word);
+    }
+}
+
 void sweep_sql_read(struct experiment *experiment, const struct experiment_request *request) {
     if (experiment->sql == NULL) {
         start_empty_source(experiment);
@@ -297,9 +313,8 @@ void sweep_sql_read(struct experiment *experiment, const struct experiment_reque
     /* Keep the file arguments. If the model refuses the SQL, its message suggests a command with these files and
      * --on. */
     if (!request->has_server) {
-        text_add(&experiment->sql->arguments, "%s", request->files[0]);
-        for (size_t i = 1; i < request->file_count; i++) {
-            text_add(&experiment->sql->arguments, " %s", request->files[i]);
+        for (size_t i = 0; i < request->file_count; i++) {
+            add_argument(experiment->sql, request->files[i]);
         }
     }
     experiment->is_sql_alone = sweep_sql_is_alone(request);
@@ -317,8 +332,8 @@ static void set_own_files(struct experiment *experiment, struct variant *variant
 
     SCOPED_TEXT(paths);
     add_words(project, &paths);
-    if (experiment->sql->arguments.length > 0) {
-        text_add(&variant->sql->arguments, "%s", text_string(&paths));
+    for (size_t i = 0; i < project->count && experiment->sql->arguments.length > 0; i++) {
+        add_argument(variant->sql, project->items[i].word);
     }
     sweep_put(experiment, variant->section, "workload.file", text_string(&paths), place);
     sql_project_free(project);

@@ -19,6 +19,10 @@ static bool has_answer(const struct cells *rows, size_t row, const char *answer)
     return strcmp(cells_named(rows, row, "recovers"), answer) == 0;
 }
 
+static bool is_known(const struct cells *rows, size_t row) {
+    return has_answer(rows, row, "yes") || has_answer(rows, row, "draining") || has_answer(rows, row, "no");
+}
+
 /* A prediction follows its measurement. */
 static bool is_prediction(const struct cells *rows, size_t row) {
     return strcmp(cells_named(rows, row, "source"), cells_named(rows, 1, "source")) != 0;
@@ -83,7 +87,7 @@ void recovery_table_add_finding(const struct cells *rows, struct text *out) {
         if (is_prediction(rows, row)) {
             continue;
         }
-        if (has_answer(rows, row, "unknown")) {
+        if (!is_known(rows, row)) {
             unknown++;
         }
 
@@ -126,7 +130,7 @@ void recovery_table_add_finding(const struct cells *rows, struct text *out) {
 void recovery_table_add_agreement(const struct cells *rows, struct text *out) {
     size_t pairs = 0, right = 0;
     for (size_t row = 2; row < rows->rows; row++) {
-        if (!is_prediction(rows, row) || has_answer(rows, row, "unknown") || has_answer(rows, row - 1, "unknown")) {
+        if (!is_prediction(rows, row) || !is_known(rows, row) || !is_known(rows, row - 1)) {
             continue;
         }
         pairs++;

@@ -108,3 +108,32 @@ values() { mlr --icsv --onidx put -q "print $2" "out/$1.csv" | xargs; }
     "$ccsim" run load.sql --pool 1 --rate '50/s 20s, 100/s 10s, 50/s' --runs 10 --slo 'p99 < 20ms' -j1 --no-plot -o out >said
     tr '\n' ' ' <said | grep 'over all runs together (the mean of the runs is [0-9.]* ms)'
 }
+
+@test "a change of load with too many arrivals is refused before the runs" {
+    run simulate load.sql --rate 50 --stall 24h
+    [ "$status" -eq 2 ]
+    [[ $output == *'the stall holds back 4320000 arrivals'* ]]
+    run simulate load.sql --rate '50/s 8760h, 100/s 5s, 50/s'
+    [ "$status" -eq 2 ]
+    [[ $output == *'or set --duration to run it anyway'* ]]
+    [ ! -e out ]
+    simulate load.sql --rate '50/s 8760h, 100/s 5s, 50/s' --duration 20000h --dry-run
+}
+
+@test "edited results give no false recovery, and no escape codes" {
+    "$ccsim" run load.sql --rate 20 --stall 1s -j1 --runs 2 -o out
+    sed -i.old 's/,yes,/,No,/' out/recovery.csv
+    "$ccsim" report out --table text | absent 'recovers in'
+
+    mv out/recovery.csv.old out/recovery.csv
+    sed -i.old $'2s/^/\e[32m/' out/recovery.csv
+    sed -i.old 's/"sentence": "/&\\u001b[32m/' out/manifest.json
+    { "$ccsim" plot out && "$ccsim" report out && "$ccsim" report out --table text; } >said 2>&1
+    grep -F '\x1B[32m' said
+    absent $'\e' said out/*.gp out/report.html
+}
+
+@test "an overload of fixed clients is blamed on their timeout" {
+    simulate load.sql -c 16 --pool 1 --client-timeout 20ms -T 5 2>&1 | tr -s '\n ' ' ' >said
+    grep 'the clients abandon their requests.*Set a longer --client-timeout' said
+}

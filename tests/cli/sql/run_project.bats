@@ -1,5 +1,6 @@
 #!/usr/bin/env bats
 # ccsim run with the files of a project: which are set-up, what --against compares, and includes.
+# shellcheck disable=SC2016  # the messages quote words by backticks
 
 load ../common
 
@@ -122,4 +123,44 @@ CASES
     echo 'CREATE VIEW shelf AS SELECT * FROM item;' >view.sql
     echo 'SELECT * FROM shelf;' >find.sql
     says 2 'the view shelf (view.sql:1:' schema.sql seed.sql view.sql find.sql
+}
+
+@test "the stored config keeps the names of the files, also if they look like values" {
+    project
+    for name in 20240101_1200_init 'a "b" c' 'a ;b' 10µs; do
+        cp schema.sql "$name.sql"
+        bench "$name.sql" seed.sql find.sql --fresh
+        "$ccsim" plot out -y p50
+    done
+}
+
+@test "an offered command has each file as one word" {
+    project
+    name='a $(b).sql'
+    echo 'SELECT rank() OVER (ORDER BY stock) FROM item; -- T1' >"$name"
+    says 2 "ccsim run schema.sql '$name' --on" schema.sql "$name"
+    says 2 "'$name' --on" schema.sql seed.sql find.sql --against "$name"
+
+    { cat schema.sql && echo ';' && cat "$name"; } >sessions
+    mv sessions "$name"
+    "$ccsim" play "$name" 2>&1 | grep -F "ccsim play '$name' --on"
+    "$ccsim" explore "$name" 2>&1 | grep -F "ccsim explore '$name' --on"
+}
+
+@test "too many files are refused with a way out" {
+    project
+    for i in {1..200}; do
+        echo 'ANALYZE;' >"a_migration_with_a_long_name_$i.sql"
+    done
+    says 2 'with a line `\ir FILE` for each' schema.sql a_migration*.sql find.sql
+}
+
+@test "an escape code in the name of a file reaches neither the terminal nor a figure" {
+    project
+    name=$'a\e[31m.sql'
+    mv schema.sql "$name"
+    "$ccsim" run "$name" seed.sql find.sql -c 1,2 -T 50ms --runs 2 -j 1 -o out >said 2>&1
+    "$ccsim" report out >>said 2>&1
+    grep -F 'a\x1B[31m' said
+    absent $'\e' said out/*.gp out/report.html
 }

@@ -109,3 +109,13 @@ refuses() {
     run -0 "$ccsim" explore 'r1(x) w1(y) c1 r2(y) w2(x) c2' -a no-wait
     [[ $output != *'can miss a bug'* ]]
 }
+
+@test "a file in typographic quotes is found, and C++, a device or a huge file is refused" {
+    "$ccsim" run "${short[@]}" -a '“mine.c”' --dry-run | grep '^algorithm  *= mine$'
+    cp mine.c other.C
+    refuses 'other.C: this ending means C++' run "${short[@]}" -a other.C
+    ln -s /dev/null device.c
+    refuses 'device.c: an algorithm must be a regular file' run "${short[@]}" -a device.c
+    head -c 17000000 /dev/zero >huge.c
+    refuses 'of at most 16 MiB' run "${short[@]}" -a huge.c
+}

@@ -190,3 +190,18 @@ END
     printf '[system]\n%.0s' {1..10002} >sections.ini
     refuses 'a config has at most 10000 keys and sections' run c.ini sections.ini
 }
+
+@test "a rate may be written with per, and a mistyped rate names its fault" {
+    jobs=(--workload job_queue -a skip-locked --workers 4)
+    plan_of "${jobs[@]}" --job-rate 90/min >clean
+    plan_of "${jobs[@]}" --job-rate '90 Per minute' | cmp - clean
+    plan_of "${jobs[@]}" --job-rate '90/hr' | grep -F '= 90/h'
+    refuses 'no transaction arrives at a rate of 0' run "${jobs[@]}" --job-rate 0
+    refuses '`10` has no unit (ns, us' run "${jobs[@]}" --job-rate '50/s 10, 200/s 5, 50/s'
+    plan_of "${jobs[@]}" --job-rate '50/s 60/s, 70/s' | grep -F '; 3 points'
+}
+
+@test "a time with two units gets a note, because it is a list" {
+    plan_of --workload hot_row --rate 50 --stall '1 min 30 s' 2>&1 | grep -F 'is read as two values'
+    plan_of --workload hot_row --rate 50 --stall '1min, 30s' 2>&1 | absent -F 'is read as'
+}

@@ -133,7 +133,7 @@ static const char *take_unit(const char **at) {
                                                {"ms", "msec"},
                                                {"s", "sec", "secs", "second", "seconds"},
                                                {"min", "mins", "minute", "minutes"},
-                                               {"h", "hour", "hours"},
+                                               {"h", "hr", "hour", "hours"},
                                                {"B", "bytes"},
                                                {"KiB"},
                                                {"MiB"},
@@ -153,14 +153,22 @@ static const char *take_unit(const char **at) {
     return NULL;
 }
 
+/* The length of the `/` or the `per` of a rate at `at`, or 0. */
+static size_t rate_sign_length(const char *at) {
+    if (strncasecmp(at, "per ", strlen("per ")) == 0) {
+        return strlen("per ");
+    }
+    return *at == '/' ? 1 : 0;
+}
+
 /* The add_* functions below read one token at `at`, append its standard spelling to `out`, and return the rest of
  * the input. */
 static const char *add_unit(const char *at, struct text *out) {
     const char *next = at + strspn(at, BLANKS);
-    bool is_rate = *next == '/';
-    if (is_rate) {
-        next += 1 + strspn(next + 1, BLANKS);
-    }
+    size_t sign_length = rate_sign_length(next);
+    bool is_rate = sign_length > 0;
+    next += sign_length;
+    next += strspn(next, BLANKS);
     const char *unit = take_unit(&next);
     if (unit == NULL) {
         return at;
