@@ -89,19 +89,19 @@ has_second_round() { (($(wc -l <out/measured/.runs.part) > 20)); }
 
 @test "a curve with aborts alone is predicted with assumed costs" {
     run -0 "$ccsim" run sql_hot_row --on postgres -c 16 --only optimistic=1 --replications 1 --no-plot -o out
-    [[ $(fact method) == *'costs are assumed'* ]]
+    [[ $(fact fit) == *'costs are assumed'* ]]
     [ -s out/measured/prediction.csv ]
     [ ! -e out/calibration ]
 }
 
 @test "a fit that cannot reach the measurement says so" {
     "$ccsim" run sql_bank --on postgres -c 1 --replications 1 --set cost.statement=20ms --no-plot -o out
-    [[ $(fact method) == *'The fit failed'* ]]
+    [[ $(fact fit) == *'The fit failed'* ]]
 }
 
 @test "the fit also holds where the clients hardly queue for the row" {
     "$ccsim" run sql_hot_row --on postgres -c 16 --only optimistic=0 --think-time 'uniform(100ms,200ms)' --replications 3 --no-plot -o out
-    [[ $(fact method) == *'was fitted'* ]]
+    [[ $(fact fit) == *'was fitted'* ]]
     measured=$(mlr --icsv --onidx stats1 -a p50 -f response_mean_ms out/measured/runs.csv)
     simulated=$(mlr --icsv --onidx stats1 -a mean -f response_mean_ms out/measured/prediction.csv)
     mlr -n put "end { print abs($simulated / $measured - 1) < 0.15 }" | grep -qx true

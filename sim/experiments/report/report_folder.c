@@ -94,6 +94,9 @@ static void method_make(struct report_folder *folder) {
     if (folder->manifest.measured.method.length > 0) {
         text_add(out, "%s ", folder->manifest.measured.method.bytes);
     }
+    if (folder->manifest.measured.fit.length > 0) {
+        text_add(out, "%s ", folder->manifest.measured.fit.bytes);
+    }
     text_add(out, "Each point has ");
     method_add(folder->experiment != NULL ? experiment_facts(folder->experiment) : NULL, summary, replications_min,
                replications_max, out);

@@ -210,6 +210,7 @@ json_t *manifest_measured_json(const struct manifest_measured *measured) {
     put(facts, "confined", json_boolean(measured->is_confined));
     put(facts, "short_rounds", json_boolean(measured->has_short_rounds));
     put_words(facts, "method", measured->method);
+    put_words(facts, "fit", measured->fit);
     put(facts, "settings", measured_settings(measured->settings));
     put_words(facts, "no_prediction", measured->no_prediction);
     put(facts, "load_before", rounded(measured->load_before));

@@ -26,7 +26,8 @@ struct manifest_measured {
     bool is_temporary, has_existing_tables;
     bool is_confined;          /* the server had only the CPUs of system.cpus */
     bool has_short_rounds;     /* the figures show medians */
-    const char *method;        /* sentences on the server's CPUs, its disk and the fitted cost; may be NULL */
+    const char *method;        /* sentences on the server's CPUs and its disk; may be NULL */
+    const char *fit;           /* a sentence on the fitted cost; may be NULL */
     const char *settings;      /* lines NAME=VALUE */
     const char *no_prediction; /* why the folder has no prediction.csv, or NULL */
     double load_before;        /* the client machine's load average before the simulation */

@@ -23,6 +23,7 @@ void measured_read(const json_t *manifest, struct measured *measured) {
     measured->is_confined = json_is_true(json_object_get(object, "confined"));
     measured->has_short_rounds = json_is_true(json_object_get(object, "short_rounds"));
     add_words(json_object_get(object, "method"), REASON_BYTES, &measured->method);
+    add_words(json_object_get(object, "fit"), REASON_BYTES, &measured->fit);
 
     add_words(json_object_get(object, "server"), SERVER_BYTES, &measured->server);
     text_add(&measured->place, "%s", text_string(&measured->server));
@@ -60,6 +61,7 @@ void measured_free(struct measured *measured) {
     text_free(&measured->server);
     text_free(&measured->place);
     text_free(&measured->method);
+    text_free(&measured->fit);
     text_free(&measured->no_prediction);
     text_free(&measured->settings);
     text_free(&measured->notes);

@@ -12,8 +12,8 @@
 struct measured {
     json_t *object; /* the manifest's field `measured`. NULL: the results are simulated, and the rest is empty */
     struct text server;
-    struct text place;  /* the server, with its CPUs if they are known */
-    struct text method; /* as in manifest_measured; may be empty */
+    struct text place;       /* the server, with its CPUs if they are known */
+    struct text method, fit; /* as in manifest_measured; may be empty */
     bool is_confined, has_short_rounds;
     struct text no_prediction;   /* the sentence that says why the model refused; may be empty */
     struct text settings, notes; /* one on each line */

@@ -63,6 +63,9 @@ static void add_measured_title(const struct runner *runner, const char *constant
     if (measured->method != NULL) {
         text_add(out, "%s\n", measured->method);
     }
+    if (measured->fit != NULL) {
+        text_add(out, "%s\n", measured->fit);
+    }
     if (runner_lacks_prediction(runner)) {
         text_add(out, "no prediction: %s\n", measured->no_prediction);
     }

@@ -110,6 +110,9 @@ static void print_method(const struct runner *runner) {
         if (measured->method != NULL) {
             text_add(&out, "%s\n", measured->method);
         }
+        if (measured->fit != NULL) {
+            text_add(&out, "%s\n", measured->fit);
+        }
         if (runner_lacks_prediction(runner)) {
             text_add(&out, "no prediction: %s\n", measured->no_prediction);
         }

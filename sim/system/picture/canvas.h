@@ -13,7 +13,7 @@ struct canvas {
     double width, height, font;
     double svg_pixels, png_pixels, pdf_inches; /* the length of one unit */
     bool is_elastic;                           /* an SVG file takes the size of the viewer's window */
-    bool is_slide;                             /* the caption has one line at most */
+    bool is_slide;                             /* the caption leaves out what has no room */
     bool has_title, has_caption;
 };
 extern const struct canvas canvas_default;
