@@ -22,7 +22,7 @@ refuses() {
 
 @test "400 jobs a second of 21 ms need 9 workers" {
     run "$ccsim" plan "${queue[@]}" -a skip-locked --job-rate 400 --vary workers --p99 1s
-    [[ $output == *'needs at least 9 workers'*'queue for a worker'* ]]
+    [[ $output == *'needs 9 workers'*'queue for a worker'* ]]
     run "$ccsim" plan "${queue[@]}" -a mysql --job-rate 400 --p99 1s
     [[ $output == *'--claim skip_locked'* ]]
 }

@@ -56,10 +56,10 @@ at() { plan --vary rates.order --from "$1" --to "$1" --set rates.report=5000/s -
 
 @test "a flat curve has no best pool, and a pool without measurements is a guess" {
     plan --vary system.mpl --set system.arrival_rate=200/s --to 32 --slo 'p99 < 200ms' >out
-    grep 'needs at least 2 ' out
+    grep 'needs 2 ' out
     grep 'the pool size is a guess' out
     grep '^response_p99_ms over pool' out
-    grep '2 to 32 connections give the same throughput' out
+    absent -E 'same throughput|knee' out # the arrivals set the throughput
     plan --vary system.mpl --set system.terminals=16 --set weights.report=0 --set system.think_time=200ms --slo 'p99 < 1s' --json |
         jq -e '(.sentence | test("does well .* give the same throughput")) and (.answers[0] | .flat_to == 16 and .peak == null and .knee == null)'
 }
@@ -72,7 +72,7 @@ at() { plan --vary rates.order --from "$1" --to "$1" --set rates.report=5000/s -
 
 @test "the report keeps text as text, and replaces only itself" {
     orders --slo 'order.p99 < 50ms' -o out --set 'experiment.title=<script>'
-    grep 'objective: order.response_p99_ms &lt; 50' out/plan.html
+    grep 'objective: order.p99 &lt; 50 ms' out/plan.html
     grep 'class="curve" d="M.*L' out/plan.html
     run -1 grep -E '<script|<circle|nan' out/plan.html
     run -0 orders --slo 'p99 < 1ms' -o out

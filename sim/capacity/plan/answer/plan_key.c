@@ -309,6 +309,16 @@ bool plan_point(const struct plan *plan, size_t number, double value, struct poi
     return is_valid;
 }
 
+struct load_change plan_load_change(const struct plan *plan, size_t number) {
+    struct point point;
+    struct load_change change = {.kind = LOAD_CONSTANT};
+    if (plan_point(plan, number, plan->start, &point)) {
+        change = load_change_of(&point.spec.system);
+    }
+    point_free(&point);
+    return change;
+}
+
 /* Whether the points differ in exactly one key, which is neither a number nor the algorithm. */
 static bool positions_differ_in_choice(const struct grid_position *first, const struct grid_position *second,
                                        struct plan_choice *choice) {

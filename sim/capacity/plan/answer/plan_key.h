@@ -6,6 +6,7 @@
 #define CCSIM_CAPACITY_PLAN_ANSWER_PLAN_KEY_H
 
 #include "sim/capacity/plan/answer/plan.h"
+#include "sim/experiments/stats/load_change.h"
 
 /* A key that is not a number, with its values at two points. */
 struct plan_choice {
@@ -33,6 +34,8 @@ bool plan_read_key(const struct plan *plan, const struct experiment *experiment,
 void plan_add_setting(const struct plan *plan, size_t point, double value, struct text *out);
 /* Builds a point with the varied key at `value`. Returns false if that is invalid. Free the point in both cases. */
 bool plan_point(const struct plan *plan, size_t number, double value, struct point *point);
+/* Returns how the load changes within each run of the point. The stall that tests a planned rate does not count. */
+struct load_change plan_load_change(const struct plan *plan, size_t number);
 /* Returns true if two points differ in one choice and in nothing else. */
 bool plan_differ_in_choice(const struct plan *plan, size_t first, size_t second, struct plan_choice *choice);
 /* Adds the --only arguments that select the point, leaving out the varied key. */

@@ -4,9 +4,11 @@
 
 #include "sim/capacity/plan/answer/plan.h"
 
+enum { PLAN_CURVE_NEAR_EDGE = 4 };
+
 /* The values of the varied key on a curve, in rising order. All curves begin at the same value. */
 struct plan_curve {
-    double values[PLAN_SWEEP_MAX + 2];
+    double values[PLAN_SWEEP_MAX + 2 + PLAN_CURVE_NEAR_EDGE];
     size_t count;
 };
 

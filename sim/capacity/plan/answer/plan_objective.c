@@ -77,6 +77,13 @@ bool plan_repeats_metric(const struct plan *plan, size_t objective) {
     return false;
 }
 
+void plan_add_slo_flags(const struct plan *plan, struct text *out) {
+    for (size_t i = 0; i < plan->request->objective_count; i++) {
+        text_add(out, " --slo ");
+        text_add_shell_word(out, plan->request->objectives[i].text);
+    }
+}
+
 bool plan_has_met(const struct plan *plan, size_t number) {
     const struct confirm_run *run = &plan->confirm.runs.items[number];
     if (run->is_check || run->verdict != CONFIRM_UNDECIDED) {

@@ -17,6 +17,8 @@ bool plan_has_lower_limit(const struct plan *plan);
 bool plan_allows_giving_up(const struct plan *plan);
 /* Returns true if an earlier objective has the same metric, as with a lower and an upper limit. */
 bool plan_repeats_metric(const struct plan *plan, size_t objective);
+/* Adds the objectives as --slo arguments of a command. */
+void plan_add_slo_flags(const struct plan *plan, struct text *out);
 /* Whether a run on the server met the objectives. Only a check must also be long enough. */
 bool plan_has_met(const struct plan *plan, size_t number);
 

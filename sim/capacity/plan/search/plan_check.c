@@ -2,14 +2,17 @@
 
 #include <math.h>
 
+#include "sim/capacity/plan/answer/plan_key.h"
 #include "sim/capacity/plan/answer/plan_lookup.h"
 #include "sim/capacity/plan/answer/plan_objective.h"
 #include "sim/capacity/plan/answer/plan_result.h"
 #include "sim/capacity/plan/search/plan_estimate.h"
 #include "sim/capacity/plan/search/plan_pool.h"
+#include "sim/core/exec/spec/demand.h"
 #include "sim/experiments/stats/statistics.h"
 
-#define STEP_MAX .6
+#define STEP_MAX    .6
+#define WHOLE_WIDTH .015 /* the bisection of a whole number is exact up to about 130 */
 
 /* How carefully the check proceeds. All are shares of the load. */
 struct plan_caution {
@@ -27,6 +30,18 @@ static struct plan_caution caution_of(const struct answer *answer) {
         return (struct plan_caution){.reserve = .1, .step = .15, .width = .3};
     }
     return (struct plan_caution){.reserve = .02, .step = .03, .width = .07};
+}
+
+/* The reserve speeds up arrivals and shortens think times. It changes nothing for other clients. */
+static bool has_load_to_raise(const struct plan *plan, const struct answer *answer) {
+    struct point point;
+    bool has_load = false;
+    if (plan_point(plan, answer->point, answer->value, &point)) {
+        const struct system_settings *system = &point.spec.system;
+        has_load = demand_of(&point.spec).is_open || (system->think_time.mean_ns > 0 && !system_is_burst(system));
+    }
+    point_free(&point);
+    return has_load;
 }
 
 /* ---- One value ---- */
@@ -148,7 +163,9 @@ static double middle_of(const struct plan *plan, const struct answer *answer) {
     double low = fmin(answer->passed_check, last_failed(answer));
     double high = fmax(answer->passed_check, last_failed(answer));
     double middle = plan_is_whole(plan) ? round(sqrt(low * high)) : statistics_round(sqrt(low * high), 3);
-    bool is_wide = high > (1 + caution_of(answer).width) * low;
+    bool may_collapse = answer->stalls_itself || answer->can_collapse;
+    double width = plan_is_whole(plan) && !may_collapse ? WHOLE_WIDTH : caution_of(answer).width;
+    bool is_wide = high > (1 + width) * low;
     return is_wide && middle > low && middle < high ? middle : 0;
 }
 
@@ -175,15 +192,41 @@ static double first_value(const struct plan *plan, const struct answer *answer) 
     return plan_safer_value(plan, answer, answer->estimate, makes_room ? 1 + caution.reserve + caution.step / 2 : 1);
 }
 
-/* If a second value has failed, the short probes were wrong about the edge. It then lies between the checked values. */
-static void correct_edge(const struct plan *plan, struct answer *answer) {
+/* Whether the short probes were wrong about the edge. A whole number may fail several checks for the reserve alone. */
+static bool is_edge_wrong(const struct plan *plan, const struct answer *answer) {
     if (answer->failed_checks.count < 2 || plan->goal == GOAL_BEST) {
+        return false;
+    }
+    if (!plan_is_whole(plan)) {
+        return true;
+    }
+    if (plan_load_change(plan, answer->point).kind != LOAD_CONSTANT) {
+        return false; /* the probes were as long as the checks */
+    }
+
+    double factor = 1 + answer->reserve;
+    if (plan_wants_min(plan)) {
+        return last_failed(answer) > factor * answer->high;
+    }
+    return factor * last_failed(answer) < answer->low;
+}
+
+/* The edge then lies between the checked values. These had the reserve, which the edge does not include. */
+static void correct_edge(const struct plan *plan, struct answer *answer) {
+    double failed = last_failed(answer);
+    double factor = 1 + answer->reserve;
+    if (!plan_is_whole(plan)) {
+        failed *= plan_is_rate(plan) ? factor : 1;
+        answer->low = fmin(answer->value, failed);
+        answer->high = fmax(answer->value, failed);
+        answer->estimate = sqrt(answer->low * answer->high);
         return;
     }
-    double failed = last_failed(answer) * (plan_is_rate(plan) ? 1 + caution_of(answer).reserve : 1);
-    answer->low = fmin(answer->value, failed);
-    answer->high = fmax(answer->value, failed);
-    answer->estimate = plan_is_whole(plan) ? answer->value : sqrt(answer->low * answer->high);
+
+    double scale = plan_wants_min(plan) ? 1 / factor : factor;
+    answer->low = fmin(answer->value, round(scale * failed));
+    answer->high = fmax(answer->value, round(scale * failed));
+    answer->estimate = round(scale * answer->value);
 }
 
 enum exit_code plan_check_answer(struct probe_runner *runner, struct answer *answer) {
@@ -212,7 +255,10 @@ enum exit_code plan_check_answer(struct probe_runner *runner, struct answer *ans
     answer->found = answer->passed_check > 0;
     if (answer->found) {
         answer->value = answer->passed_check;
-        correct_edge(plan, answer);
+        answer->reserve = has_load_to_raise(plan, answer) ? caution_of(answer).reserve : 0;
+        if (is_edge_wrong(plan, answer)) {
+            correct_edge(plan, answer);
+        }
     }
     plan_request_replications(plan, answer->point, answer->value);
     return plan_compute(runner);

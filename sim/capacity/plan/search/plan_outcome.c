@@ -171,6 +171,30 @@ static bool is_unlimited(const struct plan *plan, const struct run_spec *spec, c
     return !has_bound && !has_busy_cpus && side_by_side > (double)SIDE_BY_SIDE_MAX;
 }
 
+/* Looks only at the intervals that end after the load begins to change. A burst has no calm period, so it gets none. */
+static struct plan_interval find_slowest_interval(const struct run_spec *spec, const struct run_result *result) {
+    struct plan_interval slowest = {0};
+    struct load_change change = load_change_of(&spec->system);
+    if (change.kind == LOAD_CONSTANT || change.kind == LOAD_BURST) {
+        return slowest;
+    }
+
+    double highest_ns = 0;
+    struct run_sample before = {0};
+    for (size_t i = 0; i < result->samples.count; i++) {
+        const struct run_sample *sample = &result->samples.items[i];
+        uint64_t commits = sample->commits - before.commits;
+        double mean_ns = commits > 0 ? (sample->response_sum_ns - before.response_sum_ns) / (double)commits : 0;
+        if (mean_ns > highest_ns && spec->warmup_ns + sample->time_ns > change.start_ns) {
+            highest_ns = mean_ns;
+            slowest.start_ns = spec->warmup_ns + before.time_ns;
+            slowest.length_ns = sample->time_ns - before.time_ns;
+        }
+        before = *sample;
+    }
+    return slowest;
+}
+
 static enum probe_end end_of(const struct run_result *result) {
     if (result->status == RUN_OK) {
         return PROBE_OK;
@@ -217,6 +241,7 @@ void plan_summarize(const struct plan *plan, const struct run_spec *spec, const 
     }
     describe_mix(spec, result, outcome);
     outcome->slow_type = find_slow_type(plan, spec, result);
+    outcome->slowest = find_slowest_interval(spec, result);
     bool backlog_has_doubled = result->live_change > result->live_before;
     outcome->piles_up = demand_of(spec).is_open && result->live_change >= PILE_MIN && backlog_has_doubled;
 }

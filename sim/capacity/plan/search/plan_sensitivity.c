@@ -46,7 +46,8 @@ static bool is_noise(const struct plan *plan, const struct probe *raised) {
 }
 
 /* `raised` has one probe for each replication. */
-static void sum_up_effect(const struct plan *plan, const struct probe *raised, struct effect *effect) {
+static void sum_up_effect(const struct plan *plan, const struct answer *answer, const struct probe *raised,
+                          struct effect *effect) {
     size_t replications = (size_t)plan->facts->replications;
     for (size_t i = 0; i < replications; i++) {
         const struct probe_outcome *outcome = &raised[i].outcome;
@@ -59,7 +60,11 @@ static void sum_up_effect(const struct plan *plan, const struct probe *raised, s
             effect->met = false;
         }
     }
-    effect->is_noise = !isnan(effect->value) && is_noise(plan, raised);
+
+    /* Near overload, the replications differ so much that even a fivefold response time can fail the t test. */
+    const struct objective *binding = &plan->request->objectives[answer->binding];
+    bool breaks_objective = plan->effect_metric == binding->slot && !objective_holds(binding, effect->value);
+    effect->is_noise = !isnan(effect->value) && !breaks_objective && is_noise(plan, raised);
 }
 
 /* The effects are measured in the metric that decided the answer. */
@@ -95,7 +100,7 @@ enum exit_code plan_measure_effects(struct probe_runner *runner, const struct an
     enum exit_code end = plan_compute(runner);
 
     for (size_t i = 0; i < plan->effects.count; i++) {
-        sum_up_effect(plan, &plan->probes.items[first_probe + i * replications], &plan->effects.items[i]);
+        sum_up_effect(plan, answer, &plan->probes.items[first_probe + i * replications], &plan->effects.items[i]);
     }
     sort_effects(plan->effects.items, plan->effects.count, answer->metrics[plan->effect_metric]);
     return end;

@@ -44,12 +44,26 @@ struct plan_measurement {
     enum exit_code end;
 };
 
+/* The search has many runs of a few seconds each, so it would confirm only the start of a load that changes. */
+static void refuse_change(const struct plan *plan, const char *noun) {
+    SCOPED_TEXT(command);
+    text_add(&command, "%s", plan->request->command);
+    if (plan->request->vary == PLANNER_MPL) {
+        text_add(&command, " --pool N");
+    } else {
+        text_add(&command, " --set %s=N", short_key_shown(plan->key));
+    }
+    plan_add_slo_flags(plan, &command);
+    fprintf(stderr,
+            "ccsim: --on cannot confirm a plan for a %s, because the runs of its search are too short to send it. "
+            "Plan without --on, and then test the answer N on the server:\n  %s --on SERVER\n",
+            noun, command.bytes);
+}
+
 /* Returns false with a message if --on cannot confirm this plan. */
 bool plan_suits_server(const struct plan *plan) {
     const struct experiment *sweep = plan->experiment;
-    const struct planner_request *request = plan->request;
-    bool is_other_setting = request->vary == PLANNER_OTHER && !plan->varies_type;
-    if (request->vary == PLANNER_CPUS || is_other_setting) {
+    if (!plan_varies_load_or_pool(plan)) {
         fprintf(stderr, "ccsim: --on cannot vary %s. Vary a rate, a number of clients or the pool\n", plan->key);
         return false;
     }
@@ -61,6 +75,14 @@ bool plan_suits_server(const struct plan *plan) {
             const char *key = sweep->axes.items[dimension->axes.items[0]].key;
             fprintf(stderr, "ccsim: --on confirms one point, but %s has several values. Add --set %s=VALUE\n",
                     short_key_shown(key), short_key_shown(key));
+            return false;
+        }
+    }
+
+    for (size_t i = 0; i < plan->facts->points; i++) {
+        struct load_change change = plan_load_change(plan, i);
+        if (change.kind != LOAD_CONSTANT) {
+            refuse_change(plan, change.noun);
             return false;
         }
     }

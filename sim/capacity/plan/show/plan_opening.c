@@ -26,7 +26,7 @@ static void add_part(const char *separator, const struct text *part, struct text
 static void add_form(const struct plan_words *words, enum opening_form form, size_t width, struct text *out) {
     const char *separator = form < OPENING_PARAGRAPH ? "\n" : " ";
     SCOPED_TEXT(body);
-    add_part(separator, &words->stall, &body);
+    add_part(separator, &words->change, &body);
     if (form < OPENING_NO_LIMIT) {
         add_part(separator, &words->limit, &body);
     }
@@ -41,8 +41,8 @@ static void add_form(const struct plan_words *words, enum opening_form form, siz
     text_add(out, "\n");
 
     /* A command with a line break could not be copied. */
-    if (form < OPENING_NO_COMMAND && words->stall_command.length > 0) {
-        text_add(out, "To see the stall: %s\n", words->stall_command.bytes);
+    if (form < OPENING_NO_COMMAND && words->command.length > 0) {
+        text_add(out, "To see the %s: %s\n", words->shown_by_command, words->command.bytes);
     }
 }
 

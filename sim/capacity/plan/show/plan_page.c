@@ -12,7 +12,6 @@
 #include "sim/capacity/plan/show/plan_recovery.h"
 #include "sim/capacity/plan/show/plan_report.h"
 #include "sim/capacity/plan/show/plan_sentence.h"
-#include "sim/experiments/config/short_key.h"
 #include "sim/experiments/report/markup.h"
 #include "sim/experiments/stats/metrics.h"
 
@@ -191,7 +190,9 @@ static void add_objective_line(const struct objective *objective, const struct s
     double y = y_of(sketch, objective->limit);
     text_add(out, "<path class=\"mark\" d=\"M%d %.1fH%d\"/>", LEFT, y, RIGHT);
     text_add(out, "<text class=\"start\" x=\"%d\" y=\"%.1f\">", LEFT + 6, y - 6);
-    markup_add_html("objective: ", objective->text, "</text>\n", out);
+    SCOPED_TEXT(words);
+    plan_add_objective(objective, &words);
+    markup_add_html("objective: ", words.bytes, "</text>\n", out);
 }
 
 static void add_caption(const struct plan *plan, const struct answer *answer, struct text *out) {
@@ -229,13 +230,17 @@ static void add_figure(const struct plan *plan, const struct objective *objectiv
         answer = &plan->answers.items[0];
     }
     size_t slot = objective != NULL ? objective->slot : metric_number("throughput_tps");
-    const char *name = objective != NULL ? objective->name : "commits a second";
     struct sketch sketch = sketch_of(plan, answer, slot);
     choose_scales(plan, objective, &sketch);
 
-    markup_add_html("<figure><svg viewBox=\"0 0 820 340\" role=\"img\" aria-label=\"", name, "\">\n", out);
-    markup_add_html("<text transform=\"translate(14 160) rotate(-90)\">", name, "</text>\n", out);
-    markup_add_html("<text x=\"425\" y=\"332\">", short_key_shown(plan->key), "</text>\n", out);
+    /* The title of the y axis stands above it, where no long tick label can reach it. */
+    SCOPED_TEXT(x_label);
+    SCOPED_TEXT(y_label);
+    plan_add_key_label(plan, &x_label);
+    plan_add_metric_label(objective, &y_label);
+    markup_add_html("<figure><svg viewBox=\"0 -20 820 360\" role=\"img\" aria-label=\"", y_label.bytes, "\">\n", out);
+    markup_add_html("<text class=\"start\" x=\"0\" y=\"-4\">", y_label.bytes, "</text>\n", out);
+    markup_add_html("<text x=\"425\" y=\"332\">", x_label.bytes, "</text>\n", out);
     add_axes(&sketch, out);
 
     if (objective != NULL) {
@@ -262,13 +267,14 @@ void plan_add_page(const struct plan *plan, struct text *out) {
     markup_add_html("<title>Capacity plan: ", plan->facts->title, "</title>\n</head>\n<body>\n<main>\n", out);
 
     markup_add_html("<h1>", text_string(&words.number), "</h1>\n", out);
-    if (words.stall.length > 0) {
-        markup_add_html("<p>", words.stall.bytes, "</p>\n", out);
+    if (words.change.length > 0) {
+        markup_add_html("<p>", words.change.bytes, "</p>\n", out);
     }
     markup_add_lines(MARKUP_HTML, "<p>", text_string(&words.limit), "</p>\n", out);
     markup_add_lines(MARKUP_HTML, "<p>", text_string(&words.certainty), "</p>\n", out);
-    if (words.stall_command.length > 0) {
-        markup_add_html("<p>To see the stall: <code>", words.stall_command.bytes, "</code></p>\n", out);
+    if (words.command.length > 0) {
+        text_add(out, "<p>To see the %s: ", words.shown_by_command);
+        markup_add_html("<code>", words.command.bytes, "</code></p>\n", out);
     }
     markup_add_html("<p>Apart from the varied value, the settings are those of <code>", plan->request->command,
                     "</code>.</p>\n", out);

@@ -3,9 +3,11 @@
 #include <math.h>
 #include <string.h>
 
+#include "sim/capacity/plan/answer/plan_key.h"
 #include "sim/capacity/plan/answer/plan_objective.h"
 #include "sim/capacity/plan/answer/plan_result.h"
 #include "sim/capacity/plan/show/plan_number.h"
+#include "sim/experiments/config/label.h"
 #include "sim/experiments/stats/metrics.h"
 #include "workloads/workload.h"
 
@@ -27,22 +29,73 @@ static void add_unit(const struct plan *plan, double value, struct text *out) {
     case PLANNER_TERMINALS: text_add(out, " client%s", plural); break;
     case PLANNER_MPL: text_add(out, " %s%s", counts_jobs ? "worker" : "connection", plural); break;
     case PLANNER_CPUS: text_add(out, " CPU%s", plural); break;
-    case PLANNER_OTHER:
-        if (plan->unit == UNIT_MS) {
-            text_add(out, " ms");
-        }
-        text_add(out, " for %s", plan->key);
-        break;
+    case PLANNER_OTHER: text_add(out, " for %s", plan->key); break;
+    }
+}
+
+void plan_add_quantity(const struct plan *plan, double value, struct text *out) {
+    if (plan_is_whole(plan)) {
+        text_add(out, "%.0f", value);
+    } else if (plan->unit == UNIT_MS) {
+        plan_add_exact_time(value, out);
+    } else {
+        plan_add_number(value, out);
     }
 }
 
 void plan_add_value(const struct plan *plan, double value, struct text *out) {
-    if (plan_is_whole(plan)) {
-        text_add(out, "%.0f", value);
-    } else {
-        plan_add_number(value, out);
-    }
+    plan_add_quantity(plan, value, out);
     add_unit(plan, value, out);
+}
+
+void plan_add_key_label(const struct plan *plan, struct text *out) {
+    if (plan->request->counts_jobs && plan->request->vary == PLANNER_MPL) {
+        text_add(out, "workers");
+    } else if (plan->request->counts_jobs && plan->request->vary == PLANNER_ARRIVAL_RATE) {
+        text_add(out, "jobs a second");
+    } else {
+        struct point point;
+        experiment_point(plan->experiment, 0, &point);
+        label_add(plan->key, point.spec.workload->name, out);
+        point_free(&point);
+    }
+}
+
+void plan_add_metric_label(const struct objective *objective, struct text *out) {
+    if (objective == NULL) {
+        label_add("throughput_tps", NULL, out);
+        return;
+    }
+    if (objective->of.is_watch) {
+        text_add(out, "%s", objective->name);
+        return;
+    }
+
+    bool is_about_one_type = objective->of.type[0] != '\0';
+    if (is_about_one_type) {
+        text_add(out, "%s: ", objective->of.type);
+    }
+    label_add(metric_at(objective->of.metric)->name, NULL, out);
+}
+
+void plan_add_command(const struct plan *plan, const struct answer *answer, struct text *out) {
+    text_add(out, "%s", plan->request->command);
+    if (plan->answers.count > 1 || plan->request->experiment->only_count > 0) {
+        plan_add_selection(plan, answer->point, out);
+    }
+
+    double value = plan_round(plan, answer).value;
+    if (plan->request->vary == PLANNER_ARRIVAL_RATE) {
+        text_add(out, " --rate %.9g", value);
+    } else if (plan->request->vary == PLANNER_MPL) {
+        text_add(out, " --pool %.0f", value);
+    } else {
+        SCOPED_TEXT(set);
+        text_add(&set, "%s=", plan->key);
+        plan_add_setting(plan, answer->point, value, &set);
+        text_add(out, " --set ");
+        text_add_shell_word(out, set.bytes);
+    }
 }
 
 void plan_add_objectives(const struct plan *plan, struct text *out) {
@@ -50,7 +103,7 @@ void plan_add_objectives(const struct plan *plan, struct text *out) {
         if (i > 0) {
             text_add(out, " and ");
         }
-        objective_add(&plan->request->objectives[i], out);
+        plan_add_objective(&plan->request->objectives[i], out);
     }
 }
 
@@ -59,7 +112,7 @@ void plan_add_metrics(const struct plan *plan, const double *metrics, struct tex
         if (!plan_repeats_metric(plan, i)) {
             const struct objective *objective = &plan->request->objectives[i];
             text_add(out, "%s%s = ", i > 0 ? ", " : " (", objective->label);
-            objective_add_amount(objective->of.metric, metrics[objective->slot], out);
+            plan_add_amount(objective->of.metric, metrics[objective->slot], out);
         }
     }
 
@@ -70,6 +123,13 @@ void plan_add_metrics(const struct plan *plan, const double *metrics, struct tex
                  100 * OBJECTIVE_GIVE_UP_MAX);
     }
     text_add(out, ")");
+}
+
+void plan_add_reserve(const struct plan *plan, const struct answer *best, struct text *out) {
+    bool is_above_edge = best->failed_checks.count > 0 || best->value > best->low;
+    if (plan_wants_min(plan) && best->reserve > 0 && is_above_edge) {
+        text_add(out, ", including a reserve for chance and for %g%% more load", 100 * best->reserve);
+    }
 }
 
 void plan_add_limit(const struct answer *answer, struct text *out) {
@@ -85,8 +145,8 @@ void plan_add_limit(const struct answer *answer, struct text *out) {
         text_add(out, "no single queue or wait takes much of the response time there");
     } else {
         text_add(out, "the limit is the %s, ", answer_limit(answer)->name);
-        plan_add_number(answer_limit(answer)->ms, out);
-        text_add(out, " ms per commit");
+        plan_add_time(answer_limit(answer)->ms, out);
+        text_add(out, " per commit");
     }
 }
 
@@ -111,7 +171,7 @@ void plan_add_slow_type(const struct plan *plan, const struct slow_type *slow, s
     if (slow->name[0] != '\0') {
         text_add(out, " Warning: the objective covers all types together; for %s alone, %s reaches ", slow->name,
                  plan->request->objectives[slow->objective].label);
-        objective_add_amount(plan->request->objectives[slow->objective].of.metric, slow->value, out);
+        plan_add_amount(plan->request->objectives[slow->objective].of.metric, slow->value, out);
         text_add(out, ".");
     }
 }
@@ -146,7 +206,7 @@ void plan_add_shortfall(const struct plan *plan, struct text *out) {
     const struct answer *best = plan_best(plan);
     for (size_t i = 0; plan->request->server == NULL && i < plan->probes.count; i++) {
         const struct probe *probe = &plan->probes.items[i];
-        if (probe->has_stall || probe->pool > 0) {
+        if (probe->has_stall || probe->pool > 0 || probe->moment.length_ns > 0) {
             continue;
         }
         struct failed_value run = {probe->value, &probe->outcome};

@@ -9,16 +9,29 @@
 /* The three lines of the answer, and further sentences, each with a blank before it. */
 struct plan_words {
     struct text number, limit, certainty, notes;
-    struct text stall, stall_command; /* see plan_recovery.h. Both may be empty */
+    /* On a stall or another change of the load (plan_recovery.h, plan_change.h). Both may be empty. */
+    struct text change, command;
+    const char *shown_by_command; /* such as "stall" */
 };
 
+/* Adds a value of the varied key. Only a time gets its unit. */
+void plan_add_quantity(const struct plan *plan, double value, struct text *out);
 /* Adds a value of the varied key with its unit, such as "12 CPUs". */
 void plan_add_value(const struct plan *plan, double value, struct text *out);
+
+/* Adds the label of an axis that shows the varied key. */
+void plan_add_key_label(const struct plan *plan, struct text *out);
+/* Adds the label of an axis that shows the objective's metric, or the throughput if `objective` is NULL. */
+void plan_add_metric_label(const struct objective *objective, struct text *out);
+/* Adds the `ccsim run` command with the answer's point and value. */
+void plan_add_command(const struct plan *plan, const struct answer *answer, struct text *out);
 
 void plan_add_objectives(const struct plan *plan, struct text *out);
 /* Adds " (a = 1, b = 2)" for the objectives' metrics. */
 void plan_add_metrics(const struct plan *plan, const double *metrics, struct text *out);
 
+/* Adds ", including a reserve ..." if a smaller value may meet the objectives in a run without that reserve. */
+void plan_add_reserve(const struct plan *plan, const struct answer *best, struct text *out);
 void plan_add_limit(const struct answer *answer, struct text *out);
 void plan_add_slow_type(const struct plan *plan, const struct slow_type *slow, struct text *out);
 /* Warns of many rollbacks, as when the stock of the set-up is sold out. They inflate the capacity, because a

@@ -61,20 +61,7 @@ static void add_assumed_pool(const struct plan *plan, size_t number, struct text
 }
 
 static void add_command(const struct plan *plan, const struct answer *answer, struct text *out) {
-    text_add(out, "%s", plan->request->command);
-    if (plan->answers.count > 1 || plan->request->experiment->only_count > 0) {
-        plan_add_selection(plan, answer->point, out);
-    }
-
-    double rate = plan_round(plan, answer).value;
-    if (plan->request->vary == PLANNER_ARRIVAL_RATE) {
-        text_add(out, " --rate %.9g", rate);
-    } else {
-        SCOPED_TEXT(set);
-        text_add(&set, "%s=%.9g/s", plan->key, rate);
-        text_add(out, " --set ");
-        text_add_shell_word(out, set.bytes);
-    }
+    plan_add_command(plan, answer, out);
     if (!plan->has_given_stall) {
         text_add(out, " --stall %gs", (double)plan->stall_ns / 1e9);
     }
@@ -86,10 +73,11 @@ void plan_recovery_word(const struct plan *plan, struct plan_words *words) {
     }
 
     const struct answer *simulated = plan->request->server == NULL ? plan_best(plan) : NULL;
-    plan_recovery_add_finding(plan, &words->stall);
+    plan_recovery_add_finding(plan, &words->change);
     add_assumed_pool(plan, simulated != NULL ? simulated->point : 0,
-                     words->stall.length > 0 ? &words->stall : &words->notes);
+                     words->change.length > 0 ? &words->change : &words->notes);
     if (simulated != NULL && simulated->stall.fails_at > 0) {
-        add_command(plan, simulated, &words->stall_command);
+        words->shown_by_command = "stall";
+        add_command(plan, simulated, &words->command);
     }
 }

@@ -4,16 +4,17 @@
 
 #include "sim/capacity/plan/answer/plan_result.h"
 #include "sim/capacity/plan/show/plan_csv.h"
+#include "sim/capacity/plan/show/plan_number.h"
 #include "sim/capacity/plan/show/plan_recovery.h"
 #include "sim/capacity/plan/show/plan_sentence.h"
 #include "sim/core/base/assertion.h"
-#include "sim/experiments/config/label.h"
 #include "sim/experiments/csv/csv.h"
 #include "sim/experiments/figure/drawing.h"
 #include "sim/experiments/stats/metrics.h"
 #include "sim/system/picture/picture.h"
 
-#define LINEAR_RANGE 8 /* values that differ by a larger factor need a logarithmic axis */
+#define LINEAR_RANGE 8    /* values that differ by a larger factor need a logarithmic axis */
+#define MARK_WIDTH   .008 /* as a share of the x axis */
 
 /* Returns NULL for the best pool, which the throughput decides. */
 static const struct objective *deciding_objective(const struct plan *plan) {
@@ -54,6 +55,37 @@ static void show_objective(const struct objective *objective, struct figure *fig
         data->rule = objective->limit;
         text_add(caption, " Dotted line: the objective.");
     }
+}
+
+static void explain_gaps(const struct cells *data, struct text *caption) {
+    for (size_t row = 1; row < data->rows; row++) {
+        if (cells_named(data, row, "commits")[0] == '\0') {
+            text_add(caption, " Overloaded runs have no point.");
+            return;
+        }
+    }
+}
+
+/* Draws a narrow band at the answer. It has no label, because that could cover the curve. */
+static void mark_answer(const struct plan *plan, const struct cells *data, struct figure *figure,
+                        struct text *caption) {
+    const struct answer *best = plan_best(plan);
+    if (best == NULL || plan->answers.count > 1) {
+        return;
+    }
+
+    size_t column = cells_column(data, plan->key);
+    double first = cells_number(data, 1, column);
+    double last = cells_number(data, data->rows - 1, column);
+    double value = plan_round(plan, best).value;
+    double half_width = MARK_WIDTH / 2 * (figure->log_x ? value * log(last / first) : last - first);
+
+    text_add(caption, " Grey line: the answer");
+    plan_add_reserve(plan, best, caption);
+    text_add(caption, ".");
+    figure->band = "";
+    figure->band_from = value - half_width;
+    figure->band_to = value + half_width;
 }
 
 static void show_recovery(const struct plan *plan, struct cells *data, struct text *caption) {
@@ -106,12 +138,10 @@ void plan_add_slide(const struct plan *plan, const char *curve_csv, struct text 
     if (objective != NULL) {
         show_objective(objective, &figure, &data, &caption);
         metric = metric_at(objective->of.metric)->name;
-        bool is_about_one_type = objective->of.type[0] != '\0';
-        if (is_about_one_type) {
-            text_add(&y_label, "%s: ", objective->of.type);
-        }
     }
 
+    mark_answer(plan, &data, &figure, &caption);
+    explain_gaps(&data, &caption);
     bool *marks = mark_starved(&data, metric, &caption);
     data.misleading = marks;
     plan_add_mix(plan, &caption);
@@ -120,9 +150,8 @@ void plan_add_slide(const struct plan *plan, const char *curve_csv, struct text 
     SCOPED_TEXT(title);
     SCOPED_TEXT(x_label);
     plan_add_finding(plan, &title);
-    const char *workload = cells_named(&data, 1, "workload");
-    label_add(plan->key, workload, &x_label);
-    label_add(metric, NULL, &y_label);
+    plan_add_key_label(plan, &x_label);
+    plan_add_metric_label(objective, &y_label);
     figure.title = title.bytes;
     figure.x_label = x_label.bytes;
     figure.y_label = y_label.bytes;

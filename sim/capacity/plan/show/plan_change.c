@@ -1,0 +1,42 @@
+#include "sim/capacity/plan/show/plan_change.h"
+
+#include "sim/capacity/plan/answer/plan_key.h"
+#include "sim/capacity/plan/answer/plan_objective.h"
+#include "sim/capacity/plan/show/plan_number.h"
+
+static void add_scope(const struct plan *plan, const struct answer *answer, struct text *out) {
+    const struct worst_moment *worst = &answer->worst_moment;
+    bool is_missed = worst->length_ns > 0;
+    if (out->length > 0) {
+        text_add(out, " ");
+    }
+    text_add(out, "%s objective counts the whole run of ", is_missed ? "Warning: the" : "The");
+    plan_add_time(1e3 * answer->metrics[PLAN_SECONDS_SLOT], out);
+    text_add(out, ", calm periods included.");
+    if (!is_missed) {
+        return;
+    }
+
+    const struct objective *objective = &plan->request->objectives[worst->objective];
+    text_add(out, " In the slowest ");
+    plan_add_time((double)worst->length_ns / 1e6, out);
+    text_add(out, ", %s is ", objective->label);
+    plan_add_amount(objective->of.metric, worst->value, out);
+    text_add(out, ".");
+}
+
+void plan_change_word(const struct plan *plan, const struct answer *answer, struct plan_words *words) {
+    struct load_change change = plan_load_change(plan, answer->point);
+    if (change.kind == LOAD_CONSTANT) {
+        return;
+    }
+
+    if (change.kind != LOAD_BURST) {
+        add_scope(plan, answer, &words->change);
+    }
+    if (words->command.length == 0) {
+        words->shown_by_command = change.noun;
+        plan_add_command(plan, answer, &words->command);
+        plan_add_slo_flags(plan, &words->command);
+    }
+}

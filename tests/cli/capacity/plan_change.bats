@@ -1,0 +1,79 @@
+#!/usr/bin/env bats
+# ccsim plan for a load that changes: what the answer claims, and what its pictures show.
+
+bats_require_minimum_version 1.5.0
+
+load ../common
+
+setup() {
+    cd "$BATS_TEST_TMPDIR" || return 1
+    printf '%s\n' 'CREATE TABLE item (id int PRIMARY KEY);' 'INSERT INTO item VALUES (1);' '-- transaction look' \
+        'BEGIN;' 'SELECT id FROM item;' '\sleep 240 ms' 'COMMIT;' >load.sql
+    export COLUMNS=1000
+}
+
+# workers RATE ARGUMENT...: plans the workers for jobs of 8 s.
+workers() {
+    "$ccsim" plan --workload job_queue -a mysql --claim skip_locked --work-time 'exp(8s)' --vary workers -q -o out --job-rate "$@"
+}
+
+spike='90/min 10min, 600/min 5min, 90/min'
+
+@test "a server confirms no plan for a load that its runs would not send" {
+    refuses() {
+        run -2 "$ccsim" plan load.sql --p99 1s --on sqlite "${@:2}"
+        [[ $output == *"cannot confirm a plan for a $1,"*"ccsim run load.sql "*"N --slo 'response_p99_ms < 1000' --on SERVER" ]]
+    }
+    refuses spike --vary pool --rate '10/s 60s, 70/s 40s, 10/s'
+    refuses 'change of load' --vary pool --rate '10/s 60s, 70/s'
+    refuses stall --vary pool --rate 10 --stall 1s
+    refuses burst --vary pool -c 100 --burst
+    refuses burst --vary clients -c 100 --burst
+    [ ! -e results ]
+}
+
+@test "the answer suggests --on only where it works" {
+    "$ccsim" plan load.sql --p99 1s --vary pool --rate 10 | grep -F '(add --on)'
+    "$ccsim" plan load.sql --p99 1s --vary pool --rate 10 --stall 1s | grep -F 'run --on'
+    "$ccsim" plan load.sql --p99 1s --vary cpus --rate 10 --to 2 | grep -F 'not confirmed on a server.'
+}
+
+@test "a cost that breaks the objective is no noise, however much the replications differ" {
+    "$ccsim" plan load.sql --rate '30/s 10s, 175/s 10s, 30/s' --vary pool --p99 800ms --runs 2 --seed 5 --json |
+        jq -e '.sensitivity[0] | .price == "the sleeps inside transactions" and .value > 800 and (.within_noise | not)'
+}
+
+@test "the fewest workers do not depend on the bounds, and the answer names its reserve" {
+    workers "$spike" --p95 2min >text
+    grep -Fx 'mysql needs 62 workers with p95 < 2 min, including a reserve for chance and for 2% more load.' text
+    grep -E '^mysql +62 +58 +57 \.\. 59 ' text
+    grep -F '62 passed, but not 58, 60, 61' text
+    workers "$spike" --p95 2min --from 50 --to 63 --json | jq -e '.value == 62'
+}
+
+@test "the answer gives a slow moment that the calm periods hide, and a command that shows it" {
+    # 300 jobs of 8 s arrive within 30 s. With 16 or 17 workers, the last of them wait for about 2 min.
+    workers '90/min 2h, 600/min 30s, 90/min' --p95 40s --from 14 --to 20 --runs 2 >text
+    grep -E '^Warning: the objective counts the whole run of 24. min.* p95 is 1[1-6][0-9][.0-9]* s\.$' text
+    sed -n 's/^To see the spike: ccsim \(.*\)/\1 --runs 2 --no-plot --json/p' text | xargs "$ccsim" | jq -e '.verdict.result == "met"'
+
+    workers "$spike" --p95 1h --from 100 --to 100 --runs 2 >text
+    grep -Fx 'The objective counts the whole run of 30 min, calm periods included.' text
+}
+
+@test "long times have a fitting unit" {
+    "$ccsim" plan load.sql --vary pool --rate 1 --to 2 --p99 30min --p95 90s --p50 12500ms --slo 'response_mean <= 1500ms' >text
+    head -n 1 text | grep -F 'p99 < 30 min and p95 < 90 s and p50 < 12.5 s and response_mean <= 1500 ms'
+}
+
+@test "the pictures show the objective, a failing value and the answer, and call workers by their name" {
+    "$ccsim" plan load.sql --rate '30/s 10s, 175/s 10s, 30/s' --vary pool --p99 800ms -q -o pool
+    mlr --icsv --ojson filter "is_not_empty(\$response_p99_ms)" pool/plan_curve.csv | jq -e 'first | .response_p99_ms > 800'
+    grep -F 'graph 0, first 800 ' pool/plan.gp
+    grep -E '^set object rectangle from first 4[0-9]\.' pool/plan.gp
+
+    workers "$spike" --p95 2min --from 60 --to 64 --runs 2
+    grep -F "set label 'workers'" out/plan.gp
+    grep -F '>workers</text>' out/plan.html
+    grep -F '>response time, 95th percentile (ms)</text>' out/plan.html
+}
