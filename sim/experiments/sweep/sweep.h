@@ -363,8 +363,10 @@ uint64_t sweep_program_digest(const struct experiment *experiment, const struct 
 
 /* Gives a long measured run a series, unless experiment.series is set. */
 void sweep_default_series(struct experiment *experiment);
-/* `key` is experiment_request.varied. A plan for a rate seeks a steady load, and makes its own test of a stall. */
+/* `key` is experiment_request.varied. A plan for a rate makes its own test of a stall. */
 bool sweep_varies_rate(const char *key);
+/* A plan for a rate seeks a steady load, unless it varies one type's rate beside a rate with steps. */
+bool sweep_seeks_steady_rate(const struct experiment *experiment, const char *key);
 /* Chooses the times of a load that changes (sweep_over_time.c). The candidates must be valid. */
 void sweep_cover_changes(struct experiment *experiment, const struct experiment_request *request);
 /* Refuses a changing load that would exhaust the memory, or whose chosen length would take too long (sweep_size.c). */

@@ -297,10 +297,25 @@ bool sweep_varies_rate(const char *key) {
     return key != NULL && (strcmp(key, "system.arrival_rate") == 0 || strncmp(key, "rates.", strlen("rates.")) == 0);
 }
 
+bool sweep_seeks_steady_rate(const struct experiment *experiment, const char *key) {
+    bool is_steady = sweep_varies_rate(key);
+    if (!is_steady || strcmp(key, "system.arrival_rate") == 0 || experiment->mistakes.count > 0) {
+        return is_steady;
+    }
+
+    for (size_t i = 0; i < experiment->points && is_steady; i++) {
+        struct point point;
+        experiment_point(experiment, i, &point);
+        is_steady = point.spec.system.arrival_rate.count <= 1;
+        point_free(&point);
+    }
+    return is_steady;
+}
+
 void sweep_cover_changes(struct experiment *experiment, const struct experiment_request *request) {
     struct time_cover cover = {
         .experiment = experiment, .request = request, .lowest_rate = (double)INFINITY, .detail_s = (double)INFINITY};
-    if (sweep_varies_rate(request->varied) || !find_change(experiment, &cover.place)) {
+    if (sweep_seeks_steady_rate(experiment, request->varied) || !find_change(experiment, &cover.place)) {
         return;
     }
     visit_changing_points(&cover, survey_load);

@@ -46,7 +46,7 @@ static void check_point(struct experiment *experiment, const struct run_spec *sp
 }
 
 void sweep_check_size(struct experiment *experiment, const struct experiment_request *request, bool has_chosen_length) {
-    if (!experiment->is_over_time || sweep_varies_rate(request->varied)) {
+    if (!experiment->is_over_time || sweep_seeks_steady_rate(experiment, request->varied)) {
         return;
     }
 

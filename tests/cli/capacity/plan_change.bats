@@ -77,3 +77,11 @@ spike='90/min 10min, 600/min 5min, 90/min'
     grep -F '>workers</text>' out/plan.html
     grep -F '>response time, 95th percentile (ms)</text>' out/plan.html
 }
+
+@test "a plan for one type's rate sends the spike of the other types" {
+    printf '%s\n' '-- transaction other' '\sleep 240 ms' 'SELECT id FROM item;' '\sleep 240 ms' 'SELECT id FROM item;' >>load.sql
+    plan=("$ccsim" plan load.sql --pool 12 --vary rates.look --p99 1s --json -q)
+    calm=$("${plan[@]}" --rate 5 | jq '.answers[0].value')
+    "${plan[@]}" --rate '5/s 60s, 15/s 30s, 5/s' | jq -e ".answers[0].value < 0.7 * $calm and .stall_s == null"
+    run -2 "${plan[@]}" --rate '5/s 60s, 15/s 30s, 5/s' --stall 1s
+}

@@ -249,6 +249,14 @@ static bool choose_stall(struct plan *plan, const struct experiment *experiment)
         plan->stall_ns = stall_ns;
     }
 
+    if (!sweep_seeks_steady_rate(experiment, plan->key)) {
+        if (plan->stall_ns > 0) {
+            fputs("ccsim: a plan tests a stall only at a steady rate. Remove --stall, or the steps of --rate\n",
+                  stderr);
+        }
+        return plan->stall_ns == 0;
+    }
+
     plan->has_given_stall = plan->stall_ns > 0;
     bool is_set = plan->has_given_stall || sweep_find(experiment, "system", "stall") != NULL;
     if (!is_set && !plan->request->experiment->is_on_server) {
