@@ -48,7 +48,7 @@ static void offer_commands(struct completion *completion) {
 
 static void offer_flags(struct completion *completion, const struct argp_option *flag) {
     for (; !cli_is_table_end(flag); flag++) {
-        if (flag->name == NULL || flag->key == CLI_KEY) {
+        if (flag->name == NULL || strcmp(flag->name, "KEY") == 0) { /* --KEY stands for any key */
             continue;
         }
         SCOPED_TEXT(name);
