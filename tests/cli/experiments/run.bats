@@ -360,7 +360,7 @@ interrupt() {
     run small -o out --set 'algorithm=no-wait' --set restart.delay=0
     echo "$output"
     [ "$status" -eq 0 ]
-    [[ "$output" == *"clients=8 replication="*"waited for the next event"*restart.delay* ]]
+    [[ "$output" == *clients=[48]" replication="*"waited for the next event"*restart.delay*"the same at 1 more point"* ]]
     [ "$(rows out/runs.csv)" -eq 10 ]
 }
 
