@@ -357,6 +357,8 @@ static const struct trial examples[] = {
     {"maat", "r1(x) w2(x) c2 r3(x,y) c3 w1(y) c1",
      "T1 read x, which T2 wrote; T1 did not see that change, so T1 must come before T2; T3 read y, which T1 wrote, so T1 must come after T3; no commit timestamp is left for T1;"},
     {"sqlite-wal", "r1(x) w2(y) c2 r3(x) c3 w1(x)", "T2 wrote y and committed after T1 took its snapshot;"},
+    {"cockroachdb", "init x=0 y=1 z=2\npred P: v>=0\nw1(y,5) w2(z,1) q2(P) w1(z,2)",
+     "T1 waits for z, which T2 has locked; T2 waits for T1 at y;"},
     {"tidb-optimistic", "u1(x) w2(x,1) c1 c2", "T2 used x; T1 locked that row and committed after T2 took"},
 };
 

@@ -157,6 +157,11 @@ static void on_cause(void *context, const struct cause *cause) {
         return;
     }
 
+    if (cause->kind == CAUSE_AWAITED) {
+        note_access(player, txn_find(&player->driver.world.cc, cause->txn), cause->row);
+        return;
+    }
+
     const struct txn *victim = txn_find(&player->driver.world.cc, cause->txn);
     if (!can_be_refused(victim)) {
         return;

@@ -589,7 +589,7 @@ static void add_cause(struct sql_player *player, struct sql_client *client, cons
 
 void sql_player_on_cause(void *context, const struct cause *cause) {
     struct sql_player *player = context;
-    if (session_of(player, cause->txn) >= 0) {
+    if (cause->kind != CAUSE_AWAITED && session_of(player, cause->txn) >= 0) {
         add_cause(player, &player->clients[session_of(player, cause->txn)], cause);
     }
 }

@@ -40,11 +40,13 @@ enum cause_kind {
     CAUSE_BOUND_TABLE,  /* `other` deleted a row of the table, or relied on the absence of one */
     /* For SSI and SSN. CAUSE_EDGE reports a read-write conflict, not an abort. The player remembers it, to explain
      * the aborts of the kinds below. */
-    CAUSE_EDGE,         /* `txn` does not see the write of `other`; without a row: the row that `other` is writing */
-    CAUSE_PIVOT,        /* the conflicts other -> pivot -> out; if `other` or `out` is 0, the player finds it */
-    CAUSE_AFTER_WRITER, /* in spite of its edge, `txn` must follow commit number `commit`, which wrote the row */
-    CAUSE_AFTER_READER, /* like CAUSE_AFTER_WRITER, but that commit read the row */
-    CAUSE_AFTER_UNKNOWN /* like CAUSE_AFTER_WRITER, but the algorithm has forgotten the row */
+    CAUSE_EDGE,          /* `txn` does not see the write of `other`; without a row: the row that `other` is writing */
+    CAUSE_PIVOT,         /* the conflicts other -> pivot -> out; if `other` or `out` is 0, the player finds it */
+    CAUSE_AFTER_WRITER,  /* in spite of its edge, `txn` must follow commit number `commit`, which wrote the row */
+    CAUSE_AFTER_READER,  /* like CAUSE_AFTER_WRITER, but that commit read the row */
+    CAUSE_AFTER_UNKNOWN, /* like CAUSE_AFTER_WRITER, but the algorithm has forgotten the row */
+    /* This is no refusal. It names the row of a wait outside the lock table, if `txn` has not asked for that row yet. */
+    CAUSE_AWAITED
 };
 
 /* How much data counted as read when a read-write conflict was found. */
