@@ -49,3 +49,8 @@ setup() {
         awk 'NR == FNR { files = files $0 "\n"; next } !index(files, "/" $0 "\n")' "$BATS_TEST_TMPDIR/files" -)
     [ -z "$missing" ] || { echo "$missing" && false; }
 }
+
+@test "the drivers compile without the headers of the client libraries" {
+    # With its guard defined, server_headers.h finds no header.
+    gcc -std=c11 -D_GNU_SOURCE -DCCSIM_SERVERS_DRIVER_SERVER_HEADERS_H -Wall -Werror -I. -fsyntax-only sim/servers/driver/*.c
+}
