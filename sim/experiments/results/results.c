@@ -284,8 +284,9 @@ static struct csv read_written(struct outfile *file) {
     if (!is_in_use(file)) {
         return csv;
     }
-    char *content = mem_new(file->size + 1, 1);
-    if (outfile_read(file, 0, content, file->size)) { /* results_commit reports a failure */
+    size_t size = (size_t)file->size;
+    char *content = mem_new(size + 1, 1);
+    if (outfile_read(file, 0, content, size)) { /* results_commit reports a failure */
         CHECK(csv_parse(&csv, content, file->path));
     }
     mem_free(content);
