@@ -28,7 +28,7 @@ static void check_point(struct experiment *experiment, const struct run_spec *sp
     const struct system_settings *system = &spec->system;
     double held = arrivals_between(spec, (double)system->stall_at_ns, (double)(system->stall_at_ns + system->stall_ns));
     bool ends_in_run = system->stall_at_ns + system->stall_ns <= spec->duration_ns;
-    if (held > SYSTEM_TERMINALS_MAX && ends_in_run && !experiment->is_on_server) {
+    if (held > (double)SYSTEM_TERMINALS_MAX && ends_in_run && !experiment->is_on_server) {
         mistakes_add(&experiment->mistakes, sweep_default_place(),
                      "the stall holds back %.0f arrivals, but a simulation has room for %d. "
                      "Set a shorter --stall or a lower rate",
