@@ -482,6 +482,12 @@ void manifest_read_sql_files(const json_t *files, struct experiment_copies *copi
     }
 }
 
+/* Another program may have saved the count 4 as 4.0. A missing count is 0. */
+static size_t read_count(const json_t *root, const char *key) {
+    double count = json_number_value(json_object_get(root, key));
+    return count > 0 && count < (double)SIZE_MAX ? (size_t)count : 0;
+}
+
 bool manifest_read_figures(const char *folder, struct manifest_figures *out, struct text *error) {
     *out = (struct manifest_figures){0};
     json_t *root = manifest_load(folder, error);
@@ -499,9 +505,9 @@ bool manifest_read_figures(const char *folder, struct manifest_figures *out, str
         }
     }
 
-    out->runs = (size_t)json_integer_value(json_object_get(root, "runs"));
-    out->runs_finished = (size_t)json_integer_value(json_object_get(root, "runs_finished"));
-    out->runs_refused = (size_t)json_integer_value(json_object_get(root, "runs_refused"));
+    out->runs = read_count(root, "runs");
+    out->runs_finished = read_count(root, "runs_finished");
+    out->runs_refused = read_count(root, "runs_refused");
 
     out->command = words_of(root, "command");
     measured_read(root, &out->measured);

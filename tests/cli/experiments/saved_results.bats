@@ -122,3 +122,11 @@ refused() { # MESSAGE FILE SED
     "$ccsim" plot traced -f svg
     cmp expected traced/timeline.svg
 }
+
+@test "a count in the manifest may be saved with a decimal point" {
+    "$ccsim" run --workload bank -a 2pl -c 2 -T 1s --runs 4 -q --no-plot -o counted
+    "$ccsim" report counted >expected.txt 2>&1
+    sed -i -E 's/("runs_finished": 4)/\1.0/' counted/manifest.json
+    grep '"runs_finished": 4.0' counted/manifest.json
+    "$ccsim" report counted 2>&1 | diff expected.txt -
+}
