@@ -64,7 +64,7 @@ static double healthy_backlog(struct series_span span, double after_s) {
     return fmax(0, rate * QUEUING_FACTOR * lowest_ms / 1e3);
 }
 
-/* Whether a gap of so many transactions is more than the random variation of the arrivals in that time. */
+/* Whether `transactions` exceeds three standard deviations of the number of arrivals from `from_s` to `to_s`. */
 static bool is_beyond_chance(double transactions, struct series_span run, double from_s, double to_s) {
     double arrivals = mean_between(run, ROWS_SERIES_ARRIVALS, from_s, to_s) * (to_s - from_s);
     return transactions > 3 * sqrt(arrivals);

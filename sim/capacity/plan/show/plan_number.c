@@ -60,7 +60,10 @@ void plan_add_objective(const struct objective *objective, struct text *out) {
         objective_add(objective, out);
         return;
     }
-    text_add(out, "%s %c%s ", objective->label, objective->below ? '<' : '>', objective->strict ? "" : "=");
+
+    char direction = objective->below ? '<' : '>';
+    const char *or_equal = objective->strict ? "" : "=";
+    text_add(out, "%s %c%s ", objective->label, direction, or_equal);
     plan_add_exact_time(objective->limit, out);
 }
 
