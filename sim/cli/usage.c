@@ -51,12 +51,7 @@ char *cli_keep(const char *format, ...) {
     static VECTOR(char *) kept;
     va_list arguments;
     va_start(arguments, format);
-    size_t size = (size_t)vsnprintf(NULL, 0, format, arguments) + 1;
-    va_end(arguments);
-
-    char *text = mem_new(size, 1);
-    va_start(arguments, format);
-    vsnprintf(text, size, format, arguments);
+    char *text = text_format_new(format, arguments);
     va_end(arguments);
     vector_push(&kept, text);
     return text;

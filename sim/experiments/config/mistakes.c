@@ -4,9 +4,7 @@
 
 #include <stdarg.h>
 #include <stdbool.h>
-#include <stdio.h>
 
-#include "sim/core/base/assertion.h"
 #include "sim/core/base/memory.h"
 #include "sim/core/base/text/encoding.h"
 
@@ -18,14 +16,9 @@ void mistakes_add(struct mistakes *mistakes, struct place place, const char *for
         return;
     }
 
-    va_list arguments, again;
+    va_list arguments;
     va_start(arguments, format);
-    va_copy(again, arguments);
-    int length = vsnprintf(NULL, 0, format, arguments);
-    CHECK(length >= 0);
-    char *sentence = mem_new((size_t)length + 1, 1);
-    vsnprintf(sentence, (size_t)length + 1, format, again);
-    va_end(again);
+    char *sentence = text_format_new(format, arguments);
     va_end(arguments);
 
     vector_push(mistakes, ((struct mistake){.place = place, .sentence = sentence}));

@@ -1,28 +1,16 @@
 /* schedule_book.c - keeps the mistakes, warnings and texts of a book, and frees it. It calls no other file of this folder. */
 #include <stdarg.h>
-#include <stdio.h>
 #include <string.h>
 
-#include "sim/core/base/assertion.h"
+#include "sim/core/base/text/text.h"
 #include "sim/schedules/notation/schedule_parser.h"
-
-static char *new_sentence(const char *format, va_list arguments) {
-    va_list again;
-    va_copy(again, arguments);
-    int length = vsnprintf(NULL, 0, format, arguments);
-    CHECK(length >= 0);
-    char *sentence = mem_new((size_t)length + 1, 1);
-    vsnprintf(sentence, (size_t)length + 1, format, again);
-    va_end(again);
-    return sentence;
-}
 
 static void add_mistake(struct schedule_book *book, struct schedule_mistake mistake, const char *format,
                         va_list arguments) {
     if (book->mistake_count == SCHEDULE_MISTAKES_MAX) {
         return;
     }
-    mistake.sentence = new_sentence(format, arguments);
+    mistake.sentence = text_format_new(format, arguments);
     if (book->mistake_count == book->mistake_capacity) {
         book->mistakes = mem_vector_grow(book->mistakes, &book->mistake_capacity, sizeof *book->mistakes);
     }
@@ -56,7 +44,7 @@ void schedule_warn(struct schedule_parser *parser, enum schedule_warning kind, u
     va_list arguments;
     va_start(arguments, format);
     struct schedule_mistake warning = {
-        .source = parser->source, .line = line, .column = column, .sentence = new_sentence(format, arguments)};
+        .source = parser->source, .line = line, .column = column, .sentence = text_format_new(format, arguments)};
     va_end(arguments);
     vector_push(&parser->book->warnings, warning);
 }

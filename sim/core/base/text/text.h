@@ -3,6 +3,7 @@
 #ifndef CCSIM_CORE_BASE_TEXT_TEXT_H
 #define CCSIM_CORE_BASE_TEXT_TEXT_H
 
+#include <stdarg.h>
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
@@ -14,6 +15,8 @@ struct text {
 };
 
 void text_add(struct text *text, const char *format, ...) __attribute__((format(printf, 2, 3)));
+/* Returns a new string, as vasprintf does. Free it with mem_free. */
+char *text_format_new(const char *format, va_list arguments);
 void text_add_bytes(struct text *text, const char *bytes, size_t count);
 /* Adds one word of a shell command, in single quotes if necessary. */
 void text_add_shell_word(struct text *text, const char *word);
