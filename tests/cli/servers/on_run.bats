@@ -228,6 +228,16 @@ add=('-- transaction add' 'UPDATE c SET n = n + 1, version = version + 1 WHERE i
     grep -q 'system.cpus changes only the simulation' out/measured/overview.svg
 }
 
+@test "a comment with a cost is said to leave the server alone" {
+    app '-- transaction add' 'UPDATE c SET n = n + 1 WHERE id = 1; -- cost: 5ms'
+    run measure -c 1
+    [[ $output == *'cost:` change only the simulation'* ]]
+    app "${add[@]}"
+    run measure -c 1 --fresh
+    [ "$status" -eq 0 ]
+    [[ $output != *'only the simulation'* ]]
+}
+
 @test "a backoff that has no time to grow gets a warning" {
     app '-- transaction lose' 'BEGIN; SELECT n FROM c;' '\if :ROW_COUNT = 1' '\retry' '\endif' 'COMMIT;'
     run measure -c 1 --skip-simulation --delay 'backoff(1ms,2,1s)'
