@@ -36,7 +36,7 @@ bool objective_backlog_grows(const struct run_spec *spec, const struct run_resul
 bool objective_is_on(const struct objective *objective, const char *count);
 bool objectives_allow_giving_up(const struct objective *objectives, size_t count);
 
-/* Adds "p99 < 100 ms". */
+/* Adds "p99 < 100 ms". A time is always in ms, because programs find a requirement of the verdict by these words. */
 void objective_add(const struct objective *objective, struct text *out);
 /* Adds a value of the metric with its unit: "89.49 ms", "5%", "400/s". */
 void objective_add_amount(size_t metric, double value, struct text *out);
