@@ -4,6 +4,9 @@
 #include <string.h>
 
 #include "sim/core/exec/length.h"
+#include "sim/core/exec/spec/demand.h"
+#include "sim/experiments/stats/load_change.h"
+#include "sim/experiments/stats/metrics.h"
 #include "sim/experiments/stats/statistics.h"
 #include "workloads/workload.h"
 
@@ -24,18 +27,27 @@ static double ended_of(const struct run_result *result) {
 static bool types_keep_up(const struct run_spec *spec, const struct run_result *result) {
     const struct workload_types *types = &spec->workload->types;
     for (size_t t = 0; types->load != NULL && t < result->type_count; t++) {
-        double arrivals = types->load(spec->workload_options, t).per_second * result->sim_seconds;
-        if (ended_of(&result->types[t]) < .99 * arrivals - 4 * sqrt(arrivals) - 10) {
+        double per_second = types->load(spec->workload_options, t).per_second;
+        double arrivals = per_second * result->sim_seconds;
+        double in_progress = load_change_in_progress(spec, per_second, metric_of_result, &result->types[t]);
+        if (ended_of(&result->types[t]) + in_progress < .99 * arrivals - 4 * sqrt(arrivals) - 10) {
             return false;
         }
     }
     return true;
 }
 
+double evidence_backlog_growth(const struct run_spec *spec, const struct run_result *result) {
+    return (double)result->live_change -
+           load_change_in_progress(spec, demand_last_rate(spec), metric_of_result, result);
+}
+
 bool evidence_keeps_up(const struct run_spec *spec, const struct run_result *result) {
     /* Each arrival has either ended or raised the number of transactions in the system. */
     double arrivals = ended_of(result) + (double)result->live_change;
-    return !objective_backlog_grows(spec, result, arrivals) && types_keep_up(spec, result);
+    double tolerated_growth = .01 * arrivals + 2 * sqrt(arrivals) + 10;
+    bool backlog_grows = demand_of(spec).is_open && evidence_backlog_growth(spec, result) > tolerated_growth;
+    return !backlog_grows && types_keep_up(spec, result);
 }
 
 void evidence_pack(const struct objective *objectives, size_t count, const struct run_spec *spec,

@@ -19,7 +19,10 @@ struct evidence {
     struct latency_sample latency;
 };
 
-/* Every objective implies that the system keeps up with its arrivals, and with those of each type that has its own rate. */
+/* The transactions by which the backlog has grown during the run, without those of load_change_in_progress. */
+double evidence_backlog_growth(const struct run_spec *spec, const struct run_result *result);
+/* Every objective implies that the system keeps up with its arrivals, and with those of each type that has its own rate.
+ * The backlog may grow by 1% of the arrivals, and by chance. */
 bool evidence_keeps_up(const struct run_spec *spec, const struct run_result *result);
 
 void evidence_pack(const struct objective *objectives, size_t count, const struct run_spec *spec,

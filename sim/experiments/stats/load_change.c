@@ -1,5 +1,6 @@
 #include "sim/experiments/stats/load_change.h"
 
+#include <math.h>
 #include <sys/param.h>
 
 static struct load_change change_of_steps(const struct option_profile *rate) {
@@ -38,6 +39,17 @@ struct load_change load_change_of(const struct system_settings *system) {
             .kind = LOAD_STALL, .noun = "stall", .start_ns = system->stall_at_ns, .end_ns = stall_end_ns};
     }
     return (struct load_change){.kind = LOAD_CONSTANT};
+}
+
+double load_change_in_progress(const struct run_spec *spec, double per_second, starvation_reader *read,
+                               const void *row) {
+    if (spec->warmup_ns != 0 || load_change_of(&spec->system).kind == LOAD_CONSTANT) {
+        return 0;
+    }
+
+    /* fmax turns an empty cell into 0. */
+    double queued_ms = fmax(read(row, "admission_mean_ms"), 0) + fmax(read(row, "wait_mean_ms"), 0);
+    return per_second * fmax(read(row, "response_mean_ms") - queued_ms, 0) / 1e3;
 }
 
 /* A rate that only rises may do so in the warm-up, because the run then measures the hardest part. */

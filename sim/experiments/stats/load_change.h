@@ -4,6 +4,7 @@
 
 #include "sim/core/base/text/text.h"
 #include "sim/core/exec/spec/run_spec.h"
+#include "sim/experiments/stats/starvation.h"
 
 enum load_change_kind {
     LOAD_CONSTANT,
@@ -21,6 +22,11 @@ struct load_change {
 };
 
 struct load_change load_change_of(const struct system_settings *system);
+
+/* A run that shows a change has no warm-up, so it starts empty. Returns the number of transactions that then enter the
+ * system without queueing for a connection or a lock (Little's law). They are no backlog. Other runs have none. */
+double load_change_in_progress(const struct run_spec *spec, double per_second, starvation_reader *read,
+                               const void *row);
 
 /* Whether the measured time includes the whole change. If not, adds the reason and the remedy, without a full stop. */
 bool load_change_is_covered(const struct run_spec *spec, struct text *reason);

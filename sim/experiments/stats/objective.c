@@ -4,7 +4,6 @@
 #include <string.h>
 
 #include "sim/core/base/memory.h"
-#include "sim/core/exec/spec/demand.h"
 #include "sim/experiments/stats/statistics.h"
 #include "sim/experiments/stats/trend.h"
 
@@ -183,11 +182,6 @@ bool objective_limits_latency(const struct objective *objective, struct latency_
 
 bool objective_watch_grows(const struct objective *objective, const struct run_result *result) {
     return objective->of.is_watch && objective->below && trend_of_watch(result, objective->of.type).keeps_growing;
-}
-
-bool objective_backlog_grows(const struct run_spec *spec, const struct run_result *result, double arrivals) {
-    double tolerated_growth = .01 * arrivals + 2 * sqrt(arrivals) + 10;
-    return demand_of(spec).is_open && (double)result->live_change > tolerated_growth;
 }
 
 bool objective_is_on(const struct objective *objective, const char *count) {

@@ -30,8 +30,6 @@ double objective_margin(const struct objective *objective, double value);
 bool objective_limits_latency(const struct objective *objective, struct latency_limit *limit);
 /* Whether the objective is an upper limit on a watch that keeps growing. A longer run would then miss the limit. */
 bool objective_watch_grows(const struct objective *objective, const struct run_result *result);
-/* Every objective implies that an open system keeps up. Its backlog may grow by 1% of the arrivals, and by chance. */
-bool objective_backlog_grows(const struct run_spec *spec, const struct run_result *result, double arrivals);
 /* Whether the objective limits this count, or its share. */
 bool objective_is_on(const struct objective *objective, const char *count);
 bool objectives_allow_giving_up(const struct objective *objectives, size_t count);

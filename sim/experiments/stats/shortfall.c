@@ -46,22 +46,13 @@ void shortfall_add_row(struct shortfall_evidence *evidence, const char *type, st
     sum->dry_runs += read(row, "ran_dry");
 }
 
-static double read_result(const void *row, const char *column) {
-    const struct run_result *result = row;
-    if (strcmp(column, "sim_seconds") == 0) {
-        return result->sim_seconds;
-    }
-    const struct metric *metric = metric_at(metric_number(column));
-    return metric->get(result, metric->argument);
-}
-
 struct shortfall_evidence shortfall_evidence_of_run(const struct run_spec *spec, const struct run_result *result) {
     struct shortfall_evidence evidence = {.blames = &result->blames, .is_burst = system_is_burst(&spec->system)};
     if (result->type_count == 0) {
-        shortfall_add_row(&evidence, "", read_result, result);
+        shortfall_add_row(&evidence, "", metric_of_result, result);
     }
     for (size_t t = 0; t < result->type_count; t++) {
-        shortfall_add_row(&evidence, spec->workload->types.name(spec->workload_options, t), read_result,
+        shortfall_add_row(&evidence, spec->workload->types.name(spec->workload_options, t), metric_of_result,
                           &result->types[t]);
     }
     return evidence;

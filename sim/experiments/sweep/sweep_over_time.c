@@ -149,11 +149,7 @@ static void survey_load(struct time_cover *cover, const struct run_spec *spec) {
         return;
     }
 
-    const struct option_profile *profile = &spec->system.arrival_rate;
-    double rate = demand.own_per_second;
-    if (profile->count > 0) {
-        rate += profile->period[profile->count - 1].per_second;
-    }
+    double rate = demand_last_rate(spec);
     if (rate > 0) {
         cover->lowest_rate = fmin(cover->lowest_rate, rate);
         cover->highest_rate = fmax(cover->highest_rate, rate);

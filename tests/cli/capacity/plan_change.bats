@@ -85,3 +85,23 @@ spike='90/min 10min, 600/min 5min, 90/min'
     "${plan[@]}" --rate '5/s 60s, 15/s 30s, 5/s' | jq -e ".answers[0].value < 0.7 * $calm and .stall_s == null"
     run -2 "${plan[@]}" --rate '5/s 60s, 15/s 30s, 5/s' --stall 1s
 }
+
+@test "the arrivals of a stall are no overload, although they exceed what the objective's time brings" {
+    # 2,000 transactions of 0.24 s must end within 10 s, which takes about 48 connections.
+    "$ccsim" plan load.sql --vary pool --rate 100 --stall 20s --p99 10s --runs 2 --json | jq -e '.value >= 46 and .value <= 56'
+}
+
+@test "calm periods can outweigh a long queue in the mean response time" {
+    # 10 connections serve 41 a second. The spike leaves about 2,400 waiting. They wait for 125,000 s in all, among 250,000 transactions.
+    "$ccsim" plan load.sql --vary pool --from 10 --to 10 --rate '5/s 7h, 100/s 40s, 5/s' --slo 'response_mean < 900ms' --runs 1 --require met
+}
+
+@test "transactions in progress at the end of a run are no backlog" {
+    # The run starts empty, and ends with 600 jobs in progress.
+    jobs=(--workload job_queue -a skip-locked --work-time 60s --job-rate '10/s 120s, 20/s 60s, 10/s' --runs 2 -o out)
+    "$ccsim" run "${jobs[@]}" --pool 2000 --slo 'p99 < 100s' --require met --no-plot 2>&1 >text | absent overloaded
+    grep 'is met' text
+    "$ccsim" run "${jobs[@]}" --pool 570 --slo 'p99 < 1h' --no-plot | grep 'does not keep up'
+
+    "$ccsim" plan load.sql --vary pool --from 80 --to 80 --rate '20/s 30s, 240/s' --p99 1s --runs 2 | absent 'a backlog remains'
+}

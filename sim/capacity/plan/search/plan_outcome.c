@@ -242,8 +242,9 @@ void plan_summarize(const struct plan *plan, const struct run_spec *spec, const 
     describe_mix(spec, result, outcome);
     outcome->slow_type = find_slow_type(plan, spec, result);
     outcome->slowest = find_slowest_interval(spec, result);
-    bool backlog_has_doubled = result->live_change > result->live_before;
-    outcome->piles_up = demand_of(spec).is_open && result->live_change >= PILE_MIN && backlog_has_doubled;
+    double growth = evidence_backlog_growth(spec, result);
+    bool backlog_has_doubled = growth > (double)result->live_before;
+    outcome->piles_up = demand_of(spec).is_open && growth >= (double)PILE_MIN && backlog_has_doubled;
 }
 
 /* Response times cover only commits, so they omit transactions that are stuck. This judges each latency objective

@@ -37,6 +37,15 @@ double demand_peak_rate(const struct run_spec *spec) {
     return shared + demand_of(spec).own_per_second;
 }
 
+double demand_last_rate(const struct run_spec *spec) {
+    const struct option_profile *profile = &spec->system.arrival_rate;
+    double shared = 0;
+    if (spec->system.terminals == 0 && profile->count > 0) {
+        shared = profile->period[profile->count - 1].per_second;
+    }
+    return shared + demand_of(spec).own_per_second;
+}
+
 size_t demand_type_of_client(const struct run_spec *spec, int64_t terminal) {
     size_t type = 0;
     for (int64_t rest = terminal - spec->system.terminals; rest > 0; type++) {
