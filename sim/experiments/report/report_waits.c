@@ -94,6 +94,15 @@ static void add_axes(const struct cells *summary, size_t point, struct text *out
     }
 }
 
+static void add_longer_queue(const struct cells *summary, size_t point, struct text *out) {
+    double queued_ms = value_named(summary, point, "time_admission_ms");
+    if (queued_ms > lost_ms(summary, point)) {
+        text_add(out, " The queue for a connection takes longer, ");
+        add_ms(queued_ms, out);
+        text_add(out, ".");
+    }
+}
+
 /* Adds "occ loses the most time to contention at clients=8: ...". `point` is a row of the summary. */
 static void add_heading(const struct cells *summary, size_t point, struct text *out) {
     const char *algorithm = cells_at(summary, point, 0);
@@ -114,6 +123,7 @@ static void add_heading(const struct cells *summary, size_t point, struct text *
     if (has_causes(summary, point)) {
         add_ms(aborted_ms(summary, point), out);
         text_add(out, " in aborts.");
+        add_longer_queue(summary, point, out);
     } else {
         double nonzero_commits = fmax(value_named(summary, point, "commits"), 1e-9);
         double aborts_per_commit = value_named(summary, point, "aborts") / nonzero_commits;

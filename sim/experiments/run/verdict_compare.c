@@ -8,19 +8,21 @@
 #include "sim/core/exec/length.h"
 #include "sim/core/exec/spec/demand.h"
 #include "sim/experiments/run/verdict_work.h"
+#include "sim/experiments/stats/starvation.h"
 #include "sim/experiments/stats/statistics.h"
 #include "sim/system/jsonout.h"
 
-#define NEGLIGIBLE 0.02 /* no pairs are added to find a smaller change */
-#define TURNS_MIN  5    /* a run is short if fewer attempts have ended for each one that was running */
+#define NEGLIGIBLE   0.02 /* no pairs are added to find a smaller change */
+#define SHORT_FACTOR 1.25 /* the edge_factor of a run in which five attempts have ended for each running one */
 
 struct verdict_difference {
     const char *metric, *label;
     bool is_of_response; /* otherwise it is a difference in throughput */
     size_t pairs;
     double mean, base_mean;
-    double change, low, high; /* with its interval, as shares of the baseline's value */
-    bool is_short;            /* the runs were short for their transactions, so more pairs would not help */
+    double change, low, high;   /* with its interval, as shares of the baseline's value */
+    bool is_short;              /* the runs were short for their transactions, so more pairs would not help */
+    bool has_unequal_overloads; /* both versions are overloaded, and their runs differ in length */
 };
 
 /* Arrivals and thinking clients set the throughput themselves. A slower version then shows in the response time. */
@@ -102,11 +104,42 @@ static size_t count_intervals(const struct experiment *experiment) {
     return rounds * count_comparisons(experiment);
 }
 
+static double mean_of(const struct cells *runs, const char *metric) {
+    double sum = 0;
+    for (size_t row = 1; row < runs->rows; row++) {
+        sum += fmax(cells_number(runs, row, cells_column(runs, metric)), 0); /* an empty cell counts as 0 */
+    }
+    return sum / (double)(runs->rows - 1);
+}
+
+static bool is_always_overloaded(const struct run_spec *spec, const struct cells *runs) {
+    for (size_t row = 1; row < runs->rows; row++) {
+        if (!starvation_is_overloaded(cells_read_value, &(struct cells_row){runs, row}, spec)) {
+            return false;
+        }
+    }
+    return true;
+}
+
+static void make_unknown(struct verdict_difference *difference) {
+    difference->change = difference->low = difference->high = (double)NAN;
+}
+
 /* A version that fails or stalls can have short response times, so a clear loss of throughput counts under any load. */
 static struct verdict_difference choose_difference(const struct run_spec *spec, const struct cells *runs,
                                                    const struct cells *base_runs, size_t intervals) {
     struct verdict_difference throughput = compare_runs(runs, base_runs, COMPARE_THROUGHPUT, intervals);
     if (!has_given_throughput(spec)) {
+        return throughput;
+    }
+
+    /* The response times of an overload show only the length of the run. A longer backlog can also lower the throughput. */
+    if (is_always_overloaded(spec, runs) && is_always_overloaded(spec, base_runs)) {
+        throughput.has_unequal_overloads =
+            fabs(mean_of(runs, "sim_seconds") / mean_of(base_runs, "sim_seconds") - 1) > NEGLIGIBLE;
+        if (throughput.has_unequal_overloads) {
+            make_unknown(&throughput);
+        }
         return throughput;
     }
 
@@ -117,16 +150,8 @@ static struct verdict_difference choose_difference(const struct run_spec *spec, 
     return loses_commits && !response_shows_more ? throughput : response;
 }
 
-static double mean_of(const struct cells *runs, const char *metric) {
-    double sum = 0;
-    for (size_t row = 1; row < runs->rows; row++) {
-        sum += fmax(cells_number(runs, row, cells_column(runs, metric)), 0); /* an empty cell counts as 0 */
-    }
-    return sum / (double)(runs->rows - 1);
-}
-
-/* The factor by which the attempts that were running at the edges of the runs may have changed their throughput. It is 1
- * if the runs are long enough, and infinite if they measured nothing. */
+/* The factor by which the attempts that were running at the edges of the runs may have changed their throughput. It is
+ * infinite if the runs measured nothing, and 1 if the interval already includes that error. */
 static double edge_factor(const struct experiment *experiment, const struct run_spec *spec, const struct cells *runs) {
     double running = mean_of(runs, "active_mean") - mean_of(runs, "blocked_mean");
     double ended =
@@ -138,24 +163,50 @@ static double edge_factor(const struct experiment *experiment, const struct run_
     /* Simulated clients run in step, so all replications have the same error, and the interval does not show it. */
     bool may_be_in_step = !experiment_facts(experiment)->is_on_server && !demand_of(spec).is_open &&
                           spec->system.client_timeout_ns == 0 && length_has_constant_load(spec);
-    if (!may_be_in_step || ended >= TURNS_MIN * running) {
+    if (!may_be_in_step || running == 0) {
         return 1;
     }
     return ended > running ? ended / (ended - running) : (double)INFINITY;
 }
 
-static void allow_for_edges(struct verdict_difference *difference, double factor) {
-    bool are_runs_equal = difference->low == 0 && difference->high == 0; /* their errors are equal too */
-    if (factor == 1 || are_runs_equal) {
-        return;
+static bool is_zero(const struct verdict_difference *difference) {
+    return difference->low == 0 && difference->high == 0;
+}
+
+/* A count of commits is coarse, but the response times are not. Without think times, the throughput is inversely
+ * proportional to them. So the interval grows towards that value, as far as the edges can explain it. */
+static void include_response(struct verdict_difference *throughput, double response_change, double factor) {
+    double implied = 1 / (1 + response_change) - 1;
+    double low = fmax(implied, (1 + throughput->change) / factor - 1);
+    double high = fmin(implied, (1 + throughput->change) * factor - 1);
+    if (implied < throughput->low && low < throughput->low) {
+        throughput->is_short = throughput->low - low > NEGLIGIBLE;
+        throughput->low = low;
+    } else if (implied > throughput->high && high > throughput->high) {
+        throughput->is_short = high - throughput->high > NEGLIGIBLE;
+        throughput->high = high;
+    }
+}
+
+static void allow_for_edges(const struct experiment *experiment, const struct run_spec *spec, const struct cells *runs,
+                            const struct cells *base_runs, struct verdict_difference *difference) {
+    struct verdict_difference response = compare_runs(runs, base_runs, COMPARE_RESPONSE, /* intervals */ 1);
+    if (is_zero(difference) && is_zero(&response)) {
+        return; /* equal runs have equal errors */
     }
 
-    difference->is_short = true;
+    double own_factor = edge_factor(experiment, spec, runs);
+    double base_factor = edge_factor(experiment, spec, base_runs);
+    double factor = own_factor * base_factor;
     if (isinf(factor)) {
-        difference->change = difference->low = difference->high = (double)NAN;
-    } else {
+        difference->is_short = true;
+        make_unknown(difference);
+    } else if (fmax(own_factor, base_factor) > SHORT_FACTOR) {
+        difference->is_short = true;
         difference->low = (1 + difference->low) / factor - 1;
         difference->high = (1 + difference->high) * factor - 1;
+    } else if (!has_given_throughput(spec)) {
+        include_response(difference, response.change, factor);
     }
 }
 
@@ -175,6 +226,8 @@ static const char *word_of(const struct verdict_difference *difference) {
 static void add_change(const struct verdict_difference *difference, struct text *out) {
     if (isnan(difference->change) && difference->is_short) {
         text_add(out, "the runs were too short for their transactions");
+    } else if (difference->has_unequal_overloads) {
+        text_add(out, "both versions are overloaded, and their runs differ in length");
     } else if (isnan(difference->change)) {
         text_add(out, "a version had runs without commits");
     } else if (isnan(difference->low)) {
@@ -265,7 +318,9 @@ static void add_loss(const struct verdict_difference *difference, enum verdict_r
 static void add_advice(const struct experiment_facts *facts, const struct verdict_difference *difference,
                        struct text *out) {
     bool may_add_pairs = facts->compare_ns > 0 && (int64_t)difference->pairs < facts->replications_max;
-    if (difference->is_short || isnan(difference->change)) {
+    if (difference->has_unequal_overloads) {
+        text_add(out, "Set a lower --rate, or a --duration");
+    } else if (difference->is_short || isnan(difference->change)) {
         text_add(out, "Set a longer --duration");
     } else if (facts->is_on_server && may_add_pairs) {
         /* Four times the pairs halve the interval. The first pairs may have taken longer than the given time. */
@@ -308,8 +363,7 @@ static struct verdict_difference difference_at(const struct runner_verdict *verd
     } else {
         difference = choose_difference(&point.spec, &runs.cells, &base_runs.cells, intervals);
     }
-    allow_for_edges(&difference, edge_factor(experiment, &point.spec, &runs.cells) *
-                                     edge_factor(experiment, &point.spec, &base_runs.cells));
+    allow_for_edges(experiment, &point.spec, &runs.cells, &base_runs.cells, &difference);
 
     csv_free(&runs);
     csv_free(&base_runs);

@@ -79,6 +79,36 @@ nap() { printf '%s\n' 'CREATE TABLE lamp (id int PRIMARY KEY);' 'INSERT INTO lam
     run -0 simulate old.sql --against old.sql -c 4 --require 'loss < 20%'
 }
 
+@test "equal counts of commits hide no loss that the response times show" {
+    for times in '21 29' '210 230'; do
+        read -r old new <<<"$times"
+        nap old.sql "$old"
+        nap new.sql "$new"
+        duration=$((old == 21 ? 60 : 1230))
+        run -1 "$ccsim" run old.sql --against new.sql -o r --no-plot -c 1 --warmup 0 -T "${duration}ms" --require 'loss < 5%'
+        [[ $output == *'+0.0%, between -'*'is undecided'*'Set a longer --duration'* ]]
+    done
+}
+
+@test "two overloaded versions are compared by their throughput, and only in runs of one length" {
+    nap old.sql 10
+    nap new.sql 8
+    "$ccsim" run old.sql --against new.sql -o r --no-plot --pool 1 --rate 300 -T 5s | grep 'faster (throughput'
+
+    sed -i 's/SELECT \* FROM lamp/UPDATE lamp SET n = n + 1/; s/PRIMARY KEY/&, n int/; s/VALUES (1)/VALUES (1, 0)/' old.sql new.sql
+    sed -i 's/10 ms/10 us/' old.sql
+    sed -i 's/8 ms/200 us/' new.sql
+    run -1 "$ccsim" run old.sql --against new.sql -o r --no-plot --rate 700 --runs 5 --require 'loss < 5%'
+    [[ $output == *'not comparable'*'both versions are overloaded'*'is undecided'*'Set a lower --rate'* ]]
+}
+
+@test "the queue for a connection is named if it takes longer than the waits for locks" {
+    nap app.sql 10
+    sed -i 's/SELECT \* FROM lamp/& FOR UPDATE/' app.sql
+    "$ccsim" run app.sql -o r --no-plot -c 16 --pool 2 -T 2s | paste -sd ' ' | grep -E 'connection takes longer, 1[45][0-9] ms'
+    "$ccsim" run app.sql -o r --no-plot -c 16 -T 2s | paste -sd ' ' | absent 'takes longer'
+}
+
 @test "one note says that long transactions have used up the work" {
     notes app.sql 40000
     echo 'SELECT n FROM note WHERE id = 1;' >rare.sql
