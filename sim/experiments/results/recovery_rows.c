@@ -154,7 +154,9 @@ static void add_judgement(const struct recovery_tally *tally, struct text *row) 
 }
 
 /* Adds the cells from change_s on. The times of a series count from the end of the warm-up. */
-static void add_outcome(const struct run_spec *spec, const struct cells *series, double warmup_s, struct text *row) {
+static void add_outcome(const struct run_spec *spec, const struct cells_row *means, const struct cells *series,
+                        struct text *row) {
+    double warmup_s = cells_read_value(means, "warmup_s");
     struct load_change change = load_change_of(&spec->system);
     struct series_span all = {series, 1, series->rows};
     double start_s = (double)change.start_ns / 1e9 - warmup_s;
@@ -172,6 +174,9 @@ static void add_outcome(const struct run_spec *spec, const struct cells *series,
     struct recovery_tally tally = {0};
     if (load_change_is_covered(spec, &ignored)) {
         tally = judge_runs(series, usual, start_s, after_s);
+    }
+    if (load_change_exceeds_capacity(spec, cells_read_value, means)) {
+        tally.undecided++; /* a calm end was luck */
     }
     add_judgement(&tally, row);
 }
@@ -224,7 +229,7 @@ void recovery_rows_add(const struct experiment *experiment, const struct cells *
             add_burst_outcome(summary, row, out);
         } else {
             struct cells rows = point_index_rows(&index, (struct cells_row){summary, row});
-            add_outcome(&point.spec, &rows, value_at(summary, row, "warmup_s"), out);
+            add_outcome(&point.spec, &(struct cells_row){summary, row}, &rows, out);
             mem_free(rows.cells);
         }
         text_add(out, "\n");

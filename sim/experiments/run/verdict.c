@@ -22,9 +22,7 @@ bool verdict_compares(const struct verdict_request *request, const struct experi
 
 bool verdict_needs_fixed_length(const struct verdict_request *request) {
     for (size_t i = 0; i < request->objective_count; i++) {
-        const struct metric *metric = metric_at(request->objectives[i].of.metric);
-        bool is_maximum = strstr(metric->name, "_max") != NULL;
-        if (metric_is_count(metric) || is_maximum) {
+        if (objective_depends_on_length(&request->objectives[i])) {
             return true;
         }
     }
@@ -185,6 +183,14 @@ size_t verdict_take_run(struct runner_verdict *verdict, size_t point, const char
     return evidence_take(&verdict->evidence[point * count], count, bytes);
 }
 
+static bool has_changing_load(const struct runner_verdict *verdict, size_t number) {
+    struct point point;
+    experiment_point(verdict->results->experiment, number, &point);
+    bool changes = load_change_of(&point.spec.system).kind != LOAD_CONSTANT;
+    point_free(&point);
+    return changes;
+}
+
 static void judge_objectives(struct runner_verdict *verdict, size_t point) {
     size_t count = verdict->request->objective_count;
     SCOPED_TEXT(shortfall);
@@ -194,8 +200,15 @@ static void judge_objectives(struct runner_verdict *verdict, size_t point) {
         SCOPED_TEXT(requirement);
         SCOPED_TEXT(reason);
         objective_add(objective, &requirement);
-        enum verdict_result result =
-            evidence_judge(objective, &verdict->evidence[point * count + i], is_done ? NULL : shortfall.bytes, &reason);
+        const struct evidence *evidence = &verdict->evidence[point * count + i];
+        enum verdict_result result = evidence_judge(objective, evidence, is_done ? NULL : shortfall.bytes, &reason);
+        if (result == VERDICT_MET && evidence->is_outlasted) {
+            text_add(&reason, ", but some transactions may outlast the runs and pile up. Set a longer --duration");
+            result = VERDICT_UNDECIDED;
+        }
+        if (evidence->is_overloaded && has_changing_load(verdict, point)) {
+            text_add(&reason, " by the end of the run. A longer --duration shows whether the backlog drains");
+        }
         verdict_note(verdict, point, requirement.bytes, result, reason.bytes);
     }
 }

@@ -112,13 +112,16 @@ static double mean_of(const struct cells *runs, const char *metric) {
     return sum / (double)(runs->rows - 1);
 }
 
-static bool is_always_overloaded(const struct run_spec *spec, const struct cells *runs) {
+typedef bool run_test(starvation_reader *read, const void *cells, const struct run_spec *spec);
+
+static bool holds_in_most(run_test *test, const struct run_spec *spec, const struct cells *runs) {
+    size_t count = 0;
     for (size_t row = 1; row < runs->rows; row++) {
-        if (!starvation_is_overloaded(cells_read_value, &(struct cells_row){runs, row}, spec)) {
-            return false;
+        if (test(cells_read_value, &(struct cells_row){runs, row}, spec)) {
+            count++;
         }
     }
-    return true;
+    return 2 * count > runs->rows - 1;
 }
 
 static void make_unknown(struct verdict_difference *difference) {
@@ -134,7 +137,8 @@ static struct verdict_difference choose_difference(const struct run_spec *spec, 
     }
 
     /* The response times of an overload show only the length of the run. A longer backlog can also lower the throughput. */
-    if (is_always_overloaded(spec, runs) && is_always_overloaded(spec, base_runs)) {
+    if (holds_in_most(starvation_is_overloaded, spec, runs) &&
+        holds_in_most(starvation_is_overloaded, spec, base_runs)) {
         throughput.has_unequal_overloads =
             fabs(mean_of(runs, "sim_seconds") / mean_of(base_runs, "sim_seconds") - 1) > NEGLIGIBLE;
         if (throughput.has_unequal_overloads) {
@@ -147,7 +151,18 @@ static struct verdict_difference choose_difference(const struct run_spec *spec, 
     bool loses_commits =
         loss_of(&throughput) > OBJECTIVE_GIVE_UP_MAX && (throughput.pairs == 1 || least_loss(&throughput) > 0);
     bool response_shows_more = least_loss(&response) > loss_of(&throughput);
-    return loses_commits && !response_shows_more ? throughput : response;
+    if (loses_commits && !response_shows_more) {
+        return throughput;
+    }
+
+    /* Unfinished transactions flatter a version. The result holds only if that version loses all the same. */
+    bool is_flattered = holds_in_most(starvation_omits_times, spec, runs) && least_loss(&response) <= 0;
+    bool is_base_flattered = holds_in_most(starvation_omits_times, spec, base_runs) && most_loss(&response) >= 0;
+    if (is_flattered || is_base_flattered) {
+        response.is_short = true;
+        make_unknown(&response);
+    }
+    return response;
 }
 
 /* The factor by which the attempts that were running at the edges of the runs may have changed their throughput. It is

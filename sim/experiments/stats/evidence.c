@@ -13,7 +13,7 @@
 /* What one run shows about one objective. A latency_sample follows it in a worker's answer. */
 struct evidence_reading {
     double value;
-    bool is_overloaded, keeps_growing, fluctuates;
+    bool is_overloaded, keeps_growing, fluctuates, is_outlasted;
 };
 
 /* ---- One run ---- */
@@ -47,7 +47,15 @@ bool evidence_keeps_up(const struct run_spec *spec, const struct run_result *res
     double arrivals = ended_of(result) + (double)result->live_change;
     double tolerated_growth = .01 * arrivals + 2 * sqrt(arrivals) + 10;
     bool backlog_grows = demand_of(spec).is_open && evidence_backlog_growth(spec, result) > tolerated_growth;
-    return !backlog_grows && types_keep_up(spec, result);
+    return !backlog_grows && types_keep_up(spec, result) &&
+           !load_change_exceeds_capacity(spec, metric_of_result, result);
+}
+
+/* Arrivals of a rare, slow type can pile up behind a row until they fill the pool, long after the run has ended. */
+static bool is_outlasted(const struct run_spec *spec, const struct run_result *result) {
+    double oldest_s = (double)result->unfinished.max_ns / 1e9;
+    return demand_of(spec).is_open && length_has_constant_load(spec) &&
+           LATENCY_RUN_FACTOR * oldest_s > result->sim_seconds;
 }
 
 void evidence_pack(const struct objective *objectives, size_t count, const struct run_spec *spec,
@@ -62,6 +70,7 @@ void evidence_pack(const struct objective *objectives, size_t count, const struc
             reading.value = metric_name_value(&objective->of, spec, result);
             reading.is_overloaded = !evidence_keeps_up(spec, result);
             reading.fluctuates = result->has_fluctuation && result->fluctuation > LENGTH_MARKED_FLUCTUATION;
+            reading.is_outlasted = is_outlasted(spec, result);
             reading.keeps_growing = objective_watch_grows(objective, result);
 
             /* This is the whole result if the objective names no type, and NULL if the type is unknown. */
@@ -79,6 +88,7 @@ void evidence_pack(const struct objective *objectives, size_t count, const struc
 
 static void add_reading(struct evidence *evidence, const struct evidence_reading *reading) {
     evidence->is_overloaded |= reading->is_overloaded;
+    evidence->is_outlasted |= reading->is_outlasted;
     evidence->keeps_growing |= reading->keeps_growing;
     if (reading->fluctuates) {
         evidence->fluctuating_runs++;

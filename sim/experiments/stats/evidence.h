@@ -15,6 +15,7 @@ enum verdict_result { VERDICT_MET, VERDICT_UNDECIDED, VERDICT_MISSED };
 struct evidence {
     VECTOR(double) values; /* in rising order, so that no sum depends on the order in which the runs finished */
     bool is_overloaded, keeps_growing, lacks_value;
+    bool is_outlasted; /* a run of an open system was short for its oldest unfinished transaction, of any type */
     size_t fluctuating_runs;
     struct latency_sample latency;
 };

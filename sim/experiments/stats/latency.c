@@ -9,7 +9,6 @@
 #define TAIL_ERRORS 2.3 /* the distance for count_for_tail, chosen with tests/capacity/test_confirmed.c */
 #define COUNT_MIN   50
 #define TAIL_FACTOR 20  /* the tail has this many times as many transactions as lie beyond the quantile */
-#define RUN_FACTOR  5   /* a run's length divided by the response times that it can show */
 #define MAX_IMPLIES .99 /* a limit on the maximum needs as many transactions as a limit on this quantile */
 
 #define QUANTILE_OF_MAX 1
@@ -133,7 +132,7 @@ struct latency_estimate latency_judge(const struct latency_sample *sample, struc
 
     double seconds_per_txn = sample->seconds / fmax(1, (double)times->count);
     return (struct latency_estimate){.value_ms = times->count > 0 ? value_ms : (double)NAN,
-                                     .run_s = RUN_FACTOR * unfinished_age_ms / 1e3,
+                                     .run_s = LATENCY_RUN_FACTOR * unfinished_age_ms / 1e3,
                                      .least_s = count_min * seconds_per_txn,
                                      .needed_s = fmax(count_min, count_needed) * seconds_per_txn};
 }

@@ -8,7 +8,8 @@
 
 #include "sim/core/exec/run.h"
 
-#define LATENCY_MEAN 0
+#define LATENCY_MEAN       0
+#define LATENCY_RUN_FACTOR 5 /* a run's length divided by the response times that it can show */
 
 struct latency_limit {
     double quantile; /* such as 0.999; 1 for the maximum; or LATENCY_MEAN */

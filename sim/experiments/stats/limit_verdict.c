@@ -18,6 +18,7 @@
 #include "sim/core/exec/spec/demand.h"
 #include "sim/core/exec/spec/geography.h"
 #include "sim/experiments/stats/limit.h"
+#include "sim/experiments/stats/starvation.h"
 #include "sim/experiments/stats/symptom.h"
 
 #define SATURATED_FROM      .9  /* a station is saturated if it is busy for this share of the time */
@@ -111,6 +112,10 @@ static bool are_cpus_crowded(const struct limit_evidence *evidence, const struct
     return running >= CROWDED_FROM * (double)spec->system.cpus;
 }
 
+static bool has_growing_backlog(const struct limit_evidence *evidence) {
+    return limit_metric(evidence, "backlog_growth_tps") >= BACKLOG_BELOW * limit_metric(evidence, "throughput_tps");
+}
+
 /* The verdict for a saturated station, such as the CPUs. If it works mostly for aborted attempts, the aborts are the
  * real cause. */
 static struct limit_verdict limit_by_station(const struct limit_evidence *evidence, const struct run_spec *spec,
@@ -119,12 +124,12 @@ static struct limit_verdict limit_by_station(const struct limit_evidence *eviden
     double aborted_share = aborted_ms / (aborted_ms + limit_metric(evidence, "time_useful_ms"));
 
     if (station.cause == CAUSE_CPUS) {
-        /* Uncommitted CPU time includes the rollbacks that a program asks for, which are no waste. If there are any,
-         * count at most the share of the time that aborted attempts took. */
+        /* Uncommitted CPU time includes the rollbacks that a program asks for, and the work of a growing backlog.
+         * These are no waste. If there are any, count at most the share of the time that aborted attempts took. */
         double uncommitted_cpu_share =
             1 - limit_metric(evidence, "cpu_useful") / limit_metric(evidence, "cpu_utilization");
-        bool has_rollbacks = limit_metric(evidence, "rollbacks") > 0;
-        double wasted_cpu = has_rollbacks ? fmin(aborted_share, uncommitted_cpu_share) : uncommitted_cpu_share;
+        bool has_other_work = limit_metric(evidence, "rollbacks") > 0 || has_growing_backlog(evidence);
+        double wasted_cpu = has_other_work ? fmin(aborted_share, uncommitted_cpu_share) : uncommitted_cpu_share;
         if (wasted_cpu >= MAJORITY && !are_cpus_crowded(evidence, spec)) {
             return limit_by_retries(evidence); /* more CPUs would hardly speed up the attempt that commits */
         }
@@ -322,7 +327,8 @@ static bool judge_early(const struct limit_evidence *evidence, const struct run_
                     limit_metric(evidence, "gave_up") < BACKLOG_BELOW * commits;
     bool has_only_arrivals = demand_of(spec).clients == 0;
     if (has_only_arrivals && keeps_up) {
-        *verdict = verdict_of(CAUSE_ARRIVALS, NO_SHARE);
+        bool may_pile_up = starvation_omits_times(evidence->read, evidence->row, spec); /* as a rare type can */
+        *verdict = verdict_of(may_pile_up ? CAUSE_UNCLEAR : CAUSE_ARRIVALS, NO_SHARE);
         return true;
     }
 

@@ -3,6 +3,8 @@
 #include <math.h>
 #include <sys/param.h>
 
+#include "sim/core/exec/spec/demand.h"
+
 static struct load_change change_of_steps(const struct option_profile *rate) {
     struct load_change change = {.kind = LOAD_STEPS, .noun = "change of load", .start_ns = rate->period[0].duration_ns};
     double first = rate->period[0].per_second;
@@ -50,6 +52,19 @@ double load_change_in_progress(const struct run_spec *spec, double per_second, s
     /* fmax turns an empty cell into 0. */
     double queued_ms = fmax(read(row, "admission_mean_ms"), 0) + fmax(read(row, "wait_mean_ms"), 0);
     return per_second * fmax(read(row, "response_mean_ms") - queued_ms, 0) / 1e3;
+}
+
+bool load_change_exceeds_capacity(const struct run_spec *spec, starvation_reader *read, const void *row) {
+    if (load_change_of(&spec->system).kind == LOAD_CONSTANT || demand_of(spec).clients > 0) {
+        return false;
+    }
+
+    /* fmax ignores an empty cell, as that of unlimited CPUs. */
+    double pool_utilization = read(row, "active_mean") / (double)spec->system.mpl;
+    double utilization = fmax(pool_utilization, read(row, "cpu_utilization"));
+    double ended = read(row, "commits") + fmax(read(row, "rollbacks"), 0) + fmax(read(row, "gave_up"), 0);
+    double arrivals = (1 + spec->extra_rate) * demand_last_rate(spec) * read(row, "sim_seconds");
+    return ended > 0 && utilization * arrivals >= ended;
 }
 
 /* A rate that only rises may do so in the warm-up, because the run then measures the hardest part. */

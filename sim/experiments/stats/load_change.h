@@ -28,6 +28,10 @@ struct load_change load_change_of(const struct system_settings *system);
 double load_change_in_progress(const struct run_spec *spec, double per_second, starvation_reader *read,
                                const void *row);
 
+/* The last rate of a change lasts for ever, but the run may end before a small excess shows in the backlog. Returns true
+ * if that rate needs more connections or CPUs than there are, by Little's law. */
+bool load_change_exceeds_capacity(const struct run_spec *spec, starvation_reader *read, const void *row);
+
 /* Whether the measured time includes the whole change. If not, adds the reason and the remedy, without a full stop. */
 bool load_change_is_covered(const struct run_spec *spec, struct text *reason);
 

@@ -184,6 +184,11 @@ bool objective_watch_grows(const struct objective *objective, const struct run_r
     return objective->of.is_watch && objective->below && trend_of_watch(result, objective->of.type).keeps_growing;
 }
 
+bool objective_depends_on_length(const struct objective *objective) {
+    const struct metric *metric = metric_at(objective->of.metric);
+    return metric_is_count(metric) || strstr(metric->name, "_max") != NULL;
+}
+
 bool objective_is_on(const struct objective *objective, const char *count) {
     return objective->of.metric == metric_number(count) || is_share_of(objective->of.metric, count);
 }

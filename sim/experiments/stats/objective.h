@@ -30,6 +30,8 @@ double objective_margin(const struct objective *objective, double value);
 bool objective_limits_latency(const struct objective *objective, struct latency_limit *limit);
 /* Whether the objective is an upper limit on a watch that keeps growing. A longer run would then miss the limit. */
 bool objective_watch_grows(const struct objective *objective, const struct run_result *result);
+/* Whether the objective is on a count or a maximum, which grow with the length of a run. */
+bool objective_depends_on_length(const struct objective *objective);
 /* Whether the objective limits this count, or its share. */
 bool objective_is_on(const struct objective *objective, const char *count);
 bool objectives_allow_giving_up(const struct objective *objectives, size_t count);

@@ -109,6 +109,33 @@ nap() { printf '%s\n' 'CREATE TABLE lamp (id int PRIMARY KEY);' 'INSERT INTO lam
     "$ccsim" run app.sql -o r --no-plot -c 16 -T 2s | paste -sd ' ' | absent 'takes longer'
 }
 
+# rare FILE STATEMENT: one of 2,000 transactions runs the statement, and the others are quick.
+rare() {
+    printf '%s\n' 'CREATE TABLE t (id int PRIMARY KEY, n int);' 'INSERT INTO t VALUES (1, 0), (2, 0);' \
+        '-- transaction quick weight 1999' 'SELECT n FROM t WHERE id = 2;' '-- transaction slow' "BEGIN; $2" 'COMMIT;' >"$1"
+}
+
+@test "a version whose slow transactions never end is not called faster" {
+    rare old.sql 'SELECT n FROM t; -- cost: 2s'
+    rare new.sql 'SELECT n FROM t; -- cost: 600s'
+    run -1 "$ccsim" run old.sql --against new.sql --rate 2000 --runs 5 --require 'loss < 5%' --no-plot -o r
+    [[ $output == *': not measured'* ]]
+}
+
+@test "a rare type that overloads its row meets no objective in short runs" {
+    check() { "$ccsim" run app.sql --rate 2000 --pool 64 --warmup 1s -T 5s --slo 'p99 < 50ms' --require met --no-plot -o r; }
+    rare app.sql 'UPDATE t SET n = n + 1 WHERE id = 1; -- cost: 3s'
+    run -1 check
+    [[ $output == *'is undecided'* && $output != *'keeps up with'* ]]
+    rare app.sql 'UPDATE t SET n = n + 1 WHERE id = 1; -- cost: 50ms'
+    run -0 check
+}
+
+@test "the work of a backlog is not blamed on aborts" {
+    nap app.sql 10
+    "$ccsim" run app.sql --rate 80000 --cpus 1 --runs 1 --no-plot -o r | grep 'the CPUs. They are 100% busy'
+}
+
 @test "one note says that long transactions have used up the work" {
     notes app.sql 40000
     echo 'SELECT n FROM note WHERE id = 1;' >rare.sql
