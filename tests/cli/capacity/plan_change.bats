@@ -105,3 +105,21 @@ spike='90/min 10min, 600/min 5min, 90/min'
 
     "$ccsim" plan load.sql --vary pool --from 80 --to 80 --rate '20/s 30s, 240/s' --p99 1s --runs 2 | absent 'a backlog remains'
 }
+
+@test "a pool must also carry the last rate, which a short run hardly tests" {
+    # 5.4 arrivals a second of 2 s each keep 10.8 connections busy.
+    sed -i 's/240 ms/2 s/' load.sql
+    "$ccsim" plan load.sql --vary pool --rate '1/s 60s, 5.4/s' --p99 60s --json | jq -e '.value >= 11 and .value <= 13'
+
+    step() { "$ccsim" run load.sql --rate "4/s 10s, $1/s" --pool 10 --slo 'p99 < 60s' --require met --no-plot -o out; }
+    run -1 step 5.3
+    [[ $output != *'recovers in'* ]]
+    run -0 step 4.6
+    [[ $output == *'recovers in'* ]]
+}
+
+@test "a burst that takes hours is planned to its end" {
+    # 100 transactions of 10 min need 4 connections to end within 5 h.
+    sed -i 's/240 ms/600 s/' load.sql
+    "$ccsim" plan load.sql --vary pool -c 100 --burst --p99 5h --json | jq -e '.value == 4'
+}

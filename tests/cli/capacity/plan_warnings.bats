@@ -101,3 +101,33 @@ shop() {
 @test "a plan does not blame a pool whose connections wait for rows" {
     "$ccsim" plan --workload hot_row -a 2pl --p99 500ms --pool 4 --runs 2 -T 10 -q | grep 'The limit is the wait for row'
 }
+
+# slow_sql TIME: writes slow.sql, whose type `slow` takes that time.
+slow_sql() {
+    printf '%s\n' 'CREATE TABLE t (id int PRIMARY KEY, n int);' 'INSERT INTO t VALUES (1, 0);' '-- transaction slow' \
+        "SELECT n FROM t; -- cost: $1" >slow.sql
+}
+
+@test "a limit on the maximum that exceeds the usual length of a run can fail" {
+    # 10 connections serve 200 a second, so about 2,000 clients wait for 10 s.
+    slow_sql 50ms
+    "$ccsim" plan slow.sql --vary clients --pool 10 --slo 'response_max < 10s' --json |
+        jq -e '.value > 1900 and .value < 2000 and (.sentence | contains("higher maximum"))'
+}
+
+@test "a plan warns of rare transactions that are too slow for its runs" {
+    for time in 20s 20ms; do
+        slow_sql $time
+        printf '%s\n' '-- transaction fast weight 999' 'SELECT n FROM t; -- cost: 2ms' >>slow.sql
+        "$ccsim" plan slow.sql --vary pool --rate 500 --p99 50ms --json | jq -r .sentence >$time
+    done
+    grep 'can miss their queues' 20s
+    absent 'can miss their queues' 20ms
+}
+
+@test "a cost that is planned close to an overload gets a warning" {
+    slow_sql 0ms
+    sed -i 's/SELECT.*/UPDATE t SET n = n + 1;/' slow.sql
+    "$ccsim" plan slow.sql --vary log_force --rate 500 --p99 10s --json | jq -r .sentence | grep 'close to an overload'
+    "$ccsim" plan slow.sql --vary log_force --rate 5 --p99 10ms --json | jq -r .sentence | absent 'close to an overload'
+}

@@ -11,6 +11,7 @@
 #include "sim/core/exec/spec/demand.h"
 #include "sim/experiments/stats/statistics.h"
 
+#define SLOW_FACTOR 100
 #define STEP_MAX    .6
 #define WHOLE_WIDTH .015 /* the bisection of a whole number is exact up to about 130 */
 
@@ -71,6 +72,13 @@ static probe_test *test_of(const struct plan *plan, const struct answer *answer)
     return answer->stalls_itself && plan_is_rate(plan) ? meets_with_deadlocks : plan_meets;
 }
 
+/* Slow transactions that happen to come together fill the pool. A run that has seen few of them misses that queue. */
+static bool may_miss_queues(const struct probe_outcome *outcome) {
+    double longest_ms = plan_read_metric(outcome->metrics, "response_max_ms");
+    bool is_outlier = longest_ms > SLOW_FACTOR * plan_read_metric(outcome->metrics, "response_p50_ms");
+    return outcome->is_long && is_outlier && SLOW_FACTOR * longest_ms > 1e3 * outcome->metrics[PLAN_SECONDS_SLOT];
+}
+
 /* Judges the runs from the probe `first` on. Only runs that could not be long may stay undecided. */
 static enum verdict_result judge_runs(const struct plan *plan, size_t first, const struct evidence *evidence,
                                       struct answer *answer) {
@@ -82,6 +90,7 @@ static enum verdict_result judge_runs(const struct plan *plan, size_t first, con
             return VERDICT_MISSED;
         }
         is_long &= outcome->is_long;
+        answer->may_miss_queues |= may_miss_queues(outcome);
         answer->uses_up_tables |= outcome->uses_up_tables;
     }
     if (!is_long) {

@@ -37,10 +37,21 @@ static enum plan_goal choose_goal(const struct planner_request *request) {
     }
 }
 
+/* Runs that are shorter than a limit on the longest response time could never miss it. So such runs find their length. */
+static bool needs_fixed_length(const struct planner_request *request) {
+    for (size_t i = 0; i < request->objective_count; i++) {
+        struct latency_limit limit;
+        const struct objective *objective = &request->objectives[i];
+        if (objective_depends_on_length(objective) && !objective_limits_latency(objective, &limit)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 struct plan plan_of(const struct planner_request *request) {
-    struct verdict_request verdict = {.objectives = request->objectives, .objective_count = request->objective_count};
     struct plan plan = {
-        .request = request, .goal = choose_goal(request), .needs_fixed_length = verdict_needs_fixed_length(&verdict)};
+        .request = request, .goal = choose_goal(request), .needs_fixed_length = needs_fixed_length(request)};
     if (request->vary == PLANNER_OTHER) {
         plan.key = mem_string(request->key);
         plan.varies_type = plan_is_type_key(request->key);
