@@ -22,7 +22,6 @@ enum { SHORT_CLIENTS = 16, SETS_MAX = 4 };
 static const char *const main_workloads[] = {"hot_row", "bank", "job_queue", NULL};
 static const char *const promise_fairness[] = {"2pl", "2pl-strict", "2pl-conservative", "wait-die", "wound-wait", NULL};
 static const char *const wait_for_batches[] = {"calvin", "aria", NULL};
-static const char *const restart_statements[] = {"oracle", "oracle-rc", NULL};
 static const char *const lock_whole_partitions[] = {"hstore", "sqlite", "sqlite-rollback", "sqlite-wal", NULL};
 
 static bool is_among(const struct cc_ops *algorithm, const char *const *names) {
@@ -178,11 +177,8 @@ static void check_load(const struct load *load, struct text *report) {
     if (alone.commits == 0 || result.commits < (uint64_t)load->clients) {
         text_add(&broken, "  progress: there are fewer commits than clients\n");
     } else {
-        /* Oracle restarts the statement of each woken worker, and the workers then race for the next job. */
-        if (!is_among(load->algorithm, restart_statements) || strcmp(load->workload, "job_queue") != 0) {
-            check_fairness(load, &result, &broken);
-            check_littles_law(&result, &broken);
-        }
+        check_fairness(load, &result, &broken);
+        check_littles_law(&result, &broken);
         check_work(&result, value_of(&alone, "time_useful_ms"), &broken);
         check_wounds(load, &result, &broken);
     }
