@@ -390,14 +390,15 @@ static void judge_setting(const struct experiment *experiment, struct effect_ver
 }
 
 /* Whether the setting is in the section of an algorithm that does not run. A config may keep such sections if the
- * command line chooses the algorithms. It may also adapt its workload to an algorithm that -a can choose. */
+ * command line chooses the algorithms. It may also adapt its workload or its costs to an algorithm that -a can choose. */
 static bool is_for_absent_algorithm(const struct experiment *experiment, const struct setting *setting) {
     const struct axis *algorithms = &experiment->axes.items[experiment->algorithm_axis];
     bool algorithms_are_chosen_later = algorithms->place.source > setting->place.source;
     if (setting->area != AREA_ALGORITHM || algorithms_are_chosen_later) {
         return false;
     }
-    if (area_of(experiment, setting) == AREA_WORKLOAD) {
+    enum area area = area_of(experiment, setting);
+    if (area == AREA_WORKLOAD || area == AREA_COST) {
         return false;
     }
 
