@@ -110,6 +110,9 @@ draw_command() {
 
 # ---- Judging it ----
 
+# If every algorithm breaks the invariant, the map of winners is rightly empty, and its caption says why.
+has_only_no_winner() { [ "$(<found)" = out/winner.svg ] && grep -q 'invariant broke under' out/winner.svg; }
+
 # outcome ARGUMENTS: runs ccsim, and prints `answered`, `refused` or the fault.
 outcome() {
     local code=0 figures
@@ -126,7 +129,7 @@ outcome() {
         echo "broken JSON: $(<found)"
     elif ((${#figures[@]} > 0)) && ! xmllint --nonet --noout "${figures[@]}" 2>found; then
         echo "broken figure: $(<found)"
-    elif grep -liE 'no values|\bnan\b' /dev/null "${figures[@]}" >found; then
+    elif grep -liE 'no values|\bnan\b' /dev/null "${figures[@]}" >found && ! has_only_no_winner; then
         echo "empty figure: $(<found)"
     else
         echo answered
@@ -177,4 +180,8 @@ try() {
     [[ $(outcome true) == 'broken figure'* ]]
     echo '<svg>No values</svg>' >out/figure.svg
     [[ $(outcome true) == 'empty figure'* ]]
+    mv out/figure.svg out/winner.svg
+    [[ $(outcome true) == 'empty figure'* ]]
+    echo '<svg>The invariant broke under si. No values</svg>' >out/winner.svg
+    [[ $(outcome true) == answered ]]
 }
