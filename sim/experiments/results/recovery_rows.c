@@ -176,7 +176,7 @@ static void add_outcome(const struct run_spec *spec, const struct cells_row *mea
         tally = judge_runs(series, usual, start_s, after_s);
     }
     if (load_change_exceeds_capacity(spec, cells_read_value, means)) {
-        tally.undecided++; /* a calm end was luck */
+        tally.undecided++; /* the backlog would grow in a longer run */
     }
     add_judgement(&tally, row);
 }

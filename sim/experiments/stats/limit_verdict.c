@@ -327,7 +327,8 @@ static bool judge_early(const struct limit_evidence *evidence, const struct run_
                     limit_metric(evidence, "gave_up") < BACKLOG_BELOW * commits;
     bool has_only_arrivals = demand_of(spec).clients == 0;
     if (has_only_arrivals && keeps_up) {
-        bool may_pile_up = starvation_omits_times(evidence->read, evidence->row, spec); /* as a rare type can */
+        /* A rare transaction type can pile up, although the whole backlog hardly grows. */
+        bool may_pile_up = starvation_omits_times(evidence->read, evidence->row, spec);
         *verdict = verdict_of(may_pile_up ? CAUSE_UNCLEAR : CAUSE_ARRIVALS, NO_SHARE);
         return true;
     }

@@ -37,7 +37,7 @@ static enum plan_goal choose_goal(const struct planner_request *request) {
     }
 }
 
-/* Runs that are shorter than a limit on the longest response time could never miss it. So such runs find their length. */
+/* A limit on response_max gets runs of automatic length, because a run shorter than the limit could never miss it. */
 static bool needs_fixed_length(const struct planner_request *request) {
     for (size_t i = 0; i < request->objective_count; i++) {
         struct latency_limit limit;

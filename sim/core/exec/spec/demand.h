@@ -18,7 +18,7 @@ struct demand {
 struct demand demand_of(const struct run_spec *spec);
 /* The arrivals per second of all types together, at the highest step of the rate. */
 double demand_peak_rate(const struct run_spec *spec);
-/* The same at the last step. */
+/* The arrivals per second of all types together, at the last step of the rate. */
 double demand_last_rate(const struct run_spec *spec);
 /* These two return draw.only_type. The types' own clients are numbered after system.terminals. `position` is uniform
  * from 0 to the whole arrival rate. */
