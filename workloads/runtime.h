@@ -13,6 +13,11 @@
 
 struct actor;
 
+/* The rows that statements of parts have paid for since the start of the run, and the mean CPU time of reading them. */
+struct row_work {
+    int64_t rows, cpu_ns;
+};
+
 /* workload_ops.join receives this struct. It is valid until `unload`. */
 struct runtime {
     const struct run_spec *spec;
@@ -34,6 +39,7 @@ struct runtime {
     /* Whether the certifier still keeps a transaction that ended at or before this time. */
     bool (*remembers)(struct runtime *run, int64_t time_ns);
     bool *statement_failed; /* see struct run_result */
+    const struct row_work *row_work;
 };
 
 /* What a transaction waits for. AWAITS_RUN and AWAITS_COMMIT are no locks: the algorithm delays the transaction. */

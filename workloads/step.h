@@ -70,7 +70,10 @@ struct step {
     enum step_patience patience;
     enum step_value value; /* UPDATE, INSERT: whether `operand` is stored or added */
     uint32_t next_key;     /* prefetch hint: the likely key of the next statement, in the same table; 0: none */
-    int32_t limit;         /* largest number of rows, as in SQL's LIMIT; 0: no limit */
+    union {
+        int32_t limit;  /* largest number of rows, as in SQL's LIMIT; 0: no limit */
+        int32_t copies; /* STEP_FINISH: the work on sorted, grouped and returned rows, in units of cost.cpu_scan */
+    };
     uint8_t savepoint;
     bool scan; /* the statement covers a key range, including its absent keys */
     /* Set if the transaction needs no new lock or upgrade after this statement. Later statements may only access

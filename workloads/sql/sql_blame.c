@@ -295,22 +295,7 @@ void sql_blame_rollback(struct sql_blame *blame, const struct sql_terminal *term
     entry->count++;
 }
 
-void sql_blame_begin_step(struct sql_blame *blame, const struct sql_terminal *terminal, const struct step *step,
-                          double type_share) {
-    if (!step_accesses_rows(step)) {
-        return;
-    }
-    const struct sql_index *index = sql_index_of(terminal->session.server->schema, step->table);
-    if (index != NULL) {
-        blame->timed = (struct sql_timed_step){.statement = statement_of(terminal),
-                                               .relation = index->relation,
-                                               .is_scan = step->scan,
-                                               .type_share = type_share,
-                                               .since_ns = *blame->run->now_ns};
-    }
-}
-
-void sql_blame_end_step(struct sql_blame *blame) {
+static void end_timed_step(struct sql_blame *blame) {
     struct sql_timed_step step = blame->timed;
     if (step.statement == NULL) {
         return;
@@ -324,10 +309,29 @@ void sql_blame_end_step(struct sql_blame *blame) {
         entry->words[BLAME_CAUSE] = short_copy(step.relation->name);
     }
 
-    double ns = (double)(*blame->run->now_ns - step.since_ns);
-    entry->wait_ns += step.type_share * ns;
+    const struct row_work *now = blame->run->row_work;
+    entry->wait_ns += step.type_share * (double)(now->cpu_ns - step.before.cpu_ns);
     if (step.is_scan) {
-        entry->count += ns;
+        entry->count += (double)(now->rows - step.before.rows);
+    }
+}
+
+void sql_blame_time_step(struct sql_blame *blame, const struct sql_terminal *terminal, const struct step *step,
+                         double type_share) {
+    if (step->kind == STEP_FINISH) {
+        return; /* sorting and returning the rows counts for the table that was read last */
+    }
+    end_timed_step(blame);
+    if (!step_accesses_rows(step)) {
+        return;
+    }
+    const struct sql_index *index = sql_index_of(terminal->session.server->schema, step->table);
+    if (index != NULL) {
+        blame->timed = (struct sql_timed_step){.statement = statement_of(terminal),
+                                               .relation = index->relation,
+                                               .is_scan = step->scan,
+                                               .type_share = type_share,
+                                               .before = *blame->run->row_work};
     }
 }
 

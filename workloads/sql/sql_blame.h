@@ -14,7 +14,7 @@ struct sql_timed_step {
     const struct sql_relation *relation;
     bool is_scan;
     double type_share; /* of all transactions; 0 if that is not known */
-    int64_t since_ns;
+    struct row_work before;
 };
 
 struct sql_blame {
@@ -31,10 +31,10 @@ extern const struct workload_watch sql_blame_watch;
 /* Charges a rollback to the client's latest statement, which has violated a constraint. */
 void sql_blame_rollback(struct sql_blame *blame, const struct sql_terminal *terminal);
 /* A trial has one client, and so no waits. If it asks for hotspots, each BLAME_STATEMENT is the work of a statement on the
- * table in BLAME_CAUSE. `count` is the nanoseconds of its scans. `wait_ns` is those of all its steps, times type_share. */
-void sql_blame_begin_step(struct sql_blame *blame, const struct sql_terminal *terminal, const struct step *step,
-                          double type_share);
-void sql_blame_end_step(struct sql_blame *blame);
+ * table in BLAME_CAUSE. `count` is the rows of its scans. `wait_ns` is the CPU time of all its rows, times type_share.
+ * Call this function with each step. It also ends the step before. */
+void sql_blame_time_step(struct sql_blame *blame, const struct sql_terminal *terminal, const struct step *step,
+                         double type_share);
 uint64_t sql_blame_id(const struct sql_statement *statement); /* for blames_at */
 /* Sets words[BLAME_PLACE] and words[BLAME_TEXT], unless they are set or `statement` is NULL. */
 void sql_blame_name(const struct sql_bundle *bundle, const struct sql_statement *statement, char **words);

@@ -311,7 +311,7 @@ struct sql_load {
     const struct sql_type_intent *intents;
     size_t client_id;           /* the number of pgbench's variable client_id, or SIZE_MAX */
     bool keeps_locks;           /* a type takes a session-level lock */
-    bool times_steps;           /* see sql_blame_begin_step */
+    bool times_steps;           /* see sql_blame_time_step */
     uint64_t step_work;         /* what one step adds to run_result.program_work */
     uint8_t *finds;             /* an enum sql_find for each line if options->miss is set, or else NULL */
     bool *starts_false;         /* in a trial, for each invariant; or else NULL */
@@ -642,9 +642,9 @@ static double share_of_type(const struct source_types *types, size_t type) {
     return (double)types->items[type].weight / (double)weight_sum(types);
 }
 
-static void begin_timed_step(struct sql_load *load, const struct sql_load_arguments *drawn, const struct step *step) {
+static void time_step(struct sql_load *load, const struct sql_load_arguments *drawn, const struct step *step) {
     if (!type_is_off(load->options, drawn->type)) {
-        sql_blame_begin_step(&load->blame, drawn->terminal, step, share_of_type(&load->options->types, drawn->type));
+        sql_blame_time_step(&load->blame, drawn->terminal, step, share_of_type(&load->options->types, drawn->type));
     }
 }
 
@@ -659,8 +659,7 @@ static void next(void *state, const void *arguments, void *registers, const stru
         stop(load);
         *step = (struct step){.kind = STEP_HOLD};
     } else if (load->times_steps) {
-        sql_blame_end_step(&load->blame);
-        begin_timed_step(load, arguments, step);
+        time_step(load, arguments, step);
     }
 }
 

@@ -145,6 +145,7 @@ void services_join_workload(struct world *world) {
         world->runtime = (struct runtime){.spec = world->spec,
                                           .now_ns = &world->agenda.now_ns,
                                           .work = &world->result->program_work,
+                                          .row_work = &world->row_work,
                                           .blames = &world->result->blames,
                                           .rolls_back_partially = world->cc.keeps_programs,
                                           .statement_failed = &world->result->statement_failed,

@@ -39,6 +39,7 @@ struct world {
     struct cost_flags cost_flags;
     bool yields;          /* the next attempt lets the woken waiters run first: engine.waiters_race */
     uint64_t purges_paid; /* the value of store.removed up to which cost.cpu_purge has been charged */
+    struct row_work row_work;
     bool stopped;
     int64_t race_start_ns, last_racer_ns; /* the latest instant that woke racers, and when the last of them runs */
 

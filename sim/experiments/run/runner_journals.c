@@ -277,21 +277,37 @@ bool runner_find(struct runner *runner, size_t point, uint64_t key, struct text 
     return true;
 }
 
-void runner_count_unassumed(struct runner *runner, size_t point, uint64_t replication) {
+/* Returns a journal that has a run with this key, or NULL. */
+static const struct journal *journal_with(const struct runner *runner, uint64_t key) {
+    for (size_t i = 0; i <= runner->others.count; i++) {
+        const struct journal *journal = i == 0 ? &runner->journal : &runner->others.items[i - 1];
+        struct journal_entry entry = {0};
+        bool is_found = journal_find(journal, key, /* skip */ 0, &entry);
+        journal_entry_free(&entry);
+        if (is_found) {
+            return journal;
+        }
+    }
+    return NULL;
+}
+
+void runner_count_former_costs(struct runner *runner, size_t point, uint64_t replication) {
+    static const char *const reasons[SWEEP_COST_RELEASES] = {
+        [SWEEP_COST_0_6] = "the assumed costs of SQL were corrected after version 0.6.0",
+        [SWEEP_COST_0_5] = "SQL gets the assumed costs unless a config sets a cost"};
     if (!experiment_facts(runner->experiment)->assumes_costs) { /* false in a merge, whose config lists the costs */
         return;
     }
 
-    uint64_t key = sweep_cost_unassumed_key(runner->experiment, point, replication);
-    struct journal_entry entry = {0};
-    for (size_t i = 0; i <= runner->others.count; i++) {
-        const struct journal *journal = i == 0 ? &runner->journal : &runner->others.items[i - 1];
-        if (journal_find(journal, key, /* skip */ 0, &entry)) {
-            count_unusable(runner, point, journal->path, "SQL gets the assumed costs unless a config sets a cost");
-            break;
+    uint64_t present_key = experiment_run_key(runner->experiment, point, replication);
+    for (enum sweep_cost_release release = 0; release < SWEEP_COST_RELEASES; release++) {
+        uint64_t key = sweep_cost_former_key(runner->experiment, release, point, replication);
+        const struct journal *journal = journal_with(runner, key);
+        if (journal != NULL && key != present_key) {
+            count_unusable(runner, point, journal->path, reasons[release]);
+            return;
         }
     }
-    journal_entry_free(&entry);
 }
 
 static void name_unusable_points(const struct runner *runner) {

@@ -225,9 +225,9 @@ void runner_close_journals(struct runner *runner);
 
 /* Looks for a run with this key and the point's revision. `outcome` points into `found` and has this program's columns. */
 bool runner_find(struct runner *runner, size_t point, uint64_t key, struct text *found, struct outcome *outcome);
-/* Counts the run as set aside if it is stored without the assumed costs of SQL. Costs are part of a run's key, so no
+/* Counts the run as set aside if it is stored with the costs that an earlier release assumed. Costs are part of a run's key, so no
  * revision can tell this. */
-void runner_count_unassumed(struct runner *runner, size_t point, uint64_t replication);
+void runner_count_former_costs(struct runner *runner, size_t point, uint64_t replication);
 /* Adds an outcome to the journal. False, with runner->error set, if it cannot be written. */
 bool runner_keep(struct runner *runner, size_t point, uint64_t key, const char *bytes, size_t length);
 

@@ -281,7 +281,7 @@ bool runner_want(struct runner *runner, size_t job) {
         return settle(runner, job, &outcome);
     }
     if (may_reuse) {
-        runner_count_unassumed(runner, runner_point_of(runner, job), replication_of(runner, job));
+        runner_count_former_costs(runner, runner_point_of(runner, job), replication_of(runner, job));
     }
     vector_push(&runner->todo, job);
     return true;

@@ -230,64 +230,11 @@ static void judge_invariants(struct runner_verdict *verdict, size_t point) {
     csv_free(&runs);
 }
 
-static void find_scans(struct runner_verdict *verdict) {
-    const struct experiment *experiment = verdict->results->experiment;
-    verdict->scans = mem_new(verdict->results->points, sizeof *verdict->scans);
-    if (experiment_facts(experiment)->is_on_server) {
-        return;
-    }
-
-    for (size_t i = 0; i < verdict->results->points; i++) {
-        struct point point;
-        experiment_point(experiment, i, &point);
-        verdict->scans[i] = long_scans_find(&point.spec).longest;
-        point_free(&point);
-    }
-}
-
-/* Names the longest scan of each version or algorithm. */
-static void add_scans(struct runner_verdict *verdict) {
-    struct named_scan {
-        const char *algorithm;
-        const struct long_scan *scan;
-    };
-    VECTOR(struct named_scan) longest = {0};
-    for (size_t i = 0; i < verdict->results->points; i++) {
-        const struct long_scan *scan = &verdict->scans[i];
-        if (scan->rows == 0) {
-            continue;
-        }
-        struct point point;
-        experiment_point(verdict->results->experiment, i, &point);
-
-        size_t at = 0;
-        while (at < longest.count && strcmp(longest.items[at].algorithm, point.algorithm) != 0) {
-            at++;
-        }
-        if (at == longest.count) {
-            vector_push(&longest, ((struct named_scan){point.algorithm, scan}));
-        } else if (scan->rows > longest.items[at].scan->rows) {
-            longest.items[at].scan = scan;
-        }
-        point_free(&point);
-    }
-
-    for (size_t i = 0; i < longest.count; i++) {
-        text_add(&verdict->lines, "In %s, %s.\n", longest.items[i].algorithm, longest.items[i].scan->words);
-    }
-    if (longest.count > 0) {
-        text_add(&verdict->lines, "This verdict rests on ccsim's fixed rule for plans, and on its cost of a row. %s.\n",
-                 LIMIT_SCAN_ADVICE);
-    }
-    vector_free(&longest);
-}
-
 void verdict_reach(struct runner_verdict *verdict) {
     const struct verdict_request *request = verdict->request;
     const struct experiment_facts *facts = experiment_facts(verdict->results->experiment);
     verdict->json = json_pack("{s[] s[]}", "differences", "requirements");
     verdict->waits = results_read_waits(verdict->results);
-    find_scans(verdict);
 
     if (verdict_compares(request, facts)) {
         verdict_compare(verdict);
@@ -304,10 +251,6 @@ void verdict_reach(struct runner_verdict *verdict) {
         }
     }
 
-    bool judges_speed = request->objective_count > 0 || verdict_compares(request, facts);
-    if (judges_speed) {
-        add_scans(verdict);
-    }
     if (request->is_required) {
         text_add(&verdict->lines, "The requirements are %s.\n", result_names[verdict->result]);
     }
@@ -318,7 +261,6 @@ void verdict_reach(struct runner_verdict *verdict) {
 void verdict_close(struct runner_verdict *verdict) {
     evidence_free(verdict->evidence, verdict->results->points * verdict->request->objective_count);
     csv_free(&verdict->waits);
-    mem_free(verdict->scans);
     text_free(&verdict->lines);
     json_decref(verdict->json);
 }

@@ -6,7 +6,6 @@
 
 #include <jansson.h>
 
-#include "sim/experiments/results/long_scan.h"
 #include "sim/experiments/results/results.h"
 #include "sim/experiments/stats/evidence.h"
 
@@ -24,7 +23,6 @@ struct runner_verdict {
     struct results *results;
     struct evidence *evidence; /* for each point and objective; NULL before the first run */
     struct csv waits;          /* waits.csv, from verdict_reach on */
-    struct long_scan *scans;   /* the longest scan of each point, from verdict_reach on. A measurement has none */
 
     /* verdict_reach fills these. */
     enum verdict_result result;

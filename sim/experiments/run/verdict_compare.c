@@ -263,7 +263,7 @@ static void add_means(const struct verdict_difference *difference, struct text *
     objective_add_amount(metric, difference->base_mean, out);
 }
 
-static void report_difference(struct runner_verdict *verdict, const struct point *point, size_t base,
+static void report_difference(struct runner_verdict *verdict, const struct point *point,
                               const struct verdict_difference *difference, const char *word) {
     const struct experiment *experiment = verdict->results->experiment;
     SCOPED_TEXT(place);
@@ -275,8 +275,7 @@ static void report_difference(struct runner_verdict *verdict, const struct point
     if (place.length > 0) {
         text_add(out, " at%s", text_string(&place));
     }
-    bool rests_on_scan = verdict->scans[point->number].rows > 0 || verdict->scans[base].rows > 0;
-    text_add(out, ": %s%s (", word, rests_on_scan ? " in the simulator" : "");
+    text_add(out, ": %s (", word);
     bool is_measured = !difference->is_short || !isnan(difference->change);
     if (is_measured) {
         add_means(difference, out);
@@ -407,7 +406,7 @@ static void compare_point(struct runner_verdict *verdict, size_t number, size_t 
     struct verdict_work work = verdict_work_compare(verdict, number, base);
     struct verdict_difference difference = difference_at(verdict, number, base, &work);
 
-    report_difference(verdict, &point, base, &difference, verdict_work_word(&work, word_of(&difference)));
+    report_difference(verdict, &point, &difference, verdict_work_word(&work, word_of(&difference)));
     text_add(&verdict->lines, "%s", text_string(&work.lines));
     bool has_type_with_own_load = demand_of(&point.spec).has_own;
     if (has_type_with_own_load) {

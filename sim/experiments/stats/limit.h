@@ -109,8 +109,6 @@ struct limit_verdict {
     const char *remedy; /* the sentence of limit_remedy, or NULL */
 };
 
-#define LIMIT_SCAN_ADVICE "A server may choose another plan, and scan far faster. Measure it with --on"
-
 /* Returns a sentence that says what to try against this limit, or NULL. */
 const char *limit_remedy(enum limit_cause cause, const struct run_spec *spec);
 

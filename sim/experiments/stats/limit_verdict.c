@@ -378,9 +378,6 @@ void limit_name_scan(const struct limit_evidence *evidence, const struct run_spe
 }
 
 const char *limit_remedy(enum limit_cause cause, const struct run_spec *spec) {
-    if (cause == CAUSE_SCAN || cause == CAUSE_CPUS_BY_SCAN) {
-        return LIMIT_SCAN_ADVICE;
-    }
     bool is_serial_commit = cause == CAUSE_SERIAL_LOG || cause == CAUSE_VALIDATION;
     if (is_serial_commit && spec->algorithm == cc_find("occ")) {
         return "Try occ-parallel, which commits several transactions at a time";

@@ -16,6 +16,7 @@
 #include "sim/core/exec/spec/geography.h"
 #include "sim/experiments/config/label.h"
 #include "sim/experiments/sweep/sweep.h"
+#include "sim/experiments/sweep/sweep_sql.h"
 
 #define CONDITION_START "No effect with "
 enum { COMBINATIONS_MAX = 10000 }; /* a setting that needs more checks gets no note */
@@ -46,6 +47,7 @@ static bool is_open(const struct effect_context *context) {
     return !is_closed(context) && !demand_of(context->spec).has_own;
 }
 static bool plans_rate(const struct effect_context *context) { return sweep_varies_rate(context->varied); }
+static bool has_no_sql(const struct effect_context *context) { return !sweep_sql_is_used(context->experiment); }
 static bool has_one_site(const struct effect_context *context) { return geography_count(context->spec) == 1; }
 
 static bool has_own_pool(const struct type_rules *rules) { return rules->mpl > 0 && rules->mpl != OPTION_UNLIMITED; }
@@ -110,6 +112,7 @@ static const struct phrase {
     {"a closed system", is_closed, {"system.terminals", "system.arrival_rate"}},
     {"an open system", is_open, {"system.terminals", "system.arrival_rate"}},
     {"a plan for the highest rate", plans_rate, {NULL}},
+    {"a workload that is not SQL", has_no_sql, {NULL}},
     {"one site", has_one_site, {"sites.names", "sites.count"}},
     {"a pool (system.mpl) that never runs out",
      has_ample_pool,

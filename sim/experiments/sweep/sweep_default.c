@@ -1,0 +1,53 @@
+/* sweep_default.c - the defaults that depend on the algorithm or on other settings.
+ *
+ * A stored config lists their values (sweep_echo.c), so it gives the same runs without these rules. */
+#include <string.h>
+
+#include "sim/experiments/config/label.h"
+#include "sim/experiments/sweep/sweep_cost.h"
+
+bool sweep_plans(const struct experiment *experiment, const char *name) {
+    return experiment->varied != NULL && strcmp(label_short(experiment->varied), name) == 0;
+}
+
+static bool has_round_trip(const struct experiment *experiment, const struct candidate *candidate) {
+    const struct option *option = option_find(&cost_options, "round_trip");
+    const struct setting *setting = sweep_setting(experiment, candidate, AREA_COST, option);
+    const char *value = setting != NULL ? setting->value : sweep_cost_assumed(experiment, candidate, option);
+    struct cost_settings cost = {0};
+    if (value != NULL) {
+        SCOPED_TEXT(unused); /* the value has been checked */
+        option_parse(option, value, &cost, &unused);
+    }
+    return !distribution_is_zero(&cost.round_trip) || sweep_varies(experiment, candidate, option);
+}
+
+static const char *default_of_engine(const struct experiment *experiment, const struct candidate *candidate,
+                                     const struct option *option) {
+    const struct engine *engine = candidate->ops->engine;
+    if (option == option_find(&cost_options, "deadlock")) {
+        return engine->deadlock;
+    }
+    if (option == option_find(&cost_options, "wake") && engine->wake != NULL) {
+        /* Without a round trip, the transaction that has released a lock would request it again at once, and always
+         * overtake the waiters while they wake up. So a wake-up then takes no time. */
+        return has_round_trip(experiment, candidate) ? engine->wake : "0";
+    }
+    return NULL;
+}
+
+const char *sweep_own_default(const struct experiment *experiment, const struct candidate *candidate,
+                              const struct option *option) {
+    const char *assumed = sweep_cost_assumed(experiment, candidate, option);
+    if (assumed != NULL || candidate->ops == NULL) {
+        return assumed;
+    }
+
+    if (option == option_find(&restart_options, "delay")) {
+        return (candidate->ops->flags & CC_RESTART_ADAPTIVE) != 0 ? "adaptive" : NULL;
+    }
+    if (candidate->ops->engine != NULL) {
+        return default_of_engine(experiment, candidate, option);
+    }
+    return NULL;
+}
