@@ -9,7 +9,9 @@
 #include "sim/core/store/level.h"
 #include "sim/sql/data/sql_definition.h"
 #include "sim/sql/host/sql_host.h"
+#include "sim/sql/read/sql_mention.h"
 #include "sim/sql/read/sql_plain.h"
+#include "sim/sql/session/sql_stage.h"
 #include "workloads/sql/sql_branches.h"
 #include "workloads/sql/sql_outline.h"
 
@@ -176,12 +178,7 @@ void sql_bundle_tell(const struct sql_bundle *bundle, const struct sql_mistake *
 /* ---- What a timed run does not model ---- */
 
 bool sql_bundle_is_lock_timeout(const struct sql_statement *statement) {
-    if (statement->command != SQL_SETTING) {
-        return false;
-    }
-    const char *name = statement->name;
-    return strcmp(name, "lock_timeout") == 0 || strcmp(name, "busy_timeout") == 0 ||
-           strcmp(name, "innodb_lock_wait_timeout") == 0;
+    return statement->command == SQL_SETTING && sql_settings_is_lock_timeout(statement->name);
 }
 
 static void add_advice(struct sql_mistake *mistake, const char *advice) {
@@ -190,8 +187,7 @@ static void add_advice(struct sql_mistake *mistake, const char *advice) {
     mistake->advice_length = mistake->message.length - start;
 }
 
-/* Timeouts and synchronous_commit change the throughput, so a timed run must not silently ignore them. Two cases are
- * harmless: pg_dump switches the timeouts off, and a set-up may switch the log flush off to load faster. */
+/* Timeouts change the throughput, so a timed run must not silently ignore them. It accepts that pg_dump switches them off. */
 void sql_bundle_check_setting(const struct sql_script *script, const struct sql_statement *statement,
                               struct sql_mistake *mistake) {
     if (mistake->found || statement->command != SQL_SETTING || sql_bundle_is_lock_timeout(statement)) {
@@ -201,9 +197,7 @@ void sql_bundle_check_setting(const struct sql_script *script, const struct sql_
     const char *value = statement->setting != NULL ? statement->setting : "";
     /* In MySQL and MariaDB, a timeout of 0 does not mean "no limit". */
     bool is_off = strcmp(value, "0") == 0 && !sql_is_innodb(script->values.dialect);
-    bool is_in_type = statement->session >= 0;
-    /* A plain SET in the set-up only speeds up loading. An ALTER is meant for the clients. */
-    bool is_for_clients = is_in_type || strncasecmp(statement->text, "alter", strlen("alter")) == 0;
+    bool is_for_one_role = sql_mentions(statement->text, script->values.dialect, "alter role|alter user");
 
     if (strstr(statement->name, "timeout") != NULL && !is_off) {
         sql_refuse_unmodelled(mistake, statement->place, "a timed run does not model the setting %s", statement->name);
@@ -211,9 +205,10 @@ void sql_bundle_check_setting(const struct sql_script *script, const struct sql_
         bool is_deadlock_timeout = statement->name[0] == 'd';
         add_advice(mistake,
                    is_deadlock_timeout ? "Set postgres.detect in the config" : "It models timeouts of row locks");
-    } else if (strcmp(statement->name, "synchronous_commit") == 0 && is_for_clients && strcmp(value, "on") != 0) {
-        sql_refuse_unmodelled(mistake, statement->place, "a timed run does not model the setting synchronous_commit");
-        add_advice(mistake, "Set cost.log_force in the config");
+    } else if (strcmp(statement->name, "synchronous_commit") == 0 && is_for_one_role && strcmp(value, "on") != 0) {
+        sql_refuse_unmodelled(mistake, statement->place,
+                              "a timed run does not model the setting synchronous_commit for one role");
+        add_advice(mistake, "For all clients, write SET synchronous_commit in the set-up");
     }
 }
 

@@ -17,9 +17,12 @@
 
 /* ---- The config ---- */
 
-static const struct option option_rows[] = {{"file", OPTION_WORDS, offsetof(struct sql_load_options, file), "app.sql",
-                                             0, 0, NULL, OPTION_OPTIONAL,
-                                             "a file of SQL with transaction types, or a schema and pgbench scripts"}};
+static const struct option option_rows[] = {
+    {"file", OPTION_WORDS, offsetof(struct sql_load_options, file), "app.sql", 0, 0, NULL, OPTION_OPTIONAL,
+     "a file of SQL with transaction types, or a schema and pgbench scripts"},
+    {"setup_timeout", OPTION_BOOL, offsetof(struct sql_load_options, setup_timeout), "yes", 0, 0, NULL, OPTION_ADDED,
+     "whether a lock timeout in the set-up overrides the algorithm's lock_timeout or busy_timeout. The default is no if "
+     "a flag, a sweep or a plan sets that option"}};
 static const struct option variable_rows[] = {
     {"NAME", OPTION_WORDS, 0, "10", 0, 0, NULL, OPTION_OPTIONAL, "value of the variable: a number or a text"}};
 static const struct option weight_rows[] = {
@@ -358,7 +361,7 @@ static void check_timeouts(struct sql_load *load, const struct sql_statements *s
         /* The set-up has run already, so server.settings holds the timeout that it set last. */
         bool is_in_set_up = statement->session < 0;
         bool is_switched_off = load->server.settings.lock_timeout_ns == INT64_MAX;
-        if (is_in_set_up && is_switched_off) {
+        if (is_in_set_up && (is_switched_off || !load->options->setup_timeout)) {
             load->server.settings.lock_timeout_ns = -1; /* not set */
         }
 
@@ -712,9 +715,7 @@ static void audit(const void *state, const struct store *store, struct workload_
     if (load->mistake.found) {
         stop(load);
     } else if (load->options->is_trial) {
-        const struct run_spec *spec = load->run->spec;
-        bool has_product = product_name(spec->algorithm, spec->algorithm_options) != NULL;
-        sql_trial_add_notes(load->samples, &load->server, has_product, &result->message);
+        sql_trial_add_notes(load->samples, &load->server, load->run->spec, &result->message);
     }
 }
 
@@ -737,6 +738,7 @@ const struct workload_ops workload_sql = {
     .requests = {.handles_errors = true,
                  .declares = declares,
                  .isolation = sql_terminal_isolation,
+                 .commit_wait = sql_terminal_commit_wait,
                  .lock_timeout = sql_terminal_lock_timeout,
                  .has_spread_times = has_spread_times},
     .config = {.sections = sections, .section_option = section_option, .compile = compile, .discard = discard},

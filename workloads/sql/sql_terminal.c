@@ -478,6 +478,18 @@ const int64_t *sql_terminal_lock_timeout(const void *state, const void *argument
     return update_timeout(terminal);
 }
 
+enum commit_wait sql_terminal_commit_wait(const void *state, const void *arguments) {
+    (void)state;
+    const struct sql_session *session = &sql_terminal_of(arguments)->session;
+    switch (session->settings.sync) {
+    case SQL_SYNC_OFF: return COMMIT_AWAITS_NOTHING;
+    case SQL_SYNC_NORMAL: return session->server->has_wal ? COMMIT_AWAITS_NOTHING : COMMIT_AWAITS_REPLICAS;
+    case SQL_SYNC_LOCAL: return COMMIT_AWAITS_FLUSH;
+    case SQL_SYNC_FULL: break;
+    }
+    return COMMIT_AWAITS_REPLICAS;
+}
+
 void sql_terminal_committed(void *state, const void *arguments, const void *registers) {
     (void)state, (void)registers;
     sql_terminal_of(arguments)->state = SQL_TERMINAL_ENDED;

@@ -82,10 +82,11 @@ void sql_terminal_start(struct sql_terminal *terminal, const struct sql_statemen
 void sql_terminal_begin(struct sql_terminal *terminal);
 void sql_terminal_next(struct sql_terminal *terminal, const struct reply *reply, struct step *step);
 
-/* A workload whose arguments begin with a pointer to the terminal can put the last three functions in its workload_ops. */
+/* A workload whose arguments begin with a pointer to the terminal can put the functions below in its workload_ops. */
 static inline struct sql_terminal *sql_terminal_of(const void *arguments) { return *(void *const *)arguments; }
 int sql_terminal_isolation(const void *state, const void *arguments);
 const int64_t *sql_terminal_lock_timeout(const void *state, const void *arguments);
+enum commit_wait sql_terminal_commit_wait(const void *state, const void *arguments);
 void sql_terminal_committed(void *state, const void *arguments, const void *registers);
 
 #endif

@@ -1,5 +1,7 @@
 #include "workloads/sql/sql_trial.h"
 
+#include "sim/core/cc/cc.h"
+
 struct sql_sample *sql_trial_new(const struct sql_script *script, const struct sql_bundle *bundle) {
     struct sql_sample *samples = mem_new(script->steps.count + 1, sizeof *samples);
     bool names_files = bundle->files.count > 1 || bundle->source.is_embedded;
@@ -36,9 +38,12 @@ void sql_trial_record(struct sql_sample *samples, const struct sql_session *sess
     }
 }
 
-void sql_trial_add_notes(const struct sql_sample *samples, struct sql_server *server, bool has_product,
+void sql_trial_add_notes(const struct sql_sample *samples, struct sql_server *server, const struct run_spec *spec,
                          struct text *out) {
-    struct sql_evidence evidence = {.server = server, .coverage = SQL_COVERS_LOAD, .has_product = has_product};
+    struct sql_evidence evidence = {.server = server,
+                                    .coverage = SQL_COVERS_LOAD,
+                                    .has_product = product_name(spec->algorithm, spec->algorithm_options) != NULL,
+                                    .always_flushes = spec->always_flushes};
     for (size_t i = 0; i < server->script->steps.count; i++) {
         vector_push(&evidence.samples, samples[i]);
     }

@@ -2,6 +2,7 @@
 #ifndef CCSIM_WORKLOADS_SQL_SQL_TRIAL_H
 #define CCSIM_WORKLOADS_SQL_SQL_TRIAL_H
 
+#include "sim/core/exec/spec/run_spec.h"
 #include "sim/sql/caveat/sql_caveat.h"
 #include "workloads/sql/sql_bundle.h"
 
@@ -10,7 +11,7 @@ struct sql_sample *sql_trial_new(const struct sql_script *script, const struct s
 /* Records the statement that the session has just run. */
 void sql_trial_record(struct sql_sample *samples, const struct sql_session *session,
                       const struct sql_statement *statement);
-void sql_trial_add_notes(const struct sql_sample *samples, struct sql_server *server, bool has_product,
+void sql_trial_add_notes(const struct sql_sample *samples, struct sql_server *server, const struct run_spec *spec,
                          struct text *out);
 
 #endif

@@ -89,6 +89,8 @@ struct engine {
     /* The age of the transaction's wait, if later grants depend on it, and otherwise 0. `explore` merges no states
      * that differ in it. */
     uint64_t (*wait_age)(const struct cc *cc, const struct txn *txn);
+    /* Whether a server without replicas releases its locks before the log flush. `options` may be NULL. */
+    bool (*releases_before_flush)(const void *options);
 };
 
 #endif

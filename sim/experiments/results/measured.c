@@ -91,6 +91,11 @@ bool measured_ignores_key(const char *key, bool is_confined) {
         return false;
     }
 
+    const char *binary_log = strstr(key, "binary_log");
+    if (binary_log != NULL && binary_log < key + strcspn(key, "=")) {
+        return true;
+    }
+
     static const char *const starts[] = {"cost.", "system.cpus", "system.disk", "system.io_", "system.log_"};
     for (size_t i = 0; i < sizeof starts / sizeof *starts; i++) {
         if (strncmp(key, starts[i], strlen(starts[i])) == 0) {

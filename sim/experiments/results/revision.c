@@ -7,6 +7,7 @@
 #include "sim/core/exec/client_start.h"
 #include "sim/core/exec/length.h"
 #include "sim/core/exec/spec/geography.h"
+#include "sim/core/exec/spec/spec.h"
 #include "sim/experiments/results/journal.h"
 #include "sim/experiments/results/own_file.h"
 #include "sim/experiments/stats/load_change.h"
@@ -313,6 +314,14 @@ static bool inserts_in_sql_of_mysql(const struct run_spec *spec) {
     return product_dialect(spec->algorithm, spec->algorithm_options) == SQL_MYSQL && sweep_sql_facts(spec).changes_keys;
 }
 
+static bool may_skip_flush(const struct run_spec *spec) {
+    return !spec->always_flushes && strcasestr(sweep_sql_facts(spec).text, "synchronous") != NULL;
+}
+
+static bool overrides_timeout_of_sql(const struct run_spec *spec) {
+    return strcasestr(sweep_sql_facts(spec).text, "_timeout") != NULL && workload_has(spec, "setup_timeout", "no");
+}
+
 /* Each correction names the runs that it can change. Its comment gives the rule that a stored run without it may break. */
 static const struct correction corrections[] = {
     /* A scan that marks the table also conflicts with earlier writes outside its range. */
@@ -399,6 +408,12 @@ static const struct correction corrections[] = {
     {"invariant_clauses", 1, continues_invariant_without_indent},
     /* MySQL's woken inserts race for their gap. */
     {"racing_inserts", 1, inserts_in_sql_of_mysql},
+    /* synchronous_commit and PRAGMA synchronous decide what a commit waits for. */
+    {"flush_settings", 1, may_skip_flush},
+    /* Without a binary log, MariaDB releases its locks before the log flush. */
+    {"binary_log", 1, spec_releases_before_flush},
+    /* A flag or a sweep overrides the lock timeout of the set-up. */
+    {"setup_timeout", 1, overrides_timeout_of_sql},
     {0},
 };
 

@@ -29,10 +29,6 @@ bool symptom_shortened_work(starvation_reader *read, const void *row, const stru
  * lacks much of that work: see docs/explanation/accuracy.md. */
 bool symptom_busy_innodb_locks(starvation_reader *read, const void *row, const struct run_spec *spec);
 
-/* Whether much time is lost in waits for locks that MariaDB's model holds during the log flush. A server without a
- * binary log releases them before that flush: see docs/reference/engines/innodb.md. */
-bool symptom_locked_flush(starvation_reader *read, const void *row, const struct run_spec *spec);
-
 /* Whether failing attempts fill CPUs that are shared in time slices. Details of the scheduler then decide who commits. */
 bool symptom_sliced_collapse(starvation_reader *read, const void *row, const struct run_spec *spec);
 

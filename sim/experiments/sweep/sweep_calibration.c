@@ -131,7 +131,17 @@ enum fit_cost sweep_fit_cost(const struct experiment *experiment) {
     return (enum fit_cost)experiment->own.fit_cost;
 }
 
-void sweep_keep_old_calibration(struct experiment *experiment) {
+/* Unless a calibration says otherwise, its costs already make up for a flush that the server skips or delays. */
+static void keep_flushes(struct experiment *experiment) {
+    const struct setting *clients = sweep_find(experiment, "experiment", "measured_clients");
+    bool has_clients = clients != NULL && strcmp(clients->value, "0") != 0;
+    bool is_calibrated = has_clients || sweep_find(experiment, "experiment", "fitted_to") != NULL;
+    if (is_calibrated && sweep_find(experiment, "experiment", "always_flushes") == NULL) {
+        sweep_put(experiment, "experiment", "always_flushes", "yes", sweep_default_place());
+    }
+}
+
+static void drop_newer_keys(struct experiment *experiment) {
     static const struct {
         const char *section, *key;
     } newer_keys[] = {{"system", "tick"}, {"cost", "cpu_client"}, {"cost", "cpu_move"}, {"experiment", "longer_above"}};
@@ -153,6 +163,11 @@ void sweep_keep_old_calibration(struct experiment *experiment) {
             sweep_drop(experiment, setting);
         }
     }
+}
+
+void sweep_keep_old_calibration(struct experiment *experiment) {
+    keep_flushes(experiment);
+    drop_newer_keys(experiment);
 }
 
 int64_t sweep_stated_cpus(const struct experiment *experiment) {

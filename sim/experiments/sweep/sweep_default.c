@@ -5,6 +5,8 @@
 
 #include "sim/experiments/config/label.h"
 #include "sim/experiments/sweep/sweep_cost.h"
+#include "sim/experiments/sweep/sweep_sql.h"
+#include "sim/sql/host/sql_host.h"
 
 bool sweep_plans(const struct experiment *experiment, const char *name) {
     return experiment->varied != NULL && strcmp(label_short(experiment->varied), name) == 0;
@@ -25,6 +27,9 @@ static bool has_round_trip(const struct experiment *experiment, const struct can
 static const char *default_of_engine(const struct experiment *experiment, const struct candidate *candidate,
                                      const struct option *option) {
     const struct engine *engine = candidate->ops->engine;
+    if (strcmp(option->name, "binary_log") == 0) {
+        return experiment->own.always_flushes ? "yes" : experiment->binary_log;
+    }
     if (option == option_find(&cost_options, "deadlock")) {
         return engine->deadlock;
     }
@@ -36,6 +41,17 @@ static const char *default_of_engine(const struct experiment *experiment, const 
     return NULL;
 }
 
+/* A plain setting of a config does not count, because a stored config lists every option. */
+static bool is_timeout_chosen(const struct experiment *experiment, const struct candidate *candidate) {
+    const struct option *timeout = sql_host_timeout_option(candidate->ops);
+    if (timeout == NULL) {
+        return false;
+    }
+    const struct setting *setting = sweep_setting(experiment, candidate, AREA_ALGORITHM, timeout);
+    bool has_flag = setting != NULL && !sweep_is_in_file(experiment, setting->place);
+    return has_flag || sweep_varies(experiment, candidate, timeout) || sweep_plans(experiment, timeout->name);
+}
+
 const char *sweep_own_default(const struct experiment *experiment, const struct candidate *candidate,
                               const struct option *option) {
     const char *assumed = sweep_cost_assumed(experiment, candidate, option);
@@ -45,6 +61,9 @@ const char *sweep_own_default(const struct experiment *experiment, const struct 
 
     if (option == option_find(&restart_options, "delay")) {
         return (candidate->ops->flags & CC_RESTART_ADAPTIVE) != 0 ? "adaptive" : NULL;
+    }
+    if (strcmp(option->name, "setup_timeout") == 0 && sweep_sql_is_used(experiment)) {
+        return is_timeout_chosen(experiment, candidate) ? "no" : NULL;
     }
     if (candidate->ops->engine != NULL) {
         return default_of_engine(experiment, candidate, option);

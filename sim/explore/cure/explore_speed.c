@@ -146,6 +146,7 @@ static const struct workload_ops workload = {
     .requests = {.handles_errors = true,
                  .declares = declares,
                  .isolation = sql_terminal_isolation,
+                 .commit_wait = sql_terminal_commit_wait,
                  .lock_timeout = sql_terminal_lock_timeout},
 };
 

@@ -192,6 +192,7 @@ static bool load(struct server_bench *bench) {
     struct sql_script *script = &instance->script;
     sql_bundle_read(bench->options->bundle, product_dialect(spec->algorithm, spec->algorithm_options),
                     &bench->options->variables, script, &instance->mistake);
+    instance->skips_setup_timeout = !bench->options->setup_timeout;
     if (!server_script_load(instance, spec->algorithm, spec->algorithm_options)) {
         return false;
     }
@@ -268,7 +269,7 @@ static void report_settings(const struct server_script *instance, struct runner_
     const char *commits = server_state_value(&instance->inherited, "synchronous_commit");
     if (commits != NULL && strcmp(commits, "off") == 0) {
         text_add(&remarks->warnings, "the clients inherit synchronous_commit = off from the set-up, so their commits "
-                                     "do not wait for the disk. A simulation ignores this setting.\n");
+                                     "do not wait for the disk.\n");
     }
     remarks->notes_length = remarks->warnings.length;
 }

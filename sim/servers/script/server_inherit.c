@@ -4,6 +4,7 @@
 
 #include "sim/servers/guard/server_fence.h"
 #include "sim/servers/target/server_settings.h"
+#include "sim/sql/session/sql_stage.h"
 
 /* ---- Settings for the load ---- */
 
@@ -11,8 +12,11 @@ static bool has_value(const struct server_setting *setting, const char *name, co
     return strcmp(setting->name, name) == 0 && strcmp(setting->value, value) == 0;
 }
 
-/* The model's sessions do not inherit the first two settings either. */
+/* The model's sessions do not inherit these settings either. */
 static bool is_never_inherited(const struct server_script *instance, const struct server_setting *setting) {
+    if (instance->skips_setup_timeout && sql_settings_is_lock_timeout(setting->name)) {
+        return true;
+    }
     bool leaves_scratch = instance->target->is_schema && strcmp(setting->name, "search_path") == 0;
     return has_value(setting, "foreign_key_checks", "OFF") || has_value(setting, "lock_timeout", "0") || leaves_scratch;
 }

@@ -138,7 +138,7 @@ void server_options_apply(struct server_script *instance, const struct cc_ops *a
     }
     if (driver != &server_sqlite) {
         apply_level(instance);
-    } else if (strcmp(algorithm->name, "sqlite-wal") == 0 || product_mode(algorithm, values) != NULL) {
+    } else if (instance->server.has_wal) {
         server_run(instance->link,
                    "PRAGMA journal_mode = wal"); /* the database file keeps this mode for all connections */
     }

@@ -356,3 +356,10 @@ void server_close(struct server_target *target) {
 }
 
 const char *server_algorithm(const struct server_target *target) { return sql_host_algorithm(target->driver->dialect); }
+
+const char *server_binary_log(const struct server_target *target) {
+    if (target->driver != &server_mariadb) {
+        return NULL;
+    }
+    return strstr(text_string(&target->settings), "\nlog_bin=ON") != NULL ? "yes" : "no";
+}

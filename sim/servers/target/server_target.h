@@ -81,4 +81,7 @@ struct server_link *server_connect(const struct server_target *target, bool in_s
  * a connection for this, so pass all links at once. NULL entries are allowed. server_disconnect must still follow. */
 void server_end(const struct server_target *target, struct server_link *const *links, size_t count);
 
+/* For experiment_request.binary_log. Returns NULL unless the server is MariaDB. */
+const char *server_binary_log(const struct server_target *target);
+
 #endif

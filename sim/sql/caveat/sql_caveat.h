@@ -29,8 +29,9 @@ enum sql_coverage { SQL_COVERS_ONE_ORDER, SQL_COVERS_ALL_ORDERS, SQL_COVERS_LOAD
 struct sql_evidence {
     struct sql_server *server; /* it has run the set-up */
     enum sql_coverage coverage;
-    bool has_product; /* the algorithm models a real server */
-    bool has_failure; /* the engine has failed a statement */
+    bool has_product;    /* the algorithm models a real server */
+    bool always_flushes; /* as in struct run_spec */
+    bool has_failure;    /* the engine has failed a statement */
     bool has_deadlock;
     bool ends_with_zone, ends_with_whole_float; /* the final rows have a timestamptz, or a float such as 3.0 */
     VECTOR(struct sql_sample) samples;

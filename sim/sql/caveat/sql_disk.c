@@ -1,10 +1,11 @@
-/* sql_disk.c - the notes on a server's logs and page cache, whose settings the model ignores (sql_doubt.h). */
+/* sql_disk.c - the notes on what the model ignores of a server's logs and page cache (sql_doubt.h). */
 #include <math.h>
 #include <string.h>
 
 #include "sim/sql/caveat/sql_doubt.h"
 #include "sim/sql/data/sql_definition.h"
 #include "sim/sql/read/sql_mention.h"
+#include "sim/sql/session/sql_stage.h"
 
 static const char *last_value(const struct sql_statements *statements, const char *name, const char *value) {
     for (size_t i = 0; i < statements->count; i++) {
@@ -70,14 +71,27 @@ static bool changes_unlogged(const struct sql_evidence *evidence) {
 
 static void add_flush(const struct sql_evidence *evidence, struct text *out) {
     const struct sql_script *script = evidence->server->script;
-    bool is_normal = sets(script, "synchronous", "normal") || sets(script, "synchronous", "1");
-    if (switches_off(script, "synchronous") || is_normal) {
-        sql_caveat_add_sentence("ccsim ignores PRAGMA synchronous, so each commit of a change pays cost.log_force",
+    bool has_setting = evidence->server->settings.sync != SQL_SYNC_FULL;
+    const struct sql_statement *for_session = NULL;
+    for (size_t i = 0; i < script->steps.count; i++) {
+        const struct sql_statement *step = script->steps.items[i];
+        if (sql_settings_is_sync(step)) {
+            has_setting = true;
+            for_session = step->is_local ? for_session : step;
+        }
+    }
+
+    if (has_setting && evidence->always_flushes) {
+        sql_caveat_add_sentence("these costs assume a log flush for each commit of a change, whatever the SQL sets. "
+                                "To follow the SQL, add --set always_flushes=no",
                                 out);
-    } else if (switches_off(script, "synchronous_commit")) {
-        sql_caveat_add_sentence("ccsim ignores synchronous_commit, so each commit of a change pays cost.log_force",
-                                out);
-    } else if (changes_unlogged(evidence)) {
+    } else if (for_session != NULL && script->sessions.count > 1) {
+        sql_caveat_add_sentence("a transaction type sets ", out);
+        text_add(out, "%s for its session. ccsim ignores that a pooled connection passes it on to other clients",
+                 for_session->name);
+    }
+
+    if (changes_unlogged(evidence)) {
         sql_caveat_add_sentence("ccsim ignores UNLOGGED, so each commit of a change pays cost.log_force", out);
     }
 }

@@ -119,12 +119,14 @@ static void translate_levels(struct sql_server *server, const struct cc_ops *ops
     }
 }
 
+const struct option *sql_host_timeout_option(const struct cc_ops *algorithm) {
+    const struct option *timeout = find_option(algorithm, "lock_timeout");
+    return timeout != NULL ? timeout : find_option(algorithm, "busy_timeout");
+}
+
 /* Returns -1 if the algorithm has no option for it. */
 static int64_t lock_timeout_ns(const struct cc_ops *algorithm, const void *options) {
-    const struct option *timeout = find_option(algorithm, "lock_timeout");
-    if (timeout == NULL) {
-        timeout = find_option(algorithm, "busy_timeout");
-    }
+    const struct option *timeout = sql_host_timeout_option(algorithm);
     if (timeout == NULL) {
         return -1;
     }
@@ -139,6 +141,8 @@ void sql_host_adapt(struct sql_server *server, const struct cc_ops *algorithm, c
     server->lock_timeout_ns = lock_timeout_ns(algorithm, options);
     server->begins_immediate = dialect == SQL_SQLITE && find_option(algorithm, "begin") != NULL &&
                                option_is(algorithm->options, options, "begin", "immediate");
+    server->has_wal = dialect == SQL_SQLITE &&
+                      (strcmp(algorithm->name, "sqlite-wal") == 0 || product_mode(algorithm, options) != NULL);
 
     server->level = product_default_level(ops, options);
     server->levels = cc_levels(ops, options);

@@ -31,6 +31,8 @@ struct sql_server sql_host_server(struct sql_script *script, struct sql_schema *
 /* Gives an existing server the levels and the lock timeout of this algorithm. */
 void sql_host_adapt(struct sql_server *server, const struct cc_ops *algorithm, const void *options);
 
+/* The algorithm's option for the lock timeout, or NULL. */
+const struct option *sql_host_timeout_option(const struct cc_ops *algorithm);
 /* The lock timeout of a transaction whose session has set `own_ns`. If that is negative, the algorithm's option applies.
  * A year stands for no limit, so that adding the timeout to the clock cannot overflow. */
 static inline int64_t sql_host_timeout_ns(const struct sql_server *server, int64_t own_ns) {

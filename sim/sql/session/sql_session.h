@@ -18,10 +18,19 @@
 
 /* ---- The server: what all sessions share ---- */
 
+/* The values of PostgreSQL's synchronous_commit and of SQLite's synchronous. */
+enum sql_sync {
+    SQL_SYNC_FULL,
+    SQL_SYNC_LOCAL,  /* a commit does not wait for replicas */
+    SQL_SYNC_NORMAL, /* with WAL, a commit does not flush the log */
+    SQL_SYNC_OFF
+};
+
 /* What SET and PRAGMA change. */
 struct sql_settings {
     struct sql_traits traits; /* the isolation level and the access mode of later transactions */
     bool autocommit, checks_references;
+    enum sql_sync sync;
     bool errors_roll_back;        /* SQL Server's XACT_ABORT */
     int64_t lock_timeout_ns;      /* -1: the algorithm's option applies. INT64_MAX: no limit */
     int64_t metadata_timeout_ns;  /* MySQL's lock_wait_timeout. INT64_MAX: no limit */
@@ -50,6 +59,7 @@ struct sql_server {
     uint8_t asked[LEVEL_COUNT]; /* for each level that SQL can name: the level to request of the algorithm */
     int64_t lock_timeout_ns;    /* the algorithm's option, or -1 if it has none */
     bool begins_immediate;      /* SQLite's option: a plain BEGIN takes the write lock */
+    bool has_wal;               /* SQLite's journal mode */
     bool is_timed;              /* the store serves only one run, so keys may be dense and values may be collected */
     /* sql_server_load and sql_server_check set these. */
     struct store *store;

@@ -25,7 +25,6 @@ static const char *const harmless[] = {"application_name",
                                        "default_table_access_method",
                                        "default_with_oids",
                                        "escape_string_warning",
-                                       "synchronous_commit",
                                        "work_mem",
                                        "maintenance_work_mem",
                                        "jit",
@@ -46,7 +45,6 @@ static const char *const harmless[] = {"application_name",
                                        "gtid_purged",
                                        "innodb_status_output*",
                                        "innodb_print_all_deadlocks",
-                                       "synchronous",
                                        "cache_size",
                                        "temp_store",
                                        "mmap_size",
@@ -193,6 +191,35 @@ static bool apply_timeout(struct sql_settings *settings, const struct sql_server
     return true;
 }
 
+bool sql_settings_is_lock_timeout(const char *name) {
+    static const char *const names[] = {"lock_timeout", "busy_timeout", "innodb_lock_wait_timeout", NULL};
+    return is_listed(names, name);
+}
+
+bool sql_settings_is_sync(const struct sql_statement *statement) {
+    return is_named(statement, "synchronous_commit") || is_named(statement, "synchronous");
+}
+
+static enum sql_sync read_postgres_sync(const struct sql_statement *statement, struct sql_mistake *mistake) {
+    static const char *const remote_words[] = {"remote_write", "remote_apply", NULL};
+    if (strcmp(value_of(statement), "local") == 0) {
+        return SQL_SYNC_LOCAL;
+    }
+    if (is_listed(remote_words, value_of(statement)) || read_switch(statement, mistake)) {
+        return SQL_SYNC_FULL;
+    }
+    return SQL_SYNC_OFF;
+}
+
+/* SQLite reads ON, and each word that it does not know, as NORMAL. */
+static enum sql_sync read_sqlite_sync(const struct sql_statement *statement) {
+    static const char *const full_words[] = {"full", "2", "extra", "3", NULL};
+    if (is_off(statement)) {
+        return SQL_SYNC_OFF;
+    }
+    return is_listed(full_words, value_of(statement)) ? SQL_SYNC_FULL : SQL_SYNC_NORMAL;
+}
+
 /* The model has one value for all sessions. */
 static void check_snapshot_isolation(const struct sql_server *server, const struct sql_statement *statement) {
     enum sql_switch value = read_switch(statement, server->mistake) ? SQL_ON : SQL_OFF;
@@ -222,6 +249,10 @@ void sql_settings_apply(struct sql_settings *settings, const struct sql_server *
         settings->autocommit = !read_switch(statement, mistake);
     } else if (is_named(statement, "foreign_keys") || is_named(statement, "foreign_key_checks")) {
         settings->checks_references = read_switch(statement, mistake);
+    } else if (is_named(statement, "synchronous_commit")) {
+        settings->sync = read_postgres_sync(statement, mistake);
+    } else if (is_named(statement, "synchronous")) {
+        settings->sync = read_sqlite_sync(statement);
     } else if (is_named(statement, "xact_abort")) {
         settings->errors_roll_back = read_switch(statement, mistake);
     } else if (is_named(statement, "user_version") || is_named(statement, "application_id")) {

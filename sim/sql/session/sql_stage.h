@@ -116,6 +116,8 @@ struct sql_relation *sql_use_relation(const struct sql_session *session, struct 
 /* ---- sql_settings.c, sql_functions.c, sql_errors.c ---- */
 
 struct sql_settings sql_settings_default(enum sql_dialect dialect);
+bool sql_settings_is_lock_timeout(const char *name);
+bool sql_settings_is_sync(const struct sql_statement *statement); /* whether it sets sql_settings.sync */
 /* Applies an SQL_SETTING, or refuses it. */
 void sql_settings_apply(struct sql_settings *settings, const struct sql_server *server,
                         const struct sql_statement *statement);

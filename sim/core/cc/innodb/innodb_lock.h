@@ -25,7 +25,7 @@ enum innodb_level { INNODB_RU, INNODB_RC, INNODB_RR, INNODB_SER, INNODB_ASKED };
 struct innodb_options {
     int flavour, level;
     int64_t lock_timeout_ns;
-    bool deadlock_detect, snapshot_isolation;
+    bool deadlock_detect, snapshot_isolation, binary_log;
 };
 
 /* The type of a lock is a mode plus a kind. An insert's request covers nothing, so it blocks no other request. */

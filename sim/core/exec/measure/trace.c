@@ -119,7 +119,7 @@ static enum trace_what state_of(const struct world *world, const struct actor *a
         return TRACE_DELAY;
     }
     if (actor->phase == PHASE_REPLICATED) {
-        return TRACE_REPLICAS;
+        return world->replicas != NULL ? TRACE_REPLICAS : TRACE_LOG;
     }
 
     enum phase after_log = world_publishes_early(world) ? PHASE_DURABLE : PHASE_COMMIT;

@@ -5,6 +5,7 @@
 
 #include "sim/core/base/memory.h"
 #include "sim/core/cc/cc.h"
+#include "sim/core/exec/spec/geography.h"
 #include "workloads/workload.h"
 
 /* The defaults are parsed once, because that takes as long as playing a schedule. */
@@ -163,4 +164,13 @@ const char *spec_ignored_timeout(const struct run_spec *spec, const struct cc_op
         }
     }
     return NULL;
+}
+
+bool spec_releases_before_flush(const struct run_spec *spec) {
+    const struct engine *engine = spec->algorithm->engine;
+    if (engine == NULL || engine->releases_before_flush == NULL || distribution_is_zero(&spec->cost.log_force)) {
+        return false;
+    }
+    bool needs_binary_log = geography_has_replica(spec) || geography_count(spec) > 1;
+    return !needs_binary_log && engine->releases_before_flush(spec->algorithm_options);
 }

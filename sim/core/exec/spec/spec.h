@@ -36,4 +36,7 @@ bool spec_has_level(const struct cc_ops *ops, const char *text, struct text *err
 /* Returns false with a message if there are several sites and the algorithm, with its options, cannot run at them. */
 bool spec_fits_sites(const struct run_spec *spec, struct text *error);
 
+/* Whether commits release their locks before the log flush, so that only their clients wait for it. */
+bool spec_releases_before_flush(const struct run_spec *spec);
+
 #endif

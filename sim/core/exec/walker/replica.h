@@ -6,13 +6,17 @@
  *   sites.release = after_replica     LOG -> COMMIT: waits -> REPLICATED: commits -> DEFERRED -> RELEASE
  *   sites.release = before_replica    LOG -> COMMIT -> DEFERRED -> RELEASE: releases, waits -> REPLICATED: answers
  *
- * With before_replica, other transactions can read a commit that no replica has. They do not wait for it. */
+ * With before_replica, other transactions can read a commit that no replica has. They do not wait for it.
+ *
+ * A server that keeps no log for replicas may release its locks even before its own flush (spec_releases_before_flush):
+ *
+ *   LOG: commits -> DEFERRED -> RELEASE: releases, flushes -> REPLICATED: answers */
 #ifndef CCSIM_CORE_EXEC_WALKER_REPLICA_H
 #define CCSIM_CORE_EXEC_WALKER_REPLICA_H
 
 struct world;
 
-/* Does nothing unless the run has such replicas. Call it after world->cost_flags is complete. */
+/* Replaces the phases if the run has one of these orders. Call it after world->cost_flags is complete. */
 void replica_open(struct world *world);
 void replica_close(struct world *world);
 
