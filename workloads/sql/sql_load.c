@@ -226,15 +226,48 @@ static bool attach(void *values, struct workload_source *source, struct run_spec
     return !mistake.found;
 }
 
+static bool type_is_off(const void *values, size_t number) {
+    const struct sql_load_options *options = values;
+    const struct source_type *type = &options->types.items[number];
+    if (type->load.is_own) {
+        return type->load.clients == 0 && type->load.per_second <= 0;
+    }
+    return type->weight == 0;
+}
+
+static bool sleeps_between(const struct sql_load_options *options) {
+    for (size_t type = 0; type < options->types.count; type++) {
+        const struct sql_pooling *pooling = &options->outline->pooling[type];
+        if (pooling->sleeps_between && pooling->state_line == 0 && !type_is_off(options, type)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static struct source_facts facts(const void *values) {
     const struct sql_load_options *sql = values;
     return (struct source_facts){.text = text_string(&sql->bundle->source.text),
                                  .has_costs = sql->outline->has_costs,
                                  .has_sleeps = sql->outline->has_sleeps,
+                                 .sleeps_between = sleeps_between(sql),
                                  .changes_keys = sql->outline->changes_keys,
                                  .watches = sql->outline->watches.items,
                                  .watch_count = sql->outline->watches.count,
                                  .levels = sql->outline->levels};
+}
+
+static void add_session_state(const void *values, struct text *out) {
+    const struct sql_load_options *options = values;
+    for (size_t type = 0; type < options->types.count; type++) {
+        uint32_t line = options->outline->pooling[type].state_line;
+        if (line > 0) {
+            const char *file = sql_bundle_locate(options->bundle, &line);
+            sql_caveat_add_sentence(options->types.items[type].name, out);
+            text_add(out, " keeps its connection between its transactions, because %s:%u has session state", file,
+                     line);
+        }
+    }
 }
 
 /* A random \sleep does not count, because a retry draws the same values. */
@@ -269,15 +302,6 @@ static struct type_load type_load(const void *values, size_t type) {
     return options->is_trial ? none : options->types.items[type].load;
 }
 
-static bool type_is_off(const void *values, size_t number) {
-    const struct sql_load_options *options = values;
-    const struct source_type *type = &options->types.items[number];
-    if (type->load.is_own) {
-        return type->load.clients == 0 && type->load.per_second <= 0;
-    }
-    return type->weight == 0;
-}
-
 /* ---- Clients ---- */
 
 size_t sql_load_draw_type(const struct source_types *types, size_t only_type, struct stream *stream) {
@@ -297,6 +321,11 @@ size_t sql_load_draw_type(const struct source_types *types, size_t only_type, st
         type++;
     }
     return type;
+}
+
+bool sql_load_returns_connection(const struct run_spec *spec, size_t type) {
+    const struct sql_load_options *options = spec->workload_options;
+    return spec->system.pool_mode == POOL_MODE_TRANSACTION && options->outline->pooling[type].state_line == 0;
 }
 
 /* ---- A run ---- */
@@ -579,6 +608,7 @@ static void draw(void *state, const struct draw *draw, void *arguments) {
     }
     bool is_arrival = draw->terminal == 0;
     sql_terminal_start(drawn->terminal, &load->types[drawn->type], draw, /* is_new */ is_arrival);
+    drawn->terminal->returns_connection = sql_load_returns_connection(load->run->spec, drawn->type);
     drawn->terminal->effect = (struct sql_effect){.type = &load->intents[drawn->type]};
     if (!is_arrival && load->run->spec->system.client_timeout_ns > 0) {
         carry_client_state(load, draw->terminal, &drawn->terminal->session);
@@ -738,6 +768,7 @@ const struct workload_ops workload_sql = {
     .requests = {.handles_errors = true,
                  .declares = declares,
                  .isolation = sql_terminal_isolation,
+                 .connection_need = sql_terminal_connection_need,
                  .commit_wait = sql_terminal_commit_wait,
                  .lock_timeout = sql_terminal_lock_timeout,
                  .has_spread_times = has_spread_times},
@@ -753,6 +784,7 @@ const struct workload_ops workload_sql = {
               .types = sql_outline_types,
               .attach = attach,
               .facts = facts,
+              .add_session_state = add_session_state,
               .raise_costs = raise_costs,
               .make_trial = make_trial},
     .image = {.fill = fill, .add_key = add_key},

@@ -14,6 +14,7 @@ static void fill_outline(struct sql_outline *outline, const struct sql_script *s
     for (size_t i = 0; i < script->sessions.count; i++) {
         const struct sql_script_session *type = &script->sessions.items[i];
         vector_push(&outline->types, ((struct source_type){.name = mem_string(type->name), .weight = type->weight}));
+        outline->pooling[i] = sql_pooling_of(script, (int)i);
     }
 
     for (size_t i = 0; i < script->steps.count; i++) {

@@ -4,13 +4,15 @@
 #define CCSIM_WORKLOADS_SQL_SQL_OUTLINE_H
 
 #include "workloads/sql/sql_bundle.h"
+#include "workloads/sql/sql_pooling.h"
 
 struct sql_outline {
-    struct sql_outline *next;  /* the next outline of the same bundle */
-    struct text key;           /* the dialect and the names of the variables */
-    uint64_t digest;           /* a digest of the files */
-    struct source_types types; /* the outline owns their names */
-    VECTOR(char *) watches;    /* their names */
+    struct sql_outline *next;                     /* the next outline of the same bundle */
+    struct text key;                              /* the dialect and the names of the variables */
+    uint64_t digest;                              /* a digest of the files */
+    struct source_types types;                    /* the outline owns their names */
+    struct sql_pooling pooling[SQL_SESSIONS_MAX]; /* for each type */
+    VECTOR(char *) watches;                       /* their names */
     bool has_costs, has_spread_costs, has_sleeps;
     bool changes_keys;       /* see sql_fixed_keys.h */
     unsigned levels;         /* see source_facts */

@@ -248,6 +248,9 @@ void sql_terminal_start(struct sql_terminal *terminal, const struct sql_statemen
     terminal->trips_owed = 0;
     terminal->state = SQL_TERMINAL_READY;
     terminal->has_rolled_back = false;
+    terminal->is_prepared = false;
+    terminal->is_disconnected = false;
+    terminal->continues_block = false;
     terminal->has_begin = false;
 }
 
@@ -272,7 +275,12 @@ static inline void declare_transaction(struct sql_terminal *terminal) {
     terminal->asks = terminal->session.asks;
 }
 
-void sql_terminal_begin(struct sql_terminal *terminal) {
+static void prepare_attempt(struct sql_terminal *terminal) {
+    if (terminal->is_prepared) {
+        return;
+    }
+    terminal->is_prepared = true;
+
     CHECK(terminal->position <= terminal->statements->count);
     if (terminal->state == SQL_TERMINAL_READY) {
         set_bookmark(terminal, 0);
@@ -281,6 +289,12 @@ void sql_terminal_begin(struct sql_terminal *terminal) {
     terminal->charges.holds = false;
     terminal->waiter.partner = NULL;
     resume(terminal);
+}
+
+void sql_terminal_begin(struct sql_terminal *terminal) {
+    prepare_attempt(terminal);
+    terminal->is_prepared = false;
+    terminal->continues_block = false;
 
     terminal->is_idle = terminal->yield != SQL_YIELD_BEGIN;
     if (terminal->is_idle) {
@@ -352,6 +366,27 @@ static void hold(struct sql_terminal *terminal, struct step *step) {
     *step = (struct step){.kind = STEP_HOLD};
 }
 
+/* Between two transactions: whether the client's next action involves the server. */
+static bool needs_server(const struct sql_terminal *terminal) {
+    if (terminal->trips_owed > 0 || terminal->session.transaction.in_block) {
+        return true;
+    }
+    if (terminal->yield == SQL_YIELD_SLEEP) {
+        return !latest_statement(terminal)->is_meta;
+    }
+    return terminal->yield != SQL_YIELD_DONE;
+}
+
+static bool must_change_connection(const struct sql_terminal *terminal) {
+    if (!terminal->returns_connection || !terminal->is_idle) {
+        return false;
+    }
+    if (terminal->is_disconnected) {
+        return needs_server(terminal);
+    }
+    return terminal->yield == SQL_YIELD_SLEEP && !needs_server(terminal);
+}
+
 /* Fills a step that accesses no data: a step of an idle attempt, or a round trip that is still owed. An idle attempt
  * covers the time outside transactions, such as a \sleep. terminal->yield says why the session paused last. */
 static void next_idle(struct sql_terminal *terminal, struct step *step) {
@@ -363,16 +398,18 @@ static void next_idle(struct sql_terminal *terminal, struct step *step) {
         terminal->yield = advance(terminal, &(struct reply){0}, step);
     }
 
-    if (terminal->trips_owed > 0) {
+    bool begins_transaction = terminal->trips_owed == 0 && terminal->yield == SQL_YIELD_BEGIN;
+    if (begins_transaction || must_change_connection(terminal)) {
+        /* The idle attempt ends, and what follows gets an attempt of its own. */
+        *step = (struct step){.kind = STEP_COMMIT, .flags = STEP_NO_TRIP | STEP_CONTINUES};
+    } else if (terminal->trips_owed > 0) {
         pay_trip(terminal, step);
     } else if (terminal->yield == SQL_YIELD_SLEEP) {
+        terminal->continues_block = terminal->session.transaction.in_block;
         start_sleep(terminal, step);
         terminal->yield = YIELD_SLEPT; /* the next call comes after the sleep */
     } else if (terminal->yield == SQL_YIELD_WAIT) {
         hold(terminal, step);
-    } else if (terminal->yield == SQL_YIELD_BEGIN) {
-        /* The idle attempt ends, and the next transaction gets an attempt of its own. */
-        *step = (struct step){.kind = STEP_COMMIT, .flags = STEP_NO_TRIP | STEP_CONTINUES};
     } else if (has_failed(terminal)) {
         handle_failure(terminal, step);
     } else if (terminal->session.transaction.in_block) {
@@ -406,6 +443,7 @@ static inline void end_attempt(struct sql_terminal *terminal, struct step *step)
     if (step->kind == STEP_ROLLBACK) {
         /* In InnoDB, a return to a savepoint from before the first access also ends the attempt. */
         terminal->has_rolled_back = latest_statement(terminal)->command != SQL_ROLLBACK_TO;
+        terminal->continues_block = !terminal->has_rolled_back;
         terminal->state = SQL_TERMINAL_ENDED;
     } else {
         terminal->has_rolled_back = false;
@@ -476,6 +514,21 @@ const int64_t *sql_terminal_lock_timeout(const void *state, const void *argument
         return NULL;
     }
     return update_timeout(terminal);
+}
+
+enum connection_need sql_terminal_connection_need(const void *state, const void *arguments) {
+    (void)state;
+    struct sql_terminal *terminal = sql_terminal_of(arguments);
+    if (terminal == NULL || !terminal->returns_connection || terminal->session.server->mistake->found) {
+        return NEEDS_SAME_CONNECTION;
+    }
+
+    prepare_attempt(terminal);
+    terminal->is_disconnected = !needs_server(terminal);
+    if (terminal->is_disconnected) {
+        return NEEDS_NO_CONNECTION;
+    }
+    return terminal->continues_block ? NEEDS_SAME_CONNECTION : NEEDS_ANY_CONNECTION;
 }
 
 enum commit_wait sql_terminal_commit_wait(const void *state, const void *arguments) {

@@ -3,6 +3,7 @@
  * A type may have several transactions. Each is one attempt of the walker, and STEP_CONTINUES joins them. The walker
  * asks for the level before the first step, so sql_terminal_begin runs the statements up to that step. A sleep outside
  * a transaction gets an *idle* attempt, which accesses nothing.
+ * If the client returns its connection, each attempt needs a connection either all the time or not at all.
  *
  * The *bookmark* is the client's state after its latest transaction. The client returns to it after an abort.
  *
@@ -50,7 +51,11 @@ struct sql_terminal {
     enum sql_terminal_state state;
     enum sql_yield yield; /* why the session paused last. SQL_YIELD_DONE: the type has no further statement */
     bool is_idle, has_rolled_back;
-    bool was_in_block; /* a transaction block was open before the running statement */
+    bool returns_connection; /* the host may set it after sql_terminal_start (sql_pooling.h) */
+    bool is_prepared;        /* the statements before the next attempt have run */
+    bool is_disconnected;    /* the attempt has no connection */
+    bool continues_block;    /* the next attempt belongs to the same transaction block as this one */
+    bool was_in_block;       /* a transaction block was open before the running statement */
     /* The host may set `holds_waits`. A wait for a metadata lock is then STEP_HOLD, and the host wakes the actor. */
     bool holds_waits, is_held;
     bool keeps_locks;       /* some type takes a session-level lock (sql_kept.h) */
@@ -86,6 +91,7 @@ void sql_terminal_next(struct sql_terminal *terminal, const struct reply *reply,
 static inline struct sql_terminal *sql_terminal_of(const void *arguments) { return *(void *const *)arguments; }
 int sql_terminal_isolation(const void *state, const void *arguments);
 const int64_t *sql_terminal_lock_timeout(const void *state, const void *arguments);
+enum connection_need sql_terminal_connection_need(const void *state, const void *arguments);
 enum commit_wait sql_terminal_commit_wait(const void *state, const void *arguments);
 void sql_terminal_committed(void *state, const void *arguments, const void *registers);
 

@@ -96,9 +96,26 @@ static bool take_up_to(struct world *world, struct actor *actor, int64_t count, 
     return true;
 }
 
+static enum connection_need need_of(const struct world *world, const struct actor *actor) {
+    const struct workload_requests *requests = &world->spec->workload->requests;
+    if (world->spec->system.pool_mode == POOL_MODE_SESSION || requests->connection_need == NULL) {
+        return NEEDS_SAME_CONNECTION;
+    }
+    return requests->connection_need(world->workload_state, actor->arguments);
+}
+
+bool admission_continue(struct world *world, struct actor *actor) {
+    if (need_of(world, actor) != NEEDS_SAME_CONNECTION) {
+        admission_leave(world, actor);
+    }
+    return admission_enter(world, actor);
+}
+
 bool admission_enter(struct world *world, struct actor *actor) {
     int64_t needed = actor->connections_later > 0 ? 1 : world->spec->system.connections;
-    if (!take_up_to(world, actor, needed, PHASE_READY)) {
+    if (need_of(world, actor) == NEEDS_NO_CONNECTION) {
+        admission_leave(world, actor);
+    } else if (!take_up_to(world, actor, needed, PHASE_READY)) {
         return false;
     }
     walker_start_attempt(world, actor);

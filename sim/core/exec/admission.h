@@ -5,6 +5,7 @@
  * pool can deadlock. After system.connection_timeout the transaction gives up.
  *
  * A restarting transaction keeps its connections during the delay. With keeps_slot = no, it releases them and queues again.
+ * With pool_mode = transaction, a program also releases them between its transactions.
  *
  * Invariant: a pool with a queue has no free connection. */
 #ifndef CCSIM_CORE_EXEC_ADMISSION_H
@@ -32,6 +33,8 @@ bool admission_is_idle(const struct world *world); /* no connection is taken */
 /* Takes the connections that the transaction begins with, or queues for the next one. Returns true if the attempt can
  * begin. */
 bool admission_enter(struct world *world, struct actor *actor);
+/* Like admission_enter, for the next transaction of a sequence. It may first return the connections. */
+bool admission_continue(struct world *world, struct actor *actor);
 /* Takes a queued actor out of its queue. The caller schedules the actor's next event. */
 void admission_withdraw(struct world *world, struct actor *actor);
 /* Passes each of the actor's connections to the first queued transaction, which continues in the same instant. */

@@ -109,6 +109,11 @@ struct limit_verdict {
     const char *remedy; /* the sentence of limit_remedy, or NULL */
 };
 
+#define LIMIT_POOL_REMEDY \
+    "A script holds its connection while it sleeps outside a transaction. To return it, add --pool-mode transaction"
+
+/* Returns LIMIT_POOL_REMEDY if that flag would relieve the pool, or NULL. */
+const char *limit_pool_remedy(const struct run_spec *spec);
 /* Returns a sentence that says what to try against this limit, or NULL. */
 const char *limit_remedy(enum limit_cause cause, const struct run_spec *spec);
 

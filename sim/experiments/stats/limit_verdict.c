@@ -20,6 +20,7 @@
 #include "sim/experiments/stats/limit.h"
 #include "sim/experiments/stats/starvation.h"
 #include "sim/experiments/stats/symptom.h"
+#include "workloads/workload.h"
 
 #define SATURATED_FROM      .9  /* a station is saturated if it is busy for this share of the time */
 #define LARGE_FROM          .25 /* one loss is large if it takes this share of the time */
@@ -377,10 +378,22 @@ void limit_name_scan(const struct limit_evidence *evidence, const struct run_spe
     snprintf(verdict->place, sizeof verdict->place, "%s", scan);
 }
 
+const char *limit_pool_remedy(const struct run_spec *spec) {
+    const struct workload_files *files = &spec->workload->files;
+    if (spec->system.pool_mode != POOL_MODE_SESSION || files->facts == NULL ||
+        !files->facts(spec->workload_options).sleeps_between) {
+        return NULL;
+    }
+    return LIMIT_POOL_REMEDY;
+}
+
 const char *limit_remedy(enum limit_cause cause, const struct run_spec *spec) {
     bool is_serial_commit = cause == CAUSE_SERIAL_LOG || cause == CAUSE_VALIDATION;
     if (is_serial_commit && spec->algorithm == cc_find("occ")) {
         return "Try occ-parallel, which commits several transactions at a time";
+    }
+    if (cause == CAUSE_POOL && limit_pool_remedy(spec) != NULL) {
+        return limit_pool_remedy(spec);
     }
     if (cause == CAUSE_POOL && spec->system.mpl == 1) {
         return "More connections may conflict: compare them with --pool 1,2,4";

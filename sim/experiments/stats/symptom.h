@@ -40,5 +40,7 @@ double symptom_clients(starvation_reader *read, const void *row, const struct ru
 bool symptom_unmeasured(double clients, int64_t cpus, int64_t measured_clients, int64_t measured_cpus);
 /* Adds such words as `up to 8 clients on 1 CPU`. */
 void symptom_add_range(int64_t measured_clients, int64_t measured_cpus, struct text *out);
+/* Whether transactions spend much of their time in the queue for a connection, and not because of lock waits. */
+bool symptom_full_pool(starvation_reader *read, const void *row);
 
 #endif

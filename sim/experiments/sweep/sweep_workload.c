@@ -141,6 +141,16 @@ static void note_caveat(struct experiment *experiment, const char *sentence) {
     mistakes_add(&experiment->caveats, sweep_default_place(), "%s", sentence);
 }
 
+static void note_session_state(struct experiment *experiment, const struct point *point) {
+    SCOPED_TEXT(sentence);
+    if (point->spec.system.pool_mode == POOL_MODE_TRANSACTION) {
+        experiment->workload->files.add_session_state(point->workload_options, &sentence);
+    }
+    if (sentence.length > 0) {
+        note_caveat(experiment, sentence.bytes);
+    }
+}
+
 /* Simulates a trial of the SQL. Returns false with a message if the trial finds a mistake. */
 static bool passes_trial(struct experiment *experiment, const struct point *point, struct text *error) {
     struct run_result trial = sweep_sql_try(&point->spec, /* rounds */ 1, /* miss */ NULL, /* context */ NULL);
@@ -169,6 +179,7 @@ static bool can_run(struct experiment *experiment, const struct point *point, st
         return false;
     }
     if (sweep_sql_is_used(experiment)) {
+        note_session_state(experiment, point);
         return passes_trial(experiment, point, error);
     }
     return true;

@@ -47,6 +47,11 @@ static bool is_pooled(const struct server_bench *bench, const struct server_user
     return server_user_takes_arrivals(user) || !clients_keep_connections(bench);
 }
 
+/* Such a user asks for a connection only when it has a statement to send. */
+static bool returns_connection(const struct server_bench *bench, const struct server_user *user) {
+    return sql_load_returns_connection(bench->spec, user->type);
+}
+
 static void take_connection(struct server_bench *bench, struct server_user *user, int64_t now_ns) {
     if (is_pooled(bench, user)) {
         user->connection = bench->free;
@@ -220,6 +225,12 @@ static void await_answer(struct server_bench *bench, struct server_user *user, b
 }
 
 static void fail_attempt(struct server_bench *bench, struct server_user *user, int64_t now_ns) {
+    if (user->connection == NULL) { /* a \retry between two transactions */
+        server_tally_error(bench, user, "", now_ns);
+        recover(bench, user, now_ns);
+        return;
+    }
+
     const struct server_answer *answer = &user->connection->link->answer;
     if (!user->repeats_as_text) {
         server_tally_error(bench, user, text_string(&answer->message), now_ns);
@@ -284,6 +295,9 @@ static void take_answer(struct server_bench *bench, struct server_user *user, in
     user->phase = SERVER_RUNNING;
     if (!answer->in_block && statement->command != SQL_SET_TRANSACTION) {
         sql_bookmark_set(&user->bookmark, &user->session, user->position);
+        if (returns_connection(bench, user)) {
+            release_connection(bench, user, now_ns);
+        }
     }
 }
 
@@ -306,11 +320,43 @@ static void begin_execution(struct server_user *user, const struct sql_statement
     user->connection->link->skips_rows = statement->gset == NULL;
 }
 
+static void start_sleep(struct server_bench *bench, struct server_user *user, int64_t now_ns) {
+    int64_t sleep_ns = user->session.sleep_ns;
+    const struct server_connection *connection = user->connection;
+    if (connection != NULL && returns_connection(bench, user)) {
+        /* The driver takes an arrival only when a connection is free. A sleep at its start has passed meanwhile. */
+        bool has_sent = connection->latest.user == user && connection->latest.number == user->number;
+        if (!has_sent) {
+            int64_t passed_ns = MIN(sleep_ns, user->admission_ns);
+            sleep_ns -= passed_ns;
+            user->admission_ns -= passed_ns;
+        }
+
+        bool has_set_transaction = has_sent && connection->latest.statement->command == SQL_SET_TRANSACTION;
+        if (!connection->link->answer.in_block && !has_set_transaction) {
+            release_connection(bench, user, now_ns);
+        }
+    }
+    pause_user(user, SERVER_RUNNING, now_ns + sleep_ns);
+}
+
+static void run_command(struct server_bench *bench, struct server_user *user, int64_t now_ns) {
+    enum server_yield yield =
+        server_client_start(&user->session, server_user_statement(bench, user), /* link */ NULL, /* sql */ NULL);
+    if (yield == SERVER_SLEEPS) {
+        start_sleep(bench, user, now_ns);
+    } else if (yield == SERVER_RETRIES) { /* \retry counts as a conflict, and restarts the whole type */
+        user->reason = REASON_VALIDATION;
+        sql_bookmark_rewind(&user->bookmark);
+        fail_attempt(bench, user, now_ns);
+    }
+}
+
 static void run_next(struct server_bench *bench, struct server_user *user, int64_t now_ns) {
     struct server_connection *connection = user->connection;
     bool has_run_all_steps = user->position == bench->types[user->type].count;
     if (has_run_all_steps) {
-        if (connection->link->answer.in_block) {
+        if (connection != NULL && connection->link->answer.in_block) {
             sql_refuse(&bench->instance.mistake, server_user_statement(bench, user)->place,
                        "the type ends in an open transaction. Add a COMMIT");
         }
@@ -320,6 +366,16 @@ static void run_next(struct server_bench *bench, struct server_user *user, int64
 
     user->position++; /* it counts the begun steps, so the calls below refer to the new one */
     const struct sql_statement *statement = server_user_statement(bench, user);
+    if (sql_command_is_client(statement->command) || sql_session_skips(&user->session)) {
+        run_command(bench, user, now_ns);
+        return;
+    }
+    if (connection == NULL) {
+        user->position--; /* the statement runs when the user has a connection */
+        ask_for_connection(bench, user, now_ns);
+        return;
+    }
+
     bool prepares = bench->instance.target->order.prepares;
     if (prepares &&
         server_prepared_bind(&bench->prepared, latest_step(bench, user), &user->session, &connection->call)) {
@@ -329,21 +385,17 @@ static void run_next(struct server_bench *bench, struct server_user *user, int64
         return;
     }
 
-    switch (server_client_start(&user->session, statement, connection->link, &connection->sql)) {
-    case SERVER_SLEEPS: pause_user(user, SERVER_RUNNING, now_ns + user->session.sleep_ns); break;
-    case SERVER_SENDS: {
+    if (server_client_start(&user->session, statement, connection->link, &connection->sql) == SERVER_SENDS) {
         begin_execution(user, statement, now_ns);
         bool is_answered = server_send(connection->link, text_string(&connection->sql));
         await_answer(bench, user, is_answered, SERVER_AWAITING, now_ns);
-        break;
     }
-    case SERVER_RETRIES: /* \retry counts as a conflict, and restarts the whole type */
-        user->reason = REASON_VALIDATION;
-        sql_bookmark_rewind(&user->bookmark);
-        fail_attempt(bench, user, now_ns);
-        break;
-    case SERVER_DONE:
-    case SERVER_SKIPPED: break;
+}
+
+static void start_attempt(struct server_bench *bench, struct server_user *user, int64_t now_ns) {
+    user->phase = SERVER_RUNNING;
+    if (user->connection == NULL && !returns_connection(bench, user)) {
+        ask_for_connection(bench, user, now_ns);
     }
 }
 
@@ -351,14 +403,9 @@ static void take_step(struct server_bench *bench, struct server_user *user, int6
     switch (user->phase) {
     case SERVER_RESTING:
         submit(bench, user, user->number + 1, now_ns);
-        ask_for_connection(bench, user, now_ns);
+        start_attempt(bench, user, now_ns);
         break;
-    case SERVER_BACKING_OFF:
-        user->phase = SERVER_RUNNING;
-        if (user->connection == NULL) {
-            ask_for_connection(bench, user, now_ns);
-        }
-        break;
+    case SERVER_BACKING_OFF: start_attempt(bench, user, now_ns); break;
     case SERVER_RUNNING: run_next(bench, user, now_ns); break;
     case SERVER_AWAITING: take_answer(bench, user, now_ns); break;
     case SERVER_UNDOING: /* the ROLLBACK has its answer */

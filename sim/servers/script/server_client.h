@@ -17,7 +17,8 @@ enum server_yield {
 };
 
 /* Runs a command of the client, or puts the text for `link` into `sql`. A command that fails is a mistake in the
- * set-up and with server->is_timed. In a play, session->result has its error. */
+ * set-up and with server->is_timed. In a play, session->result has its error. A command and a skipped statement
+ * need neither `link` nor `sql`. */
 enum server_yield server_client_start(struct sql_session *session, const struct sql_statement *statement,
                                       const struct server_link *link, struct text *sql);
 /* Sets ROW_COUNT and the variables of \gset from the answer. A wrong number of rows for \gset turns the answer into an error. */

@@ -6,7 +6,8 @@
 #include "sim/core/base/memory.h"
 #include "sim/sql/read/sql_grammar.h"
 
-bool sql_mentions(const char *sql, enum sql_dialect dialect, const char *phrase) {
+/* The phrase may begin at one of the first `starts` tokens. */
+static bool find_phrase(const char *sql, enum sql_dialect dialect, const char *phrase, size_t starts) {
     struct sql_lexer lexer = {.at = sql, .end = sql + strlen(sql), .dialect = dialect};
     VECTOR(struct sql_token) tokens = {0};
     struct sql_token token;
@@ -19,11 +20,30 @@ bool sql_mentions(const char *sql, enum sql_dialect dialect, const char *phrase)
     } while (token.kind != SQL_TOKEN_END);
 
     bool is_found = false;
-    for (size_t i = 0; i < tokens.count && !is_found; i++) {
+    for (size_t i = 0; i < tokens.count && i < starts && !is_found; i++) {
         is_found = sql_phrase_at(&tokens.items[i], phrase) > 0;
     }
     vector_free(&tokens);
     return is_found;
+}
+
+bool sql_mentions(const char *sql, enum sql_dialect dialect, const char *phrase) {
+    return find_phrase(sql, dialect, phrase, SIZE_MAX);
+}
+
+bool sql_mentions_first(const char *sql, enum sql_dialect dialect, const char *phrase) {
+    return find_phrase(sql, dialect, phrase, 1);
+}
+
+bool sql_mentions_user_variable(const char *sql, enum sql_dialect dialect) {
+    struct sql_lexer lexer = {.at = sql, .end = sql + strlen(sql), .dialect = dialect};
+    struct sql_token token;
+    while (sql_token_read(&lexer, &token)) {
+        if (token.kind == SQL_TOKEN_VARIABLE && token.start[0] == '@' && token.start[1] != '@') {
+            return true;
+        }
+    }
+    return false;
 }
 
 bool sql_mentions_generated_key(const char *sql, enum sql_dialect dialect) {

@@ -10,6 +10,10 @@
 
 /* `phrase` is in lower case, and may have alternatives: "reset all|discard all". Write a call as "random (". */
 bool sql_mentions(const char *sql, enum sql_dialect dialect, const char *phrase);
+/* Whether the SQL begins with the phrase. */
+bool sql_mentions_first(const char *sql, enum sql_dialect dialect, const char *phrase);
+/* Whether the SQL has a variable such as @total, which the server keeps. */
+bool sql_mentions_user_variable(const char *sql, enum sql_dialect dialect);
 /* Whether the SQL asks for the key that an earlier INSERT has generated. */
 bool sql_mentions_generated_key(const char *sql, enum sql_dialect dialect);
 /* Whether a command such as \set draws a random value. */

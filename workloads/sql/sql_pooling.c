@@ -1,0 +1,74 @@
+#include "workloads/sql/sql_pooling.h"
+
+#include "sim/sql/read/sql_mention.h"
+
+/* What the statements above the current one have done, in the order of the text. */
+struct sql_pooling_walk {
+    enum sql_dialect dialect;
+    bool in_block, block_has_insert;
+};
+
+static bool changes_session(const char *sql, enum sql_dialect dialect) {
+    if (sql_mentions_first(sql, dialect, "set")) {
+        bool is_local = !sql_is_innodb(dialect) && sql_mentions_first(sql, dialect, "set local");
+        return !is_local && !sql_mentions_first(sql, dialect, "set transaction|set constraints|set statement");
+    }
+    if (sql_mentions_first(sql, dialect, "pragma|use|prepare|listen|attach|handler|alter session")) {
+        return true;
+    }
+    if (sql_is_innodb(dialect) && sql_mentions_first(sql, dialect, "lock")) {
+        return true;
+    }
+    if (sql_mentions(sql, dialect, "set_config (") && !sql_mentions(sql, dialect, ", true )")) {
+        return true;
+    }
+    if (sql_mentions(sql, dialect, "temp table|temporary table|temp view|temporary view|into temp|into temporary")) {
+        return !sql_mentions(sql, dialect, "on commit drop");
+    }
+    return sql_mentions(sql, dialect,
+                        "with hold|get_lock (|pg_advisory_lock (|pg_advisory_lock_shared (|pg_try_advisory_lock (|"
+                        "pg_try_advisory_lock_shared (");
+}
+
+/* Whether the statement asks for a result of an earlier transaction. */
+static bool reads_session(const struct sql_pooling_walk *walk, const char *sql) {
+    if (!walk->block_has_insert && sql_mentions_generated_key(sql, walk->dialect)) {
+        return true;
+    }
+    if (!walk->in_block && sql_mentions(sql, walk->dialect, "row_count (|found_rows (|changes ( )")) {
+        return true;
+    }
+    return sql_mentions_user_variable(sql, walk->dialect);
+}
+
+static void follow_block(struct sql_pooling_walk *walk, const char *sql) {
+    if (sql_mentions_first(sql, walk->dialect, "begin|start transaction")) {
+        walk->in_block = true;
+    } else if (sql_mentions_first(sql, walk->dialect, "insert|replace")) {
+        walk->block_has_insert = walk->in_block;
+    } else if (sql_mentions_first(sql, walk->dialect, "commit|end|rollback|abort") &&
+               !sql_mentions(sql, walk->dialect, "to|and chain")) {
+        walk->in_block = false;
+        walk->block_has_insert = false;
+    }
+}
+
+struct sql_pooling sql_pooling_of(const struct sql_script *script, int type) {
+    struct sql_pooling pooling = {0};
+    struct sql_pooling_walk walk = {.dialect = script->values.dialect};
+    for (size_t i = 0; i < script->steps.count && pooling.state_line == 0; i++) {
+        const struct sql_statement *statement = script->steps.items[i];
+        if (statement->session != type) {
+            continue;
+        }
+
+        if (statement->is_meta) {
+            pooling.sleeps_between |= statement->command == SQL_SLEEP && !walk.in_block;
+        } else if (changes_session(statement->text, walk.dialect) || reads_session(&walk, statement->text)) {
+            pooling.state_line = statement->place.line;
+        } else {
+            follow_block(&walk, statement->text);
+        }
+    }
+    return pooling;
+}
