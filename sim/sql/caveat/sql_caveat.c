@@ -69,6 +69,10 @@ static void add_statements(const struct sql_evidence *evidence, struct text *out
         record_note(notes, sample, &words);
 
         text_clear(&words);
+        sql_doubt_add_speed(evidence, sample, &words);
+        record_note(notes, sample, &words);
+
+        text_clear(&words);
         sql_ignored_add(evidence, sample, &words);
         record_note(notes, sample, &words);
 

@@ -167,3 +167,13 @@ void sql_doubt_add(const struct sql_evidence *evidence, const struct sql_sample 
         apply(sql_doubt_siread_rules, sql_doubt_locks_path, doubt, out);
     }
 }
+
+static bool is_timed(const struct sql_doubt *doubt) { return doubt->evidence->coverage == SQL_COVERS_LOAD; }
+
+void sql_doubt_add_speed(const struct sql_evidence *evidence, const struct sql_sample *sample, struct text *out) {
+    if (evidence->has_product && sample->program != NULL) {
+        struct sql_doubt doubt = {
+            .evidence = evidence, .sample = sample, .dialect = evidence->server->script->values.dialect};
+        apply(sql_doubt_speed_rules, is_timed, doubt, out);
+    }
+}

@@ -30,11 +30,14 @@ extern sql_doubt_rule *const sql_doubt_index_rules[];
 extern sql_doubt_rule *const sql_doubt_rewrite_rules[];
 extern sql_doubt_rule *const sql_doubt_optimizer_rules[];
 extern sql_doubt_rule *const sql_doubt_siread_rules[];
+extern sql_doubt_rule *const sql_doubt_speed_rules[];
 
 /* ---- sql_doubt.c ---- */
 
 /* Adds the statement's first doubt to the empty text `out`. */
 void sql_doubt_add(const struct sql_evidence *evidence, const struct sql_sample *sample, struct text *out);
+/* Like sql_doubt_add, for a doubt about the statement's time under load. */
+void sql_doubt_add_speed(const struct sql_evidence *evidence, const struct sql_sample *sample, struct text *out);
 /* Whether the statement locks or changes the rows that the search finds. */
 bool sql_doubt_locks_rows(const struct sql_doubt *doubt);
 /* Whether the search locks or marks the rows that it passes, and not only those that match. */

@@ -603,6 +603,25 @@ bool sql_loop_is_doubtful(const struct sql_loop *loop, enum sql_dialect dialect)
     return false;
 }
 
+bool sql_loop_has_indexed_or(const struct sql_loop *loop, enum sql_dialect dialect) {
+    if (loop->source->relation == NULL || loop->way == SQL_BY_KEY) {
+        return false;
+    }
+
+    struct sql_loop unbounded = {.source = loop->source}; /* a server may give up the loop's index */
+    for (size_t i = 0; i < loop->conditions.count; i++) {
+        const struct sql_expr *test = loop->conditions.items[i];
+        bool is_searched = has_condition(&loop->equal, test) || has_condition(&loop->range, test);
+        if (test->op != SQL_OR || is_searched || !sql_expr_needs_row(test)) {
+            continue;
+        }
+        if (may_bound(loop, test, dialect) || may_bound(&unbounded, test, dialect)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* ---- The order ---- */
 
 static bool is_fixed(const struct sql_loop *loop, int column) {
@@ -787,7 +806,7 @@ static bool order_by_index(struct sql_unit *unit, struct sql_plan *plan, const s
 
 /* With a LIMIT, a server may give up the bounds for an index that has the order, because it can then stop early. */
 static void find_ordered_rival(struct sql_unit *unit, struct sql_loop *loop, const struct sql_orders *order) {
-    if (loop->rival != NULL || loop->way != SQL_BY_RANGE || lists_keys(loop)) {
+    if (loop->way != SQL_BY_RANGE || lists_keys(loop)) {
         return;
     }
 
@@ -796,7 +815,7 @@ static void find_ordered_rival(struct sql_unit *unit, struct sql_loop *loop, con
         struct sql_index *index = relation->indexes.items[i];
         struct sql_loop unbounded = {.source = loop->source};
         if (index != loop->index && can_use(unit, index, loop) && take_order(unit, &unbounded, index, order)) {
-            loop->rival = index;
+            loop->ordered_rival = index;
             return;
         }
     }
@@ -820,15 +839,19 @@ static void choose_order(struct sql_unit *unit, struct sql_plan *plan) {
     }
 
     bool index_may_help = loop->source->relation != NULL && query->group.count == 0;
-    if (index_may_help && order_by_index(unit, plan, &order, is_extreme)) {
+    bool is_ordered = index_may_help && order_by_index(unit, plan, &order, is_extreme);
+    if (index_may_help && !is_extreme && query->limit != NULL) {
+        find_ordered_rival(unit, loop, &order);
+    }
+    if (is_ordered) {
         loop->extreme = is_extreme;
         return;
     }
 
     /* No index gives the order. ORDER BY then needs a sort, but min() and max() do not. */
     plan->sorts = !is_extreme;
-    if (index_may_help && plan->sorts && query->limit != NULL) {
-        find_ordered_rival(unit, loop, &order);
+    if (loop->rival == NULL) {
+        loop->rival = loop->ordered_rival;
     }
 }
 

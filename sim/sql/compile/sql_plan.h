@@ -38,6 +38,8 @@ struct sql_loop {
     struct sql_exprs after;      /* tested after the loop's own, also on the missing row of a LEFT JOIN */
     /* NULL, or an index that a server may prefer, because it answers another condition or gives the order. */
     struct sql_index *rival;
+    /* NULL, or an index that gives the order without the loop's bounds. A server may walk it until the LIMIT. */
+    struct sql_index *ordered_rival;
     bool backwards;
     bool extreme; /* for min or max, the first row that is not NULL is enough */
     void *own;    /* for the executor's own use */
@@ -61,6 +63,8 @@ static inline bool sql_loop_has_keys(const struct sql_loop *loop) {
 }
 /* Whether a server may use an index for an OR, a NOT or a <> that the loop only tests. */
 bool sql_loop_is_doubtful(const struct sql_loop *loop, enum sql_dialect dialect);
+/* Whether the loop only tests an OR whose branches all have an index. A server may search these indexes. */
+bool sql_loop_has_indexed_or(const struct sql_loop *loop, enum sql_dialect dialect);
 
 /* Plans a query with these sources and conditions, which the executor may have rewritten. */
 struct sql_plan *sql_plan_new(struct sql_unit *unit, struct sql_query *query, const struct sql_sources *sources,
