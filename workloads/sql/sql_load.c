@@ -251,6 +251,7 @@ static struct source_facts facts(const void *values) {
                                  .has_costs = sql->outline->has_costs,
                                  .has_sleeps = sql->outline->has_sleeps,
                                  .sleeps_between = sleeps_between(sql),
+                                 .statements_digest = sql->outline->statements_digest,
                                  .changes_keys = sql->outline->changes_keys,
                                  .watches = sql->outline->watches.items,
                                  .watch_count = sql->outline->watches.count,

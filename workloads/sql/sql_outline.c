@@ -3,10 +3,29 @@
 #include <string.h>
 
 #include "sim/core/base/assertion.h"
+#include "sim/core/base/digest.h"
 #include "sim/core/store/level.h"
+#include "sim/sql/read/sql_token.h"
 #include "workloads/sql/sql_cost.h"
 #include "workloads/sql/sql_fixed_keys.h"
 #include "workloads/sql/sql_levels.h"
+
+static uint64_t digest_statements(const struct text *sql, enum sql_dialect dialect) {
+    struct sql_lexer lexer = {.at = text_string(sql), .end = text_string(sql) + sql->length, .dialect = dialect};
+    uint64_t digest = 0;
+    struct sql_token token;
+    while (sql_token_read(&lexer, &token)) {
+        if (token.kind == SQL_TOKEN_COMMENT) {
+            continue;
+        }
+        for (size_t i = 0; i < token.length; i++) {
+            if (strchr(" \t\r\n", token.start[i]) == NULL) {
+                digest = digest_add(digest, (unsigned char)token.start[i]);
+            }
+        }
+    }
+    return digest;
+}
 
 static void fill_outline(struct sql_outline *outline, const struct sql_script *script,
                          const struct sql_givens *variables) {
@@ -77,6 +96,7 @@ const struct sql_outline *sql_outline_find(struct sql_bundle *bundle, enum sql_d
     } else {
         fill_outline(outline, &script, variables);
         outline->digest = sql_bundle_digest(&bundle->source, 0);
+        outline->statements_digest = digest_statements(&bundle->source.text, dialect);
         outline->next = bundle->outlines;
         bundle->outlines = outline;
     }

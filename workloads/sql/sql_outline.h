@@ -10,6 +10,7 @@ struct sql_outline {
     struct sql_outline *next;                     /* the next outline of the same bundle */
     struct text key;                              /* the dialect and the names of the variables */
     uint64_t digest;                              /* a digest of the files */
+    uint64_t statements_digest;                   /* see source_facts */
     struct source_types types;                    /* the outline owns their names */
     struct sql_pooling pooling[SQL_SESSIONS_MAX]; /* for each type */
     VECTOR(char *) watches;                       /* their names */

@@ -10,6 +10,7 @@
 #include "sim/experiments/run/verdict_work.h"
 #include "sim/experiments/stats/starvation.h"
 #include "sim/experiments/stats/statistics.h"
+#include "sim/experiments/sweep/sweep_sql.h"
 #include "sim/system/jsonout.h"
 
 #define NEGLIGIBLE   0.02 /* no pairs are added to find a smaller change */
@@ -23,6 +24,7 @@ struct verdict_difference {
     double change, low, high;   /* with its interval, as shares of the baseline's value */
     bool is_short;              /* the runs were short for their transactions, so more pairs would not help */
     bool has_unequal_overloads; /* both versions are overloaded, and their runs differ in length */
+    bool has_equal_runs;        /* each simulated pair has exactly the same results */
 };
 
 /* Arrivals and thinking clients set the throughput themselves. A slower version then shows in the response time. */
@@ -188,6 +190,22 @@ static bool is_zero(const struct verdict_difference *difference) {
     return difference->low == 0 && difference->high == 0;
 }
 
+static bool are_equal(const struct cells *runs, const struct cells *base_runs) {
+    static const char *const columns[] = {"replication",    "commits",          "aborts",
+                                          "throughput_tps", "response_mean_ms", "response_max_ms"};
+    if (runs->rows != base_runs->rows) {
+        return false;
+    }
+    for (size_t row = 1; row < runs->rows; row++) {
+        for (size_t i = 0; i < sizeof columns / sizeof *columns; i++) {
+            if (strcmp(cells_named(runs, row, columns[i]), cells_named(base_runs, row, columns[i])) != 0) {
+                return false;
+            }
+        }
+    }
+    return true;
+}
+
 /* A count of commits is coarse, but the response times are not. Without think times, the throughput is inversely
  * proportional to them. So the interval grows towards that value, as far as the edges can explain it. */
 static void include_response(struct verdict_difference *throughput, double response_change, double factor) {
@@ -245,6 +263,8 @@ static void add_change(const struct verdict_difference *difference, struct text 
         text_add(out, "both versions are overloaded, and their runs differ in length");
     } else if (isnan(difference->change)) {
         text_add(out, "a version had runs without commits");
+    } else if (difference->has_equal_runs) {
+        text_add(out, "exactly the same runs");
     } else if (isnan(difference->low)) {
         text_add(out, "%+.1f%%, but one pair of runs gives no interval", 100 * difference->change);
     } else {
@@ -378,6 +398,8 @@ static struct verdict_difference difference_at(const struct runner_verdict *verd
         difference = choose_difference(&point.spec, &runs.cells, &base_runs.cells, intervals);
     }
     allow_for_edges(experiment, &point.spec, &runs.cells, &base_runs.cells, &difference);
+    bool is_simulated = !experiment_facts(experiment)->is_on_server;
+    difference.has_equal_runs = is_simulated && !isnan(difference.change) && are_equal(&runs.cells, &base_runs.cells);
 
     csv_free(&runs);
     csv_free(&base_runs);
@@ -400,7 +422,17 @@ bool verdict_is_decided(const struct runner_verdict *verdict, size_t number, siz
     return is_negligible || difference.low > 0 || difference.high < 0;
 }
 
-static void compare_point(struct runner_verdict *verdict, size_t number, size_t base) {
+static bool has_other_statements(const struct experiment *experiment, const struct point *point, size_t base) {
+    struct point base_point;
+    experiment_point(experiment, base, &base_point);
+    bool differs =
+        sweep_sql_facts(&point->spec).statements_digest != sweep_sql_facts(&base_point.spec).statements_digest;
+    point_free(&base_point);
+    return differs;
+}
+
+/* Returns true if the versions differ, but their runs do not. */
+static bool compare_point(struct runner_verdict *verdict, size_t number, size_t base) {
     struct point point;
     experiment_point(verdict->results->experiment, number, &point);
     struct verdict_work work = verdict_work_compare(verdict, number, base);
@@ -416,21 +448,28 @@ static void compare_point(struct runner_verdict *verdict, size_t number, size_t 
         judge_loss(verdict, number, &difference, &work);
     }
 
+    bool is_unseen = difference.has_equal_runs && has_other_statements(verdict->results->experiment, &point, base);
     text_free(&work.lines);
     point_free(&point);
+    return is_unseen;
 }
 
 void verdict_compare(struct runner_verdict *verdict) {
     const struct experiment *experiment = verdict->results->experiment;
+    size_t unseen = 0;
     for (size_t i = 0; i < verdict->results->points; i++) {
         size_t base;
-        if (experiment_compared_to(experiment, i, &base)) {
-            compare_point(verdict, i, base);
+        if (experiment_compared_to(experiment, i, &base) && compare_point(verdict, i, base)) {
+            unseen++;
         }
     }
 
+    /* A change that shows at one point is modelled, even if it has no effect at another. */
     size_t comparisons = count_comparisons(experiment);
-    if (comparisons > 1) {
+    if (unseen > 0 && unseen == comparisons) {
+        text_add(&verdict->lines,
+                 "The model does not see this change, so equal numbers are no evidence. Measure it with --on.\n");
+    } else if (comparisons > 1) {
         text_add(&verdict->lines, "These %zu intervals hold together with 95%% confidence.\n", comparisons);
     }
 }
