@@ -112,8 +112,7 @@ bool sweep_has_unfitted_sql(const struct experiment *experiment) {
     return has_other_sql(experiment, experiment->own.fitted_sql);
 }
 
-/* A fitted value cannot replace the value of a flag or of an axis. */
-static bool is_cost_chosen(const struct experiment *experiment, const char *key) {
+bool sweep_is_cost_chosen(const struct experiment *experiment, const char *key) {
     for (size_t i = 0; i < experiment->axes.count; i++) {
         if (experiment->axes.items[i].target.option == option_find(&cost_options, key)) {
             return true;
@@ -125,7 +124,7 @@ static bool is_cost_chosen(const struct experiment *experiment, const char *key)
 
 enum fit_cost sweep_fit_cost(const struct experiment *experiment) {
     if (experiment->own.fit_cost == FIT_COST_NONE || has_other_sql(experiment, experiment->own.fit_sql) ||
-        is_cost_chosen(experiment, fit_cost_keys[experiment->own.fit_cost])) {
+        sweep_is_cost_chosen(experiment, fit_cost_keys[experiment->own.fit_cost])) {
         return FIT_COST_NONE;
     }
     return (enum fit_cost)experiment->own.fit_cost;
