@@ -28,6 +28,7 @@ enum advice_kind {
     ADVICE_DELAYS,         /* many attempts abort, and the algorithms have different defaults of restart.delay */
     ADVICE_INNODB_LOCKS,   /* see symptom_busy_innodb_locks */
     ADVICE_POOL_MODE,      /* see limit_pool_remedy */
+    ADVICE_DISTURBED,      /* the calibration was disturbed */
     ADVICE_COLLAPSE,       /* see symptom_sliced_collapse */
     ADVICE_REMOTE_CLIENTS, /* clients on other machines replace the calibration's driver */
     ADVICE_LONG_TAIL,      /* p99 is long compared with the runs. In a terminal, only the table says so */

@@ -121,11 +121,21 @@ static void measure(struct probe_survey_state *survey) {
 }
 
 /* The model includes the driver, so the driver does not disturb a calibration. */
-static void print_disturbances(const struct probe_survey_state *survey) {
+static void report_disturbances(const struct probe_survey_state *survey, struct text *most_frequent) {
+    size_t runs_max = 0;
     for (enum disturbance kind = 0; kind < DISTURBANCE_KINDS; kind++) {
-        if (kind != DISTURBANCE_DRIVER && survey->disturbed_runs[kind] > 0) {
-            fprintf(stderr, "ccsim: warning: in %zu of the calibration's %zu runs, %s\n", survey->disturbed_runs[kind],
-                    survey->runs, disturbance_sentence(kind));
+        size_t runs = survey->disturbed_runs[kind];
+        if (kind == DISTURBANCE_DRIVER || runs == 0) {
+            continue;
+        }
+
+        SCOPED_TEXT(warning);
+        text_add(&warning, "in %zu of the calibration's %zu runs, %s", runs, survey->runs, disturbance_sentence(kind));
+        fprintf(stderr, "ccsim: warning: %s\n", warning.bytes);
+        if (runs > runs_max && kind != DISTURBANCE_UNKNOWN) {
+            runs_max = runs;
+            text_clear(most_frequent);
+            text_add(most_frequent, "%s", warning.bytes);
         }
     }
 }
@@ -150,7 +160,7 @@ static bool is_due(enum rate_kind kind, uint64_t round, int64_t end_ns) {
 }
 
 enum exit_code probe_survey(const struct server_target *target, const struct rate_curve *curves, int64_t seconds,
-                            struct text *probes, struct text *own, struct text *settings) {
+                            struct text *probes, struct text *own, struct text *settings, struct text *warning) {
     struct probe_survey_state survey = {
         .target = target, .settings = settings, .is_remote = server_is_remote(target->control)};
     int64_t end_ns = server_now_ns() + seconds * SERVER_SECOND_NS;
@@ -185,6 +195,6 @@ enum exit_code probe_survey(const struct server_target *target, const struct rat
         }
     }
 
-    print_disturbances(&survey);
+    report_disturbances(&survey, warning);
     return EXIT_CODE_DONE;
 }

@@ -9,8 +9,9 @@
 
 /* Measures RATE_KINDS curves, and adds the runs as CSV to `probes` and `own`. The first round and the rounds that count
  * the CPUs are completed even if the time is up. A failure prints a message, and leaves the finished runs in the
- * texts. `settings` gets the recorded settings of the clients that run the user's SQL. */
+ * texts. `settings` gets the recorded settings of the clients that run the user's SQL. `warning` names the most
+ * frequent disturbance, if there was one. */
 enum exit_code probe_survey(const struct server_target *target, const struct rate_curve *curves, int64_t seconds,
-                            struct text *probes, struct text *own, struct text *settings);
+                            struct text *probes, struct text *own, struct text *settings, struct text *warning);
 
 #endif
