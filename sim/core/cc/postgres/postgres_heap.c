@@ -114,12 +114,12 @@ static void clear_dead(struct store *store, struct table *table, struct postgres
 static void autovacuum(struct cc *cc) {
     const struct option_call *vacuum = &((const struct postgres_options *)cc->options)->vacuum;
     struct postgres *state = postgres_of(cc);
-    int64_t round = 0;
-    if (vacuum->choice == VACUUM_EVERY) {
-        int64_t period_ns = vacuum->integer[0];
-        round = cc->harness->now(cc->harness->world) / period_ns;
+    if (vacuum->choice != VACUUM_EVERY) {
+        return;
     }
-    if (round == state->vacuum_round) {
+    int64_t period_ns = vacuum->integer[0];
+    int64_t now_ns = cc->harness->now(cc->harness->world);
+    if (now_ns - state->vacuum_round * period_ns < period_ns) { /* a division would slow each scanned row by a tenth */
         return;
     }
 
@@ -131,7 +131,7 @@ static void autovacuum(struct cc *cc) {
             cc->vacuums++;
         }
     }
-    state->vacuum_round = round;
+    state->vacuum_round = now_ns / period_ns;
 }
 
 static struct postgres_dead *dead_of(struct cc *cc, const struct table *table) {

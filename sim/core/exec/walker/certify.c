@@ -369,7 +369,9 @@ static inline enum certifier_sight sight_of(const struct world *world, const str
     }
 
     /* A scan reads every row that matches its predicate, even if its second condition then rejects the row. */
-    bool is_read = !certify_has_index(world, actor) && condition_holds(&actor->step.condition, row->key, seen->value);
+    bool has_second_condition = actor->step.extra != NULL && actor->step.extra->also.operator!= CONDITION_TRUE;
+    bool is_read = has_second_condition && !certify_has_index(world, actor) &&
+                   condition_holds(&actor->step.condition, row->key, seen->value);
     return is_read ? SIGHT_ROW : SIGHT_NO_MATCH;
 }
 

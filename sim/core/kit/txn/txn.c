@@ -1,6 +1,7 @@
 #include "sim/core/kit/txn/txn.h"
 
 #include <string.h>
+#include <sys/param.h>
 
 #include "sim/core/base/assertion.h"
 
@@ -60,6 +61,14 @@ static struct row *search_ordered(struct txn *txn, const struct table *table, in
     if (high->table != table || key > high->key || key < low->key) {
         return NULL;
     }
+
+    /* Keys rise by at least 1 from row to row. That leaves one candidate if they have no gaps, as after most scans. */
+    uint64_t span = (uint64_t)(high - low);
+    uint64_t above_low = (uint64_t)key - (uint64_t)low->key;
+    uint64_t below_high = (uint64_t)high->key - (uint64_t)key;
+    struct row *first = low;
+    low = high - MIN(span, below_high);
+    high = first + MIN(span, above_low);
 
     while (low < high) {
         struct row *middle = low + (high - low) / 2;
