@@ -72,6 +72,8 @@ struct run_ending {
     double deadlock_ns;             /* how long a deadlock waits for a timer; 0 if deadlocks are too rare to matter */
     bool is_depleted;               /* a window behind the usual one has used up the tables, or has failed */
     int64_t warmup_ns, duration_ns; /* of the window before the last */
+    bool has_whole_cycles;          /* the last window is a multiple of a client's time from one commit to the next */
+    double attempt_work;            /* run_result.program_work for each attempt that has ended */
 };
 
 enum run_audit { RUN_AUDIT_NONE, RUN_AUDIT_OK, RUN_AUDIT_BROKEN };

@@ -125,11 +125,13 @@ static struct limit_verdict limit_by_station(const struct limit_evidence *eviden
     double aborted_share = aborted_ms / (aborted_ms + limit_metric(evidence, "time_useful_ms"));
 
     if (station.cause == CAUSE_CPUS) {
-        /* Uncommitted CPU time includes the rollbacks that a program asks for, and the work of a growing backlog.
-         * These are no waste. If there are any, count at most the share of the time that aborted attempts took. */
+        /* Uncommitted CPU time includes the rollbacks that a program asks for, and the unfinished work of a growing backlog
+         * or a short run. These are no waste. If there are any, count at most the share of the time that aborted attempts took. */
         double uncommitted_cpu_share =
             1 - limit_metric(evidence, "cpu_useful") / limit_metric(evidence, "cpu_utilization");
-        bool has_other_work = limit_metric(evidence, "rollbacks") > 0 || has_growing_backlog(evidence);
+        double ended = limit_metric(evidence, "commits") + limit_metric(evidence, "aborts");
+        bool is_short = limit_metric(evidence, "active_mean") > SMALL_BELOW * ended;
+        bool has_other_work = is_short || limit_metric(evidence, "rollbacks") > 0 || has_growing_backlog(evidence);
         double wasted_cpu = has_other_work ? fmin(aborted_share, uncommitted_cpu_share) : uncommitted_cpu_share;
         if (wasted_cpu >= MAJORITY && !are_cpus_crowded(evidence, spec)) {
             return limit_by_retries(evidence); /* more CPUs would hardly speed up the attempt that commits */
