@@ -23,9 +23,14 @@ struct plan_caution {
 };
 
 /* A collapse is a matter of chance, so small steps would only find a lucky value. */
-static struct plan_caution caution_of(const struct answer *answer) {
+static struct plan_caution caution_of(const struct plan *plan, const struct answer *answer) {
     if (answer->stalls_itself) {
         return (struct plan_caution){.reserve = .4, .step = .4, .width = .3};
+    }
+    if (plan_is_rough(plan)) {
+        /* With n arrivals, evidence_keeps_up overlooks an overload of about 3 / sqrt(n). */
+        double reserve = fmax(.1, statistics_round(4 / sqrt(plan->rough.attempts), 2));
+        return (struct plan_caution){.reserve = reserve, .step = .15, .width = .4};
     }
     if (answer->can_collapse) {
         return (struct plan_caution){.reserve = .1, .step = .15, .width = .3};
@@ -113,7 +118,7 @@ static enum exit_code run_check(struct probe_runner *runner, struct answer *answ
                           .value = answer->value,
                           .pool = pool,
                           .is_check = true,
-                          .reserve = caution_of(answer).reserve,
+                          .reserve = caution_of(plan, answer).reserve,
                           .usual_backlog = usual_backlog};
     size_t first = plan->probes.count;
     for (uint64_t r = 1; r <= PLAN_CHECK_RUNS; r++) {
@@ -173,7 +178,8 @@ static double middle_of(const struct plan *plan, const struct answer *answer) {
     double high = fmax(answer->passed_check, last_failed(answer));
     double middle = plan_is_whole(plan) ? round(sqrt(low * high)) : statistics_round(sqrt(low * high), 3);
     bool may_collapse = answer->stalls_itself || answer->can_collapse;
-    double width = plan_is_whole(plan) && !may_collapse ? WHOLE_WIDTH : caution_of(answer).width;
+    bool is_exact = plan_is_whole(plan) && !may_collapse && !plan_is_rough(plan);
+    double width = is_exact ? WHOLE_WIDTH : caution_of(plan, answer).width;
     bool is_wide = high > (1 + width) * low;
     return is_wide && middle > low && middle < high ? middle : 0;
 }
@@ -184,7 +190,7 @@ static double next_value(const struct plan *plan, const struct answer *answer) {
         return middle_of(plan, answer);
     }
 
-    double step = fmin(ldexp(caution_of(answer).step, (int)answer->failed_checks.count - 1), STEP_MAX);
+    double step = fmin(ldexp(caution_of(plan, answer).step, (int)answer->failed_checks.count - 1), STEP_MAX);
     double next = plan->goal == GOAL_BEST ? plan_best_pool(plan, answer)
                                           : plan_safer_value(plan, answer, answer->value, 1 + step);
     return next != answer->value ? next : 0;
@@ -196,14 +202,15 @@ static double first_value(const struct plan *plan, const struct answer *answer) 
     if (plan->goal == GOAL_BEST || answer->stopped_at_bound) {
         return answer->value;
     }
-    struct plan_caution caution = caution_of(answer);
+    struct plan_caution caution = caution_of(plan, answer);
     bool makes_room = plan_is_rate(plan) || (plan->request->vary == PLANNER_TERMINALS && answer->can_collapse);
     return plan_safer_value(plan, answer, answer->estimate, makes_room ? 1 + caution.reserve + caution.step / 2 : 1);
 }
 
 /* Whether the short probes were wrong about the edge. A whole number may fail several checks for the reserve alone. */
 static bool is_edge_wrong(const struct plan *plan, const struct answer *answer) {
-    if (answer->failed_checks.count < 2 || plan->goal == GOAL_BEST) {
+    size_t failures_min = plan_is_rough(plan) ? 1 : 2;
+    if (answer->failed_checks.count < failures_min || plan->goal == GOAL_BEST) {
         return false;
     }
     if (!plan_is_whole(plan)) {
@@ -264,7 +271,7 @@ enum exit_code plan_check_answer(struct probe_runner *runner, struct answer *ans
     answer->found = answer->passed_check > 0;
     if (answer->found) {
         answer->value = answer->passed_check;
-        answer->reserve = has_load_to_raise(plan, answer) ? caution_of(answer).reserve : 0;
+        answer->reserve = has_load_to_raise(plan, answer) ? caution_of(plan, answer).reserve : 0;
         if (is_edge_wrong(plan, answer)) {
             correct_edge(plan, answer);
         }

@@ -6,8 +6,9 @@
 #include "sim/capacity/plan/search/edge_search.h"
 #include "sim/capacity/plan/search/plan_probe.h"
 
-#define EQUAL .99 /* a throughput of at least this share of the best counts as equally good */
-#define CLOSE 1.1 /* the peak is not sought between two sizes that are within this ratio */
+#define EQUAL         .99 /* a throughput of at least this share of the best counts as equally good */
+#define ROUGHLY_EQUAL .9  /* the same for the short runs of a rough plan */
+#define CLOSE         1.1 /* the peak is not sought between two sizes that are within this ratio */
 
 bool value_summary_equals_peak(const struct value_summary *summary, const struct value_summary *peak) {
     double noise = 2 * sqrt(summary->error * summary->error + peak->error * peak->error);
@@ -58,7 +59,8 @@ static double halfway(const struct plan *plan, size_t point, double size, enum e
 
 double plan_best_pool(const struct plan *plan, const struct answer *answer) {
     struct value_summary peak = pick_pool(plan, answer, (double)INFINITY);
-    return pick_pool(plan, answer, EQUAL * peak.throughput).value;
+    double equal = plan_is_rough(plan) ? ROUGHLY_EQUAL : EQUAL;
+    return pick_pool(plan, answer, equal * peak.throughput).value;
 }
 
 bool plan_size_pool(struct plan *plan, struct answer *answer) {

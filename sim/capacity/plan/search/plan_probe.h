@@ -23,6 +23,7 @@ struct probe_runner {
     probe_test *goes_on; /* may be NULL */
     bool has_ended_early;
     struct progress progress;
+    bool has_edges; /* the search has ended, so a rough plan no longer stops at its limit on work */
 };
 
 /* Requests a probe, unless the same probe exists already. */

@@ -87,6 +87,9 @@ enum exit_code plan_measure_effects(struct probe_runner *runner, const struct an
     }
     point_free(&point);
     choose_metric(plan, answer);
+    if (plan_is_rough(plan)) {
+        return EXIT_CODE_DONE; /* the list still names the assumed costs */
+    }
 
     size_t replications = (size_t)plan->facts->replications;
     size_t first_probe = plan->probes.count;

@@ -7,6 +7,7 @@
 #include "sim/capacity/plan/answer/plan_key.h"
 #include "sim/capacity/plan/answer/plan_objective.h"
 #include "sim/capacity/plan/setup/plan_range.h"
+#include "sim/capacity/plan/setup/plan_rough.h"
 #include "sim/experiments/config/short_key.h"
 #include "sim/experiments/run/verdict.h"
 #include "sim/experiments/sweep/sweep.h"
@@ -123,6 +124,9 @@ static void print_mistakes(const struct plan *plan, const char *set, const char 
 static struct experiment *load(const struct plan *plan, const char *set, bool is_on_server, struct text *errors) {
     struct experiment_request request = *plan->request->experiment;
     VECTOR(const char *) sets = {0};
+    if (plan_is_rough(plan)) {
+        vector_push(&sets, "experiment.replications=1"); /* the user's flags follow, and so override it */
+    }
     for (size_t i = 0; i < request.set_count; i++) {
         vector_push(&sets, request.sets[i]);
     }
@@ -304,6 +308,13 @@ bool plan_load(struct plan *plan, struct plan_experiments *experiments) {
     }
 
     experiments->requested = load_and_report(plan, set.bytes);
+    if (experiments->requested != NULL && !plan->request->experiment->is_on_server) {
+        plan->rough = plan_rough_size(plan, experiments->requested);
+    }
+    if (plan_is_rough(plan)) {
+        experiment_free(experiments->requested);
+        experiments->requested = load_and_report(plan, set.bytes);
+    }
     if (experiments->requested == NULL) {
         return false;
     }

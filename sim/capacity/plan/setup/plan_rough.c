@@ -1,0 +1,50 @@
+#include "sim/capacity/plan/setup/plan_rough.h"
+
+#include <math.h>
+
+#include "sim/core/exec/length.h"
+#include "sim/experiments/preload/preload.h"
+#include "sim/experiments/sweep/sweep.h"
+
+#define HEAVY_WORK   1400 /* of an attempt. From here on, a full plan takes more than ten seconds */
+#define CHECK_WORK   3e6  /* of one run of the check, which then takes a third of a second */
+#define ATTEMPTS_MIN 500  /* fewer would need a reserve of over 20% */
+
+/* The work of the mean attempt. A scanned row counts twice. */
+static double attempt_work(struct run_spec spec) {
+    spec.finds_length = true;
+    spec.size = (struct run_size){.transactions = 300, .work = 2e5};
+    spec.warmup_ns = 0;
+    spec.series_ns = 0;
+    spec.batches = 0;
+    spec.certify = false;
+
+    struct run_result result;
+    preload_simulate(&spec, &result);
+    double work = result.ending.attempt_work;
+    run_result_free(&result);
+    return work;
+}
+
+struct rough_size plan_rough_size(const struct plan *plan, const struct experiment *experiment) {
+    if (experiment->own.full_plan || plan->needs_fixed_length) {
+        return (struct rough_size){0};
+    }
+
+    double work_max = 0;
+    for (size_t i = 0; i < experiment_facts(experiment)->points; i++) {
+        struct point point;
+        experiment_point(experiment, i, &point);
+        /* A config without cpu_scan keeps the plan that the releases up to 0.6.0 gave it. */
+        if (point.spec.cost.cpu_scan.takes_time && length_has_constant_load(&point.spec)) {
+            work_max = fmax(work_max, attempt_work(point.spec));
+        }
+        point_free(&point);
+    }
+    if (work_max < HEAVY_WORK) {
+        return (struct rough_size){0};
+    }
+
+    double attempts = fmax(CHECK_WORK / work_max, ATTEMPTS_MIN);
+    return (struct rough_size){.attempts = attempts, .work = attempts * work_max};
+}
