@@ -106,3 +106,11 @@ SQL
     run -0 "$ccsim" play app.sql --on "$brisk" --set lock_timeout=2s
     [[ $output != *' lock_timeout'* ]]
 }
+
+@test "a flag overrides the lock timeout of the set-up" {
+    counter app.sql "SELECT 1 / (current_setting('lock_timeout') = '7s')::int;"
+    sed -i "1i SET lock_timeout = '3s';" app.sql
+    local brief=(--on "$url" --skip-simulation -c 1 --runs 1 --warmup 0 -T 100ms --no-plot -o r)
+    "$ccsim" run app.sql "${brief[@]}" --lock-timeout 7s --slo 'commits > 0' --require met
+    run ! "$ccsim" run app.sql "${brief[@]}" --slo 'commits > 0' --require met
+}

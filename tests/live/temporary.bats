@@ -113,3 +113,16 @@ is_durable_innodb() {
     [[ $output == *"initdb failed: initdb: error: no space left" ]]
     rm -r "$TMPDIR/bin"
 }
+
+@test "nearly all clients of a hot row count as waiting" {
+    counter app.sql 'COMMIT;'
+    sed -i 's/^UPDATE/BEGIN; &/' app.sql
+    "$ccsim" run app.sql --on postgres --skip-simulation -c 128 --runs 1 --warmup 1 -T 2 --no-plot -o r
+    mlr --icsv --ojson cut -f blocked_mean r/measured/summary.csv | jq -e '.[0].blocked_mean | debug > 90'
+}
+
+@test "the prediction takes the binary log from MariaDB" {
+    counter app.sql
+    "$ccsim" run app.sql --on mariadb -a innodb-rr --calibrate=0 -c 1 --runs 1 --warmup 0 -T 100ms --no-plot -o r
+    grep -E 'binary_log *= no' r/manifest.json
+}

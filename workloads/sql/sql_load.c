@@ -746,7 +746,7 @@ static void audit(const void *state, const struct store *store, struct workload_
     if (load->mistake.found) {
         stop(load);
     } else if (load->options->is_trial) {
-        sql_trial_add_notes(load->samples, &load->server, load->run->spec, &result->message);
+        sql_trial_add_notes(load->samples, &load->server, load->run->spec, result);
     }
 }
 

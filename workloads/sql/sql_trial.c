@@ -39,7 +39,7 @@ void sql_trial_record(struct sql_sample *samples, const struct sql_session *sess
 }
 
 void sql_trial_add_notes(const struct sql_sample *samples, struct sql_server *server, const struct run_spec *spec,
-                         struct text *out) {
+                         struct workload_audit *audit) {
     struct sql_evidence evidence = {.server = server,
                                     .coverage = SQL_COVERS_LOAD,
                                     .has_product = product_name(spec->algorithm, spec->algorithm_options) != NULL,
@@ -55,5 +55,6 @@ void sql_trial_add_notes(const struct sql_sample *samples, struct sql_server *se
             vector_push(&evidence.sizes, ((struct sql_table_size){relation, (size_t)table->committed_rows}));
         }
     }
-    sql_caveat_add(&evidence, out);
+    sql_caveat_add(&evidence, &audit->message);
+    audit->has_doubtful_plan = evidence.has_doubtful_plan;
 }

@@ -5,6 +5,7 @@
 #include "sim/core/exec/spec/run_spec.h"
 #include "sim/sql/caveat/sql_caveat.h"
 #include "workloads/sql/sql_bundle.h"
+#include "workloads/workload.h"
 
 /* Returns a sample for each of the script's steps. The caller frees the array. */
 struct sql_sample *sql_trial_new(const struct sql_script *script, const struct sql_bundle *bundle);
@@ -12,6 +13,6 @@ struct sql_sample *sql_trial_new(const struct sql_script *script, const struct s
 void sql_trial_record(struct sql_sample *samples, const struct sql_session *session,
                       const struct sql_statement *statement);
 void sql_trial_add_notes(const struct sql_sample *samples, struct sql_server *server, const struct run_spec *spec,
-                         struct text *out);
+                         struct workload_audit *audit);
 
 #endif

@@ -472,4 +472,7 @@ void verdict_compare(struct runner_verdict *verdict) {
     } else if (comparisons > 1) {
         text_add(&verdict->lines, "These %zu intervals hold together with 95%% confidence.\n", comparisons);
     }
+    if (verdict->request->compares_versions && experiment_facts(experiment)->has_doubtful_plan) {
+        text_add(&verdict->lines, "A server may choose another plan than ccsim, so compare the versions with --on.\n");
+    }
 }

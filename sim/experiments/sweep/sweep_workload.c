@@ -131,14 +131,23 @@ static bool honours_timeouts(const struct point *point, struct text *error) {
     return type == NULL;
 }
 
-/* Most points repeat the caveats of the first one. */
-static void note_caveat(struct experiment *experiment, const char *sentence) {
+/* Most points repeat the caveats of the first one. A caveat is printed behind the name of the first file, so one that
+ * only another version has names that version. `point` may be NULL. */
+static void note_caveat(struct experiment *experiment, const struct point *point, const char *sentence) {
+    SCOPED_TEXT(named);
+    const char *first_version = experiment->candidates.items[0].name;
+    if (point != NULL && sweep_sql_of(experiment, point->algorithm) != sweep_sql_of(experiment, first_version)) {
+        text_add(&named, "in the version %s: ", point->algorithm);
+    }
+    text_add(&named, "%s", sentence);
+
     for (size_t i = 0; i < experiment->caveats.count; i++) {
-        if (strcmp(experiment->caveats.items[i].sentence, sentence) == 0) {
+        const char *known = experiment->caveats.items[i].sentence;
+        if (strcmp(known, sentence) == 0 || strcmp(known, named.bytes) == 0) {
             return;
         }
     }
-    mistakes_add(&experiment->caveats, sweep_default_place(), "%s", sentence);
+    mistakes_add(&experiment->caveats, sweep_default_place(), "%s", named.bytes);
 }
 
 static void note_session_state(struct experiment *experiment, const struct point *point) {
@@ -147,13 +156,14 @@ static void note_session_state(struct experiment *experiment, const struct point
         experiment->workload->files.add_session_state(point->workload_options, &sentence);
     }
     if (sentence.length > 0) {
-        note_caveat(experiment, sentence.bytes);
+        note_caveat(experiment, point, sentence.bytes);
     }
 }
 
 /* Simulates a trial of the SQL. Returns false with a message if the trial finds a mistake. */
 static bool passes_trial(struct experiment *experiment, const struct point *point, struct text *error) {
     struct run_result trial = sweep_sql_try(&point->spec, /* rounds */ 1, /* miss */ NULL, /* context */ NULL);
+    experiment->has_doubtful_plan |= trial.has_doubtful_plan;
     if (trial.statement_failed) {
         experiment->statement_failed = true;
     }
@@ -162,7 +172,7 @@ static bool passes_trial(struct experiment *experiment, const struct point *poin
     if (has_mistake) {
         text_add(error, "%s", text_string(&trial.message));
     } else if (trial.audit_message.length > 0) {
-        note_caveat(experiment, text_string(&trial.audit_message));
+        note_caveat(experiment, point, text_string(&trial.audit_message));
     }
 
     run_result_free(&trial);
@@ -267,7 +277,7 @@ static void note_unmeasured_products(struct experiment *experiment) {
     for (size_t i = 0; i < experiment->candidates.count; i++) {
         SCOPED_TEXT(note);
         if (product_add_caveat(product_name(experiment->candidates.items[i].spec.algorithm, NULL), &note)) {
-            note_caveat(experiment, note.bytes);
+            note_caveat(experiment, /* point */ NULL, note.bytes);
         }
     }
 }

@@ -59,7 +59,7 @@ static void record_note(struct sql_caveat *notes, const struct sql_sample *sampl
     note->count++;
 }
 
-static void add_statements(const struct sql_evidence *evidence, struct text *out) {
+static void add_statements(struct sql_evidence *evidence, struct text *out) {
     const struct sql_script *script = evidence->server->script;
     struct sql_caveat notes[NOTES_MAX + 1] = {0};
     for (size_t i = 0; i < evidence->samples.count; i++) {
@@ -70,6 +70,7 @@ static void add_statements(const struct sql_evidence *evidence, struct text *out
 
         text_clear(&words);
         sql_doubt_add_speed(evidence, sample, &words);
+        evidence->has_doubtful_plan |= words.length > 0;
         record_note(notes, sample, &words);
 
         text_clear(&words);

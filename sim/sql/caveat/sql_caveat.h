@@ -36,6 +36,7 @@ struct sql_evidence {
     bool ends_with_zone, ends_with_whole_float; /* the final rows have a timestamptz, or a float such as 3.0 */
     VECTOR(struct sql_sample) samples;
     VECTOR(struct sql_table_size) sizes;
+    bool has_doubtful_plan; /* sql_caveat_add sets it if a note says that another plan would take another time */
 };
 
 /* Adds the notes, each behind a semicolon unless `out` is empty. Frees the lists of the evidence. */

@@ -58,7 +58,7 @@ on_terminal() {
 
 @test "a measurement keeps the notes of its prediction" {
     write_shop
-    sed -i -e 's/UNLOGGED //' -e '1i PRAGMA synchronous = OFF;' shop.sql
+    sed -i -e 's/UNLOGGED //' -e 's/balance int/& UNIQUE/; s/id = 1/& OR balance = 7/' shop.sql
     "$ccsim" run shop.sql --on sqlite --rate 200 --log-force 50ms -T 0.5 --warmup 0.1s --replications 1 --no-plot -o out
     jq -e '.notes | any(.kind == "model") and any(.kind == "prediction" and .points == [0])' out/measured/manifest.json
 }

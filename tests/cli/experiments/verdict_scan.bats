@@ -15,27 +15,20 @@ scan='look.sql:2 scans about 3000 rows of note'
 
 simulate() { "$ccsim" run -o r --no-plot --warmup 20ms -T 100ms "$@"; }
 
-@test "a verdict that rests on a scan names it, and a check fails only without the index" {
+@test "a check fails without the index, and a plain scan gets no caveat" {
     notes old.sql 3000 "$index"
     notes new.sql 3000
-    run -1 simulate old.sql look.sql --against new.sql -c 2 --require 'loss < 20%' -q
-    [[ $output == *': slower in the simulator ('*'is missed: the loss is at least 9'*"In new, $scan."*'fixed rule for plans'*'--on'* ]]
-    [[ $output != *'In old'* ]]
-
-    run -0 simulate new.sql look.sql --against old.sql -c 2
-    [[ $output == *': faster in the simulator ('*"In new, $scan."* ]]
-    run -1 simulate new.sql look.sql -c 2 --slo 'throughput > 5000' --require met -q
-    [[ $output == *"$scan."*'--on'* ]]
-
+    run -1 simulate old.sql look.sql --against new.sql -c 2 --require 'loss < 20%'
+    [[ $output == *': slower ('*'is missed: the loss is at least'* && $output != *--on* ]]
     run -0 simulate old.sql look.sql --against old.sql -c 2 --require 'loss < 20%'
-    [[ $output == *'is met: there is no loss'* && $output != *scan* && $output != *'in the simulator'* ]]
+    [[ $output == *'is met: there is no loss'* && $output != *scan* ]]
 }
 
 @test "a scan is the limit of each database, with idle or busy CPUs" {
     notes app.sql 3000
     sed -i '2c INSERT INTO note VALUES '"$(seq -s, -f '(%g, 0, 0)' 3000);" app.sql
-    simulate app.sql look.sql -a postgres,mysql,sqlite,2pl,occ -c 2 --runs 1 --json >idle
-    jq -e --arg scan "$scan" '.limits | length == 5 and all(.limit == "scan" and .share > 0.8 and (.sentence | contains($scan) and contains("--on")))' idle
+    simulate app.sql look.sql -a postgres,mysql,sqlite,2pl,occ -c 2 --cpu-scan 1us --runs 1 --json >idle
+    jq -e --arg scan "$scan" '.limits | length == 5 and all(.limit == "scan" and .share > 0.8 and (.sentence | contains($scan)))' idle
     simulate app.sql look.sql -c 4 --cpus 1 --runs 1 --json >busy
     jq -e --arg scan "$scan" '.limits[0] | .limit == "cpus" and (.sentence | contains($scan))' busy
 }
@@ -44,13 +37,13 @@ simulate() { "$ccsim" run -o r --no-plot --warmup 20ms -T 100ms "$@"; }
     notes app.sql 3000 "$index"
     echo 'SELECT sum(n) FROM note WHERE owner <= 700;' >range.sql
     echo 'SELECT n FROM note ORDER BY owner LIMIT 3;' >first.sql
-    run -0 simulate app.sql range.sql -c 2 --runs 1 --slo 'throughput > 1'
+    run -0 simulate --cpu-scan 1us app.sql range.sql -c 2 --runs 1 --slo 'throughput > 1'
     [[ $output == *'a scan'*'range.sql:1 scans about 700 rows of note'* ]]
-    run -0 simulate app.sql range.sql@1 first.sql@50 -c 2 --runs 1
+    run -0 simulate --cpu-scan 1us app.sql range.sql@1 first.sql@50 -c 2 --runs 1
     [[ $output == *'nothing. More clients'* ]]
-    run -0 simulate app.sql range.sql -c 2 --runs 1 --think-time 3ms
+    run -0 simulate --cpu-scan 1us app.sql range.sql -c 2 --runs 1 --think-time 3ms
     [[ $output == *'nothing. More clients'* ]]
-    run -0 simulate app.sql range.sql first.sql --set weights.range=0 -c 2 --runs 1 --slo 'throughput > 1'
+    run -0 simulate --cpu-scan 1us app.sql range.sql first.sql --set weights.range=0 -c 2 --runs 1 --slo 'throughput > 1'
     [[ $output != *scan* ]]
 }
 
@@ -98,7 +91,7 @@ nap() { printf '%s\n' 'CREATE TABLE lamp (id int PRIMARY KEY);' 'INSERT INTO lam
     sed -i 's/SELECT \* FROM lamp/UPDATE lamp SET n = n + 1/; s/PRIMARY KEY/&, n int/; s/VALUES (1)/VALUES (1, 0)/' old.sql new.sql
     sed -i 's/10 ms/10 us/' old.sql
     sed -i 's/8 ms/200 us/' new.sql
-    run -1 "$ccsim" run old.sql --against new.sql -o r --no-plot --rate 700 --runs 5 --require 'loss < 5%'
+    run -1 "$ccsim" run old.sql --against new.sql -o r --no-plot --rate 700 --cpu-statement 'exp(30us)' --runs 5 --require 'loss < 5%'
     [[ $output == *'not comparable'*'both versions are overloaded'*'is undecided'*'Set a lower --rate'* ]]
 }
 
@@ -134,7 +127,7 @@ rare() {
 @test "the work of a backlog is not blamed on aborts" {
     nap app.sql 10
     sed -i 's/^.sleep.*/SELECT id FROM lamp; -- cost: 10ms/' app.sql
-    "$ccsim" run app.sql --rate 80000 --cpus 1 --runs 1 --no-plot -o r | grep 'the CPUs. They are 100% busy'
+    "$ccsim" run app.sql --rate 6000 --cpus 1 --runs 1 --no-plot -o r | grep 'the CPUs. They are 100% busy'
 }
 
 @test "one note says that long transactions have used up the work" {

@@ -105,3 +105,22 @@ value_of() { "$ccsim" run "${@:2}" "${points[@]}" --dry-run | sed -n "s/^$1 *= /
     absent 'set aside' said
     numbers shop.sql title.ini general.ini --log-force 2ms | diff general -
 }
+
+@test "runs with the assumed costs of 0.6.0 are set aside, and two flags bring them back" {
+    local former=(--cpu-statement 'exp(30us)' --cpu-access 1us)
+    numbers shop.sql "${former[@]}" >former
+    numbers shop.sql >present
+    grep 'set aside 4 stored runs.*corrected after version 0.6.0' said
+    run -1 cmp former present
+    numbers shop.sql "${former[@]}" | diff former -
+}
+
+@test "a stored config has the assumed costs of each product" {
+    points=(-a postgres,mariadb,sqlite,2pl -c 2 "${brief[@]}" --no-plot)
+    for flag in --seed=1 --cpu-access=2us,4us --set=mariadb.cost.cpu_statement=1ms --round-trip=1ms; do
+        "$ccsim" run shop.sql "${points[@]}" $flag --dry-run >stored.ini
+        numbers shop.sql $flag >flagged
+        numbers stored.ini | diff flagged -
+    done
+    [ "$(value_of cost.round_trip shop.sql)" = 0 ]
+}

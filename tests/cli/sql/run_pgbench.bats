@@ -129,7 +129,6 @@ SELECT 1 \; SELECT 2;|several statements in one message
 \setshell x echo 1|\setshell
 \setrandom x 1 5|write \set NAME random
 \startpipeline|\startpipeline
-SET synchronous_commit = off;|synchronous_commit
 SET deadlock_timeout = '10ms';|postgres.detect
 VACUUM c;|VACUUM
 SELECT make_date(year => 1);|named arguments
@@ -140,7 +139,7 @@ UPDATE log SET k = 1;|log never has a row
 CASES
 }
 
-@test "a schema without rows, a file of data, an empty script and a server without log forces are refused" {
+@test "a schema without rows, a file of data, an empty script and a role without log flushes are refused" {
     echo 'CREATE TABLE c (id int PRIMARY KEY, n int);' >schema.sql
     script 'SELECT n FROM c WHERE id = 1;'
     refused "script.sql:1:15: c never has a row"
@@ -148,7 +147,7 @@ CASES
     refused "script.sql looks like data"
     script '-- nothing'
     refused "script.sql:1:1: the script has no statement"
-    schema 'ALTER SYSTEM SET synchronous_commit = off;'
+    schema 'ALTER ROLE clerk SET synchronous_commit = off;'
     script 'SELECT 1;'
     refused "schema.sql:4:1: a timed run does not model the setting synchronous_commit"
 }

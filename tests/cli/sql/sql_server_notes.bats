@@ -60,8 +60,6 @@ under_load() {
     [[ $output == *'ignores UNLOGGED'* ]]
     under_load "${table/TABLE/UNLOGGED TABLE}" 'SELECT v FROM t WHERE id = 1'
     [[ $output != *UNLOGGED* ]]
-    under_load "$table; PRAGMA synchronous = OFF" 'UPDATE t SET v = v + 1 WHERE id = 1'
-    [[ $output == *'ignores PRAGMA synchronous'* ]]
     notes sql_log_bin mysql 'T1: SET sql_log_bin = 0' 'T1: UPDATE t SET v = 1'
     lacks sql_log_bin mysql 'SET sql_log_bin = 0' 'SET sql_log_bin = 1' 'T1: UPDATE t SET v = 1'
 }

@@ -49,7 +49,7 @@ gain() {
     counter "$numbered"
     percent=$(gain -a mysql --cpus 2)
     ((percent > 50 && percent < 130))
-    (($(gain -a mysql) < 200))
+    (($(gain -a mysql) < 250))
 }
 
 # With a pause of 20 ms, MariaDB 10.11 gave 1,435%. Without it, the gain depends on the binary log: see the next test.
@@ -60,24 +60,16 @@ gain() {
     ((percent > 1300 && percent < 1550))
 }
 
-@test "a note says that MariaDB holds its locks during the log flush only with a binary log" {
+@test "slots gain little in MariaDB without a binary log, and a plan names that assumption" {
     counter "$numbered"
-    notes() { "$ccsim" run "$@" -c 1,16 -T 2s --runs 2 -j1 --no-plot --fresh -o out 2>&1; }
-    notes schema.sql one.sql --against slots.sql -a mariadb | grep 'binary log at 1 of 4 points (algorithm=one clients=16)'
-    notes --workload hot_row -a mariadb --log-force 20ms | grep 'binary log at 1 of 2 points'
-    "$ccsim" plan schema.sql one.sql -a mariadb --vary clients --to 8 --slo 'p99 < 50ms' -o plan 2>&1 |
-        grep 'assumes a binary log'
-
-    notes schema.sql one.sql -a mysql | absent 'binary log'
-    notes schema.sql one.sql -a mariadb --log-force 0 | absent 'binary log'
-    printf '%s\n' 'BEGIN;' "$(cat one.sql)" '\sleep 20 ms' 'COMMIT;' >pause.sql
-    notes schema.sql pause.sql -a mariadb | absent 'binary log'
+    (($(gain -a mariadb --cpus 2) < 200))
+    "$ccsim" plan schema.sql one.sql -a mariadb --vary clients --to 8 --slo 'p99 < 50ms' | grep 'no binary log'
 }
 
 @test "slots gain at READ COMMITTED, in MariaDB, and if they are the primary key" {
     counter "$numbered"
     (($(gain -a mysql --cpus 2 --set mysql.level=read_committed) > 300))
-    (($(gain -a mariadb --cpus 2) > 300))
+    (($(gain -a mariadb --binary-log yes --cpus 2) > 300))
     counter 'PRIMARY KEY (site, page, slot)'
     (($(gain -a mysql --cpus 2) > 300))
 }

@@ -20,7 +20,7 @@ lengths=('-T 3 --warmup 1s' '-T 3 --warmup 0' '-T 2' '-T auto' '')
 replications=('--runs 2' '--runs 2' '--runs 1')
 settings=('--cpus 1' '--cpus 2,8' '--pool 4' '--pool 2,8' '--max-attempts 1' '--max-attempts 3' '--tick 4ms'
     "--delay 'backoff(1ms,2,1s)'" '--delay 1ms,20ms' '--round-trip 2ms' '--log-force 5ms' '--think-time 100ms'
-    '--client-start together' '--start-within 2s' '--certify no' '--seed 7' '--precision 20%' --json)
+    '--pool-mode transaction' '--cpu-scan 1us' --full-plan '--client-start together' '--start-within 2s' '--certify no' '--seed 7' '--precision 20%' --json)
 
 # For run.
 loads=('-c 1' '-c 8' '-c 2,16' '-c 1,4,16' '--rate 20' '--rate 10,40,160' "--rate '20/s 1s, 200/s 1s, 20/s'")

@@ -1,0 +1,11 @@
+-- After: replace three primary key lookups with one join
+CREATE TABLE shipments (id int PRIMARY KEY, carrier_id int NOT NULL, depot_id int NOT NULL);
+CREATE TABLE carriers (id int PRIMARY KEY, phone int NOT NULL);
+CREATE TABLE depots (id int PRIMARY KEY, postcode int NOT NULL);
+INSERT INTO shipments SELECT i, 1 + i % 50, 1 + i % 700 FROM generate_series(1, 15000) AS s(i);
+INSERT INTO carriers SELECT i, 5550000 + i FROM generate_series(1, 50) AS s(i);
+INSERT INTO depots SELECT i, 10000 + i FROM generate_series(1, 700) AS s(i);
+
+-- transaction track, weight 1
+\set k random(1, 15000)
+SELECT s.carrier_id, s.depot_id, c.phone, d.postcode FROM shipments s JOIN carriers c ON c.id = s.carrier_id JOIN depots d ON d.id = s.depot_id WHERE s.id = :k;
