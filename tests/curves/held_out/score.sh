@@ -1,31 +1,21 @@
 #!/bin/bash
-# score.sh [POINTS]: counts the predictions that are near the measurement. The default is points.csv beside this script.
-# Aborts count where either abort rate exceeds 1%. Waits count where either side has a twentieth of its clients waiting.
+# score.sh [FOLDER]: calibrates from the measurements of measure.sh, and counts the predictions that are near a variant's
+# median. The default is the folder of this script. $CCSIM names the program.
+#
+# The spread of a point is its highest measured throughput, divided by its lowest.
+# shellcheck disable=SC2016 # Miller's fields begin with a dollar sign
 set -euo pipefail
-awk -F, '
-    function is_near(simulated, measured, tolerance) { return (simulated - measured) ^ 2 <= tolerance ^ 2 }
-    NR > 1 {
-        key = $1 ", log in " $2
-        ratio = $8 / $5
-        if (!points[key]++ || ratio < low[key]) low[key] = ratio
-        if (ratio > high[key]) high[key] = ratio
-        if (is_near(ratio, 1, 0.2)) within_20[key]++
-        if (is_near(ratio, 1, 0.3)) within_30[key]++
-
-        if ($6 > 0.01 || $9 > 0.01) {
-            aborting[key]++
-            if (is_near($9, $6, 0.05)) aborts[key]++
-        }
-        if ($7 != "" && ($7 > $4 / 20 || $10 > $4 / 20)) {
-            waiting[key]++
-            if (is_near($10 / $8, $7 / $5, 0.3 * $7 / $5)) waits[key]++
-        }
-    }
-    END {
-        for (key in points) {
-            printf "%s: throughput %d and %d of %d within 20%% and 30%% (%.2f to %.2f times); ", key, within_20[key],
-                within_30[key], points[key], low[key], high[key]
-            printf "abort rate %d of %d within 5 points; wait %d of %d within 30%%\n", aborts[key], aborting[key],
-                waits[key], waiting[key]
-        }
-    }' "${1:-$(dirname "$0")/points.csv}" | sort
+here=$(dirname "$0")
+for log in memory disk; do
+    folder=${1:-$here}/$log
+    echo "log in $log"
+    "${CCSIM:-build/ccsim}" calibrate --from "$folder" "$here" | mlr --icsv --opprint --ofmt %.2lf \
+        filter '$variant != "shop.base"' \
+        "then" put '$ratio = $fitted / $measured; $within_20 = abs($ratio - 1) <= 0.2 ? 1 : 0; $within_30 = abs($ratio - 1) <= 0.3 ? 1 : 0' \
+        "then" stats1 -a count,sum,min,max -f within_20,within_30,ratio -g server \
+        "then" cut -o -f server,ratio_count,within_20_sum,within_30_sum,ratio_min,ratio_max
+    mlr --icsv --opprint --ofmt %.2lf filter '$variant != "shop.base"' \
+        "then" stats1 -a min,max -f commits_s -g server,variant,clients \
+        "then" put '$spread = $commits_s_max / $commits_s_min' \
+        "then" stats1 -i -a median,max -f spread -g server "$folder/curves.csv"
+done
