@@ -9,7 +9,6 @@
 #include "sim/core/store/level.h"
 #include "sim/sql/data/sql_definition.h"
 #include "sim/sql/host/sql_host.h"
-#include "sim/sql/read/sql_mention.h"
 #include "sim/sql/read/sql_plain.h"
 #include "sim/sql/session/sql_stage.h"
 #include "workloads/sql/sql_branches.h"
@@ -197,7 +196,6 @@ void sql_bundle_check_setting(const struct sql_script *script, const struct sql_
     const char *value = statement->setting != NULL ? statement->setting : "";
     /* In MySQL and MariaDB, a timeout of 0 does not mean "no limit". */
     bool is_off = strcmp(value, "0") == 0 && !sql_is_innodb(script->values.dialect);
-    bool is_for_one_role = sql_mentions(statement->text, script->values.dialect, "alter role|alter user");
 
     if (strstr(statement->name, "timeout") != NULL && !is_off) {
         sql_refuse_unmodelled(mistake, statement->place, "a timed run does not model the setting %s", statement->name);
@@ -205,10 +203,6 @@ void sql_bundle_check_setting(const struct sql_script *script, const struct sql_
         bool is_deadlock_timeout = statement->name[0] == 'd';
         add_advice(mistake,
                    is_deadlock_timeout ? "Set postgres.detect in the config" : "It models timeouts of row locks");
-    } else if (strcmp(statement->name, "synchronous_commit") == 0 && is_for_one_role && strcmp(value, "on") != 0) {
-        sql_refuse_unmodelled(mistake, statement->place,
-                              "a timed run does not model the setting synchronous_commit for one role");
-        add_advice(mistake, "For all clients, write SET synchronous_commit in the set-up");
     }
 }
 

@@ -29,7 +29,7 @@ simulate() { "$ccsim" run -o r --no-plot --warmup 20ms -T 100ms "$@"; }
     sed -i '2c INSERT INTO note VALUES '"$(seq -s, -f '(%g, 0, 0)' 3000);" app.sql
     simulate app.sql look.sql -a postgres,mysql,sqlite,2pl,occ -c 2 --cpu-scan 1us --runs 1 --json >idle
     jq -e --arg scan "$scan" '.limits | length == 5 and all(.limit == "scan" and .share > 0.8 and (.sentence | contains($scan)))' idle
-    simulate app.sql look.sql -c 4 --cpus 1 --runs 1 --json >busy
+    simulate app.sql look.sql -c 8 --cpus 1 --runs 1 --json >busy
     jq -e --arg scan "$scan" '.limits[0] | .limit == "cpus" and (.sentence | contains($scan))' busy
 }
 

@@ -47,7 +47,7 @@ END
 @test "a comparison names --on and the version whose plan is in doubt" {
     script old.sql '' 'SELECT b FROM t WHERE id = 5 OR a = 6;'
     script new.sql 'CREATE INDEX by_a ON t (a);' 'SELECT b FROM t WHERE id = 5 OR a = 6;'
-    simulate old.sql --against new.sql -q 2>said | grep 'another plan.*--on'
+    simulate old.sql --against new.sql 2>said | grep 'another plan.*--on'
     grep 'in the version new: in line 5, ccsim scans t for an OR' said
 }
 

@@ -139,7 +139,7 @@ UPDATE log SET k = 1;|log never has a row
 CASES
 }
 
-@test "a schema without rows, a file of data, an empty script and a role without log flushes are refused" {
+@test "a schema without rows, a file of data and an empty script are refused" {
     echo 'CREATE TABLE c (id int PRIMARY KEY, n int);' >schema.sql
     script 'SELECT n FROM c WHERE id = 1;'
     refused "script.sql:1:15: c never has a row"
@@ -147,9 +147,6 @@ CASES
     refused "script.sql looks like data"
     script '-- nothing'
     refused "script.sql:1:1: the script has no statement"
-    schema 'ALTER ROLE clerk SET synchronous_commit = off;'
-    script 'SELECT 1;'
-    refused "schema.sql:4:1: a timed run does not model the setting synchronous_commit"
 }
 
 @test "a set-up may end with upkeep, and a script may have any name and the weight 0" {
