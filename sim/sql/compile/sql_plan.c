@@ -622,6 +622,28 @@ bool sql_loop_has_indexed_or(const struct sql_loop *loop, enum sql_dialect diale
     return false;
 }
 
+static bool is_hash_key(const struct sql_expr *key, const struct sql_expr *value, const struct sql_source *source) {
+    return sql_expr_uses_only(key, source) && (value->uses & source->bit) == 0;
+}
+
+bool sql_loop_can_hash(const struct sql_loop *loop) {
+    if (loop->way != SQL_BY_ALL) {
+        return false;
+    }
+
+    for (size_t i = 0; i < loop->conditions.count; i++) {
+        const struct sql_expr *test = loop->conditions.items[i];
+        if (test->op != SQL_EQ) {
+            continue;
+        }
+        const struct sql_expr *left = test->args.items[0], *right = test->args.items[1];
+        if (is_hash_key(left, right, loop->source) || is_hash_key(right, left, loop->source)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* ---- The order ---- */
 
 static bool is_fixed(const struct sql_loop *loop, int column) {

@@ -65,6 +65,8 @@ static inline bool sql_loop_has_keys(const struct sql_loop *loop) {
 bool sql_loop_is_doubtful(const struct sql_loop *loop, enum sql_dialect dialect);
 /* Whether the loop only tests an OR whose branches all have an index. A server may search these indexes. */
 bool sql_loop_has_indexed_or(const struct sql_loop *loop, enum sql_dialect dialect);
+/* Whether the loop scans its table for an equality. As the inner loop of a join, a server then reads the table once. */
+bool sql_loop_can_hash(const struct sql_loop *loop);
 
 /* Plans a query with these sources and conditions, which the executor may have rewritten. */
 struct sql_plan *sql_plan_new(struct sql_unit *unit, struct sql_query *query, const struct sql_sources *sources,

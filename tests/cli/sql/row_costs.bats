@@ -19,12 +19,13 @@ scans() {
     mlr --icsv --onidx put -q 'print roundm($response_mean_ms, 1)' r/summary.csv
 }
 
-@test "each statement pays for its scan, and a join pays once for its inner table" {
+@test "each statement pays for its scan, and a join on an equality pays once for its inner table" {
     local scan='SELECT id FROM t WHERE a = 0;' join='SELECT t.id FROM u JOIN t ON t.a = u.id;'
     for algorithm in postgres mysql sqlite; do
         [ "$(scans $algorithm "$scan" "$scan" "$scan")" = 3 ]
         [ "$(scans $algorithm "$join")" = 1 ]
         [ "$(scans $algorithm "$join" "$join")" = 2 ]
+        [ "$(scans $algorithm 'SELECT t.id FROM u JOIN t ON t.a < u.id;')" = 3 ]
         [ "$(scans $algorithm 'SELECT id FROM t;')" = 4 ]
     done
 }
