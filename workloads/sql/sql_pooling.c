@@ -6,6 +6,7 @@
 struct sql_pooling_walk {
     enum sql_dialect dialect;
     bool in_block, block_has_insert;
+    uint64_t in_block_at_ifs; /* a bit for each open \if. The innermost has the lowest */
 };
 
 static bool changes_session(const char *sql, enum sql_dialect dialect) {
@@ -53,6 +54,17 @@ static void follow_block(struct sql_pooling_walk *walk, const char *sql) {
     }
 }
 
+/* Each branch starts from the state at its \if. */
+static void follow_branch(struct sql_pooling_walk *walk, enum sql_command command) {
+    if (command == SQL_IF) {
+        walk->in_block_at_ifs = 2 * walk->in_block_at_ifs + (walk->in_block ? 1 : 0);
+    } else if (command == SQL_ELIF || command == SQL_ELSE) {
+        walk->in_block = walk->in_block_at_ifs % 2 == 1;
+    } else if (command == SQL_ENDIF) {
+        walk->in_block_at_ifs /= 2;
+    }
+}
+
 struct sql_pooling sql_pooling_of(const struct sql_script *script, int type) {
     struct sql_pooling pooling = {0};
     struct sql_pooling_walk walk = {.dialect = script->values.dialect};
@@ -63,6 +75,7 @@ struct sql_pooling sql_pooling_of(const struct sql_script *script, int type) {
         }
 
         if (statement->is_meta) {
+            follow_branch(&walk, statement->command);
             pooling.sleeps_between |= statement->command == SQL_SLEEP && !walk.in_block;
         } else if (changes_session(statement->text, walk.dialect) || reads_session(&walk, statement->text)) {
             pooling.state_line = statement->place.line;

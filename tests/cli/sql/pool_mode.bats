@@ -76,6 +76,8 @@ END
     simulate --rate 50 -T 5s --connection-timeout 1s --against inside.sql | grep -e --pool-mode
     "$ccsim" plan app.sql --pool 2 --p99 300ms --runs 1 --stall 0 | grep -e --pool-mode
     simulate -c 10 -T 5s --pool 10 | absent pool-mode
+    script 'BEGIN;' "$look" '\if 0' 'ROLLBACK;' '\else' "$pause" 'COMMIT;' '\endif'
+    simulate -c 10 -T 5s | absent pool-mode
 }
 
 @test "a server's clients return their connections in the same way" {
