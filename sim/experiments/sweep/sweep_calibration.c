@@ -140,33 +140,38 @@ static void keep_flushes(struct experiment *experiment) {
     }
 }
 
-static void drop_newer_keys(struct experiment *experiment) {
-    static const struct {
-        const char *section, *key;
-    } newer_keys[] = {{"system", "tick"}, {"cost", "cpu_client"}, {"cost", "cpu_move"}, {"experiment", "longer_above"}};
+/* place.source numbers the files in the order in which they are read. */
+static void drop_if_earlier(struct experiment *experiment, const char *section, const char *key, size_t file) {
+    struct setting *setting = sweep_find(experiment, section, key);
+    if (setting != NULL && setting->place.source < file) {
+        sweep_drop(experiment, setting);
+    }
+}
 
-    /* A calibration is a file that sets both of these keys. */
+/* To keep its results, a calibration inherits no key from an earlier file that its version lacked. */
+static void drop_newer_keys(struct experiment *experiment) {
     const struct setting *fitted = sweep_find(experiment, "experiment", "fitted_to");
-    const struct setting *keeps_cpu = sweep_find(experiment, "system", "keeps_cpu");
-    if (fitted == NULL || keeps_cpu == NULL || fitted->place.source != keeps_cpu->place.source) {
+    if (fitted == NULL) {
         return;
     }
 
-    /* place.source numbers the files in the order in which they are read. */
-    size_t calibration_file = fitted->place.source;
-    /* Version 0.4.0 lacked these keys. To keep its results, a calibration inherits none from an earlier file. */
-    for (size_t i = 0; i < sizeof newer_keys / sizeof *newer_keys; i++) {
-        struct setting *setting = sweep_find(experiment, newer_keys[i].section, newer_keys[i].key);
-        bool is_from_earlier_file = setting != NULL && setting->place.source < calibration_file;
-        if (is_from_earlier_file) {
-            sweep_drop(experiment, setting);
-        }
+    size_t calibration = fitted->place.source;
+    drop_if_earlier(experiment, "cost", "cpu_scan", calibration);
+    drop_if_earlier(experiment, "experiment", "always_flushes", calibration);
+
+    const struct setting *keeps_cpu = sweep_find(experiment, "system", "keeps_cpu");
+    bool is_of_version_0_4 = keeps_cpu != NULL && keeps_cpu->place.source == calibration;
+    if (is_of_version_0_4) {
+        drop_if_earlier(experiment, "system", "tick", calibration);
+        drop_if_earlier(experiment, "cost", "cpu_client", calibration);
+        drop_if_earlier(experiment, "cost", "cpu_move", calibration);
+        drop_if_earlier(experiment, "experiment", "longer_above", calibration);
     }
 }
 
 void sweep_keep_old_calibration(struct experiment *experiment) {
-    keep_flushes(experiment);
     drop_newer_keys(experiment);
+    keep_flushes(experiment);
 }
 
 int64_t sweep_stated_cpus(const struct experiment *experiment) {
