@@ -69,6 +69,19 @@ static bool changes_unlogged(const struct sql_evidence *evidence) {
     return false;
 }
 
+/* The model has no roles, and a RESET there restores the built-in default. So such an ALTER can be without effect. */
+static bool alters_flush_to_off(const struct sql_script *script) {
+    enum sql_dialect dialect = script->values.dialect;
+    for (size_t i = 0; i < script->setup.count; i++) {
+        const char *sql = script->setup.items[i]->text;
+        bool alters = sql_mentions_first(sql, dialect, "alter") && sql_mentions(sql, dialect, "set synchronous_commit");
+        if (alters && strcasestr(sql, "off") != NULL) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static void add_flush(const struct sql_evidence *evidence, struct text *out) {
     const struct sql_script *script = evidence->server->script;
     bool has_setting = evidence->server->settings.sync != SQL_SYNC_FULL;
@@ -89,6 +102,10 @@ static void add_flush(const struct sql_evidence *evidence, struct text *out) {
         sql_caveat_add_sentence("a transaction type sets ", out);
         text_add(out, "%s for its session. ccsim ignores that a pooled connection passes it on to other clients",
                  for_session->name);
+    } else if (!has_setting && alters_flush_to_off(script)) {
+        sql_caveat_add_sentence("the simulated commits flush the log despite the ALTER in the set-up. "
+                                "To skip the flush, end the set-up with SET synchronous_commit = off",
+                                out);
     }
 
     if (changes_unlogged(evidence)) {

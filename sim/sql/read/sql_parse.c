@@ -378,7 +378,12 @@ static void read_pragma(struct sql_parser *parser) {
     if (parser->at + 1 == parser->last) {
         sql_unmodelled(parser, "a PRAGMA without a value");
     }
+
+    bool is_for_temporary_tables = sql_sees(parser, "temp . synchronous");
     sql_read_setting(parser);
+    if (is_for_temporary_tables) {
+        parser->statement->command = SQL_NOTHING;
+    }
 }
 
 static void read_use(struct sql_parser *parser) { parser->statement->name = sql_read_label(parser); }

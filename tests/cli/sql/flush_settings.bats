@@ -34,6 +34,7 @@ metric() {
 0|sqlite-wal|PRAGMA main.synchronous = 1;|
 20|sqlite|PRAGMA synchronous = NORMAL;|
 0|sqlite|PRAGMA synchronous = OFF;|
+20|sqlite|PRAGMA temp.synchronous = OFF;|
 20|sqlite-wal|PRAGMA synchronous = OFF; PRAGMA synchronous = FULL;|
 END
 }
@@ -74,4 +75,21 @@ END
     [ "$(metric aborts stored.ini)" = 0 ]
     "$ccsim" run app.sql -c 2 --dry-run >stored.ini
     (($(metric aborts stored.ini) > 0))
+}
+
+@test "a note names an ALTER that the simulated commits do not follow" {
+    for setup in "ALTER ROLE app SET synchronous_commit TO 'off';" 'ALTER SYSTEM SET synchronous_commit = off; RESET synchronous_commit;'; do
+        script "$setup"
+        (($(metric throughput_tps app.sql -c 1) <= 50))
+        grep 'despite the ALTER' said
+    done
+}
+
+@test "a calibration of 0.6.0 inherits no newer key from an earlier config" {
+    local costs=$root/tests/release/0.6.0/results/counter/calibration/costs.ini
+    script ''
+    "$ccsim" run app.sql --dry-run >stored.ini
+    "$ccsim" run stored.ini "$costs" --dry-run >both.ini
+    grep -E '^always_flushes *= yes' both.ini
+    absent -E '^cpu_scan *= [1-9]' both.ini
 }
