@@ -4,17 +4,17 @@
 #include <sys/param.h>
 
 #include "sim/core/base/assertion.h"
+#include "sim/core/base/random/random.h"
 
 enum {
     INDEX_SIZE_MIN = 128,
     INDEX_ENTRIES_PER_ROW = 4 /* in a newly built index */
 };
 
-/* Fibonacci hashing. The size of the index is a power of two. */
+/* The size of the index is a power of two. The keys of SQL's index entries may differ only in their high bits. */
 static inline uint32_t index_place(const struct txn *txn, const struct table *table, int64_t key) {
-    const uint64_t golden_ratio = UINT64_C(0x9e3779b97f4a7c15);
     uint64_t row_id = (uint64_t)key * STORE_TABLES_MAX + (unsigned)table->index;
-    return (uint32_t)((row_id * golden_ratio) >> 32) & (txn->row_index_size - 1);
+    return (uint32_t)random_mix(row_id) & (txn->row_index_size - 1);
 }
 
 static inline uint32_t index_next_place(const struct txn *txn, uint32_t at) {
