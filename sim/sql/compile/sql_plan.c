@@ -524,8 +524,8 @@ static bool would_use_bound_on(const struct sql_loop *loop, int column) {
     size_t fixed = fixed_width(loop);
     for (size_t i = 0; i < loop->source->relation->indexes.count; i++) {
         const struct sql_index *index = loop->source->relation->indexes.items[i];
-        bool is_candidate = index == loop->index || fixed == 0;
-        if (!is_candidate || index->is_pending) {
+        bool is_candidate = !index->is_pending && (index == loop->index || fixed == 0);
+        if (!is_candidate) {
             continue;
         }
         if (fixed < index->declared && index->columns.items[fixed] == column) {
