@@ -90,7 +90,9 @@ static void add_flush(const struct sql_evidence *evidence, struct text *out) {
         const struct sql_statement *step = script->steps.items[i];
         if (sql_settings_is_sync(step)) {
             has_setting = true;
-            for_session = step->is_local ? for_session : step;
+            if (!step->is_local) {
+                for_session = step;
+            }
         }
     }
 
