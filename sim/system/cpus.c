@@ -25,6 +25,10 @@ bool cpus_may_use(size_t cpu) {
     return sched_getaffinity(0, sizeof allowed, &allowed) == 0 && CPU_ISSET(cpu, &allowed);
 }
 
+/* Confined processes get the CPUs from this one on. The system has chosen it for ccsim, so it is probably not the CPU
+ * of another command's server. Forked processes inherit the choice. */
+static size_t first_cpu;
+
 /* The set is empty if the system refuses to tell or to change the CPUs of a process. */
 static const cpu_set_t *allowed_cpus(void) {
     static cpu_set_t allowed;
@@ -34,6 +38,8 @@ static const cpu_set_t *allowed_cpus(void) {
     }
 
     is_known = true;
+    int current = sched_getcpu();
+    first_cpu = (size_t)MAX(current, 0);
     if (sched_getaffinity(0, sizeof allowed, &allowed) != 0 || sched_setaffinity(0, sizeof allowed, &allowed) != 0) {
         CPU_ZERO(&allowed);
     }
@@ -58,7 +64,8 @@ static bool is_first_of_its_core(size_t cpu) {
 }
 
 static void add_cpus(cpu_set_t *chosen, int64_t count, bool one_for_each_core) {
-    for (size_t cpu = 0; cpu < CPU_SETSIZE && CPU_COUNT(chosen) < count; cpu++) {
+    for (size_t i = 0; i < CPU_SETSIZE && CPU_COUNT(chosen) < count; i++) {
+        size_t cpu = (first_cpu + i) % CPU_SETSIZE;
         if (CPU_ISSET(cpu, allowed_cpus()) && (!one_for_each_core || is_first_of_its_core(cpu))) {
             CPU_SET(cpu, chosen);
         }
