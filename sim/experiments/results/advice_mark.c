@@ -5,6 +5,7 @@
 #include "sim/core/exec/length.h"
 #include "sim/core/exec/spec/demand.h"
 #include "sim/experiments/results/advice.h"
+#include "workloads/workload.h"
 
 /* The mean of the configured arrival rate over the measured time. */
 static double arrival_rate(const struct run_spec *spec, double warmup_s) {
@@ -102,6 +103,17 @@ static void add_evidence(const struct advice_finding *finding, const struct run_
     }
 }
 
+static const char *rate_flag(const struct run_spec *spec) {
+    if (demand_of(spec).own_per_second > 0) {
+        return "the rates of the types";
+    }
+
+    const struct option_table *options = spec->workload->options;
+    bool counts_jobs = options != NULL && option_find(options, "rate_counts") != NULL &&
+                       option_is(options, spec->workload_options, "rate_counts", "jobs");
+    return counts_jobs ? "--job-rate" : "--rate";
+}
+
 static void add_remedy(const struct advice_finding *finding, const struct experiment *experiment,
                        const struct run_spec *spec, struct text *out) {
     const struct starvation *starvation = &finding->starvation;
@@ -111,8 +123,7 @@ static void add_remedy(const struct advice_finding *finding, const struct experi
         break;
     case STARVATION_OVERLOAD:
         if (demand_of(spec).is_open) {
-            text_add(out, "Lower %s, or remove the bottleneck.",
-                     demand_of(spec).own_per_second > 0 ? "the rates of the types" : "--rate");
+            text_add(out, "Lower %s, or remove the bottleneck.", rate_flag(spec));
         } else {
             text_add(out, "Set a longer --client-timeout, or remove the bottleneck.");
         }

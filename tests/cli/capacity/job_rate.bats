@@ -73,3 +73,8 @@ refuses() {
     run simulate -a 2pl --rate 5 --work outside -T 1
     [[ $output == *'no effect with an open system'* ]]
 }
+
+@test "the advice for an overload names the flag that sets the rate" {
+    run simulate -a skip-locked --job-rate 2000 --workers 1 -T 2
+    [[ $(tr -s '\n ' ' ' <<<"$output") == *'Lower --job-rate'* ]]
+}
