@@ -106,6 +106,11 @@ static void judge_run(struct series_span run, double usual, double start_s, doub
     struct recovery recovery = recovery_judge(intervals.items, intervals.count, usual, after_s);
     vector_free(&intervals);
 
+    /* Clients that give up keep the backlog short, even if nothing is served. */
+    if (mean_between(run, "throughput_tps", 0, (double)INFINITY) == 0) {
+        recovery.state = RECOVERY_NONE;
+    }
+
     bool has_too_few_intervals = isnan(recovery.growth_per_s);
     if (has_too_few_intervals || (recovery.state == RECOVERY_NONE && !stays_down(run, start_s, after_s))) {
         tally->undecided++;

@@ -137,3 +137,8 @@ values() { mlr --icsv --onidx put -q "print $2" "out/$1.csv" | xargs; }
     simulate load.sql -c 16 --pool 1 --client-timeout 20ms -T 5 2>&1 | tr -s '\n ' ' ' >said
     grep 'the clients abandon their requests.*Set a longer --client-timeout' said
 }
+
+@test "a system that serves nobody has not recovered" {
+    "$ccsim" run --workload hot_row -a 2pl --rate 50 --stall 1s --client-timeout 1ms --runs 2 --no-plot -o out
+    absent -E ',(yes|draining),' out/recovery.csv
+}
