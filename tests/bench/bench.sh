@@ -335,6 +335,22 @@ part_engines() {
     done
 }
 
+# compare_seed LABEL GUARD: loads $scratch/postgres.sql.
+compare_seed() {
+    local server
+    server=$(POSTGRES_SECONDS=1 on_postgres)
+    row "$1, against PostgreSQL" "$(simulate postgres postgres 1)" "${server% *}" s "$2"
+}
+
+# PostgreSQL spends most of its time on the foreign keys, so the second case is the harder one.
+part_seed() {
+    need_server
+    cp tests/bench/sql/seed.sql "$scratch/postgres.sql"
+    compare_seed 'a large seed' '<= 1'
+    sed -E 's/ REFERENCES [a-z]+//g; /^CREATE INDEX/d' tests/bench/sql/seed.sql >"$scratch/postgres.sql"
+    compare_seed 'the seed without foreign keys' '<= 1.5'
+}
+
 part_defaults() {
     local name taken
     for name in "${benchmarks[@]}"; do
@@ -387,7 +403,7 @@ part_experiments() {
 }
 
 parts=("${@:2}")
-((${#parts[@]} > 0)) || parts=(floor release certify growth queue scale explore sql engines defaults waits driver)
+((${#parts[@]} > 0)) || parts=(floor release certify growth queue scale explore sql engines seed defaults waits driver)
 for part in "${parts[@]}"; do
     declare -F "part_$part" >/dev/null || { echo "bench: there is no part '$part'" >&2 && exit 2; }
 done

@@ -1,6 +1,6 @@
 /* sql_decimal.c - computes with decimals digit by digit, as on paper (sql_decimal.h).
  *
- * Each operation unpacks its operands, computes, and interns the result. That is slow, but exact and the same on
+ * Each operation unpacks its operands, computes, and stores the result. That is slow, but exact and the same on
  * every machine. The products differ mainly in the number of digits that a quotient gets (quotient_scale). */
 #include "sim/sql/data/sql_decimal.h"
 
@@ -35,27 +35,31 @@ static void trim(struct sql_digits *n) {
     }
 }
 
-static struct sql_digits digits_of(uint64_t size, bool negative) {
-    struct sql_digits n = {.negative = negative};
+/* Only the digits in use are set, because clearing or copying all the room takes longer than most operations. */
+static void set_digits(struct sql_digits *n, uint64_t size, bool negative) {
+    int count = 0;
     for (; size > 0; size /= 10) {
-        n.digit[n.count++] = (uint8_t)(size % 10);
+        n->digit[count++] = (uint8_t)(size % 10);
     }
-    return n;
+    n->count = count;
+    n->scale = 0;
+    n->hidden = 0;
+    n->negative = negative;
 }
 
-static struct sql_digits load(const struct sql_values *values, int64_t number) {
+static void load(struct sql_digits *n, const struct sql_values *values, int64_t number) {
     if (sql_is_integer(number)) {
-        return digits_of(number < 0 ? 0 - (uint64_t)number : (uint64_t)number, number < 0);
+        set_digits(n, number < 0 ? 0 - (uint64_t)number : (uint64_t)number, number < 0);
+        return;
     }
 
     const struct sql_object *object = sql_object_of(values, number);
     const uint8_t *bytes = object->bytes;
-    struct sql_digits n = {.count = (int)object->size - 1,
-                           .scale = object->detail % HIDDEN_FACTOR,
-                           .hidden = object->detail / HIDDEN_FACTOR,
-                           .negative = bytes[0]};
-    memcpy(n.digit, bytes + 1, object->size - 1);
-    return n;
+    n->count = (int)object->size - 1;
+    n->scale = object->detail % HIDDEN_FACTOR;
+    n->hidden = object->detail / HIDDEN_FACTOR;
+    n->negative = bytes[0];
+    memcpy(n->digit, bytes + 1, object->size - 1);
 }
 
 /* Multiplies the digits by 10^places. Negative places drop digits. */
@@ -65,10 +69,10 @@ static void shift(struct sql_digits *n, int places) {
         return;
     }
 
-    if (places >= 0) {
+    if (places > 0) {
         memmove(n->digit + places, n->digit, (size_t)n->count);
         memset(n->digit, 0, (size_t)places);
-    } else {
+    } else if (places < 0) {
         memmove(n->digit, n->digit - places, (size_t)n->count - (size_t)-places);
     }
     n->count += places;
@@ -133,7 +137,7 @@ static void rescale(struct sql_digits *n, int scale, enum sql_rounding rounding)
     bool away = rounds_away(n, dropped, rounding);
     shift(n, -dropped);
     if (away) {
-        struct sql_digits one = {.count = 1, .digit = {1}};
+        static const struct sql_digits one = {.count = 1, .digit = {1}};
         add_magnitudes(n, &one, 1);
     }
 
@@ -202,11 +206,18 @@ static int64_t store(struct sql_values *values, struct sql_digits *n, enum resul
         }
     }
 
-    uint8_t bytes[1 + SQL_DIGITS_MAX] = {0};
+    uint8_t bytes[1 + SQL_DIGITS_MAX];
     bytes[0] = n->negative && n->count > 0; /* zero has no sign */
     memcpy(bytes + 1, n->digit, (size_t)n->count);
     /* The object's detail packs two numbers: the scale, and how many of its digits MySQL does not print. */
-    return sql_object_intern(values, SQL_DECIMAL, n->scale + HIDDEN_FACTOR * n->hidden, bytes, (size_t)n->count + 1);
+    return sql_object_decimal(values, n->scale + HIDDEN_FACTOR * n->hidden, bytes, (size_t)n->count + 1);
+}
+
+int64_t sql_decimal_of(struct sql_values *values, uint64_t digits, int scale) {
+    struct sql_digits n;
+    set_digits(&n, digits, /*negative=*/false);
+    n.scale = scale;
+    return store(values, &n, AS_DECIMAL);
 }
 
 /* Returns 0 and leaves *at alone if no exponent follows. */
@@ -270,7 +281,8 @@ int64_t sql_decimal_read(struct sql_values *values, const char *text, const char
 }
 
 void sql_decimal_add(const struct sql_values *values, int64_t number, struct text *out) {
-    struct sql_digits n = load(values, number);
+    struct sql_digits n;
+    load(&n, values, number);
     if (n.hidden > 0) {
         rescale(&n, n.scale - n.hidden, SQL_HALF_AWAY);
     }
@@ -296,27 +308,28 @@ static int compare(struct sql_digits *a, struct sql_digits *b) {
 }
 
 int sql_decimal_compare(const struct sql_values *values, int64_t a, int64_t b) {
-    struct sql_digits x = load(values, a), y = load(values, b);
+    struct sql_digits x, y;
+    load(&x, values, a);
+    load(&y, values, b);
     return compare(&x, &y);
 }
 
-static struct sql_digits multiply(const struct sql_digits *a, const struct sql_digits *b) {
-    struct sql_digits product = {.count = a->count + b->count,
-                                 .scale = a->scale + b->scale,
-                                 .hidden = a->hidden + b->hidden,
-                                 .negative = a->negative != b->negative};
-
-    for (int i = 0; i < a->count; i++) {
-        int carry = 0;
-        for (int j = 0; j <= b->count; j++) {
-            carry += product.digit[i + j] + a->digit[i] * digit_at(b, j);
-            product.digit[i + j] = (uint8_t)(carry % 10);
-            carry /= 10;
+static void multiply(struct sql_digits *product, const struct sql_digits *a, const struct sql_digits *b) {
+    int count = a->count + b->count;
+    unsigned carry = 0;
+    for (int place = 0; place < count; place++) {
+        for (int i = MAX(0, place - b->count + 1); i <= MIN(place, a->count - 1); i++) {
+            carry += (unsigned)a->digit[i] * b->digit[place - i];
         }
+        product->digit[place] = (uint8_t)(carry % 10);
+        carry /= 10;
     }
 
-    trim(&product);
-    return product;
+    product->count = count;
+    product->scale = a->scale + b->scale;
+    product->hidden = a->hidden + b->hidden;
+    product->negative = a->negative != b->negative;
+    trim(product);
 }
 
 /* Replaces a's digits with the quotient, and returns the remainder with a's sign and scale. */
@@ -440,10 +453,13 @@ static inline int64_t sum_of(struct sql_values *values, struct sql_digits *x, st
 }
 
 int64_t sql_decimal_apply(struct sql_values *values, enum sql_operator op, int64_t a, int64_t b) {
-    struct sql_digits x = load(values, a), y = load(values, b);
+    struct sql_digits x, y;
+    load(&x, values, a);
+    load(&y, values, b);
     if (op == SQL_MULTIPLY) {
-        x = multiply(&x, &y);
-        return store(values, &x, AS_DECIMAL);
+        struct sql_digits product;
+        multiply(&product, &x, &y);
+        return store(values, &product, AS_DECIMAL);
     }
     if (op == SQL_DIVIDE) {
         return quotient_of(values, &x, &y);
@@ -464,7 +480,8 @@ int64_t sql_decimal_round(struct sql_values *values, int64_t number, int64_t sca
     if (scale > SQL_DIGITS_MAX || scale < -SQL_DIGITS_MAX) {
         return too_many_digits(values);
     }
-    struct sql_digits n = load(values, number);
+    struct sql_digits n;
+    load(&n, values, number);
     rescale(&n, (int)scale, rounding);
     return store(values, &n, AS_DECIMAL);
 }
@@ -473,7 +490,8 @@ int64_t sql_decimal_whole(struct sql_values *values, int64_t number, enum sql_ro
     if (sql_is_integer(number)) {
         return number;
     }
-    struct sql_digits n = load(values, number);
+    struct sql_digits n;
+    load(&n, values, number);
     rescale(&n, 0, rounding);
     return store(values, &n, AS_INTEGER_IF_POSSIBLE);
 }
@@ -491,24 +509,29 @@ bool sql_decimal_fits(const struct sql_values *values, int64_t number, struct sq
         return number < 0 ? (uint64_t)-number <= max_negative : (uint64_t)number <= max_positive;
     }
 
-    struct sql_digits n = load(values, number);
-    struct sql_digits bound = digits_of(n.negative ? max_negative : max_positive, n.negative);
+    struct sql_digits n;
+    load(&n, values, number);
+    struct sql_digits bound;
+    set_digits(&bound, n.negative ? max_negative : max_positive, n.negative);
     align(&n, &bound);
     return compare_magnitudes(&n, &bound) <= 0;
 }
 
 int sql_decimal_scale(const struct sql_values *values, int64_t number) {
-    struct sql_digits n = load(values, number);
+    struct sql_digits n;
+    load(&n, values, number);
     return n.scale - n.hidden;
 }
 
 int sql_decimal_magnitude(const struct sql_values *values, int64_t number) {
-    struct sql_digits n = load(values, number);
+    struct sql_digits n;
+    load(&n, values, number);
     return n.count == 0 ? -SQL_DIGITS_MAX : n.count - n.scale;
 }
 
 double sql_decimal_estimate(const struct sql_values *values, int64_t number) {
-    struct sql_digits n = load(values, number);
+    struct sql_digits n;
+    load(&n, values, number);
     double estimate = 0;
     for (int place = n.count; place-- > 0;) {
         estimate = 10 * estimate + n.digit[place];

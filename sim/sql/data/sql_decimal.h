@@ -12,6 +12,7 @@ enum sql_rounding { SQL_HALF_AWAY, SQL_TOWARDS_ZERO, SQL_FLOOR, SQL_CEILING };
 
 /* Reads the number at the start of `text`, and sets *end behind it. Returns 0 with *end == text if there is none. */
 int64_t sql_decimal_read(struct sql_values *values, const char *text, const char **end);
+int64_t sql_decimal_of(struct sql_values *values, uint64_t digits, int scale); /* digits / 10^scale */
 void sql_decimal_add(const struct sql_values *values, int64_t number, struct text *out);
 int sql_decimal_compare(const struct sql_values *values, int64_t a, int64_t b);
 /* `op` is an arithmetic operator. A divisor is not zero. The dialect decides the scale of a quotient. */

@@ -13,7 +13,15 @@
 #include "sim/core/base/digest.h"
 #include "sim/core/base/memory.h"
 
-enum { FIRST_SLOTS = 256, POOLS = 24 };
+enum { FIRST_SLOTS = 256, POOLS = 24, DRAFTS = 32, DRAFT_BYTES = 40 };
+
+/* The handles of the drafts follow those of the interned objects. */
+#define FIRST_DRAFT (SQL_NULL + INT32_MAX + 1)
+
+struct sql_object_draft {
+    struct sql_object object;
+    char bytes[DRAFT_BYTES];
+};
 
 /* The handle of the object with the number n is SQL_NULL + n. Numbers count from 1. */
 struct sql_objects {
@@ -26,6 +34,9 @@ struct sql_objects {
     bool has_unused;          /* a collection is running. Otherwise sql_value_keep need not read the object */
     unsigned guesses;
     VECTOR(const char *) notes;
+    bool makes_drafts;
+    size_t draft_count;
+    struct sql_object_draft drafts[DRAFTS];
 };
 
 static inline uint32_t slot_hash(uint64_t slot) { return (uint32_t)(slot >> 32); }
@@ -255,10 +266,54 @@ static struct sql_object *find_object(const struct sql_objects *objects, int64_t
     return place < objects->all.count ? objects->all.items[place] : NULL;
 }
 
+static bool is_draft(const struct sql_objects *objects, int64_t value) {
+    return value >= FIRST_DRAFT && value < FIRST_DRAFT + (int64_t)objects->draft_count;
+}
+
 const struct sql_object *sql_object_of(const struct sql_values *values, int64_t handle) {
     const struct sql_object *object = find_object(values->objects, handle);
-    CHECK(object != NULL);
-    return object;
+    if (object != NULL) {
+        return object;
+    }
+    CHECK(is_draft(values->objects, handle));
+    return &values->objects->drafts[handle - FIRST_DRAFT].object;
+}
+
+/* ---- Drafts ---- */
+
+bool sql_object_begin_drafts(struct sql_values *values) {
+    bool have_begun = values->objects->makes_drafts;
+    values->objects->makes_drafts = true;
+    return !have_begun;
+}
+
+int64_t sql_object_decimal(struct sql_values *values, int detail, const void *bytes, size_t size) {
+    struct sql_objects *objects = values->objects;
+    if (!objects->makes_drafts || objects->draft_count == DRAFTS || size > DRAFT_BYTES) {
+        return sql_object_intern(values, SQL_DECIMAL, detail, bytes, size);
+    }
+
+    struct sql_object_draft *draft = &objects->drafts[objects->draft_count];
+    memcpy(draft->bytes, bytes, size);
+    draft->object = (struct sql_object){
+        .bytes = draft->bytes, .size = (uint32_t)size, .detail = (int16_t)detail, .kind = SQL_DECIMAL};
+    return FIRST_DRAFT + (int64_t)objects->draft_count++;
+}
+
+static int64_t intern_draft(struct sql_values *values, int64_t value) {
+    if (!is_draft(values->objects, value)) {
+        return value;
+    }
+    const struct sql_object *draft = sql_object_of(values, value);
+    return sql_object_intern(values, SQL_DECIMAL, draft->detail, draft->bytes, draft->size);
+}
+
+int64_t sql_object_end_drafts(struct sql_values *values, int64_t result) {
+    values->failure.row = intern_draft(values, values->failure.row); /* a message may show it */
+    result = intern_draft(values, result);
+    values->objects->makes_drafts = false;
+    values->objects->draft_count = 0;
+    return result;
 }
 
 /* ---- Collection ---- */

@@ -22,6 +22,13 @@ const struct sql_object *sql_object_of(const struct sql_values *values, int64_t 
 /* Interns the text, and frees it. */
 int64_t sql_object_take(struct sql_values *values, struct text *text, int collation);
 
+/* Most decimals in an expression such as round(random() * 500 + 1, 2) are only steps to its result. Interning them would
+ * fill the memory with garbage. So between the next two calls, a new decimal is a *draft*: its handle is not unique,
+ * and is valid only until the second call. */
+bool sql_object_begin_drafts(struct sql_values *values);                  /* false if drafts have begun already */
+int64_t sql_object_end_drafts(struct sql_values *values, int64_t result); /* returns the result, interned */
+int64_t sql_object_decimal(struct sql_values *values, int detail, const void *bytes, size_t size);
+
 /* Both record a failure unless there is one already, and return SQL_NULL. */
 int64_t sql_value_fail(struct sql_values *values, enum sql_failure_kind kind, int64_t bad);
 int64_t sql_value_limit(struct sql_values *values, const char *sentence);
