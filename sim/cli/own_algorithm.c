@@ -2,11 +2,13 @@
 
 #include <dlfcn.h>
 #include <errno.h>
+#include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>
 #include <sys/stat.h>
+#include <unistd.h>
 
 #include "sim/cli/setting.h"
 #include "sim/cli/shipped.h"
@@ -155,6 +157,37 @@ static void check_source(const char *command, const char *path) {
     }
 }
 
+/* ---- Crashes ---- */
+
+static struct {
+    pid_t process;
+    const char *message;
+} crash;
+
+static void report_crash(int signal_number) {
+    if (getpid() == crash.process) { /* the crash of a worker is reported by its parent */
+        ssize_t ignored = write(STDERR_FILENO, crash.message, strlen(crash.message));
+        (void)ignored;
+    }
+    raise(signal_number);
+}
+
+/* Commands such as trace and play run the algorithm in ccsim's own process. */
+static void expect_crash(const char *command, const char *path) {
+    static char spare_stack[1 << 16]; /* for an endless recursion */
+    static const int signals[] = {SIGSEGV, SIGBUS, SIGFPE, SIGILL, SIGABRT};
+    crash.process = getpid();
+    crash.message = cli_keep("%s crashed, probably because of a bug in %s\n", command, path);
+
+    sigaltstack(&(stack_t){.ss_sp = spare_stack, .ss_size = sizeof spare_stack}, NULL);
+    struct sigaction action = {.sa_handler = report_crash, .sa_flags = (int)(SA_RESETHAND | SA_ONSTACK)};
+    for (size_t i = 0; i < sizeof signals / sizeof *signals; i++) {
+        sigaction(signals[i], &action, NULL);
+    }
+}
+
+/* ---- Loading ---- */
+
 static const struct cc_ops *load(const char *command, const char *path) {
     for (size_t i = 0; i < cc_registry_count; i++) {
         if (cc_registry[i]->file != NULL && ownership_same_file(cc_registry[i]->file->path, path)) {
@@ -162,6 +195,7 @@ static const struct cc_ops *load(const char *command, const char *path) {
         }
     }
 
+    setvbuf(stdout, NULL, _IOLBF, 0); /* a worker never flushes what the algorithm prints */
     check_source(command, path);
     SCOPED_TEXT(source);
     json_t *hashes = json_array();
@@ -191,6 +225,7 @@ static const struct cc_ops *load(const char *command, const char *path) {
     if (ops.paper == NULL) {
         ops.paper = "none";
     }
+    expect_crash(command, path);
     return own_file_register(&ops, path, hashes);
 }
 

@@ -170,7 +170,7 @@ try_ordinary_files() {
     run -2 "$ccsim" run schema.sql read.sql --against index.sql "${flags[@]}" --runs 2
     [[ $output == *"differ only in their set-up"* ]]
 
-    printf '%s\n' '-- Transaction history' 'DROP TABLE IF EXISTS item;' >>schema.sql
+    printf '%s\n' '-- transaction history' 'DROP TABLE IF EXISTS item;' >>schema.sql
     run -2 "$ccsim" run schema.sql read.sql "${flags[@]}"
     [[ $output == *schema.sql:3:*"transaction type \`history'"* ]]
 }
@@ -209,6 +209,44 @@ try_ordinary_files() {
     "$ccsim" run schema.sql only.sql@1 "${flags[@]}"
     echo 'BEGIN; INSERT INTO item VALUES (8, 0); ROLLBACK;' >only.sql
     "$ccsim" run schema.sql only.sql "${flags[@]}"
+}
+
+@test "a file that may be a migration runs only if it changes few rows, or if its position is clear" {
+    local flags=(--on "$ann" --existing-tables --yes -o r "${briefly[@]}" --skip-simulation -c 1 --fresh)
+    echo 'CREATE TABLE item (id int, n int);' >schema.sql
+    printf '%s\n' '\set id random(1, 3)' 'SELECT n FROM item WHERE id = :id;' >read.sql
+    while IFS='|' read -r code where sql; do
+        [[ $where == both || $where == "$product" ]] || continue
+        echo "BEGIN; $sql; ROLLBACK;" | tee x.sql
+        run "-$code" "$ccsim" run schema.sql x.sql read.sql "${flags[@]}" </dev/null
+        [[ $code == 0 || $output == *x.sql:1:*'any number of rows'*x.sql@1* ]]
+    done <<'CASES'
+0|both|UPDATE item SET n = n + 1 WHERE (item.id = 1) AND n > 0
+0|both|INSERT INTO item SELECT max(id) + 1, 0 FROM item
+0|mariadb|DELETE FROM item WHERE n > 0 ORDER BY id LIMIT 1
+0|postgres|DELETE FROM item WHERE ctid IN (SELECT ctid FROM item LIMIT 1 FOR UPDATE SKIP LOCKED)
+0|postgres|WITH c AS (SELECT id AS job FROM item LIMIT 1) UPDATE item i SET n = 0 FROM c WHERE c.job = i.id
+2|postgres|DELETE FROM item WHERE id NOT IN (SELECT id FROM item LIMIT 1)
+2|postgres|UPDATE item i SET n = o.n FROM item o WHERE i.id = o.id
+2|postgres|DO $$ BEGIN FOR i IN 1..3 LOOP DELETE FROM item WHERE id = i; END LOOP; END $$
+0|postgres|WITH c AS (SELECT id FROM item LIMIT 1) DELETE FROM item WHERE id IN (SELECT id FROM c)
+0|postgres|WITH d AS (DELETE FROM item WHERE id = (SELECT min(id) FROM item) RETURNING id) INSERT INTO item SELECT id + 9, 0 FROM d
+0|mariadb|UPDATE item i JOIN (SELECT id FROM item LIMIT 1) c ON c.id = i.id SET n = 0
+2|postgres|DELETE FROM item USING (SELECT n FROM item LIMIT 1) c WHERE item.n > c.n
+2|postgres|DELETE FROM item i WHERE id = (SELECT max(id) FROM item o WHERE o.n = i.n)
+2|both|UPDATE item SET n = (SELECT 1 LIMIT 1) WHERE id IN (SELECT id FROM item)
+2|both|DELETE FROM item WHERE n = (SELECT n FROM item LIMIT 1)
+2|both|INSERT INTO item SELECT id + 10, n FROM item
+2|both|DELETE FROM item WHERE id = 1 OR n > 0
+2|both|DELETE FROM item WHERE id = n
+2|both|DELETE FROM item WHERE n = 1
+CASES
+    run -0 "$ccsim" run schema.sql x.sql "${flags[@]}"
+    run -0 "$ccsim" run schema.sql read.sql x.sql "${flags[@]}"
+    run -0 "$ccsim" run schema.sql x.sql@1 read.sql "${flags[@]}"
+    run -2 "$ccsim" run read.sql schema.sql x.sql "${flags[@]}"
+    echo 'CREATE INDEX by_n ON item (n);' >index.sql
+    run -2 "$ccsim" run schema.sql x.sql index.sql "${flags[@]}"
 }
 
 @test "a file with SET ROLE keeps its rights in a scratch database, and is refused in a scratch schema" {

@@ -9,6 +9,7 @@
 #include "sim/core/store/level.h"
 #include "sim/sql/data/sql_definition.h"
 #include "sim/sql/host/sql_host.h"
+#include "sim/sql/read/sql_mention.h"
 #include "sim/sql/read/sql_plain.h"
 #include "sim/sql/session/sql_stage.h"
 #include "workloads/sql/sql_branches.h"
@@ -16,71 +17,11 @@
 
 /* ---- Files ---- */
 
-static void append_text(struct sql_bundle *bundle, const char *text, size_t length) {
-    text_add_bytes(&bundle->source.text, text, length);
-    bundle->lines += sql_include_count_lines(text, text + length);
-}
-
-static void end_line(struct sql_bundle *bundle) { append_text(bundle, "\n", 1); }
-
-/* Whether the excerpt begins where the latest one has ended, in the same file. */
-static bool continues_file(const struct sql_bundle *bundle, const struct sql_excerpt *excerpt, size_t argument) {
-    const struct sql_bundle_file *latest = &bundle->files.items[bundle->files.count - 1];
-    return latest->argument == argument && strcmp(latest->path, excerpt->path) == 0 &&
-           latest->lines_above + bundle->lines - latest->lines_before == excerpt->lines_above;
-}
-
-/* Appends the set-up or the load of a file. `previous` is the excerpt above them, or NULL. Returns the last excerpt. */
-static const struct sql_excerpt *append_excerpts(struct sql_bundle *bundle, const struct sql_project *project,
-                                                 size_t argument, bool is_load, const struct sql_excerpt *previous) {
-    const struct sql_project_file *file = &project->items[argument];
-    const struct sql_excerpts *excerpts = is_load ? &file->load : &file->setup;
-    for (size_t i = 0; i < excerpts->count; i++) {
-        const struct sql_excerpt *excerpt = &excerpts->items[i];
-        bool begins_type = is_load && i == 0;
-        bool is_continued = previous != NULL && begins_type && continues_file(bundle, excerpt, argument);
-        if (previous != NULL && !is_continued) {
-            end_line(bundle);
-        }
-        if (previous != NULL && previous->lacks_semicolon && !begins_type) { /* a type's mark ends a statement too */
-            append_text(bundle, ";\n", strlen(";\n"));
-        }
-
-        bool has_mark = file->is_script && begins_type;
-        if (has_mark) {
-            text_add(&bundle->source.text, "-- transaction %s, weight %s", file->type,
-                     file->weight[0] == '@' ? file->weight + 1 : "1");
-            end_line(bundle);
-        }
-        if (!is_continued) {
-            struct sql_bundle_file entry = {.path = mem_string(excerpt->path),
-                                            .argument = argument,
-                                            .lines_before = bundle->lines,
-                                            .lines_above = excerpt->lines_above,
-                                            .is_script = file->is_script,
-                                            .has_weight = file->is_weighted,
-                                            .has_mark = has_mark,
-                                            .is_later_setup = argument > 0 && file->load.count == 0};
-            vector_push(&bundle->files, entry);
-        }
-        append_text(bundle, text_string(&excerpt->text), excerpt->text.length);
-        previous = excerpt;
-    }
-    return previous;
-}
-
 void sql_bundle_join(struct workload_source *source, const struct sql_project *project) {
     struct sql_bundle *bundle = (struct sql_bundle *)source;
-    CHECK(bundle->files.count == 0 && project->count > 0);
-
-    const struct sql_excerpt *previous = NULL;
-    for (size_t i = 0; i < project->count; i++) {
-        previous = append_excerpts(bundle, project, i, /*is_load=*/false, previous);
-    }
-    for (size_t i = 0; i < project->count; i++) {
-        previous = append_excerpts(bundle, project, i, /*is_load=*/true, previous);
-    }
-    end_line(bundle);
+    sql_pieces_join(&bundle->files, project, &source->text);
+    text_add(&source->text, "\n");
+    bundle->files.lines++;
 }
 
 /* Returns NULL for the last line. */
@@ -93,51 +34,32 @@ void sql_bundle_embed(struct workload_source *source, const char *path, size_t h
                       const struct text *section) {
     CHECK(source->text.length == 0 && header_line > 0);
     struct sql_bundle *bundle = (struct sql_bundle *)source;
-    vector_push(&bundle->files,
-                ((struct sql_bundle_file){.path = mem_string(path), .lines_above = (uint32_t)header_line}));
+    vector_push(&bundle->files, ((struct sql_piece){.path = mem_string(path), .lines_above = (uint32_t)header_line}));
     source->is_embedded = true;
     sql_plain_add(text_string(section), section->length, &bundle->source.text);
 
     for (const char *line = bundle->source.text.bytes; line != NULL; line = line_after(line)) {
-        bundle->lines++;
+        bundle->files.lines++;
         if (sql_plain_after_key(line, "transaction ") != NULL) {
-            vector_push(&bundle->marks, bundle->lines);
+            vector_push(&bundle->marks, bundle->files.lines);
         }
     }
 }
 
 void sql_bundle_free(struct workload_source *source) {
     struct sql_bundle *bundle = (struct sql_bundle *)source;
-    for (size_t i = 0; i < bundle->files.count; i++) {
-        mem_free(bundle->files.items[i].path);
-    }
-    vector_free(&bundle->files);
+    sql_pieces_free(&bundle->files);
     vector_free(&bundle->marks);
     sql_outline_free(bundle->outlines);
     text_free(&bundle->source.text);
     text_free(&bundle->source.arguments);
 }
 
-/* Returns the file of a line of the joined text. The type mark above a script belongs to that script. */
-static const struct sql_bundle_file *file_at(const struct sql_bundle *bundle, uint32_t line) {
-    for (size_t i = bundle->files.count - 1; i > 0; i--) {
-        const struct sql_bundle_file *file = &bundle->files.items[i];
-        uint32_t first_line = file->has_mark ? file->lines_before : file->lines_before + 1;
-        if (line >= first_line) {
-            return file;
-        }
-    }
-    return &bundle->files.items[0];
-}
-
 const char *sql_bundle_locate(const struct sql_bundle *bundle, uint32_t *line) {
-    const struct sql_bundle_file *file = file_at(bundle, *line);
-    *line -= file->lines_before;
     if (bundle->source.is_embedded) {
         return "[sql]";
     }
-    *line += file->lines_above;
-    return sql_include_file_name(file->path);
+    return sql_include_file_name(sql_pieces_locate(&bundle->files, line));
 }
 
 const char *sql_bundle_path(const struct workload_source *source, size_t file) {
@@ -159,12 +81,12 @@ uint64_t sql_bundle_digest(const struct workload_source *source, uint64_t key) {
 
 void sql_bundle_tell(const struct sql_bundle *bundle, const struct sql_mistake *mistake, struct text *out) {
     if (mistake->place.line > 0) {
-        const struct sql_bundle_file *file = file_at(bundle, mistake->place.line);
-        uint32_t line = mistake->place.line - file->lines_before + file->lines_above;
+        uint32_t line = mistake->place.line;
+        const char *path = sql_pieces_locate(&bundle->files, &line);
         if (line > 0) {
-            text_add(out, "%s:%u:%u: ", file->path, line, mistake->place.column);
-        } else { /* the mistake is in the line that append_excerpts has put above the file */
-            text_add(out, "%s:1:1: ", file->path);
+            text_add(out, "%s:%u:%u: ", path, line, mistake->place.column);
+        } else { /* the mistake is in the generated mark above the file */
+            text_add(out, "%s:1:1: ", path);
         }
     }
 
@@ -225,22 +147,6 @@ const struct sql_statement *sql_bundle_session_lock(const struct sql_statements 
     return NULL;
 }
 
-/* Whether the step begins a second type in a pgbench script, or continues the type of the file before that script. */
-static bool breaks_script_type(const struct sql_bundle *bundle, const struct sql_statements *steps, size_t step) {
-    const struct sql_statement *statement = steps->items[step];
-    const struct sql_bundle_file *file = file_at(bundle, statement->place.line);
-    if (step == 0 || !file->is_script) {
-        return false;
-    }
-
-    const struct sql_statement *previous = steps->items[step - 1];
-    bool is_same_type = statement->session == previous->session;
-    if (file->argument == file_at(bundle, previous->place.line)->argument) {
-        return !is_same_type;
-    }
-    return is_same_type;
-}
-
 static void check_modelled(const struct sql_script *script, const struct sql_statement *statement,
                            struct sql_mistake *mistake) {
     const char *unmodelled = sql_bundle_unmodelled(script, statement);
@@ -255,7 +161,7 @@ static void check_modelled(const struct sql_script *script, const struct sql_sta
 }
 
 /* Refuses what a timed run cannot use. `mistake` keeps only the first refusal, so the checks need not stop. */
-static void check_steps(const struct sql_bundle *bundle, const struct sql_script *script, struct sql_mistake *mistake) {
+static void check_steps(const struct sql_script *script, struct sql_mistake *mistake) {
     if (script->steps.count == 0 || script->is_spec) {
         sql_refuse(mistake, (struct sql_place){.line = 1, .column = 1},
                    "there is no transaction type. Write `-- transaction NAME` above each one, or give a schema and "
@@ -269,12 +175,6 @@ static void check_steps(const struct sql_bundle *bundle, const struct sql_script
             sql_refuse(mistake, statement->place,
                        "%s is a session, but a timed run needs types. Write `-- transaction NAME` above each one",
                        session->name);
-        } else if (file_at(bundle, statement->place.line)->is_later_setup) {
-            sql_refuse(mistake, statement->place,
-                       "this set-up would join the type %s. Begin that type with `-- transaction %s`", session->name,
-                       session->name);
-        } else if (breaks_script_type(bundle, &script->steps, i)) {
-            sql_refuse(mistake, statement->place, "a pgbench script is one type, and its file needs a name of its own");
         }
         check_modelled(script, statement, mistake);
         sql_bundle_check_setting(script, statement, mistake);
@@ -286,13 +186,40 @@ static void check_steps(const struct sql_bundle *bundle, const struct sql_script
 }
 
 static bool has_step_in(const struct sql_bundle *bundle, const struct sql_script *script,
-                        const struct sql_bundle_file *file) {
+                        const struct sql_piece *file) {
     for (size_t i = 0; i < script->steps.count; i++) {
-        if (file_at(bundle, script->steps.items[i]->place.line)->argument == file->argument) {
+        if (sql_pieces_at(&bundle->files, script->steps.items[i]->place.line)->argument == file->argument) {
             return true;
         }
     }
     return false;
+}
+
+void sql_bundle_check_pgbench_tables(const struct sql_script *script, struct sql_mistake *mistake) {
+    const struct sql_statement *user = NULL;
+    for (size_t i = 0; i < script->setup.count + script->steps.count; i++) {
+        bool is_setup = i < script->setup.count;
+        const struct sql_statement *statement =
+            is_setup ? script->setup.items[i] : script->steps.items[i - script->setup.count];
+        if (strcasestr(statement->text, "pgbench_") == NULL) {
+            continue;
+        }
+
+        bool may_create = !sql_mentions_first(statement->text, SQL_POSTGRES, "select|insert|update|delete|with");
+        if (may_create && !statement->is_meta) {
+            return;
+        }
+        if (user == NULL && sql_mentions(statement->text, SQL_POSTGRES,
+                                         "pgbench_accounts|pgbench_branches|pgbench_tellers|pgbench_history")) {
+            user = statement;
+        }
+    }
+
+    if (user != NULL) {
+        sql_refuse(mistake, user->place,
+                   "this statement needs the tables of `pgbench -i`. Put " SQL_PROJECT_PGBENCH_TABLES
+                   ", which comes with ccsim, before your files");
+    }
 }
 
 static void check_scripts(const struct sql_bundle *bundle, const struct sql_script *script,
@@ -303,7 +230,7 @@ static void check_scripts(const struct sql_bundle *bundle, const struct sql_scri
     }
 
     for (size_t i = 0; i < bundle->files.count; i++) {
-        const struct sql_bundle_file *file = &bundle->files.items[i];
+        const struct sql_piece *file = &bundle->files.items[i];
         if (file->has_mark && !has_step_in(bundle, script, file)) {
             struct sql_place start = {.line = file->lines_before + 1, .column = 1};
             sql_refuse(mistake, start, "the script has no statement");
@@ -515,7 +442,7 @@ static bool has_line(const struct sql_pgbench *pgbench, uint32_t line) {
         return line > bundle->marks.items[above - 1];
     }
 
-    const struct sql_bundle_file *file = file_at(bundle, line);
+    const struct sql_piece *file = sql_pieces_at(&bundle->files, line);
     return (file->is_script || file->is_later_setup) && line > file->lines_before;
 }
 
@@ -583,8 +510,11 @@ void sql_bundle_read(const struct sql_bundle *bundle, enum sql_dialect dialect, 
         script->files = bundle;
     }
 
+    if (!bundle->source.is_verbatim) {
+        sql_bundle_check_pgbench_tables(script, mistake);
+    }
     check_scripts(bundle, script, mistake);
-    check_steps(bundle, script, mistake);
+    check_steps(script, mistake);
     check_rows(script, mistake);
 
     for (size_t i = 0; i < variables->count; i++) {

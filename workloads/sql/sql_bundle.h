@@ -1,30 +1,15 @@
-/* sql_bundle.h - the SQL files of a timed run, joined into one script.
- *
- * The set-up of all files comes first, and then their load (sql_project.h). */
+/* sql_bundle.h - the SQL files of a timed run, joined into one script (sql_pieces.h). */
 #ifndef CCSIM_WORKLOADS_SQL_SQL_BUNDLE_H
 #define CCSIM_WORKLOADS_SQL_SQL_BUNDLE_H
 
 #include "sim/core/base/memory.h"
-#include "sim/sql/read/sql_project.h"
+#include "sim/sql/project/sql_pieces.h"
 #include "sim/sql/read/sql_script.h"
 #include "workloads/optional.h"
 
-/* A file, or consecutive lines of a file that has been split. */
-struct sql_bundle_file {
-    char *path;
-    size_t argument;       /* the number of the project's file that has or includes these lines */
-    uint32_t lines_before; /* the number of lines before them in the joined text */
-    uint32_t lines_above;  /* the number of lines above them in their file, which may be a config */
-    bool is_script;
-    bool has_weight;     /* the user has given it a weight or a load */
-    bool has_mark;       /* they begin a script, so the line before them is a generated `-- transaction NAME` */
-    bool is_later_setup; /* the whole file is set-up because of its statements */
-};
-
 struct sql_bundle {
     struct workload_source source; /* must come first */
-    uint32_t lines;
-    VECTOR(struct sql_bundle_file) files;
+    struct sql_pieces files;
     VECTOR(uint32_t) marks;       /* the lines `-- transaction` of a section [sql]. Its types are pgbench scripts */
     struct sql_outline *outlines; /* the outlines that have been made of these files (sql_outline.h) */
 };
@@ -59,6 +44,8 @@ const char *sql_bundle_unmodelled(const struct sql_script *script, const struct 
 /* The first statement that takes a session-level advisory lock or calls GET_LOCK, or NULL. */
 const struct sql_statement *sql_bundle_session_lock(const struct sql_statements *statements);
 bool sql_bundle_is_lock_timeout(const struct sql_statement *statement);
+/* Refuses SQL that uses pgbench's own tables and does not create them. */
+void sql_bundle_check_pgbench_tables(const struct sql_script *script, struct sql_mistake *mistake);
 /* Refuses a SET that a timed run does not model. */
 void sql_bundle_check_setting(const struct sql_script *script, const struct sql_statement *statement,
                               struct sql_mistake *mistake);

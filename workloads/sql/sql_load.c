@@ -477,7 +477,7 @@ static uint64_t step_work_of(const struct store *store) {
 static void join(void *state, struct runtime *run) { load_of(state)->run = run; }
 
 /* The length of load->finds. Lines count from 1, and one more line follows the last line break. */
-static size_t finds_length(const struct sql_load *load) { return (size_t)load->options->bundle->lines + 2; }
+static size_t finds_length(const struct sql_load *load) { return (size_t)load->options->bundle->files.lines + 2; }
 
 /* Prepares one run on the tables that `fill` has made. */
 static void open_load(void *state, const void *options, struct store *store, struct stream *stream) {

@@ -8,12 +8,11 @@
 #define EXPLORE_ALL_EXAMPLES SIZE_MAX
 
 struct explore_arguments {
-    struct play_request play;   /* the source, the algorithms and their settings */
-    struct explore_files files; /* known once the source is read */
-    bool is_sql;                /* known once the source is read */
-    const char *folder;         /* of --save, or NULL */
-    const char *costs;          /* the config of --costs, or NULL */
-    size_t example;             /* the number of a finding, or EXPLORE_ALL_EXAMPLES. 0: not given */
+    struct play_request play; /* the source, the algorithms and their settings */
+    bool is_sql;              /* known once the source is read */
+    const char *folder;       /* of --save, or NULL */
+    const char *costs;        /* the config of --costs, or NULL */
+    size_t example;           /* the number of a finding, or EXPLORE_ALL_EXAMPLES. 0: not given */
     double limit_seconds;
     bool needs_proof;    /* the user has asked for "safe", or for more time than the default */
     int workers, values; /* 0: the default */

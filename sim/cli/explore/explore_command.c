@@ -164,13 +164,15 @@ static void add_results(struct explore_command *command) {
 static void add_mistake(const struct explore_command *command, const struct explore_result *result, struct text *out) {
     const struct explore_subject *subject = result->subject;
     uint32_t line = subject->line;
-    const char *path = explore_files_locate(&command->arguments.files, &line);
+    const char *path = sql_pieces_locate(&command->arguments.play.files, &line);
     text_add(out, "%s:%" PRIu32 ":%" PRIu32 ": %s", path, line, subject->column, text_string(&subject->mistake));
     if (command->main_count > 1 || result != command->results.items) {
         text_add(out, " (under %s)", result->label);
     }
     struct sql_mistake mistake = {.kind = (enum sql_mistake_kind)subject->mistake_kind, .server = subject->server};
-    sql_mistake_add_offer(&mistake, "explore", text_string(&command->arguments.files.arguments), out);
+    SCOPED_TEXT(files);
+    explore_files_add_arguments(&command->arguments.play, &files);
+    sql_mistake_add_offer(&mistake, "explore", files.bytes, out);
 }
 
 static void report_problems(struct explore_command *command, const struct explore_result *result) {
@@ -430,7 +432,7 @@ static void print_text(struct explore_command *command, const struct explore_res
     struct text out = {0};
     explore_show_limits(focus, terminal_width(stdout), &out);
     print_block(&out);
-    explore_files_add_starts(&arguments->files, &out);
+    explore_files_add_starts(&arguments->play.files, &out);
     if (out.length > 0) {
         play_sessions_flush_line(stdout, &out, "");
     }
@@ -590,7 +592,7 @@ int cli_explore(int argc, char **argv) {
     struct explore_command command = {0};
     struct explore_arguments *arguments = &command.arguments;
     explore_arguments_parse(arguments, argc, argv);
-    arguments->is_sql = explore_files_read(&arguments->files, &arguments->play, &command.input);
+    arguments->is_sql = explore_files_read(&arguments->play, &command.input);
     if (prepare(&command)) {
         answer(&command);
         note_own_algorithm();
@@ -611,7 +613,6 @@ int cli_explore(int argc, char **argv) {
     vector_free(&command.options);
     text_free(&command.input);
     text_free(&command.saved_cures);
-    explore_files_free(&arguments->files);
     play_request_free(&arguments->play);
     return command.status;
 }

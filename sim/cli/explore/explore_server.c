@@ -21,9 +21,7 @@ enum { FURTHER_CONNECTIONS = 4 };
 static void report(const struct explore_arguments *arguments, const struct sql_mistake *mistake) {
     struct play_request request = arguments->play;
     request.show.json = arguments->json;
-    struct sql_mistake located = *mistake;
-    request.source = explore_files_locate(&arguments->files, &located.place.line);
-    play_sessions_report(&request, request.algorithms.items[0], &located);
+    play_sessions_report(&request, request.algorithms.items[0], mistake);
 }
 
 /* ---- Before the model's search ---- */
@@ -191,7 +189,7 @@ static int admit(const struct explore_arguments *arguments, const struct explore
                                    &on_server.mistake);
 
     int status = EXIT_CODE_DONE;
-    if (!server_script_admit(&on_server, target, arguments->files.items, arguments->files.count)) {
+    if (!server_script_admit(&on_server, target, &arguments->play.files)) {
         report(arguments, &on_server.mistake);
         status = on_server.is_lost ? EXIT_CODE_INCOMPLETE : EXIT_CODE_USAGE;
     }
@@ -214,9 +212,7 @@ int explore_server_run(struct explore_server *server, const struct explore_argum
     if (explore_show_is_refused(result)) {
         /* The server may accept SQL that the model refuses. So keep the message as a note, and clear the mistake. */
         struct sql_mistake refusal = {.place = {subject->line, subject->column}, .message = subject->mistake};
-        struct play_request request = arguments->play;
-        request.source = explore_files_locate(&arguments->files, &refusal.place.line);
-        play_sessions_add_mistake(&request, &refusal, &server->refusal);
+        play_sessions_add_mistake(&arguments->play, &refusal, &server->refusal);
         text_clear(&subject->mistake);
     }
 

@@ -16,6 +16,7 @@
 struct play_input {
     char *source;
     struct text text;
+    struct sql_pieces files;
 };
 
 static void check_flags(const struct play_request *request) {
@@ -174,10 +175,9 @@ static int play_file(struct play_request *request, const struct play_input *inpu
     int status = EXIT_CODE_INTERRUPTED;
     play_sessions_print_title(request);
 
-    struct server_file file = {.path = input->source};
     /* Each step runs only if the previous one has succeeded. */
     bool is_played = read_script(&on_server, input, product_dialect(algorithm, options)) &&
-                     server_script_admit(&on_server, target, &file, 1) &&
+                     server_script_admit(&on_server, target, &request->files) &&
                      server_script_load(&on_server, algorithm, options) &&
                      server_play_run(&play, &on_server, algorithm);
     if (is_played) {
@@ -223,6 +223,8 @@ static bool take_input(struct play_request *request, size_t number, struct play_
         connections++; /* one more holds a snapshot open, so that InnoDB does not purge old versions */
     }
     request->on.connections = MAX(request->on.connections, connections);
+    input->files = request->files;
+    request->files = (struct sql_pieces){0};
     server_script_free(&on_server);
     return good;
 }
@@ -238,11 +240,13 @@ static int play_inputs(struct play_request *request, const struct play_input *in
     for (size_t i = 0; i < request->arguments.count && !server_interrupted(); i++) {
         request->argument = request->arguments.items[i];
         request->source = inputs[i].source;
+        request->files = inputs[i].files;
         const struct cc_ops *algorithm = request->algorithms.items[0];
         if (!is_algorithm_given) {
             algorithm = play_on_default_algorithm(request, &inputs[i].text, target.driver->dialect);
         }
         int end = play_file(request, &inputs[i], &target, algorithm);
+        request->files = (struct sql_pieces){0}; /* the input owns them */
         /* The highest exit code of all files is returned. */
         status = MAX(status, end);
     }
@@ -270,6 +274,7 @@ int play_on(struct play_request *request) {
     for (size_t i = 0; i < request->arguments.count; i++) {
         mem_free(inputs[i].source);
         text_free(&inputs[i].text);
+        sql_pieces_free(&inputs[i].files);
     }
     mem_free(inputs);
     return status;

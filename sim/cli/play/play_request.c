@@ -22,6 +22,7 @@ void play_request_free(struct play_request *request) {
     vector_free(&request->predicates);
     vector_free(&request->settings);
     text_free(&request->level_setting);
+    sql_pieces_free(&request->files);
 }
 
 /* ---- The default algorithms ---- */
@@ -197,8 +198,8 @@ static void read_source(const struct play_request *request, struct text *out) {
     }
 }
 
-bool play_request_open(struct play_request *request, size_t number, struct text *input) {
-    request->argument = request->arguments.items[number];
+bool play_request_read(struct play_request *request, const char *argument, struct text *input) {
+    request->argument = argument;
     enum shipped_kind kind = play_request_names_sql(request->argument) ? SHIPPED_SQL : SHIPPED_SCHEDULE;
     request->source = shipped_resolve(request->command, kind, request->argument);
     read_source(request, input);
@@ -211,6 +212,31 @@ bool play_request_open(struct play_request *request, size_t number, struct text 
         *input = narrow;
     }
     return is_sql;
+}
+
+bool play_request_open(struct play_request *request, size_t number, struct text *input) {
+    bool is_sql = play_request_read(request, request->arguments.items[number], input);
+    const char *path = play_request_source(request);
+    sql_pieces_free(&request->files);
+    if (!is_sql || input->length > SQL_FILE_BYTES_MAX) { /* the reader of SQL refuses that size */
+        vector_push(&request->files, (struct sql_piece){.path = mem_string(path)});
+        return is_sql;
+    }
+
+    SCOPED_TEXT(joined);
+    SCOPED_TEXT(error);
+    if (!sql_pieces_read(&request->files, path, input, &joined, &error)) {
+        cli_bad_usage(request->command, "%s", error.bytes);
+    }
+
+    /* A file that stands alone keeps its own bytes, because a page or a cured copy shows them. */
+    SCOPED_TEXT(plain);
+    sql_plain_add(text_string(input), input->length, &plain);
+    if (request->files.count > 1 || joined.length != plain.length) {
+        text_clear(input);
+        text_add_bytes(input, joined.bytes, joined.length);
+    }
+    return true;
 }
 
 const char *play_request_source(const struct play_request *request) {

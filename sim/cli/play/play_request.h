@@ -5,6 +5,7 @@
 #include "sim/cli/cli.h"
 #include "sim/cli/play/play_show.h"
 #include "sim/servers/target/server_target.h"
+#include "sim/sql/project/sql_pieces.h"
 
 struct play_request {
     const char *command, *html;
@@ -12,6 +13,7 @@ struct play_request {
     VECTOR(const char *) arguments;
     /* The current argument, and what to read for it. For the name of a shipped example, `source` is its path. */
     const char *argument, *source;
+    struct sql_pieces files; /* where the lines of the current input come from */
     struct cli_algorithms algorithms;
     VECTOR(const char *) inits;
     VECTOR(const char *) predicates;
@@ -41,6 +43,8 @@ void *play_request_options(const struct play_request *request, const struct cc_o
 /* Whether the name ends in .sql or .spec. */
 bool play_request_names_sql(const char *source);
 /* Makes an argument the current one, and reads it. Returns whether it is SQL. */
+bool play_request_read(struct play_request *request, const char *argument, struct text *input);
+/* Like play_request_read, but follows the includes of SQL, and sets request->files. */
 bool play_request_open(struct play_request *request, size_t number, struct text *input);
 /* The name of the source in messages. */
 const char *play_request_source(const struct play_request *request);

@@ -93,9 +93,10 @@ static void print_json(const struct play_request *request, json_t *fields) {
 
 void play_sessions_add_mistake(const struct play_request *request, const struct sql_mistake *mistake,
                                struct text *out) {
-    text_add(out, "%s", play_request_source(request));
+    uint32_t line = mistake->place.line;
+    text_add(out, "%s", sql_pieces_locate(&request->files, &line));
     if (mistake->place.line > 0) {
-        text_add(out, ":%" PRIu32 ":%" PRIu32, mistake->place.line, mistake->place.column);
+        text_add(out, ":%" PRIu32 ":%" PRIu32, line, mistake->place.column);
     }
     text_add(out, ": %s", text_string(&mistake->message));
 }

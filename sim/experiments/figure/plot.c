@@ -144,6 +144,7 @@ static bool config_load(struct plot *plot, struct text *errors) {
                                          .set_count = plot->changes.sets.count - plot->first_own_set,
                                          .flags = plot->flags.items,
                                          .flag_count = plot->flags.count,
+                                         .only_reads_results = true,
                                          .copies = &plot->manifest.sql_files,
                                          .is_on_server = manifest_is_measured(&plot->manifest)};
     if (request.set_count > 0) {

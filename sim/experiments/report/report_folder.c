@@ -119,6 +119,7 @@ static void config_load(struct report_folder *folder) {
     struct experiment_request request = {.files = &folder->path,
                                          .file_count = 1,
                                          .text = manifest->config,
+                                         .only_reads_results = true,
                                          .is_on_server = manifest_is_measured(manifest)};
     own_file_register_stand_ins(manifest->own_algorithms);
     /* The user's own SQL files come first, because only they can show a change. */

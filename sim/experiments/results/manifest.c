@@ -9,6 +9,7 @@
 
 #include "sim/core/base/assertion.h"
 #include "sim/core/base/memory.h"
+#include "sim/core/base/text/encoding.h"
 #include "sim/experiments/config/label.h"
 #include "sim/experiments/results/ceiling.h"
 #include "sim/experiments/results/own_file.h"
@@ -239,8 +240,13 @@ bool manifest_sql_has_changed(const struct manifest_figures *manifest, const str
     return strcmp(manifest->sql_digest, sql_digest(experiment, digits)) != 0;
 }
 
-/* A JSON string cannot hold every encoding, so a file that is not UTF-8 is stored as an array of its bytes. */
+/* A JSON string cannot hold every encoding, so a file that is not Unicode is stored as an array of its bytes. */
 static json_t *content_json(const struct text *content) {
+    SCOPED_TEXT(from_utf16);
+    if (encoding_add_utf16(text_string(content), content->length, &from_utf16)) {
+        content = &from_utf16;
+    }
+
     const char *bytes = text_string(content);
     json_t *string = strlen(bytes) == content->length ? json_string(bytes) : NULL;
     if (string != NULL) {
@@ -257,7 +263,7 @@ static json_t *content_json(const struct text *content) {
 json_t *manifest_sql_files(const struct experiment *experiment) {
     json_t *files = json_array();
     for (size_t i = 0; i < experiment->copies.count; i++) {
-        const struct experiment_copy *copy = &experiment->copies.items[i];
+        const struct sql_copy *copy = &experiment->copies.items[i];
         json_t *file = json_object();
         put_words(file, "name", copy->name);
         put(file, "content", content_json(&copy->content));
@@ -462,10 +468,10 @@ static char *restore_command(const char *command, const char *folder) {
     return out.bytes;
 }
 
-void manifest_read_sql_files(const json_t *files, struct experiment_copies *copies) {
+void manifest_read_sql_files(const json_t *files, struct sql_copies *copies) {
     for (size_t i = 0; i < json_array_size(files); i++) {
         const json_t *file = json_array_get(files, i);
-        struct experiment_copy copy = {.name = words_of(file, "name")};
+        struct sql_copy copy = {.name = words_of(file, "name")};
         if (copy.name == NULL) {
             continue;
         }
@@ -587,7 +593,7 @@ void manifest_figures_free(struct manifest_figures *figures) {
     json_decref(figures->verdict);
     json_decref(figures->notes);
     json_decref(figures->own_algorithms);
-    experiment_copies_free(&figures->sql_files);
+    sql_copies_free(&figures->sql_files);
     mem_free(figures->restore);
     mem_free(figures->command);
     mem_free(figures->config);

@@ -79,7 +79,7 @@ struct manifest_figures {
     json_t *verdict;                      /* the answer to --against, --slo and --require, or NULL */
     json_t *notes;                        /* for notes_read; NULL in the folders of older versions */
     json_t *own_algorithms;               /* for own_file_register_stand_ins, or NULL */
-    struct experiment_copies sql_files;
+    struct sql_copies sql_files;
     struct measured measured;
 };
 
@@ -89,7 +89,7 @@ static inline bool manifest_is_measured(const struct manifest_figures *manifest)
 
 /* Write and read the array `sql_files`, which has a copy of each SQL file. */
 json_t *manifest_sql_files(const struct experiment *experiment);
-void manifest_read_sql_files(const json_t *files, struct experiment_copies *copies);
+void manifest_read_sql_files(const json_t *files, struct sql_copies *copies);
 
 /* Whether the SQL files of the reloaded experiment differ from those that ran. */
 bool manifest_sql_has_changed(const struct manifest_figures *manifest, const struct experiment *experiment);

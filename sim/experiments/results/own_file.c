@@ -34,7 +34,8 @@ static const struct cc_ops *register_copy(const struct cc_ops *ops, struct own_f
 const struct cc_ops *own_file_register(const struct cc_ops *ops, const char *path, json_t *hashes) {
     /* The revision includes ccsim's source, because a changed building block can change the file's results. */
     SCOPED_TEXT(sources);
-    text_add(&sources, "%s", origin_of_program.sha256);
+    const char *compiler = getenv("CC"); /* its flags may define macros */
+    text_add(&sources, "%s%s", origin_of_program.sha256, compiler != NULL ? compiler : "");
     for (size_t i = 0; i < json_array_size(hashes); i++) {
         text_add(&sources, "%s", field_text(json_array_get(hashes, i), "sha256"));
     }

@@ -322,6 +322,10 @@ static bool overrides_timeout_of_sql(const struct run_spec *spec) {
     return strcasestr(sweep_sql_facts(spec).text, "_timeout") != NULL && workload_has(spec, "setup_timeout", "no");
 }
 
+static bool truncates_in_innodb(const struct run_spec *spec) {
+    return is_innodb(spec) && strcasestr(sweep_sql_facts(spec).text, "truncate") != NULL;
+}
+
 /* Each correction names the runs that it can change. Its comment gives the rule that a stored run without it may break. */
 static const struct correction corrections[] = {
     /* A scan that marks the table also conflicts with earlier writes outside its range. */
@@ -414,6 +418,10 @@ static const struct correction corrections[] = {
     {"binary_log", 1, spec_releases_before_flush},
     /* A flag or a sweep overrides the lock timeout of the set-up. */
     {"setup_timeout", 1, overrides_timeout_of_sql},
+    /* A random value is drawn as often as in the product: in CASE and BETWEEN, in a sort, a join and a subquery. */
+    {"sql_operands", 1, revision_sql_may_copy_effect},
+    /* In MySQL and MariaDB, a TRUNCATE of the set-up resets AUTO_INCREMENT. */
+    {"truncated_counter", 1, truncates_in_innodb},
     {0},
 };
 

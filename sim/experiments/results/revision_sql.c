@@ -186,3 +186,30 @@ bool revision_sql_is_corrected(const struct run_spec *spec) {
     }
     return false;
 }
+
+/* Whether one statement has both a call with an effect, and a form that decides how often that call runs. */
+bool revision_sql_may_copy_effect(const struct run_spec *spec) {
+    const char *sql = sweep_sql_facts(spec).text;
+    struct sql_lexer lexer = {
+        .at = sql, .end = sql + strlen(sql), .dialect = product_dialect(spec->algorithm, spec->algorithm_options)};
+    struct sql_token pair[] = {{.start = ""}, {.start = ""}, {.kind = SQL_TOKEN_END}};
+    bool has_effect = false, has_copy = false;
+    uint32_t command_line = 0;
+    while (!(has_effect && has_copy) && sql_token_read(&lexer, &pair[1])) {
+        bool follows_command = pair[0].place.line == command_line && pair[1].place.line > command_line;
+        if (follows_command || sql_token_is(&pair[1], ";")) {
+            has_effect = false;
+            has_copy = false;
+        }
+        if (pair[1].kind == SQL_TOKEN_COMMAND) {
+            command_line = pair[1].place.line;
+        }
+
+        has_effect |= sql_token_is(&pair[1], "(") && sql_once_calls_effect(pair);
+        has_copy |=
+            sql_phrase_at(pair, "case|between|nullif|in|any|all|some|< (|<= (|> (|>= (|by|where|on|( select") > 0 &&
+            sql_phrase_at(pair, "case when") == 0;
+        pair[0] = pair[1];
+    }
+    return has_effect && has_copy;
+}

@@ -10,6 +10,7 @@
 #include "sim/experiments/results/revision.h"
 #include "sim/experiments/run/runner_private.h"
 #include "sim/experiments/stats/metrics.h"
+#include "sim/experiments/sweep/sweep.h"
 #include "sim/experiments/sweep/sweep_cost.h"
 #include "sim/experiments/sweep/sweep_sql.h"
 #include "sim/system/jsonout.h"
@@ -66,6 +67,7 @@ bool runner_open_journals(struct runner *runner) {
                                     .description = runner->facts->description,
                                     .notes = text_string(&notes),
                                     .sql_files = text_string(&sql_files),
+                                    .copies = runner_is_shard(runner) ? &runner->experiment->copies : NULL,
                                     .own_algorithms = text_string(&own_algorithms),
                                     .command = text_string(&command),
                                     .config = text_string(&config),

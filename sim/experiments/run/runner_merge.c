@@ -8,9 +8,10 @@
 #include "sim/core/base/memory.h"
 #include "sim/experiments/results/own_file.h"
 #include "sim/experiments/run/runner_private.h"
+#include "sim/experiments/sweep/sweep.h"
 
 static struct experiment *load(const struct journal_header *header) {
-    struct experiment_copies copies = {0};
+    struct sql_copies copies = {0};
     json_t *files = json_loads(header->sql_files, /*flags=*/0, /*error=*/NULL);
     manifest_read_sql_files(files, &copies);
     json_decref(files);
@@ -22,7 +23,7 @@ static struct experiment *load(const struct journal_header *header) {
                                          .description = header->description,
                                          .copies = &copies};
     struct experiment *experiment = experiment_load(&request, &errors);
-    experiment_copies_free(&copies);
+    sql_copies_free(&copies);
     if (experiment == NULL) {
         fprintf(stderr, "ccsim: the config stored in the part files cannot be read:\n%s", text_string(&errors));
     }
@@ -331,6 +332,10 @@ static enum exit_code merge_parts(const struct merge_request *request, struct jo
     struct experiment *experiment = load(header);
     if (experiment == NULL) {
         return EXIT_CODE_INCOMPLETE;
+    }
+
+    for (size_t i = 0; i < parts->count; i++) {
+        sql_copies_restrict(&experiment->copies, parts->items[i].path);
     }
 
     struct notes notes = runner_stored_notes(header);

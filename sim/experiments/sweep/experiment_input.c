@@ -10,11 +10,3 @@ const struct experiment_flag *experiment_flag_of(const struct experiment_request
     }
     return NULL;
 }
-
-void experiment_copies_free(struct experiment_copies *copies) {
-    for (size_t i = 0; i < copies->count; i++) {
-        mem_free(copies->items[i].name);
-        text_free(&copies->items[i].content);
-    }
-    vector_free(copies);
-}

@@ -227,12 +227,7 @@ static void check_setting(struct experiment *experiment, const struct setting *s
 
     if (setting->value[0] == '\0') {
         text_add(&error, "the value is missing");
-    } else if (sweep_sql_is_file_key(option) && strlen(setting->value) >= OPTION_WORDS_SIZE) {
-        text_add(&error,
-                 "the names of the SQL files have more than %d bytes together. "
-                 "Put the set-up into one file, with a line `\\ir FILE` for each of its files",
-                 OPTION_WORDS_SIZE - 1);
-    } else if (sweep_value_fits(option, setting->value, &error)) {
+    } else if (!sweep_sql_is_file_key(option) && sweep_value_fits(option, setting->value, &error)) {
         check_workload_name(setting, option, &error);
     }
     if (error.length > 0) {

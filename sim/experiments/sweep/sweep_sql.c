@@ -6,7 +6,7 @@
 #include "sim/core/base/text/encoding.h"
 #include "sim/experiments/preload/preload.h"
 #include "sim/sql/host/sql_host.h"
-#include "sim/sql/read/sql_project.h"
+#include "sim/sql/project/sql_project.h"
 
 #define DEFAULT_RUNS                                       \
     "[sweep]\nsystem.terminals = 1, 2, 4, 8, 16, 32, 64\n" \
@@ -37,30 +37,18 @@ bool sweep_sql_is_file_key(const struct option *option) {
     return option == option_find(workload_find("sql")->options, "file");
 }
 
-/* Returns the copy of a file. A new copy has no bytes yet. */
-static struct text *copy_of(void *context, const char *name) {
-    struct experiment_copies *copies = context;
-    for (size_t i = 0; i < copies->count; i++) {
-        if (strcmp(copies->items[i].name, name) == 0) {
-            return &copies->items[i].content;
-        }
-    }
-    vector_push(copies, ((struct experiment_copy){.name = mem_string(name)}));
-    return &copies->items[copies->count - 1].content;
-}
-
 void sweep_sql_config(const struct experiment_request *request, size_t source, struct text *out) {
     if (source == 0 && sweep_sql_is_alone(request)) {
         struct workload_source *sql = mem_new(1, files()->source_size);
         SCOPED_TEXT(ignored); /* sweep_sql_read reports it */
-        struct experiment_copies copies = {0};
+        struct sql_copies copies = {0};
         struct sql_project project = {0};
         for (size_t i = 0; i < request->file_count; i++) {
-            sql_project_add(&project, request->files[i], (struct sql_copies){copy_of, &copies}, &ignored);
+            sql_project_add(&project, request->files[i], &copies, &ignored);
         }
         files()->join(sql, &project);
         sql_project_free(&project);
-        experiment_copies_free(&copies);
+        sql_copies_free(&copies);
 
         text_add(out, "%salgorithm = %s\n", DEFAULT_RUNS,
                  sql_host_algorithm(sql_script_dialect(text_string(&sql->text), sql->text.length)));
@@ -163,7 +151,7 @@ static bool has_own_load(const struct experiment *experiment, const struct exper
 
 static void add_file(struct experiment *experiment, struct sql_project *project, const char *word, struct place place) {
     SCOPED_TEXT(error);
-    if (!sql_project_add(project, word, (struct sql_copies){copy_of, &experiment->copies}, &error)) {
+    if (!sql_project_add(project, word, &experiment->copies, &error)) {
         mistakes_add(&experiment->mistakes, place, "%s", text_string(&error));
     }
 }
@@ -287,10 +275,12 @@ void sweep_sql_read(struct experiment *experiment, const struct experiment_reque
         start_empty_source(experiment);
     }
     experiment->sql->is_verbatim = request->is_on_server; /* the model need not accept SQL for a real server */
+    experiment->skips_trial = request->only_reads_results;
 
     for (size_t i = 0; request->copies != NULL && i < request->copies->count; i++) {
-        const struct experiment_copy *given = &request->copies->items[i];
-        text_add_bytes(copy_of(&experiment->copies, given->name), text_string(&given->content), given->content.length);
+        const struct sql_copy *given = &request->copies->items[i];
+        text_add_bytes(sql_copies_find(&experiment->copies, given->name), text_string(&given->content),
+                       given->content.length);
     }
 
     struct sql_project project = {0};
@@ -383,20 +373,20 @@ struct sweep_sql_version sweep_sql_version_with(struct experiment *experiment, c
     divide(experiment, /*request=*/NULL, &project);
     size_t count = project.count;
     add_file(experiment, &project, word, sweep_default_place());
-    struct sql_project_change change = sql_project_place(&project);
+    struct sql_version_change change = sql_version_place(&project);
     version.needs_note = change.is_setup || count > 2;
     version.changes_setup = change.is_setup;
 
     for (size_t i = 0; i <= count; i++) {
         if (i == change.position) {
             sweep_sql_add_path(word, &version.files);
-            text_add(&version.files, "%s ", change.weight);
+            text_add(&version.files, "%s ", change.suffix);
         }
         if (i == change.position && !change.is_added) {
             text_add(&version.replaced, "%s", project.items[i].path);
         } else if (i < count) {
             sweep_sql_add_path(project.items[i].word, &version.files);
-            text_add(&version.files, " ");
+            text_add(&version.files, "%s ", sql_version_suffix(&project, i, change));
         }
     }
 
@@ -527,7 +517,8 @@ struct run_result sweep_sql_try(const struct run_spec *spec, size_t rounds, sour
     trial.batches = 0;
 
     struct run_result result = {0};
-    if (spec->workload->files.make_trial(options, miss, context)) {
+    bool has_code = spec->algorithm->read != NULL; /* a stored description of an own algorithm has none */
+    if (has_code && spec->workload->files.make_trial(options, miss, context)) {
         if (miss != NULL) {
             run_simulate(&trial, &result); /* lint: run_simulate, a fork would call `miss` in another process */
         } else {
@@ -539,7 +530,7 @@ struct run_result sweep_sql_try(const struct run_spec *spec, size_t rounds, sour
 }
 
 void sweep_sql_free(struct experiment *experiment) {
-    experiment_copies_free(&experiment->copies);
+    sql_copies_free(&experiment->copies);
     free_source(experiment->sql);
     for (size_t i = 0; i < experiment->variants.count; i++) {
         free_source(experiment->variants.items[i].sql);

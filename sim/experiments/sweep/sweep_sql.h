@@ -31,7 +31,7 @@ void sweep_sql_read_variants(struct experiment *experiment, const struct experim
 /* Gives the variant the files of a value of workload.file. */
 void sweep_sql_give_files(struct experiment *experiment, struct variant *variant, const char *value);
 
-/* The experiment's files with one other file (sql_project_place). The caller frees both texts. */
+/* The experiment's files with one other file (sql_version_place). The caller frees both texts. */
 struct sweep_sql_version {
     struct text files;    /* a value of workload.file */
     struct text replaced; /* the path of the file that it lacks; empty if the other file was added */

@@ -190,7 +190,7 @@ static bool can_run(struct experiment *experiment, const struct point *point, st
     }
     if (sweep_sql_is_used(experiment)) {
         note_session_state(experiment, point);
-        return passes_trial(experiment, point, error);
+        return experiment->skips_trial || passes_trial(experiment, point, error);
     }
     return true;
 }

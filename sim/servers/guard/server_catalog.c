@@ -56,6 +56,15 @@ static const char postgres_routines[] =
 static const char mysql_routines[] = "SELECT routine_name, coalesce(routine_definition, '') "
                                      "FROM information_schema.routines WHERE routine_schema = database()";
 
+/* A part of a key that is an expression has an empty name. */
+static const char postgres_keys[] =
+    "SELECT indexrelid, relname, coalesce(attname, '') FROM pg_index JOIN pg_class c ON c.oid = indrelid "
+    "CROSS JOIN generate_series(0, indnkeyatts - 1) n LEFT JOIN pg_attribute ON attrelid = indrelid AND attnum = indkey[n] "
+    "WHERE indrelid >= 16384 AND indisunique AND indpred IS NULL ORDER BY 1";
+static const char mysql_keys[] =
+    "SELECT concat(hex(table_name), '.', hex(index_name)), table_name, coalesce(column_name, '') "
+    "FROM information_schema.statistics WHERE table_schema = database() AND non_unique = 0 ORDER BY 1";
+
 /* Finds out what SQL can reach from the scratch. Neighbours are the user's objects that a mere name can reach.
  * Returns false after an error of the server. */
 static bool read_surroundings(struct server_catalog *catalog, const struct server_target *target,
@@ -94,6 +103,13 @@ static bool read_objects(struct server_catalog *catalog, struct server_link *lin
     }
     catalog->routines = server_names_of(&link->answer, 0);
     catalog->bodies = server_names_of(&link->answer, 1);
+
+    if (!server_run(link, is_postgres ? postgres_keys : mysql_keys)) {
+        return false;
+    }
+    catalog->key_names = server_names_of(&link->answer, 0);
+    catalog->key_tables = server_names_of(&link->answer, 1);
+    catalog->key_columns = server_names_of(&link->answer, 2);
     return true;
 }
 
@@ -122,4 +138,7 @@ void server_catalog_free(struct server_catalog *catalog) {
     server_names_free(&catalog->objects);
     server_names_free(&catalog->routines);
     server_names_free(&catalog->bodies);
+    server_names_free(&catalog->key_names);
+    server_names_free(&catalog->key_tables);
+    server_names_free(&catalog->key_columns);
 }

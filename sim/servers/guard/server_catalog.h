@@ -16,6 +16,8 @@ struct server_catalog {
     struct server_names objects; /* a column, a constraint or a partition has the form TABLE.NAME */
     struct server_names routines;
     struct server_names bodies; /* the source of each of the routines */
+    /* These three have an entry for each column of each unique key. The columns of one key are adjacent. */
+    struct server_names key_names, key_tables, key_columns;
 };
 
 /* server_catalog_free must follow in either case. */

@@ -3,15 +3,9 @@
 #include <strings.h>
 #include <sys/param.h>
 
-/* ---- Names ---- */
+#include "sim/servers/guard/server_bound.h"
 
-/* Returns the position of the last word of a name such as public.item. */
-static size_t skip_qualifiers(const struct server_words *words, size_t at) {
-    while (SERVER_HAS(words, at + 1, ".")) {
-        at += 2;
-    }
-    return at;
-}
+/* ---- Names ---- */
 
 /* A name with a variable in it, as in part:n, may be that of any object. */
 static bool may_exist(const struct server_catalog *catalog, const struct server_words *words, size_t at) {
@@ -21,7 +15,8 @@ static bool may_exist(const struct server_catalog *catalog, const struct server_
 
 static bool lists_existing(const struct server_catalog *catalog, const struct server_words *words, size_t at) {
     do {
-        size_t name = skip_qualifiers(words, SERVER_SKIP(words, at, "table", "only", "concurrently", "if exists"));
+        size_t name =
+            server_words_skip_qualifiers(words, SERVER_SKIP(words, at, "table", "only", "concurrently", "if exists"));
         if (may_exist(catalog, words, name)) {
             return true;
         }
@@ -32,7 +27,8 @@ static bool lists_existing(const struct server_catalog *catalog, const struct se
 
 /* For ALTER: the position of the object's name. */
 static size_t altered_name(const struct server_words *words) {
-    return skip_qualifiers(words, SERVER_SKIP(words, server_words_object_kind(words) + 1, "if exists", "only"));
+    return server_words_skip_qualifiers(words,
+                                        SERVER_SKIP(words, server_words_object_kind(words) + 1, "if exists", "only"));
 }
 
 /* Returns the catalog's name of a column, an index or a constraint of the altered table. The caller frees it. */
@@ -45,7 +41,7 @@ static char *member_name(const struct server_words *words, size_t at) {
 static void follow_rename(struct server_catalog *catalog, const struct server_words *words) {
     for (size_t at = SERVER_FIND(words, 0, "rename"); at < words->count; at++) {
         if (SERVER_HAS(words, at, "rename", "to", "as")) {
-            size_t name = skip_qualifiers(words, at + 1);
+            size_t name = server_words_skip_qualifiers(words, at + 1);
             vector_push(&catalog->objects, mem_string(server_words_text(words, name)));
             vector_push(&catalog->objects, member_name(words, name));
         }
@@ -62,7 +58,7 @@ static void follow_move(struct server_catalog *catalog, const struct server_word
             continue;
         }
 
-        size_t other = skip_qualifiers(words, at + length);
+        size_t other = server_words_skip_qualifiers(words, at + length);
         if (may_exist(catalog, words, altered_name(words)) || may_exist(catalog, words, other)) {
             vector_push(&catalog->objects, mem_string(server_words_text(words, altered_name(words))));
             vector_push(&catalog->objects, mem_string(server_words_text(words, other)));
@@ -96,7 +92,8 @@ static struct server_words whole_table_write(const struct server_catalog *catalo
     struct server_words write = server_words_slice(words, at, SERVER_FIND(words, at, ")", "returning"));
     size_t filter = SERVER_FIND(&write, 0, "where", "join", "limit");
     bool has_filter = SERVER_SKIP(&write, filter, "where true", "where 1 = 1", "where 1") < write.count;
-    size_t table = skip_qualifiers(&write, SERVER_SKIP(&write, 1, "low_priority", "ignore", "from", "only"));
+    size_t table =
+        server_words_skip_qualifiers(&write, SERVER_SKIP(&write, 1, "low_priority", "ignore", "from", "only"));
     bool is_existing = part->is_template || may_exist(catalog, &write, table);
     return is_existing && !has_filter ? write : none;
 }
@@ -185,7 +182,7 @@ static bool drops(const struct server_catalog *catalog, const struct server_part
         return alter_drops(catalog, part);
     }
     if (SERVER_HAS(words, 0, "create or replace")) { /* the old definition is lost */
-        size_t name_at = skip_qualifiers(words, server_words_object_kind(words) + 1);
+        size_t name_at = server_words_skip_qualifiers(words, server_words_object_kind(words) + 1);
         return part->is_template || may_exist(catalog, words, name_at);
     }
     if (SERVER_HAS(words, 0, "truncate")) {
@@ -257,10 +254,11 @@ static enum server_change change_of_calls(const struct server_catalog *catalog, 
 
         struct server_words body =
             server_words_split(words->arena, catalog->bodies.items[i], words->items[0].place, words->dialect);
-        if (change_of_code(catalog, &body, is_visited) == SERVER_DROPS) {
-            return SERVER_DROPS;
+        enum server_change called = change_of_code(catalog, &body, is_visited);
+        if (called == SERVER_MAY_DROP) {
+            called = SERVER_WRITES_MANY;
         }
-        change = SERVER_WRITES;
+        change = MAX(change, MAX(called, SERVER_WRITES));
     }
     return change;
 }
@@ -271,6 +269,9 @@ static enum server_change own_change(const struct server_catalog *catalog, const
     }
     if (drops(catalog, part) || empties_table(catalog, part)) {
         return SERVER_DROPS;
+    }
+    if (!server_bound_exists(catalog, &part->words)) {
+        return SERVER_WRITES_MANY;
     }
     return writes(part) ? SERVER_WRITES : SERVER_READS;
 }
@@ -283,6 +284,10 @@ static enum server_change change_of_code(const struct server_catalog *catalog, c
         enum server_change own = own_change(catalog, &parts.items[i]);
         enum server_change called = change_of_calls(catalog, &parts.items[i].words, is_visited);
         worst = MAX(worst, MAX(own, called));
+    }
+
+    if (worst == SERVER_WRITES && server_bound_is_looped(code)) {
+        return SERVER_WRITES_MANY;
     }
     return worst;
 }

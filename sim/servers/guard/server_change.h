@@ -8,9 +8,10 @@
 /* In rising order of danger. */
 enum server_change {
     SERVER_READS,
-    SERVER_WRITES,   /* all that is not known to read only */
-    SERVER_MAY_DROP, /* SQL that is built at run time, and that ccsim cannot read */
-    SERVER_DROPS     /* it drops, empties or replaces an object that is in the catalog */
+    SERVER_WRITES,      /* all that is not known to read only */
+    SERVER_WRITES_MANY, /* it can change any number of rows (server_bound.h) */
+    SERVER_MAY_DROP,    /* SQL that is built at run time, and that ccsim cannot read */
+    SERVER_DROPS        /* it drops, empties or replaces an object that is in the catalog */
 };
 
 /* Adds to the catalog the names under which the statement puts existing objects, as RENAME does. */

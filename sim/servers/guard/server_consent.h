@@ -4,28 +4,27 @@
 #ifndef CCSIM_SERVERS_GUARD_SERVER_CONSENT_H
 #define CCSIM_SERVERS_GUARD_SERVER_CONSENT_H
 
+#include "sim/servers/guard/server_words.h"
 #include "sim/servers/target/server_target.h"
+#include "sim/sql/project/sql_pieces.h"
 #include "sim/sql/read/sql_script.h"
-
-/* One of the files that were joined into the script. */
-struct server_file {
-    const char *path;
-    uint32_t lines_before; /* the lines of the script before this file */
-    uint32_t lines_above;  /* the lines of the file above its SQL */
-    bool lacks_weight;     /* it is a script, and ccsim has chosen its weight */
-    bool has_clear_role;   /* it is not set-up merely because it is the first file */
-};
 
 struct server_consent {
     struct server_target *target;
     struct sql_script *script;
-    const struct server_file *files;
-    size_t file_count;
+    const struct sql_pieces *files;
     struct sql_mistake *mistake;
     bool is_lost; /* the mistake is a failure of the server */
 };
 
 /* Returns false after a mistake, or if the user has not agreed. */
 bool server_consent_obtain(struct server_consent *consent);
+
+/* For server_existing.c. */
+struct server_words server_consent_words(const struct server_consent *consent, const struct sql_statement *statement,
+                                         struct sql_arena *arena);
+/* Prints one line with the place, the reason unless it is NULL, and the start of the SQL. */
+void server_consent_list(const struct server_consent *consent, struct sql_place place, const char *reason,
+                         const struct server_words *words);
 
 #endif

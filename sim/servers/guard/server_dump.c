@@ -167,6 +167,12 @@ static bool adapt(const struct sql_statement *statement, const struct server_wor
     return blank_rights(statement, words);
 }
 
+/* A role is only the receiver of rights. On any other server than a temporary one, the fence refuses these statements. */
+static bool manages_roles(const struct server_words *words) {
+    return SERVER_HAS(words, 0, "create role", "create user", "drop role", "drop user", "flush privileges") &&
+           !SERVER_HAS(words, 2, "mapping");
+}
+
 /* Returns the number of statements that have lost rights or owners. A script that switches roles needs its rights. */
 size_t server_dump_adapt(const struct server_target *target, struct sql_script *script, struct sql_mistake *mistake) {
     const struct sql_statement *role_switch = find_role_switch(target, script);
@@ -180,6 +186,11 @@ size_t server_dump_adapt(const struct server_target *target, struct sql_script *
         struct server_words words =
             server_words_split(&arena, statement->text, statement->place, script->values.dialect);
         bool has_lost_rights = adapt(statement, &words, script->dumped_database, keeps_rights);
+        bool is_temporary = target->folder.path.length > 0;
+        if (is_temporary && role_switch == NULL && manages_roles(&words)) {
+            blank_statement(statement);
+            has_lost_rights = true;
+        }
 
         /* With existing tables, the statement would not have run anyway. */
         if (has_lost_rights && !target->order.existing_tables) {

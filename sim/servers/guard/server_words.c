@@ -204,3 +204,10 @@ bool server_words_is_local_right(const struct server_words *words) {
     bool shows_object = server_words_is_name(words, on + 1) || SERVER_HAS(words, on + 1, "% i");
     return shows_object && !SERVER_HAS(words, on + 1, "database", "tablespace", "parameter");
 }
+
+size_t server_words_skip_qualifiers(const struct server_words *words, size_t at) {
+    while (SERVER_HAS(words, at + 1, ".")) {
+        at += 2;
+    }
+    return at;
+}

@@ -45,6 +45,8 @@ bool server_words_is_among(const struct server_words *words, size_t at, const ch
 /* The first words of the command at this position, for a message. */
 const char *server_words_opening(const struct server_words *words, size_t at);
 
+/* Returns the position of the last word of a name such as public.item. */
+size_t server_words_skip_qualifiers(const struct server_words *words, size_t at);
 /* In CREATE, ALTER or DROP, returns the position of the kind of object, such as TABLE. */
 size_t server_words_object_kind(const struct server_words *words);
 /* Returns the position behind MySQL's `DEFINER = user@host`, which begins at this position. */

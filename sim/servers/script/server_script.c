@@ -218,13 +218,9 @@ static void prepare_audit(struct server_script *instance) {
     server_inherit_read_back(instance, instance->link);
 }
 
-bool server_script_admit(struct server_script *instance, struct server_target *target, const struct server_file *files,
-                         size_t file_count) {
-    struct server_consent consent = {.target = target,
-                                     .script = &instance->script,
-                                     .files = files,
-                                     .file_count = file_count,
-                                     .mistake = &instance->mistake};
+bool server_script_admit(struct server_script *instance, struct server_target *target, const struct sql_pieces *files) {
+    struct server_consent consent = {
+        .target = target, .script = &instance->script, .files = files, .mistake = &instance->mistake};
     bool is_admitted = !instance->mistake.found && server_consent_obtain(&consent);
     instance->is_lost = consent.is_lost;
     return is_admitted;

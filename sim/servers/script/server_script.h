@@ -37,8 +37,7 @@ struct server_script {
 };
 
 /* Calls server_consent_obtain. A command must admit the user's script before it loads that script or a variant of it. */
-bool server_script_admit(struct server_script *instance, struct server_target *target, const struct server_file *files,
-                         size_t file_count);
+bool server_script_admit(struct server_script *instance, struct server_target *target, const struct sql_pieces *files);
 /* Empties the scratch, and runs the set-up, or restores its template. It may be called again. */
 bool server_script_load(struct server_script *instance, const struct cc_ops *algorithm, const void *options);
 /* False after a mistake, an interruption or `until_ns`. */

@@ -8,6 +8,7 @@
 
 #include <stdio.h>
 #include <string.h>
+#include <strings.h>
 #include <sys/param.h>
 
 #include "sim/core/base/assertion.h"
@@ -45,12 +46,26 @@ struct sql_source *sql_source_new(struct sql_unit *unit, struct sql_query *query
     return source;
 }
 
+static bool is_of_catalog(const struct sql_source *source) {
+    static const char *const schemas[] = {"information_schema", "performance_schema", "mysql", "sys"};
+    for (size_t i = 0; i < sizeof schemas / sizeof *schemas; i++) {
+        if (sql_same_name(source->schema, schemas[i])) {
+            return true;
+        }
+    }
+    return strncasecmp(source->name, "pg_", strlen("pg_")) == 0 ||
+           strncasecmp(source->name, "sqlite_", strlen("sqlite_")) == 0;
+}
+
 static void find_relation(struct sql_unit *unit, struct sql_source *source) {
     const struct sql_schema *schema = unit->context->schema;
     const char *qualifier = source->schema != NULL ? source->schema : unit->context->database;
     source->relation = sql_relation_find(schema, qualifier, source->name);
 
-    if (source->relation == NULL) {
+    if (source->relation == NULL && is_of_catalog(source)) {
+        sql_refuse_unmodelled(unit->mistake, source->place, "ccsim does not model the server's own tables, such as %s",
+                              source->name);
+    } else if (source->relation == NULL) {
         struct sql_names names = {0};
         for (size_t i = 0; i < schema->relations.count; i++) {
             sql_push(unit->arena, &names, schema->relations.items[i]->name);
@@ -253,6 +268,7 @@ static const char *name_of(const struct sql_expr *written, const struct sql_expr
     case SQL_COLUMN: return bound->op == SQL_REGISTER && bound->name != NULL ? bound->name : written->name;
     case SQL_FUNCTION: return written->name;
     case SQL_CASE: return "case";
+    case SQL_ONCE: return written->args.items[written->args.count - 1]->op == SQL_CASE ? "case" : "?column?";
     case SQL_COALESCE: return "coalesce";
     case SQL_EXISTS: return "exists";
     case SQL_CAST: return bound->op == SQL_CAST ? name_of(written->args.items[0], bound->args.items[0]) : "?column?";
@@ -338,6 +354,49 @@ static void bind_distinct_on(const struct sql_scope *scope, const struct sql_exp
     }
 }
 
+static bool has_effect(const struct sql_expr *expr) {
+    for (size_t i = 0; i < expr->args.count && expr->waits; i++) {
+        if (has_effect(expr->args.items[i])) {
+            return true;
+        }
+    }
+    return expr->op == SQL_ASK;
+}
+
+/* In SELECT random() AS r .. ORDER BY r, the result has the values by which it was sorted. MySQL computes a repeated
+ * expression again. */
+static void share_drawn_key(struct sql_unit *unit, struct sql_query *query, const struct sql_expr *key,
+                            bool is_of_group) {
+    if (query->verb != SQL_SELECT || !has_effect(key)) {
+        return;
+    }
+
+    struct sql_drawn_key drawn = {.key = key, .value = sql_registers(unit, 1)};
+    struct sql_expr *value = sql_register(unit, drawn.value);
+    value->type = key->type;
+    value->uses = key->uses;
+    value->waits = true; /* so that no plan takes it for a constant */
+
+    bool is_shared = false;
+    for (size_t i = 0; i < query->items.count; i++) {
+        struct sql_item *item = &query->items.items[i];
+        if (item->expr == key || (!sql_is_innodb(unit->dialect) && sql_strict_alike(item->expr, key))) {
+            item->expr = value;
+            is_shared = true;
+        }
+    }
+    if (!is_shared) {
+        return;
+    }
+
+    sql_push(unit->arena, &query->emitted->drawn_keys, drawn);
+    for (size_t i = 0; i < query->order.count && is_of_group; i++) {
+        if (sql_strict_alike(query->order.items[i].expr, key)) {
+            query->order.items[i].expr = value;
+        }
+    }
+}
+
 static void bind_clauses(struct sql_scope *scope, const struct sql_query *written) {
     struct sql_arena *arena = scope->unit->arena;
     struct sql_query *query = scope->query;
@@ -375,6 +434,13 @@ static void bind_clauses(struct sql_scope *scope, const struct sql_query *writte
         sql_strict_check(scope->unit, query);
     }
     sql_inexact_check_query(scope->unit, query);
+
+    for (size_t i = 0; i < query->group.count; i++) {
+        share_drawn_key(scope->unit, query, query->group.items[i], /*is_of_group=*/true);
+    }
+    for (size_t i = 0; i < query->order.count; i++) {
+        share_drawn_key(scope->unit, query, query->order.items[i].expr, /*is_of_group=*/false);
+    }
 }
 
 /* ---- Changes ---- */

@@ -221,6 +221,9 @@ int sql_each_group(struct sql_unit *unit, struct sql_plan *plan, int done_label)
     /* Loop over the groups. */
     next_label = sql_each(unit, buffer, row, width, done_label);
     sql_sources_restore(unit, plan, row + keys);
+    for (int i = 0; i < keys; i++) {
+        sql_share_key(unit, query, query->group.items[i], sql_register(unit, row + i));
+    }
     for (size_t i = 0; i < query->aggregates.count; i++) {
         /* The `column` of an aggregate is the register of its result. */
         sql_copy(unit, query->aggregates.items[i]->column, row + results_offset + (int)i, 1);

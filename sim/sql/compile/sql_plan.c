@@ -879,12 +879,20 @@ static void choose_order(struct sql_unit *unit, struct sql_plan *plan) {
 
 /* ---- The whole plan ---- */
 
+/* A random condition that names no source is drawn for each row of the whole join, except in SQLite. */
+static bool waits_for(const struct sql_unit *unit, const struct sql_expr *condition, uint64_t later) {
+    if (condition->uses == 0 && unit->dialect != SQL_SQLITE && is_volatile(condition, unit->dialect)) {
+        return later != 0;
+    }
+    return (condition->uses & later) != 0;
+}
+
 /* Moves the conditions that need none of the `later` sources to `ready`. */
 static void take_ready(struct sql_unit *unit, struct sql_exprs *pending, uint64_t later, struct sql_exprs *ready) {
     size_t kept = 0;
     for (size_t i = 0; i < pending->count; i++) {
         struct sql_expr *condition = pending->items[i];
-        if ((condition->uses & later) == 0) {
+        if (!waits_for(unit, condition, later)) {
             sql_push(unit->arena, ready, condition);
         } else {
             pending->items[kept++] = condition;

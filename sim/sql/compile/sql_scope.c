@@ -278,6 +278,9 @@ static struct sql_expr *bind_function(const struct sql_scope *scope, struct sql_
     if (unit->context->answers(call)) {
         call->op = SQL_ASK;
         call->waits = true;
+        if (strcmp(call->name, "rand") == 0 || strcmp(call->name, "uuid") == 0) {
+            unit->draws++;
+        }
         return call;
     }
 
@@ -286,7 +289,9 @@ static struct sql_expr *bind_function(const struct sql_scope *scope, struct sql_
 }
 
 static void bind_subquery(const struct sql_scope *scope, struct sql_expr *expr) {
+    int earlier_draws = scope->unit->draws;
     expr->query = sql_bind_within(scope, expr->query);
+    expr->query->emitted->runs_for_each_use = sql_is_innodb(scope->unit->dialect) && scope->unit->draws > earlier_draws;
     expr->uses |= expr->query->outer;
     expr->waits = true;
     expr->type = (struct sql_type){.kind = SQL_BOOLEAN};
@@ -435,6 +440,29 @@ static struct sql_expr *bind_operation(const struct sql_scope *scope, const stru
     return expr;
 }
 
+static struct sql_expr *bind_once(const struct sql_scope *scope, const struct sql_expr *written) {
+    struct sql_unit *unit = scope->unit;
+    size_t operands = written->args.count - 1;
+    struct sql_expr *once = sql_expr_new(unit->arena, SQL_ONCE, written->place);
+    once->value = sql_registers(unit, (int)operands);
+    once->waits = true; /* only an instruction can fill a register */
+
+    struct sql_scope inner = *scope;
+    inner.once = once;
+    for (size_t i = 0; i < written->args.count; i++) {
+        sql_expr_add(unit->arena, once, sql_scope_bind(&inner, written->args.items[i]));
+    }
+    once->type = once->args.items[operands]->type;
+    return once;
+}
+
+static struct sql_expr *bind_operand(const struct sql_scope *scope, int64_t number) {
+    CHECK(scope->once != NULL);
+    struct sql_expr *operand = sql_register(scope->unit, (int)(scope->once->value + number));
+    operand->type = scope->once->args.items[number]->type;
+    return operand;
+}
+
 struct sql_expr *sql_scope_bind(const struct sql_scope *scope, const struct sql_expr *expr) {
     struct sql_unit *unit = scope->unit;
     if (expr == NULL) {
@@ -455,6 +483,12 @@ struct sql_expr *sql_scope_bind(const struct sql_scope *scope, const struct sql_
     }
     if (expr->op == SQL_COLUMN) {
         return bind_column(scope, expr);
+    }
+    if (expr->op == SQL_ONCE) {
+        return bind_once(scope, expr);
+    }
+    if (expr->op == SQL_OPERAND) {
+        return bind_operand(scope, expr->value);
     }
     return bind_operation(scope, expr);
 }

@@ -22,9 +22,10 @@ struct sql_scope {
     bool has_aliases;           /* the names of the query's items may stand here */
     /* An alias wins over a column of the same name that is not in GROUP BY, as in MySQL's HAVING. */
     bool prefers_aliases;
-    bool is_of_in;    /* the scope encloses the subquery of a row IN, which cannot see the outer query */
-    bool is_bare_key; /* the expression is a key of GROUP BY or ORDER BY that is only a name */
-    bool is_lock_key; /* the expression is an argument of an advisory lock */
+    bool is_of_in;               /* the scope encloses the subquery of a row IN, which cannot see the outer query */
+    bool is_bare_key;            /* the expression is a key of GROUP BY or ORDER BY that is only a name */
+    bool is_lock_key;            /* the expression is an argument of an advisory lock */
+    const struct sql_expr *once; /* the nearest SQL_ONCE around the expression, with its operands bound */
     /* A scope may instead declare one query of WITH. */
     const struct sql_with *with;
     struct sql_named *named;

@@ -110,20 +110,38 @@ void sql_sources_restore(struct sql_unit *unit, const struct sql_plan *plan, int
     }
 }
 
-/* The results of the aggregates follow the sources. */
-static void save_found(struct sql_unit *unit, const struct sql_plan *plan, int saved) {
-    sql_sources_save(unit, plan, saved);
-    int results = saved + sql_sources_width(plan);
-    for (size_t i = 0; i < plan->query->aggregates.count; i++) {
-        sql_copy(unit, results + (int)i, plan->query->aggregates.items[i]->column, 1);
+void sql_share_key(struct sql_unit *unit, const struct sql_query *query, const struct sql_expr *key,
+                   struct sql_expr *value) {
+    for (size_t i = 0; i < query->emitted->drawn_keys.count; i++) {
+        if (query->emitted->drawn_keys.items[i].key == key) {
+            sql_set(unit, query->emitted->drawn_keys.items[i].value, value);
+        }
     }
 }
 
-static void restore_found(struct sql_unit *unit, const struct sql_plan *plan, int saved) {
+/* The registers that belong to a found row, apart from its sources. */
+static struct sql_numbers results_of(struct sql_unit *unit, const struct sql_query *query) {
+    struct sql_numbers registers = {0};
+    for (size_t i = 0; i < query->aggregates.count; i++) {
+        sql_push(unit->arena, &registers, query->aggregates.items[i]->column);
+    }
+    for (size_t i = 0; i < query->emitted->drawn_keys.count; i++) {
+        sql_push(unit->arena, &registers, query->emitted->drawn_keys.items[i].value);
+    }
+    return registers;
+}
+
+static void save_found(struct sql_unit *unit, const struct sql_plan *plan, struct sql_numbers results, int saved) {
+    sql_sources_save(unit, plan, saved);
+    for (size_t i = 0; i < results.count; i++) {
+        sql_copy(unit, saved + sql_sources_width(plan) + (int)i, results.items[i], 1);
+    }
+}
+
+static void restore_found(struct sql_unit *unit, const struct sql_plan *plan, struct sql_numbers results, int saved) {
     sql_sources_restore(unit, plan, saved);
-    int results = saved + sql_sources_width(plan);
-    for (size_t i = 0; i < plan->query->aggregates.count; i++) {
-        sql_copy(unit, plan->query->aggregates.items[i]->column, results + (int)i, 1);
+    for (size_t i = 0; i < results.count; i++) {
+        sql_copy(unit, results.items[i], saved + sql_sources_width(plan) + (int)i, 1);
     }
 }
 
@@ -142,8 +160,9 @@ static int each_joined(struct sql_unit *unit, struct sql_plan *plan, int done_la
  * register to store all rows. */
 static int each_stored(struct sql_unit *unit, struct sql_plan *plan, int max_rows_register, int done_label) {
     int keys = plan->sorts ? (int)plan->order.count : 0;
+    struct sql_numbers results = results_of(unit, plan->query);
     /* One spare value keeps the row from being empty. */
-    int width = keys + sql_sources_width(plan) + (int)plan->query->aggregates.count + 1;
+    int width = keys + sql_sources_width(plan) + (int)results.count + 1;
     int row = sql_registers(unit, width);
     int buffer = sql_buffer_fresh(unit);
     int all_stored_label = sql_label(unit);
@@ -151,8 +170,9 @@ static int each_stored(struct sql_unit *unit, struct sql_plan *plan, int max_row
     int next_label = each_joined(unit, plan, all_stored_label);
     for (int i = 0; i < keys; i++) {
         sql_set(unit, row + i, plan->order.items[i].expr);
+        sql_share_key(unit, plan->query, plan->order.items[i].expr, sql_register(unit, row + i));
     }
-    save_found(unit, plan, row + keys);
+    save_found(unit, plan, results, row + keys);
     sql_append(unit, buffer, row, width);
     if (max_rows_register != 0) {
         decrement(unit, max_rows_register);
@@ -166,7 +186,7 @@ static int each_stored(struct sql_unit *unit, struct sql_plan *plan, int max_row
     } else {
         next_label = sql_each(unit, buffer, row, width, done_label);
     }
-    restore_found(unit, plan, row + keys);
+    restore_found(unit, plan, results, row + keys);
     return next_label;
 }
 
@@ -258,6 +278,9 @@ int sql_find(struct sql_unit *unit, struct sql_plan *plan, int done_label) {
         next_label = each_stored(unit, plan, max_stored_register, done_label);
     } else {
         next_label = each_joined(unit, plan, done_label);
+    }
+    for (size_t i = 0; i < query->order.count && !plan->sorts; i++) {
+        sql_share_key(unit, query, query->order.items[i].expr, query->order.items[i].expr);
     }
 
     if (unit->context->executor->lock != NULL && locks_rows(query)) {

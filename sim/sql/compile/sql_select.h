@@ -45,6 +45,12 @@ int sql_each_derived(struct sql_unit *unit, struct sql_source *source, bool stre
 struct sql_expr *sql_settle(struct sql_unit *unit, struct sql_expr *expr);
 
 /* What the compiler has made of a query so far. */
+/* A key of GROUP BY or ORDER BY that draws a value and is also an item. The item reads the key's value from a register. */
+struct sql_drawn_key {
+    const struct sql_expr *key;
+    int value;
+};
+
 struct sql_emitted {
     struct sql_plan *plan;
     int readers;               /* how many sources name this query of WITH */
@@ -52,7 +58,15 @@ struct sql_emitted {
     int has_run;               /* a register */
     int entry, resume;         /* the label of sql_materialize's code, and the register with its return address */
     int buffer;
+    struct {
+        SQL_LIST(struct sql_drawn_key);
+    } drawn_keys;
+    bool runs_for_each_use; /* MySQL does not keep the result of a subquery that calls rand() */
 };
+
+/* If an item shares the key, gives it the key's value. */
+void sql_share_key(struct sql_unit *unit, const struct sql_query *query, const struct sql_expr *key,
+                   struct sql_expr *value);
 
 /* sql_group.c: a loop over the groups of a query with aggregates that pass HAVING. */
 int sql_each_group(struct sql_unit *unit, struct sql_plan *plan, int done_label);

@@ -37,7 +37,7 @@ bool sql_strict_alike(const struct sql_expr *a, const struct sql_expr *b) {
 
     /* Each use of a variable or an aggregate has its own register, so the numbers say nothing. */
     bool is_plain_register = a->op == SQL_REGISTER && a->source == NULL;
-    if (a->value != b->value && !is_plain_register) {
+    if (a->value != b->value && !is_plain_register && a->op != SQL_ONCE) {
         return false;
     }
 

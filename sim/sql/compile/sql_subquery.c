@@ -25,7 +25,7 @@ static void emit_subroutine(struct sql_unit *unit, struct sql_query *query, int 
     sql_jump(unit, behind_label);
     emitted->entry = sql_place(unit, sql_label(unit));
     /* The result is the same for each outer row, so later calls reuse the buffer. */
-    if (!sql_query_is_correlated(query)) {
+    if (!sql_query_is_correlated(query) && !emitted->runs_for_each_use) {
         sql_if(unit, sql_register(unit, emitted->has_run), done_label);
         sql_set(unit, emitted->has_run, sql_constant(unit, 1));
     }
@@ -201,6 +201,14 @@ static void settle_case(struct sql_unit *unit, struct sql_expr *expr, int result
     sql_place(unit, done_label);
 }
 
+static void settle_once(struct sql_unit *unit, struct sql_expr *expr, int result) {
+    int operands = (int)expr->args.count - 1;
+    for (int i = 0; i < operands; i++) {
+        sql_set(unit, (int)expr->value + i, expr->args.items[i]);
+    }
+    sql_set(unit, result, expr->args.items[operands]);
+}
+
 static void settle_question(struct sql_unit *unit, struct sql_expr *expr, int result) {
     int count = (int)expr->args.count;
     int arguments = sql_registers(unit, count);
@@ -223,6 +231,7 @@ static result_emitter *emitter_of(const struct sql_expr *expr) {
     case SQL_OR:
     case SQL_COALESCE: return settle_chain;
     case SQL_CASE: return settle_case;
+    case SQL_ONCE: return settle_once;
     case SQL_ASK: return settle_question;
     default: return NULL;
     }

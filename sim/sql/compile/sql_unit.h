@@ -28,6 +28,7 @@ struct sql_unit {
     /* Private. */
     struct sql_numbers labels;
     int source_count;
+    int draws; /* the calls of MySQL's random functions that have been bound */
     struct sql_routines *routines;
 };
 

@@ -80,8 +80,9 @@ struct sql_definition {
     enum sql_definition_kind kind;
     struct sql_place place;
     const char *schema, *name; /* of the table or the sequence */
-    bool is_optional;          /* IF EXISTS or IF NOT EXISTS */
-    bool is_conditional_ddl;   /* in a DO block: a column or a constraint that exists already stays as it is */
+    const char *new_name; /* of a mere RENAME TO, or NULL. The statement also has the `skips` for a table with rows */
+    bool is_optional;     /* IF EXISTS or IF NOT EXISTS */
+    bool is_conditional_ddl; /* in a DO block: a column or a constraint that exists already stays as it is */
     bool concurrently;
     bool without_rowid, is_strict; /* SQLite */
     struct {

@@ -460,6 +460,10 @@ int64_t sql_evaluate_operator(struct sql_values *values, const struct sql_expr *
         [SQL_GE] = comparison};
 
     evaluator *evaluate = operators[expr->op] != NULL ? operators[expr->op] : binary;
+    bool may_compute_decimals = expr->type.kind >= SQL_DECIMAL || expr->op == SQL_CAST;
+    if (may_compute_decimals && sql_object_begin_drafts(values)) {
+        return sql_object_end_drafts(values, evaluate(values, expr, registers));
+    }
     return evaluate(values, expr, registers);
 }
 

@@ -3,6 +3,9 @@
 #include "sim/sql/data/sql_failure.h"
 
 #include <stdio.h>
+#include <string.h>
+
+enum { OFFER_BYTES_MAX = 240 }; /* a longer list of files would bury the message */
 
 void sql_mistake_record(struct sql_mistake *mistake, enum sql_mistake_kind kind, struct sql_place place,
                         const char *format, va_list arguments) {
@@ -37,5 +40,9 @@ void sql_mistake_add_offer(const struct sql_mistake *mistake, const char *comman
         text_add(out, ".");
     }
     const char *subject = mistake->kind == SQL_MISTAKE_UNREAD ? "If the SQL is valid, a real server" : "A real server";
-    text_add(out, " %s can run it: ccsim %s %s --on %s", subject, command, files, mistake->server);
+    if (strlen(files) > OFFER_BYTES_MAX) {
+        text_add(out, " %s can run it: add --on %s", subject, mistake->server);
+    } else {
+        text_add(out, " %s can run it: ccsim %s %s --on %s", subject, command, files, mistake->server);
+    }
 }

@@ -533,6 +533,14 @@ static int64_t position_among(const struct sql_invocation *call) {
     return 0;
 }
 
+/* The first argument is a position among the others. */
+static int64_t pick(const struct sql_invocation *call) {
+    int64_t position = call->args[0];
+    return position >= 1 && position < (int64_t)call->count ? call->args[position] : SQL_NULL;
+}
+
+static int64_t pick_text(const struct sql_invocation *call) { return sql_value_spell(call->values, pick(call)); }
+
 static int64_t null_if(const struct sql_invocation *call) {
     return sql_is_true(apply(call)) ? SQL_NULL : call->args[0];
 }
@@ -665,6 +673,8 @@ static const struct sql_function {
     {NAMES("least"), 1, SIZE_MAX, "?", extreme, SQL_UNKNOWN, -1},
     {NAMES("greatest"), 1, SIZE_MAX, "?", extreme, SQL_UNKNOWN, 1},
     {NAMES("field"), 2, SIZE_MAX, "?", position_among, SQL_INTEGER, 0},
+    {NAMES("[]"), 2, SIZE_MAX, "l?", pick, SQL_UNKNOWN, 0},
+    {NAMES("elt"), 2, SIZE_MAX, "l?", pick_text, SQL_TEXT, 0},
     {NAMES("nullif"), 2, 2, "?", null_if, SQL_UNKNOWN, SQL_EQ},
 };
 
@@ -829,6 +839,9 @@ struct sql_type sql_function_type(enum sql_dialect dialect, int number, const st
     CHECK(function->min_args <= call->args.count && call->args.count <= function->max_args);
     if (function->run == sql_bits_apply) {
         return sql_bits_type(dialect, call, function->variant);
+    }
+    if (function->run == pick) {
+        return sql_common_type(&call->args, /*first=*/1, /*step=*/1);
     }
 
     struct sql_type type = sql_common_type(&call->args, /*first=*/0, /*step=*/1);

@@ -16,7 +16,7 @@ struct sql_numbers {
 /* The source of serial, identity and AUTO_INCREMENT values, and of row ids. Only SQLite rolls it back. */
 struct sql_sequence {
     const char *name;
-    int64_t next, step;
+    int64_t start, next, step;
     bool is_always; /* the column is an identity that is GENERATED ALWAYS */
     bool reuses;    /* SQLite without AUTOINCREMENT: the next number follows the largest one in the table */
 };

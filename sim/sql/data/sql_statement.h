@@ -27,6 +27,7 @@ enum sql_command {
     SQL_ASSIGN, /* \set or SET @x: `stores` has the variable */
     SQL_SLEEP,  /* in microseconds */
     SQL_RETRY,
+    SQL_QUIT, /* a \q that has not ended its file. It is refused if it is reached */
     SQL_IF,
     SQL_ELIF,
     SQL_ELSE,
@@ -42,7 +43,8 @@ static inline bool sql_command_branches(enum sql_command command) {
 }
 /* Whether the client runs the command itself. ccsim keeps all variables in the client, so this includes SET @x. */
 static inline bool sql_command_is_client(enum sql_command command) {
-    return command == SQL_ASSIGN || command == SQL_SLEEP || command == SQL_RETRY || sql_command_branches(command);
+    return command == SQL_ASSIGN || command == SQL_SLEEP || command == SQL_RETRY || command == SQL_QUIT ||
+           sql_command_branches(command);
 }
 static inline bool sql_command_is_setting(enum sql_command command) {
     return command == SQL_SET_TRANSACTION || command == SQL_SET_SESSION || command == SQL_SETTING || command == SQL_USE;
@@ -124,6 +126,8 @@ struct sql_statement {
         SQL_LIST(struct sql_table_lock);
     } tables;
     bool nowait;
+    bool restarts, cascades;           /* TRUNCATE with RESTART IDENTITY, or with CASCADE */
+    bool is_report;                    /* it only prints something, so a set-up may skip it */
     bool reads_header;                 /* PRAGMA user_version: its query has no table, but reads SQLite's file */
     bool notifies;                     /* NOTIFY, which is SQL_NOTHING until the commit */
     bool analyzes;                     /* ANALYZE, which is SQL_NOTHING, but gets a note */

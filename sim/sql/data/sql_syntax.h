@@ -16,7 +16,8 @@ enum sql_operator {
     SQL_STAR,     /* * or table.* */
     SQL_VARIABLE, /* :name or @name; `value` is its number in the file's list of variables */
     SQL_DEFAULT,
-    SQL_AND, /* two or more arguments */
+    SQL_OPERAND, /* the argument with the number `value` of the nearest SQL_ONCE. The compiler makes it a register */
+    SQL_AND,     /* two or more arguments */
     SQL_OR,
     SQL_NOT,
     SQL_EQ,
@@ -39,6 +40,7 @@ enum sql_operator {
     SQL_CONCAT,
     SQL_CASE, /* when, then, when, then, ..., else */
     SQL_COALESCE,
+    SQL_ONCE, /* operands, then an expression that may use each several times. Bound: `value` is their first register */
     SQL_DIFFERS,  /* only from the compiler: whether two int64 differ. NULL and handles count as plain numbers */
     SQL_OVERLAPS, /* only from the compiler: whether two int64 have a bit in common */
     SQL_CAST,     /* to `type`; `value` is 1 for an explicit cast, which cuts a long text instead of failing */
@@ -53,7 +55,7 @@ enum sql_operator {
 /* A leaf has neither arguments nor a query. */
 static inline bool sql_operator_is_leaf(enum sql_operator op) {
     return op == SQL_VALUE || op == SQL_REGISTER || op == SQL_COLUMN || op == SQL_STAR || op == SQL_VARIABLE ||
-           op == SQL_DEFAULT;
+           op == SQL_DEFAULT || op == SQL_OPERAND;
 }
 static inline bool sql_operator_is_logical(enum sql_operator op) {
     return op == SQL_AND || op == SQL_OR || op == SQL_NOT;

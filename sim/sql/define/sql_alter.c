@@ -24,7 +24,7 @@ int sql_alter_require_column(struct sql_draft *draft, const struct sql_relation 
 struct sql_sequence *sql_alter_add_sequence(struct sql_draft *draft, const char *name, int64_t start, int64_t step) {
     struct sql_schema *schema = draft->schema;
     struct sql_sequence *sequence = sql_arena_new(draft->arena, 1, sizeof *sequence);
-    *sequence = (struct sql_sequence){.name = name, .next = start, .step = step};
+    *sequence = (struct sql_sequence){.name = name, .start = start, .next = start, .step = step};
     for (size_t i = 0; i < schema->sequences.count; i++) {
         if (sql_same_name(schema->sequences.items[i]->name, name)) {
             schema->sequences.items[i] = sequence;

@@ -148,6 +148,8 @@ static void add_reference(struct sql_draft *draft, struct sql_relation *relation
                       .on_update = constraint->on_update,
                       .deferred = constraint->deferred && !sql_is_innodb(draft->dialect)},
         .alteration = alteration,
+        .parent_schema = constraint->parent_schema != NULL ? constraint->parent_schema : relation->schema,
+        .parent_name = constraint->parent,
         .statement = draft->statement,
         .added_at = draft->ddl_count,
         .serial = draft->references++,

@@ -13,6 +13,7 @@
 
 #include "sim/sql/define/sql_draft.h"
 #include "sim/sql/key/sql_key.h"
+#include "sim/sql/read/sql_mention.h"
 
 static bool is_default_schema(const char *name) {
     return name == NULL || sql_same_name(name, "public") || sql_same_name(name, "dbo") || sql_same_name(name, "main");
@@ -198,10 +199,102 @@ static void note_rows(void *context, const struct sql_query *query) {
     }
 }
 
+/* ---- Migrations before the first row ---- */
+
+static bool is_empty(const struct sql_draft *draft, const struct sql_source *source) {
+    if (source == NULL || source->query != NULL) {
+        return false;
+    }
+    struct sql_relation *relation = sql_relation_find(draft->schema, source->schema, source->name);
+    return relation != NULL && !sql_draft_of(relation)->has_rows &&
+           sql_obstacle_hiding(draft->schema, relation) == NULL;
+}
+
+/* Such a trigger or rule fires even if no row changes. */
+static bool has_statement_trigger(const struct sql_draft *draft) {
+    for (size_t i = 0; i < draft->schema->skips.count && draft->dialect != SQL_SQLITE; i++) {
+        const struct sql_skipped *object = &draft->schema->skips.items[i];
+        if (object->changes_rows && !sql_mentions(object->program, draft->dialect, "each row")) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Whether the statement changes or copies the rows of a table that has none yet. */
+static bool finds_no_row(const struct sql_draft *draft, const struct sql_statement *statement) {
+    const struct sql_query *query = statement->query;
+    if (!sql_query_changes(query) || query->with.count > 0 || statement->stores.count > 0) {
+        return false;
+    }
+    if (query->verb != SQL_INSERT) {
+        return is_empty(draft, query->target) && !has_statement_trigger(draft);
+    }
+
+    const struct sql_query *input = query->input;
+    bool reads_empty_table =
+        input->with.count == 0 && input->sources.count > 0 && is_empty(draft, input->sources.items[0]);
+    const char *aggregates = "count (|sum (|avg (|min (|max (|bool_and (|bool_or (|every (|string_agg (|array_agg (|"
+                             "json_agg (|jsonb_agg (|group_concat (|having"; /* they return a row even then */
+    return reads_empty_table && !sql_mentions(statement->text, draft->dialect, aggregates) &&
+           !has_statement_trigger(draft);
+}
+
+/* Returns false if the statement is no RENAME TO of an empty table. Earlier statements would miss any other table. */
+static bool rename_empty_table(struct sql_draft *draft, const struct sql_definition *definition) {
+    struct sql_source table = {.schema = definition->schema, .name = definition->name};
+    if (definition->new_name == NULL || !is_empty(draft, &table) ||
+        find_exactly(draft->schema, definition->schema, definition->new_name) != NULL) {
+        return false;
+    }
+
+    struct sql_schema *schema = draft->schema;
+    struct sql_relation *renamed = sql_relation_find(schema, table.schema, table.name);
+    for (size_t i = 0; i < schema->relations.count; i++) {
+        const struct sql_references *parents = &schema->relations.items[i]->parents;
+        for (size_t k = 0; k < parents->count; k++) {
+            struct sql_draft_reference *reference = (struct sql_draft_reference *)parents->items[k];
+            if (sql_relation_find(schema, reference->parent_schema, reference->parent_name) == renamed) {
+                reference->parent_name = definition->new_name;
+            }
+        }
+    }
+    for (size_t i = 0; i < schema->skips.count; i++) {
+        if (schema->skips.items[i].relation == renamed) {
+            schema->skips.items[i].table = definition->new_name;
+        }
+    }
+    renamed->name = definition->new_name;
+    return true;
+}
+
+/* ---- All statements ---- */
+
+static size_t find_last_ddl(const struct sql_statements *statements) {
+    size_t last = 0;
+    for (size_t i = 0; i < statements->count; i++) {
+        if (statements->items[i]->command == SQL_DEFINE) {
+            last = i;
+        }
+    }
+    return last;
+}
+
 static void apply_all(struct sql_draft *draft, const struct sql_statements *statements) {
+    size_t last_ddl = draft->is_in_session ? 0 : find_last_ddl(statements);
     for (size_t i = 0; i < statements->count && !draft->mistake->found; i++) {
-        const struct sql_statement *statement = statements->items[i];
+        struct sql_statement *statement = statements->items[i];
         draft->statement = statement;
+        if (statement->command == SQL_DEFINE && rename_empty_table(draft, statement->definition)) {
+            continue;
+        }
+
+        /* Without this statement, the table still counts as empty, and so the later DDL may change it in any way. */
+        if (statement->command == SQL_QUERY && i < last_ddl && finds_no_row(draft, statement)) {
+            statement->command = SQL_NOTHING;
+            statement->query = NULL;
+        }
+
         if (statement->command == SQL_DEFINE) {
             apply(draft, statement);
         } else if (statement->command == SQL_QUERY && !draft->is_in_session) {

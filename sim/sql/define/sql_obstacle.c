@@ -537,6 +537,23 @@ static void refuse(struct obstacle_search *search, struct sql_mistake *mistake) 
     text_add(&mistake->message, "%s", text_string(&search->message));
 }
 
+static void free_search(struct obstacle_search *search) {
+    vector_free(&search->found);
+    vector_free(&search->followed);
+    text_free(&search->message);
+}
+
+/* Nothing depends on a report of the set-up, so one that meets an obstacle is dropped. */
+static void drop_blocked_report(const struct obstacle_search *outer, struct sql_statement *statement) {
+    struct obstacle_search search = {.script = outer->script, .schema = outer->schema, .is_setup = true};
+    visit_statement(&search, statement);
+    if (search.found.count > 0) {
+        statement->command = SQL_NOTHING;
+        statement->query = NULL;
+    }
+    free_search(&search);
+}
+
 void sql_obstacle_check(struct sql_draft *draft, const struct sql_script *script) {
     struct obstacle_search search = {.script = script, .schema = draft->schema};
     if (draft->schema->skips.count == 0 || script->steps.count == 0) {
@@ -551,8 +568,10 @@ void sql_obstacle_check(struct sql_draft *draft, const struct sql_script *script
     }
     search.is_setup = true;
     for (size_t i = 0; i < script->setup.count; i++) {
-        const struct sql_statement *statement = script->setup.items[i];
-        if (statement->query != NULL && !sql_define_skips(draft->schema, statement)) {
+        struct sql_statement *statement = script->setup.items[i];
+        if (statement->is_report) {
+            drop_blocked_report(&search, statement);
+        } else if (statement->query != NULL && !sql_define_skips(draft->schema, statement)) {
             visit_statement(&search, statement);
         }
     }
@@ -561,9 +580,7 @@ void sql_obstacle_check(struct sql_draft *draft, const struct sql_script *script
         refuse(&search, draft->mistake);
     }
 
-    vector_free(&search.found);
-    vector_free(&search.followed);
-    text_free(&search.message);
+    free_search(&search);
 }
 
 void sql_define_add_note(const struct sql_schema *schema, const char *separator, struct text *out) {

@@ -134,6 +134,10 @@ bool sql_script_is_sql(const char *name, const char *bytes, size_t length) {
     return false;
 }
 
+bool sql_script_is_spec(const char *bytes, size_t length) {
+    return sql_spec_begins((struct sql_lexer){.at = bytes, .end = bytes + length});
+}
+
 /* ---- Dialects ---- */
 
 /* A weak sign also occurs in another dialect, or as a name. A strong sign beats any number of weak ones.

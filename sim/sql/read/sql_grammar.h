@@ -141,6 +141,18 @@ struct sql_enum *sql_enum_named(const struct sql_parse *file, const char *name);
 /* Gives the column the type, if it is an enum. */
 void sql_enum_use(struct sql_parser *parser, const char *name, struct sql_column_definition *column);
 
+/* sql_once.c */
+bool sql_once_calls_effect(const struct sql_token *name); /* its bracket is the next token */
+/* Whether a second computation of the expression may give another value, as with random() and nextval(). */
+bool sql_once_has_effect(const struct sql_parser *parser, const struct sql_expr *expr);
+/* Returns an expression that may be copied in place of `value`. It may add to `operands`. */
+struct sql_expr *sql_once_share(struct sql_parser *parser, struct sql_exprs *operands, struct sql_expr *value);
+/* `expr` contains all the copies. */
+struct sql_expr *sql_once_wrap(struct sql_parser *parser, struct sql_exprs operands, struct sql_expr *expr);
+
+/* sql_report.c: whether the parser's statement only prints something. */
+bool sql_report_is(const struct sql_parser *parser);
+
 /* sql_rewrite.c */
 struct sql_expr *sql_rewrite_row_in(struct sql_parser *parser, const struct sql_expr *row, struct sql_query *query);
 void sql_rewrite_recursion(struct sql_parser *parser, struct sql_with *with); /* it leaves other queries as they are */

@@ -165,13 +165,17 @@ static enum sql_mark_form form_of(const char *rest, const char *end) {
     return name_length(rest) > 0 ? SQL_MARK_IN_PROSE : SQL_MARK_BEFORE_PROSE;
 }
 
+/* In a pgbench script, nothing names a session. */
+static bool may_have_mark(const struct sql_reader *reader, struct sql_place place) {
+    return !sql_parse_is_pgbench(&reader->parse, place) || sql_reader_lists_marks(reader);
+}
+
 struct sql_mark sql_mark_in_comment(struct sql_reader *reader, const struct sql_token *comment) {
     struct sql_mark mark = {.place = comment->place};
     const char *end = comment->start + comment->length;
     /* Skip the comment's opening and any decoration, as in `-- === T1`. */
     const char *at = sql_behind_blanks(comment->start + strspn(comment->start, " \t-=*#/["));
-    /* In a pgbench script, no comment names a session. */
-    if (at >= end || sql_parse_is_pgbench(&reader->parse, comment->place)) {
+    if (at >= end || !may_have_mark(reader, comment->place)) {
         return mark;
     }
 
@@ -277,7 +281,7 @@ static size_t read_label(struct sql_reader *reader, struct sql_lexer lexer, stru
 
 /* Reads a mark before a statement: T1:, T1> or the prompt T1=#. Returns its length, or 0 if there is none. */
 size_t sql_mark_prefix(struct sql_reader *reader, struct sql_lexer lexer, struct sql_mark *mark) {
-    if (sql_parse_is_pgbench(&reader->parse, lexer.place)) {
+    if (!may_have_mark(reader, lexer.place)) {
         return 0;
     }
 

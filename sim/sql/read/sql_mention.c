@@ -50,10 +50,7 @@ bool sql_mentions_generated_key(const char *sql, enum sql_dialect dialect) {
     return sql_mentions(sql, dialect, "last_insert_id (|last_insert_rowid (|lastval (|currval (");
 }
 
-bool sql_mentions_random(const char *command) {
-    return sql_mentions(command, SQL_STANDARD,
-                        "rand (|random (|random_exponential (|random_gaussian (|random_zipfian (|gen_random_uuid (");
-}
+bool sql_mentions_random(const char *command) { return sql_mentions(command, SQL_STANDARD, SQL_MENTION_DRAWS); }
 
 static bool has_variable(const struct sql_token *string, const char *variable) {
     size_t length = strlen(variable);

@@ -440,8 +440,9 @@ static void read_lock(struct sql_parser *parser) {
 
 static void read_truncate(struct sql_parser *parser) {
     sql_read_tables(parser);
-    sql_forbid(parser, "restart identity|cascade", "TRUNCATE with RESTART IDENTITY or CASCADE");
+    parser->statement->restarts = sql_accept(parser, "restart identity");
     sql_accept(parser, "continue identity");
+    parser->statement->cascades = sql_accept(parser, "cascade");
     sql_accept(parser, "restrict");
 }
 
@@ -621,11 +622,19 @@ struct sql_statement *sql_parse_statement(struct sql_parse *parse, struct sql_le
     sql_parser_open(&parser, parse, range);
     parser.may_skip = parse->skips && !parse->mistake->found;
     read_statement(&parser);
+    parser.statement->is_report = parser.may_skip && parse->ignores_result && sql_report_is(&parser);
     sql_skip_statement(&parser);
     parser.statement->rejected = sql_reject_find(&parser);
     sql_reject_note_forms(&parser);
-    bool is_valid = sql_parser_close(&parser);
-    return is_valid ? parser.statement : NULL;
+    if (sql_parser_close(&parser)) {
+        return parser.statement;
+    }
+
+    if (parser.statement->is_report && parse->mistake->kind == SQL_MISTAKE_UNMODELLED) {
+        text_free(&parse->mistake->message);
+        *parse->mistake = (struct sql_mistake){.server = parse->mistake->server};
+    }
+    return NULL;
 }
 
 bool sql_parse_value(struct sql_parse *parse, struct sql_lexer range, struct sql_statement *command) {

@@ -34,6 +34,7 @@ struct sql_parse {
     bool skips;              /* DDL that ccsim does not model is no mistake, but goes into the statement's `skips` */
     bool is_conditional_ddl; /* in a DO block, DDL may meet an object that exists already */
     bool splices;            /* as in pgbench, a variable is also replaced inside quotes */
+    bool ignores_result;     /* the statement is in the set-up, and no \gset follows it */
     struct {
         SQL_LIST(struct sql_enum);
     } enums;                       /* from CREATE TYPE, which becomes SQL_NOTHING */
@@ -42,7 +43,8 @@ struct sql_parse {
 };
 
 /* Parses the range, which holds one statement without its semicolon. Comments in it are skipped. Sets all members but
- * `text` and `session`; the caller adds the `stores` of \gset. Returns NULL after a mistake. */
+ * `text` and `session`; the caller adds the `stores` of \gset. Returns NULL after a mistake, and for a
+ * report of the set-up that ccsim does not model. */
 struct sql_statement *sql_parse_statement(struct sql_parse *parse, struct sql_lexer range);
 /* Parses the range as the expression of a command such as \set. The command's query becomes a SELECT of that
  * expression. Returns false after a mistake. */

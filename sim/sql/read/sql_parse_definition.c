@@ -490,6 +490,9 @@ static void read_alter_table(struct sql_parser *parser) {
         return;
     }
 
+    if (sql_sees(parser, "rename to") && parser->at + 3 == parser->last) {
+        table->new_name = sql_token_text(parser->arena, parser->at + 2, parser->written);
+    }
     parser->statement->nowait = sql_accept(parser, "nowait");
     do {
         struct sql_clause clause = {.start = parser->at, .alterations = table->alterations.count};

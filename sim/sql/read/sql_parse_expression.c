@@ -2,6 +2,7 @@
  *
  * An operator that ccsim cannot compute becomes a call of a function with the operator's name. The compiler refuses it
  * only if a statement needs it, so a dump may use it on other tables. */
+#include <ctype.h>
 #include <string.h>
 
 #include "sim/sql/read/sql_grammar.h"
@@ -374,6 +375,37 @@ static struct sql_expr *compare_each(struct sql_parser *parser, enum sql_operato
     return result;
 }
 
+/* Whether the product itself rewrites BETWEEN and IN as several comparisons, each of which computes the operand. */
+static bool repeats_operands(const struct sql_parser *parser) {
+    return parser->running == SQL_POSTGRES || parser->running == SQL_SQLSERVER;
+}
+
+static bool has_column(const struct sql_expr *expr) {
+    for (size_t i = 0; i < expr->args.count; i++) {
+        if (has_column(expr->args.items[i])) {
+            return true;
+        }
+    }
+    return expr->op == SQL_COLUMN;
+}
+
+/* PostgreSQL computes the value once for all choices without a column, and again for each other choice. */
+static struct sql_expr *in_list_repeated(struct sql_parser *parser, struct sql_expr *value,
+                                         const struct sql_exprs *choices) {
+    struct sql_exprs constants = {0};
+    struct sql_expr *others = NULL;
+    for (size_t i = 0; i < choices->count; i++) {
+        if (parser->running == SQL_POSTGRES && !has_column(choices->items[i])) {
+            sql_push(parser->arena, &constants, choices->items[i]);
+        } else {
+            others = join(parser, SQL_OR, others, compare(parser, SQL_EQ, value, choices->items[i]));
+        }
+    }
+
+    struct sql_expr *among_constants = compare_each(parser, SQL_EQ, SQL_OR, value, &constants);
+    return others != NULL ? join(parser, SQL_OR, among_constants, others) : among_constants;
+}
+
 static struct sql_expr *read_in(struct sql_parser *parser, struct sql_expr *value) {
     if (sql_sees(parser, "(") && sql_begins_query(parser->at + 1)) {
         struct sql_query *query = sql_read_subquery(parser);
@@ -390,7 +422,13 @@ static struct sql_expr *read_in(struct sql_parser *parser, struct sql_expr *valu
     if (choices.count == 1 && choices.items[0]->op == SQL_SCALAR) {
         return in_query(parser, value, choices.items[0]->query);
     }
-    return compare_each(parser, SQL_EQ, SQL_OR, value, &choices);
+    if (repeats_operands(parser) && sql_once_has_effect(parser, value)) {
+        return in_list_repeated(parser, value, &choices);
+    }
+
+    struct sql_exprs operands = {0};
+    value = sql_once_share(parser, &operands, value);
+    return sql_once_wrap(parser, operands, compare_each(parser, SQL_EQ, SQL_OR, value, &choices));
 }
 
 /* The elements of ARRAY[1, 2] or '{1,2}'. */
@@ -438,7 +476,10 @@ static struct sql_expr *read_quantified(struct sql_parser *parser, enum sql_oper
     if (is_not_in) {
         return negate(parser, compare_each(parser, SQL_EQ, SQL_OR, value, &choices));
     }
-    return compare_each(parser, op, all ? SQL_AND : SQL_OR, value, &choices);
+
+    struct sql_exprs operands = {0};
+    value = sql_once_share(parser, &operands, value);
+    return sql_once_wrap(parser, operands, compare_each(parser, op, all ? SQL_AND : SQL_OR, value, &choices));
 }
 
 /* Rewrites a pattern of LIKE so that its escape is the backslash. */
@@ -499,7 +540,13 @@ static struct sql_expr *read_compared(struct sql_parser *parser, struct sql_infi
     if (is_like && sql_accept(parser, "escape")) {
         right = read_escape(parser, right);
     }
-    return compare(parser, infix.op, left, right);
+
+    struct sql_exprs operands = {0};
+    if (sql_is_call(left, "row") && sql_operator_is_range(infix.op)) {
+        left = sql_once_share(parser, &operands, left);
+        right = sql_once_share(parser, &operands, right);
+    }
+    return sql_once_wrap(parser, operands, compare(parser, infix.op, left, right));
 }
 
 /* Starts behind IS. In SQLite, any operand may follow, so x IS NULL + 1 compares x with a sum. */
@@ -547,29 +594,56 @@ static struct sql_expr *read_is(struct sql_parser *parser, int level, struct sql
 /* In MySQL, a second BETWEEN belongs to the upper bound. */
 static struct sql_expr *read_between(struct sql_parser *parser, int level, struct sql_expr *value) {
     sql_forbid(parser, "symmetric", "BETWEEN SYMMETRIC");
+    struct sql_exprs operands = {0};
+    if (!repeats_operands(parser)) {
+        value = sql_once_share(parser, &operands, value);
+    }
+
     struct sql_expr *low = compare(parser, SQL_GE, value, read_at_level(parser, SQL_AT_NOT));
     sql_expect(parser, "and");
     int high_level = sql_is_innodb(operator_dialect(parser)) ? level - 1 : level;
     struct sql_expr *high = read_right(parser, high_level);
-    return join(parser, SQL_AND, low, compare(parser, SQL_LE, value, high));
+    return sql_once_wrap(parser, operands, join(parser, SQL_AND, low, compare(parser, SQL_LE, value, high)));
 }
 
 /* ---- Precedence ---- */
 
-/* Starts behind the [ of array[first:last]. */
-static struct sql_expr *read_slice(struct sql_parser *parser, struct sql_expr *array) {
-    struct sql_expr *slice = sql_expr_of(parser->arena, SQL_FUNCTION, array, sql_read_operand(parser));
-    slice->name = "[:]";
-    if (!sql_accept(parser, ":")) {
-        sql_stop_unmodelled(parser, array->place,
-                            "ccsim does not model the elements of arrays, only slices such as a[1:2]");
+/* (ARRAY[a, b])[i] becomes a call that picks one of its arguments. The words of '{a,b}' are a list too, but its
+ * numbers would lose their type. */
+static struct sql_expr *pick_element(struct sql_parser *parser, struct sql_expr *array, struct sql_expr *position) {
+    const char *text = sql_text_in(parser, array);
+    bool lists_words = text != NULL && text[0] == '{' && isalpha((unsigned char)text[1]);
+    if (!sql_is_call(array, "array") && !lists_words) {
+        sql_stop_unmodelled(
+            parser, array->place,
+            "ccsim does not model the elements of arrays, only (ARRAY[a, b])[i] and slices such as a[1:2]");
     }
+
+    struct sql_exprs elements = elements_of(parser, array);
+    struct sql_expr *pick = sql_node_call(parser, array->place, "[]");
+    sql_expr_add(parser->arena, pick, position);
+    for (size_t i = 0; i < elements.count; i++) {
+        sql_expr_add(parser->arena, pick, elements.items[i]);
+    }
+    return pick;
+}
+
+/* Starts behind the [ of array[position] or array[first:last]. */
+static struct sql_expr *read_subscript(struct sql_parser *parser, struct sql_expr *array) {
+    struct sql_expr *first = sql_read_operand(parser);
+    if (sql_accept(parser, "]")) {
+        return pick_element(parser, array, first);
+    }
+
+    struct sql_expr *slice = sql_expr_of(parser->arena, SQL_FUNCTION, array, first);
+    slice->name = "[:]";
+    sql_expect(parser, ":");
     sql_expr_add(parser->arena, slice, sql_read_operand(parser));
     sql_expect(parser, "]");
     return slice;
 }
 
-/* Reads a term, and the casts, collations, time zones and slices behind it. */
+/* Reads a term, and the casts, collations, time zones and subscripts behind it. */
 static struct sql_expr *read_postfix(struct sql_parser *parser) {
     struct sql_expr *expr = sql_read_term(parser);
 
@@ -594,7 +668,7 @@ static struct sql_expr *read_postfix(struct sql_parser *parser) {
                 sql_stop_unmodelled(parser, zone->place, "ccsim does not model time zones other than UTC");
             }
         } else if (sql_accept(parser, "[")) {
-            expr = read_slice(parser, expr);
+            expr = read_subscript(parser, expr);
             sql_forbid(parser, "[", "arrays with several dimensions");
         } else {
             break;

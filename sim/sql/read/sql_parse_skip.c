@@ -366,6 +366,15 @@ static void skip_object(struct sql_parser *parser) {
         return;
     }
 
+    /* Skipping the view must not skip the next statement too. */
+    const struct sql_token *next = sql_phrase_find(kind, "create table|create index|alter table|insert into");
+    if (sql_token_is(kind, "view") && next != parser->last) {
+        text_clear(&parser->file->mistake->message);
+        parser->file->mistake->found = false;
+        sql_stop(parser, next->place, "a semicolon is missing before %.*s", (int)next->length, next->start);
+        return;
+    }
+
     const struct sql_token *name = kind + kind_tokens;
     const char *kind_end = name[-1].start + name[-1].length;
     char *kind_text = sql_arena_string(parser->arena, kind->start, (size_t)(kind_end - kind->start));

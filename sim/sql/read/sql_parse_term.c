@@ -279,6 +279,16 @@ static struct sql_expr *rewrite_call(struct sql_parser *parser, struct sql_expr 
         }
     }
 
+    /* These products compute the first argument of NULLIF again for the result. */
+    bool repeats_first = sql_is_innodb(parser->running) || parser->running == SQL_SQLSERVER;
+    if (repeats_first && sql_is_call(call, "nullif") && count == 2 && sql_once_has_effect(parser, args[0])) {
+        struct sql_expr *choice =
+            sql_expr_of(parser->arena, SQL_CASE, sql_expr_of(parser->arena, SQL_EQ, args[0], args[1]),
+                        sql_node_value(parser, call->place, SQL_NULL, SQL_UNKNOWN));
+        sql_expr_add(parser->arena, choice, args[0]);
+        return choice;
+    }
+
     bool is_values = sql_is_call(call, "values") || sql_is_call(call, "value");
     if (is_values && count == 1 && args[0]->op == SQL_COLUMN) { /* a column of the proposed row of an upsert */
         args[0]->table = "excluded";
@@ -428,6 +438,10 @@ static struct sql_expr *read_case(struct sql_parser *parser, struct sql_place pl
     if (!sql_sees(parser, "when")) {
         subject = sql_read_expression(parser);
     }
+    struct sql_exprs operands = {0};
+    if (subject != NULL && parser->running != SQL_SQLSERVER) { /* SQL Server computes it again for each WHEN */
+        subject = sql_once_share(parser, &operands, subject);
+    }
 
     sql_expect(parser, "when");
     do {
@@ -446,7 +460,7 @@ static struct sql_expr *read_case(struct sql_parser *parser, struct sql_place pl
     }
     sql_expr_add(parser->arena, expr, otherwise);
     sql_expect(parser, "end");
-    return expr;
+    return sql_once_wrap(parser, operands, expr);
 }
 
 /* ---- Names and brackets ---- */

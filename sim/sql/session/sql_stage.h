@@ -153,6 +153,7 @@ struct sql_relation *sql_tables_parent(const struct sql_session *session, size_t
 sql_stage sql_validate;
 /* sql_truncate.c: the stage of PostgreSQL's TRUNCATE behind its locks. */
 sql_stage sql_truncate;
+void sql_truncate_in_set_up(struct sql_server *server, const struct sql_statement *statement);
 /* Takes the table locks of session->uses, and refuses a write of a READ ONLY transaction. It continues with
  * sql_query_run, which compiles the query. */
 sql_stage sql_tables_lock;

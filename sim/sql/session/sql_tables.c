@@ -159,6 +159,10 @@ void sql_tables_check(struct sql_server *server, const struct sql_statement *sta
         refuse_race(server, statement);
     }
 
+    if (statement->restarts || statement->cascades) {
+        sql_refuse_unmodelled(server->mistake, statement->place,
+                              "ccsim does not model TRUNCATE with RESTART IDENTITY or CASCADE outside the set-up");
+    }
     const char *refused = unmodelled_in(dialect, statement);
     if (refused != NULL) {
         sql_refuse_unmodelled(server->mistake, statement->place,

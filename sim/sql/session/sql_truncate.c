@@ -1,4 +1,6 @@
-/* sql_truncate.c - PostgreSQL's TRUNCATE. It deletes each entry of each index, so that a rollback can undo it. The
+/* sql_truncate.c - TRUNCATE in a session of PostgreSQL, and in any set-up.
+ *
+ * In a session, it deletes each entry of each index, so that a rollback can undo it. The
  * statement's table locks keep all other sessions out.
  *
  * Deletes alone would leave the old rows visible to older snapshots, but on the server those snapshots see an empty
@@ -93,4 +95,62 @@ enum sql_yield sql_truncate(struct sql_session *session) {
     session->next_index = 0;
     session->next_key = STORE_KEY_BEFORE_ROWS;
     return delete_next(session);
+}
+
+/* ---- In the set-up ---- */
+
+struct sql_truncation {
+    struct sql_server *server;
+    const struct sql_statement *statement;
+    VECTOR(const struct sql_relation *) visited;
+};
+
+static void restart_counters(const struct sql_truncation *truncation, const struct sql_relation *relation) {
+    for (size_t i = 0; i < relation->columns.count; i++) {
+        struct sql_sequence *sequence = relation->columns.items[i].sequence;
+        if (sequence == NULL) {
+            continue;
+        }
+
+        if (sql_is_innodb(truncation->server->script->values.dialect)) {
+            sequence->next = 1;
+        } else if (truncation->statement->restarts && sequence->next != sequence->start) {
+            /* PostgreSQL restarts only a sequence that the column owns, and the schema does not record owners. */
+            sql_refuse_unmodelled(
+                truncation->server->mistake, truncation->statement->place,
+                "ccsim does not model RESTART IDENTITY after a sequence of %s has moved. Use setval()", relation->name);
+        }
+    }
+}
+
+static void truncate_empty(struct sql_truncation *truncation, const struct sql_relation *relation) {
+    for (size_t i = 0; i < truncation->visited.count; i++) {
+        if (truncation->visited.items[i] == relation) {
+            return;
+        }
+    }
+    vector_push(&truncation->visited, relation);
+
+    const struct table *table = relation->indexes.items[0]->table;
+    if (table != NULL && table->committed_rows > 0) {
+        sql_refuse_unmodelled(truncation->server->mistake, truncation->statement->place,
+                              "in the set-up, ccsim truncates only empty tables. Use DELETE for the rows of %s",
+                              relation->name);
+    }
+    restart_counters(truncation, relation);
+    for (size_t i = 0; i < relation->children.count && truncation->statement->cascades; i++) {
+        truncate_empty(truncation, relation->children.items[i]->child);
+    }
+}
+
+void sql_truncate_in_set_up(struct sql_server *server, const struct sql_statement *statement) {
+    struct sql_truncation truncation = {.server = server, .statement = statement};
+    for (size_t i = 0; i < statement->tables.count; i++) {
+        const struct sql_table_lock *table = &statement->tables.items[i];
+        const struct sql_relation *relation = sql_relation_find(server->schema, table->schema, table->name);
+        if (relation != NULL) {
+            truncate_empty(&truncation, relation);
+        }
+    }
+    vector_free(&truncation.visited);
 }

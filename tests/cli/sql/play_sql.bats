@@ -76,7 +76,7 @@ outcome() {
 }
 
 @test "each example does what its comment says" {
-    [ "$(ccsim list sql | wc -l)" -eq 12 ]
+    [ "$(ccsim list sql | wc -l)" -eq 13 ]
     while IFS='|' read -r arguments expected; do
         # shellcheck disable=SC2086
         [ "$(outcome $arguments)" = "$expected" ] || { echo "$arguments: $(outcome $arguments)" && false; }

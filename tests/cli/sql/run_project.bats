@@ -147,12 +147,178 @@ CASES
     "$ccsim" explore "$name" 2>&1 | grep -F "ccsim explore '$name' --on"
 }
 
-@test "too many files are refused with a way out" {
+@test "500 migrations load, without their undoing, and the decision stays short" {
     project
-    for i in {1..200}; do
-        echo 'ANALYZE;' >"a_migration_with_a_long_name_$i.sql"
+    mkdir migrations
+    for i in {101..350}; do
+        echo 'UPDATE item SET stock = stock + 1 WHERE id = 1;' >"migrations/20240101120$i-a-migration-with-a-long-name.up.sql"
+        echo 'DROP TABLE item;' >"migrations/20240101120$i-a-migration-with-a-long-name.down.sql"
     done
-    says 2 'with a line `\ir FILE` for each' schema.sql a_migration*.sql find.sql
+    echo '-- invariant: SELECT sum(stock) = 250 FROM item' >>find.sql
+    says 0 'set-up: 253 files from schema.sql to index.sql; load: find.sql; skipped: 250 down.sql files. Write FILE@1' \
+        schema.sql seed.sql migrations/*.sql index.sql find.sql --require met
+    ((${#output} < 3000))
+    rm -r migrations
+    "$ccsim" plot out -y p50
+    "$ccsim" report out
+}
+
+@test "the order of the files decides where their statements cannot" {
+    project
+    echo 'DELETE FROM item WHERE id > 190;' >purge.sql
+    : >empty.sql
+    while IFS='|' read -r decision files; do
+        # shellcheck disable=SC2086  # the list has several files
+        says 0 "$decision" $files --dry-run
+    done <<'CASES'
+purge.sql, index.sql; load: find.sql.|schema.sql seed.sql purge.sql index.sql find.sql
+purge.sql, seed.sql; load: find.sql.|schema.sql purge.sql seed.sql find.sql
+empty.sql; load: find.sql.|schema.sql seed.sql empty.sql find.sql
+load: purge.sql, find.sql.|schema.sql seed.sql purge.sql find.sql
+load: find.sql, purge.sql.|schema.sql seed.sql find.sql purge.sql index.sql
+load: purge.sql.|schema.sql seed.sql purge.sql index.sql
+load: purge.sql, find.sql.|schema.sql seed.sql purge.sql@1 index.sql find.sql
+purge.sql; load: find.sql.|schema.sql seed.sql purge.sql@setup find.sql
+set-up: schema.sql, seed.sql; load: find.sql.|find.sql schema.sql seed.sql
+CASES
+}
+
+@test "a second version keeps the role of each file" {
+    project
+    echo 'UPDATE item SET stock = stock + 1 WHERE id = 1;' >count.sql
+    echo 'ANALYZE;' >analyze.sql
+    bench schema.sql seed.sql count.sql analyze.sql find.sql --against index.sql
+    grep '^[^"]*after,.*,count,' out/types.csv
+}
+
+@test "a file ends where its own tool ends it" {
+    project
+    echo '-- invariant: SELECT sum(stock) = 200 FROM item' >>find.sql
+    for end in '\q' '-- +goose Down' '-- migrate:down transaction:false' '-- +migrate Down'; do
+        printf '%s\r\n' "SELECT '" "$end" "';" 'UPDATE item SET stock = 1;' "$end" 'UPDATE item SET stock = 0;' >fix.sql
+        bench schema.sql seed.sql fix.sql index.sql find.sql --require met
+    done
+
+    printf '%s\n' '\if :stop' '\q' '\endif' 'UPDATE item SET stock = 1;' >fix.sql
+    bench schema.sql seed.sql fix.sql index.sql find.sql --require met --stop 0
+    says 2 'fix.sql:2:1: the SQL has reached this \q' schema.sql seed.sql fix.sql index.sql find.sql --stop 1
+}
+
+@test "a migration in a folder of its own is set-up, also in the stored config" {
+    project
+    mkdir 2_fix
+    echo 'UPDATE item SET stock = 1;' >2_fix/up.sql
+    echo 'DELETE FROM item;' >2_fix/down.sql
+    says 0 'up.sql; load: find.sql; skipped: 1 down.sql file.' schema.sql seed.sql 2_fix/*.sql find.sql
+    "$ccsim" report out >said 2>&1
+    absent 'have changed' said out/report.html
+}
+
+@test "a capitalised mark begins a type, unless it labels set-up beside other load" {
+    project
+    types_are() {
+        bench "${@:2}" --fresh
+        [ "$(mlr --icsv --onidx uniq -g type then cut -f type out/types.csv | xargs)" = "$1" ]
+    }
+    printf '%s\n' '\i schema.sql' '\i seed.sql' '-- Transaction log' 'CREATE TABLE log (' '-- transaction id' 'n int);' \
+        '-- Transaction data' 'INSERT INTO log VALUES (1);' '-- == Transaction Pay ==' 'UPDATE item SET stock = 1 WHERE id = 1;' >app.sql
+    types_are 'Pay find' app.sql index.sql find.sql
+    says 0 'comment at app.sql:7 begins no transaction type' app.sql
+    sed -i 's/Transaction data/&, weight 1/' app.sql
+    types_are 'data Pay' app.sql
+
+    printf '%s\n' 'CREATE TABLE log (n int);' '-- Transaction One' 'INSERT INTO log VALUES (1);' \
+        '-- Transaction Two' 'INSERT INTO log VALUES (2);' >app.sql
+    types_are 'One Two' app.sql
+}
+
+@test "explore divides the files as run does, and play follows includes" {
+    project
+    echo 'UPDATE item SET stock = stock + 1 WHERE id = 1;' >add.sql
+    "$ccsim" explore schema.sql seed.sql add.sql@2 --require safe
+
+    printf '%s\n' '\i schema.sql' '\ir seed.sql' 'T1: SELECT count(*) AS n FROM item;' '\q' 'nonsense' >app.sql
+    "$ccsim" play app.sql | grep 'n = 200'
+    echo '; UPDATE item SET nothing = 1;' >>seed.sql
+    for command in play explore; do
+        "$ccsim" $command app.sql 2>&1 | grep ^seed.sql:2:
+    done
+}
+
+@test "an ordinary seed loads" {
+    project
+    mv schema.sql schema.ddl
+    cat >more.sql <<'END'
+CREATE TABLE crate (id serial PRIMARY KEY, colour text);
+CREATE TABLE part (crate int REFERENCES crate);
+CREATE VIEW shelf AS SELECT * FROM crate;
+TRUNCATE crate RESTART IDENTITY CASCADE;
+INSERT INTO crate (colour) SELECT (ARRAY['red', 'teal'])[i] FROM generate_series(0, 3) i;
+SELECT * FROM shelf;
+SELECT relname, pg_size_pretty(pg_relation_size(oid)) FROM pg_class;
+SELECT rank() OVER (ORDER BY id) FROM crate;
+EXPLAIN ANALYZE SELECT * FROM crate;
+-- invariant: SELECT count(colour) = 2 AND min(id) = 2 AND max(colour) = 'teal' FROM crate WHERE colour IS NOT NULL
+END
+    bench schema.ddl seed.sql more.sql find.sql --require met
+
+    while IFS='|' read -r message sql; do
+        echo "$sql" >last.sql
+        says 2 "$message" schema.ddl seed.sql more.sql last.sql@setup find.sql
+    done <<'CASES'
+function fill_items|SELECT fill_items(5);
+EXPLAIN|EXPLAIN ANALYZE DELETE FROM crate;
+server's own tables|SELECT count(*) AS n FROM pg_class \gset
+has moved|DELETE FROM crate; TRUNCATE crate, part RESTART IDENTITY;
+rows of part|DELETE FROM crate; INSERT INTO part VALUES (NULL); TRUNCATE crate CASCADE;
+CASES
+}
+
+@test "migrations may rebuild and fill in a table that is still empty" {
+    project
+    cat >1.sql <<'END'
+CREATE TABLE thing (id int PRIMARY KEY);
+CREATE TABLE new_item (id int PRIMARY KEY, code int);
+CREATE TABLE sale (item int REFERENCES new_item);
+INSERT INTO new_item SELECT id, 0 FROM thing;
+DROP TABLE thing;
+ALTER TABLE new_item RENAME TO item;
+UPDATE item SET code = 1;
+ALTER TABLE item ADD stock int NOT NULL;
+END
+    bench 1.sql seed.sql find.sql
+    echo '; INSERT INTO sale VALUES (999);' >>seed.sql
+    says 2 23503 1.sql seed.sql find.sql
+    printf '%s\n' 'CREATE VIEW v AS SELECT 1' 'CREATE TABLE more (n int);' >>1.sql
+    says 2 '1.sql:10:1: a semicolon is missing' 1.sql seed.sql find.sql
+}
+
+@test "a script for the tables of pgbench is told their set-up" {
+    printf '%s\n' '\set a random(1, 100000)' 'UPDATE pgbench_accounts SET abalance = abalance + 1 WHERE aid = :a;' \
+        '-- invariant: SELECT count(*) = 10 FROM pgbench_tellers WHERE bid = 1' >script.sql
+    says 2 'script.sql:2:1: this statement needs the tables of `pgbench -i`. Put pgbench_tables.sql' script.sql
+    bench pgbench_tables.sql script.sql --require met
+}
+
+@test "scripts with similar names stay apart" {
+    project
+    cp find.sql 购买.sql
+    cp find.sql 查询.sql
+    bench schema.sql seed.sql 购买.sql 查询.sql
+    [ "$(mlr --icsv --onidx uniq -n -g type out/types.csv)" = 2 ]
+}
+
+@test "the stored copy of a file is as private and as small as the file" {
+    project
+    umask 022
+    echo "CREATE ROLE web PASSWORD 'made-up-word';" | iconv -t UTF-16 >roles.sql
+    chmod 600 roles.sql
+    bench schema.sql roles.sql seed.sql find.sql
+    bench schema.sql roles.sql seed.sql find.sql --shard 1/1 -o part
+    rm roles.sql
+    "$ccsim" merge part -o merged --no-plot
+    grep made-up-word merged/manifest.json
+    [ -z "$(find out part merged -type f -perm /044 -exec grep -l made-up-word {} +)" ]
 }
 
 @test "an escape code in the name of a file reaches neither the terminal nor a figure" {

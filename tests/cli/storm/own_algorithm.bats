@@ -119,3 +119,14 @@ refuses() {
     head -c 17000000 /dev/zero >huge.c
     refuses 'of at most 16 MiB' run "${short[@]}" -a huge.c
 }
+
+@test "the compiler's flags belong to a run, and what the algorithm prints or breaks is shown" {
+    sed -i '1i #include <stdio.h>\n#include <signal.h>' mine.c
+    sed -i 's/return txn_refuse(txn, REASON_NOWAIT);/return ACT, txn_refuse(txn, REASON_NOWAIT);/' mine.c
+    CC='cc -DACT=(void)0' "$ccsim" run -a mine.c "${short[@]}" -o out
+    CC='cc -DACT=puts(__func__)' "$ccsim" run -a mine.c "${short[@]}" -o out -q >printed
+    [ -s printed ]
+
+    CC='cc -DACT=raise(SIGSEGV)' run ! "$ccsim" trace --workload hot_row -a mine.c --no-plot
+    [[ $output == *'crashed, probably because of a bug in mine.c'* ]]
+}

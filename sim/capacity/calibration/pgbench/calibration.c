@@ -27,7 +27,8 @@ bool calibration_read(struct calibration *calibration) {
     for (size_t i = 0; i < calibration->arguments.count; i++) {
         pgbench_file_add(&calibration->sources, calibration->arguments.items[i], &calibration->defines, errors);
     }
-    if (calibration->schema_path != NULL && pgbench_file_load(calibration->schema_path, &calibration->ddl, errors)) {
+    if (calibration->schema_path != NULL &&
+        pgbench_file_load(calibration->schema_path, &calibration->schema_files, &calibration->ddl, errors)) {
         text_add(&calibration->ddl, "\n;\n"); /* the last statement may lack its semicolon */
     }
     if (errors->length > 0) {
@@ -301,6 +302,7 @@ void calibration_free(struct calibration *calibration) {
     }
     sql_arena_free(&calibration->arena);
     text_free(&calibration->ddl);
+    sql_pieces_free(&calibration->schema_files);
     text_free(&calibration->setup);
 
     vector_free(&calibration->server_tables);

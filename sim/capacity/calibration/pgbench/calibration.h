@@ -43,6 +43,7 @@ struct calibration {
     struct pgbench_scripts sources;
     struct script_uses uses;
     struct text ddl, setup;
+    struct sql_pieces schema_files; /* where the lines of `ddl` come from, with `schema_path` */
     size_t ddl_offset, ddl_line; /* where the schema starts: its offset in `setup`, and its line in the latest config */
     struct sql_script definition; /* the parsed form of `ddl` */
     struct sql_schema schema;

@@ -118,8 +118,9 @@ static bool read_schema(struct calibration *calibration, struct sql_mistake *mis
 static void report_mistake(struct calibration *calibration, const struct sql_mistake *mistake) {
     const char *message = text_string(&mistake->message);
     if (calibration->schema_path != NULL) {
-        text_add(&calibration->errors, "%s:%u:%u: %s\n", calibration->schema_path, mistake->place.line,
-                 mistake->place.column, message);
+        uint32_t line = mistake->place.line;
+        const char *path = sql_pieces_locate(&calibration->schema_files, &line);
+        text_add(&calibration->errors, "%s:%u:%u: %s\n", path, line, mistake->place.column, message);
     } else {
         const char *line = calibration_line(text_string(&calibration->ddl), mistake->place.line);
         calibration_report_setup(calibration, line, message);

@@ -214,7 +214,9 @@ void calibration_report_error(struct calibration *calibration, const char *confi
     size_t schema_line = line + 1 - calibration->ddl_line;
     bool is_in_schema = schema_line <= count_lines(calibration->ddl.bytes, calibration->ddl.length);
     if (is_in_schema && calibration->schema_path != NULL) {
-        text_add(errors, "%s:%zu: %s\n", calibration->schema_path, schema_line, message);
+        uint32_t own_line = (uint32_t)schema_line;
+        const char *path = sql_pieces_locate(&calibration->schema_files, &own_line);
+        text_add(errors, "%s:%" PRIu32 ": %s\n", path, own_line, message);
     } else {
         calibration_report_setup(calibration, calibration_line(config, line), message);
     }

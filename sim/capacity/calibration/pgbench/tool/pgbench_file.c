@@ -1,13 +1,9 @@
 #include "sim/capacity/calibration/pgbench/tool/pgbench_file.h"
 
 #include <ctype.h>
-#include <errno.h>
-#include <stdio.h>
 #include <string.h>
 #include <sys/param.h>
 
-#include "sim/core/base/text/encoding.h"
-#include "sim/sql/read/sql_plain.h"
 #include "sim/sql/read/sql_token.h"
 #include "sim/system/outfile.h"
 
@@ -136,33 +132,12 @@ static void list_commands(struct pgbench_script *script) {
 
 /* ---- Files ---- */
 
-bool pgbench_file_load(const char *path, struct text *out, struct text *errors) {
-    FILE *file = fopen(path, "rbe");
-    if (file == NULL) {
-        text_add(errors, "%s: cannot read the file: %s\n", path, strerror(errno));
+bool pgbench_file_load(const char *path, struct sql_pieces *pieces, struct text *out, struct text *errors) {
+    if (!sql_pieces_read(pieces, path, /*content=*/NULL, out, errors)) {
+        text_add(errors, "\n");
         return false;
     }
-
-    /* One extra byte shows that the file is too long, and another one ends the string. */
-    char *bytes = mem_new(SQL_FILE_BYTES_MAX + 2, 1);
-    size_t length = fread(bytes, 1, SQL_FILE_BYTES_MAX + 1, file);
-    bool has_null_byte = strlen(bytes) < length;
-
-    bool is_loaded = false;
-    if (ferror(file)) {
-        text_add(errors, "%s: cannot read the file: %s\n", path, strerror(errno));
-    } else if (encoding_problem(bytes, length) != NULL) {
-        text_add(errors, "%s:1: %s\n", path, encoding_problem(bytes, length));
-    } else if (has_null_byte || length > SQL_FILE_BYTES_MAX) {
-        text_add(errors, "%s:1: this is not a text of at most %d MiB\n", path, SQL_FILE_BYTES_MAX >> 20);
-    } else {
-        sql_plain_add(bytes, length, out);
-        is_loaded = true;
-    }
-
-    fclose(file);
-    mem_free(bytes);
-    return is_loaded;
+    return true;
 }
 
 /* Whether the name works in `-- transaction NAME`. The SQL reader takes `-- transaction commits`, for example, for
@@ -246,7 +221,10 @@ static void read_script(struct pgbench_script *script, const struct sql_names *d
         return;
     }
 
-    if (!pgbench_file_load(script->path, &text, errors)) {
+    struct sql_pieces pieces = {0};
+    bool is_loaded = pgbench_file_load(script->path, &pieces, &text, errors);
+    sql_pieces_free(&pieces);
+    if (!is_loaded) {
         return;
     }
     parse(script, &text, defines, errors);

@@ -3,6 +3,7 @@
 #define CCSIM_CAPACITY_CALIBRATION_PGBENCH_TOOL_PGBENCH_FILE_H
 
 #include "sim/core/base/memory.h"
+#include "sim/sql/project/sql_pieces.h"
 #include "sim/sql/read/sql_script.h"
 
 /* A script has one command for each row of the latency table of `pgbench -r`, in the same order. */
@@ -39,8 +40,8 @@ const char *pgbench_builtin(const char *name);
 void pgbench_file_add(struct pgbench_scripts *scripts, const char *argument, const struct sql_names *defines,
                       struct text *errors);
 void pgbench_file_free(struct pgbench_scripts *scripts);
-/* Appends a file of text. */
-bool pgbench_file_load(const char *path, struct text *out, struct text *errors);
+/* Appends a file of SQL with its includes. */
+bool pgbench_file_load(const char *path, struct sql_pieces *pieces, struct text *out, struct text *errors);
 
 /* Whether the command goes to the server. */
 static inline bool pgbench_is_sql(const struct pgbench_command *command) { return !command->statement->is_meta; }

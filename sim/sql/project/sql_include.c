@@ -1,7 +1,10 @@
-#include "sim/sql/read/sql_include.h"
+#include "sim/sql/project/sql_include.h"
 
 #include <errno.h>
 #include <stdio.h>
+#include <strings.h>
+#include <sys/stat.h>
+#include <unistd.h>
 
 #include "sim/sql/read/sql_grammar.h"
 #include "sim/sql/read/sql_plain.h"
@@ -10,11 +13,52 @@
 enum { NESTING_MAX = 16, INCLUDES_MAX = 1000 };
 
 struct sql_inclusion {
-    struct sql_copies copies;
+    struct sql_copies *copies;
     struct sql_excerpts *out;
     struct text *error;
     size_t bytes, includes; /* so far */
 };
+
+/* ---- Copies ---- */
+
+struct text *sql_copies_find(struct sql_copies *copies, const char *name) {
+    for (size_t i = 0; i < copies->count; i++) {
+        if (strcmp(copies->items[i].name, name) == 0) {
+            return &copies->items[i].content;
+        }
+    }
+    vector_push(copies, ((struct sql_copy){.name = mem_string(name)}));
+    return &copies->items[copies->count - 1].content;
+}
+
+void sql_copies_restrict(struct sql_copies *copies, const char *path) {
+    struct stat status;
+    if (stat(path, &status) != 0 || !S_ISREG(status.st_mode) || (status.st_mode & S_IROTH) != 0) {
+        return;
+    }
+
+    copies->denied_rights |= S_IRWXO;
+    if ((status.st_mode & S_IRGRP) == 0 || status.st_gid != getegid()) {
+        copies->denied_rights |= S_IRWXG;
+    }
+}
+
+void sql_copies_protect(const struct sql_copies *copies, int descriptor) {
+    struct stat status;
+    if (copies->denied_rights != 0 && fstat(descriptor, &status) == 0) {
+        fchmod(descriptor, (mode_t)(status.st_mode & ~copies->denied_rights)); /* some file systems have no rights */
+    }
+}
+
+void sql_copies_free(struct sql_copies *copies) {
+    for (size_t i = 0; i < copies->count; i++) {
+        mem_free(copies->items[i].name);
+        text_free(&copies->items[i].content);
+    }
+    vector_free(copies);
+}
+
+/* ---- Excerpts ---- */
 
 uint32_t sql_include_count_lines(const char *start, const char *end) {
     uint32_t count = 0;
@@ -36,6 +80,7 @@ void sql_excerpts_add(struct sql_excerpts *excerpts, const struct sql_excerpt *w
     const char *text = text_string(&whole->text);
     struct sql_excerpt excerpt = {.path = mem_string(whole->path),
                                   .lines_above = whole->lines_above + sql_include_count_lines(text, start),
+                                  .is_migration = whole->is_migration,
                                   .lacks_semicolon = whole->lacks_semicolon && end == text + whole->text.length};
     text_add_bytes(&excerpt.text, start, (size_t)(end - start));
     vector_push(excerpts, excerpt);
@@ -49,6 +94,8 @@ void sql_excerpts_free(struct sql_excerpts *excerpts) {
     vector_free(excerpts);
     *excerpts = (struct sql_excerpts){0};
 }
+
+/* ---- Reading ---- */
 
 /* Stops soon after SQL_FILE_BYTES_MAX bytes, which is no error here. Returns false if the file cannot be read. */
 static bool read_bytes(const char *path, struct text *out, struct text *error) {
@@ -76,7 +123,8 @@ static bool read_bytes(const char *path, struct text *out, struct text *error) {
 
 static bool read_plain(struct sql_inclusion *inclusion, const char *name, struct sql_excerpt *file,
                        struct text *error) {
-    struct text *copy = inclusion->copies.find(inclusion->copies.context, name);
+    struct text *copy = sql_copies_find(inclusion->copies, name);
+    sql_copies_restrict(inclusion->copies, file->path);
     if (copy->bytes == NULL && !read_bytes(file->path, copy, error)) {
         return false;
     }
@@ -90,16 +138,60 @@ static bool read_plain(struct sql_inclusion *inclusion, const char *name, struct
     return true;
 }
 
-/* Moves the lexer behind the next command that includes a file, and returns false if there is none. *is_in_statement
- * tells whether a statement has begun and not ended there. */
-static bool find_include(struct sql_lexer *lexer, struct sql_token *token, bool *is_in_statement) {
+/* Whether a comment is the mark with which goose, dbmate or sql-migrate begins the part `up` or `down`. */
+static bool begins_part(const char *comment, const char *part) {
+    static const char *const keys[] = {"+goose ", "migrate:", "+migrate "};
+    for (size_t i = 0; i < sizeof keys / sizeof *keys; i++) {
+        const char *word = sql_plain_after_key(comment, keys[i]);
+        bool is_prose = word != NULL && keys[i][0] != '+' && word[-1] != ':'; /* "migrate: down to one table" */
+        if (word != NULL && !is_prose && sql_mark_is_among(word, strcspn(word, " \t\n"), SQL_WORDS(part))) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* What interrupts the statements of a file. */
+enum sql_break { SQL_BREAK_END, SQL_BREAK_INCLUDE, SQL_BREAK_QUIT, SQL_BREAK_DOWN };
+
+struct sql_scan {
+    struct sql_lexer lexer;
+    struct sql_token token; /* the latest one */
+    int open_ifs;
+    bool is_in_statement, is_migration;
+};
+
+/* Returns SQL_BREAK_END for a command that is no break. */
+static enum sql_break take_command(struct sql_scan *scan) {
+    bool follows_prompt = scan->is_in_statement && scan->token.place.column > 1;
+    if (sql_phrase_at(&scan->token, "\\q|\\quit") > 0 && scan->open_ifs == 0 && !follows_prompt) {
+        return SQL_BREAK_QUIT;
+    }
+
+    scan->is_in_statement = false;
+    if (sql_token_is(&scan->token, "\\if")) {
+        scan->open_ifs++;
+    } else if (sql_token_is(&scan->token, "\\endif")) {
+        scan->open_ifs--;
+    }
+    return sql_phrase_at(&scan->token, "\\i|\\ir|\\include|\\include_relative") > 0 ? SQL_BREAK_INCLUDE : SQL_BREAK_END;
+}
+
+static enum sql_break find_break(struct sql_scan *scan) {
+    struct sql_lexer *lexer = &scan->lexer;
+    struct sql_token *token = &scan->token;
     bool is_copy = false, has_data = false;
-    *is_in_statement = false;
+    scan->is_in_statement = false;
     while (sql_token_read(lexer, token)) {
-        if (token->kind == SQL_TOKEN_COMMAND) {
-            *is_in_statement = false;
-            if (sql_phrase_at(token, "\\i|\\ir|\\include|\\include_relative") > 0) {
-                return true;
+        if (token->kind == SQL_TOKEN_COMMENT) {
+            scan->is_migration |= begins_part(token->start, "up");
+            if (begins_part(token->start, "down")) {
+                return SQL_BREAK_DOWN;
+            }
+        } else if (token->kind == SQL_TOKEN_COMMAND) {
+            enum sql_break found = take_command(scan);
+            if (found != SQL_BREAK_END) {
+                return found;
             }
             sql_lexer_skip(lexer, sql_line_end(lexer->at, lexer->end)); /* the text of \echo is no SQL */
         } else if (sql_token_is(token, ";")) {
@@ -108,16 +200,16 @@ static bool find_include(struct sql_lexer *lexer, struct sql_token *token, bool 
                 sql_lexer_skip(lexer, end_of_data + strlen("\n\\."));
             }
             has_data = false;
-            *is_in_statement = false;
-        } else if (token->kind != SQL_TOKEN_COMMENT) {
-            if (!*is_in_statement) {
+            scan->is_in_statement = false;
+        } else {
+            if (!scan->is_in_statement) {
                 is_copy = sql_token_is(token, "copy");
             }
             has_data |= is_copy && sql_token_is(token, "stdin");
-            *is_in_statement = true;
+            scan->is_in_statement = true;
         }
     }
-    return false;
+    return SQL_BREAK_END;
 }
 
 /* Adds the path that the command names. As in psql, only \ir starts at the folder of the including file. Returns false
@@ -172,26 +264,41 @@ static bool include(struct sql_inclusion *inclusion, const char *including, cons
     return good;
 }
 
-static bool expand(struct sql_inclusion *inclusion, struct sql_excerpt *file, int depth) {
-    const char *start = text_string(&file->text);
-    struct sql_lexer lexer = {.at = start,
-                              .end = start + file->text.length,
-                              .place = {1, 1},
-                              .dialect = sql_detect_written(start, file->text.length)};
-    struct sql_token command;
-    while (find_include(&lexer, &command, &file->lacks_semicolon)) {
-        sql_excerpts_add(inclusion->out, file, start, command.start);
-        if (!include(inclusion, file->path, &command, depth)) {
-            return false;
-        }
-        start = sql_next_line(lexer.at, lexer.end);
-        sql_lexer_skip(&lexer, start);
+/* A file may hold several migrations. Returns the start of the next one, or the end of the text. */
+static const char *find_next_up(struct sql_lexer lexer) {
+    const char *line = lexer.at;
+    while (line < lexer.end && !begins_part(line, "up")) {
+        line = sql_next_line(line, lexer.end);
     }
-    sql_excerpts_add(inclusion->out, file, start, lexer.end);
-    return true;
+    return line;
 }
 
-bool sql_include_read(const char *path, const char *name, struct sql_copies copies, struct sql_excerpts *out,
+static bool expand(struct sql_inclusion *inclusion, struct sql_excerpt *file, int depth) {
+    const char *start = text_string(&file->text);
+    const char *end = start + file->text.length;
+    struct sql_scan scan = {
+        .lexer = {.at = start, .end = end, .place = {1, 1}, .dialect = sql_detect_written(start, file->text.length)}};
+    for (;;) {
+        enum sql_break found = find_break(&scan);
+        file->is_migration = scan.is_migration;
+        sql_excerpts_add(inclusion->out, file, start, found == SQL_BREAK_END ? end : scan.token.start);
+        inclusion->out->items[inclusion->out->count - 1].lacks_semicolon = scan.is_in_statement;
+        if (found == SQL_BREAK_END || found == SQL_BREAK_QUIT) {
+            return true;
+        }
+
+        if (found == SQL_BREAK_DOWN) {
+            start = find_next_up(scan.lexer);
+        } else if (include(inclusion, file->path, &scan.token, depth)) {
+            start = sql_next_line(scan.lexer.at, end);
+        } else {
+            return false;
+        }
+        sql_lexer_skip(&scan.lexer, start);
+    }
+}
+
+bool sql_include_read(const char *path, const char *name, struct sql_copies *copies, struct sql_excerpts *out,
                       struct text *error) {
     struct sql_inclusion inclusion = {.copies = copies, .out = out, .error = error};
     struct sql_excerpt file = {.path = mem_string(path)};

@@ -1,15 +1,12 @@
-#include "sim/sql/read/sql_survey.h"
+#include "sim/sql/project/sql_survey.h"
 
 #include <ctype.h>
 #include <string.h>
 
 #include "sim/core/base/digest.h"
 #include "sim/sql/read/sql_grammar.h"
+#include "sim/sql/read/sql_mention.h"
 #include "sim/sql/read/sql_script.h"
-
-#define RANDOM_CALLS                                                                                              \
-    "random (|random_gaussian (|random_exponential (|random_zipfian (|random_normal (|rand (|randomblob (|uuid (" \
-    "|uuid_short (|uuidv4 (|uuidv7 (|gen_random_uuid (|gen_random_bytes (|uuid_generate_v4 (|newid ("
 
 /* The tokens of a statement without its comments. The last one is SQL_TOKEN_END. */
 struct sql_survey_tokens {
@@ -20,7 +17,7 @@ struct sql_survey_tokens {
 struct sql_surveyor {
     struct sql_survey survey;
     bool has_temporary_table; /* the statements below it may fill, index and drop that table */
-    bool has_touch_up;
+    bool has_touch_up, has_draw;
 };
 
 /* The body of a DO block counts as a part of its statement. */
@@ -90,54 +87,55 @@ static void add_name_behind(struct sql_survey *survey, const struct sql_token *k
     }
 }
 
-static enum sql_purpose judge_create(struct sql_surveyor *surveyor, const struct sql_token *first) {
+static enum sql_aim judge_create(struct sql_surveyor *surveyor, const struct sql_token *first) {
     const struct sql_token *kind =
         find(first, "temp|temporary|table|index|function|procedure|trigger|view|type|sequence");
     if (begins(kind, "temp|temporary")) {
         surveyor->has_temporary_table = true;
-        return SQL_PURPOSE_EITHER;
+        return SQL_AIM_EITHER;
     }
     if (begins(kind, "index")) {
         add_name_behind(&surveyor->survey, find(kind, "on"));
-        return SQL_PURPOSE_INDEXES;
+        return SQL_AIM_INDEXES;
     }
     add_name_behind(&surveyor->survey, kind);
-    return begins(kind, "table") ? SQL_PURPOSE_TABLES : SQL_PURPOSE_OBJECTS;
+    return begins(kind, "table") ? SQL_AIM_TABLES : SQL_AIM_OBJECTS;
 }
 
-static enum sql_purpose judge_insert(const struct sql_token *first, bool has_variables) {
+static enum sql_aim judge_insert(const struct sql_token *first, bool has_variables) {
     const struct sql_token *change = find(first, "update|delete");
     bool changes_rows = change->kind != SQL_TOKEN_END;
     bool has_loop = begins(first, "do") && has(first, "loop");
     if (!changes_rows && (has_loop || has(first, "generate_series (|with recursive"))) {
-        return SQL_PURPOSE_BULK;
+        return SQL_AIM_BULK;
     }
 
     /* A seed may overwrite its rows with an upsert, but it does not count them up. */
     bool only_overwrites = has(first, "do update|key update") && !has(change, "+|-");
-    if (has_variables || has(first, RANDOM_CALLS) || (changes_rows && !only_overwrites)) {
-        return SQL_PURPOSE_WORK;
+    if (has_variables || has(first, SQL_MENTION_DRAWS) || (changes_rows && !only_overwrites)) {
+        return SQL_AIM_WORK;
     }
 
     const struct sql_token *from = find(first, "from");
     bool reads_table = from->kind != SQL_TOKEN_END && !begins(from, "from ( values|from dual|from unnest");
-    return reads_table ? SQL_PURPOSE_EITHER : SQL_PURPOSE_CONSTANTS;
+    return reads_table ? SQL_AIM_EITHER : SQL_AIM_CONSTANTS;
 }
 
-static enum sql_purpose judge_select(const struct sql_survey *above, const struct sql_token *first) {
+static enum sql_aim judge_select(const struct sql_survey *above, const struct sql_token *first) {
     if (has(first, "setval (|setseed (")) {
-        return SQL_PURPOSE_UPKEEP;
+        return SQL_AIM_UPKEEP;
     }
 
-    /* Many seeds end by printing a message or the number of their rows. */
-    bool prints_result = has(first, "count (") || first[1].kind == SQL_TOKEN_STRING;
-    bool reports_seed = above->purpose == SQL_PURPOSE_CONSTANTS && prints_result && !has(first, "where");
-    return reports_seed || has(first, "set_config (") ? SQL_PURPOSE_EITHER : SQL_PURPOSE_WORK;
+    /* Many seeds end by printing their rows, the number of their rows, or a message. */
+    bool prints_summary = (has(first, "count (") || first[1].kind == SQL_TOKEN_STRING) && !has(first, "where");
+    bool prints_rows = above->lists_rows && !has(first, "for|pg_sleep|sleep|" SQL_MENTION_DRAWS);
+    bool reports_seed = above->aim == SQL_AIM_CONSTANTS && (prints_summary || prints_rows);
+    return reports_seed || has(first, "set_config (") ? SQL_AIM_EITHER : SQL_AIM_WORK;
 }
 
 /* A seed may delete old rows before its inserts, and set values in the tables that it has filled. */
 static bool is_touch_up(const struct sql_survey *above, const struct sql_token *first) {
-    if (has(first, RANDOM_CALLS)) {
+    if (has(first, SQL_MENTION_DRAWS)) {
         return false;
     }
     if (begins(first, "delete")) {
@@ -146,14 +144,14 @@ static bool is_touch_up(const struct sql_survey *above, const struct sql_token *
     return begins(first, "update") && has_name(above, name_behind(first));
 }
 
-static enum sql_purpose judge(struct sql_surveyor *surveyor, const struct sql_statement *statement,
-                              const struct sql_token *first) {
-    bool draws = begins(first, "\\set|set") && has(first, RANDOM_CALLS);
+static enum sql_aim judge(struct sql_surveyor *surveyor, const struct sql_statement *statement,
+                          const struct sql_token *first) {
+    bool draws = begins(first, "\\set|set") && has(first, SQL_MENTION_DRAWS);
     if (draws || statement->command == SQL_SLEEP) {
-        return SQL_PURPOSE_CLIENT;
+        return SQL_AIM_CLIENT;
     }
     if (surveyor->has_temporary_table && begins(first, "insert|create index|create unique|alter|drop")) {
-        return SQL_PURPOSE_EITHER;
+        return SQL_AIM_EITHER;
     }
 
     if (begins(first, "create")) {
@@ -161,22 +159,22 @@ static enum sql_purpose judge(struct sql_surveyor *surveyor, const struct sql_st
     }
     if (begins(first, "alter|grant|revoke|comment")) {
         /* mysqldump and pg_dump put these around the rows of a table. */
-        return has(first, "disable|enable") ? SQL_PURPOSE_UPKEEP : SQL_PURPOSE_OBJECTS;
+        return has(first, "disable|enable") ? SQL_AIM_UPKEEP : SQL_AIM_OBJECTS;
     }
     if (begins(first, "drop|analyze|vacuum|truncate|pragma|reindex|cluster|optimize|checkpoint")) {
-        return SQL_PURPOSE_UPKEEP;
+        return SQL_AIM_UPKEEP;
     }
     if (statement->is_copy) {
         add_name_behind(&surveyor->survey, first);
-        return SQL_PURPOSE_BULK;
+        return SQL_AIM_BULK;
     }
     if (begins(first, "insert|replace") || (begins(first, "with|do") && has(first, "insert into"))) {
         const struct sql_token *into = find(first, "into");
-        enum sql_purpose purpose = judge_insert(first, statement->splices.count > 0);
+        enum sql_aim aim = judge_insert(first, statement->splices.count > 0);
         bool has_more_rows = has(into, ") , (") || has_name(&surveyor->survey, name_behind(into));
-        surveyor->survey.lists_rows |= purpose == SQL_PURPOSE_CONSTANTS && has_more_rows;
+        surveyor->survey.lists_rows |= aim == SQL_AIM_CONSTANTS && has_more_rows;
         add_name_behind(&surveyor->survey, into);
-        return purpose;
+        return aim;
     }
     if (begins(first, "select")) {
         return judge_select(&surveyor->survey, first);
@@ -186,9 +184,9 @@ static enum sql_purpose judge(struct sql_surveyor *surveyor, const struct sql_st
     bool works = deletes_some || begins(first, "update|merge|with|call|exec|execute");
     if (works && statement->splices.count == 0 && is_touch_up(&surveyor->survey, first)) {
         surveyor->has_touch_up = true;
-        return SQL_PURPOSE_EITHER;
+        return SQL_AIM_EITHER;
     }
-    return works ? SQL_PURPOSE_WORK : SQL_PURPOSE_EITHER;
+    return works ? SQL_AIM_WORK : SQL_AIM_EITHER;
 }
 
 static bool has_every_line(const struct sql_pgbench *pgbench, uint32_t line) {
@@ -203,14 +201,39 @@ static bool gives_everything(const struct sql_pgbench *pgbench, const char *vari
     return true;
 }
 
-/* In a pgbench script, no comment names a session. So all statements arrive in script->setup. */
 static bool split(const struct text *text, enum sql_dialect dialect, struct sql_script *script) {
     const struct sql_pgbench pgbench = {
-        .has_line = has_every_line, .defines = gives_everything, .is_given = gives_everything};
+        .has_line = has_every_line, .defines = gives_everything, .is_given = gives_everything, .lists_marks = true};
     struct sql_mistake mistake = {0};
     bool good = sql_script_read_verbatim(script, text_string(text), text->length, dialect, &pgbench, &mistake);
     text_free(&mistake.message);
     return good;
+}
+
+/* Adds statement `number` to its section, if it is in one. */
+static void extend_section(struct sql_surveyor *surveyor, const struct sql_script *script, size_t number,
+                           const struct sql_token *first, enum sql_aim aim) {
+    struct sql_survey *survey = &surveyor->survey;
+    size_t count = survey->sections.count;
+    if (count < script->marks.count && script->marks.items[count].statement == number) {
+        const struct sql_script_mark *mark = &script->marks.items[count];
+        bool is_maintenance = aim == SQL_AIM_UPKEEP && !begins(first, "drop|truncate");
+        struct sql_section section = {.name = mem_string(mark->name),
+                                      .line = mark->line,
+                                      .is_type = mark->is_type,
+                                      .has_weight = mark->has_weight,
+                                      .is_at_top = number == 0,
+                                      .follows_draw = surveyor->has_draw,
+                                      .only_prepares = sql_aim_prepares(aim) && !is_maintenance,
+                                      .creates_table = aim == SQL_AIM_TABLES};
+        vector_push(&survey->sections, section);
+        return;
+    }
+
+    bool ends_seed = aim == SQL_AIM_EITHER && begins(first, "commit|set|unlock");
+    if (count > 0 && !sql_aim_prepares(aim) && !ends_seed) {
+        survey->sections.items[count - 1].only_prepares = false;
+    }
 }
 
 struct sql_survey sql_survey_make(const struct text *text) {
@@ -230,19 +253,22 @@ struct sql_survey sql_survey_make(const struct text *text) {
         add_tokens((struct sql_lexer){.at = sql, .end = sql + strlen(sql), .dialect = dialect}, &tokens);
         vector_push(&tokens, ((struct sql_token){.kind = SQL_TOKEN_END, .start = ""}));
 
-        enum sql_purpose purpose = judge(&surveyor, script.setup.items[i], tokens.items);
-        if (purpose > surveyor.survey.purpose) {
-            surveyor.survey.purpose = purpose;
+        enum sql_aim aim = judge(&surveyor, script.setup.items[i], tokens.items);
+        if (aim > surveyor.survey.aim) {
+            surveyor.survey.aim = aim;
         }
+        extend_section(&surveyor, &script, i, tokens.items, aim);
+        surveyor.has_draw |= aim == SQL_AIM_CLIENT && begins(tokens.items, "\\set");
+        surveyor.survey.defines |= sql_aim_defines(aim);
         vector_free(&tokens);
     }
 
     /* Without a list of rows, such an UPDATE or DELETE is ordinary work. */
-    if (surveyor.has_touch_up && !surveyor.survey.lists_rows && surveyor.survey.purpose < SQL_PURPOSE_WORK) {
-        surveyor.survey.purpose = SQL_PURPOSE_WORK;
+    if (surveyor.has_touch_up && !surveyor.survey.lists_rows && surveyor.survey.aim < SQL_AIM_WORK) {
+        surveyor.survey.aim = SQL_AIM_WORK;
     }
     if (sql_script_client_id(&script) != SIZE_MAX) {
-        surveyor.survey.purpose = SQL_PURPOSE_CLIENT;
+        surveyor.survey.aim = SQL_AIM_CLIENT;
     }
 
     sql_script_free(&script);
@@ -259,4 +285,10 @@ size_t sql_survey_shared_names(const struct sql_survey *a, const struct sql_surv
     return count;
 }
 
-void sql_survey_free(struct sql_survey *survey) { vector_free(&survey->names); }
+void sql_survey_free(struct sql_survey *survey) {
+    for (size_t i = 0; i < survey->sections.count; i++) {
+        mem_free(survey->sections.items[i].name);
+    }
+    vector_free(&survey->sections);
+    vector_free(&survey->names);
+}
