@@ -10,7 +10,7 @@ load ../common
 
 # An entry that appears twice is drawn twice as often.
 commands=(run run run run run plan plan plan plan trace)
-inputs=(shop.sql shop.sql shop.sql 'shop.sql title.ini'
+inputs=(shop.sql shop.sql shop.sql 'shop.sql title.ini' 'schema.sql seed.sql buy.sql@3 look.sql'
     '--workload '{hot_row,hot_row,bank,bank,job_queue,job_queue,ycsb,doctors,seats,report,smallbank})
 algorithms=(2pl occ to si ssi mvto wait-die wound-wait no-wait silo tictoc version-column postgres postgres-ser mysql
     mariadb innodb-rc sqlite sqlserver oracle cockroachdb spanner tidb-optimistic)
@@ -54,6 +54,14 @@ COMMIT;
 -- transaction look
 SELECT sum(quantity) FROM stock;
 END
+}
+
+write_project() {
+    printf '%s\n' 'CREATE TABLE item (id int PRIMARY KEY, stock int);' '\ir rows.sql' >schema.sql
+    echo 'INSERT INTO item VALUES (1, 1000000), (2, 1000000);' >rows.sql
+    echo 'INSERT INTO item VALUES (3, 1000000), (4, 1000000);' >seed.sql
+    printf '%s\n' '\set id random(1, 4)' 'BEGIN;' 'UPDATE item SET stock = stock - 1 WHERE id = :id;' '\sleep 20 ms' 'COMMIT;' >buy.sql
+    echo 'SELECT sum(stock) FROM item;' >look.sql
 }
 
 # ---- Drawing a command ----
@@ -152,6 +160,7 @@ try() {
     ((state > 0))
     shop 10 >shop.sql
     shop 5 >new.sql
+    write_project
     printf '[experiment]\ntitle = My shop\n' >title.ini
 
     for ((; count > 0; count--)); do
@@ -167,6 +176,95 @@ try() {
 
     absent -qvxE 'answered|refused' outcomes
     (($(grep -cx answered outcomes) >= 3 * $(grep -cx refused outcomes))) # a refused command tests little
+}
+
+# ---- Laws of open systems ----
+
+project='schema.sql seed.sql buy.sql@3 look.sql'
+open_inputs=("$project" "$project" '--workload '{hot_row,hot_row,bank,bank,job_queue,job_queue,seats,doctors})
+open_algorithms=(2pl occ si ssi wound-wait silo postgres postgres-ser mysql sqlite cockroachdb spanner mine.c)
+open_settings=('--cpus 1' '--max-attempts 2' "--delay 'backoff(1ms,2,1s)'" '--round-trip 2ms' '--log-force 5ms'
+    '--connection-timeout 300ms' '--tick 4ms' '--histograms yes' "--slo 'p99 < 500ms'")
+
+# draw_open_load: completes $line, and describes the load in $given.
+draw_open_load() {
+    local rate pool timeout_ms resends rate_flag=--rate pool_flag=--pool
+    [[ $line != *job_queue* ]] || rate_flag=--job-rate pool_flag=--workers
+    draw 10 30 60 && rate=$drawn
+    draw 0 1 4 16 && pool=$drawn
+    draw 0 50 300 1000 && timeout_ms=$drawn
+    draw 0 1 3 && resends=$drawn
+    given="{\"rate\": $rate, \"pool\": $pool, \"patience_ms\": $((timeout_ms * (1 + resends)))}"
+
+    line+=" $rate_flag $rate -T 10 --warmup 0 --series 500ms --runs 2 --no-plot"
+    add_up_to_two "${open_settings[@]}"
+    add_one '' '--stall 200ms --stall-at 3s' '--stall 1s --stall-at 3s'
+    ((pool == 0)) || line+=" $pool_flag $pool"
+    ((timeout_ms == 0)) || line+=" --client-timeout ${timeout_ms}ms --client-resends $resends"
+}
+
+rows_of() { [ ! -e "$1" ] || mlr --icsv --ojsonl fill-empty -v 0 "$1"; }
+
+broken_laws() {
+    jq -nr --argjson given "$given" --slurpfile runs <(rows_of first/runs.csv) --slurpfile series <(rows_of first/series.csv) \
+        --slurpfile recovery <(rows_of first/recovery.csv) -f "$BATS_TEST_DIRNAME/laws.jq"
+}
+
+# Computes $line again in another way, into the folder `second`. A merge needs none of the input files.
+repeat_by() {
+    if [[ $1 == workers || $line == *--slo* ]]; then
+        eval "\"\$ccsim\" $line -j2 --json -o second" >second.json
+        return
+    fi
+    eval "\"\$ccsim\" $line -j1 --shard 1/2 -o one"
+    eval "\"\$ccsim\" $line -j1 --shard 2/2 -o two"
+    rm ./*.sql mine.c
+    "$ccsim" merge one two --no-plot --json -o second >second.json
+}
+
+# obeys_laws WAY
+obeys_laws() {
+    local result file
+    echo "ccsim $line"
+    rm -rf first second one two mine.c
+    write_project
+    "$ccsim" copy locking.c mine.c
+    result=$(outcome "$line -j1 --json -o first")
+    echo "$result" | tee -a outcomes
+    [ "$result" != refused ] || return 0
+    [ "$result" = answered ]
+    broken_laws >broken
+    absent . broken
+
+    repeat_by "$1"
+    for file in first/*.csv; do cmp "$file" "second/${file#*/}"; done
+    diff <(jq '{finding, notes, recovery}' stdout) <(jq '{finding, notes, recovery}' second.json)
+}
+
+@test "open systems obey the laws of queues, with any workers or shards" {
+    local state=${CCSIM_SEED:-1} count=10 line drawn given
+    [ -z "${CCSIM_LONG:-}" ] || count=300
+    echo "CCSIM_SEED=$state"
+    for ((; count > 0; count--)); do
+        line=run
+        add_one "${open_inputs[@]}"
+        add_one "${open_algorithms[@]/#/-a }"
+        draw_open_load
+        draw workers shards
+        obeys_laws "$drawn"
+    done
+    (($(grep -cx answered outcomes) >= 3 * $(grep -cx refused outcomes)))
+}
+
+@test "SQL under an own algorithm is merged and reported without its code, and a canary breaks the laws" {
+    local line="run $project -a mine.c --rate 30 -T 10 --warmup 0 --series 500ms --runs 2 --no-plot"
+    local given='{"rate": 30, "pool": 0, "patience_ms": 0}'
+    obeys_laws shards
+    "$ccsim" report second
+    "$ccsim" plot second --y p99
+
+    given='{"rate": 60, "pool": 0.01, "patience_ms": 1}'
+    [ "$(broken_laws | sort -u | wc -l)" = 3 ]
 }
 
 @test "canary: each kind of fault is found" {
