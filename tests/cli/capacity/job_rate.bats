@@ -75,6 +75,6 @@ refuses() {
 }
 
 @test "the advice for an overload names the flag that sets the rate" {
-    run simulate -a skip-locked --job-rate 2000 --workers 1 -T 2
+    run "$ccsim" run --workload job_queue -a skip-locked --job-rate 2000 --workers 1 -T 2 --runs 1 --no-plot
     [[ $(tr -s '\n ' ' ' <<<"$output") == *'Lower --job-rate'* ]]
 }
