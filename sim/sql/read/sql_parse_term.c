@@ -602,7 +602,9 @@ static struct sql_expr *read_keyword(struct sql_parser *parser) {
     if (sql_accept(parser, "next value for")) {
         return next_value(parser, place, sql_read_path(parser, /*schema=*/NULL));
     }
-    if (sql_sees(parser, "current_timestamp|localtimestamp|localtime|sysdate|systimestamp|current_date|current_time")) {
+    bool is_mysql_clock = sql_is_innodb(parser->running) && sql_sees(parser, "utc_timestamp");
+    if (is_mysql_clock ||
+        sql_sees(parser, "current_timestamp|localtimestamp|localtime|sysdate|systimestamp|current_date|current_time")) {
         return read_clock(parser);
     }
     /* MySQL's VALUES(column) is a call, although the word is reserved. */
