@@ -6,7 +6,7 @@
 #include "sim/core/base/assertion.h"
 #include "sim/core/exec/measure/trace.h"
 #include "sim/core/exec/run.h"
-#include "sim/experiments/stats/limit.h"
+#include "sim/experiments/analysis/bottleneck.h"
 #include "sim/experiments/stats/metrics.h"
 #include "sim/experiments/sweep/experiment.h"
 

@@ -2,7 +2,7 @@
 #ifndef CCSIM_CLI_VERDICT_FLAGS_H
 #define CCSIM_CLI_VERDICT_FLAGS_H
 
-#include "sim/experiments/run/verdict.h"
+#include "sim/experiments/analysis/verdict.h"
 
 enum { VERDICT_KEY_AGAINST = 2560, VERDICT_KEY_SLO, VERDICT_KEY_REQUIRE };
 

@@ -18,7 +18,7 @@
 
 #include "sim/core/base/text/text.h"
 #include "sim/core/exec/run.h"
-#include "sim/experiments/stats/starvation.h"
+#include "sim/experiments/analysis/mark.h"
 #include "sim/experiments/stats/statistics.h"
 
 /* Adds `cell`, quoted if it needs it. */

@@ -2,8 +2,8 @@
 #ifndef CCSIM_EXPERIMENTS_FIGURE_CAPTION_H
 #define CCSIM_EXPERIMENTS_FIGURE_CAPTION_H
 
+#include "sim/experiments/analysis/warning.h"
 #include "sim/experiments/figure/drawing.h"
-#include "sim/experiments/results/advice.h"
 
 /* Adds KEY=VALUE with the usual word for the key, such as clients=32. */
 void caption_add_setting(const char *set, struct text *out);

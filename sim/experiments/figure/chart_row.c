@@ -4,11 +4,11 @@
 #include <math.h>
 #include <string.h>
 
+#include "sim/experiments/analysis/mark.h"
 #include "sim/experiments/config/label.h"
 #include "sim/experiments/figure/chart.h"
 #include "sim/experiments/figure/overview.h"
 #include "sim/experiments/stats/metrics.h"
-#include "sim/experiments/stats/starvation.h"
 
 /* Sizes and distances, relative to the charts' font. */
 static const double HEADING_FONT = 1.15;

@@ -1,8 +1,8 @@
 /* drawing_data.c - the questions about a figure's data that all kinds of figures ask. */
 #include <string.h>
 
+#include "sim/experiments/analysis/mark.h"
 #include "sim/experiments/figure/drawing.h"
-#include "sim/experiments/stats/starvation.h"
 
 bool drawing_varies(const struct cells *data, size_t column) {
     for (size_t r = 2; r < data->rows; r++) {

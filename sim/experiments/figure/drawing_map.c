@@ -7,11 +7,11 @@
 #include <string.h>
 
 #include "sim/core/base/memory.h"
-#include "sim/experiments/config/finding.h"
+#include "sim/experiments/analysis/finding.h"
 #include "sim/experiments/config/label.h"
+#include "sim/experiments/config/sentence.h"
 #include "sim/experiments/csv/rows.h"
 #include "sim/experiments/figure/drawing.h"
-#include "sim/experiments/results/headline.h"
 
 enum { GREY_CELL = 0 }; /* in a standard figure, a tie has this number in place of that of a group */
 

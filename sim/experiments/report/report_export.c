@@ -6,16 +6,16 @@
 
 #include "sim/core/base/text/encoding.h"
 #include "sim/core/base/text/terminal.h"
+#include "sim/experiments/analysis/finding.h"
+#include "sim/experiments/analysis/percentile.h"
+#include "sim/experiments/analysis/type_summary.h"
 #include "sim/experiments/report/markup.h"
 #include "sim/experiments/report/report_folder.h"
 #include "sim/experiments/report/report_json.h"
 #include "sim/experiments/report/report_types.h"
 #include "sim/experiments/report/report_waits.h"
 #include "sim/experiments/report/report_watches.h"
-#include "sim/experiments/results/headline.h"
-#include "sim/experiments/results/type_summary.h"
 #include "sim/experiments/table/method.h"
-#include "sim/experiments/table/percentile.h"
 #include "sim/experiments/table/recovery_table.h"
 
 enum { PAPER_CHARACTERS = 63 }; /* a column of 3.33 inches holds about this many characters of 8 points */

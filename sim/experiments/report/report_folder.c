@@ -6,9 +6,9 @@
 #include <math.h>
 #include <string.h>
 
+#include "sim/experiments/analysis/finding.h"
 #include "sim/experiments/csv/rows.h"
 #include "sim/experiments/figure/caption.h"
-#include "sim/experiments/results/headline.h"
 #include "sim/experiments/results/own_file.h"
 #include "sim/experiments/results/reload.h"
 #include "sim/experiments/results/summary_rows.h"

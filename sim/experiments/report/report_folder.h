@@ -2,8 +2,8 @@
 #ifndef CCSIM_EXPERIMENTS_REPORT_REPORT_FOLDER_H
 #define CCSIM_EXPERIMENTS_REPORT_REPORT_FOLDER_H
 
+#include "sim/experiments/analysis/bottleneck_curve.h"
 #include "sim/experiments/csv/csv.h"
-#include "sim/experiments/results/ceiling.h"
 #include "sim/experiments/results/manifest.h"
 #include "sim/experiments/table/summary_table.h"
 

@@ -2,8 +2,8 @@
 
 #include <string.h>
 
+#include "sim/experiments/analysis/type_summary.h"
 #include "sim/experiments/report/markup.h"
-#include "sim/experiments/results/type_summary.h"
 
 static bool is_of_sql(const struct cells *types) {
     return types->rows > 1 && strcmp(cells_named(types, 1, "workload"), "sql") == 0;

@@ -5,12 +5,12 @@
 
 #include "sim/core/base/text/encoding.h"
 #include "sim/core/base/text/terminal.h"
+#include "sim/experiments/analysis/bottleneck_curve.h"
+#include "sim/experiments/analysis/finding.h"
 #include "sim/experiments/config/label.h"
 #include "sim/experiments/config/short_key.h"
 #include "sim/experiments/csv/rows.h"
 #include "sim/experiments/report/markup.h"
-#include "sim/experiments/results/ceiling.h"
-#include "sim/experiments/results/headline.h"
 
 enum { LINES_MAX = 3 };
 /* The smallest shares of an entry. */

@@ -9,9 +9,9 @@
 
 #include "sim/core/base/assertion.h"
 #include "sim/core/base/text/encoding.h"
+#include "sim/experiments/analysis/recovery_rows.h"
 #include "sim/experiments/csv/rows.h"
 #include "sim/experiments/csv/stored_wait.h"
-#include "sim/experiments/results/recovery_rows.h"
 #include "sim/experiments/results/results.h"
 #include "workloads/workload.h"
 

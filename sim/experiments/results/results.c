@@ -8,10 +8,10 @@
 
 #include "sim/core/base/assertion.h"
 #include "sim/core/base/memory.h"
+#include "sim/experiments/analysis/recovery_rows.h"
 #include "sim/experiments/csv/rows.h"
 #include "sim/experiments/results/folder.h"
 #include "sim/experiments/results/manifest.h"
-#include "sim/experiments/results/recovery_rows.h"
 #include "workloads/workload.h"
 
 enum slot_state { SLOT_OPEN, SLOT_HELD, SLOT_WRITTEN, SLOT_MISSING };

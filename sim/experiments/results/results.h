@@ -14,9 +14,9 @@
 
 #include "sim/core/base/memory.h"
 #include "sim/core/base/text/text.h"
+#include "sim/experiments/analysis/warning.h"
 #include "sim/experiments/csv/csv.h"
 #include "sim/experiments/csv/outcome.h"
-#include "sim/experiments/results/advice.h"
 #include "sim/experiments/sweep/experiment.h"
 #include "sim/system/outfile.h"
 

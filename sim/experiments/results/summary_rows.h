@@ -6,7 +6,7 @@
 #ifndef CCSIM_EXPERIMENTS_RESULTS_SUMMARY_ROWS_H
 #define CCSIM_EXPERIMENTS_RESULTS_SUMMARY_ROWS_H
 
-#include "sim/experiments/results/advice.h"
+#include "sim/experiments/analysis/warning.h"
 
 struct summary_rows {
     const struct experiment *experiment; /* NULL if the config is unknown; there are then no warnings */

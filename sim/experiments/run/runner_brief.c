@@ -5,11 +5,11 @@
 #include <unistd.h>
 
 #include "sim/core/base/text/terminal.h"
+#include "sim/experiments/analysis/finding.h"
 #include "sim/experiments/report/report_folder.h"
 #include "sim/experiments/report/report_types.h"
 #include "sim/experiments/report/report_waits.h"
 #include "sim/experiments/report/report_watches.h"
-#include "sim/experiments/results/headline.h"
 #include "sim/experiments/run/runner_private.h"
 #include "sim/experiments/table/recovery_table.h"
 

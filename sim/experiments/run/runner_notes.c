@@ -2,7 +2,7 @@
 #include <string.h>
 
 #include "sim/core/base/text/terminal.h"
-#include "sim/experiments/results/stored_verdict.h"
+#include "sim/experiments/analysis/verdict_title.h"
 #include "sim/experiments/run/runner_private.h"
 #include "sim/experiments/sweep/sweep.h"
 #include "sim/experiments/table/summary_table.h"

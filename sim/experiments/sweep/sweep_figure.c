@@ -7,8 +7,8 @@
 #include <string.h>
 
 #include "sim/core/base/memory.h"
-#include "sim/experiments/config/finding.h"
 #include "sim/experiments/config/label.h"
+#include "sim/experiments/config/sentence.h"
 #include "sim/experiments/csv/rows.h"
 #include "sim/experiments/stats/metric_name.h"
 

@@ -10,13 +10,13 @@
 #include "sim/core/base/assertion.h"
 #include "sim/core/base/memory.h"
 #include "sim/core/base/text/terminal.h"
+#include "sim/experiments/analysis/mark.h"
+#include "sim/experiments/analysis/percentile.h"
 #include "sim/experiments/config/label.h"
 #include "sim/experiments/csv/rows.h"
 #include "sim/experiments/stats/metrics.h"
-#include "sim/experiments/stats/starvation.h"
 #include "sim/experiments/table/grid.h"
 #include "sim/experiments/table/method.h"
-#include "sim/experiments/table/percentile.h"
 
 /* KIND_SPREAD is the half-width of the previous column. */
 enum kind { KIND_TEXT, KIND_NUMBER, KIND_SPREAD, KIND_PERCENT, KIND_EXACT_PERCENT };

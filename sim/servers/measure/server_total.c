@@ -4,7 +4,7 @@
 #include <sys/param.h>
 
 #include "sim/core/exec/spec/demand.h"
-#include "sim/experiments/stats/starvation.h"
+#include "sim/experiments/analysis/mark.h"
 #include "sim/experiments/stats/trend.h"
 #include "sim/servers/measure/server_measure.h"
 

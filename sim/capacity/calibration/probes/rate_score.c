@@ -6,7 +6,7 @@
 #include <string.h>
 
 #include "sim/capacity/calibration/probes/rate_fit.h"
-#include "sim/experiments/results/advice.h"
+#include "sim/experiments/analysis/warning.h"
 
 enum { CLIENTS_MAX = 10000 };
 

@@ -11,9 +11,9 @@
 #include "sim/core/base/text/encoding.h"
 #include "sim/core/exec/length.h"
 #include "sim/core/exec/spec/demand.h"
+#include "sim/experiments/analysis/shortfall.h"
 #include "sim/experiments/stats/latency.h"
 #include "sim/experiments/stats/metrics.h"
-#include "sim/experiments/stats/shortfall.h"
 #include "workloads/workload.h"
 
 #define TIMERS_MIN 2.5

@@ -5,7 +5,7 @@
 #define CCSIM_CAPACITY_PLAN_SEARCH_STALL_RUN_H
 
 #include "sim/capacity/plan/answer/plan.h"
-#include "sim/experiments/stats/recovery.h"
+#include "sim/experiments/analysis/recovery.h"
 
 /* Makes the run last until `after_s` behind the stall. `response_s` is the usual mean response time. */
 void stall_run_prepare(const struct plan *plan, double response_s, double after_s, struct run_spec *spec);

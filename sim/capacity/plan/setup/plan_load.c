@@ -8,8 +8,8 @@
 #include "sim/capacity/plan/answer/plan_objective.h"
 #include "sim/capacity/plan/setup/plan_range.h"
 #include "sim/capacity/plan/setup/plan_rough.h"
+#include "sim/experiments/analysis/verdict.h"
 #include "sim/experiments/config/short_key.h"
-#include "sim/experiments/run/verdict.h"
 #include "sim/experiments/sweep/sweep.h"
 
 enum { DEFAULT_STALL_NS = 1000000000 };

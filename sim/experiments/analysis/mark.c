@@ -1,0 +1,491 @@
+/* mark.c - one test for each kind of starvation, and the words for its result. */
+#include "sim/experiments/analysis/mark.h"
+
+#include <math.h>
+#include <string.h>
+
+#include "sim/core/base/text/encoding.h"
+#include "sim/core/exec/length.h"
+#include "sim/core/exec/spec/demand.h"
+#include "sim/experiments/analysis/stuck.h"
+#include "sim/experiments/stats/load_change.h"
+#include "sim/experiments/stats/metrics.h"
+#include "workloads/workload.h"
+
+#define EFFECTIVE_TERMINALS_MAX 1.25 /* up to this value, one client makes at least 80% of the commits */
+#define FAIRNESS_MIN            0.5  /* the lowest tolerated fairness, as a share of the fairness that chance gives */
+#define EXPLAINED_MIN           0.75 /* the share of all time in the system that the response times must explain */
+#define LONG_SHARE              0.1  /* a time is long if it exceeds this share of the measured time */
+#define BACKLOG_SHARE           0.02 /* tolerated growth of the backlog, as a share of the arrivals */
+#define GAVE_UP_SHARE           0.05 /* tolerated share of the ended transactions that gave up */
+#define RISING_DRIFT            0.05 /* above this drift, the throughput is still rising */
+#define COMMITS_MIN             20   /* with fewer commits, one client may make them all by chance */
+#define BACKLOG_MIN             10   /* a backlog may grow by this number of transactions in any run */
+#define ENDED_MIN               20   /* in a shorter run, one transaction changes the throughput by more than 5% */
+#define OUTLIER_FACTOR          10   /* retries alone seldom make a transaction this many times slower than the mean */
+#define TYPE_ABORTS_MIN         3    /* with fewer aborts, a rare type may have started just before the end */
+
+/* One run, or the means of a point. */
+struct starvation_row {
+    starvation_reader *read;
+    const void *cells;
+    const struct run_spec *spec; /* may be NULL */
+    double terminals;
+};
+
+static double value_of(const struct starvation_row *row, const char *column) { return row->read(row->cells, column); }
+
+/* An empty cell counts as 0. */
+static double amount_of(const struct starvation_row *row, const char *column) { return fmax(value_of(row, column), 0); }
+
+static double count_ended(const struct starvation_row *row) {
+    return value_of(row, "commits") + amount_of(row, "rollbacks") + amount_of(row, "gave_up");
+}
+
+static double window_ms(const struct starvation_row *row) { return 1e3 * value_of(row, "sim_seconds"); }
+
+static bool is_burst(const struct starvation_row *row) {
+    return row->spec != NULL && system_is_burst(&row->spec->system);
+}
+
+/* No metric has the time of the transactions that gave up or were abandoned. */
+static bool lacks_responses(const struct starvation_row *row) {
+    return amount_of(row, "gave_up") > 0 || amount_of(row, "client_timeouts") > 0;
+}
+
+/* ---- The cause ---- */
+
+static bool starts_with(const char *text, const char *start) { return strncmp(text, start, strlen(start)) == 0; }
+
+static const char *most_frequent_abort(starvation_reader *read, const void *row) {
+    size_t count;
+    const struct metric *metrics = metrics_all(&count);
+
+    const char *reason = NULL;
+    double aborts_max = 0;
+    for (size_t i = 0; i < count; i++) {
+        if (!starts_with(metrics[i].name, "aborts_")) {
+            continue;
+        }
+        double aborts = read(row, metrics[i].name);
+        if (aborts > aborts_max) {
+            aborts_max = aborts;
+            reason = metrics[i].name + strlen("aborts_");
+        }
+    }
+    return reason;
+}
+
+static enum starvation_cause cause_of(starvation_reader *read, const void *row) {
+    double aborts = read(row, "aborts");
+    if (read(row, "rollbacks") > aborts) {
+        return STARVATION_ROLLED_BACK;
+    }
+    if (aborts > 0) {
+        return STARVATION_ABORTED;
+    }
+
+    double active = read(row, "active_mean");
+    if (read(row, "blocked_mean") > active / 3) {
+        return STARVATION_BLOCKED;
+    }
+    return active > 0 ? STARVATION_UNFINISHED : STARVATION_IDLE;
+}
+
+/* ---- The tests. Each returns the severity, or 0 if the row passes ---- */
+
+static double test_pool(const struct starvation_row *row) {
+    if (row->spec == NULL) {
+        return 0;
+    }
+    struct symptom_stuck stuck = symptom_stuck(row->read, row->cells, row->spec);
+    return stuck.in_pool ? stuck.age_s : 0;
+}
+
+/* Returns the growth of the backlog per second if the system is overloaded, and otherwise 0. */
+static double test_overload(const struct starvation_row *row) {
+    double seconds = value_of(row, "sim_seconds");
+    double growth = amount_of(row, "backlog_growth_tps");
+    double backlog = growth * seconds;
+    double arrivals = backlog + count_ended(row);
+    if (row->spec != NULL) {
+        backlog -= load_change_in_progress(row->spec, demand_last_rate(row->spec), row->read, row->cells);
+    }
+    bool is_large = backlog > BACKLOG_MIN && backlog > BACKLOG_SHARE * arrivals;
+
+    /* After too short a warm-up, the backlog grows until the throughput has caught up with the arrivals. */
+    double drift = value_of(row, "drift"); /* the gain from the first half to the second, as a share of their mean */
+    double gain_of_second_half = count_ended(row) * drift / 2;
+    bool is_filling = drift > RISING_DRIFT && gain_of_second_half > backlog / 2;
+
+    /* The backlog that chance can explain. A mean of several runs has a confidence interval for it. A single run has
+     * none, but even at full load, chance moves its backlog only by about the square root of the arrivals. */
+    double noise_max = value_of(row, "backlog_growth_tps_ci95") * seconds;
+    if (value_of(row, "replications") == 1) {
+        noise_max = sqrt(arrivals);
+    } else if (isnan(noise_max)) {
+        noise_max = 3 * sqrt(arrivals); /* one of many runs is more likely to be an outlier */
+    }
+
+    bool is_overloaded = is_large && !is_filling && backlog > noise_max;
+    return is_overloaded ? growth : 0;
+}
+
+static double test_no_commits(const struct starvation_row *row) {
+    if (value_of(row, "commits") + amount_of(row, "late_commits") <= 0) {
+        return 1 + amount_of(row, "aborts");
+    }
+    return 0;
+}
+
+static double test_burst(const struct starvation_row *row) {
+    if (is_burst(row) && isnan(value_of(row, "burst_s"))) {
+        return fmax(row->terminals - count_ended(row), 1);
+    }
+    return 0;
+}
+
+/* If client i makes the share p(i) of the commits, Jain's index times the number of clients is 1 / sum p(i)^2.
+ * This is the effective number of clients that commit. The largest share is at least the inverse of this number. */
+static double test_one_terminal(const struct starvation_row *row) {
+    double effective = value_of(row, "fairness_jain") * row->terminals;
+    if (row->terminals >= 2 && value_of(row, "commits") >= COMMITS_MIN && effective <= EFFECTIVE_TERMINALS_MAX) {
+        return 1 + amount_of(row, "aborts");
+    }
+    return 0;
+}
+
+static double test_stuck(const struct starvation_row *row) {
+    if (row->spec == NULL || is_burst(row)) {
+        return 0;
+    }
+    return symptom_stuck(row->read, row->cells, row->spec).age_s;
+}
+
+/* The sum of the response times of the transactions that committed or rolled back. */
+static double ended_ms(const struct starvation_row *row) {
+    return value_of(row, "commits") * value_of(row, "response_mean_ms") +
+           amount_of(row, "rollbacks") * amount_of(row, "rollback_mean_ms");
+}
+
+/* The time that all transactions spent in the system. Measurements lack in_system_ms, and give only a lower bound. */
+static double all_ms(const struct starvation_row *row) {
+    double commits = value_of(row, "commits");
+    if (isnan(value_of(row, "in_system_ms"))) {
+        return value_of(row, "active_mean") * window_ms(row) + commits * amount_of(row, "admission_mean_ms");
+    }
+    return commits * value_of(row, "in_system_ms");
+}
+
+static double test_few_terminals(const struct starvation_row *row) {
+    double commits = value_of(row, "commits");
+    double by_chance = commits / (commits + row->terminals - 1); /* Jain's index if random clients make the commits */
+    double fairness = value_of(row, "fairness_jain") / by_chance;
+
+    /* Clients with different tasks commit unequally. None starves if all get their answers soon, or if the slow ones
+     * spend their time on useful work. */
+    double lost_share = 1 - value_of(row, "time_useful_ms") / value_of(row, "in_system_ms");
+    bool is_working = lost_share < (1 - fairness) / 2;
+    double longest_ms = fmax(value_of(row, "response_max_ms"), (all_ms(row) - ended_ms(row)) / row->terminals);
+    bool has_long_times = longest_ms > LONG_SHARE * window_ms(row);
+
+    bool is_unfair = commits >= COMMITS_MIN && fairness < FAIRNESS_MIN;
+    bool some_starve = has_long_times && !is_working;
+    if (is_unfair && some_starve && !is_burst(row)) {
+        return 1 - fairness;
+    }
+    return 0;
+}
+
+/* By Little's law, the response times add up to the time that all transactions spent in the system. The sum is too
+ * low if old transactions are unfinished at the end. It is too high if old transactions of the warm-up ended. Both
+ * errors can cancel if the mean transaction takes longer than the whole run. Returns a severity above 0 if the
+ * response times are misleading in one of these ways, and otherwise 0. */
+static double test_long_tail(const struct starvation_row *row) {
+    if (is_burst(row) || lacks_responses(row)) {
+        return 0;
+    }
+
+    double ended = ended_ms(row);
+    double all = all_ms(row);
+    double in_system = all / window_ms(row);
+    bool mean_txn_outlasts_run = count_ended(row) < in_system;
+    if (mean_txn_outlasts_run) {
+        return in_system / fmax(count_ended(row), 1);
+    }
+
+    bool is_too_low = ended < EXPLAINED_MIN * all;
+    bool is_too_high = all < EXPLAINED_MIN * ended && !isnan(value_of(row, "in_system_ms"));
+    double error_ms = fabs(all - ended);
+    bool breaks_littles_law = is_too_low || is_too_high;
+    if (breaks_littles_law && error_ms > LONG_SHARE * window_ms(row)) {
+        return error_ms / fmax(all, ended);
+    }
+    return 0;
+}
+
+static double test_some(const struct starvation_row *row) { return fmax(test_few_terminals(row), test_long_tail(row)); }
+
+static double test_gave_up(const struct starvation_row *row) {
+    double share = value_of(row, "gave_up") / count_ended(row);
+    return share > GAVE_UP_SHARE ? share : 0;
+}
+
+static bool has_constant_load(const struct starvation_row *row) {
+    return row->spec != NULL && length_has_constant_load(row->spec);
+}
+
+/* Returns the share by which the edges of the measured time may change the response times. */
+static double test_short_times(const struct starvation_row *row) {
+    if (!has_constant_load(row) || lacks_responses(row) || isnan(value_of(row, "in_system_ms"))) {
+        return 0;
+    }
+
+    struct length_times times = {.window = window_ms(row),
+                                 .in_system = all_ms(row),
+                                 .responses = ended_ms(row),
+                                 .longest = value_of(row, "response_max_ms"),
+                                 .spread = value_of(row, "response_p99_ms") - value_of(row, "response_mean_ms")};
+    double error = length_edge_error(times, value_of(row, "replications"));
+    return error > LENGTH_MARKED_EDGE_ERROR ? error : 0;
+}
+
+/* A transaction that is old because it queues or retries carries no work across the edges of the measured time. Only
+ * the running attempts do. The throughput can then be right although the response times are not. */
+static bool has_steady_throughput(const struct starvation_row *row) {
+    double in_system_ms = value_of(row, "in_system_ms");
+    double queued_ms = amount_of(row, "time_lock_wait_ms") + amount_of(row, "time_admission_ms");
+    double attempts = count_ended(row) + amount_of(row, "aborts");
+    double attempt_ms = (in_system_ms - queued_ms) * value_of(row, "commits") / attempts;
+    bool has_short_attempts = attempt_ms < LENGTH_MARKED_EDGE_ERROR * window_ms(row);
+
+    /* A rare long transaction, such as a report, can stop all others for a part of the run. */
+    bool has_similar_times = value_of(row, "response_max_ms") < OUTLIER_FACTOR * in_system_ms;
+    bool has_equal_halves = fabs(value_of(row, "drift")) < LENGTH_MARKED_EDGE_ERROR;
+    return has_short_attempts && has_similar_times && has_equal_halves;
+}
+
+/* Returns the share by which the edges of the measured time may change the throughput. */
+static double test_short(const struct starvation_row *row) {
+    if (has_constant_load(row) && count_ended(row) < ENDED_MIN) {
+        return 1 / count_ended(row);
+    }
+    return has_steady_throughput(row) ? 0 : test_short_times(row);
+}
+
+static const struct {
+    const char *fact;
+    double (*test)(const struct starvation_row *row);
+    const char *subject; /* of the clause that gives the cause; NULL: there is no such clause */
+} kinds[STARVATION_KINDS] = {
+    [STARVATION_NONE] = {"", NULL, NULL},
+    [STARVATION_POOL] = {"the pool is deadlocked", test_pool, NULL},
+    [STARVATION_OVERLOAD] = {"the system is overloaded", test_overload, NULL},
+    [STARVATION_NO_COMMITS] = {"nothing committed", test_no_commits, "transactions"},
+    [STARVATION_BURST] = {"the burst did not end", test_burst, NULL},
+    [STARVATION_SHORTFALL] = {"many transactions failed or changed no row", NULL, NULL},
+    [STARVATION_ONE_TERMINAL] = {"one client made nearly all commits", test_one_terminal,
+                                 "the other clients' transactions"},
+    [STARVATION_TYPE] = {"a transaction type starved", NULL, "the transactions of "},
+    [STARVATION_STUCK] = {"transactions are stuck", test_stuck, NULL},
+    [STARVATION_SOME] = {"some transactions starve or outlast the run", test_some, NULL},
+    [STARVATION_GAVE_UP] = {"many transactions gave up", test_gave_up, NULL},
+    [STARVATION_SHORT] = {"the runs are too short for their transactions", test_short, NULL},
+    [STARVATION_SHORT_TIMES] = {"the runs are too short for the response times", test_short_times, NULL},
+};
+
+/* ---- The judgement ---- */
+
+static struct starvation judge_row(enum starvation_kind kind, const struct starvation_row *row) {
+    double severity = kinds[kind].test(row);
+    if (severity > 0) {
+        return (struct starvation){.kind = kind,
+                                   .cause = cause_of(row->read, row->cells),
+                                   .abort_reason = most_frequent_abort(row->read, row->cells),
+                                   .mostly_aborts = value_of(row, "aborts") > value_of(row, "commits"),
+                                   .severity = severity};
+    }
+    return (struct starvation){.kind = STARVATION_NONE};
+}
+
+/* Returns the judgement of the worst run. */
+static struct starvation judge_runs(enum starvation_kind kind, const struct starvation_evidence *evidence,
+                                    struct starvation_row row) {
+    struct starvation worst = {.kind = STARVATION_NONE};
+    size_t starved = 0;
+    for (size_t i = 0; i < evidence->run_count; i++) {
+        row.cells = evidence->runs[i];
+        struct starvation found = judge_row(kind, &row);
+        /* An idle replication does not count as starved: under a light load, a run may have no transactions. */
+        if (found.kind == STARVATION_NONE || found.cause == STARVATION_IDLE) {
+            continue;
+        }
+
+        starved++;
+        if (found.severity > worst.severity) {
+            worst = found;
+        }
+    }
+
+    worst.partial = starved > 0 && starved < evidence->run_count;
+    return worst;
+}
+
+static bool has_own_clients(const struct run_spec *spec, const char *name) {
+    if (spec == NULL || spec->workload->types.load == NULL) {
+        return false;
+    }
+    const struct workload_types *types = &spec->workload->types;
+    for (size_t type = 0; type < types->count(spec->workload_options); type++) {
+        if (strcmp(types->name(spec->workload_options, type), name) == 0) {
+            return types->load(spec->workload_options, type).clients > 0;
+        }
+    }
+    return false;
+}
+
+/* One starved client among many hardly changes the metrics of the whole run, so each type is judged by its own counts. */
+static struct starvation judge_types(const struct starvation_evidence *evidence, const struct starvation_row *means) {
+    /* Little's law gives the mean number of blocked transactions that later committed. Any further blocked ones
+     * never committed. */
+    double committed_waiters = value_of(means, "throughput_tps") * value_of(means, "wait_mean_ms") / 1e3;
+    bool has_lasting_waiter = value_of(means, "blocked_mean") - committed_waiters > 0.5; /* rounds to one or more */
+
+    for (size_t i = 0; i < evidence->type_count; i++) {
+        const struct starvation_type *type = &evidence->types[i];
+        /* `waits` omits a wait that began in the warm-up. So a type's own client may be blocked although the count
+         * is 0. */
+        bool may_wait = type->waits >= 1 || has_own_clients(evidence->spec, type->name);
+        bool is_blocked = has_lasting_waiter && may_wait;
+        bool is_aborted = type->aborts >= TYPE_ABORTS_MIN;
+        bool is_hindered = is_aborted || is_blocked;
+
+        /* The counts are means over the replications. */
+        bool hardly_ends = type->ended < 1;
+        if (hardly_ends && is_hindered) {
+            struct starvation found = {.kind = STARVATION_TYPE,
+                                       .cause = is_aborted ? STARVATION_ABORTED : STARVATION_BLOCKED,
+                                       .severity = 1 + type->aborts}; /* above 0 even without aborts */
+            size_t length = encoding_prefix_length(type->name, strlen(type->name), sizeof found.type - 1);
+            memcpy(found.type, type->name, length);
+            return found;
+        }
+    }
+    return (struct starvation){.kind = STARVATION_NONE};
+}
+
+static struct starvation judge_kind(enum starvation_kind kind, const struct starvation_evidence *evidence,
+                                    const struct starvation_row *means) {
+    if (kind == STARVATION_SHORTFALL) {
+        return (struct starvation){.kind = evidence->has_shortfall ? kind : STARVATION_NONE};
+    }
+    if (kind == STARVATION_TYPE) {
+        return judge_types(evidence, means);
+    }
+    if (starvation_is_short(kind)) { /* errors that differ between the runs cancel, and widen the interval */
+        return judge_row(kind, means);
+    }
+
+    struct starvation of_runs = judge_runs(kind, evidence, *means);
+    /* These tests multiply metrics, and a product of means is not the mean of the products. */
+    bool needs_runs = kind == STARVATION_POOL || kind == STARVATION_STUCK || kind == STARVATION_SOME;
+    if (needs_runs && evidence->run_count > 0) {
+        return of_runs;
+    }
+
+    struct starvation of_means = judge_row(kind, means);
+    if (of_means.kind != STARVATION_NONE) {
+        return of_means;
+    }
+    /* If all runs are overloaded, report their mean growth instead of the worst. */
+    if (of_runs.kind == STARVATION_OVERLOAD && !of_runs.partial) {
+        of_runs.severity = value_of(means, "backlog_growth_tps");
+    }
+    return of_runs;
+}
+
+bool starvation_is_overloaded(starvation_reader *read, const void *cells, const struct run_spec *spec) {
+    return test_overload(&(struct starvation_row){.read = read, .cells = cells, .spec = spec}) > 0;
+}
+
+bool starvation_omits_times(starvation_reader *read, const void *cells, const struct run_spec *spec) {
+    struct starvation_row row = {.read = read, .cells = cells, .spec = spec};
+    return test_long_tail(&row) > 0 && ended_ms(&row) < all_ms(&row);
+}
+
+struct starvation starvation_judge_point(const struct starvation_evidence *evidence) {
+    struct starvation_row means = {.read = evidence->read, .cells = evidence->means, .spec = evidence->spec};
+    if (evidence->spec != NULL) {
+        means.terminals = (double)evidence->spec->system.terminals;
+    } else {
+        means.terminals = value_of(&means, "system.terminals");
+    }
+
+    struct starvation found = {.kind = STARVATION_NONE};
+    /* The first kind that applies wins. The enum lists causes before their effects. */
+    for (int kind = STARVATION_NONE + 1; kind < STARVATION_KINDS; kind++) {
+        found = judge_kind((enum starvation_kind)kind, evidence, &means);
+        if (found.kind != STARVATION_NONE) {
+            break;
+        }
+    }
+
+    /* STARVATION_STUCK is the extreme case of STARVATION_SOME. If it holds only in some replications (`partial`),
+     * prefer the milder kind where that holds in all. */
+    if (found.kind == STARVATION_STUCK && found.partial) {
+        struct starvation general = judge_kind(STARVATION_SOME, evidence, &means);
+        if (general.kind != STARVATION_NONE && !general.partial) {
+            return general;
+        }
+    }
+    return found;
+}
+
+struct starvation starvation_judge(starvation_reader *read, const void *row, double terminals) {
+    struct starvation_row run = {.read = read, .cells = row, .terminals = terminals};
+    struct starvation found = judge_row(STARVATION_NO_COMMITS, &run);
+    if (found.kind == STARVATION_NONE) {
+        found = judge_row(STARVATION_ONE_TERMINAL, &run);
+    }
+    return found;
+}
+
+/* ---- The words ---- */
+
+const char *starvation_fact(enum starvation_kind kind) { return kinds[kind].fact; }
+
+void starvation_add_details(const struct starvation *starvation, struct text *out) {
+    static const char *const predicates[] = {
+        [STARVATION_ABORTED] = "were aborted again and again",
+        [STARVATION_ROLLED_BACK] = "were rolled back by their programs",
+        [STARVATION_BLOCKED] = "stayed blocked",
+        [STARVATION_UNFINISHED] = "did not finish in the measured time",
+        [STARVATION_IDLE] = "did not start in the measured time",
+    };
+    if (starvation->partial) {
+        text_add(out, " in some replications");
+    }
+
+    const char *subject = kinds[starvation->kind].subject;
+    if (subject == NULL) {
+        return;
+    }
+    text_add(out, ", because %s", subject);
+    encoding_add_plain(starvation->type, out); /* empty unless one type starved */
+    text_add(out, " %s", predicates[starvation->cause]);
+    if (starvation->cause == STARVATION_ABORTED && starvation->abort_reason != NULL) {
+        text_add(out, " (%s)", starvation->abort_reason);
+    }
+}
+
+void starvation_add_sentence(const struct starvation *starvation, struct text *out) {
+    text_add(out, "%s", starvation_fact(starvation->kind));
+    starvation_add_details(starvation, out);
+}
+
+bool starvation_distorts(const char *column) {
+    if (strcmp(column, METRIC_WAIT_PER_COMMIT) == 0) {
+        return false;
+    }
+    return starts_with(column, "response_") || starts_with(column, "wait_") || starts_with(column, "admission_");
+}

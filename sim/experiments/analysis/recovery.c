@@ -1,0 +1,49 @@
+#include "sim/experiments/analysis/recovery.h"
+
+#include <math.h>
+#include <stdbool.h>
+
+#define CHANCE_QUEUE 50 /* a busy queue is sometimes this much longer than usual */
+
+/* Whether the backlog ends too high for chance. The limit is higher if the last third has a calm interval. */
+static bool has_relapsed(const struct recovery_interval *intervals, size_t count, double calm) {
+    for (size_t i = count - 1 - count / 3; i < count; i++) {
+        if (intervals[i].backlog <= calm) {
+            return intervals[count - 1].backlog > 10 * calm + CHANCE_QUEUE; /* a collapse has just begun */
+        }
+    }
+    return intervals[count - 1].backlog > fmin(10 * calm, calm + CHANCE_QUEUE);
+}
+
+struct recovery recovery_judge(const struct recovery_interval *intervals, size_t count, double usual, double after_s) {
+    size_t first = 0;
+    while (first < count && intervals[first].end_s <= after_s) {
+        first++;
+    }
+    struct recovery recovery = {.state = RECOVERY_NONE, .seconds = (double)NAN, .growth_per_s = (double)NAN};
+    if (count - first < 2) {
+        return recovery;
+    }
+
+    const struct recovery_interval *middle = &intervals[(first + count - 1) / 2];
+    const struct recovery_interval *last = &intervals[count - 1];
+    recovery.growth_per_s = (last->backlog - middle->backlog) / (last->end_s - middle->end_s);
+
+    /* The first interval may lie partly before the end of the disturbance. */
+    double calm = 1.5 * usual + 1;
+    bool ends_high = has_relapsed(&intervals[first], count - first, calm);
+    for (size_t i = first + 1; i < count && !ends_high; i++) {
+        if (intervals[i].backlog <= calm) {
+            recovery.state = RECOVERY_DONE;
+            recovery.seconds = intervals[i - 1].end_s - after_s;
+            return recovery;
+        }
+    }
+
+    bool shrinks = middle->backlog - last->backlog > 2 * sqrt(middle->backlog);
+    if (shrinks) {
+        recovery.state = RECOVERY_DRAINING;
+        recovery.seconds = last->end_s - after_s + (last->backlog - usual) / -recovery.growth_per_s;
+    }
+    return recovery;
+}

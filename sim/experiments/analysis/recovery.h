@@ -1,0 +1,28 @@
+/* recovery.h - judges from the backlog over time whether a system has recovered from a stall or a spike.
+ *
+ * The backlog is the number of transactions in the system. `run` and `plan` share this rule, simulated and measured. */
+#ifndef CCSIM_EXPERIMENTS_ANALYSIS_RECOVERY_H
+#define CCSIM_EXPERIMENTS_ANALYSIS_RECOVERY_H
+
+#include <stddef.h>
+
+struct recovery_interval {
+    double end_s, backlog; /* the mean backlog of the interval */
+};
+
+enum recovery_state {
+    RECOVERY_DONE,
+    RECOVERY_DRAINING, /* the backlog is still high, but it shrinks. That counts as recovering */
+    RECOVERY_NONE
+};
+
+struct recovery {
+    enum recovery_state state;
+    double seconds;      /* from the end of the disturbance. While draining, it is an estimate */
+    double growth_per_s; /* of the backlog, towards the end of the run */
+};
+
+/* `usual` is the mean backlog of the undisturbed system, and the disturbance ends at `after_s`. */
+struct recovery recovery_judge(const struct recovery_interval *intervals, size_t count, double usual, double after_s);
+
+#endif

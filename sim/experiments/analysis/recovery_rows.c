@@ -1,0 +1,245 @@
+#include "sim/experiments/analysis/recovery_rows.h"
+
+#include <math.h>
+#include <string.h>
+
+#include "sim/experiments/analysis/recovery.h"
+#include "sim/experiments/csv/point_index.h"
+#include "sim/experiments/csv/rows.h"
+#include "sim/experiments/results/reload.h"
+#include "sim/experiments/stats/load_change.h"
+
+#define QUEUING_FACTOR 3 /* a healthy response time, as a multiple of the lowest */
+
+/* Some consecutive rows of a series. */
+struct series_span {
+    const struct cells *series;
+    size_t first, end;
+};
+
+/* The runs of one point. */
+struct recovery_tally {
+    size_t runs, in_state[RECOVERY_NONE + 1];
+    size_t undecided;  /* these runs end too early, and have no state */
+    size_t overloaded; /* these runs do not recover, and fell behind even before the change */
+    double seconds_sum, growth_sum[RECOVERY_NONE + 1];
+};
+
+void recovery_rows_header(const char *const *axes, size_t axis_count, struct text *row) {
+    rows_point_header(axes, axis_count, row);
+    text_add(row, ",replications,source,change,change_s,before_tps,end_tps,recovers,recovered_runs,recovery_s,"
+                  "backlog_growth_tps,overloaded_runs\n");
+}
+
+static double value_at(const struct cells *series, size_t row, const char *column) {
+    return rows_value(cells_named(series, row, column));
+}
+
+/* The mean over the intervals that end after `from_s`, and not after `to_s`. NaN if there is none. */
+static double mean_between(struct series_span span, const char *column, double from_s, double to_s) {
+    double sum = 0;
+    size_t count = 0;
+    for (size_t row = span.first; row < span.end; row++) {
+        double time_s = value_at(span.series, row, "time_s");
+        if (time_s > from_s && time_s <= to_s) {
+            sum += value_at(span.series, row, column);
+            count++;
+        }
+    }
+    return count > 0 ? sum / (double)count : (double)NAN;
+}
+
+/* A run starts empty, so its first intervals are left out. */
+static double mean_before(struct series_span span, const char *column, double start_s) {
+    return mean_between(span, column, start_s / 4, start_s);
+}
+
+/* Estimates a healthy backlog by Little's law, for a rate that the run has not shown undisturbed. */
+static double healthy_backlog(struct series_span span, double after_s) {
+    double lowest_ms = (double)NAN;
+    for (size_t row = span.first; row < span.end; row++) {
+        lowest_ms = fmin(lowest_ms, value_at(span.series, row, "response_mean_ms"));
+    }
+    double rate = mean_between(span, ROWS_SERIES_ARRIVALS, after_s, (double)INFINITY);
+    return fmax(0, rate * QUEUING_FACTOR * lowest_ms / 1e3);
+}
+
+/* Whether `transactions` exceeds three standard deviations of the number of arrivals from `from_s` to `to_s`. */
+static bool is_beyond_chance(double transactions, struct series_span run, double from_s, double to_s) {
+    double arrivals = mean_between(run, ROWS_SERIES_ARRIVALS, from_s, to_s) * (to_s - from_s);
+    return transactions > 3 * sqrt(arrivals);
+}
+
+static bool backlog_grows(struct series_span run, double from_s, double to_s) {
+    double first = (double)NAN, last = (double)NAN;
+    for (size_t row = run.first; row < run.end && value_at(run.series, row, "time_s") <= to_s; row++) {
+        last = value_at(run.series, row, ROWS_SERIES_BACKLOG);
+        if (isnan(first) && value_at(run.series, row, "time_s") > from_s) {
+            first = last;
+        }
+    }
+    return is_beyond_chance(last - first, run, from_s, to_s);
+}
+
+/* A backlog that stays high may drain too slowly for the run to show it. So a failure needs evidence: the backlog
+ * grows, or fewer of the arrivals commit than before the change. */
+static bool stays_down(struct series_span run, double start_s, double after_s) {
+    double end_s = value_at(run.series, run.end - 1, "time_s");
+    double middle_s = (after_s + end_s) / 2;
+    double usual_share =
+        fmin(1, mean_before(run, "throughput_tps", start_s) / mean_before(run, ROWS_SERIES_ARRIVALS, start_s));
+    double missing_tps = usual_share * mean_between(run, ROWS_SERIES_ARRIVALS, middle_s, end_s) -
+                         mean_between(run, "throughput_tps", middle_s, end_s);
+    return backlog_grows(run, after_s, end_s) ||
+           is_beyond_chance(missing_tps * (end_s - middle_s), run, middle_s, end_s);
+}
+
+/* The change lasts from `start_s` to `after_s`. */
+static void judge_run(struct series_span run, double usual, double start_s, double after_s,
+                      struct recovery_tally *tally) {
+    VECTOR(struct recovery_interval) intervals = {0};
+    for (size_t row = run.first; row < run.end; row++) {
+        struct recovery_interval interval = {value_at(run.series, row, "time_s"),
+                                             value_at(run.series, row, ROWS_SERIES_BACKLOG)};
+        vector_push(&intervals, interval);
+    }
+    struct recovery recovery = recovery_judge(intervals.items, intervals.count, usual, after_s);
+    vector_free(&intervals);
+
+    /* Clients that give up keep the backlog short, even if nothing is served. */
+    if (mean_between(run, "throughput_tps", 0, (double)INFINITY) == 0) {
+        recovery.state = RECOVERY_NONE;
+    }
+
+    bool has_too_few_intervals = isnan(recovery.growth_per_s);
+    if (has_too_few_intervals || (recovery.state == RECOVERY_NONE && !stays_down(run, start_s, after_s))) {
+        tally->undecided++;
+        return;
+    }
+
+    tally->runs++;
+    tally->in_state[recovery.state]++;
+    tally->growth_sum[recovery.state] += recovery.growth_per_s;
+    tally->seconds_sum += recovery.seconds;
+    if (recovery.state == RECOVERY_NONE && backlog_grows(run, start_s / 4, start_s)) {
+        tally->overloaded++;
+    }
+}
+
+static struct recovery_tally judge_runs(const struct cells *series, double usual, double start_s, double after_s) {
+    struct recovery_tally tally = {0};
+    size_t first = 1;
+    for (size_t end = 2; end <= series->rows; end++) {
+        if (end == series->rows || value_at(series, end, "replication") != value_at(series, first, "replication")) {
+            judge_run((struct series_span){series, first, end}, usual, start_s, after_s, &tally);
+            first = end;
+        }
+    }
+    return tally;
+}
+
+static void add_judgement(const struct recovery_tally *tally, struct text *row) {
+    static const char *const answers[] = {
+        [RECOVERY_DONE] = "yes", [RECOVERY_DRAINING] = "draining", [RECOVERY_NONE] = "no"};
+    bool has_failure = tally->in_state[RECOVERY_NONE] > 0;
+    if (tally->runs == 0 || (tally->undecided > 0 && !has_failure)) {
+        text_add(row, ",unknown,,,,");
+        return;
+    }
+
+    size_t worst = RECOVERY_NONE;
+    while (worst > RECOVERY_DONE && tally->in_state[worst] == 0) {
+        worst--;
+    }
+    rows_cell(row, answers[worst]);
+    rows_cell_number(row, (double)(tally->runs - tally->in_state[RECOVERY_NONE]));
+    rows_cell_number(row, tally->seconds_sum / (double)tally->runs);
+    rows_cell_number(row, tally->growth_sum[worst] / (double)tally->in_state[worst]);
+    rows_cell_number(row, (double)tally->overloaded);
+}
+
+/* Adds the cells from change_s on. The times of a series count from the end of the warm-up. */
+static void add_outcome(const struct run_spec *spec, const struct cells_row *means, const struct cells *series,
+                        struct text *row) {
+    double warmup_s = cells_read_value(means, "warmup_s");
+    struct load_change change = load_change_of(&spec->system);
+    struct series_span all = {series, 1, series->rows};
+    double start_s = (double)change.start_ns / 1e9 - warmup_s;
+    double after_s = (double)change.end_ns / 1e9 - warmup_s;
+    double end_s = (double)spec->duration_ns / 1e9;
+    rows_cell_number(row, after_s - start_s);
+    rows_cell_number(row, mean_before(all, "throughput_tps", start_s));
+    rows_cell_number(row, mean_between(all, "throughput_tps", end_s - (end_s - after_s) / 3, (double)INFINITY));
+
+    double usual = mean_before(all, ROWS_SERIES_BACKLOG, start_s);
+    if (isnan(usual) || change.has_new_rate) {
+        usual = healthy_backlog(all, after_s);
+    }
+    SCOPED_TEXT(ignored);
+    struct recovery_tally tally = {0};
+    if (load_change_is_covered(spec, &ignored)) {
+        tally = judge_runs(series, usual, start_s, after_s);
+    }
+    if (load_change_exceeds_capacity(spec, cells_read_value, means)) {
+        tally.undecided++; /* the backlog would grow in a longer run */
+    }
+    add_judgement(&tally, row);
+}
+
+/* A burst has recovered when its last transaction has ended. */
+static void add_burst_outcome(const struct cells *summary, size_t point_row, struct text *row) {
+    double burst_s = value_at(summary, point_row, "burst_s");
+    bool is_cut_off = isnan(burst_s) || value_at(summary, point_row, "sim_seconds") > 1.000001 * burst_s;
+    struct recovery_tally tally = {0};
+    if (!is_cut_off) {
+        tally.runs = (size_t)value_at(summary, point_row, "replications");
+        tally.in_state[RECOVERY_DONE] = tally.runs;
+        tally.seconds_sum = burst_s * (double)tally.runs;
+    }
+    text_add(row, ",0,,");
+    add_judgement(&tally, row);
+}
+
+static void copy_cells(const struct cells *file, size_t row, size_t count, struct text *out) {
+    for (size_t column = 0; column < count; column++) {
+        text_add(out, "%s", column > 0 ? "," : "");
+        rows_quoted(out, cells_at(file, row, column));
+    }
+}
+
+static void add_prediction(const struct cells *predicted, const struct cells *summary, size_t row, struct text *out) {
+    size_t found = cells_find_point(predicted, summary, row);
+    if (found < predicted->rows) {
+        copy_cells(predicted, found, predicted->width, out);
+        text_add(out, "\n");
+    }
+}
+
+void recovery_rows_add(const struct experiment *experiment, const struct cells *summary, const struct cells *series,
+                       const struct cells *predicted, struct text *out) {
+    const char *source = experiment_facts(experiment)->is_on_server ? "measured" : "simulated";
+    struct point_index index = point_index_new(series, cells_keys(summary));
+    size_t next = 0;
+    struct point point;
+    for (size_t row = 1; row < summary->rows && reload_find_point(summary, row, experiment, &next, &point); row++) {
+        struct load_change change = load_change_of(&point.spec.system);
+        if (change.kind == LOAD_CONSTANT) {
+            point_free(&point);
+            continue;
+        }
+
+        copy_cells(summary, row, cells_keys(summary) + 1, out);
+        text_add(out, ",%s,%s", source, change.noun);
+        if (change.kind == LOAD_BURST) {
+            add_burst_outcome(summary, row, out);
+        } else {
+            struct cells rows = point_index_rows(&index, (struct cells_row){summary, row});
+            add_outcome(&point.spec, &(struct cells_row){summary, row}, &rows, out);
+            mem_free(rows.cells);
+        }
+        text_add(out, "\n");
+        add_prediction(predicted, summary, row, out);
+        point_free(&point);
+    }
+    point_index_free(&index);
+}

@@ -1,0 +1,58 @@
+/* shortfall.h - judges whether a point did its work.
+ *
+ * A transaction that fails or changes nothing is fast, so a broken load has excellent numbers. Objectives, comparisons,
+ * plans and the marks of a table all ask shortfall_judge. It looks at each type, because totals hide a rare one. */
+#ifndef CCSIM_EXPERIMENTS_ANALYSIS_SHORTFALL_H
+#define CCSIM_EXPERIMENTS_ANALYSIS_SHORTFALL_H
+
+#include "sim/core/base/memory.h"
+#include "sim/experiments/analysis/mark.h"
+#include "sim/experiments/stats/objective.h"
+
+/* A point gets the first kind that applies to any of its types. */
+enum shortfall_kind {
+    SHORTFALL_NONE,
+    SHORTFALL_DRY, /* the stock or the jobs ran out during a run */
+    SHORTFALL_ERRORS,
+    SHORTFALL_UNMATCHED, /* a statement that needs a row has never found one */
+    SHORTFALL_PARTIAL,   /* the key of an UPDATE often finds no row, while the rest of its transaction commits */
+    SHORTFALL_EMPTY,
+    SHORTFALL_GAVE_UP,
+    SHORTFALL_KINDS
+};
+
+/* The sums of one transaction type over the runs. A count is NaN if a stored run lacks it. */
+struct shortfall_type {
+    const char *name; /* "" for the only type */
+    double seconds, ended, changes, errors, empty, idle, gave_up, dry_runs;
+};
+
+/* Free `types` with vector_free. All else is borrowed. */
+struct shortfall_evidence {
+    VECTOR(struct shortfall_type) types;
+    const struct blames *blames; /* NULL if the statements are unknown */
+    bool is_burst;
+    const struct objective *objectives; /* an objective on a count replaces the rule for that count */
+    size_t objective_count;
+};
+
+/* It points into the evidence. */
+struct shortfall {
+    enum shortfall_kind kind;
+    const struct shortfall_type *type;
+    double share, base_share;
+    const struct blame_entry *statement; /* may be NULL */
+};
+
+/* Adds a row of types.csv, or with one type a row of runs.csv. */
+void shortfall_add_row(struct shortfall_evidence *evidence, const char *type, starvation_reader *read, const void *row);
+struct shortfall_evidence shortfall_evidence_of_run(const struct run_spec *spec, const struct run_result *result);
+
+/* `base` is NULL, or another version of the load. Its shares then take the place of the built-in limits. */
+struct shortfall shortfall_judge(const struct shortfall_evidence *evidence, const struct shortfall_evidence *base);
+/* Whether some type has a clearly higher share of empty commits than in `base`, intended or not. */
+bool shortfall_is_emptier(const struct shortfall_evidence *evidence, const struct shortfall_evidence *base);
+/* Adds words such as "95% of the transactions of buy ended in an error", the statement, and a remedy. */
+void shortfall_describe(const struct shortfall *shortfall, struct text *out);
+
+#endif

@@ -1,0 +1,266 @@
+#include "sim/experiments/analysis/verdict.h"
+
+#include <string.h>
+
+#include "sim/experiments/analysis/bottleneck.h"
+#include "sim/experiments/analysis/verdict_work.h"
+#include "sim/experiments/csv/rows.h"
+#include "sim/experiments/stats/load_change.h"
+#include "sim/experiments/stats/metrics.h"
+#include "sim/system/jsonout.h"
+
+static const char *const result_names[] = {
+    [VERDICT_MET] = "met", [VERDICT_UNDECIDED] = "undecided", [VERDICT_MISSED] = "missed"};
+
+bool verdict_is_asked(const struct verdict_request *request) {
+    return request->objective_count > 0 || request->compares_versions || request->is_required;
+}
+
+bool verdict_compares(const struct verdict_request *request, const struct experiment_facts *facts) {
+    return facts->compare != NULL && (request->compares_versions || request->limits_loss);
+}
+
+bool verdict_needs_fixed_length(const struct verdict_request *request) {
+    for (size_t i = 0; i < request->objective_count; i++) {
+        if (objective_depends_on_length(&request->objectives[i])) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool is_old_version(const struct verdict_request *request, const struct experiment *experiment, size_t point) {
+    size_t base;
+    bool has_versions = request->compares_versions && experiment_facts(experiment)->compare != NULL;
+    return has_versions && !experiment_compared_to(experiment, point, &base);
+}
+
+bool verdict_type_runs(const struct objective *objective, const struct experiment *experiment, struct text *error) {
+    for (size_t i = 0; i < experiment_facts(experiment)->points; i++) {
+        struct point point;
+        experiment_point(experiment, i, &point);
+        bool is_off = metric_name_never_runs(&objective->of, &point.spec);
+        point_free(&point);
+        if (!is_off) {
+            return true;
+        }
+    }
+
+    text_add(error, "the type `%s' never runs, because its weight, clients or rate is 0", objective->of.type);
+    return false;
+}
+
+static bool has_comparison(const struct experiment *experiment) {
+    if (experiment_facts(experiment)->compare == NULL) {
+        return false;
+    }
+    for (size_t i = 0; i < experiment_facts(experiment)->points; i++) {
+        size_t base;
+        if (experiment_compared_to(experiment, i, &base)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool check_metrics(const struct verdict_request *request, const struct run_spec *spec, struct text *error) {
+    for (size_t i = 0; i < request->objective_count; i++) {
+        if (!metric_name_check(&request->objectives[i].of, spec, error)) {
+            return false;
+        }
+    }
+    return true;
+}
+
+bool verdict_check(const struct verdict_request *request, const struct experiment *experiment, struct text *error) {
+    if (request->limits_loss && !has_comparison(experiment)) {
+        text_add(error, "--require: a loss needs two versions. Add --against");
+        return false;
+    }
+    if (request->objective_count == 0) {
+        return true;
+    }
+
+    for (size_t i = 0; i < request->objective_count; i++) {
+        if (!verdict_type_runs(&request->objectives[i], experiment, error)) {
+            return false;
+        }
+    }
+
+    for (size_t i = 0; i < experiment_facts(experiment)->points; i++) {
+        /* The old version need not meet the objectives, so it may lack their types and watches. */
+        if (is_old_version(request, experiment, i)) {
+            continue;
+        }
+        struct point point;
+        experiment_point(experiment, i, &point);
+        bool is_valid = check_metrics(request, &point.spec, error);
+        point_free(&point);
+        if (!is_valid) {
+            return false;
+        }
+    }
+    return true;
+}
+
+/* Whether the point's runs have seen the whole change of its load. If not, adds the reason. */
+static bool covers_change(const struct runner_verdict *verdict, size_t number, struct text *reason) {
+    struct point point;
+    experiment_point(verdict->results->experiment, number, &point);
+    bool is_covered = load_change_is_covered(&point.spec, reason);
+    bool is_burst = system_is_burst(&point.spec.system);
+    point_free(&point);
+    if (!is_burst) {
+        return is_covered;
+    }
+
+    struct csv runs = verdict_runs_of(verdict, number);
+    for (size_t row = 1; row < runs.cells.rows && is_covered; row++) {
+        if (cells_named(&runs.cells, row, "burst_s")[0] == '\0') {
+            text_add(reason, "the burst did not end. Set a longer --duration");
+            is_covered = false;
+        }
+    }
+    csv_free(&runs);
+    return is_covered;
+}
+
+void verdict_note(struct runner_verdict *verdict, size_t point, const char *requirement, enum verdict_result result,
+                  const char *reason) {
+    SCOPED_TEXT(gap);
+    if (result == VERDICT_MET && !covers_change(verdict, point, &gap)) {
+        result = VERDICT_UNDECIDED;
+        reason = gap.bytes;
+    }
+
+    const struct experiment *experiment = verdict->results->experiment;
+    SCOPED_TEXT(words);
+    experiment_tell(experiment, point, &words);
+    const char *point_name = text_trim(words.bytes);
+
+    if (experiment_facts(experiment)->points > 1) {
+        text_add(&verdict->lines, "%s: ", point_name);
+    }
+    text_add(&verdict->lines, "%s is %s: %s.\n", requirement, result_names[result], reason);
+
+    bool affects_verdict = !is_old_version(verdict->request, experiment, point);
+    /* The enum lists the results from the best to the worst. */
+    bool is_worse = result > verdict->result;
+    if (affects_verdict && is_worse) {
+        verdict->result = result;
+    }
+    json_array_append_new(json_object_get(verdict->json, "requirements"),
+                          json_pack("{so so ss so sb}", "point", jsonout_string(point_name), "requirement",
+                                    jsonout_string(requirement), "result", result_names[result], "reason",
+                                    jsonout_string(reason), "counts", affects_verdict));
+}
+
+struct csv verdict_rows_of(const struct runner_verdict *verdict, enum outcome_table table, size_t point) {
+    struct results *results = verdict->results;
+    char **rows = mem_new(results->jobs / results->points, sizeof *rows);
+    size_t count = results_rows_of_point(results, table, point, rows);
+    struct csv runs = results_split(results->experiment, results_table_headers[table], rows, count);
+
+    for (size_t i = 0; i < count; i++) {
+        mem_free(rows[i]);
+    }
+    mem_free(rows);
+    return runs;
+}
+
+struct csv verdict_runs_of(const struct runner_verdict *verdict, size_t point) {
+    return verdict_rows_of(verdict, OUTCOME_RUNS, point);
+}
+
+size_t verdict_take_run(struct runner_verdict *verdict, size_t point, const char *bytes) {
+    size_t count = verdict->request->objective_count;
+    if (count == 0) {
+        return 0;
+    }
+    if (verdict->evidence == NULL) {
+        verdict->evidence = mem_new(verdict->results->points * count, sizeof *verdict->evidence);
+    }
+    return evidence_take(&verdict->evidence[point * count], count, bytes);
+}
+
+static bool has_changing_load(const struct runner_verdict *verdict, size_t number) {
+    struct point point;
+    experiment_point(verdict->results->experiment, number, &point);
+    bool changes = load_change_of(&point.spec.system).kind != LOAD_CONSTANT;
+    point_free(&point);
+    return changes;
+}
+
+static void judge_objectives(struct runner_verdict *verdict, size_t point) {
+    size_t count = verdict->request->objective_count;
+    SCOPED_TEXT(shortfall);
+    bool is_done = count == 0 || verdict_work_is_done(verdict, point, &shortfall);
+    for (size_t i = 0; i < count; i++) {
+        const struct objective *objective = &verdict->request->objectives[i];
+        SCOPED_TEXT(requirement);
+        SCOPED_TEXT(reason);
+        objective_add(objective, &requirement);
+        const struct evidence *evidence = &verdict->evidence[point * count + i];
+        enum verdict_result result = evidence_judge(objective, evidence, is_done ? NULL : shortfall.bytes, &reason);
+        if (result == VERDICT_MET && evidence->is_outlasted) {
+            text_add(&reason, ", but some transactions may outlast the runs and pile up. Set a longer --duration");
+            result = VERDICT_UNDECIDED;
+        }
+        if (evidence->is_overloaded && has_changing_load(verdict, point)) {
+            text_add(&reason, " by the end of the run. A longer --duration shows whether the backlog drains");
+        }
+        verdict_note(verdict, point, requirement.bytes, result, reason.bytes);
+    }
+}
+
+static void judge_invariants(struct runner_verdict *verdict, size_t point) {
+    struct csv runs = verdict_runs_of(verdict, point);
+    size_t broken = 0;
+    for (size_t row = 1; row < runs.cells.rows; row++) {
+        if (strcmp(cells_named(&runs.cells, row, "audit"), "broken") == 0) {
+            broken++;
+        }
+    }
+
+    if (broken > 0) {
+        SCOPED_TEXT(reason);
+        text_add(&reason, "it is broken after %zu of %zu runs", broken, runs.cells.rows - 1);
+        verdict_note(verdict, point, "an invariant", VERDICT_MISSED, reason.bytes);
+    }
+    csv_free(&runs);
+}
+
+void verdict_reach(struct runner_verdict *verdict) {
+    const struct verdict_request *request = verdict->request;
+    const struct experiment_facts *facts = experiment_facts(verdict->results->experiment);
+    verdict->json = json_pack("{s[] s[]}", "differences", "requirements");
+    verdict->waits = results_read_waits(verdict->results);
+
+    if (verdict_compares(request, facts)) {
+        verdict_compare(verdict);
+    }
+    for (size_t point = 0; point < facts->points; point++) {
+        judge_objectives(verdict, point);
+        judge_invariants(verdict, point);
+        if (request->is_required && request->objective_count == 0 && !request->limits_loss) {
+            verdict_work_require(verdict, point);
+            SCOPED_TEXT(gap);
+            if (!covers_change(verdict, point, &gap)) {
+                verdict_note(verdict, point, "the outcome", VERDICT_UNDECIDED, gap.bytes);
+            }
+        }
+    }
+
+    if (request->is_required) {
+        text_add(&verdict->lines, "The requirements are %s.\n", result_names[verdict->result]);
+    }
+    json_object_set_new(verdict->json, "result", json_string(result_names[verdict->result]));
+    json_object_set_new(verdict->json, "text", jsonout_string(text_string(&verdict->lines)));
+}
+
+void verdict_close(struct runner_verdict *verdict) {
+    evidence_free(verdict->evidence, verdict->results->points * verdict->request->objective_count);
+    csv_free(&verdict->waits);
+    text_free(&verdict->lines);
+    json_decref(verdict->json);
+}

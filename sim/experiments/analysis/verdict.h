@@ -1,0 +1,62 @@
+/* verdict.h - the answer of `ccsim run` to --against, --slo and --require.
+ *
+ * A question that the runs cannot decide is "undecided", which fails --require like a miss. */
+#ifndef CCSIM_EXPERIMENTS_ANALYSIS_VERDICT_H
+#define CCSIM_EXPERIMENTS_ANALYSIS_VERDICT_H
+
+#include <jansson.h>
+
+#include "sim/experiments/analysis/evidence.h"
+#include "sim/experiments/results/results.h"
+
+struct verdict_request {
+    const struct objective *objectives;
+    size_t objective_count;
+    bool compares_versions; /* the baseline is the old version. It need not meet the objectives and invariants */
+    bool limits_loss;
+    double loss_max;  /* a share of the baseline's value */
+    bool is_required; /* a failed verdict gives the exit code 1 */
+};
+
+struct runner_verdict {
+    const struct verdict_request *request;
+    struct results *results;
+    struct evidence *evidence; /* for each point and objective; NULL before the first run */
+    struct csv waits;          /* waits.csv, from verdict_reach on */
+
+    /* verdict_reach fills these. */
+    enum verdict_result result;
+    struct text lines;
+    json_t *json;
+};
+
+bool verdict_is_asked(const struct verdict_request *request);
+bool verdict_compares(const struct verdict_request *request, const struct experiment_facts *facts);
+/* Whether an objective limits a count or a maximum. Both grow with the length of the runs. */
+bool verdict_needs_fixed_length(const struct verdict_request *request);
+/* Returns false with a message if the experiment cannot answer the request. */
+bool verdict_check(const struct verdict_request *request, const struct experiment *experiment, struct text *error);
+/* Returns false with a message if the objective is about a type that runs at no point. */
+bool verdict_type_runs(const struct objective *objective, const struct experiment *experiment, struct text *error);
+
+/* Takes what evidence_pack has written in a worker. Returns the number of bytes that it has read. */
+size_t verdict_take_run(struct runner_verdict *verdict, size_t point, const char *bytes);
+
+/* Whether the runs so far answer the comparison of the point with its baseline. */
+bool verdict_is_decided(const struct runner_verdict *verdict, size_t number, size_t base);
+
+/* Call it after results_summarize. */
+void verdict_reach(struct runner_verdict *verdict);
+void verdict_close(struct runner_verdict *verdict);
+
+/* ---- For the verdict's own files ---- */
+
+/* Adds a line such as "clients=16: p99 < 100 ms is missed: p99 is 140 ms.", and the same to the JSON. */
+void verdict_note(struct runner_verdict *verdict, size_t point, const char *requirement, enum verdict_result result,
+                  const char *reason);
+/* Returns the point's rows of runs.csv, below their header. */
+struct csv verdict_runs_of(const struct runner_verdict *verdict, size_t point);
+struct csv verdict_rows_of(const struct runner_verdict *verdict, enum outcome_table table, size_t point);
+void verdict_compare(struct runner_verdict *verdict);
+
+#endif

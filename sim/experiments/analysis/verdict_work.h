@@ -1,0 +1,25 @@
+/* verdict_work.h - keeps a verdict from counting work that was not done (shortfall.h). */
+#ifndef CCSIM_EXPERIMENTS_ANALYSIS_VERDICT_WORK_H
+#define CCSIM_EXPERIMENTS_ANALYSIS_VERDICT_WORK_H
+
+#include "sim/experiments/analysis/verdict.h"
+
+/* Returns false with a reason if the point has a shortfall. */
+bool verdict_work_is_done(const struct runner_verdict *verdict, size_t point, struct text *reason);
+
+/* How a version may be compared with its baseline. */
+struct verdict_work {
+    bool compares_changes;  /* the shares of empty commits differ, so changing_tps decides */
+    bool is_flattered;      /* the version leaves work undone, so only "slower" can be trusted */
+    bool is_base_flattered; /* the baseline leaves work undone, so nothing can be trusted */
+    struct text lines;      /* the reasons. The caller frees them */
+};
+struct verdict_work verdict_work_compare(const struct runner_verdict *verdict, size_t point, size_t base);
+/* Returns the word of the statistics, such as "faster", or else "not comparable". */
+const char *verdict_work_word(const struct verdict_work *work, const char *word);
+/* Replaces the judgement of a limit on the loss if a version has left work undone. */
+void verdict_work_overrule(const struct verdict_work *work, enum verdict_result *result, struct text *reason);
+/* For a requirement without objectives: notes a miss if the point left work undone. */
+void verdict_work_require(struct runner_verdict *verdict, size_t point);
+
+#endif
