@@ -1,4 +1,4 @@
-/* no_own_file.c - the page loads no algorithm from a user's file. ceiling.c needs these functions only for such an
+/* no_own_file.c - the page loads no algorithm from a user's file. bottleneck_curve.c needs these functions only for such an
  * algorithm. */
 #include "sim/experiments/results/own_file.h"
 #include "sim/system/jsonout.h"

@@ -184,7 +184,7 @@ char *page_select(char *summary, uint32_t width, const char *only, const char *f
     SCOPED_TEXT(reason);
     char *sentence = NULL;
     if (*finding != '\0' && drawn.rows > 1) {
-        sentence = finding_fill(finding, &drawn, &reason);
+        sentence = sentence_fill(finding, &drawn, &reason);
     }
     json_t *answer = json_pack("{s:o, s:s?}", "rows", rows, "finding", sentence);
 
@@ -223,16 +223,16 @@ char *page_conclusions(const char *config, char *summary_rows, char *waits_rows)
     const struct figure *overview = overview_of(experiment_facts(experiment));
     if (overview != NULL) {
         struct cells drawn = select_rows(&summary.cells, overview->only != NULL ? overview->only : "", NULL);
-        headline_add(experiment, &drawn, &finding);
+        finding_add(experiment, &drawn, &finding);
         if (drawn.rows > 1 && overview->kind == FIGURE_CURVES) {
             add_other_delay(overview, &drawn, &other_delay);
         }
         mem_free(drawn.cells);
 
-        struct ceiling_source source = {.experiment = experiment, .summary = &summary.cells, .waits = &waits.cells};
-        struct ceilings ceilings = ceilings_find(&source, NULL);
-        ceilings_add(&ceilings, &limits);
-        ceilings_free(&ceilings);
+        struct bottleneck_source source = {.experiment = experiment, .summary = &summary.cells, .waits = &waits.cells};
+        struct bottlenecks bottlenecks = bottlenecks_find(&source, NULL);
+        bottlenecks_add(&bottlenecks, &limits);
+        bottlenecks_free(&bottlenecks);
     }
 
     csv_free(&summary);
@@ -339,7 +339,7 @@ char *page_summary(const char *config, uint32_t number, uint32_t planned, char *
     if (*batches != '\0' && planned == 1) {
         means = read_batches(experiment, number, batches);
     }
-    struct text row = {0}, starvation = {0};
+    struct text row = {0}, mark = {0};
     rows_summary_row((const char *const *)rows, count, means.count > 0 ? &means : NULL, &row);
 
     struct csv summary = results_split(experiment, rows_summary_header, &row.bytes, 1);
@@ -347,8 +347,8 @@ char *page_summary(const char *config, uint32_t number, uint32_t planned, char *
     struct csv each_type = results_split(experiment, rows_types_header, &types, 1);
     struct advice_point point = {.number = number, .means = {&summary.cells, 1}};
     mark_point(&point, experiment, &each.cells, &each_type.cells, /*blames=*/NULL);
-    rows_summary_mark(&point.starvation, &row);
-    starvation_add_sentence(&point.starvation, &starvation);
+    rows_summary_mark(&point.mark, &row);
+    mark_add_sentence(&point.mark, &mark);
     csv_free(&each_type);
 
     uint32_t wanted = planned;
@@ -362,6 +362,6 @@ char *page_summary(const char *config, uint32_t number, uint32_t planned, char *
         mem_free(rows[i]);
     }
     mem_free(rows);
-    return page_answer(json_pack("{s:o, s:o, s:i}", "row", page_string(&row), "starvation", page_string(&starvation),
+    return page_answer(json_pack("{s:o, s:o, s:i}", "row", page_string(&row), "starvation", page_string(&mark),
                                  "wanted", (int)wanted));
 }

@@ -71,9 +71,9 @@ static void add_rates(const struct run_result *result, struct text *out) {
     add_mean(result, "busyCpus", result->cpu_busy_ns, out);
     add_mean(result, "usefulCpus", result->cpu_useful_ns, out);
 
-    struct limit_evidence evidence = {.read = read_metric, .row = result};
+    struct bottleneck_evidence evidence = {.read = read_metric, .row = result};
     text_add(out, ",\"isBroken\":%s", result->audit == RUN_AUDIT_BROKEN ? "true" : "false");
-    text_add(out, ",\"isLogSerial\":%s}", limit_log_is_serial(&evidence) ? "true" : "false");
+    text_add(out, ",\"isLogSerial\":%s}", bottleneck_log_is_serial(&evidence) ? "true" : "false");
 }
 
 char *page_rates(const char *config, char *sets) {

@@ -13,7 +13,7 @@ static void assert_mark(const char *runs_text, const char *types_text, const cha
     mark_point(&point, NULL, &runs.cells, &types.cells, NULL);
 
     struct text sentence = {0};
-    starvation_add_sentence(&point.starvation, &sentence);
+    mark_add_sentence(&point.mark, &sentence);
     assert_string_equal(text_string(&sentence), expected);
     text_free(&sentence);
     csv_free(&runs);
@@ -65,7 +65,7 @@ static void a_rare_type_starves_only_if_it_is_hindered(void **state) {
                 "a transaction type starved, because the transactions of audit stayed blocked");
 }
 
-TEST_GROUP(starvation, cmocka_unit_test(a_growing_backlog_is_an_overload),
+TEST_GROUP(mark, cmocka_unit_test(a_growing_backlog_is_an_overload),
            cmocka_unit_test(response_times_must_obey_littles_law),
            cmocka_unit_test(unequal_clients_starve_only_if_times_are_long),
            cmocka_unit_test(a_rare_type_starves_only_if_it_is_hindered))

@@ -207,7 +207,7 @@ static void report_shows_a_line_per_point(void **state) {
     rows_summary_row((const char *const[]){row.bytes}, 1, NULL, &summary);
     struct csv csv;
     assert_true(csv_parse(&csv, summary.bytes, "the summary"));
-    summary_add(&csv.cells, false, &report);
+    summary_table_add(&csv.cells, false, &report);
     csv_free(&csv);
     assert_contains(report.bytes, "algorithm");
     assert_contains(report.bytes, "clients");

@@ -15,7 +15,7 @@
  * up, unless an objective names gave_up. A search that reaches its bounds reports this and does not extrapolate.
  *
  * If a run crashes or is stopped, its point gets no answer and no point is recommended. A point at which clients
- * starve (starvation.h) gets a warning and ranks last. */
+ * starve (mark.h) gets a warning and ranks last. */
 #ifndef CCSIM_CAPACITY_PLAN_PLANNER_H
 #define CCSIM_CAPACITY_PLAN_PLANNER_H
 

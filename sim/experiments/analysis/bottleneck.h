@@ -1,6 +1,6 @@
 /* bottleneck.h - finds what limits a point.
  *
- * limit_rank lists the time that a commit loses at each place. `ccsim plan` prints this list. limit_judge then names
+ * bottleneck_rank lists the time that a commit loses at each place. `ccsim plan` prints this list. bottleneck_judge then names
  * the one cause whose relief would raise the throughput, or none if the figures are not clear. */
 #ifndef CCSIM_EXPERIMENTS_ANALYSIS_BOTTLENECK_H
 #define CCSIM_EXPERIMENTS_ANALYSIS_BOTTLENECK_H
@@ -9,65 +9,65 @@
 #include "sim/core/exec/spec/run_spec.h"
 #include "sim/experiments/analysis/mark.h"
 
-struct limit_evidence {
-    starvation_reader *read; /* reads the metrics of `row` */
+struct bottleneck_evidence {
+    metric_reader *read; /* reads the metrics of `row` */
     const void *row;
     const char *algorithm;
     const struct hotspots *hotspots; /* NULL: the rows and the stations are not known */
     double hotspots_commits;         /* the commits of the runs that `hotspots` covers */
     const char *sql_row;             /* SQL's name of the row with the most waiting time, or NULL */
     double sql_row_share;            /* that row's share of all waits */
-    /* For limit_judge: the relative gain in throughput since the curve's previous point, divided by the relative gain in
+    /* For bottleneck_judge: the relative gain in throughput since the curve's previous point, divided by the relative gain in
      * clients. 1 is linear growth, and 0 is none. NaN: not known. */
     double growth;
     bool rows_change; /* another run piled up at other rows than those of `hotspots` */
 };
 
-/* ---- The ranking (limit.c) ---- */
+/* ---- The ranking (bottleneck_rank.c) ---- */
 
-enum limit_kind {
-    LIMIT_ROWS,
-    LIMIT_ELSEWHERE,
-    LIMIT_VALIDATION,
-    LIMIT_STATION,
-    LIMIT_ADMISSION,
-    LIMIT_ABORTS,
-    LIMIT_NETWORK,
-    LIMIT_CLOCK
+enum loss_kind {
+    LOSS_ROWS,
+    LOSS_ELSEWHERE,
+    LOSS_VALIDATION,
+    LOSS_STATION,
+    LOSS_ADMISSION,
+    LOSS_ABORTS,
+    LOSS_NETWORK,
+    LOSS_CLOCK
 };
-enum { LIMITS_MAX = 13 };
+enum { LOSSES_MAX = 13 };
 
-#define LIMIT_IDLE_BELOW .75 /* a station that is less busy than this is ruled out as the limit */
+#define BOTTLENECK_IDLE_BELOW .75 /* a station that is less busy than this is ruled out as the limit */
 
-struct limit {
-    enum limit_kind kind;
+struct loss {
+    enum loss_kind kind;
     double ms;          /* the time that is lost here for each commit */
     double utilization; /* NaN unless the bottleneck is a station, such as the CPUs */
     char name[96];      /* "wait for row 1 of hot (97% of all waits for rows)", "aborts of occ (validation)" */
 };
 
-struct limits {
-    struct limit items[LIMITS_MAX];
+struct losses {
+    struct loss items[LOSSES_MAX];
     size_t count;
 };
 
 /* The largest loss comes first. Fixed delays come last: they do not grow with the load, so they do not limit it. */
-struct limits limit_rank(const struct limit_evidence *evidence);
+struct losses bottleneck_rank(const struct bottleneck_evidence *evidence);
 
 /* A metric that has no value counts as 0. */
-double limit_metric(const struct limit_evidence *evidence, const char *name);
+double bottleneck_metric(const struct bottleneck_evidence *evidence, const char *name);
 /* The time of all waits for rows. */
-double limit_rows_ns(const struct hotspots *hotspots);
+double bottleneck_rows_ns(const struct hotspots *hotspots);
 /* The aborts of one run that may have ended a deadlock. */
-double limit_deadlock_victims(const struct limit_evidence *evidence);
+double bottleneck_deadlock_victims(const struct bottleneck_evidence *evidence);
 /* The share of the waits that are in or behind a deadlock. It is 0 if that share is too small to be their cause. */
-double limit_deadlock_share(const struct limit_evidence *evidence);
+double bottleneck_deadlock_share(const struct bottleneck_evidence *evidence);
 /* Whether transactions queue for validation while exactly one transaction flushes the log, nearly all the time. */
-bool limit_log_is_serial(const struct limit_evidence *evidence);
+bool bottleneck_log_is_serial(const struct bottleneck_evidence *evidence);
 
-/* ---- The verdict (limit_verdict.c) ---- */
+/* ---- The bottleneck (bottleneck_cause.c) ---- */
 
-enum limit_cause {
+enum bottleneck_cause {
     CAUSE_UNCLEAR,
     CAUSE_CLIENTS,
     CAUSE_ARRIVALS,
@@ -90,42 +90,42 @@ enum limit_cause {
     CAUSE_DISKS,
     CAUSE_LOG,
     CAUSE_LATCH,
-    CAUSE_SCAN, /* these two come from limit_name_scan */
+    CAUSE_SCAN, /* these two come from bottleneck_name_scan */
     CAUSE_CPUS_BY_SCAN,
-    LIMIT_CAUSES
+    BOTTLENECK_CAUSES
 };
 
-struct limit_words {
+struct bottleneck_words {
     const char *key;            /* for JSON: "hot_row" */
     const char *name;           /* "the hot row" */
     const char *before, *after; /* a sentence with the share between its parts; `after` is NULL if it has no share */
 };
-extern const struct limit_words limit_words[LIMIT_CAUSES];
+extern const struct bottleneck_words bottleneck_words[BOTTLENECK_CAUSES];
 
-struct limit_verdict {
-    enum limit_cause cause;
+struct bottleneck {
+    enum bottleneck_cause cause;
     double share;       /* NaN if the sentence has no share */
     char place[160];    /* the hot row, the scan or the busiest site, or empty */
-    const char *remedy; /* the sentence of limit_remedy, or NULL */
+    const char *remedy; /* the sentence of bottleneck_remedy, or NULL */
 };
 
-#define LIMIT_POOL_REMEDY \
+#define BOTTLENECK_POOL_REMEDY \
     "A script holds its connection while it sleeps outside a transaction. To return it, add --pool-mode transaction"
 
-/* Returns LIMIT_POOL_REMEDY if that flag would relieve the pool, or NULL. */
-const char *limit_pool_remedy(const struct run_spec *spec);
+/* Returns BOTTLENECK_POOL_REMEDY if that flag would relieve the pool, or NULL. */
+const char *bottleneck_pool_remedy(const struct run_spec *spec);
 /* Returns a sentence that says what to try against this limit, or NULL. */
-const char *limit_remedy(enum limit_cause cause, const struct run_spec *spec);
+const char *bottleneck_remedy(enum bottleneck_cause cause, const struct run_spec *spec);
 
-struct limit_verdict limit_judge(const struct limit_evidence *evidence, const struct run_spec *spec);
-/* Whether the transactions spend their time on their own work, so that a scan could be the cause behind the verdict. */
-bool limit_may_be_scan(const struct limit_verdict *verdict);
+struct bottleneck bottleneck_judge(const struct bottleneck_evidence *evidence, const struct run_spec *spec);
+/* Whether the transactions spend their time on their own work, so that a scan could be the cause behind the bottleneck. */
+bool bottleneck_may_be_scan(const struct bottleneck *bottleneck);
 /* Names the scan as the cause if its `scan_ms` for each transaction are most of the time. */
-void limit_name_scan(const struct limit_evidence *evidence, const struct run_spec *spec, const char *scan,
-                     double scan_ms, struct limit_verdict *verdict);
+void bottleneck_name_scan(const struct bottleneck_evidence *evidence, const struct run_spec *spec, const char *scan,
+                          double scan_ms, struct bottleneck *bottleneck);
 /* Whether the row that `other` waited for most is hot in `hotspots` too. */
-bool limit_same_rows(const struct hotspots *hotspots, const struct hotspots *other);
-/* Whether the hotspots could change the verdict that limit_judge gives without them. */
-bool limit_needs_hotspots(const struct limit_evidence *evidence, const struct run_spec *spec);
+bool bottleneck_same_rows(const struct hotspots *hotspots, const struct hotspots *other);
+/* Whether the hotspots could change the bottleneck that bottleneck_judge gives without them. */
+bool bottleneck_needs_hotspots(const struct bottleneck_evidence *evidence, const struct run_spec *spec);
 
 #endif

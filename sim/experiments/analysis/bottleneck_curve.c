@@ -28,7 +28,7 @@ enum { NAMES_LENGTH_MAX = 100 };
 
 #define HEADING "What limits the throughput"
 
-/* ---- The verdict of one point ---- */
+/* ---- The bottleneck of one point ---- */
 
 static void add_blame(struct blames *blames, enum blame_kind kind, const struct cells *waits, size_t row) {
     const char *words[BLAME_WORDS];
@@ -42,7 +42,7 @@ static void add_blame(struct blames *blames, enum blame_kind kind, const struct 
     blames_add(blames, kind, words, count, wait_ns);
 }
 
-struct blames ceiling_blames(const struct cells *summary, size_t point, const struct cells *waits) {
+struct blames rows_waits_blames(const struct cells *summary, size_t point, const struct cells *waits) {
     struct blames blames = {0};
     size_t keys = waits->rows > 0 ? cells_column(waits, "replication") : 0; /* `summary` may also hold runs.csv */
     for (size_t row = 1; row < waits->rows; row++) {
@@ -60,12 +60,13 @@ struct blames ceiling_blames(const struct cells *summary, size_t point, const st
     return blames;
 }
 
-static double attempts_of(const struct limit_evidence *evidence) {
-    return limit_metric(evidence, "commits") + limit_metric(evidence, "aborts") + limit_metric(evidence, "rollbacks");
+static double attempts_of(const struct bottleneck_evidence *evidence) {
+    return bottleneck_metric(evidence, "commits") + bottleneck_metric(evidence, "aborts") +
+           bottleneck_metric(evidence, "rollbacks");
 }
 
-static struct run_spec shortened(const struct limit_evidence *evidence, struct run_spec spec) {
-    double wanted_attempts = SAMPLE_ATTEMPTS + SAMPLE_ATTEMPTS_EACH * limit_metric(evidence, "active_mean");
+static struct run_spec shortened(const struct bottleneck_evidence *evidence, struct run_spec spec) {
+    double wanted_attempts = SAMPLE_ATTEMPTS + SAMPLE_ATTEMPTS_EACH * bottleneck_metric(evidence, "active_mean");
     double share_of_run = fmin(wanted_attempts / attempts_of(evidence), .5);
 
     if (length_is_automatic(&spec)) {
@@ -79,14 +80,14 @@ static struct run_spec shortened(const struct limit_evidence *evidence, struct r
 }
 
 /* Simulates a replication again and counts its hotspots. Returns false if that sample is unlike the stored runs. */
-static bool sample(const struct limit_evidence *evidence, struct run_spec spec, uint64_t replication,
+static bool sample(const struct bottleneck_evidence *evidence, struct run_spec spec, uint64_t replication,
                    struct run_result *result) {
     if (own_file_is_stand_in(spec.algorithm)) {
         return false;
     }
 
     /* Deadlocks may be rare and last for seconds, so the start of a run does not show what they cost. */
-    bool repeats_whole_run = limit_deadlock_victims(evidence) > 0 && attempts_of(evidence) <= WHOLE_ATTEMPTS_MAX;
+    bool repeats_whole_run = bottleneck_deadlock_victims(evidence) > 0 && attempts_of(evidence) <= WHOLE_ATTEMPTS_MAX;
     if (!repeats_whole_run) {
         spec = shortened(evidence, spec);
     }
@@ -98,8 +99,9 @@ static bool sample(const struct limit_evidence *evidence, struct run_spec spec, 
     preload_simulate(&spec, result);
 
     double blocked = result->blocked_area_ns / (result->sim_seconds * 1e9);
-    double stored_blocked = limit_metric(evidence, "blocked_mean");
-    double relative_speed = (double)result->commits / result->sim_seconds / limit_metric(evidence, "throughput_tps");
+    double stored_blocked = bottleneck_metric(evidence, "blocked_mean");
+    double relative_speed =
+        (double)result->commits / result->sim_seconds / bottleneck_metric(evidence, "throughput_tps");
     bool has_similar_speed = relative_speed > .5 && relative_speed < 2;
     /* The slack of one transaction lets a point with hardly any blocking pass. */
     bool blocks_enough = blocked + 1 > stored_blocked / 2;
@@ -120,7 +122,7 @@ static bool are_on_one_curve(const struct cells *summary, size_t axis, size_t ro
     return true;
 }
 
-/* How strongly the throughput has grown with the clients since the curve's previous point (limit_evidence.growth). 1
+/* How strongly the throughput has grown with the clients since the curve's previous point (bottleneck_evidence.growth). 1
  * means in proportion to the clients, and 0 not at all. NaN means that there is no previous point. */
 static double growth_of(const struct cells *summary, size_t own_row) {
     size_t axis = cells_column(summary, "system.terminals");
@@ -162,40 +164,40 @@ static double add_hottest_row(const struct blames *blames, struct text *out) {
     return blames_share(blames, hottest);
 }
 
-static struct limit_verdict judge_with_samples(struct limit_evidence evidence, const struct run_spec *spec,
-                                               bool may_sample) {
+static struct bottleneck judge_with_samples(struct bottleneck_evidence evidence, const struct run_spec *spec,
+                                            bool may_sample) {
     enum { FIRST_REPLICATION = 1, SECOND_REPLICATION };
     struct run_result first = {0}, second = {0};
-    if (may_sample && limit_needs_hotspots(&evidence, spec)) {
+    if (may_sample && bottleneck_needs_hotspots(&evidence, spec)) {
         bool is_typical = sample(&evidence, *spec, FIRST_REPLICATION, &first);
         if (is_typical) {
             evidence.hotspots = first.hotspots;
             evidence.hotspots_commits = (double)first.commits;
         }
     }
-    struct limit_verdict verdict = limit_judge(&evidence, spec);
+    struct bottleneck bottleneck = bottleneck_judge(&evidence, spec);
 
     /* Transactions can pile up at any row by chance. A hot row is hot in a second replication too. */
-    bool names_hot_rows = verdict.cause == CAUSE_HOT_ROW || verdict.cause == CAUSE_HOT_ROWS;
+    bool names_hot_rows = bottleneck.cause == CAUSE_HOT_ROW || bottleneck.cause == CAUSE_HOT_ROWS;
     bool rows_come_from_sample = evidence.sql_row == NULL;
     if (names_hot_rows && rows_come_from_sample) {
         bool is_typical = sample(&evidence, *spec, SECOND_REPLICATION, &second);
-        evidence.rows_change = is_typical && !limit_same_rows(first.hotspots, second.hotspots);
-        verdict = limit_judge(&evidence, spec);
+        evidence.rows_change = is_typical && !bottleneck_same_rows(first.hotspots, second.hotspots);
+        bottleneck = bottleneck_judge(&evidence, spec);
     }
 
-    if (may_sample && limit_may_be_scan(&verdict)) {
+    if (may_sample && bottleneck_may_be_scan(&bottleneck)) {
         struct long_scan scan = long_scan_find(spec);
-        limit_name_scan(&evidence, spec, scan.words, scan.ms, &verdict);
+        bottleneck_name_scan(&evidence, spec, scan.words, scan.ms, &bottleneck);
     }
 
     run_result_free(&second);
     run_result_free(&first);
-    return verdict;
+    return bottleneck;
 }
 
-/* Like judge_with_samples, for an algorithm from a file. Each verdict is found once, and stored with the file. */
-static struct limit_verdict judge_own(struct limit_evidence evidence, const struct run_spec *spec, bool may_sample) {
+/* Like judge_with_samples, for an algorithm from a file. Each bottleneck is found once, and stored with the file. */
+static struct bottleneck judge_own(struct bottleneck_evidence evidence, const struct run_spec *spec, bool may_sample) {
     const struct cells_row *at = evidence.row;
     SCOPED_TEXT(key);
     for (size_t column = 0; column < cells_keys(at->file); column++) {
@@ -205,31 +207,31 @@ static struct limit_verdict judge_own(struct limit_evidence evidence, const stru
     json_t *limits = spec->algorithm->file->limits;
     const char *cause = "", *place = "", *share = "";
     if (json_unpack(json_object_get(limits, key.bytes), "[sss]", &cause, &place, &share) == 0) {
-        for (int i = 0; i < LIMIT_CAUSES; i++) {
-            if (limit_words[i].key != NULL && strcmp(limit_words[i].key, cause) == 0) {
-                struct limit_verdict stored = {.cause = (enum limit_cause)i, .share = rows_value(share)};
+        for (int i = 0; i < BOTTLENECK_CAUSES; i++) {
+            if (bottleneck_words[i].key != NULL && strcmp(bottleneck_words[i].key, cause) == 0) {
+                struct bottleneck stored = {.cause = (enum bottleneck_cause)i, .share = rows_value(share)};
                 snprintf(stored.place, sizeof stored.place, "%s", place);
                 return stored;
             }
         }
     }
 
-    struct limit_verdict verdict = judge_with_samples(evidence, spec, may_sample);
+    struct bottleneck bottleneck = judge_with_samples(evidence, spec, may_sample);
     char digits[32];
     json_object_set_new(limits, key.bytes,
-                        json_pack("[sos]", limit_words[verdict.cause].key, jsonout_string(verdict.place),
-                                  text_number(digits, verdict.share)));
-    return verdict;
+                        json_pack("[sos]", bottleneck_words[bottleneck.cause].key, jsonout_string(bottleneck.place),
+                                  text_number(digits, bottleneck.share)));
+    return bottleneck;
 }
 
-static struct limit_verdict judge(const struct ceiling_source *source, size_t row, const struct point *point,
-                                  bool may_sample) {
+static struct bottleneck judge(const struct bottleneck_source *source, size_t row, const struct point *point,
+                               bool may_sample) {
     struct cells_row at = {source->summary, row};
-    struct limit_evidence evidence = {
+    struct bottleneck_evidence evidence = {
         .read = cells_read_value, .row = &at, .algorithm = point->algorithm, .growth = growth_of(source->summary, row)};
 
     SCOPED_TEXT(sql_row);
-    struct blames blames = ceiling_blames(source->summary, row, source->waits);
+    struct blames blames = rows_waits_blames(source->summary, row, source->waits);
     bool has_sql_waits = blames_next(&blames, NULL) != NULL;
     if (has_sql_waits) {
         evidence.sql_row_share = add_hottest_row(&blames, &sql_row);
@@ -237,21 +239,21 @@ static struct limit_verdict judge(const struct ceiling_source *source, size_t ro
     }
     blames_free(&blames);
 
-    struct limit_verdict verdict;
+    struct bottleneck bottleneck;
     if (point->spec.algorithm->file != NULL) {
-        verdict = judge_own(evidence, &point->spec, may_sample);
+        bottleneck = judge_own(evidence, &point->spec, may_sample);
     } else {
-        verdict = judge_with_samples(evidence, &point->spec, may_sample);
+        bottleneck = judge_with_samples(evidence, &point->spec, may_sample);
     }
 
     /* After a failed calibration, do not promise that more load would help. The server may have a limit that the model
      * lacks. */
-    bool lacks_load = verdict.cause == CAUSE_CLIENTS || verdict.cause == CAUSE_ARRIVALS;
+    bool lacks_load = bottleneck.cause == CAUSE_CLIENTS || bottleneck.cause == CAUSE_ARRIVALS;
     if (lacks_load && advice_test_has_failed(experiment_facts(source->experiment))) {
-        verdict.cause = CAUSE_UNCLEAR;
+        bottleneck.cause = CAUSE_UNCLEAR;
     }
-    verdict.remedy = limit_remedy(verdict.cause, &point->spec);
-    return verdict;
+    bottleneck.remedy = bottleneck_remedy(bottleneck.cause, &point->spec);
+    return bottleneck;
 }
 
 /* ---- The curves ---- */
@@ -292,9 +294,9 @@ static const char *first_load_key(const struct cells *summary, column_test *pass
     return NULL;
 }
 
-const char *ceilings_load_key(const struct cells *summary) { return first_load_key(summary, is_numeric_axis); }
+const char *bottlenecks_load_key(const struct cells *summary) { return first_load_key(summary, is_numeric_axis); }
 
-static size_t axis_of_figures(const struct ceiling_source *source) {
+static size_t axis_of_figures(const struct bottleneck_source *source) {
     const struct experiment_facts *facts = experiment_facts(source->experiment);
     for (size_t i = 0; i < facts->figure_count; i++) {
         const char *x = facts->figures[i].x;
@@ -306,7 +308,7 @@ static size_t axis_of_figures(const struct ceiling_source *source) {
 }
 
 /* Returns the column along which the curves run, or NO_AXIS. `*load` receives the column that measures the load. */
-static size_t find_axis(const struct ceiling_source *source, const char *wanted, size_t *load) {
+static size_t find_axis(const struct bottleneck_source *source, const char *wanted, size_t *load) {
     const struct cells *summary = source->summary;
     const char *key = wanted != NULL ? wanted : first_load_key(summary, is_varied_axis);
 
@@ -318,7 +320,7 @@ static size_t find_axis(const struct ceiling_source *source, const char *wanted,
     }
 
     if (key == NULL) {
-        key = ceilings_load_key(summary);
+        key = bottlenecks_load_key(summary);
     }
     if (key == NULL) {
         return NO_AXIS;
@@ -355,48 +357,48 @@ static size_t far_row(const struct cells *summary, size_t axis, size_t top) {
 }
 
 /* Judges each row that has the same value of the axis as the row `at`. Without an axis, each row is a curve. */
-static struct ceiling_list curves_judge(const struct ceiling_source *source, size_t axis, size_t at) {
-    struct ceiling_list curves = {0};
+static struct bottleneck_list curves_judge(const struct bottleneck_source *source, size_t axis, size_t at) {
+    struct bottleneck_list curves = {0};
     for (size_t row = 1; row < source->summary->rows; row++) {
         if (axis == NO_AXIS || same_cell(source->summary, axis, row, at)) {
-            vector_push(&curves, ((struct ceiling){.row = row, .verdict.share = (double)NAN}));
+            vector_push(&curves, ((struct bottleneck_curve){.row = row, .bottleneck.share = (double)NAN}));
         }
     }
 
     bool may_sample = curves.count <= SAMPLED_CURVES_MAX;
     size_t next_point = 0;
     for (size_t i = 0; i < curves.count; i++) {
-        struct ceiling *curve = &curves.items[i];
+        struct bottleneck_curve *curve = &curves.items[i];
         struct point point;
         if (reload_find_point(source->summary, curve->row, source->experiment, &next_point, &point)) {
-            curve->verdict = judge(source, curve->row, &point, may_sample);
+            curve->bottleneck = judge(source, curve->row, &point, may_sample);
             point_free(&point);
         }
     }
     return curves;
 }
 
-struct ceilings ceilings_find(const struct ceiling_source *source, const char *axis) {
-    struct ceilings ceilings = {.summary = source->summary};
+struct bottlenecks bottlenecks_find(const struct bottleneck_source *source, const char *axis) {
+    struct bottlenecks bottlenecks = {.summary = source->summary};
     if (source->experiment == NULL) {
-        return ceilings;
+        return bottlenecks;
     }
     const struct experiment_facts *facts = experiment_facts(source->experiment);
-    /* A verdict needs the metrics of a simulation, and a table that has all points. */
+    /* A bottleneck needs the metrics of a simulation, and a table that has all points. */
     if (facts->points == 0 || facts->points > RESULTS_REPORT_POINTS || facts->is_on_server) {
-        return ceilings;
+        return bottlenecks;
     }
 
     size_t load_column;
-    ceilings.axis = find_axis(source, axis, &load_column);
-    size_t top = ceilings.axis != NO_AXIS ? most_loaded_row(source->summary, load_column) : 0;
-    ceilings.curves = curves_judge(source, ceilings.axis, top);
+    bottlenecks.axis = find_axis(source, axis, &load_column);
+    size_t top = bottlenecks.axis != NO_AXIS ? most_loaded_row(source->summary, load_column) : 0;
+    bottlenecks.curves = curves_judge(source, bottlenecks.axis, top);
 
     /* A low load has no limit, but another setting can have a different limit at each end. */
-    if (ceilings.axis != NO_AXIS && ceilings.axis != load_column) {
-        ceilings.far_end = curves_judge(source, ceilings.axis, far_row(source->summary, ceilings.axis, top));
+    if (bottlenecks.axis != NO_AXIS && bottlenecks.axis != load_column) {
+        bottlenecks.far_end = curves_judge(source, bottlenecks.axis, far_row(source->summary, bottlenecks.axis, top));
     }
-    return ceilings;
+    return bottlenecks;
 }
 
 static void parse_written(const struct outfile *file, struct csv *csv) {
@@ -407,21 +409,21 @@ static void parse_written(const struct outfile *file, struct csv *csv) {
     }
 }
 
-static void judge_along(const struct ceiling_source *source, const char *axis) {
-    struct ceilings ceilings = ceilings_find(source, axis);
-    ceilings_free(&ceilings);
+static void judge_along(const struct bottleneck_source *source, const char *axis) {
+    struct bottlenecks bottlenecks = bottlenecks_find(source, axis);
+    bottlenecks_free(&bottlenecks);
 }
 
-void ceilings_remember(const struct experiment *experiment, const struct results *results) {
+void bottlenecks_remember(const struct experiment *experiment, const struct results *results) {
     struct csv summary = {0}, waits = {0};
     parse_written(&results->summary, &summary);
     parse_written(&results->tables[OUTCOME_WAITS], &waits);
 
     /* These are the axes that tables, --json and figures ask for. */
     if (summary.cells.rows > 1) {
-        struct ceiling_source source = {.experiment = experiment, .summary = &summary.cells, .waits = &waits.cells};
+        struct bottleneck_source source = {.experiment = experiment, .summary = &summary.cells, .waits = &waits.cells};
         judge_along(&source, NULL);
-        judge_along(&source, ceilings_load_key(&summary.cells));
+        judge_along(&source, bottlenecks_load_key(&summary.cells));
         size_t axis = axis_of_figures(&source);
         if (axis != NO_AXIS) {
             judge_along(&source, cells_at(&summary.cells, 0, axis));
@@ -431,26 +433,26 @@ void ceilings_remember(const struct experiment *experiment, const struct results
     csv_free(&waits);
 }
 
-void ceilings_free(struct ceilings *ceilings) {
-    vector_free(&ceilings->curves);
-    vector_free(&ceilings->far_end);
+void bottlenecks_free(struct bottlenecks *bottlenecks) {
+    vector_free(&bottlenecks->curves);
+    vector_free(&bottlenecks->far_end);
 }
 
 /* ---- The words ---- */
 
-void ceiling_add_sentence(const struct limit_verdict *verdict, double share_max, struct text *out) {
-    const struct limit_words *words = &limit_words[verdict->cause];
+void bottleneck_add_sentence(const struct bottleneck *bottleneck, double share_max, struct text *out) {
+    const struct bottleneck_words *words = &bottleneck_words[bottleneck->cause];
     text_add(out, "%s", words->name);
-    if (verdict->place[0] != '\0') {
-        text_add(out, " (%s)", verdict->place);
+    if (bottleneck->place[0] != '\0') {
+        text_add(out, " (%s)", bottleneck->place);
     }
     text_add(out, ".");
 
     /* The share stands between `before` and `after`: "They are 95-99% busy." */
     bool has_share = words->after != NULL;
     if (has_share) {
-        text_add(out, " %s%.0f", words->before, round(100 * verdict->share));
-        if (round(100 * share_max) > round(100 * verdict->share)) {
+        text_add(out, " %s%.0f", words->before, round(100 * bottleneck->share));
+        if (round(100 * share_max) > round(100 * bottleneck->share)) {
             text_add(out, "-%.0f", round(100 * share_max));
         }
         text_add(out, "%%%s.", words->after);
@@ -458,29 +460,29 @@ void ceiling_add_sentence(const struct limit_verdict *verdict, double share_max,
         text_add(out, " %s.", words->before);
     }
 
-    if (verdict->remedy != NULL) {
-        text_add(out, " %s.", verdict->remedy);
+    if (bottleneck->remedy != NULL) {
+        text_add(out, " %s.", bottleneck->remedy);
     }
 }
 
-char *ceiling_label(const struct limit_verdict *verdict) {
-    const struct limit_words *words = &limit_words[verdict->cause];
+char *bottleneck_label(const struct bottleneck *bottleneck) {
+    const struct bottleneck_words *words = &bottleneck_words[bottleneck->cause];
     struct text label = {0};
-    if (verdict->cause == CAUSE_SERIAL_LOG) {
+    if (bottleneck->cause == CAUSE_SERIAL_LOG) {
         text_add(&label, "limit: one commit for each log flush");
     } else if (words->after != NULL) {
-        enum limit_cause shown = verdict->cause == CAUSE_MANY_ROWS ? CAUSE_LOCKS : verdict->cause;
-        const char *name = limit_words[shown].name;
-        text_add(&label, "limit: %s,\n%.0f%%%s", name, round(100 * verdict->share), words->after);
-    } else if (verdict->cause != CAUSE_UNCLEAR) {
+        enum bottleneck_cause shown = bottleneck->cause == CAUSE_MANY_ROWS ? CAUSE_LOCKS : bottleneck->cause;
+        const char *name = bottleneck_words[shown].name;
+        text_add(&label, "limit: %s,\n%.0f%%%s", name, round(100 * bottleneck->share), words->after);
+    } else if (bottleneck->cause != CAUSE_UNCLEAR) {
         text_add(&label, "no limit yet");
     }
     return label.bytes;
 }
 
-static bool same_verdict(const struct ceiling *a, const struct ceiling *b) {
-    return a->verdict.cause == b->verdict.cause && strcmp(a->verdict.place, b->verdict.place) == 0 &&
-           a->verdict.remedy == b->verdict.remedy;
+static bool same_bottleneck(const struct bottleneck_curve *a, const struct bottleneck_curve *b) {
+    return a->bottleneck.cause == b->bottleneck.cause && strcmp(a->bottleneck.place, b->bottleneck.place) == 0 &&
+           a->bottleneck.remedy == b->bottleneck.remedy;
 }
 
 static void add_key(const struct cells *summary, size_t row, size_t column, struct text *out) {
@@ -495,45 +497,47 @@ static void add_key(const struct cells *summary, size_t row, size_t column, stru
 }
 
 /* Whether `other` has the cells of `curve` in all columns that are `kept`. */
-static bool is_covered(const struct ceilings *ceilings, const struct ceiling *curve, const struct ceiling *other,
-                       const bool *kept) {
-    size_t keys = cells_keys(ceilings->summary);
+static bool is_covered(const struct bottlenecks *bottlenecks, const struct bottleneck_curve *curve,
+                       const struct bottleneck_curve *other, const bool *kept) {
+    size_t keys = cells_keys(bottlenecks->summary);
     for (size_t column = 0; column < keys; column++) {
-        if (kept[column] && !same_cell(ceilings->summary, column, curve->row, other->row)) {
+        if (kept[column] && !same_cell(bottlenecks->summary, column, curve->row, other->row)) {
             return false;
         }
     }
     return true;
 }
 
-static bool covers_only_equals(const struct ceilings *ceilings, const struct ceiling *curve, const bool *kept) {
-    for (size_t i = 0; i < ceilings->curves.count; i++) {
-        const struct ceiling *other = &ceilings->curves.items[i];
-        if (!same_verdict(curve, other) && is_covered(ceilings, curve, other, kept)) {
+static bool covers_only_equals(const struct bottlenecks *bottlenecks, const struct bottleneck_curve *curve,
+                               const bool *kept) {
+    for (size_t i = 0; i < bottlenecks->curves.count; i++) {
+        const struct bottleneck_curve *other = &bottlenecks->curves.items[i];
+        if (!same_bottleneck(curve, other) && is_covered(bottlenecks, curve, other, kept)) {
             return false;
         }
     }
     return true;
 }
 
-static bool has_one_algorithm(const struct ceilings *ceilings) {
-    for (size_t row = 2; row < ceilings->summary->rows; row++) {
-        if (strcmp(cells_at(ceilings->summary, row, 0), cells_at(ceilings->summary, 1, 0)) != 0) {
+static bool has_one_algorithm(const struct bottlenecks *bottlenecks) {
+    for (size_t row = 2; row < bottlenecks->summary->rows; row++) {
+        if (strcmp(cells_at(bottlenecks->summary, row, 0), cells_at(bottlenecks->summary, 1, 0)) != 0) {
             return false;
         }
     }
     return true;
 }
 
-/* Adds a name for the curve, without the keys on which its verdict does not depend. Marks the curves that it names. */
-static void add_name(const struct ceilings *ceilings, const struct ceiling *curve, bool *named, struct text *out) {
-    /* Drop the keys from the last one on. A key stays if the name would otherwise cover a curve with another verdict. */
-    size_t keys = cells_keys(ceilings->summary);
+/* Adds a name for the curve, without the keys on which its bottleneck does not depend. Marks the curves that it names. */
+static void add_name(const struct bottlenecks *bottlenecks, const struct bottleneck_curve *curve, bool *named,
+                     struct text *out) {
+    /* Drop the keys from the last one on. A key stays if the name would otherwise cover a curve with another bottleneck. */
+    size_t keys = cells_keys(bottlenecks->summary);
     bool *kept = mem_new(keys, sizeof *kept);
     memset(kept, true, keys * sizeof *kept);
     for (size_t column = keys; column-- > 0;) {
         kept[column] = false;
-        if (!covers_only_equals(ceilings, curve, kept)) {
+        if (!covers_only_equals(bottlenecks, curve, kept)) {
             kept[column] = true;
         }
     }
@@ -543,49 +547,49 @@ static void add_name(const struct ceilings *ceilings, const struct ceiling *curv
         if (kept[column]) {
             if (out->length > start) {
                 text_add(out, " ");
-            } else if (column > 0 && !has_one_algorithm(ceilings)) {
+            } else if (column > 0 && !has_one_algorithm(bottlenecks)) {
                 text_add(out, "all with ");
             }
-            add_key(ceilings->summary, curve->row, column, out);
+            add_key(bottlenecks->summary, curve->row, column, out);
         }
     }
     bool needs_no_key = out->length == start;
     if (needs_no_key) {
         enum { FIRST_DATA_ROW = 1, ALGORITHM_COLUMN = 0 };
-        const char *first_algorithm = cells_at(ceilings->summary, FIRST_DATA_ROW, ALGORITHM_COLUMN);
-        text_add(out, "%s", has_one_algorithm(ceilings) ? first_algorithm : "all curves");
+        const char *first_algorithm = cells_at(bottlenecks->summary, FIRST_DATA_ROW, ALGORITHM_COLUMN);
+        text_add(out, "%s", has_one_algorithm(bottlenecks) ? first_algorithm : "all curves");
     }
 
-    for (size_t i = 0; i < ceilings->curves.count; i++) {
-        if (!named[i] && is_covered(ceilings, curve, &ceilings->curves.items[i], kept)) {
+    for (size_t i = 0; i < bottlenecks->curves.count; i++) {
+        if (!named[i] && is_covered(bottlenecks, curve, &bottlenecks->curves.items[i], kept)) {
             named[i] = true;
         }
     }
     mem_free(kept);
 }
 
-/* Adds one line for all curves that have the verdict of curve `first`, and marks them as named. */
-static void add_line(const struct ceilings *ceilings, size_t first, bool *named, struct text *out) {
-    const struct ceiling *curves = ceilings->curves.items;
-    struct limit_verdict verdict = curves[first].verdict;
-    double share_max = verdict.share;
+/* Adds one line for all curves that have the bottleneck of curve `first`, and marks them as named. */
+static void add_line(const struct bottlenecks *bottlenecks, size_t first, bool *named, struct text *out) {
+    const struct bottleneck_curve *curves = bottlenecks->curves.items;
+    struct bottleneck bottleneck = curves[first].bottleneck;
+    double share_max = bottleneck.share;
     SCOPED_TEXT(names);
     size_t count = 0, first_name_length = 0;
 
-    for (size_t i = first; i < ceilings->curves.count; i++) {
-        if (!same_verdict(&curves[first], &curves[i])) {
+    for (size_t i = first; i < bottlenecks->curves.count; i++) {
+        if (!same_bottleneck(&curves[first], &curves[i])) {
             continue;
         }
-        /* The sentence gives the range of the shares, from verdict.share to share_max. */
-        verdict.share = fmin(verdict.share, curves[i].verdict.share);
-        share_max = fmax(share_max, curves[i].verdict.share);
+        /* The sentence gives the range of the shares, from bottleneck.share to share_max. */
+        bottleneck.share = fmin(bottleneck.share, curves[i].bottleneck.share);
+        share_max = fmax(share_max, curves[i].bottleneck.share);
         count++;
 
         if (!named[i] && names.length <= NAMES_LENGTH_MAX) {
             if (i > first) {
                 text_add(&names, ", ");
             }
-            add_name(ceilings, &curves[i], named, &names);
+            add_name(bottlenecks, &curves[i], named, &names);
             if (i == first) {
                 first_name_length = names.length;
             }
@@ -594,60 +598,60 @@ static void add_line(const struct ceilings *ceilings, size_t first, bool *named,
     }
 
     if (names.length > NAMES_LENGTH_MAX && count > 1) {
-        const char *noun = ceilings->axis == NO_AXIS ? "points" : "curves";
+        const char *noun = bottlenecks->axis == NO_AXIS ? "points" : "curves";
         text_add(out, "%zu %s, such as %.*s: ", count, noun, (int)first_name_length, names.bytes);
     } else {
         text_add(out, "%s: ", names.bytes);
     }
-    ceiling_add_sentence(&verdict, share_max, out);
+    bottleneck_add_sentence(&bottleneck, share_max, out);
     text_add(out, "\n");
 }
 
-static void add_heading(const struct ceilings *ceilings, size_t row, struct text *out) {
-    const struct cells *summary = ceilings->summary;
+static void add_heading(const struct bottlenecks *bottlenecks, size_t row, struct text *out) {
+    const struct cells *summary = bottlenecks->summary;
     text_add(out, HEADING);
-    if (ceilings->axis == cells_column(summary, "system.terminals")) {
-        const char *clients = cells_at(summary, row, ceilings->axis);
+    if (bottlenecks->axis == cells_column(summary, "system.terminals")) {
+        const char *clients = cells_at(summary, row, bottlenecks->axis);
         text_add(out, " with %s client%s", clients, strcmp(clients, "1") == 0 ? "" : "s");
-    } else if (ceilings->axis != NO_AXIS) {
+    } else if (bottlenecks->axis != NO_AXIS) {
         text_add(out, " at ");
-        add_key(summary, row, ceilings->axis, out);
+        add_key(summary, row, bottlenecks->axis, out);
     }
     text_add(out, ":\n");
 }
 
-static bool has_clear_cause(const struct ceilings *ceilings) {
-    for (size_t i = 0; i < ceilings->curves.count; i++) {
-        if (ceilings->curves.items[i].verdict.cause != CAUSE_UNCLEAR) {
+static bool has_clear_cause(const struct bottlenecks *bottlenecks) {
+    for (size_t i = 0; i < bottlenecks->curves.count; i++) {
+        if (bottlenecks->curves.items[i].bottleneck.cause != CAUSE_UNCLEAR) {
             return true;
         }
     }
     return false;
 }
 
-static void add_verdicts(const struct ceilings *ceilings, struct text *out) {
-    if (!has_clear_cause(ceilings)) {
+static void add_bottlenecks(const struct bottlenecks *bottlenecks, struct text *out) {
+    if (!has_clear_cause(bottlenecks)) {
         return;
     }
 
-    add_heading(ceilings, ceilings->curves.items[0].row, out);
-    bool *named = mem_new(ceilings->curves.count, sizeof *named);
-    for (size_t i = 0; i < ceilings->curves.count; i++) {
-        if (!named[i] && ceilings->curves.items[i].verdict.cause != CAUSE_UNCLEAR) {
-            add_line(ceilings, i, named, out);
+    add_heading(bottlenecks, bottlenecks->curves.items[0].row, out);
+    bool *named = mem_new(bottlenecks->curves.count, sizeof *named);
+    for (size_t i = 0; i < bottlenecks->curves.count; i++) {
+        if (!named[i] && bottlenecks->curves.items[i].bottleneck.cause != CAUSE_UNCLEAR) {
+            add_line(bottlenecks, i, named, out);
         }
     }
     mem_free(named);
 }
 
-static bool has_other_limit_at_far_end(const struct ceilings *ceilings) {
-    for (size_t i = 0; i < ceilings->far_end.count; i++) {
-        const struct ceiling *far = &ceilings->far_end.items[i];
-        bool is_limited = limit_words[far->verdict.cause].after != NULL;
-        for (size_t k = 0; is_limited && k < ceilings->curves.count; k++) {
-            const struct ceiling *near = &ceilings->curves.items[k];
-            if (near->verdict.cause != far->verdict.cause &&
-                are_on_one_curve(ceilings->summary, ceilings->axis, near->row, far->row)) {
+static bool has_other_limit_at_far_end(const struct bottlenecks *bottlenecks) {
+    for (size_t i = 0; i < bottlenecks->far_end.count; i++) {
+        const struct bottleneck_curve *far = &bottlenecks->far_end.items[i];
+        bool is_limited = bottleneck_words[far->bottleneck.cause].after != NULL;
+        for (size_t k = 0; is_limited && k < bottlenecks->curves.count; k++) {
+            const struct bottleneck_curve *near = &bottlenecks->curves.items[k];
+            if (near->bottleneck.cause != far->bottleneck.cause &&
+                are_on_one_curve(bottlenecks->summary, bottlenecks->axis, near->row, far->row)) {
                 return true;
             }
         }
@@ -655,18 +659,19 @@ static bool has_other_limit_at_far_end(const struct ceilings *ceilings) {
     return false;
 }
 
-void ceilings_add(const struct ceilings *ceilings, struct text *out) {
-    add_verdicts(ceilings, out);
-    if (has_other_limit_at_far_end(ceilings)) {
-        struct ceilings far_end = {.summary = ceilings->summary, .axis = ceilings->axis, .curves = ceilings->far_end};
-        add_verdicts(&far_end, out);
+void bottlenecks_add(const struct bottlenecks *bottlenecks, struct text *out) {
+    add_bottlenecks(bottlenecks, out);
+    if (has_other_limit_at_far_end(bottlenecks)) {
+        struct bottlenecks far_end = {
+            .summary = bottlenecks->summary, .axis = bottlenecks->axis, .curves = bottlenecks->far_end};
+        add_bottlenecks(&far_end, out);
     }
 }
 
-void ceilings_add_list(const struct ceilings *ceilings, struct text *out) {
+void bottlenecks_add_list(const struct bottlenecks *bottlenecks, struct text *out) {
     SCOPED_TEXT(lines);
     SCOPED_TEXT(indented);
-    ceilings_add(ceilings, &lines);
+    bottlenecks_add(bottlenecks, &lines);
     for (const char *at = text_string(&lines); *at != '\0'; at += strcspn(at, "\n") + 1) {
         bool is_heading = strncmp(at, HEADING, strlen(HEADING)) == 0;
         text_add(&indented, "%s%.*s\n", is_heading ? "" : "  ", (int)strcspn(at, "\n"), at);
@@ -674,11 +679,11 @@ void ceilings_add_list(const struct ceilings *ceilings, struct text *out) {
     terminal_add_wrapped(out, text_string(&indented), 4, summary_width());
 }
 
-void ceilings_add_wrapped(const struct ceiling_source *source, struct text *out) {
-    struct ceilings ceilings = ceilings_find(source, NULL);
-    if (has_clear_cause(&ceilings) || has_other_limit_at_far_end(&ceilings)) {
+void bottlenecks_add_wrapped(const struct bottleneck_source *source, struct text *out) {
+    struct bottlenecks bottlenecks = bottlenecks_find(source, NULL);
+    if (has_clear_cause(&bottlenecks) || has_other_limit_at_far_end(&bottlenecks)) {
         text_add(out, "\n");
-        ceilings_add_list(&ceilings, out);
+        bottlenecks_add_list(&bottlenecks, out);
     }
-    ceilings_free(&ceilings);
+    bottlenecks_free(&bottlenecks);
 }

@@ -1,9 +1,9 @@
 /* bottleneck_curve.h - says what limits each curve of an experiment, at its most loaded point (sim/experiments/analysis/bottleneck.h).
  *
- * The verdicts come from summary.csv and waits.csv. These files lack the hot row of a built-in workload, the waits
- * behind deadlocks, and the busy share of disks, log and latch. If a verdict depends on those, the start of the point's
+ * The bottlenecks come from summary.csv and waits.csv. These files lack the hot row of a built-in workload, the waits
+ * behind deadlocks, and the busy share of disks, log and latch. If a bottleneck depends on those, the start of the point's
  * first runs is simulated again to count its hotspots. An algorithm from a user's file cannot be simulated later, so the
- * manifest keeps its verdicts (own_file.h). */
+ * manifest keeps its bottlenecks (own_file.h). */
 #ifndef CCSIM_EXPERIMENTS_ANALYSIS_BOTTLENECK_CURVE_H
 #define CCSIM_EXPERIMENTS_ANALYSIS_BOTTLENECK_CURVE_H
 
@@ -11,52 +11,52 @@
 #include "sim/experiments/csv/cells.h"
 #include "sim/experiments/sweep/experiment.h"
 
-struct ceiling_source {
-    const struct experiment *experiment; /* NULL: no verdicts */
+struct bottleneck_source {
+    const struct experiment *experiment; /* NULL: no bottlenecks */
     const struct cells *summary, *waits; /* `waits` may have 0 rows */
 };
 
-struct ceiling {
+struct bottleneck_curve {
     size_t row; /* the row of the summary that was judged */
-    struct limit_verdict verdict;
+    struct bottleneck bottleneck;
 };
 
-struct ceiling_list {
-    struct ceiling *items;
+struct bottleneck_list {
+    struct bottleneck_curve *items;
     size_t count, capacity;
 };
 
-struct ceilings {
+struct bottlenecks {
     const struct cells *summary;
     size_t axis; /* the column along which the curves run; 0: each point is a curve */
-    struct ceiling_list curves;
-    struct ceiling_list far_end; /* the curves at the other end of an axis that is no load; otherwise empty */
+    struct bottleneck_list curves;
+    struct bottleneck_list far_end; /* the curves at the other end of an axis that is no load; otherwise empty */
 };
 
 /* `axis` names the column along which the curves run, and its largest value is judged. NULL chooses the load. If the
  * load does not vary, it chooses the x of a figure, at the value where commits take longest, and also judges
  * the other end of that axis. */
-struct ceilings ceilings_find(const struct ceiling_source *source, const char *axis);
-/* Judges the curves of the tables that are about to be written. The algorithms from files keep their verdicts. */
+struct bottlenecks bottlenecks_find(const struct bottleneck_source *source, const char *axis);
+/* Judges the curves of the tables that are about to be written. The algorithms from files keep their bottlenecks. */
 struct results;
-void ceilings_remember(const struct experiment *experiment, const struct results *results);
+void bottlenecks_remember(const struct experiment *experiment, const struct results *results);
 /* The swept key that sets the load, even if it has one value, or NULL. */
-const char *ceilings_load_key(const struct cells *summary);
-void ceilings_free(struct ceilings *ceilings);
+const char *bottlenecks_load_key(const struct cells *summary);
+void bottlenecks_free(struct bottlenecks *bottlenecks);
 
-/* Adds a heading, and one line for all curves that have the same clear verdict. Adds nothing if no verdict is clear.
+/* Adds a heading, and one line for all curves that have the same clear bottleneck. Adds nothing if no bottleneck is clear.
  * The far end gets its own heading and lines if a curve has another limit there. */
-void ceilings_add(const struct ceilings *ceilings, struct text *out);
-/* Like ceilings_add, indented and wrapped for the terminal. */
-void ceilings_add_list(const struct ceilings *ceilings, struct text *out);
-/* Finds the verdicts, and adds their list after a blank line. */
-void ceilings_add_wrapped(const struct ceiling_source *source, struct text *out);
+void bottlenecks_add(const struct bottlenecks *bottlenecks, struct text *out);
+/* Like bottlenecks_add, indented and wrapped for the terminal. */
+void bottlenecks_add_list(const struct bottlenecks *bottlenecks, struct text *out);
+/* Finds the bottlenecks, and adds their list after a blank line. */
+void bottlenecks_add_wrapped(const struct bottleneck_source *source, struct text *out);
 /* Adds `the hot row (row 0 of hot). Waits for it take 99% of the time.` The share is a range if `share_max` is larger. */
-void ceiling_add_sentence(const struct limit_verdict *verdict, double share_max, struct text *out);
-/* Returns one or two lines for a figure, or NULL if the verdict is unclear. The caller frees them. */
-char *ceiling_label(const struct limit_verdict *verdict);
+void bottleneck_add_sentence(const struct bottleneck *bottleneck, double share_max, struct text *out);
+/* Returns one or two lines for a figure, or NULL if the bottleneck is unclear. The caller frees them. */
+char *bottleneck_label(const struct bottleneck *bottleneck);
 
 /* Adds up the waits of SQL at one row of the summary. Free the result with blames_free. */
-struct blames ceiling_blames(const struct cells *summary, size_t point, const struct cells *waits);
+struct blames rows_waits_blames(const struct cells *summary, size_t point, const struct cells *waits);
 
 #endif

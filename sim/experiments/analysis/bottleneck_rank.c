@@ -17,12 +17,12 @@
 /* If deadlocks hold up this share of the waiters, a timer of half the length raises the throughput by a quarter. */
 #define DEADLOCKS_FROM .4
 
-double limit_metric(const struct limit_evidence *evidence, const char *name) {
+double bottleneck_metric(const struct bottleneck_evidence *evidence, const char *name) {
     double value = evidence->read(evidence->row, name);
     return isnan(value) ? 0 : value;
 }
 
-double limit_rows_ns(const struct hotspots *hotspots) {
+double bottleneck_rows_ns(const struct hotspots *hotspots) {
     double sum_ns = 0;
     for (int i = 0; i < hotspots->row_count; i++) {
         sum_ns += (double)hotspots->rows[i].waited_ns;
@@ -30,11 +30,11 @@ double limit_rows_ns(const struct hotspots *hotspots) {
     return sum_ns;
 }
 
-double limit_deadlock_victims(const struct limit_evidence *evidence) {
-    return limit_metric(evidence, "aborts_deadlock") + limit_metric(evidence, "aborts_timeout");
+double bottleneck_deadlock_victims(const struct bottleneck_evidence *evidence) {
+    return bottleneck_metric(evidence, "aborts_deadlock") + bottleneck_metric(evidence, "aborts_timeout");
 }
 
-double limit_deadlock_share(const struct limit_evidence *evidence) {
+double bottleneck_deadlock_share(const struct bottleneck_evidence *evidence) {
     const struct hotspots *hotspots = evidence->hotspots;
     if (hotspots == NULL || hotspots->waiters == 0) {
         return 0;
@@ -43,48 +43,50 @@ double limit_deadlock_share(const struct limit_evidence *evidence) {
     return share >= DEADLOCKS_FROM ? share : 0;
 }
 
-bool limit_log_is_serial(const struct limit_evidence *evidence) {
-    double log_ms = limit_metric(evidence, "time_log_ms");
-    double mean_flushing = log_ms * limit_metric(evidence, "throughput_tps") / 1e3; /* transactions, by Little's law */
+bool bottleneck_log_is_serial(const struct bottleneck_evidence *evidence) {
+    double log_ms = bottleneck_metric(evidence, "time_log_ms");
+    double mean_flushing =
+        log_ms * bottleneck_metric(evidence, "throughput_tps") / 1e3; /* transactions, by Little's law */
     bool is_always_one = mean_flushing > .95 && mean_flushing < 1.005;
-    return is_always_one && limit_metric(evidence, "time_validation_ms") >= log_ms;
+    return is_always_one && bottleneck_metric(evidence, "time_validation_ms") >= log_ms;
 }
 
 /* Returns NULL if the loss is too small to be shown. */
-static struct limit *add_limit(const struct limit_evidence *evidence, struct limits *limits, enum limit_kind kind,
-                               double ms, const char *name) {
+static struct loss *add_loss(const struct bottleneck_evidence *evidence, struct losses *losses, enum loss_kind kind,
+                             double ms, const char *name) {
     /* A long queue for the pool would dwarf the loss that causes it. */
-    double admitted_ms = limit_metric(evidence, "response_mean_ms") - limit_metric(evidence, "admission_mean_ms");
+    double admitted_ms =
+        bottleneck_metric(evidence, "response_mean_ms") - bottleneck_metric(evidence, "admission_mean_ms");
     bool is_shown = ms >= fmax(SHOWN_FROM * admitted_ms, 1e-3); /* false for NaN */
     if (!is_shown) {
         return NULL;
     }
 
-    CHECK(limits->count < LIMITS_MAX);
-    struct limit *limit = &limits->items[limits->count++];
-    *limit = (struct limit){.kind = kind, .ms = ms, .utilization = (double)NAN};
-    snprintf(limit->name, sizeof limit->name, "%s", name);
-    return limit;
+    CHECK(losses->count < LOSSES_MAX);
+    struct loss *loss = &losses->items[losses->count++];
+    *loss = (struct loss){.kind = kind, .ms = ms, .utilization = (double)NAN};
+    snprintf(loss->name, sizeof loss->name, "%s", name);
+    return loss;
 }
 
 /* Divides the lock wait into waits for rows and other waits. */
-static void add_lock_waits(const struct limit_evidence *evidence, struct limits *limits) {
+static void add_lock_waits(const struct bottleneck_evidence *evidence, struct losses *losses) {
     const struct hotspots *hotspots = evidence->hotspots;
-    double wait_ms = limit_metric(evidence, "time_lock_wait_ms");
+    double wait_ms = bottleneck_metric(evidence, "time_lock_wait_ms");
     if (hotspots == NULL) {
-        add_limit(evidence, limits, LIMIT_ROWS, wait_ms, "wait for locks");
+        add_loss(evidence, losses, LOSS_ROWS, wait_ms, "wait for locks");
         return;
     }
 
-    double rows_ns = limit_rows_ns(hotspots);
+    double rows_ns = bottleneck_rows_ns(hotspots);
     double rows_ms = 0;
     if (rows_ns > 0) {
         double rows_share = rows_ns / (rows_ns + (double)hotspots->elsewhere_ns);
         rows_ms = wait_ms * rows_share;
     }
-    add_limit(evidence, limits, LIMIT_ELSEWHERE, wait_ms - rows_ms, "wait for other transactions, not for a row");
-    struct limit *limit = add_limit(evidence, limits, LIMIT_ROWS, rows_ms, "wait for rows (no single hot row)");
-    if (limit == NULL) {
+    add_loss(evidence, losses, LOSS_ELSEWHERE, wait_ms - rows_ms, "wait for other transactions, not for a row");
+    struct loss *loss = add_loss(evidence, losses, LOSS_ROWS, rows_ms, "wait for rows (no single hot row)");
+    if (loss == NULL) {
         return;
     }
 
@@ -93,23 +95,23 @@ static void add_lock_waits(const struct limit_evidence *evidence, struct limits 
     /* waited_ns is an estimate that may be too high by error_ns. */
     double certain_ns = (double)(row->waited_ns - row->error_ns);
     double share = certain_ns / rows_ns;
-    if (limit_deadlock_share(evidence) > 0) {
-        snprintf(limit->name, sizeof limit->name, "wait for a timer to end deadlocks (%.0f%% of all waits)",
-                 100 * limit_deadlock_share(evidence));
+    if (bottleneck_deadlock_share(evidence) > 0) {
+        snprintf(loss->name, sizeof loss->name, "wait for a timer to end deadlocks (%.0f%% of all waits)",
+                 100 * bottleneck_deadlock_share(evidence));
     } else if (evidence->sql_row != NULL && evidence->sql_row_share >= NAMED_FROM) {
-        snprintf(limit->name, sizeof limit->name, "wait for %s (%.0f%% of all waits)", evidence->sql_row,
+        snprintf(loss->name, sizeof loss->name, "wait for %s (%.0f%% of all waits)", evidence->sql_row,
                  100 * fmin(evidence->sql_row_share, 1));
     } else if (evidence->sql_row == NULL && share >= NAMED_FROM) {
-        snprintf(limit->name, sizeof limit->name, "wait for row %lld of %s (%.0f%% of all waits for rows)",
+        snprintf(loss->name, sizeof loss->name, "wait for row %lld of %s (%.0f%% of all waits for rows)",
                  (long long)row->key, row->table, 100 * share);
     }
 }
 
 /* Adds the time lost to aborts and restart delays, labelled with the most frequent abort reason. */
-static void add_aborts(const struct limit_evidence *evidence, struct limits *limits) {
-    double lost_ms = limit_metric(evidence, "time_aborted_ms") + limit_metric(evidence, "time_restart_ms");
-    struct limit *limit = add_limit(evidence, limits, LIMIT_ABORTS, lost_ms, ""); /* it is named below */
-    if (limit == NULL) {
+static void add_aborts(const struct bottleneck_evidence *evidence, struct losses *losses) {
+    double lost_ms = bottleneck_metric(evidence, "time_aborted_ms") + bottleneck_metric(evidence, "time_restart_ms");
+    struct loss *loss = add_loss(evidence, losses, LOSS_ABORTS, lost_ms, ""); /* it is named below */
+    if (loss == NULL) {
         return;
     }
 
@@ -122,17 +124,17 @@ static void add_aborts(const struct limit_evidence *evidence, struct limits *lim
         if (strncmp(all[i].name, prefix, strlen(prefix)) != 0) {
             continue;
         }
-        double aborts = limit_metric(evidence, all[i].name);
+        double aborts = bottleneck_metric(evidence, all[i].name);
         if (aborts > aborts_max) {
             aborts_max = aborts;
             reason = all[i].name + strlen(prefix);
         }
     }
 
-    snprintf(limit->name, sizeof limit->name, "aborts of %s (%s)", evidence->algorithm, reason);
+    snprintf(loss->name, sizeof loss->name, "aborts of %s (%s)", evidence->algorithm, reason);
 }
 
-static void add_stations(const struct limit_evidence *evidence, struct limits *limits) {
+static void add_stations(const struct bottleneck_evidence *evidence, struct losses *losses) {
     if (evidence->hotspots == NULL) {
         return;
     }
@@ -153,40 +155,39 @@ static void add_stations(const struct limit_evidence *evidence, struct limits *l
         text_add(&name, "%s)", queue->site_varies ? "the busiest site" : queue->site);
 
         double queued_per_commit_ms = queue->queued_ns / 1e6 / evidence->hotspots_commits;
-        struct limit *limit = add_limit(evidence, limits, LIMIT_STATION, queued_per_commit_ms, name.bytes);
-        if (limit != NULL) {
-            limit->utilization = utilization;
+        struct loss *loss = add_loss(evidence, losses, LOSS_STATION, queued_per_commit_ms, name.bytes);
+        if (loss != NULL) {
+            loss->utilization = utilization;
         }
     }
 }
 
-static void add_delays(const struct limit_evidence *evidence, struct limits *limits) {
+static void add_delays(const struct bottleneck_evidence *evidence, struct losses *losses) {
     const char *validation = "wait for validation";
-    if (limit_log_is_serial(evidence)) {
+    if (bottleneck_log_is_serial(evidence)) {
         validation = "wait for validation (one commit for each log flush)";
     }
-    add_limit(evidence, limits, LIMIT_VALIDATION, limit_metric(evidence, "time_validation_ms"), validation);
+    add_loss(evidence, losses, LOSS_VALIDATION, bottleneck_metric(evidence, "time_validation_ms"), validation);
 
-    add_limit(evidence, limits, LIMIT_ADMISSION, limit_metric(evidence, "time_admission_ms"), "queue for a connection");
-    add_limit(evidence, limits, LIMIT_NETWORK, limit_metric(evidence, "time_messages_ms"), "messages between sites");
-    add_limit(evidence, limits, LIMIT_NETWORK, limit_metric(evidence, "time_replicas_ms"),
-              "wait for the replicas of the log");
+    add_loss(evidence, losses, LOSS_ADMISSION, bottleneck_metric(evidence, "time_admission_ms"),
+             "queue for a connection");
+    add_loss(evidence, losses, LOSS_NETWORK, bottleneck_metric(evidence, "time_messages_ms"), "messages between sites");
+    add_loss(evidence, losses, LOSS_NETWORK, bottleneck_metric(evidence, "time_replicas_ms"),
+             "wait for the replicas of the log");
 
-    double timestamps_ms = limit_metric(evidence, "time_timestamps_ms");
-    bool has_oracle = limit_metric(evidence, "timestamps_per_commit") > 0;
+    double timestamps_ms = bottleneck_metric(evidence, "time_timestamps_ms");
+    bool has_oracle = bottleneck_metric(evidence, "timestamps_per_commit") > 0;
     if (has_oracle) {
-        add_limit(evidence, limits, LIMIT_NETWORK, timestamps_ms, "wait for the timestamp oracle");
+        add_loss(evidence, losses, LOSS_NETWORK, timestamps_ms, "wait for the timestamp oracle");
     } else {
-        add_limit(evidence, limits, LIMIT_CLOCK, timestamps_ms, "commit wait for the uncertainty of the clocks");
+        add_loss(evidence, losses, LOSS_CLOCK, timestamps_ms, "commit wait for the uncertainty of the clocks");
     }
 }
 
-static bool is_fixed_delay(const struct limit *limit) {
-    return limit->kind == LIMIT_NETWORK || limit->kind == LIMIT_CLOCK;
-}
+static bool is_fixed_delay(const struct loss *loss) { return loss->kind == LOSS_NETWORK || loss->kind == LOSS_CLOCK; }
 
 static int by_loss(const void *left, const void *right) {
-    const struct limit *a = left, *b = right;
+    const struct loss *a = left, *b = right;
     if (is_fixed_delay(a) != is_fixed_delay(b)) {
         return is_fixed_delay(a) ? 1 : -1;
     }
@@ -196,12 +197,12 @@ static int by_loss(const void *left, const void *right) {
     return a->ms > b->ms ? -1 : 1;
 }
 
-struct limits limit_rank(const struct limit_evidence *evidence) {
-    struct limits limits = {0};
-    add_lock_waits(evidence, &limits);
-    add_stations(evidence, &limits);
-    add_delays(evidence, &limits);
-    add_aborts(evidence, &limits);
-    sort_stable(limits.items, limits.count, sizeof limits.items[0], by_loss);
-    return limits;
+struct losses bottleneck_rank(const struct bottleneck_evidence *evidence) {
+    struct losses losses = {0};
+    add_lock_waits(evidence, &losses);
+    add_stations(evidence, &losses);
+    add_delays(evidence, &losses);
+    add_aborts(evidence, &losses);
+    sort_stable(losses.items, losses.count, sizeof losses.items[0], by_loss);
+    return losses;
 }

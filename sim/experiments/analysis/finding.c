@@ -37,13 +37,13 @@ struct curve_graph {
     VECTOR(struct curve_dot) dots; /* sorted by x */
 };
 
-static bool has_mark(const struct cells *summary, size_t row, enum starvation_kind kind) {
-    return strstr(cells_named(summary, row, SUMMARY_STARVATION), starvation_fact(kind)) != NULL;
+static bool has_mark(const struct cells *summary, size_t row, enum mark_kind kind) {
+    return strstr(cells_named(summary, row, SUMMARY_STARVATION), mark_fact(kind)) != NULL;
 }
 
-bool headline_is_fair(const struct cells *summary, size_t row) {
+bool finding_is_fair(const struct cells *summary, size_t row) {
     bool is_broken = strcmp(cells_named(summary, row, "audit"), "broken") == 0;
-    return !is_broken && !has_mark(summary, row, STARVATION_TYPE) && !has_mark(summary, row, STARVATION_SHORTFALL);
+    return !is_broken && !has_mark(summary, row, MARK_TYPE) && !has_mark(summary, row, MARK_SHORTFALL);
 }
 
 static bool is_unmeasured(const struct cells_row *row) {
@@ -79,8 +79,7 @@ static struct curve_graph graph_of(const struct cells *summary, const char *x) {
                                 .x = graph.has_x ? cells_number(summary, row, graph.x_column) : 0,
                                 .tps = cells_read_value(&cells, "throughput_tps"),
                                 .half_width = cells_read_value(&cells, "throughput_tps_ci95"),
-                                .may_lead =
-                                    headline_is_fair(summary, row) && !has_mark(summary, row, STARVATION_SHORT)};
+                                .may_lead = finding_is_fair(summary, row) && !has_mark(summary, row, MARK_SHORT)};
         dot.is_unmeasured = is_unmeasured(&cells);
         dot.may_lead &= !dot.is_unmeasured;
         if (!isnan(dot.x) && !isnan(dot.tps)) {
@@ -94,7 +93,7 @@ static struct curve_graph graph_of(const struct cells *summary, const char *x) {
 
 static bool is_above(const struct curve_dot *dot, const struct curve_dot *other) {
     return !other->is_unmeasured && dot->tps > CLEAR_FACTOR * other->tps &&
-           !finding_is_noise(dot->tps - other->tps, dot->half_width, other->half_width);
+           !sentence_is_noise(dot->tps - other->tps, dot->half_width, other->half_width);
 }
 
 static bool may_be_above(const struct curve_dot *dot, const struct curve_dot *other) {
@@ -153,7 +152,7 @@ static double factor_of(struct gap gap) { return gap.high->tps / fmax(gap.low->t
 static void keep_wider(const struct curve_graph *graph, struct gap *widest, const struct curve_dot *high,
                        const struct curve_dot *low) {
     bool is_wider = widest->high == NULL || factor_of((struct gap){high, low}) >= factor_of(*widest);
-    if (is_wider && high->may_lead && is_above(high, low) && !has_mark(graph->summary, low->row, STARVATION_SHORT)) {
+    if (is_wider && high->may_lead && is_above(high, low) && !has_mark(graph->summary, low->row, MARK_SHORT)) {
         *widest = (struct gap){high, low};
     }
 }
@@ -469,12 +468,12 @@ static const char *finding_on_throughput(const struct experiment_facts *facts, c
     return NULL;
 }
 
-char *headline_choose(const struct experiment *experiment, const struct cells *summary, const char *x,
-                      const struct figure *figure) {
+char *finding_choose(const struct experiment *experiment, const struct cells *summary, const char *x,
+                     const struct figure *figure) {
     const char *pattern = experiment != NULL ? finding_on_throughput(experiment_facts(experiment), x) : NULL;
     if (pattern != NULL && summary->rows > 1) {
         SCOPED_TEXT(reason);
-        char *sentence = finding_fill(pattern, summary, &reason);
+        char *sentence = sentence_fill(pattern, summary, &reason);
         if (sentence != NULL) {
             return sentence;
         }
@@ -482,7 +481,7 @@ char *headline_choose(const struct experiment *experiment, const struct cells *s
     return compute_sentence(summary, x, figure);
 }
 
-void headline_add(const struct experiment *experiment, const struct cells *summary, struct text *out) {
+void finding_add(const struct experiment *experiment, const struct cells *summary, struct text *out) {
     const struct experiment_facts *facts = experiment != NULL ? experiment_facts(experiment) : NULL;
     bool may_lack_points = facts != NULL && facts->points > RESULTS_REPORT_POINTS;
     bool is_about_recovery = facts != NULL && facts->is_over_time && !facts->has_own_figures;
@@ -494,10 +493,10 @@ void headline_add(const struct experiment *experiment, const struct cells *summa
     SCOPED_TEXT(reason);
     char *sentence = NULL;
     if (figure != NULL && figure->finding != NULL) {
-        sentence = finding_fill(figure->finding, summary, &reason);
+        sentence = sentence_fill(figure->finding, summary, &reason);
     }
     if (sentence == NULL) {
-        sentence = headline_choose(experiment, summary, x_of(figure, summary), /* figure */ NULL);
+        sentence = finding_choose(experiment, summary, x_of(figure, summary), /* figure */ NULL);
     }
     if (sentence != NULL) {
         text_add(out, "%s", sentence);
@@ -505,10 +504,10 @@ void headline_add(const struct experiment *experiment, const struct cells *summa
     mem_free(sentence);
 }
 
-void headline_add_wrapped(const struct experiment *experiment, const struct cells *summary, const char *gap,
-                          struct text *out) {
+void finding_add_wrapped(const struct experiment *experiment, const struct cells *summary, const char *gap,
+                         struct text *out) {
     SCOPED_TEXT(sentence);
-    headline_add(experiment, summary, &sentence);
+    finding_add(experiment, summary, &sentence);
     if (sentence.length > 0) {
         bool has_stop = strchr(".!?", sentence.bytes[sentence.length - 1]) != NULL;
         text_add(&sentence, "%s\n", has_stop ? "" : ".");

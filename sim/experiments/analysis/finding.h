@@ -1,6 +1,6 @@
 /* finding.h - the one finding of a run. It ends the run's output, and titles the overview.
  *
- * A config's own finding (finding.h) comes first, if the results bear it out. Otherwise the sentence is computed from
+ * A config's own finding (sentence.h) comes first, if the results bear it out. Otherwise the sentence is computed from
  * the throughputs, by the first rule that applies:
  *
  * 1. At the highest load, a curve has fallen below half of its peak.
@@ -17,19 +17,19 @@
 #include "sim/experiments/sweep/experiment.h"
 
 /* A point is not fair, and cannot lead, if it owes its throughput to wrong results, undone work or an easier mix. */
-bool headline_is_fair(const struct cells *summary, size_t row);
+bool finding_is_fair(const struct cells *summary, size_t row);
 
 /* Chooses the finding for a figure that has no true one of its own. `experiment` may be NULL.
  * `summary` holds rows of summary.csv. If the column `x` is no varied number, all rows are compared with each other.
  * The curves get the `names` of `figure`. With NULL, they have the names that a table shows.
  * Returns a sentence without a full stop, or NULL if there is nothing to say. Free it with mem_free. */
-char *headline_choose(const struct experiment *experiment, const struct cells *summary, const char *x,
-                      const struct figure *figure);
+char *finding_choose(const struct experiment *experiment, const struct cells *summary, const char *x,
+                     const struct figure *figure);
 
 /* Adds the finding of the overview, or else of the first figure, if there is one. `experiment` may be NULL. */
-void headline_add(const struct experiment *experiment, const struct cells *summary, struct text *out);
-/* Like headline_add, with a full stop and wrapped for the terminal. `gap` precedes the sentence, if there is one. */
-void headline_add_wrapped(const struct experiment *experiment, const struct cells *summary, const char *gap,
-                          struct text *out);
+void finding_add(const struct experiment *experiment, const struct cells *summary, struct text *out);
+/* Like finding_add, with a full stop and wrapped for the terminal. `gap` precedes the sentence, if there is one. */
+void finding_add_wrapped(const struct experiment *experiment, const struct cells *summary, const char *gap,
+                         struct text *out);
 
 #endif

@@ -26,30 +26,28 @@
 #define TYPE_ABORTS_MIN         3    /* with fewer aborts, a rare type may have started just before the end */
 
 /* One run, or the means of a point. */
-struct starvation_row {
-    starvation_reader *read;
+struct mark_row {
+    metric_reader *read;
     const void *cells;
     const struct run_spec *spec; /* may be NULL */
     double terminals;
 };
 
-static double value_of(const struct starvation_row *row, const char *column) { return row->read(row->cells, column); }
+static double value_of(const struct mark_row *row, const char *column) { return row->read(row->cells, column); }
 
 /* An empty cell counts as 0. */
-static double amount_of(const struct starvation_row *row, const char *column) { return fmax(value_of(row, column), 0); }
+static double amount_of(const struct mark_row *row, const char *column) { return fmax(value_of(row, column), 0); }
 
-static double count_ended(const struct starvation_row *row) {
+static double count_ended(const struct mark_row *row) {
     return value_of(row, "commits") + amount_of(row, "rollbacks") + amount_of(row, "gave_up");
 }
 
-static double window_ms(const struct starvation_row *row) { return 1e3 * value_of(row, "sim_seconds"); }
+static double window_ms(const struct mark_row *row) { return 1e3 * value_of(row, "sim_seconds"); }
 
-static bool is_burst(const struct starvation_row *row) {
-    return row->spec != NULL && system_is_burst(&row->spec->system);
-}
+static bool is_burst(const struct mark_row *row) { return row->spec != NULL && system_is_burst(&row->spec->system); }
 
 /* No metric has the time of the transactions that gave up or were abandoned. */
-static bool lacks_responses(const struct starvation_row *row) {
+static bool lacks_responses(const struct mark_row *row) {
     return amount_of(row, "gave_up") > 0 || amount_of(row, "client_timeouts") > 0;
 }
 
@@ -57,7 +55,7 @@ static bool lacks_responses(const struct starvation_row *row) {
 
 static bool starts_with(const char *text, const char *start) { return strncmp(text, start, strlen(start)) == 0; }
 
-static const char *most_frequent_abort(starvation_reader *read, const void *row) {
+static const char *most_frequent_abort(metric_reader *read, const void *row) {
     size_t count;
     const struct metric *metrics = metrics_all(&count);
 
@@ -76,34 +74,34 @@ static const char *most_frequent_abort(starvation_reader *read, const void *row)
     return reason;
 }
 
-static enum starvation_cause cause_of(starvation_reader *read, const void *row) {
+static enum mark_cause cause_of(metric_reader *read, const void *row) {
     double aborts = read(row, "aborts");
     if (read(row, "rollbacks") > aborts) {
-        return STARVATION_ROLLED_BACK;
+        return MARK_ROLLED_BACK;
     }
     if (aborts > 0) {
-        return STARVATION_ABORTED;
+        return MARK_ABORTED;
     }
 
     double active = read(row, "active_mean");
     if (read(row, "blocked_mean") > active / 3) {
-        return STARVATION_BLOCKED;
+        return MARK_BLOCKED;
     }
-    return active > 0 ? STARVATION_UNFINISHED : STARVATION_IDLE;
+    return active > 0 ? MARK_UNFINISHED : MARK_IDLE;
 }
 
 /* ---- The tests. Each returns the severity, or 0 if the row passes ---- */
 
-static double test_pool(const struct starvation_row *row) {
+static double test_pool(const struct mark_row *row) {
     if (row->spec == NULL) {
         return 0;
     }
-    struct symptom_stuck stuck = symptom_stuck(row->read, row->cells, row->spec);
+    struct stuck stuck = stuck_find(row->read, row->cells, row->spec);
     return stuck.in_pool ? stuck.age_s : 0;
 }
 
 /* Returns the growth of the backlog per second if the system is overloaded, and otherwise 0. */
-static double test_overload(const struct starvation_row *row) {
+static double test_overload(const struct mark_row *row) {
     double seconds = value_of(row, "sim_seconds");
     double growth = amount_of(row, "backlog_growth_tps");
     double backlog = growth * seconds;
@@ -131,14 +129,14 @@ static double test_overload(const struct starvation_row *row) {
     return is_overloaded ? growth : 0;
 }
 
-static double test_no_commits(const struct starvation_row *row) {
+static double test_no_commits(const struct mark_row *row) {
     if (value_of(row, "commits") + amount_of(row, "late_commits") <= 0) {
         return 1 + amount_of(row, "aborts");
     }
     return 0;
 }
 
-static double test_burst(const struct starvation_row *row) {
+static double test_burst(const struct mark_row *row) {
     if (is_burst(row) && isnan(value_of(row, "burst_s"))) {
         return fmax(row->terminals - count_ended(row), 1);
     }
@@ -147,7 +145,7 @@ static double test_burst(const struct starvation_row *row) {
 
 /* If client i makes the share p(i) of the commits, Jain's index times the number of clients is 1 / sum p(i)^2.
  * This is the effective number of clients that commit. The largest share is at least the inverse of this number. */
-static double test_one_terminal(const struct starvation_row *row) {
+static double test_one_terminal(const struct mark_row *row) {
     double effective = value_of(row, "fairness_jain") * row->terminals;
     if (row->terminals >= 2 && value_of(row, "commits") >= COMMITS_MIN && effective <= EFFECTIVE_TERMINALS_MAX) {
         return 1 + amount_of(row, "aborts");
@@ -155,21 +153,21 @@ static double test_one_terminal(const struct starvation_row *row) {
     return 0;
 }
 
-static double test_stuck(const struct starvation_row *row) {
+static double test_stuck(const struct mark_row *row) {
     if (row->spec == NULL || is_burst(row)) {
         return 0;
     }
-    return symptom_stuck(row->read, row->cells, row->spec).age_s;
+    return stuck_find(row->read, row->cells, row->spec).age_s;
 }
 
 /* The sum of the response times of the transactions that committed or rolled back. */
-static double ended_ms(const struct starvation_row *row) {
+static double ended_ms(const struct mark_row *row) {
     return value_of(row, "commits") * value_of(row, "response_mean_ms") +
            amount_of(row, "rollbacks") * amount_of(row, "rollback_mean_ms");
 }
 
 /* The time that all transactions spent in the system. Measurements lack in_system_ms, and give only a lower bound. */
-static double all_ms(const struct starvation_row *row) {
+static double all_ms(const struct mark_row *row) {
     double commits = value_of(row, "commits");
     if (isnan(value_of(row, "in_system_ms"))) {
         return value_of(row, "active_mean") * window_ms(row) + commits * amount_of(row, "admission_mean_ms");
@@ -177,7 +175,7 @@ static double all_ms(const struct starvation_row *row) {
     return commits * value_of(row, "in_system_ms");
 }
 
-static double test_few_terminals(const struct starvation_row *row) {
+static double test_few_terminals(const struct mark_row *row) {
     double commits = value_of(row, "commits");
     double by_chance = commits / (commits + row->terminals - 1); /* Jain's index if random clients make the commits */
     double fairness = value_of(row, "fairness_jain") / by_chance;
@@ -201,7 +199,7 @@ static double test_few_terminals(const struct starvation_row *row) {
  * low if old transactions are unfinished at the end. It is too high if old transactions of the warm-up ended. Both
  * errors can cancel if the mean transaction takes longer than the whole run. Returns a severity above 0 if the
  * response times are misleading in one of these ways, and otherwise 0. */
-static double test_long_tail(const struct starvation_row *row) {
+static double test_long_tail(const struct mark_row *row) {
     if (is_burst(row) || lacks_responses(row)) {
         return 0;
     }
@@ -224,19 +222,19 @@ static double test_long_tail(const struct starvation_row *row) {
     return 0;
 }
 
-static double test_some(const struct starvation_row *row) { return fmax(test_few_terminals(row), test_long_tail(row)); }
+static double test_some(const struct mark_row *row) { return fmax(test_few_terminals(row), test_long_tail(row)); }
 
-static double test_gave_up(const struct starvation_row *row) {
+static double test_gave_up(const struct mark_row *row) {
     double share = value_of(row, "gave_up") / count_ended(row);
     return share > GAVE_UP_SHARE ? share : 0;
 }
 
-static bool has_constant_load(const struct starvation_row *row) {
+static bool has_constant_load(const struct mark_row *row) {
     return row->spec != NULL && length_has_constant_load(row->spec);
 }
 
 /* Returns the share by which the edges of the measured time may change the response times. */
-static double test_short_times(const struct starvation_row *row) {
+static double test_short_times(const struct mark_row *row) {
     if (!has_constant_load(row) || lacks_responses(row) || isnan(value_of(row, "in_system_ms"))) {
         return 0;
     }
@@ -252,7 +250,7 @@ static double test_short_times(const struct starvation_row *row) {
 
 /* A transaction that is old because it queues or retries carries no work across the edges of the measured time. Only
  * the running attempts do. The throughput can then be right although the response times are not. */
-static bool has_steady_throughput(const struct starvation_row *row) {
+static bool has_steady_throughput(const struct mark_row *row) {
     double in_system_ms = value_of(row, "in_system_ms");
     double queued_ms = amount_of(row, "time_lock_wait_ms") + amount_of(row, "time_admission_ms");
     double attempts = count_ended(row) + amount_of(row, "aborts");
@@ -266,7 +264,7 @@ static bool has_steady_throughput(const struct starvation_row *row) {
 }
 
 /* Returns the share by which the edges of the measured time may change the throughput. */
-static double test_short(const struct starvation_row *row) {
+static double test_short(const struct mark_row *row) {
     if (has_constant_load(row) && count_ended(row) < ENDED_MIN) {
         return 1 / count_ended(row);
     }
@@ -275,49 +273,47 @@ static double test_short(const struct starvation_row *row) {
 
 static const struct {
     const char *fact;
-    double (*test)(const struct starvation_row *row);
+    double (*test)(const struct mark_row *row);
     const char *subject; /* of the clause that gives the cause; NULL: there is no such clause */
-} kinds[STARVATION_KINDS] = {
-    [STARVATION_NONE] = {"", NULL, NULL},
-    [STARVATION_POOL] = {"the pool is deadlocked", test_pool, NULL},
-    [STARVATION_OVERLOAD] = {"the system is overloaded", test_overload, NULL},
-    [STARVATION_NO_COMMITS] = {"nothing committed", test_no_commits, "transactions"},
-    [STARVATION_BURST] = {"the burst did not end", test_burst, NULL},
-    [STARVATION_SHORTFALL] = {"many transactions failed or changed no row", NULL, NULL},
-    [STARVATION_ONE_TERMINAL] = {"one client made nearly all commits", test_one_terminal,
-                                 "the other clients' transactions"},
-    [STARVATION_TYPE] = {"a transaction type starved", NULL, "the transactions of "},
-    [STARVATION_STUCK] = {"transactions are stuck", test_stuck, NULL},
-    [STARVATION_SOME] = {"some transactions starve or outlast the run", test_some, NULL},
-    [STARVATION_GAVE_UP] = {"many transactions gave up", test_gave_up, NULL},
-    [STARVATION_SHORT] = {"the runs are too short for their transactions", test_short, NULL},
-    [STARVATION_SHORT_TIMES] = {"the runs are too short for the response times", test_short_times, NULL},
+} kinds[MARK_KINDS] = {
+    [MARK_NONE] = {"", NULL, NULL},
+    [MARK_POOL] = {"the pool is deadlocked", test_pool, NULL},
+    [MARK_OVERLOAD] = {"the system is overloaded", test_overload, NULL},
+    [MARK_NO_COMMITS] = {"nothing committed", test_no_commits, "transactions"},
+    [MARK_BURST] = {"the burst did not end", test_burst, NULL},
+    [MARK_SHORTFALL] = {"many transactions failed or changed no row", NULL, NULL},
+    [MARK_ONE_CLIENT] = {"one client made nearly all commits", test_one_terminal, "the other clients' transactions"},
+    [MARK_TYPE] = {"a transaction type starved", NULL, "the transactions of "},
+    [MARK_STUCK] = {"transactions are stuck", test_stuck, NULL},
+    [MARK_SOME] = {"some transactions starve or outlast the run", test_some, NULL},
+    [MARK_GAVE_UP] = {"many transactions gave up", test_gave_up, NULL},
+    [MARK_SHORT] = {"the runs are too short for their transactions", test_short, NULL},
+    [MARK_SHORT_TIMES] = {"the runs are too short for the response times", test_short_times, NULL},
 };
 
 /* ---- The judgement ---- */
 
-static struct starvation judge_row(enum starvation_kind kind, const struct starvation_row *row) {
+static struct mark judge_row(enum mark_kind kind, const struct mark_row *row) {
     double severity = kinds[kind].test(row);
     if (severity > 0) {
-        return (struct starvation){.kind = kind,
-                                   .cause = cause_of(row->read, row->cells),
-                                   .abort_reason = most_frequent_abort(row->read, row->cells),
-                                   .mostly_aborts = value_of(row, "aborts") > value_of(row, "commits"),
-                                   .severity = severity};
+        return (struct mark){.kind = kind,
+                             .cause = cause_of(row->read, row->cells),
+                             .abort_reason = most_frequent_abort(row->read, row->cells),
+                             .mostly_aborts = value_of(row, "aborts") > value_of(row, "commits"),
+                             .severity = severity};
     }
-    return (struct starvation){.kind = STARVATION_NONE};
+    return (struct mark){.kind = MARK_NONE};
 }
 
 /* Returns the judgement of the worst run. */
-static struct starvation judge_runs(enum starvation_kind kind, const struct starvation_evidence *evidence,
-                                    struct starvation_row row) {
-    struct starvation worst = {.kind = STARVATION_NONE};
+static struct mark judge_runs(enum mark_kind kind, const struct mark_evidence *evidence, struct mark_row row) {
+    struct mark worst = {.kind = MARK_NONE};
     size_t starved = 0;
     for (size_t i = 0; i < evidence->run_count; i++) {
         row.cells = evidence->runs[i];
-        struct starvation found = judge_row(kind, &row);
+        struct mark found = judge_row(kind, &row);
         /* An idle replication does not count as starved: under a light load, a run may have no transactions. */
-        if (found.kind == STARVATION_NONE || found.cause == STARVATION_IDLE) {
+        if (found.kind == MARK_NONE || found.cause == MARK_IDLE) {
             continue;
         }
 
@@ -345,14 +341,14 @@ static bool has_own_clients(const struct run_spec *spec, const char *name) {
 }
 
 /* One starved client among many hardly changes the metrics of the whole run, so each type is judged by its own counts. */
-static struct starvation judge_types(const struct starvation_evidence *evidence, const struct starvation_row *means) {
+static struct mark judge_types(const struct mark_evidence *evidence, const struct mark_row *means) {
     /* Little's law gives the mean number of blocked transactions that later committed. Any further blocked ones
      * never committed. */
     double committed_waiters = value_of(means, "throughput_tps") * value_of(means, "wait_mean_ms") / 1e3;
     bool has_lasting_waiter = value_of(means, "blocked_mean") - committed_waiters > 0.5; /* rounds to one or more */
 
     for (size_t i = 0; i < evidence->type_count; i++) {
-        const struct starvation_type *type = &evidence->types[i];
+        const struct mark_type *type = &evidence->types[i];
         /* `waits` omits a wait that began in the warm-up. So a type's own client may be blocked although the count
          * is 0. */
         bool may_wait = type->waits >= 1 || has_own_clients(evidence->spec, type->name);
@@ -363,127 +359,126 @@ static struct starvation judge_types(const struct starvation_evidence *evidence,
         /* The counts are means over the replications. */
         bool hardly_ends = type->ended < 1;
         if (hardly_ends && is_hindered) {
-            struct starvation found = {.kind = STARVATION_TYPE,
-                                       .cause = is_aborted ? STARVATION_ABORTED : STARVATION_BLOCKED,
-                                       .severity = 1 + type->aborts}; /* above 0 even without aborts */
+            struct mark found = {.kind = MARK_TYPE,
+                                 .cause = is_aborted ? MARK_ABORTED : MARK_BLOCKED,
+                                 .severity = 1 + type->aborts}; /* above 0 even without aborts */
             size_t length = encoding_prefix_length(type->name, strlen(type->name), sizeof found.type - 1);
             memcpy(found.type, type->name, length);
             return found;
         }
     }
-    return (struct starvation){.kind = STARVATION_NONE};
+    return (struct mark){.kind = MARK_NONE};
 }
 
-static struct starvation judge_kind(enum starvation_kind kind, const struct starvation_evidence *evidence,
-                                    const struct starvation_row *means) {
-    if (kind == STARVATION_SHORTFALL) {
-        return (struct starvation){.kind = evidence->has_shortfall ? kind : STARVATION_NONE};
+static struct mark judge_kind(enum mark_kind kind, const struct mark_evidence *evidence, const struct mark_row *means) {
+    if (kind == MARK_SHORTFALL) {
+        return (struct mark){.kind = evidence->has_shortfall ? kind : MARK_NONE};
     }
-    if (kind == STARVATION_TYPE) {
+    if (kind == MARK_TYPE) {
         return judge_types(evidence, means);
     }
-    if (starvation_is_short(kind)) { /* errors that differ between the runs cancel, and widen the interval */
+    if (mark_is_short(kind)) { /* errors that differ between the runs cancel, and widen the interval */
         return judge_row(kind, means);
     }
 
-    struct starvation of_runs = judge_runs(kind, evidence, *means);
+    struct mark of_runs = judge_runs(kind, evidence, *means);
     /* These tests multiply metrics, and a product of means is not the mean of the products. */
-    bool needs_runs = kind == STARVATION_POOL || kind == STARVATION_STUCK || kind == STARVATION_SOME;
+    bool needs_runs = kind == MARK_POOL || kind == MARK_STUCK || kind == MARK_SOME;
     if (needs_runs && evidence->run_count > 0) {
         return of_runs;
     }
 
-    struct starvation of_means = judge_row(kind, means);
-    if (of_means.kind != STARVATION_NONE) {
+    struct mark of_means = judge_row(kind, means);
+    if (of_means.kind != MARK_NONE) {
         return of_means;
     }
     /* If all runs are overloaded, report their mean growth instead of the worst. */
-    if (of_runs.kind == STARVATION_OVERLOAD && !of_runs.partial) {
+    if (of_runs.kind == MARK_OVERLOAD && !of_runs.partial) {
         of_runs.severity = value_of(means, "backlog_growth_tps");
     }
     return of_runs;
 }
 
-bool starvation_is_overloaded(starvation_reader *read, const void *cells, const struct run_spec *spec) {
-    return test_overload(&(struct starvation_row){.read = read, .cells = cells, .spec = spec}) > 0;
+bool mark_is_overloaded(metric_reader *read, const void *cells, const struct run_spec *spec) {
+    return test_overload(&(struct mark_row){.read = read, .cells = cells, .spec = spec}) > 0;
 }
 
-bool starvation_omits_times(starvation_reader *read, const void *cells, const struct run_spec *spec) {
-    struct starvation_row row = {.read = read, .cells = cells, .spec = spec};
+bool mark_omits_times(metric_reader *read, const void *cells, const struct run_spec *spec) {
+    struct mark_row row = {.read = read, .cells = cells, .spec = spec};
     return test_long_tail(&row) > 0 && ended_ms(&row) < all_ms(&row);
 }
 
-struct starvation starvation_judge_point(const struct starvation_evidence *evidence) {
-    struct starvation_row means = {.read = evidence->read, .cells = evidence->means, .spec = evidence->spec};
+struct mark mark_judge(const struct mark_evidence *evidence) {
+    struct mark_row means = {.read = evidence->read, .cells = evidence->means, .spec = evidence->spec};
     if (evidence->spec != NULL) {
         means.terminals = (double)evidence->spec->system.terminals;
     } else {
         means.terminals = value_of(&means, "system.terminals");
     }
 
-    struct starvation found = {.kind = STARVATION_NONE};
+    struct mark found = {.kind = MARK_NONE};
     /* The first kind that applies wins. The enum lists causes before their effects. */
-    for (int kind = STARVATION_NONE + 1; kind < STARVATION_KINDS; kind++) {
-        found = judge_kind((enum starvation_kind)kind, evidence, &means);
-        if (found.kind != STARVATION_NONE) {
+    for (int kind = MARK_NONE + 1; kind < MARK_KINDS; kind++) {
+        found = judge_kind((enum mark_kind)kind, evidence, &means);
+        if (found.kind != MARK_NONE) {
             break;
         }
     }
 
-    /* STARVATION_STUCK is the extreme case of STARVATION_SOME. If it holds only in some replications (`partial`),
+    /* MARK_STUCK is the extreme case of MARK_SOME. If it holds only in some replications (`partial`),
      * prefer the milder kind where that holds in all. */
-    if (found.kind == STARVATION_STUCK && found.partial) {
-        struct starvation general = judge_kind(STARVATION_SOME, evidence, &means);
-        if (general.kind != STARVATION_NONE && !general.partial) {
+    if (found.kind == MARK_STUCK && found.partial) {
+        struct mark general = judge_kind(MARK_SOME, evidence, &means);
+        if (general.kind != MARK_NONE && !general.partial) {
             return general;
         }
     }
     return found;
 }
 
-struct starvation starvation_judge(starvation_reader *read, const void *row, double terminals) {
-    struct starvation_row run = {.read = read, .cells = row, .terminals = terminals};
-    struct starvation found = judge_row(STARVATION_NO_COMMITS, &run);
-    if (found.kind == STARVATION_NONE) {
-        found = judge_row(STARVATION_ONE_TERMINAL, &run);
+struct mark mark_judge_run(metric_reader *read, const void *row, double terminals) {
+    struct mark_row run = {.read = read, .cells = row, .terminals = terminals};
+    struct mark found = judge_row(MARK_NO_COMMITS, &run);
+    if (found.kind == MARK_NONE) {
+        found = judge_row(MARK_ONE_CLIENT, &run);
     }
     return found;
 }
 
 /* ---- The words ---- */
 
-const char *starvation_fact(enum starvation_kind kind) { return kinds[kind].fact; }
+const char *mark_fact(enum mark_kind kind) { return kinds[kind].fact; }
 
-void starvation_add_details(const struct starvation *starvation, struct text *out) {
+void mark_add_details(const struct mark *mark, struct text *out) {
     static const char *const predicates[] = {
-        [STARVATION_ABORTED] = "were aborted again and again",
-        [STARVATION_ROLLED_BACK] = "were rolled back by their programs",
-        [STARVATION_BLOCKED] = "stayed blocked",
-        [STARVATION_UNFINISHED] = "did not finish in the measured time",
-        [STARVATION_IDLE] = "did not start in the measured time",
+        [MARK_ABORTED] = "were aborted again and again",
+        [MARK_ROLLED_BACK] = "were rolled back by their programs",
+        [MARK_BLOCKED] = "stayed blocked",
+        [MARK_UNFINISHED] = "did not finish in the measured time",
+        [MARK_IDLE] = "did not start in the measured time",
     };
-    if (starvation->partial) {
+    if (mark->partial) {
         text_add(out, " in some replications");
     }
 
-    const char *subject = kinds[starvation->kind].subject;
+    const char *subject = kinds[mark->kind].subject;
     if (subject == NULL) {
         return;
     }
     text_add(out, ", because %s", subject);
-    encoding_add_plain(starvation->type, out); /* empty unless one type starved */
-    text_add(out, " %s", predicates[starvation->cause]);
-    if (starvation->cause == STARVATION_ABORTED && starvation->abort_reason != NULL) {
-        text_add(out, " (%s)", starvation->abort_reason);
+    encoding_add_plain(mark->type, out); /* empty unless one type starved */
+    text_add(out, " %s", predicates[mark->cause]);
+    if (mark->cause == MARK_ABORTED && mark->abort_reason != NULL) {
+        text_add(out, " (%s)", mark->abort_reason);
     }
 }
 
-void starvation_add_sentence(const struct starvation *starvation, struct text *out) {
-    text_add(out, "%s", starvation_fact(starvation->kind));
-    starvation_add_details(starvation, out);
+void mark_add_sentence(const struct mark *mark, struct text *out) {
+    text_add(out, "%s", mark_fact(mark->kind));
+    mark_add_details(mark, out);
 }
 
-bool starvation_distorts(const char *column) {
+bool mark_distorts(const char *column) {
     if (strcmp(column, METRIC_WAIT_PER_COMMIT) == 0) {
         return false;
     }

@@ -6,7 +6,7 @@
 #include "sim/experiments/table/summary_table.h"
 
 /* Returns the means of each transaction type, and sets `*count`. Free the array with mem_free. */
-static struct starvation_type *types_average(const struct cells *types, size_t *count) {
+static struct mark_type *types_average(const struct cells *types, size_t *count) {
     size_t column = cells_column(types, "type");
     *count = 0;
     bool lacks_column = column == types->width;
@@ -14,12 +14,12 @@ static struct starvation_type *types_average(const struct cells *types, size_t *
         return NULL;
     }
 
-    struct starvation_type *means = mem_new(types->rows, sizeof *means);
+    struct mark_type *means = mem_new(types->rows, sizeof *means);
     double *runs = mem_new(types->rows, sizeof *runs);
     /* Number the distinct values of this one column from 0 on. `means` holds sums until the division below. */
     size_t *type_of_row = cells_number_values(types, &column, 1);
     for (size_t row = 1; row < types->rows; row++) {
-        struct starvation_type *sum = &means[type_of_row[row]];
+        struct mark_type *sum = &means[type_of_row[row]];
         if (sum->name == NULL) {
             sum->name = cells_at(types, row, column);
             (*count)++;
@@ -61,15 +61,15 @@ static bool has_shortfall(const struct cells *runs, const struct cells *types, c
 }
 
 /* A short round has few commits at a slow point. That matters only if the error exceeds the accuracy of the method. */
-static bool is_usual_in_short_rounds(const struct starvation *starvation, const struct experiment *experiment) {
+static bool is_usual_in_short_rounds(const struct mark *mark, const struct experiment *experiment) {
     const double error_max = 0.2;
-    return experiment_facts(experiment)->fit_cost != FIT_COST_NONE && starvation_is_short(starvation->kind) &&
-           starvation->severity <= error_max;
+    return experiment_facts(experiment)->fit_cost != FIT_COST_NONE && mark_is_short(mark->kind) &&
+           mark->severity <= error_max;
 }
 
 void mark_point(struct advice_point *point, const struct experiment *experiment, const struct cells *runs,
                 const struct cells *types, const struct blames *blames) {
-    struct starvation_evidence evidence = {.read = cells_read_value, .means = &point->means};
+    struct mark_evidence evidence = {.read = cells_read_value, .means = &point->means};
     struct point settings = {0};
     bool is_known_point = point->number != SIZE_MAX;
     if (is_known_point) {
@@ -85,17 +85,17 @@ void mark_point(struct advice_point *point, const struct experiment *experiment,
         addresses[evidence.run_count++] = &rows[row];
     }
     evidence.runs = addresses;
-    struct starvation_type *type_means = types_average(types, &evidence.type_count);
+    struct mark_type *type_means = types_average(types, &evidence.type_count);
     evidence.types = type_means;
     evidence.has_shortfall = has_shortfall(runs, types, blames);
     if (blames == NULL) {
         const char *mark = cells_named(point->means.file, point->means.row, SUMMARY_STARVATION);
-        evidence.has_shortfall |= strstr(mark, starvation_fact(STARVATION_SHORTFALL)) != NULL;
+        evidence.has_shortfall |= strstr(mark, mark_fact(MARK_SHORTFALL)) != NULL;
     }
 
-    point->starvation = starvation_judge_point(&evidence);
-    if (is_known_point && is_usual_in_short_rounds(&point->starvation, experiment)) {
-        point->starvation = (struct starvation){.kind = STARVATION_NONE};
+    point->mark = mark_judge(&evidence);
+    if (is_known_point && is_usual_in_short_rounds(&point->mark, experiment)) {
+        point->mark = (struct mark){.kind = MARK_NONE};
     }
 
     mem_free(type_means);

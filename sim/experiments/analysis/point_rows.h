@@ -1,11 +1,11 @@
-/* point_rows.h - judges a point from its rows of the result files (starvation.h). */
+/* point_rows.h - judges a point from its rows of the result files (mark.h). */
 #ifndef CCSIM_EXPERIMENTS_ANALYSIS_POINT_ROWS_H
 #define CCSIM_EXPERIMENTS_ANALYSIS_POINT_ROWS_H
 
 #include "sim/experiments/analysis/shortfall.h"
 #include "sim/experiments/analysis/warning.h"
 
-/* Sets point->starvation. `runs` and `types` hold the header and the point's rows of runs.csv and types.csv. Both may have
+/* Sets point->mark. `runs` and `types` hold the header and the point's rows of runs.csv and types.csv. Both may have
  * 0 rows. `experiment` may be NULL if the point's number is unknown. If `blames` is NULL, a shortfall that the
  * summary already shows is kept. */
 void mark_point(struct advice_point *point, const struct experiment *experiment, const struct cells *runs,

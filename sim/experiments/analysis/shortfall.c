@@ -27,8 +27,7 @@ static size_t find_type(const struct shortfall_evidence *evidence, const char *n
     return at;
 }
 
-void shortfall_add_row(struct shortfall_evidence *evidence, const char *type, starvation_reader *read,
-                       const void *row) {
+void shortfall_add_row(struct shortfall_evidence *evidence, const char *type, metric_reader *read, const void *row) {
     size_t at = find_type(evidence, type);
     if (at == evidence->types.count) {
         vector_push(&evidence->types, (struct shortfall_type){.name = type});

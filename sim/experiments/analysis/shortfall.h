@@ -45,7 +45,7 @@ struct shortfall {
 };
 
 /* Adds a row of types.csv, or with one type a row of runs.csv. */
-void shortfall_add_row(struct shortfall_evidence *evidence, const char *type, starvation_reader *read, const void *row);
+void shortfall_add_row(struct shortfall_evidence *evidence, const char *type, metric_reader *read, const void *row);
 struct shortfall_evidence shortfall_evidence_of_run(const struct run_spec *spec, const struct run_result *result);
 
 /* `base` is NULL, or another version of the load. Its shares then take the place of the built-in limits. */

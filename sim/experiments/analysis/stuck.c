@@ -20,7 +20,7 @@
 #define SHORTENED_SHARE  0.7  /* shortened work takes less than this share of its usual time */
 #define SAMPLE_MIN       100  /* in a smaller sample, random costs can have a low mean by chance */
 
-static double window_ms(starvation_reader *read, const void *row) { return 1e3 * read(row, "sim_seconds"); }
+static double window_ms(metric_reader *read, const void *row) { return 1e3 * read(row, "sim_seconds"); }
 
 static double mean_ms(const struct distribution *cost) { return (double)cost->mean_ns / 1e6; }
 
@@ -28,7 +28,7 @@ static double or_zero(double value) { return isnan(value) ? 0 : value; }
 
 /* An upper bound on the number of transactions in the system at the end. `ended_ms` is the total time of the
  * transactions that ended. */
-static double unfinished_count(starvation_reader *read, const void *row, const struct run_spec *spec, double ended_ms) {
+static double unfinished_count(metric_reader *read, const void *row, const struct run_spec *spec, double ended_ms) {
     struct demand demand = demand_of(spec);
     if (!demand.is_open) {
         return (double)demand.clients;
@@ -61,26 +61,25 @@ static double smallest_pool_at_risk(const struct run_spec *spec) {
 
 /* Without a commit the time_ metrics have no value. A pool is deadlocked if no attempt ends, and each connection has
  * another holder. */
-static struct symptom_stuck stuck_without_commits(starvation_reader *read, const void *row,
-                                                  const struct run_spec *spec) {
+static struct stuck stuck_without_commits(metric_reader *read, const void *row, const struct run_spec *spec) {
     double size = smallest_pool_at_risk(spec);
     double active = read(row, "active_mean");
     bool is_pool_full = active > size - 0.5;
     bool no_attempt_ends = read(row, "rollbacks") + read(row, "aborts") + or_zero(read(row, "late_commits")) == 0;
 
     if (spec->system.connection_timeout_ns == 0 && no_attempt_ends && is_pool_full) {
-        return (struct symptom_stuck){.age_s = fmin(active / size, 1) * window_ms(read, row) / 1e3, .in_pool = true};
+        return (struct stuck){.age_s = fmin(active / size, 1) * window_ms(read, row) / 1e3, .in_pool = true};
     }
-    return (struct symptom_stuck){0};
+    return (struct stuck){0};
 }
 
-struct symptom_stuck symptom_stuck(starvation_reader *read, const void *row, const struct run_spec *spec) {
+struct stuck stuck_find(metric_reader *read, const void *row, const struct run_spec *spec) {
     double commits = read(row, "commits");
     if (commits == 0) {
         return stuck_without_commits(read, row, spec);
     }
     if (read(row, "client_timeouts") > 0) { /* the time of abandoned transactions would count as unfinished */
-        return (struct symptom_stuck){0};
+        return (struct stuck){0};
     }
 
     double rollbacks = read(row, "rollbacks");
@@ -105,20 +104,20 @@ struct symptom_stuck symptom_stuck(starvation_reader *read, const void *row, con
     bool queues_forever = spec->system.connection_timeout_ns == 0;
     bool in_pool = queues_forever && queued_holders_ms > age_ms / 2;
     if (gave_up != 0 && !in_pool) {
-        return (struct symptom_stuck){0};
+        return (struct stuck){0};
     }
 
     double slowest_ms = fmax(read(row, "response_max_ms"), read(row, "rollback_p99_ms"));
     double share_min = in_pool ? STUCK_SHARE_POOL : STUCK_SHARE;
     if (age_ms > STUCK_FACTOR * slowest_ms && age_ms > share_min * window_ms(read, row)) {
-        return (struct symptom_stuck){.age_s = age_ms / 1e3, .in_pool = in_pool};
+        return (struct stuck){.age_s = age_ms / 1e3, .in_pool = in_pool};
     }
-    return (struct symptom_stuck){0};
+    return (struct stuck){0};
 }
 
 /* The CPU time of `count` attempts. It is exact with limited CPUs, of which they used the share `cpu_share`. Otherwise
  * it is their time by the metric `time`, less one round trip for each. */
-static double cpu_ms(starvation_reader *read, const void *row, const struct run_spec *spec, double cpu_share,
+static double cpu_ms(metric_reader *read, const void *row, const struct run_spec *spec, double cpu_share,
                      const char *time, double count) {
     if (spec->system.cpus != OPTION_UNLIMITED) {
         return cpu_share * (double)spec->system.cpus * geography_count(spec) * window_ms(read, row);
@@ -127,7 +126,7 @@ static double cpu_ms(starvation_reader *read, const void *row, const struct run_
     return read(row, "commits") * read(row, time) - trips * mean_ms(&spec->cost.round_trip);
 }
 
-bool symptom_free_aborts(starvation_reader *read, const void *row, const struct run_spec *spec) {
+bool symptom_free_aborts(metric_reader *read, const void *row, const struct run_spec *spec) {
     const struct cost_settings *cost = &spec->cost;
     bool are_requests_free = distribution_is_zero(&cost->cpu_statement) && distribution_is_zero(&cost->cpu_message) &&
                              distribution_is_zero(&cost->cpu_lock);
@@ -145,7 +144,7 @@ bool symptom_free_aborts(starvation_reader *read, const void *row, const struct 
 }
 
 /* Each transaction that sends a statement pays for one access or more. */
-bool symptom_free_polls(starvation_reader *read, const void *row, const struct run_spec *spec) {
+bool symptom_free_polls(metric_reader *read, const void *row, const struct run_spec *spec) {
     if (strcmp(spec->workload->name, "mix") != 0 || distribution_is_zero(&spec->cost.cpu_access)) {
         return false;
     }
@@ -189,7 +188,7 @@ static bool has_spread_times(const struct run_spec *spec) {
     return requests->has_spread_times != NULL && requests->has_spread_times(spec->workload_options);
 }
 
-bool symptom_shortened_work(starvation_reader *read, const void *row, const struct run_spec *spec) {
+bool symptom_shortened_work(metric_reader *read, const void *row, const struct run_spec *spec) {
     if (read(row, "aborts") < SAMPLE_MIN) {
         return false;
     }
@@ -208,7 +207,7 @@ bool symptom_shortened_work(starvation_reader *read, const void *row, const stru
     return is_pause_inside && committed_ms < SHORTENED_SHARE * fmin(pause_ms, aborted_ms);
 }
 
-bool symptom_busy_innodb_locks(starvation_reader *read, const void *row, const struct run_spec *spec) {
+bool symptom_busy_innodb_locks(metric_reader *read, const void *row, const struct run_spec *spec) {
     const int WAITS_PER_SECOND_MIN = 100;
     const int WAITERS_MIN = 2;
     enum sql_dialect dialect = product_dialect(spec->algorithm, spec->algorithm_options);
@@ -220,11 +219,11 @@ bool symptom_busy_innodb_locks(starvation_reader *read, const void *row, const s
            read(row, "blocked_mean") >= WAITERS_MIN;
 }
 
-bool symptom_sliced_collapse(starvation_reader *read, const void *row, const struct run_spec *spec) {
+bool symptom_sliced_collapse(metric_reader *read, const void *row, const struct run_spec *spec) {
     return spec->system.tick_ns > 0 && read(row, "abort_rate") > 0.9 && read(row, "cpu_utilization") > 0.9;
 }
 
-double symptom_clients(starvation_reader *read, const void *row, const struct run_spec *spec) {
+double symptom_clients(metric_reader *read, const void *row, const struct run_spec *spec) {
     struct demand demand = demand_of(spec);
     if (demand.is_open) {
         return read(row, "active_mean");
@@ -258,7 +257,7 @@ void symptom_add_range(int64_t measured_clients, int64_t measured_cpus, struct t
     }
 }
 
-bool symptom_full_pool(starvation_reader *read, const void *row) {
+bool symptom_full_pool(metric_reader *read, const void *row) {
     const double SHARE_MIN = 0.25;
     bool waits_for_locks = read(row, "blocked_mean") > SHARE_MIN * read(row, "active_mean");
     return read(row, "admission_mean_ms") > SHARE_MIN * read(row, "response_mean_ms") && !waits_for_locks;

@@ -61,7 +61,7 @@ static void point_mark(struct results *results, const struct point_rows *rows, c
     struct csv types = results_split(results->experiment, rows_types_header, type_rows.items, type_rows.count);
     struct csv runs = results_split(results->experiment, rows_runs_header, rows->items, rows->count);
     struct cells its_waits = point_index_rows(waits, point->means);
-    struct blames blames = ceiling_blames(&runs.cells, 1, &its_waits);
+    struct blames blames = rows_waits_blames(&runs.cells, 1, &its_waits);
     mark_point(point, results->experiment, &runs.cells, &types.cells, &blames);
     blames_free(&blames);
     mem_free(its_waits.cells);
@@ -83,7 +83,7 @@ static void point_write(struct results *results, size_t number, const struct poi
     struct advice_point point = {.number = number, .means = {.file = &means.cells, .row = 1}, .batches = batches};
     /* Judge whether transactions starved at this point, and add the result to the row. */
     point_mark(results, rows, waits, &point);
-    rows_summary_mark(&point.starvation, &row);
+    rows_summary_mark(&point.mark, &row);
     outfile_write(&results->summary, row.bytes, row.length);
 
     struct csv comparison = compare(results, number, rows);

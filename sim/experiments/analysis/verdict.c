@@ -104,7 +104,7 @@ bool verdict_check(const struct verdict_request *request, const struct experimen
 }
 
 /* Whether the point's runs have seen the whole change of its load. If not, adds the reason. */
-static bool covers_change(const struct runner_verdict *verdict, size_t number, struct text *reason) {
+static bool covers_change(const struct verdict_state *verdict, size_t number, struct text *reason) {
     struct point point;
     experiment_point(verdict->results->experiment, number, &point);
     bool is_covered = load_change_is_covered(&point.spec, reason);
@@ -125,7 +125,7 @@ static bool covers_change(const struct runner_verdict *verdict, size_t number, s
     return is_covered;
 }
 
-void verdict_note(struct runner_verdict *verdict, size_t point, const char *requirement, enum verdict_result result,
+void verdict_note(struct verdict_state *verdict, size_t point, const char *requirement, enum verdict_result result,
                   const char *reason) {
     SCOPED_TEXT(gap);
     if (result == VERDICT_MET && !covers_change(verdict, point, &gap)) {
@@ -155,7 +155,7 @@ void verdict_note(struct runner_verdict *verdict, size_t point, const char *requ
                                     jsonout_string(reason), "counts", affects_verdict));
 }
 
-struct csv verdict_rows_of(const struct runner_verdict *verdict, enum outcome_table table, size_t point) {
+struct csv verdict_rows_of(const struct verdict_state *verdict, enum outcome_table table, size_t point) {
     struct results *results = verdict->results;
     char **rows = mem_new(results->jobs / results->points, sizeof *rows);
     size_t count = results_rows_of_point(results, table, point, rows);
@@ -168,11 +168,11 @@ struct csv verdict_rows_of(const struct runner_verdict *verdict, enum outcome_ta
     return runs;
 }
 
-struct csv verdict_runs_of(const struct runner_verdict *verdict, size_t point) {
+struct csv verdict_runs_of(const struct verdict_state *verdict, size_t point) {
     return verdict_rows_of(verdict, OUTCOME_RUNS, point);
 }
 
-size_t verdict_take_run(struct runner_verdict *verdict, size_t point, const char *bytes) {
+size_t verdict_take_run(struct verdict_state *verdict, size_t point, const char *bytes) {
     size_t count = verdict->request->objective_count;
     if (count == 0) {
         return 0;
@@ -183,7 +183,7 @@ size_t verdict_take_run(struct runner_verdict *verdict, size_t point, const char
     return evidence_take(&verdict->evidence[point * count], count, bytes);
 }
 
-static bool has_changing_load(const struct runner_verdict *verdict, size_t number) {
+static bool has_changing_load(const struct verdict_state *verdict, size_t number) {
     struct point point;
     experiment_point(verdict->results->experiment, number, &point);
     bool changes = load_change_of(&point.spec.system).kind != LOAD_CONSTANT;
@@ -191,7 +191,7 @@ static bool has_changing_load(const struct runner_verdict *verdict, size_t numbe
     return changes;
 }
 
-static void judge_objectives(struct runner_verdict *verdict, size_t point) {
+static void judge_objectives(struct verdict_state *verdict, size_t point) {
     size_t count = verdict->request->objective_count;
     SCOPED_TEXT(shortfall);
     bool is_done = count == 0 || verdict_work_is_done(verdict, point, &shortfall);
@@ -213,7 +213,7 @@ static void judge_objectives(struct runner_verdict *verdict, size_t point) {
     }
 }
 
-static void judge_invariants(struct runner_verdict *verdict, size_t point) {
+static void judge_invariants(struct verdict_state *verdict, size_t point) {
     struct csv runs = verdict_runs_of(verdict, point);
     size_t broken = 0;
     for (size_t row = 1; row < runs.cells.rows; row++) {
@@ -230,7 +230,7 @@ static void judge_invariants(struct runner_verdict *verdict, size_t point) {
     csv_free(&runs);
 }
 
-void verdict_reach(struct runner_verdict *verdict) {
+void verdict_reach(struct verdict_state *verdict) {
     const struct verdict_request *request = verdict->request;
     const struct experiment_facts *facts = experiment_facts(verdict->results->experiment);
     verdict->json = json_pack("{s[] s[]}", "differences", "requirements");
@@ -258,7 +258,7 @@ void verdict_reach(struct runner_verdict *verdict) {
     json_object_set_new(verdict->json, "text", jsonout_string(text_string(&verdict->lines)));
 }
 
-void verdict_close(struct runner_verdict *verdict) {
+void verdict_close(struct verdict_state *verdict) {
     evidence_free(verdict->evidence, verdict->results->points * verdict->request->objective_count);
     csv_free(&verdict->waits);
     text_free(&verdict->lines);

@@ -18,7 +18,7 @@ struct verdict_request {
     bool is_required; /* a failed verdict gives the exit code 1 */
 };
 
-struct runner_verdict {
+struct verdict_state {
     const struct verdict_request *request;
     struct results *results;
     struct evidence *evidence; /* for each point and objective; NULL before the first run */
@@ -40,23 +40,23 @@ bool verdict_check(const struct verdict_request *request, const struct experimen
 bool verdict_type_runs(const struct objective *objective, const struct experiment *experiment, struct text *error);
 
 /* Takes what evidence_pack has written in a worker. Returns the number of bytes that it has read. */
-size_t verdict_take_run(struct runner_verdict *verdict, size_t point, const char *bytes);
+size_t verdict_take_run(struct verdict_state *verdict, size_t point, const char *bytes);
 
 /* Whether the runs so far answer the comparison of the point with its baseline. */
-bool verdict_is_decided(const struct runner_verdict *verdict, size_t number, size_t base);
+bool verdict_is_decided(const struct verdict_state *verdict, size_t number, size_t base);
 
 /* Call it after results_summarize. */
-void verdict_reach(struct runner_verdict *verdict);
-void verdict_close(struct runner_verdict *verdict);
+void verdict_reach(struct verdict_state *verdict);
+void verdict_close(struct verdict_state *verdict);
 
 /* ---- For the verdict's own files ---- */
 
 /* Adds a line such as "clients=16: p99 < 100 ms is missed: p99 is 140 ms.", and the same to the JSON. */
-void verdict_note(struct runner_verdict *verdict, size_t point, const char *requirement, enum verdict_result result,
+void verdict_note(struct verdict_state *verdict, size_t point, const char *requirement, enum verdict_result result,
                   const char *reason);
 /* Returns the point's rows of runs.csv, below their header. */
-struct csv verdict_runs_of(const struct runner_verdict *verdict, size_t point);
-struct csv verdict_rows_of(const struct runner_verdict *verdict, enum outcome_table table, size_t point);
-void verdict_compare(struct runner_verdict *verdict);
+struct csv verdict_runs_of(const struct verdict_state *verdict, size_t point);
+struct csv verdict_rows_of(const struct verdict_state *verdict, enum outcome_table table, size_t point);
+void verdict_compare(struct verdict_state *verdict);
 
 #endif

@@ -114,7 +114,7 @@ static double mean_of(const struct cells *runs, const char *metric) {
     return sum / (double)(runs->rows - 1);
 }
 
-typedef bool run_test(starvation_reader *read, const void *cells, const struct run_spec *spec);
+typedef bool run_test(metric_reader *read, const void *cells, const struct run_spec *spec);
 
 static bool holds_in_most(run_test *test, const struct run_spec *spec, const struct cells *runs) {
     size_t count = 0;
@@ -139,8 +139,7 @@ static struct verdict_difference choose_difference(const struct run_spec *spec, 
     }
 
     /* The response times of an overload show only the length of the run. A longer backlog can also lower the throughput. */
-    if (holds_in_most(starvation_is_overloaded, spec, runs) &&
-        holds_in_most(starvation_is_overloaded, spec, base_runs)) {
+    if (holds_in_most(mark_is_overloaded, spec, runs) && holds_in_most(mark_is_overloaded, spec, base_runs)) {
         throughput.has_unequal_overloads =
             fabs(mean_of(runs, "sim_seconds") / mean_of(base_runs, "sim_seconds") - 1) > NEGLIGIBLE;
         if (throughput.has_unequal_overloads) {
@@ -158,8 +157,8 @@ static struct verdict_difference choose_difference(const struct run_spec *spec, 
     }
 
     /* Unfinished transactions flatter a version. The result holds only if that version loses all the same. */
-    bool is_flattered = holds_in_most(starvation_omits_times, spec, runs) && least_loss(&response) <= 0;
-    bool is_base_flattered = holds_in_most(starvation_omits_times, spec, base_runs) && most_loss(&response) >= 0;
+    bool is_flattered = holds_in_most(mark_omits_times, spec, runs) && least_loss(&response) <= 0;
+    bool is_base_flattered = holds_in_most(mark_omits_times, spec, base_runs) && most_loss(&response) >= 0;
     if (is_flattered || is_base_flattered) {
         response.is_short = true;
         make_unknown(&response);
@@ -283,7 +282,7 @@ static void add_means(const struct verdict_difference *difference, struct text *
     objective_add_amount(metric, difference->base_mean, out);
 }
 
-static void report_difference(struct runner_verdict *verdict, const struct point *point,
+static void report_difference(struct verdict_state *verdict, const struct point *point,
                               const struct verdict_difference *difference, const char *word) {
     const struct experiment *experiment = verdict->results->experiment;
     SCOPED_TEXT(place);
@@ -365,7 +364,7 @@ static void add_advice(const struct experiment_facts *facts, const struct verdic
     }
 }
 
-static void judge_loss(struct runner_verdict *verdict, size_t point, const struct verdict_difference *difference,
+static void judge_loss(struct verdict_state *verdict, size_t point, const struct verdict_difference *difference,
                        const struct verdict_work *work) {
     double limit = verdict->request->loss_max;
     enum verdict_result result = loss_result(difference, limit);
@@ -382,7 +381,7 @@ static void judge_loss(struct runner_verdict *verdict, size_t point, const struc
     verdict_note(verdict, point, requirement.bytes, result, reason.bytes);
 }
 
-static struct verdict_difference difference_at(const struct runner_verdict *verdict, size_t number, size_t base,
+static struct verdict_difference difference_at(const struct verdict_state *verdict, size_t number, size_t base,
                                                const struct verdict_work *work) {
     const struct experiment *experiment = verdict->results->experiment;
     struct point point;
@@ -407,7 +406,7 @@ static struct verdict_difference difference_at(const struct runner_verdict *verd
     return difference;
 }
 
-bool verdict_is_decided(const struct runner_verdict *verdict, size_t number, size_t base) {
+bool verdict_is_decided(const struct verdict_state *verdict, size_t number, size_t base) {
     struct verdict_work work = verdict_work_compare(verdict, number, base);
     struct verdict_difference difference = difference_at(verdict, number, base, &work);
     text_free(&work.lines);
@@ -432,7 +431,7 @@ static bool has_other_statements(const struct experiment *experiment, const stru
 }
 
 /* Returns true if the versions differ, but their runs do not. */
-static bool compare_point(struct runner_verdict *verdict, size_t number, size_t base) {
+static bool compare_point(struct verdict_state *verdict, size_t number, size_t base) {
     struct point point;
     experiment_point(verdict->results->experiment, number, &point);
     struct verdict_work work = verdict_work_compare(verdict, number, base);
@@ -454,7 +453,7 @@ static bool compare_point(struct runner_verdict *verdict, size_t number, size_t 
     return is_unseen;
 }
 
-void verdict_compare(struct runner_verdict *verdict) {
+void verdict_compare(struct verdict_state *verdict) {
     const struct experiment *experiment = verdict->results->experiment;
     size_t unseen = 0;
     for (size_t i = 0; i < verdict->results->points; i++) {

@@ -25,7 +25,7 @@ static size_t count_differences(const json_t *differences, size_t end, const cha
     return count;
 }
 
-bool stored_verdict_is_decided(const json_t *verdict) {
+bool verdict_is_answered(const json_t *verdict) {
     if (json_array_size(json_object_get(verdict, "requirements")) > 0) {
         return !says(verdict, "result", "undecided");
     }
@@ -92,7 +92,7 @@ static void add_tally(const json_t *differences, struct text *out) {
     text_add(out, " of %zu points", total);
 }
 
-char *stored_verdict_title(const json_t *verdict) {
+char *verdict_title(const json_t *verdict) {
     SCOPED_TEXT(title);
     add_requirement(verdict, &title);
 

@@ -7,8 +7,8 @@
 #include <stdbool.h>
 
 /* Whether the user's question has its answer, so that more runs are not needed. */
-bool stored_verdict_is_decided(const json_t *verdict);
+bool verdict_is_answered(const json_t *verdict);
 /* Returns the verdict in one line, or NULL if there is none. The caller frees it. */
-char *stored_verdict_title(const json_t *verdict);
+char *verdict_title(const json_t *verdict);
 
 #endif

@@ -13,13 +13,13 @@ struct verdict_side {
     struct shortfall_evidence evidence;
 };
 
-static void side_load(struct verdict_side *side, const struct runner_verdict *verdict, size_t point) {
+static void side_load(struct verdict_side *side, const struct verdict_state *verdict, size_t point) {
     experiment_point(verdict->results->experiment, point, &side->point);
     side->runs = verdict_runs_of(verdict, point);
     side->types = verdict_rows_of(verdict, OUTCOME_TYPES, point);
     side->blames = (struct blames){0};
     if (side->runs.cells.rows > 1) {
-        side->blames = ceiling_blames(&side->runs.cells, 1, &verdict->waits.cells);
+        side->blames = rows_waits_blames(&side->runs.cells, 1, &verdict->waits.cells);
     }
 
     side->evidence = mark_shortfall_evidence(&side->runs.cells, &side->types.cells);
@@ -36,7 +36,7 @@ static void side_free(struct verdict_side *side) {
     point_free(&side->point);
 }
 
-bool verdict_work_is_done(const struct runner_verdict *verdict, size_t point, struct text *reason) {
+bool verdict_work_is_done(const struct verdict_state *verdict, size_t point, struct text *reason) {
     struct verdict_side side;
     side_load(&side, verdict, point);
     struct shortfall shortfall = shortfall_judge(&side.evidence, NULL);
@@ -47,7 +47,7 @@ bool verdict_work_is_done(const struct runner_verdict *verdict, size_t point, st
     return shortfall.kind == SHORTFALL_NONE;
 }
 
-void verdict_work_require(struct runner_verdict *verdict, size_t point) {
+void verdict_work_require(struct verdict_state *verdict, size_t point) {
     struct verdict_side side;
     side_load(&side, verdict, point);
     struct shortfall shortfall = shortfall_judge(&side.evidence, NULL);
@@ -80,7 +80,7 @@ static void add_shortfall(const struct verdict_side *side, const struct shortfal
     text_add(out, ".\n");
 }
 
-struct verdict_work verdict_work_compare(const struct runner_verdict *verdict, size_t point, size_t base) {
+struct verdict_work verdict_work_compare(const struct verdict_state *verdict, size_t point, size_t base) {
     struct verdict_side own, other;
     side_load(&own, verdict, point);
     side_load(&other, verdict, base);

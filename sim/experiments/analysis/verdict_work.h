@@ -5,7 +5,7 @@
 #include "sim/experiments/analysis/verdict.h"
 
 /* Returns false with a reason if the point has a shortfall. */
-bool verdict_work_is_done(const struct runner_verdict *verdict, size_t point, struct text *reason);
+bool verdict_work_is_done(const struct verdict_state *verdict, size_t point, struct text *reason);
 
 /* How a version may be compared with its baseline. */
 struct verdict_work {
@@ -14,12 +14,12 @@ struct verdict_work {
     bool is_base_flattered; /* the baseline leaves work undone, so nothing can be trusted */
     struct text lines;      /* the reasons. The caller frees them */
 };
-struct verdict_work verdict_work_compare(const struct runner_verdict *verdict, size_t point, size_t base);
+struct verdict_work verdict_work_compare(const struct verdict_state *verdict, size_t point, size_t base);
 /* Returns the word of the statistics, such as "faster", or else "not comparable". */
 const char *verdict_work_word(const struct verdict_work *work, const char *word);
 /* Replaces the judgement of a limit on the loss if a version has left work undone. */
 void verdict_work_overrule(const struct verdict_work *work, enum verdict_result *result, struct text *reason);
 /* For a requirement without objectives: notes a miss if the point left work undone. */
-void verdict_work_require(struct runner_verdict *verdict, size_t point);
+void verdict_work_require(struct verdict_state *verdict, size_t point);
 
 #endif

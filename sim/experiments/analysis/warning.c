@@ -56,10 +56,10 @@ static void note(struct advice *advice, enum advice_kind kind, size_t point, dou
 
 static void note_mark(struct advice *advice, const struct advice_point *point) {
     struct advice_finding found = {.worst_point = point->number,
-                                   .worst = point->starvation.severity,
+                                   .worst = point->mark.severity,
                                    .warmup_s = cells_read_value(&point->means, "warmup_s"),
-                                   .starvation = point->starvation};
-    count_point(&advice->marks[point->starvation.kind], found);
+                                   .mark = point->mark};
+    count_point(&advice->marks[point->mark.kind], found);
 }
 
 void advice_unsettled(struct advice *advice, size_t point, double pilot_seconds) {
@@ -157,8 +157,8 @@ static int64_t last_start_ns(const struct run_spec *spec) {
 }
 
 void advice_look_at_model(struct advice *advice, const struct experiment_facts *facts, size_t point,
-                          const struct starvation_evidence *evidence) {
-    starvation_reader *read = evidence->read;
+                          const struct mark_evidence *evidence) {
+    metric_reader *read = evidence->read;
     const void *row = evidence->means;
     if (symptom_free_aborts(read, row, evidence->spec)) {
         note(advice, ADVICE_FREE_ABORTS, point, read(row, "abort_rate"));
@@ -182,7 +182,7 @@ static void look_for_symptoms(struct advice *advice, const struct experiment *ex
                               const struct advice_point *results, const struct run_spec *spec) {
     const struct cells_row *row = &results->means;
     size_t point = results->number;
-    struct starvation_evidence evidence = {.spec = spec, .read = cells_read_value, .means = row};
+    struct mark_evidence evidence = {.spec = spec, .read = cells_read_value, .means = row};
     advice_look_at_model(advice, experiment_facts(experiment), point, &evidence);
     if (symptom_busy_innodb_locks(cells_read_value, row, spec)) {
         note(advice, ADVICE_INNODB_LOCKS, point, cells_read_value(row, "blocked_mean"));
@@ -243,7 +243,7 @@ static const char *look_at_calibration(struct advice *advice, const struct exper
 
 /* The table of recoveries reports a collapse after a stall or a spike. The run's mean growth would contradict it. */
 static bool is_reported_collapse(const struct experiment *experiment, const struct advice_point *point) {
-    if (point->starvation.kind != STARVATION_OVERLOAD || !experiment_facts(experiment)->is_over_time) {
+    if (point->mark.kind != MARK_OVERLOAD || !experiment_facts(experiment)->is_over_time) {
         return false;
     }
     struct point settings;
@@ -258,16 +258,16 @@ const char *advice_look(struct advice *advice, const struct experiment *experime
     const struct experiment_facts *facts = experiment_facts(experiment);
     const struct cells_row *row = &point->means;
     size_t replications = (size_t)strtoull(cells_named(row->file, row->row, "replications"), NULL, 10);
-    enum starvation_kind starvation = point->starvation.kind;
-    if (starvation != STARVATION_NONE && !is_reported_collapse(experiment, point)) {
+    enum mark_kind starvation = point->mark.kind;
+    if (starvation != MARK_NONE && !is_reported_collapse(experiment, point)) {
         note_mark(advice, point);
     }
 
     /* Starvation itself causes noise and drift, which more replications do not remove. So a starved point usually
      * gets no warning about them. */
-    bool can_be_steady = !facts->is_over_time && (starvation == STARVATION_NONE || starvation == STARVATION_GAVE_UP);
-    bool must_meet_precision = facts->precision > 0 && starvation != STARVATION_OVERLOAD;
-    if (can_be_steady || must_meet_precision || starvation_is_short(starvation)) {
+    bool can_be_steady = !facts->is_over_time && (starvation == MARK_NONE || starvation == MARK_GAVE_UP);
+    bool must_meet_precision = facts->precision > 0 && starvation != MARK_OVERLOAD;
+    if (can_be_steady || must_meet_precision || mark_is_short(starvation)) {
         look_at_width(advice, facts, point->number, row, replications);
     }
     if (can_be_steady) {
@@ -286,7 +286,7 @@ const char *advice_look(struct advice *advice, const struct experiment *experime
     if (!facts->is_on_server) {
         look_for_symptoms(advice, experiment, point, &settings.spec);
         range_cell = look_at_calibration(advice, facts, point, &settings.spec);
-    } else if (limit_pool_remedy(&settings.spec) != NULL && symptom_full_pool(cells_read_value, row)) {
+    } else if (bottleneck_pool_remedy(&settings.spec) != NULL && symptom_full_pool(cells_read_value, row)) {
         /* A measurement has no line on its limit, which would name this remedy. */
         note(advice, ADVICE_POOL_MODE, point->number, cells_read_value(row, "admission_mean_ms"));
     }
@@ -504,7 +504,7 @@ static void add_warning(const struct advice *advice, enum advice_kind kind, cons
         break;
     case ADVICE_POOL_MODE:
         add_start(advice, kind, experiment, "transactions queue for a connection", out);
-        text_add(out, ". " LIMIT_POOL_REMEDY ".");
+        text_add(out, ". " BOTTLENECK_POOL_REMEDY ".");
         break;
     case ADVICE_COLLAPSE:
         add_start(advice, kind, experiment, "the depth of the collapse is uncertain", out);
@@ -593,9 +593,7 @@ static void add_note(const struct advice *advice, enum advice_kind kind, const s
     }
 }
 
-static bool mark_asks_for_longer_runs(enum starvation_kind kind) {
-    return kind == STARVATION_STUCK || kind == STARVATION_SOME;
-}
+static bool mark_asks_for_longer_runs(enum mark_kind kind) { return kind == MARK_STUCK || kind == MARK_SOME; }
 
 static bool advice_asks_for_longer_runs(enum advice_kind kind) {
     return kind == ADVICE_WIDE || kind == ADVICE_DRIFT || kind == ADVICE_FLUCTUATING || kind == ADVICE_LONG_TAIL;
@@ -605,7 +603,7 @@ static bool advice_asks_for_longer_runs(enum advice_kind kind) {
  * marks those times. */
 void advice_add_notes(const struct advice *advice, const struct experiment *experiment, struct notes *notes) {
     bool has_short_rounds = experiment_facts(experiment)->has_short_rounds;
-    for (enum starvation_kind kind = 0; kind < STARVATION_KINDS; kind++) {
+    for (enum mark_kind kind = 0; kind < MARK_KINDS; kind++) {
         bool is_intended = has_short_rounds && mark_asks_for_longer_runs(kind);
         if (advice->marks[kind].points.count > 0 && !is_intended) {
             advice_add_mark(&advice->marks[kind], experiment, notes);
@@ -626,7 +624,7 @@ void advice_add_notes(const struct advice *advice, const struct experiment *expe
 }
 
 void advice_free(struct advice *advice) {
-    for (int kind = 0; kind < STARVATION_KINDS; kind++) {
+    for (int kind = 0; kind < MARK_KINDS; kind++) {
         vector_free(&advice->marks[kind].points);
     }
     for (int kind = 0; kind < ADVICE_KINDS; kind++) {

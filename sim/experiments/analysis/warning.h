@@ -27,7 +27,7 @@ enum advice_kind {
     ADVICE_LATE_START,     /* the run ended before the start time of a transaction type */
     ADVICE_DELAYS,         /* many attempts abort, and the algorithms have different defaults of restart.delay */
     ADVICE_INNODB_LOCKS,   /* see symptom_busy_innodb_locks */
-    ADVICE_POOL_MODE,      /* see limit_pool_remedy */
+    ADVICE_POOL_MODE,      /* see bottleneck_pool_remedy */
     ADVICE_DISTURBED,      /* the calibration was disturbed */
     ADVICE_COLLAPSE,       /* see symptom_sliced_collapse */
     ADVICE_REMOTE_CLIENTS, /* clients on other machines replace the calibration's driver */
@@ -49,16 +49,16 @@ enum advice_kind {
 struct advice_finding {
     struct note_points points;
     size_t worst_point;
-    double worst;                 /* severity at the worst point; larger is worse */
-    double replications_needed;   /* at the worst point; only for ADVICE_WIDE */
-    double end_s;                 /* when the worst point's runs end; only for ADVICE_LATE_START */
-    double warmup_s;              /* of the worst point; only in advice.marks */
-    size_t replications;          /* number of replications at the worst point; only for ADVICE_WIDE */
-    struct starvation starvation; /* the mark of the worst point; only in advice.marks */
+    double worst;               /* severity at the worst point; larger is worse */
+    double replications_needed; /* at the worst point; only for ADVICE_WIDE */
+    double end_s;               /* when the worst point's runs end; only for ADVICE_LATE_START */
+    double warmup_s;            /* of the worst point; only in advice.marks */
+    size_t replications;        /* number of replications at the worst point; only for ADVICE_WIDE */
+    struct mark mark;           /* the mark of the worst point; only in advice.marks */
 };
 
 struct advice {
-    struct advice_finding marks[STARVATION_KINDS];
+    struct advice_finding marks[MARK_KINDS];
     struct advice_finding kinds[ADVICE_KINDS];
 };
 
@@ -67,14 +67,14 @@ struct advice_point {
     size_t number;                      /* the point's number in the experiment; SIZE_MAX if it is unknown */
     struct cells_row means;             /* the point's row of summary.csv */
     const struct rows_batches *batches; /* NULL unless the confidence intervals come from batches */
-    struct starvation starvation;
+    struct mark mark;
 };
 
 /* Notes all warnings about the point, which mark_point has judged. Returns the point's cell in the column `range`. */
 const char *advice_look(struct advice *advice, const struct experiment *experiment, const struct advice_point *point);
 /* The part of advice_look that finds where the model distorts the throughput. It needs no result files. */
 void advice_look_at_model(struct advice *advice, const struct experiment_facts *facts, size_t point,
-                          const struct starvation_evidence *evidence);
+                          const struct mark_evidence *evidence);
 /* Whether the table has the column `range`: the points are simulated with costs that were measured in a stated range. */
 bool advice_has_range(const struct experiment_facts *facts);
 /* If the calibration of the costs failed its test, adds a warning of one line and returns true. Print it above every

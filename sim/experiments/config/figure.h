@@ -51,7 +51,7 @@ struct figure {
     bool follows_data; /* it follows from what the run records (sweep_data_figure.c) */
     char *only;        /* selects the rows to draw (selection.h) */
     char *names;       /* display names, in the form `VALUE: name | VALUE: name` */
-    /* Sentences with formulas (finding.h); the numbers are filled in before the figure is drawn. */
+    /* Sentences with formulas (sentence.h); the numbers are filled in before the figure is drawn. */
     char *finding, *note, *caption;
     char *note_at; /* selects the point of the note */
     bool limits;   /* write what limits each curve */

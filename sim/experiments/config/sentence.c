@@ -200,7 +200,7 @@ static bool read_condition(struct finding_reader *reader) {
 
     double right_width;
     double right = read_side(reader, &right_width);
-    if (finding_is_noise(left - right, left_width, right_width) && !accepts_equal) {
+    if (sentence_is_noise(left - right, left_width, right_width) && !accepts_equal) {
         reader->is_noise = true;
         return false;
     }
@@ -277,7 +277,7 @@ static char *read_sentence(struct finding_reader *reader) {
     return mem_string(text_trim(out.bytes));
 }
 
-bool finding_check(const char *pattern, bool is_claim, struct text *error) {
+bool sentence_check(const char *pattern, bool is_claim, struct text *error) {
     struct finding_reader reader = {.at = pattern, .error = error};
     mem_free(read_sentence(&reader));
     if (!reader.failed && is_claim && reader.conditions == 0) {
@@ -288,7 +288,7 @@ bool finding_check(const char *pattern, bool is_claim, struct text *error) {
     return !reader.failed;
 }
 
-char *finding_fill(const char *pattern, const struct cells *summary, struct text *reason) {
+char *sentence_fill(const char *pattern, const struct cells *summary, struct text *reason) {
     struct finding_reader reader = {.at = pattern, .summary = summary, .error = reason};
     return read_sentence(&reader);
 }

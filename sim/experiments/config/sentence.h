@@ -12,15 +12,15 @@
 #include "sim/experiments/csv/cells.h"
 
 /* Whether the difference of two means lies within its 95% confidence interval. It does not if a half-width is NaN. */
-static inline bool finding_is_noise(double difference, double half_width, double other_half_width) {
+static inline bool sentence_is_noise(double difference, double half_width, double other_half_width) {
     return difference * difference < half_width * half_width + other_half_width * other_half_width;
 }
 
 /* Checks the syntax and the names of the metrics. A claim must have a condition. Returns false with a message. */
-bool finding_check(const char *pattern, bool is_claim, struct text *error);
+bool sentence_check(const char *pattern, bool is_claim, struct text *error);
 
 /* Returns the sentence, to be freed with mem_free. Returns NULL with the reason if a condition is false or a value is
  * missing from `summary`, which holds rows of summary.csv. */
-char *finding_fill(const char *pattern, const struct cells *summary, struct text *reason);
+char *sentence_fill(const char *pattern, const struct cells *summary, struct text *reason);
 
 #endif

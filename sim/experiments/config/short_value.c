@@ -141,7 +141,8 @@ static bool takes_bare_numbers(const struct option *option) {
 
 /* --- words --- */
 
-static const struct short_key_words limit_words[] = {{{"inf", "infinite", "infinity"}, "unlimited"}, {{NULL}, NULL}};
+static const struct short_key_words bottleneck_words[] = {{{"inf", "infinite", "infinity"}, "unlimited"},
+                                                          {{NULL}, NULL}};
 static const struct short_key_words delay_words[] = {{{"none", "off", "immediate"}, "0"}, {{NULL}, NULL}};
 
 /* These words name a policy, but not its times. */
@@ -235,7 +236,7 @@ static bool add_expanded(const char *key, const struct option *option, const cha
     }
 
     if ((option->flags & OPTION_MAY_BE_UNLIMITED) != 0) {
-        add_replaced(limit_words, value, out);
+        add_replaced(bottleneck_words, value, out);
     } else if (option->type == OPTION_DISTRIBUTION) {
         add_replaced(delay_words, value, out);
     } else {

@@ -41,7 +41,7 @@ struct cells_row {
     size_t row;
 };
 
-/* Returns the number in the named column of `row`, which is a struct cells_row. It can serve as a starvation_reader. */
+/* Returns the number in the named column of `row`, which is a struct cells_row. It can serve as a metric_reader. */
 double cells_read_value(const void *row, const char *name);
 
 /* Every result file starts with the columns that identify a point: the algorithm, the workload and the other axes. */

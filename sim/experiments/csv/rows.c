@@ -284,9 +284,9 @@ void rows_summary_row(const char *const *runs, size_t count, const struct rows_b
     mem_free(values);
 }
 
-void rows_summary_mark(const struct starvation *starvation, struct text *row) {
+void rows_summary_mark(const struct mark *mark, struct text *row) {
     SCOPED_TEXT(sentence);
-    starvation_add_sentence(starvation, &sentence);
+    mark_add_sentence(mark, &sentence);
     row->length -= strlen("\n");
     rows_quoted(row, text_string(&sentence));
     text_add(row, "\n");

@@ -93,7 +93,7 @@ double rows_runs_metric(const char *cells, size_t length, size_t metric);
 void rows_summary_header(const char *const *axes, size_t axis_count, struct text *row);
 void rows_summary_row(const char *const *runs, size_t count, const struct rows_batches *batches, struct text *row);
 /* Fills the last cell of a summary row, which rows_summary_row leaves empty. */
-void rows_summary_mark(const struct starvation *starvation, struct text *row);
+void rows_summary_mark(const struct mark *mark, struct text *row);
 
 /* rows_compare_row pairs a point's runs by replication with those of the baseline algorithm `base`. Unpaired runs
  * are ignored. Returns false and adds nothing if there is no pair. */

@@ -1,4 +1,4 @@
-/* caption.h - the text around a figure: what --set changed, and which points starved (starvation.h). */
+/* caption.h - the text around a figure: what --set changed, and which points starved (mark.h). */
 #ifndef CCSIM_EXPERIMENTS_FIGURE_CAPTION_H
 #define CCSIM_EXPERIMENTS_FIGURE_CAPTION_H
 

@@ -178,7 +178,7 @@ static void add_columns(struct chart *charts, size_t count, struct chart_box roo
 /* In a series, only a chart of times has the stars in the names of its curves. */
 static const struct chart *legend_chart(const struct chart *charts, size_t count) {
     for (size_t i = 0; i < count; i++) {
-        if (charts[i].figure->source == FIGURE_SERIES && starvation_distorts(charts[i].metrics.items[0])) {
+        if (charts[i].figure->source == FIGURE_SERIES && mark_distorts(charts[i].metrics.items[0])) {
             return &charts[i];
         }
     }

@@ -22,7 +22,7 @@ bool drawing_misleads(const struct figure *figure, const struct cells *data, siz
 
     /* The cross on a stack stands for all its layers. */
     bool marks_whole_row = figure->source == FIGURE_HISTOGRAMS || figure_is_stacked(figure->kind);
-    bool shows_time = marks_whole_row || starvation_distorts(figure->x) || starvation_distorts(metric);
+    bool shows_time = marks_whole_row || mark_distorts(figure->x) || mark_distorts(metric);
     return shows_time && data->misleading != NULL && data->misleading[row];
 }
 

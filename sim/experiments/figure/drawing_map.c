@@ -84,7 +84,7 @@ static bool is_better(const struct map *map, size_t row, size_t than) {
 static void find_best_two(const struct map *map, size_t x, size_t y, size_t *best, size_t *second) {
     *best = *second = 0;
     for (size_t row = *first_at(map, x, y); row > 0; row = map->next_rows[row]) {
-        bool is_barred = map->figure->is_standard && !headline_is_fair(map->data, row);
+        bool is_barred = map->figure->is_standard && !finding_is_fair(map->data, row);
         if (is_barred || !isfinite(cells_number(map->data, row, map->value)) ||
             drawing_misleads(map->figure, map->data, row, map->figure->value)) {
             continue;
@@ -103,7 +103,7 @@ static bool is_tie(const struct map *map, size_t best, size_t second) {
     double ours = cells_number(map->data, best, map->interval);
     double theirs = cells_number(map->data, second, map->interval);
     double apart = fabs(cells_number(map->data, best, map->value) - cells_number(map->data, second, map->value));
-    return apart == 0 || finding_is_noise(apart, ours, theirs);
+    return apart == 0 || sentence_is_noise(apart, ours, theirs);
 }
 
 /* Adds the winner's lead, such as "+12%", or a tie, such as "= occ". `best` and `second` are rows of the data.

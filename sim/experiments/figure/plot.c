@@ -261,14 +261,14 @@ static void plot_free(struct plot *plot) {
         experiment_free(plot->loaded.items[i]);
     }
     vector_free(&plot->loaded);
-    manifest_figures_free(&plot->manifest);
+    stored_manifest_free(&plot->manifest);
 }
 
 static enum exit_code experiment_draw(const struct plot_request *request) {
     struct plot plot = {.request = request};
     SCOPED_TEXT(error);
     enum exit_code end = EXIT_CODE_INCOMPLETE;
-    if (!manifest_read_figures(request->folder, &plot.manifest, &error)) {
+    if (!stored_manifest_read(request->folder, &plot.manifest, &error)) {
         fprintf(stderr, "ccsim: %s\n", text_string(&error));
     } else if (!config_change(&plot, &error)) {
         end = config_refuse(&error);
@@ -361,9 +361,9 @@ enum exit_code plot_draw(const struct plot_request *request) {
 }
 
 enum exit_code plot_completeness(const char *folder) {
-    struct manifest_figures figures;
+    struct stored_manifest figures;
     SCOPED_TEXT(error);
-    bool has_manifest = manifest_read_figures(folder, &figures, &error);
+    bool has_manifest = stored_manifest_read(folder, &figures, &error);
     bool missing = has_manifest && figures.runs_finished + figures.runs_refused < figures.runs;
 
     if (missing && manifest_is_measured(&figures)) {
@@ -373,6 +373,6 @@ enum exit_code plot_completeness(const char *folder) {
         fprintf(stderr, "ccsim: %s holds %zu of %zu runs; to compute them all: %s\n", folder, figures.runs_finished,
                 figures.runs, figures.restore);
     }
-    manifest_figures_free(&figures);
+    stored_manifest_free(&figures);
     return missing ? EXIT_CODE_INCOMPLETE : EXIT_CODE_DONE;
 }

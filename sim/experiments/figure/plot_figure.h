@@ -10,7 +10,7 @@
 
 struct plot {
     const struct plot_request *request;
-    struct manifest_figures manifest;
+    struct stored_manifest manifest;
     struct experiment *experiment; /* the manifest's config with the request's --set; NULL if it cannot be loaded */
     VECTOR(struct experiment *) loaded; /* owns `experiment` and its earlier forms, into which figures may point */
     struct changes changes;

@@ -167,15 +167,15 @@ static void add_terminal_report(const struct report_folder *folder, struct text 
 
     bool is_measured = manifest_is_measured(&folder->manifest);
     recovery_table_add(&folder->recovery.cells, out);
-    summary_add(&folder->table.cells, is_measured, out);
+    summary_table_add(&folder->table.cells, is_measured, out);
     report_types_add_lines(&folder->types.cells, &folder->table.cells, is_measured, out);
 
-    struct ceiling_source source = report_folder_source(folder);
-    ceilings_add_wrapped(&source, out);
+    struct bottleneck_source source = report_folder_source(folder);
+    bottlenecks_add_wrapped(&source, out);
     report_waits_add_lines(&folder->summary.cells, &folder->waits.cells, summary_width(), out);
     add_watches_and_verdict(folder, out);
     if (report_folder_verdict(folder)[0] == '\0') {
-        headline_add_wrapped(folder->experiment, &folder->summary.cells, "\n", out);
+        finding_add_wrapped(folder->experiment, &folder->summary.cells, "\n", out);
     }
 }
 

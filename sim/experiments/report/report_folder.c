@@ -115,7 +115,7 @@ static void caveats_make(struct report_folder *folder) {
 
 /* A config that no longer loads is no error. The experiment is then NULL. */
 static void config_load(struct report_folder *folder) {
-    const struct manifest_figures *manifest = &folder->manifest;
+    const struct stored_manifest *manifest = &folder->manifest;
     struct experiment_request request = {.files = &folder->path,
                                          .file_count = 1,
                                          .text = manifest->config,
@@ -154,9 +154,9 @@ static void command_read(struct report_folder *folder) {
 }
 
 static bool manifest_open(struct report_folder *folder) {
-    struct manifest_figures *manifest = &folder->manifest;
+    struct stored_manifest *manifest = &folder->manifest;
     SCOPED_TEXT(error);
-    if (!manifest_read_figures(folder->path, manifest, &error)) {
+    if (!stored_manifest_read(folder->path, manifest, &error)) {
         fprintf(stderr, "ccsim: %s\n", text_string(&error));
         return false;
     }
@@ -243,14 +243,14 @@ void report_folder_close(struct report_folder *folder) {
     csv_free(&folder->recovery);
     csv_free(&folder->prediction);
     experiment_free(folder->experiment);
-    manifest_figures_free(&folder->manifest);
+    stored_manifest_free(&folder->manifest);
 }
 
 void report_folder_add_finding(const struct report_folder *folder, struct text *out) {
     if (folder->recovery.cells.rows > 0) {
         recovery_table_add_finding(&folder->recovery.cells, out);
     } else {
-        headline_add(folder->experiment, &folder->summary.cells, out);
+        finding_add(folder->experiment, &folder->summary.cells, out);
     }
 }
 

@@ -9,7 +9,7 @@
 
 struct report_folder {
     const char *path;
-    struct manifest_figures manifest;
+    struct stored_manifest manifest;
     struct experiment *experiment;                         /* NULL if this build cannot load the stored config */
     struct text config_error;                              /* why `experiment` is NULL */
     struct csv summary, compare, waits, types, prediction; /* the last four may have 0 rows */
@@ -34,9 +34,9 @@ bool report_folder_choose(const struct report_folder *folder, const char *name, 
 /* Appends the metric of each figure that shows a single metric. */
 void report_folder_choose_plotted(const struct report_folder *folder, struct summary_columns *columns);
 
-static inline struct ceiling_source report_folder_source(const struct report_folder *folder) {
-    return (struct ceiling_source){folder->has_other_sql ? NULL : folder->experiment, &folder->summary.cells,
-                                   &folder->waits.cells};
+static inline struct bottleneck_source report_folder_source(const struct report_folder *folder) {
+    return (struct bottleneck_source){folder->has_other_sql ? NULL : folder->experiment, &folder->summary.cells,
+                                      &folder->waits.cells};
 }
 
 /* Adds the one finding of the results, if there is one. */

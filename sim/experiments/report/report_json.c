@@ -46,32 +46,32 @@ static void print_rows(const char *field, const struct cells *file, size_t width
 
 /* Each object has the columns that identify the point, and says what limits its throughput. */
 static json_t *limits_of(const struct report_folder *folder) {
-    struct ceiling_source source = report_folder_source(folder);
-    struct ceilings ceilings = ceilings_find(&source, ceilings_load_key(source.summary));
+    struct bottleneck_source source = report_folder_source(folder);
+    struct bottlenecks bottlenecks = bottlenecks_find(&source, bottlenecks_load_key(source.summary));
     json_t *limits = json_array();
-    for (size_t i = 0; i < ceilings.curves.count; i++) {
-        const struct ceiling *curve = &ceilings.curves.items[i];
+    for (size_t i = 0; i < bottlenecks.curves.count; i++) {
+        const struct bottleneck_curve *curve = &bottlenecks.curves.items[i];
         json_t *object = row_of(source.summary, curve->row, cells_keys(source.summary));
         SCOPED_TEXT(sentence);
-        double share = curve->verdict.share;
-        ceiling_add_sentence(&curve->verdict, share, &sentence);
+        double share = curve->bottleneck.share;
+        bottleneck_add_sentence(&curve->bottleneck, share, &sentence);
 
-        json_object_set_new(object, "limit", json_string(limit_words[curve->verdict.cause].key));
+        json_object_set_new(object, "limit", json_string(bottleneck_words[curve->bottleneck.cause].key));
         json_object_set_new(object, "share", isnan(share) ? json_null() : json_real(round(1e4 * share) / 1e4));
         json_object_set_new(object, "sentence", jsonout_string(text_string(&sentence)));
         json_array_append_new(limits, object);
     }
-    ceilings_free(&ceilings);
+    bottlenecks_free(&bottlenecks);
     return limits;
 }
 
 static void print_facts(const struct report_folder *folder) {
-    const struct manifest_figures *manifest = &folder->manifest;
+    const struct stored_manifest *manifest = &folder->manifest;
     SCOPED_TEXT(warnings);
     text_add(&warnings, "%s", text_string(&folder->caveats));
     for (size_t i = 0; i < folder->notes.count; i++) {
         const struct note *note = &folder->notes.items[i];
-        if (note_is_advice(note)) {
+        if (note_is_on_numbers(note)) {
             text_add(&warnings, "%s\n", text_string(&note->sentence));
         }
     }

@@ -124,7 +124,7 @@ static void add_image(const char *title, const char *svg, struct text *out) {
 }
 
 /* Draws the figures again if a picture is missing. Only the config's own figures must succeed. */
-static enum exit_code draw_missing(const char *folder, const struct manifest_figures *manifest) {
+static enum exit_code draw_missing(const char *folder, const struct stored_manifest *manifest) {
     bool lacks_any = false;
     bool lacks_own = false;
     for (size_t i = 0; i < manifest->count; i++) {
@@ -373,7 +373,7 @@ static void add_script(const struct report_folder *folder, struct text *out) {
 }
 
 static void add_repetition(const struct report_folder *folder, struct text *out) {
-    const struct manifest_figures *manifest = &folder->manifest;
+    const struct stored_manifest *manifest = &folder->manifest;
     markup_add_html("<h2>Repeating the experiment</h2>\n<p>The results come from ccsim ",
                     manifest->version != NULL ? manifest->version : "of an unknown version", "", out);
     if (manifest->source != NULL) {
@@ -417,12 +417,12 @@ static void add_watches(const struct report_folder *folder, struct text *out) {
 }
 
 static void add_limits(const struct report_folder *folder, struct text *out) {
-    struct ceiling_source source = report_folder_source(folder);
-    struct ceilings ceilings = ceilings_find(&source, NULL);
+    struct bottleneck_source source = report_folder_source(folder);
+    struct bottlenecks bottlenecks = bottlenecks_find(&source, NULL);
     SCOPED_TEXT(lines);
-    ceilings_add(&ceilings, &lines);
+    bottlenecks_add(&bottlenecks, &lines);
     add_section("Limits", text_string(&lines), out);
-    ceilings_free(&ceilings);
+    bottlenecks_free(&bottlenecks);
 }
 
 static enum exit_code add_figures(const struct report_folder *folder, struct text *out) {

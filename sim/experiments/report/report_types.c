@@ -19,7 +19,7 @@ void report_types_add_lines(const struct cells *types, const struct cells *table
         text_add(out, ":\n");
 
         const bool is_brief = true; /* like the table of a measurement */
-        summary_add(&summary.cells, is_brief, out);
+        summary_table_add(&summary.cells, is_brief, out);
     }
     csv_free(&summary);
 }

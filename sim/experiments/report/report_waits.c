@@ -279,7 +279,7 @@ static void add_kind(const struct blames *blames, enum blame_kind kind, const ch
 
 void report_waits_add_lines(const struct cells *summary, const struct cells *waits, size_t width, struct text *out) {
     size_t point = find_worst(summary, NULL);
-    struct blames blames = ceiling_blames(summary, point, waits);
+    struct blames blames = rows_waits_blames(summary, point, waits);
     if (blames_next(&blames, NULL) != NULL) {
         SCOPED_TEXT(heading);
         add_heading(summary, point, &heading);
@@ -311,14 +311,14 @@ void report_waits_add_brief(const struct cells *summary, const struct cells *wai
     }
 
     SCOPED_TEXT(lines);
-    struct blames blames = ceiling_blames(summary, point, waits);
+    struct blames blames = rows_waits_blames(summary, point, waits);
     if (shows_losses && loses_much(summary, point)) {
         enum blame_kind larger_loss = order_of(summary, point)[0];
         add_kind(&blames, larger_loss, text_string(&where), width, &lines);
         add_kind(&blames, BLAME_DEADLOCK, text_string(&where), width, &lines);
     }
     add_kind(&blames, BLAME_ROLLBACK, text_string(&where), width, &lines);
-    if (!headline_is_fair(summary, point)) {
+    if (!finding_is_fair(summary, point)) {
         add_kind(&blames, BLAME_EMPTY, text_string(&where), width, &lines);
         add_kind(&blames, BLAME_PARTIAL, text_string(&where), width, &lines);
     }
@@ -364,7 +364,7 @@ static void add_html_kind(const struct blames *blames, enum blame_kind kind, str
 }
 
 static void add_html_point(const struct cells *summary, size_t point, const struct cells *waits, struct text *out) {
-    struct blames blames = ceiling_blames(summary, point, waits);
+    struct blames blames = rows_waits_blames(summary, point, waits);
     if (blames_next(&blames, NULL) != NULL) {
         SCOPED_TEXT(heading);
         add_heading(summary, point, &heading);

@@ -232,7 +232,7 @@ static const char *sql_digest(const struct experiment *experiment, char digits[3
     return digits;
 }
 
-bool manifest_sql_has_changed(const struct manifest_figures *manifest, const struct experiment *experiment) {
+bool manifest_sql_has_changed(const struct stored_manifest *manifest, const struct experiment *experiment) {
     if (manifest->sql_digest == NULL || experiment == NULL || !sweep_sql_needs_files(experiment)) {
         return false;
     }
@@ -307,7 +307,7 @@ void manifest_add(const struct manifest *manifest, struct text *out) {
     }
     if (own_file_first() != NULL) {
         if (manifest->results != NULL && manifest->measured == NULL) {
-            ceilings_remember(manifest->experiment, manifest->results);
+            bottlenecks_remember(manifest->experiment, manifest->results);
         }
         put(root, "own_algorithms", own_file_describe_all());
     }
@@ -494,8 +494,8 @@ static size_t read_count(const json_t *root, const char *key) {
     return count > 0 && count < (double)SIZE_MAX ? (size_t)count : 0;
 }
 
-bool manifest_read_figures(const char *folder, struct manifest_figures *out, struct text *error) {
-    *out = (struct manifest_figures){0};
+bool stored_manifest_read(const char *folder, struct stored_manifest *out, struct text *error) {
+    *out = (struct stored_manifest){0};
     json_t *root = manifest_load(folder, error);
     if (root == NULL) {
         return false;
@@ -574,7 +574,7 @@ const char *manifest_read_word(const char *at, struct text *word) {
     return at + strspn(at, " ");
 }
 
-void manifest_figures_free(struct manifest_figures *figures) {
+void stored_manifest_free(struct stored_manifest *figures) {
     for (size_t i = 0; i < figures->count; i++) {
         struct figure *figure = &figures->figures[i];
         char *words[] = {figure->name,  figure->title,   figure->x,       figure->y,    figure->group,
@@ -603,5 +603,5 @@ void manifest_figures_free(struct manifest_figures *figures) {
     mem_free(figures->version);
     mem_free(figures->source);
     measured_free(&figures->measured);
-    *figures = (struct manifest_figures){0};
+    *figures = (struct stored_manifest){0};
 }

@@ -65,7 +65,7 @@ bool manifest_folder_is_complete(const char *folder);
 bool manifest_folder_is_measured(const char *folder);
 
 /* The figures that a manifest names, for `ccsim plot`. */
-struct manifest_figures {
+struct stored_manifest {
     struct figure *figures; /* labels are always set */
     size_t count;
     size_t runs, runs_finished, runs_refused;
@@ -83,7 +83,7 @@ struct manifest_figures {
     struct measured measured;
 };
 
-static inline bool manifest_is_measured(const struct manifest_figures *manifest) {
+static inline bool manifest_is_measured(const struct stored_manifest *manifest) {
     return manifest->measured.object != NULL;
 }
 
@@ -92,11 +92,11 @@ json_t *manifest_sql_files(const struct experiment *experiment);
 void manifest_read_sql_files(const json_t *files, struct sql_copies *copies);
 
 /* Whether the SQL files of the reloaded experiment differ from those that ran. */
-bool manifest_sql_has_changed(const struct manifest_figures *manifest, const struct experiment *experiment);
+bool manifest_sql_has_changed(const struct stored_manifest *manifest, const struct experiment *experiment);
 
 /* Returns false with a message if the manifest is missing or invalid. */
-bool manifest_read_figures(const char *folder, struct manifest_figures *out, struct text *error);
-void manifest_figures_free(struct manifest_figures *figures);
+bool stored_manifest_read(const char *folder, struct stored_manifest *out, struct text *error);
+void stored_manifest_free(struct stored_manifest *figures);
 
 /* Reads one word of a stored command, as text_add_shell_word wrote it. Returns the start of the next word. */
 const char *manifest_read_word(const char *at, struct text *word);

@@ -25,7 +25,7 @@ void note_points_add(struct note_points *points, size_t point) {
 
 bool note_is(const struct note *note, const char *kind) { return strcmp(note->kind, kind) == 0; }
 
-bool note_is_advice(const struct note *note) {
+bool note_is_on_numbers(const struct note *note) {
     static const char *const other_kinds[] = {NOTE_KIND_INPUT,      NOTE_KIND_COSTS, NOTE_KIND_PREDICTION,
                                               NOTE_KIND_MODEL,      NOTE_KIND_RUN,   NOTE_KIND_MEASUREMENT,
                                               NOTE_KIND_CALIBRATION};

@@ -49,7 +49,7 @@ struct notes {
 void note_points_add(struct note_points *points, size_t point);
 bool note_is(const struct note *note, const char *kind);
 /* Whether the note follows from the numbers of the table (advice.h). */
-bool note_is_advice(const struct note *note);
+bool note_is_on_numbers(const struct note *note);
 /* Returns "note" or "warning". */
 const char *note_label(const struct note *note);
 

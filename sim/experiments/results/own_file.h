@@ -15,7 +15,7 @@ struct own_file {
     const char *path;     /* as the user typed it */
     const char *revision; /* changes with the file, its own headers and ccsim's source */
     json_t *hashes;       /* the `name` and `sha256` of the file, and of each of its own headers */
-    json_t *limits;       /* the verdicts of ceiling.h by point, because some of them need a simulation */
+    json_t *limits;       /* the bottlenecks of bottleneck_curve.h by point, because some of them need a simulation */
 };
 
 /* Registers a copy of `ops`, and returns it. Takes over `hashes`. */

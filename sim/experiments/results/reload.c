@@ -30,7 +30,7 @@ static enum csv_type type_of(const char *name, size_t column, const void *contex
                                         "digest",          "kind",     "place",       "statement",  "other_place",
                                         "other_statement", "cause",    "type",        "starvation", "watch",
                                         "source",          "change",   "recovers"};
-    const struct manifest_figures *manifest = context;
+    const struct stored_manifest *manifest = context;
     for (size_t i = 0; i < sizeof texts / sizeof texts[0]; i++) {
         if (strcmp(name, texts[i]) == 0) {
             return CSV_TEXT;
@@ -289,7 +289,7 @@ enum exit_code reload_table(struct csv *csv, const struct reload_source *source,
         CHECK(kind < kinds + sizeof kinds / sizeof kinds[0]);
     }
 
-    const struct manifest_figures *manifest = source->manifest;
+    const struct stored_manifest *manifest = source->manifest;
     SCOPED_TEXT(path);
     SCOPED_TEXT(header);
     text_add(&path, "%s/%s.csv", source->folder, name);

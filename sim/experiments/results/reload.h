@@ -9,7 +9,7 @@
 
 struct reload_source {
     const char *folder;
-    const struct manifest_figures *manifest;
+    const struct stored_manifest *manifest;
     const struct experiment *experiment; /* NULL if this build cannot load the config: the rows then keep their order */
 };
 

@@ -55,7 +55,7 @@ void summary_rows_add(struct summary_rows *rows, const struct advice_point *poin
     if (is_header) {
         text_add(out, SUMMARY_STARVATION);
     } else {
-        starvation_add_sentence(&point->starvation, out);
+        mark_add_sentence(&point->mark, out);
     }
     end_cell(out);
 

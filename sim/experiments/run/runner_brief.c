@@ -74,7 +74,7 @@ static void add_measured_title(const struct runner *runner, const char *constant
 static void add_heading_and_tables(const struct runner *runner, const struct report_folder *folder, struct text *out) {
     SCOPED_TEXT(constants);
     SCOPED_TEXT(table);
-    summary_add_brief(&folder->table.cells, &constants, &table);
+    summary_table_add_brief(&folder->table.cells, &constants, &table);
     runner_add_remedies(runner, &table);
 
     SCOPED_TEXT(heading);
@@ -94,21 +94,21 @@ static void add_heading_and_tables(const struct runner *runner, const struct rep
 }
 
 /* A measurement has no verdicts on its curves, so it may have a limit. */
-static bool may_have_limit(const struct ceilings *ceilings) {
-    for (size_t i = 0; i < ceilings->curves.count; i++) {
-        enum limit_cause cause = ceilings->curves.items[i].verdict.cause;
+static bool may_have_limit(const struct bottlenecks *bottlenecks) {
+    for (size_t i = 0; i < bottlenecks->curves.count; i++) {
+        enum bottleneck_cause cause = bottlenecks->curves.items[i].bottleneck.cause;
         if (cause != CAUSE_CLIENTS && cause != CAUSE_ARRIVALS) {
             return true;
         }
     }
-    return ceilings->curves.count == 0;
+    return bottlenecks->curves.count == 0;
 }
 
-static void add_causes(const struct ceiling_source *source, struct text *out) {
-    struct ceilings ceilings = ceilings_find(source, NULL);
-    ceilings_add_list(&ceilings, out);
-    report_waits_add_brief(source->summary, source->waits, may_have_limit(&ceilings), summary_width(), out);
-    ceilings_free(&ceilings);
+static void add_causes(const struct bottleneck_source *source, struct text *out) {
+    struct bottlenecks bottlenecks = bottlenecks_find(source, NULL);
+    bottlenecks_add_list(&bottlenecks, out);
+    report_waits_add_brief(source->summary, source->waits, may_have_limit(&bottlenecks), summary_width(), out);
+    bottlenecks_free(&bottlenecks);
 }
 
 /* A verdict answers the user's own question, so it replaces the finding. */
@@ -116,7 +116,7 @@ static void add_conclusion(const struct runner *runner, const struct cells *summ
     if (runner->verdict.lines.length > 0) {
         add_wrapped(&runner->verdict.lines, INDENT, out);
     } else {
-        headline_add_wrapped(runner->experiment, summary, /* gap */ "", out);
+        finding_add_wrapped(runner->experiment, summary, /* gap */ "", out);
     }
 }
 
@@ -126,7 +126,7 @@ enum exit_code runner_print_brief(const struct runner *runner) {
     if (end == EXIT_CODE_DONE) {
         SCOPED_TEXT(out);
         add_heading_and_tables(runner, &folder, &out);
-        add_causes(&(struct ceiling_source){runner->experiment, &folder.summary.cells, &folder.waits.cells}, &out);
+        add_causes(&(struct bottleneck_source){runner->experiment, &folder.summary.cells, &folder.waits.cells}, &out);
         if (folder.watches.cells.rows > 0) {
             report_watches_add_lines(&folder.watches.cells, &out);
         }

@@ -152,7 +152,7 @@ size_t runner_take_remarks(struct runner *runner, size_t job, const char *answer
 }
 
 static bool is_marked(const struct advice *advice, size_t point) {
-    for (int kind = 0; kind < STARVATION_KINDS; kind++) {
+    for (int kind = 0; kind < MARK_KINDS; kind++) {
         const struct note_points *points = &advice->marks[kind].points;
         for (size_t i = 0; i < points->count; i++) {
             if (points->items[i] == point) {
@@ -164,7 +164,7 @@ static bool is_marked(const struct advice *advice, size_t point) {
 }
 
 static bool is_about_unfinished(const struct note *warning) {
-    return strncmp(text_string(&warning->sentence), STARVATION_WARNING, strlen(STARVATION_WARNING)) == 0;
+    return strncmp(text_string(&warning->sentence), MARK_WARNING, strlen(MARK_WARNING)) == 0;
 }
 
 /* Whether the marks of the table already say what the warning says. */

@@ -83,7 +83,7 @@ void runner_collect_notes(struct runner *runner) {
 
     /* A decided verdict needs no narrower intervals, and an undecided loss has its own advice. */
     struct advice advice = runner->results.advice;
-    bool is_answered = stored_verdict_is_decided(runner->verdict.json) || runner->request->verdict.limits_loss;
+    bool is_answered = verdict_is_answered(runner->verdict.json) || runner->request->verdict.limits_loss;
     if (is_answered && runner->facts->precision <= 0) {
         advice.kinds[ADVICE_WIDE].points.count = 0;
     }
@@ -102,7 +102,7 @@ void runner_pass_notes(const struct runner *runner) {
     for (size_t i = 0; i < runner->notes.count; i++) {
         const struct note *note = &runner->notes.items[i];
         const char *sentence = text_string(&note->sentence);
-        bool is_about_numbers = note_is_advice(note) || note_is(note, NOTE_KIND_RUN);
+        bool is_about_numbers = note_is_on_numbers(note) || note_is(note, NOTE_KIND_RUN);
         if (!is_about_numbers) {
             notes_put(out, note->kind, note->severity, sentence);
             continue;
@@ -146,7 +146,7 @@ void runner_print_advice(const struct runner *runner) {
     for (size_t i = 0; i < runner->notes.count; i++) {
         const struct note *note = &runner->notes.items[i];
         bool repeats_table = is_footnote(runner, note) || note_is(note, NOTE_KIND_LONG_TAIL);
-        if (note_is_advice(note) && !repeats_table) {
+        if (note_is_on_numbers(note) && !repeats_table) {
             print_note(note);
         }
     }

@@ -69,7 +69,7 @@ struct runner {
         struct text stops;         /* a line for each of these runs */
     } measured;
     struct notes notes; /* filled by runner_commit */
-    struct runner_verdict verdict;
+    struct verdict_state verdict;
     struct progress progress;
     size_t jobs, known, computed; /* numbers of jobs: possible, found in a journal, run by this process */
     size_t messages;

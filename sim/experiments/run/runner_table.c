@@ -162,11 +162,11 @@ static void print_causes(const struct runner *runner) {
     }
 
     if (content == NULL || csv_parse(&waits, content, path.bytes)) {
-        ceilings_add_wrapped(&(struct ceiling_source){runner->experiment, summary, &waits.cells}, &out);
+        bottlenecks_add_wrapped(&(struct bottleneck_source){runner->experiment, summary, &waits.cells}, &out);
         report_waits_add_lines(summary, &waits.cells, summary_width(), &out);
     }
     if (runner->verdict.lines.length == 0) { /* a verdict answers the user's own question */
-        headline_add_wrapped(runner->experiment, summary, "\n", &out);
+        finding_add_wrapped(runner->experiment, summary, "\n", &out);
     }
     fputs(text_string(&out), stdout);
     csv_free(&waits);
@@ -218,7 +218,7 @@ static void print_simulated(const struct runner *runner) {
 
     const bool is_measured = false;
     recovery_table_add(&runner->results.recoveries.cells, &table);
-    summary_add(&runner->results.report.cells, is_measured, &table);
+    summary_table_add(&runner->results.report.cells, is_measured, &table);
     add_types(runner, &table);
     fputs(text_string(&table), stdout);
     if (runner->facts->points > RESULTS_REPORT_POINTS) {

@@ -43,8 +43,7 @@ struct load_change load_change_of(const struct system_settings *system) {
     return (struct load_change){.kind = LOAD_CONSTANT};
 }
 
-double load_change_in_progress(const struct run_spec *spec, double per_second, starvation_reader *read,
-                               const void *row) {
+double load_change_in_progress(const struct run_spec *spec, double per_second, metric_reader *read, const void *row) {
     if (spec->warmup_ns != 0 || load_change_of(&spec->system).kind == LOAD_CONSTANT) {
         return 0;
     }
@@ -54,7 +53,7 @@ double load_change_in_progress(const struct run_spec *spec, double per_second, s
     return per_second * fmax(read(row, "response_mean_ms") - queued_ms, 0) / 1e3;
 }
 
-bool load_change_exceeds_capacity(const struct run_spec *spec, starvation_reader *read, const void *row) {
+bool load_change_exceeds_capacity(const struct run_spec *spec, metric_reader *read, const void *row) {
     if (load_change_of(&spec->system).kind == LOAD_CONSTANT || demand_of(spec).clients > 0) {
         return false;
     }

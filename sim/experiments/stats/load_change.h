@@ -25,12 +25,11 @@ struct load_change load_change_of(const struct system_settings *system);
 
 /* A run that shows a change has no warm-up, so it starts empty. Returns the number of transactions that then enter the
  * system without queueing for a connection or a lock (Little's law). They are no backlog. Returns 0 for other runs. */
-double load_change_in_progress(const struct run_spec *spec, double per_second, starvation_reader *read,
-                               const void *row);
+double load_change_in_progress(const struct run_spec *spec, double per_second, metric_reader *read, const void *row);
 
 /* The last rate of a change lasts for ever, but the run may end before a small excess shows in the backlog. Returns true
  * if that rate needs more connections or CPUs than there are, by Little's law. */
-bool load_change_exceeds_capacity(const struct run_spec *spec, starvation_reader *read, const void *row);
+bool load_change_exceeds_capacity(const struct run_spec *spec, metric_reader *read, const void *row);
 
 /* Whether the measured time includes the whole change. If not, adds the reason and the remedy, without a full stop. */
 bool load_change_is_covered(const struct run_spec *spec, struct text *reason);

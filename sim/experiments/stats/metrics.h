@@ -29,7 +29,7 @@ const struct metric *metric_at(size_t number); /* by its index in metrics_all */
 size_t metric_count_with_objectives(void);
 const struct metric *metric_find(const char *name);
 size_t metric_number(const char *name); /* index in metrics_all; the metric must exist */
-/* Reads a metric of a struct run_result, in the form of a starvation_reader. */
+/* Reads a metric of a struct run_result, in the form of a metric_reader. */
 double metric_of_result(const void *result, const char *name);
 /* Whether the metric is defined only with several sites, a distributed database or a burst. */
 bool metric_needs_setting(const struct metric *metric);

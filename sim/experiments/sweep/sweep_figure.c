@@ -352,7 +352,7 @@ static char *title_of(const struct experiment *experiment, const char *pattern) 
     return keys_replace(experiment, pattern, replace_by_value);
 }
 
-/* Returns the checked pattern (finding.h) with the values of keys filled in, or NULL if it is empty. */
+/* Returns the checked pattern (sentence.h) with the values of keys filled in, or NULL if it is empty. */
 static char *sentence_of(struct experiment *experiment, const char *section, const char *key, const char *pattern) {
     if (pattern[0] == '\0') {
         return NULL;
@@ -362,7 +362,7 @@ static char *sentence_of(struct experiment *experiment, const char *section, con
     char *neutral = keys_replace(experiment, pattern, replace_by_one);
     bool is_claim = strcmp(key, "caption") != 0;
     SCOPED_TEXT(error);
-    if (!finding_check(neutral, is_claim, &error)) {
+    if (!sentence_check(neutral, is_claim, &error)) {
         mistakes_add(&experiment->mistakes, sweep_find(experiment, section, key)->place, "%s: %s", key,
                      text_string(&error));
     }

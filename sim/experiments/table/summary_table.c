@@ -68,8 +68,7 @@ static bool is_starved(const struct sheet *sheet, size_t row) {
 /* The other marks say that the times omit unfinished transactions. */
 static bool has_wrong_throughput(const struct sheet *sheet, size_t row) {
     const char *mark = cell_of(sheet, row, sheet->starvation);
-    return strcmp(mark, starvation_fact(STARVATION_SHORT)) == 0 ||
-           strcmp(mark, starvation_fact(STARVATION_SHORTFALL)) == 0;
+    return strcmp(mark, mark_fact(MARK_SHORT)) == 0 || strcmp(mark, mark_fact(MARK_SHORTFALL)) == 0;
 }
 
 /* Whether the mark of the row's point concerns this column of the summary. */
@@ -78,7 +77,7 @@ static bool is_marked(const struct sheet *sheet, size_t row, size_t column) {
         return false;
     }
     const char *name = cell_of(sheet, HEADER_ROW, column);
-    return starvation_distorts(name) || (strcmp(name, "throughput_tps") == 0 && has_wrong_throughput(sheet, row));
+    return mark_distorts(name) || (strcmp(name, "throughput_tps") == 0 && has_wrong_throughput(sheet, row));
 }
 
 static bool any_marked(const struct sheet *sheet, size_t column) {
@@ -203,7 +202,7 @@ static void column_add(struct sheet *sheet, size_t source, const char *heading, 
     }
 
     bool marks_starved = kind == KIND_NUMBER && any_marked(sheet, source);
-    if (marks_starved && starvation_distorts(cell_of(sheet, HEADER_ROW, source))) {
+    if (marks_starved && mark_distorts(cell_of(sheet, HEADER_ROW, source))) {
         sheet->has_marks = true;
     }
 
@@ -580,11 +579,11 @@ static void add_sheet(struct sheet sheet, const struct cells *summary, struct te
     vector_free(&sheet.sources);
 }
 
-void summary_add(const struct cells *summary, bool is_measured, struct text *out) {
+void summary_table_add(const struct cells *summary, bool is_measured, struct text *out) {
     add_sheet((struct sheet){.is_brief = is_measured}, summary, /* footnotes */ out, out);
 }
 
-void summary_add_brief(const struct cells *summary, struct text *constants, struct text *out) {
+void summary_table_add_brief(const struct cells *summary, struct text *constants, struct text *out) {
     SCOPED_TEXT(footnotes);
     add_sheet((struct sheet){.is_brief = true, .constants = constants}, summary, &footnotes, out);
     for (char *rest = footnotes.bytes; rest != NULL;) {

@@ -6,7 +6,7 @@
 #include "sim/experiments/csv/cells.h"
 #include "sim/experiments/table/grid.h"
 
-/* The name of an optional column after `digest`. If a row has a starvation message there (starvation.h), the row's
+/* The name of an optional column after `digest`. If a row has a starvation message there (mark.h), the row's
  * times are marked and the message is printed below the table. */
 #define SUMMARY_STARVATION "starvation"
 /* In summary.csv, a metric's name with this ending names the half-width of its confidence interval. */
@@ -17,10 +17,10 @@
 
 /* Adds the table, fitted to the width of standard output. `summary` holds the cells of summary.csv.
  * Extra columns after `digest` are shown too. */
-void summary_add(const struct cells *summary, bool is_measured, struct text *out);
-/* Like summary_add, without the fairness and without blank lines before footnotes. A column that identifies no row is left
+void summary_table_add(const struct cells *summary, bool is_measured, struct text *out);
+/* Like summary_table_add, without the fairness and without blank lines before footnotes. A column that identifies no row is left
  * out, and so is an audit that passed everywhere. Except for the algorithm, `constants` gets them as ", clients 32". */
-void summary_add_brief(const struct cells *summary, struct text *constants, struct text *out);
+void summary_table_add_brief(const struct cells *summary, struct text *constants, struct text *out);
 /* The width of the summary: that of the terminal or COLUMNS, and otherwise 80. */
 size_t summary_width(void);
 

@@ -262,8 +262,7 @@ void server_total_add_warnings(const struct server_total *total, struct text *wa
     bool has_much_unfinished_time = response_ns < (1 - UNFINISHED_SHARE) * result->active_area_ns;
     if (result->gave_up == 0 && has_much_unfinished_time) {
         bool mostly_aborts = count_aborts(result) > result->commits;
-        text_add(warnings, STARVATION_WARNING " %s\n",
-                 mostly_aborts ? "Most attempts aborted." : "Set a longer duration.");
+        text_add(warnings, MARK_WARNING " %s\n", mostly_aborts ? "Most attempts aborted." : "Set a longer duration.");
     }
 
     double tolerated_ns = LATE_SHARE * fmax(response_ns, result->active_area_ns);

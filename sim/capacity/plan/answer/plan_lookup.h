@@ -23,11 +23,11 @@ bool probe_has_failed(const struct probe *probe);
 double plan_mean(const struct plan *plan, size_t point, double value, size_t slot);
 /* Sums up a value that all replications of the point have tried. */
 struct value_summary plan_summary_at(const struct plan *plan, size_t point, double value);
-/* Reads an array such as probe_outcome.metrics by name. It is the planner's starvation_reader, so it also knows
+/* Reads an array such as probe_outcome.metrics by name. It is the planner's metric_reader, so it also knows
  * sim_seconds. Returns NaN for any other column that is no metric. */
 double plan_read_metric(const void *metrics, const char *name);
 /* Returns the starvation of the first replication that has any. */
-struct starvation plan_starvation(const struct plan *plan, size_t number, double value);
+struct mark plan_mark(const struct plan *plan, size_t number, double value);
 
 struct plan_curve plan_curve_of(const struct plan *plan, const struct answer *answer);
 

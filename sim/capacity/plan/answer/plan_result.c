@@ -9,10 +9,10 @@
 
 double answer_metric(const struct answer *answer, const char *name) { return answer->metrics[metric_number(name)]; }
 
-const struct limit *answer_limit(const struct answer *answer) {
-    for (size_t i = 0; i < answer->limits.count; i++) {
-        const struct limit *limit = &answer->limits.items[i];
-        bool is_busy = limit->utilization >= LIMIT_IDLE_BELOW; /* its queue grows with a little more load */
+const struct loss *answer_limit(const struct answer *answer) {
+    for (size_t i = 0; i < answer->losses.count; i++) {
+        const struct loss *limit = &answer->losses.items[i];
+        bool is_busy = limit->utilization >= BOTTLENECK_IDLE_BELOW; /* its queue grows with a little more load */
         if (is_busy || limit->ms >= LIMIT_FROM * answer_metric(answer, "response_mean_ms")) {
             return limit;
         }
@@ -27,8 +27,8 @@ bool answer_ends_in_deadlocks(const struct answer *answer) {
         return false;
     }
 
-    const struct limit *limit = answer_limit(answer);
-    return limit == NULL || limit->kind == LIMIT_ROWS;
+    const struct loss *limit = answer_limit(answer);
+    return limit == NULL || limit->kind == LOSS_ROWS;
 }
 
 bool plan_simulates_stall(const struct plan *plan, const struct answer *answer) {

@@ -6,7 +6,7 @@
 
 double answer_metric(const struct answer *answer, const char *name);
 /* Returns the first of `limits` that takes a large enough part of the response time to be called the limit, or NULL. */
-const struct limit *answer_limit(const struct answer *answer);
+const struct loss *answer_limit(const struct answer *answer);
 /* Whether the search ended because nothing limits the load. */
 bool answer_has_no_limit(const struct answer *answer);
 /* Whether the waits for rows are the limit, and turn into an overload with deadlocks at a slightly higher rate. */

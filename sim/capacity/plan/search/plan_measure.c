@@ -128,20 +128,20 @@ static void measure_sweep(const struct plan *plan, struct answer *answer) {
 
 /* Moves the queue for a connection to the end of the bottlenecks. If the pool size is varied, waiting there is
  * intended. */
-static void put_admission_last(struct limits *limits) {
-    for (size_t i = 0; i + 1 < limits->count; i++) {
-        if (limits->items[i].kind == LIMIT_ADMISSION) {
-            struct limit admission = limits->items[i];
-            limits->items[i] = limits->items[i + 1];
-            limits->items[i + 1] = admission;
+static void put_admission_last(struct losses *losses) {
+    for (size_t i = 0; i + 1 < losses->count; i++) {
+        if (losses->items[i].kind == LOSS_ADMISSION) {
+            struct loss admission = losses->items[i];
+            losses->items[i] = losses->items[i + 1];
+            losses->items[i + 1] = admission;
         }
     }
 }
 
-static void name_queue_of_jobs(struct limits *limits) {
-    for (size_t i = 0; i < limits->count; i++) {
-        struct limit *limit = &limits->items[i];
-        if (limit->kind == LIMIT_ADMISSION) {
+static void name_queue_of_jobs(struct losses *losses) {
+    for (size_t i = 0; i < losses->count; i++) {
+        struct loss *limit = &losses->items[i];
+        if (limit->kind == LOSS_ADMISSION) {
             snprintf(limit->name, sizeof limit->name, "queue for a worker");
         }
     }
@@ -150,7 +150,7 @@ static void name_queue_of_jobs(struct limits *limits) {
 /* Ranks the bottlenecks at the answer's value, with the hotspots of all replications. */
 static void find_limits(const struct plan *plan, struct answer *answer) {
     struct hotspots hotspots = {0};
-    struct limit_evidence evidence = {
+    struct bottleneck_evidence evidence = {
         .read = plan_read_metric, .row = answer->metrics, .algorithm = answer->algorithm, .hotspots = &hotspots};
     double sql_row_ns = 0;
     for (uint64_t r = 1; r <= (uint64_t)plan->facts->replications; r++) {
@@ -170,19 +170,19 @@ static void find_limits(const struct plan *plan, struct answer *answer) {
     }
 
     if (evidence.hotspots_commits > 0) {
-        double all_waits_ns = limit_rows_ns(&hotspots) + (double)hotspots.elsewhere_ns;
+        double all_waits_ns = bottleneck_rows_ns(&hotspots) + (double)hotspots.elsewhere_ns;
         evidence.sql_row_share = sql_row_ns / all_waits_ns;
-        answer->limits = limit_rank(&evidence);
+        answer->losses = bottleneck_rank(&evidence);
     }
     if (plan->request->counts_jobs) {
-        name_queue_of_jobs(&answer->limits);
+        name_queue_of_jobs(&answer->losses);
     }
 
     /* If conflicts keep the connections busy, the queue for the pool is only their effect. */
     double admitted_ms = answer_metric(answer, "in_system_ms") - answer_metric(answer, "time_admission_ms");
     double conflicts_ms = answer_metric(answer, "time_lock_wait_ms") + answer_metric(answer, "time_aborted_ms");
     if (plan->request->vary == PLANNER_MPL || conflicts_ms > admitted_ms / 2) {
-        put_admission_last(&answer->limits);
+        put_admission_last(&answer->losses);
     }
 }
 
@@ -194,6 +194,6 @@ void plan_measure(const struct plan *plan, struct answer *answer) {
     measure_sweep(plan, answer);
     find_limits(plan, answer);
     plan_find_failures(plan, answer);
-    answer->starvation = plan_starvation(plan, answer->point, answer->value);
+    answer->mark = plan_mark(plan, answer->point, answer->value);
     find_hidden_delays(plan, answer);
 }

@@ -100,10 +100,10 @@ static void add_results(const struct plan *plan, size_t point, double value, str
         }
     }
 
-    struct starvation starvation = plan_starvation(plan, point, value);
+    struct mark mark = plan_mark(plan, point, value);
     SCOPED_TEXT(sentence);
-    if (starvation.kind != STARVATION_NONE) {
-        starvation_add_sentence(&starvation, &sentence);
+    if (mark.kind != MARK_NONE) {
+        mark_add_sentence(&mark, &sentence);
     }
     rows_cell(out, text_string(&sentence));
 }

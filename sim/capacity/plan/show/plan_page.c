@@ -290,7 +290,7 @@ void plan_add_page(const struct plan *plan, struct text *out) {
     markup_add_html("", text_string(&words.notes), "</p>\n", out);
     struct notes notes = plan_notes(plan);
     for (size_t i = 0; i < notes.count; i++) {
-        if (!note_is_advice(&notes.items[i])) { /* words.notes has the advice */
+        if (!note_is_on_numbers(&notes.items[i])) { /* words.notes has the advice */
             markup_add_html("<p>Note: ", text_string(&notes.items[i].sentence), "</p>\n", out);
         }
     }

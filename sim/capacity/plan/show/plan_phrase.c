@@ -139,7 +139,7 @@ void plan_add_limit(const struct answer *answer, struct text *out) {
         text_add(out, "the limit is an overload with deadlocks, at a slightly higher rate");
     } else if (answer_limit(answer) == NULL && answer->is_near_overload) {
         text_add(out, "little queues there, but a somewhat higher load is an overload");
-    } else if (answer->limits.count == 0) {
+    } else if (answer->losses.count == 0) {
         text_add(out, "nothing queues or waits there");
     } else if (answer_limit(answer) == NULL) {
         text_add(out, "no single queue or wait takes much of the response time there");

@@ -100,7 +100,7 @@ static void show_recovery(const struct plan *plan, struct cells *data, struct te
 /* Returns a flag for each row. Free the array with mem_free. */
 static bool *mark_starved(const struct cells *data, const char *metric, struct text *caption) {
     bool *marks = mem_new(data->rows, sizeof *marks);
-    if (!starvation_distorts(metric)) {
+    if (!mark_distorts(metric)) {
         return marks;
     }
 
