@@ -19,7 +19,7 @@ padding() {
     local i columns
     columns=$(printf ', c%d int UNIQUE' $(seq 29))
     for i in $(seq "$1"); do
-        echo "CREATE TABLE pad$i (id int PRIMARY KEY$columns); DELETE FROM pad$i;"
+        echo "CREATE TABLE pad$i (id int PRIMARY KEY$columns); INSERT INTO pad$i (id) VALUES (1); DELETE FROM pad$i;"
     done | tr -d '\n'
     echo
 }
