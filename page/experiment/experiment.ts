@@ -268,6 +268,7 @@ export class ExperimentView implements View {
 
         const showsAllWaits = metricsOf(figure).includes("wait_per_commit_ms") && figure.only === overview?.only;
         if (showsAllWaits && conclusions.otherDelay) chart.notes.unshift(conclusions.otherDelay);
+        if (isOverview(figure)) chart.notes.push(...conclusions.warnings.split("\n").filter(Boolean));
 
         // A caption has formulas like a finding, and can also refer to results that the figure omits.
         const caption = experiment.select({ finding: figure.caption }).finding;

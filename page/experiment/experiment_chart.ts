@@ -33,7 +33,7 @@ const distinct = ({ summaries }: Results, columns: string[]) => [
   ...new Set(summaries.map(({ cells }) => keyOf(cells, columns))),
 ];
 const placeColumns = ({ axes }: Results) => ["algorithm", "workload", ...axes];
-/** As starvation_distorts: the column is a time of the committed transactions only. */
+/** As mark_distorts: the column is a time of the committed transactions only. */
 const omitsUnfinished = (column: string | null) =>
   column !== "wait_per_commit_ms" && /^(response|wait|admission)_/.test(column ?? "");
 const sum = (values: number[]) => values.reduce((total, value) => total + value, 0);

@@ -62,6 +62,8 @@ export interface Conclusions {
   otherDelay: string;
   /** What limits the throughput: a heading, and a line for each cause. */
   limits: string;
+  /** A line for each warning about the numbers. */
+  warnings: string;
 }
 
 export interface Job {
@@ -203,8 +205,9 @@ export class Experiment {
     const summary = this.points.map(({ row }) => row).join("");
     if (!worker || summary === "") return;
 
-    const waits = this.outcomes.map((run) => run?.rows["waits.csv"]).join("");
-    const reply = await worker.call({ entry: "conclusions", values: [this.config, summary, waits] });
+    const rowsOf = (file: string) => this.outcomes.map((run) => run?.rows[file]).join("");
+    const tables = ["runs.csv", "types.csv", "waits.csv"].map(rowsOf);
+    const reply = await worker.call({ entry: "conclusions", values: [this.config, summary, ...tables] });
     if ("problem" in reply) throw new Error(reply.problem);
     this.conclusions = reply.answer as Conclusions;
   }

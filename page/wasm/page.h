@@ -77,8 +77,8 @@ char *PAGE_EXPORT(page_select)(char *summary, uint32_t width, const char *only, 
 /* Summarises a point that has `planned` replications from its rows of runs.csv, types.csv and batches.csv. */
 char *PAGE_EXPORT(page_summary)(const char *config, uint32_t number, uint32_t planned, char *runs, char *types,
                                 char *batches);
-/* The sentences of the overview, from all rows of summary.csv and waits.csv. It may simulate short runs (bottleneck_curve.h). */
-char *PAGE_EXPORT(page_conclusions)(const char *config, char *summary_rows, char *waits_rows);
+/* The sentences of the overview, from all rows of four result files. It may simulate short runs (bottleneck_curve.h). */
+char *PAGE_EXPORT(page_conclusions)(const char *config, char *summary, char *runs, char *types, char *waits);
 
 /* --- page_orders.c --- */
 

@@ -213,32 +213,36 @@ static void add_other_delay(const struct figure *overview, const struct cells *d
     chart_free(&waits);
 }
 
-char *page_conclusions(const char *config, char *summary_rows, char *waits_rows) {
+char *page_conclusions(const char *config, char *summary, char *runs, char *types, char *waits) {
     const struct experiment *experiment = load(config);
     CHECK(experiment != NULL);
-    struct csv summary = results_split(experiment, rows_summary_header, &summary_rows, 1);
-    struct csv waits = results_split(experiment, rows_waits_header, &waits_rows, 1);
+    struct analysis analysis = {.experiment = experiment,
+                                .summary = results_split(experiment, rows_summary_header, &summary, 1),
+                                .runs = results_split(experiment, rows_runs_header, &runs, 1),
+                                .types = results_split(experiment, rows_types_header, &types, 1),
+                                .waits = results_split(experiment, rows_waits_header, &waits, 1)};
+    analysis_judge(&analysis);
 
-    struct text finding = {0}, other_delay = {0}, limits = {0};
+    struct text finding = {0}, other_delay = {0}, limits = {0}, warnings = {0};
+    warning_add_facts(&analysis.notes, &warnings);
     const struct figure *overview = overview_of(experiment_facts(experiment));
     if (overview != NULL) {
-        struct cells drawn = select_rows(&summary.cells, overview->only != NULL ? overview->only : "", NULL);
-        finding_add(experiment, &drawn, &finding);
+        struct cells drawn = select_rows(&analysis.summary.cells, overview->only != NULL ? overview->only : "", NULL);
+        finding_add(&analysis, (struct finding_view){.rows = &drawn}, &finding);
         if (drawn.rows > 1 && overview->kind == FIGURE_CURVES) {
             add_other_delay(overview, &drawn, &other_delay);
         }
         mem_free(drawn.cells);
 
-        struct bottleneck_source source = {.experiment = experiment, .summary = &summary.cells, .waits = &waits.cells};
-        struct bottlenecks bottlenecks = bottlenecks_find(&source, NULL);
-        bottlenecks_add(&bottlenecks, &limits);
+        struct bottlenecks bottlenecks = analysis_bottlenecks(&analysis, /*axis=*/NULL);
+        bottlenecks_add(&bottlenecks, /*indent=*/"", &limits);
         bottlenecks_free(&bottlenecks);
     }
 
-    csv_free(&summary);
-    csv_free(&waits);
-    return page_answer(json_pack("{s:o, s:o, s:o}", "finding", page_string(&finding), "otherDelay",
-                                 page_string(&other_delay), "limits", page_string(&limits)));
+    analysis_free(&analysis);
+    return page_answer(json_pack("{s:o, s:o, s:o, s:o}", "warnings", page_string(&warnings), "finding",
+                                 page_string(&finding), "otherDelay", page_string(&other_delay), "limits",
+                                 page_string(&limits)));
 }
 
 /* Adds the first cells of a run's rows, from the algorithm to the seed. */
@@ -339,29 +343,27 @@ char *page_summary(const char *config, uint32_t number, uint32_t planned, char *
     if (*batches != '\0' && planned == 1) {
         means = read_batches(experiment, number, batches);
     }
-    struct text row = {0}, mark = {0};
+    struct text row = {0}, words = {0};
     rows_summary_row((const char *const *)rows, count, means.count > 0 ? &means : NULL, &row);
 
     struct csv summary = results_split(experiment, rows_summary_header, &row.bytes, 1);
-    struct csv each = results_split(experiment, rows_runs_header, rows, count);
-    struct csv each_type = results_split(experiment, rows_types_header, &types, 1);
-    struct advice_point point = {.number = number, .means = {&summary.cells, 1}};
-    mark_point(&point, experiment, &each.cells, &each_type.cells, /*blames=*/NULL);
-    rows_summary_mark(&point.mark, &row);
-    mark_add_sentence(&point.mark, &mark);
-    csv_free(&each_type);
+    struct point_rows each = {.runs = results_split(experiment, rows_runs_header, rows, count),
+                              .types = results_split(experiment, rows_types_header, &types, 1)};
+    struct mark mark = point_rows_mark(&each, (struct cells_row){&summary.cells, 1}, experiment, number);
+    mark_add_sentence(&mark, &words);
+    rows_summary_mark(text_string(&words), &row);
 
     uint32_t wanted = planned;
     if (facts->precision > 0) {
-        wanted = replications_wanted(facts, &each.cells, planned);
+        wanted = replications_wanted(facts, &each.runs.cells, planned);
     }
 
     csv_free(&summary);
-    csv_free(&each);
+    point_rows_free(&each);
     for (size_t i = 0; i < count; i++) {
         mem_free(rows[i]);
     }
     mem_free(rows);
-    return page_answer(json_pack("{s:o, s:o, s:i}", "row", page_string(&row), "starvation", page_string(&mark),
+    return page_answer(json_pack("{s:o, s:o, s:i}", "row", page_string(&row), "starvation", page_string(&words),
                                  "wanted", (int)wanted));
 }

@@ -18,12 +18,12 @@ static void expect_notes(double overload_throughput, const char *expected) {
 
     struct plan_words words = {0};
     plan_word_verdict(&plan, &words);
-    assert_string_equal(text_string(&words.notes), expected);
+    assert_string_equal(text_string(&words.details), expected);
 
     text_free(&words.number);
     text_free(&words.limit);
     text_free(&words.certainty);
-    text_free(&words.notes);
+    text_free(&words.details);
 }
 
 static void only_an_overload_that_lowers_the_throughput_gets_a_note(void **state) {

@@ -4,20 +4,18 @@
 #include "tests/support/harness.h"
 
 /* The first row stands for the means too. */
-static void assert_mark(const char *runs_text, const char *types_text, const char *expected) {
-    struct csv runs;
-    struct csv types;
-    assert_true(csv_parse(&runs, runs_text, "the runs"));
-    assert_true(csv_parse(&types, types_text, "the types"));
-    struct advice_point point = {.number = SIZE_MAX, .means = {&runs.cells, 1}};
-    mark_point(&point, NULL, &runs.cells, &types.cells, NULL);
+static struct mark assert_mark(const char *runs_text, const char *types_text, const char *expected) {
+    struct point_rows rows = {0};
+    assert_true(csv_parse(&rows.runs, runs_text, "the runs"));
+    assert_true(csv_parse(&rows.types, types_text, "the types"));
+    struct mark mark = point_rows_mark(&rows, (struct cells_row){&rows.runs.cells, 1}, NULL, SIZE_MAX);
 
     struct text sentence = {0};
-    mark_add_sentence(&point.mark, &sentence);
+    mark_add_sentence(&mark, &sentence);
     assert_string_equal(text_string(&sentence), expected);
     text_free(&sentence);
-    csv_free(&runs);
-    csv_free(&types);
+    point_rows_free(&rows);
+    return mark;
 }
 
 #define SOME  "some transactions starve or outlast the run"
@@ -25,8 +23,10 @@ static void assert_mark(const char *runs_text, const char *types_text, const cha
 #define TIMES "sim_seconds,active_mean,commits,response_mean_ms,in_system_ms,rollbacks,rollback_mean_ms,gave_up\n"
 #define CLIENTS \
     "sim_seconds,active_mean,system.terminals,commits,fairness_jain,response_max_ms,in_system_ms,time_useful_ms\n"
-#define WAITS "commits,throughput_tps,wait_mean_ms,blocked_mean\n"
-#define TYPES "type,commits,rollbacks,aborts,waits\n"
+#define WAITS "commits,blocked_mean\n"
+#define TYPES \
+    "type,commits,rollbacks,gave_up,aborts,waits,throughput_tps,wait_per_commit_ms\norder,1000,0,0,0,900,100,20\n"
+#define AUDIT "a transaction type starved, because the transactions of audit "
 
 static void a_growing_backlog_is_an_overload(void **state) {
     (void)state;
@@ -59,13 +59,32 @@ static void unequal_clients_starve_only_if_times_are_long(void **state) {
 
 static void a_rare_type_starves_only_if_it_is_hindered(void **state) {
     (void)state;
-    const char *types = TYPES "order,1000,0,0,900\naudit,0,0,0,1\n";
-    assert_mark(WAITS "1000,100,20,2\n", types, "");
-    assert_mark(WAITS "1000,100,20,3\n", types,
-                "a transaction type starved, because the transactions of audit stayed blocked");
+    assert_mark(WAITS "1000,2\n", TYPES "audit,0,0,0,0,1,0,\n", "");
+    assert_mark(WAITS "1000,3\n", TYPES "audit,0,0,0,0,1,0,\n", AUDIT "stayed blocked");
+    assert_mark(WAITS "1000,2\n", TYPES "audit,0,0,0,2,0,0,\n", "");
+    assert_mark(WAITS "1000,2\n", TYPES "audit,0,0,0,9,0,0,\n", AUDIT "were aborted again and again");
+    /* It arrived in one of two runs, and committed after nine retries. */
+    assert_mark(WAITS "1000,2\n1000,2\n", TYPES "audit,1,0,0,9,0,0.1,0\naudit,0,0,0,0,0,0,\n", "");
 }
 
-TEST_GROUP(mark, cmocka_unit_test(a_growing_backlog_is_an_overload),
+static void an_earlier_kind_does_not_hide_a_starved_type(void **state) {
+    (void)state;
+    struct mark overload = assert_mark(OPEN "10,5,500,50,-1\n", "", "the system is overloaded");
+    assert_true(mark_may_lead(&overload) && mark_spoils_times(&overload) && !mark_is_lasting(&overload));
+
+    struct mark both = assert_mark(OPEN "10,5,500,50,-1\n", TYPES "audit,0,0,0,9,0,0,\n",
+                                   "the system is overloaded; also, " AUDIT "were aborted again and again");
+    assert_true(!mark_may_lead(&both) && mark_spoils_throughput(&both) && mark_is_lasting(&both));
+}
+
+static void wrong_data_cannot_lead(void **state) {
+    (void)state;
+    struct mark mark = assert_mark("commits,audit\n100,ok\n100,broken\n", "", "");
+    assert_true(!mark_may_lead(&mark) && !mark_spoils_times(&mark));
+}
+
+TEST_GROUP(mark, cmocka_unit_test(an_earlier_kind_does_not_hide_a_starved_type),
+           cmocka_unit_test(wrong_data_cannot_lead), cmocka_unit_test(a_growing_backlog_is_an_overload),
            cmocka_unit_test(response_times_must_obey_littles_law),
            cmocka_unit_test(unequal_clients_starve_only_if_times_are_long),
            cmocka_unit_test(a_rare_type_starves_only_if_it_is_hindered))

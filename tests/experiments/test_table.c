@@ -205,10 +205,11 @@ static void report_shows_a_line_per_point(void **state) {
     rows_summary_header(axes, 2, &summary);
     add_run(&row, 1, 1000, 250, RUN_AUDIT_BROKEN);
     rows_summary_row((const char *const[]){row.bytes}, 1, NULL, &summary);
-    struct csv csv;
-    assert_true(csv_parse(&csv, summary.bytes, "the summary"));
-    summary_table_add(&csv.cells, false, &report);
-    csv_free(&csv);
+    struct analysis analysis = {0};
+    assert_true(csv_parse(&analysis.summary, summary.bytes, "the summary"));
+    analysis_judge(&analysis);
+    summary_table_add(&analysis, &analysis.summary.cells, false, &report);
+    analysis_free(&analysis);
     assert_contains(report.bytes, "algorithm");
     assert_contains(report.bytes, "clients");
     assert_contains(report.bytes, "fast, 2pl");

@@ -8,8 +8,8 @@
 #include "sim/cli/shell/completion.h"
 #include "sim/cli/shipped.h"
 #include "sim/core/base/option/option_value.h"
+#include "sim/experiments/analysis/analysis.h"
 #include "sim/experiments/config/short_key.h"
-#include "sim/experiments/report/report_folder.h"
 #include "sim/experiments/stats/metrics.h"
 #include "sim/experiments/sweep/sweep.h"
 
@@ -331,11 +331,11 @@ static void offer_with_configs(struct keys keys, void (*offer)(const struct keys
 }
 
 static void offer_stored_figures(struct keys keys, const char *path) {
-    struct report_folder folder;
-    bool is_open = report_folder_open(&folder, path) == EXIT_CODE_DONE;
-    keys.experiment = is_open ? folder.experiment : NULL;
+    struct analysis analysis;
+    bool is_open = analysis_open(&analysis, path) == EXIT_CODE_DONE;
+    keys.experiment = is_open ? analysis.loaded : NULL;
     offer_named_sections(&keys, AREA_FIGURE);
-    report_folder_close(&folder);
+    analysis_close(&analysis);
 }
 
 /* If the word has a =, returns a copy of the key and moves `typed` to the last value. */

@@ -7,7 +7,7 @@
 
 #include "sim/core/exec/measure/hotspots.h"
 #include "sim/core/exec/spec/run_spec.h"
-#include "sim/experiments/analysis/mark.h"
+#include "sim/experiments/stats/metrics.h"
 
 struct bottleneck_evidence {
     metric_reader *read; /* reads the metrics of `row` */
@@ -37,7 +37,8 @@ enum loss_kind {
 };
 enum { LOSSES_MAX = 13 };
 
-#define BOTTLENECK_IDLE_BELOW .75 /* a station that is less busy than this is ruled out as the limit */
+#define BOTTLENECK_IDLE_BELOW .75 /* a less busy station has room for a third more load, so it is no bottleneck */
+#define BOTTLENECK_LARGE_FROM .25 /* without a loss of this share of the time, the throughput would rise by a third */
 
 struct loss {
     enum loss_kind kind;

@@ -22,19 +22,18 @@
 #include "sim/experiments/analysis/stuck.h"
 #include "workloads/workload.h"
 
-#define SATURATED_FROM      .9  /* a station is saturated if it is busy for this share of the time */
-#define LARGE_FROM          .25 /* one loss is large if it takes this share of the time */
-#define SMALL_BELOW         .2  /* the losses are small if together they take less than this share of the time */
+#define SATURATED_FROM      .9 /* at a station that is this busy, no other cure gains more than 11% */
+#define SMALL_BELOW         .2 /* without losses of this share of the time, the throughput would rise by only a quarter */
 #define MAJORITY            .5
-#define HOT_FROM            .1   /* a row is hot if it causes this share of the waits for rows */
-#define ALONE_FROM          .75  /* one row is named alone if it causes this share of the waits for hot rows */
+#define HOT_FROM            .1 /* of the waits for rows. So at most ten rows are hot */
+#define ALONE_FROM          .75 /* convention: a row is named alone if it costs three times as much as the other hot rows */
 #define LONG_QUEUE_FROM     4    /* with this mean number of waiters, a row is about 90% busy (M/D/1) */
-#define CROWDED_FROM        1.75 /* running attempts for each CPU, from which they clearly slow each other down */
-#define FLAT_BELOW          .25  /* a curve is flat if bottleneck_evidence.growth is below this value */
-#define BACKLOG_BELOW       .01  /* the share of the arrivals that may remain unserved */
+#define CROWDED_FROM        1.75 /* running attempts for each CPU. With fewer, doubling the CPUs gains less than 75% */
+#define FLAT_BELOW          .25  /* of bottleneck_evidence.growth: twice the clients gain less than a quarter */
+#define BACKLOG_BELOW       .01  /* the share of the arrivals that may remain unserved, as for an objective */
 #define NO_SHARE            0    /* for a cause whose sentence has no percentage */
-#define COMMITS_MIN         20
-#define COLLAPSE_ABORTS_MIN (100 * COMMITS_MIN)
+#define COMMITS_MIN         20   /* with fewer, one commit changes a time per commit by more than 5% */
+#define COLLAPSE_ABORTS_MIN (100 * COMMITS_MIN) /* an abort rate above 99% */
 
 #define OF_THE_TIME " of the time"
 const struct bottleneck_words bottleneck_words[BOTTLENECK_CAUSES] = {
@@ -140,7 +139,7 @@ static struct bottleneck limited_by_station(const struct bottleneck_evidence *ev
         if (wasted_cpu >= MAJORITY) {
             return bottleneck_of(CAUSE_WASTED_CPU, wasted_cpu);
         }
-        if (wasted_cpu >= LARGE_FROM) {
+        if (wasted_cpu >= BOTTLENECK_LARGE_FROM) {
             return bottleneck_of(CAUSE_CPUS_AND_WASTE, wasted_cpu);
         }
     }
@@ -272,7 +271,7 @@ static struct bottleneck judge_losses(const struct bottleneck_evidence *evidence
     if (has_cycles) {
         cycle_ms = 1e3 * (double)demand.clients / bottleneck_metric(evidence, "throughput_tps");
     }
-    bool is_pool_full = queued_ms >= LARGE_FROM * cycle_ms;
+    bool is_pool_full = queued_ms >= BOTTLENECK_LARGE_FROM * cycle_ms;
     double reference_ms = is_pool_full ? admitted_ms : cycle_ms;
 
     struct losses losses = bottleneck_rank(evidence);
@@ -282,7 +281,7 @@ static struct bottleneck judge_losses(const struct bottleneck_evidence *evidence
         if (!is_conflict(loss)) {
             continue;
         }
-        bool is_large = loss->ms >= LARGE_FROM * reference_ms;
+        bool is_large = loss->ms >= BOTTLENECK_LARGE_FROM * reference_ms;
         if (is_large || (loss->kind == LOSS_ROWS && has_saturated_row(evidence))) {
             return limited_by_conflict(evidence, spec, loss->kind, loss->ms / admitted_ms);
         }

@@ -5,60 +5,24 @@
 #include <string.h>
 
 #include "sim/core/base/text/encoding.h"
-#include "sim/core/base/text/terminal.h"
 #include "sim/core/exec/length.h"
 #include "sim/experiments/analysis/long_scan.h"
-#include "sim/experiments/config/label.h"
+#include "sim/experiments/analysis/warning.h"
 #include "sim/experiments/csv/rows.h"
 #include "sim/experiments/preload/preload.h"
 #include "sim/experiments/results/own_file.h"
 #include "sim/experiments/results/reload.h"
 #include "sim/experiments/results/results.h"
-#include "sim/experiments/table/summary_table.h"
 #include "sim/system/jsonout.h"
 
-enum { NO_AXIS = 0 }; /* column 0 holds the algorithm, so no curve runs along it */
-enum { NAMES_LENGTH_MAX = 100 };
 /* A sample is a short run that finds the hotspots. It covers SAMPLE_ATTEMPTS attempts, and SAMPLE_ATTEMPTS_EACH more
- * for each running transaction. */
+ * for each running transaction. 2,000 attempts give a share to about 1%. The other two limits bound the time. */
 #define SAMPLE_ATTEMPTS      2000
 #define SAMPLE_ATTEMPTS_EACH 8
 #define WHOLE_ATTEMPTS_MAX   30000 /* a longer run is never repeated as a whole */
 #define SAMPLED_CURVES_MAX   100
 
-#define HEADING "What limits the throughput"
-
 /* ---- The bottleneck of one point ---- */
-
-static void add_blame(struct blames *blames, enum blame_kind kind, const struct cells *waits, size_t row) {
-    const char *words[BLAME_WORDS];
-    for (int i = 0; i < BLAME_WORDS; i++) {
-        words[i] = cells_named(waits, row, rows_waits_words[i]);
-    }
-
-    /* fmax turns the NaN of an empty cell into 0. */
-    double count = fmax(rows_value(cells_named(waits, row, "count")), 0);
-    double wait_ns = 1e6 * fmax(rows_value(cells_named(waits, row, "wait_ms")), 0);
-    blames_add(blames, kind, words, count, wait_ns);
-}
-
-struct blames rows_waits_blames(const struct cells *summary, size_t point, const struct cells *waits) {
-    struct blames blames = {0};
-    size_t keys = waits->rows > 0 ? cells_column(waits, "replication") : 0; /* `summary` may also hold runs.csv */
-    for (size_t row = 1; row < waits->rows; row++) {
-        if (!cells_same_point(waits, row, summary, point, keys)) {
-            continue;
-        }
-        for (int kind = 0; kind < BLAME_KINDS; kind++) {
-            if (strcmp(cells_named(waits, row, "kind"), blame_kind_names[kind]) == 0) {
-                add_blame(&blames, (enum blame_kind)kind, waits, row);
-            }
-        }
-    }
-
-    blames_finish(&blames);
-    return blames;
-}
 
 static double attempts_of(const struct bottleneck_evidence *evidence) {
     return bottleneck_metric(evidence, "commits") + bottleneck_metric(evidence, "aborts") +
@@ -249,7 +213,7 @@ static struct bottleneck judge(const struct bottleneck_source *source, size_t ro
     /* After a failed calibration, do not promise that more load would help. The server may have a limit that the model
      * lacks. */
     bool lacks_load = bottleneck.cause == CAUSE_CLIENTS || bottleneck.cause == CAUSE_ARRIVALS;
-    if (lacks_load && advice_test_has_failed(experiment_facts(source->experiment))) {
+    if (lacks_load && warning_calibration_failed(experiment_facts(source->experiment))) {
         bottleneck.cause = CAUSE_UNCLEAR;
     }
     bottleneck.remedy = bottleneck_remedy(bottleneck.cause, &point->spec);
@@ -271,15 +235,7 @@ static bool is_numeric_axis(const struct cells *summary, size_t column) {
 }
 
 static bool is_varied_axis(const struct cells *summary, size_t column) {
-    if (!is_numeric_axis(summary, column)) {
-        return false;
-    }
-    for (size_t row = 2; row < summary->rows; row++) {
-        if (!same_cell(summary, column, row, 1)) {
-            return true;
-        }
-    }
-    return false;
+    return is_numeric_axis(summary, column) && cells_vary(summary, column);
 }
 
 typedef bool column_test(const struct cells *summary, size_t column);
@@ -304,10 +260,10 @@ static size_t axis_of_figures(const struct bottleneck_source *source) {
             return cells_column(source->summary, x);
         }
     }
-    return NO_AXIS;
+    return BOTTLENECK_NO_AXIS;
 }
 
-/* Returns the column along which the curves run, or NO_AXIS. `*load` receives the column that measures the load. */
+/* Returns the column along which the curves run, or BOTTLENECK_NO_AXIS. `*load` receives the column that measures the load. */
 static size_t find_axis(const struct bottleneck_source *source, const char *wanted, size_t *load) {
     const struct cells *summary = source->summary;
     const char *key = wanted != NULL ? wanted : first_load_key(summary, is_varied_axis);
@@ -315,7 +271,7 @@ static size_t find_axis(const struct bottleneck_source *source, const char *want
     /* If the load does not vary, the curves follow a figure's x, and the time per commit measures the load. */
     *load = cells_column(summary, "in_system_ms");
     bool has_time_per_commit = *load < summary->width;
-    if (key == NULL && has_time_per_commit && axis_of_figures(source) != NO_AXIS) {
+    if (key == NULL && has_time_per_commit && axis_of_figures(source) != BOTTLENECK_NO_AXIS) {
         return axis_of_figures(source);
     }
 
@@ -323,10 +279,10 @@ static size_t find_axis(const struct bottleneck_source *source, const char *want
         key = bottlenecks_load_key(summary);
     }
     if (key == NULL) {
-        return NO_AXIS;
+        return BOTTLENECK_NO_AXIS;
     }
     *load = cells_column(summary, key);
-    return is_numeric_axis(summary, *load) ? *load : NO_AXIS;
+    return is_numeric_axis(summary, *load) ? *load : BOTTLENECK_NO_AXIS;
 }
 
 static size_t most_loaded_row(const struct cells *summary, size_t load) {
@@ -360,7 +316,7 @@ static size_t far_row(const struct cells *summary, size_t axis, size_t top) {
 static struct bottleneck_list curves_judge(const struct bottleneck_source *source, size_t axis, size_t at) {
     struct bottleneck_list curves = {0};
     for (size_t row = 1; row < source->summary->rows; row++) {
-        if (axis == NO_AXIS || same_cell(source->summary, axis, row, at)) {
+        if (axis == BOTTLENECK_NO_AXIS || same_cell(source->summary, axis, row, at)) {
             vector_push(&curves, ((struct bottleneck_curve){.row = row, .bottleneck.share = (double)NAN}));
         }
     }
@@ -378,272 +334,6 @@ static struct bottleneck_list curves_judge(const struct bottleneck_source *sourc
     return curves;
 }
 
-struct bottlenecks bottlenecks_find(const struct bottleneck_source *source, const char *axis) {
-    struct bottlenecks bottlenecks = {.summary = source->summary};
-    if (source->experiment == NULL) {
-        return bottlenecks;
-    }
-    const struct experiment_facts *facts = experiment_facts(source->experiment);
-    /* A bottleneck needs the metrics of a simulation, and a table that has all points. */
-    if (facts->points == 0 || facts->points > RESULTS_REPORT_POINTS || facts->is_on_server) {
-        return bottlenecks;
-    }
-
-    size_t load_column;
-    bottlenecks.axis = find_axis(source, axis, &load_column);
-    size_t top = bottlenecks.axis != NO_AXIS ? most_loaded_row(source->summary, load_column) : 0;
-    bottlenecks.curves = curves_judge(source, bottlenecks.axis, top);
-
-    /* A low load has no limit, but another setting can have a different limit at each end. */
-    if (bottlenecks.axis != NO_AXIS && bottlenecks.axis != load_column) {
-        bottlenecks.far_end = curves_judge(source, bottlenecks.axis, far_row(source->summary, bottlenecks.axis, top));
-    }
-    return bottlenecks;
-}
-
-static void parse_written(const struct outfile *file, struct csv *csv) {
-    SCOPED_TEXT(content);
-    if (file->temporary != NULL && outfile_load_bytes(file->temporary, &content)) {
-        text_add_bytes(&content, text_string(&file->buffer), file->buffer.length);
-        csv_parse(csv, text_string(&content), file->path);
-    }
-}
-
-static void judge_along(const struct bottleneck_source *source, const char *axis) {
-    struct bottlenecks bottlenecks = bottlenecks_find(source, axis);
-    bottlenecks_free(&bottlenecks);
-}
-
-void bottlenecks_remember(const struct experiment *experiment, const struct results *results) {
-    struct csv summary = {0}, waits = {0};
-    parse_written(&results->summary, &summary);
-    parse_written(&results->tables[OUTCOME_WAITS], &waits);
-
-    /* These are the axes that tables, --json and figures ask for. */
-    if (summary.cells.rows > 1) {
-        struct bottleneck_source source = {.experiment = experiment, .summary = &summary.cells, .waits = &waits.cells};
-        judge_along(&source, NULL);
-        judge_along(&source, bottlenecks_load_key(&summary.cells));
-        size_t axis = axis_of_figures(&source);
-        if (axis != NO_AXIS) {
-            judge_along(&source, cells_at(&summary.cells, 0, axis));
-        }
-    }
-    csv_free(&summary);
-    csv_free(&waits);
-}
-
-void bottlenecks_free(struct bottlenecks *bottlenecks) {
-    vector_free(&bottlenecks->curves);
-    vector_free(&bottlenecks->far_end);
-}
-
-/* ---- The words ---- */
-
-void bottleneck_add_sentence(const struct bottleneck *bottleneck, double share_max, struct text *out) {
-    const struct bottleneck_words *words = &bottleneck_words[bottleneck->cause];
-    text_add(out, "%s", words->name);
-    if (bottleneck->place[0] != '\0') {
-        text_add(out, " (%s)", bottleneck->place);
-    }
-    text_add(out, ".");
-
-    /* The share stands between `before` and `after`: "They are 95-99% busy." */
-    bool has_share = words->after != NULL;
-    if (has_share) {
-        text_add(out, " %s%.0f", words->before, round(100 * bottleneck->share));
-        if (round(100 * share_max) > round(100 * bottleneck->share)) {
-            text_add(out, "-%.0f", round(100 * share_max));
-        }
-        text_add(out, "%%%s.", words->after);
-    } else if (words->before[0] != '\0') {
-        text_add(out, " %s.", words->before);
-    }
-
-    if (bottleneck->remedy != NULL) {
-        text_add(out, " %s.", bottleneck->remedy);
-    }
-}
-
-char *bottleneck_label(const struct bottleneck *bottleneck) {
-    const struct bottleneck_words *words = &bottleneck_words[bottleneck->cause];
-    struct text label = {0};
-    if (bottleneck->cause == CAUSE_SERIAL_LOG) {
-        text_add(&label, "limit: one commit for each log flush");
-    } else if (words->after != NULL) {
-        enum bottleneck_cause shown = bottleneck->cause == CAUSE_MANY_ROWS ? CAUSE_LOCKS : bottleneck->cause;
-        const char *name = bottleneck_words[shown].name;
-        text_add(&label, "limit: %s,\n%.0f%%%s", name, round(100 * bottleneck->share), words->after);
-    } else if (bottleneck->cause != CAUSE_UNCLEAR) {
-        text_add(&label, "no limit yet");
-    }
-    return label.bytes;
-}
-
-static bool same_bottleneck(const struct bottleneck_curve *a, const struct bottleneck_curve *b) {
-    return a->bottleneck.cause == b->bottleneck.cause && strcmp(a->bottleneck.place, b->bottleneck.place) == 0 &&
-           a->bottleneck.remedy == b->bottleneck.remedy;
-}
-
-static void add_key(const struct cells *summary, size_t row, size_t column, struct text *out) {
-    const char *name = cells_at(summary, 0, column);
-    const char *workload = cells_at(summary, row, 1);
-    if (column >= CELLS_FIRST_AXIS) {
-        text_add(out, "%s=", label_distinct(name, summary->cells, cells_keys(summary)));
-        label_add_value(name, workload, cells_at(summary, row, column), out);
-    } else {
-        text_add(out, "%s", cells_at(summary, row, column));
-    }
-}
-
-/* Whether `other` has the cells of `curve` in all columns that are `kept`. */
-static bool is_covered(const struct bottlenecks *bottlenecks, const struct bottleneck_curve *curve,
-                       const struct bottleneck_curve *other, const bool *kept) {
-    size_t keys = cells_keys(bottlenecks->summary);
-    for (size_t column = 0; column < keys; column++) {
-        if (kept[column] && !same_cell(bottlenecks->summary, column, curve->row, other->row)) {
-            return false;
-        }
-    }
-    return true;
-}
-
-static bool covers_only_equals(const struct bottlenecks *bottlenecks, const struct bottleneck_curve *curve,
-                               const bool *kept) {
-    for (size_t i = 0; i < bottlenecks->curves.count; i++) {
-        const struct bottleneck_curve *other = &bottlenecks->curves.items[i];
-        if (!same_bottleneck(curve, other) && is_covered(bottlenecks, curve, other, kept)) {
-            return false;
-        }
-    }
-    return true;
-}
-
-static bool has_one_algorithm(const struct bottlenecks *bottlenecks) {
-    for (size_t row = 2; row < bottlenecks->summary->rows; row++) {
-        if (strcmp(cells_at(bottlenecks->summary, row, 0), cells_at(bottlenecks->summary, 1, 0)) != 0) {
-            return false;
-        }
-    }
-    return true;
-}
-
-/* Adds a name for the curve, without the keys on which its bottleneck does not depend. Marks the curves that it names. */
-static void add_name(const struct bottlenecks *bottlenecks, const struct bottleneck_curve *curve, bool *named,
-                     struct text *out) {
-    /* Drop the keys from the last one on. A key stays if the name would otherwise cover a curve with another bottleneck. */
-    size_t keys = cells_keys(bottlenecks->summary);
-    bool *kept = mem_new(keys, sizeof *kept);
-    memset(kept, true, keys * sizeof *kept);
-    for (size_t column = keys; column-- > 0;) {
-        kept[column] = false;
-        if (!covers_only_equals(bottlenecks, curve, kept)) {
-            kept[column] = true;
-        }
-    }
-
-    size_t start = out->length;
-    for (size_t column = 0; column < keys; column++) {
-        if (kept[column]) {
-            if (out->length > start) {
-                text_add(out, " ");
-            } else if (column > 0 && !has_one_algorithm(bottlenecks)) {
-                text_add(out, "all with ");
-            }
-            add_key(bottlenecks->summary, curve->row, column, out);
-        }
-    }
-    bool needs_no_key = out->length == start;
-    if (needs_no_key) {
-        enum { FIRST_DATA_ROW = 1, ALGORITHM_COLUMN = 0 };
-        const char *first_algorithm = cells_at(bottlenecks->summary, FIRST_DATA_ROW, ALGORITHM_COLUMN);
-        text_add(out, "%s", has_one_algorithm(bottlenecks) ? first_algorithm : "all curves");
-    }
-
-    for (size_t i = 0; i < bottlenecks->curves.count; i++) {
-        if (!named[i] && is_covered(bottlenecks, curve, &bottlenecks->curves.items[i], kept)) {
-            named[i] = true;
-        }
-    }
-    mem_free(kept);
-}
-
-/* Adds one line for all curves that have the bottleneck of curve `first`, and marks them as named. */
-static void add_line(const struct bottlenecks *bottlenecks, size_t first, bool *named, struct text *out) {
-    const struct bottleneck_curve *curves = bottlenecks->curves.items;
-    struct bottleneck bottleneck = curves[first].bottleneck;
-    double share_max = bottleneck.share;
-    SCOPED_TEXT(names);
-    size_t count = 0, first_name_length = 0;
-
-    for (size_t i = first; i < bottlenecks->curves.count; i++) {
-        if (!same_bottleneck(&curves[first], &curves[i])) {
-            continue;
-        }
-        /* The sentence gives the range of the shares, from bottleneck.share to share_max. */
-        bottleneck.share = fmin(bottleneck.share, curves[i].bottleneck.share);
-        share_max = fmax(share_max, curves[i].bottleneck.share);
-        count++;
-
-        if (!named[i] && names.length <= NAMES_LENGTH_MAX) {
-            if (i > first) {
-                text_add(&names, ", ");
-            }
-            add_name(bottlenecks, &curves[i], named, &names);
-            if (i == first) {
-                first_name_length = names.length;
-            }
-        }
-        named[i] = true;
-    }
-
-    if (names.length > NAMES_LENGTH_MAX && count > 1) {
-        const char *noun = bottlenecks->axis == NO_AXIS ? "points" : "curves";
-        text_add(out, "%zu %s, such as %.*s: ", count, noun, (int)first_name_length, names.bytes);
-    } else {
-        text_add(out, "%s: ", names.bytes);
-    }
-    bottleneck_add_sentence(&bottleneck, share_max, out);
-    text_add(out, "\n");
-}
-
-static void add_heading(const struct bottlenecks *bottlenecks, size_t row, struct text *out) {
-    const struct cells *summary = bottlenecks->summary;
-    text_add(out, HEADING);
-    if (bottlenecks->axis == cells_column(summary, "system.terminals")) {
-        const char *clients = cells_at(summary, row, bottlenecks->axis);
-        text_add(out, " with %s client%s", clients, strcmp(clients, "1") == 0 ? "" : "s");
-    } else if (bottlenecks->axis != NO_AXIS) {
-        text_add(out, " at ");
-        add_key(summary, row, bottlenecks->axis, out);
-    }
-    text_add(out, ":\n");
-}
-
-static bool has_clear_cause(const struct bottlenecks *bottlenecks) {
-    for (size_t i = 0; i < bottlenecks->curves.count; i++) {
-        if (bottlenecks->curves.items[i].bottleneck.cause != CAUSE_UNCLEAR) {
-            return true;
-        }
-    }
-    return false;
-}
-
-static void add_bottlenecks(const struct bottlenecks *bottlenecks, struct text *out) {
-    if (!has_clear_cause(bottlenecks)) {
-        return;
-    }
-
-    add_heading(bottlenecks, bottlenecks->curves.items[0].row, out);
-    bool *named = mem_new(bottlenecks->curves.count, sizeof *named);
-    for (size_t i = 0; i < bottlenecks->curves.count; i++) {
-        if (!named[i] && bottlenecks->curves.items[i].bottleneck.cause != CAUSE_UNCLEAR) {
-            add_line(bottlenecks, i, named, out);
-        }
-    }
-    mem_free(named);
-}
-
 static bool has_other_limit_at_far_end(const struct bottlenecks *bottlenecks) {
     for (size_t i = 0; i < bottlenecks->far_end.count; i++) {
         const struct bottleneck_curve *far = &bottlenecks->far_end.items[i];
@@ -659,31 +349,56 @@ static bool has_other_limit_at_far_end(const struct bottlenecks *bottlenecks) {
     return false;
 }
 
-void bottlenecks_add(const struct bottlenecks *bottlenecks, struct text *out) {
-    add_bottlenecks(bottlenecks, out);
-    if (has_other_limit_at_far_end(bottlenecks)) {
-        struct bottlenecks far_end = {
-            .summary = bottlenecks->summary, .axis = bottlenecks->axis, .curves = bottlenecks->far_end};
-        add_bottlenecks(&far_end, out);
+struct bottlenecks bottlenecks_find(const struct bottleneck_source *source, const char *axis) {
+    struct bottlenecks bottlenecks = {.summary = source->summary};
+    if (source->experiment == NULL) {
+        return bottlenecks;
     }
+    const struct experiment_facts *facts = experiment_facts(source->experiment);
+    /* A bottleneck needs the metrics of a simulation, and a table that has all points. */
+    if (facts->points == 0 || facts->points > RESULTS_REPORT_POINTS || facts->is_on_server) {
+        return bottlenecks;
+    }
+
+    size_t load_column;
+    bottlenecks.axis = find_axis(source, axis, &load_column);
+    size_t top = bottlenecks.axis != BOTTLENECK_NO_AXIS ? most_loaded_row(source->summary, load_column) : 0;
+    bottlenecks.curves = curves_judge(source, bottlenecks.axis, top);
+
+    /* A low load has no limit, but another setting can have a different limit at each end. */
+    if (bottlenecks.axis != BOTTLENECK_NO_AXIS && bottlenecks.axis != load_column) {
+        bottlenecks.far_end = curves_judge(source, bottlenecks.axis, far_row(source->summary, bottlenecks.axis, top));
+        if (!has_other_limit_at_far_end(&bottlenecks)) {
+            bottlenecks.far_end.count = 0;
+        }
+    }
+    return bottlenecks;
 }
 
-void bottlenecks_add_list(const struct bottlenecks *bottlenecks, struct text *out) {
-    SCOPED_TEXT(lines);
-    SCOPED_TEXT(indented);
-    bottlenecks_add(bottlenecks, &lines);
-    for (const char *at = text_string(&lines); *at != '\0'; at += strcspn(at, "\n") + 1) {
-        bool is_heading = strncmp(at, HEADING, strlen(HEADING)) == 0;
-        text_add(&indented, "%s%.*s\n", is_heading ? "" : "  ", (int)strcspn(at, "\n"), at);
-    }
-    terminal_add_wrapped(out, text_string(&indented), 4, summary_width());
-}
-
-void bottlenecks_add_wrapped(const struct bottleneck_source *source, struct text *out) {
-    struct bottlenecks bottlenecks = bottlenecks_find(source, NULL);
-    if (has_clear_cause(&bottlenecks) || has_other_limit_at_far_end(&bottlenecks)) {
-        text_add(out, "\n");
-        bottlenecks_add_list(&bottlenecks, out);
-    }
+static void judge_along(const struct bottleneck_source *source, const char *axis) {
+    struct bottlenecks bottlenecks = bottlenecks_find(source, axis);
     bottlenecks_free(&bottlenecks);
+}
+
+void bottlenecks_remember(const struct experiment *experiment, struct results *results) {
+    struct csv summary = results_read(&results->summary);
+    struct csv waits = results_read(&results->tables[OUTCOME_WAITS]);
+
+    /* These are the axes that tables, --json and figures ask for. */
+    if (summary.cells.rows > 1) {
+        struct bottleneck_source source = {.experiment = experiment, .summary = &summary.cells, .waits = &waits.cells};
+        judge_along(&source, NULL);
+        judge_along(&source, bottlenecks_load_key(&summary.cells));
+        size_t axis = axis_of_figures(&source);
+        if (axis != BOTTLENECK_NO_AXIS) {
+            judge_along(&source, cells_at(&summary.cells, 0, axis));
+        }
+    }
+    csv_free(&summary);
+    csv_free(&waits);
+}
+
+void bottlenecks_free(struct bottlenecks *bottlenecks) {
+    vector_free(&bottlenecks->curves);
+    vector_free(&bottlenecks->far_end);
 }

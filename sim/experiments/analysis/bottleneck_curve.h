@@ -11,6 +11,8 @@
 #include "sim/experiments/csv/cells.h"
 #include "sim/experiments/sweep/experiment.h"
 
+enum { BOTTLENECK_NO_AXIS = 0 }; /* column 0 holds the algorithm, so no curve runs along it */
+
 struct bottleneck_source {
     const struct experiment *experiment; /* NULL: no bottlenecks */
     const struct cells *summary, *waits; /* `waits` may have 0 rows */
@@ -30,7 +32,8 @@ struct bottlenecks {
     const struct cells *summary;
     size_t axis; /* the column along which the curves run; 0: each point is a curve */
     struct bottleneck_list curves;
-    struct bottleneck_list far_end; /* the curves at the other end of an axis that is no load; otherwise empty */
+    struct bottleneck_list
+        far_end; /* the curves at the other end of an axis that is no load, if they have another bottleneck there */
 };
 
 /* `axis` names the column along which the curves run, and its largest value is judged. NULL chooses the load. If the
@@ -39,24 +42,17 @@ struct bottlenecks {
 struct bottlenecks bottlenecks_find(const struct bottleneck_source *source, const char *axis);
 /* Judges the curves of the tables that are about to be written. The algorithms from files keep their bottlenecks. */
 struct results;
-void bottlenecks_remember(const struct experiment *experiment, const struct results *results);
+void bottlenecks_remember(const struct experiment *experiment, struct results *results);
 /* The swept key that sets the load, even if it has one value, or NULL. */
 const char *bottlenecks_load_key(const struct cells *summary);
 void bottlenecks_free(struct bottlenecks *bottlenecks);
 
 /* Adds a heading, and one line for all curves that have the same clear bottleneck. Adds nothing if no bottleneck is clear.
  * The far end gets its own heading and lines if a curve has another limit there. */
-void bottlenecks_add(const struct bottlenecks *bottlenecks, struct text *out);
-/* Like bottlenecks_add, indented and wrapped for the terminal. */
-void bottlenecks_add_list(const struct bottlenecks *bottlenecks, struct text *out);
-/* Finds the bottlenecks, and adds their list after a blank line. */
-void bottlenecks_add_wrapped(const struct bottleneck_source *source, struct text *out);
+void bottlenecks_add(const struct bottlenecks *bottlenecks, const char *indent, struct text *out);
 /* Adds `the hot row (row 0 of hot). Waits for it take 99% of the time.` The share is a range if `share_max` is larger. */
 void bottleneck_add_sentence(const struct bottleneck *bottleneck, double share_max, struct text *out);
 /* Returns one or two lines for a figure, or NULL if the bottleneck is unclear. The caller frees them. */
 char *bottleneck_label(const struct bottleneck *bottleneck);
-
-/* Adds up the waits of SQL at one row of the summary. Free the result with blames_free. */
-struct blames rows_waits_blames(const struct cells *summary, size_t point, const struct cells *waits);
 
 #endif

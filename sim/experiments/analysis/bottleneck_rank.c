@@ -12,8 +12,8 @@
 #include "sim/core/base/sort.h"
 #include "sim/experiments/stats/metrics.h"
 
-#define NAMED_FROM .2  /* name a row if it causes at least this share of the waits for rows */
-#define SHOWN_FROM .01 /* omit bottlenecks below this share of the time in which a transaction has a connection */
+#define NAMED_FROM .2  /* convention: name a row if it causes at least this share of the waits for rows */
+#define SHOWN_FROM .01 /* of the time with a connection. A smaller loss lies within the noise of usual runs */
 /* If deadlocks hold up this share of the waiters, a timer of half the length raises the throughput by a quarter. */
 #define DEADLOCKS_FROM .4
 
@@ -115,23 +115,8 @@ static void add_aborts(const struct bottleneck_evidence *evidence, struct losses
         return;
     }
 
-    static const char prefix[] = "aborts_";
-    size_t count;
-    const struct metric *all = metrics_all(&count);
-    const char *reason = "";
-    double aborts_max = 0;
-    for (size_t i = 0; i < count; i++) {
-        if (strncmp(all[i].name, prefix, strlen(prefix)) != 0) {
-            continue;
-        }
-        double aborts = bottleneck_metric(evidence, all[i].name);
-        if (aborts > aborts_max) {
-            aborts_max = aborts;
-            reason = all[i].name + strlen(prefix);
-        }
-    }
-
-    snprintf(loss->name, sizeof loss->name, "aborts of %s (%s)", evidence->algorithm, reason);
+    const char *reason = metric_main_abort(evidence->read, evidence->row);
+    snprintf(loss->name, sizeof loss->name, "aborts of %s (%s)", evidence->algorithm, reason != NULL ? reason : "");
 }
 
 static void add_stations(const struct bottleneck_evidence *evidence, struct losses *losses) {

@@ -218,8 +218,19 @@ static enum verdict_result judge_mean(const struct objective *objective, const s
         objective_add_amount(objective->of.metric, statistics_round(half_width, 2), reason);
     }
 
-    bool holds_at_low_end = objective_holds(objective, mean - half_width);
-    bool holds_at_high_end = objective_holds(objective, mean + half_width);
+    /* The interval ends at 0 unless a run had a negative value, and that of a share also at 1. */
+    double low = mean - half_width;
+    double high = mean + half_width;
+    const struct metric *metric = metric_at(objective->of.metric);
+    if (evidence->values.items[0] >= 0) {
+        low = fmax(low, 0);
+    }
+    if (strcmp(metric->unit, "share") == 0 && mean <= 1) {
+        high = fmin(high, 1);
+    }
+
+    bool holds_at_low_end = objective_holds(objective, low);
+    bool holds_at_high_end = objective_holds(objective, high);
     if (holds_at_low_end != holds_at_high_end) {
         text_add(reason, ". Use more --replications");
         return VERDICT_UNDECIDED;

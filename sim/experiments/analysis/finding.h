@@ -1,35 +1,37 @@
-/* finding.h - the one finding of a run. It ends the run's output, and titles the overview.
- *
- * A config's own finding (sentence.h) comes first, if the results bear it out. Otherwise the sentence is computed from
- * the throughputs, by the first rule that applies:
- *
- * 1. At the highest load, a curve has fallen below half of its peak.
- * 2. The leader changes along the x axis.
- * 3. One setting, such as the algorithm, makes a difference. The sentence gives the largest factor.
- * 4. All curves are close together.
- * 5. There is only one curve. The sentence gives its highest throughput.
- *
- * If the curves differ in several settings, the sentence names no leader. */
+/* finding.h - the one closing sentence. It ends the output of a run, titles the overview, and stands in the JSON and the report. */
 #ifndef CCSIM_EXPERIMENTS_ANALYSIS_FINDING_H
 #define CCSIM_EXPERIMENTS_ANALYSIS_FINDING_H
 
-#include "sim/experiments/csv/cells.h"
-#include "sim/experiments/sweep/experiment.h"
+#include "sim/experiments/analysis/analysis.h"
+#include "sim/experiments/config/figure.h"
 
-/* A point is not fair, and cannot lead, if it owes its throughput to wrong results, undone work or an easier mix. */
-bool finding_is_fair(const struct cells *summary, size_t row);
+/* The first kind that has something to say gives the finding. */
+enum finding_kind {
+    FINDING_VERDICT, /* it answers the user's own question */
+    FINDING_CONFIG,  /* the config's sentence (sentence.h), if the results bear it out */
+    FINDING_RECOVERY,
+    FINDING_THROUGHPUT,
+    FINDING_NONE
+};
 
-/* Chooses the finding for a figure that has no true one of its own. `experiment` may be NULL.
- * `summary` holds rows of summary.csv. If the column `x` is no varied number, all rows are compared with each other.
- * The curves get the `names` of `figure`. With NULL, they have the names that a table shows.
- * Returns a sentence without a full stop, or NULL if there is nothing to say. Free it with mem_free. */
-char *finding_choose(const struct experiment *experiment, const struct cells *summary, const char *x,
-                     const struct figure *figure);
+/* The part of the results that an output shows. {0} stands for all of them, as in a table. */
+struct finding_view {
+    const struct cells *rows;    /* some rows of the summary, or their medians */
+    const struct figure *figure; /* gives the x axis and the names of the curves */
+};
 
-/* Adds the finding of the overview, or else of the first figure, if there is one. `experiment` may be NULL. */
-void finding_add(const struct experiment *experiment, const struct cells *summary, struct text *out);
-/* Like finding_add, with a full stop and wrapped for the terminal. `gap` precedes the sentence, if there is one. */
-void finding_add_wrapped(const struct experiment *experiment, const struct cells *summary, const char *gap,
-                         struct text *out);
+/* Puts the sentence, without a full stop, into the empty text `out`. */
+enum finding_kind finding_add(const struct analysis *analysis, struct finding_view view, struct text *out);
+
+/* ---- One file for each kind. Each adds nothing if it has nothing to say. ---- */
+
+/* Words the part of the verdict that concerns these rows. */
+void finding_add_verdict(const struct analysis *analysis, const struct cells *rows, struct text *out);
+/* `rows` holds rows of recovery.csv. */
+void finding_add_recovery(const struct cells *rows, struct text *out);
+/* If such rows are measured and simulated, adds a line that says how often they agree. */
+void finding_add_agreement(const struct cells *rows, struct text *out);
+/* If the column `x` is no varied number, all rows are compared with each other. */
+void finding_add_throughput(const struct analysis *analysis, struct finding_view view, const char *x, struct text *out);
 
 #endif

@@ -9,9 +9,9 @@
 #include "sim/experiments/stats/statistics.h"
 #include "sim/experiments/sweep/sweep_sql.h"
 
-#define ROWS_MIN       100 /* fewer rows are not called a scan */
-#define TRIAL_ROWS_MAX 1e5
-#define ROUNDS_MAX     32
+#define ROWS_MIN       100  /* convention: fewer rows fill about one page, so an index would not help */
+#define TRIAL_ROWS_MAX 1e5  /* bounds the time of the trial */
+#define ROUNDS_MAX     32   /* a branch of every tenth transaction then runs in 97% of the trials */
 #define SLEEPS_NS      60e9 /* the trial has this much time for the sleeps of the scripts */
 #define SCAN_ROWS_MAX  1e7  /* and time for this many rows */
 

@@ -1,4 +1,4 @@
-/* mark.c - one test for each kind of starvation, and the words for its result. */
+/* mark.c - one test for each kind of mark, and the words for its result. */
 #include "sim/experiments/analysis/mark.h"
 
 #include <math.h>
@@ -12,18 +12,18 @@
 #include "sim/experiments/stats/metrics.h"
 #include "workloads/workload.h"
 
-#define EFFECTIVE_TERMINALS_MAX 1.25 /* up to this value, one client makes at least 80% of the commits */
-#define FAIRNESS_MIN            0.5  /* the lowest tolerated fairness, as a share of the fairness that chance gives */
-#define EXPLAINED_MIN           0.75 /* the share of all time in the system that the response times must explain */
-#define LONG_SHARE              0.1  /* a time is long if it exceeds this share of the measured time */
-#define BACKLOG_SHARE           0.02 /* tolerated growth of the backlog, as a share of the arrivals */
-#define GAVE_UP_SHARE           0.05 /* tolerated share of the ended transactions that gave up */
-#define RISING_DRIFT            0.05 /* above this drift, the throughput is still rising */
-#define COMMITS_MIN             20   /* with fewer commits, one client may make them all by chance */
-#define BACKLOG_MIN             10   /* a backlog may grow by this number of transactions in any run */
+#define EFFECTIVE_TERMINALS_MAX 1.25 /* up to this value, one client makes at least 1 / 1.25 = 80% of the commits */
+#define FAIRNESS_MIN            0.5 /* of the fairness that chance gives. It results if half of the clients commit nothing */
+#define EXPLAINED_MIN           0.75 /* convention: the response times may omit a quarter of all time in the system */
+#define LONG_SHARE              0.1  /* of the measured time. A run fits fewer than ten such transactions in a row */
+#define BACKLOG_SHARE           0.02 /* of the arrivals: two standard deviations of their number in a run with 10,000 */
+#define BACKLOG_MIN             10   /* the standard deviation of the queue at a server that is 90% busy (M/M/1) */
+#define GAVE_UP_SHARE           0.05 /* above this share, the true p95 belongs to a transaction that gave up */
+#define RISING_DRIFT            0.05 /* convention: above this drift, the throughput is still rising */
+#define COMMITS_MIN             20   /* one of two equal clients makes 80% of so many commits in only 1% of the runs */
 #define ENDED_MIN               20   /* in a shorter run, one transaction changes the throughput by more than 5% */
-#define OUTLIER_FACTOR          10   /* retries alone seldom make a transaction this many times slower than the mean */
-#define TYPE_ABORTS_MIN         3    /* with fewer aborts, a rare type may have started just before the end */
+#define OUTLIER_FACTOR \
+    10 /* retries give about exponential times, of which 5 in 100,000 exceed this multiple of the mean */
 
 /* One run, or the means of a point. */
 struct mark_row {
@@ -54,25 +54,6 @@ static bool lacks_responses(const struct mark_row *row) {
 /* ---- The cause ---- */
 
 static bool starts_with(const char *text, const char *start) { return strncmp(text, start, strlen(start)) == 0; }
-
-static const char *most_frequent_abort(metric_reader *read, const void *row) {
-    size_t count;
-    const struct metric *metrics = metrics_all(&count);
-
-    const char *reason = NULL;
-    double aborts_max = 0;
-    for (size_t i = 0; i < count; i++) {
-        if (!starts_with(metrics[i].name, "aborts_")) {
-            continue;
-        }
-        double aborts = read(row, metrics[i].name);
-        if (aborts > aborts_max) {
-            aborts_max = aborts;
-            reason = metrics[i].name + strlen("aborts_");
-        }
-    }
-    return reason;
-}
 
 static enum mark_cause cause_of(metric_reader *read, const void *row) {
     double aborts = read(row, "aborts");
@@ -272,23 +253,24 @@ static double test_short(const struct mark_row *row) {
 }
 
 static const struct {
-    const char *fact;
+    const char *note_kind, *fact;
     double (*test)(const struct mark_row *row);
     const char *subject; /* of the clause that gives the cause; NULL: there is no such clause */
 } kinds[MARK_KINDS] = {
-    [MARK_NONE] = {"", NULL, NULL},
-    [MARK_POOL] = {"the pool is deadlocked", test_pool, NULL},
-    [MARK_OVERLOAD] = {"the system is overloaded", test_overload, NULL},
-    [MARK_NO_COMMITS] = {"nothing committed", test_no_commits, "transactions"},
-    [MARK_BURST] = {"the burst did not end", test_burst, NULL},
-    [MARK_SHORTFALL] = {"many transactions failed or changed no row", NULL, NULL},
-    [MARK_ONE_CLIENT] = {"one client made nearly all commits", test_one_terminal, "the other clients' transactions"},
-    [MARK_TYPE] = {"a transaction type starved", NULL, "the transactions of "},
-    [MARK_STUCK] = {"transactions are stuck", test_stuck, NULL},
-    [MARK_SOME] = {"some transactions starve or outlast the run", test_some, NULL},
-    [MARK_GAVE_UP] = {"many transactions gave up", test_gave_up, NULL},
-    [MARK_SHORT] = {"the runs are too short for their transactions", test_short, NULL},
-    [MARK_SHORT_TIMES] = {"the runs are too short for the response times", test_short_times, NULL},
+    [MARK_NONE] = {"", "", NULL, NULL},
+    [MARK_POOL] = {"pool_deadlock", "the pool is deadlocked", test_pool, NULL},
+    [MARK_OVERLOAD] = {"overload", "the system is overloaded", test_overload, NULL},
+    [MARK_NO_COMMITS] = {"no_commits", "nothing committed", test_no_commits, "transactions"},
+    [MARK_BURST] = {"unfinished_burst", "the burst did not end", test_burst, NULL},
+    [MARK_SHORTFALL] = {"shortfall", "many transactions failed or changed no row", NULL, NULL},
+    [MARK_ONE_CLIENT] = {"one_client", "one client made nearly all commits", test_one_terminal,
+                         "the other clients' transactions"},
+    [MARK_TYPE] = {"starved_type", "a transaction type starved", NULL, "the transactions of "},
+    [MARK_STUCK] = {"stuck", "transactions are stuck", test_stuck, NULL},
+    [MARK_SOME] = {"starvation", "some transactions starve or outlast the run", test_some, NULL},
+    [MARK_GAVE_UP] = {"gave_up", "many transactions gave up", test_gave_up, NULL},
+    [MARK_SHORT] = {"short_runs", "the runs are too short for their transactions", test_short, NULL},
+    [MARK_SHORT_TIMES] = {"short_runs", "the runs are too short for the response times", test_short_times, NULL},
 };
 
 /* ---- The judgement ---- */
@@ -298,7 +280,7 @@ static struct mark judge_row(enum mark_kind kind, const struct mark_row *row) {
     if (severity > 0) {
         return (struct mark){.kind = kind,
                              .cause = cause_of(row->read, row->cells),
-                             .abort_reason = most_frequent_abort(row->read, row->cells),
+                             .abort_reason = metric_main_abort(row->read, row->cells),
                              .mostly_aborts = value_of(row, "aborts") > value_of(row, "commits"),
                              .severity = severity};
     }
@@ -327,55 +309,37 @@ static struct mark judge_runs(enum mark_kind kind, const struct mark_evidence *e
     return worst;
 }
 
-static bool has_own_clients(const struct run_spec *spec, const char *name) {
-    if (spec == NULL || spec->workload->types.load == NULL) {
-        return false;
-    }
-    const struct workload_types *types = &spec->workload->types;
-    for (size_t type = 0; type < types->count(spec->workload_options); type++) {
-        if (strcmp(types->name(spec->workload_options, type), name) == 0) {
-            return types->load(spec->workload_options, type).clients > 0;
+/* Giving up and starving have marks of their own. */
+static bool has_shortfall(const struct shortfall_evidence *work) {
+    for (enum shortfall_kind kind = SHORTFALL_DRY; kind <= SHORTFALL_EMPTY; kind++) {
+        if (shortfall_find(kind, work, /*base=*/NULL).kind != SHORTFALL_NONE) {
+            return true;
         }
     }
     return false;
 }
 
 /* One starved client among many hardly changes the metrics of the whole run, so each type is judged by its own counts. */
-static struct mark judge_types(const struct mark_evidence *evidence, const struct mark_row *means) {
-    /* Little's law gives the mean number of blocked transactions that later committed. Any further blocked ones
-     * never committed. */
-    double committed_waiters = value_of(means, "throughput_tps") * value_of(means, "wait_mean_ms") / 1e3;
-    bool has_lasting_waiter = value_of(means, "blocked_mean") - committed_waiters > 0.5; /* rounds to one or more */
-
-    for (size_t i = 0; i < evidence->type_count; i++) {
-        const struct mark_type *type = &evidence->types[i];
-        /* `waits` omits a wait that began in the warm-up. So a type's own client may be blocked although the count
-         * is 0. */
-        bool may_wait = type->waits >= 1 || has_own_clients(evidence->spec, type->name);
-        bool is_blocked = has_lasting_waiter && may_wait;
-        bool is_aborted = type->aborts >= TYPE_ABORTS_MIN;
-        bool is_hindered = is_aborted || is_blocked;
-
-        /* The counts are means over the replications. */
-        bool hardly_ends = type->ended < 1;
-        if (hardly_ends && is_hindered) {
-            struct mark found = {.kind = MARK_TYPE,
-                                 .cause = is_aborted ? MARK_ABORTED : MARK_BLOCKED,
-                                 .severity = 1 + type->aborts}; /* above 0 even without aborts */
-            size_t length = encoding_prefix_length(type->name, strlen(type->name), sizeof found.type - 1);
-            memcpy(found.type, type->name, length);
-            return found;
-        }
+static struct mark judge_types(const struct shortfall_evidence *work) {
+    struct shortfall starved = shortfall_find(SHORTFALL_STARVED, work, /*base=*/NULL);
+    if (starved.kind == SHORTFALL_NONE) {
+        return (struct mark){.kind = MARK_NONE};
     }
-    return (struct mark){.kind = MARK_NONE};
+
+    const char *name = starved.type->name;
+    struct mark found = {.kind = MARK_TYPE,
+                         .type_cause = starved.is_aborted ? MARK_ABORTED : MARK_BLOCKED,
+                         .severity = starved.type->aborts / starved.type->runs};
+    memcpy(found.type, name, encoding_prefix_length(name, strlen(name), sizeof found.type - 1));
+    return found;
 }
 
 static struct mark judge_kind(enum mark_kind kind, const struct mark_evidence *evidence, const struct mark_row *means) {
     if (kind == MARK_SHORTFALL) {
-        return (struct mark){.kind = evidence->has_shortfall ? kind : MARK_NONE};
+        return (struct mark){.kind = has_shortfall(evidence->work) ? kind : MARK_NONE};
     }
     if (kind == MARK_TYPE) {
-        return judge_types(evidence, means);
+        return judge_types(evidence->work);
     }
     if (mark_is_short(kind)) { /* errors that differ between the runs cancel, and widen the interval */
         return judge_row(kind, means);
@@ -416,40 +380,71 @@ struct mark mark_judge(const struct mark_evidence *evidence) {
         means.terminals = value_of(&means, "system.terminals");
     }
 
-    struct mark found = {.kind = MARK_NONE};
-    /* The first kind that applies wins. The enum lists causes before their effects. */
-    for (int kind = MARK_NONE + 1; kind < MARK_KINDS; kind++) {
-        found = judge_kind((enum mark_kind)kind, evidence, &means);
-        if (found.kind != MARK_NONE) {
+    /* Each other kind makes the times long, so the runs are called too short only if nothing else explains that. */
+    struct mark found[MARK_KINDS] = {0};
+    enum mark_kind first = MARK_NONE;
+    unsigned all = 0;
+    for (enum mark_kind kind = MARK_NONE + 1; kind < MARK_KINDS; kind++) {
+        if (mark_is_short(kind) && first != MARK_NONE) {
             break;
         }
-    }
+        found[kind] = judge_kind(kind, evidence, &means);
+        if (found[kind].kind == MARK_NONE) {
+            continue;
+        }
 
-    /* MARK_STUCK is the extreme case of MARK_SOME. If it holds only in some replications (`partial`),
-     * prefer the milder kind where that holds in all. */
-    if (found.kind == MARK_STUCK && found.partial) {
-        struct mark general = judge_kind(MARK_SOME, evidence, &means);
-        if (general.kind != MARK_NONE && !general.partial) {
-            return general;
+        all |= 1U << kind;
+        if (first == MARK_NONE) {
+            first = kind;
         }
     }
-    return found;
+
+    /* MARK_STUCK is the extreme case of MARK_SOME. If it holds only in some replications, prefer the milder kind where that holds in all. */
+    bool some_always_starve = found[MARK_SOME].kind != MARK_NONE && !found[MARK_SOME].partial;
+    if (first == MARK_STUCK && found[MARK_STUCK].partial && some_always_starve) {
+        first = MARK_SOME;
+    }
+
+    struct mark mark = found[first];
+    mark.kinds = all;
+    mark.breaks_invariant = evidence->work->breaks_invariant;
+    mark.type_cause = found[MARK_TYPE].type_cause;
+    memcpy(mark.type, found[MARK_TYPE].type, sizeof mark.type);
+    return mark;
 }
 
-struct mark mark_judge_run(metric_reader *read, const void *row, double terminals) {
-    struct mark_row run = {.read = read, .cells = row, .terminals = terminals};
-    struct mark found = judge_row(MARK_NO_COMMITS, &run);
-    if (found.kind == MARK_NONE) {
-        found = judge_row(MARK_ONE_CLIENT, &run);
-    }
-    return found;
+/* ---- What a mark means ---- */
+
+enum {
+    SPOILS_THROUGHPUT = 1 << MARK_SHORTFALL | 1 << MARK_TYPE | 1 << MARK_SHORT,
+    ENDS_ALL = 1 << MARK_SHORTFALL | 1 << MARK_SHORT,
+    LASTS = 1 << MARK_POOL | 1 << MARK_NO_COMMITS | 1 << MARK_SHORTFALL | 1 << MARK_ONE_CLIENT | 1 << MARK_TYPE
+};
+
+bool mark_spoils_throughput(const struct mark *mark) { return (mark->kinds & SPOILS_THROUGHPUT) != 0; }
+
+bool mark_spoils_times(const struct mark *mark) { return mark->kinds != 0; }
+
+bool mark_omits_unfinished(const struct mark *mark) { return (mark->kinds & ~(unsigned)ENDS_ALL) != 0; }
+
+bool mark_may_lead(const struct mark *mark) { return !mark_spoils_throughput(mark) && !mark->breaks_invariant; }
+
+bool mark_is_lasting(const struct mark *mark) { return (mark->kinds & LASTS) != 0; }
+
+bool mark_names(const struct mark *mark, enum mark_kind kind) {
+    /* A throughput of 0 needs no further reason. */
+    bool has_commits = mark->kind != MARK_NO_COMMITS || mark->partial;
+    bool is_further_reason = has_commits && (SPOILS_THROUGHPUT & 1 << kind) != 0;
+    return mark_has(mark, kind) && (kind == mark->kind || is_further_reason);
 }
 
 /* ---- The words ---- */
 
+const char *mark_note_kind(enum mark_kind kind) { return kinds[kind].note_kind; }
+
 const char *mark_fact(enum mark_kind kind) { return kinds[kind].fact; }
 
-void mark_add_details(const struct mark *mark, struct text *out) {
+void mark_add_details(const struct mark *mark, enum mark_kind kind, struct text *out) {
     static const char *const predicates[] = {
         [MARK_ABORTED] = "were aborted again and again",
         [MARK_ROLLED_BACK] = "were rolled back by their programs",
@@ -457,16 +452,21 @@ void mark_add_details(const struct mark *mark, struct text *out) {
         [MARK_UNFINISHED] = "did not finish in the measured time",
         [MARK_IDLE] = "did not start in the measured time",
     };
-    if (mark->partial) {
+    if (mark->partial && kind == mark->kind) {
         text_add(out, " in some replications");
     }
 
-    const char *subject = kinds[mark->kind].subject;
+    const char *subject = kinds[kind].subject;
     if (subject == NULL) {
         return;
     }
     text_add(out, ", because %s", subject);
-    encoding_add_plain(mark->type, out); /* empty unless one type starved */
+    if (kind == MARK_TYPE) {
+        encoding_add_plain(mark->type, out);
+        text_add(out, " %s", predicates[mark->type_cause]);
+        return;
+    }
+
     text_add(out, " %s", predicates[mark->cause]);
     if (mark->cause == MARK_ABORTED && mark->abort_reason != NULL) {
         text_add(out, " (%s)", mark->abort_reason);
@@ -474,8 +474,12 @@ void mark_add_details(const struct mark *mark, struct text *out) {
 }
 
 void mark_add_sentence(const struct mark *mark, struct text *out) {
-    text_add(out, "%s", mark_fact(mark->kind));
-    mark_add_details(mark, out);
+    for (enum mark_kind kind = mark->kind; kind < MARK_KINDS; kind++) {
+        if (mark_names(mark, kind)) {
+            text_add(out, "%s%s", kind != mark->kind ? "; also, " : "", mark_fact(kind));
+            mark_add_details(mark, kind, out);
+        }
+    }
 }
 
 bool mark_distorts(const char *column) {

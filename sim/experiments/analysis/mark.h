@@ -1,8 +1,8 @@
-/* mark.h - finds the points whose numbers omit starved or unfinished transactions.
+/* mark.h - a mark says why the numbers of a point mislead.
  *
- * Response times cover committed transactions only. At such a point they are missing, or they look excellent although
- * many clients never get an answer. Tables, summary.csv, warnings, figures and the web page all take their mark from here.
- * The judgement needs only columns of the result files, so stored and measured runs get it too. */
+ * Response times cover committed transactions only, so they can look excellent although many clients never get an answer.
+ * A throughput can be high because work was left undone. Each output asks the mark what it may show as it is. The
+ * judgement needs only columns of the result files, so stored and measured runs get it too. */
 #ifndef CCSIM_EXPERIMENTS_ANALYSIS_MARK_H
 #define CCSIM_EXPERIMENTS_ANALYSIS_MARK_H
 
@@ -10,12 +10,9 @@
 
 #include "sim/core/base/text/text.h"
 #include "sim/core/exec/spec/run_spec.h"
+#include "sim/experiments/analysis/shortfall.h"
 
-/* A measured run warns with these words, because it cannot know whether its point will get a mark. */
-#define MARK_WARNING \
-    "the response and wait times are too low, because they omit the transactions that were unfinished at the end."
-
-/* A point gets the first kind that applies. Causes come before their effects. */
+/* Causes come before their effects. */
 enum mark_kind {
     MARK_NONE,
     MARK_POOL,        /* the pool of connections is deadlocked */
@@ -44,26 +41,21 @@ enum mark_cause {
 };
 
 struct mark {
+    size_t point;   /* its number in the experiment; SIZE_MAX if that is unknown */
+    unsigned kinds; /* a bit for each kind that applies */
+    bool breaks_invariant;
+    char type[64]; /* the name of the starved transaction type, or "" */
+    enum mark_cause type_cause;
+
+    /* The first kind that applies, and its details. */
     enum mark_kind kind;
     enum mark_cause cause;
     const char *abort_reason; /* the most frequent reason, such as "deadlock"; NULL if nothing aborted */
     bool mostly_aborts;       /* more attempts aborted than committed */
     bool partial;             /* found only in some replications */
-    char type[64];            /* the name of the starved transaction type, or "" */
     /* Ranks the points of one kind. For an overload, it is the growth of the backlog per second. For stuck transactions
      * and a deadlocked pool, it is the age in seconds. For a burst, it is the number of unfinished transactions. */
     double severity;
-};
-
-/* Returns the value of a column of summary.csv in `row`, or not-a-number if the cell is empty or missing. */
-typedef double metric_reader(const void *row, const char *column);
-
-/* The counts of one transaction type, as means over the replications. */
-struct mark_type {
-    const char *name;
-    double ended; /* commits and rollbacks */
-    double aborts;
-    double waits;
 };
 
 struct mark_evidence {
@@ -72,9 +64,7 @@ struct mark_evidence {
     const void *means;       /* the point's row of summary.csv */
     const void *const *runs; /* its rows of runs.csv. Means can hide a starved run */
     size_t run_count;
-    const struct mark_type *types;
-    size_t type_count;
-    bool has_shortfall;
+    const struct shortfall_evidence *work;
 };
 
 struct mark mark_judge(const struct mark_evidence *evidence);
@@ -82,15 +72,29 @@ struct mark mark_judge(const struct mark_evidence *evidence);
 bool mark_is_overloaded(metric_reader *read, const void *cells, const struct run_spec *spec);
 /* Whether unfinished transactions have spent much of the time in the system, so that the response times are too low. */
 bool mark_omits_times(metric_reader *read, const void *cells, const struct run_spec *spec);
-/* Judges one run of the planner, and finds only MARK_NO_COMMITS and MARK_ONE_CLIENT. The planner has its own
- * tests for backlogs and hidden delays. */
-struct mark mark_judge_run(metric_reader *read, const void *row, double terminals);
+static inline bool mark_has(const struct mark *mark, enum mark_kind kind) { return (mark->kinds & 1U << kind) != 0; }
+
+/* Whether the throughput is that of an easier load, or of runs that were too short. */
+bool mark_spoils_throughput(const struct mark *mark);
+/* Whether the times of the committed transactions mislead (mark_distorts). */
+bool mark_spoils_times(const struct mark *mark);
+/* Whether they mislead because they omit unfinished transactions. */
+bool mark_omits_unfinished(const struct mark *mark);
+/* Whether the point may be called better than another: its throughput is sound, and its data are right. */
+bool mark_may_lead(const struct mark *mark);
+/* Whether longer runs would have the mark too. Short probes get the other kinds by chance. */
+bool mark_is_lasting(const struct mark *mark);
+/* Whether the mark's words name this kind: the first one, and each further one that spoils the throughput. */
+bool mark_names(const struct mark *mark, enum mark_kind kind);
+
+/* The kind of the note about such points, such as "overload". */
+const char *mark_note_kind(enum mark_kind kind);
 
 /* A few words for a caption, such as "nothing committed" or "the system is overloaded". */
 const char *mark_fact(enum mark_kind kind);
-/* Adds the words that follow the fact: " in some replications, because transactions stayed blocked". They may be empty. */
-void mark_add_details(const struct mark *mark, struct text *out);
-/* Adds the fact and its details, without a capital or a full stop. Adds nothing for MARK_NONE. */
+/* Adds the words that follow the fact of a named kind, such as ", because transactions stayed blocked". They may be empty. */
+void mark_add_details(const struct mark *mark, enum mark_kind kind, struct text *out);
+/* Adds the named facts and their details, without a capital or a full stop. Adds nothing for MARK_NONE. */
 void mark_add_sentence(const struct mark *mark, struct text *out);
 
 /* Whether the column is a time per committed transaction, which is misleading at a marked point. */

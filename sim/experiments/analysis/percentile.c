@@ -4,9 +4,10 @@
 #include <string.h>
 
 #include "sim/core/exec/length.h"
+#include "sim/experiments/csv/rows.h"
 #include "sim/experiments/stats/statistics.h"
-#include "sim/experiments/table/summary_table.h"
 
+/* With fewer transactions, none lies beyond p95 or p99. The number for p50 is a convention. */
 enum { P50_MIN = 10, P95_MIN = 20, P99_MIN = 100 };
 
 const char *const percentile_run_columns[] = {"sim_seconds", "warmup_s", "fluctuation", "burst_s", NULL};
@@ -43,8 +44,8 @@ static double sample_count(const struct cells_row *means, const char *name, cons
 
 /* A stall that delays few transactions makes the queues fluctuate, but leaves the percentile the same in all runs. */
 static bool runs_agree(const struct cells_row *means, const char *name) {
-    const double runs_min = 3;
-    const double deviation_max = 0.02;
+    const double runs_min = 3;         /* two runs often agree by chance */
+    const double deviation_max = 0.02; /* a convention */
     double runs = cells_read_value(means, "replications");
     if (isnan(runs) || runs < runs_min) {
         return false;

@@ -2,62 +2,43 @@
 
 #include <string.h>
 
-#include "sim/core/base/memory.h"
-#include "sim/experiments/table/summary_table.h"
+struct point_rows point_rows_read(struct results *results, size_t point) {
+    return (struct point_rows){.runs = results_read_point(results, OUTCOME_RUNS, point),
+                               .types = results_read_point(results, OUTCOME_TYPES, point)};
+}
 
-/* Returns the means of each transaction type, and sets `*count`. Free the array with mem_free. */
-static struct mark_type *types_average(const struct cells *types, size_t *count) {
-    size_t column = cells_column(types, "type");
-    *count = 0;
-    bool lacks_column = column == types->width;
-    if (lacks_column) {
-        return NULL;
+void point_rows_add_waits(struct point_rows *rows, const struct point_index *waits, struct cells_row point) {
+    struct cells its_waits = point_index_rows(waits, point);
+    rows->blames = rows_waits_blames(point.file, point.row, &its_waits);
+    mem_free(its_waits.cells);
+}
+
+void point_rows_free(struct point_rows *rows) {
+    csv_free(&rows->runs);
+    csv_free(&rows->types);
+    blames_free(&rows->blames);
+}
+
+static void add_run(struct shortfall_evidence *work, const struct point_rows *rows, struct cells_row run) {
+    shortfall_add_run(work, cells_read_value, &run);
+    work->is_burst |= cells_named(run.file, run.row, "burst_s")[0] != '\0';
+    work->breaks_invariant |= strcmp(cells_named(run.file, run.row, "audit"), "broken") == 0;
+    if (rows->types.cells.rows < 2) {
+        shortfall_add_row(work, "", cells_read_value, &run);
+    }
+}
+
+struct shortfall_evidence point_rows_work(const struct point_rows *rows, const struct run_spec *spec) {
+    struct shortfall_evidence work = {.blames = &rows->blames, .spec = spec};
+    for (size_t row = 1; row < rows->runs.cells.rows; row++) {
+        add_run(&work, rows, (struct cells_row){&rows->runs.cells, row});
     }
 
-    struct mark_type *means = mem_new(types->rows, sizeof *means);
-    double *runs = mem_new(types->rows, sizeof *runs);
-    /* Number the distinct values of this one column from 0 on. `means` holds sums until the division below. */
-    size_t *type_of_row = cells_number_values(types, &column, 1);
+    const struct cells *types = &rows->types.cells;
     for (size_t row = 1; row < types->rows; row++) {
-        struct mark_type *sum = &means[type_of_row[row]];
-        if (sum->name == NULL) {
-            sum->name = cells_at(types, row, column);
-            (*count)++;
-        }
-
-        struct cells_row run = {types, row};
-        sum->ended += cells_read_value(&run, "commits") + cells_read_value(&run, "rollbacks");
-        sum->aborts += cells_read_value(&run, "aborts");
-        sum->waits += cells_read_value(&run, "waits");
-        runs[type_of_row[row]]++;
+        shortfall_add_row(&work, cells_named(types, row, "type"), cells_read_value, &(struct cells_row){types, row});
     }
-
-    for (size_t i = 0; i < *count; i++) {
-        means[i].ended /= runs[i];
-        means[i].aborts /= runs[i];
-        means[i].waits /= runs[i];
-    }
-    mem_free(type_of_row);
-    mem_free(runs);
-    return means;
-}
-
-struct shortfall_evidence mark_shortfall_evidence(const struct cells *runs, const struct cells *types) {
-    struct shortfall_evidence evidence = {.is_burst = runs->rows > 1 && !cells_are_empty(runs, "burst_s")};
-    const struct cells *file = types->rows > 1 ? types : runs;
-    for (size_t row = 1; row < file->rows; row++) {
-        shortfall_add_row(&evidence, cells_named(file, row, "type"), cells_read_value, &(struct cells_row){file, row});
-    }
-    return evidence;
-}
-
-/* Giving up has a mark of its own, because it does not inflate the throughput. */
-static bool has_shortfall(const struct cells *runs, const struct cells *types, const struct blames *blames) {
-    struct shortfall_evidence evidence = mark_shortfall_evidence(runs, types);
-    evidence.blames = blames;
-    enum shortfall_kind kind = shortfall_judge(&evidence, NULL).kind;
-    vector_free(&evidence.types);
-    return kind != SHORTFALL_NONE && kind != SHORTFALL_GAVE_UP;
+    return work;
 }
 
 /* A short round has few commits at a slow point. That matters only if the error exceeds the accuracy of the method. */
@@ -67,41 +48,45 @@ static bool is_usual_in_short_rounds(const struct mark *mark, const struct exper
            mark->severity <= error_max;
 }
 
-void mark_point(struct advice_point *point, const struct experiment *experiment, const struct cells *runs,
-                const struct cells *types, const struct blames *blames) {
-    struct mark_evidence evidence = {.read = cells_read_value, .means = &point->means};
-    struct point settings = {0};
-    bool is_known_point = point->number != SIZE_MAX;
-    if (is_known_point) {
-        experiment_point(experiment, point->number, &settings);
-        evidence.spec = &settings.spec;
+static struct mark judge(const struct point_rows *rows, struct cells_row means, const struct run_spec *spec) {
+    const struct cells *runs = &rows->runs.cells;
+    struct shortfall_evidence work = point_rows_work(rows, spec);
+    if (runs->rows < 2) {
+        add_run(&work, rows, means); /* the user has removed runs.csv */
     }
 
     /* The evidence takes each run as an opaque pointer for its reader. Row 0 is the header. */
-    struct cells_row *rows = mem_new(runs->rows + 1, sizeof *rows);
+    struct cells_row *each = mem_new(runs->rows + 1, sizeof *each);
     const void **addresses = mem_new(runs->rows + 1, sizeof *addresses);
+    struct mark_evidence evidence = {
+        .spec = spec, .read = cells_read_value, .means = &means, .runs = addresses, .work = &work};
     for (size_t row = 1; row < runs->rows; row++) {
-        rows[row] = (struct cells_row){runs, row};
-        addresses[evidence.run_count++] = &rows[row];
-    }
-    evidence.runs = addresses;
-    struct mark_type *type_means = types_average(types, &evidence.type_count);
-    evidence.types = type_means;
-    evidence.has_shortfall = has_shortfall(runs, types, blames);
-    if (blames == NULL) {
-        const char *mark = cells_named(point->means.file, point->means.row, SUMMARY_STARVATION);
-        evidence.has_shortfall |= strstr(mark, mark_fact(MARK_SHORTFALL)) != NULL;
+        each[row] = (struct cells_row){runs, row};
+        addresses[evidence.run_count++] = &each[row];
     }
 
-    point->mark = mark_judge(&evidence);
-    if (is_known_point && is_usual_in_short_rounds(&point->mark, experiment)) {
-        point->mark = (struct mark){.kind = MARK_NONE};
-    }
-
-    mem_free(type_means);
+    struct mark mark = mark_judge(&evidence);
+    vector_free(&work.types);
     mem_free(addresses);
-    mem_free(rows);
-    if (evidence.spec != NULL) {
-        point_free(&settings);
+    mem_free(each);
+    return mark;
+}
+
+struct mark point_rows_mark(const struct point_rows *rows, struct cells_row means, const struct experiment *experiment,
+                            size_t number) {
+    struct mark mark;
+    if (number == SIZE_MAX) {
+        mark = judge(rows, means, /*spec=*/NULL);
+    } else {
+        struct point point;
+        experiment_point(experiment, number, &point);
+        mark = judge(rows, means, &point.spec);
+        point_free(&point);
+        if (is_usual_in_short_rounds(&mark, experiment)) {
+            mark = (struct mark){.breaks_invariant = mark.breaks_invariant};
+        }
     }
+
+    mark.point = number;
+    return mark;
 }

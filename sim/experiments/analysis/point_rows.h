@@ -1,16 +1,27 @@
-/* point_rows.h - judges a point from its rows of the result files (mark.h). */
+/* point_rows.h - the rows of one point in the result files, as evidence for its mark and its verdict. */
 #ifndef CCSIM_EXPERIMENTS_ANALYSIS_POINT_ROWS_H
 #define CCSIM_EXPERIMENTS_ANALYSIS_POINT_ROWS_H
 
-#include "sim/experiments/analysis/shortfall.h"
-#include "sim/experiments/analysis/warning.h"
+#include "sim/experiments/analysis/mark.h"
+#include "sim/experiments/csv/point_index.h"
+#include "sim/experiments/results/results.h"
 
-/* Sets point->mark. `runs` and `types` hold the header and the point's rows of runs.csv and types.csv. Both may have
- * 0 rows. `experiment` may be NULL if the point's number is unknown. If `blames` is NULL, a shortfall that the
- * summary already shows is kept. */
-void mark_point(struct advice_point *point, const struct experiment *experiment, const struct cells *runs,
-                const struct cells *types, const struct blames *blames);
-/* Adds up the same rows for shortfall_judge. The result points into `types`. */
-struct shortfall_evidence mark_shortfall_evidence(const struct cells *runs, const struct cells *types);
+struct point_rows {
+    struct csv runs, types; /* each may have 0 rows */
+    struct blames blames;
+};
+
+/* Reads the rows of an experiment that is running. */
+struct point_rows point_rows_read(struct results *results, size_t point);
+/* Fills `blames` from waits.csv. `point` is a row of any result file. */
+void point_rows_add_waits(struct point_rows *rows, const struct point_index *waits, struct cells_row point);
+void point_rows_free(struct point_rows *rows);
+
+/* Adds up the rows for shortfall_judge. The result points into them. `spec` may be NULL. */
+struct shortfall_evidence point_rows_work(const struct point_rows *rows, const struct run_spec *spec);
+
+/* `means` is the point's row of summary.csv. If `number` is SIZE_MAX, the point is unknown, and `experiment` may be NULL. */
+struct mark point_rows_mark(const struct point_rows *rows, struct cells_row means, const struct experiment *experiment,
+                            size_t number);
 
 #endif

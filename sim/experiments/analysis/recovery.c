@@ -3,7 +3,7 @@
 #include <math.h>
 #include <stdbool.h>
 
-#define CHANCE_QUEUE 50 /* a busy queue is sometimes this much longer than usual */
+#define CHANCE_QUEUE 50 /* a queue at a server that is 90% busy exceeds this length for 0.5% of the time (M/M/1) */
 
 /* Whether the backlog ends too high for chance. The limit is higher if the last third has a calm interval. */
 static bool has_relapsed(const struct recovery_interval *intervals, size_t count, double calm) {
@@ -30,7 +30,7 @@ struct recovery recovery_judge(const struct recovery_interval *intervals, size_t
     recovery.growth_per_s = (last->backlog - middle->backlog) / (last->end_s - middle->end_s);
 
     /* The first interval may lie partly before the end of the disturbance. */
-    double calm = 1.5 * usual + 1;
+    double calm = 1.5 * usual + 1; /* convention: half as much again, and one transaction for an idle system */
     bool ends_high = has_relapsed(&intervals[first], count - first, calm);
     for (size_t i = first + 1; i < count && !ends_high; i++) {
         if (intervals[i].backlog <= calm) {

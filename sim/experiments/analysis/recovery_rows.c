@@ -9,7 +9,7 @@
 #include "sim/experiments/results/reload.h"
 #include "sim/experiments/stats/load_change.h"
 
-#define QUEUING_FACTOR 3 /* a healthy response time, as a multiple of the lowest */
+#define QUEUING_FACTOR 3 /* a healthy response time, as a multiple of the lowest: M/M/1 at two thirds of its capacity */
 
 /* Some consecutive rows of a series. */
 struct series_span {
@@ -25,24 +25,14 @@ struct recovery_tally {
     double seconds_sum, growth_sum[RECOVERY_NONE + 1];
 };
 
-void recovery_rows_header(const char *const *axes, size_t axis_count, struct text *row) {
-    rows_point_header(axes, axis_count, row);
-    text_add(row, ",replications,source,change,change_s,before_tps,end_tps,recovers,recovered_runs,recovery_s,"
-                  "backlog_growth_tps,overloaded_runs\n");
-}
-
-static double value_at(const struct cells *series, size_t row, const char *column) {
-    return rows_value(cells_named(series, row, column));
-}
-
 /* The mean over the intervals that end after `from_s`, and not after `to_s`. NaN if there is none. */
 static double mean_between(struct series_span span, const char *column, double from_s, double to_s) {
     double sum = 0;
     size_t count = 0;
     for (size_t row = span.first; row < span.end; row++) {
-        double time_s = value_at(span.series, row, "time_s");
+        double time_s = cells_value(span.series, row, "time_s");
         if (time_s > from_s && time_s <= to_s) {
-            sum += value_at(span.series, row, column);
+            sum += cells_value(span.series, row, column);
             count++;
         }
     }
@@ -58,7 +48,7 @@ static double mean_before(struct series_span span, const char *column, double st
 static double healthy_backlog(struct series_span span, double after_s) {
     double lowest_ms = (double)NAN;
     for (size_t row = span.first; row < span.end; row++) {
-        lowest_ms = fmin(lowest_ms, value_at(span.series, row, "response_mean_ms"));
+        lowest_ms = fmin(lowest_ms, cells_value(span.series, row, "response_mean_ms"));
     }
     double rate = mean_between(span, ROWS_SERIES_ARRIVALS, after_s, (double)INFINITY);
     return fmax(0, rate * QUEUING_FACTOR * lowest_ms / 1e3);
@@ -72,9 +62,9 @@ static bool is_beyond_chance(double transactions, struct series_span run, double
 
 static bool backlog_grows(struct series_span run, double from_s, double to_s) {
     double first = (double)NAN, last = (double)NAN;
-    for (size_t row = run.first; row < run.end && value_at(run.series, row, "time_s") <= to_s; row++) {
-        last = value_at(run.series, row, ROWS_SERIES_BACKLOG);
-        if (isnan(first) && value_at(run.series, row, "time_s") > from_s) {
+    for (size_t row = run.first; row < run.end && cells_value(run.series, row, "time_s") <= to_s; row++) {
+        last = cells_value(run.series, row, ROWS_SERIES_BACKLOG);
+        if (isnan(first) && cells_value(run.series, row, "time_s") > from_s) {
             first = last;
         }
     }
@@ -84,7 +74,7 @@ static bool backlog_grows(struct series_span run, double from_s, double to_s) {
 /* A backlog that stays high may drain too slowly for the run to show it. So a failure needs evidence: the backlog
  * grows, or fewer of the arrivals commit than before the change. */
 static bool stays_down(struct series_span run, double start_s, double after_s) {
-    double end_s = value_at(run.series, run.end - 1, "time_s");
+    double end_s = cells_value(run.series, run.end - 1, "time_s");
     double middle_s = (after_s + end_s) / 2;
     double usual_share =
         fmin(1, mean_before(run, "throughput_tps", start_s) / mean_before(run, ROWS_SERIES_ARRIVALS, start_s));
@@ -99,8 +89,8 @@ static void judge_run(struct series_span run, double usual, double start_s, doub
                       struct recovery_tally *tally) {
     VECTOR(struct recovery_interval) intervals = {0};
     for (size_t row = run.first; row < run.end; row++) {
-        struct recovery_interval interval = {value_at(run.series, row, "time_s"),
-                                             value_at(run.series, row, ROWS_SERIES_BACKLOG)};
+        struct recovery_interval interval = {cells_value(run.series, row, "time_s"),
+                                             cells_value(run.series, row, ROWS_SERIES_BACKLOG)};
         vector_push(&intervals, interval);
     }
     struct recovery recovery = recovery_judge(intervals.items, intervals.count, usual, after_s);
@@ -130,7 +120,8 @@ static struct recovery_tally judge_runs(const struct cells *series, double usual
     struct recovery_tally tally = {0};
     size_t first = 1;
     for (size_t end = 2; end <= series->rows; end++) {
-        if (end == series->rows || value_at(series, end, "replication") != value_at(series, first, "replication")) {
+        if (end == series->rows ||
+            cells_value(series, end, "replication") != cells_value(series, first, "replication")) {
             judge_run((struct series_span){series, first, end}, usual, start_s, after_s, &tally);
             first = end;
         }
@@ -188,11 +179,11 @@ static void add_outcome(const struct run_spec *spec, const struct cells_row *mea
 
 /* A burst has recovered when its last transaction has ended. */
 static void add_burst_outcome(const struct cells *summary, size_t point_row, struct text *row) {
-    double burst_s = value_at(summary, point_row, "burst_s");
-    bool is_cut_off = isnan(burst_s) || value_at(summary, point_row, "sim_seconds") > 1.000001 * burst_s;
+    double burst_s = cells_value(summary, point_row, "burst_s");
+    bool is_cut_off = isnan(burst_s) || cells_value(summary, point_row, "sim_seconds") > 1.000001 * burst_s;
     struct recovery_tally tally = {0};
     if (!is_cut_off) {
-        tally.runs = (size_t)value_at(summary, point_row, "replications");
+        tally.runs = (size_t)cells_value(summary, point_row, "replications");
         tally.in_state[RECOVERY_DONE] = tally.runs;
         tally.seconds_sum = burst_s * (double)tally.runs;
     }
@@ -215,8 +206,9 @@ static void add_prediction(const struct cells *predicted, const struct cells *su
     }
 }
 
-void recovery_rows_add(const struct experiment *experiment, const struct cells *summary, const struct cells *series,
-                       const struct cells *predicted, struct text *out) {
+/* If `predicted` has a point's simulated row, that row follows the measured one. */
+static void add_rows(const struct experiment *experiment, const struct cells *summary, const struct cells *series,
+                     const struct cells *predicted, struct text *out) {
     const char *source = experiment_facts(experiment)->is_on_server ? "measured" : "simulated";
     struct point_index index = point_index_new(series, cells_keys(summary));
     size_t next = 0;
@@ -242,4 +234,41 @@ void recovery_rows_add(const struct experiment *experiment, const struct cells *
         point_free(&point);
     }
     point_index_free(&index);
+}
+
+/* The prediction of a measurement is in the folder above. Returns no rows unless its file has the same columns. */
+static struct csv read_predicted_recovery(const struct results *results) {
+    struct csv csv = {0};
+    if (results->prediction.path == NULL) {
+        return csv;
+    }
+
+    SCOPED_TEXT(path);
+    SCOPED_TEXT(header);
+    text_add(&path, "%s/../" MANIFEST_RECOVERY, results->folder);
+    results_add_header(results->experiment, rows_recovery_header, &header);
+    char *content = outfile_load(path.bytes);
+    if (content == NULL || strncmp(content, header.bytes, header.length) != 0 ||
+        !csv_parse(&csv, content, path.bytes)) {
+        csv.cells.rows = 0;
+    }
+    mem_free(content);
+    return csv;
+}
+
+bool recovery_rows_write(struct results *results, struct text *error) {
+    if (!experiment_facts(results->experiment)->is_over_time) {
+        return true;
+    }
+
+    struct csv summary = results_read(&results->summary);
+    struct csv series = results_read(&results->tables[OUTCOME_SERIES]);
+    struct csv predicted = read_predicted_recovery(results);
+    SCOPED_TEXT(rows);
+    add_rows(results->experiment, &summary.cells, &series.cells, &predicted.cells, &rows);
+    csv_free(&summary);
+    csv_free(&series);
+    csv_free(&predicted);
+
+    return results_add_recovery(results, &rows, error);
 }

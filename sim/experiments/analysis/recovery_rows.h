@@ -4,13 +4,25 @@
 #ifndef CCSIM_EXPERIMENTS_ANALYSIS_RECOVERY_ROWS_H
 #define CCSIM_EXPERIMENTS_ANALYSIS_RECOVERY_ROWS_H
 
+#include <math.h>
+#include <string.h>
+
 #include "sim/experiments/csv/cells.h"
+#include "sim/experiments/results/results.h"
+#include "sim/experiments/stats/statistics.h"
 #include "sim/experiments/sweep/experiment.h"
 
-void recovery_rows_header(const char *const *axes, size_t axis_count, struct text *row);
+/* Writes recovery.csv if the load changes. Call it after the summary and the prediction. Returns false on a file error. */
+bool recovery_rows_write(struct results *results, struct text *error);
 
-/* Adds a row for each point whose load changes. If `predicted` has the point's simulated row, that row follows. */
-void recovery_rows_add(const struct experiment *experiment, const struct cells *summary, const struct cells *series,
-                       const struct cells *predicted, struct text *out);
+/* `answer` is a value of the column `recovers`. */
+static inline bool recovery_rows_say(const struct cells *rows, size_t row, const char *answer) {
+    return strcmp(cells_named(rows, row, "recovers"), answer) == 0;
+}
+
+/* Rounds a time or a rate for a sentence or a table. */
+static inline double recovery_rows_round(double value) {
+    return fabs(value) >= 10 ? round(value) : statistics_round(value, 2);
+}
 
 #endif

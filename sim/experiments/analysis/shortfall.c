@@ -8,13 +8,17 @@
 #include "sim/core/base/text/encoding.h"
 #include "workloads/workload.h"
 
-#define ERRORS_MAX       0.1 /* the tolerated shares of a type's transactions */
-#define EMPTY_MAX        0.5
-#define PARTIAL_MAX      0.8 /* high, because an UPDATE beside other writes may be optional */
-#define PARTIAL_RISE_MAX 0.1
-#define RISE_MAX         0.01 /* the tolerated loss of good transactions against another version */
-#define SIGMAS           3    /* a smaller difference may be chance */
-enum { EVENTS_MIN = 3, PRODUCED_MIN = 20, STATEMENT_BYTES_MAX = 80 };
+/* The tolerated shares of a type's transactions are conventions, which an objective can replace. */
+#define ERRORS_MAX       0.1  /* ten times the intended rollbacks of TPC-C's new orders */
+#define EMPTY_MAX        0.5  /* a load that deletes and inserts random keys misses half of them */
+#define PARTIAL_MAX      0.8  /* high, because an UPDATE beside other writes may be optional */
+#define PARTIAL_RISE_MAX 0.1  /* a faster version uses up its stock sooner, so its guards fail somewhat more often */
+#define RISE_MAX         0.01 /* a smaller loss of good transactions cannot explain a change that a verdict shows */
+#define SIGMAS           3    /* chance exceeds this many standard deviations once in 740 tests */
+#define EVENTS_MIN       3    /* the rule of three: fewer events do not show a rate at 95% confidence */
+#define PRODUCED_MIN     20   /* convention: with fewer jobs, a worker's polls may all have come too early */
+#define RETRIES_MAX      30   /* even at an abort rate of 90%, only 4% of the transactions need more attempts */
+enum { STATEMENT_BYTES_MAX = 80 };
 
 /* ---- The evidence ---- */
 
@@ -25,6 +29,13 @@ static size_t find_type(const struct shortfall_evidence *evidence, const char *n
         at++;
     }
     return at;
+}
+
+void shortfall_add_run(struct shortfall_evidence *evidence, metric_reader *read, const void *row) {
+    evidence->runs++;
+    evidence->commits += read(row, "commits");
+    evidence->blocked += read(row, "blocked_mean");
+    evidence->lost_updates += read(row, SHORTFALL_LOST_METRIC);
 }
 
 void shortfall_add_row(struct shortfall_evidence *evidence, const char *type, metric_reader *read, const void *row) {
@@ -43,10 +54,23 @@ void shortfall_add_row(struct shortfall_evidence *evidence, const char *type, me
     sum->idle += read(row, "idle_commits");
     sum->gave_up += read(row, "gave_up");
     sum->dry_runs += read(row, "ran_dry");
+    sum->runs++;
+    sum->aborts += read(row, "aborts");
+    sum->waits += read(row, "waits");
+
+    /* This is Little's law. Older versions stored only wait_mean_ms. */
+    if (read(row, "commits") > 0) {
+        double wait_ms = read(row, METRIC_WAIT_PER_COMMIT);
+        sum->blocked += read(row, "throughput_tps") * (isnan(wait_ms) ? read(row, "wait_mean_ms") : wait_ms) / 1e3;
+    }
 }
 
 struct shortfall_evidence shortfall_evidence_of_run(const struct run_spec *spec, const struct run_result *result) {
-    struct shortfall_evidence evidence = {.blames = &result->blames, .is_burst = system_is_burst(&spec->system)};
+    struct shortfall_evidence evidence = {.blames = &result->blames,
+                                          .spec = spec,
+                                          .is_burst = system_is_burst(&spec->system),
+                                          .breaks_invariant = result->audit == RUN_AUDIT_BROKEN};
+    shortfall_add_run(&evidence, metric_of_result, result);
     if (result->type_count == 0) {
         shortfall_add_row(&evidence, "", metric_of_result, result);
     }
@@ -57,24 +81,23 @@ struct shortfall_evidence shortfall_evidence_of_run(const struct run_spec *spec,
     return evidence;
 }
 
-/* Returns the type's largest entry of this kind, or NULL. Unless `cause` is NULL, the entry must have it. */
+/* Unless `cause` is NULL, the entry must have it. "" stands for no cause. */
+static bool blame_matches(const struct blame_entry *entry, const struct shortfall_type *type, const char *cause) {
+    const char *its_type = entry->words[BLAME_TYPE] != NULL ? entry->words[BLAME_TYPE] : "";
+    const char *its_cause = entry->words[BLAME_CAUSE] != NULL ? entry->words[BLAME_CAUSE] : "";
+    bool has_type = type->name[0] == '\0' || strcmp(its_type, type->name) == 0;
+    return has_type && (cause == NULL || strcmp(its_cause, cause) == 0);
+}
+
+/* Returns the type's largest entry of this kind, or NULL. */
 static const struct blame_entry *find_blame(const struct shortfall_evidence *evidence,
                                             const struct shortfall_type *type, enum blame_kind kind,
                                             const char *cause) {
-    if (evidence->blames == NULL) {
-        return NULL;
+    const struct blame_entry *entry = blames_next_of(evidence->blames, NULL, kind);
+    while (entry != NULL && !blame_matches(entry, type, cause)) {
+        entry = blames_next_of(evidence->blames, entry, kind);
     }
-    for (const struct blame_entry *entry = blames_next_of(evidence->blames, NULL, kind); entry != NULL;
-         entry = blames_next_of(evidence->blames, entry, kind)) {
-        char *const *words = entry->words;
-        bool has_type =
-            type->name[0] == '\0' || (words[BLAME_TYPE] != NULL && strcmp(words[BLAME_TYPE], type->name) == 0);
-        bool has_cause = cause == NULL || (words[BLAME_CAUSE] != NULL && strcmp(words[BLAME_CAUSE], cause) == 0);
-        if (has_type && has_cause) {
-            return entry;
-        }
-    }
-    return NULL;
+    return entry;
 }
 
 /* Returns the same type in the other version, or NULL. A script's type has the name of its file, which differs
@@ -114,19 +137,37 @@ static double count_of(enum shortfall_kind kind, const struct shortfall_type *ty
     return shows_in_errors(kind, type) ? type->errors : type->empty - type->idle;
 }
 
-static bool is_accepted(enum shortfall_kind kind, const struct shortfall_evidence *evidence,
-                        const struct shortfall_type *type) {
+/* An objective without a type covers all types, unless it `must_name_type`. */
+static bool has_objective(const struct shortfall_evidence *evidence, const struct shortfall_type *type,
+                          const char *metric, bool must_name_type) {
     for (size_t i = 0; i < evidence->objective_count; i++) {
         const struct objective *objective = &evidence->objectives[i];
-        const char *named = objective->of.type;
-        bool covers_type = named[0] == '\0' || type->name[0] == '\0' || strcasecmp(named, type->name) == 0;
-        if (covers_type && objective_is_on(objective, metric_of(kind, type))) {
+        bool covers_all = objective->of.type[0] == '\0' && !must_name_type;
+        bool covers_type = covers_all || type->name[0] == '\0' || strcasecmp(objective->of.type, type->name) == 0;
+        if (covers_type && objective_is_on(objective, metric)) {
             return true;
         }
     }
+    return false;
+}
+
+static bool is_accepted(enum shortfall_kind kind, const struct shortfall_evidence *evidence,
+                        const struct shortfall_type *type) {
+    if (kind == SHORTFALL_BROKEN) {
+        return false;
+    }
+    if (kind == SHORTFALL_LOST_UPDATES) {
+        return has_objective(evidence, type, SHORTFALL_LOST_METRIC, /*must_name_type=*/false);
+    }
+    if (kind == SHORTFALL_STARVED) {
+        bool may_give_up = type->gave_up > 0 && has_objective(evidence, type, "gave_up", /*must_name_type=*/false);
+        return may_give_up || has_objective(evidence, type, "throughput_tps", /*must_name_type=*/true) ||
+               has_objective(evidence, type, "commits", /*must_name_type=*/true);
+    }
 
     /* A burst is often a rush for a few seats, which most clients must lose. */
-    return evidence->is_burst && type->changes > 0 && kind != SHORTFALL_GAVE_UP;
+    bool is_rush = evidence->is_burst && type->changes > 0 && kind != SHORTFALL_GAVE_UP;
+    return is_rush || has_objective(evidence, type, metric_of(kind, type), /*must_name_type=*/false);
 }
 
 static bool has_risen(double count, double ended, double base_count, double base_ended) {
@@ -138,12 +179,12 @@ static bool has_risen(double count, double ended, double base_count, double base
 
 static bool exceeds_limit(enum shortfall_kind kind, const struct shortfall_type *type) {
     double count = count_of(kind, type);
-    if (kind == SHORTFALL_EMPTY) { /* a load that deletes and inserts random keys lies right at the limit */
+    if (kind == SHORTFALL_EMPTY) {
         return count > EMPTY_MAX * type->ended + SIGMAS * sqrt(EMPTY_MAX * (1 - EMPTY_MAX) * type->ended);
     }
 
     /* One or two events say little about a rare type. */
-    bool is_chance = type->name[0] != '\0' && count < (double)EVENTS_MIN && count < type->ended;
+    bool is_chance = type->name[0] != '\0' && count < EVENTS_MIN && count < type->ended;
     double limit = kind == SHORTFALL_ERRORS ? ERRORS_MAX : OBJECTIVE_GIVE_UP_MAX;
     return count > limit * type->ended && !is_chance;
 }
@@ -165,58 +206,131 @@ static const struct blame_entry *find_unmatched(const struct shortfall_evidence 
     for (size_t i = 0; i < evidence->types.count; i++) {
         produced += evidence->types.items[i].changes;
     }
-    bool ignores_jobs = type->idle == type->ended && produced >= (double)PRODUCED_MIN;
+    bool ignores_jobs = type->idle == type->ended && produced >= PRODUCED_MIN;
     return find_blame(evidence, type, BLAME_UNMATCHED, ignores_jobs ? NULL : BLAME_MISSING_KEY);
 }
 
-static double partial_commits(const struct shortfall_evidence *evidence, const struct shortfall_type *type) {
-    const struct blame_entry *entry = find_blame(evidence, type, BLAME_PARTIAL, NULL);
-    return entry != NULL ? entry->count : 0;
+static bool has_own_clients(const struct run_spec *spec, const char *name) {
+    if (spec == NULL || spec->workload->types.load == NULL) {
+        return false;
+    }
+    const struct workload_types *types = &spec->workload->types;
+    for (size_t type = 0; type < types->count(spec->workload_options); type++) {
+        if (strcmp(types->name(spec->workload_options, type), name) == 0) {
+            return types->load(spec->workload_options, type).clients > 0;
+        }
+    }
+    return false;
 }
 
-/* `other` is another version, or NULL. */
-static struct shortfall judge_type(enum shortfall_kind kind, const struct shortfall_evidence *evidence, size_t position,
-                                   const struct shortfall_evidence *other) {
-    const struct shortfall_type *type = &evidence->types.items[position];
-    const struct shortfall_type *base = counterpart(evidence, position, other);
-    struct shortfall found = {.kind = kind, .type = type, .share = count_of(kind, type) / type->ended};
-    if (kind != SHORTFALL_GAVE_UP) {
-        found.statement = find_blame(evidence, type, shows_in_errors(kind, type) ? BLAME_ROLLBACK : BLAME_EMPTY, NULL);
+/* A rare type also ends less than once in a run. It starves only if something keeps it from ending. */
+static bool starves(const struct shortfall_evidence *evidence, struct shortfall *found) {
+    const struct shortfall_type *type = found->type;
+    double served = type->ended - type->gave_up;
+    bool is_left_out = type->name[0] != '\0' && served < type->runs && evidence->commits > 0;
+    if (!is_left_out) {
+        return false;
     }
 
-    bool applies;
-    if (kind == SHORTFALL_DRY) {
-        applies = type->dry_runs > 0;
-    } else if (kind == SHORTFALL_UNMATCHED) {
-        found.statement = find_unmatched(evidence, type);
-        applies = found.statement != NULL;
-    } else if (kind == SHORTFALL_PARTIAL) {
-        double count = partial_commits(evidence, type);
-        found.statement = find_blame(evidence, type, BLAME_PARTIAL, NULL);
-        found.share = count / type->ended;
-        applies = found.share > PARTIAL_MAX && count >= (double)BLAME_UNMATCHED_MIN;
-        if (base != NULL) {
-            double base_count = partial_commits(other, base);
-            found.base_share = base_count / base->ended;
-            applies = found.share > found.base_share + PARTIAL_RISE_MAX &&
-                      has_risen(count, type->ended, base_count, base->ended);
-        }
-    } else if (base != NULL && base->ended > 0) {
-        found.base_share = count_of(kind, base) / base->ended;
-        applies = exceeds_base(kind, type, base);
-    } else {
-        applies = exceeds_limit(kind, type);
+    /* The blocked transactions that no type shows belong to the types without commits. */
+    double unexplained = evidence->blocked / evidence->runs;
+    for (size_t i = 0; i < evidence->types.count; i++) {
+        unexplained -= evidence->types.items[i].blocked / evidence->types.items[i].runs;
     }
-    return applies && !is_accepted(kind, evidence, type) ? found : (struct shortfall){0};
+    /* `waits` omits a wait that began in the warm-up, so a type's own client may be blocked without one. */
+    bool may_wait = type->waits >= type->runs || has_own_clients(evidence->spec, type->name);
+    bool is_blocked = may_wait && round(unexplained) >= 1;
+
+    found->is_aborted = type->aborts >= EVENTS_MIN * type->runs + RETRIES_MAX * served;
+    return found->is_aborted || is_blocked;
+}
+
+static double count_misses(const struct shortfall_evidence *evidence, const struct shortfall_type *type,
+                           const char *cause) {
+    double count = 0;
+    for (const struct blame_entry *entry = blames_next_of(evidence->blames, NULL, BLAME_PARTIAL); entry != NULL;
+         entry = blames_next_of(evidence->blames, entry, BLAME_PARTIAL)) {
+        if (blame_matches(entry, type, cause)) {
+            count += entry->count;
+        }
+    }
+    return count;
+}
+
+/* `base` is the same type in the version `other`, or NULL. `cause` is as in blame_matches. */
+static bool misses_rows(const struct shortfall_evidence *evidence, const struct shortfall_evidence *other,
+                        const struct shortfall_type *base, const char *cause, struct shortfall *found) {
+    const struct shortfall_type *type = found->type;
+    double count = count_misses(evidence, type, cause);
+    found->statement = find_blame(evidence, type, BLAME_PARTIAL, cause);
+    found->share = count / type->ended;
+    if (base == NULL) {
+        return found->share > PARTIAL_MAX && count >= (double)BLAME_UNMATCHED_MIN;
+    }
+
+    double base_count = count_misses(other, base, cause);
+    found->base_share = base_count / base->ended;
+    return found->share > found->base_share + PARTIAL_RISE_MAX &&
+           has_risen(count, type->ended, base_count, base->ended);
+}
+
+/* For the kinds that a column of types.csv counts. */
+static bool has_high_count(const struct shortfall_evidence *evidence, const struct shortfall_type *base,
+                           struct shortfall *found) {
+    enum shortfall_kind kind = found->kind;
+    const struct shortfall_type *type = found->type;
+    found->share = count_of(kind, type) / type->ended;
+    if (kind != SHORTFALL_GAVE_UP) {
+        found->statement = find_blame(evidence, type, shows_in_errors(kind, type) ? BLAME_ROLLBACK : BLAME_EMPTY, NULL);
+    }
+
+    if (kind == SHORTFALL_DRY) {
+        return type->dry_runs > 0;
+    }
+    if (base != NULL && base->ended > 0) {
+        found->base_share = count_of(kind, base) / base->ended;
+        return exceeds_base(kind, type, base);
+    }
+    return exceeds_limit(kind, type);
+}
+
+/* Fills in the details of `found`, which has its kind and its type. `other` is another version, or NULL. */
+static bool applies(const struct shortfall_evidence *evidence, const struct shortfall_evidence *other,
+                    const struct shortfall_type *base, struct shortfall *found) {
+    switch (found->kind) {
+    case SHORTFALL_STARVED: return starves(evidence, found);
+    case SHORTFALL_UNMATCHED: found->statement = find_unmatched(evidence, found->type); return found->statement != NULL;
+    case SHORTFALL_PARTIAL:
+        if (misses_rows(evidence, other, base, /*cause=*/"", found)) {
+            return true;
+        }
+        /* A key must match. But only another version shows how often a further condition should be false. */
+        return base != NULL && misses_rows(evidence, other, base, /*cause=*/NULL, found);
+    case SHORTFALL_LOST_UPDATES:
+        found->share = fmin(evidence->lost_updates / evidence->commits, 1);
+        return other != NULL && evidence->lost_updates > 0 && other->lost_updates == 0;
+    case SHORTFALL_BROKEN: return other != NULL && evidence->breaks_invariant && !other->breaks_invariant;
+    default: return has_high_count(evidence, base, found);
+    }
+}
+
+struct shortfall shortfall_find(enum shortfall_kind kind, const struct shortfall_evidence *evidence,
+                                const struct shortfall_evidence *base) {
+    for (size_t i = 0; i < evidence->types.count; i++) {
+        struct shortfall found = {.kind = kind, .type = &evidence->types.items[i]};
+        if (applies(evidence, base, counterpart(evidence, i, base), &found) &&
+            !is_accepted(kind, evidence, found.type)) {
+            return found;
+        }
+    }
+    return (struct shortfall){0};
 }
 
 struct shortfall shortfall_judge(const struct shortfall_evidence *evidence, const struct shortfall_evidence *base) {
     for (enum shortfall_kind kind = SHORTFALL_NONE + 1; kind < SHORTFALL_KINDS; kind++) {
-        for (size_t i = 0; i < evidence->types.count; i++) {
-            struct shortfall found = judge_type(kind, evidence, i, base);
-            if (found.kind != SHORTFALL_NONE) {
-                return found;
-            }
+        struct shortfall found = shortfall_find(kind, evidence, base);
+        if (found.kind != SHORTFALL_NONE) {
+            return found;
         }
     }
     return (struct shortfall){0};
@@ -250,7 +364,23 @@ static void add_statement(const struct blame_entry *entry, struct text *out) {
     encoding_add_plain(words.bytes, out);
 }
 
-void shortfall_describe(const struct shortfall *shortfall, struct text *out) {
+static void add_objective(const char *metric, const char *limit, struct text *out) {
+    SCOPED_TEXT(objective);
+    text_add(&objective, "%s %s", metric, limit);
+    text_add(out, ". If that is intended, set an objective on %s, such as --slo ", metric);
+    text_add_shell_word(out, objective.bytes);
+}
+
+static void describe_starved(const struct shortfall *shortfall, struct text *out) {
+    SCOPED_TEXT(name);
+    encoding_add_plain(shortfall->type->name, &name);
+    text_add(out, "the transactions of %s starved, because they %s", name.bytes,
+             shortfall->is_aborted ? "were aborted again and again" : "stayed blocked");
+    text_add(&name, ".throughput");
+    add_objective(name.bytes, ">= 0", out);
+}
+
+static void describe_count(const struct shortfall *shortfall, struct text *out) {
     static const char *const predicates[SHORTFALL_KINDS] = {
         [SHORTFALL_DRY] = "ran out of rows to change", [SHORTFALL_ERRORS] = "ended in an error",
         [SHORTFALL_UNMATCHED] = "never found a row",   [SHORTFALL_PARTIAL] = "found no row to update",
@@ -273,6 +403,19 @@ void shortfall_describe(const struct shortfall *shortfall, struct text *out) {
     if (shortfall->kind == SHORTFALL_DRY) {
         text_add(out, ". Give the set-up more rows");
     } else {
-        text_add(out, ". If that is intended, set an objective on %s", metric_of(shortfall->kind, shortfall->type));
+        add_objective(metric_of(shortfall->kind, shortfall->type), "<= 100%", out);
+    }
+}
+
+void shortfall_describe(const struct shortfall *shortfall, struct text *out) {
+    if (shortfall->kind == SHORTFALL_STARVED) {
+        describe_starved(shortfall, out);
+    } else if (shortfall->kind == SHORTFALL_LOST_UPDATES) {
+        text_add(out, "%.3g%% of the simulated commits lost an update", 100 * shortfall->share);
+        add_objective(SHORTFALL_LOST_METRIC, ">= 0", out);
+    } else if (shortfall->kind == SHORTFALL_BROKEN) {
+        text_add(out, "an invariant broke");
+    } else {
+        describe_count(shortfall, out);
     }
 }

@@ -6,18 +6,24 @@
 #define CCSIM_EXPERIMENTS_ANALYSIS_SHORTFALL_H
 
 #include "sim/core/base/memory.h"
-#include "sim/experiments/analysis/mark.h"
+#include "sim/experiments/stats/metrics.h"
 #include "sim/experiments/stats/objective.h"
+
+#define SHORTFALL_LOST_METRIC "anomalies_lost_update"
 
 /* A point gets the first kind that applies to any of its types. */
 enum shortfall_kind {
     SHORTFALL_NONE,
-    SHORTFALL_DRY, /* the stock or the jobs ran out during a run */
+    SHORTFALL_STARVED, /* aborts or locks keep the transactions of a type from ending */
+    SHORTFALL_DRY,     /* the stock or the jobs ran out during a run */
     SHORTFALL_ERRORS,
     SHORTFALL_UNMATCHED, /* a statement that needs a row has never found one */
-    SHORTFALL_PARTIAL,   /* the key of an UPDATE often finds no row, while the rest of its transaction commits */
+    SHORTFALL_PARTIAL,   /* an UPDATE often finds no row, while the rest of its transaction commits */
     SHORTFALL_EMPTY,
     SHORTFALL_GAVE_UP,
+    /* A weak isolation level allows these two, so they count only against a version that is free of them. */
+    SHORTFALL_LOST_UPDATES,
+    SHORTFALL_BROKEN,
     SHORTFALL_KINDS
 };
 
@@ -25,13 +31,17 @@ enum shortfall_kind {
 struct shortfall_type {
     const char *name; /* "" for the only type */
     double seconds, ended, changes, errors, empty, idle, gave_up, dry_runs;
+    double runs, aborts, waits;
+    double blocked; /* as blocked_mean. A run in which the type has no commit does not show it, and adds 0 */
 };
 
 /* Free `types` with vector_free. All else is borrowed. */
 struct shortfall_evidence {
     VECTOR(struct shortfall_type) types;
-    const struct blames *blames; /* NULL if the statements are unknown */
-    bool is_burst;
+    const struct blames *blames;
+    const struct run_spec *spec;                 /* NULL if the settings are unknown */
+    double runs, commits, blocked, lost_updates; /* sums over the runs, for all types */
+    bool is_burst, breaks_invariant;
     const struct objective *objectives; /* an objective on a count replaces the rule for that count */
     size_t objective_count;
 };
@@ -40,16 +50,23 @@ struct shortfall_evidence {
 struct shortfall {
     enum shortfall_kind kind;
     const struct shortfall_type *type;
+    bool is_aborted; /* a starved type is aborted, or else blocked */
     double share, base_share;
     const struct blame_entry *statement; /* may be NULL */
 };
 
+/* Adds a row of runs.csv. */
+void shortfall_add_run(struct shortfall_evidence *evidence, metric_reader *read, const void *row);
 /* Adds a row of types.csv, or with one type a row of runs.csv. */
 void shortfall_add_row(struct shortfall_evidence *evidence, const char *type, metric_reader *read, const void *row);
 struct shortfall_evidence shortfall_evidence_of_run(const struct run_spec *spec, const struct run_result *result);
 
 /* `base` is NULL, or another version of the load. Its shares then take the place of the built-in limits. */
 struct shortfall shortfall_judge(const struct shortfall_evidence *evidence, const struct shortfall_evidence *base);
+/* Like shortfall_judge, for one kind. */
+struct shortfall shortfall_find(enum shortfall_kind kind, const struct shortfall_evidence *evidence,
+                                const struct shortfall_evidence *base);
+
 /* Whether some type has a clearly higher share of empty commits than in `base`, intended or not. */
 bool shortfall_is_emptier(const struct shortfall_evidence *evidence, const struct shortfall_evidence *base);
 /* Adds words such as "95% of the transactions of buy ended in an error", the statement, and a remedy. */

@@ -1,28 +1,21 @@
-/* stuck.c - finds stuck transactions, and work that costs nothing.
+/* stuck.c - finds stuck transactions.
  *
  * The time_ metrics cover all transactions, and the response times only those that ended. The difference is the age of
  * the unfinished transactions. In a system that makes progress, their mean age is below the longest response time. */
 #include "sim/experiments/analysis/stuck.h"
 
-#include <inttypes.h>
 #include <math.h>
-#include <string.h>
 
 #include "sim/core/cc/cc.h"
 #include "sim/core/exec/spec/demand.h"
-#include "sim/core/exec/spec/geography.h"
 #include "workloads/workload.h"
 
-#define STUCK_FACTOR     3    /* a stuck transaction is this many times older than the slowest one that ended */
-#define STUCK_SHARE      0.1  /* a stuck transaction has also waited for this share of the measured time */
+#define STUCK_FACTOR \
+    3 /* times the slowest transaction that ended. Progress gives at most 1, and the rest is a margin */
+#define STUCK_SHARE      0.1 /* of the measured time. By convention, a shorter stall may just lie at the end of the run */
 #define STUCK_SHARE_POOL 0.01 /* a deadlock of the pool never ends, so a smaller share is enough */
-#define FREE_ABORT_SHARE 0.1  /* a free abort pays less than this share of one access, on average */
-#define SHORTENED_SHARE  0.7  /* shortened work takes less than this share of its usual time */
-#define SAMPLE_MIN       100  /* in a smaller sample, random costs can have a low mean by chance */
 
 static double window_ms(metric_reader *read, const void *row) { return 1e3 * read(row, "sim_seconds"); }
-
-static double mean_ms(const struct distribution *cost) { return (double)cost->mean_ns / 1e6; }
 
 static double or_zero(double value) { return isnan(value) ? 0 : value; }
 
@@ -113,152 +106,4 @@ struct stuck stuck_find(metric_reader *read, const void *row, const struct run_s
         return (struct stuck){.age_s = age_ms / 1e3, .in_pool = in_pool};
     }
     return (struct stuck){0};
-}
-
-/* The CPU time of `count` attempts. It is exact with limited CPUs, of which they used the share `cpu_share`. Otherwise
- * it is their time by the metric `time`, less one round trip for each. */
-static double cpu_ms(metric_reader *read, const void *row, const struct run_spec *spec, double cpu_share,
-                     const char *time, double count) {
-    if (spec->system.cpus != OPTION_UNLIMITED) {
-        return cpu_share * (double)spec->system.cpus * geography_count(spec) * window_ms(read, row);
-    }
-    double trips = spec->cost.begin_trip ? 2 * count : count;
-    return read(row, "commits") * read(row, time) - trips * mean_ms(&spec->cost.round_trip);
-}
-
-bool symptom_free_aborts(metric_reader *read, const void *row, const struct run_spec *spec) {
-    const struct cost_settings *cost = &spec->cost;
-    bool are_requests_free = distribution_is_zero(&cost->cpu_statement) && distribution_is_zero(&cost->cpu_message) &&
-                             distribution_is_zero(&cost->cpu_lock);
-    bool only_accesses_cost =
-        are_requests_free && distribution_is_zero(&cost->cpu_abort) && !distribution_is_zero(&cost->cpu_access);
-    double aborts = read(row, "aborts");
-    bool mostly_aborts = aborts >= SAMPLE_MIN && aborts > read(row, "commits") + read(row, "rollbacks");
-    if (!only_accesses_cost || !mostly_aborts) {
-        return false;
-    }
-
-    double wasted_share = read(row, "cpu_utilization") - read(row, "cpu_useful");
-    double wasted_ms = cpu_ms(read, row, spec, wasted_share, "time_aborted_ms", aborts);
-    return wasted_ms < FREE_ABORT_SHARE * aborts * mean_ms(&cost->cpu_access);
-}
-
-/* Each transaction that sends a statement pays for one access or more. */
-bool symptom_free_polls(metric_reader *read, const void *row, const struct run_spec *spec) {
-    if (strcmp(spec->workload->name, "mix") != 0 || distribution_is_zero(&spec->cost.cpu_access)) {
-        return false;
-    }
-
-    double ended = read(row, "commits") + read(row, "rollbacks");
-    double paid_ms = cpu_ms(read, row, spec, read(row, "cpu_utilization"), "time_useful_ms", ended);
-    return ended >= SAMPLE_MIN && paid_ms < ended * mean_ms(&spec->cost.cpu_access) / 2;
-}
-
-static const struct distribution *pause_of(const struct run_spec *spec, const struct option *option) {
-    return (const void *)((const char *)spec->workload_options + option->offset);
-}
-
-const struct option *symptom_random_pause(const struct run_spec *spec) {
-    static const char *const names[] = {"app_time", "work_time", "editing"};
-    if (spec->workload->options == NULL) {
-        return NULL;
-    }
-
-    for (size_t i = 0; i < sizeof names / sizeof names[0]; i++) {
-        const struct option *option = option_find(spec->workload->options, names[i]);
-        bool is_pause = option != NULL && option->type == OPTION_DISTRIBUTION;
-        if (is_pause && pause_of(spec, option)->kind != DISTRIBUTION_CONSTANT) {
-            return option;
-        }
-    }
-    return NULL;
-}
-
-static bool has_spread_times(const struct run_spec *spec) {
-    const struct distribution *costs[] = {&spec->cost.cpu_access, &spec->cost.cpu_write,   &spec->cost.cpu_statement,
-                                          &spec->cost.cpu_client, &spec->cost.cpu_message, &spec->cost.io_access,
-                                          &spec->cost.round_trip, &spec->cost.statement};
-    for (size_t i = 0; i < sizeof costs / sizeof *costs; i++) {
-        if (distribution_is_spread(costs[i])) {
-            return true;
-        }
-    }
-
-    const struct workload_requests *requests = &spec->workload->requests;
-    return requests->has_spread_times != NULL && requests->has_spread_times(spec->workload_options);
-}
-
-bool symptom_shortened_work(metric_reader *read, const void *row, const struct run_spec *spec) {
-    if (read(row, "aborts") < SAMPLE_MIN) {
-        return false;
-    }
-
-    double committed_ms = read(row, "time_useful_ms");
-    double aborted_ms = read(row, "time_aborted_ms") / read(row, "restarts_per_commit");
-    const struct option *option = symptom_random_pause(spec);
-    if (option == NULL) {
-        bool mostly_aborts = read(row, "abort_rate") > 0.5;
-        return mostly_aborts && has_spread_times(spec) && committed_ms < SHORTENED_SHARE * aborted_ms;
-    }
-
-    /* Some settings put the pause between two transactions. The aborted attempts are then short too. */
-    double pause_ms = mean_ms(pause_of(spec, option));
-    bool is_pause_inside = aborted_ms > SHORTENED_SHARE * pause_ms;
-    return is_pause_inside && committed_ms < SHORTENED_SHARE * fmin(pause_ms, aborted_ms);
-}
-
-bool symptom_busy_innodb_locks(metric_reader *read, const void *row, const struct run_spec *spec) {
-    const int WAITS_PER_SECOND_MIN = 100;
-    const int WAITERS_MIN = 2;
-    enum sql_dialect dialect = product_dialect(spec->algorithm, spec->algorithm_options);
-    bool is_innodb = dialect == SQL_MYSQL || dialect == SQL_MARIADB;
-    if (spec->workload != workload_find("sql") || !is_innodb) {
-        return false;
-    }
-    return read(row, "waits") >= WAITS_PER_SECOND_MIN * read(row, "sim_seconds") &&
-           read(row, "blocked_mean") >= WAITERS_MIN;
-}
-
-bool symptom_sliced_collapse(metric_reader *read, const void *row, const struct run_spec *spec) {
-    return spec->system.tick_ns > 0 && read(row, "abort_rate") > 0.9 && read(row, "cpu_utilization") > 0.9;
-}
-
-double symptom_clients(metric_reader *read, const void *row, const struct run_spec *spec) {
-    struct demand demand = demand_of(spec);
-    if (demand.is_open) {
-        return read(row, "active_mean");
-    }
-    return fmin((double)demand.clients, (double)spec->system.mpl);
-}
-
-bool symptom_unmeasured(double clients, int64_t cpus, int64_t measured_clients, int64_t measured_cpus) {
-    if (measured_clients > 0 && clients > (double)measured_clients) {
-        return true;
-    }
-    if (measured_cpus > 0) {
-        return cpus != measured_cpus;
-    }
-    bool has_several_cpus = cpus > 1 && cpus != OPTION_UNLIMITED;
-    return measured_clients > 0 && has_several_cpus;
-}
-
-void symptom_add_range(int64_t measured_clients, int64_t measured_cpus, struct text *out) {
-    if (measured_clients == 1) {
-        text_add(out, "1 client");
-    } else if (measured_clients > 1) {
-        text_add(out, "up to %" PRId64 " clients", measured_clients);
-    }
-
-    if (measured_clients > 0 && measured_cpus > 0) {
-        text_add(out, " on ");
-    }
-    if (measured_cpus > 0) {
-        text_add(out, "%" PRId64 " CPU%s", measured_cpus, text_plural((uint64_t)measured_cpus));
-    }
-}
-
-bool symptom_full_pool(metric_reader *read, const void *row) {
-    const double SHARE_MIN = 0.25;
-    bool waits_for_locks = read(row, "blocked_mean") > SHARE_MIN * read(row, "active_mean");
-    return read(row, "admission_mean_ms") > SHARE_MIN * read(row, "response_mean_ms") && !waits_for_locks;
 }

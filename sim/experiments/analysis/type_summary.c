@@ -10,7 +10,6 @@
 #include "sim/experiments/results/results.h"
 #include "sim/experiments/stats/metrics.h"
 #include "sim/experiments/stats/statistics.h"
-#include "sim/experiments/table/summary_table.h"
 
 /* The rows of one type at one point. */
 struct type_runs {

@@ -1,8 +1,10 @@
 #include "sim/experiments/analysis/verdict.h"
 
+#include <math.h>
 #include <string.h>
 
 #include "sim/experiments/analysis/bottleneck.h"
+#include "sim/experiments/analysis/shortfall.h"
 #include "sim/experiments/analysis/verdict_work.h"
 #include "sim/experiments/csv/rows.h"
 #include "sim/experiments/stats/load_change.h"
@@ -155,21 +157,8 @@ void verdict_note(struct verdict_state *verdict, size_t point, const char *requi
                                     jsonout_string(reason), "counts", affects_verdict));
 }
 
-struct csv verdict_rows_of(const struct verdict_state *verdict, enum outcome_table table, size_t point) {
-    struct results *results = verdict->results;
-    char **rows = mem_new(results->jobs / results->points, sizeof *rows);
-    size_t count = results_rows_of_point(results, table, point, rows);
-    struct csv runs = results_split(results->experiment, results_table_headers[table], rows, count);
-
-    for (size_t i = 0; i < count; i++) {
-        mem_free(rows[i]);
-    }
-    mem_free(rows);
-    return runs;
-}
-
 struct csv verdict_runs_of(const struct verdict_state *verdict, size_t point) {
-    return verdict_rows_of(verdict, OUTCOME_RUNS, point);
+    return results_read_point(verdict->results, OUTCOME_RUNS, point);
 }
 
 size_t verdict_take_run(struct verdict_state *verdict, size_t point, const char *bytes) {
@@ -200,7 +189,13 @@ static void judge_objectives(struct verdict_state *verdict, size_t point) {
         SCOPED_TEXT(requirement);
         SCOPED_TEXT(reason);
         objective_add(objective, &requirement);
-        const struct evidence *evidence = &verdict->evidence[point * count + i];
+        struct evidence *evidence = &verdict->evidence[point * count + i];
+        if (evidence->lacks_value && objective_is_on(objective, SHORTFALL_LOST_METRIC)) {
+            double lost = verdict_work_predicted_losses(verdict, point);
+            vector_push(&evidence->values, lost);
+            evidence->lacks_value = isnan(lost);
+        }
+
         enum verdict_result result = evidence_judge(objective, evidence, is_done ? NULL : shortfall.bytes, &reason);
         if (result == VERDICT_MET && evidence->is_outlasted) {
             text_add(&reason, ", but some transactions may outlast the runs and pile up. Set a longer --duration");
@@ -234,7 +229,7 @@ void verdict_reach(struct verdict_state *verdict) {
     const struct verdict_request *request = verdict->request;
     const struct experiment_facts *facts = experiment_facts(verdict->results->experiment);
     verdict->json = json_pack("{s[] s[]}", "differences", "requirements");
-    verdict->waits = results_read_waits(verdict->results);
+    verdict->waits = results_read(&verdict->results->tables[OUTCOME_WAITS]);
 
     if (verdict_compares(request, facts)) {
         verdict_compare(verdict);
@@ -251,6 +246,12 @@ void verdict_reach(struct verdict_state *verdict) {
         }
     }
 
+    if (json_array_size(json_object_get(verdict->json, "requirements")) > 0) {
+        verdict->is_answered = request->limits_loss || verdict->result != VERDICT_UNDECIDED;
+    } else {
+        verdict->is_answered = verdict_compares(request, facts) && !verdict->has_open_difference;
+    }
+
     if (request->is_required) {
         text_add(&verdict->lines, "The requirements are %s.\n", result_names[verdict->result]);
     }
@@ -261,6 +262,7 @@ void verdict_reach(struct verdict_state *verdict) {
 void verdict_close(struct verdict_state *verdict) {
     evidence_free(verdict->evidence, verdict->results->points * verdict->request->objective_count);
     csv_free(&verdict->waits);
+    csv_free(&verdict->prediction);
     text_free(&verdict->lines);
     json_decref(verdict->json);
 }

@@ -23,9 +23,12 @@ struct verdict_state {
     struct results *results;
     struct evidence *evidence; /* for each point and objective; NULL before the first run */
     struct csv waits;          /* waits.csv, from verdict_reach on */
+    struct csv prediction;     /* the simulated summary of a measurement; may have 0 rows */
 
     /* verdict_reach fills these. */
     enum verdict_result result;
+    bool has_open_difference; /* a comparison shows no difference */
+    bool is_answered;         /* narrower intervals would not help, or the verdict has its own advice on them */
     struct text lines;
     json_t *json;
 };
@@ -45,7 +48,7 @@ size_t verdict_take_run(struct verdict_state *verdict, size_t point, const char 
 /* Whether the runs so far answer the comparison of the point with its baseline. */
 bool verdict_is_decided(const struct verdict_state *verdict, size_t number, size_t base);
 
-/* Call it after results_summarize. */
+/* Call it after summary_write. */
 void verdict_reach(struct verdict_state *verdict);
 void verdict_close(struct verdict_state *verdict);
 
@@ -56,7 +59,6 @@ void verdict_note(struct verdict_state *verdict, size_t point, const char *requi
                   const char *reason);
 /* Returns the point's rows of runs.csv, below their header. */
 struct csv verdict_runs_of(const struct verdict_state *verdict, size_t point);
-struct csv verdict_rows_of(const struct verdict_state *verdict, enum outcome_table table, size_t point);
 void verdict_compare(struct verdict_state *verdict);
 
 #endif

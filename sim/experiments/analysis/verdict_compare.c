@@ -13,7 +13,7 @@
 #include "sim/experiments/sweep/sweep_sql.h"
 #include "sim/system/jsonout.h"
 
-#define NEGLIGIBLE   0.02 /* no pairs are added to find a smaller change */
+#define NEGLIGIBLE   0.02 /* convention: no pairs are added to find a smaller change */
 #define SHORT_FACTOR 1.25 /* the edge_factor of a run in which five attempts have ended for each running one */
 
 struct verdict_difference {
@@ -242,17 +242,22 @@ static void allow_for_edges(const struct experiment *experiment, const struct ru
     }
 }
 
-static const char *word_of(const struct verdict_difference *difference) {
+enum verdict_word { WORD_FASTER, WORD_SLOWER, WORD_NO_DIFFERENCE, WORD_NOT_COMPARABLE, WORD_NOT_MEASURED };
+static const char *const verdict_words[] = {"faster", "slower", "no difference shown", "not comparable",
+                                            "not measured"};
+
+static enum verdict_word word_of(const struct verdict_difference *difference, const struct verdict_work *work) {
+    bool is_slower = least_loss(difference) > 0;
+    if (!verdict_work_is_comparable(work, is_slower)) {
+        return WORD_NOT_COMPARABLE;
+    }
     if (isnan(difference->change)) {
-        return difference->is_short ? "not measured" : "not comparable";
+        return difference->is_short ? WORD_NOT_MEASURED : WORD_NOT_COMPARABLE;
     }
-    if (least_loss(difference) > 0) {
-        return "slower";
+    if (is_slower) {
+        return WORD_SLOWER;
     }
-    if (most_loss(difference) < 0) {
-        return "faster";
-    }
-    return "no difference shown";
+    return most_loss(difference) < 0 ? WORD_FASTER : WORD_NO_DIFFERENCE;
 }
 
 static void add_change(const struct verdict_difference *difference, struct text *out) {
@@ -288,7 +293,8 @@ static void report_difference(struct verdict_state *verdict, const struct point 
     SCOPED_TEXT(place);
     experiment_tell_settings(experiment, point->number, &place);
 
-    struct text *out = &verdict->lines;
+    SCOPED_TEXT(sentence);
+    struct text *out = &sentence;
     size_t metric = metric_number(difference->metric);
     text_add(out, "%s against %s", point->algorithm, experiment_facts(experiment)->compare);
     if (place.length > 0) {
@@ -301,9 +307,10 @@ static void report_difference(struct verdict_state *verdict, const struct point 
         text_add(out, ", ");
     }
     add_change(difference, out);
-    text_add(out, ")\n");
+    text_add(out, ")");
+    text_add(&verdict->lines, "%s\n", sentence.bytes);
     if (!is_measured && !verdict->request->limits_loss) {
-        text_add(out, "Set a longer --duration.\n");
+        text_add(&verdict->lines, "Set a longer --duration.\n");
     }
 
     SCOPED_TEXT(point_name);
@@ -317,6 +324,7 @@ static void report_difference(struct verdict_state *verdict, const struct point 
     json_object_set_new(object, "half_width", json_of((difference->high - difference->low) / 2));
     json_object_set_new(object, "low", json_of(difference->low));
     json_object_set_new(object, "high", json_of(difference->high));
+    json_object_set_new(object, "sentence", jsonout_string(sentence.bytes));
     json_array_append_new(json_object_get(verdict->json, "differences"), object);
 }
 
@@ -437,7 +445,9 @@ static bool compare_point(struct verdict_state *verdict, size_t number, size_t b
     struct verdict_work work = verdict_work_compare(verdict, number, base);
     struct verdict_difference difference = difference_at(verdict, number, base, &work);
 
-    report_difference(verdict, &point, &difference, verdict_work_word(&work, word_of(&difference)));
+    enum verdict_word word = word_of(&difference, &work);
+    verdict->has_open_difference |= word == WORD_NO_DIFFERENCE;
+    report_difference(verdict, &point, &difference, verdict_words[word]);
     text_add(&verdict->lines, "%s", text_string(&work.lines));
     bool has_type_with_own_load = demand_of(&point.spec).has_own;
     if (has_type_with_own_load) {

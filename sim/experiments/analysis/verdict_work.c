@@ -1,6 +1,6 @@
 #include "sim/experiments/analysis/verdict_work.h"
 
-#include <string.h>
+#include <math.h>
 
 #include "sim/experiments/analysis/bottleneck_curve.h"
 #include "sim/experiments/analysis/point_rows.h"
@@ -8,31 +8,49 @@
 /* The results of one point. */
 struct verdict_side {
     struct point point;
-    struct csv runs, types;
-    struct blames blames;
+    struct point_rows rows;
     struct shortfall_evidence evidence;
 };
 
+/* `runs` has a row of the point. Returns NaN unless a measured point was simulated too. */
+static double predicted(const struct verdict_state *verdict, const struct cells *runs, const char *metric) {
+    const struct cells *prediction = &verdict->prediction.cells;
+    for (size_t row = 1; row < prediction->rows; row++) {
+        if (cells_same_point(runs, 1, prediction, row, cells_keys(prediction))) {
+            return cells_read_value(&(struct cells_row){prediction, row}, metric);
+        }
+    }
+    return (double)NAN;
+}
+
+double verdict_work_predicted_losses(const struct verdict_state *verdict, size_t point) {
+    struct csv runs = verdict_runs_of(verdict, point);
+    double count = runs.cells.rows > 1 ? predicted(verdict, &runs.cells, SHORTFALL_LOST_METRIC) : (double)NAN;
+    csv_free(&runs);
+    return count;
+}
+
 static void side_load(struct verdict_side *side, const struct verdict_state *verdict, size_t point) {
     experiment_point(verdict->results->experiment, point, &side->point);
-    side->runs = verdict_runs_of(verdict, point);
-    side->types = verdict_rows_of(verdict, OUTCOME_TYPES, point);
-    side->blames = (struct blames){0};
-    if (side->runs.cells.rows > 1) {
-        side->blames = rows_waits_blames(&side->runs.cells, 1, &verdict->waits.cells);
-    }
-
-    side->evidence = mark_shortfall_evidence(&side->runs.cells, &side->types.cells);
-    side->evidence.blames = &side->blames;
+    side->rows = point_rows_read(verdict->results, point);
+    side->evidence = point_rows_work(&side->rows, &side->point.spec);
     side->evidence.objectives = verdict->request->objectives;
     side->evidence.objective_count = verdict->request->objective_count;
+
+    const struct cells *runs = &side->rows.runs.cells;
+    if (runs->rows < 2) {
+        return;
+    }
+    side->rows.blames = rows_waits_blames(runs, 1, &verdict->waits.cells);
+    if (experiment_facts(verdict->results->experiment)->is_on_server) {
+        double share = predicted(verdict, runs, SHORTFALL_LOST_METRIC) / predicted(verdict, runs, "commits");
+        side->evidence.lost_updates = share * side->evidence.commits;
+    }
 }
 
 static void side_free(struct verdict_side *side) {
     vector_free(&side->evidence.types);
-    blames_free(&side->blames);
-    csv_free(&side->types);
-    csv_free(&side->runs);
+    point_rows_free(&side->rows);
     point_free(&side->point);
 }
 
@@ -54,9 +72,9 @@ void verdict_work_require(struct verdict_state *verdict, size_t point) {
 
     /* A test of an invariant often sells out or provokes conflicts on purpose. It only needs some changes. */
     if (shortfall.kind != SHORTFALL_NONE && shortfall.kind != SHORTFALL_GAVE_UP) {
-        bool has_invariant = !cells_are_empty(&side.runs.cells, "audit");
+        bool has_invariant = !cells_are_empty(&side.rows.runs.cells, "audit");
         bool has_changes = shortfall.kind == SHORTFALL_DRY || shortfall.type->changes > 0;
-        if (!has_invariant || !has_changes) {
+        if (!has_invariant || !has_changes || shortfall.kind == SHORTFALL_STARVED) {
             SCOPED_TEXT(reason);
             shortfall_describe(&shortfall, &reason);
             verdict_note(verdict, point, "doing the work", VERDICT_MISSED, reason.bytes);
@@ -66,7 +84,7 @@ void verdict_work_require(struct verdict_state *verdict, size_t point) {
 }
 
 static void add_throughput(const struct verdict_side *side, struct text *out) {
-    const struct cells *runs = &side->runs.cells;
+    const struct cells *runs = &side->rows.runs.cells;
     double sum = 0;
     for (size_t row = 1; row < runs->rows; row++) {
         sum += cells_number(runs, row, cells_column(runs, "throughput_tps"));
@@ -87,13 +105,14 @@ struct verdict_work verdict_work_compare(const struct verdict_state *verdict, si
     struct shortfall of_own = shortfall_judge(&own.evidence, &other.evidence);
     struct shortfall of_base = shortfall_judge(&other.evidence, &own.evidence);
 
-    /* A cure for empty commits or for giving up is a real gain, so such a baseline is valid. */
-    struct verdict_work work = {.compares_changes = shortfall_is_emptier(&own.evidence, &other.evidence) ||
-                                                    shortfall_is_emptier(&other.evidence, &own.evidence),
-                                .is_flattered = of_own.kind != SHORTFALL_NONE,
-                                .is_base_flattered = of_base.kind == SHORTFALL_DRY ||
-                                                     of_base.kind == SHORTFALL_ERRORS ||
-                                                     of_base.kind == SHORTFALL_UNMATCHED};
+    /* A cure for empty commits, for giving up or for wrong data has a real price, so such a baseline is valid. */
+    struct verdict_work work = {
+        .compares_changes = shortfall_is_emptier(&own.evidence, &other.evidence) ||
+                            shortfall_is_emptier(&other.evidence, &own.evidence),
+        .is_flattered = of_own.kind != SHORTFALL_NONE,
+        .is_other_load = of_own.kind == SHORTFALL_STARVED || of_own.kind == SHORTFALL_LOST_UPDATES,
+        .is_base_flattered = of_base.kind == SHORTFALL_STARVED || of_base.kind == SHORTFALL_DRY ||
+                             of_base.kind == SHORTFALL_ERRORS || of_base.kind == SHORTFALL_UNMATCHED};
 
     if (work.compares_changes) {
         text_add(&work.lines, "With the commits that changed no row, the throughput is ");
@@ -114,12 +133,11 @@ struct verdict_work verdict_work_compare(const struct verdict_state *verdict, si
     return work;
 }
 
-const char *verdict_work_word(const struct verdict_work *work, const char *word) {
-    bool is_still_slower = strcmp(word, "slower") == 0;
-    if (work->is_base_flattered || (work->is_flattered && !is_still_slower)) {
-        return "not comparable";
+bool verdict_work_is_comparable(const struct verdict_work *work, bool is_slower) {
+    if (work->is_base_flattered || work->is_other_load) {
+        return false;
     }
-    return word;
+    return !work->is_flattered || is_slower;
 }
 
 void verdict_work_overrule(const struct verdict_work *work, enum verdict_result *result, struct text *reason) {

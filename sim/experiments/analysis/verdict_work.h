@@ -11,12 +11,16 @@ bool verdict_work_is_done(const struct verdict_state *verdict, size_t point, str
 struct verdict_work {
     bool compares_changes;  /* the shares of empty commits differ, so changing_tps decides */
     bool is_flattered;      /* the version leaves work undone, so only "slower" can be trusted */
+    bool is_other_load;     /* it starves a type or loses updates, so even "slower" says nothing */
     bool is_base_flattered; /* the baseline leaves work undone, so nothing can be trusted */
     struct text lines;      /* the reasons. The caller frees them */
 };
 struct verdict_work verdict_work_compare(const struct verdict_state *verdict, size_t point, size_t base);
-/* Returns the word of the statistics, such as "faster", or else "not comparable". */
-const char *verdict_work_word(const struct verdict_work *work, const char *word);
+/* Whether the word of the statistics, such as "faster", may stand. */
+bool verdict_work_is_comparable(const struct verdict_work *work, bool is_slower);
+
+/* A server has no certifier. Returns the lost updates in the simulation of a measured point, or NaN. */
+double verdict_work_predicted_losses(const struct verdict_state *verdict, size_t point);
 /* Replaces the judgement of a limit on the loss if a version has left work undone. */
 void verdict_work_overrule(const struct verdict_work *work, enum verdict_result *result, struct text *reason);
 /* For a requirement without objectives: notes a miss if the point left work undone. */

@@ -43,13 +43,11 @@ static const char *remedy_of_cause(const struct mark *mark) {
     return "Set a longer --duration, a shorter system.think_time or a higher --rate.";
 }
 
-void advice_add_longer_runs(const struct experiment *experiment, size_t number, struct text *out) {
-    const struct experiment_facts *facts = experiment_facts(experiment);
-    struct point point;
-    experiment_point(experiment, number, &point);
-    point.spec.finds_length = !facts->is_on_server && !facts->ignores_run_length;
-    bool can_be_automatic = length_is_automatic(&point.spec);
-    point_free(&point);
+void warning_add_longer_runs(const struct warning_point *point, struct text *out) {
+    const struct experiment_facts *facts = point->facts;
+    struct run_spec spec = *point->spec;
+    spec.finds_length = !facts->is_on_server && !facts->ignores_run_length;
+    bool can_be_automatic = length_is_automatic(&spec);
 
     if (!can_be_automatic) {
         text_add(out, "Set a longer --duration.");
@@ -60,11 +58,10 @@ void advice_add_longer_runs(const struct experiment *experiment, size_t number, 
     }
 }
 
-/* finding->worst depends on the kind: an age in seconds, the growth of the backlog, the number of a burst's unfinished
- * transactions, or a share. */
-static void add_evidence(const struct advice_finding *finding, const struct run_spec *spec, struct text *out) {
-    double worst = finding->worst;
-    switch (finding->mark.kind) {
+static void add_evidence(const struct warning_point *point, enum mark_kind kind, struct text *out) {
+    const struct run_spec *spec = point->spec;
+    double worst = point->mark->severity;
+    switch (kind) {
     case MARK_POOL:
         text_add(
             out,
@@ -75,7 +72,7 @@ static void add_evidence(const struct advice_finding *finding, const struct run_
     case MARK_OVERLOAD:
         if (demand_of(spec).is_open) {
             text_add(out, ": %.9g transactions arrive per second",
-                     statistics_round(arrival_rate(spec, finding->warmup_s), 4));
+                     statistics_round(arrival_rate(spec, warning_value(point, "warmup_s")), 4));
         } else {
             text_add(out, ": the clients abandon their requests");
         }
@@ -114,10 +111,10 @@ static const char *rate_flag(const struct run_spec *spec) {
     return counts_jobs ? "--job-rate" : "--rate";
 }
 
-static void add_remedy(const struct advice_finding *finding, const struct experiment *experiment,
-                       const struct run_spec *spec, struct text *out) {
-    const struct mark *mark = &finding->mark;
-    switch (mark->kind) {
+static void add_remedy(const struct warning_point *point, enum mark_kind kind, struct text *out) {
+    const struct run_spec *spec = point->spec;
+    const struct mark *mark = point->mark;
+    switch (kind) {
     case MARK_POOL:
         text_add(out, "Raise --pool or the type's own pool (its key mpl), or set system.connection_timeout.");
         break;
@@ -143,7 +140,7 @@ static void add_remedy(const struct advice_finding *finding, const struct experi
         } else {
             text_add(out, "A longer --duration may let them finish.");
         }
-        if (!experiment_facts(experiment)->is_on_server) {
+        if (!point->facts->is_on_server) {
             text_add(out, " The metric in_system_ms includes them.");
         }
         break;
@@ -151,31 +148,22 @@ static void add_remedy(const struct advice_finding *finding, const struct experi
         text_add(out, "See restart.max_attempts, system.connection_timeout and system.client_timeout.");
         break;
     case MARK_SHORT:
-    case MARK_SHORT_TIMES: advice_add_longer_runs(experiment, finding->worst_point, out); break;
+    case MARK_SHORT_TIMES: warning_add_longer_runs(point, out); break;
     case MARK_NONE:
     case MARK_KINDS: break;
     }
 }
 
-void advice_add_mark(const struct advice_finding *finding, const struct experiment *experiment, struct notes *notes) {
-    static const char *const names[MARK_KINDS] = {
-        [MARK_POOL] = "pool_deadlock",     [MARK_OVERLOAD] = "overload",   [MARK_NO_COMMITS] = "no_commits",
-        [MARK_BURST] = "unfinished_burst", [MARK_SHORTFALL] = "shortfall", [MARK_ONE_CLIENT] = "one_client",
-        [MARK_TYPE] = "starved_type",      [MARK_STUCK] = "stuck",         [MARK_SOME] = "starvation",
-        [MARK_GAVE_UP] = "gave_up",        [MARK_SHORT] = "short_runs",    [MARK_SHORT_TIMES] = "short_runs"};
-    const struct mark *mark = &finding->mark;
-    CHECK(mark->kind > MARK_NONE && mark->kind < MARK_KINDS);
+void warning_explain_mark(const struct warning_point *point, enum mark_kind kind, struct warning *warning) {
+    warning->kind = mark_note_kind(kind);
+    warning->severity = NOTE_MARKED;
+    warning->asks_for_longer_runs = kind == MARK_STUCK || kind == MARK_SOME;
 
-    struct point point;
-    experiment_point(experiment, finding->worst_point, &point);
     SCOPED_TEXT(remedy);
-    add_remedy(finding, experiment, &point.spec, &remedy);
-
-    struct note *note = notes_add(notes, names[mark->kind], NOTE_MARKED, &finding->points);
-    advice_add_start(finding, experiment, mark_fact(mark->kind), &note->sentence);
-    mark_add_details(mark, &note->sentence);
-    add_evidence(finding, &point.spec, &note->sentence);
-    text_add(&note->sentence, ". %s", text_string(&remedy));
-    text_add(&note->footnote, "For *: %s", text_string(&remedy));
-    point_free(&point);
+    add_remedy(point, kind, &remedy);
+    text_add(&warning->fact, "%s", mark_fact(kind));
+    mark_add_details(point->mark, kind, &warning->words);
+    add_evidence(point, kind, &warning->words);
+    text_add(&warning->words, ". %s", remedy.bytes);
+    text_add(&warning->footnote, "For *: %s", remedy.bytes);
 }

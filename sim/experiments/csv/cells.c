@@ -36,6 +36,15 @@ bool cells_are_empty(const struct cells *data, const char *name) {
     return true;
 }
 
+bool cells_vary(const struct cells *data, size_t column) {
+    for (size_t row = 2; row < data->rows && column < data->width; row++) {
+        if (strcmp(cells_at(data, row, column), cells_at(data, 1, column)) != 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
 double cells_read_value(const void *row, const char *name) {
     const struct cells_row *at = row;
     return rows_value(cells_named(at->file, at->row, name));

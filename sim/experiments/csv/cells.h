@@ -33,8 +33,16 @@ const char *cells_named(const struct cells *data, size_t row, const char *name);
 /* Returns the number in a cell. It is NaN if the cell holds no number, or if `column` is data->width. */
 double cells_number(const struct cells *data, size_t row, size_t column);
 
+/* Like cells_number, for the named column. */
+static inline double cells_value(const struct cells *data, size_t row, const char *name) {
+    return cells_number(data, row, cells_column(data, name));
+}
+
 /* Whether no row has a value in the named column. */
 bool cells_are_empty(const struct cells *data, const char *name);
+
+/* Whether the rows differ in a column, which may be data->width. */
+bool cells_vary(const struct cells *data, size_t column);
 
 struct cells_row {
     const struct cells *file;

@@ -23,6 +23,7 @@ struct csv_layout {
     enum csv_type (*type_of)(const char *name, size_t column, const void *context);
     const void *context;
     bool may_be_empty;
+    size_t rows_max;     /* only this many rows below the header are read; 0: all */
     const char *restore; /* the command that writes the file again */
 };
 

@@ -528,8 +528,30 @@ static bool cells_read(struct csv_reader *reader, struct csv *csv) {
     return numbers_clean(reader, csv);
 }
 
+/* Returns NULL with errno set if the file cannot be opened. */
+static char *load_rows(const char *path, size_t rows_max) {
+    if (rows_max == 0) {
+        return outfile_load(path);
+    }
+    FILE *file = fopen(path, "re");
+    if (file == NULL) {
+        return NULL;
+    }
+
+    SCOPED_TEXT(content);
+    char part[4096];
+    for (size_t lines = 0; lines <= rows_max && fgets(part, sizeof part, file) != NULL;) {
+        text_add(&content, "%s", part);
+        if (strchr(part, '\n') != NULL) {
+            lines++;
+        }
+    }
+    fclose(file);
+    return mem_string(text_string(&content));
+}
+
 enum exit_code csv_read(struct csv *csv, const char *path, const struct csv_layout *layout) {
-    *csv = (struct csv){.content = outfile_load(path)};
+    *csv = (struct csv){.content = load_rows(path, layout->rows_max)};
     if (csv->content == NULL) {
         fprintf(stderr, "ccsim: %s: %s\n", path, strerror(errno));
         return EXIT_CODE_INCOMPLETE;

@@ -15,6 +15,9 @@ struct point_index {
 struct point_index point_index_new(const struct cells *file, size_t keys);
 void point_index_free(struct point_index *index);
 
+/* Returns the first row with the point of `wanted`, or 0. */
+size_t point_index_find(const struct point_index *index, struct cells_row wanted);
+
 /* Returns the file's header, and its rows with the point of `wanted`. The strings are shared with the file. Free `cells`
  * with mem_free. */
 struct cells point_index_rows(const struct point_index *index, struct cells_row wanted);

@@ -284,12 +284,16 @@ void rows_summary_row(const char *const *runs, size_t count, const struct rows_b
     mem_free(values);
 }
 
-void rows_summary_mark(const struct mark *mark, struct text *row) {
-    SCOPED_TEXT(sentence);
-    mark_add_sentence(mark, &sentence);
+void rows_summary_mark(const char *words, struct text *row) {
     row->length -= strlen("\n");
-    rows_quoted(row, text_string(&sentence));
+    rows_quoted(row, words);
     text_add(row, "\n");
+}
+
+void rows_recovery_header(const char *const *axes, size_t axis_count, struct text *row) {
+    rows_point_header(axes, axis_count, row);
+    text_add(row, ",replications,source,change,change_s,before_tps,end_tps,recovers,recovered_runs,recovery_s,"
+                  "backlog_growth_tps,overloaded_runs\n");
 }
 
 /* Unquotes the cell at `from` in place; returns the separator that ends it (',', '\n' or the terminator). */

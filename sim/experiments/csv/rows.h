@@ -18,9 +18,14 @@
 
 #include "sim/core/base/text/text.h"
 #include "sim/core/exec/run.h"
-#include "sim/experiments/analysis/mark.h"
+#include "sim/experiments/stats/metrics.h"
 #include "sim/experiments/stats/statistics.h"
 
+/* The last column of summary.csv has the words of the point's mark. */
+#define SUMMARY_STARVATION "starvation"
+
+/* In summary.csv, a metric's name with this ending names the half-width of its confidence interval. */
+#define SUMMARY_SPREAD "_ci95"
 /* Adds `cell`, quoted if it needs it. */
 void rows_quoted(struct text *row, const char *cell);
 /* Like rows_quoted, with a comma first unless the row is empty. */
@@ -61,6 +66,9 @@ void rows_histograms_cells(const struct run_result *result, struct text *lines);
 extern const char *const rows_waits_words[BLAME_WORDS];
 void rows_waits_header(const char *const *axes, size_t axis_count, struct text *row);
 void rows_waits_cells(const struct blames *blames, struct text *lines);
+struct cells;
+/* Adds up the waits of SQL at one row of the summary. Free the result with blames_free. */
+struct blames rows_waits_blames(const struct cells *summary, size_t point, const struct cells *waits);
 
 const char *rows_series_column(size_t number); /* column 0 is time_s; NULL after the last */
 
@@ -93,7 +101,9 @@ double rows_runs_metric(const char *cells, size_t length, size_t metric);
 void rows_summary_header(const char *const *axes, size_t axis_count, struct text *row);
 void rows_summary_row(const char *const *runs, size_t count, const struct rows_batches *batches, struct text *row);
 /* Fills the last cell of a summary row, which rows_summary_row leaves empty. */
-void rows_summary_mark(const struct mark *mark, struct text *row);
+void rows_summary_mark(const char *words, struct text *row);
+
+void rows_recovery_header(const char *const *axes, size_t axis_count, struct text *row);
 
 /* rows_compare_row pairs a point's runs by replication with those of the baseline algorithm `base`. Unpaired runs
  * are ignored. Returns false and adds nothing if there is no pair. */

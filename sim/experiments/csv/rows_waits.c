@@ -1,4 +1,8 @@
 /* rows_waits.c - the rows of waits.csv: the statements and rows that cause waits and aborts (blame.h). */
+#include <math.h>
+#include <string.h>
+
+#include "sim/experiments/csv/cells.h"
 #include "sim/experiments/csv/rows.h"
 
 const char *const rows_waits_words[BLAME_WORDS] = {"place",           "statement", "other_place",
@@ -27,4 +31,34 @@ void rows_waits_cells(const struct blames *blames, struct text *lines) {
         rows_cell(&row, blame->words[BLAME_TYPE] != NULL ? blame->words[BLAME_TYPE] : "");
         text_add(lines, "%s\n", text_string(&row));
     }
+}
+
+static void add_blame(struct blames *blames, enum blame_kind kind, const struct cells *waits, size_t row) {
+    const char *words[BLAME_WORDS];
+    for (int i = 0; i < BLAME_WORDS; i++) {
+        words[i] = cells_named(waits, row, rows_waits_words[i]);
+    }
+
+    /* fmax turns the NaN of an empty cell into 0. */
+    double count = fmax(rows_value(cells_named(waits, row, "count")), 0);
+    double wait_ns = 1e6 * fmax(rows_value(cells_named(waits, row, "wait_ms")), 0);
+    blames_add(blames, kind, words, count, wait_ns);
+}
+
+struct blames rows_waits_blames(const struct cells *summary, size_t point, const struct cells *waits) {
+    struct blames blames = {0};
+    size_t keys = waits->rows > 0 ? cells_column(waits, "replication") : 0; /* `summary` may also hold runs.csv */
+    for (size_t row = 1; row < waits->rows; row++) {
+        if (!cells_same_point(waits, row, summary, point, keys)) {
+            continue;
+        }
+        for (int kind = 0; kind < BLAME_KINDS; kind++) {
+            if (strcmp(cells_named(waits, row, "kind"), blame_kind_names[kind]) == 0) {
+                add_blame(&blames, (enum blame_kind)kind, waits, row);
+            }
+        }
+    }
+
+    blames_finish(&blames);
+    return blames;
 }

@@ -2,6 +2,7 @@
 #ifndef CCSIM_EXPERIMENTS_FIGURE_CAPTION_H
 #define CCSIM_EXPERIMENTS_FIGURE_CAPTION_H
 
+#include "sim/experiments/analysis/analysis.h"
 #include "sim/experiments/analysis/warning.h"
 #include "sim/experiments/figure/drawing.h"
 
@@ -15,26 +16,21 @@ void caption_add_change(const char *set, struct text *changes);
 void caption_add_missing_times(const struct figure *figure, const struct cells *summary, struct text *caption);
 
 /* An algorithm can be fast because it allows wrong results. Adds a line with the algorithms whose audit is broken. */
-void caption_add_broken_audits(const struct figure *figure, const struct cells *data, struct text *caption);
-
-/* Finds the point of each row of summary.csv, and checks it for starvation. Returns an array that is indexed by row; free
- * it with mem_free. `experiment` may be NULL. `runs` and `types` hold runs.csv and types.csv, and may be empty. */
-struct advice_point *caption_judge(const struct cells *summary, const struct cells *runs, const struct cells *types,
-                                   const struct experiment *experiment);
+void caption_add_broken_audits(const struct analysis *analysis, const struct figure *figure, const struct cells *data,
+                               struct text *caption);
 
 /* For each row of a figure's data, whether its times and its throughput get a mark. Free both arrays with mem_free. */
 struct caption_marks {
     bool *times, *throughput;
 };
-struct caption_marks caption_mark_rows(const struct figure *figure, const struct cells *data,
-                                       const struct cells *summary, const struct advice_point *judged);
+struct caption_marks caption_mark_rows(const struct analysis *analysis, const struct figure *figure,
+                                       const struct cells *data);
 
 /* Adds the sentences that explain the missing points and the crosses or stars, if the figure has any. */
-void caption_add_marking(const struct figure *figure, const struct cells *summary, const struct advice_point *judged,
+void caption_add_marking(const struct figure *figure, const struct cells *summary, const struct mark *judged,
                          struct text *out);
 /* Adds a caption that lists the starved points, with one line for each curve and reason. Adds nothing if no point
  * starved. */
-void caption_add(const struct figure *figure, const struct cells *summary, const struct advice_point *judged,
-                 struct text *out);
+void caption_add(const struct figure *figure, const struct cells *summary, const struct mark *judged, struct text *out);
 
 #endif

@@ -85,7 +85,7 @@ static void keys_choose(struct chart *chart) {
     size_t axes_end = cells_column(data, is_summary ? "replications" : "replication");
     for (size_t column = 0; column < axes_end; column++) {
         bool is_along = is_summary && varies_along_curve(chart, column, axes_end);
-        if (column != group && !is_along && drawing_varies(data, column)) {
+        if (column != group && !is_along && cells_vary(data, column)) {
             vector_push(&chart->keys, column);
         }
     }

@@ -30,7 +30,6 @@ bool drawing_has_throughput(const char *metrics);
 /* Whether starvation makes the row's point misleading in a graph of this metric. */
 bool drawing_misleads(const struct figure *figure, const struct cells *data, size_t row, const char *metric);
 const char *drawing_x_column(const struct figure *figure);
-bool drawing_varies(const struct cells *data, size_t column);
 
 /* ---- drawing_text.c ---- */
 

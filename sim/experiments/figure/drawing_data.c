@@ -4,15 +4,6 @@
 #include "sim/experiments/analysis/mark.h"
 #include "sim/experiments/figure/drawing.h"
 
-bool drawing_varies(const struct cells *data, size_t column) {
-    for (size_t r = 2; r < data->rows; r++) {
-        if (strcmp(cells_at(data, r, column), cells_at(data, 1, column)) != 0) {
-            return true;
-        }
-    }
-    return false;
-}
-
 bool drawing_has_throughput(const char *metrics) { return strstr(metrics, "throughput_tps") != NULL; }
 
 bool drawing_misleads(const struct figure *figure, const struct cells *data, size_t row, const char *metric) {

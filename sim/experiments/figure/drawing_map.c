@@ -7,7 +7,6 @@
 #include <string.h>
 
 #include "sim/core/base/memory.h"
-#include "sim/experiments/analysis/finding.h"
 #include "sim/experiments/config/label.h"
 #include "sim/experiments/config/sentence.h"
 #include "sim/experiments/csv/rows.h"
@@ -65,7 +64,7 @@ static bool shows_all_axes(const struct map *map, struct text *error) {
     size_t axes = cells_keys(map->data);
     for (size_t i = 0; i < axes && i < map->data->width; i++) {
         bool is_shown = i == map->x || i == map->y || i == map->group;
-        if (!is_shown && drawing_varies(map->data, i)) {
+        if (!is_shown && cells_vary(map->data, i)) {
             text_add(error, "[figure %s]: a map shows x, y and group, and `%s` varies too: pick a value with --only",
                      map->figure->name, cells_at(map->data, 0, i));
             return false;
@@ -84,7 +83,7 @@ static bool is_better(const struct map *map, size_t row, size_t than) {
 static void find_best_two(const struct map *map, size_t x, size_t y, size_t *best, size_t *second) {
     *best = *second = 0;
     for (size_t row = *first_at(map, x, y); row > 0; row = map->next_rows[row]) {
-        bool is_barred = map->figure->is_standard && !finding_is_fair(map->data, row);
+        bool is_barred = map->data->misleading_throughput != NULL && map->data->misleading_throughput[row];
         if (is_barred || !isfinite(cells_number(map->data, row, map->value)) ||
             drawing_misleads(map->figure, map->data, row, map->figure->value)) {
             continue;

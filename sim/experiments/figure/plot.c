@@ -45,21 +45,21 @@ static struct figures figures_list(const struct plot *plot) {
     /* The sets before first_own_set come from the command that made the results. */
     bool has_new_sets = plot->changes.sets.count > plot->first_own_set;
     if (!has_new_sets) {
-        for (size_t i = 0; i < plot->manifest.count; i++) {
-            vector_push(&figures, plot->manifest.figures[i]);
+        for (size_t i = 0; i < plot->analysis.manifest.count; i++) {
+            vector_push(&figures, plot->analysis.manifest.figures[i]);
         }
     }
-    if (plot->experiment == NULL) {
+    if (plot->analysis.experiment == NULL) {
         return figures;
     }
 
-    const struct experiment_facts *facts = experiment_facts(plot->experiment);
+    const struct experiment_facts *facts = experiment_facts(plot->analysis.experiment);
     for (size_t i = 0; i < facts->figure_count; i++) {
         struct figure loaded = facts->figures[i];
         /* The default title is the stem of the config's file name. */
         bool lacks_title = strcmp(loaded.title, facts->stem) == 0;
-        if (lacks_title && plot->manifest.title != NULL) {
-            loaded.title = plot->manifest.title;
+        if (lacks_title && plot->analysis.manifest.title != NULL) {
+            loaded.title = plot->analysis.manifest.title;
         }
 
         struct figure *stored = figures_find(&figures, loaded.name);
@@ -140,28 +140,30 @@ static bool config_load(struct plot *plot, struct text *errors) {
     const char *name = "the config in manifest.json";
     struct experiment_request request = {.files = &name,
                                          .file_count = 1,
-                                         .text = plot->manifest.config != NULL ? plot->manifest.config : "\n",
+                                         .text = plot->analysis.manifest.config != NULL ? plot->analysis.manifest.config
+                                                                                        : "\n",
                                          .set_count = plot->changes.sets.count - plot->first_own_set,
                                          .flags = plot->flags.items,
                                          .flag_count = plot->flags.count,
                                          .only_reads_results = true,
-                                         .copies = &plot->manifest.sql_files,
-                                         .is_on_server = manifest_is_measured(&plot->manifest)};
+                                         .copies = &plot->analysis.manifest.sql_files,
+                                         .is_on_server = manifest_is_measured(&plot->analysis.manifest)};
     if (request.set_count > 0) {
         request.sets = (const char *const *)&plot->changes.sets.items[plot->first_own_set];
     }
 
     text_clear(errors);
-    own_file_register_stand_ins(plot->manifest.own_algorithms);
-    plot->experiment = experiment_load(&request, errors);
-    vector_push(&plot->loaded, plot->experiment);
-    return plot->experiment != NULL || request.set_count == 0;
+    own_file_register_stand_ins(plot->analysis.manifest.own_algorithms);
+    struct experiment *experiment = experiment_load(&request, errors);
+    vector_push(&plot->loaded, experiment);
+    plot->analysis.experiment = experiment;
+    return plot->analysis.experiment != NULL || request.set_count == 0;
 }
 
 /* Loads the config with the request's --set and --only. */
 static bool config_change(struct plot *plot, struct text *errors) {
     const struct plot_request *request = plot->request;
-    changes_read(&plot->changes, plot->manifest.command);
+    changes_read(&plot->changes, plot->analysis.manifest.command);
     plot->first_own_set = plot->changes.sets.count;
     for (size_t i = 0; i < request->set_count; i++) {
         vector_push(&plot->changes.sets, mem_string(request->sets[i]));
@@ -176,9 +178,9 @@ static bool config_change(struct plot *plot, struct text *errors) {
     return config_load(plot, errors);
 }
 
-static enum exit_code config_refuse(const struct text *errors) {
+static enum exit_code config_refuse(const struct plot *plot, const struct text *errors) {
     fputs(text_string(errors), stderr);
-    if (strstr(text_string(errors), ": cannot read ") != NULL) {
+    if (plot->analysis.experiment == NULL && plot->analysis.manifest.lacks_sql_files) {
         fputs("ccsim: to change a figure, plot needs the run's SQL files. Start it where you started the run\n",
               stderr);
     }
@@ -224,10 +226,10 @@ static enum exit_code one_figure_draw(struct plot *plot, const struct figures *f
     struct figure figure = *base;
     SCOPED_TEXT(errors);
     if (!figure_change(plot, &figure, &errors) || !plot_choice_check(plot->request, &figure, &errors)) {
-        return config_refuse(&errors);
+        return config_refuse(plot, &errors);
     }
 
-    if (figure_is_time_by_cause(&figure) && manifest_is_measured(&plot->manifest)) {
+    if (figure_is_time_by_cause(&figure) && manifest_is_measured(&plot->analysis.manifest)) {
         if (plot->request->follows_simulation) {
             fputs("ccsim: note: the time by cause is simulated. A server does not report it\n", stderr);
             return EXIT_CODE_DONE;
@@ -252,26 +254,22 @@ static void plot_free(struct plot *plot) {
     }
     changes_free(&plot->changes);
     vector_free(&plot->flags);
-    csv_free(&plot->runs);
-    csv_free(&plot->prediction);
-    csv_free(&plot->recovery);
     vector_free(&plot->selection.terms);
-    mem_free(plot->judged);
     for (size_t i = 0; i < plot->loaded.count; i++) {
         experiment_free(plot->loaded.items[i]);
     }
     vector_free(&plot->loaded);
-    stored_manifest_free(&plot->manifest);
+    analysis_close(&plot->analysis);
 }
 
 static enum exit_code experiment_draw(const struct plot_request *request) {
-    struct plot plot = {.request = request};
+    struct plot plot = {.request = request, .analysis.path = request->folder};
     SCOPED_TEXT(error);
     enum exit_code end = EXIT_CODE_INCOMPLETE;
-    if (!stored_manifest_read(request->folder, &plot.manifest, &error)) {
+    if (!stored_manifest_read(request->folder, &plot.analysis.manifest, &error)) {
         fprintf(stderr, "ccsim: %s\n", text_string(&error));
     } else if (!config_change(&plot, &error)) {
-        end = config_refuse(&error);
+        end = config_refuse(&plot, &error);
     } else {
         struct figures figures = figures_list(&plot);
         if (figures.count > 0 && is_for_one_figure(request)) {

@@ -79,12 +79,12 @@ static bool set_map_axes(struct plot *plot, const struct figure *base, struct te
     if (base->group == NULL) {
         set_default(plot, base, "group", "algorithm");
     }
-    if (given_y != NULL || plot->experiment == NULL) {
+    if (given_y != NULL || plot->analysis.experiment == NULL) {
         return true;
     }
 
     const char *x = NULL, *y = NULL;
-    if (!experiment_map_axes(plot->experiment, &x, &y)) {
+    if (!experiment_map_axes(plot->analysis.experiment, &x, &y)) {
         text_add(errors, "ccsim: --kind map needs two varied settings, as after a run with -c 4,16,64 --cpus 1,4. "
                          "If more vary, choose two with --x and --y, and fix the others with --only\n");
         return false;
@@ -182,8 +182,8 @@ static void add_name(const struct figures *figures, const struct figure *figure,
 void plot_choice_rename(struct plot *plot, const struct figures *figures, struct figure *figure, struct text *name) {
     /* A standard figure adds its subject to the experiment's title, and replaces no file of the user. */
     figure->is_standard = true;
-    if (plot->manifest.title != NULL && !changes_set_figure_key(&plot->changes, figure, "title")) {
-        figure->title = plot->manifest.title;
+    if (plot->analysis.manifest.title != NULL && !changes_set_figure_key(&plot->changes, figure, "title")) {
+        figure->title = plot->analysis.manifest.title;
     }
 
     if (plot->request->output == NULL) {

@@ -2,6 +2,7 @@
 #ifndef CCSIM_EXPERIMENTS_FIGURE_PLOT_FIGURE_H
 #define CCSIM_EXPERIMENTS_FIGURE_PLOT_FIGURE_H
 
+#include "sim/experiments/analysis/analysis.h"
 #include "sim/experiments/config/selection.h"
 #include "sim/experiments/csv/csv.h"
 #include "sim/experiments/figure/changes.h"
@@ -10,17 +11,14 @@
 
 struct plot {
     const struct plot_request *request;
-    struct stored_manifest manifest;
-    struct experiment *experiment; /* the manifest's config with the request's --set; NULL if it cannot be loaded */
-    VECTOR(struct experiment *) loaded; /* owns `experiment` and its earlier forms, into which figures may point */
+    struct analysis analysis;           /* its experiment has the request's --set */
+    VECTOR(struct experiment *) loaded; /* owns that experiment and its earlier forms, into which figures may point */
     struct changes changes;
     size_t first_own_set;                 /* the sets from this number on come from `ccsim plot` */
     VECTOR(struct experiment_flag) flags; /* how the user typed the sets that come from flags such as --y */
-    struct csv data[FIGURE_SOURCES];
-    struct csv runs, prediction, recovery; /* each may have 0 rows */
-    struct advice_point *judged;           /* for each row of summary.csv: its point, and whether it starved */
-    struct selection selection;            /* the rows of the figure that is being drawn */
-    bool is_unreadable;                    /* a CSV file could not be read, or --only does not fit it */
+    struct csv data[FIGURE_SOURCES];      /* except for the summary, which the analysis has */
+    struct selection selection;           /* the rows of the figure that is being drawn */
+    bool is_unreadable;                   /* a CSV file could not be read, or --only does not fit it */
 };
 
 /* The figure's labels may be NULL. Returns the codes of plot_draw. */

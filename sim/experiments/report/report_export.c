@@ -4,19 +4,13 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "sim/core/base/text/encoding.h"
-#include "sim/core/base/text/terminal.h"
-#include "sim/experiments/analysis/finding.h"
 #include "sim/experiments/analysis/percentile.h"
 #include "sim/experiments/analysis/type_summary.h"
 #include "sim/experiments/report/markup.h"
 #include "sim/experiments/report/report_folder.h"
 #include "sim/experiments/report/report_json.h"
-#include "sim/experiments/report/report_types.h"
-#include "sim/experiments/report/report_waits.h"
-#include "sim/experiments/report/report_watches.h"
+#include "sim/experiments/report/report_text.h"
 #include "sim/experiments/table/method.h"
-#include "sim/experiments/table/recovery_table.h"
 
 enum { PAPER_CHARACTERS = 63 }; /* a column of 3.33 inches holds about this many characters of 8 points */
 
@@ -33,7 +27,7 @@ static bool choose_with_spread(const struct report_folder *folder, const char *m
 }
 
 static bool fits_paper(const struct report_folder *folder, const struct summary_columns *columns) {
-    struct summary_table table = summary_table_new(&folder->table.cells, columns);
+    struct summary_table table = summary_table_new(folder->analysis, &folder->table.cells, columns);
     bool fits = markup_table_width(&table.grid) <= PAPER_CHARACTERS;
     summary_table_free(&table);
     return fits;
@@ -70,10 +64,10 @@ static bool choose_of_type(struct report_folder *folder, const char *words, stru
     struct metric_name name = {0};
     SCOPED_TEXT(ignored_error);
     if (!metric_name_parse(words, &name, &ignored_error) ||
-        !type_summary_append(&folder->types.cells, &name, &folder->table)) {
+        !type_summary_append(&folder->analysis->types.cells, &name, &folder->table)) {
         fprintf(stderr,
                 "ccsim: --metrics %s: %s/types.csv has no type `%s'. Only a run with several types writes that file\n",
-                words, folder->path, name.type);
+                words, folder->analysis->path, name.type);
         return false;
     }
 
@@ -103,11 +97,11 @@ static bool choose_columns(struct report_folder *folder, const struct export_req
         size_t before = columns->count;
         bool found = choose_with_spread(folder, request->metrics[i], columns);
         bool is_left_out = columns->count == before;
-        if (manifest_is_measured(&folder->manifest) && is_left_out) {
+        if (manifest_is_measured(&folder->analysis->manifest) && is_left_out) {
             fprintf(stderr, "ccsim: note: the table omits %s, which was not measured\n", request->metrics[i]);
         } else if (!found) {
-            fprintf(stderr, "ccsim: %s/summary.csv has no column %s. To compute it: %s --fresh\n", folder->path,
-                    request->metrics[i], folder->manifest.restore);
+            fprintf(stderr, "ccsim: %s/summary.csv has no column %s. To compute it: %s --fresh\n",
+                    folder->analysis->path, request->metrics[i], folder->analysis->manifest.restore);
             return false;
         }
     }
@@ -115,7 +109,7 @@ static bool choose_columns(struct report_folder *folder, const struct export_req
 }
 
 static void add_caption(const struct report_folder *folder, const struct summary_table *table, struct text *out) {
-    text_add(out, "%s", folder->manifest.title);
+    text_add(out, "%s", folder->analysis->manifest.title);
     bool lacks_full_stop = out->length > 0 && strchr(".?!", out->bytes[out->length - 1]) == NULL;
     text_add(out, lacks_full_stop ? ". " : " ");
     if (folder->changes.length > 0) {
@@ -127,12 +121,12 @@ static void add_caption(const struct report_folder *folder, const struct summary
         text_add(out, " ± is half the 95%% confidence interval.");
     }
 
-    const struct text *no_prediction = &folder->manifest.measured.no_prediction;
+    const struct text *no_prediction = &folder->analysis->manifest.measured.no_prediction;
     if (no_prediction->length > 0) {
         text_add(out, " %s", text_string(no_prediction));
     }
     /* Each caveat is a line. The caption joins them with blanks. */
-    for (const char *at = text_string(&folder->caveats); *at != '\0'; at += strcspn(at, "\n") + 1) {
+    for (const char *at = text_string(&folder->analysis->caveats); *at != '\0'; at += strcspn(at, "\n") + 1) {
         text_add(out, " %.*s", (int)strcspn(at, "\n"), at);
     }
 }
@@ -149,59 +143,27 @@ static void note_other_scripts(const char *latex) {
     }
 }
 
-static void add_watches_and_verdict(const struct report_folder *folder, struct text *out) {
-    if (folder->watches.cells.rows > 0) {
-        text_add(out, "\n");
-        report_watches_add_lines(&folder->watches.cells, out);
-    }
-    if (report_folder_verdict(folder)[0] != '\0') {
-        text_add(out, "\n%s", report_folder_verdict(folder));
-    }
-}
-
-static void add_terminal_report(const struct report_folder *folder, struct text *out) {
-    terminal_add_wrapped(out, text_string(&folder->caveats), 0, summary_width());
-    if (out->length > 0) {
-        text_add(out, "\n");
-    }
-
-    bool is_measured = manifest_is_measured(&folder->manifest);
-    recovery_table_add(&folder->recovery.cells, out);
-    summary_table_add(&folder->table.cells, is_measured, out);
-    report_types_add_lines(&folder->types.cells, &folder->table.cells, is_measured, out);
-
-    struct bottleneck_source source = report_folder_source(folder);
-    bottlenecks_add_wrapped(&source, out);
-    report_waits_add_lines(&folder->summary.cells, &folder->waits.cells, summary_width(), out);
-    add_watches_and_verdict(folder, out);
-    if (report_folder_verdict(folder)[0] == '\0') {
-        finding_add_wrapped(folder->experiment, &folder->summary.cells, "\n", out);
-    }
-}
-
 static void note_counts(const struct report_folder *folder, const struct summary_columns *columns) {
     SCOPED_TEXT(warning);
     for (size_t i = 0; i < columns->count && warning.length == 0; i++) {
-        method_add_count_warning(&folder->summary.cells, columns->items[i], &warning);
+        method_add_count_warning(&folder->analysis->summary.cells, columns->items[i], &warning);
     }
     fputs(text_string(&warning), stderr);
 }
 
 static void print_table(const struct report_folder *folder, const struct summary_columns *columns,
                         enum export_format format) {
-    struct summary_table table = summary_table_new(&folder->table.cells, columns);
+    struct summary_table table = summary_table_new(folder->analysis, &folder->table.cells, columns);
     SCOPED_TEXT(caption);
     add_caption(folder, &table, &caption);
     note_counts(folder, columns);
 
     SCOPED_TEXT(out);
     if (format == EXPORT_TEXT) {
-        SCOPED_TEXT(report); /* its words come from files that another program may have saved */
-        add_terminal_report(folder, &report);
-        encoding_add_visible(text_string(&report), &out);
+        report_text_add(folder, &out);
     } else if (format == EXPORT_CSV) {
         /* CSV has no place for notes, so they go to stderr. */
-        fputs(text_string(&folder->caveats), stderr);
+        fputs(text_string(&folder->analysis->caveats), stderr);
         if (table.doubts.is_unsettled) {
             fputs("ccsim: note: some percentiles have not settled: " PERCENTILE_UNSETTLED "\n", stderr);
         }
@@ -221,8 +183,8 @@ static void print_table(const struct report_folder *folder, const struct summary
 }
 
 static void print_warnings(const struct report_folder *folder) {
-    for (size_t i = 0; i < folder->notes.count; i++) {
-        const struct note *note = &folder->notes.items[i];
+    for (size_t i = 0; i < folder->analysis->notes.count; i++) {
+        const struct note *note = &folder->analysis->notes.items[i];
         if (!note_is(note, NOTE_KIND_CALIBRATION)) {
             fprintf(stderr, "ccsim: %s: %s\n", note_label(note), text_string(&note->sentence));
         }
@@ -254,11 +216,16 @@ static enum exit_code export_folder(struct report_folder *folder, const struct e
 }
 
 enum exit_code report_export(const char *path, const struct export_request *request) {
-    struct report_folder folder;
-    enum exit_code end = report_folder_open(&folder, path);
+    struct analysis analysis;
+    struct report_folder folder = {0};
+    enum exit_code end = analysis_open(&analysis, path);
+    if (end == EXIT_CODE_DONE) {
+        end = report_folder_open(&folder, &analysis);
+    }
     if (end == EXIT_CODE_DONE) {
         end = export_folder(&folder, request);
     }
     report_folder_close(&folder);
+    analysis_close(&analysis);
     return end;
 }

@@ -46,12 +46,12 @@ static void print_rows(const char *field, const struct cells *file, size_t width
 
 /* Each object has the columns that identify the point, and says what limits its throughput. */
 static json_t *limits_of(const struct report_folder *folder) {
-    struct bottleneck_source source = report_folder_source(folder);
-    struct bottlenecks bottlenecks = bottlenecks_find(&source, bottlenecks_load_key(source.summary));
+    const struct cells *summary = &folder->analysis->summary.cells;
+    struct bottlenecks bottlenecks = analysis_bottlenecks(folder->analysis, bottlenecks_load_key(summary));
     json_t *limits = json_array();
     for (size_t i = 0; i < bottlenecks.curves.count; i++) {
         const struct bottleneck_curve *curve = &bottlenecks.curves.items[i];
-        json_t *object = row_of(source.summary, curve->row, cells_keys(source.summary));
+        json_t *object = row_of(summary, curve->row, cells_keys(summary));
         SCOPED_TEXT(sentence);
         double share = curve->bottleneck.share;
         bottleneck_add_sentence(&curve->bottleneck, share, &sentence);
@@ -66,22 +66,23 @@ static json_t *limits_of(const struct report_folder *folder) {
 }
 
 static void print_facts(const struct report_folder *folder) {
-    const struct stored_manifest *manifest = &folder->manifest;
+    const struct stored_manifest *manifest = &folder->analysis->manifest;
     SCOPED_TEXT(warnings);
-    text_add(&warnings, "%s", text_string(&folder->caveats));
-    for (size_t i = 0; i < folder->notes.count; i++) {
-        const struct note *note = &folder->notes.items[i];
+    text_add(&warnings, "%s", text_string(&folder->analysis->caveats));
+    for (size_t i = 0; i < folder->analysis->notes.count; i++) {
+        const struct note *note = &folder->analysis->notes.items[i];
         if (note_is_on_numbers(note)) {
             text_add(&warnings, "%s\n", text_string(&note->sentence));
         }
     }
 
-    json_t *facts = json_pack("{ss ss so sI sI so}", "title", manifest->title, "command", manifest->command, "folder",
-                              jsonout_string(folder->path), "runs", (json_int_t)manifest->runs, "runs_finished",
-                              (json_int_t)manifest->runs_finished, "warnings", jsonout_lines(text_string(&warnings)));
-    json_object_set_new(facts, "notes", notes_json(&folder->notes));
+    json_t *facts =
+        json_pack("{ss ss so sI sI so}", "title", manifest->title, "command", manifest->command, "folder",
+                  jsonout_string(folder->analysis->path), "runs", (json_int_t)manifest->runs, "runs_finished",
+                  (json_int_t)manifest->runs_finished, "warnings", jsonout_lines(text_string(&warnings)));
+    json_object_set_new(facts, "notes", notes_json(&folder->analysis->notes));
     SCOPED_TEXT(finding);
-    report_folder_add_finding(folder, &finding);
+    finding_add(folder->analysis, (struct finding_view){0}, &finding);
     json_object_set_new(facts, "finding", finding.length > 0 ? jsonout_string(finding.bytes) : json_null());
     json_object_set_new(facts, "limits", limits_of(folder));
     if (manifest_is_measured(manifest)) {
@@ -99,12 +100,12 @@ void report_json_print(const struct report_folder *folder) {
     putchar('{');
     print_facts(folder);
     print_rows("points", &folder->table.cells, cells_column(&folder->table.cells, SUMMARY_STARVATION) + 1);
-    print_rows("comparisons", &folder->compare.cells, folder->compare.cells.width);
-    if (manifest_is_measured(&folder->manifest)) {
-        print_rows("simulated_points", &folder->prediction.cells, folder->prediction.cells.width);
+    print_rows("comparisons", &folder->analysis->compare.cells, folder->analysis->compare.cells.width);
+    if (manifest_is_measured(&folder->analysis->manifest)) {
+        print_rows("simulated_points", &folder->analysis->prediction.cells, folder->analysis->prediction.cells.width);
     }
-    if (folder->recovery.cells.rows > 0) {
-        print_rows("recovery", &folder->recovery.cells, folder->recovery.cells.width);
+    if (folder->analysis->recovery.cells.rows > 0) {
+        print_rows("recovery", &folder->analysis->recovery.cells, folder->analysis->recovery.cells.width);
     }
     puts("}");
 }

@@ -15,7 +15,6 @@
 #include "sim/experiments/report/report_types.h"
 #include "sim/experiments/report/report_waits.h"
 #include "sim/experiments/report/report_watches.h"
-#include "sim/experiments/sweep/sweep_cost.h"
 #include "sim/experiments/sweep/sweep_sql.h"
 #include "sim/experiments/table/recovery_table.h"
 #include "sim/system/outfile.h"
@@ -71,7 +70,7 @@ static char *description_from_config(const struct report_folder *folder) {
         ini_read(&ini, path, 0, &ignored);
     }
 
-    bool is_same_config = has_title(&ini, folder->manifest.title);
+    bool is_same_config = has_title(&ini, folder->analysis->manifest.title);
     char *description = mem_string(is_same_config ? text_string(&ini.description) : "");
     ini_free(&ini);
     mistakes_free(&ignored);
@@ -79,7 +78,7 @@ static char *description_from_config(const struct report_folder *folder) {
 }
 
 static void add_description(const struct report_folder *folder, struct text *out) {
-    const char *stored = folder->manifest.description;
+    const char *stored = folder->analysis->manifest.description;
     char *description = stored != NULL ? mem_string(stored) : description_from_config(folder);
     if (description[0] == '\0') {
         fputs("ccsim: note: the report has no question, because the results hold no opening comment of the config. "
@@ -87,11 +86,6 @@ static void add_description(const struct report_folder *folder, struct text *out
               stderr);
     }
 
-    bool has_simulated_numbers = !manifest_is_measured(&folder->manifest) || folder->prediction.cells.rows > 0;
-    char *costs = strstr(description, SWEEP_COST_OPENING);
-    if (costs != NULL && !has_simulated_numbers) {
-        *costs = '\0';
-    }
     report_description_add(description, text_string(&folder->changes), out);
     mem_free(description);
 }
@@ -153,7 +147,7 @@ static enum exit_code add_figure(const struct report_folder *folder, const struc
     }
 
     SCOPED_TEXT(path);
-    text_add(&path, "%s/%s.svg", folder->path, figure->name);
+    text_add(&path, "%s/%s.svg", folder->analysis->path, figure->name);
     if (figure->is_standard && !seal_is_intact(path.bytes)) { /* it was not drawn, or the file is the user's */
         return EXIT_CODE_DONE;
     }
@@ -169,9 +163,10 @@ static enum exit_code add_figure(const struct report_folder *folder, const struc
 }
 
 static void add_precision(const struct report_folder *folder, bool has_intervals, struct text *out) {
-    bool has_batches = folder->experiment != NULL && experiment_facts(folder->experiment)->batches > 0;
+    bool has_batches =
+        folder->analysis->experiment != NULL && experiment_facts(folder->analysis->experiment)->batches > 0;
     text_add(out, "<h2>What the error bars mean</h2>\n");
-    if (has_intervals && manifest_is_measured(&folder->manifest)) {
+    if (has_intervals && manifest_is_measured(&folder->analysis->manifest)) {
         text_add(
             out,
             "<p>A bar in a figure reaches from the lowest to the highest run. ± in the table is half the width of the 95%% confidence "
@@ -190,8 +185,8 @@ static void add_precision(const struct report_folder *folder, bool has_intervals
                       "to get 95%% confidence intervals.</p>\n");
     }
 
-    for (size_t i = 0; i < folder->notes.count; i++) {
-        const struct note *note = &folder->notes.items[i];
+    for (size_t i = 0; i < folder->analysis->notes.count; i++) {
+        const struct note *note = &folder->analysis->notes.items[i];
         if (note_is(note, NOTE_KIND_MEASUREMENT) || note_is(note, NOTE_KIND_CALIBRATION)) {
             continue; /* these stand beside the description of the server, and above the table */
         }
@@ -240,7 +235,7 @@ static bool add_table_panels(const struct report_folder *folder, const struct su
         }
 
         const char *caption = is_first_panel ? text_string(&folder->method) : "Further metrics of the same points.";
-        struct summary_table table = summary_table_new(&folder->table.cells, &panel);
+        struct summary_table table = summary_table_new(folder->analysis, &folder->table.cells, &panel);
         markup_add_table(MARKUP_HTML, &table, caption, out);
         has_spread |= table.has_spread;
 
@@ -252,7 +247,7 @@ static bool add_table_panels(const struct report_folder *folder, const struct su
 }
 
 static void add_caveats(const struct report_folder *folder, struct text *out) {
-    markup_add_lines(MARKUP_HTML, "<p class=\"warning\">", text_string(&folder->caveats), "</p>\n", out);
+    markup_add_lines(MARKUP_HTML, "<p class=\"warning\">", text_string(&folder->analysis->caveats), "</p>\n", out);
 }
 
 static void add_recovery(const struct cells *rows, struct text *out) {
@@ -261,7 +256,7 @@ static void add_recovery(const struct cells *rows, struct text *out) {
     }
 
     struct summary_table table = {.grid = recovery_table_grid(rows)};
-    recovery_table_add_agreement(rows, &table.notes);
+    finding_add_agreement(rows, &table.notes);
     text_add(out, "<h2>Recovery</h2>\n");
     markup_add_table(MARKUP_HTML, &table, "A point recovers only if all of its runs do.", out);
     summary_table_free(&table);
@@ -272,7 +267,7 @@ static void add_table(const struct report_folder *folder, struct text *out) {
                                         "wait_per_commit_ms", "response_p50_ms",     "response_p99_ms"};
     struct summary_columns columns = {0};
     for (size_t i = 0; i < sizeof usual / sizeof usual[0]; i++) {
-        report_folder_choose(folder, summary_stored_metric(&folder->summary.cells, usual[i]), &columns);
+        report_folder_choose(folder, summary_stored_metric(&folder->analysis->summary.cells, usual[i]), &columns);
     }
 
     /* The plotted metrics follow the usual ones, in the order of summary.csv. */
@@ -285,7 +280,7 @@ static void add_table(const struct report_folder *folder, struct text *out) {
     text_add(out, "<h2>Table</h2>\n");
     add_caveats(folder, out);
     bool has_spread = add_table_panels(folder, &columns, out);
-    report_types_add_html(&folder->types.cells, &folder->table.cells, &columns, out);
+    report_types_add_html(folder, &columns, out);
     add_precision(folder, has_spread, out);
     vector_free(&columns);
 }
@@ -341,13 +336,13 @@ static void add_script(const struct report_folder *folder, struct text *out) {
     /* The word that ends the here-document must not occur in the config. */
     SCOPED_TEXT(delimiter);
     text_add(&delimiter, "END");
-    while (strstr(folder->manifest.config, delimiter.bytes) != NULL) {
+    while (strstr(folder->analysis->manifest.config, delimiter.bytes) != NULL) {
         text_add(&delimiter, "_");
     }
 
     SCOPED_TEXT(script);
     text_add(&script, "cat >repeated.ini <<'%s'\n%s%s\nccsim run repeated.ini", delimiter.bytes,
-             folder->manifest.config, delimiter.bytes);
+             folder->analysis->manifest.config, delimiter.bytes);
     /* Repeat the flags of the original command that the config does not reflect. */
     for (size_t i = 1; i < folder->command.count; i++) {
         const char *previous_word = folder->command.items[i - 1];
@@ -362,10 +357,10 @@ static void add_script(const struct report_folder *folder, struct text *out) {
     }
 
     text_add(out, "<p class=\"caption\">These commands contain all settings");
-    if (folder->manifest.own_algorithms != NULL) {
+    if (folder->analysis->manifest.own_algorithms != NULL) {
         text_add(out, ", but need the source files of your algorithms, and any SQL files");
-    } else if (folder->experiment != NULL) {
-        bool needs_files = sweep_sql_needs_files(folder->experiment);
+    } else if (folder->analysis->experiment != NULL) {
+        bool needs_files = sweep_sql_needs_files(folder->analysis->experiment);
         text_add(out, needs_files ? ", but need the SQL files" : " and need no other file");
     }
     text_add(out, ":</p>\n");
@@ -373,7 +368,7 @@ static void add_script(const struct report_folder *folder, struct text *out) {
 }
 
 static void add_repetition(const struct report_folder *folder, struct text *out) {
-    const struct stored_manifest *manifest = &folder->manifest;
+    const struct stored_manifest *manifest = &folder->analysis->manifest;
     markup_add_html("<h2>Repeating the experiment</h2>\n<p>The results come from ccsim ",
                     manifest->version != NULL ? manifest->version : "of an unknown version", "", out);
     if (manifest->source != NULL) {
@@ -392,11 +387,11 @@ static void add_repetition(const struct report_folder *folder, struct text *out)
 /* Warns if the stored config cannot be loaded. The folder of an older version has no copies of its SQL files. */
 static void add_unread_config(const struct report_folder *folder, struct text *out) {
     const char *lack = "the report lacks limits, because the stored config cannot be read";
-    if (folder->manifest.notes == NULL) {
+    if (folder->analysis->manifest.notes == NULL) {
         lack = "the report lacks warnings and limits, because the stored config cannot be read";
     }
-    if (folder->experiment == NULL) {
-        const char *error = text_string(&folder->config_error);
+    if (folder->analysis->experiment == NULL) {
+        const char *error = text_string(&folder->analysis->config_error);
         fprintf(stderr, "ccsim: note: %s: %.*s\n", lack, (int)strcspn(error, "\n"), error);
         text_add(out, "<p class=\"warning\">Warning: %s.</p>\n", lack);
     }
@@ -417,27 +412,26 @@ static void add_watches(const struct report_folder *folder, struct text *out) {
 }
 
 static void add_limits(const struct report_folder *folder, struct text *out) {
-    struct bottleneck_source source = report_folder_source(folder);
-    struct bottlenecks bottlenecks = bottlenecks_find(&source, NULL);
+    struct bottlenecks bottlenecks = analysis_bottlenecks(folder->analysis, /*axis=*/NULL);
     SCOPED_TEXT(lines);
-    bottlenecks_add(&bottlenecks, &lines);
+    bottlenecks_add(&bottlenecks, /*indent=*/"", &lines);
     add_section("Limits", text_string(&lines), out);
     bottlenecks_free(&bottlenecks);
 }
 
 static enum exit_code add_figures(const struct report_folder *folder, struct text *out) {
-    if (folder->manifest.count == 0) {
+    if (folder->analysis->manifest.count == 0) {
         return EXIT_CODE_DONE;
     }
     add_caveats(folder, out);
-    enum exit_code end = draw_missing(folder->path, &folder->manifest);
+    enum exit_code end = draw_missing(folder->analysis->path, &folder->analysis->manifest);
     if (end != EXIT_CODE_DONE) {
         return end;
     }
 
     text_add(out, "<h2>Figures</h2>\n");
-    for (size_t i = 0; i < folder->manifest.count; i++) {
-        end = add_figure(folder, &folder->manifest.figures[i], out);
+    for (size_t i = 0; i < folder->analysis->manifest.count; i++) {
+        end = add_figure(folder, &folder->analysis->manifest.figures[i], out);
         if (end != EXIT_CODE_DONE) {
             return end;
         }
@@ -446,39 +440,45 @@ static enum exit_code add_figures(const struct report_folder *folder, struct tex
 }
 
 static enum exit_code add_page(const struct report_folder *folder, struct text *out) {
-    add_head(folder->manifest.title, out);
-    add_section("Verdict", report_folder_verdict(folder), out);
-    if (manifest_is_measured(&folder->manifest)) {
-        bool has_prediction = folder->prediction.cells.rows > 0;
-        add_server(&folder->manifest.measured, has_prediction, out);
+    add_head(folder->analysis->manifest.title, out);
+    add_section("Verdict", analysis_verdict(folder->analysis), out);
+    if (manifest_is_measured(&folder->analysis->manifest)) {
+        bool has_prediction = folder->analysis->prediction.cells.rows > 0;
+        add_server(&folder->analysis->manifest.measured, has_prediction, out);
     }
     add_description(folder, out);
     SCOPED_TEXT(finding);
-    report_folder_add_finding(folder, &finding);
-    add_section("Finding", text_string(&finding), out);
+    if (finding_add(folder->analysis, (struct finding_view){0}, &finding) != FINDING_VERDICT) {
+        add_section("Finding", text_string(&finding), out);
+    }
 
     enum exit_code status = add_figures(folder, out);
     if (status != EXIT_CODE_DONE) {
         return status;
     }
 
-    add_recovery(&folder->recovery.cells, out);
+    add_recovery(&folder->analysis->recovery.cells, out);
     add_table(folder, out);
     add_watches(folder, out);
     add_unread_config(folder, out);
     add_limits(folder, out);
-    report_waits_add_html(&folder->summary.cells, &folder->waits.cells, out);
+    report_waits_add_html(&folder->analysis->summary.cells, &folder->analysis->waits.cells, out);
     add_repetition(folder, out);
     text_add(out, "</main>\n</body>\n</html>\n");
     return EXIT_CODE_DONE;
 }
 
 enum exit_code report_page_add(const char *path, struct text *out) {
-    struct report_folder folder;
-    enum exit_code end = report_folder_open(&folder, path);
+    struct analysis analysis;
+    struct report_folder folder = {0};
+    enum exit_code end = analysis_open(&analysis, path);
+    if (end == EXIT_CODE_DONE) {
+        end = report_folder_open(&folder, &analysis);
+    }
     if (end == EXIT_CODE_DONE) {
         end = add_page(&folder, out);
     }
     report_folder_close(&folder);
+    analysis_close(&analysis);
     return end;
 }

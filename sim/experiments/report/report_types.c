@@ -9,23 +9,24 @@ static bool is_of_sql(const struct cells *types) {
     return types->rows > 1 && strcmp(cells_named(types, 1, "workload"), "sql") == 0;
 }
 
-void report_types_add_lines(const struct cells *types, const struct cells *table, bool is_measured, struct text *out) {
+void report_types_add_lines(const struct report_folder *folder, struct text *out) {
+    const struct cells *types = &folder->analysis->types.cells;
     struct csv summary = {0};
-    if (is_of_sql(types) && type_summary_make(types, table, &summary)) {
+    if (is_of_sql(types) && type_summary_make(types, &folder->table.cells, &summary)) {
         text_add(out, "\nEach transaction type");
-        if (is_measured) {
+        if (manifest_is_measured(&folder->analysis->manifest)) {
             text_add(out, ", as measured");
         }
         text_add(out, ":\n");
 
         const bool is_brief = true; /* like the table of a measurement */
-        summary_table_add(&summary.cells, is_brief, out);
+        summary_table_add(folder->analysis, &summary.cells, is_brief, out);
     }
     csv_free(&summary);
 }
 
-void report_types_add_html(const struct cells *types, const struct cells *table, const struct summary_columns *wanted,
-                           struct text *out) {
+void report_types_add_html(const struct report_folder *folder, const struct summary_columns *wanted, struct text *out) {
+    const struct cells *types = &folder->analysis->types.cells;
     struct summary_columns columns = {0};
     for (size_t i = 0; i < wanted->count; i++) {
         /* A half-width follows its metric, and is shown if types.csv has that metric. */
@@ -39,8 +40,8 @@ void report_types_add_html(const struct cells *types, const struct cells *table,
     }
 
     struct csv summary = {0};
-    if (is_of_sql(types) && type_summary_make(types, table, &summary)) {
-        struct summary_table shown = summary_table_new(&summary.cells, &columns);
+    if (is_of_sql(types) && type_summary_make(types, &folder->table.cells, &summary)) {
+        struct summary_table shown = summary_table_new(folder->analysis, &summary.cells, &columns);
         markup_add_table(MARKUP_HTML, &shown, "Each transaction type at the same points.", out);
         summary_table_free(&shown);
     }

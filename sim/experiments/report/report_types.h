@@ -4,13 +4,13 @@
 
 #include "sim/core/base/text/text.h"
 #include "sim/experiments/csv/csv.h"
+#include "sim/experiments/report/report_folder.h"
 #include "sim/experiments/stats/metric_name.h"
 #include "sim/experiments/table/summary_table.h"
 
 /* Both add a table with a row for each point and type. They add nothing unless the workload is SQL, because the sweeps
  * of the built-in workloads have hundreds of such rows. A row has the mark of its point in the summary `table`. */
-void report_types_add_lines(const struct cells *types, const struct cells *table, bool is_measured, struct text *out);
-void report_types_add_html(const struct cells *types, const struct cells *table, const struct summary_columns *wanted,
-                           struct text *out);
+void report_types_add_lines(const struct report_folder *folder, struct text *out);
+void report_types_add_html(const struct report_folder *folder, const struct summary_columns *wanted, struct text *out);
 
 #endif

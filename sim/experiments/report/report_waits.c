@@ -5,8 +5,6 @@
 
 #include "sim/core/base/text/encoding.h"
 #include "sim/core/base/text/terminal.h"
-#include "sim/experiments/analysis/bottleneck_curve.h"
-#include "sim/experiments/analysis/finding.h"
 #include "sim/experiments/config/label.h"
 #include "sim/experiments/config/short_key.h"
 #include "sim/experiments/csv/rows.h"
@@ -299,8 +297,9 @@ static bool loses_much(const struct cells *summary, size_t point) {
     return ms >= 1 || ms >= value_named(summary, point, "response_mean_ms") / 10;
 }
 
-void report_waits_add_brief(const struct cells *summary, const struct cells *waits, bool shows_losses, size_t width,
-                            struct text *out) {
+void report_waits_add_brief(const struct analysis *analysis, bool shows_losses, size_t width, struct text *out) {
+    const struct cells *summary = &analysis->summary.cells;
+    const struct cells *waits = &analysis->waits.cells;
     size_t point = find_worst(summary, NULL);
     SCOPED_TEXT(where);
     bool has_several_points = summary->rows > 2;
@@ -318,7 +317,7 @@ void report_waits_add_brief(const struct cells *summary, const struct cells *wai
         add_kind(&blames, BLAME_DEADLOCK, text_string(&where), width, &lines);
     }
     add_kind(&blames, BLAME_ROLLBACK, text_string(&where), width, &lines);
-    if (!finding_is_fair(summary, point)) {
+    if (mark_has(&analysis->marks[point], MARK_SHORTFALL)) {
         add_kind(&blames, BLAME_EMPTY, text_string(&where), width, &lines);
         add_kind(&blames, BLAME_PARTIAL, text_string(&where), width, &lines);
     }

@@ -28,7 +28,7 @@ static void add_line(const struct cells *watches, const size_t *groups, size_t h
     encoding_add_plain(cells_named(watches, highest, "watch"), out);
     /* The columns before `replication` identify the point. */
     for (size_t column = 0; column < replication; column++) {
-        if (drawing_varies(watches, column)) {
+        if (cells_vary(watches, column)) {
             text_add(out, ", %s=%s", short_key_shown(cells_at(watches, 0, column)), cells_at(watches, highest, column));
         }
     }

@@ -10,7 +10,6 @@
 #include "sim/core/base/assertion.h"
 #include "sim/core/base/memory.h"
 #include "sim/core/base/text/encoding.h"
-#include "sim/experiments/analysis/bottleneck_curve.h"
 #include "sim/experiments/config/label.h"
 #include "sim/experiments/results/own_file.h"
 #include "sim/experiments/results/results.h"
@@ -279,7 +278,8 @@ void manifest_add(const struct manifest *manifest, struct text *out) {
     put_words(root, "version", release_version);
     put(root, "source", origin_facts());
     put_words(root, "title", facts->title);
-    put_words(root, "description", facts->description);
+    bool has_simulated_numbers = manifest->measured == NULL || manifest->measured->no_prediction == NULL;
+    put_words(root, "description", has_simulated_numbers ? facts->description : manifest->experiment->comment);
     put_words(root, "command", manifest->command);
 
     put_count(root, "seed", facts->seed);
@@ -306,9 +306,6 @@ void manifest_add(const struct manifest *manifest, struct text *out) {
         put(root, "sql_files", manifest_sql_files(manifest->experiment));
     }
     if (own_file_first() != NULL) {
-        if (manifest->results != NULL && manifest->measured == NULL) {
-            bottlenecks_remember(manifest->experiment, manifest->results);
-        }
         put(root, "own_algorithms", own_file_describe_all());
     }
     if (manifest->notes != NULL) {
@@ -494,6 +491,38 @@ static size_t read_count(const json_t *root, const char *key) {
     return count > 0 && count < (double)SIZE_MAX ? (size_t)count : 0;
 }
 
+/* Versions up to 0.6.0 stored two facts only in sentences. No other code searches the words of a stored result. */
+static void translate_old_sentences(struct stored_manifest *manifest) {
+    /* The line that states a difference was only in the text of the whole verdict. */
+    const json_t *differences = json_object_get(manifest->verdict, "differences");
+    char *lines = words_of(manifest->verdict, "text");
+    size_t next = 0;
+    for (char *rest = lines; rest != NULL;) {
+        json_t *difference = json_array_get(differences, next);
+        const char *word = json_string_value(json_object_get(difference, "verdict"));
+        if (word == NULL || json_object_get(difference, "sentence") != NULL) {
+            break;
+        }
+
+        SCOPED_TEXT(answer);
+        text_add(&answer, ": %s", word);
+        const char *line = strsep(&rest, "\n");
+        if (strstr(line, answer.bytes) != NULL) {
+            put_words(difference, "sentence", line);
+            next++;
+        }
+    }
+    mem_free(lines);
+
+    /* A measurement without a prediction still described the costs of the model. */
+    if (manifest->measured.no_prediction.length > 0 && manifest->description != NULL) {
+        char *costs = strstr(manifest->description, "The costs are assumed: ");
+        if (costs != NULL) {
+            *costs = '\0';
+        }
+    }
+}
+
 bool stored_manifest_read(const char *folder, struct stored_manifest *out, struct text *error) {
     *out = (struct stored_manifest){0};
     json_t *root = manifest_load(folder, error);
@@ -544,6 +573,9 @@ bool stored_manifest_read(const char *folder, struct stored_manifest *out, struc
     out->description = words_of(root, "description");
     out->version = words_of(root, "version");
     out->source = words_of(json_object_get(root, "source"), "sha256");
+    const char *workload = json_string_value(json_object_get(root, "workload"));
+    out->lacks_sql_files = workload != NULL && strcmp(workload, "sql") == 0 && out->sql_files.count == 0;
+    translate_old_sentences(out);
     json_decref(root);
 
     if (!is_good) {

@@ -64,7 +64,7 @@ bool manifest_folder_is_complete(const char *folder);
 /* Whether the folder holds measurements of a real server. */
 bool manifest_folder_is_measured(const char *folder);
 
-/* The figures that a manifest names, for `ccsim plot`. */
+/* A manifest that has been read back. */
 struct stored_manifest {
     struct figure *figures; /* labels are always set */
     size_t count;
@@ -80,6 +80,7 @@ struct stored_manifest {
     json_t *notes;                        /* for notes_read; NULL in the folders of older versions */
     json_t *own_algorithms;               /* for own_file_register_stand_ins, or NULL */
     struct sql_copies sql_files;
+    bool lacks_sql_files; /* SQL ran, and an older version stored no copy of it */
     struct measured measured;
 };
 

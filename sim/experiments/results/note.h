@@ -16,7 +16,7 @@ enum note_severity {
     NOTE_SEVERITIES
 };
 
-/* advice.c names the other kinds. */
+/* The rules of analysis/warning.h and the planner name the other kinds. */
 #define NOTE_KIND_INPUT       "input"         /* the user may have meant the command or the config differently */
 #define NOTE_KIND_COSTS       "default_costs" /* the SQL has the assumed costs */
 #define NOTE_KIND_PREDICTION  "prediction"    /* a note on the simulated numbers beside a measurement */
@@ -48,7 +48,7 @@ struct notes {
 /* Adds a point, unless the list has it. */
 void note_points_add(struct note_points *points, size_t point);
 bool note_is(const struct note *note, const char *kind);
-/* Whether the note follows from the numbers of the table (advice.h). */
+/* Whether the note follows from the numbers. */
 bool note_is_on_numbers(const struct note *note);
 /* Returns "note" or "warning". */
 const char *note_label(const struct note *note);

@@ -9,7 +9,6 @@
 
 #include "sim/core/base/assertion.h"
 #include "sim/core/base/text/encoding.h"
-#include "sim/experiments/analysis/recovery_rows.h"
 #include "sim/experiments/csv/rows.h"
 #include "sim/experiments/csv/stored_wait.h"
 #include "sim/experiments/results/results.h"
@@ -23,7 +22,7 @@ static const struct reload_kind {
              {"compare", rows_compare_header, false},      {"series", rows_series_header, true},
              {"histograms", rows_histograms_header, true}, {"waits", rows_waits_header, true},
              {"prediction", rows_summary_header, false},   {"types", rows_types_header, true},
-             {"watches", rows_watches_header, true},       {"recovery", recovery_rows_header, true}};
+             {"watches", rows_watches_header, true},       {"recovery", rows_recovery_header, true}};
 
 static enum csv_type type_of(const char *name, size_t column, const void *context) {
     static const char *const texts[] = {"algorithm",       "workload", "compared_to", "metric",     "audit",
@@ -299,6 +298,7 @@ enum exit_code reload_table(struct csv *csv, const struct reload_source *source,
                                 .required = CELLS_FIRST_AXIS + manifest->axes.count + 1,
                                 .type_of = type_of,
                                 .context = manifest,
+                                .rows_max = kind->has_many_rows ? 0 : source->points_max,
                                 .restore = manifest->restore};
     enum exit_code end = csv_read(csv, text_string(&path), &layout);
     if (end != EXIT_CODE_DONE) {

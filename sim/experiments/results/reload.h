@@ -11,6 +11,7 @@ struct reload_source {
     const char *folder;
     const struct stored_manifest *manifest;
     const struct experiment *experiment; /* NULL if this build cannot load the config: the rows then keep their order */
+    size_t points_max;                   /* reads only the first rows of a table that has one for each point; 0: all */
 };
 
 /* Reads FOLDER/NAME.csv, unless `csv` is loaded already. NAME is summary, runs, types, compare, series, histograms, waits,

@@ -8,7 +8,6 @@
 
 #include "sim/core/base/assertion.h"
 #include "sim/core/base/memory.h"
-#include "sim/experiments/analysis/recovery_rows.h"
 #include "sim/experiments/csv/rows.h"
 #include "sim/experiments/results/folder.h"
 #include "sim/experiments/results/manifest.h"
@@ -279,7 +278,7 @@ size_t results_rows_of_point(struct results *results, enum outcome_table table, 
     return count;
 }
 
-static struct csv read_written(struct outfile *file) {
+struct csv results_read(struct outfile *file) {
     struct csv csv = {0};
     if (!is_in_use(file)) {
         return csv;
@@ -293,8 +292,16 @@ static struct csv read_written(struct outfile *file) {
     return csv;
 }
 
-struct csv results_read_waits(struct results *results) {
-    return read_written(&results->tables[OUTCOME_WAITS]);
+struct csv results_read_point(struct results *results, enum outcome_table table, size_t point) {
+    char **rows = mem_new(results->jobs / results->points, sizeof *rows);
+    size_t count = results_rows_of_point(results, table, point, rows);
+    struct csv csv = results_split(results->experiment, results_table_headers[table], rows, count);
+
+    for (size_t i = 0; i < count; i++) {
+        mem_free(rows[i]);
+    }
+    mem_free(rows);
+    return csv;
 }
 
 void results_write_all(struct results *results) { write_rows(results, SKIP_UNFINISHED); }
@@ -306,43 +313,9 @@ bool results_add_prediction(struct results *results, const char *summary, struct
     return results_check_files(results, error);
 }
 
-/* The prediction of a measurement is in the folder above. Returns no rows unless its file has the same columns. */
-static struct csv read_predicted_recovery(const struct results *results) {
-    struct csv csv = {0};
-    if (!is_in_use(&results->prediction)) {
-        return csv;
-    }
-
-    SCOPED_TEXT(path);
-    SCOPED_TEXT(header);
-    text_add(&path, "%s/../" MANIFEST_RECOVERY, results->folder);
-    results_add_header(results->experiment, recovery_rows_header, &header);
-    char *content = outfile_load(path.bytes);
-    if (content == NULL || strncmp(content, header.bytes, header.length) != 0 ||
-        !csv_parse(&csv, content, path.bytes)) {
-        csv.cells.rows = 0;
-    }
-    mem_free(content);
-    return csv;
-}
-
-bool results_add_recovery(struct results *results, struct text *error) {
-    if (!experiment_facts(results->experiment)->is_over_time) {
-        return true;
-    }
-
-    struct csv summary = read_written(&results->summary);
-    struct csv series = read_written(&results->tables[OUTCOME_SERIES]);
-    struct csv predicted = read_predicted_recovery(results);
-    SCOPED_TEXT(rows);
-    recovery_rows_add(results->experiment, &summary.cells, &series.cells, &predicted.cells, &rows);
-    csv_free(&summary);
-    csv_free(&series);
-    csv_free(&predicted);
-
-    if (rows.length > 0 && table_open(results, FILE_RECOVERY, recovery_rows_header) &&
-        outfile_write(&results->recovery, rows.bytes, rows.length)) {
-        results->recoveries = read_written(&results->recovery);
+bool results_add_recovery(struct results *results, const struct text *rows, struct text *error) {
+    if (rows->length > 0 && table_open(results, FILE_RECOVERY, rows_recovery_header)) {
+        outfile_write(&results->recovery, rows->bytes, rows->length);
     }
     return results_check_files(results, error);
 }
@@ -398,7 +371,6 @@ bool results_commit(struct results *results, const struct text *manifest, struct
 }
 
 void results_close(struct results *results) {
-    advice_free(&results->advice);
     for (size_t job = results->first_unwritten; job < results->jobs; job++) {
         if (results->slots[job].state == SLOT_HELD) {
             mem_free(results->slots[job].at.rows);
@@ -415,10 +387,7 @@ void results_close(struct results *results) {
         close(results->folder_lock);
     }
 
-    csv_free(&results->report);
-    csv_free(&results->recoveries);
     mem_free(results->folder);
     mem_free(results->batches);
-    vector_free(&results->narrower);
     mem_free(results->slots);
 }

@@ -14,9 +14,9 @@
 
 #include "sim/core/base/memory.h"
 #include "sim/core/base/text/text.h"
-#include "sim/experiments/analysis/warning.h"
 #include "sim/experiments/csv/csv.h"
 #include "sim/experiments/csv/outcome.h"
+#include "sim/experiments/csv/rows.h"
 #include "sim/experiments/sweep/experiment.h"
 #include "sim/system/outfile.h"
 
@@ -28,20 +28,14 @@ struct results {
     bool folder_is_new;
     int folder_lock; /* locked descriptor of the folder, which keeps other processes from writing */
     int64_t only_replication;
-    bool replaces_draft;    /* the folder holds the first round of the same measurement */
-    bool omits_differences; /* the printed table leaves them to a verdict, which has its own metric and interval */
+    bool replaces_draft;                            /* the folder holds the first round of the same measurement */
     size_t points, jobs, first_unwritten, finished; /* `jobs` counts all possible jobs */
     struct results_slot *slots;                     /* one slot for each job */
     struct outfile tables[OUTCOME_TABLES];          /* opened at their first row; runs.csv is opened at once */
     struct outfile summary, compare, manifest;      /* `compare` is opened only if experiment.compare is set */
     struct outfile prediction;                      /* opened only if a real server was measured */
     struct outfile recovery;                        /* opened only if the load changes */
-    struct csv recoveries;                          /* the content of that file */
     struct rows_batches *batches; /* batch statistics for each point, if `batches` is set; count 0: not known */
-    struct advice advice;
-    /* for each compared point: the factor by which pairing narrows the throughput's confidence interval */
-    VECTOR(double) narrower;
-    struct csv report; /* the table for the terminal: the first RESULTS_REPORT_POINTS points (summary_rows.h) */
 };
 enum { RESULTS_REPORT_POINTS = 1000 };
 
@@ -72,8 +66,11 @@ static inline bool results_have(const struct results *results, enum outcome_tabl
 /* Reads the point's rows back into `rows`, in the order of the replications, and returns their number. The caller
  * frees each item. `table` is OUTCOME_RUNS or OUTCOME_TYPES. An item holds all rows of one run. */
 size_t results_rows_of_point(struct results *results, enum outcome_table table, size_t point, char **rows);
-/* Returns the written rows of waits.csv, which may be none. Free the result with csv_free. */
-struct csv results_read_waits(struct results *results);
+/* Returns the same rows as a table. Free it with csv_free. */
+struct csv results_read_point(struct results *results, enum outcome_table table, size_t point);
+
+/* Returns what has been written to one of the files, which may be nothing. Free the result with csv_free. */
+struct csv results_read(struct outfile *file);
 /* Writes all rows that are held in memory, skipping unfinished jobs. */
 void results_write_all(struct results *results);
 /* Adds the header of a table that has the axes of the experiment. */
@@ -85,14 +82,11 @@ struct csv results_split(const struct experiment *experiment, results_header *wr
 /* Returns true if no file has had an error. Otherwise adds the first error to `error`. */
 bool results_check_files(struct results *results, struct text *error);
 
-/* Writes the summary and fills `report` and `advice`. Call it after the last row. Returns false on a file error. */
-bool results_summarize(struct results *results, struct text *error);
-
 /* Writes the simulated summary beside the measured one. Returns false on a file error. */
 bool results_add_prediction(struct results *results, const char *summary, struct text *error);
 
-/* Writes recovery.csv if the load changes. Call it after the summary and the prediction. Returns false on a file error. */
-bool results_add_recovery(struct results *results, struct text *error);
+/* Writes the rows of recovery.csv, if there are any. Returns false on a file error. */
+bool results_add_recovery(struct results *results, const struct text *rows, struct text *error);
 
 /* Writes `manifest` to manifest.json and gives all files their final names. Outdated files are cleared away first
  * (folder.h). */

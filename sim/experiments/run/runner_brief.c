@@ -7,6 +7,7 @@
 #include "sim/core/base/text/terminal.h"
 #include "sim/experiments/analysis/finding.h"
 #include "sim/experiments/report/report_folder.h"
+#include "sim/experiments/report/report_text.h"
 #include "sim/experiments/report/report_types.h"
 #include "sim/experiments/report/report_waits.h"
 #include "sim/experiments/report/report_watches.h"
@@ -74,26 +75,26 @@ static void add_measured_title(const struct runner *runner, const char *constant
 static void add_heading_and_tables(const struct runner *runner, const struct report_folder *folder, struct text *out) {
     SCOPED_TEXT(constants);
     SCOPED_TEXT(table);
-    summary_table_add_brief(&folder->table.cells, &constants, &table);
+    summary_table_add_brief(folder->analysis, &folder->table.cells, &constants, &table);
     runner_add_remedies(runner, &table);
 
     SCOPED_TEXT(heading);
     if (runner_is_measuring(runner)) {
         add_measured_title(runner, text_string(&constants), &heading);
     } else {
-        add_simulated_title(runner, &folder->summary.cells, text_string(&constants), &heading);
+        add_simulated_title(runner, &folder->analysis->summary.cells, text_string(&constants), &heading);
     }
-    runner_add_method(runner, "at 95% confidence", &heading);
+    runner_add_method(runner, &folder->analysis->summary.cells, "at 95% confidence", &heading);
     add_wrapped(&heading, INDENT, out);
-    add_wrapped(&folder->caveats, INDENT, out);
+    add_wrapped(&folder->analysis->caveats, INDENT, out);
 
     text_add(out, "\n%s", text_string(&table));
-    report_types_add_lines(&folder->types.cells, &folder->table.cells, runner_is_measuring(runner), out);
+    report_types_add_lines(folder, out);
     text_add(out, "\n");
-    recovery_table_add(&folder->recovery.cells, out); /* it ends with the finding */
+    recovery_table_add(&folder->analysis->recovery.cells, out); /* it ends with the finding */
 }
 
-/* A measurement has no verdicts on its curves, so it may have a limit. */
+/* A measurement does not name its bottlenecks, but it may have some. */
 static bool may_have_limit(const struct bottlenecks *bottlenecks) {
     for (size_t i = 0; i < bottlenecks->curves.count; i++) {
         enum bottleneck_cause cause = bottlenecks->curves.items[i].bottleneck.cause;
@@ -104,37 +105,20 @@ static bool may_have_limit(const struct bottlenecks *bottlenecks) {
     return bottlenecks->curves.count == 0;
 }
 
-static void add_causes(const struct bottleneck_source *source, struct text *out) {
-    struct bottlenecks bottlenecks = bottlenecks_find(source, NULL);
-    bottlenecks_add_list(&bottlenecks, out);
-    report_waits_add_brief(source->summary, source->waits, may_have_limit(&bottlenecks), summary_width(), out);
+void runner_print_brief(const struct runner *runner, const struct report_folder *folder) {
+    SCOPED_TEXT(out);
+    add_heading_and_tables(runner, folder, &out);
+
+    struct bottlenecks bottlenecks = analysis_bottlenecks(folder->analysis, /*axis=*/NULL);
+    report_text_add_bottlenecks(&bottlenecks, /*gap=*/"", &out);
+    report_waits_add_brief(folder->analysis, may_have_limit(&bottlenecks), summary_width(), &out);
     bottlenecks_free(&bottlenecks);
-}
 
-/* A verdict answers the user's own question, so it replaces the finding. */
-static void add_conclusion(const struct runner *runner, const struct cells *summary, struct text *out) {
-    if (runner->verdict.lines.length > 0) {
-        add_wrapped(&runner->verdict.lines, INDENT, out);
-    } else {
-        finding_add_wrapped(runner->experiment, summary, /* gap */ "", out);
+    if (folder->watches.cells.rows > 0) {
+        report_watches_add_lines(&folder->watches.cells, &out);
     }
-}
-
-enum exit_code runner_print_brief(const struct runner *runner) {
-    struct report_folder folder;
-    enum exit_code end = report_folder_open(&folder, runner->folder);
-    if (end == EXIT_CODE_DONE) {
-        SCOPED_TEXT(out);
-        add_heading_and_tables(runner, &folder, &out);
-        add_causes(&(struct bottleneck_source){runner->experiment, &folder.summary.cells, &folder.waits.cells}, &out);
-        if (folder.watches.cells.rows > 0) {
-            report_watches_add_lines(&folder.watches.cells, &out);
-        }
-        add_conclusion(runner, &folder.summary.cells, &out);
-        fputs(text_string(&out), stdout);
-    }
-    report_folder_close(&folder);
-    return end;
+    report_text_add_conclusion(folder->analysis, /*gap=*/"", summary_width(), &out);
+    fputs(text_string(&out), stdout);
 }
 
 static size_t count_lines(const char *lines) {

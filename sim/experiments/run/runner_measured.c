@@ -151,39 +151,9 @@ size_t runner_take_remarks(struct runner *runner, size_t job, const char *answer
     return (size_t)(end - answer);
 }
 
-static bool is_marked(const struct advice *advice, size_t point) {
-    for (int kind = 0; kind < MARK_KINDS; kind++) {
-        const struct note_points *points = &advice->marks[kind].points;
-        for (size_t i = 0; i < points->count; i++) {
-            if (points->items[i] == point) {
-                return true;
-            }
-        }
-    }
-    return false;
-}
-
-static bool is_about_unfinished(const struct note *warning) {
-    return strncmp(text_string(&warning->sentence), MARK_WARNING, strlen(MARK_WARNING)) == 0;
-}
-
-/* Whether the marks of the table already say what the warning says. */
-static bool repeats_marks(const struct runner *runner, const struct note *warning) {
-    for (size_t i = 0; i < warning->points.count; i++) {
-        if (!is_marked(&runner->results.advice, warning->points.items[i])) {
-            return false;
-        }
-    }
-    return is_about_unfinished(warning);
-}
-
 void runner_add_warnings(const struct runner *runner, struct notes *notes) {
     for (size_t i = 0; i < runner->measured.notes.count; i++) {
         const struct note *warning = &runner->measured.notes.items[i];
-        bool is_intended = runner->facts->has_short_rounds && is_about_unfinished(warning);
-        if (is_intended || (!runner->request->quiet && repeats_marks(runner, warning))) {
-            continue;
-        }
         struct text *out = &notes_add(notes, warning->kind, warning->severity, &warning->points)->sentence;
         text_add(out, "%s", text_string(&warning->sentence));
         if (warning->runs < runner->computed) {

@@ -2,7 +2,7 @@
 #include <string.h>
 
 #include "sim/core/base/text/terminal.h"
-#include "sim/experiments/analysis/verdict_title.h"
+#include "sim/experiments/analysis/finding.h"
 #include "sim/experiments/run/runner_private.h"
 #include "sim/experiments/sweep/sweep.h"
 #include "sim/experiments/table/summary_table.h"
@@ -77,17 +77,11 @@ static void collect_remarks(struct runner *runner) {
 void runner_collect_notes(struct runner *runner) {
     SCOPED_TEXT(failed_test);
     bool has_simulated_numbers = !runner_is_measuring(runner) || runner->request->server->facts.no_prediction == NULL;
-    if (has_simulated_numbers && advice_add_failed_test(runner->facts, &failed_test)) {
+    if (has_simulated_numbers && warning_add_failed_calibration(runner->facts, &failed_test)) {
         notes_add_lines(&runner->notes, NOTE_KIND_CALIBRATION, NOTE_WARNING, failed_test.bytes);
     }
 
-    /* A decided verdict needs no narrower intervals, and an undecided loss has its own advice. */
-    struct advice advice = runner->results.advice;
-    bool is_answered = verdict_is_answered(runner->verdict.json) || runner->request->verdict.limits_loss;
-    if (is_answered && runner->facts->precision <= 0) {
-        advice.kinds[ADVICE_WIDE].points.count = 0;
-    }
-    advice_add_notes(&advice, runner->experiment, &runner->notes);
+    warnings_add_notes(&runner->summary.warnings, runner->experiment, runner->verdict.is_answered, &runner->notes);
     if (runner_is_measuring(runner)) {
         notes_add_lines(&runner->notes, NOTE_KIND_MEASUREMENT, NOTE_INFO, runner->request->server->facts.notes);
         runner_add_warnings(runner, &runner->notes);
@@ -159,6 +153,16 @@ void runner_print_warnings(const struct runner *runner) {
         print_note(&notes.items[i]);
     }
     notes_free(&notes);
+
+    /* --quiet omits the table with its marks, but a measurement cannot be repeated to see them. */
+    bool omits_table = runner->request->quiet && runner->request->table.format == EXPORT_NONE;
+    for (size_t i = 0; i < runner->notes.count && omits_table && runner_is_measuring(runner); i++) {
+        const struct note *note = &runner->notes.items[i];
+        if (note_is(note, mark_note_kind(MARK_SOME)) || note_is(note, mark_note_kind(MARK_STUCK)) ||
+            note_is(note, mark_note_kind(MARK_ONE_CLIENT))) {
+            print_note(note);
+        }
+    }
 }
 
 bool runner_lacks_prediction(const struct runner *runner) {

@@ -10,6 +10,7 @@
 
 #include <time.h>
 
+#include "sim/experiments/report/report_folder.h"
 #include "sim/experiments/results/journal.h"
 #include "sim/experiments/results/results.h"
 #include "sim/experiments/run/runner.h"
@@ -68,6 +69,7 @@ struct runner {
         size_t unfinished;         /* runs that stopped early, but have rows */
         struct text stops;         /* a line for each of these runs */
     } measured;
+    struct summary summary;
     struct notes notes; /* filled by runner_commit */
     struct verdict_state verdict;
     struct progress progress;
@@ -117,7 +119,7 @@ enum exit_code runner_print_table(struct runner *runner);
 /* Adds a line such as `postgres: PostgreSQL at READ COMMITTED`, if the table shows a product. */
 void runner_add_products(const struct runner *runner, struct text *out);
 /* Adds a line such as `5 replications of 100 s after 20 s of warm-up, seed 1`. `spread` explains the column +-. */
-void runner_add_method(const struct runner *runner, const char *spread, struct text *out);
+void runner_add_method(const struct runner *runner, const struct cells *summary, const char *spread, struct text *out);
 /* Adds the paths of the CSV files and of the manifest, one on each line. */
 void runner_add_files(const struct runner *runner, struct text *out);
 
@@ -125,7 +127,7 @@ void runner_add_files(const struct runner *runner, struct text *out);
 
 /* Whether the usual summary goes to a terminal, which gets the brief form. */
 bool runner_is_brief(const struct runner *runner);
-enum exit_code runner_print_brief(const struct runner *runner);
+void runner_print_brief(const struct runner *runner, const struct report_folder *folder);
 /* Names the written files in one line. `pictures` has one path on each line. */
 void runner_print_written(const struct runner *runner, const char *pictures);
 

@@ -38,7 +38,7 @@ static bool take_pilot(struct runner *runner, size_t point, const struct outcome
     struct runner_point *state = &runner->points[point];
     state->has_pilot = pilot_read(outcome->sentence.bytes, outcome->sentence.length, &state->pilot);
     if (state->has_pilot && !state->pilot.settled) {
-        advice_unsettled(&runner->results.advice, point, (double)state->pilot.length_ns / 1e9);
+        warnings_note_pilot(&runner->summary.warnings, point, (double)state->pilot.length_ns / 1e9);
     }
     return state->has_pilot;
 }
@@ -129,14 +129,15 @@ uint32_t runner_replications_wanted(const struct experiment_facts *facts, const 
     mem_free(known);
 
     bool has_interval = defined > 1;
-    bool is_precise = has_interval && advice_is_precise(mean, half_width, facts->precision);
+    double share = statistics_share_of_precision(facts->precision);
+    bool is_precise = has_interval && half_width <= share * fabs(mean);
     if (defined == 0 || is_precise) {
         return count;
     }
 
     /* A round adds at least one run, and at most doubles their number. */
     double doubled = 2.0 * count;
-    double needed = has_interval ? advice_replications(mean, half_width, count, facts->precision) : doubled;
+    double needed = has_interval ? statistics_replications(mean, half_width, count, share) : doubled;
     double limit = fmin(doubled, (double)facts->replications_max);
     return (uint32_t)fmin(fmax(needed, count + 1.0), limit);
 }

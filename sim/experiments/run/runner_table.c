@@ -8,14 +8,10 @@
 #include "sim/core/base/text/terminal.h"
 #include "sim/core/cc/cc.h"
 #include "sim/core/cc/product.h"
-#include "sim/experiments/analysis/bottleneck_curve.h"
-#include "sim/experiments/analysis/finding.h"
-#include "sim/experiments/report/report_types.h"
-#include "sim/experiments/report/report_waits.h"
+#include "sim/experiments/report/report_text.h"
 #include "sim/experiments/run/runner_private.h"
 #include "sim/experiments/sweep/sweep_sql.h"
 #include "sim/experiments/table/method.h"
-#include "sim/experiments/table/recovery_table.h"
 #include "sim/experiments/table/summary_table.h"
 
 static void print_at_table_width(const char *words, size_t indent) {
@@ -76,7 +72,7 @@ void runner_add_products(const struct runner *runner, struct text *out) {
     }
 }
 
-void runner_add_method(const struct runner *runner, const char *spread, struct text *out) {
+void runner_add_method(const struct runner *runner, const struct cells *summary, const char *spread, struct text *out) {
     const struct experiment_facts *facts = runner->facts;
     uint32_t replications_min = UINT32_MAX, replications_max = 0;
     for (size_t i = 0; i < facts->points; i++) {
@@ -84,7 +80,7 @@ void runner_add_method(const struct runner *runner, const char *spread, struct t
         replications_max = MAX(replications_max, runner->points[i].wanted);
     }
 
-    method_add(facts, &runner->results.report.cells, replications_min, replications_max, out);
+    method_add(facts, summary, replications_min, replications_max, out);
     bool has_intervals = replications_max > 1 || facts->batches > 0;
     if (has_intervals) {
         text_add(out, "; +- %s", spread);
@@ -95,10 +91,10 @@ void runner_add_method(const struct runner *runner, const char *spread, struct t
     text_add(out, "\n");
 }
 
-static void print_method(const struct runner *runner) {
+static void print_method(const struct runner *runner, const struct cells *summary) {
     SCOPED_TEXT(out);
     text_add(&out, "%s\n%s, ", runner->facts->title, runner->workload);
-    runner_add_method(runner, "half the 95% confidence interval", &out);
+    runner_add_method(runner, summary, "half the 95% confidence interval", &out);
 
     if (runner_is_measuring(runner)) {
         const struct manifest_measured *measured = &runner->request->server->facts;
@@ -134,8 +130,8 @@ static int by_value(const void *left, const void *right) {
 
 /* Prints how much pairing the runs has narrowed the confidence intervals. */
 static void print_narrower(struct runner *runner) {
-    double *factors = runner->results.narrower.items;
-    size_t count = runner->results.narrower.count;
+    double *factors = runner->summary.narrower.items;
+    size_t count = runner->summary.narrower.count;
     const struct runner_server *server = runner->request->server;
     bool has_same_transactions = server == NULL || !server->facts.has_existing_tables;
     if (count > 0 && has_same_transactions && !runner->request->verdict.compares_versions) {
@@ -148,29 +144,6 @@ static void print_narrower(struct runner *runner) {
                  runner->facts->compare, median, count, text_plural(count));
         print_at_table_width(text_string(&out), 2);
     }
-}
-
-static void print_causes(const struct runner *runner) {
-    SCOPED_TEXT(path);
-    SCOPED_TEXT(out);
-    const struct cells *summary = &runner->results.report.cells;
-    struct csv waits = {0};
-    text_add(&path, "%s/%s", runner->folder, results_table_names[OUTCOME_WAITS]);
-    char *content = NULL;
-    if (results_have(&runner->results, OUTCOME_WAITS)) {
-        content = outfile_load(path.bytes);
-    }
-
-    if (content == NULL || csv_parse(&waits, content, path.bytes)) {
-        bottlenecks_add_wrapped(&(struct bottleneck_source){runner->experiment, summary, &waits.cells}, &out);
-        report_waits_add_lines(summary, &waits.cells, summary_width(), &out);
-    }
-    if (runner->verdict.lines.length == 0) { /* a verdict answers the user's own question */
-        finding_add_wrapped(runner->experiment, summary, "\n", &out);
-    }
-    fputs(text_string(&out), stdout);
-    csv_free(&waits);
-    mem_free(content);
 }
 
 void runner_add_files(const struct runner *runner, struct text *out) {
@@ -191,72 +164,40 @@ void runner_add_files(const struct runner *runner, struct text *out) {
     text_add(out, "%s/summary.csv\n%s/manifest.json\n", runner->folder, runner->folder);
 }
 
-static void add_types(const struct runner *runner, struct text *out) {
-    const char *path = runner->results.tables[OUTCOME_TYPES].path;
-    if (path == NULL || strcmp(runner->workload, "sql") != 0) {
-        return;
-    }
-
-    char *content = outfile_load(path);
-    struct csv types = {0};
-    if (content != NULL && csv_parse(&types, content, path)) {
-        const bool is_measured = false;
-        report_types_add_lines(&types.cells, &runner->results.report.cells, is_measured, out);
-    }
-    csv_free(&types);
-    mem_free(content);
-}
-
-static void print_simulated(const struct runner *runner) {
-    SCOPED_TEXT(table);
-    SCOPED_TEXT(warning);
-    bool calibration_has_failed = advice_add_failed_test(runner->facts, &warning);
-    if (calibration_has_failed) {
-        print_at_table_width(warning.bytes, /* indent */ 0);
-        text_add(&table, "\n");
-    }
-
-    const bool is_measured = false;
-    recovery_table_add(&runner->results.recoveries.cells, &table);
-    summary_table_add(&runner->results.report.cells, is_measured, &table);
-    add_types(runner, &table);
-    fputs(text_string(&table), stdout);
-    if (runner->facts->points > RESULTS_REPORT_POINTS) {
-        size_t omitted = runner->facts->points - RESULTS_REPORT_POINTS;
-        printf("... and %zu point%s more\n", omitted, text_plural(omitted));
-    }
-
-    print_causes(runner);
-    if (runner->verdict.lines.length > 0) {
-        printf("\n%s", runner->verdict.lines.bytes);
-    }
-}
-
-/* The table of a measurement comes from its folder, which also holds the prediction. */
-static enum exit_code print_summary(struct runner *runner) {
-    enum exit_code end = EXIT_CODE_DONE;
-    print_method(runner);
-    if (runner->facts->is_on_server) {
-        end = report_export(runner->folder, &(struct export_request){.format = EXPORT_TEXT});
-    } else {
-        print_simulated(runner);
-    }
-    printf("\n");
+static void print_full(struct runner *runner, const struct report_folder *folder) {
+    print_method(runner, &folder->analysis->summary.cells);
+    SCOPED_TEXT(report);
+    report_text_add(folder, &report);
+    printf("%s\n", text_string(&report));
     print_narrower(runner);
 
     SCOPED_TEXT(files);
     runner_add_files(runner, &files);
     fputs(files.bytes, stdout);
+}
+
+static enum exit_code print_summary(struct runner *runner) {
+    struct analysis analysis;
+    struct report_folder folder = {0};
+    enum exit_code end = analysis_open_run(&analysis, runner->folder, runner->experiment, &runner->summary);
+    if (end == EXIT_CODE_DONE) {
+        end = report_folder_open(&folder, &analysis);
+    }
+
+    if (end == EXIT_CODE_DONE && runner_is_brief(runner)) {
+        runner_print_brief(runner, &folder);
+    } else if (end == EXIT_CODE_DONE) {
+        print_full(runner, &folder);
+    }
+    report_folder_close(&folder);
+    analysis_close(&analysis);
     return end;
 }
 
 enum exit_code runner_print_table(struct runner *runner) {
     const struct export_request *table = &runner->request->table;
     enum exit_code end;
-    bool wants_usual_summary = table->format == EXPORT_NONE;
-    if (runner_is_brief(runner)) {
-        end = runner_print_brief(runner);
-    } else if (wants_usual_summary) {
+    if (table->format == EXPORT_NONE) {
         end = print_summary(runner);
     } else {
         end = report_export(runner->folder, table);

@@ -4,7 +4,7 @@
 
 #include "sim/core/base/text/text.h"
 #include "sim/core/exec/spec/run_spec.h"
-#include "sim/experiments/analysis/mark.h"
+#include "sim/experiments/stats/metrics.h"
 
 enum load_change_kind {
     LOAD_CONSTANT,

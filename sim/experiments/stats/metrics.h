@@ -29,6 +29,12 @@ const struct metric *metric_at(size_t number); /* by its index in metrics_all */
 size_t metric_count_with_objectives(void);
 const struct metric *metric_find(const char *name);
 size_t metric_number(const char *name); /* index in metrics_all; the metric must exist */
+/* Returns the value of a column of summary.csv in `row`, or NaN if the cell is empty or missing. */
+typedef double metric_reader(const void *row, const char *column);
+
+/* Returns the most frequent reason of the row's aborts, such as "deadlock", or NULL if nothing aborted. */
+const char *metric_main_abort(metric_reader *read, const void *row);
+
 /* Reads a metric of a struct run_result, in the form of a metric_reader. */
 double metric_of_result(const void *result, const char *name);
 /* Whether the metric is defined only with several sites, a distributed database or a burst. */

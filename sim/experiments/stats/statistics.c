@@ -184,3 +184,11 @@ struct statistics_ratio statistics_ratio_of(const double *values, const double *
     mem_free(logarithms);
     return (struct statistics_ratio){exact_exp(mean), exact_exp(mean - half_width), exact_exp(mean + half_width)};
 }
+
+double statistics_share_of_precision(double precision) { return precision / (1 + precision); }
+
+double statistics_replications(double mean, double half_width, size_t replications, double share) {
+    double wanted = share * fabs(mean);
+    double factor = half_width / wanted;
+    return wanted > 0 ? ceil((double)replications * factor * factor) : (double)INFINITY;
+}

@@ -47,6 +47,12 @@ struct statistics_ratio {
 };
 struct statistics_ratio statistics_ratio_of(const double *values, const double *base, size_t count, size_t intervals);
 
+/* The largest half-width that meets the relative precision g, as a share of the estimated mean. It is g / (1 + g), which
+ * limits the error to g of the true mean (Law, Simulation Modeling and Analysis, 9.4). */
+double statistics_share_of_precision(double precision);
+/* Estimates the replications that narrow the half-width to `share` of the mean. Returns infinity if the mean is 0. */
+double statistics_replications(double mean, double half_width, size_t replications, double share);
+
 /* Rounds `value` to `digits` significant decimal digits (1 to 17). */
 double statistics_round(double value, int digits);
 

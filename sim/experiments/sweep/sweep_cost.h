@@ -9,9 +9,6 @@
 
 #include "sim/experiments/sweep/sweep.h"
 
-/* These words begin the last paragraph of an experiment's description, if its costs are assumed. */
-#define SWEEP_COST_OPENING "The costs are assumed: "
-
 /* Decides whether the costs are assumed, and adds the setting of the CPUs if so. Call it after the workload is chosen, and before
  * any flag sets a cost. */
 void sweep_cost_assume(struct experiment *experiment, const struct experiment_request *request);

@@ -91,6 +91,7 @@ static void read_files(struct experiment *experiment, const struct experiment_re
 
     experiment->description =
         mem_string(request->description != NULL ? request->description : text_string(&files[0].description));
+    experiment->comment = mem_string(experiment->description);
 
     for (size_t source = 0; source < request->file_count; source++) {
         struct ini *ini = &files[source];

@@ -10,9 +10,4 @@
 struct grid recovery_table_grid(const struct cells *rows);
 /* Adds the table, the sentences below and a blank line. */
 void recovery_table_add(const struct cells *rows, struct text *out);
-/* Adds a sentence without a full stop, unless some outcome is unknown. */
-void recovery_table_add_finding(const struct cells *rows, struct text *out);
-/* If the rows are measured and simulated, adds a line that says how often they agree. */
-void recovery_table_add_agreement(const struct cells *rows, struct text *out);
-
 #endif

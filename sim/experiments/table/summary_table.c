@@ -28,6 +28,7 @@ enum { ALGORITHM_COLUMN, WORKLOAD_COLUMN };
 enum { HEADER_ROW, FIRST_DATA_ROW }; /* of the summary. The grid has no row for the header */
 
 struct sheet {
+    const struct analysis *analysis;
     const struct cells *summary;
     bool is_for_document;   /* the table is for a document: headings are words, and all shares are percentages */
     bool is_brief;          /* to save room, omit the fairness, and the algorithm if it is the same in all rows */
@@ -61,23 +62,17 @@ static const char *workload_of(const struct sheet *sheet) {
     return cell_of(sheet, row, WORKLOAD_COLUMN);
 }
 
-static bool is_starved(const struct sheet *sheet, size_t row) {
-    return cell_of(sheet, row, sheet->starvation)[0] != '\0';
-}
-
-/* The other marks say that the times omit unfinished transactions. */
-static bool has_wrong_throughput(const struct sheet *sheet, size_t row) {
-    const char *mark = cell_of(sheet, row, sheet->starvation);
-    return strcmp(mark, mark_fact(MARK_SHORT)) == 0 || strcmp(mark, mark_fact(MARK_SHORTFALL)) == 0;
+static const struct mark *mark_of(const struct sheet *sheet, size_t row) {
+    return analysis_mark(sheet->analysis, sheet->summary, row);
 }
 
 /* Whether the mark of the row's point concerns this column of the summary. */
 static bool is_marked(const struct sheet *sheet, size_t row, size_t column) {
-    if (sheet->starvation == sheet->width || !is_starved(sheet, row)) {
-        return false;
-    }
     const char *name = cell_of(sheet, HEADER_ROW, column);
-    return mark_distorts(name) || (strcmp(name, "throughput_tps") == 0 && has_wrong_throughput(sheet, row));
+    if (strcmp(name, "throughput_tps") == 0) {
+        return mark_spoils_throughput(mark_of(sheet, row));
+    }
+    return mark_distorts(name) && mark_spoils_times(mark_of(sheet, row));
 }
 
 static bool any_marked(const struct sheet *sheet, size_t column) {
@@ -498,7 +493,7 @@ static void add_starvation_notes(const struct sheet *sheet, size_t width, struct
     SCOPED_TEXT(notes);
     bool has_times = false;
     for (size_t row = FIRST_DATA_ROW; row < sheet->rows; row++) {
-        if (!is_starved(sheet, row)) {
+        if (mark_of(sheet, row)->kind == MARK_NONE) {
             continue;
         }
 
@@ -510,7 +505,8 @@ static void add_starvation_notes(const struct sheet *sheet, size_t width, struct
         }
 
         text_add(&notes, "%s", note.bytes);
-        if (cells_named(sheet->summary, row, "response_p50_ms")[0] != '\0' && !has_wrong_throughput(sheet, row)) {
+        if (cells_named(sheet->summary, row, "response_p50_ms")[0] != '\0' &&
+            mark_omits_unfinished(mark_of(sheet, row))) {
             has_times = true;
         }
     }
@@ -579,13 +575,15 @@ static void add_sheet(struct sheet sheet, const struct cells *summary, struct te
     vector_free(&sheet.sources);
 }
 
-void summary_table_add(const struct cells *summary, bool is_measured, struct text *out) {
-    add_sheet((struct sheet){.is_brief = is_measured}, summary, /* footnotes */ out, out);
+void summary_table_add(const struct analysis *analysis, const struct cells *summary, bool is_measured,
+                       struct text *out) {
+    add_sheet((struct sheet){.analysis = analysis, .is_brief = is_measured}, summary, /* footnotes */ out, out);
 }
 
-void summary_table_add_brief(const struct cells *summary, struct text *constants, struct text *out) {
+void summary_table_add_brief(const struct analysis *analysis, const struct cells *summary, struct text *constants,
+                             struct text *out) {
     SCOPED_TEXT(footnotes);
-    add_sheet((struct sheet){.is_brief = true, .constants = constants}, summary, &footnotes, out);
+    add_sheet((struct sheet){.analysis = analysis, .is_brief = true, .constants = constants}, summary, &footnotes, out);
     for (char *rest = footnotes.bytes; rest != NULL;) {
         const char *line = strsep(&rest, "\n");
         if (line[0] != '\0') {
@@ -602,7 +600,7 @@ static bool any_audit_broken(const struct sheet *sheet) {
         return false;
     }
     for (size_t row = FIRST_DATA_ROW; row < sheet->rows; row++) {
-        if (strcmp(cell_of(sheet, row, audit), "broken") == 0) {
+        if (mark_of(sheet, row)->breaks_invariant) {
             return true;
         }
     }
@@ -635,7 +633,7 @@ static void algorithms_mark(struct sheet *sheet) {
     }
 
     for (size_t row = FIRST_DATA_ROW; row < sheet->rows; row++) {
-        if (!is_starved(sheet, row)) {
+        if (mark_of(sheet, row)->kind == MARK_NONE) {
             continue;
         }
         char **cell = &sheet->grid.columns.items[0].cells[row - FIRST_DATA_ROW];
@@ -655,9 +653,10 @@ static void add_csv(const struct sheet *sheet, struct text *out) {
     }
 }
 
-struct summary_table summary_table_new(const struct cells *summary, const struct summary_columns *columns) {
+struct summary_table summary_table_new(const struct analysis *analysis, const struct cells *summary,
+                                       const struct summary_columns *columns) {
     struct summary_table table = {0};
-    struct sheet sheet = {.is_for_document = true};
+    struct sheet sheet = {.analysis = analysis, .is_for_document = true};
     sheet_read(&sheet, summary);
     keys_choose(&sheet);
 

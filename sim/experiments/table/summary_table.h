@@ -3,24 +3,22 @@
 #define CCSIM_EXPERIMENTS_TABLE_SUMMARY_TABLE_H
 
 #include "sim/core/base/text/text.h"
+#include "sim/experiments/analysis/analysis.h"
 #include "sim/experiments/csv/cells.h"
 #include "sim/experiments/table/grid.h"
 
-/* The name of an optional column after `digest`. If a row has a starvation message there (mark.h), the row's
- * times are marked and the message is printed below the table. */
-#define SUMMARY_STARVATION "starvation"
-/* In summary.csv, a metric's name with this ending names the half-width of its confidence interval. */
-#define SUMMARY_SPREAD "_ci95"
 /* A measured summary may have columns after `digest` with this prefix and a metric's name. They hold the prediction, and
  * follow the metric's half-width in a table. */
 #define SUMMARY_SIMULATED "simulated_"
 
 /* Adds the table, fitted to the width of standard output. `summary` holds the cells of summary.csv.
  * Extra columns after `digest` are shown too. */
-void summary_table_add(const struct cells *summary, bool is_measured, struct text *out);
+void summary_table_add(const struct analysis *analysis, const struct cells *summary, bool is_measured,
+                       struct text *out);
 /* Like summary_table_add, without the fairness and without blank lines before footnotes. A column that identifies no row is left
  * out, and so is an audit that passed everywhere. Except for the algorithm, `constants` gets them as ", clients 32". */
-void summary_table_add_brief(const struct cells *summary, struct text *constants, struct text *out);
+void summary_table_add_brief(const struct analysis *analysis, const struct cells *summary, struct text *constants,
+                             struct text *out);
 /* The width of the summary: that of the terminal or COLUMNS, and otherwise 80. */
 size_t summary_width(void);
 
@@ -48,7 +46,8 @@ struct summary_table {
 };
 
 /* Makes a table whose headings are words. It shows the axes, `columns`, and any anomalies or broken audits. */
-struct summary_table summary_table_new(const struct cells *summary, const struct summary_columns *columns);
+struct summary_table summary_table_new(const struct analysis *analysis, const struct cells *summary,
+                                       const struct summary_columns *columns);
 void summary_table_free(struct summary_table *table);
 
 #endif

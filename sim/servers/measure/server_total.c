@@ -4,13 +4,11 @@
 #include <sys/param.h>
 
 #include "sim/core/exec/spec/demand.h"
-#include "sim/experiments/analysis/mark.h"
 #include "sim/experiments/stats/trend.h"
 #include "sim/servers/measure/server_measure.h"
 
-#define SATURATED_SHARE  0.85 /* a share of one CPU */
-#define UNFINISHED_SHARE 0.3  /* a share of the time of all transactions that have a connection */
-#define LATE_SHARE       0.1  /* a share of the response time */
+#define SATURATED_SHARE 0.85 /* a share of one CPU */
+#define LATE_SHARE      0.1  /* a share of the response time */
 
 /* ---- Intervals ---- */
 
@@ -259,12 +257,6 @@ void server_total_add_warnings(const struct server_total *total, struct text *wa
     /* The active area is the time of all transactions with a connection. The response times cover only those that
      * committed or rolled back, so they also lack the transactions that gave up. */
     double response_ns = result->response_sum_ns + result->rollback_response_sum_ns;
-    bool has_much_unfinished_time = response_ns < (1 - UNFINISHED_SHARE) * result->active_area_ns;
-    if (result->gave_up == 0 && has_much_unfinished_time) {
-        bool mostly_aborts = count_aborts(result) > result->commits;
-        text_add(warnings, MARK_WARNING " %s\n", mostly_aborts ? "Most attempts aborted." : "Set a longer duration.");
-    }
-
     double tolerated_ns = LATE_SHARE * fmax(response_ns, result->active_area_ns);
     if (total->driver_cpu_share > SATURATED_SHARE) {
         text_add(

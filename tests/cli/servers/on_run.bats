@@ -100,11 +100,11 @@ add=('-- transaction add' 'UPDATE c SET n = n + 1, version = version + 1 WHERE i
 @test "a run that ends before its transactions do says that its times are too low" {
     app '-- transaction nap' 'SELECT n FROM c;' '\sleep :client_id s'
     run measure --set system.terminals=1 --skip-simulation
-    [[ "$output" != *"are too low"* ]]
+    [[ "$output" != *"The marked times omit"* ]]
     run measure --set system.terminals=3 --skip-simulation
-    [[ "$output" == *"The marked times omit"* && "$output" != *"are too low"* ]]
+    [[ "$output" == *"The marked times omit"* ]]
     run measure --set system.terminals=3 --skip-simulation -q
-    [[ "$output" == *"times are too low"* ]]
+    [[ "$output" == *"ccsim: warning: "*" at 1 of 1 point"* ]]
 }
 
 @test "the series and the batches add up to the run" {

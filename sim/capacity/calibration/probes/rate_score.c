@@ -281,7 +281,7 @@ static enum exit_code fit_and_score(struct rate_score *score, struct rate_curve 
     fprintf(stderr, "The %s server has %s.\n", score->server, cpus.bytes);
     bool uses_innodb = strcmp(score->server, "postgres") != 0;
     if (uses_innodb) {
-        fprintf(stderr, "The predictions for hot rows are uncertain: " ADVICE_INNODB_LOCKS_TEXT "\n");
+        fprintf(stderr, "The predictions for hot rows are uncertain: " WARNING_INNODB_LOCKS_TEXT "\n");
     }
 
     /* Row 0 is the header. After a failure, fit.end makes score_base skip the remaining variants. */

@@ -26,7 +26,7 @@ struct value_summary plan_summary_at(const struct plan *plan, size_t point, doub
 /* Reads an array such as probe_outcome.metrics by name. It is the planner's metric_reader, so it also knows
  * sim_seconds. Returns NaN for any other column that is no metric. */
 double plan_read_metric(const void *metrics, const char *name);
-/* Returns the starvation of the first replication that has any. */
+/* Returns the mark of the first replication that has a lasting one. */
 struct mark plan_mark(const struct plan *plan, size_t number, double value);
 
 struct plan_curve plan_curve_of(const struct plan *plan, const struct answer *answer);

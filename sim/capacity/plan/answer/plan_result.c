@@ -40,9 +40,12 @@ double stall_capacity_rate(const struct stall_capacity *capacity) {
     return is_tested ? capacity->recovers_up_to : (double)NAN;
 }
 
-/* Ranks two answers at their recommended values. An answer without starvation wins. Then the goal decides, and then
+/* Ranks two answers at their recommended values. Right data come first, and then an answer without a mark. Then the goal decides, and then
  * the throughput. */
 static bool is_better(const struct plan *plan, const struct answer *first, const struct answer *second) {
+    if ((first->broken_at > 0) != (second->broken_at > 0)) {
+        return second->broken_at > 0;
+    }
     if (answer_starves(first) && !answer_starves(second)) {
         return false;
     }
@@ -107,19 +110,14 @@ double plan_headroom(const struct plan *plan, const struct answer *answer) {
 double plan_broken_at(const struct plan *plan) {
     double lowest = (double)INFINITY;
     for (size_t i = 0; i < plan->readings.count; i++) {
-        if (plan->readings.items[i].outcome.fails_audit) {
+        if (plan->readings.items[i].outcome.mark.breaks_invariant) {
             lowest = fmin(lowest, plan->confirm.runs.items[i].value);
         }
     }
 
     const struct answer *best = plan_best(plan);
     if (plan->request->server == NULL && best != NULL) {
-        for (size_t i = 0; i < plan->probes.count; i++) {
-            const struct probe *probe = &plan->probes.items[i];
-            if (probe->point == best->point && probe->outcome.fails_audit) {
-                lowest = fmin(lowest, probe->value);
-            }
-        }
+        return best->broken_at;
     }
     return isinf(lowest) ? 0 : lowest;
 }

@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "sim/capacity/plan/answer/plan_key.h"
 #include "sim/capacity/plan/answer/plan_lookup.h"
 #include "sim/capacity/plan/answer/plan_result.h"
 #include "sim/capacity/plan/search/plan_pool.h"
@@ -26,6 +27,10 @@ void plan_find_failures(const struct plan *plan, struct answer *answer) {
     answer->failed = NULL; /* the probes may have moved since an earlier call */
     for (size_t i = 0; i < plan->probes.count; i++) {
         const struct probe *probe = &plan->probes.items[i];
+        bool is_lowest = answer->broken_at == 0 || probe->value < answer->broken_at;
+        if (probe->point == answer->point && probe->outcome.mark.breaks_invariant && is_lowest) {
+            answer->broken_at = probe->value;
+        }
         if (probe->point != answer->point || !probe_has_failed(probe)) {
             continue;
         }
@@ -196,4 +201,18 @@ void plan_measure(const struct plan *plan, struct answer *answer) {
     plan_find_failures(plan, answer);
     answer->mark = plan_mark(plan, answer->point, answer->value);
     find_hidden_delays(plan, answer);
+}
+
+void plan_measure_scan(const struct plan *plan, struct answer *answer) {
+    struct point point;
+    if (plan_point(plan, answer->point, answer->value, &point) && answer_metric(answer, "commits") > 0) {
+        const struct loss *loss = answer_limit(answer);
+        bool is_by_cpus = point.spec.system.cpus != OPTION_UNLIMITED && (loss == NULL || loss->kind == LOSS_STATION);
+        struct bottleneck bottleneck = {.cause = is_by_cpus ? CAUSE_CPUS : CAUSE_UNCLEAR};
+        struct bottleneck_evidence evidence = {.read = plan_read_metric, .row = answer->metrics};
+        struct long_scan scan = long_scan_find(&point.spec);
+        bottleneck_name_scan(&evidence, &point.spec, scan.words, scan.ms, &bottleneck);
+        snprintf(answer->scan, sizeof answer->scan, "%s", bottleneck.place);
+    }
+    point_free(&point);
 }

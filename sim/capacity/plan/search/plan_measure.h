@@ -4,10 +4,13 @@
 
 #include "sim/capacity/plan/answer/plan.h"
 
-/* Records the point's crashed or stopped runs. The search treats such a run as missing the objectives, so its result
+/* Records the point's broken invariants, and its crashed or stopped runs. The search treats a stopped run as missing the objectives, so its result
  * may only show where the failures begin. */
 void plan_find_failures(const struct plan *plan, struct answer *answer);
 /* Fills in the rest of an answer whose value is final. */
 void plan_measure(const struct plan *plan, struct answer *answer);
+
+/* Fills answer->scan. It runs a trial of the SQL. */
+void plan_measure_scan(const struct plan *plan, struct answer *answer);
 
 #endif

@@ -6,6 +6,7 @@
 #include <strings.h>
 
 #include "sim/capacity/plan/answer/plan_key.h"
+#include "sim/capacity/plan/answer/plan_lookup.h"
 #include "sim/capacity/plan/answer/plan_objective.h"
 #include "sim/core/base/assertion.h"
 #include "sim/core/base/text/encoding.h"
@@ -33,6 +34,11 @@ static void judge_work(const struct plan *plan, const struct run_spec *spec, con
     struct shortfall_evidence evidence = shortfall_evidence_of_run(spec, result);
     evidence.objectives = plan->request->objectives;
     evidence.objective_count = plan->request->objective_count;
+
+    if (outcome->end == PROBE_OK) {
+        outcome->mark = mark_judge(&(struct mark_evidence){
+            .spec = spec, .read = plan_read_metric, .means = outcome->metrics, .work = &evidence});
+    }
 
     struct shortfall shortfall = shortfall_judge(&evidence, NULL);
     if (shortfall.kind != SHORTFALL_NONE) {
@@ -210,8 +216,7 @@ void plan_summarize(const struct plan *plan, const struct run_spec *spec, const 
 
     outcome->end = end_of(result);
     if (outcome->end == PROBE_OK) {
-        outcome->fails_audit = result->audit == RUN_AUDIT_BROKEN;
-        bool breaks_promised_invariant = outcome->fails_audit && result->audit_promised;
+        bool breaks_promised_invariant = result->audit == RUN_AUDIT_BROKEN && result->audit_promised;
         outcome->broken = breaks_promised_invariant || result->promise_broken;
     }
     outcome->differences = result->differences;
@@ -225,7 +230,6 @@ void plan_summarize(const struct plan *plan, const struct run_spec *spec, const 
     outcome->is_unlimited = is_unlimited(plan, spec, result);
     outcome->keeps_up = keeps_up(plan, spec, result);
     find_rollbacks(plan, spec, result, outcome);
-    judge_work(plan, spec, result, outcome);
 
     for (size_t i = 0; i < count; i++) {
         outcome->metrics[i] = metrics[i].get(result, metrics[i].argument);
@@ -235,6 +239,7 @@ void plan_summarize(const struct plan *plan, const struct run_spec *spec, const 
         outcome->metrics[objective->slot] = metric_name_value(&objective->of, spec, result);
     }
     outcome->metrics[PLAN_SECONDS_SLOT] = result->sim_seconds;
+    judge_work(plan, spec, result, outcome);
 
     if (result->hotspots != NULL) {
         outcome->hotspots = *result->hotspots;

@@ -177,7 +177,7 @@ void plan_add_server_csv(const struct plan *plan, struct text *out) {
         bool confirms_answer = search->value > 0 && i == search->check;
         add_truth(confirms_answer, out);
         rows_cell_number(out, search->needed_s > 0 ? search->needed_s : (double)NAN);
-        add_truth(reading->outcome.fails_audit, out);
+        add_truth(reading->outcome.mark.breaks_invariant, out);
         rows_cell_number(out, run->duration_s);
         rows_cell_number(out, (double)reading->overdue);
         add_measured_metrics(plan, reading->outcome.metrics, out);

@@ -13,7 +13,7 @@ enum opening_form {
     OPENING_LINES,
     OPENING_PARAGRAPH,
     OPENING_NO_COMMAND,
-    OPENING_NO_NOTES,
+    OPENING_NO_DETAILS,
     OPENING_NO_LIMIT
 };
 
@@ -31,8 +31,8 @@ static void add_form(const struct plan_words *words, enum opening_form form, siz
         add_part(separator, &words->limit, &body);
     }
     add_part(separator, &words->certainty, &body);
-    if (form < OPENING_NO_NOTES || strstr(text_string(&words->notes), "Warning:") != NULL) {
-        add_part(form == OPENING_SPACED ? "\n\n" : separator, &words->notes, &body);
+    if (form < OPENING_NO_DETAILS) {
+        add_part(form == OPENING_SPACED ? "\n\n" : separator, &words->details, &body);
     }
 
     terminal_add_wrapped(out, words->number.bytes, INDENT, width);
@@ -68,7 +68,7 @@ static enum opening_form fitting_form(const struct plan *plan, const struct plan
             return form;
         }
     }
-    return OPENING_NO_NOTES;
+    return OPENING_NO_DETAILS;
 }
 
 void plan_add_opening(const struct plan *plan, bool is_brief, size_t width, struct text *out) {

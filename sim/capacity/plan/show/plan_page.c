@@ -287,15 +287,13 @@ void plan_add_page(const struct plan *plan, struct text *out) {
     }
 
     text_add(out, "<h2>Details</h2>\n<p>The results come from ccsim %s.", release_version);
-    markup_add_html("", text_string(&words.notes), "</p>\n", out);
-    struct notes notes = plan_notes(plan);
-    for (size_t i = 0; i < notes.count; i++) {
-        if (!note_is_on_numbers(&notes.items[i])) { /* words.notes has the advice */
-            markup_add_html("<p>Note: ", text_string(&notes.items[i].sentence), "</p>\n", out);
+    markup_add_html("", text_string(&words.details), "</p>\n", out);
+    for (size_t i = 0; i < words.notes.count; i++) {
+        const struct note *note = &words.notes.items[i];
+        if (note->severity == NOTE_INFO && !note_is_on_numbers(note)) { /* the words have the others */
+            markup_add_html("<p>Note: ", text_string(&note->sentence), "</p>\n", out);
         }
     }
-    notes_free(&notes);
-
     plan_add_details(plan, DETAILS_WIDTH, &details);
     markup_add_html("<pre>", text_string(&details), "</pre>\n", out);
     if (plan->request->server != NULL) {

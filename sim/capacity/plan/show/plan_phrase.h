@@ -3,12 +3,12 @@
 #define CCSIM_CAPACITY_PLAN_SHOW_PLAN_PHRASE_H
 
 #include "sim/capacity/plan/answer/plan.h"
-
-#define PLAN_FAILED_CALIBRATION .5 /* a price_error from which the calibration counts as failed */
+#include "sim/experiments/results/note.h"
 
 /* The three lines of the answer, and further sentences, each with a blank before it. */
 struct plan_words {
-    struct text number, limit, certainty, notes;
+    struct text number, limit, certainty, details;
+    struct notes notes; /* `certainty` ends with the warnings among them, and `details` with the others */
     /* On a stall or another change of the load (plan_recovery.h, plan_change.h). Both may be empty. */
     struct text change, command;
     const char *shown_by_command; /* such as "stall" */
@@ -33,14 +33,7 @@ void plan_add_metrics(const struct plan *plan, const double *metrics, struct tex
 /* Adds ", including a reserve ..." if a smaller value may meet the objectives in a run without that reserve. */
 void plan_add_reserve(const struct plan *plan, const struct answer *best, struct text *out);
 void plan_add_limit(const struct answer *answer, struct text *out);
-void plan_add_slow_type(const struct plan *plan, const struct slow_type *slow, struct text *out);
-/* Warns of many rollbacks, as when the stock of the set-up is sold out. They inflate the capacity, because a
- * rollback is often much cheaper than a commit. */
-void plan_add_rollbacks(const struct probe_outcome *outcome, struct text *out);
 
-void plan_add_broken_invariant(const struct plan *plan, struct text *out);
-/* Names the statement if the next value beyond the answer failed because it left work undone. */
-void plan_add_shortfall(const struct plan *plan, struct text *out);
 /* Suggests SKIP LOCKED if the plan is about a job rate, and no point uses it. */
 void plan_add_claim_advice(const struct plan *plan, struct text *out);
 

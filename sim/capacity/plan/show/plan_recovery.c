@@ -75,7 +75,7 @@ void plan_recovery_word(const struct plan *plan, struct plan_words *words) {
     const struct answer *simulated = plan->request->server == NULL ? plan_best(plan) : NULL;
     plan_recovery_add_finding(plan, &words->change);
     add_assumed_pool(plan, simulated != NULL ? simulated->point : 0,
-                     words->change.length > 0 ? &words->change : &words->notes);
+                     words->change.length > 0 ? &words->change : &words->details);
     if (simulated != NULL && simulated->stall.fails_at > 0) {
         words->shown_by_command = "stall";
         add_command(plan, simulated, &words->command);

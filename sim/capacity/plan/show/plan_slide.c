@@ -4,6 +4,7 @@
 
 #include "sim/capacity/plan/answer/plan_result.h"
 #include "sim/capacity/plan/show/plan_csv.h"
+#include "sim/capacity/plan/show/plan_notes.h"
 #include "sim/capacity/plan/show/plan_number.h"
 #include "sim/capacity/plan/show/plan_recovery.h"
 #include "sim/capacity/plan/show/plan_sentence.h"
@@ -119,6 +120,17 @@ static bool *mark_starved(const struct cells *data, const char *metric, struct t
     return marks;
 }
 
+static void add_warnings(const struct plan *plan, struct text *lines) {
+    struct notes notes = {0};
+    plan_notes_add_simulated(plan, &notes);
+    for (size_t i = 0; i < notes.count; i++) {
+        if (notes.items[i].severity != NOTE_INFO) {
+            text_add(lines, "Warning: %s\n", text_string(&notes.items[i].sentence));
+        }
+    }
+    notes_free(&notes);
+}
+
 void plan_add_slide(const struct plan *plan, const char *curve_csv, struct text *script) {
     static char name[] = PLAN_NAME;
     static char throughput[] = "throughput_tps";
@@ -146,6 +158,9 @@ void plan_add_slide(const struct plan *plan, const char *curve_csv, struct text 
     data.misleading = marks;
     plan_add_mix(plan, &caption);
     show_recovery(plan, &data, &caption);
+    SCOPED_TEXT(warnings);
+    add_warnings(plan, &warnings);
+    data.caption = warnings.bytes;
 
     SCOPED_TEXT(title);
     SCOPED_TEXT(x_label);

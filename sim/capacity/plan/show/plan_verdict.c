@@ -6,6 +6,8 @@
 
 #include "sim/capacity/plan/answer/plan_objective.h"
 #include "sim/capacity/plan/answer/plan_result.h"
+#include "sim/capacity/plan/show/plan_notes.h"
+#include "sim/experiments/analysis/warning.h"
 #include "sim/experiments/stats/statistics.h"
 
 #define AGREES     1.5 /* the simulation explains the limit only if its answer is within this ratio */
@@ -219,16 +221,18 @@ static void add_certainty(const struct plan *plan, struct text *out) {
     text_add(out, " The plan took %.0f s.", plan->took_s);
 }
 
-static void add_warnings(const struct plan *plan, size_t run, struct text *out) {
+static void add_warnings(const struct plan *plan, size_t run, struct notes *notes) {
     for (const char *line = plan->readings.items[run].message; *line != '\0'; line += strspn(line, "\n")) {
         size_t length = strcspn(line, "\n");
-        text_add(out, " Warning: at %g, %.*s", plan->confirm.runs.items[run].value, (int)length, line);
+        text_add(plan_notes_warn(notes, NOTE_KIND_MEASUREMENT), "at %g, %.*s", plan->confirm.runs.items[run].value,
+                 (int)length, line);
         line += length;
     }
 }
 
 /* A server that commits less than the confirmed rate under overload may not work off the queue of a peak. */
-static void add_collapse(const struct plan *plan, struct text *out) {
+static void add_collapse(const struct plan *plan, struct plan_words *words) {
+    struct text *out = &words->details;
     const struct confirmation *search = &plan->confirm;
     double checked_throughput = search->runs.items[search->check].throughput;
     for (size_t i = 0; i < search->runs.count; i++) {
@@ -238,7 +242,7 @@ static void add_collapse(const struct plan *plan, struct text *out) {
             text_add(out, " At %g, the commits fell to %g a second, so the server may not recover from a peak.",
                      run->value, statistics_round(run->throughput, 3));
             if (i != bottleneck_run(search)) {
-                add_warnings(plan, i, out);
+                add_warnings(plan, i, &words->notes);
             }
             return;
         }
@@ -246,15 +250,16 @@ static void add_collapse(const struct plan *plan, struct text *out) {
 }
 
 /* Adds the reservations about a confirmed answer. */
-static void add_doubts(const struct plan *plan, struct text *out) {
+static void add_doubts(const struct plan *plan, struct plan_words *words) {
+    struct text *out = &words->certainty;
     const struct confirmation *search = &plan->confirm;
     const struct probe_outcome *checked = &plan->readings.items[search->check].outcome;
     if (is_smallest_pool(plan)) {
         text_add(out, " This is the smallest pool that passed, so add a few connections as a reserve.");
     }
     if (search->is_erratic) {
-        text_add(out,
-                 " Warning: the server is erratic, because %g failed its check and a harder value passed. Plan "
+        text_add(plan_notes_warn(&words->notes, "erratic"),
+                 "the server is erratic, because %g failed its check and a harder value passed. Plan "
                  "again when the machine is quiet.",
                  search->missed);
     }
@@ -265,11 +270,11 @@ static void add_doubts(const struct plan *plan, struct text *out) {
         text_add(out, " The range ends there: extend it with %s.", plan_wants_min(plan) ? "--from" : "--to");
     }
 
-    plan_add_rollbacks(checked, out);
-    plan_add_slow_type(plan, &checked->slow_type, out);
-    add_warnings(plan, search->check, out);
+    plan_notes_add_hidden(plan, &checked->slow_type, checked->rollback_share, &words->notes);
+    add_warnings(plan, search->check, &words->notes);
     if (has_prediction(search) && !simulation_agrees(plan)) {
-        text_add(out, " Warning: the simulation is far from the server here, so trust only the measured figures.");
+        text_add(plan_notes_warn(&words->notes, NOTE_KIND_PREDICTION),
+                 "the simulation is far from the server here, so trust only the measured figures.");
     }
 }
 
@@ -278,31 +283,31 @@ void plan_word_verdict(const struct plan *plan, struct plan_words *words) {
     add_headline(plan, &words->number);
     add_limit(plan, &words->limit);
     add_certainty(plan, &words->certainty);
-    plan_add_shortfall(plan, &words->certainty);
-    plan_add_broken_invariant(plan, &words->certainty);
+    plan_notes_add_faults(plan, &words->notes);
 
     if (search->is_late && !needs_more_time(search)) {
-        text_add(&words->notes, " The search was cut short to fit into %g s. Raise --search-time.", search->budget_s);
+        text_add(&words->details, " The search was cut short to fit into %g s. Raise --search-time.", search->budget_s);
     }
     if (is_confirmed(search)) {
-        add_doubts(plan, &words->certainty);
+        add_doubts(plan, words);
     }
     if (!is_confirmed(search) || has_missed_check(search)) {
         add_warnings(plan, bottleneck_run(search), &words->notes);
     }
 
     if (is_confirmed(search) && plan_is_rate(plan)) {
-        add_collapse(plan, &words->notes);
+        add_collapse(plan, words);
     }
 
     if (plan->request->server->facts.has_existing_tables) {
-        text_add(&words->notes, " The runs used existing tables, with seed %" PRIu64 ".", plan->facts->seed);
+        text_add(&words->details, " The runs used existing tables, with seed %" PRIu64 ".", plan->facts->seed);
     }
     if (plan->no_prediction.length > 0) {
-        text_add(&words->notes, " The whole search ran on the server, because %s.", plan->no_prediction.bytes);
+        text_add(&words->details, " The whole search ran on the server, because %s.", plan->no_prediction.bytes);
     } else if (plan->request->calibration[0] != '\0') {
-        text_add(&words->notes, " %s", plan->request->calibration);
-    } else if (plan->facts->price_error >= PLAN_FAILED_CALIBRATION) {
-        text_add(&words->notes, " Warning: the calibration of the simulated costs failed its test.");
+        text_add(&words->details, " %s", plan->request->calibration);
+    } else if (warning_calibration_failed(plan->facts)) {
+        text_add(plan_notes_warn(&words->notes, NOTE_KIND_CALIBRATION),
+                 "the calibration of the simulated costs failed its test.");
     }
 }

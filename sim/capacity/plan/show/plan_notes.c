@@ -1,0 +1,252 @@
+#include "sim/capacity/plan/show/plan_notes.h"
+
+#include <math.h>
+
+#include "sim/capacity/plan/answer/plan_key.h"
+#include "sim/capacity/plan/answer/plan_lookup.h"
+#include "sim/capacity/plan/answer/plan_objective.h"
+#include "sim/capacity/plan/answer/plan_result.h"
+#include "sim/capacity/plan/show/plan_number.h"
+#include "sim/capacity/plan/show/plan_phrase.h"
+#include "sim/core/store/difference.h"
+#include "sim/experiments/analysis/warning.h"
+#include "sim/experiments/stats/statistics.h"
+
+struct text *plan_notes_warn(struct notes *notes, const char *kind) {
+    return &notes_add(notes, kind, NOTE_WARNING, /*points=*/NULL)->sentence;
+}
+
+static struct text *warn_of(struct notes *notes, const char *kind, const struct answer *answer) {
+    struct note *note = notes_add(notes, kind, NOTE_WARNING, /*points=*/NULL);
+    note_points_add(&note->points, answer->point);
+    return &note->sentence;
+}
+
+/* ---- Wrong data and undone work ---- */
+
+static void add_broken_run(const struct plan *plan, double value, struct text *out) {
+    text_add(out, "a run with ");
+    plan_add_value(plan, value, out);
+    text_add(out, " broke an invariant, so these transactions can leave wrong data.");
+}
+
+static void add_broken_invariants(const struct plan *plan, struct notes *notes) {
+    if (plan->request->server != NULL) {
+        if (plan_broken_at(plan) > 0) {
+            add_broken_run(plan, plan_broken_at(plan), plan_notes_warn(notes, "invariant"));
+        }
+        return;
+    }
+
+    for (size_t i = 0; i < plan->answers.count; i++) {
+        const struct answer *answer = &plan->answers.items[i];
+        if (answer->broken_at == 0) {
+            continue;
+        }
+
+        struct text *out = warn_of(notes, "invariant", answer);
+        if (plan_best(plan) != NULL && plan_broken_at(plan) == 0) {
+            text_add(out, "%s ranks last: ", text_string(&answer->label));
+        } else if (plan->answers.count > 1) {
+            text_add(out, "under %s, ", text_string(&answer->label));
+        }
+        add_broken_run(plan, answer->broken_at, out);
+    }
+}
+
+struct failed_value {
+    double value;
+    const struct probe_outcome *outcome;
+};
+
+static void keep_nearest(const struct plan *plan, double answer, struct failed_value run,
+                         struct failed_value *nearest) {
+    bool is_nearer = nearest->outcome == NULL || fabs(run.value - answer) < fabs(nearest->value - answer);
+    if (is_nearer && !plan_meets(plan, run.outcome)) {
+        *nearest = run;
+    }
+}
+
+/* Names the statement if the next value beyond the answer failed because it left work undone. */
+static void add_shortfall(const struct plan *plan, struct notes *notes) {
+    struct failed_value nearest = {0};
+    for (size_t i = 0; i < plan->readings.count; i++) {
+        struct failed_value run = {plan->confirm.runs.items[i].value, &plan->readings.items[i].outcome};
+        keep_nearest(plan, plan->confirm.value, run, &nearest);
+    }
+
+    const struct answer *best = plan_best(plan);
+    for (size_t i = 0; plan->request->server == NULL && i < plan->probes.count; i++) {
+        const struct probe *probe = &plan->probes.items[i];
+        if (probe->has_stall || probe->pool > 0 || probe->moment.length_ns > 0) {
+            continue;
+        }
+        struct failed_value run = {probe->value, &probe->outcome};
+        if (best != NULL && probe->point == best->point) {
+            keep_nearest(plan, best->value, run, &nearest);
+        } else if (best == NULL && probe->outcome.shortfall[0] != '\0') {
+            keep_nearest(plan, plan->min, run, &nearest);
+        }
+    }
+
+    if (nearest.outcome != NULL && nearest.outcome->shortfall[0] != '\0') {
+        struct text *out = plan_notes_warn(
+            notes, mark_note_kind(mark_has(&nearest.outcome->mark, MARK_TYPE) ? MARK_TYPE : MARK_SHORTFALL));
+        text_add(out, "a run with ");
+        plan_add_value(plan, nearest.value, out);
+        text_add(out, " failed because %s.", nearest.outcome->shortfall);
+    }
+}
+
+void plan_notes_add_faults(const struct plan *plan, struct notes *notes) {
+    add_broken_invariants(plan, notes);
+    add_shortfall(plan, notes);
+}
+
+static void add_marks(const struct plan *plan, struct notes *notes) {
+    for (size_t i = 0; i < plan->answers.count; i++) {
+        /* add_shortfall has explained an answer that failed for undone work. */
+        const struct answer *answer = &plan->answers.items[i];
+        bool is_explained = plan->answers.count == 1 && !answer->found && mark_spoils_throughput(&answer->mark);
+        if (!answer_starves(answer) || is_explained) {
+            continue;
+        }
+
+        struct text *out = warn_of(notes, mark_note_kind(answer->mark.kind), answer);
+        text_add(out, "under %s with ", text_string(&answer->label));
+        plan_add_value(plan, plan_round(plan, answer).value, out);
+        text_add(out, ", ");
+        mark_add_sentence(&answer->mark, out);
+        text_add(out, ".");
+        if (answer->found && answer->mark.kind == MARK_ONE_CLIENT) {
+            text_add(out,
+                     " Response times cover only the commits. To exclude such points, add --slo 'fairness_jain>0.9'.");
+        }
+    }
+}
+
+/* ---- What the objectives hide ---- */
+
+void plan_notes_add_hidden(const struct plan *plan, const struct slow_type *slow, double rollback_share,
+                           struct notes *notes) {
+    if (slow->name[0] != '\0') {
+        const struct objective *objective = &plan->request->objectives[slow->objective];
+        struct text *out = plan_notes_warn(notes, "slow_type");
+        text_add(out, "the objective covers all types together; for %s alone, %s reaches ", slow->name,
+                 objective->label);
+        plan_add_amount(objective->of.metric, slow->value, out);
+        text_add(out, ".");
+    }
+
+    /* A rollback is often much cheaper than a commit, so a stock that is sold out inflates the capacity. */
+    if (rollback_share > .1) {
+        text_add(plan_notes_warn(notes, "rollbacks"),
+                 "this load includes rollbacks, at least %.0f%% of one transaction type.", floor(100 * rollback_share));
+    }
+}
+
+/* After a stall or a spike, a high backlog may already be shrinking. */
+static void add_backlog(const struct plan *plan, const struct answer *best, struct text *out) {
+    if (plan_load_change(plan, best->point).kind == LOAD_CONSTANT) {
+        text_add(out, "the backlog grows by ");
+        plan_add_number(statistics_round(answer_metric(best, "backlog_growth_tps"), 2), out);
+        text_add(out, " a second there, so this load may not be sustainable. Add an objective on response_max_ms.");
+    } else {
+        text_add(out, "a backlog remains at the end of the run. Set a longer --duration to see whether it drains.");
+    }
+}
+
+static void add_doubts(const struct plan *plan, const struct answer *best, struct notes *notes) {
+    plan_notes_add_hidden(plan, &best->slow_type, plan_find(plan, best->point, 1, best->value)->outcome.rollback_share,
+                          notes);
+    if (best->uses_up_tables) {
+        text_add(warn_of(notes, "short_check", best),
+                 "the check was short, because a longer run uses up the stock or the jobs.");
+    }
+    if (best->may_miss_queues) {
+        text_add(warn_of(notes, "rare_queues", best),
+                 "a few transactions are so slow that the runs can miss their queues. "
+                 "Test the answer with a long `ccsim run`.");
+    }
+
+    bool varies_cost = !plan_varies_load_or_pool(plan) && plan->request->vary != PLANNER_CPUS;
+    if (varies_cost && best->is_near_overload) {
+        text_add(warn_of(notes, "near_overload", best),
+                 "the system is close to an overload there. Test it with `ccsim run --stall 1s`.");
+    }
+    if (best->piles_up) {
+        add_backlog(plan, best, warn_of(notes, "backlog", best));
+    }
+}
+
+/* ---- The model ---- */
+
+static struct warning_point point_of(const struct plan *plan, const struct answer *answer,
+                                     const struct run_spec *spec) {
+    return (struct warning_point){.experiment = plan->experiment,
+                                  .facts = plan->facts,
+                                  .number = answer->point,
+                                  .spec = spec,
+                                  .read = plan_read_metric,
+                                  .means = answer->metrics};
+}
+
+bool plan_is_unmeasured(const struct plan *plan, const struct answer *answer) {
+    struct point settings;
+    bool is_valid = plan_point(plan, answer->point, answer->value, &settings);
+    struct warning_point point = point_of(plan, answer, &settings.spec);
+    bool is_unmeasured = is_valid && answer->found && warning_is_unmeasured(&point);
+    point_free(&settings);
+    return is_unmeasured;
+}
+
+/* Adds the notes that `run` gives at the answers. */
+static void add_model(const struct plan *plan, struct notes *notes) {
+    struct warnings warnings = {0};
+    for (size_t i = 0; i < plan->answers.count; i++) {
+        const struct answer *answer = &plan->answers.items[i];
+        struct point settings;
+        bool is_valid = plan_point(plan, answer->point, answer->value, &settings);
+        if (is_valid && (answer->found || plan_best(plan) == NULL)) {
+            struct warning_point point = point_of(plan, answer, &settings.spec);
+            warnings_look_at_model(&warnings, &point);
+        }
+        point_free(&settings);
+    }
+    warnings_add_notes(&warnings, plan->experiment, /*is_answered=*/true, notes);
+    warnings_free(&warnings);
+
+    /* This limit of the model can halve a capacity. */
+    for (size_t i = 0; i < notes->count; i++) {
+        if (note_is(&notes->items[i], WARNING_INNODB_LOCKS)) {
+            notes->items[i].severity = NOTE_WARNING;
+        }
+    }
+}
+
+static void add_differences(const struct plan *plan, struct notes *notes) {
+    unsigned differences = 0;
+    for (size_t i = 0; i < plan->probes.count; i++) {
+        differences |= plan->probes.items[i].outcome.differences & DIFFERENCES_OF_SERVERS;
+    }
+
+    if (differences != 0) {
+        struct text *out = &notes_add(notes, "differences", NOTE_INFO, /*points=*/NULL)->sentence;
+        differences_describe(differences, out);
+        text_add(out, ".");
+    }
+}
+
+void plan_notes_add_simulated(const struct plan *plan, struct notes *notes) {
+    if (warning_calibration_failed(plan->facts)) {
+        text_add(plan_notes_warn(notes, NOTE_KIND_CALIBRATION),
+                 "the calibration failed its test, so the costs are too uncertain for planning.");
+    }
+    plan_notes_add_faults(plan, notes);
+    add_marks(plan, notes);
+    if (plan_best(plan) != NULL) {
+        add_doubts(plan, plan_best(plan), notes);
+    }
+    add_differences(plan, notes);
+    add_model(plan, notes);
+}

@@ -1,0 +1,216 @@
+/* bottleneck_words.c - names the curves that share a bottleneck, and says what it is. */
+#include <math.h>
+#include <string.h>
+
+#include "sim/experiments/analysis/bottleneck_curve.h"
+#include "sim/experiments/config/label.h"
+
+enum { NAMES_LENGTH_MAX = 100 };
+
+void bottleneck_add_sentence(const struct bottleneck *bottleneck, double share_max, struct text *out) {
+    const struct bottleneck_words *words = &bottleneck_words[bottleneck->cause];
+    text_add(out, "%s", words->name);
+    if (bottleneck->place[0] != '\0') {
+        text_add(out, " (%s)", bottleneck->place);
+    }
+    text_add(out, ".");
+
+    /* The share stands between `before` and `after`: "They are 95-99% busy." */
+    bool has_share = words->after != NULL;
+    if (has_share) {
+        text_add(out, " %s%.0f", words->before, round(100 * bottleneck->share));
+        if (round(100 * share_max) > round(100 * bottleneck->share)) {
+            text_add(out, "-%.0f", round(100 * share_max));
+        }
+        text_add(out, "%%%s.", words->after);
+    } else if (words->before[0] != '\0') {
+        text_add(out, " %s.", words->before);
+    }
+
+    if (bottleneck->remedy != NULL) {
+        text_add(out, " %s.", bottleneck->remedy);
+    }
+}
+
+char *bottleneck_label(const struct bottleneck *bottleneck) {
+    const struct bottleneck_words *words = &bottleneck_words[bottleneck->cause];
+    struct text label = {0};
+    if (bottleneck->cause == CAUSE_SERIAL_LOG) {
+        text_add(&label, "limit: one commit for each log flush");
+    } else if (words->after != NULL) {
+        enum bottleneck_cause shown = bottleneck->cause == CAUSE_MANY_ROWS ? CAUSE_LOCKS : bottleneck->cause;
+        const char *name = bottleneck_words[shown].name;
+        text_add(&label, "limit: %s,\n%.0f%%%s", name, round(100 * bottleneck->share), words->after);
+    } else if (bottleneck->cause != CAUSE_UNCLEAR) {
+        text_add(&label, "no limit yet");
+    }
+    return label.bytes;
+}
+
+static bool same_bottleneck(const struct bottleneck_curve *a, const struct bottleneck_curve *b) {
+    return a->bottleneck.cause == b->bottleneck.cause && strcmp(a->bottleneck.place, b->bottleneck.place) == 0 &&
+           a->bottleneck.remedy == b->bottleneck.remedy;
+}
+
+static void add_key(const struct cells *summary, size_t row, size_t column, struct text *out) {
+    const char *name = cells_at(summary, 0, column);
+    const char *workload = cells_at(summary, row, 1);
+    if (column >= CELLS_FIRST_AXIS) {
+        text_add(out, "%s=", label_distinct(name, summary->cells, cells_keys(summary)));
+        label_add_value(name, workload, cells_at(summary, row, column), out);
+    } else {
+        text_add(out, "%s", cells_at(summary, row, column));
+    }
+}
+
+/* Whether `other` has the cells of `curve` in all columns that are `kept`. */
+static bool is_covered(const struct bottlenecks *bottlenecks, const struct bottleneck_curve *curve,
+                       const struct bottleneck_curve *other, const bool *kept) {
+    size_t keys = cells_keys(bottlenecks->summary);
+    for (size_t column = 0; column < keys; column++) {
+        if (kept[column] && strcmp(cells_at(bottlenecks->summary, curve->row, column),
+                                   cells_at(bottlenecks->summary, other->row, column)) != 0) {
+            return false;
+        }
+    }
+    return true;
+}
+
+static bool covers_only_equals(const struct bottlenecks *bottlenecks, const struct bottleneck_curve *curve,
+                               const bool *kept) {
+    for (size_t i = 0; i < bottlenecks->curves.count; i++) {
+        const struct bottleneck_curve *other = &bottlenecks->curves.items[i];
+        if (!same_bottleneck(curve, other) && is_covered(bottlenecks, curve, other, kept)) {
+            return false;
+        }
+    }
+    return true;
+}
+
+static bool has_one_algorithm(const struct bottlenecks *bottlenecks) { return !cells_vary(bottlenecks->summary, 0); }
+
+/* Adds a name for the curve, without the keys on which its bottleneck does not depend. Marks the curves that it names. */
+static void add_name(const struct bottlenecks *bottlenecks, const struct bottleneck_curve *curve, bool *named,
+                     struct text *out) {
+    /* Drop the keys from the last one on. A key stays if the name would otherwise cover a curve with another bottleneck. */
+    size_t keys = cells_keys(bottlenecks->summary);
+    bool *kept = mem_new(keys, sizeof *kept);
+    memset(kept, true, keys * sizeof *kept);
+    for (size_t column = keys; column-- > 0;) {
+        kept[column] = false;
+        if (!covers_only_equals(bottlenecks, curve, kept)) {
+            kept[column] = true;
+        }
+    }
+
+    size_t start = out->length;
+    for (size_t column = 0; column < keys; column++) {
+        if (kept[column]) {
+            if (out->length > start) {
+                text_add(out, " ");
+            } else if (column > 0 && !has_one_algorithm(bottlenecks)) {
+                text_add(out, "all with ");
+            }
+            add_key(bottlenecks->summary, curve->row, column, out);
+        }
+    }
+    bool needs_no_key = out->length == start;
+    if (needs_no_key) {
+        enum { FIRST_DATA_ROW = 1, ALGORITHM_COLUMN = 0 };
+        const char *first_algorithm = cells_at(bottlenecks->summary, FIRST_DATA_ROW, ALGORITHM_COLUMN);
+        text_add(out, "%s", has_one_algorithm(bottlenecks) ? first_algorithm : "all curves");
+    }
+
+    for (size_t i = 0; i < bottlenecks->curves.count; i++) {
+        if (!named[i] && is_covered(bottlenecks, curve, &bottlenecks->curves.items[i], kept)) {
+            named[i] = true;
+        }
+    }
+    mem_free(kept);
+}
+
+/* Adds one line for all curves that have the bottleneck of curve `first`, and marks them as named. */
+static void add_line(const struct bottlenecks *bottlenecks, size_t first, bool *named, struct text *out) {
+    const struct bottleneck_curve *curves = bottlenecks->curves.items;
+    struct bottleneck bottleneck = curves[first].bottleneck;
+    double share_max = bottleneck.share;
+    SCOPED_TEXT(names);
+    size_t count = 0, first_name_length = 0;
+
+    for (size_t i = first; i < bottlenecks->curves.count; i++) {
+        if (!same_bottleneck(&curves[first], &curves[i])) {
+            continue;
+        }
+        /* The sentence gives the range of the shares, from bottleneck.share to share_max. */
+        bottleneck.share = fmin(bottleneck.share, curves[i].bottleneck.share);
+        share_max = fmax(share_max, curves[i].bottleneck.share);
+        count++;
+
+        if (!named[i] && names.length <= NAMES_LENGTH_MAX) {
+            if (i > first) {
+                text_add(&names, ", ");
+            }
+            add_name(bottlenecks, &curves[i], named, &names);
+            if (i == first) {
+                first_name_length = names.length;
+            }
+        }
+        named[i] = true;
+    }
+
+    if (names.length > NAMES_LENGTH_MAX && count > 1) {
+        const char *noun = bottlenecks->axis == BOTTLENECK_NO_AXIS ? "points" : "curves";
+        text_add(out, "%zu %s, such as %.*s: ", count, noun, (int)first_name_length, names.bytes);
+    } else {
+        text_add(out, "%s: ", names.bytes);
+    }
+    bottleneck_add_sentence(&bottleneck, share_max, out);
+    text_add(out, "\n");
+}
+
+static void add_heading(const struct bottlenecks *bottlenecks, size_t row, struct text *out) {
+    const struct cells *summary = bottlenecks->summary;
+    text_add(out, "What limits the throughput");
+    if (bottlenecks->axis == cells_column(summary, "system.terminals")) {
+        const char *clients = cells_at(summary, row, bottlenecks->axis);
+        text_add(out, " with %s client%s", clients, strcmp(clients, "1") == 0 ? "" : "s");
+    } else if (bottlenecks->axis != BOTTLENECK_NO_AXIS) {
+        text_add(out, " at ");
+        add_key(summary, row, bottlenecks->axis, out);
+    }
+    text_add(out, ":\n");
+}
+
+static bool has_clear_cause(const struct bottlenecks *bottlenecks) {
+    for (size_t i = 0; i < bottlenecks->curves.count; i++) {
+        if (bottlenecks->curves.items[i].bottleneck.cause != CAUSE_UNCLEAR) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static void add_bottlenecks(const struct bottlenecks *bottlenecks, const char *indent, struct text *out) {
+    if (!has_clear_cause(bottlenecks)) {
+        return;
+    }
+
+    add_heading(bottlenecks, bottlenecks->curves.items[0].row, out);
+    bool *named = mem_new(bottlenecks->curves.count, sizeof *named);
+    for (size_t i = 0; i < bottlenecks->curves.count; i++) {
+        if (!named[i] && bottlenecks->curves.items[i].bottleneck.cause != CAUSE_UNCLEAR) {
+            text_add(out, "%s", indent);
+            add_line(bottlenecks, i, named, out);
+        }
+    }
+    mem_free(named);
+}
+
+void bottlenecks_add(const struct bottlenecks *bottlenecks, const char *indent, struct text *out) {
+    add_bottlenecks(bottlenecks, indent, out);
+    if (bottlenecks->far_end.count > 0) {
+        struct bottlenecks far_end = {
+            .summary = bottlenecks->summary, .axis = bottlenecks->axis, .curves = bottlenecks->far_end};
+        add_bottlenecks(&far_end, indent, out);
+    }
+}

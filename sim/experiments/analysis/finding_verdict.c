@@ -1,0 +1,138 @@
+/* finding_verdict.c - the stored answer to --against, --slo and --require in one line. */
+#include "sim/experiments/analysis/finding.h"
+
+#include <string.h>
+
+#include "sim/core/base/text/encoding.h"
+#include "sim/core/base/text/text.h"
+
+static const char *words_of(const json_t *object, const char *key) {
+    const char *words = json_string_value(json_object_get(object, key));
+    return words != NULL ? words : "";
+}
+
+static bool says(const json_t *object, const char *key, const char *words) {
+    return strcmp(words_of(object, key), words) == 0;
+}
+
+/* The number of differences with this verdict, among the first `end`. */
+static size_t count_differences(const json_t *differences, size_t end, const char *word) {
+    size_t count = 0;
+    for (size_t i = 0; i < end; i++) {
+        if (says(json_array_get(differences, i), "verdict", word)) {
+            count++;
+        }
+    }
+    return count;
+}
+
+static const char *worst_result(const json_t *requirements) {
+    const char *worst = "met";
+    for (size_t i = 0; i < json_array_size(requirements); i++) {
+        const json_t *requirement = json_array_get(requirements, i);
+        if (says(requirement, "result", "missed")) {
+            return "missed";
+        }
+        if (says(requirement, "result", "undecided")) {
+            worst = "undecided";
+        }
+    }
+    return worst;
+}
+
+/* Names the first requirement that has the worst result. */
+static void add_requirement(const json_t *requirements, struct text *out) {
+    const char *result = worst_result(requirements);
+    const json_t *first = NULL;
+    size_t checks = json_array_size(requirements);
+    size_t alike = 0;
+    for (size_t i = 0; i < json_array_size(requirements); i++) {
+        const json_t *requirement = json_array_get(requirements, i);
+        if (says(requirement, "result", result)) {
+            first = first != NULL ? first : requirement;
+            alike++;
+        }
+    }
+    if (first == NULL) {
+        return;
+    }
+
+    if (checks == 1) {
+        text_add(out, "%s is %s", words_of(first, "requirement"), result);
+    } else if (says(first, "result", "met")) {
+        text_add(out, "The requirements are met in all %zu checks", checks);
+    } else {
+        text_add(out, "%s is %s at %s (%zu of %zu checks %s)", words_of(first, "requirement"), result,
+                 words_of(first, "point"), alike, checks, result);
+    }
+}
+
+static void add_tally(const json_t *differences, struct text *out) {
+    size_t total = json_array_size(differences);
+    for (size_t i = 0; i < total; i++) {
+        const char *word = words_of(json_array_get(differences, i), "verdict");
+        if (count_differences(differences, i, word) == 0) {
+            text_add(out, "%s%s at %zu", i == 0 ? "The new version: " : ", ", word,
+                     count_differences(differences, total, word));
+        }
+    }
+    text_add(out, " of %zu points", total);
+}
+
+/* Returns an object whose keys name the points that `rows` leaves out. */
+static json_t *hidden_points(const struct analysis *analysis, const struct cells *rows) {
+    const struct cells *summary = &analysis->summary.cells;
+    struct point_index shown = point_index_new(rows, cells_keys(summary));
+    json_t *names = json_object();
+    for (size_t row = 1; row < summary->rows; row++) {
+        size_t point = analysis->marks[row].point;
+        if (point != SIZE_MAX && point_index_find(&shown, (struct cells_row){summary, row}) == 0) {
+            SCOPED_TEXT(name);
+            experiment_tell(analysis->experiment, point, &name);
+            json_object_set_new(names, text_trim(name.bytes), json_true());
+        }
+    }
+    point_index_free(&shown);
+    return names;
+}
+
+/* Returns the entries of a list that count, without those of the hidden points. */
+static json_t *shown_entries(const json_t *verdict, const char *list, const json_t *hidden) {
+    const json_t *all = json_object_get(verdict, list);
+    json_t *shown = json_array();
+    for (size_t i = 0; i < json_array_size(all); i++) {
+        json_t *entry = json_array_get(all, i);
+        bool counts = !json_is_false(json_object_get(entry, "counts"));
+        if (counts && json_object_get(hidden, words_of(entry, "point")) == NULL) {
+            json_array_append(shown, entry);
+        }
+    }
+    return shown;
+}
+
+void finding_add_verdict(const struct analysis *analysis, const struct cells *rows, struct text *out) {
+    const json_t *verdict = analysis->manifest.verdict;
+    if (verdict == NULL) {
+        return;
+    }
+    json_t *hidden = hidden_points(analysis, rows);
+    json_t *requirements = shown_entries(verdict, "requirements", hidden);
+    json_t *differences = shown_entries(verdict, "differences", hidden);
+
+    SCOPED_TEXT(title);
+    add_requirement(requirements, &title);
+    size_t count = json_array_size(differences);
+    if (count > 0 && title.length > 0) {
+        text_add(&title, ". ");
+    }
+    if (count == 1) {
+        text_add(&title, "%s", words_of(json_array_get(differences, 0), "sentence"));
+    } else if (count > 1) {
+        add_tally(differences, &title);
+    }
+    encoding_add_plain(text_string(&title), out);
+
+    json_decref(differences);
+    json_decref(requirements);
+    json_decref(hidden);
+}

@@ -1,0 +1,70 @@
+#include "sim/experiments/report/report_text.h"
+
+#include <string.h>
+
+#include "sim/core/base/text/encoding.h"
+#include "sim/core/base/text/terminal.h"
+#include "sim/experiments/report/report_types.h"
+#include "sim/experiments/report/report_waits.h"
+#include "sim/experiments/report/report_watches.h"
+#include "sim/experiments/table/recovery_table.h"
+
+static void add_part(const char *gap, const char *lines, size_t indent, size_t width, struct text *out) {
+    if (lines[0] != '\0') {
+        text_add(out, "%s", gap);
+        terminal_add_wrapped(out, lines, indent, width);
+    }
+}
+
+void report_text_add_bottlenecks(const struct bottlenecks *bottlenecks, const char *gap, struct text *out) {
+    SCOPED_TEXT(lines);
+    bottlenecks_add(bottlenecks, "  ", &lines);
+    add_part(gap, text_string(&lines), /*indent=*/4, summary_width(), out);
+}
+
+void report_text_add_conclusion(const struct analysis *analysis, const char *gap, size_t verdict_width,
+                                struct text *out) {
+    /* The table of recoveries ends with its own sentence, and the verdict follows in full. */
+    SCOPED_TEXT(finding);
+    enum finding_kind kind = finding_add(analysis, (struct finding_view){0}, &finding);
+    if (kind == FINDING_CONFIG || kind == FINDING_THROUGHPUT) {
+        bool has_stop = strchr(".!?", text_string(&finding)[finding.length - 1]) != NULL;
+        text_add(&finding, "%s\n", has_stop ? "" : ".");
+        add_part(gap, finding.bytes, /*indent=*/0, summary_width(), out);
+    }
+    add_part(gap, analysis_verdict(analysis), /*indent=*/2, verdict_width, out);
+}
+
+static void add_tables(const struct report_folder *folder, struct text *out) {
+    const struct analysis *analysis = folder->analysis;
+    if (analysis->caveats.length > 0) {
+        terminal_add_wrapped(out, analysis->caveats.bytes, 0, summary_width());
+        text_add(out, "\n");
+    }
+
+    recovery_table_add(&analysis->recovery.cells, out);
+    summary_table_add(analysis, &folder->table.cells, manifest_is_measured(&analysis->manifest), out);
+    report_types_add_lines(folder, out);
+    if (analysis->omitted_points > 0) {
+        text_add(out, "... and %zu point%s more\n", analysis->omitted_points, text_plural(analysis->omitted_points));
+    }
+}
+
+void report_text_add(const struct report_folder *folder, struct text *out) {
+    const struct analysis *analysis = folder->analysis;
+    SCOPED_TEXT(report);
+    add_tables(folder, &report);
+
+    struct bottlenecks bottlenecks = analysis_bottlenecks(analysis, /*axis=*/NULL);
+    report_text_add_bottlenecks(&bottlenecks, "\n", &report);
+    bottlenecks_free(&bottlenecks);
+    report_waits_add_lines(&analysis->summary.cells, &analysis->waits.cells, summary_width(), &report);
+    if (folder->watches.cells.rows > 0) {
+        text_add(&report, "\n");
+        report_watches_add_lines(&folder->watches.cells, &report);
+    }
+    report_text_add_conclusion(analysis, "\n", TERMINAL_UNLIMITED, &report);
+
+    /* The words come from files that another program may have saved. */
+    encoding_add_visible(text_string(&report), out);
+}
