@@ -293,7 +293,7 @@ static void update_in_place(struct sql_unit *unit, const struct row_change *chan
     struct sql_access *access = sql_access_new(unit, STEP_UPDATE, sql_rows_of(relation),
                                                sql_row_key(relation, change->before), change->after, SQL_TO_CHANGE);
     access->part.resizes = size_test_new(unit, relation);
-    sql_assigned_describe(change->update, &access->part);
+    sql_assigned_describe(unit, change->update, access);
     write_record(unit, change, access);
 }
 

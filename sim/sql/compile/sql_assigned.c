@@ -5,7 +5,29 @@
 
 static uint32_t bit_of(int column) { return UINT32_C(1) << column % 32; }
 
-void sql_assigned_describe(const struct sql_query *update, struct part *part) {
+static bool is_constant(const struct sql_expr *expr) {
+    for (size_t i = 0; i < expr->args.count; i++) {
+        if (!is_constant(expr->args.items[i])) {
+            return false;
+        }
+    }
+    return expr->op == SQL_VALUE || (expr->args.count > 0 && !expr->waits);
+}
+
+/* Whether the value is computed from the clock, and otherwise only from constants. */
+static bool is_stamp(const struct sql_values *values, const struct sql_expr *expr) {
+    bool has_clock = sql_expr_is_clock(values, expr);
+    for (size_t i = 0; i < expr->args.count; i++) {
+        if (is_stamp(values, expr->args.items[i])) {
+            has_clock = true;
+        } else if (!is_constant(expr->args.items[i])) {
+            return false;
+        }
+    }
+    return has_clock;
+}
+
+void sql_assigned_describe(const struct sql_unit *unit, const struct sql_query *update, struct sql_access *access) {
     if (update == NULL) {
         return;
     }
@@ -13,9 +35,39 @@ void sql_assigned_describe(const struct sql_query *update, struct part *part) {
     for (size_t i = 0; i < update->assignments.count; i++) {
         const struct sql_assignment *assignment = &update->assignments.items[i];
         uint32_t bit = bit_of(assignment->column);
-        part->changed |= bit;
+        access->part.changed |= bit;
         if (!sql_expr_uses_column(assignment->expr, update->target, assignment->column)) {
-            part->replaced |= bit;
+            access->part.replaced |= bit;
+        }
+        if (is_stamp(unit->values, assignment->expr)) {
+            access->stamped |= bit;
+        }
+    }
+}
+
+static struct sql_column_reads reads_of(const struct sql_loop *loop) {
+    const struct sql_source *source = loop->source;
+    struct sql_column_reads reads = {.relation = source->relation};
+    for (int column = 0; column < (int)source->relation->columns.count; column++) {
+        if (source->is_read[column]) {
+            reads.used |= bit_of(column);
+        }
+        for (size_t i = 0; i < loop->conditions.count; i++) {
+            if (sql_expr_uses_column(loop->conditions.items[i], source, column)) {
+                reads.tested |= bit_of(column);
+            }
+        }
+    }
+    return reads;
+}
+
+void sql_assigned_list_reads(struct sql_unit *unit) {
+    struct sql_program *program = unit->program;
+    for (size_t i = 0; i < program->loops.count; i++) {
+        const struct sql_loop *loop = program->loops.items[i];
+        /* A change reads the same version of its target that it replaces, so that read is never stale. */
+        if (loop->source->relation != NULL && loop->source != program->query->target) {
+            sql_push(unit->arena, &program->reads, reads_of(loop));
         }
     }
 }

@@ -2,13 +2,14 @@
 #ifndef CCSIM_SQL_COMPILE_SQL_ASSIGNED_H
 #define CCSIM_SQL_COMPILE_SQL_ASSIGNED_H
 
-#include "sim/core/store/part.h"
-#include "sim/sql/data/sql_syntax.h"
+#include "sim/sql/machine/sql_code.h"
 
-/* Sets part.changed and part.replaced. `update` is NULL if the whole row is replaced. */
-void sql_assigned_describe(const struct sql_query *update, struct part *part);
+struct sql_unit;
+/* Sets part.changed, part.replaced and `stamped`. `update` is NULL if the whole row is replaced. */
+void sql_assigned_describe(const struct sql_unit *unit, const struct sql_query *update, struct sql_access *access);
+/* Fills program.reads, after all loops are planned. */
+void sql_assigned_list_reads(struct sql_unit *unit);
 
-struct sql_program;
 /* Whether the program uses the table of an update, but none of the columns that it sets. */
 bool sql_assigned_is_separate(const struct sql_program *program, const struct sql_query *update);
 /* Whether the program and the update set different columns that have the same bit in part.changed. */

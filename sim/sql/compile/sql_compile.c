@@ -9,6 +9,7 @@
 #include "sim/sql/compile/sql_compile.h"
 
 #include "sim/core/base/assertion.h"
+#include "sim/sql/compile/sql_assigned.h"
 #include "sim/sql/compile/sql_bind.h"
 #include "sim/sql/compile/sql_select.h"
 #include "sim/sql/compile/sql_typing.h"
@@ -136,6 +137,7 @@ static struct sql_program *compile_query(struct sql_arena *arena, const struct s
     for (size_t i = top->changes.count; i-- > 0;) {
         sql_materialize(&unit, top->changes.items[i], /*max_rows=*/0);
     }
+    sql_assigned_list_reads(&unit);
     close_unit(&unit);
     return mistake->found ? NULL : unit.program;
 }

@@ -84,7 +84,7 @@ static bool filter_holds(const struct row_test *test, int64_t constant, int64_t 
     return holds || has_failed;
 }
 
-static bool reads_clock(const struct sql_values *values, const struct sql_expr *expr) {
+bool sql_expr_is_clock(const struct sql_values *values, const struct sql_expr *expr) {
     if (expr->op == SQL_FUNCTION) {
         return sql_function_reads_clock((int)expr->value);
     }
@@ -93,7 +93,7 @@ static bool reads_clock(const struct sql_values *values, const struct sql_expr *
 }
 
 static void note_registers(struct sql_unit *unit, struct sql_filter *filter, const struct sql_expr *expr) {
-    if (reads_clock(unit->values, expr)) {
+    if (sql_expr_is_clock(unit->values, expr)) {
         filter->reads_clock = true;
     }
 

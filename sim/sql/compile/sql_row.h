@@ -37,4 +37,7 @@ void sql_row_validate(struct sql_unit *unit, struct sql_relation *relation, int 
 /* Whether an index is one that ON CONFLICT watches. */
 bool sql_is_arbiter(const struct sql_query *insert, const struct sql_index *index);
 
+/* Whether the expression is a call such as now(), or the text 'now'. */
+bool sql_expr_is_clock(const struct sql_values *values, const struct sql_expr *expr);
+
 #endif

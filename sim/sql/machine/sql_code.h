@@ -58,6 +58,7 @@ struct sql_access {
     struct part part;
     struct sql_index *index;
     int cursor, row;
+    uint32_t stamped;       /* the columns of part.replaced that get the time of the clock */
     int answer;             /* the register for part.answer, or 0 */
     int batch;              /* a buffer to which a scan appends the key and the value of each row, or 0 */
     bool covers;            /* a SELECT of an entry also sets the columns that the entry contains */
@@ -135,6 +136,13 @@ struct sql_input {
     int into;
 };
 
+/* The columns that are read from a table, with the bits of part.changed. */
+struct sql_column_reads {
+    const struct sql_relation *relation;
+    uint32_t used;   /* by any expression */
+    uint32_t tested; /* by a condition */
+};
+
 /* Register 0 and buffer 0 are not used, so that 0 can mean none. */
 struct sql_program {
     struct {
@@ -147,7 +155,10 @@ struct sql_program {
     const struct sql_query *query; /* the bound statement. NULL for a routine */
     struct {
         SQL_LIST(struct sql_loop *);
-    } loops;                           /* its searches (sql_plan.h) */
+    } loops; /* its searches (sql_plan.h) */
+    struct {
+        SQL_LIST(struct sql_column_reads);
+    } reads;
     const struct sql_column *computed; /* the statement gives this column a value, but only the server may; or NULL */
 };
 

@@ -83,6 +83,7 @@ void sql_transaction_forget(struct sql_session *session, bool committed) {
     session->savepoints.count = 0;
     session->counters.count = 0;
     session->machine.deferred.count = 0;
+    session->machine.reads.count = 0;
 }
 
 /* ---- The end ---- */
