@@ -25,7 +25,7 @@ enum blame_kind {
     BLAME_ROLLBACK,
     BLAME_EMPTY,     /* the first write or locking read of an empty commit that is not intended */
     BLAME_UNMATCHED, /* an UPDATE, a DELETE or a locking read that has never found a row */
-    BLAME_PARTIAL,   /* the first UPDATE whose key found no row, in a commit that changed other rows */
+    BLAME_PARTIAL,   /* the first UPDATE that found no row, in a commit that changed other rows */
     BLAME_KINDS
 };
 extern const char *const blame_kind_names[BLAME_KINDS];
@@ -39,6 +39,8 @@ enum { BLAME_ROWS_KEPT = 512, BLAME_ROWS_LISTED = 32 };
  * minus infinity, which lasts when lists are added up. */
 enum { BLAME_UNMATCHED_MIN = 30 };
 #define BLAME_MISSING_KEY "no row has its key" /* a cause of BLAME_UNMATCHED */
+/* The cause of a BLAME_PARTIAL whose WHERE does more than equate columns with variables. Such a miss may be intended. */
+#define BLAME_FALSE_CONDITION "its condition is false"
 
 struct blame_entry {
     enum blame_kind kind;

@@ -1,0 +1,118 @@
+#!/usr/bin/env bats
+# What a run of SQL records about work that was not done: lost updates, and UPDATEs that find no row.
+
+load ../common
+
+# pay LINE...: runs the lines as a transaction that also inserts a receipt.
+pay() {
+    printf '%s\n' \
+        'CREATE TABLE purse (id int PRIMARY KEY, coins int, state varchar(9), seen int, flag boolean, touched timestamp);' \
+        "INSERT INTO purse VALUES (1, 100000, 'open', 0, false, NULL), (2, 100000, 'open', 0, false, NULL);" \
+        'CREATE TABLE receipt (purse int);' '-- transaction pay' '\set p random(1, 1)' \
+        'BEGIN;' 'INSERT INTO receipt VALUES (1);' "$@" 'COMMIT;' | tee app.sql
+    rm -rf out
+    "$ccsim" run app.sql --set "experiment.algorithm=${algorithms:-postgres}" -c 4 -T 0.1 --warmup 0.02 --runs 1 -j1 \
+        --no-plot -q -o out
+}
+
+# loses true|false LINE...: whether the transaction loses updates, under each algorithm.
+loses() {
+    algorithms=${algorithms:-postgres,mysql,oracle,mvcc-rc,lock-rc} pay "${@:2}"
+    mlr --icsv --onidx cut -f algorithm,anomalies_lost_update out/summary.csv
+    [ "$(mlr --icsv --onidx put -q "print \$anomalies_lost_update > 0" out/summary.csv | sort -u)" = "$1" ]
+}
+
+partial() { mlr --icsv --onidx filter "\$kind == \"partial\"" 'then' cut -o -f "$1" out/waits.csv; }
+counts() {
+    pay "$@"
+    [ "$(partial cause)" = 'its condition is false' ]
+}
+is_excused() {
+    pay "$@"
+    [ -z "$(partial kind)" ]
+}
+
+get() { printf 'SELECT %s FROM purse WHERE id = 1 \\gset\n' "$1"; }
+put() { echo "UPDATE purse SET $1 WHERE id = 1${2:+ AND $2};"; }
+take() { echo "UPDATE purse SET coins = coins - 1 WHERE $1;"; }
+miss=$(take 'id = 1 AND coins < 0')
+
+@test "a column that the transaction has not read loses no update" {
+    loses false "$(get coins)" "$(put 'coins = coins - 1, seen = :client_id' 'seen >= 0')"
+    loses false "$(get seen)" 'COMMIT;' 'BEGIN;' "$(get coins)" "$(put 'coins = coins - 1, seen = :client_id')"
+}
+
+@test "a stamp loses an update only if a query has tested it" {
+    loses false "$(get '*')" "$(put 'coins = coins - 1, touched = now()')"
+    algorithms=postgres
+    loses false "$(get '*')" "$(put "coins = coins - 1, touched = now() + interval '1 hour'")"
+    loses true "SELECT id FROM purse WHERE id = 1 AND (touched IS NULL OR touched > '1990-01-01');" "$(put 'touched = now()')"
+}
+
+@test "each way to read a column can lose an update" {
+    write=$(put 'coins = :coins - 1, touched = now()')
+    loses true "$(get coins)" "$write"
+    loses true "$(get '*')" "$write"
+    loses true 'SELECT b.coins FROM purse a JOIN purse b ON b.id = a.id - 1 WHERE a.id = 2 \gset' "$write"
+    loses true 'SELECT (SELECT coins FROM purse WHERE id = 1) AS coins \gset' "$write"
+    loses true 'WITH w AS (SELECT * FROM purse WHERE id = 1) SELECT coins FROM w \gset' "$write"
+    algorithms=mysql loses true 'SELECT coins INTO @c FROM purse WHERE id = 1;' "$(put 'coins = @c - 1')"
+    algorithms=postgres loses true "$(put 'coins = (SELECT coins - 1 FROM purse WHERE id = 1)')"
+}
+
+@test "a false condition is recorded" {
+    for where in 'id = 7' 'id = :p + 10' "id = :p AND state = 'OPEN'" \
+        'id IN (SELECT id FROM purse WHERE id = :p FOR UPDATE SKIP LOCKED)'; do
+        counts "$(take "$where")"
+    done
+    counts "$(get seen)" "$(put 'seen = seen + 1' 'seen = :seen')"
+}
+
+@test "a commit is charged once, and a missing key comes first" {
+    counts "$miss" "$(take 'id = 7')"
+    pay '\set q 7' "$miss" "$(take 'id = :q')"
+    [ "$(partial place,cause)" = 'app.sql:10 ' ]
+}
+
+@test "a guard may skip writing the same value" {
+    for guard in "state <> 'used'" "'used' != purse.STATE" "state IS DISTINCT FROM 'used'" \
+        "(state IS NULL OR state <> 'used')"; do
+        is_excused "$(put "state = 'used', touched = now()" "$guard")"
+    done
+    for guard in 'NOT flag' 'flag = false' 'flag IS NOT TRUE'; do
+        is_excused "$(put 'flag = true' "$guard")"
+    done
+    is_excused "$(put 'flag = false' flag)"
+    is_excused "$(put 'seen = :p' 'seen < :p')"
+    is_excused "$(put 'touched = now()' "touched < now() - interval '1 minute'")"
+}
+
+@test "a guard may not skip other work" {
+    counts "$(put "state = 'used', coins = coins - 1" "state <> 'used'")"
+    counts "$(put "state = 'used'" "state <> 'open'")"
+    counts "$(put 'flag = true' flag)"
+}
+
+@test "a script may handle a miss" {
+    on_miss='\if :ROW_COUNT = 0'
+    is_excused "$(get seen)" "$(put 'seen = seen + 1' 'seen = :seen')" "$on_miss" '\retry' '\endif'
+    for fallback in 'ROLLBACK TO s;' "$(take 'id = 2')" 'INSERT INTO receipt VALUES (2);'; do
+        is_excused 'SAVEPOINT s;' "$miss" "$on_miss" "$fallback" '\endif'
+    done
+    is_excused "$miss" 'INSERT INTO purse (id) VALUES (1) ON CONFLICT DO NOTHING;'
+    counts "$miss" "$on_miss" "$(take 'id = 7')" '\endif'
+    counts "$miss" '\if :p = 1' 'INSERT INTO receipt VALUES (2);' '\endif'
+}
+
+@test "a second touch of a row is optional, but half of a transfer is not" {
+    is_excused "$(take 'id = 1')" "$miss"
+    is_excused "$miss" "$(take 'id = 1')"
+    counts "$(take 'id = 2')" "$miss"
+    counts "$miss" "$(take 'id = 2')"
+}
+
+@test "only a poll may miss because another type fills the table" {
+    producer=('COMMIT;' '-- transaction open' 'BEGIN;' 'INSERT INTO purse (id) VALUES (3) ON CONFLICT DO NOTHING;')
+    is_excused "UPDATE purse SET state = 'done' WHERE state = 'new';" "${producer[@]}"
+    counts "$miss" "${producer[@]}"
+}
