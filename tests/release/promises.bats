@@ -43,7 +43,11 @@ equals_stored_runs() {
 @test "an interrupted experiment continues from its stored runs" {
     continues() {
         run -0 "$ccsim" run stored.ini -o interrupted --quiet --no-plot
-        [[ $output =~ ccsim:\ [1-9][0-9]*\ of\ [0-9]+\ runs ]]
+        if grep -q "^name *= sql" stored.ini; then # these runs are older than the revision of their workload
+            [[ $output =~ set\ aside\ [1-9][0-9]*\ stored\ runs.*workload.sql= ]]
+        else
+            [[ $output =~ ccsim:\ [1-9][0-9]*\ of\ [0-9]+\ runs ]]
+        fi
         equals_stored_runs interrupted
     }
     in_each_release continues
