@@ -54,6 +54,15 @@ static void side_free(struct verdict_side *side) {
     point_free(&side->point);
 }
 
+static double mean_of(const struct verdict_side *side, const char *metric) {
+    const struct cells *runs = &side->rows.runs.cells;
+    double sum = 0;
+    for (size_t row = 1; row < runs->rows; row++) {
+        sum += cells_value(runs, row, metric);
+    }
+    return sum / (double)(runs->rows - 1);
+}
+
 bool verdict_work_is_done(const struct verdict_state *verdict, size_t point, struct text *reason) {
     struct verdict_side side;
     side_load(&side, verdict, point);
@@ -70,6 +79,10 @@ void verdict_work_require(struct verdict_state *verdict, size_t point) {
     side_load(&side, verdict, point);
     struct shortfall shortfall = shortfall_judge(&side.evidence, NULL);
 
+    if (shortfall.kind == SHORTFALL_NONE && side.evidence.commits == 0 && mean_of(&side, "rollbacks") == 0) {
+        verdict_note(verdict, point, "doing the work", VERDICT_UNDECIDED, mark_fact(MARK_NO_COMMITS));
+    }
+
     /* A test of an invariant often sells out or provokes conflicts on purpose. It only needs some changes. */
     if (shortfall.kind != SHORTFALL_NONE && shortfall.kind != SHORTFALL_GAVE_UP) {
         bool has_invariant = !cells_are_empty(&side.rows.runs.cells, "audit");
@@ -84,12 +97,7 @@ void verdict_work_require(struct verdict_state *verdict, size_t point) {
 }
 
 static void add_throughput(const struct verdict_side *side, struct text *out) {
-    const struct cells *runs = &side->rows.runs.cells;
-    double sum = 0;
-    for (size_t row = 1; row < runs->rows; row++) {
-        sum += cells_number(runs, row, cells_column(runs, "throughput_tps"));
-    }
-    objective_add_amount(metric_number("throughput_tps"), sum / (double)(runs->rows - 1), out);
+    objective_add_amount(metric_number("throughput_tps"), mean_of(side, "throughput_tps"), out);
 }
 
 static void add_shortfall(const struct verdict_side *side, const struct shortfall *shortfall, struct text *out) {
@@ -123,6 +131,9 @@ struct verdict_work verdict_work_compare(const struct verdict_state *verdict, si
     }
     if (work.is_flattered) {
         add_shortfall(&own, &of_own, &work.lines);
+    } else if (mean_of(&own, "anomalies") > 0 && mean_of(&other, "anomalies") == 0) {
+        /* Many sound cures have a harmless stale read, so this does not change the verdict. */
+        text_add(&work.lines, "Only %s has anomalies. An invariant shows whether they do harm.\n", own.point.algorithm);
     }
     if (work.is_base_flattered) {
         add_shortfall(&other, &of_base, &work.lines);
