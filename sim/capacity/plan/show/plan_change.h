@@ -5,7 +5,10 @@
 #include "sim/capacity/plan/answer/plan.h"
 #include "sim/capacity/plan/show/plan_phrase.h"
 
-/* Adds what the objectives count, the worst moment, and the command that shows the change. Adds nothing for a steady load. */
+/* Adds what the objectives count, and the command that shows the change. Adds nothing for a steady load. */
 void plan_change_word(const struct plan *plan, const struct answer *answer, struct plan_words *words);
+
+/* Adds the warning about an answer that has a worst moment. */
+void plan_change_add_worst(const struct plan *plan, const struct answer *answer, struct text *out);
 
 #endif

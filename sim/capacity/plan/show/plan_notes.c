@@ -6,6 +6,7 @@
 #include "sim/capacity/plan/answer/plan_lookup.h"
 #include "sim/capacity/plan/answer/plan_objective.h"
 #include "sim/capacity/plan/answer/plan_result.h"
+#include "sim/capacity/plan/show/plan_change.h"
 #include "sim/capacity/plan/show/plan_number.h"
 #include "sim/capacity/plan/show/plan_phrase.h"
 #include "sim/core/store/difference.h"
@@ -159,6 +160,9 @@ static void add_backlog(const struct plan *plan, const struct answer *best, stru
 static void add_doubts(const struct plan *plan, const struct answer *best, struct notes *notes) {
     plan_notes_add_hidden(plan, &best->slow_type, plan_find(plan, best->point, 1, best->value)->outcome.rollback_share,
                           notes);
+    if (best->worst_moment.length_ns > 0) {
+        plan_change_add_worst(plan, best, warn_of(notes, "worst_moment", best));
+    }
     if (best->uses_up_tables) {
         text_add(warn_of(notes, "short_check", best),
                  "the check was short, because a longer run uses up the stock or the jobs.");
