@@ -103,7 +103,7 @@ refuses() {
     "$ccsim" "${plan[@]}" --slo 'response_mean_ms<0.7' | grep '"untested": false'
     "$ccsim" "${plan[@]}" --slo 'response_mean_ms<4' >answer
     grep '"untested": true' answer
-    grep 'the answer is untested for postgres-rc' answer
+    grep 'the prediction is untested' answer
 }
 
 @test "a statement of several steps is one message" {

@@ -39,7 +39,7 @@ rates() { mlr --icsv --onidx put -q 'print int(roundm($throughput_tps, 250))' ou
 @test "a plan finds the CPUs for more load than one driver can send" {
     calibrated
     run -0 "$ccsim" plan app.ini --vary cpus --to 16 --rate 2200 --slo 'p99 < 200ms'
-    [[ $output == *'5 CPUs'*'other'*'machines'*untested* ]]
+    [[ $output == *'5 CPUs'*untested*'other'*'machines'* ]]
 }
 
 @test "SQL with another digest does not count as calibrated" {

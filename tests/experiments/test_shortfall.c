@@ -1,0 +1,91 @@
+/* test_shortfall.c - compares the work of two versions. Each has one run with 1,000 commits. */
+#include <math.h>
+
+#include "sim/experiments/analysis/shortfall.h"
+#include "tests/support/harness.h"
+
+struct rewrite {
+    double lost_updates, false_conditions, missing_keys;
+    bool breaks_invariant;
+    const char *objective;
+
+    struct blames blames;
+    struct objective parsed;
+    struct shortfall_type type;
+};
+
+static struct shortfall_evidence evidence_of(struct rewrite *version) {
+    const char *words[BLAME_WORDS];
+    for (int i = 0; i < BLAME_WORDS; i++) {
+        words[i] = "";
+    }
+    blames_add(&version->blames, BLAME_PARTIAL, words, version->missing_keys, 0);
+    words[BLAME_CAUSE] = BLAME_FALSE_CONDITION;
+    blames_add(&version->blames, BLAME_PARTIAL, words, version->false_conditions, 0);
+    blames_finish(&version->blames);
+
+    version->type = (struct shortfall_type){.name = "", .runs = 1, .seconds = 1, .ended = 1000, .changes = 1000};
+    struct shortfall_evidence evidence = {.types = {.items = &version->type, .count = 1},
+                                          .blames = &version->blames,
+                                          .runs = 1,
+                                          .commits = 1000,
+                                          .lost_updates = version->lost_updates,
+                                          .breaks_invariant = version->breaks_invariant};
+    if (version->objective != NULL) {
+        SCOPED_TEXT(error);
+        assert_true(objective_parse(version->objective, &version->parsed, &error));
+        evidence.objectives = &version->parsed;
+        evidence.objective_count = 1;
+    }
+    return evidence;
+}
+
+/* `old` may be NULL. */
+static void assert_kind(struct rewrite *new, struct rewrite *old, enum shortfall_kind expected) {
+    struct shortfall_evidence evidence = evidence_of(new);
+    if (old == NULL) {
+        assert_int_equal(shortfall_judge(&evidence, NULL).kind, expected);
+    } else {
+        struct shortfall_evidence base = evidence_of(old);
+        assert_int_equal(shortfall_judge(&evidence, &base).kind, expected);
+        blames_free(&old->blames);
+    }
+    blames_free(&new->blames);
+    objective_free(&new->parsed);
+}
+
+#define WITH(...) (&(struct rewrite){__VA_ARGS__})
+
+static void wrong_data_count_only_against_a_version_without_them(void **state) {
+    (void)state;
+    assert_kind(WITH(.lost_updates = 1), WITH(0), SHORTFALL_LOST_UPDATES);
+    assert_kind(WITH(.lost_updates = 900), WITH(.lost_updates = 5), SHORTFALL_NONE);
+    assert_kind(WITH(.lost_updates = 900), WITH(.lost_updates = (double)NAN), SHORTFALL_NONE);
+    assert_kind(WITH(.lost_updates = 900), NULL, SHORTFALL_NONE);
+    assert_kind(WITH(.breaks_invariant = true), WITH(0), SHORTFALL_BROKEN);
+    assert_kind(WITH(.breaks_invariant = true), WITH(.breaks_invariant = true), SHORTFALL_NONE);
+}
+
+static void a_false_condition_counts_only_if_it_is_far_more_frequent(void **state) {
+    (void)state;
+    assert_kind(WITH(.false_conditions = 1000), NULL, SHORTFALL_NONE);
+    assert_kind(WITH(.missing_keys = 900), NULL, SHORTFALL_PARTIAL);
+    assert_kind(WITH(.false_conditions = 90), WITH(0), SHORTFALL_NONE);
+    assert_kind(WITH(.false_conditions = 200), WITH(0), SHORTFALL_PARTIAL);
+    assert_kind(WITH(.false_conditions = 550), WITH(.false_conditions = 500), SHORTFALL_NONE);
+    assert_kind(WITH(.missing_keys = 500), WITH(.false_conditions = 1000), SHORTFALL_PARTIAL);
+}
+
+static void an_objective_replaces_only_the_rule_for_its_metric(void **state) {
+    (void)state;
+    const char *on_losses = "anomalies_lost_update >= 0";
+    const char *on_misses = "empty_commits <= 100%";
+    assert_kind(WITH(.lost_updates = 9, .objective = on_losses), WITH(0), SHORTFALL_NONE);
+    assert_kind(WITH(.lost_updates = 9, .objective = on_misses), WITH(0), SHORTFALL_LOST_UPDATES);
+    assert_kind(WITH(.false_conditions = 900, .objective = on_misses), WITH(0), SHORTFALL_NONE);
+    assert_kind(WITH(.false_conditions = 900, .objective = on_losses), WITH(0), SHORTFALL_PARTIAL);
+}
+
+TEST_GROUP(shortfall, cmocka_unit_test(wrong_data_count_only_against_a_version_without_them),
+           cmocka_unit_test(a_false_condition_counts_only_if_it_is_far_more_frequent),
+           cmocka_unit_test(an_objective_replaces_only_the_rule_for_its_metric))
