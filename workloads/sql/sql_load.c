@@ -299,8 +299,13 @@ static const char *type_name(const void *options, size_t type) {
 
 static struct type_load type_load(const void *values, size_t type) {
     const struct sql_load_options *options = values;
-    const struct type_load none = {0};
-    return options->is_trial ? none : options->types.items[type].load;
+    if (options->is_trial) {
+        return (struct type_load){0};
+    }
+
+    struct type_load load = options->types.items[type].load;
+    load.weight = load.is_own ? 0 : (double)options->types.items[type].weight;
+    return load;
 }
 
 /* ---- Clients ---- */

@@ -16,6 +16,9 @@
 
 /* Whether the load is the same at all times: it has no burst, no stall, no steps of the rate, and no type with a start time. */
 bool length_has_constant_load(const struct run_spec *spec);
+/* Whether length_simulate applies system.lead_in. All times of the settings and the results count from its end. */
+bool length_allows_lead_in(const struct run_spec *spec);
+
 /* Whether the run finds its length. It does not if a setting refers to given instants, as a series does. */
 bool length_is_automatic(const struct run_spec *spec);
 static inline bool length_is_sized(const struct run_spec *spec) {

@@ -129,4 +129,7 @@ bool bottleneck_same_rows(const struct hotspots *hotspots, const struct hotspots
 /* Whether the hotspots could change the bottleneck that bottleneck_judge gives without them. */
 bool bottleneck_needs_hotspots(const struct bottleneck_evidence *evidence, const struct run_spec *spec);
 
+/* Whether the point has a station whose busy share is in no metric. */
+bool bottleneck_has_hidden_station(const struct run_spec *spec);
+
 #endif

@@ -68,8 +68,7 @@ static struct bottleneck bottleneck_of(enum bottleneck_cause cause, double share
                                .share = bottleneck_words[cause].after != NULL ? fmin(share, 1) : (double)NAN};
 }
 
-/* Whether the point has a station whose busy share is in no metric. */
-static bool has_hidden_station(const struct run_spec *spec) {
+bool bottleneck_has_hidden_station(const struct run_spec *spec) {
     const struct system_settings *system = &spec->system;
     const struct cost_settings *cost = &spec->cost;
     bool uses_disks = !distribution_is_zero(&cost->io_access) || !distribution_is_zero(&cost->io_write);
@@ -356,7 +355,7 @@ struct bottleneck bottleneck_judge(const struct bottleneck_evidence *evidence, c
     if (station.share >= SATURATED_FROM) {
         return limited_by_station(evidence, spec, station);
     }
-    if (evidence->hotspots == NULL && has_hidden_station(spec)) {
+    if (evidence->hotspots == NULL && bottleneck_has_hidden_station(spec)) {
         return bottleneck_of(CAUSE_UNCLEAR, NO_SHARE);
     }
     return judge_losses(evidence, spec, station.share);
@@ -410,7 +409,7 @@ bool bottleneck_needs_hotspots(const struct bottleneck_evidence *evidence, const
     if (judge_early(evidence, spec, &bottleneck) || busiest_station(evidence).share >= SATURATED_FROM) {
         return false;
     }
-    if (has_hidden_station(spec)) {
+    if (bottleneck_has_hidden_station(spec)) {
         return true;
     }
 

@@ -2,21 +2,15 @@
 
 #include <math.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "sim/core/exec/length.h"
 #include "sim/core/exec/spec/demand.h"
+#include "sim/experiments/analysis/bottleneck.h"
 #include "sim/experiments/stats/load_change.h"
 #include "sim/experiments/stats/metrics.h"
 #include "sim/experiments/stats/statistics.h"
 #include "workloads/workload.h"
-
-/* What one run shows about one objective. A latency_sample follows it in a worker's answer. */
-struct evidence_reading {
-    double value;
-    bool is_overloaded, keeps_growing, fluctuates, is_outlasted;
-};
-
-/* ---- One run ---- */
 
 static double ended_of(const struct run_result *result) {
     return (double)(result->commits + result->rollbacks + result->gave_up);
@@ -51,214 +45,164 @@ bool evidence_keeps_up(const struct run_spec *spec, const struct run_result *res
            !load_change_exceeds_capacity(spec, metric_of_result, result);
 }
 
-/* Arrivals of a rare, slow type can pile up behind a row until they fill the pool, long after the run has ended. */
-static bool is_outlasted(const struct run_spec *spec, const struct run_result *result) {
-    double oldest_s = (double)result->unfinished.max_ns / 1e9;
-    return demand_of(spec).is_open && length_has_constant_load(spec) &&
-           LATENCY_RUN_FACTOR * oldest_s > result->sim_seconds;
+/* A queue that grows by n holds n / 2 on average. If far fewer wait, the system is only filling with slow work. The
+ * queues for CPUs and disks count as work, so they must be ruled out. */
+static bool is_filling(const struct run_spec *spec, const struct run_result *result) {
+    double waiting = (result->live_area_ns - result->time_ns[TIME_USEFUL]) / (1e9 * result->sim_seconds);
+    bool has_busy_cpus = result->cpus_limited && result->cpu_busy_ns > BOTTLENECK_IDLE_BELOW * result->cpu_capacity_ns;
+    bool may_queue = has_busy_cpus || bottleneck_has_hidden_station(spec);
+    return result->time_ns[TIME_USEFUL] > 0 && !may_queue && length_has_constant_load(spec) &&
+           (double)result->live_change > 4 * waiting;
 }
 
+static bool is_on_aborts(const struct objective *objective) {
+    return objective->of.metric == metric_number("abort_rate");
+}
+
+bool evidence_is_pooled(const struct objective *objective) {
+    struct latency_limit limit;
+    if (objective_depends_on_length(objective) || !objective->below || objective->limit <= 0) {
+        return false;
+    }
+
+    bool is_share = is_on_aborts(objective) || objective_is_on(objective, "gave_up") ||
+                    objective_is_on(objective, "errors") || objective_is_on(objective, "empty_commits");
+    return objective_limits_latency(objective, &limit) || (is_share && objective->limit < 1);
+}
+
+static double attempts_of(const struct run_result *result) {
+    return ended_of(result) + metric_of_result(result, "aborts");
+}
+
+static void add_times(const struct histogram *times, struct evidence_run *run) {
+    struct histogram_bin bin;
+    for (int at = 0; histogram_next_bin(times, &at, &bin);) {
+        double seconds = (double)bin.value_ns / 1e9;
+        run->times_s += (double)bin.count * seconds;
+        run->time_squares += (double)bin.count * seconds * seconds;
+    }
+}
+
+static struct evidence_run run_of(const struct run_spec *spec, const struct run_result *result) {
+    struct evidence_run run = {.replication = spec->replication, .value = (double)NAN};
+    if (result->status != RUN_OK) {
+        return run;
+    }
+
+    run.seconds = result->sim_seconds;
+    run.work = (double)(result->events + result->program_work);
+    run.oldest_s = (double)result->unfinished.max_ns / 1e9;
+    run.type_count = result->type_count;
+    run.fluctuates = result->has_fluctuation && result->fluctuation > LENGTH_MARKED_FLUCTUATION;
+    if (!evidence_keeps_up(spec, result)) {
+        run.is_filling = is_filling(spec, result);
+        run.is_overloaded = !run.is_filling;
+    }
+    add_times(&result->response, &run);
+    add_times(&result->unfinished, &run);
+    return run;
+}
+
+/* `own` is the result of the objective's type, or the whole result. */
+static void add_use(const struct objective *objective, const struct run_result *own, struct evidence_run *run,
+                    struct latency_sample *sample) {
+    struct latency_limit limit;
+    if (!objective_limits_latency(objective, &limit)) {
+        double count = is_on_aborts(objective) ? attempts_of(own) : ended_of(own);
+        run->used = count * fmax(run->value, 0);
+        run->allowed = count * objective->limit;
+        return;
+    }
+
+    latency_add_run(sample, limit, own);
+    bool is_mean = limit.quantile == LATENCY_MEAN;
+    run->allowed = (double)sample->times.count * (is_mean ? limit.ms : 1 - limit.quantile);
+    struct histogram_bin bin;
+    for (int at = 0; histogram_next_bin(&sample->times, &at, &bin);) {
+        double ms = (double)bin.value_ns / 1e6;
+        if (is_mean) {
+            run->used += (double)bin.count * ms;
+        } else if (!objective_holds(objective, ms)) {
+            run->used += (double)bin.count;
+        }
+    }
+}
+
+/* For each objective, a worker's answer has the run, its types and a latency_sample. */
 void evidence_pack(const struct objective *objectives, size_t count, const struct run_spec *spec,
                    const struct run_result *result, struct text *out) {
     for (size_t i = 0; i < count; i++) {
         const struct objective *objective = &objectives[i];
-        struct evidence_reading reading = {.value = (double)NAN};
+        struct evidence_run run = run_of(spec, result);
         struct latency_sample sample = {0};
-        struct latency_limit limit;
-
         if (result->status == RUN_OK) {
-            reading.value = metric_name_value(&objective->of, spec, result);
-            reading.is_overloaded = !evidence_keeps_up(spec, result);
-            reading.fluctuates = result->has_fluctuation && result->fluctuation > LENGTH_MARKED_FLUCTUATION;
-            reading.is_outlasted = is_outlasted(spec, result);
-            reading.keeps_growing = objective_watch_grows(objective, result);
-
-            /* This is the whole result if the objective names no type, and NULL if the type is unknown. */
-            const struct run_result *of_type = metric_name_result(&objective->of, spec, result);
-            if (of_type != NULL && objective_limits_latency(objective, &limit)) {
-                latency_add_run(&sample, limit, of_type);
+            run.value = metric_name_value(&objective->of, spec, result);
+            run.keeps_growing = objective_watch_grows(objective, result);
+            const struct run_result *own = metric_name_result(&objective->of, spec, result);
+            if (own != NULL) {
+                add_use(objective, own, &run, &sample);
             }
         }
 
-        text_add_bytes(out, (const char *)&reading, sizeof reading);
+        text_add_bytes(out, (const char *)&run, sizeof run);
+        for (size_t t = 0; t < run.type_count; t++) {
+            const struct run_result *own = &result->types[t];
+            struct evidence_type type = {.attempts = attempts_of(own),
+                                         .ended = ended_of(own),
+                                         .longest_ms = (double)MAX(own->response.max_ns, own->unfinished.max_ns) / 1e6};
+            text_add_bytes(out, (const char *)&type, sizeof type);
+        }
         latency_pack(&sample, out);
         latency_free(&sample);
     }
 }
 
-static void add_reading(struct evidence *evidence, const struct evidence_reading *reading) {
-    evidence->is_overloaded |= reading->is_overloaded;
-    evidence->is_outlasted |= reading->is_outlasted;
-    evidence->keeps_growing |= reading->keeps_growing;
-    if (reading->fluctuates) {
-        evidence->fluctuating_runs++;
-    }
-    if (isnan(reading->value)) {
-        evidence->lacks_value = true;
-        return;
+/* Returns the end of the bytes that it has read. */
+static const char *take_run(struct evidence *evidence, const char *bytes) {
+    struct evidence_run run;
+    memcpy(&run, bytes, sizeof run);
+    bytes += sizeof run;
+    vector_push(&evidence->runs, run);
+    struct evidence_run *runs = evidence->runs.items;
+    for (size_t i = evidence->runs.count - 1; i > 0 && runs[i - 1].replication > run.replication; i--) {
+        runs[i] = runs[i - 1];
+        runs[i - 1] = run;
     }
 
-    vector_push(&evidence->values, reading->value);
-    double *values = evidence->values.items;
-    for (size_t i = evidence->values.count - 1; i > 0 && values[i - 1] > reading->value; i--) {
-        values[i] = values[i - 1];
-        values[i - 1] = reading->value;
+    for (size_t t = 0; t < run.type_count; t++) {
+        struct evidence_type type = {0};
+        if (t == evidence->types.count) {
+            vector_push(&evidence->types, type);
+        }
+        memcpy(&type, bytes, sizeof type);
+        bytes += sizeof type;
+
+        struct evidence_type *sum = &evidence->types.items[t];
+        sum->attempts += type.attempts;
+        sum->ended += type.ended;
+        sum->longest_ms = fmax(sum->longest_ms, type.longest_ms);
     }
+
+    struct latency_sample sample;
+    bytes = latency_unpack(bytes, &sample);
+    latency_merge(&evidence->latency, &sample);
+    latency_free(&sample);
+    return bytes;
 }
 
 size_t evidence_take(struct evidence *all, size_t count, const char *bytes) {
     const char *rest = bytes;
     for (size_t i = 0; i < count; i++) {
-        struct evidence *evidence = &all[i];
-        struct evidence_reading reading;
-        memcpy(&reading, rest, sizeof reading);
-        add_reading(evidence, &reading);
-
-        struct latency_sample sample;
-        rest = latency_unpack(rest + sizeof reading, &sample);
-        latency_merge(&evidence->latency, &sample);
-        latency_free(&sample);
+        rest = take_run(&all[i], rest);
     }
     return (size_t)(rest - bytes);
 }
 
 void evidence_free(struct evidence *all, size_t count) {
     for (size_t i = 0; all != NULL && i < count; i++) {
-        vector_free(&all[i].values);
+        vector_free(&all[i].runs);
+        vector_free(&all[i].types);
         latency_free(&all[i].latency);
     }
     mem_free(all);
-}
-
-/* ---- The judgement ---- */
-
-static double worst_value(const struct objective *objective, const struct evidence *evidence) {
-    if (evidence->values.count == 0) {
-        return (double)NAN;
-    }
-    double lowest = evidence->values.items[0];
-    double highest = evidence->values.items[evidence->values.count - 1];
-    return objective->below ? highest : lowest;
-}
-
-static void add_value(const struct objective *objective, double value, struct text *reason) {
-    text_add(reason, "it is ");
-    objective_add_amount(objective->of.metric, value, reason);
-}
-
-static enum verdict_result judge_latency(const struct objective *objective, struct latency_limit limit,
-                                         const struct evidence *evidence, struct text *reason) {
-    const struct latency_sample *sample = &evidence->latency;
-    struct latency_estimate estimate = latency_judge(sample, limit);
-    add_value(objective, estimate.value_ms, reason);
-
-    /* The tables show the mean of the runs' percentiles. */
-    double mean_ms = statistics_mean(evidence->values.items, evidence->values.count);
-    if (evidence->values.count > 1 && sample->overdue == 0 && fabs(estimate.value_ms - mean_ms) > mean_ms / 10) {
-        text_add(reason, " over all runs together (the mean of the runs is ");
-        objective_add_amount(objective->of.metric, mean_ms, reason);
-        text_add(reason, ")");
-    }
-
-    if (!objective_holds(objective, estimate.value_ms)) {
-        if (sample->overdue > 0) {
-            text_add(reason, ", with the ages of unfinished transactions");
-        }
-        return VERDICT_MISSED;
-    }
-
-    if (sample->seconds < estimate.needed_s) {
-        text_add(reason, ", but the runs have too few transactions to show that. Set a longer --duration");
-        return VERDICT_UNDECIDED;
-    }
-    double mean_run_s = sample->seconds / (double)evidence->values.count;
-    double needed_run_s = estimate.run_s;
-    if (mean_run_s < needed_run_s) {
-        text_add(reason, ", but the runs are too short for their slowest transactions. Set a longer --duration");
-        return VERDICT_UNDECIDED;
-    }
-
-    /* Near saturation, long queues are rare. The runs then differ widely, and even their merged tail is too short. */
-    if (!objective_holds(objective, worst_value(objective, evidence))) {
-        text_add(reason, ", but one run had ");
-        objective_add_amount(objective->of.metric, worst_value(objective, evidence), reason);
-        text_add(reason, ". The load may be near saturation, so set a longer --duration");
-        return VERDICT_UNDECIDED;
-    }
-
-    /* Runs that have seen few long queues can show half of the true value. */
-    bool is_unsettled = 2 * evidence->fluctuating_runs >= evidence->values.count;
-    if (is_unsettled && !objective_holds(objective, 2 * estimate.value_ms)) {
-        text_add(reason, ", but it has not settled. The load may be near saturation, so set a longer --duration");
-        return VERDICT_UNDECIDED;
-    }
-    return VERDICT_MET;
-}
-
-static enum verdict_result judge_watch(const struct objective *objective, const struct evidence *evidence,
-                                       struct text *reason) {
-    double worst = worst_value(objective, evidence);
-    add_value(objective, worst, reason);
-    if (evidence->keeps_growing) {
-        text_add(reason, ", and keeps growing");
-        return VERDICT_MISSED;
-    }
-    return objective_holds(objective, worst) ? VERDICT_MET : VERDICT_MISSED;
-}
-
-/* A single run has no interval, so its value decides. */
-static enum verdict_result judge_mean(const struct objective *objective, const struct evidence *evidence,
-                                      struct text *reason) {
-    double mean = statistics_mean(evidence->values.items, evidence->values.count);
-    double half_width = 0;
-    add_value(objective, mean, reason);
-    if (evidence->values.count > 1) {
-        half_width = statistics_half_width95(evidence->values.items, evidence->values.count);
-        text_add(reason, " +-");
-        objective_add_amount(objective->of.metric, statistics_round(half_width, 2), reason);
-    }
-
-    /* The interval ends at 0 unless a run had a negative value, and that of a share also at 1. */
-    double low = mean - half_width;
-    double high = mean + half_width;
-    const struct metric *metric = metric_at(objective->of.metric);
-    if (evidence->values.items[0] >= 0) {
-        low = fmax(low, 0);
-    }
-    if (strcmp(metric->unit, "share") == 0 && mean <= 1) {
-        high = fmin(high, 1);
-    }
-
-    bool holds_at_low_end = objective_holds(objective, low);
-    bool holds_at_high_end = objective_holds(objective, high);
-    if (holds_at_low_end != holds_at_high_end) {
-        text_add(reason, ". Use more --replications");
-        return VERDICT_UNDECIDED;
-    }
-    return objective_holds(objective, mean) ? VERDICT_MET : VERDICT_MISSED;
-}
-
-enum verdict_result evidence_judge(const struct objective *objective, const struct evidence *evidence,
-                                   const char *shortfall, struct text *reason) {
-    struct latency_limit limit;
-    if (evidence->is_overloaded) {
-        text_add(reason, "the system does not keep up with its arrivals");
-        return VERDICT_MISSED;
-    }
-    if (shortfall != NULL) {
-        text_add(reason, "%s", shortfall);
-        return VERDICT_MISSED;
-    }
-
-    if (objective_limits_latency(objective, &limit) && evidence->latency.times.count > 0) {
-        return judge_latency(objective, limit, evidence, reason);
-    }
-    if (evidence->lacks_value || evidence->values.count == 0) {
-        text_add(reason, "a run has no value for it");
-        return VERDICT_UNDECIDED;
-    }
-    if (objective->of.is_watch) {
-        return judge_watch(objective, evidence, reason);
-    }
-    return judge_mean(objective, evidence, reason);
 }

@@ -1,4 +1,4 @@
-/* evidence.h - judges an objective from several runs of one load. `run --slo` and `plan` both decide in this way.
+/* evidence.h - what the runs of one load show about an objective. check.h judges it.
  *
  * Percentiles come from the merged histograms, which the rows of a run lack. So a worker packs what the objectives
  * need, and the parent takes it. */
@@ -8,17 +8,32 @@
 #include "sim/core/base/memory.h"
 #include "sim/experiments/stats/objective.h"
 
-/* The worse result has the higher number. */
-enum verdict_result { VERDICT_MET, VERDICT_UNDECIDED, VERDICT_MISSED };
+/* What one run shows about one objective. */
+struct evidence_run {
+    uint64_t replication;
+    double value;         /* may be NaN */
+    double used, allowed; /* see strain.h */
+    double seconds, work;
+    double times_s, time_squares; /* over all transactions of all types, with the ages of the unfinished ones */
+    double oldest_s;
+    size_t type_count;
+    bool is_overloaded, keeps_growing, fluctuates;
+    bool is_filling; /* its backlog has grown, but hardly any transaction waits */
+};
 
-/* What the runs show about one objective. Empty evidence is {0}. */
+struct evidence_type {
+    double attempts, ended, longest_ms;
+};
+
+/* Empty evidence is {0}. */
 struct evidence {
-    VECTOR(double) values; /* in rising order, so that no sum depends on the order in which the runs finished */
-    bool is_overloaded, keeps_growing, lacks_value;
-    bool is_outlasted; /* a run of an open system was short for its oldest unfinished transaction, of any type */
-    size_t fluctuating_runs;
+    VECTOR(struct evidence_run) runs;   /* by replication, so that no sum depends on the order in which they finished */
+    VECTOR(struct evidence_type) types; /* over all runs; empty with one type */
     struct latency_sample latency;
 };
+
+/* Whether the runs count together: the objective is an upper limit on a response time or on a share, but no maximum. */
+bool evidence_is_pooled(const struct objective *objective);
 
 /* The transactions by which the backlog has grown during the run, without those of load_change_in_progress. */
 double evidence_backlog_growth(const struct run_spec *spec, const struct run_result *result);
@@ -32,9 +47,5 @@ void evidence_pack(const struct objective *objectives, size_t count, const struc
 size_t evidence_take(struct evidence *all, size_t count, const char *bytes);
 /* Frees an array from mem_new, which may be NULL. */
 void evidence_free(struct evidence *all, size_t count);
-
-/* `shortfall` describes the work that the runs left undone (shortfall.h), or is NULL. */
-enum verdict_result evidence_judge(const struct objective *objective, const struct evidence *evidence,
-                                   const char *shortfall, struct text *reason);
 
 #endif

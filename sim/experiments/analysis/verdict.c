@@ -6,6 +6,7 @@
 #include "sim/experiments/analysis/bottleneck.h"
 #include "sim/experiments/analysis/shortfall.h"
 #include "sim/experiments/analysis/verdict_work.h"
+#include "sim/experiments/analysis/warning.h"
 #include "sim/experiments/csv/rows.h"
 #include "sim/experiments/stats/load_change.h"
 #include "sim/experiments/stats/metrics.h"
@@ -112,6 +113,11 @@ static bool covers_change(const struct verdict_state *verdict, size_t number, st
     bool is_covered = load_change_is_covered(&point.spec, reason);
     bool is_burst = system_is_burst(&point.spec.system);
     point_free(&point);
+    double lead_in_s = experiment_facts(verdict->results->experiment)->needed_lead_in_s;
+    if (is_covered && lead_in_s > 0) {
+        text_add(reason, WARNING_COLD_START ". Set --lead-in %.9gs", lead_in_s);
+        return false;
+    }
     if (!is_burst) {
         return is_covered;
     }
@@ -130,7 +136,7 @@ static bool covers_change(const struct verdict_state *verdict, size_t number, st
 void verdict_note(struct verdict_state *verdict, size_t point, const char *requirement, enum verdict_result result,
                   const char *reason) {
     SCOPED_TEXT(gap);
-    if (result == VERDICT_MET && !covers_change(verdict, point, &gap)) {
+    if (result != VERDICT_MISSED && !covers_change(verdict, point, &gap)) {
         result = VERDICT_UNDECIDED;
         reason = gap.bytes;
     }
@@ -172,39 +178,62 @@ size_t verdict_take_run(struct verdict_state *verdict, size_t point, const char 
     return evidence_take(&verdict->evidence[point * count], count, bytes);
 }
 
-static bool has_changing_load(const struct verdict_state *verdict, size_t number) {
+static struct check_answer check_objective(const struct verdict_state *verdict, size_t number, size_t objective,
+                                           struct text *reason) {
+    const struct experiment *experiment = verdict->results->experiment;
     struct point point;
-    experiment_point(verdict->results->experiment, number, &point);
-    bool changes = load_change_of(&point.spec.system).kind != LOAD_CONSTANT;
+    experiment_point(experiment, number, &point);
+    SCOPED_TEXT(shortfall);
+    bool is_done = verdict_work_is_done(verdict, number, &shortfall);
+    struct check_question question = {.objective = &verdict->request->objectives[objective],
+                                      .evidence =
+                                          &verdict->evidence[number * verdict->request->objective_count + objective],
+                                      .spec = &point.spec,
+                                      .is_measured = experiment_facts(experiment)->is_on_server,
+                                      .shortfall = is_done ? NULL : shortfall.bytes};
+
+    if (question.is_measured && objective_is_on(question.objective, SHORTFALL_LOST_METRIC)) {
+        double lost = verdict_work_predicted_losses(verdict, number);
+        for (size_t i = 0; i < question.evidence->runs.count; i++) {
+            question.evidence->runs.items[i].value = lost;
+        }
+    }
+
+    struct check_answer check = check_judge(&question, reason);
+    struct latency_limit limit;
+    if (point.spec.system.stall_ns > 0 && !isnan(check.value) && objective_limits_latency(question.objective, &limit)) {
+        text_add(reason, ". The response times omit the stall itself");
+    }
     point_free(&point);
-    return changes;
+    return check;
+}
+
+double verdict_runs_factor(const struct verdict_state *verdict, size_t point) {
+    SCOPED_TEXT(ignored);
+    if (is_old_version(verdict->request, verdict->results->experiment, point) ||
+        !covers_change(verdict, point, &ignored)) {
+        return 1;
+    }
+
+    double factor = 1;
+    for (size_t i = 0; i < verdict->request->objective_count; i++) {
+        struct check_answer check = check_objective(verdict, point, i, &ignored);
+        if (check.is_open) {
+            factor = fmin(2, CHECK_WORK_MAX / check.work);
+        } else if (check.result == VERDICT_MISSED) {
+            return 1;
+        }
+    }
+    return factor;
 }
 
 static void judge_objectives(struct verdict_state *verdict, size_t point) {
-    size_t count = verdict->request->objective_count;
-    SCOPED_TEXT(shortfall);
-    bool is_done = count == 0 || verdict_work_is_done(verdict, point, &shortfall);
-    for (size_t i = 0; i < count; i++) {
-        const struct objective *objective = &verdict->request->objectives[i];
+    for (size_t i = 0; i < verdict->request->objective_count; i++) {
         SCOPED_TEXT(requirement);
         SCOPED_TEXT(reason);
-        objective_add(objective, &requirement);
-        struct evidence *evidence = &verdict->evidence[point * count + i];
-        if (evidence->lacks_value && objective_is_on(objective, SHORTFALL_LOST_METRIC)) {
-            double lost = verdict_work_predicted_losses(verdict, point);
-            vector_push(&evidence->values, lost);
-            evidence->lacks_value = isnan(lost);
-        }
-
-        enum verdict_result result = evidence_judge(objective, evidence, is_done ? NULL : shortfall.bytes, &reason);
-        if (result == VERDICT_MET && evidence->is_outlasted) {
-            text_add(&reason, ", but some transactions may outlast the runs and pile up. Set a longer --duration");
-            result = VERDICT_UNDECIDED;
-        }
-        if (evidence->is_overloaded && has_changing_load(verdict, point)) {
-            text_add(&reason, " by the end of the run. A longer --duration shows whether the backlog drains");
-        }
-        verdict_note(verdict, point, requirement.bytes, result, reason.bytes);
+        objective_add(&verdict->request->objectives[i], &requirement);
+        struct check_answer check = check_objective(verdict, point, i, &reason);
+        verdict_note(verdict, point, requirement.bytes, check.result, reason.bytes);
     }
 }
 

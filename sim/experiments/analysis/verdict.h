@@ -6,6 +6,7 @@
 
 #include <jansson.h>
 
+#include "sim/experiments/analysis/check.h"
 #include "sim/experiments/analysis/evidence.h"
 #include "sim/experiments/results/results.h"
 
@@ -48,6 +49,8 @@ size_t verdict_take_run(struct verdict_state *verdict, size_t point, const char 
 /* Whether the runs so far answer the comparison of the point with its baseline. */
 bool verdict_is_decided(const struct verdict_state *verdict, size_t number, size_t base);
 
+/* The factor by which the point's runs should grow to decide its objectives. Up to 1, it needs no more. */
+double verdict_runs_factor(const struct verdict_state *verdict, size_t point);
 /* Call it after summary_write. */
 void verdict_reach(struct verdict_state *verdict);
 void verdict_close(struct verdict_state *verdict);

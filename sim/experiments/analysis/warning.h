@@ -87,6 +87,7 @@ extern const size_t warning_run_count;
 extern const struct warning_rule warning_model_rules[];
 extern const size_t warning_model_count;
 
+#define WARNING_COLD_START   "the load changes before the slowest transactions have filled the system"
 #define WARNING_INNODB_LOCKS "innodb_locks"
 #define WARNING_INNODB_LOCKS_TEXT \
     "InnoDB handles many lock waits more slowly than its model. A real server may commit half as much, or a tenth in a queue without SKIP LOCKED."

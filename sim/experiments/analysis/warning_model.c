@@ -343,6 +343,12 @@ static void explain_late_start(const struct warning_point *point, struct warning
              warning->size, end_s(point));
 }
 
+static double test_cold_start(const struct warning_point *point) { return point->facts->needed_lead_in_s; }
+
+static void explain_cold_start(const struct warning_point *point, struct warning *warning) {
+    text_add(&warning->words, ", so the numbers are too hopeful. Set --lead-in %.9gs.", point->facts->needed_lead_in_s);
+}
+
 static double test_delays(const struct warning_point *point) {
     SCOPED_TEXT(delays);
     experiment_add_unequal_delays(point->experiment, &delays);
@@ -363,6 +369,7 @@ const struct warning_rule warning_model_rules[] = {
     {"no_client_time", NOTE_WARNING, .test = test_no_client_time,
      .words = "cost.cpu_client and cost.round_trip are both 0, so a transaction never gives up its CPU between "
               "two statements. For clients on other machines, set --round-trip."},
+    {"cold_start", NOTE_WARNING, .test = test_cold_start, .fact = WARNING_COLD_START, .explain = explain_cold_start},
     {"free_aborts", NOTE_INFO, .test = test_free_aborts, .fact = "refused attempts cost no CPU time",
      .explain = explain_free_aborts},
     {"free_polls", NOTE_INFO, .test = test_free_polls, .fact = "most transactions cost no CPU time",

@@ -1,4 +1,4 @@
-/* runner_rounds.c - chooses the warm-up (warmup = auto) and the number of replications (precision, compare_time) of each point.
+/* runner_rounds.c - chooses the warm-up (warmup = auto) and the number of replications (precision, compare_time, --slo) of each point.
  *
  * The pilots (pilot.h) run first and are stored in the journal like runs. Each point then gets `replications` runs.
  * While its interval is too wide, a further round adds the number of runs that its variance predicts. A round adds
@@ -210,6 +210,23 @@ static bool extend_undecided(struct runner *runner, bool *more) {
     return true;
 }
 
+/* --- the runs of an objective --- */
+
+static bool extend_checks(struct runner *runner, bool *more) {
+    for (size_t number = 0; number < runner->facts->points; number++) {
+        const struct runner_point *point = &runner->points[number];
+        if (has_pending_runs(point)) {
+            continue;
+        }
+
+        double wanted = verdict_runs_factor(&runner->verdict, number) * point->wanted;
+        if (!extend_point(runner, number, (uint32_t)fmin(wanted, (double)runner->facts->replications_max), more)) {
+            return false;
+        }
+    }
+    return true;
+}
+
 bool runner_extend(struct runner *runner, bool *more) {
     *more = false;
     if (runner_seeks_precision(runner)) {
@@ -217,6 +234,9 @@ bool runner_extend(struct runner *runner, bool *more) {
     }
 
     bool will_have_verdict = !runner->lost && runner->refused == 0 && runner->request->only_replication == 0;
+    if (runner->facts->adds_runs && will_have_verdict && !extend_checks(runner, more)) {
+        return false;
+    }
     if (runner->facts->compare_ns > 0 && will_have_verdict &&
         verdict_compares(&runner->request->verdict, runner->facts)) {
         return extend_undecided(runner, more);

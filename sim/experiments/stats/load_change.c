@@ -44,7 +44,7 @@ struct load_change load_change_of(const struct system_settings *system) {
 }
 
 double load_change_in_progress(const struct run_spec *spec, double per_second, metric_reader *read, const void *row) {
-    if (spec->warmup_ns != 0 || load_change_of(&spec->system).kind == LOAD_CONSTANT) {
+    if (spec->warmup_ns != 0 || spec->system.lead_in_ns > 0 || load_change_of(&spec->system).kind == LOAD_CONSTANT) {
         return 0;
     }
 

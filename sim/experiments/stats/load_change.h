@@ -23,7 +23,7 @@ struct load_change {
 
 struct load_change load_change_of(const struct system_settings *system);
 
-/* A run that shows a change has no warm-up, so it starts empty. Returns the number of transactions that then enter the
+/* A run that shows a change starts empty, unless it has a lead-in. Returns the number of transactions that then enter the
  * system without queueing for a connection or a lock (Little's law). They are no backlog. Returns 0 for other runs. */
 double load_change_in_progress(const struct run_spec *spec, double per_second, metric_reader *read, const void *row);
 

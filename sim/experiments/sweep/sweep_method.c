@@ -11,9 +11,17 @@
 
 enum { INTERVALS_MAX = 100000, BATCHES_MIN = 10, SUGGESTION_BYTES = 160 };
 
+bool sweep_may_add_runs(const struct experiment *experiment) {
+    const struct setting *given = sweep_find(experiment, "experiment", "replications");
+    bool has_builtin_config = experiment->is_preset || experiment->is_sql_alone;
+    bool is_default = given == NULL || (has_builtin_config && sweep_is_in_file(experiment, given->place));
+    return is_default && experiment->workload_names.count <= 1 &&
+           experiment->points * (size_t)experiment->own.replications_max <= EXPERIMENT_POINTS_MAX;
+}
+
 int64_t sweep_replications_max(const struct experiment *experiment) {
     const struct experiment_settings *own = &experiment->own;
-    bool may_add_runs = own->precision > 0 || own->compare_ns > 0;
+    bool may_add_runs = own->precision > 0 || own->compare_ns > 0 || experiment->adds_runs;
     return may_add_runs ? MAX(own->replications_max, own->replications) : own->replications;
 }
 

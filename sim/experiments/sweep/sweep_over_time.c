@@ -1,23 +1,29 @@
 /* sweep_over_time.c - chooses the times of an experiment whose load changes.
  *
- * Such a run has no warm-up. It shows a calm period, the change and the outcome, and it keeps a series. All points get
+ * Such a run has no warm-up, but slow transactions get a lead-in. It shows a calm period, the change and the outcome, and it keeps a series. All points get
  * the same times, so that their curves share a graph. The times become settings, so a stored config repeats them. */
 #include <inttypes.h>
 #include <math.h>
 #include <string.h>
 
+#include "sim/core/exec/length.h"
 #include "sim/core/exec/spec/demand.h"
 #include "sim/experiments/preload/preload.h"
 #include "sim/experiments/stats/load_change.h"
+#include "sim/experiments/stats/statistics.h"
 #include "sim/experiments/sweep/sweep.h"
+#include "sim/experiments/sweep/sweep_sql.h"
 
-#define CALM_S            10.0 /* the usual length of the calm period */
-#define CALM_ARRIVALS_MIN 100
-#define CALM_ARRIVALS_MAX 10000
-#define CALM_SERVICES     10     /* its least length, in the times that one transaction takes */
-#define STALLS_AFTER      10     /* the least time after a stall, in its lengths. It drains at 90% load */
-#define LIMIT_S           3600.0 /* of a run that ends with its last transaction */
-#define BURST_RESERVE     1.25
+#define CALM_S               10.0 /* the usual length of the calm period */
+#define CALM_ARRIVALS_MIN    100
+#define CALM_ARRIVALS_MAX    10000
+#define CALM_SERVICES        10     /* its least length, in the times that one transaction takes */
+#define STALLS_AFTER         10     /* the least time after a stall, in its lengths. It drains at 90% load */
+#define LIMIT_S              3600.0 /* of a run that ends with its last transaction */
+#define BURST_RESERVE        1.25
+#define FILL_SERVICES        4   /* after this many mean times, 98% of the usual exponential transactions are running */
+#define LEAD_IN_ARRIVALS_MAX 1e6 /* a longer lead-in takes many seconds to simulate */
+enum { TRIAL_ROUNDS = 16, TRIAL_MIX = 2000 };
 
 enum { INTERVALS = 60, INTERVALS_BEFORE = 5, INTERVALS_MAX = 400, TRIAL_TRANSACTIONS = 20 };
 
@@ -29,7 +35,8 @@ struct time_cover {
     bool has_only_limit;                         /* the length of a burst is unknown, so the duration is only a limit */
     double lowest_rate, highest_rate, service_s; /* over the points whose times adapt */
     double calm_s, end_s;
-    double detail_s; /* the longest interval that shows the calm period and the change */
+    double lacking_s, calm_rate; /* the time that the system lacks to fill before the change, and its rate */
+    double detail_s;             /* the longest interval that shows the calm period and the change */
 };
 
 static double seconds_of(int64_t ns) { return (double)ns / 1e9; }
@@ -289,6 +296,79 @@ static void choose_times(const struct time_cover *cover) {
     }
 }
 
+/* ---- The lead-in ---- */
+
+/* Runs each type of SQL alone. Another workload runs enough transactions, one at a time, to show its rare types. */
+static struct run_result try_types(struct run_spec spec) {
+    spec.system.stall_ns = 0;
+    spec.system.connection_timeout_ns = 0;
+    spec.system.client_timeout_ns = 0;
+    spec.system.think_time = distribution_constant(0);
+    spec.system.terminals = 1;
+    spec.system.arrival_rate.count = 0;
+    if (spec.workload->files.make_trial != NULL) {
+        spec.certify = false;
+        spec.duration_ns = (int64_t)1e15;
+        return sweep_sql_try(&spec, TRIAL_ROUNDS, /*miss=*/NULL, /*context=*/NULL);
+    }
+    spec.transactions_max = TRIAL_MIX;
+    return simulate_trial(spec, 1);
+}
+
+static double mean_time_s(const struct run_result *result) {
+    uint64_t ended = result->commits + result->rollbacks;
+    double all_ns = result->response_sum_ns + result->rollback_response_sum_ns;
+    return (ended > 0 ? all_ns / (double)ended : (double)result->unfinished.max_ns) / 1e9;
+}
+
+static void find_lack(struct time_cover *cover, const struct run_spec *spec) {
+    if (!length_allows_lead_in(spec)) {
+        return;
+    }
+
+    struct run_result trial = try_types(*spec);
+    const struct workload_types *types = &spec->workload->types;
+    double slowest_s = trial.type_count == 0 ? mean_time_s(&trial) : 0;
+    for (size_t t = 0; t < trial.type_count; t++) {
+        if (types->is_off == NULL || !types->is_off(spec->workload_options, t)) {
+            slowest_s = fmax(slowest_s, mean_time_s(&trial.types[t]));
+        }
+    }
+    run_result_free(&trial);
+
+    double before_s = seconds_of(spec->system.lead_in_ns + load_change_of(&spec->system).start_ns);
+    double calm_rate = demand_last_rate(spec);
+    if (calm_rate > 0) {
+        cover->lacking_s = fmax(cover->lacking_s, FILL_SERVICES * slowest_s - before_s);
+        cover->calm_rate = fmax(cover->calm_rate, calm_rate);
+    }
+}
+
+static void choose_lead_in(struct time_cover *cover, bool has_given_warmup) {
+    struct experiment *experiment = cover->experiment;
+    if (uses_server(cover) || cover->request->only_reads_results) {
+        return;
+    }
+    visit_changing_points(cover, find_lack);
+    if (cover->lacking_s == 0) {
+        return;
+    }
+
+    double wanted_s = statistics_round(1.05 * cover->lacking_s, 2); /* it never rounds below the lack */
+    bool is_chosen = !has_given_warmup && sweep_find(experiment, "system", "lead_in") == NULL;
+    double chosen_s = is_chosen ? fmin(wanted_s, ceil(LEAD_IN_ARRIVALS_MAX / cover->calm_rate)) : 0;
+    if (chosen_s > 0) {
+        int64_t lead_in_ns = put_time(cover, "system", "lead_in", chosen_s);
+        for (size_t i = 0; i < experiment->candidates.count; i++) {
+            experiment->candidates.items[i].spec.system.lead_in_ns = lead_in_ns;
+        }
+    }
+    if (chosen_s < wanted_s) {
+        double given_s = is_chosen ? 0 : seconds_of(experiment->candidates.items[0].spec.system.lead_in_ns);
+        experiment->needed_lead_in_s = given_s + wanted_s;
+    }
+}
+
 bool sweep_varies_rate(const char *key) {
     return key != NULL && (strcmp(key, "system.arrival_rate") == 0 || strncmp(key, "rates.", strlen("rates.")) == 0);
 }
@@ -322,6 +402,8 @@ void sweep_cover_changes(struct experiment *experiment, const struct experiment_
     cover.calm_s = calm_period_s(&cover);
     choose_stall_start(&cover);
     visit_changing_points(&cover, find_end);
+    bool has_given_warmup = is_given(&cover, "warmup");
     choose_times(&cover);
+    choose_lead_in(&cover, has_given_warmup);
     visit_changing_points(&cover, check_cover);
 }

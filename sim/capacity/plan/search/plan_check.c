@@ -1,17 +1,21 @@
 #include "sim/capacity/plan/search/plan_check.h"
 
 #include <math.h>
+#include <string.h>
 
 #include "sim/capacity/plan/answer/plan_key.h"
 #include "sim/capacity/plan/answer/plan_lookup.h"
 #include "sim/capacity/plan/answer/plan_objective.h"
 #include "sim/capacity/plan/answer/plan_result.h"
 #include "sim/capacity/plan/search/plan_estimate.h"
+#include "sim/capacity/plan/search/plan_outcome.h"
 #include "sim/capacity/plan/search/plan_pool.h"
 #include "sim/core/exec/spec/demand.h"
+#include "sim/experiments/analysis/check.h"
 #include "sim/experiments/stats/statistics.h"
 
-#define SLOW_FACTOR 100
+#define RUNS_MAX    256 /* bounds the memory of the probes */
+#define VALUES_MAX  3   /* after the work of this many full checks, the safest value so far stays */
 #define STEP_MAX    .6
 #define WHOLE_WIDTH .015 /* the bisection of a whole number is exact up to about 130 */
 
@@ -52,20 +56,15 @@ static bool has_load_to_raise(const struct plan *plan, const struct answer *answ
 
 /* ---- One value ---- */
 
-/* The answer reports the means of the short probes. They have no reserve, which could help to reach a throughput. */
-static bool means_hold(const struct plan *plan, const struct answer *answer) {
-    for (uint64_t r = 1; r <= (uint64_t)plan->facts->replications; r++) {
-        if (plan_find(plan, answer->point, r, answer->value)->outcome.end != PROBE_OK) {
-            return false;
-        }
-    }
+/* Whether the objectives hold whose runs do not count together. */
+static bool meets_unpooled(const struct plan *plan, const struct probe_outcome *outcome) {
     for (size_t i = 0; i < plan->request->objective_count; i++) {
         const struct objective *objective = &plan->request->objectives[i];
-        if (!objective_holds(objective, plan_mean(plan, answer->point, answer->value, objective->slot))) {
+        if (!evidence_is_pooled(objective) && !objective_holds(objective, outcome->metrics[objective->slot])) {
             return false;
         }
     }
-    return true;
+    return outcome->end == PROBE_OK && outcome->keeps_up;
 }
 
 /* For a system that stalls itself, a blind run proves nothing. At a lower rate, the same work gives a longer run. */
@@ -73,62 +72,107 @@ static bool meets_with_deadlocks(const struct plan *plan, const struct probe_out
     return plan_meets(plan, outcome) && !outcome->is_blind;
 }
 
+/* What each single run must pass. Where the system can collapse, one slow run may be the start of that. */
 static probe_test *test_of(const struct plan *plan, const struct answer *answer) {
-    return answer->stalls_itself && plan_is_rate(plan) ? meets_with_deadlocks : plan_meets;
+    if (answer->stalls_itself && plan_is_rate(plan)) {
+        return meets_with_deadlocks;
+    }
+    return answer_may_collapse(answer) || plan_is_rough(plan) ? plan_meets : meets_unpooled;
 }
 
-/* Slow transactions that happen to come together fill the pool. A run that has seen few of them misses that queue. */
-static bool may_miss_queues(const struct probe_outcome *outcome) {
-    double longest_ms = plan_read_metric(outcome->metrics, "response_max_ms");
-    bool is_outlier = longest_ms > SLOW_FACTOR * plan_read_metric(outcome->metrics, "response_p50_ms");
-    return outcome->is_long && is_outlier && SLOW_FACTOR * longest_ms > 1e3 * outcome->metrics[PLAN_SECONDS_SLOT];
+/* The state of one value after some runs. */
+struct check_round {
+    bool passes, wants_runs, lacks_time;
+    char rare_type[64];
+    double values[PLAN_METRICS_MAX];
+    double work;
+};
+
+/* A search need not tell a miss from a near miss. So it gives up if even all work would hardly bring the interval below 1. */
+static bool is_hopeless(const struct check_answer *check) {
+    const struct strain *strain = &check->strain;
+    double last_width = 3 * strain->error * sqrt(check->work / CHECK_WORK_MAX);
+    return strain->middle - strain->error + last_width > 1;
 }
 
-/* Judges the runs from the probe `first` on. Only runs that could not be long may stay undecided. */
-static enum verdict_result judge_runs(const struct plan *plan, size_t first, const struct evidence *evidence,
-                                      struct answer *answer) {
-    bool is_long = true;
-    for (size_t i = first; i < plan->probes.count; i++) {
-        const struct probe_outcome *outcome = &plan->probes.items[i].outcome;
-        if (!test_of(plan, answer)(plan, outcome)) {
-            plan_note_overload(outcome, answer);
-            return VERDICT_MISSED;
-        }
-        is_long &= outcome->is_long;
-        answer->may_miss_queues |= may_miss_queues(outcome);
-        answer->uses_up_tables |= outcome->uses_up_tables;
-    }
-    if (!is_long) {
-        return VERDICT_UNDECIDED;
-    }
-
+static struct check_round judge_round(const struct plan *plan, const struct answer *answer,
+                                      const struct evidence *evidence) {
+    struct point point;
+    plan_point(plan, answer->point, answer->value, &point);
+    struct check_round round = {.passes = true};
+    bool is_lost = false;
+    bool is_clear = !answer_may_collapse(answer);
     for (size_t i = 0; i < plan->request->objective_count; i++) {
+        const struct objective *objective = &plan->request->objectives[i];
         SCOPED_TEXT(reason);
-        if (evidence_judge(&plan->request->objectives[i], &evidence[i], /*shortfall=*/NULL, &reason) != VERDICT_MET) {
-            return VERDICT_MISSED;
+        struct check_answer check = check_judge(
+            &(struct check_question){.objective = objective, .evidence = &evidence[i], .spec = &point.spec}, &reason);
+        round.values[objective->slot] = check.value;
+        round.work = check.work;
+
+        /* Even the wide interval of two long runs lies below 1 if hardly any transaction is late. */
+        bool are_long = check.work >= CHECK_WORK_MAX / 20;
+        is_clear &= check.result == VERDICT_MET && evidence_is_pooled(objective) && check.strain.high < 1 && are_long;
+
+        /* Each run has met the other objectives, and all those of a rough plan. */
+        if (check.result == VERDICT_MET || !evidence_is_pooled(objective) || plan_is_rough(plan)) {
+            continue;
+        }
+        round.passes &= check.lacks_time;
+        round.lacks_time |= check.lacks_time;
+        round.wants_runs |= check.is_open;
+        bool may_give_up = evidence[i].runs.count >= PLAN_CHECK_RUNS || check.result == VERDICT_MISSED;
+        is_lost |= may_give_up && !check.lacks_time && (!check.is_open || is_hopeless(&check));
+        if (check.rare_type != NULL) {
+            plan_copy_truncated(round.rare_type, sizeof round.rare_type, check.rare_type);
         }
     }
-    return VERDICT_MET;
+
+    point_free(&point);
+    bool may_add =
+        round.wants_runs && !answer_may_collapse(answer); /* its reserve is meant for a fixed number of runs */
+    round.wants_runs = !is_lost && !is_clear && (may_add || evidence->runs.count < PLAN_CHECK_RUNS);
+    return round;
 }
 
+/* Checks the answer's value. Each round doubles the runs, until they decide or the work ends. */
 static enum exit_code run_check(struct probe_runner *runner, struct answer *answer, int64_t pool, double usual_backlog,
-                                enum verdict_result *result) {
+                                struct check_round *round) {
     struct plan *plan = runner->plan;
     struct probe probe = {.point = answer->point,
+                          .replication = (uint64_t)plan->facts->replications,
                           .value = answer->value,
                           .pool = pool,
                           .is_check = true,
                           .reserve = caution_of(plan, answer).reserve,
                           .usual_backlog = usual_backlog};
-    size_t first = plan->probes.count;
-    for (uint64_t r = 1; r <= PLAN_CHECK_RUNS; r++) {
-        probe.replication = (uint64_t)plan->facts->replications + r;
-        vector_push(&plan->probes, probe);
+    runner->evidence = mem_new(plan->request->objective_count, sizeof *runner->evidence);
+
+    enum exit_code end = EXIT_CODE_DONE;
+    size_t runs = 0;
+    size_t wanted = PLAN_CHECK_RUNS / 2;
+    while (runs < wanted) {
+        for (; runs < wanted; runs++) {
+            probe.replication++;
+            vector_push(&plan->probes, probe);
+        }
+        end = plan_compute_while(runner, test_of(plan, answer));
+        const struct probe_outcome *last = &plan->probes.items[plan->probes.count - 1].outcome;
+        if (end != EXIT_CODE_DONE || runner->has_ended_early) {
+            plan_note_overload(last, answer);
+            round->passes = false;
+            break;
+        }
+
+        answer->uses_up_tables |= last->uses_up_tables;
+        *round = judge_round(plan, answer, runner->evidence);
+        if (round->wants_runs) {
+            double affordable = (double)runs * fmin(2, CHECK_WORK_MAX / round->work);
+            wanted = (size_t)fmin(fmax(affordable, PLAN_CHECK_RUNS), RUNS_MAX);
+        }
     }
 
-    runner->evidence = mem_new(plan->request->objective_count, sizeof *runner->evidence);
-    enum exit_code end = plan_compute_while(runner, test_of(plan, answer));
-    *result = end == EXIT_CODE_DONE ? judge_runs(plan, first, runner->evidence, answer) : VERDICT_MISSED;
+    answer->check_work += round->work;
     evidence_free(runner->evidence, plan->request->objective_count);
     runner->evidence = NULL;
     return end;
@@ -137,27 +181,43 @@ static enum exit_code run_check(struct probe_runner *runner, struct answer *answ
 enum exit_code plan_check_pool(struct probe_runner *runner, const struct answer *answer, int64_t pool, bool *passes) {
     struct answer copy = *answer; /* an overload with this pool says nothing about the answer */
     double usual_backlog = answer_metric(answer, "throughput_tps") * answer_metric(answer, "in_system_ms") / 1e3;
-    enum verdict_result result;
-    enum exit_code end = run_check(runner, &copy, pool, usual_backlog, &result);
-    *passes = result != VERDICT_MISSED;
+    struct check_round round = {0};
+    enum exit_code end = run_check(runner, &copy, pool, usual_backlog, &round);
+    *passes = round.passes;
     return end;
+}
+
+/* The answer reports the means of the short probes. They have no reserve, which could help to reach a throughput. */
+static bool probes_agree(const struct plan *plan, const struct answer *answer) {
+    struct probe_outcome means = {.end = PROBE_OK, .keeps_up = true};
+    for (size_t slot = 0; slot < PLAN_METRICS_MAX; slot++) {
+        means.metrics[slot] = plan_mean(plan, answer->point, answer->value, slot);
+    }
+    if (answer_may_collapse(answer) || plan_is_rough(plan)) {
+        return plan_meets(plan, &means);
+    }
+    return !isnan(means.metrics[PLAN_SECONDS_SLOT]) && meets_unpooled(plan, &means);
 }
 
 /* Sets answer->passed_check if the answer's value passes. */
 static enum exit_code check_value(struct probe_runner *runner, struct answer *answer, double usual_backlog) {
     struct plan *plan = runner->plan;
-    enum verdict_result result;
-    enum exit_code end = run_check(runner, answer, /*pool=*/0, usual_backlog, &result);
-    if (result == VERDICT_MISSED) {
+    struct check_round round = {0};
+    enum exit_code end = run_check(runner, answer, /*pool=*/0, usual_backlog, &round);
+    if (!round.passes) {
         return end;
     }
 
     /* After short runs, the value must also hold in every replication of the search. */
     plan_request_replications(plan, answer->point, answer->value);
     end = plan_compute(runner);
-    bool is_shown = result == VERDICT_MET || plan_summary_at(plan, answer->point, answer->value).met;
-    if (is_shown && means_hold(plan, answer)) {
+    bool is_short = plan_is_rough(plan) || plan->needs_fixed_length;
+    if (end == EXIT_CODE_DONE && probes_agree(plan, answer) &&
+        (!is_short || plan_summary_at(plan, answer->point, answer->value).met)) {
         answer->passed_check = answer->value;
+        answer->lacks_time = round.lacks_time;
+        memcpy(answer->rare_type, round.rare_type, sizeof round.rare_type);
+        memcpy(answer->checked, round.values, sizeof round.values);
     }
     return end;
 }
@@ -170,24 +230,45 @@ static double last_failed(const struct answer *answer) {
 
 /* Returns a value between the best one that has passed and the safest one that has failed, or 0. */
 static double middle_of(const struct plan *plan, const struct answer *answer) {
-    if (answer->failed_checks.count == 0 || plan->goal == GOAL_BEST) {
+    if (plan->goal == GOAL_BEST) {
         return 0;
     }
 
     double low = fmin(answer->passed_check, last_failed(answer));
     double high = fmax(answer->passed_check, last_failed(answer));
     double middle = plan_is_whole(plan) ? round(sqrt(low * high)) : statistics_round(sqrt(low * high), 3);
-    bool may_collapse = answer->stalls_itself || answer->can_collapse;
-    bool is_exact = plan_is_whole(plan) && !may_collapse && !plan_is_rough(plan);
+    bool is_exact = plan_is_whole(plan) && !answer_may_collapse(answer) && !plan_is_rough(plan);
     double width = is_exact ? WHOLE_WIDTH : caution_of(plan, answer).width;
     bool is_wide = high > (1 + width) * low;
     return is_wide && middle > low && middle < high ? middle : 0;
 }
 
+/* The short probes may have been unlucky. Returns the next bolder value within the interval of their edge, or 0. */
+static double bolder_value(const struct plan *plan, const struct answer *answer) {
+    bool is_decided =
+        !answer->lacks_time && !answer_may_collapse(answer) && !plan_is_rough(plan) && !plan->needs_fixed_length;
+    if (!is_decided || plan->goal == GOAL_BEST || answer->stopped_at_bound || plan_has_lower_limit(plan)) {
+        return 0;
+    }
+
+    double factor = 1 + caution_of(plan, answer).width;
+    if (plan_wants_min(plan)) {
+        double lower = answer->passed_check / factor;
+        lower = plan_is_whole(plan) ? floor(lower) : statistics_round(lower, 3);
+        return lower >= fmax(answer->low, plan->min) ? lower : 0;
+    }
+    double higher = answer->passed_check * factor;
+    higher = plan_is_whole(plan) ? ceil(higher) : statistics_round(higher, 3);
+    return higher <= fmin(answer->high, plan->max) ? higher : 0;
+}
+
 /* Returns 0 if no value is left to check. */
 static double next_value(const struct plan *plan, const struct answer *answer) {
     if (answer->passed_check > 0) {
-        return middle_of(plan, answer);
+        if (answer->check_work > VALUES_MAX * CHECK_WORK_MAX) {
+            return 0;
+        }
+        return answer->failed_checks.count == 0 ? bolder_value(plan, answer) : middle_of(plan, answer);
     }
 
     double step = fmin(ldexp(caution_of(plan, answer).step, (int)answer->failed_checks.count - 1), STEP_MAX);
@@ -272,6 +353,10 @@ enum exit_code plan_check_answer(struct probe_runner *runner, struct answer *ans
     if (answer->found) {
         answer->value = answer->passed_check;
         answer->reserve = has_load_to_raise(plan, answer) ? caution_of(plan, answer).reserve : 0;
+        if (plan->goal != GOAL_BEST) {
+            answer->estimate =
+                plan_wants_min(plan) ? fmin(answer->estimate, answer->value) : fmax(answer->estimate, answer->value);
+        }
         if (is_edge_wrong(plan, answer)) {
             correct_edge(plan, answer);
         }

@@ -133,6 +133,19 @@ static struct slow_type find_slow_type(const struct plan *plan, const struct run
     return slow;
 }
 
+static void find_holder(const struct run_spec *spec, const struct run_result *result, struct probe_outcome *outcome) {
+    for (size_t t = 0; t < result->type_count; t++) {
+        const struct run_result *type = &result->types[t];
+        double share =
+            (type->response_sum_ns - type->admission_sum_ns) / (result->response_sum_ns - result->admission_sum_ns);
+        if (share > .5 && 4 * type->commits < result->commits) {
+            plan_copy_truncated(outcome->holder, sizeof outcome->holder,
+                                spec->workload->types.name(spec->workload_options, t));
+            outcome->holder_share = share;
+        }
+    }
+}
+
 static void describe_mix(const struct run_spec *spec, const struct run_result *result, struct probe_outcome *outcome) {
     SCOPED_TEXT(mix);
     for (size_t t = 0; t < result->type_count; t++) {
@@ -148,16 +161,6 @@ static void describe_mix(const struct run_spec *spec, const struct run_result *r
         text_add(&mix, "%s %.0f%%", name, 100 * (double)commits / (double)result->commits);
     }
     plan_copy_truncated(outcome->mix, sizeof outcome->mix, text_string(&mix));
-}
-
-static bool is_long(const struct plan *plan, const struct run_spec *spec, const struct run_result *result) {
-    for (size_t i = 0; i < plan->request->objective_count; i++) {
-        const struct run_result *own = metric_name_result(&plan->request->objectives[i].of, spec, result);
-        if (own == NULL || ended_of(own) < (double)PLAN_PROBE_TRANSACTIONS) {
-            return false;
-        }
-    }
-    return length_is_sized(spec);
 }
 
 static bool lacks_resource(const struct plan *plan, const struct run_spec *spec, const struct run_result *result) {
@@ -221,7 +224,6 @@ void plan_summarize(const struct plan *plan, const struct run_spec *spec, const 
     }
     outcome->differences = result->differences;
     outcome->warmup_s = result->warmup_seconds;
-    outcome->is_long = is_long(plan, spec, result);
     outcome->is_blind = 1e9 * result->sim_seconds < TIMERS_MIN * result->ending.deadlock_ns;
     outcome->has_slow_deadlocks =
         result->ending.deadlock_ns > 0 && result->blocked_area_ns > result->active_area_ns / 4;
@@ -245,6 +247,7 @@ void plan_summarize(const struct plan *plan, const struct run_spec *spec, const 
         outcome->hotspots = *result->hotspots;
     }
     describe_mix(spec, result, outcome);
+    find_holder(spec, result, outcome);
     outcome->slow_type = find_slow_type(plan, spec, result);
     outcome->slowest = find_slowest_interval(spec, result);
     double growth = evidence_backlog_growth(spec, result);

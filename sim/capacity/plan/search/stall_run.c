@@ -2,7 +2,9 @@
 
 #include <math.h>
 
+#include "sim/capacity/plan/answer/plan_lookup.h"
 #include "sim/capacity/plan/answer/plan_result.h"
+#include "sim/core/exec/length.h"
 #include "sim/core/exec/spec/demand.h"
 #include "sim/experiments/preload/preload.h"
 
@@ -73,11 +75,19 @@ bool stall_run_simulate(const struct plan *plan, const struct probe *probe, stru
     double burst = demand_peak_rate(spec) * stall_s;
     spec->live_max = (uint64_t)(HOPELESS_BURSTS * burst + 10 * usual_backlog(spec, response_s) + BACKLOG_RESERVE);
 
+    /* Slow transactions that hold most connections need their time to fill the system. */
+    const struct answer *answer = &plan->answers.items[probe->point];
+    double slowest_s = answer_metric(answer, "response_max_ms") / 1e3;
+    if (plan_find(plan, probe->point, /*replication=*/1, answer->value)->outcome.holder[0] != '\0' &&
+        slowest_s > stall_s) {
+        spec->system.lead_in_ns = (int64_t)(1e9 * slowest_s);
+    }
+
     /* Most systems recover or collapse soon, so the short runs come first. */
     double after_s = fmax(1.5 * stall_s, (double)RESPONSES_AFTER * response_s);
     for (int round = 1;; round++) {
         stall_run_prepare(plan, response_s, after_s, spec);
-        preload_simulate(spec, result);
+        length_simulate(spec, result, preload_simulate);
         if (result->status != RUN_OK) {
             return false;
         }

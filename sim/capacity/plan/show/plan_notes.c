@@ -167,7 +167,12 @@ static void add_doubts(const struct plan *plan, const struct answer *best, struc
         text_add(warn_of(notes, "short_check", best),
                  "the check was short, because a longer run uses up the stock or the jobs.");
     }
-    if (best->may_miss_queues) {
+    if (best->rare_type[0] != '\0') {
+        text_add(warn_of(notes, "rare_type", best),
+                 "%s hardly ran within the limit on work, so the answer may not hold beside it. "
+                 "Test the answer with a long `ccsim run`.",
+                 best->rare_type);
+    } else if (best->lacks_time) {
         text_add(warn_of(notes, "rare_queues", best),
                  "a few transactions are so slow that the runs can miss their queues. "
                  "Test the answer with a long `ccsim run`.");

@@ -1,0 +1,378 @@
+#include "sim/experiments/analysis/check.h"
+
+#include <math.h>
+#include <string.h>
+
+#include "sim/core/base/text/encoding.h"
+#include "sim/core/exec/length.h"
+#include "sim/core/exec/spec/demand.h"
+#include "sim/experiments/stats/load_change.h"
+#include "sim/experiments/stats/statistics.h"
+#include "workloads/workload.h"
+
+#define MEMORIES_MIN 200  /* against an independent simulator, 100 gave unsafe answers */
+#define RARE_MIN     30   /* of a slow type. The mean of so many exponential times has an error below 20% */
+#define SEEN_MIN     3    /* convention: so many transactions show that a type is short */
+#define SHORT_MS     1000 /* convention: a transaction is short up to this time, if the objective gives no time */
+
+/* The sums over the runs. */
+struct check_totals {
+    VECTOR(double) values; /* without NaN */
+    double runs, seconds, work, worst, memory_s;
+    double outlasted, fluctuating; /* numbers of runs */
+    bool is_overloaded, is_filling, keeps_growing;
+    struct strain_sums strain;
+};
+
+/* Arrivals of a rare, slow type can pile up behind a row until they fill the pool, long after the run has ended. */
+static bool is_outlasted(const struct check_question *question, const struct evidence_run *run) {
+    if (!demand_of(question->spec).is_open) {
+        return false;
+    }
+
+    /* A simulated change has a lead-in, but a server starts empty. */
+    bool may_be_short = length_has_constant_load(question->spec) || question->is_measured;
+    return may_be_short && LATENCY_RUN_FACTOR * run->oldest_s > run->seconds;
+}
+
+static struct check_totals totals_of(const struct check_question *question) {
+    struct check_totals totals = {.worst = (double)NAN};
+    double times_s = 0, time_squares = 0;
+    for (size_t i = 0; i < question->evidence->runs.count; i++) {
+        const struct evidence_run *run = &question->evidence->runs.items[i];
+        totals.runs++;
+        totals.seconds += run->seconds;
+        totals.work += run->work;
+        totals.worst = question->objective->below ? fmax(totals.worst, run->value) : fmin(totals.worst, run->value);
+        totals.is_overloaded |= run->is_overloaded;
+        totals.is_filling |= run->is_filling;
+        totals.keeps_growing |= run->keeps_growing;
+        strain_add(&totals.strain, run->used, run->allowed);
+        times_s += run->times_s;
+        time_squares += run->time_squares;
+
+        if (!isnan(run->value)) {
+            vector_push(&totals.values, run->value);
+        }
+        if (is_outlasted(question, run)) {
+            totals.outlasted++;
+        }
+        if (run->fluctuates) {
+            totals.fluctuating++;
+        }
+    }
+    totals.memory_s = times_s > 0 ? time_squares / times_s : 0;
+    return totals;
+}
+
+/* A longer run of a load that changes only adds calm time, which lowers a percentile. */
+static void add_remedy(const struct check_question *question, struct text *reason) {
+    text_add(reason, ". %s",
+             length_has_constant_load(question->spec) ? "Set a longer --duration" : "Use more --replications");
+}
+
+/* Names the setting that gives all runs together this length. */
+static void add_length(const struct check_question *question, const struct check_totals *totals, double needed_s,
+                       struct text *reason) {
+    const double margin = 1.5; /* for chance, and for the rounding */
+    if (length_has_constant_load(question->spec)) {
+        text_add(reason, ". Set --duration %.9gs", statistics_round(margin * needed_s / totals->runs, 2));
+        text_add(reason, " --replications %.0f", totals->runs);
+    } else {
+        text_add(reason, ". Set --replications %.0f",
+                 ceil(statistics_round(margin * needed_s / totals->seconds * totals->runs, 2)));
+    }
+}
+
+/* ---- The rules for few runs. Each returns false with words that follow the value. ---- */
+
+static bool latency_is_shown(const struct check_question *question, const struct check_totals *totals,
+                             struct latency_estimate estimate, struct text *doubt) {
+    const struct objective *objective = question->objective;
+
+    /* Near saturation, long queues are rare. Runs that have seen few of them can show half of the true value. */
+    bool is_unsettled = 2 * totals->fluctuating >= totals->runs && !objective_holds(objective, 2 * estimate.value_ms);
+    if (totals->seconds < estimate.needed_s) {
+        text_add(doubt, ", but the runs have too few transactions to show that");
+    } else if (!objective_holds(objective, totals->worst)) {
+        text_add(doubt, ", but one run had ");
+        objective_add_amount(objective->of.metric, totals->worst, doubt);
+    } else if (is_unsettled) {
+        text_add(doubt, ", but it has not settled, as happens near saturation");
+    } else {
+        return true;
+    }
+    add_remedy(question, doubt);
+    return false;
+}
+
+/* A single run has no interval, so its value decides. */
+static bool mean_is_shown(const struct objective *objective, const struct check_totals *totals, struct text *reason,
+                          struct text *doubt) {
+    if (totals->values.count == 1) {
+        return true;
+    }
+    double mean = statistics_mean(totals->values.items, totals->values.count);
+    double half_width = statistics_half_width95(totals->values.items, totals->values.count);
+    text_add(reason, " +-");
+    objective_add_amount(objective->of.metric, statistics_round(half_width, 2), reason);
+
+    /* A lower limit of 0 and an upper limit of 100% hold however wide the interval is. */
+    double low = mean - half_width;
+    double high = mean + half_width;
+    if (!objective->below && totals->worst >= 0) {
+        low = fmax(low, 0);
+    }
+    if (strcmp(metric_at(objective->of.metric)->unit, "share") == 0 && mean <= 1) {
+        high = fmin(high, 1);
+    }
+    if (objective_holds(objective, low) == objective_holds(objective, high)) {
+        return true;
+    }
+    text_add(doubt, ". Use more --replications");
+    return false;
+}
+
+/* ---- Rare and slow transactions ---- */
+
+static bool has_interval(const struct check_question *question) {
+    return evidence_is_pooled(question->objective) && !question->is_measured && question->evidence->runs.count > 1;
+}
+
+/* A transaction that is shorter than the limit cannot alone make another one late. */
+static bool is_slow(const struct check_question *question, double ms) {
+    struct latency_limit limit = {.ms = SHORT_MS};
+    objective_limits_latency(question->objective, &limit);
+    return ms > limit.ms && !system_is_burst(&question->spec->system);
+}
+
+static bool hardly_ran(const struct check_question *question, size_t number) {
+    const struct workload_types *types = &question->spec->workload->types;
+    const void *options = question->spec->workload_options;
+    bool recurs = types->rules == NULL || !types->rules(options, number)->has_start;
+    if (types->is_off == NULL || types->is_off(options, number) || !recurs) {
+        return false;
+    }
+
+    /* A type with its own clients is always in the system, or pauses for a known time. */
+    const struct evidence_type *type = &question->evidence->types.items[number];
+    bool has_clients = types->load != NULL && types->load(options, number).clients > 0;
+    if (!has_interval(question) || has_clients) {
+        return type->attempts == 0;
+    }
+    return type->attempts < (is_slow(question, type->longest_ms) ? RARE_MIN : SEEN_MIN);
+}
+
+/* The transactions of a type in each second. Without a rate or a weight, the type counts as seen at least once. */
+static double rate_of(const struct check_question *question, const struct check_totals *totals, size_t number) {
+    const struct workload_types *types = &question->spec->workload->types;
+    struct type_load own = {0};
+    double weights = 0, shared = 0;
+    for (size_t t = 0; types->load != NULL && t < question->evidence->types.count; t++) {
+        struct type_load load = types->load(question->spec->workload_options, t);
+        if (t == number) {
+            own = load;
+        }
+        if (!load.is_own) {
+            weights += load.weight;
+            shared += question->evidence->types.items[t].ended;
+        }
+    }
+
+    if (own.per_second > 0) {
+        return own.per_second;
+    }
+    if (own.weight > 0 && shared > 0) {
+        return shared / totals->seconds * own.weight / weights;
+    }
+    return fmax(question->evidence->types.items[number].ended, 1) / totals->seconds;
+}
+
+/* Returns the name of the rarest type that hardly ran, after words on it. Otherwise returns NULL. */
+static const char *find_rare_type(const struct check_question *question, const struct check_totals *totals,
+                                  struct text *reason) {
+    size_t rarest = SIZE_MAX;
+    for (size_t t = 0; t < question->evidence->types.count && evidence_is_pooled(question->objective); t++) {
+        if (hardly_ran(question, t) &&
+            (rarest == SIZE_MAX || rate_of(question, totals, t) < rate_of(question, totals, rarest))) {
+            rarest = t;
+        }
+    }
+    if (rarest == SIZE_MAX) {
+        return NULL;
+    }
+
+    const char *name = question->spec->workload->types.name(question->spec->workload_options, rarest);
+    double ended = question->evidence->types.items[rarest].ended;
+    text_add(reason, ", but ");
+    encoding_add_plain(name, reason);
+    text_add(reason, " ran only %.0f time%s", ended, text_plural((uint64_t)ended));
+    add_length(question, totals, RARE_MIN / rate_of(question, totals, rarest), reason);
+    return name;
+}
+
+/* Each run starts independently of the others, which is worth one further memory. */
+static double memories_of(const struct check_totals *totals) {
+    return totals->seconds / totals->memory_s + totals->runs;
+}
+
+/* ---- The judgement ---- */
+
+/* Adds "it is 12 ms". Returns whether the rules for few runs decide, and otherwise fills `doubt`. */
+static bool find_value(const struct check_question *question, const struct check_totals *totals,
+                       struct check_answer *check, struct text *reason, struct text *doubt) {
+    const struct objective *objective = question->objective;
+    const struct latency_sample *sample = &question->evidence->latency;
+    double mean = statistics_mean(totals->values.items, totals->values.count);
+    text_add(reason, "it is ");
+
+    struct latency_limit limit;
+    if (!objective_limits_latency(objective, &limit)) {
+        check->value = objective->of.is_watch ? totals->worst : mean;
+        if (has_interval(question)) {
+            check->value = check->strain.middle * objective->limit;
+        }
+        objective_add_amount(objective->of.metric, check->value, reason);
+        return objective->of.is_watch || mean_is_shown(objective, totals, reason, doubt);
+    }
+
+    struct latency_estimate estimate = latency_judge(sample, limit);
+    check->value = estimate.value_ms;
+    objective_add_amount(objective->of.metric, check->value, reason);
+
+    /* The tables show the mean of the runs' percentiles. */
+    if (totals->values.count > 1 && sample->overdue == 0 && fabs(check->value - mean) > mean / 10) {
+        text_add(reason, " over all runs together (the mean of the runs is ");
+        objective_add_amount(objective->of.metric, mean, reason);
+        text_add(reason, ")");
+    }
+    if (objective_holds(objective, check->value)) {
+        return latency_is_shown(question, totals, estimate, doubt);
+    }
+    if (sample->overdue > 0) {
+        text_add(reason, ", with the ages of unfinished transactions");
+    }
+    return true;
+}
+
+static bool some_run_holds(const struct objective *objective, const struct check_totals *totals) {
+    for (size_t i = 0; i < totals->values.count; i++) {
+        if (objective_holds(objective, totals->values.items[i])) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Returns words on runs that are each too short, which further runs do not mend. Otherwise returns NULL. */
+static const char *find_short_runs(const struct check_question *question, const struct check_totals *totals) {
+    struct latency_limit limit;
+    if (objective_limits_latency(question->objective, &limit) &&
+        totals->seconds / totals->runs < latency_judge(&question->evidence->latency, limit).run_s &&
+        (!has_interval(question) || !length_allows_lead_in(question->spec))) {
+        return "the runs are too short for their slowest transactions";
+    }
+
+    double tolerated = has_interval(question) ? totals->runs / 2 : 0;
+    if (totals->outlasted > tolerated || totals->is_filling) {
+        return "some transactions may outlast the runs and pile up";
+    }
+    return NULL;
+}
+
+/* The value holds. `doubt` is NULL if the rules for few runs show that. */
+static void judge_holding(const struct check_question *question, const struct check_totals *totals, const char *doubt,
+                          struct check_answer *check, struct text *reason) {
+    bool interval_holds = has_interval(question) && check->strain.high < 1;
+    struct latency_limit limit = {0};
+    bool is_on_latency = objective_limits_latency(question->objective, &limit);
+    bool are_too_few = is_on_latency && totals->seconds < latency_judge(&question->evidence->latency, limit).least_s;
+    check->lacks_time =
+        interval_holds || doubt == NULL || (are_too_few && objective_holds(question->objective, totals->worst));
+
+    const char *short_runs = find_short_runs(question, totals);
+    check->is_open = short_runs == NULL && !objective_depends_on_length(question->objective);
+    check->rare_type = find_rare_type(question, totals, reason);
+    if (check->rare_type != NULL) {
+        return;
+    }
+    if (short_runs != NULL && !are_too_few) {
+        text_add(reason, ", but %s. Set a longer --duration", short_runs);
+        return;
+    }
+
+    /* A burst starts and ends empty, so it has no memory. */
+    bool is_long = memories_of(totals) >= MEMORIES_MIN || system_is_burst(&question->spec->system);
+    bool needs_interval =
+        has_interval(question) && (is_slow(question, 1e3 * totals->memory_s) || totals->outlasted > 0);
+    if ((interval_holds && is_long && !are_too_few) || (doubt == NULL && !needs_interval)) {
+        check->result = VERDICT_MET;
+        check->is_open = false;
+        check->lacks_time = false;
+    } else if (doubt != NULL && (!interval_holds || are_too_few)) {
+        text_add(reason, "%s", doubt);
+    } else if (!is_long) {
+        text_add(reason, ", but the runs are too short to show the queues behind their slowest transactions");
+        add_length(question, totals, MEMORIES_MIN * totals->memory_s, reason);
+    } else {
+        check->lacks_time = false;
+        text_add(reason, ", but the runs differ too much to show that. Use more --replications");
+    }
+}
+
+static void judge_value(const struct check_question *question, const struct check_totals *totals,
+                        struct check_answer *check, struct text *reason) {
+    SCOPED_TEXT(doubt);
+    bool is_shown = find_value(question, totals, check, reason, &doubt);
+    if (totals->keeps_growing) {
+        text_add(reason, ", and keeps growing");
+        check->result = VERDICT_MISSED;
+    } else if (objective_holds(question->objective, check->value)) {
+        judge_holding(question, totals, is_shown ? NULL : doubt.bytes, check, reason);
+    } else if (is_shown || check->strain.low > 1) {
+        /* One unlucky run can cause the miss. */
+        check->result = VERDICT_MISSED;
+        check->is_open =
+            has_interval(question) && check->strain.low <= 1 && some_run_holds(question->objective, totals);
+    } else {
+        text_add(reason, "%s", text_string(&doubt));
+        check->is_open = true;
+    }
+}
+
+static bool has_value(const struct check_question *question, const struct check_totals *totals) {
+    struct latency_limit limit;
+    if (objective_limits_latency(question->objective, &limit)) {
+        return question->evidence->latency.times.count > 0;
+    }
+    return totals->values.count > 0 && (has_interval(question) || (double)totals->values.count == totals->runs);
+}
+
+struct check_answer check_judge(const struct check_question *question, struct text *reason) {
+    struct check_totals totals = totals_of(question);
+    struct check_answer check = {.result = VERDICT_UNDECIDED, .value = (double)NAN, .work = totals.work};
+    if (has_interval(question)) {
+        bool is_on_mean = question->objective->of.metric == metric_number("response_mean_ms");
+        check.strain = strain_of(&totals.strain, /*counts_events=*/!is_on_mean);
+    }
+
+    if (totals.is_overloaded) {
+        check.result = VERDICT_MISSED;
+        text_add(reason, "the system does not keep up with its arrivals");
+        if (load_change_of(&question->spec->system).kind != LOAD_CONSTANT) {
+            text_add(reason, " by the end of the run. A longer --duration shows whether the backlog drains");
+        }
+    } else if (question->shortfall != NULL) {
+        check.result = VERDICT_MISSED;
+        text_add(reason, "%s", question->shortfall);
+    } else if (has_value(question, &totals)) {
+        judge_value(question, &totals, &check, reason);
+    } else {
+        text_add(reason, "a run has no value for it");
+        check.rare_type = find_rare_type(question, &totals, reason);
+        check.is_open = check.rare_type != NULL;
+    }
+
+    vector_free(&totals.values);
+    return check;
+}

@@ -1,0 +1,40 @@
+/* check.h - judges one objective at one load, for `run --slo` and for the final check of a plan.
+ *
+ * One run that is overloaded, or undone work, is a miss. Otherwise a response time or a share is met in one of two ways:
+ *
+ * - The interval of its strain (strain.h) lies below 1, and the runs are long for the system's *memory*. That is the mean
+ *   response time of the transactions that are in the system at a random moment. More runs narrow this interval.
+ * - Each run meets it with room to spare. This needs few runs, so it is the only way for a single run and for a server.
+ *   Other runs may take it only if the memory is short. */
+#ifndef CCSIM_EXPERIMENTS_ANALYSIS_CHECK_H
+#define CCSIM_EXPERIMENTS_ANALYSIS_CHECK_H
+
+#include "sim/experiments/analysis/evidence.h"
+#include "sim/experiments/analysis/strain.h"
+
+/* The worse result has the higher number. */
+enum verdict_result { VERDICT_MET, VERDICT_UNDECIDED, VERDICT_MISSED };
+
+#define CHECK_WORK_MAX 1.2e7 /* no runs are added beyond this many events and steps of SQL, which take a few seconds */
+
+struct check_question {
+    const struct objective *objective;
+    const struct evidence *evidence;
+    const struct run_spec *spec;
+    bool is_measured;
+    const char *shortfall; /* describes the work that the runs left undone (shortfall.h), or is NULL */
+};
+
+struct check_answer {
+    enum verdict_result result;
+    bool is_open;    /* further runs may change the result */
+    bool lacks_time; /* it is undecided only because the runs are short for their rarest or slowest transactions */
+    const char *rare_type; /* the name of a type that hardly ran, or NULL */
+    double value;          /* of all runs together */
+    struct strain strain;  /* {0} unless the runs count together */
+    double work;
+};
+
+struct check_answer check_judge(const struct check_question *question, struct text *reason);
+
+#endif

@@ -1,0 +1,105 @@
+#!/usr/bin/env bats
+# Plans and checks for spikes, and for rare or slow transactions. An independent simulator of queues gave the true answers
+# in queues/cases.jsonl.
+
+load ../common
+
+setup() {
+    cd "$BATS_TEST_TMPDIR" || return 1
+    echo "CCSIM_SEED=${CCSIM_SEED:=1}"
+    RANDOM=$CCSIM_SEED
+}
+
+# write_shop WEIGHT_OF_PAGES TIME_OF_A_REPORT
+write_shop() {
+    cat >shop.sql <<END
+CREATE TABLE item (id int PRIMARY KEY, n int);
+INSERT INTO item VALUES (1, 0);
+-- transaction page, weight $1
+SELECT n FROM item WHERE id = 1; -- cost: 20ms
+-- transaction report, weight 1
+SELECT n FROM item WHERE id = 1; -- cost: $2
+END
+}
+
+simulate() { "$ccsim" run shop.sql -j1 --no-plot --json -o out "$@" >run.json; }
+verdict_is() { jq -e --arg result "$1" --arg words "${2:-}" '.verdict | debug | .result == $result and (.text | contains($words))' run.json; }
+
+spike=(--rate '20/s 10s, 60/s 5s, 20/s' -T 30)
+
+@test "a spike meets a full system, at the time that was given" {
+    write_shop 19 60s
+    simulate "${spike[@]}" --series 5s --runs 5
+    # By Little's law, one report a second keeps 60 connections busy.
+    mlr --icsv --ojson stats1 -a mean -f backlog_mean,arrivals_tps -g time_s out/series.csv |
+        jq -e 'debug | (.[0].backlog_mean_mean - 60 | fabs) < 10 and (max_by(.arrivals_tps_mean).time_s == 15) and length == 6'
+    jq -e '.points[0].warmup_s == 0' run.json
+
+    simulate "${spike[@]}" --warmup 0 --slo 'page.p99 < 1s'
+    verdict_is undecided 'Set --lead-in 240s'
+}
+
+@test "short transactions get no lead-in, and a stall's verdict says what it omits" {
+    write_shop 19 200ms
+    simulate --rate 100 --stall 1s -T 30 --lead-in 0
+    mv out/runs.csv without.csv
+    simulate --rate 100 --stall 1s -T 30 --slo 'p99 < 1s'
+    cmp without.csv out/runs.csv
+    verdict_is met 'omit the stall itself'
+}
+
+@test "a type that hardly ran is named, with a length that decides" {
+    write_shop 2000 2s
+    simulate --rate 50 -T 20 --runs 3 --slo 'page.p99 < 1s'
+    verdict_is undecided 'report ran only'
+    read -ra flags < <(jq -r .verdict.text run.json | grep -o -- '--duration [0-9]*s --replications [0-9]*')
+    simulate --rate 50 --slo 'page.p99 < 1s' "${flags[@]}"
+    verdict_is met
+}
+
+@test "an undecided check gets stored runs, unless their number is given" {
+    # No report waits, and exp(-5.2) = 0.55% of them take over 52 s.
+    write_shop 0 'exp(10s)'
+    check=(--rate 1 --warmup 100 -T 300 --slo 'p99 < 52s')
+    simulate "${check[@]}" --runs 3
+    verdict_is undecided
+    jq -e '.runs == 3' run.json
+
+    simulate "${check[@]}"
+    verdict_is met
+    [ "$(jq .runs run.json)" -eq "$(($(wc -l <out/runs.csv) - 1))" ]
+    mv out/runs.csv one.csv
+    simulate "${check[@]}" -j3
+    cmp one.csv out/runs.csv
+}
+
+@test "runs that collapse prevent met, even if all runs together meet the limit" {
+    "$ccsim" run --workload hot_row -a occ --rate 55 --stall 340ms --runs 8 --slo 'p50 < 200ms' --no-plot --json >run.json
+    verdict_is missed 'does not keep up'
+}
+
+@test "no answer of a sample is unsafe" {
+    while read -r case; do
+        [[ -n ${CCSIM_LONG:-} || $case == *peak*-missed* ]] || ((RANDOM % 6 == 0)) || continue
+        jq -r '.files["load.sql"] // ""' <<<"$case" >load.sql
+        mapfile -t command < <(jq -r '.command[]' <<<"$case")
+        echo "ccsim ${command[*]}"
+        "$ccsim" "${command[@]}" -j1 --json >answer.json || [ $? -eq 1 ]
+        jq -e --argjson case "$case" '
+            if $case.edge then (.answers[0].value - $case.unsafe_beyond) * ($case.timid_beyond - $case.edge) >= 0
+            else .verdict.result | . == $case.truth or (. == "undecided" and $case.truth == "met") end' answer.json
+    done <"$BATS_TEST_DIRNAME/queues/cases.jsonl"
+}
+
+# pool RATE LIMIT
+pool() { "$ccsim" plan shop.sql --vary pool --rate "$1" --slo "page.p95 < $2" --runs 1 -j1 --json | jq -e .value; }
+
+@test "more load, a spike or a stricter objective never needs clearly fewer connections" {
+    write_shop $((10 + RANDOM % 20)) $((40 + RANDOM % 40))s
+    rate=$((5 + RANDOM % 5))
+    calm=$(pool "$rate" 2s)
+    for harder in "$(pool $((rate * 5 / 4)) 2s)" "$(pool "$rate/s 10s, $((2 * rate))/s 5s, $rate/s" 2s)" "$(pool "$rate" 100ms)"; do
+        echo "$harder against $calm"
+        ((100 * harder >= 93 * calm))
+    done
+}
