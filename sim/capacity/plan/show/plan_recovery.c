@@ -6,6 +6,7 @@
 #include "sim/capacity/plan/answer/plan_key.h"
 #include "sim/capacity/plan/answer/plan_result.h"
 #include "sim/capacity/plan/show/plan_number.h"
+#include "sim/experiments/stats/statistics.h"
 
 /* Returns NULL if the recommendation needs no test of a stall. */
 static const struct stall_capacity *capacity_of(const struct plan *plan) {
@@ -29,15 +30,22 @@ void plan_recovery_add_finding(const struct plan *plan, struct text *out) {
 
     double stall_s = (double)plan->stall_ns / 1e9;
     double rate = capacity->recovers_up_to;
-    if (capacity->fails_at > 0 && rate > 0) {
+    if (capacity->fails_at > 0 && capacity->is_cut_short) {
+        text_add(
+            out,
+            "At %g a second, it may never recover from a stall of %g s. It recovers at %g, and the recovery in between is unknown.",
+            capacity->fails_at, stall_s, rate);
+    } else if (capacity->fails_at > 0 && rate > 0) {
         text_add(out, "Above %g a second, it may never recover from a stall of %g s.", rate, stall_s);
     } else if (capacity->fails_at > 0) {
         text_add(out, "Even at %g a second, it may never recover from a stall of %g s.", capacity->fails_at, stall_s);
     } else if (rate == 0) {
-        text_add(out, "The load is too large to simulate a stall of %g s.", stall_s);
+        text_add(out, "The load is too large to simulate a stall of %g s, so the recovery is unknown.", stall_s);
     } else if (rate < plan_result(plan)) {
-        text_add(out, "It recovers from a stall of %g s at %g a second. Higher rates were too large to test.", stall_s,
-                 rate);
+        text_add(
+            out,
+            "It recovers from a stall of %g s at %g a second. At higher rates the recovery is unknown, because they were too large to test.",
+            stall_s, rate);
     } else if (plan->request->server != NULL) {
         text_add(out, "At that rate, it recovered from a stall of %g s.", stall_s);
     }
@@ -64,6 +72,13 @@ static void add_command(const struct plan *plan, const struct answer *answer, st
     plan_add_command(plan, answer, out);
     if (!plan->has_given_stall) {
         text_add(out, " --stall %gs", (double)plan->stall_ns / 1e9);
+    }
+
+    /* A large collapse needs gigabytes in the usual runs. It does not depend on chance, so one short run shows it. */
+    double stall_s = (double)plan->stall_ns / 1e9;
+    if (answer->value * stall_s >= PLAN_BURSTS_PER_RATE) {
+        double calm_s = fmax(stall_s, statistics_round(10 * answer_metric(answer, "response_mean_ms") / 1e3, 1));
+        text_add(out, " --stall-at %gs --warmup 0 -T %gs --runs 1", calm_s, 4 * calm_s + stall_s);
     }
 }
 
