@@ -16,9 +16,10 @@ struct cells {
     const char *changes, *caption;     /* the text under the title and under the graph; NULL: none */
     const struct overlay *overlay;     /* NULL unless the cells are measured (sim/experiments/figure/overlay.h) */
     struct canvas canvas;
-    const char *file;   /* the CSV file's name without its ending; NULL: the figure's source */
-    double rule;        /* the height of a dotted line across the graph; 0: none */
-    double shaded_from; /* the graph is shaded to the right of this x; 0: nowhere */
+    const char *file; /* the CSV file's name without its ending; NULL: the figure's source */
+    double rule;      /* the height of a dotted line across the graph; 0: none */
+    const struct chart_pin *pins;
+    size_t pin_count;
 };
 
 static inline const char *cells_at(const struct cells *data, size_t row, size_t column) {

@@ -7,6 +7,7 @@
 #include "sim/core/base/memory.h"
 #include "sim/experiments/config/label.h"
 #include "sim/experiments/figure/chart.h"
+#include "sim/experiments/figure/chart_pin.h"
 
 /* Whether the data have the named column. `name` may be NULL. */
 static bool require_column(const struct figure *figure, const struct cells *data, const char *name,
@@ -223,6 +224,7 @@ static void add_stack(struct panels *panels, struct drawing_room room, struct te
         text_free(&draft[i]);
     }
     chart_add_note(&panels->charts[0], &commands[0]);
+    chart_add_pins(&panels->charts[0], &commands[0]);
 }
 
 static void add_margins(const struct chart *chart, struct text *out) {

@@ -2,6 +2,7 @@
 
 #include <math.h>
 
+#include "sim/capacity/plan/answer/plan_lookup.h"
 #include "sim/capacity/plan/answer/plan_result.h"
 #include "sim/capacity/plan/show/plan_csv.h"
 #include "sim/capacity/plan/show/plan_notes.h"
@@ -10,12 +11,13 @@
 #include "sim/capacity/plan/show/plan_sentence.h"
 #include "sim/core/base/assertion.h"
 #include "sim/experiments/csv/csv.h"
+#include "sim/experiments/figure/chart_pin.h"
 #include "sim/experiments/figure/drawing.h"
 #include "sim/experiments/stats/metrics.h"
 #include "sim/system/picture/picture.h"
 
 #define LINEAR_RANGE 8    /* values that differ by a larger factor need a logarithmic axis */
-#define MARK_WIDTH   .008 /* as a share of the x axis */
+#define FAR_FACTOR   1.15 /* a plan that lies further from its edge needs a reason */
 
 /* Returns NULL for the best pool, which the throughput decides. */
 static const struct objective *deciding_objective(const struct plan *plan) {
@@ -58,43 +60,105 @@ static void show_objective(const struct objective *objective, struct figure *fig
     }
 }
 
-static void explain_gaps(const struct cells *data, struct text *caption) {
-    for (size_t row = 1; row < data->rows; row++) {
-        if (cells_named(data, row, "commits")[0] == '\0') {
-            text_add(caption, " Overloaded runs have no point.");
-            return;
+/* The overloaded value that is nearest to the answer, or 0. */
+static double first_overload(const struct plan *plan, const struct answer *answer) {
+    double nearest = 0;
+    for (size_t i = 0; i < plan->probes.count; i++) {
+        const struct probe *probe = &plan->probes.items[i];
+        bool is_beyond = plan_wants_min(plan) ? probe->value < answer->value : probe->value > answer->value;
+        bool is_nearer = nearest == 0 || fabs(probe->value - answer->value) < fabs(nearest - answer->value);
+        bool is_overloaded = probe->outcome.end == PROBE_SATURATED || mark_has(&probe->outcome.mark, MARK_OVERLOAD);
+        if (probe->point == answer->point && is_beyond && is_nearer && is_overloaded) {
+            nearest = probe->value;
         }
     }
+    return nearest;
 }
 
-/* Draws a narrow band at the answer. It has no label, because that could cover the curve. */
-static void mark_answer(const struct plan *plan, const struct cells *data, struct figure *figure,
-                        struct text *caption) {
-    const struct answer *best = plan_best(plan);
-    if (best == NULL || plan->answers.count > 1) {
-        return;
+struct plan_pins {
+    VECTOR(struct chart_pin) all;
+    bool has[PIN_CROSS + 1];
+};
+
+static void add_pin(struct plan_pins *pins, enum chart_pin_kind kind, size_t row, double x) {
+    if (x > 0) {
+        vector_push(&pins->all, ((struct chart_pin){.kind = kind, .row = row, .x = x}));
+        pins->has[kind] = true;
     }
-
-    size_t column = cells_column(data, plan->key);
-    double first = cells_number(data, 1, column);
-    double last = cells_number(data, data->rows - 1, column);
-    double value = plan_round(plan, best).value;
-    double half_width = MARK_WIDTH / 2 * (figure->log_x ? value * log(last / first) : last - first);
-
-    text_add(caption, " Grey line: the answer");
-    plan_add_reserve(plan, best, caption);
-    text_add(caption, ".");
-    figure->band = "";
-    figure->band_from = value - half_width;
-    figure->band_to = value + half_width;
 }
 
-static void show_recovery(const struct plan *plan, struct cells *data, struct text *caption) {
-    data->shaded_from = plan_recovery_border(plan);
-    SCOPED_TEXT(finding);
-    plan_recovery_add_finding(plan, &finding);
-    if (finding.length > 0) {
-        text_add(caption, " %s%s", data->shaded_from > 0 ? "Shaded: " : "", finding.bytes);
+/* The rows of the curves follow the order of the answers. */
+static struct plan_pins pins_of(const struct plan *plan) {
+    struct plan_pins pins = {0};
+    size_t row = 1;
+    for (size_t i = 0; i < plan->answers.count; i++) {
+        const struct answer *answer = &plan->answers.items[i];
+        struct plan_curve curve = plan_curve_of(plan, answer);
+        if (answer->found) {
+            add_pin(&pins, PIN_LINE, row, plan_round(plan, answer).value);
+        }
+        if (answer->stall.fails_at > 0) {
+            add_pin(&pins, PIN_DASHED_LINE, row, answer->stall.recovers_up_to);
+        }
+        add_pin(&pins, PIN_CROSS, row, first_overload(plan, answer));
+        row += curve.count;
+    }
+    return pins;
+}
+
+static void explain_pins(const struct plan *plan, const struct plan_pins *pins, struct text *caption) {
+    if (pins->has[PIN_LINE]) {
+        text_add(caption, " Upright line: the plan.");
+    }
+    if (pins->has[PIN_CROSS]) {
+        text_add(caption, " ×: overloaded.");
+    }
+    if (pins->has[PIN_DASHED_LINE]) {
+        text_add(caption, " Dashed: above this rate, it may never recover from a stall of %g s.",
+                 (double)plan->stall_ns / 1e9);
+    }
+    if (plan_recovery_border(plan) == 0) {
+        SCOPED_TEXT(finding);
+        plan_recovery_add_finding(plan, &finding);
+        text_add(caption, "%s%s", finding.length > 0 ? " " : "", text_string(&finding));
+    }
+}
+
+/* Whether the curve still meets the objective far beyond the planned value. */
+static bool is_far_from_edge(const struct plan *plan, const struct answer *answer) {
+    const struct objective *objective = &plan->request->objectives[answer->binding];
+    struct plan_curve curve = plan_curve_of(plan, answer);
+    for (size_t i = 0; i < curve.count && answer->found && plan->goal != GOAL_BEST; i++) {
+        double ratio = plan_wants_min(plan) ? answer->value / curve.values[i] : curve.values[i] / answer->value;
+        if (ratio > FAR_FACTOR &&
+            objective_holds(objective, plan_mean(plan, answer->point, curve.values[i], objective->slot))) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* A slide has room for one such reason. */
+static void explain_distance(const struct plan *plan, struct text *caption) {
+    for (size_t i = 0; i < plan->answers.count; i++) {
+        const struct answer *answer = &plan->answers.items[i];
+        if (!is_far_from_edge(plan, answer)) {
+            continue;
+        }
+
+        text_add(caption, " The plan for %s keeps a reserve, because ", text_string(&answer->label));
+        if (answer->stalls_itself) {
+            text_add(caption, "each deadlock stalls it.");
+        } else if (answer->can_collapse) {
+            text_add(caption, "it can collapse by chance.");
+        } else if (answer->is_near_overload) {
+            text_add(caption, "some runs beyond it were overloaded.");
+        } else if (plan_is_rough(plan)) {
+            text_add(caption, "its runs were short.");
+        } else {
+            text_add(caption, "a longer check did not confirm the curve beyond it.");
+        }
+        return;
     }
 }
 
@@ -152,12 +216,14 @@ void plan_add_slide(const struct plan *plan, const char *curve_csv, struct text 
         metric = metric_at(objective->of.metric)->name;
     }
 
-    mark_answer(plan, &data, &figure, &caption);
-    explain_gaps(&data, &caption);
+    struct plan_pins pins = pins_of(plan);
+    data.pins = pins.all.items;
+    data.pin_count = pins.all.count;
+    explain_pins(plan, &pins, &caption);
+    explain_distance(plan, &caption);
     bool *marks = mark_starved(&data, metric, &caption);
     data.misleading = marks;
     plan_add_mix(plan, &caption);
-    show_recovery(plan, &data, &caption);
     SCOPED_TEXT(warnings);
     add_warnings(plan, &warnings);
     data.caption = warnings.bytes;
@@ -175,5 +241,6 @@ void plan_add_slide(const struct plan *plan, const char *curve_csv, struct text 
     struct text error = {0};
     CHECK_MSG(drawing_script(&figure, &data, script, &error), "%s", error.bytes);
     mem_free(marks);
+    vector_free(&pins.all);
     csv_free(&csv);
 }
