@@ -29,7 +29,7 @@ static struct chart_box place_label(const struct chart *chart, double x, const s
     for (int row = 0; row + 1 < LABEL_ROWS; row++) {
         box.top = graph->top - (row + .5) * height;
         box.bottom = box.top - .95 * height;
-        bool is_free = chart_is_free(chart, box) && !overlap(box, chart->legend);
+        bool is_free = chart_is_free(chart, box);
         for (size_t i = 0; i < count; i++) {
             is_free &= !overlap(box, earlier[i]);
         }

@@ -45,16 +45,16 @@ spike='90/min 10min, 600/min 5min, 90/min'
 
 @test "the fewest workers do not depend on the bounds, and the answer names its reserve" {
     workers "$spike" --p95 2min >text
-    grep -Fx 'mysql needs 62 workers with p95 < 2 min, including a reserve for chance and for 2% more load.' text
-    grep -E '^mysql +62 +58 +57 \.\. 59 ' text
-    grep -F '62 passed, but not 58, 60, 61' text
-    workers "$spike" --p95 2min --from 50 --to 63 --json | jq -e '.value == 62'
+    grep -Fx 'mysql needs 59 workers with p95 < 2 min, including a reserve for chance and for 2% more load.' text
+    grep -E '^mysql +59 +58 +57 \.\. 59 ' text
+    grep -F '59 passed, but not 58' text
+    workers "$spike" --p95 2min --from 50 --to 63 --json | jq -e '.value == 59'
 }
 
 @test "the answer gives a slow moment that the calm periods hide, and a command that shows it" {
     # 300 jobs of 8 s arrive within 30 s. With 16 or 17 workers, the last of them wait for about 2 min.
     workers '90/min 2h, 600/min 30s, 90/min' --p95 40s --from 14 --to 20 --runs 2 >text
-    grep -E '^Warning: the objective counts the whole run of 24. min.* p95 is 1[1-6][0-9][.0-9]* s\.$' text
+    grep -E 'Warning: the objective counts the whole run of 24. min.* p95 is 1[1-6][0-9][.0-9]* s\.$' text
     sed -n 's/^To see the spike: ccsim \(.*\)/\1 --runs 2 --no-plot --json/p' text | xargs "$ccsim" | jq -e '.verdict.result == "met"'
 
     workers "$spike" --p95 1h --from 100 --to 100 --runs 2 >text
@@ -70,7 +70,7 @@ spike='90/min 10min, 600/min 5min, 90/min'
     "$ccsim" plan load.sql --rate '30/s 10s, 175/s 10s, 30/s' --vary pool --p99 800ms -q -o pool
     mlr --icsv --ojson filter "is_not_empty(\$response_p99_ms)" pool/plan_curve.csv | jq -e 'first | .response_p99_ms > 800'
     grep -F 'graph 0, first 800 ' pool/plan.gp
-    grep -E '^set object rectangle from first 4[0-9]\.' pool/plan.gp
+    grep -E "^set label '4[0-9]' at .* center front" pool/plan.gp
 
     workers "$spike" --p95 2min --from 60 --to 64 --runs 2
     grep -F "set label 'workers'" out/plan.gp

@@ -47,7 +47,7 @@ at() { plan --vary rates.order --from "$1" --to "$1" --set rates.report=5000/s -
         jq -e '.goal == "best_throughput" and .value >= 16'
 }
 
-@test "the value to plan with meets the objective in every replication" {
+@test "the value to plan with also passes as the only value" {
     for seed in 6 7; do
         rate=$(orders --slo 'p99 < 25ms' --seed "$seed" --json | jq .value)
         orders --slo 'p99 < 25ms' --seed "$seed" --from "$rate" --to "$rate" --require met

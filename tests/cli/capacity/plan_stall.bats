@@ -18,7 +18,7 @@ on_terminal() {
     for file in shown out/plan.html out/plan.gp; do
         grep "bove $rate a second, it may never recover" "$file"
     done
-    grep "rectangle from first $rate," out/plan.gp
+    grep "set label '$rate' at" out/plan.gp
     grep 'assumes an unlimited pool' out/plan.html
 
     pool=$(sed -n 's/.*With --pool \([0-9]*\), it recovers at 40 too.*/\1/p' out/plan.html)
@@ -56,5 +56,5 @@ on_terminal() {
 }
 
 @test "a burst that is too large is not claimed to recover" {
-    plan -a 2pl --p99 1s --pool 2 --stall 1000s | grep 'at 12.5 a second. Higher rates were too large to test'
+    plan -a 2pl --p99 1s --pool 2 --stall 1000s | grep 'at 12.5 a second. At higher rates the recovery is unknown'
 }

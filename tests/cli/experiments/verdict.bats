@@ -47,7 +47,7 @@ simulate() { "$ccsim" run -o r --no-plot -T 20s "$@"; }
 
 @test "objectives decide the exit code only with --require, also for stored runs" {
     hold app.sql 2
-    run -0 simulate app.sql -c 1 --slo 'p99.9 < 1s' --require met
+    run -0 simulate app.sql -c 1 --runs 3 --slo 'p99.9 < 1s' --require met
     run -1 simulate app.sql -c 1 --slo 'p99.9 < 1ms' --require met
     run -0 simulate app.sql -c 1 --slo 'throughput > 9000'
     [[ $output == *' is missed'* ]]

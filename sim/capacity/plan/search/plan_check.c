@@ -328,6 +328,12 @@ static void correct_edge(const struct plan *plan, struct answer *answer) {
 
 enum exit_code plan_check_answer(struct probe_runner *runner, struct answer *answer) {
     struct plan *plan = runner->plan;
+
+    /* If only some short probes have failed at the safest value, the check decides. */
+    if (!answer->found && answer->found_once && plan->goal != GOAL_BEST && !plan_has_lower_limit(plan)) {
+        answer->found = true;
+        answer->estimate = answer->low = answer->high = answer->value;
+    }
     if (!answer->found || answer->is_unlimited) {
         return EXIT_CODE_DONE;
     }

@@ -113,11 +113,13 @@ static void explain_pins(const struct plan *plan, const struct plan_pins *pins, 
     if (pins->has[PIN_CROSS]) {
         text_add(caption, " ×: overloaded.");
     }
-    if (pins->has[PIN_DASHED_LINE]) {
+    if (pins->has[PIN_DASHED_LINE] && plan->answers.count == 1) {
+        text_add(caption, " Dashed:");
+    } else if (pins->has[PIN_DASHED_LINE]) {
         text_add(caption, " Dashed: above this rate, it may never recover from a stall of %g s.",
                  (double)plan->stall_ns / 1e9);
     }
-    if (plan_recovery_border(plan) == 0) {
+    if (plan->answers.count == 1 || plan_recovery_border(plan) == 0) {
         SCOPED_TEXT(finding);
         plan_recovery_add_finding(plan, &finding);
         text_add(caption, "%s%s", finding.length > 0 ? " " : "", text_string(&finding));
