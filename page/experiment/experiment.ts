@@ -246,8 +246,7 @@ export class ExperimentView implements View {
   }
 
   private runOf(experiment: Experiment): Run {
-    const { axes, workloads, colours, figures, title } = experiment.facts;
-    const overview = figures.find(isOverview);
+    const { axes, workloads, colours, title } = experiment.facts;
     const results = {
       axes,
       colours,
@@ -266,8 +265,6 @@ export class ExperimentView implements View {
         const { conclusions } = experiment;
         if (!conclusions) return chart;
 
-        const showsAllWaits = metricsOf(figure).includes("wait_per_commit_ms") && figure.only === overview?.only;
-        if (showsAllWaits && conclusions.otherDelay) chart.notes.unshift(conclusions.otherDelay);
         if (isOverview(figure)) chart.notes.push(...conclusions.warnings.split("\n").filter(Boolean));
 
         // A caption has formulas like a finding, and can also refer to results that the figure omits.

@@ -58,8 +58,6 @@ export interface Summary {
 export interface Conclusions {
   /** The title of the overview. */
   finding: string;
-  /** "Waiting omits retries. ..." */
-  otherDelay: string;
   /** What limits the throughput: a heading, and a line for each cause. */
   limits: string;
   /** A line for each warning about the numbers. */

@@ -32,7 +32,6 @@ async function slidesAndDownloads(page: Page): Promise<void> {
   await page.setViewport({ width: 1280, height: 720 });
   await assertFinishes(page);
   assert.equal(await shown(page, "h1"), "On a hot row, optimistic collapses and locking holds");
-  assert.match(await shown(page, "figcaption"), /Waiting omits retries\. .* 5\.7 s under Optimistic \(occ\)\./);
   assert.equal((await curves(page)).length, 3 * 4);
   const [first, axes] = [await curves(page), await drawn(page, ".axes")];
   await page.focus('input[name="system.cpus"]');

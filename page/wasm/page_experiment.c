@@ -14,7 +14,6 @@
 #include "sim/experiments/config/look.h"
 #include "sim/experiments/config/selection.h"
 #include "sim/experiments/config/sentence.h"
-#include "sim/experiments/figure/overview.h"
 #include "sim/experiments/run/runner_private.h"
 #include "workloads/workload.h"
 
@@ -204,15 +203,6 @@ static const struct figure *overview_of(const struct experiment_facts *facts) {
     return NULL;
 }
 
-static void add_other_delay(const struct figure *overview, const struct cells *drawn, struct text *out) {
-    struct chart waits = {.figure = overview, .data = drawn, .is_in_row = true};
-    vector_push(&waits.metrics, METRIC_WAIT_PER_COMMIT);
-    chart_read(&waits);
-    chart_choose_ranges(&waits);
-    overview_add_other_delay(&waits, out);
-    chart_free(&waits);
-}
-
 char *page_conclusions(const char *config, char *summary, char *runs, char *types, char *waits) {
     const struct experiment *experiment = load(config);
     CHECK(experiment != NULL);
@@ -223,15 +213,12 @@ char *page_conclusions(const char *config, char *summary, char *runs, char *type
                                 .waits = results_split(experiment, rows_waits_header, &waits, 1)};
     analysis_judge(&analysis);
 
-    struct text finding = {0}, other_delay = {0}, limits = {0}, warnings = {0};
+    struct text finding = {0}, limits = {0}, warnings = {0};
     warning_add_facts(&analysis.notes, &warnings);
     const struct figure *overview = overview_of(experiment_facts(experiment));
     if (overview != NULL) {
         struct cells drawn = select_rows(&analysis.summary.cells, overview->only != NULL ? overview->only : "", NULL);
         finding_add(&analysis, (struct finding_view){.rows = &drawn}, &finding);
-        if (drawn.rows > 1 && overview->kind == FIGURE_CURVES) {
-            add_other_delay(overview, &drawn, &other_delay);
-        }
         mem_free(drawn.cells);
 
         struct bottlenecks bottlenecks = analysis_bottlenecks(&analysis, /*axis=*/NULL);
@@ -240,9 +227,8 @@ char *page_conclusions(const char *config, char *summary, char *runs, char *type
     }
 
     analysis_free(&analysis);
-    return page_answer(json_pack("{s:o, s:o, s:o, s:o}", "warnings", page_string(&warnings), "finding",
-                                 page_string(&finding), "otherDelay", page_string(&other_delay), "limits",
-                                 page_string(&limits)));
+    return page_answer(json_pack("{s:o, s:o, s:o}", "warnings", page_string(&warnings), "finding",
+                                 page_string(&finding), "limits", page_string(&limits)));
 }
 
 /* Adds the first cells of a run's rows, from the algorithm to the seed. */

@@ -7,7 +7,6 @@
 #include "sim/experiments/analysis/mark.h"
 #include "sim/experiments/config/label.h"
 #include "sim/experiments/figure/chart.h"
-#include "sim/experiments/figure/overview.h"
 #include "sim/experiments/stats/metrics.h"
 
 /* Sizes and distances, relative to the charts' font. */
@@ -23,7 +22,7 @@ static const struct heading {
     {"abort_rate", "Aborts", "share of all attempts"},
     {"backlog_mean", "Backlog", "transactions"},
     {"response_p99_ms", "Response time", "ms, 99th percentile"},
-    {METRIC_WAIT_PER_COMMIT, "Waiting", "ms blocked per commit"},
+    {METRIC_WAIT_PER_COMMIT, "Waiting", "ms per commit, without retries"},
 };
 
 static void describe_metric(const char *metric, struct text *words, struct text *unit) {
@@ -126,25 +125,6 @@ static void add_bar_values(const struct chart *chart, struct text *out) {
     }
 }
 
-/* Adds the sentence about the time that the waits omit, at the bottom of `room`. */
-static void add_other_delay(const struct chart *chart, struct chart_box *room, struct text *out) {
-    if (strcmp(chart->metrics.items[0], METRIC_WAIT_PER_COMMIT) != 0) {
-        return;
-    }
-    SCOPED_TEXT(sentence);
-    const struct chart_curve *curve = overview_add_other_delay(chart, &sentence);
-    if (curve == NULL) {
-        return;
-    }
-
-    double font = chart->data->canvas.font;
-    double size = chart_fitting_font(sentence.bytes, UNIT_FONT * font, room->right - room->left);
-    const char *colour = chart->x_column == DRAWING_ALGORITHM_COLUMN ? DRAWING_INK : look_colours[curve->look.hue].text;
-    chart_add_label(chart, sentence.bytes, room->left, room->bottom + 0.6 * font, size, out);
-    text_add(out, " textcolor rgb '%s'\n", colour);
-    room->bottom += 1.5 * font;
-}
-
 /* Divides the width among the charts, and adds all but their plots. The graphs get the same size. */
 static void add_columns(struct chart *charts, size_t count, struct chart_box room, struct text *commands) {
     double font = charts[0].data->canvas.font;
@@ -200,9 +180,6 @@ void chart_add_row(struct chart *charts, size_t count, struct drawing_room heigh
     }
     double gap_below_legend = 0.7 * canvas->font;
     room.top -= gap_below_legend;
-    for (size_t i = 0; i < count; i++) {
-        add_other_delay(&charts[i], &room, &commands[i]);
-    }
 
     add_columns(charts, count, room, commands);
     for (size_t i = 0; i < count; i++) {

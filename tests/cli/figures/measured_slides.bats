@@ -19,16 +19,6 @@ cell() { mlr --icsv --onidx filter "\${variables.optimistic} == 1 && \${system.t
     cmp before.csv measured/summary.csv
 }
 
-@test "the whole time per commit of a measurement follows Little's law" {
-    copy_reference
-    for file in summary runs; do
-        mlr -I --csv put 'if (${variables.optimistic} == 1) { $wait_per_commit_ms = 1 }
-            if (${variables.optimistic} == 1 && ${system.terminals} == 128) { $throughput_tps = 5; $active_mean = 120; $wait_per_commit_ms = 900 }' measured/$file.csv
-    done
-    "$ccsim" plot measured --no-prediction
-    grep -q 'time per commit reaches 24.s' measured/overview.svg
-}
-
 @test "a slide names a failed calibration" {
     printf '%s\n' '[experiment]' 'price_error = 50%' 'fitted_to = probes' >costs.ini
     "$ccsim" run sql_job_queue costs.ini -c 1,8 -q -o out

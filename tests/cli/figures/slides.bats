@@ -27,14 +27,6 @@ write_skew() { simulate --workload doctors -a postgres-rr,postgres-ser -c 16 --s
     [ "$(grep -c "^set label '0'" r/anomalies.gp)" -eq 2 ]
 }
 
-@test "the longest time per commit does not depend on the scale" {
-    simulate --workload hot_row -a no-wait,wait-die -c 2,32 --delay 'exp(50ms)' --warmup 1s -T 2s
-    "$ccsim" plot r -o linear.svg
-    "$ccsim" plot r --logy -o log.svg
-    sentence=$(grep -o 'The whole time per commit[^<]*no-wait' linear.svg)
-    grep -qF "$sentence" log.svg
-}
-
 @test "a slide says why a point is missing" {
     simulate --workload hot_row -a silo,mvto --rate 20,90,200 --warmup 5s -T 5s
     "$ccsim" plot r --y p99 --size slide -o s.svg

@@ -201,16 +201,7 @@ x_of() {
     grep -q 'Crosses mark the points at which a transaction type starved' out/overview.svg
 }
 
-@test "the overview mentions retries only where they reverse the order of the waits" {
-    "$ccsim" run --workload hot_row -q -o out -a 2pl,occ -c 1,64 --runs 1 --warmup 2 -T 5
-    grep -q 'Waiting omits retries' out/overview.svg
-    "$ccsim" plot out --only occ
-    absent 'Waiting omits' out/overview.svg
-}
-
-@test "the overview names the pool's queue and a broken invariant" {
-    "$ccsim" run --workload hot_row -q -o pool -a 2pl -c 32 --pool 1,32 --runs 1 --warmup 1 -T 3
-    grep -q 'Waiting omits the queue for the pool' pool/overview.svg
+@test "the overview names a broken invariant" {
     "$ccsim" run --workload doctors -q -o skew -a si,ssi -c 8 --runs 1 -T 3
     grep -q 'invariant broke under si\.' skew/overview.svg
 }
