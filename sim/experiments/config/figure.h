@@ -44,6 +44,7 @@ struct figure {
     char *watch;         /* the name of the watch, with FIGURE_WATCHES; otherwise NULL */
     bool lowest;         /* is the lowest value the best? */
     bool log_x, log_y;
+    bool adapts_scales;      /* a linear axis may get another scale if its points would crowd together */
     char *x_label, *y_label; /* NULL: derived from the column's name and unit */
     bool is_standard;        /* ccsim added the figure, so it must not stop a run */
     bool is_crowded;         /* the overview has too many curves, unless `only` or --only selects some */
@@ -63,6 +64,9 @@ struct figure {
 
 /* The name of the standard figure with throughput, aborts and waits. */
 #define FIGURE_OVERVIEW "overview"
+/* Its metrics. With arrivals, the throughput only repeats the rate, and the response time is the result. */
+#define FIGURE_OVERVIEW_Y          "throughput_tps abort_rate wait_per_commit_ms"
+#define FIGURE_OVERVIEW_ARRIVALS_Y "throughput_tps abort_rate response_p99_ms"
 
 #define FIGURE_RATIO_COLUMN "throughput_tps_ratio"
 

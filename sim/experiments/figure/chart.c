@@ -9,11 +9,26 @@
 #include <string.h>
 #include <sys/param.h>
 
+#include "sim/experiments/config/figure_x.h"
 #include "sim/experiments/config/label.h"
 #include "sim/experiments/csv/rows.h"
 
 static bool same_cell(const struct chart *chart, size_t column, size_t row, size_t other) {
     return strcmp(cells_at(chart->data, row, column), cells_at(chart->data, other, column)) == 0;
+}
+
+/* Whether x has a zero, and most values lie close to it, as in 0, 10, 100, 1000. Neither a linear nor a logarithmic
+ * axis can show such values. */
+static bool crowds_at_zero(const struct chart *chart) {
+    const double close_share = 0.125;
+    struct figure_x x = figure_x_of_column(chart->data, chart->x_column);
+    size_t close = 0;
+    for (size_t i = 0; i < chart->x_rows.count; i++) {
+        if (cells_number(chart->data, chart->x_rows.items[i], chart->x_column) < close_share * x.highest) {
+            close++;
+        }
+    }
+    return x.lowest == 0 && close > x.values / 2;
 }
 
 /* Collects a row for each value of x, and chooses the chart's form. Words have no order and get bars or dots.
@@ -52,7 +67,8 @@ static void form_choose(struct chart *chart) {
         chart->form = CHART_DOTS; /* a line through one predicted value would be invisible */
     }
     /* A numbered axis puts the values of x at 1, 2, 3, ... and not to scale. */
-    chart->is_numbered = has_unlimited || chart->form != CHART_LINES;
+    chart->is_numbered =
+        has_unlimited || chart->form != CHART_LINES || (figure->adapts_scales && x_is_axis && crowds_at_zero(chart));
 }
 
 /* Whether rows with the same x also agree in `column`, as they do if the two axes are zipped. */
@@ -244,10 +260,6 @@ static void points_check(struct chart *chart, struct chart_curve *curve) {
             chart->has_zeros = true;
             curve->has_zeros = true;
             continue;
-        }
-
-        if (chart->figure->log_y && point.below >= CHART_WIDE_INTERVAL * point.y) {
-            chart->has_wide_intervals = true;
         }
         curve->points.items[kept++] = point;
     }

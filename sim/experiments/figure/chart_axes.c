@@ -150,11 +150,31 @@ static bool has_visible_intervals(const struct chart *chart) {
     return false;
 }
 
+static bool has_wide_intervals(const struct chart *chart) {
+    for (size_t c = 0; c < chart->curves.count; c++) {
+        for (size_t i = 0; i < chart->curves.items[c].points.count; i++) {
+            struct chart_point point = chart->curves.items[c].points.items[i];
+            if (point.below >= CHART_WIDE_INTERVAL * point.y) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
+/* On a linear axis, the p99 of an overload would flatten all other points. */
+static bool needs_log_y(const struct chart *chart, struct chart_box values) {
+    const double wide_factor = 100;
+    bool has_p99_curves = chart->form == CHART_LINES && strcmp(chart->metrics.items[0], "response_p99_ms") == 0;
+    bool is_wide = values.bottom > 0 && values.top > wide_factor * values.bottom;
+    return chart->figure->adapts_scales && has_p99_curves && is_wide;
+}
+
 void chart_choose_ranges(struct chart *chart) {
     const struct figure *figure = chart->figure;
     struct chart_box box = extremes(chart);
     chart->x = x_range(chart, box.left, box.right);
-    if (figure->log_y && box.top > 0) {
+    if ((figure->log_y || needs_log_y(chart, box)) && box.top > 0) {
         const double log_headroom = 1.3;
         chart->y = (struct chart_axis){.from = box.bottom / log_headroom, .to = box.top * log_headroom, .log_base = 10};
     } else {
@@ -165,9 +185,7 @@ void chart_choose_ranges(struct chart *chart) {
     }
 
     chart->has_intervals = has_visible_intervals(chart);
-    if (!chart->has_intervals) {
-        chart->has_wide_intervals = false;
-    }
+    chart->has_wide_intervals = chart->has_intervals && chart->y.log_base > 0 && has_wide_intervals(chart);
 
     chart->x.is_percent = label_is_share(figure->x, cells_at(chart->data, /* row */ 1, DRAWING_WORKLOAD_COLUMN));
     chart->y.is_percent = figure->kind == FIGURE_SHARES || figure->source == FIGURE_HISTOGRAMS ||
