@@ -89,17 +89,26 @@ static const struct {
     {CC_FAMILY_SNAPSHOTS, {"Snapshots", LOOK_GREEN}},
     {CC_FAMILY_TIMESTAMPS, {"Timestamps", LOOK_OLIVE}},
 };
+enum { LOOKS = sizeof looks / sizeof looks[0] };
 
-struct look look_of(const struct cc_ops *algorithm) {
+static const char *family_of(const struct cc_ops *algorithm) {
     const char *family = algorithm->engine != NULL ? algorithm->engine->name : algorithm->family;
-    if (family == NULL) {
-        family = algorithm->name;
-    }
+    return family != NULL ? family : algorithm->name;
+}
 
-    for (size_t i = 0; i < sizeof looks / sizeof looks[0]; i++) {
-        if (strcmp(looks[i].name, algorithm->name) == 0 || strcmp(looks[i].name, family) == 0) {
-            return looks[i].look;
+size_t look_rank(const struct cc_ops *algorithm) {
+    for (size_t i = 0; i < LOOKS; i++) {
+        if (strcmp(looks[i].name, algorithm->name) == 0 || strcmp(looks[i].name, family_of(algorithm)) == 0) {
+            return i;
         }
     }
-    return (struct look){family, LOOK_INK};
+    return LOOKS;
+}
+
+struct look look_of(const struct cc_ops *algorithm) {
+    size_t rank = look_rank(algorithm);
+    if (rank == LOOKS) {
+        return (struct look){family_of(algorithm), LOOK_INK};
+    }
+    return looks[rank].look;
 }

@@ -4,6 +4,8 @@
 #ifndef CCSIM_EXPERIMENTS_CONFIG_LOOK_H
 #define CCSIM_EXPERIMENTS_CONFIG_LOOK_H
 
+#include <stddef.h>
+
 struct cc_ops;
 
 /* The colours, in the order in which a figure gives them to curves that are not algorithms. */
@@ -35,5 +37,7 @@ struct look {
 
 /* An algorithm without an entry in look.c gets the name and the colour of its family or engine. */
 struct look look_of(const struct cc_ops *algorithm);
+/* Of two algorithms with the same colour, the algorithm with the lower rank keeps it. */
+size_t look_rank(const struct cc_ops *algorithm);
 
 #endif

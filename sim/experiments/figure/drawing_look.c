@@ -154,15 +154,37 @@ static void try_algorithm_hue(struct palette *palette, size_t group, enum palett
     }
 }
 
+static size_t rank_of(const struct palette *palette, size_t group) {
+    const struct cc_ops *algorithm = cc_find(cells_at(palette->data, palette->rows[group], DRAWING_ALGORITHM_COLUMN));
+    return algorithm != NULL ? look_rank(algorithm) : SIZE_MAX;
+}
+
+/* Sorts the groups by rank, so that the order of -a changes no colour. Groups of equal rank keep their order. Free the
+ * array with mem_free. */
+static size_t *groups_by_rank(const struct palette *palette, size_t count) {
+    size_t *groups = mem_new(count + 1, sizeof *groups);
+    for (size_t group = 0; group < count; group++) {
+        size_t at = group;
+        while (at > 0 && rank_of(palette, groups[at - 1]) > rank_of(palette, group)) {
+            groups[at] = groups[at - 1];
+            at--;
+        }
+        groups[at] = group;
+    }
+    return groups;
+}
+
 /* Chooses a colour for each of `count` groups. `rows` has one row of each group. */
 struct drawing_look *drawing_looks(const struct figure *figure, const struct cells *data, const size_t *rows,
                                    size_t count, bool by_algorithm) {
     struct palette palette = {.figure = figure, .data = data, .rows = rows};
     palette.looks = mem_new(count + 1, sizeof *palette.looks);
     palette.has_look = mem_new(count + 1, sizeof *palette.has_look);
+    size_t *ranked = by_algorithm ? groups_by_rank(&palette, count) : NULL;
 
     for (enum palette_round round = ROUND_ALGORITHMS; round < ROUNDS; round++) {
-        for (size_t group = 0; group < count; group++) {
+        for (size_t i = 0; i < count; i++) {
+            size_t group = by_algorithm ? ranked[i] : i;
             if (by_algorithm && !palette.has_look[group]) {
                 try_algorithm_hue(&palette, group, round);
             }
@@ -172,6 +194,7 @@ struct drawing_look *drawing_looks(const struct figure *figure, const struct cel
         }
     }
 
+    mem_free(ranked);
     mem_free(palette.has_look);
     return palette.looks;
 }
