@@ -50,7 +50,16 @@ static void set_string_or_null(json_t *object, const char *key, const char *valu
     json_object_set_new(object, key, value != NULL ? json_string(value) : json_null());
 }
 
-static json_t *describe_figure(const struct figure *figure) {
+static json_t *x_label_of(const struct experiment *experiment, const struct figure *figure) {
+    if (figure->x_label != NULL) {
+        return json_string(figure->x_label);
+    }
+    struct text label = {0};
+    experiment_add_axis_label(experiment, figure->x, &label);
+    return page_string(&label);
+}
+
+static json_t *describe_figure(const struct experiment *experiment, const struct figure *figure) {
     json_t *variants = json_array();
     for (size_t i = 0; i < figure->variant_count; i++) {
         const struct figure_variant *at = &figure->variants[i];
@@ -71,7 +80,7 @@ static json_t *describe_figure(const struct figure *figure) {
     json_object_set_new(object, "log_x", json_boolean(figure->log_x));
     json_object_set_new(object, "log_y", json_boolean(figure->log_y));
 
-    set_string_or_null(object, "x_label", figure->x_label);
+    json_object_set_new(object, "x_label", x_label_of(experiment, figure));
     set_string_or_null(object, "y_label", figure->y_label);
     set_string_or_null(object, "only", figure->only);
     set_string_or_null(object, "names", figure->names);
@@ -111,7 +120,7 @@ static json_t *describe_experiment(const struct experiment *experiment) {
     }
     for (size_t i = 0; i < facts->figure_count; i++) {
         if (!facts->figures[i].follows_data) { /* the page has its own list of further figures */
-            json_array_append_new(figures, describe_figure(&facts->figures[i]));
+            json_array_append_new(figures, describe_figure(experiment, &facts->figures[i]));
         }
     }
 

@@ -342,7 +342,7 @@ int cli_trace(int argc, char **argv) {
     add_command(&arguments, argc, argv, &replay_command);
     /* The caption lists only the user's settings. So skip those of --workload, and add the default point afterwards. */
     for (size_t i = arguments.config.preset_sets; i < arguments.config.sets.count; i++) {
-        caption_add_change(arguments.config.sets.items[i], &arguments.changes);
+        caption_add_change(/* experiment */ NULL, arguments.config.sets.items[i], &arguments.changes);
     }
 
     choose_default_point(&arguments.config);

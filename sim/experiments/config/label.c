@@ -3,6 +3,7 @@
 
 #include <math.h>
 #include <string.h>
+#include <strings.h>
 
 #include "sim/core/base/memory.h"
 #include "sim/core/base/option/option.h"
@@ -215,6 +216,36 @@ void label_add(const char *column, const char *workload, struct text *out) {
     label_add_words(column, workload, out);
     if (is_measure(unit)) {
         text_add(out, " (%s)", unit);
+    }
+}
+
+void label_add_name(const char *key, const char *workload, struct text *out) {
+    SCOPED_TEXT(name);
+    short_key_add_name(short_key_shown(key), &name);
+    for (size_t i = 0; i < name.length; i++) {
+        if (name.bytes[i] == '_') {
+            name.bytes[i] = ' ';
+        }
+    }
+
+    /* The key's words have the right capitals, and name its table or transaction type. */
+    SCOPED_TEXT(words);
+    label_add_words(key, workload, &words);
+    bool prefers_words =
+        strcasecmp(text_string(&name), text_string(&words)) == 0 || meaning_of(key, workload).subject != NULL;
+    text_add(out, "%s", text_string(prefers_words ? &words : &name));
+}
+
+void label_add_explained(const char *name, const char *column, const char *workload, struct text *out) {
+    SCOPED_TEXT(words);
+    label_add_words(column, workload, &words);
+    const char *unit = label_unit(column, workload);
+    if (strstr(text_string(&words), name) != NULL) {
+        label_add(column, workload, out);
+    } else if (is_measure(unit)) {
+        text_add(out, "%s (%s, %s)", name, text_string(&words), unit);
+    } else {
+        text_add(out, "%s (%s)", name, text_string(&words));
     }
 }
 

@@ -13,6 +13,10 @@ const char *label_unit(const char *column, const char *workload);
 void label_add_words(const char *column, const char *workload, struct text *out);
 /* Adds the words and the unit. A count or a share gets no unit: the percent sign belongs to the values. */
 void label_add(const char *column, const char *workload, struct text *out);
+/* Adds the name of a key's flag, with blanks for underscores: "pool", "work time", "CPUs". */
+void label_add_name(const char *key, const char *workload, struct text *out);
+/* Like label_add, but starts with `name` if the column's words lack it: "work time (time per job, ms)". */
+void label_add_explained(const char *name, const char *column, const char *workload, struct text *out);
 /* Whether the column holds fractions, which are shown as percentages. */
 bool label_is_share(const char *column, const char *workload);
 /* Adds a cell of the column with its unit: "35%", "10 ms", "unlimited". */

@@ -6,10 +6,10 @@
 #include "sim/experiments/analysis/warning.h"
 #include "sim/experiments/figure/drawing.h"
 
-/* Adds KEY=VALUE with the usual word for the key, such as clients=32. */
-void caption_add_setting(const char *set, struct text *out);
+/* Adds KEY=VALUE with plain words for the key, such as clients=32. `experiment` may be NULL. */
+void caption_add_setting(const struct experiment *experiment, const char *set, struct text *out);
 /* Adds one KEY=VALUE of --set to the line under a title, unless the key only concerns titles or figures. */
-void caption_add_change(const char *set, struct text *changes);
+void caption_add_change(const struct experiment *experiment, const char *set, struct text *changes);
 
 /* Runs that version 0.1.0 stored have commits, but no time by cause. If the figure needs it, adds a line to the empty
  * caption and prints a warning. */

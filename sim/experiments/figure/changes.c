@@ -91,7 +91,8 @@ static bool is_plotted(const struct figure *figure, const char *set) {
 
 /* Adds the line under the title, such as "Changed: clients=8. Only: algorithm=occ". A title from --set gets
  * no such line. */
-void changes_add_line(const struct changes *changes, const struct figure *figure, unsigned named, struct text *out) {
+void changes_add_line(const struct changes *changes, const struct experiment *experiment, const struct figure *figure,
+                      unsigned named, struct text *out) {
     if (changes_set_figure_key(changes, figure, "title")) {
         return;
     }
@@ -103,7 +104,7 @@ void changes_add_line(const struct changes *changes, const struct figure *figure
         }
         bool is_overridden_later = is_set_from(changes, i + 1, set);
         if (!is_overridden_later) {
-            caption_add_change(set, out);
+            caption_add_change(experiment, set, out);
         }
     }
 
@@ -111,7 +112,7 @@ void changes_add_line(const struct changes *changes, const struct figure *figure
     for (size_t i = 0; i < changes->onlys.count; i++) {
         if (!is_plotted(figure, changes->onlys.items[i])) {
             text_add(out, "%s", separator);
-            caption_add_setting(changes->onlys.items[i], out);
+            caption_add_setting(experiment, changes->onlys.items[i], out);
             separator = "; ";
         }
     }

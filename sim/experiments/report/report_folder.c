@@ -51,7 +51,7 @@ static void command_read(struct report_folder *folder) {
         at = manifest_read_word(at, &word);
         vector_push(&folder->command, mem_string(text_string(&word)));
         if (is_setting) {
-            caption_add_change(text_string(&word), &folder->changes);
+            caption_add_change(folder->analysis->experiment, text_string(&word), &folder->changes);
         }
     }
 }

@@ -40,7 +40,7 @@ png_size() { od -An -j16 -N8 -tu4 --endian=big "$1" | xargs; }
 @test "a figure without a title still says what was run" {
     small --no-title --set workload.rows=50 --seed 7 --only system.cpus=2
     absent Heading out/f.svg
-    grep -q '>Changed: workload.rows=50; seed=7. Only: system.cpus=2<' out/f.svg
+    grep -q '>Changed: rows=50; seed=7. Only: CPUs=2<' out/f.svg
     "$ccsim" plot out
     grep -q Heading out/f.svg
 }
