@@ -75,7 +75,8 @@ struct runner {
     struct progress progress;
     size_t jobs, known, computed; /* numbers of jobs: possible, found in a journal, run by this process */
     size_t messages;
-    size_t remarks; /* counted apart from the messages, so that notes never hide an error */
+    VECTOR(const char *) broken_algorithms; /* a message has shown how each of them broke its promise */
+    size_t remarks;                         /* counted apart from the messages, so that notes never hide an error */
     struct text printed_remarks;
     size_t repeated_remarks;
     size_t refused;    /* runs that the simulator stopped, such as for an endless backlog */

@@ -147,8 +147,28 @@ static void message_replay(const struct runner *runner, size_t job) {
 
 static bool is_open(const struct results *results) { return results->slots != NULL; }
 
+/* Records that the job's algorithm broke its promise. Returns false if that is known already. */
+static bool record_broken_algorithm(struct runner *runner, size_t job) {
+    struct point point;
+    experiment_point(runner->experiment, runner_point_of(runner, job), &point);
+    const char *algorithm = point.algorithm; /* the experiment owns the name */
+    point_free(&point);
+
+    for (size_t i = 0; i < runner->broken_algorithms.count; i++) {
+        if (strcmp(runner->broken_algorithms.items[i], algorithm) == 0) {
+            return false;
+        }
+    }
+    vector_push(&runner->broken_algorithms, algorithm);
+    return true;
+}
+
 /* Prints the outcome's failure, or its note if that is the first message about the point. */
 static void report_outcome(struct runner *runner, size_t job, const struct outcome *outcome) {
+    if (outcome->broken && !record_broken_algorithm(runner, job)) {
+        return; /* one proof for each algorithm is enough */
+    }
+
     struct runner_point *point = &runner->points[runner_point_of(runner, job)];
     bool has_note = outcome->sentence.length > 0 && !point->is_noted;
     bool has_failed = outcome->broken || outcome->refused;
