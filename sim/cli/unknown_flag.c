@@ -52,6 +52,7 @@ static const struct short_key_words foreign_flags[] = {
      "ccsim run has --csv FILE, --json and --table md"},
     {{"--plot", "--graph"},
      "ccsim run draws its figures by default. -f png chooses the format, and --series 1s adds curves over time. "
+     "After the run, ccsim plot --y METRIC draws another metric. "
      "For the distribution of the response times, write --histograms yes"},
     {{"--png", "--svg", "--pdf"}, "ccsim run draws its figures by default. -f png chooses the format"},
     {{"-U", "-p", "--host", "--port", "--user", "--url"}, "For a real server, write --on postgres or --on URL"},

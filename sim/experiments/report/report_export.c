@@ -83,6 +83,7 @@ static bool choose_columns(struct report_folder *folder, const struct export_req
                            struct type_column_names *names, struct summary_columns *columns) {
     if (request->metric_count == 0) {
         choose_fitting(folder, columns);
+        columns->csv_has_percentiles = request->format == EXPORT_CSV;
     }
 
     for (size_t i = 0; i < request->metric_count; i++) {

@@ -121,6 +121,15 @@ static bool adds_columns(const struct report_folder *folder, const struct figure
     return !figure->is_standard || !shows_details || figure_is_overview(figure);
 }
 
+static const char *metrics_of(const struct figure *figure) {
+    /* A table has the same columns with clients and with arrivals, because scripts read them by position. */
+    bool is_summary_overview = figure_is_overview(figure) && figure->source == FIGURE_SUMMARY;
+    if (is_summary_overview && strcmp(figure->y, FIGURE_OVERVIEW_ARRIVALS_Y) == 0) {
+        return FIGURE_OVERVIEW_Y;
+    }
+    return figure->value != NULL ? figure->value : figure->y;
+}
+
 void report_folder_choose_plotted(const struct report_folder *folder, struct summary_columns *columns) {
     for (size_t i = 0; i < folder->analysis->manifest.count; i++) {
         const struct figure *figure = &folder->analysis->manifest.figures[i];
@@ -128,7 +137,7 @@ void report_folder_choose_plotted(const struct report_folder *folder, struct sum
             continue;
         }
 
-        char *metrics = mem_string(figure->value != NULL ? figure->value : figure->y);
+        char *metrics = mem_string(metrics_of(figure));
         bool is_list = strchr(metrics, ' ') != NULL;
         for (char *rest = metrics; rest != NULL;) {
             const char *metric = strsep(&rest, " ");

@@ -644,6 +644,18 @@ static void algorithms_mark(struct sheet *sheet) {
     }
 }
 
+static void csv_column_add(struct sheet *sheet, const char *name) {
+    size_t column = cell_named(sheet, name);
+    for (size_t c = 0; c < sheet->sources.count; c++) {
+        if (sheet->sources.items[c] == column) {
+            return;
+        }
+    }
+    if (any_filled(sheet, column)) {
+        vector_push(&sheet->sources, column);
+    }
+}
+
 static void add_csv(const struct sheet *sheet, struct text *out) {
     for (size_t row = 0; row < sheet->rows; row++) {
         for (size_t c = 0; c < sheet->sources.count; c++) {
@@ -688,6 +700,11 @@ struct summary_table summary_table_new(const struct analysis *analysis, const st
 
     if (has_heading(&sheet, ANOMALY_RATE)) {
         vector_push(&sheet.sources, cell_named(&sheet, "sim_seconds")); /* the CSV has the count, and not the rate */
+    }
+
+    if (columns->csv_has_percentiles) {
+        csv_column_add(&sheet, "response_p50_ms");
+        csv_column_add(&sheet, "response_p99_ms");
     }
 
     table.doubts = percentiles_mark(&sheet, &table.notes);
