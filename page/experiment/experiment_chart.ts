@@ -5,7 +5,7 @@ import { type Curve, type Curves, type Sample } from "../chart/chart_curves";
 import type { MapCell } from "../chart/chart_map";
 import { type Colour, directed, formatShare, isolated } from "../chart/chart_svg";
 import type { Algorithm, Figure, Row, Summary } from "../runtime/simulator";
-import { metricsOf } from "./experiment_figures";
+import { isOverview, metricsOf } from "./experiment_figures";
 
 export interface Results {
   /** The swept keys, without the algorithm and the workload. */
@@ -63,7 +63,8 @@ function curveColumns(figure: Figure, results: Results, along: string[]): string
 
 const algorithmOf = (name: string, { algorithms }: Results) => algorithms.find((known) => known.name === name);
 
-/** Each curve gets the colour of its algorithm. If an earlier curve has that colour, the curve gets a free one. */
+/** Each curve gets the colour of its algorithm. Of two with the same colour, the later in the list of algorithms gets a
+ * free one. */
 function coloursOf(algorithms: string[], { variants }: Figure, results: Results): Colour[] {
   const own = algorithms.map((name) =>
     algorithmOf(variants?.find((variant) => variant.name === name)?.type ?? name, results),
@@ -71,8 +72,8 @@ function coloursOf(algorithms: string[], { variants }: Figure, results: Results)
   const free = results.colours.filter(({ colour }) => !own.some((other) => other?.colour === colour));
 
   return own.map((algorithm, index) => {
-    const isFirst = own.findIndex((other) => other?.colour === algorithm?.colour) === index;
-    if (algorithm && isFirst) return algorithm;
+    const keeper = results.algorithms.find((other) => other.colour === algorithm?.colour && own.includes(other));
+    if (algorithm && own.indexOf(keeper) === index) return algorithm;
     return free.shift() ?? results.colours[index % results.colours.length] ?? INK;
   });
 }
@@ -122,13 +123,27 @@ function positionsOf(figure: Figure, results: Results): string[] {
   return names.map(orderOf).some(Number.isNaN) ? names : names.sort((a, b) => orderOf(a) - orderOf(b));
 }
 
+/** As crowds_at_zero: values such as 0, 10, 100, 1000 fit neither a linear nor a logarithmic axis. */
+function crowdsAtZero(values: number[]): boolean {
+  const close = values.filter((value) => value < Math.max(...values) / 8);
+  return values[0] === 0 && close.length > values.length / 2;
+}
+
+/** As needs_log_y: on a linear axis, the p99 of an overload would flatten all other points. */
+function needsLogY(figure: Figure, { summaries }: Results): boolean {
+  if (!isOverview(figure) || figure.y !== "response_p99_ms") return false;
+  const times = summaries.map(({ cells }) => valueOf(cells, figure.y)).filter((time) => time > 0);
+  return Math.max(...times) > 100 * Math.min(...times);
+}
+
 function xAxisOf(figure: Figure, results: Results): Axis {
   const axis = axisOf(figure.x, figure.x_label, figure.log_x, results);
   if (!placeColumns(results).includes(figure.x)) return axis;
 
   const names = positionsOf(figure, results);
   const values = names.map(numberOf);
-  if (values.every(Number.isFinite)) return { ...axis, values };
+  const isCrowded = isOverview(figure) && crowdsAtZero(values);
+  if (values.every(Number.isFinite) && !isCrowded) return { ...axis, values };
   return { ...axis, log: false, names: names.map((name) => valueName(figure, figure.x, name, results)) };
 }
 
@@ -162,7 +177,7 @@ function meanCurves(figure: Figure, results: Results): Curves {
   return {
     kind: "curves",
     x,
-    y: axisOf(figure.y ?? "", figure.y_label, figure.log_y, results),
+    y: axisOf(figure.y ?? "", figure.y_label, figure.log_y || needsLogY(figure, results), results),
     curves,
     dense: false,
   };

@@ -58,9 +58,10 @@ export class History {
     const faint = isComparable ? old : [];
 
     const earlier = this.plots.get(key) ?? faint.map((graph) => keepAxes(graph));
-    const panels = graphs.map((graph, index) =>
-      keepAxes({ ...graph, previous: faint[index]?.curves ?? [] }, earlier[index]),
-    );
+    const panels = graphs.map((graph, index) => {
+      const hasSameScale = earlier[index]?.y.log === graph.y.log;
+      return keepAxes({ ...graph, previous: faint[index]?.curves ?? [] }, hasSameScale ? earlier[index] : undefined);
+    });
     this.plots.set(key, panels);
     const plot = chart.plot.kind === "panels" ? { ...chart.plot, panels } : (panels[0] ?? chart.plot);
     if (!previous || !isComparable) return { ...chart, plot };

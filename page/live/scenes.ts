@@ -39,7 +39,7 @@ export const SCENES: [Scene, Scene, Scene] = [
     label: "Hot row",
     unit: "commits/s",
     choices: [{ algorithm: "2pl" }, { algorithm: "occ" }],
-    start: 8,
+    start: 32,
     top: 150,
     slower: 60,
     trace: () => ({ warmup: 2000, length: 900, margin: 250, loop: 400 }),

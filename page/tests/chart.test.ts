@@ -137,6 +137,13 @@ test("a screen reader hears the start, the peak and the end", () => {
   );
 });
 
+test("the overview spreads values that would crowd together", () => {
+  const rows = "algorithm,s.n,response_p99_ms | a,0,5 | a,10,9 | a,100,40 | a,1000,9000";
+  const { plot } = chart(rows, { name: "overview", y: "response_p99_ms" });
+  assert.ok(plot.kind === "curves" && plot.y.log);
+  assert.deepEqual(plot.x.names, ["0", "10", "100", "1000"]);
+});
+
 test("crowded ticks are thinned evenly", () => {
   const scale = scaleOf({ label: "", log: true, values: [1, 2, 4, 8, 16] }, []);
   assert.deepEqual(

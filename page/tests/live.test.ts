@@ -24,6 +24,7 @@ async function listen(page: Page): Promise<(words: RegExp) => Promise<unknown>> 
 
 async function opensRunning(page: Page): Promise<void> {
   await page.setViewport({ width: 1280, height: 720 });
+  await waitForText(page, "h1", "32 clients: optimistic");
   await waitForText(page, "h1", "128 clients: optimistic collapses.");
   assert.equal(await page.evaluate(() => document.documentElement.scrollHeight), 720);
   const before = await picture(page);

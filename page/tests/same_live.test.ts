@@ -149,7 +149,7 @@ test("the headline follows the results", () => {
       return {
         name,
         rates: ratesOf(scene, choice, clients),
-        peak: throughput(ratesOf(scene, choice, Math.min(clients, scene.start))),
+        peak: throughput(ratesOf(scene, choice, Math.min(clients, scene === hotRow ? 8 : scene.start))),
       };
     });
     assert.ok(left && right);
