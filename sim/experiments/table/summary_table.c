@@ -521,7 +521,7 @@ static void add_starvation_notes(const struct sheet *sheet, size_t width, struct
 /* Marks the doubtful percentiles, and adds their footnotes. */
 static struct summary_doubts percentiles_mark(struct sheet *sheet, struct text *notes) {
     struct summary_doubts doubts = {0};
-    for (size_t c = sheet->grid.keys; c < sheet->grid.columns.count; c++) {
+    for (size_t c = sheet->grid.keys; c < sheet->sources.count; c++) {
         size_t source = sheet->sources.items[c];
         for (size_t row = FIRST_DATA_ROW; row < sheet->rows; row++) {
             enum percentile_doubt doubt = percentile_doubt(sheet->summary, row, source);
@@ -533,6 +533,9 @@ static struct summary_doubts percentiles_mark(struct sheet *sheet, struct text *
                 continue;
             }
 
+            if (c >= sheet->grid.columns.count) {
+                continue; /* only the CSV has this column */
+            }
             char **cell = &sheet->grid.columns.items[c].cells[row - FIRST_DATA_ROW];
             struct text marked = {0};
             text_add(&marked, PERCENTILE_MARK "%s", *cell);
