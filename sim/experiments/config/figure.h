@@ -58,7 +58,8 @@ struct figure {
     bool limits;   /* write what limits each curve */
     struct figure_variant *variants;
     size_t variant_count;
-    const char *band; /* the name of a shaded range of x, such as "stall" */
+    const struct experiment *experiment; /* gives the words for its keys while the figure is drawn */
+    const char *band;                    /* the name of a shaded range of x, such as "stall" */
     double band_from, band_to;
 };
 

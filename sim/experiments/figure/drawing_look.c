@@ -4,7 +4,9 @@
 #include "sim/core/base/memory.h"
 #include "sim/core/cc/cc.h"
 #include "sim/experiments/config/label.h"
+#include "sim/experiments/config/short_key.h"
 #include "sim/experiments/figure/drawing.h"
+#include "sim/experiments/sweep/experiment.h"
 
 const char *drawing_shown(const char *value) { return strcmp(value, "inf") == 0 ? "unlimited" : value; }
 
@@ -71,7 +73,10 @@ void drawing_add_label(const struct figure *figure, const struct cells *data, co
             continue;
         }
 
-        if (!is_algorithm && strcmp(name, "workload") != 0) {
+        if (figure != NULL && short_key_shown(name) != name) {
+            experiment_add_key_words(figure->experiment, name, label);
+            text_add(label, " ");
+        } else if (!is_algorithm && strcmp(name, "workload") != 0) {
             bool has_later_twin = has_twin(data, column, &columns[k + 1], count - k - 1);
             const char *key = has_later_twin ? label_short(name) : label_distinct(name, data->cells, data->width);
             add_key_as_words(key, label);

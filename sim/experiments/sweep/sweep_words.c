@@ -9,10 +9,10 @@
 #include "sim/experiments/sweep/sweep.h"
 
 static bool is_other_word(const char *word, const char *key) {
-    static const char *const words[] = {"workers", "threads", "users", "sessions", "connections"};
+    static const char *const words[] = {"workers", "threads", "connections"};
     for (size_t i = 0; i < sizeof words / sizeof words[0]; i++) {
         if (word != NULL && strcmp(word, words[i]) == 0) {
-            return short_key_describes(word, key);
+            return short_key_names(word, key);
         }
     }
     return false;
@@ -35,8 +35,7 @@ void sweep_keep_typed_word(struct experiment *experiment, const struct experimen
 
     for (size_t i = 0; i < request->flag_count; i++) {
         const char *word = request->flags[i].name;
-        /* A variable of the SQL may have the same name. Only an alias has a fixed meaning. */
-        if (is_other_word(word, overview->x) && short_key_alias(word) != NULL) {
+        if (is_other_word(word, overview->x)) {
             sweep_put(experiment, "figure " FIGURE_OVERVIEW, "x_label", word, sweep_default_place());
             overview->x_label = mem_string(word);
             return;
