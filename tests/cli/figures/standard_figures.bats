@@ -91,15 +91,6 @@ x_of() {
     [ ! -e out/overview.svg ]
 }
 
-@test "the overview says how slow a collapsed occ is, also without a caption" {
-    hot=(workload_hot_row -q -o out --no-caption --set replications=1 --set warmup=2s --set duration=5s --set 'clients=1,64')
-    "$ccsim" run "${hot[@]}" --set algorithm=2pl,occ
-    seconds=$(mlr --icsv --onidx tail -n 1 'then' put -q 'print fmtnum($in_system_ms / 1000, "%.2g")' out/summary.csv)
-    grep -q "reaches $seconds s under Optimistic (occ)" out/overview.svg
-    "$ccsim" run "${hot[@]}" --set algorithm=2pl
-    absent "omits retries" out/overview.svg
-}
-
 @test "if too much varies, one line gives a command that draws the overview" {
     run -0 "$ccsim" run bank.ini -q -o out --set theta=0,0.5,1 --set think_time=1ms,2ms
     [ ! -e out/overview.svg ]
@@ -109,7 +100,7 @@ x_of() {
     "$ccsim" "${words[@]}"
     grep -q 'Only: theta=0' out/overview.svg
     "$ccsim" plot out --only clients=4 --only think_time=1ms
-    [ "$(grep -c 'skew<' out/overview.svg)" -eq 3 ]
+    [ "$(grep -c '>theta (Zipf skew)<' out/overview.svg)" -eq 3 ]
 }
 
 @test "a user's own file keeps the name of a standard figure, and does not stop the run" {
@@ -189,9 +180,10 @@ x_of() {
 @test "an overload crosses out the response time, and not the throughput" {
     "$ccsim" run --workload hot_row -q -o out -a 2pl --rate 50,200 --runs 1 --warmup 1 -T 5
     grep -q "strstrt(' 1 ',.* pointtype 2 " out/response.gp
-    absent -E 'pointtype 2 |Cross' out/{overview,throughput,abort_rate,wait}.gp
+    absent -E 'pointtype 2 |Cross' out/{throughput,abort_rate,wait}.gp
+    grep 'pointtype 2 ' out/overview.gp | absent -v response_p99_ms
     grep -q 'pointtype 2 ' out/time_by_cause.gp
-    grep -q '200: the system is overloaded' out/overview.svg
+    grep -q '200: the system is overloaded' out/throughput.svg
 }
 
 @test "a starved type crosses out only the overview's throughput" {

@@ -135,3 +135,8 @@ history() { printf '%s\n' 'ccsim-history 1' 'level SER' 'b 1' 's 1 1' 'i 1 0 7 0
     [ "$status" -eq 2 ]
     [[ "$output" == *"h.txt:17"*"has installed no version"* ]]
 }
+
+@test "an algorithm that breaks its promise in many runs gets one proof" {
+    run -1 "$ccsim" run --workload hot_row -a none -c 4,8 -T 1 --runs 2 --no-plot
+    [ "$(grep -c replay: <<<"$output")" -eq 1 ]
+}

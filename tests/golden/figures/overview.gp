@@ -36,13 +36,13 @@ set label 'Throughput' at screen 0.0350, 0.7445 front font bold . ',26.4' textco
 set label 'commits per second' at screen 0.0350, 0.7004 front font ',20.7' textcolor rgb '#565d69'
 set yrange [0:252.5]
 set ytics scale 0 offset 0.2, 0 font ',20.7' ('0' 0, '50' 50, '100' 100, '150' 150, '200' 200, '250' 250)
-set label 'clients' at screen 0.2110, 0.1489 front font ',20.7' center textcolor rgb '#565d69'
+set label 'clients' at screen 0.2110, 0.1011 front font ',20.7' center textcolor rgb '#565d69'
 set xrange [1.86606598:34.2967508]
 set logscale x 2
 set xtics scale 0 norotate offset 0, 0.33 font ',19.1' ('2' 2, '32' 32)
 set lmargin at screen 0.0902
 set rmargin at screen 0.3318
-set bmargin at screen 0.2286
+set bmargin at screen 0.1808
 set tmargin at screen 0.6523
 number(name) = strlen(strcol(name)) > 0 ? column(name) : NaN
 amount(name) = strlen(strcol(name)) > 0 ? column(name) : 0
@@ -74,13 +74,13 @@ set label 'Aborts' at screen 0.3516, 0.7445 front font bold . ',26.4' textcolor 
 set label 'share of all attempts' at screen 0.3516, 0.7004 front font ',20.7' textcolor rgb '#565d69'
 set yrange [0:1.01]
 set ytics scale 0 offset 0.2, 0 font ',20.7' ('0%%' 0, '20%%' 0.2, '40%%' 0.4, '60%%' 0.6, '80%%' 0.8, '100%%' 1)
-set label 'clients' at screen 0.5276, 0.1489 front font ',20.7' center textcolor rgb '#565d69'
+set label 'clients' at screen 0.5276, 0.1011 front font ',20.7' center textcolor rgb '#565d69'
 set xrange [1.86606598:34.2967508]
 set logscale x 2
 set xtics scale 0 norotate offset 0, 0.33 font ',19.1' ('2' 2, '32' 32)
 set lmargin at screen 0.4067
 set rmargin at screen 0.6484
-set bmargin at screen 0.2286
+set bmargin at screen 0.1808
 set tmargin at screen 0.6523
 number(name) = strlen(strcol(name)) > 0 ? column(name) : NaN
 amount(name) = strlen(strcol(name)) > 0 ? column(name) : 0
@@ -101,18 +101,17 @@ unset label
 unset arrow
 unset object
 unset logscale
-set label 'Waiting omits retries. The whole time per commit reaches 7.6 s under occ, cpus 1.' at screen 0.0350, 0.0979 front font ',20.7' textcolor rgb '#9c5c00'
 set label 'Waiting' at screen 0.6682, 0.7445 front font bold . ',26.4' textcolor rgb '#1b1f27'
-set label 'ms blocked per commit' at screen 0.6682, 0.7004 front font ',20.7' textcolor rgb '#565d69'
+set label 'ms per commit, without retries' at screen 0.6682, 0.7004 front font ',20.7' textcolor rgb '#565d69'
 set yrange [0:505]
 set ytics scale 0 offset 0.2, 0 font ',20.7' ('0' 0, '100' 100, '200' 200, '300' 300, '400' 400, '500' 500)
-set label 'clients' at screen 0.8442, 0.1489 front font ',20.7' center textcolor rgb '#565d69'
+set label 'clients' at screen 0.8442, 0.1011 front font ',20.7' center textcolor rgb '#565d69'
 set xrange [1.86606598:34.2967508]
 set logscale x 2
 set xtics scale 0 norotate offset 0, 0.33 font ',19.1' ('2' 2, '32' 32)
 set lmargin at screen 0.7233
 set rmargin at screen 0.9650
-set bmargin at screen 0.2286
+set bmargin at screen 0.1808
 set tmargin at screen 0.6523
 number(name) = strlen(strcol(name)) > 0 ? column(name) : NaN
 amount(name) = strlen(strcol(name)) > 0 ? column(name) : 0
@@ -137,4 +136,4 @@ plot data using (x_1(0)):(number('wait_per_commit_ms')) with lines linecolor rgb
     data using (x_4(0)):(number('wait_per_commit_ms')):(low('wait_per_commit_ms')):(high('wait_per_commit_ms')) with yerrorbars pointtype -1 linewidth 1 linecolor rgb '#ee9a00' notitle, \
     data using (x_4(0)):(number('wait_per_commit_ms')) with points pointtype 13 pointsize 0.58 linewidth 1.8 linecolor rgb '#ee9a00' notitle
 unset multiplot
-# 2e80b4347f4f5dc9: as ccsim wrote it; who edits it keeps it
+# cc8b91d487e86b0c: as ccsim wrote it; who edits it keeps it

@@ -1,0 +1,52 @@
+#!/usr/bin/env bats
+# The overview's graphs, scales, colours and words.
+
+bats_require_minimum_version 1.5.0
+load ../common
+
+simulate() { "$ccsim" run -q -o out --runs 1 --warmup 0 -T 2 --workload "$@"; }
+
+@test "with arrivals, the third graph is the p99, which an overload makes logarithmic" {
+    simulate hot_row -a 2pl --rate 5,400 -T 10
+    grep -q '99th percentile, log scale' out/overview.svg
+    absent Waiting out/overview.svg
+    "$ccsim" plot out --log none
+    absent 'log scale' out/overview.svg
+}
+
+@test "the bank has a linear axis only for its clients" {
+    simulate bank -a 2pl -c 1,32
+    grep -q 'without retries' out/overview.svg
+    absent 'set logscale x' out/overview.gp
+    simulate bank -a 2pl -c 4 --rows 10,1000
+    grep -q 'set logscale x' out/overview.gp
+}
+
+@test "a wide sweep from zero has a tic for each value" {
+    simulate bank -a 2pl -c 4 --app-time 0,10ms,100ms,1s
+    grep -q "'10' 2, '100' 3" out/overview.gp
+    grep -q '>app time (ms)<' out/overview.svg
+}
+
+@test "the order of the algorithms changes no colour" {
+    simulate hot_row -a mvcc-rc,2pl -c 1,4
+    grep "with lines.*(2pl)'" out/overview.gp | grep -q '#0072b2'
+}
+
+@test "an axis has the word of its flag, also when it is drawn again" {
+    simulate hot_row -a 2pl --workers 1,4 --no-plot
+    "$ccsim" plot out
+    grep -q '>workers<' out/overview.svg
+    simulate hot_row -a 2pl -c 8 --pool 1,4
+    grep -q '>pool (connections)<' out/overview.svg
+}
+
+@test "a job rate has workers, and no raw key" {
+    simulate job_queue -a skip-locked --job-rate 20 --workers 1,4 --no-plot
+    "$ccsim" plot out
+    grep -q '>workers<' out/overview.svg
+    grep -q 'job rate=20' out/overview.svg
+    absent counts out/overview.svg
+    simulate job_queue -a skip-locked --job-rate 10,20 --workers 1,4
+    grep -q '>workers 4<' out/overview.svg
+}
