@@ -81,6 +81,8 @@ enum bottleneck_cause {
     CAUSE_OTHER_WAITS,
     CAUSE_VALIDATION,
     CAUSE_WASTED_TIME,
+    CAUSE_CONFLICTS, /* transactions retry, but one connection without retries would be no faster */
+    CAUSE_DEADLOCK_JAM,
     CAUSE_WASTED_CPU,
     CAUSE_COLLAPSE, /* many aborts, and too few commits to measure the times per commit */
     CAUSE_DEADLOCK_COLLAPSE,
@@ -100,10 +102,15 @@ struct bottleneck_words {
     const char *key;            /* for JSON: "hot_row" */
     const char *name;           /* "the hot row" */
     const char *before, *after; /* a sentence with the share between its parts; `after` is NULL if it has no share */
+    const char *activity; /* what the hindered clients do. Unless it is NULL, their numbers replace that sentence */
 };
 extern const struct bottleneck_words bottleneck_words[BOTTLENECK_CAUSES];
 
 struct bottleneck {
+    /* Mean numbers, from bottleneck_count. Without clients, `all` counts the transactions that have a connection. */
+    double all, progressing, hindered;
+    bool has_clients;
+
     enum bottleneck_cause cause;
     double share;       /* NaN if the sentence has no share */
     char place[160];    /* the hot row, the scan or the busiest site, or empty */
@@ -119,6 +126,9 @@ const char *bottleneck_pool_remedy(const struct run_spec *spec);
 const char *bottleneck_remedy(enum bottleneck_cause cause, const struct run_spec *spec);
 
 struct bottleneck bottleneck_judge(const struct bottleneck_evidence *evidence, const struct run_spec *spec);
+void bottleneck_count(const struct bottleneck_evidence *evidence, const struct run_spec *spec,
+                      struct bottleneck *bottleneck);
+
 /* Whether the transactions spend their time on their own work, so that a scan could be the cause behind the bottleneck. */
 bool bottleneck_may_be_scan(const struct bottleneck *bottleneck);
 /* Names the scan as the cause if its `scan_ms` for each transaction are most of the time. */

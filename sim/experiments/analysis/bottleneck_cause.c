@@ -37,30 +37,35 @@
 
 #define OF_THE_TIME " of the time"
 const struct bottleneck_words bottleneck_words[BOTTLENECK_CAUSES] = {
-    [CAUSE_UNCLEAR] = {"unclear", "no clear cause", "", NULL},
-    [CAUSE_CLIENTS] = {"none", "nothing", "More clients would commit more", NULL},
-    [CAUSE_ARRIVALS] = {"none", "nothing", "The system keeps up with the arrivals", NULL},
-    [CAUSE_POOL] = {"pool", "the pool", "Transactions queue for a connection ", OF_THE_TIME},
-    [CAUSE_HOT_ROW] = {"hot_row", "the hot row", "Waits for it take ", OF_THE_TIME},
-    [CAUSE_HOT_ROWS] = {"hot_row", "a few hot rows", "Waits for them take ", OF_THE_TIME},
-    [CAUSE_MANY_ROWS] = {"lock_waits", "lock waits (no fixed hot row)", "They take ", OF_THE_TIME},
-    [CAUSE_LOCKS] = {"lock_waits", "lock waits", "They take ", OF_THE_TIME},
-    [CAUSE_DEADLOCKS] = {"deadlocks", "deadlocks", "Waits for the timer that ends them take ", OF_THE_TIME},
-    [CAUSE_OTHER_WAITS] = {"waits", "waits for other transactions", "They take ", OF_THE_TIME},
-    [CAUSE_VALIDATION] = {"validation", "validation", "It takes ", OF_THE_TIME},
-    [CAUSE_WASTED_TIME] = {"wasted_work", "retries", "Aborted attempts and retry delays take ", OF_THE_TIME},
-    [CAUSE_WASTED_CPU] = {"wasted_work", "wasted work", "Aborted attempts take ", " of the CPU time"},
-    [CAUSE_COLLAPSE] = {"wasted_work", "wasted work", "Aborts end ", " of the attempts"},
-    [CAUSE_DEADLOCK_COLLAPSE] = {"deadlocks", "deadlocks", "Aborts end ", " of the attempts"},
-    [CAUSE_CPUS_AND_WASTE] = {"wasted_work", "the CPUs and wasted work", "Aborted attempts take ", " of the CPU time"},
-    [CAUSE_ONE_WRITER] = {"waits", "the lock on the database", "Refused attempts and their delays take ", OF_THE_TIME},
-    [CAUSE_SERIAL_LOG] = {"log", "the log", "One transaction commits for each log flush, and the log is ", " busy"},
-    [CAUSE_CPUS] = {"cpus", "the CPUs", "They are ", " busy"},
-    [CAUSE_DISKS] = {"disks", "the disks", "They are ", " busy"},
-    [CAUSE_LOG] = {"log", "the log", "It is ", " busy"},
-    [CAUSE_LATCH] = {"latch", "the latch of the lock table", "It is ", " busy"},
-    [CAUSE_SCAN] = {"scan", "a scan", "It takes ", OF_THE_TIME},
-    [CAUSE_CPUS_BY_SCAN] = {"cpus", "the CPUs", "They are ", " busy"},
+    [CAUSE_UNCLEAR] = {"unclear", "no clear cause", "", NULL, NULL},
+    [CAUSE_CLIENTS] = {"none", "nothing", "More clients would commit more", NULL, NULL},
+    [CAUSE_ARRIVALS] = {"none", "nothing", "The system keeps up with the arrivals", NULL, NULL},
+    [CAUSE_POOL] = {"pool", "the pool", "Transactions queue for a connection ", OF_THE_TIME, NULL},
+    [CAUSE_HOT_ROW] = {"hot_row", "the hot row", "", OF_THE_TIME, "wait for it"},
+    [CAUSE_HOT_ROWS] = {"hot_row", "a few hot rows", "", OF_THE_TIME, "wait for them"},
+    [CAUSE_MANY_ROWS] = {"lock_waits", "conflicts", "", OF_THE_TIME, "wait for locks"},
+    [CAUSE_LOCKS] = {"lock_waits", "lock waits", "", OF_THE_TIME, "wait for locks"},
+    [CAUSE_DEADLOCKS] = {"deadlocks", "deadlocks", "Waits for the timer that ends them take ", OF_THE_TIME, NULL},
+    [CAUSE_OTHER_WAITS] = {"waits", "waits for other transactions", "They take ", OF_THE_TIME, NULL},
+    [CAUSE_VALIDATION] = {"validation", "validation", "It takes ", OF_THE_TIME, NULL},
+    [CAUSE_WASTED_TIME] = {"wasted_work", "retries", "", OF_THE_TIME, "retry"},
+    [CAUSE_CONFLICTS] = {"waits", "conflicts", "", OF_THE_TIME, "retry"},
+    [CAUSE_DEADLOCK_JAM] = {"deadlocks", "a jam of deadlocks", "", OF_THE_TIME, "wait for locks"},
+    [CAUSE_WASTED_CPU] = {"wasted_work", "wasted work", "Aborted attempts take ", " of the CPU time", NULL},
+    [CAUSE_COLLAPSE] = {"wasted_work", "wasted work", "Aborts end ", " of the attempts", NULL},
+    [CAUSE_DEADLOCK_COLLAPSE] = {"deadlocks", "deadlocks", "Aborts end ", " of the attempts", NULL},
+    [CAUSE_CPUS_AND_WASTE] = {"wasted_work", "the CPUs and wasted work", "Aborted attempts take ", " of the CPU time",
+                              NULL},
+    [CAUSE_ONE_WRITER] = {"waits", "the lock on the database", "Refused attempts and their delays take ", OF_THE_TIME,
+                          NULL},
+    [CAUSE_SERIAL_LOG] = {"log", "the log", "One transaction commits for each log flush, and the log is ", " busy",
+                          NULL},
+    [CAUSE_CPUS] = {"cpus", "the CPUs", "They are ", " busy", NULL},
+    [CAUSE_DISKS] = {"disks", "the disks", "They are ", " busy", NULL},
+    [CAUSE_LOG] = {"log", "the log", "It is ", " busy", NULL},
+    [CAUSE_LATCH] = {"latch", "the latch of the lock table", "It is ", " busy", NULL},
+    [CAUSE_SCAN] = {"scan", "a scan", "It takes ", OF_THE_TIME, NULL},
+    [CAUSE_CPUS_BY_SCAN] = {"cpus", "the CPUs", "They are ", " busy", NULL},
 };
 
 static struct bottleneck bottleneck_of(enum bottleneck_cause cause, double share) {
@@ -223,6 +228,30 @@ static bool is_conflict(const struct loss *loss) {
 /* Whether more clients are known to have stopped raising the throughput. */
 static bool is_flat(const struct bottleneck_evidence *evidence) { return evidence->growth < FLAT_BELOW; }
 
+/* By Little's law, the mean number of transactions in a state is their time per commit, times the throughput. */
+static double count_in(const struct bottleneck_evidence *evidence, const char *time) {
+    return bottleneck_metric(evidence, time) * bottleneck_metric(evidence, "throughput_tps") / 1e3;
+}
+
+static double count_admitted(const struct bottleneck_evidence *evidence) {
+    return count_in(evidence, "in_system_ms") - count_in(evidence, "time_admission_ms");
+}
+
+static double count_progressing(const struct bottleneck_evidence *evidence) {
+    double waiting = count_in(evidence, "time_lock_wait_ms") + count_in(evidence, "time_validation_ms");
+    double retrying = count_in(evidence, "time_aborted_ms") + count_in(evidence, "time_restart_ms");
+    return fmax(count_admitted(evidence) - waiting - retrying, 0);
+}
+
+void bottleneck_count(const struct bottleneck_evidence *evidence, const struct run_spec *spec,
+                      struct bottleneck *bottleneck) {
+    struct demand demand = demand_of(spec);
+    bottleneck->has_clients = !demand.is_open && spec->system.client_timeout_ns == 0;
+    bottleneck->all = bottleneck->has_clients ? (double)demand.clients : count_admitted(evidence);
+    bottleneck->progressing = count_progressing(evidence);
+    bottleneck->hindered = bottleneck->share * count_admitted(evidence);
+}
+
 static struct bottleneck limited_by_conflict(const struct bottleneck_evidence *evidence, const struct run_spec *spec,
                                              enum loss_kind kind, double share) {
     bool is_lock_wait = kind == LOSS_ROWS || kind == LOSS_ELSEWHERE;
@@ -230,12 +259,21 @@ static struct bottleneck limited_by_conflict(const struct bottleneck_evidence *e
         return bottleneck_of(CAUSE_DEADLOCKS, share * bottleneck_deadlock_share(evidence));
     }
     if (kind == LOSS_ROWS) {
-        return limited_by_rows(evidence, share);
+        struct bottleneck rows = limited_by_rows(evidence, share);
+        bool is_jammed = bottleneck_metric(evidence, "aborts_deadlock") >=
+                         BOTTLENECK_LARGE_FROM * bottleneck_metric(evidence, "commits");
+        return is_jammed && rows.cause != CAUSE_HOT_ROW ? bottleneck_of(CAUSE_DEADLOCK_JAM, share) : rows;
     }
     if (kind == LOSS_ABORTS) {
         double busy = bottleneck_metric(evidence, "aborts_busy") + bottleneck_metric(evidence, "aborts_busy_snapshot");
         bool is_mostly_busy = busy > MAJORITY * bottleneck_metric(evidence, "aborts");
-        return bottleneck_of(is_mostly_busy ? CAUSE_ONE_WRITER : CAUSE_WASTED_TIME, share);
+        if (is_mostly_busy) {
+            return bottleneck_of(CAUSE_ONE_WRITER, share);
+        }
+
+        /* With one connection, nothing retries and one transaction makes progress. */
+        bool is_faster_without = count_progressing(evidence) < 1 - SMALL_BELOW;
+        return bottleneck_of(is_faster_without ? CAUSE_WASTED_TIME : CAUSE_CONFLICTS, share);
     }
 
     /* The transactions may only be waiting for a timer, such as the end of an epoch, which does not limit the

@@ -19,6 +19,7 @@
  * for each running transaction. 2,000 attempts give a share to about 1%. The other two limits bound the time. */
 #define SAMPLE_ATTEMPTS      2000
 #define SAMPLE_ATTEMPTS_EACH 8
+#define SAMPLE_DEADLOCKS     25    /* their cost is then known to a fifth */
 #define WHOLE_ATTEMPTS_MAX   30000 /* a longer run is never repeated as a whole */
 #define SAMPLED_CURVES_MAX   100
 
@@ -31,6 +32,11 @@ static double attempts_of(const struct bottleneck_evidence *evidence) {
 
 static struct run_spec shortened(const struct bottleneck_evidence *evidence, struct run_spec spec) {
     double wanted_attempts = SAMPLE_ATTEMPTS + SAMPLE_ATTEMPTS_EACH * bottleneck_metric(evidence, "active_mean");
+    double victims = bottleneck_deadlock_victims(evidence);
+    if (victims > 0) {
+        wanted_attempts =
+            fmax(wanted_attempts, fmin(SAMPLE_DEADLOCKS * attempts_of(evidence) / victims, WHOLE_ATTEMPTS_MAX));
+    }
     double share_of_run = fmin(wanted_attempts / attempts_of(evidence), .5);
 
     if (length_is_automatic(&spec)) {
@@ -172,7 +178,9 @@ static struct bottleneck judge_own(struct bottleneck_evidence evidence, const st
     const char *cause = "", *place = "", *share = "";
     if (json_unpack(json_object_get(limits, key.bytes), "[sss]", &cause, &place, &share) == 0) {
         for (int i = 0; i < BOTTLENECK_CAUSES; i++) {
-            if (bottleneck_words[i].key != NULL && strcmp(bottleneck_words[i].key, cause) == 0) {
+            /* Several causes share a key. Older versions did not store which one it is. */
+            const json_t *number = json_array_get(json_object_get(limits, key.bytes), 3);
+            if (strcmp(bottleneck_words[i].key, cause) == 0 && (number == NULL || json_integer_value(number) == i)) {
                 struct bottleneck stored = {.cause = (enum bottleneck_cause)i, .share = rows_value(share)};
                 snprintf(stored.place, sizeof stored.place, "%s", place);
                 return stored;
@@ -183,8 +191,8 @@ static struct bottleneck judge_own(struct bottleneck_evidence evidence, const st
     struct bottleneck bottleneck = judge_with_samples(evidence, spec, may_sample);
     char digits[32];
     json_object_set_new(limits, key.bytes,
-                        json_pack("[sos]", bottleneck_words[bottleneck.cause].key, jsonout_string(bottleneck.place),
-                                  text_number(digits, bottleneck.share)));
+                        json_pack("[sosi]", bottleneck_words[bottleneck.cause].key, jsonout_string(bottleneck.place),
+                                  text_number(digits, bottleneck.share), (int)bottleneck.cause));
     return bottleneck;
 }
 
@@ -216,6 +224,7 @@ static struct bottleneck judge(const struct bottleneck_source *source, size_t ro
     if (lacks_load && warning_calibration_failed(experiment_facts(source->experiment))) {
         bottleneck.cause = CAUSE_UNCLEAR;
     }
+    bottleneck_count(&evidence, &point->spec, &bottleneck);
     bottleneck.remedy = bottleneck_remedy(bottleneck.cause, &point->spec);
     return bottleneck;
 }
@@ -280,6 +289,11 @@ static size_t find_axis(const struct bottleneck_source *source, const char *want
     }
     if (key == NULL) {
         return BOTTLENECK_NO_AXIS;
+    }
+    /* Under arrivals, a small pool can be the loaded one. */
+    if (strcmp(key, "system.mpl") == 0 && has_time_per_commit && !cells_are_empty(summary, "backlog_growth_tps") &&
+        is_varied_axis(summary, cells_column(summary, key))) {
+        return cells_column(summary, key);
     }
     *load = cells_column(summary, key);
     return is_numeric_axis(summary, *load) ? *load : BOTTLENECK_NO_AXIS;

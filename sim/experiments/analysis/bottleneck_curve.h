@@ -50,8 +50,8 @@ void bottlenecks_free(struct bottlenecks *bottlenecks);
 /* Adds a heading, and one line for all curves that have the same clear bottleneck. Adds nothing if no bottleneck is clear.
  * The far end gets its own heading and lines if a curve has another limit there. */
 void bottlenecks_add(const struct bottlenecks *bottlenecks, const char *indent, struct text *out);
-/* Adds `the hot row (row 0 of hot). Waits for it take 99% of the time.` The share is a range if `share_max` is larger. */
-void bottleneck_add_sentence(const struct bottleneck *bottleneck, double share_max, struct text *out);
+/* Adds `the CPUs. They are 99% busy.` A number becomes a range if it is larger in `highest`. */
+void bottleneck_add_sentence(const struct bottleneck *bottleneck, const struct bottleneck *highest, struct text *out);
 /* Returns one or two lines for a figure, or NULL if the bottleneck is unclear. The caller frees them. */
 char *bottleneck_label(const struct bottleneck *bottleneck);
 

@@ -4,10 +4,35 @@
 
 #include "sim/experiments/analysis/bottleneck_curve.h"
 #include "sim/experiments/config/label.h"
+#include "sim/experiments/stats/statistics.h"
 
 enum { NAMES_LENGTH_MAX = 100 };
 
-void bottleneck_add_sentence(const struct bottleneck *bottleneck, double share_max, struct text *out) {
+static double rounded_count(double count) {
+    return count >= 10 ? round(count) : statistics_round(count, count < 1 ? 1 : 2);
+}
+
+/* Returns whether the count is exactly one. */
+static bool add_count(double low, double high, struct text *out) {
+    text_add(out, "%.9g", rounded_count(low));
+    if (rounded_count(high) > rounded_count(low)) {
+        text_add(out, "-%.9g", rounded_count(high));
+    }
+    return rounded_count(low) == 1 && rounded_count(high) == 1;
+}
+
+/* Adds ` Of 64 clients, 1 makes progress and 61 wait for it.` */
+static void add_counts(const struct bottleneck *lowest, const struct bottleneck *highest, struct text *out) {
+    text_add(out, " Of ");
+    add_count(lowest->all, highest->all, out);
+    text_add(out, " %s, ", lowest->has_clients ? "clients" : "transactions");
+    bool is_one = add_count(lowest->progressing, highest->progressing, out);
+    text_add(out, " %s progress and ", is_one ? "makes" : "make");
+    is_one = add_count(lowest->hindered, highest->hindered, out);
+    text_add(out, " %s%s.", is_one ? "must " : "", bottleneck_words[lowest->cause].activity);
+}
+
+void bottleneck_add_sentence(const struct bottleneck *bottleneck, const struct bottleneck *highest, struct text *out) {
     const struct bottleneck_words *words = &bottleneck_words[bottleneck->cause];
     text_add(out, "%s", words->name);
     if (bottleneck->place[0] != '\0') {
@@ -17,10 +42,12 @@ void bottleneck_add_sentence(const struct bottleneck *bottleneck, double share_m
 
     /* The share stands between `before` and `after`: "They are 95-99% busy." */
     bool has_share = words->after != NULL;
-    if (has_share) {
+    if (words->activity != NULL) {
+        add_counts(bottleneck, highest, out);
+    } else if (has_share) {
         text_add(out, " %s%.0f", words->before, round(100 * bottleneck->share));
-        if (round(100 * share_max) > round(100 * bottleneck->share)) {
-            text_add(out, "-%.0f", round(100 * share_max));
+        if (round(100 * highest->share) > round(100 * bottleneck->share)) {
+            text_add(out, "-%.0f", round(100 * highest->share));
         }
         text_add(out, "%%%s.", words->after);
     } else if (words->before[0] != '\0') {
@@ -129,11 +156,19 @@ static void add_name(const struct bottlenecks *bottlenecks, const struct bottlen
     mem_free(kept);
 }
 
+/* Moves one end of the ranges in a sentence. */
+static void widen(struct bottleneck *end, const struct bottleneck *other, double (*choose)(double, double)) {
+    end->share = choose(end->share, other->share);
+    end->all = choose(end->all, other->all);
+    end->progressing = choose(end->progressing, other->progressing);
+    end->hindered = choose(end->hindered, other->hindered);
+}
+
 /* Adds one line for all curves that have the bottleneck of curve `first`, and marks them as named. */
 static void add_line(const struct bottlenecks *bottlenecks, size_t first, bool *named, struct text *out) {
     const struct bottleneck_curve *curves = bottlenecks->curves.items;
     struct bottleneck bottleneck = curves[first].bottleneck;
-    double share_max = bottleneck.share;
+    struct bottleneck highest = bottleneck;
     SCOPED_TEXT(names);
     size_t count = 0, first_name_length = 0;
 
@@ -141,9 +176,8 @@ static void add_line(const struct bottlenecks *bottlenecks, size_t first, bool *
         if (!same_bottleneck(&curves[first], &curves[i])) {
             continue;
         }
-        /* The sentence gives the range of the shares, from bottleneck.share to share_max. */
-        bottleneck.share = fmin(bottleneck.share, curves[i].bottleneck.share);
-        share_max = fmax(share_max, curves[i].bottleneck.share);
+        widen(&bottleneck, &curves[i].bottleneck, fmin);
+        widen(&highest, &curves[i].bottleneck, fmax);
         count++;
 
         if (!named[i] && names.length <= NAMES_LENGTH_MAX) {
@@ -164,7 +198,7 @@ static void add_line(const struct bottlenecks *bottlenecks, size_t first, bool *
     } else {
         text_add(out, "%s: ", names.bytes);
     }
-    bottleneck_add_sentence(&bottleneck, share_max, out);
+    bottleneck_add_sentence(&bottleneck, &highest, out);
     text_add(out, "\n");
 }
 

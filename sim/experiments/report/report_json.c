@@ -54,7 +54,7 @@ static json_t *limits_of(const struct report_folder *folder) {
         json_t *object = row_of(summary, curve->row, cells_keys(summary));
         SCOPED_TEXT(sentence);
         double share = curve->bottleneck.share;
-        bottleneck_add_sentence(&curve->bottleneck, share, &sentence);
+        bottleneck_add_sentence(&curve->bottleneck, &curve->bottleneck, &sentence);
 
         json_object_set_new(object, "limit", json_string(bottleneck_words[curve->bottleneck.cause].key));
         json_object_set_new(object, "share", isnan(share) ? json_null() : json_real(round(1e4 * share) / 1e4));

@@ -218,3 +218,14 @@ INI
         -T 100 --replications 1 --no-plot -q -o out
     [ "$(mlr --icsv --onidx put -q 'print round($response_mean_ms / 1000)' out/summary.csv | xargs)" = '6 5' ]
 }
+
+# limit_of FLAG...
+limit_of() { "$ccsim" run "$@" --runs 2 -j1 --no-plot --json -o out 2>/dev/null | jq -r '.limits[0] | "\(.limit): \(.sentence)"'; }
+
+@test "the limit is the cause, and not its symptom" {
+    [[ $(limit_of --workload job_queue -a occ -c 64 -T 15) == 'waits: conflicts. Of 64 clients, 1 makes progress and 6'?' retry.' ]]
+    [[ $(limit_of --workload hot_row -a to -c 64 -T 15) == 'wasted_work: retries.'* ]]
+    [[ $(limit_of --workload bank -a 2pl -c 64 --rows 10) == 'deadlocks: a jam'* ]]
+    [[ $(limit_of --workload bank -a postgres -c 32) == 'deadlocks: '*timer* ]]
+    [[ $(limit_of --workload job_queue -a skip-locked --job-rate 100 --workers 1,8 -T 15) == 'pool: '* ]]
+}
