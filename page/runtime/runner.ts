@@ -203,8 +203,8 @@ export class Experiment {
     const summary = this.points.map(({ row }) => row).join("");
     if (!worker || summary === "") return;
 
-    const rowsOf = (file: string) => this.outcomes.map((run) => run?.rows[file]).join("");
-    const tables = ["runs.csv", "types.csv", "waits.csv"].map(rowsOf);
+    const files = ["runs.csv", "types.csv", "waits.csv"] as const;
+    const tables = files.map((file) => this.outcomes.map((run) => run?.rows[file]).join(""));
     const reply = await worker.call({ entry: "conclusions", values: [this.config, summary, ...tables] });
     if ("problem" in reply) throw new Error(reply.problem);
     this.conclusions = reply.answer as Conclusions;

@@ -98,8 +98,13 @@ static enum finding_kind choose(const struct analysis *analysis, struct finding_
     if (add_pattern(finding_on_throughput(facts, x), view.rows, out)) {
         return FINDING_CONFIG;
     }
-    finding_add_throughput(analysis, view, x, out);
-    return FINDING_THROUGHPUT;
+    for (size_t i = 0; i < facts->figure_count; i++) {
+        if (add_pattern(facts->figures[i].finding, view.rows, out)) {
+            return FINDING_CONFIG;
+        }
+    }
+    finding_add_computed(analysis, view, x, out);
+    return FINDING_COMPUTED;
 }
 
 enum finding_kind finding_add(const struct analysis *analysis, struct finding_view view, struct text *out) {

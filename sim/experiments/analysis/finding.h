@@ -10,7 +10,7 @@ enum finding_kind {
     FINDING_VERDICT, /* it answers the user's own question */
     FINDING_CONFIG,  /* the config's sentence (sentence.h), if the results bear it out */
     FINDING_RECOVERY,
-    FINDING_THROUGHPUT,
+    FINDING_COMPUTED,
     FINDING_NONE
 };
 
@@ -32,6 +32,6 @@ void finding_add_recovery(const struct cells *rows, struct text *out);
 /* If such rows are measured and simulated, adds a line that says how often they agree. */
 void finding_add_agreement(const struct cells *rows, struct text *out);
 /* If the column `x` is no varied number, all rows are compared with each other. */
-void finding_add_throughput(const struct analysis *analysis, struct finding_view view, const char *x, struct text *out);
+void finding_add_computed(const struct analysis *analysis, struct finding_view view, const char *x, struct text *out);
 
 #endif

@@ -27,7 +27,7 @@ void report_text_add_conclusion(const struct analysis *analysis, const char *gap
     /* The table of recoveries ends with its own sentence, and the verdict follows in full. */
     SCOPED_TEXT(finding);
     enum finding_kind kind = finding_add(analysis, (struct finding_view){0}, &finding);
-    if (kind == FINDING_CONFIG || kind == FINDING_THROUGHPUT) {
+    if (kind == FINDING_CONFIG || kind == FINDING_COMPUTED) {
         bool has_stop = strchr(".!?", text_string(&finding)[finding.length - 1]) != NULL;
         text_add(&finding, "%s\n", has_stop ? "" : ".");
         add_part(gap, finding.bytes, /*indent=*/0, summary_width(), out);

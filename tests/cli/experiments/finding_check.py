@@ -26,17 +26,19 @@ AXES = {
     "system.terminals": [1, 2, 4, 8, 16, 32],
     "workload.rows": [20, 50, 200, 1000, 5000],
     "system.cpus": [1, 2, 3, 4, 8],
+    "system.arrival_rate": [50, 100, 200, 400, 800],
 }
 RANGE = r"(\d+)(?: to (\d+))? [A-Za-z ]+"
 AT = r"At (\d+) [A-Za-z ]+, "
 NUMBER = r"([\d.,]+)"
 
-Point = namedtuple("Point", "algorithm x tps error is_honest")
+Point = namedtuple("Point", "algorithm x tps error is_honest row")
 
 
 def draw_sweep(draw):
     axis = draw.choice([*AXES, "system.terminals"])
     settings = {key: draw.choice(values) for key, values in AXES.items()}
+    del settings["system.terminals" if axis == "system.arrival_rate" else "system.arrival_rate"]
     settings[axis] = " ".join(map(str, draw.sample(AXES[axis], draw.randint(2, 4))))
     settings["algorithm"] = " ".join(draw.sample(ALGORITHMS, draw.choice([1, 2, 2, 2, 3, 4])))
     settings["workload.name"] = draw.choice(["hot_row", "bank", "ycsb"])
@@ -52,7 +54,7 @@ def read_points(axis):
     for row in csv.DictReader(Path("out/summary.csv").read_text().splitlines()):
         is_honest = row["audit"] != "broken" and "type starved" not in row["starvation"]
         tps, error = float(row["throughput_tps"]), float(row["throughput_tps_ci95"])
-        points.append(Point(row["algorithm"], int(row[axis]), tps, error, is_honest))
+        points.append(Point(row["algorithm"], int(row[axis]), tps, error, is_honest, row))
     return points
 
 
@@ -80,14 +82,74 @@ def check_lead(points, *place):
         assert all(beats(point, other) for other in points if other.x == point.x and other != point)
 
 
+def keeps_up(point):
+    return point.tps > 0.7 * point.x and "overloaded" not in point.row["starvation"]
+
+
+def check_overload(sentence, points):
+    for clause in sentence.removesuffix("; no curve does better").split("; "):
+        algorithm, claim = clause.split(" ", 1)
+        if claim in ("always keeps up", "never keeps up"):
+            assert all(keeps_up(p) == claim.startswith("always") for p in select(points, algorithm))
+            continue
+        parts = re.findall(r"(keeps up|not|not keep up) at (\d+)", claim)
+        assert parts
+        for verb, x in parts:
+            assert keeps_up(select(points, algorithm, x, x)[0]) == (verb == "keeps up")
+
+
+def p99_of(points, algorithm, x):
+    [point] = select(points, algorithm, x, x)
+    return point._replace(tps=float(point.row["response_p99_ms"]), error=float(point.row["response_p99_ms_ci95"]))
+
+
+def check_question(sentence, points):
+    """Like check, for the sentences that do not compare the throughputs of curves. Returns None for the others."""
+    if match := re.match(r"The invariant breaks under ([^;]*)", sentence):
+        assert set(re.split(", | and ", match[1])) == {p.algorithm for p in points if p.row["audit"] == "broken"}
+        if price := re.search(rf"; (\S+) keeps it, at {NUMBER}%", sentence):
+            peak = max(select(points, match[1]), key=lambda p: p.tps)
+            check_number(price[2], 100 * select(points, price[1], peak.x, None)[0].tps / peak.tps)
+        return "damage"
+    assert all(p.row["audit"] != "broken" for p in points)
+
+    if sentence.startswith("All points keep up"):
+        assert all(keeps_up(p) for p in points)
+        return "response"
+    if sentence.startswith("No point keeps up"):
+        assert not any(keeps_up(p) for p in points)
+        return "overload"
+    if "keeps up" in sentence:
+        check_overload(sentence, points)
+        return "overload"
+    if match := re.match(rf"{AT}(\S+) has a p99 of {NUMBER} ms, against {NUMBER} ms (?:for (\S+)|at (\d+))", sentence):
+        slow, quick = p99_of(points, match[2], match[1]), p99_of(points, match[5] or match[2], match[6] or match[1])
+        assert beats(slow, quick, 1.2)
+        check_number(match[3], slow.tps)
+        check_number(match[4], quick.tps)
+        return "response"
+
+    if match := re.match(rf"From {RANGE}, (\S+) (falls|rises) from {NUMBER} to {NUMBER}", sentence):
+        [start], [end] = select(points, match[3], match[1], None), select(points, match[3], match[2], None)
+        assert beats(start, end) if match[4] == "falls" else beats(end, start)
+        check_number(match[5], start.tps)
+        check_number(match[6], end.tps)
+        return "change"
+    return None
+
+
 def check(sentence, points):
     """Returns the kind of the sentence, and fails if it is false."""
+    sentence = re.sub(r"rate (\d+(?: to \d+)?)", r"\1 arrivals", sentence)
+    if kind := check_question(sentence, points):
+        return kind
+
     fall = rf"{AT}(\S+) falls from {NUMBER} to {NUMBER} commits/s(?:, and (\S+) leads with {NUMBER})?"
-    if match := re.fullmatch(fall, sentence):
-        x, algorithm, high, low, leader, leader_tps = match.groups()
+    if match := re.fullmatch(fall + r"(?:, after its peak at (\d+) .*)?", sentence):
+        x, algorithm, high, low, leader, leader_tps, peak_x = match.groups()
         peak = max(select(points, algorithm), key=lambda p: p.tps)
         [last] = select(points, algorithm, x)
-        assert beats(peak, last, 2)
+        assert beats(peak, last, 2) and peak_x in (None, str(peak.x))
         check_number(high, peak.tps)
         check_number(low, last.tps)
         if leader:
@@ -142,6 +204,7 @@ def main(ccsim, seed, count):
     print(dict(kinds), f"{sum(stated)} of {len(stated)} clear differences were stated")
     assert sum(stated) >= 0.9 * len(stated)
     assert all(kinds[kind] > 0 for kind in ("collapse", "crossing", "factor", "peak", "tie"))
+    assert all(kinds[kind] > 0 for kind in ("damage", "overload", "response", "change"))
 
 
 if __name__ == "__main__":
