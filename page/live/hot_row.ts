@@ -68,7 +68,7 @@ function drawLegend(pen: Pen, film: Film, gates: Gates, waitsLate: boolean): voi
   const own = (at: Point, size: number) => pen.dot(at, size, colour.own);
 
   if (film.delays.length > 0) {
-    pen.legend([own, "a transaction"], [(at, size) => pen.hollow(at, size, colour.waste), "pauses after an abort"]);
+    pen.legend([own, "a transaction"], [(at, size) => pen.hollow(at, size, colour.delay), "pauses after an abort"]);
   } else if (gates.after) {
     const lost = small ? "lost: row changed" : "lost: the row has changed";
     pen.legend([own, "can still win"], [(at, size) => pen.loser(at, size), lost]);

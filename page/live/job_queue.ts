@@ -73,7 +73,7 @@ function drawLegend(pen: Pen, film: Film, gates: Gates): void {
   const own = (at: Point, size: number) => pen.dot(at, size, colour.own);
 
   if (film.delays.length > 0) {
-    pen.legend([own, "a client"], [(at, size) => pen.hollow(at, size, colour.waste), "pauses after a failure"]);
+    pen.legend([own, "a client"], [(at, size) => pen.hollow(at, size, colour.delay), "pauses after a failure"]);
   } else if (gates.after) {
     const lost = small ? "lost: job is done" : "lost: the job is already done";
     pen.legend([own, "a client"], [(at, size) => pen.loser(at, size), lost]);

@@ -6,7 +6,7 @@ export const ease = (x: number) => clamp(x) ** 2 * (3 - 2 * clamp(x));
 export const mix = (a: number, b: number, share: number) => a + (b - a) * share;
 
 export type Point = [x: number, y: number];
-const TOKENS = ["ink", "soft", "card", "groove", "line", "waste", "own", "own-text"] as const;
+const TOKENS = ["ink", "soft", "card", "groove", "line", "aborted", "delay", "own", "own-text"] as const;
 const glyphs = new Map<string, Path2D>();
 
 export class Pen {
@@ -88,7 +88,7 @@ export class Pen {
   }
 
   /** A transaction that will be thrown away. */
-  loser(at: Point, radius: number, fill = this.colour.waste): void {
+  loser(at: Point, radius: number, fill = this.colour.aborted): void {
     this.dot(at, radius, fill);
     if (radius > 5) this.glyph("no", at, radius * 1.35, this.colour.card);
   }

@@ -76,7 +76,7 @@ export function drawPiles(pen: Pen, piles: Piles, time: number, exitOf: (attempt
   ]);
 
   const { places, pitch } = heapOf(width, bottom - heapTop, Math.min(DOTS_MAX, Math.max(100, piles.failuresMax)));
-  const failures = pile(piles.failures, piles.failuresMax, pitch * 0.46, colour.waste, (dot) => {
+  const failures = pile(piles.failures, piles.failuresMax, pitch * 0.46, colour.aborted, (dot) => {
     const [x, y] = places[dot] ?? [width / 2, bottom - heapTop];
     return [pileX + x, bottom - 2 - y];
   });

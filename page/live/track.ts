@@ -166,7 +166,7 @@ export class Track {
 
     const pausing = film.delays.filter(({ from, to }) => covers(from, to, time)).length;
     for (let index = 0; index < pausing; index++)
-      pen.hollow(placeOf(Math.min(last, blocked + index)), cell * 0.3, pen.colour.waste);
+      pen.hollow(placeOf(Math.min(last, blocked + index)), cell * 0.3, pen.colour.delay);
 
     const hasOnlyPauses = waiters.length === 0 && film.delays.length > 0;
     const words = pausing > blocked || hasOnlyPauses ? countWithVerb(pausing, "pause") : countWithVerb(blocked, "wait");
@@ -182,7 +182,7 @@ export class Track {
 
     for (const { fromX, at, radius, state } of lostFirst) {
       context.globalAlpha = tailAlpha * (state === "lost" ? 0.4 : 0.55);
-      context.fillStyle = state === "lost" ? colour.waste : colour.own;
+      context.fillStyle = state === "lost" ? colour.aborted : colour.own;
       context.beginPath();
       context.moveTo(fromX, at[1]);
       context.lineTo(at[0], at[1] - radius * 0.9);

@@ -112,3 +112,22 @@ struct look look_of(const struct cc_ops *algorithm) {
     }
     return looks[rank].look;
 }
+
+static const struct {
+    const char *metric;
+    enum look_hue hue;
+} causes[] = {
+    {"time_useful_ms", LOOK_GREEN},     {"time_aborted_ms", LOOK_PINK},     {"time_restart_ms", LOOK_SKY},
+    {"time_lock_wait_ms", LOOK_VIOLET}, {"time_validation_ms", LOOK_BROWN}, {"time_log_ms", LOOK_OLIVE},
+    {"time_admission_ms", LOOK_GREY},   {"time_messages_ms", LOOK_BLUE},    {"time_replicas_ms", LOOK_AMBER},
+    {"time_timestamps_ms", LOOK_INK},
+};
+
+enum look_hue look_of_cause(const char *metric) {
+    for (size_t i = 0; i < sizeof causes / sizeof causes[0]; i++) {
+        if (strcmp(causes[i].metric, metric) == 0) {
+            return causes[i].hue;
+        }
+    }
+    return LOOK_HUES;
+}

@@ -1,4 +1,5 @@
-/* look.h - the plain name and the colour of each algorithm, for the figures and the web page.
+/* look.h - the plain name and the colour of each algorithm, and the colour of each cause of time, for the figures
+ * and the web page.
  *
  * Algorithms that are often compared have different colours. No colour is red, which marks a broken rule. */
 #ifndef CCSIM_EXPERIMENTS_CONFIG_LOOK_H
@@ -39,5 +40,8 @@ struct look {
 struct look look_of(const struct cc_ops *algorithm);
 /* Of two algorithms with the same colour, the algorithm with the lower rank keeps it. */
 size_t look_rank(const struct cc_ops *algorithm);
+
+/* The colour of a cause of time, such as the metric time_useful_ms. Returns LOOK_HUES for any other metric. */
+enum look_hue look_of_cause(const char *metric);
 
 #endif

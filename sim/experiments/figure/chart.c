@@ -326,6 +326,23 @@ static bool groups_differ_in_algorithm(const struct chart *chart) {
     return false;
 }
 
+/* Gives each cause of time its own colour. A metric that had this colour gets the cause's previous one. */
+static void colour_causes(const struct chart *chart, struct drawing_look *looks) {
+    for (size_t i = 0; i < chart->metrics.count; i++) {
+        enum look_hue hue = look_of_cause(chart->metrics.items[i]);
+        if (hue == LOOK_HUES) {
+            continue;
+        }
+
+        for (size_t other = 0; other < chart->metrics.count; other++) {
+            if (looks[other].hue == hue && looks[other].repeat == 0) {
+                looks[other] = looks[i];
+            }
+        }
+        looks[i] = (struct drawing_look){.hue = hue};
+    }
+}
+
 /* The curves of one group share a colour. If there is only one group, or a stack, each metric has a colour instead. */
 static void looks_choose(struct chart *chart) {
     size_t metrics = chart->metrics.count;
@@ -336,6 +353,9 @@ static void looks_choose(struct chart *chart) {
     size_t look_count = by_metric ? metrics : chart->groups.count;
     struct drawing_look *looks =
         drawing_looks(chart->figure, chart->data, chart->groups.items, look_count, by_algorithm);
+    if (by_metric) {
+        colour_causes(chart, looks);
+    }
 
     for (size_t i = 0; i < chart->curves.count; i++) {
         struct chart_curve *curve = &chart->curves.items[i];

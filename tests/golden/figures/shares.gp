@@ -30,8 +30,8 @@ set object rectangle from screen 0.0879, 0.8359 to screen 0.1003, 0.8558 front n
 set label 'useful work' at screen 0.1061, 0.8459 front font ',18.7' textcolor rgb '#007556'
 set object rectangle from screen 0.2078, 0.8359 to screen 0.2202, 0.8558 front noclip fillcolor rgb '#cc79a7' fillstyle solid 1.00 border rgb '#FFFFFF' linewidth 0.5
 set label 'aborted work' at screen 0.2261, 0.8459 front font ',18.7' textcolor rgb '#a1467a'
-set object rectangle from screen 0.3380, 0.8359 to screen 0.3504, 0.8558 front noclip fillcolor rgb '#56b4e9' fillstyle solid 1.00 border rgb '#FFFFFF' linewidth 0.5
-set label 'lock wait' at screen 0.3562, 0.8459 front font ',18.7' textcolor rgb '#1c739f'
+set object rectangle from screen 0.3380, 0.8359 to screen 0.3504, 0.8558 front noclip fillcolor rgb '#6236c9' fillstyle solid 1.00 border rgb '#FFFFFF' linewidth 0.5
+set label 'lock wait' at screen 0.3562, 0.8459 front font ',18.7' textcolor rgb '#6236c9'
 set lmargin at screen 0.0879
 set rmargin at screen 0.9691
 set bmargin at screen 0.1881
@@ -43,10 +43,10 @@ height(n) = layers(n) > 0 ? layers(n) / layers(3) : 0
 x_of(row) = strcol('system.terminals') eq '2' ? 1 : strcol('system.terminals') eq '32' ? 2 : NaN
 x_1(offset) = strcol('algorithm') eq '2pl' ? x_of(0) + offset : NaN
 x_2(offset) = strcol('algorithm') eq 'occ' ? x_of(0) + offset : NaN
-plot data using (x_2(3)):(height(3)):(0.8) with boxes fillcolor rgb '#56b4e9' fillstyle solid 1.00 border rgb '#FFFFFF' linewidth 0.5 title 'lock wait', \
+plot data using (x_2(3)):(height(3)):(0.8) with boxes fillcolor rgb '#6236c9' fillstyle solid 1.00 border rgb '#FFFFFF' linewidth 0.5 title 'lock wait', \
     data using (x_2(3)):(height(2)):(0.8) with boxes fillcolor rgb '#cc79a7' fillstyle solid 1.00 border rgb '#FFFFFF' linewidth 0.5 title 'aborted work', \
     data using (x_2(3)):(height(1)):(0.8) with boxes fillcolor rgb '#009e73' fillstyle solid 1.00 border rgb '#FFFFFF' linewidth 0.5 title 'useful work', \
-    data using (x_1(0)):(height(3)):(0.8) with boxes fillcolor rgb '#56b4e9' fillstyle solid 1.00 border rgb '#FFFFFF' linewidth 0.5 title 'lock wait', \
+    data using (x_1(0)):(height(3)):(0.8) with boxes fillcolor rgb '#6236c9' fillstyle solid 1.00 border rgb '#FFFFFF' linewidth 0.5 title 'lock wait', \
     data using (x_1(0)):(height(2)):(0.8) with boxes fillcolor rgb '#cc79a7' fillstyle solid 1.00 border rgb '#FFFFFF' linewidth 0.5 title 'aborted work', \
     data using (x_1(0)):(height(1)):(0.8) with boxes fillcolor rgb '#009e73' fillstyle solid 1.00 border rgb '#FFFFFF' linewidth 0.5 title 'useful work'
-# 668e84d795daea5c: as ccsim wrote it; who edits it keeps it
+# aac6b0bec1e8d383: as ccsim wrote it; who edits it keeps it
