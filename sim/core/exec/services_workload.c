@@ -65,11 +65,14 @@ struct awaited services_awaited(struct world *world, const struct actor *actor) 
 
 /* Each member of the cycle waits for the one before it. */
 static void report_deadlock(void *context, struct txn *const *cycle, size_t count) {
-    const struct world *world = context;
+    struct world *world = context;
     for (size_t i = 0; i < count && world->watch != NULL; i++) {
         const struct actor *actor = actor_seen(cycle[i]);
         const struct actor *blocker = actor_seen(cycle[(i + count - 1) % count]);
         world->watch->deadlocks(actor->arguments, blocker->arguments, advisory_of(actor));
+    }
+    if (world->trace != NULL) {
+        trace_deadlock(world, cycle, count);
     }
 }
 
@@ -139,7 +142,8 @@ static bool remembers(struct runtime *run, int64_t time_ns) {
 void services_join_workload(struct world *world) {
     const struct workload_ops *workload = world->spec->workload;
     world->watch = workload->watch;
-    world->harness.deadlock = world->watch != NULL ? report_deadlock : NULL;
+    bool observes_deadlocks = world->watch != NULL || world->spec->trace != NULL;
+    world->harness.deadlock = observes_deadlocks ? report_deadlock : NULL;
 
     if (workload->join != NULL) {
         world->runtime = (struct runtime){.spec = world->spec,

@@ -96,7 +96,7 @@ static void close_span(struct trace *trace, const struct actor *actor, int64_t n
 }
 
 static const struct txn_list *blockers_of(struct world *world, const struct actor *actor) {
-    struct txn_list *list = &world->cc.search;
+    struct txn_list *list = &world->waits.blockers; /* a deadlock search may be using cc.search */
     list->count = 0;
     cc_blockers(world->ops, &world->cc, &actor->txn, list, TRACE_BLOCKERS_MAX);
     return list;
@@ -161,7 +161,6 @@ static void add_wait(struct world *world, const struct actor *actor, struct trac
     for (size_t i = 0; i < list->count; i++) {
         vector_push(&trace->names, name_of(actor_of(list->items[i])));
     }
-    world->cc.search.count = 0;
     span->table = name_awaited(world, actor, &span->key);
 }
 
@@ -185,6 +184,11 @@ static bool is_in_use(const struct world *world, const struct actor *actor) {
 
 /* Opens a span for the pause that the actor begins. */
 void trace_pauses(struct world *world, struct actor *actor) {
+    if (world->trace->is_over) {
+        world->trace->later_pauses++;
+        return;
+    }
+
     struct trace_open *lane = lane_of(world->trace, actor);
     if (world->stopped || !is_in_use(world, actor)) {
         return;
@@ -217,7 +221,16 @@ void trace_ends(struct world *world, const struct actor *actor, enum trace_what 
                               .reason = reason,
                               .first_key = key_of(actor, 0),
                               .latest_key = latest_key(actor)};
-    add(world->trace, &mark);
+    if (!world->trace->is_over) {
+        add(world->trace, &mark);
+        return;
+    }
+
+    struct trace_open *lane = lane_of(world->trace, actor);
+    if (lane->awaits_end) {
+        lane->awaits_end = false;
+        vector_push(&world->trace->later_ends, mark);
+    }
 }
 
 void trace_message(struct world *world, const struct actor *from, const struct actor *to, const char *kind,
@@ -237,28 +250,97 @@ void trace_message(struct world *world, const struct actor *from, const struct a
     }
 }
 
-void trace_graph(struct world *world) {
-    struct trace *trace = world->trace;
-    for (const struct txn *txn = world->cc.waiting_first; txn != NULL; txn = txn->wait_next) {
-        const struct actor *actor = actor_seen(txn);
-        const struct txn_list *list = blockers_of(world, actor);
-        for (size_t i = 0; i < list->count; i++) {
-            struct trace_edge edge = {.from = node_of(txn), .to = node_of(list->items[i])};
-            edge.table = name_awaited(world, actor, &edge.key);
-            vector_push(&trace->edges, edge);
+static bool has_begun_wait(const struct world *world, const struct txn *txn) {
+    const struct txn *waiter = world->cc.waiting_first;
+    while (waiter != NULL && waiter != txn) {
+        waiter = waiter->wait_next;
+    }
+    return waiter != NULL;
+}
+
+static void add_edge(struct world *world, const struct txn *waiter, const struct txn *blocker) {
+    struct trace_edge edge = {.from = node_of(waiter), .to = node_of(blocker)};
+    /* A workload that names the awaited rows itself does so only when the wait begins. */
+    if (world->watch == NULL || has_begun_wait(world, waiter)) {
+        edge.table = name_awaited(world, actor_seen(waiter), &edge.key);
+    }
+    vector_push(&world->trace->edges, edge);
+}
+
+static bool is_member(const struct txn *txn, struct txn *const *cycle, size_t count) {
+    for (size_t i = 0; i < count; i++) {
+        if (cycle[i] == txn) {
+            return true;
         }
     }
-    world->cc.search.count = 0;
+    return false;
+}
+
+/* The cycle supplies its own edges, because the transaction that closes it may not be a waiter yet. */
+static void record_graph(struct world *world, struct txn *const *cycle, size_t count) {
+    if (world->trace->has_graph) {
+        return;
+    }
+    world->trace->has_graph = true;
+
+    for (size_t i = 0; i < count; i++) {
+        add_edge(world, cycle[(i + 1) % count], cycle[i]);
+    }
+    for (const struct txn *txn = world->cc.waiting_first; txn != NULL; txn = txn->wait_next) {
+        if (is_member(txn, cycle, count)) {
+            continue;
+        }
+        const struct txn_list *list = blockers_of(world, actor_seen(txn));
+        for (size_t i = 0; i < list->count; i++) {
+            add_edge(world, txn, list->items[i]);
+        }
+    }
+}
+
+void trace_graph(struct world *world) { record_graph(world, /*cycle=*/NULL, 0); }
+
+void trace_deadlock(struct world *world, struct txn *const *cycle, size_t count) {
+    struct trace *trace = world->trace;
+    if (trace->is_over) {
+        return;
+    }
+
+    if (!trace->has_deadlock) {
+        trace->has_deadlock = true;
+        trace->deadlock_ns = world->agenda.now_ns;
+    }
+    if (world->agenda.now_ns == trace->at_ns) {
+        record_graph(world, cycle, count);
+    }
 }
 
 void trace_finish(struct world *world) {
-    for (size_t i = 0; i < world->trace->open.count; i++) {
-        close_span(world->trace, world->actors.items[i], world->agenda.now_ns);
+    struct trace *trace = world->trace;
+    for (size_t i = 0; i < trace->open.count; i++) {
+        const struct actor *actor = world->actors.items[i];
+        close_span(trace, actor, world->agenda.now_ns);
+        trace->open.items[i].awaits_end = trace->runs_on && world->sites == NULL && actor->live;
     }
-    world->trace->to_ns = world->agenda.now_ns;
+
+    trace->to_ns = world->agenda.now_ns;
+    trace->is_over = true;
     if (world->sites != NULL) {
-        trace_sites_finish(world->trace);
+        trace_sites_finish(trace);
     }
+}
+
+bool trace_awaits_ends(const struct trace *trace) {
+    enum { LATER_PAUSES_MAX = 1000000 }; /* a starved attempt never ends */
+    if (trace->later_pauses > LATER_PAUSES_MAX) {
+        return false;
+    }
+
+    for (size_t i = 0; i < trace->open.count; i++) {
+        if (trace->open.items[i].awaits_end) {
+            return true;
+        }
+    }
+    return false;
 }
 
 void trace_free(struct trace *trace) {
@@ -273,6 +355,7 @@ void trace_free(struct trace *trace) {
     vector_free(&trace->owners);
     vector_free(&trace->tables);
     vector_free(&trace->spans);
+    vector_free(&trace->later_ends);
     vector_free(&trace->names);
     vector_free(&trace->edges);
     vector_free(&trace->open);

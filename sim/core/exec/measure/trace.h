@@ -83,17 +83,24 @@ struct trace_edge {
 struct trace_open {
     struct trace_span span;
     bool open, queued;
+    bool awaits_end; /* the attempt has outlasted the window, and has not ended yet */
 };
 
 struct trace {
     int64_t at_ns;    /* input: when to record `edges`; negative: never */
     size_t spans_max; /* input: further spans are dropped, and `full` is set */
+    bool runs_on; /* input: the run continues after the window to fill `later_ends`. Its result is then meaningless */
     bool full;
+    bool has_graph, has_deadlock;
+    int64_t deadlock_ns;    /* when the algorithm found the window's first deadlock */
+    bool is_over;           /* the window has ended */
+    size_t later_pauses;    /* the number of pauses after the window */
     int64_t from_ns, to_ns; /* the time that was traced */
     uint32_t lanes;
-    VECTOR(struct trace_span) spans; /* in order of their ends */
+    VECTOR(struct trace_span) spans;      /* in order of their ends */
+    VECTOR(struct trace_span) later_ends; /* the marks of the attempts that outlast the window */
     VECTOR(struct trace_name) names;
-    VECTOR(struct trace_edge) edges;  /* in order of the beginnings of the waits */
+    VECTOR(struct trace_edge) edges;  /* a reported cycle, then the other waits, oldest first */
     VECTOR(char *) tables;            /* names that outlive the run */
     VECTOR(struct trace_open) open;   /* by actor */
     VECTOR(char *) sites;             /* the names of the sites; empty with one site */
@@ -104,6 +111,7 @@ void trace_free(struct trace *trace);
 
 struct world;
 struct actor;
+struct txn;
 
 /* Starts tracing. This function and the following ones are private to exec. */
 void trace_start(struct world *world);
@@ -116,8 +124,13 @@ void trace_message(struct world *world, const struct actor *from, const struct a
                    int64_t arrival_ns);
 /* Records the waits-for graph. Call it after all events at trace.at_ns. */
 void trace_graph(struct world *world);
+/* Called before a victim is chosen. At trace.at_ns, it records the graph, because the cycle may not outlast the instant.
+ * Each transaction of `cycle` waits for the previous one. */
+void trace_deadlock(struct world *world, struct txn *const *cycle, size_t count);
 /* Closes the open spans at the end of the window. */
 void trace_finish(struct world *world);
+/* Whether the run should continue after trace_finish, because `later_ends` is incomplete. */
+bool trace_awaits_ends(const struct trace *trace);
 
 /* ---- trace_sites.c ---- */
 void trace_sites_start(struct world *world);
