@@ -22,6 +22,7 @@ static const struct ownership_mark {
     {OWNERSHIP_TABLE, "algorithm,workload,", "", HEAD_BYTES},
     {OWNERSHIP_TRACE_TABLE, "lane,transaction,attempt,what,from_ms,", ",blocker,reason\n", HEAD_BYTES},
     {OWNERSHIP_TRACE_TABLE, "lane,transaction,attempt,what,from_ms,", ",message,receiver\n", HEAD_BYTES},
+    {OWNERSHIP_TRACE_TABLE, "lane,transaction,attempt,what,from_ms,", ",algorithm\n", HEAD_BYTES},
     {OWNERSHIP_PLAN_TABLE, "algorithm,workload,", ",replications,met,", WHOLE_BYTES},
     {OWNERSHIP_TRACE_VIEW, "{\n  \"title\": ", "\n  \"lane_names\": ", WHOLE_BYTES},
     {OWNERSHIP_PICTURE, "<?xml", "<desc>Produced by GNUPLOT", HEAD_BYTES},

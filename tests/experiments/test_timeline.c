@@ -29,7 +29,7 @@ static void two_take_turns_at_a_row(void **state) {
     struct trace trace = {.at_ns = 1500000, .spans_max = 100};
     struct text csv = {0}, graph = {0};
     look("system.terminals=2 duration=4ms", &trace);
-    timeline_csv(&trace, &csv);
+    timeline_csv(&(struct timeline_run){.algorithm = "2pl", .trace = &trace}, 1, &csv);
     assert_string_equal(text_string(&csv), "lane,transaction,attempt,what,from_ms,to_ms,on,waits_for,blocker,reason\n"
                                            "1,T1.1,1,run,0.000000,1.000000,,,,\n"
                                            "1,T1.1,1,log,1.000000,2.000000,,,,\n"

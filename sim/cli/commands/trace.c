@@ -1,9 +1,10 @@
-/* trace.c - `ccsim trace CONFIG...`: the timeline of one short run, and its wait-for graph at one instant. */
+/* trace.c - `ccsim trace CONFIG...`: the timeline of one short run of each algorithm, and a wait-for graph at one instant. */
 #include <errno.h>
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
 #include <strings.h>
+#include <sys/param.h>
 
 #include "sim/cli/cli.h"
 #include "sim/cli/setting.h"
@@ -24,16 +25,27 @@
 #include "sim/system/outfile.h"
 #include "sim/system/picture/picture.h"
 
-enum { KEY_FROM = 256, KEY_FOR, KEY_AT, KEY_NO_PLOT, KEY_JSON, SPANS_MAX = 200000, LENGTH_NS = 100000000 };
+enum {
+    KEY_FROM = 256,
+    KEY_FOR,
+    KEY_AT,
+    KEY_NO_PLOT,
+    KEY_JSON,
+    SPANS_MAX = 200000,
+    LENGTH_NS = 100000000,
+    COMPARISON_LENGTH_NS = 200000000
+};
 
 static const struct argp_option options[] = {
     CLI_LOAD_FLAGS,
     {"only", CLI_ONLY, "KEY=VALUE", 0, "select the one point of the sweep to trace: --only algorithm=2pl", 0},
     {.doc = "Time:"},
     {"from", KEY_FROM, "TIME", 0, "the simulated time at which the trace starts (default: the config's warm-up)", 0},
-    {"for", KEY_FOR, "TIME", 0, "the length of the trace in simulated time (default: that of -T, or 100ms)", 0},
+    {"for", KEY_FOR, "TIME", 0,
+     "the length of the trace in simulated time (default: that of -T, or 100ms, or 200ms for several algorithms)", 0},
     {"at", KEY_AT, "TIME", 0,
-     "the instant of the wait-for graph, since the beginning of the run (default: when the most transactions wait)", 0},
+     "the instant of the wait-for graph, since the beginning of the run (default: the first deadlock, or else when the most transactions wait)",
+     0},
     {.doc = "Output:"},
     {"output", 'o', "DIR", 0, "write the files to DIR (default: results/NAME, named after the first config)", 0},
     {"json", KEY_JSON, NULL, 0, "print the names of the files as one JSON object", 0},
@@ -83,12 +95,13 @@ const struct argp cli_trace_parser = {
     .options = options,
     .parser = parse,
     .args_doc = CLI_CONFIG_ARGUMENTS,
-    .doc = "Draws what each transaction did during a short part of one run.\n\n"
-           "  ccsim trace --workload hot_row\n"
-           "  ccsim trace --workload bank -a occ -c 4 --rows 5 --for 200ms\v"
-           "trace.csv lists what each transaction did and when, and "
-           "timeline.svg shows it. waits.svg is the wait-for graph at one instant. Each picture is also "
-           "saved as PNG, with the script that draws it." CLI_CONFIG_HELP};
+    .doc =
+        "Draws what each transaction did during a short part of a run.\n\n"
+        "  ccsim trace --workload hot_row -a 2pl,occ\n"
+        "  ccsim trace --workload bank -a occ -c 4 --rows 5 --for 200ms\v"
+        "trace.csv lists what each transaction did and when, and "
+        "timeline.svg shows it, with a panel for each algorithm. waits.svg is the wait-for graph at one instant. Each picture is also "
+        "saved as PNG, with the script that draws it." CLI_CONFIG_HELP};
 
 /* --- The run --- */
 
@@ -100,54 +113,64 @@ static void print_differences(const struct run_result *result) {
     }
 }
 
-/* Simulates the run once, and records its wait-for graph at `at_ns`. Notes are printed only if that instant is known. */
-static bool simulate(struct run_spec *spec, struct trace *trace, int64_t at_ns, struct text *error) {
+/* `survey` has the graph at the end of the trace, which shows a deadlock that the algorithm has not found yet. */
+static int64_t default_instant_ns(const struct trace *survey) {
+    if (survey->has_deadlock) {
+        return survey->deadlock_ns;
+    }
+    if (timeline_has_cycle(survey)) {
+        return survey->at_ns;
+    }
+    return timeline_busiest_ns(survey);
+}
+
+/* A first run finds the instant of the wait-for graph and the fates of the last attempts. Its result is ignored,
+ * because a failure after the traced time does not concern the trace. */
+static void prepare_trace(struct run_spec spec, int64_t at_ns, struct trace *trace) {
+    struct trace survey = {.at_ns = spec.warmup_ns + spec.duration_ns - 1, .spans_max = SPANS_MAX, .runs_on = true};
+    spec.trace = &survey;
+    struct run_result result;
+    preload_simulate(&spec, &result);
+    run_result_free(&result);
+
     *trace = (struct trace){.at_ns = at_ns, .spans_max = SPANS_MAX};
+    if (at_ns == NOT_GIVEN) {
+        trace->at_ns = default_instant_ns(&survey);
+    }
+    for (size_t i = 0; i < survey.later_ends.count; i++) {
+        vector_push(&trace->later_ends, survey.later_ends.items[i]);
+    }
+    trace_free(&survey);
+}
+
+/* Returns false with a message on stderr. */
+static bool record_trace(struct run_spec *spec, struct trace *trace, int64_t at_ns) {
+    prepare_trace(*spec, at_ns, trace);
     spec->trace = trace;
     struct run_result result;
     preload_simulate(spec, &result);
+    print_differences(&result);
 
     bool has_succeeded = result.status == RUN_OK;
     if (!has_succeeded) {
-        text_add(error, "%s", text_string(&result.message));
-    }
-    if (at_ns >= 0) {
-        print_differences(&result);
+        fprintf(stderr, "ccsim: %s\n", text_string(&result.message));
+    } else if (trace->full) {
+        fprintf(stderr, "ccsim: the trace has more than %d spans of time. Choose a shorter --for\n", SPANS_MAX);
     }
     run_result_free(&result);
-    return has_succeeded;
-}
-
-/* Simulates the run and records its trace. Without --at, a first run finds the instant with the most waiters, and an
- * identical second run records the graph at that instant. */
-static bool record_trace(struct run_spec *spec, struct trace *trace, int64_t at_ns, struct text *error) {
-    if (at_ns < 0) {
-        if (!simulate(spec, trace, at_ns, error)) {
-            return false;
-        }
-        at_ns = timeline_busiest_ns(trace);
-        trace_free(trace);
-    }
-
-    if (!simulate(spec, trace, at_ns, error)) {
-        return false;
-    }
-    if (trace->full) {
-        text_add(error, "the trace has more than %d spans of time. Choose a shorter --for", SPANS_MAX);
-        return false;
-    }
-    return true;
+    return has_succeeded && !trace->full;
 }
 
 /* --- The files --- */
 
-static bool write_files(const struct trace *trace, const struct timeline_words *words, const char *folder) {
+static bool write_files(const struct timeline_run *runs, size_t count, const struct timeline_words *words,
+                        const char *folder) {
     bool created;
     if (!outfile_make_folder(folder, &created)) {
         fprintf(stderr, "ccsim: %s: %s\n", folder, strerror(errno));
         return false;
     }
-    return timeline_store(trace, words, folder);
+    return timeline_store(runs, count, words, folder);
 }
 
 static void add_command(const struct trace_arguments *arguments, int argc, char **argv, struct text *out) {
@@ -158,7 +181,7 @@ static void add_command(const struct trace_arguments *arguments, int argc, char 
     }
 }
 
-/* --- The point --- */
+/* --- The points --- */
 
 /* Whether --at lies in the traced time, and the files may be written. Otherwise prints why not. */
 static bool may_trace(const struct trace_arguments *arguments, const struct run_spec *spec, const char *folder) {
@@ -179,7 +202,7 @@ static bool may_trace(const struct trace_arguments *arguments, const struct run_
 
 /* Writes the scripts and pictures of the stored trace, and prints the names of the files. Returns the exit code. */
 static int draw(const struct trace_arguments *arguments, const char *folder, const char *replay) {
-    if (!timeline_write_scripts(folder, &arguments->style)) {
+    if (timeline_write_scripts(folder, &arguments->style) != EXIT_CODE_DONE) {
         return EXIT_CODE_INCOMPLETE;
     }
 
@@ -194,55 +217,104 @@ static int draw(const struct trace_arguments *arguments, const char *folder, con
     return is_complete ? EXIT_CODE_DONE : EXIT_CODE_INCOMPLETE;
 }
 
-static int trace_point(const struct experiment *experiment, const struct trace_arguments *arguments,
-                       const char *replay) {
+/* All traces cover the same time. By default, it begins where the longest warm-up ends. */
+static void open_points(const struct experiment *experiment, const struct trace_arguments *arguments,
+                        const char *replay, struct point *points, size_t count) {
+    int64_t from_ns = arguments->from_ns;
+    for (size_t i = 0; i < count; i++) {
+        experiment_point(experiment, i, &points[i]);
+        struct run_spec *spec = &points[i].spec;
+        spec->replication = 1;
+        spec->replay = replay;
+        spec->certify = false;
+        spec->series_ns = 0;
+        if (arguments->from_ns == NOT_GIVEN) {
+            int64_t warmup_ns = pilot_warmup_ns(spec);
+            from_ns = MAX(from_ns, warmup_ns);
+        }
+    }
+
+    int64_t for_ns = arguments->for_ns;
+    if (for_ns == NOT_GIVEN) {
+        for_ns = count > 1 ? COMPARISON_LENGTH_NS : LENGTH_NS;
+    }
+    for (size_t i = 0; i < count; i++) {
+        points[i].spec.warmup_ns = from_ns;
+        points[i].spec.duration_ns = for_ns;
+    }
+}
+
+static int trace_points(const struct experiment *experiment, const struct trace_arguments *arguments,
+                        const char *replay) {
     SCOPED_TEXT(folder);
     runner_folder(experiment, &(struct runner_request){.folder = arguments->config.folder}, &folder);
 
-    struct point point;
-    experiment_point(experiment, 0, &point);
-    point.spec.replication = 1;
-    point.spec.replay = replay;
-    point.spec.certify = false;
-    point.spec.series_ns = 0;
-    /* The trace begins where the warm-up ends. */
-    bool is_from_given = arguments->from_ns >= 0;
-    if (is_from_given) {
-        point.spec.warmup_ns = arguments->from_ns;
-    } else {
-        point.spec.warmup_ns = pilot_warmup_ns(&point.spec);
+    size_t count = experiment_facts(experiment)->points;
+    struct point points[TIMELINE_PANELS] = {0};
+    open_points(experiment, arguments, replay, points, count);
+
+    struct trace traces[TIMELINE_PANELS] = {0};
+    struct timeline_run runs[TIMELINE_PANELS] = {0};
+    bool good = may_trace(arguments, &points[0].spec, text_string(&folder));
+    for (size_t i = 0; i < count && good; i++) {
+        runs[i] = (struct timeline_run){.algorithm = points[i].algorithm, .trace = &traces[i]};
+        good = record_trace(&points[i].spec, &traces[i], arguments->at_ns);
     }
-    point.spec.duration_ns = arguments->for_ns;
 
     struct timeline_words words = {.title = experiment_facts(experiment)->title,
-                                   .algorithm = point.algorithm,
                                    .changes = text_string(&arguments->changes)};
-    struct trace trace = {0};
-    SCOPED_TEXT(error);
     int end;
-    if (!may_trace(arguments, &point.spec, text_string(&folder))) {
+    if (!good) {
         end = EXIT_CODE_USAGE;
-    } else if (!record_trace(&point.spec, &trace, arguments->at_ns, &error)) {
-        fprintf(stderr, "ccsim: %s\n", text_string(&error));
-        end = EXIT_CODE_USAGE;
-    } else if (!write_files(&trace, &words, text_string(&folder))) {
+    } else if (!write_files(runs, count, &words, text_string(&folder))) {
         end = EXIT_CODE_INCOMPLETE;
     } else {
         end = draw(arguments, text_string(&folder), replay);
     }
 
-    trace_free(&trace);
-    point_free(&point);
+    for (size_t i = 0; i < count; i++) {
+        trace_free(&traces[i]);
+        point_free(&points[i]);
+    }
     return end;
 }
 
-/* Reports that the config has several points, and shows the flags that select one. */
+static bool have_same_algorithm(const struct experiment *experiment, size_t number, size_t other_number) {
+    struct point point, other;
+    experiment_point(experiment, number, &point);
+    experiment_point(experiment, other_number, &other);
+    bool is_same = strcmp(point.algorithm, other.algorithm) == 0;
+    point_free(&point);
+    point_free(&other);
+    return is_same;
+}
+
+/* Whether each point can have a panel, which is named by its algorithm. */
+static bool fits_panels(const struct experiment *experiment) {
+    size_t count = experiment_facts(experiment)->points;
+    if (count == 0 || count > TIMELINE_PANELS) {
+        return false;
+    }
+
+    for (size_t i = 0; i < count; i++) {
+        for (size_t earlier = 0; earlier < i; earlier++) {
+            if (have_same_algorithm(experiment, i, earlier)) {
+                return false;
+            }
+        }
+    }
+    return true;
+}
+
+/* Reports that the config has too many points, and shows the flags that select one. */
 static int refuse_several_points(const struct experiment *experiment) {
     const struct experiment_facts *facts = experiment_facts(experiment);
     SCOPED_TEXT(select);
     experiment_select(experiment, 0, &select);
-    fprintf(stderr, "ccsim: the config has %zu points, but a trace shows one run. Pick one, for example%s\n",
-            facts->points, text_string(&select));
+    fprintf(
+        stderr,
+        "ccsim: the config has %zu points, but a trace shows one run for each of up to %d algorithms. Pick one, for example%s\n",
+        facts->points, TIMELINE_PANELS, text_string(&select));
     return EXIT_CODE_USAGE;
 }
 
@@ -283,6 +355,64 @@ static bool names_load(const struct cli_config *config) {
     return is_chosen(config, "system.terminals") || is_chosen(config, "system.arrival_rate");
 }
 
+static bool lists_algorithms(const struct cli_config *config) {
+    const char *setting = last_setting(config, "experiment.algorithm");
+    return setting != NULL && strpbrk(setting, ", ") != NULL;
+}
+
+/* The caption lists only the user's settings, and not those of --workload. Panels name their algorithms themselves. */
+static void add_changes(const struct cli_config *config, struct text *changes) {
+    for (size_t i = config->preset_sets; i < config->sets.count; i++) {
+        bool names_panels =
+            lists_algorithms(config) && short_key_describes(config->sets.items[i], "experiment.algorithm");
+        if (!names_panels) {
+            caption_add_change(/* experiment */ NULL, config->sets.items[i], changes);
+        }
+    }
+}
+
+/* The main workloads need more clients for their conflicts than a panel can show. So a comparison of 8 clients gets a
+ * smaller system. */
+static const struct scene {
+    const char *workload, *title;
+    const char *key, *value; /* NULL: the system is unchanged */
+} scenes[] = {
+    {"hot_row", "Hot row: what 8 clients do on 1 CPU", "system.cpus", "1"},
+    {"bank", "Bank transfers: what 8 clients do with 5 accounts", "workload.rows", "5"},
+    {"job_queue", "Job queue: what 8 workers do", NULL, NULL},
+};
+
+/* Returns NULL for a single algorithm, and if the user has chosen the load or the scene's key. */
+static const struct scene *find_scene(const struct cli_config *config) {
+    if (!lists_algorithms(config) || config->workload == NULL || names_load(config)) {
+        return NULL;
+    }
+
+    for (size_t i = 0; i < sizeof scenes / sizeof scenes[0]; i++) {
+        bool is_overridden = scenes[i].key != NULL && is_chosen(config, scenes[i].key);
+        if (strcmp(scenes[i].workload, config->workload) == 0 && !is_overridden) {
+            return &scenes[i];
+        }
+    }
+    return NULL;
+}
+
+static void choose_scene(struct cli_config *config, struct text *changes) {
+    const struct scene *scene = find_scene(config);
+    if (scene == NULL) {
+        return;
+    }
+
+    if (scene->key != NULL) {
+        vector_push(&config->sets, cli_keep("%s=%s", scene->key, scene->value));
+    }
+    if (!is_chosen(config, "experiment.title")) {
+        vector_push(&config->sets, cli_keep("experiment.title=%s", scene->title));
+    } else if (scene->key != NULL) {
+        caption_add_change(/* experiment */ NULL, last_setting(config, scene->key), changes);
+    }
+}
+
 /* Without a config, the user did not ask for a sweep, so a trace needs no --only. */
 static void choose_default_point(struct cli_config *config) {
     struct experiment_request request = cli_request(config);
@@ -297,13 +427,13 @@ static void choose_default_point(struct cli_config *config) {
     }
 }
 
-/* A trace measures nothing, so -T and --duration give its length. */
+/* A trace measures nothing, so -T and --duration give its length. Returns NOT_GIVEN without them. */
 static int64_t default_length_ns(const struct trace_arguments *arguments) {
     struct experiment_request request = cli_request(&arguments->config);
     const char *setting = last_setting(&arguments->config, "experiment.duration");
     const struct experiment_flag *flag = setting != NULL ? experiment_flag_of(&request, setting) : NULL;
     if (flag == NULL || !flag->is_key) {
-        return LENGTH_NS;
+        return NOT_GIVEN;
     }
     return duration(arguments, flag->typed, setting_value("experiment.duration", flag->value));
 }
@@ -340,21 +470,19 @@ int cli_trace(int argc, char **argv) {
     }
 
     add_command(&arguments, argc, argv, &replay_command);
-    /* The caption lists only the user's settings. So skip those of --workload, and add the default point afterwards. */
-    for (size_t i = arguments.config.preset_sets; i < arguments.config.sets.count; i++) {
-        caption_add_change(/* experiment */ NULL, arguments.config.sets.items[i], &arguments.changes);
-    }
+    add_changes(&arguments.config, &arguments.changes);
 
+    choose_scene(&arguments.config, &arguments.changes);
     choose_default_point(&arguments.config);
     struct experiment_request request = cli_request(&arguments.config);
     struct experiment *experiment = experiment_load(&request, &errors);
     int end = EXIT_CODE_USAGE;
     if (experiment == NULL) {
         fputs(text_string(&errors), stderr);
-    } else if (experiment_facts(experiment)->points != 1) {
+    } else if (!fits_panels(experiment)) {
         end = refuse_several_points(experiment);
     } else {
-        end = trace_point(experiment, &arguments, text_string(&replay_command));
+        end = trace_points(experiment, &arguments, text_string(&replay_command));
     }
 
     if (end == EXIT_CODE_DONE) {

@@ -308,12 +308,9 @@ static enum exit_code trace_draw(const struct plot_request *request) {
     if (!timeline_may_draw(request->folder, &request->style)) {
         return EXIT_CODE_USAGE;
     }
-    enum exit_code end = timeline_reload(request->folder);
+    enum exit_code end = timeline_write_scripts(request->folder, &request->style);
     if (end != EXIT_CODE_DONE) {
         return end;
-    }
-    if (!timeline_write_scripts(request->folder, &request->style)) {
-        return EXIT_CODE_INCOMPLETE;
     }
 
     SCOPED_TEXT(again);

@@ -29,6 +29,11 @@ static void add_row(const char *table, int64_t key, struct text *out) {
 /* ---- trace.csv ---- */
 
 static void add_site_cells(const struct trace *trace, const struct trace_span *span, struct text *line) {
+    if (trace->sites.count == 0) { /* another algorithm has several sites */
+        text_add(line, ",,,,");
+        return;
+    }
+
     rows_cell(line, span->attempt > 0 ? trace->sites.items[span->who.site] : "");
     rows_cell(line, span->who.is_branch ? "branch" : "coordinator");
     if (span->message != NULL) {
@@ -38,7 +43,7 @@ static void add_site_cells(const struct trace *trace, const struct trace_span *s
     }
 }
 
-/* Adds the line of trace.csv for a span. Its blockers, or the receiver of its message, are the span->count
+/* Adds the first cells of a span. Its blockers, or the receiver of its message, are the span->count
  * names from span->first on. */
 static void add_span(const struct trace *trace, const struct trace_span *span, struct text *out) {
     const double ns_per_ms = 1e6;
@@ -68,22 +73,29 @@ static void add_span(const struct trace *trace, const struct trace_span *span, s
         text_add(&line, "%" PRIu32, trace->names.items[span->first].lane);
     }
     rows_cell(&line, span->reason != NULL ? span->reason : "");
-
-    if (trace->sites.count > 0) {
-        add_site_cells(trace, span, &line);
-    }
-    text_add(out, "%s\n", text_string(&line));
+    text_add(out, "%s", text_string(&line));
 }
 
-void timeline_csv(const struct trace *trace, struct text *out) {
-    text_add(out, TIMELINE_COLUMNS);
-    if (trace->sites.count > 0) {
-        text_add(out, TIMELINE_SITE_COLUMNS);
+void timeline_csv(const struct timeline_run *runs, size_t count, struct text *out) {
+    bool has_sites = false;
+    for (size_t i = 0; i < count; i++) {
+        has_sites = has_sites || runs[i].trace->sites.count > 0;
     }
-    text_add(out, "\n");
+    text_add(out, TIMELINE_COLUMNS "%s%s\n", has_sites ? TIMELINE_SITE_COLUMNS : "",
+             count > 1 ? TIMELINE_PANEL_COLUMN : "");
 
-    for (size_t i = 0; i < trace->spans.count; i++) {
-        add_span(trace, &trace->spans.items[i], out);
+    for (const struct timeline_run *run = runs; run < runs + count; run++) {
+        for (size_t i = 0; i < run->trace->spans.count; i++) {
+            const struct trace_span *span = &run->trace->spans.items[i];
+            add_span(run->trace, span, out);
+            if (has_sites) {
+                add_site_cells(run->trace, span, out);
+            }
+            if (count > 1) {
+                rows_cell(out, run->algorithm);
+            }
+            text_add(out, "\n");
+        }
     }
 }
 
@@ -120,11 +132,20 @@ static bool reaches(const struct trace *trace, uint32_t from, uint32_t goal, boo
     return false;
 }
 
-static bool on_cycle(const struct trace *trace, const struct trace_edge *edge, uint32_t lanes) {
-    bool *seen = mem_new(lanes + 1, sizeof *seen);
+bool timeline_is_on_cycle(const struct trace *trace, const struct trace_edge *edge) {
+    bool *seen = mem_new(trace->open.count + 1, sizeof *seen);
     bool found = reaches(trace, edge->to.lane, edge->from.lane, seen);
     mem_free(seen);
     return found;
+}
+
+bool timeline_has_cycle(const struct trace *trace) {
+    for (size_t i = 0; i < trace->edges.count; i++) {
+        if (timeline_is_on_cycle(trace, &trace->edges.items[i])) {
+            return true;
+        }
+    }
+    return false;
 }
 
 /* A transaction of the graph, indexed by lane. */
@@ -132,15 +153,29 @@ struct timeline_node {
     const struct trace_name *name;
     const struct trace_edge *wait, *cycle; /* one of the transaction's edges, and one of its edges that is on a cycle */
     bool has_holder;                       /* one of its blockers does not wait for the same row */
+    VECTOR(const struct trace_edge *) boxes; /* an edge for each box that points to the transaction */
 };
+
+static bool have_same_row(const struct trace_edge *a, const struct trace_edge *b) {
+    if (a->table == NULL || b->table == NULL) {
+        return a->table == b->table;
+    }
+    return a->key == b->key && strcmp(a->table, b->table) == 0;
+}
+
+static bool has_box(const struct timeline_node *blocker, const struct trace_edge *edge) {
+    for (size_t i = 0; i < blocker->boxes.count; i++) {
+        if (have_same_row(blocker->boxes.items[i], edge)) {
+            return true;
+        }
+    }
+    return false;
+}
 
 /* Whether the edge's blocker itself waits for the same row. */
 static bool blocker_is_queued(const struct timeline_node *nodes, const struct trace_edge *edge) {
     const struct trace_edge *next = nodes[edge->to.lane].wait;
-    if (next == NULL || edge->table == NULL || next->table == NULL) {
-        return false;
-    }
-    return edge->key == next->key && strcmp(edge->table, next->table) == 0;
+    return next != NULL && edge->table != NULL && have_same_row(edge, next);
 }
 
 static const char *colour_of(const struct trace_name *name) {
@@ -182,11 +217,12 @@ static void add_box_style(const struct trace_edge *edge, bool is_queued, struct 
 
 /* Adds a wait to the Graphviz graph. Waiters may share a box, so only the first of them adds the box and its arrow
  * to the blocker. */
-static void add_edge(const struct trace_edge *edge, bool is_on_cycle, bool is_queued, struct text *out) {
+static void add_edge(struct timeline_node *nodes, const struct trace_edge *edge, bool is_on_cycle, struct text *out) {
     /* A wait is drawn as waiter -> box -> blocker. The box names the awaited row. */
     SCOPED_TEXT(box);
     add_box(edge, &box);
-    bool is_new_box = strstr(text_string(out), text_string(&box)) == NULL;
+    struct timeline_node *blocker = &nodes[edge->to.lane];
+    bool is_new_box = !has_box(blocker, edge);
 
     add_node(&edge->from, out);
     text_add(out, " ->%s [color=\"%s\"", text_string(&box), colour_of(&edge->from));
@@ -201,7 +237,8 @@ static void add_edge(const struct trace_edge *edge, bool is_on_cycle, bool is_qu
         return;
     }
 
-    add_box_style(edge, is_queued, out);
+    vector_push(&blocker->boxes, edge);
+    add_box_style(edge, blocker_is_queued(nodes, edge), out);
     text_add(out, "%s ->", text_string(&box));
     add_node(&edge->to, out);
     text_add(out, " [");
@@ -243,8 +280,7 @@ static void add_ring(const struct timeline_node *nodes, uint32_t lanes, const st
 }
 
 /* Adds the edges, and completes the nodes. Returns an edge that is on a cycle, or NULL. */
-static const struct trace_edge *add_edges(const struct trace *trace, struct timeline_node *nodes, uint32_t lanes,
-                                          struct text *out) {
+static const struct trace_edge *add_edges(const struct trace *trace, struct timeline_node *nodes, struct text *out) {
     const struct trace_edge *edges = trace->edges.items;
     const struct trace_edge *cycle = NULL;
     bool *is_on_cycle = mem_new(trace->edges.count + 1, sizeof *is_on_cycle);
@@ -258,13 +294,13 @@ static const struct trace_edge *add_edges(const struct trace *trace, struct time
             waiter->has_holder = true;
         }
 
-        is_on_cycle[i] = on_cycle(trace, &edges[i], lanes);
+        is_on_cycle[i] = timeline_is_on_cycle(trace, &edges[i]);
         if (is_on_cycle[i]) {
             if (waiter->cycle == NULL) {
                 waiter->cycle = &edges[i];
             }
             cycle = waiter->cycle;
-            add_edge(&edges[i], is_on_cycle[i], is_queued, out);
+            add_edge(nodes, &edges[i], is_on_cycle[i], out);
         }
     }
 
@@ -273,7 +309,7 @@ static const struct trace_edge *add_edges(const struct trace *trace, struct time
         bool is_queued = blocker_is_queued(nodes, &edges[i]);
         bool is_left_out = is_queued && nodes[edges[i].from.lane].has_holder;
         if (!is_on_cycle[i] && !is_left_out) {
-            add_edge(&edges[i], is_on_cycle[i], is_queued, out);
+            add_edge(nodes, &edges[i], is_on_cycle[i], out);
         }
     }
 
@@ -302,17 +338,22 @@ void timeline_graph(const struct trace *trace, struct text *out) {
         nodes[edge->to.lane].name = &edge->to;
     }
 
-    const struct trace_edge *cycle = add_edges(trace, nodes, lanes, out);
+    const struct trace_edge *cycle = add_edges(trace, nodes, out);
 
     uint32_t node_count = 0;
+    bool has_outer_blocker = false; /* neato may lay a chain of waits across the ring */
     for (uint32_t lane = 0; lane <= lanes; lane++) {
         if (nodes[lane].name != NULL) {
             add_node_style(nodes[lane].name, out);
             node_count++;
         }
+        if (nodes[lane].boxes.count > 0 && nodes[lane].cycle == NULL) {
+            has_outer_blocker = true;
+        }
+        vector_free(&nodes[lane].boxes);
     }
 
-    if (cycle != NULL && node_count <= RING_NODES_MAX) {
+    if (cycle != NULL && node_count <= RING_NODES_MAX && !has_outer_blocker) {
         add_ring(nodes, lanes, cycle, out);
     }
     mem_free(nodes);

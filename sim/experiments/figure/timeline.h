@@ -2,9 +2,10 @@
  *
  * - trace.csv has a line for each span and each end of an attempt. `on` is the awaited row, `waits_for` lists the
  *   blockers at the start of the wait, and `blocker` is the lane of the first one. Several sites add the columns `site`,
- *   `role` (coordinator or branch), `message` and `receiver` (a lane).
+ *   `role` (coordinator or branch), `message` and `receiver` (a lane). Several algorithms add `algorithm`.
  * - trace.json holds a timeline_view, from which `ccsim plot` writes the two scripts for any size.
- * - timeline.gp draws trace.csv with a lane for each client and a colour for each state.
+ * - timeline.gp draws a panel for each algorithm, with a lane for each client. It reads a hidden copy of trace.csv
+ *   that also has the bars of work (timeline_work.h). With several sites, it draws each state instead of these bars.
  * - waits.dot is the wait-for graph at one instant. A dashed arrow in the waiter's colour passes the row, which has the
  *   blocker's colour. Cycles are drawn thick. Other waits within a row's queue are left out if a holder blocks too. */
 #ifndef CCSIM_EXPERIMENTS_FIGURE_TIMELINE_H
@@ -14,16 +15,28 @@
 
 #include "sim/core/base/text/text.h"
 #include "sim/core/exec/measure/trace.h"
+#include "sim/experiments/figure/timeline_work.h"
 #include "sim/system/picture/picture.h"
 #include "sim/system/release.h"
 
 /* The heading of the pictures. */
 struct timeline_words {
-    const char *title, *algorithm;
+    const char *title;
     const char *changes; /* the line under the title (caption.h); "" if there is none */
 };
 
-void timeline_csv(const struct trace *trace, struct text *out);
+enum { TIMELINE_PANELS = 6 }; /* the largest number of algorithms */
+
+/* The traces of several algorithms cover the same time. */
+struct timeline_run {
+    const char *algorithm;
+    const struct trace *trace;
+};
+
+void timeline_csv(const struct timeline_run *runs, size_t count, struct text *out);
+/* Whether this edge of the wait-for graph is part of a deadlock. */
+bool timeline_is_on_cycle(const struct trace *trace, const struct trace_edge *edge);
+bool timeline_has_cycle(const struct trace *trace);
 /* Adds the nodes and edges of the wait-for graph, in the language of dot. */
 void timeline_graph(const struct trace *trace, struct text *out);
 
@@ -31,40 +44,48 @@ void timeline_graph(const struct trace *trace, struct text *out);
  * middle of the trace. */
 int64_t timeline_busiest_ns(const struct trace *trace);
 
-/* ---- timeline_folder.c: each function returns false with a message on stderr ---- */
+/* ---- timeline_folder.c: each function reports a failure on stderr ---- */
 
 /* Writes trace.csv and trace.json. */
-bool timeline_store(const struct trace *trace, const struct timeline_words *words, const char *folder);
-/* Writes timeline.gp and waits.dot from trace.json. A folder without that file keeps its scripts. */
-bool timeline_write_scripts(const char *folder, const struct picture_style *style);
+bool timeline_store(const struct timeline_run *runs, size_t count, const struct timeline_words *words,
+                    const char *folder);
+/* Writes timeline.gp and waits.dot from these two files. A folder without trace.json keeps its scripts. */
+enum exit_code timeline_write_scripts(const char *folder, const struct picture_style *style);
 /* Runs both scripts. See picture_draw for `again` and `list`. */
 bool timeline_draw(const char *folder, const struct picture_style *style, const char *again, FILE *list);
 
 /* ---- timeline_script.c ---- */
 
-enum { TIMELINE_LANES = 40 }; /* further lanes are not drawn */
+struct timeline_panel {
+    const char *algorithm;
+    int lanes;
+    bool is_closed, has_sites;
+    const char *lane_names[TIMELINE_LANES]; /* set only if the run has several sites */
+    size_t spans[TRACE_WHAT_COUNT];         /* the number of spans of each kind */
+    struct timeline_work work;
+
+    const char *graph; /* from timeline_graph; "" if no transaction waits */
+    double at_ms;      /* the instant of the graph */
+    bool has_deadlock, is_deadlocked[TIMELINE_LANES];
+};
 
 struct timeline_view {
     struct canvas canvas;
     bool has_size; /* false: the wait-for graph is as large as it needs to be */
     struct timeline_words words;
-    double from_ms, to_ms, at_ms;
-    int lanes;
-    bool is_closed, has_sites;
-    const char *lane_names[TIMELINE_LANES]; /* set only if the run has several sites */
-    size_t spans[TRACE_WHAT_COUNT];         /* the number of spans of each kind */
-    const char *graph;                      /* from timeline_graph */
+    double from_ms, to_ms;
+    struct timeline_panel panels[TIMELINE_PANELS];
+    size_t panel_count;
 };
 void timeline_script(const struct timeline_view *view, struct text *out);
 void timeline_graph_script(const struct timeline_view *view, struct text *out);
 
 #define TIMELINE_COLUMNS      "lane,transaction,attempt,what,from_ms,to_ms,on,waits_for,blocker,reason"
 #define TIMELINE_SITE_COLUMNS ",site,role,message,receiver"
+#define TIMELINE_PANEL_COLUMN ",algorithm"
 
 /* Whether timeline_store and timeline_draw would replace only ccsim's own files. If not, they print a message. */
 bool timeline_may_store(const char *folder);
 bool timeline_may_draw(const char *folder, const struct picture_style *style);
-/* Prepares a trace.csv for gnuplot, which a spreadsheet may have saved. Returns the result of csv_read. */
-enum exit_code timeline_reload(const char *folder);
 
 #endif

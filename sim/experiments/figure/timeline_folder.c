@@ -1,11 +1,13 @@
 /* timeline_folder.c - writes and reads trace.json, and draws the pictures of a trace folder. */
 #include <jansson.h>
 #include <string.h>
+#include <sys/param.h>
 #include <unistd.h>
 
 #include "sim/experiments/csv/csv.h"
 #include "sim/experiments/figure/timeline.h"
 #include "sim/system/jsonout.h"
+#include "sim/system/outfile.h"
 #include "sim/system/ownership.h"
 
 static json_t *lane_name(const struct trace *trace, const struct trace_name *owner) {
@@ -44,62 +46,148 @@ static json_t *string_of(const char *words) {
     return string != NULL ? string : json_string("");
 }
 
-static void add_view_json(const struct trace *trace, const struct timeline_words *words, struct text *out) {
+static json_t *later_ends(const struct trace *trace) {
+    json_t *ends = json_array();
+    for (size_t i = 0; i < trace->later_ends.count; i++) {
+        const struct trace_span *mark = &trace->later_ends.items[i];
+        json_array_append_new(ends, json_pack("{s:i, s:I, s:b}", "lane", (int)mark->who.lane, "attempt",
+                                              (json_int_t)mark->attempt, "aborts", mark->what == TRACE_ABORT));
+    }
+    return ends;
+}
+
+static json_t *deadlocked_waits(const struct trace *trace) {
+    json_t *waits = json_array();
+    for (size_t i = 0; i < trace->edges.count; i++) {
+        const struct trace_edge *edge = &trace->edges.items[i];
+        if (timeline_is_on_cycle(trace, edge)) {
+            json_array_append_new(waits, json_pack("{s:i}", "lane", (int)edge->from.lane));
+        }
+    }
+    return waits;
+}
+
+static void panel_store(const struct timeline_run *run, json_t *object) {
+    const struct trace *trace = run->trace;
     SCOPED_TEXT(graph);
     timeline_graph(trace, &graph);
     /* Only in a closed system do transactions belong to terminals, which count from 1. */
     bool is_closed = trace->spans.count > 0 && trace->spans.items[0].who.terminal > 0;
 
+    json_object_set_new(object, "algorithm", json_string(run->algorithm));
+    json_object_set_new(object, "graph", json_string(text_string(&graph)));
+    json_object_set_new(object, "at_ms", json_real((double)trace->at_ns / 1e6));
+    json_object_set_new(object, "lanes", json_integer((int)trace->lanes));
+    json_object_set_new(object, "closed", json_boolean(is_closed));
+    json_object_set_new(object, "lane_names", lane_names(trace));
+    json_object_set_new(object, "spans", span_counts(trace));
+    json_object_set_new(object, "later_ends", later_ends(trace));
+    json_object_set_new(object, "deadlocked", deadlocked_waits(trace));
+}
+
+/* The keys of the first panel are at the top level. */
+static void add_view_json(const struct timeline_run *runs, size_t count, const struct timeline_words *words,
+                          struct text *out) {
     json_t *root = json_object();
     json_object_set_new(root, "title", string_of(words->title));
     json_object_set_new(root, "changes", string_of(words->changes));
-    json_object_set_new(root, "algorithm", json_string(words->algorithm));
-    json_object_set_new(root, "graph", json_string(text_string(&graph)));
-    json_object_set_new(root, "from_ms", json_real((double)trace->from_ns / 1e6));
-    json_object_set_new(root, "to_ms", json_real((double)trace->to_ns / 1e6));
-    json_object_set_new(root, "at_ms", json_real((double)trace->at_ns / 1e6));
-    json_object_set_new(root, "lanes", json_integer((int)trace->lanes));
-    json_object_set_new(root, "closed", json_boolean(is_closed));
-    json_object_set_new(root, "lane_names", lane_names(trace));
-    json_object_set_new(root, "spans", span_counts(trace));
+    json_object_set_new(root, "from_ms", json_real((double)runs[0].trace->from_ns / 1e6));
+    json_object_set_new(root, "to_ms", json_real((double)runs[0].trace->to_ns / 1e6));
+    panel_store(&runs[0], root);
+
+    json_t *further = json_array();
+    for (size_t i = 1; i < count; i++) {
+        json_t *panel = json_object();
+        panel_store(&runs[i], panel);
+        json_array_append_new(further, panel);
+    }
+    json_object_set_new(root, "further_panels", further);
 
     jsonout_add(root, JSON_INDENT(2), out);
     text_add(out, "\n");
     json_decref(root);
 }
 
-bool timeline_store(const struct trace *trace, const struct timeline_words *words, const char *folder) {
+bool timeline_store(const struct timeline_run *runs, size_t count, const struct timeline_words *words,
+                    const char *folder) {
     SCOPED_TEXT(csv);
     SCOPED_TEXT(json);
-    timeline_csv(trace, &csv);
-    add_view_json(trace, words, &json);
-    return picture_write(folder, "trace.csv", &csv) && picture_write(folder, "trace.json", &json) &&
-           picture_write_data(folder, "timeline", "trace", &csv);
+    timeline_csv(runs, count, &csv);
+    add_view_json(runs, count, words, &json);
+    return picture_write(folder, "trace.csv", &csv) && picture_write(folder, "trace.json", &json);
 }
 
-/* The view's strings belong to `root`. */
-static bool view_read(json_t *root, struct timeline_view *view, json_error_t *error) {
+/* Returns NULL if the array has no such item. The file of an earlier release may lack the whole array. */
+static json_t *item_of_lane(const json_t *array, size_t lane) {
+    for (size_t i = 0; i < json_array_size(array); i++) {
+        json_t *item = json_array_get(array, i);
+        if (json_integer_value(json_object_get(item, "lane")) == (json_int_t)lane) {
+            return item;
+        }
+    }
+    return NULL;
+}
+
+static bool panel_read(json_t *object, struct timeline_panel *panel, json_error_t *error) {
     json_t *names, *counts;
     int closed;
     /* Each `s:X` takes a key and a target. X is its type: s string, F number, i integer, b boolean, o any JSON
      * value. */
-    if (json_unpack_ex(root, error, 0, "{s:s, s:s, s:s, s:s, s:F, s:F, s:F, s:i, s:b, s:o, s:o}", "title",
-                       &view->words.title, "changes", &view->words.changes, "algorithm", &view->words.algorithm,
-                       "graph", &view->graph, "from_ms", &view->from_ms, "to_ms", &view->to_ms, "at_ms", &view->at_ms,
-                       "lanes", &view->lanes, "closed", &closed, "lane_names", &names, "spans", &counts) != 0) {
+    if (json_unpack_ex(object, error, 0, "{s:s, s:s, s:F, s:i, s:b, s:o, s:o}", "algorithm", &panel->algorithm, "graph",
+                       &panel->graph, "at_ms", &panel->at_ms, "lanes", &panel->lanes, "closed", &closed, "lane_names",
+                       &names, "spans", &counts) != 0) {
         return false;
     }
 
-    view->is_closed = closed != 0;
-    view->has_sites = json_array_size(names) > 0;
+    const json_t *deadlocked = json_object_get(object, "deadlocked");
+    panel->has_deadlock = json_array_size(deadlocked) > 0;
+    panel->is_closed = closed != 0;
+    panel->has_sites = json_array_size(names) > 0;
     for (size_t i = 0; i < TIMELINE_LANES; i++) {
         const char *name = json_string_value(json_array_get(names, i));
-        view->lane_names[i] = name != NULL ? name : "";
+        panel->lane_names[i] = name != NULL ? name : "";
+        panel->is_deadlocked[i] = item_of_lane(deadlocked, i + 1) != NULL;
+
+        const json_t *end = item_of_lane(json_object_get(object, "later_ends"), i + 1);
+        panel->work.later_ends[i].attempt = json_number_value(json_object_get(end, "attempt"));
+        panel->work.later_ends[i].is_abort = json_object_get(end, "aborts") == json_true();
     }
     for (int what = 0; what < TRACE_WHAT_COUNT; what++) {
-        view->spans[what] = (size_t)json_integer_value(json_object_get(counts, trace_words[what]));
+        panel->spans[what] = (size_t)json_integer_value(json_object_get(counts, trace_words[what]));
     }
     return true;
+}
+
+/* The view's strings belong to `root`. */
+static bool view_read(json_t *root, struct timeline_view *view, json_error_t *error) {
+    if (json_unpack_ex(root, error, 0, "{s:s, s:s, s:F, s:F}", "title", &view->words.title, "changes",
+                       &view->words.changes, "from_ms", &view->from_ms, "to_ms", &view->to_ms) != 0) {
+        return false;
+    }
+
+    const json_t *further = json_object_get(root, "further_panels");
+    view->panel_count = MIN(1 + json_array_size(further), TIMELINE_PANELS);
+    for (size_t i = 0; i < view->panel_count; i++) {
+        json_t *object = i == 0 ? root : json_array_get(further, i - 1);
+        if (!panel_read(object, &view->panels[i], error)) {
+            return false;
+        }
+    }
+    return true;
+}
+
+/* Writes the copy of trace.csv that gnuplot reads, and counts the bars of each panel. */
+static bool data_write(const char *folder, const struct cells *spans, struct timeline_view *view) {
+    SCOPED_TEXT(content);
+    csv_add(spans, &content);
+    for (size_t i = 0; i < view->panel_count; i++) {
+        struct timeline_panel *panel = &view->panels[i];
+        panel->work.algorithm = view->panel_count > 1 ? panel->algorithm : "";
+        if (!panel->has_sites) {
+            timeline_work_add(&panel->work, spans, &content);
+        }
+    }
+    return picture_write_data(folder, "timeline", "trace", &content);
 }
 
 static bool scripts_write(const char *folder, const struct timeline_view *view) {
@@ -110,7 +198,7 @@ static bool scripts_write(const char *folder, const struct timeline_view *view) 
     return picture_write_script(folder, "timeline.gp", &script) && picture_write_script(folder, "waits.dot", &graph);
 }
 
-bool timeline_write_scripts(const char *folder, const struct picture_style *style) {
+static bool view_write(const char *folder, const struct cells *spans, const struct picture_style *style) {
     SCOPED_TEXT(path);
     text_add(&path, "%s/trace.json", folder);
     if (access(text_string(&path), F_OK) != 0) {
@@ -119,7 +207,11 @@ bool timeline_write_scripts(const char *folder, const struct picture_style *styl
                     text_string(&path));
             return false;
         }
-        return true; /* the folder keeps its scripts */
+
+        /* The folder keeps its scripts, and the bars of work in its copy. */
+        SCOPED_TEXT(copy);
+        text_add(&copy, PICTURE_DATA_NAME, "timeline");
+        return outfile_exists(folder, copy.bytes) || data_write(folder, spans, &(struct timeline_view){0});
     }
 
     struct timeline_view view = {.canvas = picture_canvas(style), .has_size = style->size != NULL};
@@ -131,7 +223,7 @@ bool timeline_write_scripts(const char *folder, const struct picture_style *styl
         return false;
     }
 
-    bool good = scripts_write(folder, &view);
+    bool good = data_write(folder, spans, &view) && scripts_write(folder, &view);
     json_decref(root);
     return good;
 }
@@ -144,25 +236,21 @@ static enum csv_type type_of(const char *name, size_t column, const void *contex
     return is_lane || is_time ? CSV_NUMBER : CSV_TEXT;
 }
 
-/* Prepares trace.csv for gnuplot. A spreadsheet may have saved it in another form. */
-enum exit_code timeline_reload(const char *folder) {
+/* A spreadsheet may have saved trace.csv in another form. */
+enum exit_code timeline_write_scripts(const char *folder, const struct picture_style *style) {
     enum { REQUIRED_COLUMNS = 9 }; /* from `lane` to `blocker` */
     SCOPED_TEXT(path);
-    SCOPED_TEXT(content);
     struct csv csv;
     text_add(&path, "%s/trace.csv", folder);
-    struct csv_layout layout = {.header = TIMELINE_COLUMNS TIMELINE_SITE_COLUMNS,
+    struct csv_layout layout = {.header = TIMELINE_COLUMNS TIMELINE_SITE_COLUMNS TIMELINE_PANEL_COLUMN,
                                 .required = REQUIRED_COLUMNS,
                                 .type_of = type_of,
                                 .restore = "run ccsim trace again",
                                 .may_be_empty = true};
 
     enum exit_code status = csv_read(&csv, text_string(&path), &layout);
-    if (status == EXIT_CODE_DONE) {
-        csv_add(&csv.cells, &content);
-        if (!picture_write_data(folder, "timeline", "trace", &content)) {
-            status = EXIT_CODE_INCOMPLETE;
-        }
+    if (status == EXIT_CODE_DONE && !view_write(folder, &csv.cells, style)) {
+        status = EXIT_CODE_INCOMPLETE;
     }
     csv_free(&csv);
     return status;

@@ -1,41 +1,106 @@
 /* timeline_script.c - lays out the timeline and the wait-for graph. The gnuplot script selects columns by name, and
  * users can edit it and run it again. */
 #include <math.h>
-#include <stdlib.h>
 #include <string.h>
 #include <sys/param.h>
 
+#include "sim/experiments/config/label.h"
 #include "sim/experiments/figure/drawing.h"
 #include "sim/experiments/figure/timeline.h"
 
-enum { MESSAGES_NAMED = 30, LANES_NAMED = 12, MARKS_FIRST = TRACE_COMMIT };
+enum { MESSAGES_NAMED = 30, LANES_NAMED = 12 };
+
+/* The wait-for graph is that of the first panel with a deadlock, or else of the first panel with a wait. */
+static const struct timeline_panel *graph_panel(const struct timeline_view *view) {
+    for (size_t i = 0; i < view->panel_count; i++) {
+        if (view->panels[i].has_deadlock) {
+            return &view->panels[i];
+        }
+    }
+    for (size_t i = 0; i < view->panel_count; i++) {
+        if (view->panels[i].graph[0] != '\0') {
+            return &view->panels[i];
+        }
+    }
+    return &view->panels[0];
+}
 
 /* ---- The timeline ---- */
 
-/* The style of each state's bars, in colours like those of look.h. The heights differ too, for print and for colour-blind
- * readers. */
-static const struct {
-    const char *title;
-    const char *colour; /* for a mark: its whole style */
+/* The heights of the bars differ too, for print and for colour-blind readers. */
+struct bar_look {
     double half_height;
-} looks[] = {
-    [TRACE_THINK] = {"idle", "#DDDDDD", 0.03},
-    [TRACE_ADMISSION] = {"queued for a connection", "#999999", 0.10},
-    [TRACE_RUN] = {"runs", "#0072B2", 0.36},
-    [TRACE_QUEUE] = {"queued for CPU or disk", "#56B4E9", 0.22},
-    [TRACE_WAIT] = {"blocked", "#EE9A00", 0.14},
-    [TRACE_CLIENT] = {"application's time", "#8A5A33", 0.28},
-    [TRACE_LOG] = {"writes the log", "#009E73", 0.36},
-    [TRACE_DELAY] = {"waits to retry", "#CC79A7", 0.06},
-    [TRACE_REMOTE] = {"waits for a message", "#BBBBBB", 0.06},
-    [TRACE_OPEN] = {"keeps its locks", "#C6DBEF", 0.10},
-    [TRACE_PREPARED] = {"voted, keeps its locks", "#F0E442", 0.18},
-    [TRACE_REPLICAS] = {"replication", "#7FCEB9", 0.26},
-    [TRACE_TIMESTAMP] = {"oracle or commit wait", "#882255", 0.18},
-    [TRACE_RELEASE] = {"releases its locks", "pointtype 12 pointsize 1.1 linewidth 2 linecolor rgb '#000000'", 0},
-    [TRACE_COMMIT] = {"commit", "pointtype 7 pointsize 0.55 linecolor rgb '#009E73'", 0},
-    [TRACE_ROLLBACK] = {"rollback", "pointtype 6 pointsize 0.7 linewidth 2 linecolor rgb '#000000'", 0},
-    [TRACE_ABORT] = {"abort", "pointtype 2 pointsize 0.9 linewidth 2.5 linecolor rgb '#000000'", 0}};
+    const char *cause; /* a metric of the time by cause, which gives the colour and the default title; or NULL */
+    const char *title, *colour;
+};
+
+static const struct bar_look work_looks[TIMELINE_FATES] = {
+    [TIMELINE_USEFUL] = {0.38, .cause = "time_useful_ms"},
+    [TIMELINE_ABORTED] = {0.38, .cause = "time_aborted_ms"},
+    [TIMELINE_UNKNOWN] = {0.38, .title = "work of unknown fate", .colour = "#D5D8DD"},
+};
+
+static const struct bar_look state_looks[TRACE_COMMIT] = {
+    [TRACE_THINK] = {0.03, .title = "idle", .colour = "#DDDDDD"},
+    [TRACE_ADMISSION] = {0.16, .cause = "time_admission_ms"},
+    [TRACE_RUN] = {0.36, .title = "runs", .colour = "#44546A"},
+    [TRACE_QUEUE] = {0.22, .title = "queued for CPU or disk", .colour = "#B4BCC8"},
+    [TRACE_WAIT] = {0.10, .cause = "time_lock_wait_ms"},
+    [TRACE_CLIENT] = {0.28, .title = "application's time", .colour = "#D9B38C"},
+    [TRACE_LOG] = {0.36, .cause = "time_log_ms", .title = "writes the log"},
+    [TRACE_DELAY] = {0.07, .cause = "time_restart_ms"},
+    [TRACE_REMOTE] = {0.06, .cause = "time_messages_ms", .title = "waits for a message"},
+    [TRACE_OPEN] = {0.10, .title = "keeps its locks", .colour = "#C6DBEF"},
+    [TRACE_PREPARED] = {0.18, .title = "voted, keeps its locks", .colour = "#F0E442"},
+    [TRACE_REPLICAS] = {0.26, .cause = "time_replicas_ms"},
+    [TRACE_TIMESTAMP] = {0.18, .cause = "time_timestamps_ms", .title = "oracle or commit wait"},
+};
+
+static const struct {
+    const char *title, *style;
+} mark_looks[TRACE_MESSAGE] = {
+    [TRACE_COMMIT] = {"commit", "pointtype 7 pointsize 0.55"},
+    [TRACE_ROLLBACK] = {"rollback", "pointtype 6 pointsize 0.7 linewidth 2"},
+    [TRACE_ABORT] = {"abort", "pointtype 2 pointsize 0.65 linewidth 2.5"},
+    [TRACE_RELEASE] = {"releases its locks", "pointtype 12 pointsize 1.1 linewidth 2"},
+};
+
+#define BLOCKER_STYLE "vectors head size screen 0.006,20 filled linecolor rgb '#777777' linewidth 0.8"
+#define MESSAGE_STYLE "vectors head size screen 0.009,20 fixed filled linecolor rgb '#332288' linewidth 1.2"
+
+static const char *colour_of(const struct bar_look *look) {
+    if (look->cause != NULL) {
+        return look_colours[look_of_cause(look->cause)].light;
+    }
+    return look->colour;
+}
+
+static bool panel_draws(const struct timeline_panel *panel, enum trace_what what) {
+    bool is_hidden = !panel->has_sites && (timeline_work_includes(what) || what == TRACE_THINK);
+    return !is_hidden && panel->spans[what] > 0;
+}
+
+static bool any_panel_draws(const struct timeline_view *view, enum trace_what what) {
+    for (size_t i = 0; i < view->panel_count; i++) {
+        if (panel_draws(&view->panels[i], what)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Several panels have no room for these arrows. */
+static bool draws_blockers(const struct timeline_view *view) {
+    return view->panel_count == 1 && any_panel_draws(view, TRACE_WAIT);
+}
+
+static size_t count_bars(const struct timeline_view *view, enum timeline_fate fate) {
+    size_t count = 0;
+    for (size_t i = 0; i < view->panel_count; i++) {
+        count += view->panels[i].work.bars[fate];
+    }
+    return count;
+}
 
 static double small_font(const struct timeline_view *view) { return round(0.75 * view->canvas.font); }
 
@@ -59,6 +124,43 @@ static void add_entry(const struct timeline_view *view, struct timeline_legend *
     drawing_add_quoted(out, title);
     text_add(out, " at screen %.3f, %.3f", (legend->x + sample) / view->canvas.width, legend->y / view->canvas.height);
     legend->x += width;
+}
+
+/* A thin bar appears as a line, so that the legend can be read in grey. */
+static void add_bar_entry(const struct timeline_view *view, struct timeline_legend *legend, const struct bar_look *look,
+                          struct text *out) {
+    const char *style = look->half_height > 0.1 ? "boxes fillstyle solid noborder" : "lines linewidth 4";
+    text_add(out, ", \\\n    NaN with %s linecolor rgb '%s'", style, colour_of(look));
+    add_entry(view, legend, look->title != NULL ? look->title : label_words("metric", look->cause), out);
+}
+
+/* Adds the entries for all panels to a plot command. Each plots nothing visible, because gnuplot 5.2.0 lacks keyentry. */
+static void add_legend(const struct timeline_view *view, struct timeline_legend *legend, struct text *out) {
+    for (enum timeline_fate fate = TIMELINE_USEFUL; fate < TIMELINE_FATES; fate++) {
+        if (count_bars(view, fate) > 0) {
+            add_bar_entry(view, legend, &work_looks[fate], out);
+        }
+    }
+    for (enum trace_what what = TRACE_THINK; what < TRACE_COMMIT; what++) {
+        if (any_panel_draws(view, what)) {
+            add_bar_entry(view, legend, &state_looks[what], out);
+        }
+    }
+    for (enum trace_what what = TRACE_COMMIT; what < TRACE_MESSAGE; what++) {
+        if (any_panel_draws(view, what)) {
+            text_add(out, ", \\\n    NaN with points %s linecolor rgb '#000000'", mark_looks[what].style);
+            add_entry(view, legend, mark_looks[what].title, out);
+        }
+    }
+
+    if (draws_blockers(view)) {
+        text_add(out, ", \\\n    '+' using (-1):(-1):(0):(0) with " BLOCKER_STYLE);
+        add_entry(view, legend, "to the blocker", out);
+    }
+    if (any_panel_draws(view, TRACE_MESSAGE)) {
+        text_add(out, ", \\\n    '+' using (-1):(-1):(0):(0) with " MESSAGE_STYLE);
+        add_entry(view, legend, "message", out);
+    }
 }
 
 /* A message's name stands just above the lower of the two lanes: left of a falling arrow, and right of a rising one. */
@@ -87,67 +189,61 @@ static void add_message_names(const struct timeline_view *view, struct text *out
     }
 }
 
-static void add_messages(const struct timeline_view *view, struct timeline_legend *legend, struct text *out) {
+static void add_messages(const struct timeline_view *view, const struct timeline_panel *panel, struct text *out) {
     text_add(out, ", \\\n    data using (is('message') ? column('from_ms') : NaN):(column('lane')):"
                   "(column('to_ms') - column('from_ms')):(column('receiver') - column('lane')) "
-                  "with vectors head size screen 0.009,20 fixed filled linecolor rgb '#332288' linewidth 1.2");
-    add_entry(view, legend, "message", out);
-    if (view->spans[TRACE_MESSAGE] <= MESSAGES_NAMED) {
+                  "with " MESSAGE_STYLE " notitle");
+    if (panel->spans[TRACE_MESSAGE] <= MESSAGES_NAMED) {
         add_message_names(view, out);
     }
 }
 
-/* Adds an element of the plot command: bars for a state, or marks for an event. */
-static void add_spans(const struct timeline_view *view, int what, struct text *out) {
-    double scale = view->has_sites ? 0.5 : 1; /* leaves room for the messages */
-    if (what < MARKS_FIRST) {
-        double half_height = scale * looks[what].half_height;
-        text_add(out,
-                 "data using (is('%s') ? column('from_ms') : NaN):(column('lane')):"
-                 "(column('from_ms')):(column('to_ms')):(column('lane') - %g):(column('lane') + %g) "
-                 "with boxxyerror fillstyle solid noborder linecolor rgb '%s'",
-                 trace_words[what], half_height, half_height, looks[what].colour);
-        return;
-    }
-
-    double above_lane = what >= TRACE_ABORT ? 0 : scale * looks[TRACE_RUN].half_height;
-    text_add(out, "data using (is('%s') ? column('to_ms') : NaN):(column('lane') - %g) with points %s",
-             trace_words[what], above_lane, looks[what].colour);
+static void add_bars(const struct timeline_panel *panel, const char *word, const struct bar_look *look,
+                     struct text *out) {
+    double scale = panel->has_sites ? 0.5 : 1; /* leaves room for the messages */
+    double half_height = scale * look->half_height;
+    text_add(out,
+             ", \\\n    data using (is('%s') ? column('from_ms') : NaN):(column('lane')):"
+             "(column('from_ms')):(column('to_ms')):(column('lane') - %g):(column('lane') + %g) "
+             "with boxxyerror fillstyle solid noborder linecolor rgb '%s' notitle",
+             word, half_height, half_height, colour_of(look));
 }
 
-static void add_plots(const struct timeline_view *view, struct timeline_legend *legend, struct text *out) {
-    const char *separator = "plot ";
-    /* The kinds before TRACE_MESSAGE are the states and the events, which have an entry in `looks`. */
-    for (int what = 0; what < TRACE_MESSAGE; what++) {
-        if (view->spans[what] == 0) {
-            continue;
+static void add_plot(const struct timeline_view *view, const struct timeline_panel *panel, struct text *out) {
+    text_add(out, "plot -1 notitle"); /* this line is out of sight, and keeps an empty panel valid */
+    for (enum timeline_fate fate = TIMELINE_USEFUL; fate < TIMELINE_FATES; fate++) {
+        if (panel->work.bars[fate] > 0) {
+            add_bars(panel, timeline_fate_words[fate], &work_looks[fate], out);
         }
-        text_add(out, "%s", separator);
-        add_spans(view, what, out);
-        add_entry(view, legend, looks[what].title, out);
-        separator = ", \\\n    ";
+    }
+    for (enum trace_what what = TRACE_THINK; what < TRACE_COMMIT; what++) {
+        if (panel_draws(panel, what)) {
+            add_bars(panel, trace_words[what], &state_looks[what], out);
+        }
+    }
+    for (enum trace_what what = TRACE_COMMIT; what < TRACE_MESSAGE; what++) {
+        if (panel_draws(panel, what)) {
+            text_add(out,
+                     ", \\\n    data using (is('%s') ? column('to_ms') : NaN):(column('lane')) "
+                     "with points %s linecolor rgb '#000000' notitle",
+                     trace_words[what], mark_looks[what].style);
+        }
     }
 
-    if (view->spans[TRACE_WAIT] > 0) {
-        text_add(out,
-                 "%sdata using (is('wait') && strlen(strcol('blocker')) > 0 ? column('from_ms') : NaN):"
-                 "(column('lane')):(0):(column('blocker') - column('lane')) "
-                 "with vectors head size screen 0.006,20 filled linecolor rgb '#777777' linewidth 0.8",
-                 separator);
-        add_entry(view, legend, "to the blocker", out);
+    if (draws_blockers(view)) {
+        text_add(out, ", \\\n    data using (is('wait') && strlen(strcol('blocker')) > 0 ? column('from_ms') : NaN):"
+                      "(column('lane')):(0):(column('blocker') - column('lane')) with " BLOCKER_STYLE " notitle");
     }
-
-    if (view->spans[TRACE_MESSAGE] > 0) {
-        add_messages(view, legend, out);
+    if (panel_draws(panel, TRACE_MESSAGE)) {
+        add_messages(view, panel, out);
     }
-    text_add(out, "\n");
 }
 
 /* Returns the y of the legend's first row, from a trial layout. */
 static double legend_top(const struct timeline_view *view) {
     struct timeline_legend legend = {0};
     SCOPED_TEXT(unused);
-    add_plots(view, &legend, &unused);
+    add_legend(view, &legend, &unused);
     return small_font(view) - legend.y;
 }
 
@@ -160,11 +256,17 @@ static void add_lane_name(const char *stored, struct text *out) {
     }
 }
 
+static int lanes_drawn(const struct timeline_panel *panel) { return MAX(1, MIN(panel->lanes, TIMELINE_LANES)); }
+
 /* Sets the y axis and returns the width of its text. */
-static double add_lanes(const struct timeline_view *view, int lanes, double lane_height, struct text *out) {
+static double add_lanes(const struct timeline_view *view, const struct timeline_panel *panel, double height,
+                        struct text *out) {
+    int lanes = lanes_drawn(panel);
+    double lane_height = height / lanes;
+
     /* Lane 1 is at the top. The range has a margin of 0.6 lanes at each end. */
     text_add(out, "set yrange [%d.6:0.4]\n", lanes);
-    if (!view->has_sites) {
+    if (!panel->has_sites) {
         double number_height = 1.1 * view->canvas.font;
         double lanes_per_tic = ceil(number_height / lane_height);
         if (lanes_per_tic > 2) {
@@ -180,7 +282,7 @@ static double add_lanes(const struct timeline_view *view, int lanes, double lane
     text_add(out, "set ytics scale 0 font ',%g' (", font);
     for (int i = 0; i < lanes; i++) {
         SCOPED_TEXT(name);
-        add_lane_name(view->lane_names[i], &name);
+        add_lane_name(panel->lane_names[i], &name);
         if (i > 0) {
             text_add(out, ", ");
         }
@@ -208,51 +310,49 @@ static void add_time_axis(const struct timeline_view *view, double left, double 
              right / canvas->width);
     drawing_add_x_label(canvas, "simulated time (ms)", right, bottom, out);
     text_add(out, "set xrange [%.6f:%.6f]\n", view->from_ms, view->to_ms);
-    text_add(out, "set format x '%%.10g'\nset xtics %g font ',%g'\n", step_ms, round(0.9 * canvas->font));
+    text_add(out, "set xtics %g font ',%g'\n", step_ms, round(0.9 * canvas->font));
 }
 
-/* Whether these lines of the wait-for graph have a thick edge that starts at a waiter. */
-static bool shows_deadlock(const char *graph) { return strstr(graph, ", penwidth=4]") != NULL; }
-
-/* Marks the lanes of the deadlocked clients. It finds them in the Graphviz text view->graph, where the line of an
- * edge starts with its waiter, such as "T3.17" for client 3. */
-static void add_deadlock_marks(const struct timeline_view *view, int lanes, bool is_in_right_half, struct text *out) {
-    const char *words = lanes <= LANES_NAMED ? "deadlocked" : "";
-    const char *box = lanes <= LANES_NAMED ? "boxed" : "";
+/* Marks the lanes of the deadlocked transactions. */
+static void add_deadlock_marks(const struct timeline_view *view, const struct timeline_panel *panel,
+                               bool is_in_right_half, struct text *out) {
+    bool has_room = lanes_drawn(panel) * (int)view->panel_count <= LANES_NAMED;
+    const char *words = has_room ? "deadlocked" : "";
+    const char *box = has_room ? "boxed" : "";
     const char *alignment = is_in_right_half ? "right" : "left";
-    int offset = is_in_right_half ? -1 : 1;
+    int offset = is_in_right_half ? -2 : 2;
 
-    char *graph = mem_string(view->graph);
-    for (char *rest = graph; rest != NULL;) {
-        const char *line = strsep(&rest, "\n");
-        const char *waiter = strchr(line, 'T');
-        if (waiter == NULL || !shows_deadlock(line)) {
-            continue;
-        }
-
-        long lane = strtol(waiter + 1, NULL, 10);
-        if (lane >= 1 && lane <= lanes) {
-            text_add(out,
-                     "set label '%s' at %.6f, %ld %s front point pointtype 7 pointsize 1.2 linecolor rgb '#B00020' "
-                     "offset %d, 0 %s font bold . ',%g' textcolor rgb '#B00020'\n",
-                     words, view->at_ms, lane, alignment, offset, box, small_font(view));
+    for (int i = 0; i < lanes_drawn(panel); i++) {
+        if (panel->is_deadlocked[i]) {
+            text_add(
+                out,
+                "set label '%s' at %.6f, %d %s front point pointtype 6 pointsize 1.2 linewidth 2.5 linecolor rgb '#B00020' "
+                "offset %d, 0 %s font bold . ',%g' textcolor rgb '#B00020'\n",
+                words, panel->at_ms, i + 1, alignment, offset, box, small_font(view));
         }
     }
-    mem_free(graph);
 }
 
-/* Draws the instant of the wait-for graph. */
-static void add_instant(const struct timeline_view *view, int lanes, struct text *out) {
-    bool is_late = view->at_ms > (view->from_ms + view->to_ms) / 2;
-    text_add(out, "set arrow from %.6f, graph 0 to %.6f, graph 1 nohead dashtype 2 linecolor rgb '#000000'\n",
-             view->at_ms, view->at_ms);
-    text_add(out, "set label 'time of the wait-for graph' at %.6f, graph 1 %s offset 0, 0.4 font ',%g'\n", view->at_ms,
-             is_late ? "right" : "left", small_font(view));
-    text_add(out, "set style textbox opaque noborder margins 0.3,0.3\n");
+/* Draws the instant of the wait-for graph. Of several panels, only one with a deadlock shows it. */
+static void add_instant(const struct timeline_view *view, const struct timeline_panel *panel, struct text *out) {
+    bool is_late = panel->at_ms > (view->from_ms + view->to_ms) / 2;
+    if (view->panel_count == 1) {
+        text_add(out, "set label 'time of the wait-for graph' at %.6f, graph 1 %s offset 0, 0.4 font ',%g'\n",
+                 panel->at_ms, is_late ? "right" : "left", small_font(view));
+    } else if (panel->has_deadlock) {
+        text_add(
+            out,
+            "set label 'dashed: a deadlock' at graph 1, 1 right offset 0, 0.4 font ',%g' textcolor rgb '#B00020'\n",
+            small_font(view));
+    } else {
+        return;
+    }
 
-    bool has_lane_per_client = view->is_closed && !view->has_sites;
-    if (has_lane_per_client) {
-        add_deadlock_marks(view, lanes, is_late, out);
+    text_add(out, "set arrow from %.6f, graph 0 to %.6f, graph 1 nohead dashtype 2 linecolor rgb '#000000'\n",
+             panel->at_ms, panel->at_ms);
+    text_add(out, "set style textbox opaque noborder margins 0.3,0.3\n");
+    if (!panel->has_sites) {
+        add_deadlock_marks(view, panel, is_late, out);
     }
 }
 
@@ -263,61 +363,116 @@ static void add_line_under_title(const struct timeline_view *view, struct text *
     text_add(out, "%s", view->words.changes);
 }
 
-/* Adds all text above the lanes, and returns its height. */
-static double add_top_text(const struct timeline_view *view, int lanes, struct text *out) {
+/* Adds all text above the panels, and returns its height. */
+static double add_top_text(const struct timeline_view *view, struct text *out) {
+    const struct timeline_panel *first = &view->panels[0];
     SCOPED_TEXT(title);
-    text_add(&title, "%s: ", view->words.title);
-    drawing_add_algorithm(view->words.algorithm, &title);
+    text_add(&title, "%s", view->words.title);
+    if (view->panel_count == 1) {
+        text_add(&title, ": ");
+        drawing_add_algorithm(first->algorithm, &title);
+    }
 
+    int lanes = 0;
+    for (size_t i = 0; i < view->panel_count; i++) {
+        lanes = MAX(lanes, view->panels[i].lanes);
+    }
     SCOPED_TEXT(note);
     add_line_under_title(view, &note);
-    if (lanes < view->lanes) {
-        if (note.length > 0) {
-            text_add(&note, " ");
-        }
-        text_add(&note, "(the first %d of %d lanes)", lanes, view->lanes);
+    if (lanes > TIMELINE_LANES) {
+        text_add(&note, "%s(the first %d of %d lanes)", note.length > 0 ? " " : "", TIMELINE_LANES, lanes);
     }
 
     const struct canvas *canvas = &view->canvas;
     double height = drawing_add_title(canvas, text_string(&title), text_string(&note), out);
-    if (!view->has_sites) {
-        const char *unit = view->is_closed ? "client" : "place";
+    if (view->panel_count == 1 && !first->has_sites) {
+        const char *unit = first->is_closed ? "client" : "place";
         height += drawing_add_unit(canvas, unit, canvas->height - height, out) - canvas->font / 2;
     }
     return height;
 }
 
+/* The place of a panel, in canvas units. Its heading is above its lanes. */
+struct panel_room {
+    double top, heading_height, lanes_height;
+};
+
+static void add_panel_heading(const struct timeline_view *view, const struct timeline_panel *panel,
+                              struct panel_room room, struct text *out) {
+    size_t commits = panel->spans[TRACE_COMMIT];
+    size_t aborts = panel->spans[TRACE_ABORT];
+    SCOPED_TEXT(words);
+    drawing_add_algorithm(panel->algorithm, &words);
+    text_add(&words, ": %zu commit%s, %zu abort%s", commits, commits == 1 ? "" : "s", aborts, aborts == 1 ? "" : "s");
+
+    double font = fmin(room.heading_height / 2, view->canvas.width / 42); /* leaves room for the note on a deadlock */
+    text_add(out, "set label ");
+    drawing_add_quoted(out, text_string(&words));
+    text_add(out, " at screen %.3f, %.3f font bold . ',%.1f' textcolor rgb '" DRAWING_INK "'\n", DRAWING_MARGIN,
+             (room.top - 0.6 * room.heading_height) / view->canvas.height, font);
+}
+
+static void add_panel(const struct timeline_view *view, const struct timeline_panel *panel, struct panel_room room,
+                      struct text *out) {
+    bool is_last = panel == &view->panels[view->panel_count - 1];
+    double lanes_top = room.top - room.heading_height;
+    text_add(out, "\nset tmargin at screen %.3f\n", lanes_top / view->canvas.height);
+    text_add(out, "set bmargin at screen %.3f\n", (lanes_top - room.lanes_height) / view->canvas.height);
+    text_add(out, "set format x '%s'\n", is_last ? "%.10g" : "");
+    add_lanes(view, panel, room.lanes_height, out);
+    if (view->panel_count > 1) {
+        add_panel_heading(view, panel, room, out);
+    }
+    if (panel == graph_panel(view) && panel->graph[0] != '\0') {
+        add_instant(view, panel, out);
+    }
+
+    text_add(out, "is(word) = strcol('what') eq word && column('lane') <= %d", lanes_drawn(panel));
+    if (view->panel_count > 1) {
+        text_add(out, " && strcol('algorithm') eq ");
+        drawing_add_quoted(out, panel->algorithm);
+    }
+    text_add(out, "\n");
+
+    add_plot(view, panel, out);
+    if (is_last) {
+        add_legend(view, &(struct timeline_legend){.y = legend_top(view)}, out);
+    }
+    text_add(out, "\nunset label\nunset arrow\n");
+}
+
+/* Returns the left edge of all panels, from a trial layout. */
+static double left_margin(const struct timeline_view *view, double lanes_height) {
+    double names_width = 0;
+    SCOPED_TEXT(unused);
+    for (size_t i = 0; i < view->panel_count; i++) {
+        names_width = fmax(names_width, add_lanes(view, &view->panels[i], lanes_height, &unused));
+    }
+    return DRAWING_MARGIN * view->canvas.width + 0.6 * view->canvas.font + names_width;
+}
+
 void timeline_script(const struct timeline_view *view, struct text *out) {
     const struct canvas *canvas = &view->canvas;
-    int lanes = MAX(1, MIN(view->lanes, TIMELINE_LANES));
     picture_head(canvas, "timeline", "trace", out);
-    double top_margin = add_top_text(view, lanes, out);
+    struct panel_room room = {.top = canvas->height - add_top_text(view, out)};
 
-    struct timeline_legend legend = {.y = legend_top(view)};
-    double legend_height = legend.y + small_font(view);
+    double legend_height = legend_top(view) + small_font(view);
     const double x_label_fonts = 1.2;
     double bottom_margin = legend_height + (x_label_fonts + DRAWING_TICS_FONTS) * canvas->font;
-    double lane_height = (canvas->height - top_margin - bottom_margin) / lanes;
-    double names_width = add_lanes(view, lanes, lane_height, out);
-    double left_margin = DRAWING_MARGIN * canvas->width + 0.6 * canvas->font + names_width;
-    add_time_axis(view, left_margin, legend_height, out);
+    double panel_height = (room.top - bottom_margin) / (double)view->panel_count;
+    if (view->panel_count > 1) {
+        room.heading_height = fmin(1.8 * canvas->font, panel_height / 3);
+    }
+    room.lanes_height = panel_height - room.heading_height;
 
+    add_time_axis(view, left_margin(view, room.lanes_height), legend_height, out);
     drawing_add_frame(out);
-    text_add(out, "set tmargin at screen %.3f\n", 1 - top_margin / canvas->height);
-    text_add(out, "set bmargin at screen %.3f\n", bottom_margin / canvas->height);
-    text_add(out, "set key Left reverse samplen 1 font ',%g'\n", small_font(view));
-    bool has_waits = view->graph[0] != '\0';
-    if (!view->has_sites || has_waits) {
-        add_instant(view, lanes, out);
+    text_add(out, "set key Left reverse samplen 1 font ',%g'\nset multiplot\n", small_font(view));
+    for (size_t i = 0; i < view->panel_count; i++) {
+        add_panel(view, &view->panels[i], room, out);
+        room.top -= panel_height;
     }
-
-    text_add(out, "is(word) = strcol('what') eq word && column('lane') <= %d\n", lanes);
-    size_t plot_start = out->length;
-    add_plots(view, &legend, out);
-    bool is_plot_empty = out->bytes[plot_start] == '\n'; /* add_plots has added only its line end */
-    if (is_plot_empty) {
-        drawing_add_empty_plot(out);
-    }
+    text_add(out, "unset multiplot\n");
 }
 
 /* ---- The wait-for graph ---- */
@@ -357,12 +512,13 @@ static void add_heading(const char *words, int font, struct text *out) {
 }
 
 static void add_instant_heading(const struct timeline_view *view, struct text *out) {
+    const struct timeline_panel *panel = graph_panel(view);
     double scale = view->to_ms - view->from_ms >= 10 ? 10 : 1e6; /* a long trace needs only tenths of a millisecond */
     SCOPED_TEXT(words);
-    text_add(&words, "Wait-for graph of %s at %.10g ms", view->words.algorithm, round(view->at_ms * scale) / scale);
-    if (view->graph[0] == '\0') {
+    text_add(&words, "Wait-for graph of %s at %.10g ms", panel->algorithm, round(panel->at_ms * scale) / scale);
+    if (panel->graph[0] == '\0') {
         text_add(&words, ": no transaction waits");
-    } else if (shows_deadlock(view->graph)) {
+    } else if (panel->has_deadlock) {
         text_add(&words, ". The thick arrows are a deadlock.");
     }
     add_heading(text_string(&words), GRAPH_FONT, out);
@@ -370,7 +526,7 @@ static void add_instant_heading(const struct timeline_view *view, struct text *o
 
 void timeline_graph_script(const struct timeline_view *view, struct text *out) {
     const struct canvas *canvas = &view->canvas;
-    bool is_empty = view->graph[0] == '\0';
+    bool is_empty = graph_panel(view)->graph[0] == '\0';
     text_add(out, "digraph waits {\n  label=<<table border=\"0\">");
     if (canvas->has_title) {
         add_heading(view->words.title, GRAPH_TITLE_FONT, out);
@@ -393,5 +549,5 @@ void timeline_graph_script(const struct timeline_view *view, struct text *out) {
     text_add(out,
              "  node [fontname=Helvetica, fontsize=%d, shape=box, style=rounded, penwidth=2.5, margin=0.14];\n"
              "  edge [fontname=Helvetica, style=dashed, penwidth=2, len=2.1];\n%s}\n",
-             GRAPH_FONT, view->graph);
+             GRAPH_FONT, graph_panel(view)->graph);
 }
