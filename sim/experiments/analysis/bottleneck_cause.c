@@ -271,9 +271,9 @@ static struct bottleneck limited_by_conflict(const struct bottleneck_evidence *e
             return bottleneck_of(CAUSE_ONE_WRITER, share);
         }
 
-        /* With one connection, nothing retries and one transaction makes progress. */
-        bool is_faster_without = count_progressing(evidence) < 1 - SMALL_BELOW;
-        return bottleneck_of(is_faster_without ? CAUSE_WASTED_TIME : CAUSE_CONFLICTS, share);
+        /* If one transaction makes progress at a time, one connection without any retry would commit as much. */
+        bool is_serial = fabs(count_progressing(evidence) - 1) < SMALL_BELOW;
+        return bottleneck_of(is_serial ? CAUSE_CONFLICTS : CAUSE_WASTED_TIME, share);
     }
 
     /* The transactions may only be waiting for a timer, such as the end of an epoch, which does not limit the

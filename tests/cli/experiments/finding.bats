@@ -62,5 +62,5 @@ hot_row() { "$ccsim" run --workload hot_row -T 20 --runs 2 -j1 -o out "$@"; }
     [ "$("$ccsim" report out --json | jq -r .finding)" = "$own" ]
     "$ccsim" report out
     grep -F "<p>$own</p>" out/report.html
-    "$ccsim" run contention --hot-rows 1,4096 --cpu-lock 0 -o free --no-plot | grep 'times as much as occ'
+    "$ccsim" run contention --hot-rows 1,4096 --cpu-lock 0 -o free --no-plot | grep 'From 1 to 4096 hot rows'
 }

@@ -144,7 +144,7 @@ INI
     export COLUMNS=200
     diff <("$ccsim" run base.ini -o out | lines_of | tee printed) - <<'TEXT'
 What limits the throughput with 32 clients:
-  2pl, wound-wait: the hot row (row 1 of counters). Waits for it take N of the time.
+  2pl, wound-wait: the hot row (row 1 of counters). Of 32 clients, 1 makes progress and 31 wait for it.
   occ: wasted work. Aborted attempts take N of the CPU time.
 TEXT
     "$ccsim" report out --table text | lines_of | diff printed -
@@ -202,7 +202,7 @@ INI
 @test "a long queue for the pool does not hide the retries that cause it" {
     "$ccsim" run --workload hot_row -a 2pl,occ -c 512 --pool 2 -T 20 --runs 1 --no-plot >text
     grep '2pl: the hot row' text
-    grep 'occ: retries' text
+    grep 'occ: conflicts' text
 }
 
 @test "an axis that is no load gets the limits of both ends, if they differ" {
