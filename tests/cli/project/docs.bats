@@ -153,6 +153,8 @@ SQL
         grep -q '</svg>' "$root/docs/explanation/gallery/$picture.svg" || { echo "no picture $picture" && false; }
         if [ -e "$root/configs/trace/$stem.ini" ]; then
             [[ "$figure" == timeline || "$figure" == waits ]]
+        elif [ "$figure" = timeline ]; then
+            grep -qF "trace --workload ${stem#workload_} " "$root/Makefile"
         else
             grep -qxF "[figure $figure]" "$root/configs/$stem.ini" || { echo "no config draws $picture" && false; }
         fi
@@ -163,7 +165,7 @@ SQL
 @test "every chart of the gallery has its finding as the title, and at most five curves" {
     for picture in "$root"/docs/explanation/gallery/*.svg; do
         name=$(basename "$picture" .svg)
-        [ ! -e "$root/configs/trace/${name%-*}.ini" ] || continue
+        [[ "$name" != *-timeline && "$name" != *-waits ]] || continue
         # A formula in the finding stands for a number. A finding whose condition failed is missing from the picture.
         finding=$(sed -n "/^\[figure ${name#*-}\]/,/^\$/s/^finding *= *//p" "$root/configs/${name%-*}.ini" |
             sed 's/ *{if .*//; s/{[^}]*}/[0-9.,]*/g')
