@@ -1,4 +1,4 @@
-# Makes the edits of docs/tutorials/new-algorithm.md (the first file) in the locking skeleton or in its test (the second file).
+# Makes the edits of docs/contributing/new-algorithm.md (the first file) in the locking skeleton or in its test (the second file).
 # The page's first C block replaces the function `conflict`. Its second C block is added to the array `trials`.
 NR == FNR {
     if (/^```/) count += inside = $0 == "```c"

@@ -6,7 +6,7 @@
 set -euo pipefail
 packages=(libgsl-dev libinih-dev libjansson-dev uthash-dev libpq-dev libmariadb-dev libsqlite3-dev libcmocka-dev libcmocka0)
 if ! command -v apt-get >/dev/null; then
-    echo "ccsim: make libraries needs apt-get. docs/how-to/install.md shows how to use libraries from another folder." >&2
+    echo "ccsim: make libraries needs apt-get. docs/reference/install.md shows how to use libraries from another folder." >&2
     exit 1
 fi
 work=$(mktemp -d)

@@ -1,6 +1,6 @@
 #!/bin/bash
 # Starts a new algorithm: copies a skeleton to sim/core/cc/FAMILY/, registers it and writes its first test.
-# See docs/tutorials/new-algorithm.md.
+# See docs/contributing/new-algorithm.md.
 set -euo pipefail
 export LC_ALL=C
 cd "$(dirname "$0")/.."

@@ -15,7 +15,7 @@ async function takeHotRow(browser: Browser): Promise<void> {
   // A touch stops the tour, which would go on to 128 clients.
   await page.$eval(".lanes", (lanes) => lanes.dispatchEvent(new Event("pointerdown")));
   await sleep(ANIMATION_MS);
-  await page.screenshot({ path: "docs/how-to/web-page.png", clip });
+  await page.screenshot({ path: "docs/reference/web-page.png", clip });
 }
 
 async function takeLastSeat(browser: Browser): Promise<void> {
@@ -23,7 +23,7 @@ async function takeLastSeat(browser: Browser): Promise<void> {
   await page.keyboard.type("ababaabb", { delay: 100 });
   await waitForText(page, "#sentence", "One seat, two tickets");
   await sleep(TRANSITION_MS);
-  await page.screenshot({ path: "docs/how-to/scheduler.png", clip });
+  await page.screenshot({ path: "docs/reference/scheduler.png", clip });
 }
 
 async function takeOverview(browser: Browser): Promise<void> {
@@ -31,7 +31,7 @@ async function takeOverview(browser: Browser): Promise<void> {
   await page.setViewport({ width: clip.width, height: clip.height });
   await experimentEnd(page);
   await sleep(TRANSITION_MS);
-  await page.screenshot({ path: "docs/how-to/web-page-overview.png", clip });
+  await page.screenshot({ path: "docs/reference/web-page-overview.png", clip });
 }
 
 const browser = await launch("Chromium", tmpdir());

@@ -1,5 +1,5 @@
 // lesson_file.ts - reads the leading comments of SQL, a schedule file or a config.
-// docs/how-to/web-page.md describes the format.
+// docs/reference/web-page.md describes the format.
 
 export interface Question {
   text: string;

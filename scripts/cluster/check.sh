@@ -1,5 +1,5 @@
 #!/bin/bash
-# The launchers of docs/how-to/cluster.md, for real, on this machine: one sweep computed whole, in three shards, by a Slurm job
+# The launchers of docs/reference/cluster.md, for real, on this machine: one sweep computed whole, in three shards, by a Slurm job
 # array, by GNU parallel and by mpirun gives the same bytes; a task of the array that is killed is named by merge and its
 # command mends it. Needs what `scripts/setup.sh cluster` installs, and root for a Slurm of its own, which it ends again.
 #   check.sh BUILD

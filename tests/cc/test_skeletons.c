@@ -1,4 +1,4 @@
-/* test_skeletons.c - the skeletons in tests/skeletons/ and the example of docs/tutorials/new-algorithm.md are correct. */
+/* test_skeletons.c - the skeletons in tests/skeletons/ and the example of docs/contributing/new-algorithm.md are correct. */
 #include "tests/support/harness.h"
 #include "tests/support/wild.h"
 

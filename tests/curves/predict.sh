@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Predicts the measured curves from the prices of one client, and prints the comparison as CSV (docs/explanation/accuracy.md).
+# Predicts the measured curves from the prices of one client, and prints the comparison as CSV (docs/reference/accuracy.md).
 # Usage: predict.sh NEW_FOLDER RUNS [OPTION OF ccsim run...]
 set -euo pipefail
 here=$(dirname "$0")

@@ -251,7 +251,7 @@ const struct argp cli_calibrate_parser = {
            "measures PostgreSQL, MySQL or MariaDB in a scratch database, and takes about two minutes. The second "
            "runs pgbench for about 90 seconds. The third reads pgbench's saved output.\n\n"
            "A SCRIPT is a pgbench script, or tpcb-like, simple-update or select-only. order.sql@3 gives it the "
-           "weight 3. The scripts really run, so use a copy of your database. See docs/how-to/calibrate.md."};
+           "weight 3. The scripts really run, so use a copy of your database. See docs/reference/calibrate.md."};
 
 /* Checks the forms with --on and --from. */
 static void check_on_or_from(const struct calibrate_arguments *arguments, bool has_pgbench) {

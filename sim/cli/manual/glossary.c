@@ -108,7 +108,7 @@ const struct glossary_term glossary_terms[] = {
      "run, plot"},
     {"shard, cluster, Slurm",
      "A shard is the part of an experiment that `ccsim run --shard K/N' computes. `ccsim merge' joins the shards. "
-     "docs/how-to/cluster.md has examples.",
+     "docs/reference/cluster.md has examples.",
      "run, merge"},
     {"journal, resume, revision",
      "The journal stores each finished run, so an interrupted experiment continues if the command is repeated. A "
@@ -136,7 +136,7 @@ const struct glossary_term glossary_terms[] = {
      "plan, edge"},
     {"edge, plan with, headroom, met up to, met from",
      "The edge is the estimated value at which the objective is just met. `plan with' is the recommended value. "
-     "Headroom compares the answer with the value in the config. docs/how-to/plan-capacity.md explains the search.",
+     "Headroom compares the answer with the value in the config. docs/reference/plan.md explains the search.",
      "plan, objective"},
     {"limit, bottleneck", "The resource or the conflict at which transactions lose the most time.", "plan, CPU busy"},
     {"CPU busy, CPU useful, utilization",

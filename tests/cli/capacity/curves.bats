@@ -1,5 +1,5 @@
 #!/usr/bin/env bats
-# Prices of one client predict the curves of real servers: docs/explanation/accuracy.md.
+# Prices of one client predict the curves of real servers: docs/reference/accuracy.md.
 
 predict() { "$BATS_TEST_DIRNAME/../../curves/predict.sh" "$BATS_TEST_TMPDIR/out" "$1" >"$BATS_TEST_TMPDIR/points.csv"; }
 

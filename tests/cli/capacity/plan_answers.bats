@@ -38,8 +38,8 @@ near() { jq -en "input | $1 | debug | (. / ($2) - 1 | fabs) < ${3:-0.01}"; } # F
         eval "plan ${command#ccsim plan } --set experiment.certify=no" </dev/null | jq -r .sentence |
             grep -F "${quote% ...}" || { echo "$command" && false; }
     done < <(awk -v RS= '/^```sh/ { gsub(/```(sh)?|\\|\n/, ""); command = $0 }
-        /^> / { gsub(/\n> /, " "); print command "|" substr($0, 3) }' docs/how-to/plan-capacity.md
-        sed -n 's/^|.*| `\(ccsim plan [^`]*\)` |[^"]*"\([^"]*\)".*/\1|\2/p' docs/how-to/plan-capacity.md)
+        /^> / { gsub(/\n> /, " "); print command "|" substr($0, 3) }' docs/reference/plan.md
+        sed -n 's/^|.*| `\(ccsim plan [^`]*\)` |[^"]*"\([^"]*\)".*/\1|\2/p' docs/reference/plan.md)
     [ "$count" -ge 6 ]
 }
 

@@ -6,7 +6,7 @@ load ../common
 
 setup() {
     cd "$BATS_TEST_TMPDIR" || return 1
-    sed -n '/^```sql/,/^```$/{/^```/!p}' "$root/docs/how-to/plan-capacity.md" >shop.sql
+    sed -n '/^```sql/,/^```$/{/^```/!p}' "$root/docs/reference/plan.md" >shop.sql
 }
 
 plan() { "$ccsim" plan shop.sql -q --set experiment.duration=2s --set experiment.warmup=200ms "$@"; }

@@ -279,7 +279,7 @@ CASES
 }
 
 @test "the tutorial shows what its commands print" {
-    page=$root/docs/tutorials/can-it-go-wrong.md
+    page=$root/docs/guide/5-races.md
     blocks() { awk -v kind="$1" -f "$root/scripts/doc_blocks.awk" "$page"; }
     bash -c "$(blocks sh)" >printed 2>&1 || true
     [ "$(blocks text | wc -l)" -ge 5 ]

@@ -72,7 +72,7 @@ warns_only_of_collapse() {
 
 @test "the README, the first lesson and the gallery show the same hot row, whose caption names its assumptions" {
     slide=results/reference/workload_hot_row/overview.svg
-    for page in README.md docs/tutorials/four-lessons.md docs/explanation/gallery.md; do
+    for page in README.md docs/guide/2-lecture.md docs/reference/gallery.md; do
         grep -m 1 '^!' "$root/$page" | grep -F $slide
     done
     "$ccsim" run --workload hot_row -a occ -c 8,64 --hot-position last --runs 1 -q -o last
@@ -118,7 +118,7 @@ warns_only_of_collapse() {
 }
 
 @test "each cure of a hot row gives the throughput that the manual states" {
-    sed -n 's/^|[^|]*| `\(-a [^`]*\)` | \([0-9]*\) |.*/\2 \1/p' "$root/docs/how-to/hot-row.md" >cures
+    sed -n 's/^|[^|]*| `\(-a [^`]*\)` | \([0-9]*\) |.*/\2 \1/p' "$root/docs/reference/hot-row.md" >cures
     [ "$(wc -l <cures)" -ge 8 ]
     while read -r stated flags; do
         xargs "$ccsim" run --workload hot_row -c 64 -q --no-plot -o out <<<"$flags"

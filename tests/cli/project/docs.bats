@@ -134,10 +134,10 @@ SQL
     done
 }
 
-@test "docs/how-to/plan-capacity.md: every command gives an answer" {
-    write_configs docs/how-to/plan-capacity.md
-    commands docs/how-to/plan-capacity.md >questions
-    sed -n 's/^|.*| `\(ccsim plan [^`]*\)` |.*/\1/p' docs/how-to/plan-capacity.md >>questions
+@test "docs/reference/plan.md: every command gives an answer" {
+    write_configs docs/reference/plan.md
+    commands docs/reference/plan.md >questions
+    sed -n 's/^|.*| `\(ccsim plan [^`]*\)` |.*/\1/p' docs/reference/plan.md >>questions
     [ "$(wc -l <questions)" -ge 12 ]
     while IFS= read -r command; do
         bash -c "$command --quiet --json" >answer </dev/null || { echo "$command" && false; }
@@ -146,11 +146,11 @@ SQL
 }
 
 @test "every picture of the gallery is there, and a config draws it" {
-    pictures=$(sed -n 's|.*(gallery/\([a-z0-9_]*-[a-z0-9_]*\)\.svg).*|\1|p' "$root/docs/explanation/gallery.md")
+    pictures=$(sed -n 's|.*(gallery/\([a-z0-9_]*-[a-z0-9_]*\)\.svg).*|\1|p' "$root/docs/reference/gallery.md")
     [ "$(wc -l <<<"$pictures")" -ge 15 ]
     for picture in $pictures; do
         stem=${picture%-*} figure=${picture#*-}
-        grep -q '</svg>' "$root/docs/explanation/gallery/$picture.svg" || { echo "no picture $picture" && false; }
+        grep -q '</svg>' "$root/docs/reference/gallery/$picture.svg" || { echo "no picture $picture" && false; }
         if [ -e "$root/configs/trace/$stem.ini" ]; then
             [[ "$figure" == timeline || "$figure" == waits ]]
         elif [ "$figure" = timeline ]; then
@@ -159,11 +159,11 @@ SQL
             grep -qxF "[figure $figure]" "$root/configs/$stem.ini" || { echo "no config draws $picture" && false; }
         fi
     done
-    [ "$(ls "$root/docs/explanation/gallery" | wc -l)" -eq "$(wc -l <<<"$pictures")" ]
+    [ "$(ls "$root/docs/reference/gallery" | wc -l)" -eq "$(wc -l <<<"$pictures")" ]
 }
 
 @test "every chart of the gallery has its finding as the title, and at most five curves" {
-    for picture in "$root"/docs/explanation/gallery/*.svg; do
+    for picture in "$root"/docs/reference/gallery/*.svg; do
         name=$(basename "$picture" .svg)
         [[ "$name" != *-timeline && "$name" != *-waits ]] || continue
         # A formula in the finding stands for a number. A finding whose condition failed is missing from the picture.
@@ -177,8 +177,8 @@ SQL
     done
 }
 
-@test "docs/how-to/publish-results.md: the commands write the files and columns that the page names" {
-    run_all docs/how-to/publish-results.md
+@test "docs/guide/6-experiment.md: the commands write the files and columns that the page names" {
+    run_all docs/guide/6-experiment.md
     [ "$(head -c 4 results/study/throughput.pdf)" = %PDF ]
     grep -q toprule results/study/table.tex
     grep -q tictoc results/study/compare.csv
@@ -191,11 +191,11 @@ copy_sources() {
     cp -r "$root/sim" "$root/workloads" .
     mkdir -p tests/cc/{locking,optimistic,snapshots,timestamps}
     cp -r "$root"/tests/{growth,skeletons,support} tests
-    sed 's/cautious/page_example/g' docs/tutorials/new-algorithm.md >page.md
+    sed 's/cautious/page_example/g' docs/contributing/new-algorithm.md >page.md
 }
 
-@test "docs/tutorials/new-algorithm.md: the steps with a source file" {
-    sed '/^## Adding the algorithm to ccsim/,$d' docs/tutorials/new-algorithm.md >page.md
+@test "docs/contributing/new-algorithm.md: the steps with a source file" {
+    sed '/^## Adding the algorithm to ccsim/,$d' docs/contributing/new-algorithm.md >page.md
     bash -c "$(commands page.md | head -n 1)"
     awk -f scripts/doc_example.awk page.md cautious.c >edited
     mv edited cautious.c
@@ -222,7 +222,7 @@ copy_sources() {
     [ "$(cat sim/core/cc/*.[ch] sim/core/cc/*/* tests/cc/*/* | cksum)" = "$before" ]
 }
 
-@test "docs/tutorials/new-algorithm.md: all steps with a real build, and each failure as the page shows it" {
+@test "docs/contributing/new-algorithm.md: all steps with a real build, and each failure as the page shows it" {
     [ -n "${CCSIM_LONG:-}" ] || skip "make check-long"
     copy_sources
     cp "$root"/tests/cc/{locking/test_laws,test_wild,test_certified,test_crowd,test_liveness}.c tests/cc

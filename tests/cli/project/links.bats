@@ -20,7 +20,7 @@ has_no_dead_link() {
 }
 
 @test "the index links to every page of the manual, and the names under docs are in lower case" {
-    grep -F '](docs/index.md)' "$root/README.md"
+    grep -F '](docs/reference/README.md)' "$root/README.md"
     cd "$root/docs"
     for page in */*.md */*/*.md; do grep -qF "]($page)" index.md || { echo "no link to $page" && false; }; done
     diff /dev/null <(LC_ALL=C find . -name '*[A-Z]*')

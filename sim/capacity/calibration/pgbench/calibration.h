@@ -1,4 +1,4 @@
-/* calibration.h - makes a config from pgbench's measurements (docs/how-to/calibrate.md).
+/* calibration.h - makes a config from pgbench's measurements (docs/reference/calibrate.md).
  *
  * The config holds the scripts as SQL, behind a schema and generated rows. Runs with one client give all costs
  * except that of a lock waiter, which is fitted to one run with many clients. Further runs only test the prediction.

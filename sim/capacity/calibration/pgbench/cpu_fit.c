@@ -5,7 +5,7 @@
 enum { ROUNDS = 2, BISECTIONS = 6 };
 
 /* Costs as multiples of the CPU time of SELECT 1. hop_units comes from reads of a row with up to 1,500 old versions.
- * The others were fitted to PostgreSQL 18 on one CPU (docs/explanation/accuracy.md). */
+ * The others were fitted to PostgreSQL 18 on one CPU (docs/reference/accuracy.md). */
 static const double wake_units = .8, crowd_units = .028, hop_units = .002, abort_units = 2;
 static const double crowd_max_units = .16;
 static const double saturated = .9; /* from this busy share on, the CPUs limit the throughput */
