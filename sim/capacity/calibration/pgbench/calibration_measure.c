@@ -1,4 +1,8 @@
-/* calibration_measure.c - the sequence of pgbench runs on the user's database. */
+/* calibration_measure.c - the sequence of pgbench runs on the user's database.
+ *
+ * Two runs of each script with one client give the costs. A run with 16 clients shows how much each waiter slows the lock holder
+ * down, and two runs with 8 clients test the prediction. If every script uses autocommit, a further run measures the round trip.
+ * If COMMIT takes over 1 ms, runs in which each client locks its own row show whether commits share a log flush. */
 #include <math.h>
 #include <stdio.h>
 

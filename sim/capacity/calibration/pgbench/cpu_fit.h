@@ -1,4 +1,4 @@
-/* cpu_fit.h - derives costs from throughputs and from the server's CPU use (sim/capacity/README.md).
+/* cpu_fit.h - derives costs from throughputs and from the server's CPU use.
  *
  * The CPU time of SELECT 1 is the unit. Each message costs one unit, and the statements share the rest of a script's
  * CPU time. Simulations then scale the CPU time until the loaded run matches, and set the time without a CPU until the
