@@ -70,7 +70,7 @@ const struct argp cli_copy_parser = {
         "NAME.txt selects the schedule.\n\n"
         "The skeletons are locking.c, optimistic.c, snapshots.c and timestamps.c. Each is a short, correct algorithm "
         "in C, and its copy is named after FILE. Edit it, and give the file to run, plan, play, explore, trace or "
-        "storm: -a mine.c,2pl. They compile it with $CC or cc. The manual's page contributing/new-algorithm.md shows "
+        "storm: -a mine.c,2pl. They compile it with $CC or cc. The page docs/contributing/new-algorithm.md shows "
         "each step."};
 
 static _Noreturn void exit_for_unknown_name(const struct copy_arguments *arguments, const struct shipped_list *list) {

@@ -191,7 +191,7 @@ const struct argp cli_plan_parser = {
         "  ccsim plan --workload job_queue --job-rate 400 --vary workers --p99 1s\n"
         "  ccsim plan shop.sql --rate 500 --vary pool --p99 20ms\v"
         "With --vary, it finds the fewest workers, connections or CPUs that are "
-        "enough, the best size of a pool, or the limit of any other numeric key. The answer has three lines: the number, what limits it, and how sure it is. A simulated rate is also tested with a stall of 1 s, or as long as --stall says. The report and the JSON have the details. With --on, a real server confirms or corrects the number. An SQL file without a config is calibrated on that server first." CLI_CONFIG_HELP};
+        "enough, the best size of a pool, or the limit of any other numeric key. The answer gives the number, what limits it, and how sure it is. A simulated rate is also tested with a stall of 1 s, or as long as --stall says. The report and the JSON have the details. With --on, a real server confirms or corrects the number. An SQL file without a config is calibrated on that server first." CLI_CONFIG_HELP};
 
 /* Parses --from or --to: a rate such as 50/s or 50 if the arrival rate varies, else an integer. Returns 0 if the
  * flag was not given, or if only the config can tell the unit. */

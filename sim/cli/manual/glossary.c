@@ -38,7 +38,8 @@ const struct glossary_term glossary_terms[] = {
      "abort_rate, restart.delay, rollbacks"},
     {"wait ms, wait, blocked, blocking",
      "A transaction is blocked while concurrency control makes it wait for another transaction. The column `wait "
-     "ms' is the blocked time of all transactions, divided by the commits.",
+     "ms' is the blocked time of all transactions, divided by the commits. In --slo and --metrics, however, `wait' "
+     "means wait_mean_ms, which covers only the transactions that committed.",
      "wait_per_commit_ms, wait_mean_ms, blocked_mean"},
     {"response, response time, latency, response p50, p50 ms, p99 ms",
      "The time from the submission of a transaction to the end of its commit, in milliseconds. It includes retries "
@@ -136,7 +137,7 @@ const struct glossary_term glossary_terms[] = {
      "plan, edge"},
     {"edge, plan with, headroom, met up to, met from",
      "The edge is the estimated value at which the objective is just met. `plan with' is the recommended value. "
-     "Headroom compares the answer with the value in the config. docs/reference/plan.md explains the search.",
+     "Headroom compares the answer with the value in the config. docs/reference/plan.md says how an answer is checked.",
      "plan, objective"},
     {"limit, bottleneck", "The resource or the conflict at which transactions lose the most time.", "plan, CPU busy"},
     {"CPU busy, CPU useful, utilization",
