@@ -1,4 +1,4 @@
-# ccsim plan: which value it recommends, other varied keys, price_error, the sensitivity, and the manual's questions.
+# ccsim plan: which value it recommends, other varied keys, price_error, the sensitivity, and everyday questions.
 
 load ../common
 
@@ -29,17 +29,16 @@ plan() { "$ccsim" plan --quiet --json "$@"; }
 row() { plan row.ini --set system.terminals=8 "$@"; }
 near() { jq -en "input | $1 | debug | (. / ($2) - 1 | fabs) < ${3:-0.01}"; } # FILTER EXPECTED [TOLERANCE]
 
-@test "the answers that the manual quotes are the program's" {
+# Each line of questions.txt has a command, and may have a part of its answer. docs.bats runs all of them with short runs.
+@test "everyday questions keep their answers" {
     cd "$root"
     count=0
     while IFS='|' read -r command quote; do
         count=$((count + 1))
         [[ -n ${CCSIM_LONG:-} || $command != *' counter '* || $count -eq 1 ]] || continue # these searches are the slowest
         eval "plan ${command#ccsim plan } --set experiment.certify=no" </dev/null | jq -r .sentence |
-            grep -F "${quote% ...}" || { echo "$command" && false; }
-    done < <(awk -v RS= '/^```sh/ { gsub(/```(sh)?|\\|\n/, ""); command = $0 }
-        /^> / { gsub(/\n> /, " "); print command "|" substr($0, 3) }' docs/reference/plan.md
-        sed -n 's/^|.*| `\(ccsim plan [^`]*\)` |[^"]*"\([^"]*\)".*/\1|\2/p' docs/reference/plan.md)
+            grep -F "$quote" || { echo "$command" && false; }
+    done < <(grep -v '|$' "$BATS_TEST_DIRNAME/questions.txt")
     [ "$count" -ge 6 ]
 }
 

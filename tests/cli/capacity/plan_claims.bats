@@ -1,4 +1,4 @@
-# ccsim plan: single types, claims within the noise, the report and --require. The SQL is that of the manual.
+# ccsim plan: single types, claims within the noise, the report and --require.
 
 bats_require_minimum_version 1.5.0
 
@@ -6,7 +6,7 @@ load ../common
 
 setup() {
     cd "$BATS_TEST_TMPDIR" || return 1
-    sed -n '/^```sql/,/^```$/{/^```/!p}' "$root/docs/reference/plan.md" >shop.sql
+    cp "$BATS_TEST_DIRNAME/orders.sql" shop.sql
 }
 
 plan() { "$ccsim" plan shop.sql -q --set experiment.duration=2s --set experiment.warmup=200ms "$@"; }

@@ -278,14 +278,6 @@ CASES
     ccsim explore odd.sql --json | jq -e .file
 }
 
-@test "the tutorial shows what its commands print" {
-    page=$root/docs/guide/5-races.md
-    blocks() { awk -v kind="$1" -f "$root/scripts/doc_blocks.awk" "$page"; }
-    bash -c "$(blocks sh)" >printed 2>&1 || true
-    [ "$(blocks text | wc -l)" -ge 5 ]
-    run -1 grep -vxFf printed <(blocks text)
-}
-
 # A worker stops the program if two walks that share a state later differ in their options.
 @test "workers agree on the states of a queue on one row" {
     [ -n "${CCSIM_LONG:-}" ] || skip "make check-long"

@@ -219,8 +219,7 @@ x_of() {
 }
 
 @test "each command of the manual's classic graphs draws its file" {
-    sed -n 's/^| .* | `ccsim \(run .*\)` | `\(.*\.svg\)` |$/\2 \1/p' "$root/docs/reference/figures.md" |
-        grep -v ' --on ' >graphs # that command needs a server
+    sed -n 's/^| .* | `ccsim \(run .*\)` | `\(.*\.svg\)` |$/\2 \1/p' "$root"/docs/{guide/2-lecture,reference/figures}.md >graphs
     [ "$(wc -l <graphs)" -ge 12 ]
     while read -r file command; do
         rm -rf out

@@ -63,31 +63,25 @@ warns_only_of_collapse() {
 }
 
 @test "in the README's graph for a lecture, optimistic wins only because locks cost time" {
-    grep -q '^ccsim run contention' "$root/README.md"
+    grep -q '^\$ ccsim run contention' "$root/README.md"
     "$ccsim" run contention -q --hot-rows 1,16,4096 -o costly
     grep -q 'optimistic wins when conflicts are rare' costly/throughput.svg
     "$ccsim" run contention -q --hot-rows 1,16,4096 -o free --cpu-lock 0
     absent 'optimistic wins' free/throughput.svg
 }
 
-@test "the README, the first lesson and the gallery show the same hot row, whose caption names its assumptions" {
+@test "the guide and the gallery show the same hot row, whose caption names its assumptions" {
     slide=results/reference/workload_hot_row/overview.svg
-    for page in README.md docs/guide/2-lecture.md docs/reference/gallery.md; do
+    for page in docs/guide/1-collapse.md docs/reference/gallery.md; do
         grep -m 1 '^!' "$root/$page" | grep -F $slide
     done
     "$ccsim" run --workload hot_row -a occ -c 8,64 --hot-position last --runs 1 -q -o last
     grep -F 'Position of the hot row: last' last/overview.svg
 }
 
-@test "the README's plans give the stored slide and the printed answer (else: make reference)" {
+@test "the plan of the hot row gives the stored slide (else: make reference)" {
     "$ccsim" plan --workload hot_row -a 2pl,occ --p99 500ms -o out --quiet
     cmp out/plan.csv "$root/results/reference/plan/plan.csv"
-
-    awk -v kind=sql -f "$root/scripts/doc_blocks.awk" "$root/README.md" >shop.sql
-    sed -n '/^\$ ccsim plan shop.sql --p99 100ms$/,/^```/p' "$root/README.md" | sed '1d; $d' >printed
-    [ -s printed ]
-    "$ccsim" plan shop.sql --p99 100ms >answer
-    absent -vxFf answer printed
 }
 
 @test "the measured reference opens, and its prediction is still the simulator's" {
@@ -118,7 +112,7 @@ warns_only_of_collapse() {
 }
 
 @test "each cure of a hot row gives the throughput that the manual states" {
-    sed -n 's/^|[^|]*| `\(-a [^`]*\)` | \([0-9]*\) |.*/\2 \1/p' "$root/docs/reference/hot-row.md" >cures
+    sed -n 's/^|[^|]*| `\(-a [^`]*\)` | \([0-9]*\) |.*/\2 \1/p' "$root/docs/guide/1-collapse.md" >cures
     [ "$(wc -l <cures)" -ge 8 ]
     while read -r stated flags; do
         xargs "$ccsim" run --workload hot_row -c 64 -q --no-plot -o out <<<"$flags"

@@ -97,10 +97,6 @@ run_all() {
     done
 }
 
-@test "docs/reference/commands.md lists every command" {
-    diff <(ccsim help | sed -n '/^Commands/,/^$/s/^  \([a-z]*\) .*/\1/p') <(sed -n 's/^| `\([a-z]*\)` |.*/\1/p' docs/reference/commands.md)
-}
-
 @test "each help begins with examples, and those that need no server work" {
     cat >shop.sql <<'SQL'
 CREATE TABLE stock (id int PRIMARY KEY, n int);
@@ -117,9 +113,10 @@ SQL
     run_all examples.md
 }
 
+# transcripts.bats runs the guide. Only chapters 2 and 6 also have commands without a transcript.
 @test "docs, all but those with a test of their own" {
     for file in "$root"/docs/*/*.md "$root"/docs/*/*/*.md; do
-        [[ "$file" =~ /(new-algorithm|publish-results|plan-capacity).md$ ]] || run_all "$file"
+        [[ "$file" =~ /(new-algorithm|[13-6]-[a-z]*).md$ ]] || run_all "$file"
     done
 }
 
@@ -134,10 +131,9 @@ SQL
     done
 }
 
-@test "docs/reference/plan.md: every command gives an answer" {
-    write_configs docs/reference/plan.md
-    commands docs/reference/plan.md >questions
-    sed -n 's/^|.*| `\(ccsim plan [^`]*\)` |.*/\1/p' docs/reference/plan.md >>questions
+@test "every everyday question of capacity gets an answer" {
+    sed '/^-- transaction report/,$d' "$root/tests/cli/capacity/orders.sql" >orders.sql
+    cut -d '|' -f 1 "$root/tests/cli/capacity/questions.txt" >questions
     [ "$(wc -l <questions)" -ge 12 ]
     while IFS= read -r command; do
         bash -c "$command --quiet --json" >answer </dev/null || { echo "$command" && false; }

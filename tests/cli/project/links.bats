@@ -19,11 +19,26 @@ has_no_dead_link() {
     has_no_dead_link prefix/share/doc/ccsim
 }
 
-@test "the index links to every page of the manual, and the names under docs are in lower case" {
-    grep -F '](docs/reference/README.md)' "$root/README.md"
-    cd "$root/docs"
-    for page in */*.md */*/*.md; do grep -qF "]($page)" index.md || { echo "no link to $page" && false; }; done
-    diff /dev/null <(LC_ALL=C find . -name '*[A-Z]*')
+@test "the README links to each chapter, the reference to each other page, and their names are in lower case" {
+    cd "$root"
+    for page in docs/guide/*.md docs/reference/README.md; do
+        grep -qF "]($page)" README.md || { echo "no link to $page" && false; }
+    done
+    cd docs/reference
+    for page in *.md */*.md ../contributing/*.md; do
+        [ "$page" = README.md ] || grep -qF "]($page)" README.md || { echo "no link to $page" && false; }
+    done
+    diff /dev/null <(LC_ALL=C find .. -name '*[A-Z]*' ! -name README.md)
+}
+
+@test "each page that a message, a comment or a script names exists" {
+    cd "$root"
+    pages=$(grep -rIohE --exclude-dir=node_modules --exclude=ccsim.html '\bdocs/[A-Za-z0-9_/-]+\.(md|png|svg)' \
+        Makefile sim workloads configs scripts page | sort -u)
+    [ "$(wc -l <<<"$pages")" -ge 20 ]
+    for page in $pages; do
+        [ -e "$page" ] || { echo "no page $page" && false; }
+    done
 }
 
 @test "missing files, pictures and headings are found, and code is no link" {
