@@ -13,6 +13,7 @@
 #include "sim/experiments/results/own_file.h"
 #include "sim/experiments/results/reload.h"
 #include "sim/experiments/results/results.h"
+#include "sim/experiments/stats/pilot.h"
 #include "sim/system/jsonout.h"
 
 /* A sample is a short run that finds the hotspots. It covers SAMPLE_ATTEMPTS attempts, and SAMPLE_ATTEMPTS_EACH more
@@ -58,7 +59,9 @@ static bool sample(const struct bottleneck_evidence *evidence, struct run_spec s
 
     /* Deadlocks may be rare and last for seconds, so the start of a run does not show what they cost. */
     bool repeats_whole_run = bottleneck_deadlock_victims(evidence) > 0 && attempts_of(evidence) <= WHOLE_ATTEMPTS_MAX;
-    if (!repeats_whole_run) {
+    if (repeats_whole_run) {
+        spec.warmup_ns = pilot_warmup_ns(&spec);
+    } else {
         spec = shortened(evidence, spec);
     }
     spec.series_ns = 0;
