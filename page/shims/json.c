@@ -58,6 +58,8 @@ json_t *json_integer(json_int_t value) {
     return json;
 }
 
+json_int_t json_integer_value(const json_t *integer) { return strtoll(node_of(integer)->literal.bytes, NULL, 10); }
+
 json_t *json_real(double value) {
     json_t *json = new_node(JSON_REAL, "");
     text_add(&node_of(json)->literal, "%.9g", value); /* as many digits as the program prints */
@@ -114,8 +116,10 @@ int json_array_append_new(json_t *array, json_t *value) {
     return 0;
 }
 
+size_t json_array_size(const json_t *array) { return array != NULL ? node_of(array)->members.count : 0; }
+
 json_t *json_array_get(const json_t *array, size_t index) {
-    if (array == NULL || index >= node_of(array)->members.count) {
+    if (index >= json_array_size(array)) {
         return NULL;
     }
     return node_of(array)->members.items[index].value;
