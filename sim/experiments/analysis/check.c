@@ -19,8 +19,8 @@
 struct check_totals {
     VECTOR(double) values; /* without NaN */
     double runs, seconds, work, worst, memory_s;
-    double outlasted, fluctuating; /* numbers of runs */
-    bool is_overloaded, is_filling, keeps_growing;
+    double overloaded, outlasted, fluctuating; /* numbers of runs */
+    bool is_filling, keeps_growing;
     struct strain_sums strain;
 };
 
@@ -44,7 +44,6 @@ static struct check_totals totals_of(const struct check_question *question) {
         totals.seconds += run->seconds;
         totals.work += run->work;
         totals.worst = question->objective->below ? fmax(totals.worst, run->value) : fmin(totals.worst, run->value);
-        totals.is_overloaded |= run->is_overloaded;
         totals.is_filling |= run->is_filling;
         totals.keeps_growing |= run->keeps_growing;
         strain_add(&totals.strain, run->used, run->allowed);
@@ -53,6 +52,9 @@ static struct check_totals totals_of(const struct check_question *question) {
 
         if (!isnan(run->value)) {
             vector_push(&totals.values, run->value);
+        }
+        if (run->is_overloaded) {
+            totals.overloaded++;
         }
         if (is_outlasted(question, run)) {
             totals.outlasted++;
@@ -191,8 +193,11 @@ static double rate_of(const struct check_question *question, const struct check_
 /* Returns the name of the rarest type that hardly ran, after words on it. Otherwise returns NULL. */
 static const char *find_rare_type(const struct check_question *question, const struct check_totals *totals,
                                   struct text *reason) {
+    const struct objective *objective = question->objective;
+    bool applies = evidence_is_pooled(objective) ||
+                   (objective->below && objective->limit == 0 && !objective_depends_on_length(objective));
     size_t rarest = SIZE_MAX;
-    for (size_t t = 0; t < question->evidence->types.count && evidence_is_pooled(question->objective); t++) {
+    for (size_t t = 0; t < question->evidence->types.count && applies; t++) {
         if (hardly_ran(question, t) &&
             (rarest == SIZE_MAX || rate_of(question, totals, t) < rate_of(question, totals, rarest))) {
             rarest = t;
@@ -209,6 +214,19 @@ static const char *find_rare_type(const struct check_question *question, const s
     text_add(reason, " ran only %.0f time%s", ended, text_plural((uint64_t)ended));
     add_length(question, totals, RARE_MIN / rate_of(question, totals, rarest), reason);
     return name;
+}
+
+/* A few short runs can end while a rare, slow type blocks the others. Their backlog shows no overload. */
+static bool is_overloaded(const struct check_question *question, const struct check_totals *totals) {
+    bool may_be_chance =
+        has_interval(question) && length_has_constant_load(question->spec) && 2 * totals->overloaded < totals->runs;
+    for (size_t t = 0; t < question->evidence->types.count && may_be_chance; t++) {
+        double longest_s = question->evidence->types.items[t].longest_ms / 1e3;
+        if (hardly_ran(question, t) && LATENCY_RUN_FACTOR * longest_s > totals->seconds / totals->runs) {
+            return false;
+        }
+    }
+    return totals->overloaded > 0;
 }
 
 /* Each run starts independently of the others, which is worth one further memory. */
@@ -356,7 +374,7 @@ struct check_answer check_judge(const struct check_question *question, struct te
         check.strain = strain_of(&totals.strain, /*counts_events=*/!is_on_mean);
     }
 
-    if (totals.is_overloaded) {
+    if (is_overloaded(question, &totals)) {
         check.result = VERDICT_MISSED;
         text_add(reason, "the system does not keep up with its arrivals");
         if (load_change_of(&question->spec->system).kind != LOAD_CONSTANT) {

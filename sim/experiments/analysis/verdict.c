@@ -112,8 +112,8 @@ static bool covers_change(const struct verdict_state *verdict, size_t number, st
     experiment_point(verdict->results->experiment, number, &point);
     bool is_covered = load_change_is_covered(&point.spec, reason);
     bool is_burst = system_is_burst(&point.spec.system);
+    double lead_in_s = load_change_needed_lead_in(&point.spec, experiment_facts(verdict->results->experiment)->fill_s);
     point_free(&point);
-    double lead_in_s = experiment_facts(verdict->results->experiment)->needed_lead_in_s;
     if (is_covered && lead_in_s > 0) {
         text_add(reason, WARNING_COLD_START ". Set --lead-in %.9gs", lead_in_s);
         return false;

@@ -7,6 +7,7 @@
 #include "sim/core/exec/spec/demand.h"
 #include "sim/core/exec/spec/geography.h"
 #include "sim/experiments/analysis/warning.h"
+#include "sim/experiments/stats/load_change.h"
 #include "workloads/workload.h"
 
 #define FREE_ABORT_SHARE    0.1  /* of one access. At a lower mean, nine of ten aborts come before their first access */
@@ -343,10 +344,12 @@ static void explain_late_start(const struct warning_point *point, struct warning
              warning->size, end_s(point));
 }
 
-static double test_cold_start(const struct warning_point *point) { return point->facts->needed_lead_in_s; }
+static double test_cold_start(const struct warning_point *point) {
+    return load_change_needed_lead_in(point->spec, point->facts->fill_s);
+}
 
 static void explain_cold_start(const struct warning_point *point, struct warning *warning) {
-    text_add(&warning->words, ", so the numbers are too hopeful. Set --lead-in %.9gs.", point->facts->needed_lead_in_s);
+    text_add(&warning->words, ", so the numbers are too hopeful. Set --lead-in %.9gs.", test_cold_start(point));
 }
 
 static double test_delays(const struct warning_point *point) {

@@ -3,7 +3,9 @@
 #include <math.h>
 #include <sys/param.h>
 
+#include "sim/core/exec/length.h"
 #include "sim/core/exec/spec/demand.h"
+#include "sim/experiments/stats/statistics.h"
 
 static struct load_change change_of_steps(const struct option_profile *rate) {
     struct load_change change = {.kind = LOAD_STEPS, .noun = "change of load", .start_ns = rate->period[0].duration_ns};
@@ -99,4 +101,15 @@ bool load_change_is_covered(const struct run_spec *spec, struct text *reason) {
         return false;
     }
     return true;
+}
+
+double load_change_needed_lead_in(const struct run_spec *spec, double fill_s) {
+    struct load_change change = load_change_of(&spec->system);
+    if (change.kind == LOAD_CONSTANT || !length_allows_lead_in(spec) || demand_last_rate(spec) <= 0) {
+        return 0;
+    }
+
+    double needed_s = fill_s - (double)change.start_ns / 1e9;
+    const double margin = 1.05; /* so that it never rounds down */
+    return needed_s > (double)spec->system.lead_in_ns / 1e9 ? statistics_round(margin * needed_s, 2) : 0;
 }

@@ -31,6 +31,9 @@ double load_change_in_progress(const struct run_spec *spec, double per_second, m
  * if that rate needs more connections or CPUs than there are, by Little's law. */
 bool load_change_exceeds_capacity(const struct run_spec *spec, metric_reader *read, const void *row);
 
+/* Returns the lead-in in seconds that gives the system `fill_s` before its load changes, or 0 if it has that time already. */
+double load_change_needed_lead_in(const struct run_spec *spec, double fill_s);
+
 /* Whether the measured time includes the whole change. If not, adds the reason and the remedy, without a full stop. */
 bool load_change_is_covered(const struct run_spec *spec, struct text *reason);
 

@@ -321,7 +321,7 @@ static double mean_time_s(const struct run_result *result) {
     return (ended > 0 ? all_ns / (double)ended : (double)result->unfinished.max_ns) / 1e9;
 }
 
-static void find_lack(struct time_cover *cover, const struct run_spec *spec) {
+static void find_fill_time(struct time_cover *cover, const struct run_spec *spec) {
     if (!length_allows_lead_in(spec)) {
         return;
     }
@@ -336,12 +336,12 @@ static void find_lack(struct time_cover *cover, const struct run_spec *spec) {
     }
     run_result_free(&trial);
 
-    double before_s = seconds_of(spec->system.lead_in_ns + load_change_of(&spec->system).start_ns);
-    double calm_rate = demand_last_rate(spec);
-    if (calm_rate > 0) {
-        cover->lacking_s = fmax(cover->lacking_s, FILL_SERVICES * slowest_s - before_s);
-        cover->calm_rate = fmax(cover->calm_rate, calm_rate);
-    }
+    cover->experiment->fill_s = fmax(cover->experiment->fill_s, FILL_SERVICES * slowest_s);
+}
+
+static void find_lack(struct time_cover *cover, const struct run_spec *spec) {
+    cover->lacking_s = fmax(cover->lacking_s, load_change_needed_lead_in(spec, cover->experiment->fill_s));
+    cover->calm_rate = fmax(cover->calm_rate, demand_last_rate(spec));
 }
 
 static void choose_lead_in(struct time_cover *cover, bool has_given_warmup) {
@@ -349,23 +349,20 @@ static void choose_lead_in(struct time_cover *cover, bool has_given_warmup) {
     if (uses_server(cover) || cover->request->only_reads_results) {
         return;
     }
+    visit_changing_points(cover, find_fill_time);
     visit_changing_points(cover, find_lack);
     if (cover->lacking_s == 0) {
         return;
     }
 
-    double wanted_s = statistics_round(1.05 * cover->lacking_s, 2); /* it never rounds below the lack */
-    bool is_chosen = !has_given_warmup && sweep_find(experiment, "system", "lead_in") == NULL;
-    double chosen_s = is_chosen ? fmin(wanted_s, ceil(LEAD_IN_ARRIVALS_MAX / cover->calm_rate)) : 0;
+    bool is_chosen = !has_given_warmup && sweep_find(experiment, "system", "lead_in") == NULL &&
+                     sweep_find_axis(experiment, "system.lead_in") == NULL;
+    double chosen_s = is_chosen ? fmin(cover->lacking_s, ceil(LEAD_IN_ARRIVALS_MAX / cover->calm_rate)) : 0;
     if (chosen_s > 0) {
         int64_t lead_in_ns = put_time(cover, "system", "lead_in", chosen_s);
         for (size_t i = 0; i < experiment->candidates.count; i++) {
             experiment->candidates.items[i].spec.system.lead_in_ns = lead_in_ns;
         }
-    }
-    if (chosen_s < wanted_s) {
-        double given_s = is_chosen ? 0 : seconds_of(experiment->candidates.items[0].spec.system.lead_in_ns);
-        experiment->needed_lead_in_s = given_s + wanted_s;
     }
 }
 

@@ -39,6 +39,25 @@ spike=(--rate '20/s 10s, 60/s 5s, 20/s' -T 30)
     verdict_is undecided 'Set --lead-in 240s'
 }
 
+@test "only the points that start cold are undecided" {
+    write_shop 19 20s
+    for sweep in '--lead-in 0s,200s --stall-at 5s' '--warmup 0 --stall-at 5s,200s'; do
+        read -ra flags <<<"$sweep"
+        simulate --rate 20 --stall 1s -T 300 --runs 3 --slo 'page.p99 < 2s' "${flags[@]}"
+        [ "$(jq -r .verdict.text run.json | grep -c 'Set --lead-in')" -eq 1 ]
+    done
+}
+
+@test "an hourly lock shows neither an overload nor an absence of timeouts in short runs" {
+    write_shop 1 60s
+    sed -i 's/SELECT n FROM item/UPDATE item SET n = n + 1/' shop.sql
+    load=(--set rates.page=5/s --set rates.report=1/h --pool 20 -T 60)
+    simulate "${load[@]}" --slo 'page.p95 < 200ms'
+    verdict_is undecided 'report ran only'
+    simulate "${load[@]}" --runs 3 --lock-timeout 1s --max-attempts 1 --slo 'gave_up <= 0%'
+    verdict_is undecided 'report ran only'
+}
+
 @test "short transactions get no lead-in, and a stall's verdict says what it omits" {
     write_shop 19 200ms
     simulate --rate 100 --stall 1s -T 30 --lead-in 0

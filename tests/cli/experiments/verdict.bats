@@ -53,7 +53,7 @@ simulate() { "$ccsim" run -o r --no-plot -T 20s "$@"; }
     [[ $output == *' is missed'* ]]
 
     hold app.sql 500
-    run -1 simulate app.sql -c 1 --slo 'p99.9 < 1s' --require met
+    run -1 simulate app.sql -c 1 --runs 3 --slo 'p99.9 < 1s' --require met
     [[ $output == *undecided* ]]
 }
 
