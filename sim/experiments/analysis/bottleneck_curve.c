@@ -229,6 +229,10 @@ static struct bottleneck judge(const struct bottleneck_source *source, size_t ro
     }
     bottleneck_count(&evidence, &point->spec, &bottleneck);
     bottleneck.remedy = bottleneck_remedy(bottleneck.cause, &point->spec);
+    if (bottleneck.cause == CAUSE_CPUS && experiment_facts(source->experiment)->assumes_costs &&
+        product_dialect(point->spec.algorithm, point->spec.algorithm_options) != SQL_STANDARD) {
+        bottleneck.remedy = "Their costs are assumed, so confirm this with --on";
+    }
     return bottleneck;
 }
 

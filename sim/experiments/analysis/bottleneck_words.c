@@ -21,13 +21,13 @@ static bool add_count(double low, double high, struct text *out) {
     return rounded_count(low) == 1 && rounded_count(high) == 1;
 }
 
-/* Adds ` Of 64 clients, 1 makes progress and 61 wait for it.` */
+/* Adds ` 1 of 64 clients makes progress; 61 wait.` */
 static void add_counts(const struct bottleneck *lowest, const struct bottleneck *highest, struct text *out) {
-    text_add(out, " Of ");
-    add_count(lowest->all, highest->all, out);
-    text_add(out, " %s, ", lowest->has_clients ? "clients" : "transactions");
+    text_add(out, " ");
     bool is_one = add_count(lowest->progressing, highest->progressing, out);
-    text_add(out, " %s progress and ", is_one ? "makes" : "make");
+    text_add(out, " of ");
+    add_count(lowest->all, highest->all, out);
+    text_add(out, " %s %s progress; ", lowest->has_clients ? "clients" : "transactions", is_one ? "makes" : "make");
     is_one = add_count(lowest->hindered, highest->hindered, out);
     text_add(out, " %s%s.", is_one ? "must " : "", bottleneck_words[lowest->cause].activity);
 }

@@ -112,10 +112,11 @@ void finding_add_overload(const struct finding_graph *graph, struct text *out) {
         finding_add_range(graph, first.bad, first.bad, out);
     }
 
-    if (strongest.good_count > weakest.good_count) {
+    /* The weakest curve may also keep up at its doubtful points. */
+    if (strongest.good_count > weakest.count - weakest.bad_count) {
         text_add(out, "; ");
         add_border(graph, weakest.good != NULL ? strongest : weakest, out);
-    } else if (graph->name_columns.count > 0) {
+    } else if (graph->name_columns.count > 0 && strongest.good_count == weakest.good_count) {
         text_add(out, "; no curve does better");
     }
 }

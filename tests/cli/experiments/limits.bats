@@ -144,7 +144,7 @@ INI
     export COLUMNS=200
     diff <("$ccsim" run base.ini -o out | lines_of | tee printed) - <<'TEXT'
 What limits the throughput with 32 clients:
-  2pl, wound-wait: the hot row (row 1 of counters). Of 32 clients, 1 makes progress and 31 wait for it.
+  2pl, wound-wait: the hot row (row 1 of counters). 1 of 32 clients makes progress; 31 wait.
   occ: wasted work. Aborted attempts take N of the CPU time.
 TEXT
     "$ccsim" report out --table text | lines_of | diff printed -
@@ -223,7 +223,7 @@ INI
 limit_of() { "$ccsim" run "$@" --runs 2 -j1 --no-plot --json -o out 2>/dev/null | jq -r '.limits[0] | "\(.limit): \(.sentence)"'; }
 
 @test "the limit is the cause, and not its symptom" {
-    [[ $(limit_of --workload job_queue -a occ -c 64 -T 15) == 'waits: conflicts. Of 64 clients, 1 makes progress and 6'?' retry.' ]]
+    [[ $(limit_of --workload job_queue -a occ -c 64 -T 15) == 'waits: conflicts. 1 of 64 clients makes progress; 6'?' retry.' ]]
     [[ $(limit_of --workload hot_row -a to -c 64 -T 15) == 'wasted_work: retries.'* ]]
     [[ $(limit_of --workload bank -a 2pl -c 64 --rows 10) == 'deadlocks: a jam'* ]]
     [[ $(limit_of --workload bank -a postgres -c 32) == 'deadlocks: '*timer* ]]

@@ -127,7 +127,7 @@ rare() {
 @test "the work of a backlog is not blamed on aborts" {
     nap app.sql 10
     sed -i 's/^.sleep.*/SELECT id FROM lamp; -- cost: 10ms/' app.sql
-    "$ccsim" run app.sql --rate 6000 --cpus 1 --runs 1 --no-plot -o r | grep 'the CPUs. They are 100% busy'
+    "$ccsim" run app.sql --rate 6000 --cpus 1 --runs 1 --no-plot -o r | grep 'the CPUs. They are 100% busy. Their costs are assumed'
 }
 
 @test "one note says that long transactions have used up the work" {
