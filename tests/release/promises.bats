@@ -43,11 +43,7 @@ equals_stored_runs() {
 @test "an interrupted experiment continues from its stored runs" {
     continues() {
         run -0 "$ccsim" run stored.ini -o interrupted --quiet --no-plot
-        if grep -q "^name *= sql" stored.ini; then # these runs are older than the revision of their workload
-            [[ $output =~ set\ aside\ [1-9][0-9]*\ stored\ runs.*workload.sql= ]]
-        else
-            [[ $output =~ ccsim:\ [1-9][0-9]*\ of\ [0-9]+\ runs ]]
-        fi
+        [[ $output =~ ccsim:\ [1-9][0-9]*\ of\ [0-9]+\ runs ]]
         equals_stored_runs interrupted
     }
     in_each_release continues

@@ -757,7 +757,6 @@ static void audit(const void *state, const struct store *store, struct workload_
 
 const struct workload_ops workload_sql = {
     .name = "sql",
-    .revision = 1,
     .summary = "transactions written in SQL, in files or in a section [sql]: docs/reference/sql.md",
     .options = &option_table,
     .state_size = sizeof(struct sql_load *),

@@ -37,5 +37,6 @@ void revisions_add(const struct revisions *revisions, const struct run_spec *spe
 /* revision_sql.c: whether the run has SQL that the correction `sql_meaning` can concern. */
 bool revision_sql_is_corrected(const struct run_spec *spec);
 bool revision_sql_may_copy_effect(const struct run_spec *spec);
+bool revision_sql_may_replace_or_guard(const struct run_spec *spec);
 
 #endif

@@ -2,6 +2,7 @@
  *
  * The words of the files decide, without their comments. A rule may also match SQL whose result stays the same, which
  * only costs a run. It must match all SQL whose result can change. */
+#include <stdio.h>
 #include <string.h>
 
 #include "sim/experiments/results/revision.h"
@@ -212,4 +213,33 @@ bool revision_sql_may_copy_effect(const struct run_spec *spec) {
         pair[0] = pair[1];
     }
     return has_effect && has_copy;
+}
+
+/* Whether the words are like `update t set n = n + 1 where id = :id and k = :k ;`. */
+static bool is_increment_by_key(const char *words) {
+    char column[64], source[64];
+    int length = 0;
+    if (sscanf(words, " update %*s set %63s = %63s %*[+-] %*s where %*s = :%*s%n", column, source, &length) != 2 ||
+        length == 0 || strcmp(column, source) != 0) {
+        return false;
+    }
+
+    const char *rest = words + length;
+    char variable[64];
+    while (sscanf(rest, " and %*s = :%63s%n", variable, &length) == 1) {
+        rest += length;
+    }
+    return strncmp(rest, " ;", strlen(" ;")) == 0;
+}
+
+/* Whether an UPDATE may replace a column, or may have a condition beyond its key. */
+bool revision_sql_may_replace_or_guard(const struct run_spec *spec) {
+    SCOPED_TEXT(words);
+    add_words(sweep_sql_facts(spec).text, product_dialect(spec->algorithm, spec->algorithm_options), &words);
+    for (const char *at = strstr(words.bytes, " update "); at != NULL; at = strstr(at + 1, " update ")) {
+        if (!is_increment_by_key(at)) {
+            return true;
+        }
+    }
+    return false;
 }

@@ -271,3 +271,18 @@ CASES
     run_sql app.sql costs.ini --set 'algorithm=postgres, mysql' --fresh
     [ "$(cell runs rollbacks 1) $(cell runs rollbacks 2)" = "0 0" ]
 }
+
+@test "a stored run stays valid if each UPDATE only increments a row by its key" {
+    while IFS='|' read -r revised clauses; do
+        app '-- transaction one' '\set k 1' 'UPDATE c SET n = n - 1 WHERE id = :k;' "UPDATE c SET $clauses;"
+        rm -rf out
+        run_sql app.sql --set algorithm=postgres --set system.terminals=1 --set experiment.duration=20ms
+        [ "$(grep -c sql_updates=1 out/.runs.part)" -eq "$revised" ] || { echo "$clauses" && false; }
+    done <<'CASES'
+0|n = n + 1 WHERE id = :k AND n = :k
+1|n = id + 1 WHERE id = :k
+1|n = n + 1, id = 1 WHERE id = :k
+1|n = n + 1 WHERE id = :k AND n > :k
+1|n = n + 1 WHERE id = :k AND n = 0
+CASES
+}
