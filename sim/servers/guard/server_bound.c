@@ -6,7 +6,7 @@
 enum { NESTING_MAX = 32 };
 
 /* A search for rows of one table. */
-struct server_search {
+struct bound_search {
     const struct server_catalog *catalog;
     const struct server_words *statement;
     const char *table, *alias;
@@ -90,7 +90,7 @@ static bool is_limited(const struct server_words *statement, const struct server
 }
 
 /* Whether the subquery reads the row of the outer search, so that its result differs from row to row. */
-static bool is_correlated(const struct server_search *search, const struct server_words *query) {
+static bool is_correlated(const struct bound_search *search, const struct server_words *query) {
     bool has_qualifier = false;
     for (size_t at = 0; at < query->count; at++) {
         if (strcasecmp(server_words_text(query, at), search->alias) != 0) {
@@ -106,14 +106,14 @@ static bool is_correlated(const struct server_search *search, const struct serve
 
 /* ---- Conditions ---- */
 
-static bool is_column(const struct server_search *search, const char *name) {
+static bool is_column(const struct bound_search *search, const char *name) {
     SCOPED_TEXT(member);
     text_add(&member, "%s.%s", search->table, name);
     return server_names_has(&search->catalog->objects, member.bytes);
 }
 
 /* Whether the side of an = or an IN has few values, which are the same for all rows. */
-static bool has_few_values(const struct server_search *search, const struct server_words *side, bool is_list) {
+static bool has_few_values(const struct bound_search *search, const struct server_words *side, bool is_list) {
     for (size_t at = 0; at < side->count; at++) {
         if (SERVER_HAS(side, at, "( select", "( with")) {
             struct server_words query = inside(side, at);
@@ -146,7 +146,7 @@ static bool is_only(const struct server_words *side, const char *column) {
 
 /* Whether the comparison allows only a few values of the column. NULL stands for any column that is compared with a
  * query with a LIMIT. */
-static bool comparison_pins(const struct server_search *search, const struct server_words *comparison,
+static bool comparison_pins(const struct bound_search *search, const struct server_words *comparison,
                             const char *column) {
     size_t sign = SERVER_FIND(comparison, 0, "=", "in");
     if (sign == 0 || sign + 1 >= comparison->count) {
@@ -166,7 +166,7 @@ static bool comparison_pins(const struct server_search *search, const struct ser
            (is_only(&right, column) && has_few_values(search, &left, is_list));
 }
 
-static bool pins(const struct server_search *search, struct server_words condition, const char *column, int depth) {
+static bool pins(const struct bound_search *search, struct server_words condition, const char *column, int depth) {
     if (depth > NESTING_MAX) {
         return false;
     }
@@ -188,7 +188,7 @@ static bool pins(const struct server_search *search, struct server_words conditi
     return is_choice ? first_pins && rest_pins : first_pins || rest_pins;
 }
 
-static bool pins_key(const struct server_search *search, struct server_words condition) {
+static bool pins_key(const struct bound_search *search, struct server_words condition) {
     const struct server_catalog *catalog = search->catalog;
     for (size_t i = 0; i < catalog->key_names.count;) {
         const char *key = catalog->key_names.items[i];
@@ -206,7 +206,7 @@ static bool pins_key(const struct server_search *search, struct server_words con
 /* ---- Writes ---- */
 
 /* `words` begin with the name of the table, and reach to the end of the query. */
-static bool finds_few_rows(struct server_search search, const struct server_words *words) {
+static bool finds_few_rows(struct bound_search search, const struct server_words *words) {
     size_t start = SERVER_FIND(words, 0, "where");
     size_t joined = SERVER_FIND(words, 0, "join");
     search.has_join = SERVER_FIND(words, 0, "from", "using", "join") < start ||
@@ -243,7 +243,7 @@ static bool reads_existing_table(const struct server_catalog *catalog, const str
     return false;
 }
 
-static bool inserts_few_rows(struct server_search search, const struct server_words *statement,
+static bool inserts_few_rows(struct bound_search search, const struct server_words *statement,
                              const struct server_words *insert) {
     if (SERVER_FIND(insert, 0, "values", "value", "set") < SERVER_FIND(insert, 0, "select", "on")) {
         return true;
@@ -268,7 +268,7 @@ static bool inserts_few_rows(struct server_search search, const struct server_wo
     return SERVER_HAS(&source, 0, "dual") || finds_few_rows(search, &source);
 }
 
-static bool write_has_bound(struct server_search search, const struct server_words *statement, size_t at) {
+static bool write_has_bound(struct bound_search search, const struct server_words *statement, size_t at) {
     struct server_words write = server_words_slice(statement, at, SERVER_FIND(statement, at, ")", "returning"));
     if (SERVER_HAS(&write, 0, "merge")) {
         return !reads_existing_table(search.catalog, statement) && !contains(&write, SERVER_PHRASES("by source"));
@@ -283,7 +283,7 @@ static bool write_has_bound(struct server_search search, const struct server_wor
 }
 
 bool server_bound_exists(const struct server_catalog *catalog, const struct server_words *statement) {
-    struct server_search search = {.catalog = catalog, .statement = statement};
+    struct bound_search search = {.catalog = catalog, .statement = statement};
     for (size_t at = 0; at < statement->count; at++) {
         bool may_begin = at == 0 || SERVER_HAS(statement, at - 1, "(", ")", "analyze", "as");
         bool is_write = SERVER_HAS(statement, at, "insert", "replace", "update", "delete", "merge") &&

@@ -160,7 +160,7 @@ static __attribute__((noinline)) bool add_readers(struct serial_graph *graph, st
     }
 
     for (size_t i = 0; i < graph->marks.found.count; i++) {
-        const struct mark *mark = graph->marks.found.items[i];
+        const struct read_mark *mark = graph->marks.found.items[i];
         struct serial_txn *reader = (struct serial_txn *)mark->owner;
         if (reader->visited == visit || serial_is_doomed(reader)) {
             continue;
