@@ -69,10 +69,10 @@ static void shift(struct sql_digits *n, int places) {
         return;
     }
 
-    if (places > 0) {
+    if (places >= 0) {
         memmove(n->digit + places, n->digit, (size_t)n->count);
         memset(n->digit, 0, (size_t)places);
-    } else if (places < 0) {
+    } else {
         memmove(n->digit, n->digit - places, (size_t)n->count - (size_t)-places);
     }
     n->count += places;
