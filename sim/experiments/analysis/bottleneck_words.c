@@ -9,7 +9,10 @@
 enum { NAMES_LENGTH_MAX = 100 };
 
 static double rounded_count(double count) {
-    return count >= 10 ? round(count) : statistics_round(count, count < 1 ? 1 : 2);
+    if (count >= 10) {
+        return round(count);
+    }
+    return statistics_round(count, count < 1 ? 1 : 2);
 }
 
 /* Returns whether the count is exactly one. */
@@ -27,7 +30,8 @@ static void add_counts(const struct bottleneck *lowest, const struct bottleneck 
     bool is_one = add_count(lowest->progressing, highest->progressing, out);
     text_add(out, " of ");
     add_count(lowest->all, highest->all, out);
-    text_add(out, " %s %s progress; ", lowest->has_clients ? "clients" : "transactions", is_one ? "makes" : "make");
+    text_add(out, " %s", lowest->has_clients ? "clients" : "transactions");
+    text_add(out, " %s progress; ", is_one ? "makes" : "make");
     is_one = add_count(lowest->hindered, highest->hindered, out);
     text_add(out, " %s%s.", is_one ? "must " : "", bottleneck_words[lowest->cause].activity);
 }

@@ -11,8 +11,8 @@
 #include "workloads/workload.h"
 
 #define MEMORIES_MIN 200  /* against an independent simulator, 100 gave unsafe answers */
-#define RARE_MIN     30   /* of a slow type. The mean of so many exponential times has an error below 20% */
-#define SEEN_MIN     3    /* convention: so many transactions show that a type is short */
+#define RARE_MIN     30   /* transactions of a slow type. The mean of 30 exponential times has an error of 18% */
+#define SEEN_MIN     3    /* convention: three transactions show that a type is short */
 #define SHORT_MS     1000 /* convention: a transaction is short up to this time, if the objective gives no time */
 
 /* The sums over the runs. */

@@ -55,10 +55,14 @@ static struct finding_border border_of(const struct finding_graph *graph, size_t
         border.count++;
         if (keeps_up(dot)) {
             border.good_count++;
-            border.good = is_found ? border.good : dot;
+            if (!is_found) {
+                border.good = dot;
+            }
         } else if (fails(dot)) {
             border.bad_count++;
-            border.bad = is_found ? border.bad : dot;
+            if (!is_found) {
+                border.bad = dot;
+            }
         }
     }
     return border;

@@ -20,7 +20,7 @@
 #define BACKLOG_MIN             10   /* the standard deviation of the queue at a server that is 90% busy (M/M/1) */
 #define GAVE_UP_SHARE           0.05 /* above this share, the true p95 belongs to a transaction that gave up */
 #define RISING_DRIFT            0.05 /* convention: above this drift, the throughput is still rising */
-#define COMMITS_MIN             20   /* one of two equal clients makes 80% of so many commits in only 1% of the runs */
+#define COMMITS_MIN             20   /* one of two equal clients makes 80% of 20 commits in only 1% of the runs */
 #define ENDED_MIN               20   /* in a shorter run, one transaction changes the throughput by more than 5% */
 #define OUTLIER_FACTOR \
     10 /* retries give about exponential times, of which 5 in 100,000 exceed this multiple of the mean */

@@ -11,7 +11,7 @@
 #include "workloads/workload.h"
 
 #define FREE_ABORT_SHARE    0.1  /* of one access. At a lower mean, nine of ten aborts come before their first access */
-#define SAMPLE_MIN          100  /* the mean of so many exponential costs has a standard error of 10% */
+#define SAMPLE_MIN          100  /* the mean of 100 exponential costs has a standard error of 10% */
 #define SHORTENED_SHARE     0.7  /* of the usual time: three of those errors below it */
 #define DELAYS_MATTER_ABOVE 0.25 /* at this abort rate, a third of a restart delay falls on each commit */
 

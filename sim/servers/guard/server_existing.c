@@ -225,7 +225,7 @@ static void check_reset(const struct server_consent *consent, const struct serve
 
 /* ---- Files ---- */
 
-/* The only script is load whatever it holds, so it may be a seed or a migration. */
+/* A single script always counts as load, even if it is really a seed or a migration. */
 static void check_script(const struct server_consent *consent, const struct sql_piece *file) {
     SCOPED_TEXT(sql);
     for (size_t i = 0; i < consent->script->steps.count; i++) {
