@@ -81,8 +81,15 @@ void timeline_csv(const struct timeline_run *runs, size_t count, struct text *ou
     for (size_t i = 0; i < count; i++) {
         has_sites = has_sites || runs[i].trace->sites.count > 0;
     }
-    text_add(out, TIMELINE_COLUMNS "%s%s\n", has_sites ? TIMELINE_SITE_COLUMNS : "",
-             count > 1 ? TIMELINE_PANEL_COLUMN : "");
+
+    text_add(out, TIMELINE_COLUMNS);
+    if (has_sites) {
+        text_add(out, TIMELINE_SITE_COLUMNS);
+    }
+    if (count > 1) {
+        text_add(out, TIMELINE_PANEL_COLUMN);
+    }
+    text_add(out, "\n");
 
     for (const struct timeline_run *run = runs; run < runs + count; run++) {
         for (size_t i = 0; i < run->trace->spans.count; i++) {

@@ -70,13 +70,17 @@ struct sql_version_change sql_version_place(struct sql_project *files) {
         return as_load;
     }
 
+    struct sql_version_change as_setup = {.position = counterpart, .is_setup = true, .suffix = ""};
+    if (counterpart == SIZE_MAX) {
+        as_setup.position = behind_setup;
+        as_setup.is_added = true;
+    }
+
     /* Without its role, a down.sql would be skipped. */
-    bool needs_role = strcasestr(file->path, "down.sql") != NULL && file->suffix[0] == '\0';
-    bool is_added = counterpart == SIZE_MAX;
-    return (struct sql_version_change){.position = is_added ? behind_setup : counterpart,
-                                       .is_added = is_added,
-                                       .is_setup = true,
-                                       .suffix = needs_role ? SQL_PROJECT_SETUP : ""};
+    if (strcasestr(file->path, "down.sql") != NULL && file->suffix[0] == '\0') {
+        as_setup.suffix = SQL_PROJECT_SETUP;
+    }
+    return as_setup;
 }
 
 const char *sql_version_suffix(const struct sql_project *files, size_t number, struct sql_version_change change) {
