@@ -66,7 +66,8 @@ struct timeline_panel {
 
     const char *graph; /* from timeline_graph; "" if no transaction waits */
     double at_ms;      /* the instant of the graph */
-    bool has_deadlock, is_deadlocked[TIMELINE_LANES];
+    bool has_deadlock;
+    int next_in_deadlock[TIMELINE_LANES]; /* the lane for which a deadlocked lane waits, or 0 */
 };
 
 struct timeline_view {

@@ -61,7 +61,8 @@ static json_t *deadlocked_waits(const struct trace *trace) {
     for (size_t i = 0; i < trace->edges.count; i++) {
         const struct trace_edge *edge = &trace->edges.items[i];
         if (timeline_is_on_cycle(trace, edge)) {
-            json_array_append_new(waits, json_pack("{s:i}", "lane", (int)edge->from.lane));
+            json_array_append_new(waits,
+                                  json_pack("{s:i, s:i}", "lane", (int)edge->from.lane, "blocker", (int)edge->to.lane));
         }
     }
     return waits;
@@ -146,7 +147,8 @@ static bool panel_read(json_t *object, struct timeline_panel *panel, json_error_
     for (size_t i = 0; i < TIMELINE_LANES; i++) {
         const char *name = json_string_value(json_array_get(names, i));
         panel->lane_names[i] = name != NULL ? name : "";
-        panel->is_deadlocked[i] = item_of_lane(deadlocked, i + 1) != NULL;
+        panel->next_in_deadlock[i] =
+            (int)json_integer_value(json_object_get(item_of_lane(deadlocked, i + 1), "blocker"));
 
         const json_t *end = item_of_lane(json_object_get(object, "later_ends"), i + 1);
         panel->work.later_ends[i].attempt = json_number_value(json_object_get(end, "attempt"));

@@ -38,6 +38,10 @@ refused() {
     trace -o out --no-plot >/dev/null
     [ "$(grep -c 'penwidth=4]' out/waits.dot)" -ge 2 ]
     [ "$(grep -c deadlocked out/timeline.gp)" -eq "$(grep -c 'penwidth=4]' out/waits.dot)" ]
+    # The red arrows form a cycle: each lane that one of them leaves is reached by another.
+    sed -n 's/^set arrow from [^ ]* \([0-9]*\) to [^ ]* \([0-9]*\) .*B00020.*/\1 \2/p' out/timeline.gp >arrows
+    [ "$(wc -l <arrows)" -ge 2 ]
+    diff <(cut -d' ' -f1 arrows | sort) <(cut -d' ' -f2 arrows | sort)
     grep -q ',abort,.*deadlock$' out/trace.csv
 }
 
