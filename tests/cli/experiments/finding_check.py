@@ -134,7 +134,13 @@ def check_question(sentence, points):
         assert beats(start, end) if match[4] == "falls" else beats(end, start)
         check_number(match[5], start.tps)
         check_number(match[6], end.tps)
-        return "change"
+        if lead := re.search(rf", and (\S+) leads with {NUMBER}$", sentence):
+            check_lead(points, lead[1], end.x, None)
+            check_number(lead[2], select(points, lead[1], end.x, None)[0].tps)
+        if " clients, " not in sentence:
+            return "change"
+        assert start.tps == max(p.tps for p in select(points, match[3])) and beats(start, end, 2)
+        return "collapse"
     return None
 
 
@@ -143,19 +149,6 @@ def check(sentence, points):
     sentence = re.sub(r"rate (\d+(?: to \d+)?)", r"\1 arrivals", sentence)
     if kind := check_question(sentence, points):
         return kind
-
-    fall = rf"{AT}(\S+) falls from {NUMBER} to {NUMBER} commits/s(?:, and (\S+) leads with {NUMBER})?"
-    if match := re.fullmatch(fall + r"(?:, after its peak at (\d+) .*)?", sentence):
-        x, algorithm, high, low, leader, leader_tps, peak_x = match.groups()
-        peak = max(select(points, algorithm), key=lambda p: p.tps)
-        [last] = select(points, algorithm, x)
-        assert beats(peak, last, 2) and peak_x in (None, str(peak.x))
-        check_number(high, peak.tps)
-        check_number(low, last.tps)
-        if leader:
-            check_lead(points, leader, x)
-            check_number(leader_tps, select(points, leader, x)[0].tps)
-        return "collapse"
 
     if match := re.fullmatch(rf"(\S+) leads at {RANGE}, and (\S+) at {RANGE}", sentence):
         check_lead(points, *match.groups()[:3])
