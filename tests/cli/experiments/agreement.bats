@@ -125,3 +125,11 @@ hot=(--workload hot_row --warmup 1)
     has out/overview.gp 'loss < 5% is met'
     "$ccsim" "${compare[@]}" --slo 'anomalies_lost_update >= 0' --no-plot
 }
+
+@test "lost updates miss every requirement, and a verdict says if it did not look for them" {
+    compare=(run safe.sql --against racy.sql -c 4 -T 5 --warmup 1 --runs 2 --require met --no-plot)
+    run -1 "$ccsim" "${compare[@]}"
+    run -1 "$ccsim" "${compare[@]}" --slo 'p50 < 1s'
+    run -0 "$ccsim" "${compare[@]}" --certify no
+    [[ $output == *'a lost update would go unnoticed'* ]]
+}
