@@ -36,12 +36,14 @@ static void check_point(struct experiment *experiment, const struct run_spec *sp
         return;
     }
 
-    double arrivals = arrivals_between(spec, 0, (double)spec->duration_ns);
+    /* The lead-in has the rate of the first nanosecond. */
+    double lead_in_ns = (double)system->lead_in_ns;
+    double arrivals = lead_in_ns * arrivals_between(spec, 0, 1) + arrivals_between(spec, 0, (double)spec->duration_ns);
     if (has_chosen_length && arrivals > ARRIVALS_MAX) {
         mistakes_add(&experiment->mistakes, sweep_default_place(),
                      "a run needs %.0f s to show the %s, and so has %.0f arrivals. "
                      "Use shorter times or lower rates, or set --duration to run it anyway",
-                     (double)spec->duration_ns / 1e9, load_change_of(system).noun, arrivals);
+                     (lead_in_ns + (double)spec->duration_ns) / 1e9, load_change_of(system).noun, arrivals);
     }
 }
 

@@ -113,6 +113,8 @@ values() { mlr --icsv --onidx put -q "print $2" "out/$1.csv" | xargs; }
     run simulate load.sql --rate 50 --stall 24h
     [ "$status" -eq 2 ]
     [[ $output == *'the stall holds back 4320000 arrivals'* ]]
+    run simulate load.sql --rate 50 --stall 1s --lead-in 8760h --dry-run
+    [ "$status" -eq 2 ]
     run simulate load.sql --rate '50/s 8760h, 100/s 5s, 50/s'
     [ "$status" -eq 2 ]
     [[ $output == *'or set --duration to run it anyway'* ]]
