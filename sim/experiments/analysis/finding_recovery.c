@@ -86,6 +86,8 @@ void finding_add_recovery(const struct cells *rows, struct text *out) {
         text_add(out, "%zu of %zu cases do not%s recover", failed, points, adverb);
     } else if (failed > 0) {
         text_add(out, "%s %s not%s recover", names.bytes, failed == 1 ? "does" : "do", adverb);
+    } else if (longest_s == 0) {
+        text_add(out, "%s recovers at once", points == 1 ? cells_at(rows, 1, 0) : "every case");
     } else if (points == 1) {
         text_add(out, "%s recovers in about %g s", cells_at(rows, 1, 0), recovery_rows_round(longest_s));
     } else {

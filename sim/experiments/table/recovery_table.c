@@ -15,7 +15,9 @@ static void add_answer(const struct cells *rows, size_t row, struct text *out) {
     double seconds = recovery_rows_round(cells_value(rows, row, "recovery_s"));
     double growth = recovery_rows_round(cells_value(rows, row, "backlog_growth_tps"));
     double recovered = cells_value(rows, row, "recovered_runs");
-    if (recovery_rows_say(rows, row, "yes")) {
+    if (recovery_rows_say(rows, row, "yes") && seconds == 0) {
+        text_add(out, "at once");
+    } else if (recovery_rows_say(rows, row, "yes")) {
         text_add(out, "after %g s", seconds);
     } else if (recovery_rows_say(rows, row, "draining")) {
         text_add(out, "after about %g s: still draining", seconds);
