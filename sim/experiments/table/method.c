@@ -64,7 +64,7 @@ static void add_automatic_length(struct method_lengths lengths, struct text *out
     if (lengths.shortest < lengths.longest) {
         text_add(out, "%s to ", text_number(number, lengths.shortest));
     }
-    text_add(out, "%s s)", text_number(number, lengths.longest));
+    text_add(out, "%s s on average)", text_number(number, lengths.longest));
 }
 
 void method_add(const struct experiment_facts *facts, const struct cells *summary, double replications_min,
