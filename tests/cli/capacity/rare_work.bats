@@ -2,6 +2,7 @@
 # Plans and checks for spikes, and for rare or slow transactions. An independent simulator of queues gave the true answers
 # in queues/cases.jsonl.
 
+bats_require_minimum_version 1.5.0
 load ../common
 
 setup() {
@@ -76,6 +77,39 @@ spike=(--rate '20/s 10s, 60/s 5s, 20/s' -T 30)
     verdict_is met
 }
 
+@test "a type that never ran is named beside a maximum, and gets no impossible length" {
+    write_shop 1 2s
+    load=(--set rates.page=50/s --set rates.report=0.0001/h -T 20 --runs 3)
+    simulate "${load[@]}" --slo 'response_max_ms < 1s'
+    verdict_is met 'without report, which never ran'
+    simulate "${load[@]}" --slo 'page.p99 < 1s'
+    verdict_is undecided 'No run is long enough'
+}
+
+@test "a run names a type that it did not see, and the advised worst case takes one more connection" {
+    write_shop 1 2s
+    simulate --rate 20 --rates.report 0.01/h -T 20
+    grep -q 'no complete report.*--clients.report 1' run.json
+    simulate --rate 20 --weights.report 0 -T 20
+    absent rare_type <run.json
+
+    # The pages keep 0.4 connections busy.
+    run -0 "$ccsim" plan shop.sql --rate 20 --clients.report 1 --vary pool --slo 'page.p99 < 500ms'
+    [[ $output == *'needs 2 connections'* ]]
+}
+
+@test "a rate in the mark of a type is refused" {
+    write_shop '1, rate 1/h' 2s
+    run -2 simulate
+    [[ $output == *'shop.sql:3'*'the only setting'* ]]
+}
+
+@test "a spike that leaves no backlog needs no time to recover" {
+    write_shop 1 20ms
+    simulate "${spike[@]}" --series 5s
+    jq -e '.recovery[0].recovery_s == 0' run.json
+}
+
 @test "an undecided check gets stored runs, unless their number is given" {
     # No report waits, and exp(-5.2) = 0.55% of them take over 52 s.
     write_shop 0 'exp(10s)'
@@ -88,8 +122,11 @@ spike=(--rate '20/s 10s, 60/s 5s, 20/s' -T 30)
     verdict_is met
     [ "$(jq .runs run.json)" -eq "$(($(wc -l <out/runs.csv) - 1))" ]
     mv out/runs.csv one.csv
-    simulate "${check[@]}" -j3
+    stored=$(jq -r .command out/manifest.json)
+    eval "\"\$ccsim\" ${stored#ccsim } -j3 --no-plot"
     cmp one.csv out/runs.csv
+    run -0 "$ccsim" merge out -o merged --no-plot
+    [[ $output == *'the merge omits stored runs'* ]]
 }
 
 @test "runs that collapse prevent met, even if all runs together meet the limit" {
