@@ -15,7 +15,12 @@ count() { awk -v kinds="^($1)$" '$1 == "#" && $2 ~ kinds && NF == 3 { sum += $3 
 passed=0 failed=0 skipped=0
 # One file at a time, because browsers and workers use all cores.
 for file in "$@"; do
-    page/node_modules/.bin/tsx --test --test-reporter=tap "$file" >"$log" 2>&1
+    # Firefox takes the student's basic steps. With CCSIM_LONG, it repeats the other files too.
+    browser=()
+    [[ -n ${CCSIM_LONG:-}${CCSIM_BROWSER:-} || $file == */browser.test.ts ]] || browser=(CCSIM_BROWSER=Chromium)
+
+    started=$SECONDS
+    env "${browser[@]}" page/node_modules/.bin/tsx --test --test-reporter=tap "$file" >"$log" 2>&1
     status=$? bad=$(count 'fail|cancelled') verdict=ok
     if [ "$bad" -eq 0 ] && { [ "$status" -ne 0 ] || [ "$(count tests)" -eq 0 ]; }; then
         bad=1
@@ -24,7 +29,7 @@ for file in "$@"; do
         verdict=FAIL
         cat "$log"
     fi
-    printf '%-4s %s: %d tests, %d failures\n' "$verdict" "$file" "$(count tests)" "$bad"
+    printf '%-4s %s: %d tests, %d failures, %d s\n' "$verdict" "$file" "$(count tests)" "$bad" $((SECONDS - started))
     passed=$((passed + $(count pass))) failed=$((failed + bad)) skipped=$((skipped + $(count skipped)))
 done
 echo "$passed passed, $failed failed, $skipped skipped"

@@ -39,9 +39,10 @@ for (const folder of ["configs/schedules", "page/tests/released"]) {
   });
 }
 
-test("1,000 random schedules", async () => {
+test("random schedules", async () => {
+  const count = process.env.CCSIM_LONG ? 1000 : 100;
   const kinds = new Set<string>();
-  for (let first = 0; first < 1000; first += 20) {
+  for (let first = 0; first < count; first += 20) {
     const schedules = Array.from({ length: 20 }, (_, index) => randomSchedule(first + index));
     const plays = await compare(HEADER + schedules.join("\n\n"));
     assert.equal(plays.length, schedules.length * all.length);

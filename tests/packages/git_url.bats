@@ -14,7 +14,8 @@ setup_file() {
     "${git[@]}" -c user.name=test -c user.email=test@example.org commit --quiet --no-gpg-sign --message 'Add ccsim'
     [ "$(id -u)" -ne 0 ] || chown -R $nobody:$nobody "$user_home"
 
-    installed sh -c 'cd && git clone "file://$HOME/origin.git" ccsim && make -C ccsim install PREFIX="$HOME/.local"'
+    # Optimising would take longer than all the tests.
+    installed sh -c 'cd && git clone "file://$HOME/origin.git" ccsim && make -C ccsim install OPT=-O0 PREFIX="$HOME/.local"'
     rm -rf "$user_home/ccsim" # the installation must not need the clone
 }
 

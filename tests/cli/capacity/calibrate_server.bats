@@ -11,7 +11,7 @@ server() {
 }
 
 setup() {
-    [ -n "${CCSIM_LONG:-}" ] || skip 'needs CCSIM_LONG'
+    only_long
     bin=$(compgen -G "${CCSIM_POSTGRES_PREFIX:-/usr/lib/postgresql/*}/bin" | sort -V | tail -n 1)
     [ -x "$bin/initdb" ] || skip 'needs PostgreSQL'
     unset "${!PG@}"

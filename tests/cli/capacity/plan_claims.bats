@@ -13,6 +13,7 @@ plan() { "$ccsim" plan shop.sql -q --set experiment.duration=2s --set experiment
 orders() { plan --vary rates.order --set clients.report=4 "$@"; }
 
 @test "an objective and the varied load belong to one type" {
+    only_long
     # Two rows are held for at least 4 ms each. A report takes 10 ms, which the objective must not see.
     orders --slo 'order.p50 < 8ms' --json >out
     jq -e '(.answers | length) == 1 and .value > 100 and .value < 500 and .confirmed == false' out
@@ -48,6 +49,7 @@ at() { plan --vary rates.order --from "$1" --to "$1" --set rates.report=5000/s -
 }
 
 @test "the value to plan with also passes as the only value" {
+    only_long
     for seed in 6 7; do
         rate=$(orders --slo 'p99 < 25ms' --seed "$seed" --json | jq .value)
         orders --slo 'p99 < 25ms' --seed "$seed" --from "$rate" --to "$rate" --require met
@@ -65,6 +67,7 @@ at() { plan --vary rates.order --from "$1" --to "$1" --set rates.report=5000/s -
 }
 
 @test "the sensitivity leaves out a change within the noise" {
+    only_long
     orders --slo 'order.response_mean < 30ms' --json >out
     jq -e '.sensitivity | (first | .price == "the sleeps inside transactions" and .within_noise == false) and
         (last | .within_noise and .value == null)' out
@@ -102,6 +105,7 @@ CASES
 }
 
 @test "plan says why it searches several times, and names the key of the pool" {
+    only_long
     run -0 plan --vary rates.order --from 50/s --to 50/s --slo 'order.p99 < 1s'
     [[ $output == *"no load of their own"* ]]
     run -0 orders --from 50/s --to 50/s --slo 'order.p99 < 1s'

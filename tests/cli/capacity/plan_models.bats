@@ -8,11 +8,11 @@ setup() {
     sed -n '/^CREATE TABLE stock/,/^COMMIT;/p' "$root/README.md" >shop.sql
 }
 
-@test "the README's plan answers under every database model" {
+@test "the README's plan answers under other database models" {
     local models shorter=(-T 2s --runs 1)
     [ -z "${CCSIM_LONG:-}" ] || shorter=()
     models=$("$ccsim" list algorithms --json | jq -r '.[] | select(.family | test("SQL|InnoDB|Oracle|Distributed")) | .name')
-    [ -n "${CCSIM_LONG:-}" ] || models=$(grep -Ev -e '-(r[ucr]|rcsi|ser|snapshot)$' <<<"$models")
+    [ -n "${CCSIM_LONG:-}" ] || models=$(grep -Ex 'mysql|sqlite' <<<"$models")
     grep -x mysql <<<"$models"
 
     for model in $models; do

@@ -87,6 +87,7 @@ request() {
 }
 
 @test "thinking clients keep a reserve against a collapse" {
+    only_long
     # 6,150 clients pass runs of a minute, but collapse within ten.
     cd "$BATS_TEST_TMPDIR"
     "$ccsim" plan --workload bank -a 2pl --think-time 'exp(5s)' --vary clients --from 4096 --to 8192 --p99 400ms -j1 --json |

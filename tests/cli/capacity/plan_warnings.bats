@@ -42,6 +42,7 @@ INI
 }
 
 @test "a point where one client makes all commits has a warning and ranks last" {
+    only_long
     plan --json --to 32 --slo 'response_p50_ms < 100' >out
     jq -e '.complete and .best == "2pl" and .answers[1].value > .answers[0].value' out
     jq -e '.answers[0].starvation == null and (.answers[1].starvation | test("write_conflict"))' out
@@ -51,6 +52,7 @@ INI
 }
 
 @test "the report fits the terminal and loses no number" {
+    only_long
     numbers() { grep -oE '[0-9][0-9.]*' "$1" | sort -u; }
     for axis in 'algorithm=2pl si occ' 'workload.hot_rows=1 2 4'; do
         wide=(--to 8 --slo 'response_p95_ms < 100' --slo 'wait_p95_ms < 90' --set "$axis")
@@ -80,6 +82,7 @@ shop() {
 }
 
 @test "a percentile of all transactions does not hide a slow type or its backlog" {
+    only_long
     shop '-- transaction buy, weight 1' 'UPDATE t SET n = n + 1 WHERE id = 1; -- cost: 100ms' \
         '-- transaction look, weight 49' 'SELECT n FROM t WHERE id = 1; -- cost: 1ms'
     sentence() { "$ccsim" plan shop.ini -q --json --from "$1" --to "$1" --slo "$2" | jq -r .sentence; }
@@ -116,6 +119,7 @@ slow_sql() {
 }
 
 @test "a plan warns of rare transactions that are too slow for its runs" {
+    only_long
     for time in 20s 20ms; do
         slow_sql $time
         printf '%s\n' '-- transaction fast weight 999' 'SELECT n FROM t; -- cost: 2ms' >>slow.sql
@@ -126,6 +130,7 @@ slow_sql() {
 }
 
 @test "a cost that is planned close to an overload gets a warning" {
+    only_long
     slow_sql 0ms
     sed -i 's/SELECT.*/UPDATE t SET n = n + 1;/' slow.sql
     "$ccsim" plan slow.sql --vary log_force --rate 500 --p99 10s --json | jq -r .sentence | grep 'close to an overload'

@@ -151,6 +151,7 @@ spike=(--rate '20/s 10s, 60/s 5s, 20/s' -T 30)
 pool() { "$ccsim" plan shop.sql --vary pool --rate "$1" --slo "page.p95 < $2" --runs 1 -j1 --json | jq -e .value; }
 
 @test "more load, a spike or a stricter objective never needs clearly fewer connections" {
+    only_long
     write_shop $((10 + RANDOM % 20)) $((40 + RANDOM % 40))s
     rate=$((5 + RANDOM % 5))
     calm=$(pool "$rate" 2s)

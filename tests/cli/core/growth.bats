@@ -45,10 +45,11 @@ load ../common
 
 @test "certifying range reads in SQL is linear, also beside an open reader" {
     "$build/growth" sql 2 2 2 mysql
+    [ -n "${CCSIM_LONG:-}" ] || return 0
     "$build/growth" sql 2 3 3 postgres
     "$build/growth" sql 2 1 1 postgres-ser
     "$build/growth" sql 2 2 2 innodb-ser
-    for algorithm in ${CCSIM_LONG:+mysql postgres postgres-ser innodb-ser}; do
+    for algorithm in mysql postgres postgres-ser innodb-ser; do
         "$build/growth" sql 2 4 9 "$algorithm"
     done
 }

@@ -55,6 +55,7 @@ instructions() {
 }
 
 @test "a step of a long transaction takes about as many instructions as a step of a short one" {
+    only_long
     strip -o stripped "$ccsim" # valgrind would read the debug information at each start
     read_short=$(instructions 250 1ms) read_long=$(instructions 2000 1ms)
     short=$(($(instructions 250 20s) - read_short)) long=$(($(instructions 2000 20s) - read_long))

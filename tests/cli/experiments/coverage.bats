@@ -26,7 +26,7 @@ intervals() {
 }
 
 @test "the intervals of unmarked values cover the true values, and p99 has no bias" {
-    [[ -n ${CCSIM_LONG:-} ]] || skip 'only in make check-long'
+    only_long
     intervals '1 hot row, 4 clients' 80 4000 --workload hot_row -a 2pl -c 4
     intervals '2 thrashing bank' 30 2000 --workload bank -a 2pl -c 96
     intervals '3 90% load' 80 20000 --workload hot_row -a 2pl --rate 100

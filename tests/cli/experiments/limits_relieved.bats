@@ -54,6 +54,7 @@ relieve() {
 }
 
 @test "relieving the named limit raises the throughput by 20% at 54 of 60 points" {
+    only_long
     cd "$BATS_TEST_TMPDIR"
     printf '%s\n' '[experiment]' 'replications = 1' 'warmup = 2s' 'duration = 10s' 'run_length = auto' 'certify = no' >base.ini
     local seed=$((20260100 + ${CCSIM_SEED:-1})) tried=0 gained=0 drawn sentence gain

@@ -77,6 +77,7 @@ lacks() { [ "$(grep -c "$1" said)" -eq 0 ]; }
 }
 
 @test "plan accepts rates without a finite decimal form" {
+    only_long
     for rate in 100/min 83/min 1000/h 0.3333333333333/s; do
         "$ccsim" plan "$cases/give_up.ini" --slo 'response_p99_ms < 20000' --set experiment.duration=5min \
             --set system.arrival_rate=$rate | grep version-column

@@ -84,6 +84,7 @@ nap() { printf '%s\n' 'CREATE TABLE lamp (id int PRIMARY KEY);' 'INSERT INTO lam
 }
 
 @test "two overloaded versions are compared by their throughput, and only in runs of one length" {
+    only_long
     nap old.sql 10
     nap new.sql 8
     "$ccsim" run old.sql --against new.sql -o r --no-plot --pool 1 --rate 300 -T 5s | grep 'faster (throughput'

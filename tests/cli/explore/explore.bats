@@ -280,7 +280,7 @@ CASES
 
 # A worker stops the program if two walks that share a state later differ in their options.
 @test "workers agree on the states of a queue on one row" {
-    [ -n "${CCSIM_LONG:-}" ] || skip "make check-long"
+    only_long
     {
         echo 'CREATE TABLE a (id int PRIMARY KEY, v int); INSERT INTO a VALUES (1, 0);'
         for s in 1 2 3 1 2 3; do echo "UPDATE a SET v = v * 7 + $s WHERE id = 1; -- T$s"; done

@@ -52,7 +52,7 @@ TEXT
 }
 
 @test "all of the model's cases agree in every order" {
-    [ -n "${CCSIM_LONG:-}" ] || skip "make check-long"
+    only_long
     "$cases/compare_orders.py" "$ccsim" "$cases/explored.jsonl.xz"
 }
 

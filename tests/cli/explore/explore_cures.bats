@@ -30,6 +30,7 @@ safe_cures() {
 }
 
 @test "transfers lock both accounts first, and need no retry" {
+    only_long
     run safe_cures "$examples/transfers.sql" -a postgres
     [ "${lines[0]}" = 'lock the rows first, in a fixed order' ]
     [ "$(jq -r '.cures[0].change[].text' cures.json)" = 'SELECT id FROM accounts WHERE id IN (:payer, :payee) ORDER BY id FOR NO KEY UPDATE;' ]
@@ -64,7 +65,7 @@ safe_cures() {
 }
 
 @test "each reported deadlock of three sessions is found, and its cures are tried" {
-    [ -n "${CCSIM_LONG:-}" ] || skip "make check-long"
+    only_long
     "$cases/cures.py" "$ccsim" --sessions 3 >cures.txt
     diff "$cases/cures_3.txt" cures.txt
 }
@@ -105,6 +106,7 @@ safe_cures() {
 }
 
 @test "the cures fit other spellings, and keep the meaning" {
+    only_long
     "$root/tests/explore/cures/spellings.py" "$ccsim"
 }
 

@@ -41,6 +41,7 @@ plays_linearly() {
 }
 
 @test "a long queue is played with linear work, and the text says that it does not count all blockers" {
+    only_long
     plays_linearly 2pl 'wN(x,+=1) rN(y)' 'cN'
     grep -q 'waits for T1, T2, T3, T4, T5, T6, T7, T8 and 199 more' output
     grep -q 'waits for T1, T2, T3, T4, T5, T6, T7, T8 and at least 200 more' output

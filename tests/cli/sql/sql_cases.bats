@@ -8,7 +8,7 @@ cases=$root/tests/sql/cases
 }
 
 @test "all measured cases are played as the servers ran them" {
-    [ -n "${CCSIM_LONG:-}" ] || skip "make check-long"
+    only_long
     "$cases/compare.py" "$ccsim" "$cases"/*.xz --least "$cases/all.txt"
 }
 

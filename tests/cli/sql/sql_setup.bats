@@ -15,6 +15,7 @@ sys.exit(f"{kilobytes} kB" if kilobytes > 195000 else 0)' "$@"
 }
 
 @test "a set-up of 50,000 single INSERTs needs less than 200 MB" {
+    only_long
     [[ "$(cat "$build/flags")" != *sanitize* ]] || skip "the sanitizers need more memory"
     echo 'CREATE TABLE member (id int PRIMARY KEY, mail varchar(60) NOT NULL UNIQUE, points int NOT NULL);' >a.sql
     seq 50000 | sed "s/.*/INSERT INTO member VALUES (&, 'm&@example.org', 1);/" >>a.sql

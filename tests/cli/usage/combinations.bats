@@ -154,7 +154,7 @@ try() {
 }
 
 @test "random combinations of ordinary commands and flags never crash" {
-    local state=${CCSIM_SEED:-1} count=30 line drawn story
+    local state=${CCSIM_SEED:-1} count=12 line drawn story
     [ -z "${CCSIM_LONG:-}" ] || count=600
     echo "CCSIM_SEED=$state"
     ((state > 0))
