@@ -11,6 +11,8 @@ trap 'rm -rf "$scratch"' EXIT
 cp "$(dirname "$0")"/inputs/* "$scratch" && cd "$scratch" || exit 2
 sed -e 's/^replications.*/replications = 1\nbatches = 20/' -e '/^series/d;/^histograms/d;/^compare/d' full.ini >batches.ini
 head -n 2 sessions.sql >schema.sql
+echo 'CREATE TABLE t (id int PRIMARY KEY, n int); INSERT INTO t VALUES (1, 0);' >table.sql
+echo 'UPDATE t SET n = n + 1 WHERE id = 1;' | tee seed.sql >add.sql
 echo '1. yes' >answers.txt
 lost_update='r1(x) r2(x) w1(x) w2(x) c1 c2'
 
@@ -54,6 +56,8 @@ exit_codes() {
     code 'run: a workload, with keys as flags' "$ccsim" run --workload bank -a 2pl,occ -c 1,2 -T 1 --warmup 0 --cpus 2 -o flags -q
     code 'plot: one figure' "$ccsim" plot flags --y p99 --set x_label=users -o p99.svg
     code 'run: --require not met' "$ccsim" run counter.sql -c 1 -o required -q --no-plot --slo 'p99 < 1us' --require met
+    code 'run: files with roles' "$ccsim" run table.sql seed.sql@setup add.sql@1 -c 1 -T 1 -o roles -q --no-plot
+    code 'trace: two algorithms' "$ccsim" trace --workload hot_row -a 2pl,occ -o panels --no-plot
     code 'run: a watch' "$ccsim" run watched.sql --on sqlite -c 1 -T 1 --warmup 0 --runs 1 --series 500ms -o watched -q
     code 'play: on a database' "$ccsim" play version_column.sql --on sqlite
     code 'play: no such target' "$ccsim" play sessions.sql --on nonsense
@@ -75,7 +79,7 @@ files_and_columns() {
     for table in {on,watched}/measured/*.csv; do
         head -n 1 "$table" | tr , '\n' | label "column\t${table#*/}"
     done
-    for table in full/*.csv batches/batches.csv trace/trace.csv sql/waits.csv; do
+    for table in full/*.csv batches/batches.csv {trace,panels}/trace.csv sql/waits.csv; do
         head -n 1 "$table" | tr , '\n' | label "column\t${table##*/}"
     done
 }
