@@ -36,7 +36,7 @@ static void check_point(struct experiment *experiment, const struct run_spec *sp
         return;
     }
 
-    /* The lead-in has the rate of the first nanosecond. */
+    /* The lead-in runs at the initial rate, which is the number of arrivals in the first nanosecond. */
     double lead_in_ns = (double)system->lead_in_ns;
     double arrivals = lead_in_ns * arrivals_between(spec, 0, 1) + arrivals_between(spec, 0, (double)spec->duration_ns);
     if (has_chosen_length && arrivals > ARRIVALS_MAX) {
