@@ -27,6 +27,39 @@ static bool is_stamp(const struct sql_values *values, const struct sql_expr *exp
     return has_clock;
 }
 
+/* Returns the number of the script's variable that the expression consists of, or SIZE_MAX. */
+static size_t variable_of(const struct sql_program *program, const struct sql_expr *expr) {
+    while (expr->op == SQL_CAST) {
+        expr = expr->args.items[0];
+    }
+    for (size_t i = 0; i < program->inputs.count && expr->op == SQL_REGISTER; i++) {
+        if (program->inputs.items[i].into == expr->value) {
+            return program->inputs.items[i].variable;
+        }
+    }
+    return SIZE_MAX;
+}
+
+/* SET best = :score WHERE best < :score keeps the greater value, as GREATEST(best, :score) does. */
+static bool keeps_extreme(const struct sql_program *program, const struct sql_query *update,
+                          const struct sql_assignment *assignment) {
+    size_t variable = variable_of(program, assignment->expr);
+    for (size_t i = 0; i < update->conditions.count && variable != SIZE_MAX; i++) {
+        const struct sql_expr *condition = update->conditions.items[i];
+        if (!sql_operator_is_range(condition->op)) {
+            continue;
+        }
+
+        for (size_t side = 0; side < 2; side++) {
+            if (sql_expr_uses_column(condition->args.items[side], update->target, assignment->column) &&
+                variable_of(program, condition->args.items[1 - side]) == variable) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
 void sql_assigned_describe(const struct sql_unit *unit, const struct sql_query *update, struct sql_access *access) {
     if (update == NULL) {
         return;
@@ -36,7 +69,8 @@ void sql_assigned_describe(const struct sql_unit *unit, const struct sql_query *
         const struct sql_assignment *assignment = &update->assignments.items[i];
         uint32_t bit = bit_of(assignment->column);
         access->part.changed |= bit;
-        if (!sql_expr_uses_column(assignment->expr, update->target, assignment->column)) {
+        bool uses_old_value = sql_expr_uses_column(assignment->expr, update->target, assignment->column);
+        if (!uses_old_value && !keeps_extreme(unit->program, update, assignment)) {
             access->part.replaced |= bit;
         }
         if (is_stamp(unit->values, assignment->expr)) {

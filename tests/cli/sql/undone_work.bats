@@ -49,6 +49,16 @@ miss=$(take 'id = 1 AND coins < 0')
     loses true "SELECT id FROM purse WHERE id = 1 AND (touched IS NULL OR touched > '1990-01-01');" "$(put 'touched = now()')"
 }
 
+@test "a guard that keeps the greater value loses no update" {
+    best=('\set more random(1, 9)' "$(get seen)" '\set score :seen + :more')
+    loses false "${best[@]}" "$(put 'seen = :score' 'seen < :score')"
+    algorithms=postgres
+    loses false "${best[@]}" "$(put 'seen = :score' ':score >= seen')"
+    loses true "${best[@]}" "$(put 'seen = :score' 'seen >= :seen')"
+    loses true "${best[@]}" "$(put 'seen = :score' 'coins > :score')"
+    loses true "$(get seen)" "$(put 'seen = 0' 'seen >= 0')"
+}
+
 @test "each way to read a column can lose an update" {
     write=$(put 'coins = :coins - 1, touched = now()')
     loses true "$(get coins)" "$write"
