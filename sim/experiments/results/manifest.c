@@ -300,7 +300,8 @@ void manifest_add(const struct manifest *manifest, struct text *out) {
     SCOPED_TEXT(config);
     experiment_echo(manifest->experiment, &config);
     put_words(root, "config", text_string(&config));
-    if (sweep_sql_needs_files(manifest->experiment)) {
+    bool is_draft = manifest->notes == NULL; /* it only names the result files, and a dump is slow to copy */
+    if (sweep_sql_needs_files(manifest->experiment) && !is_draft) {
         char digits[32];
         put_words(root, "sql_digest", sql_digest(manifest->experiment, digits));
         put(root, "sql_files", manifest_sql_files(manifest->experiment));

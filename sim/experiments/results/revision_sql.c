@@ -99,7 +99,8 @@ static void add_word(const struct sql_token *previous, const struct sql_token *t
     const char *kind = kind_of(token);
     if (kind != NULL) {
         if (kind[0] != '\0') {
-            text_add(out, "%s ", kind);
+            text_add_bytes(out, kind, strlen(kind));
+            text_add_bytes(out, " ", 1);
         }
         return;
     }
@@ -109,7 +110,8 @@ static void add_word(const struct sql_token *previous, const struct sql_token *t
         return;
     }
     size_t start = out->length;
-    text_add(out, "%.*s ", (int)token->length, token->start);
+    text_add_bytes(out, token->start, token->length);
+    text_add_bytes(out, " ", 1);
     sql_lower_case(out->bytes + start);
 }
 

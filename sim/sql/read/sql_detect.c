@@ -146,7 +146,7 @@ bool sql_script_is_spec(const char *bytes, size_t length) {
 enum { FAINT = 1, WEAK = 2, STRONG = 4 };
 
 static const struct sign {
-    const char *first, *second; /* tokens in a row; `second` may be NULL. The last one is none of , ( ) ; */
+    const char *first, *second; /* tokens in a row; `second` may be NULL */
     enum sql_dialect dialect;
     int weight;
 } signs[] = {
@@ -237,27 +237,46 @@ static const struct sign {
     {"sql", ">", SQL_ORACLE, WEAK},
 };
 
+static const char *last_word_of(const struct sign *sign) { return sign->second != NULL ? sign->second : sign->first; }
+
+/* A hash table of the signs, by their last words. A dump has millions of words to look up. */
+enum { BUCKETS = 256 };
+struct sign_table {
+    const struct sign *first[BUCKETS];
+    const struct sign *next[COUNT(signs)]; /* in the same bucket */
+};
+
+static size_t bucket_of(const char *word, size_t length) {
+    enum { CASE_BIT = 'a' - 'A' };
+    return (((unsigned char)*word | CASE_BIT) + 31 * length) % BUCKETS;
+}
+
+static struct sign_table sign_table_make(void) {
+    struct sign_table table = {0};
+    for (size_t i = 0; i < COUNT(signs); i++) {
+        const char *word = last_word_of(&signs[i]);
+        size_t bucket = bucket_of(word, strlen(word));
+        table.next[i] = table.first[bucket];
+        table.first[bucket] = &signs[i];
+    }
+    return table;
+}
+
 /* The functions below get the last five tokens in `last`, with the latest first. */
 
-static inline bool ends_sign(const struct sql_token *last, const struct sign *sign) {
-    enum { CASE_BIT = 'a' - 'A' };
-    const char *word = sign->second != NULL ? sign->second : sign->first;
-    if ((*last->start | CASE_BIT) != (*word | CASE_BIT)) { /* a quick test, which most signs fail */
-        return false;
-    }
+static bool ends_sign(const struct sql_token *last, const struct sign *sign) {
+    const char *word = last_word_of(sign);
     if (last->length != strlen(word) || strncasecmp(last->start, word, last->length) != 0) {
         return false;
     }
     return sign->second == NULL || sql_token_is(&last[1], sign->first);
 }
 
-static void count_listed_signs(const struct sql_token *last, int *weights) {
-    if (last->kind == SQL_TOKEN_NUMBER || last->kind == SQL_TOKEN_STRING || strchr(",();", *last->start) != NULL) {
-        return;
-    }
-    for (size_t i = 0; i < COUNT(signs); i++) {
-        if (ends_sign(last, &signs[i])) {
-            weights[signs[i].dialect] |= signs[i].weight;
+static void count_listed_signs(const struct sign_table *table, const struct sql_token *last, int *weights) {
+    const struct sign *sign = table->first[bucket_of(last->start, last->length)];
+    for (; sign != NULL; sign = table->next[sign - signs]) {
+        if (ends_sign(last, sign)) {
+            weights[sign->dialect] |= sign->weight;
         }
     }
 }
@@ -273,7 +292,7 @@ static bool is_column_type(const struct sql_token *last) {
 static void count_other_signs(const struct sql_token *last, int *weights) {
     const char *end = last->start + last->length;
     bool sets_delimiter =
-        sql_token_is(&last[1], "delimiter") && last[1].place.column <= 1 && strchr("$/;|", *last->start) != NULL;
+        last[1].place.column <= 1 && sql_token_is(&last[1], "delimiter") && strchr("$/;|", *last->start) != NULL;
     bool is_mariadb_prompt = *last->start == '[' && sql_token_is(&last[1], "mariadb");
 
     if (*last->start == '`' && last->kind == SQL_TOKEN_NAME) {
@@ -328,11 +347,12 @@ static enum sql_dialect find_dialect(const char *bytes, size_t length, bool coun
         return SQL_POSTGRES;
     }
 
+    struct sign_table table = sign_table_make();
     int weights[SQL_DIALECTS] = {0}; /* each has the bits FAINT, WEAK and STRONG of the signs that occur */
     /* A sliding window of tokens, with the latest first. */
     struct sql_token window[] = {{.start = ""}, {.start = ""}, {.start = ""}, {.start = ""}, {.start = ""}};
     while (sql_token_read(&lexer, &window[0])) {
-        count_listed_signs(window, weights);
+        count_listed_signs(&table, window, weights);
         count_other_signs(window, weights);
         if (counts_faint && ends_mysql_form(window)) {
             weights[SQL_MYSQL] |= FAINT;

@@ -84,7 +84,7 @@ struct quote {
 };
 
 /* Reads the opening quote, with a prefix such as E or _utf8. `body` is NULL if there is none. */
-static struct quote quote_open(const char *at, const char *end, enum sql_dialect dialect) {
+static inline struct quote quote_open(const char *at, const char *end, enum sql_dialect dialect) {
     struct quote quote = {0};
     const char *behind_prefix = at;
     if (*at == '_') {
