@@ -114,3 +114,11 @@ SQL
     "$ccsim" run app.sql "${brief[@]}" --lock-timeout 7s --slo 'commits > 0' --require met
     run ! "$ccsim" run app.sql "${brief[@]}" --slo 'commits > 0' --require met
 }
+
+@test "a note names an option that the set-up overrides" {
+    { echo "SET deadlock_timeout = '3s';" && shows deadlock_timeout; } >app.sql
+    run -0 "$ccsim" play app.sql --on "$url" --set 'detect=after(2s)'
+    [[ $output == *'postgres.detect has no effect'* ]]
+    run -0 "$ccsim" play app.sql --on "$url"
+    [[ $output != *'has no effect'* ]]
+}

@@ -12,18 +12,18 @@ enum { MS = 1000000, SECOND = 1000000000 };
 static const struct server_option {
     const struct server_driver *driver;
     const char *name;
-    const char *sql; /* the SET statement without its value. NULL: only the server's configuration can set it */
+    const char *verb, *variable; /* of the statement that sets it. NULL: only the server's configuration can */
     int64_t unit_ns;
 } settings[] = {
-    {&server_postgres, "detect", "SET deadlock_timeout = ", MS},
-    {&server_postgres, "lock_timeout", "SET lock_timeout = ", MS},
-    {&server_postgres, "vacuum", NULL, 0},
-    {&server_postgres, "max_pred_locks_per_page", NULL, 0},
-    {&server_postgres, "max_pred_locks_per_relation", NULL, 0},
-    {&server_mysql, "lock_timeout", "SET innodb_lock_wait_timeout = ", SECOND},
-    {&server_mysql, "snapshot_isolation", "SET innodb_snapshot_isolation = ", 0},
-    {&server_mysql, "deadlock_detect", "SET GLOBAL innodb_deadlock_detect = ", 0},
-    {&server_sqlite, "busy_timeout", "PRAGMA busy_timeout = ", MS},
+    {&server_postgres, "detect", "SET", "deadlock_timeout", MS},
+    {&server_postgres, "lock_timeout", "SET", "lock_timeout", MS},
+    {&server_postgres, "vacuum", NULL, NULL, 0},
+    {&server_postgres, "max_pred_locks_per_page", NULL, NULL, 0},
+    {&server_postgres, "max_pred_locks_per_relation", NULL, NULL, 0},
+    {&server_mysql, "lock_timeout", "SET", "innodb_lock_wait_timeout", SECOND},
+    {&server_mysql, "snapshot_isolation", "SET", "innodb_snapshot_isolation", 0},
+    {&server_mysql, "deadlock_detect", "SET GLOBAL", "innodb_deadlock_detect", 0},
+    {&server_sqlite, "busy_timeout", "PRAGMA", "busy_timeout", MS},
 };
 
 static bool try_option(struct server_script *instance, const char *sql) {
@@ -64,10 +64,10 @@ static int64_t value_of(const struct server_option *setting, const struct option
 
 /* ccsim changes a global variable only on its own temporary server. */
 static bool may_set(const struct server_target *target, const struct server_option *setting) {
-    if (setting->sql == NULL) {
+    if (setting->verb == NULL) {
         return false;
     }
-    bool is_global = strstr(setting->sql, "GLOBAL") != NULL;
+    bool is_global = strstr(setting->verb, "GLOBAL") != NULL;
     return !is_global || target->server.process != 0;
 }
 
@@ -87,7 +87,7 @@ static const char *set_on_server(struct server_script *instance, const struct se
     }
 
     SCOPED_TEXT(sql);
-    text_add(&sql, "%s%" PRId64, setting->sql, value);
+    text_add(&sql, "%s %s = %" PRId64, setting->verb, setting->variable, value);
     if (!try_option(instance, sql.bytes)) {
         return text_string(&instance->link->answer.message);
     }
@@ -143,4 +143,21 @@ void server_options_apply(struct server_script *instance, const struct cc_ops *a
                    "PRAGMA journal_mode = wal"); /* the database file keeps this mode for all connections */
     }
     mem_free(values);
+}
+
+void server_options_note_overridden(struct server_script *instance, const struct cc_ops *algorithm,
+                                    const void *options) {
+    for (size_t i = 0; i < sizeof settings / sizeof settings[0] && options != NULL; i++) {
+        const struct option *option = option_find(algorithm->options, settings[i].name);
+        if (option == NULL || settings[i].verb == NULL ||
+            option_is(algorithm->options, options, option->name, option->fallback)) {
+            continue;
+        }
+
+        const char *value = server_state_value(&instance->inherited, settings[i].variable);
+        if (value != NULL) {
+            text_add(&instance->notes, "the set-up sets %s = %s, so %s.%s has no effect.\n", settings[i].variable,
+                     value, algorithm->name, option->name);
+        }
+    }
 }

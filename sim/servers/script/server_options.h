@@ -8,4 +8,8 @@
  * unless it has its default: then the server's own setting stays. */
 void server_options_apply(struct server_script *instance, const struct cc_ops *algorithm, const void *options);
 
+/* After the set-up, adds a note for each changed option that a setting of the set-up overrides. */
+void server_options_note_overridden(struct server_script *instance, const struct cc_ops *algorithm,
+                                    const void *options);
+
 #endif

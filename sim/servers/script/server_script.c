@@ -290,6 +290,7 @@ bool server_script_load(struct server_script *instance, const struct cc_ops *alg
     }
 
     fill_scratch(instance, algorithm, options);
+    server_options_note_overridden(instance, algorithm, options);
     prepare_audit(instance);
     find_false_invariants(instance);
     return !instance->mistake.found;
