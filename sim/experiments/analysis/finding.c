@@ -81,6 +81,10 @@ static enum finding_kind choose(const struct analysis *analysis, struct finding_
     static const struct experiment_facts unknown = {0};
     const struct experiment_facts *facts =
         analysis->experiment != NULL ? experiment_facts(analysis->experiment) : &unknown;
+    if (facts->compare != NULL && analysis->manifest.runs_finished < analysis->manifest.runs) {
+        return FINDING_NONE; /* missing runs allow no verdict on the versions */
+    }
+
     const struct figure *figure = view.figure != NULL ? view.figure : main_figure(facts);
     if (figure != NULL && add_pattern(figure->finding, view.rows, out)) {
         return FINDING_CONFIG;
