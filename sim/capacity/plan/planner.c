@@ -17,6 +17,14 @@
 #include "sim/core/base/text/terminal.h"
 #include "sim/experiments/sweep/sweep_cost.h"
 
+/* As in `run`, a type that hardly ran leaves the objectives undecided. */
+static bool is_shown(const struct plan *plan) {
+    if (plan_result(plan) <= 0 || plan_broken_at(plan) > 0) {
+        return false;
+    }
+    return plan->request->server != NULL || plan_best(plan)->rare_type[0] == '\0';
+}
+
 static enum exit_code exit_code(const struct plan *plan) {
     if (plan->broken) {
         return EXIT_CODE_BROKEN;
@@ -25,8 +33,7 @@ static enum exit_code exit_code(const struct plan *plan) {
         return EXIT_CODE_USAGE;
     }
 
-    bool is_met = plan_result(plan) > 0 && plan_broken_at(plan) == 0;
-    if (plan->request->requires_met && !is_met) {
+    if (plan->request->requires_met && !is_shown(plan)) {
         return EXIT_CODE_BROKEN;
     }
     return EXIT_CODE_DONE;

@@ -93,6 +93,12 @@ static void judge_run(struct series_span run, double usual, double start_s, doub
                                              cells_value(run.series, row, ROWS_SERIES_BACKLOG)};
         vector_push(&intervals, interval);
     }
+
+    /* A backlog that grew even before the change is no level to return to. */
+    bool was_behind = backlog_grows(run, start_s / 4, start_s);
+    if (was_behind) {
+        usual = fmin(usual, healthy_backlog(run, after_s));
+    }
     struct recovery recovery = recovery_judge(intervals.items, intervals.count, usual, after_s);
     vector_free(&intervals);
 
@@ -111,7 +117,7 @@ static void judge_run(struct series_span run, double usual, double start_s, doub
     tally->in_state[recovery.state]++;
     tally->growth_sum[recovery.state] += recovery.growth_per_s;
     tally->seconds_sum += recovery.seconds;
-    if (recovery.state == RECOVERY_NONE && backlog_grows(run, start_s / 4, start_s)) {
+    if (recovery.state == RECOVERY_NONE && was_behind) {
         tally->overloaded++;
     }
 }

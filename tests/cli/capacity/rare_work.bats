@@ -98,6 +98,31 @@ spike=(--rate '20/s 10s, 60/s 5s, 20/s' -T 30)
     [[ $output == *'needs 2 connections'* ]]
 }
 
+@test "a plan is not shown to hold beside a type that hardly ran" {
+    write_shop 100000000 2s
+    run -1 "$ccsim" plan shop.sql --rate 20 --vary pool --from 4 --to 4 --slo 'page.p99 < 500ms' -T 20 --require met
+    [[ $output == *'report hardly ran'* ]]
+}
+
+@test "a backlog that grew before the spike is no level to recover to" {
+    # The report blocks the pages until 40 s. Then 4 connections serve 200 pages a second, and need 12 s for the backlog.
+    cat >shop.sql <<'END'
+CREATE TABLE item (id int PRIMARY KEY, n int);
+INSERT INTO item VALUES (1, 0);
+-- transaction page
+SELECT n FROM item WHERE id = 1 FOR SHARE;
+\sleep 20 ms
+-- transaction report
+BEGIN;
+UPDATE item SET n = 1 WHERE id = 1;
+\sleep 40 s
+COMMIT;
+\sleep 1000 s
+END
+    simulate --rate '40/s 30s, 100/s 5s, 40/s' --clients.report 1 --pool 5 -T 70 --lead-in 0 --series 1s
+    jq -e '.recovery[0].recovery_s | debug | . > 15 and . < 19' run.json
+}
+
 @test "a rate in the mark of a type is refused" {
     write_shop '1, rate 1/h' 2s
     run -2 simulate
