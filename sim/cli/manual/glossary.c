@@ -139,6 +139,10 @@ const struct glossary_term glossary_terms[] = {
      "The edge is the estimated value at which the objective is just met. `plan with' is the recommended value. "
      "Headroom compares the answer with the value in the config. docs/reference/plan.md says how an answer is checked.",
      "plan, objective"},
+    {"rates.TYPE, clients.TYPE, weights.TYPE",
+     "These keys give a transaction type of SQL its own rate, its own clients, or its share of the common load. An "
+     "example is --rates.report 1/h. docs/reference/sql-load.md has the details.",
+     "run, plan"},
     {"limit, bottleneck", "The resource or the conflict at which transactions lose the most time.", "plan, CPU busy"},
     {"CPU busy, CPU useful, utilization",
      "CPU busy is the share of the CPUs' capacity that was used. CPU useful counts only the work of attempts that "
