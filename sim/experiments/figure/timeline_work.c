@@ -101,7 +101,7 @@ void timeline_work_add(struct timeline_work *work, const struct cells *spans, st
     struct work_lane lanes[TIMELINE_LANES] = {0};
     for (size_t row = 1; row < spans->rows; row++) {
         double lane = cells_value(spans, row, "lane");
-        bool is_drawn = lane >= 1 && lane <= TIMELINE_LANES;
+        bool is_drawn = lane >= 1 && lane <= (double)TIMELINE_LANES;
         if (is_drawn && strcmp(cells_named(spans, row, "algorithm"), work->algorithm) == 0) {
             take_row(&lanes[(size_t)lane - 1], spans, row);
         }
