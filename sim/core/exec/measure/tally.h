@@ -48,7 +48,7 @@ void tally_active(struct world *world, int change);
 void tally_commit(struct world *world, struct actor *actor);
 void tally_inner_commit(struct world *world, struct actor *actor); /* a commit with STEP_CONTINUES */
 void tally_abort(struct world *world, struct actor *actor, enum reason reason);
-void tally_wait(struct world *world, const struct actor *actor);
+void tally_wait(struct world *world, struct actor *actor);
 void tally_rollback(struct world *world, const struct actor *actor);
 void tally_give_up(struct world *world, const struct actor *actor);
 void tally_client_timeout(struct world *world, const struct actor *actor);

@@ -2,27 +2,46 @@
 
 #include "sim/core/exec/actor.h"
 
-void wait_order_note(struct wait_order *order, const struct actor *actor) {
+static void extend_span(struct wait_order_span *span, const struct txn *txn) {
+    if (span->attempt != txn->id || span->seen > txn->rows.count) {
+        *span = (struct wait_order_span){.attempt = txn->id};
+    }
+
+    const struct row *rows = txn->rows.items;
+    for (; span->seen < txn->rows.count; span->seen++) {
+        const struct row *row = &rows[span->seen];
+        bool is_index_entry = row->table->owner != NULL; /* it has only led to a row */
+        if (is_index_entry) {
+            continue;
+        }
+
+        if (!span->has_rows || row_comes_before(row, &rows[span->lowest])) {
+            span->lowest = span->seen;
+        }
+        if (!span->has_rows || row_comes_before(&rows[span->highest], row)) {
+            span->highest = span->seen;
+        }
+        span->has_rows = true;
+    }
+}
+
+void wait_order_note(struct wait_order *order, struct actor *actor) {
     const struct row *awaited = actor_awaited_row(actor);
     if (awaited == NULL) {
         return;
     }
 
-    bool has_lower = false;
-    bool has_higher = false;
-    for (uint32_t i = 0; i < actor->txn.rows.count; i++) {
-        const struct row *row = &actor->txn.rows.items[i];
-        bool is_index_entry = row->table->owner != NULL; /* it has only led to a row */
-        if (!is_index_entry) {
-            has_lower |= row_comes_before(row, awaited);
-            has_higher |= row_comes_before(awaited, row);
-        }
+    struct wait_order_span *span = &actor->row_span;
+    extend_span(span, &actor->txn);
+    if (!span->has_rows) {
+        return;
     }
 
-    if (has_lower) {
+    const struct row *rows = actor->txn.rows.items;
+    if (row_comes_before(&rows[span->lowest], awaited)) {
         order->rising++;
     }
-    if (has_higher) {
+    if (row_comes_before(awaited, &rows[span->highest])) {
         order->falling++;
     }
 }

@@ -6,6 +6,7 @@
 #ifndef CCSIM_CORE_EXEC_MEASURE_WAIT_ORDER_H
 #define CCSIM_CORE_EXEC_MEASURE_WAIT_ORDER_H
 
+#include <stdbool.h>
 #include <stdint.h>
 
 struct actor;
@@ -17,8 +18,17 @@ struct wait_order {
     uint64_t deadlocks;
 };
 
+/* The extremes among an attempt's first `seen` rows. A starving scan waits at each of thousands of rows, so a wait looks
+ * only at the new ones. */
+struct wait_order_span {
+    uint64_t attempt; /* its txn.id */
+    uint32_t seen;
+    uint32_t lowest, highest; /* positions in txn.rows */
+    bool has_rows;
+};
+
 /* Call when the actor begins to wait. */
-void wait_order_note(struct wait_order *order, const struct actor *actor);
+void wait_order_note(struct wait_order *order, struct actor *actor);
 /* A high estimate of the number of deadlocks that this many attempts have on average. */
 double wait_order_deadlocks(const struct wait_order *order, uint64_t attempts);
 

@@ -185,7 +185,7 @@ void sites_count_in(struct world *world, struct actor *actor, uint32_t *count) {
 
 /* ---- Waiting ---- */
 
-void sites_wait_begins(struct world *world, const struct actor *actor) {
+void sites_wait_begins(struct world *world, struct actor *actor) {
     struct attempt *attempt = attempt_of(actor);
     if (coordinator_of(actor) == NULL) {
         return;

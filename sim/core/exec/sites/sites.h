@@ -28,7 +28,7 @@ void sites_deliver(struct world *world);
 void sites_settle(struct world *world);
 
 /* A transaction counts as blocked while at least one of its members waits. */
-void sites_wait_begins(struct world *world, const struct actor *actor);
+void sites_wait_begins(struct world *world, struct actor *actor);
 void sites_wait_ends(struct world *world, const struct actor *actor);
 
 #endif
