@@ -8,20 +8,19 @@ unset COLUMNS # the program would wrap the messages that the tests match
 shift
 [ $# -gt 0 ] || set -- page/tests/*.test.ts
 
-log=$(mktemp)
-trap 'rm -f "$log"' EXIT
+scratch=$(mktemp -d)
+trap 'rm -rf "$scratch"' EXIT
+touch "$scratch/counts"
 count() { awk -v kinds="^($1)$" '$1 == "#" && $2 ~ kinds && NF == 3 { sum += $3 } END { print sum + 0 }' "$log"; }
 
-passed=0 failed=0 skipped=0
-# One file at a time, because browsers and workers use all cores.
-for file in "$@"; do
+# run_file NICENESS FILE
+run_file() {
+    local file=$2 log=$scratch/${2##*/} started=$SECONDS browser=() status bad verdict=ok
     # Firefox takes the student's basic steps. With CCSIM_LONG, it repeats the other files too.
-    browser=()
     [[ -n ${CCSIM_LONG:-}${CCSIM_BROWSER:-} || $file == */browser.test.ts ]] || browser=(CCSIM_BROWSER=Chromium)
 
-    started=$SECONDS
-    env "${browser[@]}" page/node_modules/.bin/tsx --test --test-reporter=tap "$file" >"$log" 2>&1
-    status=$? bad=$(count 'fail|cancelled') verdict=ok
+    nice -n "$1" env "${browser[@]}" page/node_modules/.bin/tsx --test --test-reporter=tap "$file" >"$log" 2>&1
+    status=$? bad=$(count 'fail|cancelled')
     if [ "$bad" -eq 0 ] && { [ "$status" -ne 0 ] || [ "$(count tests)" -eq 0 ]; }; then
         bad=1
     fi
@@ -30,7 +29,21 @@ for file in "$@"; do
         cat "$log"
     fi
     printf '%-4s %s: %d tests, %d failures, %d s\n' "$verdict" "$file" "$(count tests)" "$bad" $((SECONDS - started))
-    passed=$((passed + $(count pass))) failed=$((failed + bad)) skipped=$((skipped + $(count skipped)))
+    echo "$(count pass) $bad $(count skipped)" >>"$scratch/counts"
+}
+
+uses_browser() { grep -q 'from "./browser"' "$1"; }
+
+# A browser needs all cores at times, so only one runs at once. The other files use the time that it leaves.
+for file in "$@"; do
+    uses_browser "$file" || run_file 5 "$file"
+done &
+for file in "$@"; do
+    ! uses_browser "$file" || run_file 0 "$file"
 done
-echo "$passed passed, $failed failed, $skipped skipped"
-[ "$failed" -eq 0 ]
+wait
+
+# A file that reported nothing counts as a failure.
+awk -v files=$# '{ passed += $1; failed += $2; skipped += $3 }
+    END { failed += files - NR; printf "%d passed, %d failed, %d skipped\n", passed, failed, skipped; exit failed > 0 }' \
+    "$scratch/counts"
