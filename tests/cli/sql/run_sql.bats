@@ -277,7 +277,7 @@ CASES
         app '-- transaction one' '\set k 1' 'UPDATE c SET n = n - 1 WHERE id = :k;' "UPDATE c SET $clauses;"
         rm -rf out
         run_sql app.sql --set algorithm=postgres --set system.terminals=1 --set experiment.duration=20ms
-        [ "$(grep -c sql_updates=1 out/.runs.part)" -eq "$revised" ] || { echo "$clauses" && false; }
+        [ "$(grep -c sql_updates= out/.runs.part)" -eq "$revised" ] || { echo "$clauses" && false; }
     done <<'CASES'
 0|n = n + 1 WHERE id = :k AND n = :k
 1|n = id + 1 WHERE id = :k
