@@ -94,7 +94,7 @@ static void judge_run(struct series_span run, double usual, double start_s, doub
         vector_push(&intervals, interval);
     }
 
-    /* A backlog that grew even before the change is no level to return to. */
+    /* If the backlog grew even before the change, its earlier mean is too high to show a recovery. */
     bool was_behind = backlog_grows(run, start_s / 4, start_s);
     if (was_behind) {
         usual = fmin(usual, healthy_backlog(run, after_s));

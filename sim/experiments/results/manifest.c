@@ -300,7 +300,8 @@ void manifest_add(const struct manifest *manifest, struct text *out) {
     SCOPED_TEXT(config);
     experiment_echo(manifest->experiment, &config);
     put_words(root, "config", text_string(&config));
-    bool is_draft = manifest->notes == NULL; /* it only names the result files, and a dump is slow to copy */
+    /* A draft only names the result files. It omits the SQL, because copying a dump takes long. */
+    bool is_draft = manifest->notes == NULL;
     if (sweep_sql_needs_files(manifest->experiment) && !is_draft) {
         char digits[32];
         put_words(root, "sql_digest", sql_digest(manifest->experiment, digits));

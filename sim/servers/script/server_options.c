@@ -12,7 +12,7 @@ enum { MS = 1000000, SECOND = 1000000000 };
 static const struct server_option {
     const struct server_driver *driver;
     const char *name;
-    const char *verb, *variable; /* of the statement that sets it. NULL: only the server's configuration can */
+    const char *verb, *variable; /* as in SET lock_timeout. NULL if no statement can set the option */
     int64_t unit_ns;
 } settings[] = {
     {&server_postgres, "detect", "SET", "deadlock_timeout", MS},

@@ -18,8 +18,8 @@ struct wait_order {
     uint64_t deadlocks;
 };
 
-/* The extremes among an attempt's first `seen` rows. A starving scan waits at each of thousands of rows, so a wait looks
- * only at the new ones. */
+/* The lowest and the highest of an attempt's first `seen` rows. A starving scan waits at each of thousands of rows, so
+ * each wait examines only the rows that are new since the last one. */
 struct wait_order_span {
     uint64_t attempt; /* its txn.id */
     uint32_t seen;
