@@ -29,9 +29,6 @@ static bool is_stamp(const struct sql_values *values, const struct sql_expr *exp
 
 /* Returns the number of the script's variable that the expression consists of, or SIZE_MAX. */
 static size_t variable_of(const struct sql_program *program, const struct sql_expr *expr) {
-    while (expr->op == SQL_CAST) {
-        expr = expr->args.items[0];
-    }
     for (size_t i = 0; i < program->inputs.count && expr->op == SQL_REGISTER; i++) {
         if (program->inputs.items[i].into == expr->value) {
             return program->inputs.items[i].variable;
@@ -40,21 +37,58 @@ static size_t variable_of(const struct sql_program *program, const struct sql_ex
     return SIZE_MAX;
 }
 
+/* Each use of a variable has its own register, so sql_expr_equal alone would tell :bid + 1 from :bid + 1. */
+static bool is_same_value(const struct sql_program *program, const struct sql_expr *a, const struct sql_expr *b) {
+    if (a->op == SQL_CAST) {
+        return is_same_value(program, a->args.items[0], b);
+    }
+    if (b->op == SQL_CAST) {
+        return is_same_value(program, a, b->args.items[0]);
+    }
+    if (sql_operator_is_arithmetic(a->op) && a->op == b->op) {
+        return is_same_value(program, a->args.items[0], b->args.items[0]) &&
+               is_same_value(program, a->args.items[1], b->args.items[1]);
+    }
+
+    size_t variable = variable_of(program, a);
+    if (variable != SIZE_MAX) {
+        return variable == variable_of(program, b);
+    }
+    return is_constant(a) && sql_expr_equal(a, b);
+}
+
+/* Whether the condition is like best < :score, or like best IS NULL OR best < :score. */
+static bool compares_old_with_new(const struct sql_program *program, const struct sql_source *target,
+                                  const struct sql_assignment *assignment, const struct sql_expr *condition) {
+    struct sql_expr *const *args = condition->args.items;
+    if (condition->op == SQL_OR) {
+        for (size_t i = 0; i < condition->args.count; i++) {
+            bool tests_unset = args[i]->op == SQL_IS_NULL && sql_expr_uses_column(args[i], target, assignment->column);
+            if (!tests_unset && !compares_old_with_new(program, target, assignment, args[i])) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    for (size_t side = 0; side < 2 && sql_operator_is_range(condition->op); side++) {
+        if (sql_expr_uses_column(args[side], target, assignment->column) &&
+            is_same_value(program, assignment->expr, args[1 - side])) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* SET best = :score WHERE best < :score keeps the greater value, as GREATEST(best, :score) does. */
 static bool keeps_extreme(const struct sql_program *program, const struct sql_query *update,
                           const struct sql_assignment *assignment) {
-    size_t variable = variable_of(program, assignment->expr);
-    for (size_t i = 0; i < update->conditions.count && variable != SIZE_MAX; i++) {
-        const struct sql_expr *condition = update->conditions.items[i];
-        if (!sql_operator_is_range(condition->op)) {
-            continue;
-        }
-
-        for (size_t side = 0; side < 2; side++) {
-            if (sql_expr_uses_column(condition->args.items[side], update->target, assignment->column) &&
-                variable_of(program, condition->args.items[1 - side]) == variable) {
-                return true;
-            }
+    if (is_constant(assignment->expr)) {
+        return false; /* SET due = 0 WHERE due > 0 wipes out what others have added */
+    }
+    for (size_t i = 0; i < update->conditions.count; i++) {
+        if (compares_old_with_new(program, update->target, assignment, update->conditions.items[i])) {
+            return true;
         }
     }
     return false;

@@ -54,6 +54,10 @@ miss=$(take 'id = 1 AND coins < 0')
     loses false "${best[@]}" "$(put 'seen = :score' 'seen < :score')"
     algorithms=postgres
     loses false "${best[@]}" "$(put 'seen = :score' ':score >= seen')"
+    loses false "${best[@]}" "$(put 'seen = :score' '(seen IS NULL OR seen < :score)')"
+    loses false "${best[@]}" "$(put 'seen = :score + 5' 'seen < :score + 5')"
+    loses true "${best[@]}" "$(put 'seen = :score + 5' 'seen < :score + 50')"
+    loses true "${best[@]}" "$(put 'seen = :score' '(touched IS NULL OR seen < :score)')"
     loses true "${best[@]}" "$(put 'seen = :score' 'seen >= :seen')"
     loses true "${best[@]}" "$(put 'seen = :score' 'coins > :score')"
     loses true "$(get seen)" "$(put 'seen = 0' 'seen >= 0')"
