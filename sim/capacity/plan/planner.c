@@ -22,7 +22,7 @@ static bool is_shown(const struct plan *plan) {
     if (plan_result(plan) <= 0 || plan_broken_at(plan) > 0) {
         return false;
     }
-    return plan->request->server != NULL || plan_best(plan)->rare_type[0] == '\0';
+    return plan_rare_type(plan)[0] == '\0';
 }
 
 static enum exit_code exit_code(const struct plan *plan) {

@@ -36,5 +36,7 @@ struct check_answer {
 };
 
 struct check_answer check_judge(const struct check_question *question, struct text *reason);
+/* Returns the name of a type that ran too rarely to decide the objective, or NULL. */
+const char *check_rare_type(const struct check_question *question);
 
 #endif

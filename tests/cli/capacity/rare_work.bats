@@ -77,10 +77,12 @@ spike=(--rate '20/s 10s, 60/s 5s, 20/s' -T 30)
     verdict_is met
 }
 
-@test "a type that never ran is named beside a maximum, and gets no impossible length" {
+@test "a type that never ran leaves a maximum undecided, and gets no impossible length" {
     write_shop 1 2s
     load=(--set rates.page=50/s --set rates.report=0.0001/h -T 20 --runs 3)
     simulate "${load[@]}" --slo 'response_max_ms < 1s'
+    verdict_is undecided 'report ran only 0 times'
+    simulate "${load[@]}" --slo 'commits > 100'
     verdict_is met 'without report, which never ran'
     simulate "${load[@]}" --slo 'page.p99 < 1s'
     verdict_is undecided 'No run is long enough'
@@ -100,8 +102,20 @@ spike=(--rate '20/s 10s, 60/s 5s, 20/s' -T 30)
 
 @test "a plan is not shown to hold beside a type that hardly ran" {
     write_shop 100000000 2s
-    run -1 "$ccsim" plan shop.sql --rate 20 --vary pool --from 4 --to 4 --slo 'page.p99 < 500ms' -T 20 --require met
-    [[ $output == *'report hardly ran'* ]]
+    for metric in page.p99 response_max_ms; do
+        run -1 "$ccsim" plan shop.sql --rate 20 --vary pool --from 4 --to 4 --slo "$metric < 500ms" -T 20 --require met
+        [[ $output == *'report hardly ran'* ]]
+    done
+}
+
+@test "a server confirms a plan without a warning only if each type ran" {
+    flags=(--on sqlite --rate 200 --vary pool --from 4 --to 4 --slo 'page.p50 < 500ms' --search-time 5s --require met)
+    write_shop 100000000 20ms
+    sed -i 's/-- cost.*//' shop.sql
+    run -1 "$ccsim" plan shop.sql "${flags[@]}"
+    [[ $output == *'report never ran in the check'*'--clients.report 1'* ]]
+    run -0 "$ccsim" plan shop.sql "${flags[@]}" --weights.page 3
+    [[ $output != *'never ran'* ]]
 }
 
 @test "a backlog that grew before the spike is no level to recover to" {

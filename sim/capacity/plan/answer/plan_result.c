@@ -121,3 +121,10 @@ double plan_broken_at(const struct plan *plan) {
     }
     return isinf(lowest) ? 0 : lowest;
 }
+
+const char *plan_rare_type(const struct plan *plan) {
+    if (plan->request->server != NULL) {
+        return plan->readings.items[plan->confirm.check].rare_type;
+    }
+    return plan_best(plan)->rare_type;
+}

@@ -109,6 +109,9 @@ static struct check_round judge_round(const struct plan *plan, const struct answ
             &(struct check_question){.objective = objective, .evidence = &evidence[i], .spec = &point.spec}, &reason);
         round.values[objective->slot] = check.value;
         round.work = check.work;
+        if (check.rare_type != NULL) {
+            plan_copy_truncated(round.rare_type, sizeof round.rare_type, check.rare_type);
+        }
 
         /* Even the wide interval of two long runs lies below 1 if hardly any transaction is late. */
         bool are_long = check.work >= CHECK_WORK_MAX / 20;
@@ -123,9 +126,6 @@ static struct check_round judge_round(const struct plan *plan, const struct answ
         round.wants_runs |= check.is_open;
         bool may_give_up = evidence[i].runs.count >= PLAN_CHECK_RUNS || check.result == VERDICT_MISSED;
         is_lost |= may_give_up && !check.lacks_time && (!check.is_open || is_hopeless(&check));
-        if (check.rare_type != NULL) {
-            plan_copy_truncated(round.rare_type, sizeof round.rare_type, check.rare_type);
-        }
     }
 
     point_free(&point);

@@ -2,7 +2,10 @@
 
 #include <math.h>
 
+#include "sim/capacity/plan/answer/plan_key.h"
 #include "sim/capacity/plan/answer/plan_objective.h"
+#include "sim/capacity/plan/search/plan_outcome.h"
+#include "sim/experiments/analysis/check.h"
 #include "sim/experiments/stats/metrics.h"
 
 #define COLD_FACTOR 10 /* a run of this many response times has room for a warm-up of one */
@@ -107,7 +110,23 @@ static double served_share(const struct plan *plan, const struct plan_reading *r
     return 1;
 }
 
-void plan_judge(const struct plan *plan, const struct latency_sample *samples, struct plan_reading *reading,
+static void name_rare_type(const struct plan *plan, const struct evidence *evidence, const struct confirm_run *run,
+                           struct plan_reading *reading) {
+    struct point point;
+    plan_point(plan, 0, run->value, &point);
+    for (size_t i = 0; i < plan->request->objective_count; i++) {
+        const char *name = check_rare_type(&(struct check_question){.objective = &plan->request->objectives[i],
+                                                                    .evidence = &evidence[i],
+                                                                    .spec = &point.spec,
+                                                                    .is_measured = true});
+        if (name != NULL) {
+            plan_copy_truncated(reading->rare_type, sizeof reading->rare_type, name);
+        }
+    }
+    point_free(&point);
+}
+
+void plan_judge(const struct plan *plan, const struct evidence *evidence, struct plan_reading *reading,
                 struct confirm_run *run) {
     const struct probe_outcome *outcome = &reading->outcome;
     run->throughput = outcome->metrics[metric_number("throughput_tps")];
@@ -120,8 +139,9 @@ void plan_judge(const struct plan *plan, const struct latency_sample *samples, s
     }
     for (size_t i = 0; i < plan->request->objective_count; i++) {
         judgement.objective = i;
-        judge_objective(&judgement, &plan->request->objectives[i], &samples[i]);
+        judge_objective(&judgement, &plan->request->objectives[i], &evidence[i].latency);
     }
+    name_rare_type(plan, evidence, run, reading);
 
     /* Read this before the test below sets is_overloaded for a load that was not served. */
     bool is_missed = judgement.is_overloaded || judgement.lacks_throughput;

@@ -3,11 +3,11 @@
 #define CCSIM_CAPACITY_PLAN_SERVER_PLAN_JUDGE_H
 
 #include "sim/capacity/plan/answer/plan.h"
-#include "sim/experiments/stats/latency.h"
+#include "sim/experiments/analysis/evidence.h"
 
-/* Gives the verdict on a run that is not yet in plan->readings. `samples` has an entry for each objective, with the
- * times of all runs of this check. The objectives' metrics in `reading` become those of the whole check. */
-void plan_judge(const struct plan *plan, const struct latency_sample *samples, struct plan_reading *reading,
+/* Gives the verdict on a run that is not yet in plan->readings. `evidence` has an entry for each objective, with
+ * all runs of this check. The objectives' metrics in `reading` become those of the whole check. */
+void plan_judge(const struct plan *plan, const struct evidence *evidence, struct plan_reading *reading,
                 struct confirm_run *run);
 
 #endif

@@ -18,8 +18,8 @@
 #include "sim/core/base/text/encoding.h"
 #include "sim/core/exec/run.h"
 #include "sim/core/exec/spec/demand.h"
+#include "sim/experiments/analysis/evidence.h"
 #include "sim/experiments/config/short_key.h"
-#include "sim/experiments/stats/latency.h"
 #include "sim/experiments/sweep/sweep.h"
 #include "sim/system/progress.h"
 #include "sim/system/workers.h"
@@ -40,7 +40,7 @@ struct plan_measurement {
     const struct confirm_run *run;
     bool has_stall;
     struct plan_reading reading;
-    struct latency_sample *samples; /* for each objective: the response times of the latest check or short run */
+    struct evidence *evidence; /* for each objective, from the latest check or short run */
     enum exit_code end;
 };
 
@@ -120,7 +120,7 @@ static void prepare_run(const struct plan *plan, const struct confirm_run *run, 
     offer_choose_arrivals(spec, plan->key, run->is_check);
 }
 
-static void take_reading(struct plan_measurement *measurement, const struct run_spec *spec) {
+static void take_reading(struct plan_measurement *measurement, const struct run_spec *spec, struct text *evidence) {
     const struct plan *plan = measurement->plan;
     const struct runner_server *server = plan->request->server;
     struct run_result result = {0};
@@ -156,22 +156,17 @@ static void take_reading(struct plan_measurement *measurement, const struct run_
     plan_copy_truncated(reading->message, sizeof reading->message, text_string(message));
     memcpy(reading->settings, remarks.settings, sizeof reading->settings);
 
-    for (size_t i = 0; i < plan->request->objective_count; i++) {
-        const struct objective *objective = &plan->request->objectives[i];
-        struct latency_limit limit;
-        if (objective_limits_latency(objective, &limit)) {
-            latency_add_run(&measurement->samples[i], limit, metric_name_result(&objective->of, spec, &result));
-        }
-    }
+    evidence_pack(plan->request->objectives, plan->request->objective_count, spec, &result, evidence);
     text_free(&remarks.warnings);
     run_result_free(&result);
 }
 
-/* The worker is a fork, so it adds the run to its own copy of the samples. It answers with the reading and that copy. */
+/* The worker answers with the reading, and then with the evidence if it has made a run. */
 static void run_on_server(void *context, size_t job, struct text *out) {
     struct plan_measurement *measurement = context;
     measurement->reading =
         (struct plan_reading){.outcome.end = PROBE_REFUSED, .message = "the config does not allow this value"};
+    SCOPED_TEXT(evidence);
     struct point point;
     if (plan_point(measurement->plan, job, measurement->run->value, &point)) {
         prepare_run(measurement->plan, measurement->run, &point.spec);
@@ -179,22 +174,20 @@ static void run_on_server(void *context, size_t job, struct text *out) {
             stall_run_prepare(measurement->plan, confirmed_response_s(measurement->plan), measurement->run->duration_s,
                               &point.spec);
         }
-        take_reading(measurement, &point.spec);
+        take_reading(measurement, &point.spec, &evidence);
     }
     point_free(&point);
 
     text_add_bytes(out, (const char *)&measurement->reading, sizeof measurement->reading);
-    for (size_t i = 0; i < measurement->plan->request->objective_count; i++) {
-        latency_pack(&measurement->samples[i], out);
-    }
+    text_add_bytes(out, text_string(&evidence), evidence.length);
 }
 
 /* ---- In the parent process ---- */
 
-static void empty_samples(struct plan_measurement *measurement) {
-    for (size_t i = 0; i < measurement->plan->request->objective_count; i++) {
-        latency_free(&measurement->samples[i]);
-    }
+static void restart_evidence(struct plan_measurement *measurement) {
+    size_t count = measurement->plan->request->objective_count;
+    evidence_free(measurement->evidence, count);
+    measurement->evidence = mem_new(count, sizeof *measurement->evidence);
 }
 
 static bool done(void *context, size_t job, const char *answer, size_t length) {
@@ -202,10 +195,9 @@ static bool done(void *context, size_t job, const char *answer, size_t length) {
     CHECK(job == 0 && length >= sizeof measurement->reading);
     memcpy(&measurement->reading, answer, sizeof measurement->reading);
 
-    empty_samples(measurement);
     const char *rest = answer + sizeof measurement->reading;
-    for (size_t i = 0; i < measurement->plan->request->objective_count; i++) {
-        rest = latency_unpack(rest, &measurement->samples[i]);
+    if (rest < answer + length) {
+        rest += evidence_take(measurement->evidence, measurement->plan->request->objective_count, rest);
     }
     CHECK(rest == answer + length);
     return true;
@@ -262,7 +254,7 @@ static bool measure(void *context, struct confirm_run *run) {
     const char *key = short_key_shown(plan->key);
     measurement->run = run;
     if (!run->continues) {
-        empty_samples(measurement);
+        restart_evidence(measurement);
     }
     measurement->end = run_worker(measurement);
     if (measurement->end == EXIT_CODE_INTERRUPTED) {
@@ -278,7 +270,7 @@ static bool measure(void *context, struct confirm_run *run) {
         return false;
     }
 
-    plan_judge(plan, measurement->samples, &measurement->reading, run);
+    plan_judge(plan, measurement->evidence, &measurement->reading, run);
     vector_push(&plan->readings, measurement->reading);
     return true;
 }
@@ -335,14 +327,12 @@ enum exit_code plan_confirm(struct plan *plan) {
         search->max = RATE_MAX;
     }
 
-    measurement.samples = mem_new(request->objective_count, sizeof *measurement.samples);
     struct confirm_server server = {.context = &measurement, .measure = measure};
     confirm_search(search, &server);
     if (plan->stall_ns > 0 && search->value > 0) {
         measure_stalls(&measurement);
     }
-    empty_samples(&measurement);
-    mem_free(measurement.samples);
+    evidence_free(measurement.evidence, request->objective_count);
 
     plan->took_s = progress_seconds_since(&request->began);
     return measurement.end;

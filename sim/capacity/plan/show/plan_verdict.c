@@ -270,6 +270,9 @@ static void add_doubts(const struct plan *plan, struct plan_words *words) {
         text_add(out, " The range ends there: extend it with %s.", plan_wants_min(plan) ? "--from" : "--to");
     }
 
+    if (plan_rare_type(plan)[0] != '\0') {
+        plan_notes_word_rare_type(plan, /*point_number=*/0, plan_notes_warn(&words->notes, "rare_type"));
+    }
     plan_notes_add_hidden(plan, &checked->slow_type, checked->rollback_share, &words->notes);
     add_warnings(plan, search->check, &words->notes);
     if (has_prediction(search) && !simulation_agrees(plan)) {
