@@ -57,27 +57,27 @@ static bool is_same_value(const struct sql_program *program, const struct sql_ex
     return is_constant(a) && sql_expr_equal(a, b);
 }
 
-/* Whether the condition is like best < :score, or like best IS NULL OR best < :score. */
-static bool compares_old_with_new(const struct sql_program *program, const struct sql_source *target,
-                                  const struct sql_assignment *assignment, const struct sql_expr *condition) {
-    struct sql_expr *const *args = condition->args.items;
-    if (condition->op == SQL_OR) {
-        for (size_t i = 0; i < condition->args.count; i++) {
-            bool tests_unset = args[i]->op == SQL_IS_NULL && sql_expr_uses_column(args[i], target, assignment->column);
-            if (!tests_unset && !compares_old_with_new(program, target, assignment, args[i])) {
-                return false;
-            }
-        }
-        return true;
+/* Whether the expression is the column itself, perhaps with a default for NULL. */
+static bool is_old_value(const struct sql_expr *expr, const struct sql_source *target, int column) {
+    while (expr->op == SQL_CAST || expr->op == SQL_COALESCE) {
+        expr = expr->args.items[0];
     }
+    return expr->op == SQL_REGISTER && sql_expr_uses_column(expr, target, column);
+}
 
-    for (size_t side = 0; side < 2 && sql_operator_is_range(condition->op); side++) {
-        if (sql_expr_uses_column(args[side], target, assignment->column) &&
-            is_same_value(program, assignment->expr, args[1 - side])) {
-            return true;
+/* Returns the condition without a branch `column IS NULL OR`. */
+static const struct sql_expr *without_null_test(const struct sql_expr *condition, const struct sql_source *target,
+                                                int column) {
+    if (condition->op != SQL_OR || condition->args.count != 2) {
+        return condition;
+    }
+    for (size_t side = 0; side < 2; side++) {
+        const struct sql_expr *branch = condition->args.items[side];
+        if (branch->op == SQL_IS_NULL && is_old_value(branch->args.items[0], target, column)) {
+            return condition->args.items[1 - side];
         }
     }
-    return false;
+    return condition;
 }
 
 /* SET best = :score WHERE best < :score keeps the greater value, as GREATEST(best, :score) does. */
@@ -87,8 +87,13 @@ static bool keeps_extreme(const struct sql_program *program, const struct sql_qu
         return false; /* SET due = 0 WHERE due > 0 wipes out what others have added */
     }
     for (size_t i = 0; i < update->conditions.count; i++) {
-        if (compares_old_with_new(program, update->target, assignment, update->conditions.items[i])) {
-            return true;
+        const struct sql_expr *test =
+            without_null_test(update->conditions.items[i], update->target, assignment->column);
+        for (size_t side = 0; side < 2 && sql_operator_is_range(test->op); side++) {
+            if (is_old_value(test->args.items[side], update->target, assignment->column) &&
+                is_same_value(program, assignment->expr, test->args.items[1 - side])) {
+                return true;
+            }
         }
     }
     return false;
