@@ -48,7 +48,15 @@ static double mean_before(struct series_span span, const char *column, double st
 static double healthy_backlog(struct series_span span, double after_s) {
     double lowest_ms = (double)NAN;
     for (size_t row = span.first; row < span.end; row++) {
-        lowest_ms = fmin(lowest_ms, cells_value(span.series, row, "response_mean_ms"));
+        double response_ms = cells_value(span.series, row, "response_mean_ms");
+        if (isnan(response_ms)) {
+            continue;
+        }
+
+        /* While a slow type is blocked, only fast transactions end. The backlog still shows the slow ones. */
+        double in_system_ms =
+            1e3 * cells_value(span.series, row, ROWS_SERIES_BACKLOG) / cells_value(span.series, row, "throughput_tps");
+        lowest_ms = fmin(lowest_ms, fmax(response_ms, in_system_ms));
     }
     double rate = mean_between(span, ROWS_SERIES_ARRIVALS, after_s, (double)INFINITY);
     return fmax(0, rate * QUEUING_FACTOR * lowest_ms / 1e3);
