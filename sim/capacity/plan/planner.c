@@ -15,6 +15,7 @@
 #include "sim/capacity/plan/show/plan_json.h"
 #include "sim/capacity/plan/show/plan_report.h"
 #include "sim/core/base/text/terminal.h"
+#include "sim/experiments/analysis/check.h"
 #include "sim/experiments/sweep/sweep_cost.h"
 
 /* As in `run`, a type that hardly ran leaves the objectives undecided. */
@@ -22,7 +23,12 @@ static bool is_shown(const struct plan *plan) {
     if (plan_result(plan) <= 0 || plan_broken_at(plan) > 0) {
         return false;
     }
-    return plan_rare_type(plan)[0] == '\0';
+    for (size_t i = 0; i < plan->request->objective_count; i++) {
+        if (plan_rare_type(plan)[0] != '\0' && check_needs_all_types(&plan->request->objectives[i])) {
+            return false;
+        }
+    }
+    return true;
 }
 
 static enum exit_code exit_code(const struct plan *plan) {

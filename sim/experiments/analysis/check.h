@@ -27,16 +27,17 @@ struct check_question {
 
 struct check_answer {
     enum verdict_result result;
-    bool is_open;    /* further runs may change the result */
-    bool lacks_time; /* it is undecided only because the runs are short for their rarest or slowest transactions */
-    const char *rare_type; /* the name of a type that hardly ran, or NULL */
-    double value;          /* of all runs together */
-    struct strain strain;  /* {0} unless the runs count together */
+    bool is_open;         /* further runs may change the result */
+    bool lacks_time;      /* it is undecided only because the runs are short for their rarest or slowest transactions */
+    double value;         /* of all runs together */
+    struct strain strain; /* {0} unless the runs count together */
     double work;
 };
 
 struct check_answer check_judge(const struct check_question *question, struct text *reason);
-/* Returns the name of a type that ran too rarely to decide the objective, or NULL. */
+/* Returns the name of a type that hardly ran, or NULL. */
 const char *check_rare_type(const struct check_question *question);
+/* Whether such a type leaves the objective undecided. A count or a throughput covers only the runs that were made. */
+bool check_needs_all_types(const struct objective *objective);
 
 #endif

@@ -106,6 +106,15 @@ spike=(--rate '20/s 10s, 60/s 5s, 20/s' -T 30)
         run -1 "$ccsim" plan shop.sql --rate 20 --vary pool --from 4 --to 4 --slo "$metric < 500ms" -T 20 --require met
         [[ $output == *'report hardly ran'* ]]
     done
+    run -0 "$ccsim" plan shop.sql --rate 20 --vary pool --from 4 --to 4 --slo 'throughput > 5' -T 20 --require met
+    [[ $output == *'report hardly ran'* ]]
+}
+
+@test "a plan that finds no limit names a type that never ran" {
+    write_shop 100000000 20s
+    sed -i 's/ -- cost: 20ms/\n\\sleep 5 s/' shop.sql
+    run -1 "$ccsim" plan shop.sql --slo 'response_max_ms < 10s' --runs 1 --require met
+    [[ $output == *'at least'*'report hardly ran'* ]]
 }
 
 @test "a server confirms a plan without a warning only if each type ran" {
@@ -113,9 +122,9 @@ spike=(--rate '20/s 10s, 60/s 5s, 20/s' -T 30)
     write_shop 100000000 20ms
     sed -i 's/-- cost.*//' shop.sql
     run -1 "$ccsim" plan shop.sql "${flags[@]}"
-    [[ $output == *'report never ran in the check'*'--clients.report 1'* ]]
+    [[ $output == *'no complete report'*'--clients.report 1'* ]]
     run -0 "$ccsim" plan shop.sql "${flags[@]}" --weights.page 3
-    [[ $output != *'never ran'* ]]
+    [[ $output != *'no complete'* ]]
 }
 
 @test "a backlog that grew before the spike is no level to recover to" {
@@ -135,6 +144,28 @@ COMMIT;
 END
     simulate --rate '40/s 30s, 100/s 5s, 40/s' --clients.report 1 --pool 5 -T 70 --lead-in 0 --series 1s
     jq -e '.recovery[0].recovery_s | debug | . > 15 and . < 19' run.json
+}
+
+@test "a fast type beside a blocked slow one does not hide a recovery" {
+    # The report blocks the exports from 25 s to 35 s, and then they all run at once.
+    cat >shop.sql <<'END'
+CREATE TABLE item (id int PRIMARY KEY, n int);
+INSERT INTO item VALUES (1, 0);
+-- transaction page
+SELECT n FROM item WHERE id = 1;
+-- transaction export
+SELECT n FROM item WHERE id = 1 FOR SHARE;
+\sleep 500 ms
+-- transaction report
+\sleep 25 s
+BEGIN;
+UPDATE item SET n = 1 WHERE id = 1;
+\sleep 10 s
+COMMIT;
+\sleep 1000 s
+END
+    simulate --rate '100/s 30s, 200/s 5s, 100/s' --clients.report 1 -T 70 --warmup 0 --series 1s --runs 1
+    jq -e '.recovery[0].recovery_s | debug | . > 0 and . < 3' run.json
 }
 
 @test "a rate in the mark of a type is refused" {

@@ -105,12 +105,14 @@ static struct check_round judge_round(const struct plan *plan, const struct answ
     for (size_t i = 0; i < plan->request->objective_count; i++) {
         const struct objective *objective = &plan->request->objectives[i];
         SCOPED_TEXT(reason);
-        struct check_answer check = check_judge(
-            &(struct check_question){.objective = objective, .evidence = &evidence[i], .spec = &point.spec}, &reason);
+        struct check_question question = {.objective = objective, .evidence = &evidence[i], .spec = &point.spec};
+        struct check_answer check = check_judge(&question, &reason);
         round.values[objective->slot] = check.value;
         round.work = check.work;
-        if (check.rare_type != NULL) {
-            plan_copy_truncated(round.rare_type, sizeof round.rare_type, check.rare_type);
+
+        const char *rare_type = check_rare_type(&question);
+        if (rare_type != NULL && !plan_is_rough(plan)) {
+            plan_copy_truncated(round.rare_type, sizeof round.rare_type, rare_type);
         }
 
         /* Even the wide interval of two long runs lies below 1 if hardly any transaction is late. */

@@ -7,6 +7,7 @@
 #include "sim/capacity/plan/answer/plan_key.h"
 #include "sim/capacity/plan/answer/plan_lookup.h"
 #include "sim/capacity/plan/answer/plan_result.h"
+#include "sim/capacity/plan/search/plan_outcome.h"
 #include "sim/capacity/plan/search/plan_pool.h"
 #include "sim/experiments/stats/metrics.h"
 
@@ -49,11 +50,31 @@ void plan_find_failures(const struct plan *plan, struct answer *answer) {
     }
 }
 
+/* An answer without a full check has only a few short runs. It gets a rare type if each of them has missed one. */
+static void find_absent_type(const struct plan *plan, struct answer *answer) {
+    const char *name = "";
+    for (size_t i = 0; i < plan->probes.count; i++) {
+        const struct probe *probe = &plan->probes.items[i];
+        if (probe->point != answer->point || probe->value != answer->value) {
+            continue;
+        }
+        name = probe->outcome.mark.absent_type;
+        if (name[0] == '\0') {
+            return;
+        }
+    }
+    plan_copy_truncated(answer->rare_type, sizeof answer->rare_type, name);
+}
+
 /* Looks for delays that a percentile of all transactions hides: a slow but rare transaction type, or a growing queue
  * at a row that few transactions need. */
 static void find_hidden_delays(const struct plan *plan, struct answer *answer) {
     if (!answer->found) {
         return;
+    }
+
+    if (answer->is_unlimited || plan_is_rough(plan)) {
+        find_absent_type(plan, answer);
     }
 
     bool always_piles_up = true;
