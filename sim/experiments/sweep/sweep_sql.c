@@ -517,8 +517,7 @@ struct run_result sweep_sql_try(const struct run_spec *spec, size_t rounds, sour
     trial.batches = 0;
 
     struct run_result result = {0};
-    bool has_code = spec->algorithm->read != NULL; /* a stored description of an own algorithm has none */
-    if (has_code && spec->workload->files.make_trial(options, miss, context)) {
+    if (spec->workload->files.make_trial(options, miss, context)) {
         if (miss != NULL) {
             run_simulate(&trial, &result); /* lint: run_simulate, a fork would call `miss` in another process */
         } else {

@@ -267,6 +267,13 @@ obeys_laws() {
     [ "$(broken_laws | sort -u | wc -l)" = 3 ]
 }
 
+@test "a stall under an own algorithm is merged without its code" {
+    local line='run --workload hot_row -a mine.c --rate 30 -T 10 --warmup 0 --series 500ms --runs 2 --no-plot'
+    line+=' --stall 200ms --stall-at 3s'
+    local given='{"rate": 30, "pool": 0, "patience_ms": 0}'
+    obeys_laws shards
+}
+
 @test "canary: each kind of fault is found" {
     local ccsim=eval
     mkdir out
