@@ -7,7 +7,8 @@
 #include <stddef.h>
 
 struct recovery_interval {
-    double end_s, backlog; /* the mean backlog of the interval */
+    double end_s, backlog;   /* the mean backlog of the interval */
+    double arrivals, served; /* numbers of transactions. A served one has committed or rolled back */
 };
 
 enum recovery_state {

@@ -97,8 +97,13 @@ static void judge_run(struct series_span run, double usual, double start_s, doub
                       struct recovery_tally *tally) {
     VECTOR(struct recovery_interval) intervals = {0};
     for (size_t row = run.first; row < run.end; row++) {
-        struct recovery_interval interval = {cells_value(run.series, row, "time_s"),
-                                             cells_value(run.series, row, ROWS_SERIES_BACKLOG)};
+        double end_s = cells_value(run.series, row, "time_s");
+        double begin_s = row > run.first ? cells_value(run.series, row - 1, "time_s") : 0;
+        struct recovery_interval interval = {
+            .end_s = end_s,
+            .backlog = cells_value(run.series, row, ROWS_SERIES_BACKLOG),
+            .arrivals = cells_value(run.series, row, ROWS_SERIES_ARRIVALS) * (end_s - begin_s),
+            .served = cells_value(run.series, row, "commits") + cells_value(run.series, row, "rollbacks")};
         vector_push(&intervals, interval);
     }
 

@@ -274,6 +274,14 @@ obeys_laws() {
     obeys_laws shards
 }
 
+@test "a storm of resends with a short backlog is no recovery" {
+    local line="run $project -a postgres-ser --rate 30 -T 10 --warmup 0 --series 500ms --runs 2 --no-plot"
+    line+=' --stall 200ms --stall-at 3s --pool 1 --client-timeout 50ms --client-resends 1'
+    local given='{"rate": 30, "pool": 1, "patience_ms": 100}'
+    obeys_laws workers
+    jq -e '.recovery[0].recovers == "no"' second.json
+}
+
 @test "canary: each kind of fault is found" {
     local ccsim=eval
     mkdir out

@@ -47,6 +47,8 @@ enum recovery_state stall_run_judge(const struct run_spec *spec, const struct ru
         intervals[i].end_s = (double)sample->time_ns / 1e9;
         intervals[i].backlog =
             (sample->live_area_ns - before.live_area_ns) / (double)(sample->time_ns - before.time_ns);
+        intervals[i].arrivals = (double)(sample->arrivals - before.arrivals);
+        intervals[i].served = (double)(sample->commits + sample->rollbacks - before.commits - before.rollbacks);
         before = *sample;
     }
 
