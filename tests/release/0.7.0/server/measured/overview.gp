@@ -10,7 +10,7 @@ set output picture
 set datafile separator comma
 set datafile missing NaN
 set key autotitle columnheader
-set label 'postgres reaches up to 585 commits/s at 1 to 2 clients' at screen 0.035, 0.925 left font bold . ',38' textcolor rgb '#1b1f27'
+set label 'postgres reaches up to 612 commits/s at 1 to 2 clients' at screen 0.035, 0.925 left font bold . ',38' textcolor rgb '#1b1f27'
 set label 'Stored: a counter on a real database, measured: retries at once' at screen 0.035, 0.865 left font ',20' textcolor rgb '#565d69'
 set label 'Measured on PostgreSQL 15.18 with 2 CPUs. Bars: lowest to highest of 2 runs.' at screen 0.035, 0.045 left font ',21' textcolor rgb '#565d69'
 set border 1 linewidth 1.4 linecolor rgb '#565d69'
@@ -29,8 +29,8 @@ set arrow from screen 0.3232, 0.7659 to screen 0.3490, 0.7659 front nohead linew
 set label 'simulated' at screen 0.3571, 0.7659 front font ',20.7' textcolor rgb '#565d69'
 set label 'Throughput' at screen 0.0350, 0.6925 front font bold . ',26.4' textcolor rgb '#1b1f27'
 set label 'commits per second' at screen 0.0350, 0.6484 front font ',20.7' textcolor rgb '#565d69'
-set yrange [0:606]
-set ytics scale 0 offset 0.2, 0 font ',20.7' ('0' 0, '100' 100, '200' 200, '300' 300, '400' 400, '500' 500, '600' 600)
+set yrange [0:808]
+set ytics scale 0 offset 0.2, 0 font ',20.7' ('0' 0, '200' 200, '400' 400, '600' 600, '800' 800)
 set label 'clients' at screen 0.2085, 0.1011 front font ',20.7' center textcolor rgb '#565d69'
 set xrange [0.975:2.025]
 set xtics scale 0 norotate offset 0, 0.33 font ',19.1' ('1' 1, '2' 2)
@@ -80,8 +80,8 @@ unset object
 unset logscale
 set label 'Waiting' at screen 0.6682, 0.6925 front font bold . ',26.4' textcolor rgb '#1b1f27'
 set label 'ms per commit, without retries' at screen 0.6682, 0.6484 front font ',20.7' textcolor rgb '#565d69'
-set yrange [0:1.212]
-set ytics scale 0 offset 0.2, 0 font ',20.7' ('0' 0, '0.2' 0.2, '0.4' 0.4, '0.6' 0.6, '0.8' 0.8, '1' 1, '1.2' 1.2)
+set yrange [0:1.515]
+set ytics scale 0 offset 0.2, 0 font ',20.7' ('0' 0, '0.5' 0.5, '1' 1, '1.5' 1.5)
 set label 'clients' at screen 0.8417, 0.1011 front font ',20.7' center textcolor rgb '#565d69'
 set xrange [0.975:2.025]
 set xtics scale 0 norotate offset 0, 0.33 font ',19.1' ('1' 1, '2' 2)
@@ -101,4 +101,4 @@ plot prediction using (x_1(0)):(number('wait_per_commit_ms')) with lines linecol
     ranges using (x_1(0)):(number('wait_per_commit_ms')):(low('wait_per_commit_ms')):(high('wait_per_commit_ms')) with yerrorbars pointtype -1 linewidth 2 linecolor rgb '#0072b2' notitle, \
     data using (x_1(0)):(number('wait_per_commit_ms')) with points pointtype 7 pointsize 0.63 linewidth 1.8 linecolor rgb '#0072b2' notitle
 unset multiplot
-# 771db61cf2cb0aab: as ccsim wrote it; who edits it keeps it
+# c79d5c44d56c07fb: as ccsim wrote it; who edits it keeps it
