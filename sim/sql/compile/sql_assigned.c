@@ -37,7 +37,7 @@ static size_t variable_of(const struct sql_program *program, const struct sql_ex
     return SIZE_MAX;
 }
 
-/* Each use of a variable has its own register, so sql_expr_equal alone would tell :bid + 1 from :bid + 1. */
+/* Like sql_expr_equal, but two uses of one variable are equal, although each has its own register. */
 static bool is_same_value(const struct sql_program *program, const struct sql_expr *a, const struct sql_expr *b) {
     if (a->op == SQL_CAST) {
         return is_same_value(program, a->args.items[0], b);

@@ -50,7 +50,7 @@ void plan_find_failures(const struct plan *plan, struct answer *answer) {
     }
 }
 
-/* An answer without a full check has only a few short runs. It gets a rare type if each of them has missed one. */
+/* For an answer without a full check: names a rare type if each run at its value lacks some type. */
 static void find_absent_type(const struct plan *plan, struct answer *answer) {
     const char *name = "";
     for (size_t i = 0; i < plan->probes.count; i++) {
