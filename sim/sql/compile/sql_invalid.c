@@ -193,6 +193,19 @@ static bool repeats_table(const struct sql_query *query) {
     return false;
 }
 
+static bool has_wrong_schema(const struct sql_source *source) {
+    return source != NULL && source->relation != NULL && sql_relation_is_elsewhere(source->relation, source->schema);
+}
+
+static bool names_wrong_schema(const struct sql_query *query) {
+    for (size_t i = 0; i < query->sources.count; i++) {
+        if (has_wrong_schema(query->sources.items[i])) {
+            return true;
+        }
+    }
+    return has_wrong_schema(query->target);
+}
+
 static bool repeats_column(const struct sql_query *query) {
     for (size_t i = 0; i < query->items.count; i++) {
         const struct sql_item *item = &query->items.items[i];
@@ -264,6 +277,9 @@ static const char *fault_of_clauses(const struct sql_query *query, enum sql_dial
         }
     }
 
+    if (names_wrong_schema(query)) {
+        return "a table that the file creates only in another schema";
+    }
     if (dialect != SQL_SQLITE && repeats_table(query)) {
         return "two tables with the same alias";
     }

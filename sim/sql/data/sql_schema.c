@@ -73,6 +73,10 @@ struct sql_relation *sql_relation_find(const struct sql_schema *schema, const ch
     return best;
 }
 
+bool sql_relation_is_elsewhere(const struct sql_relation *relation, const char *qualifier) {
+    return fit(qualifier, relation->schema) == FIT_NONE;
+}
+
 int sql_column_find(const struct sql_relation *relation, const char *name) {
     for (size_t i = 0; i < relation->shown.count; i++) {
         int column = relation->shown.items[i];

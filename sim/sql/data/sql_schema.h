@@ -128,6 +128,8 @@ int sql_serial_of(const struct sql_relation *relation);
 
 /* `qualifier` may be NULL. It decides only between relations of the same name. Returns NULL if there is none. */
 struct sql_relation *sql_relation_find(const struct sql_schema *schema, const char *qualifier, const char *name);
+/* Whether the relation was created with a qualifier that contradicts this one, which may be NULL. */
+bool sql_relation_is_elsewhere(const struct sql_relation *relation, const char *qualifier);
 /* The number of a column among those in `shown`, or -1. */
 int sql_column_find(const struct sql_relation *relation, const char *name);
 /* The index that a table of the store holds, or NULL. */

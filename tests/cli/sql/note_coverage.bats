@@ -35,6 +35,16 @@ lacks() { play "${@:2}" && absent -F "$1" note; }
     lacks reject postgres "INSERT INTO t VALUES ('3', NULL), (4, '4')" 'T1: SELECT 1'
 }
 
+@test "a table of another schema" {
+    local query shop='CREATE SCHEMA shop; CREATE TABLE shop.u (a int)'
+    for query in 'SELECT * FROM t, @' 'INSERT INTO @ VALUES (1)' 'UPDATE @ SET a = 1' 'SELECT (SELECT a FROM @)'; do
+        notes 'only in another schema' postgres "$shop" "T1: ${query/@/archive.u}"
+        lacks reject postgres "$shop" "T1: ${query/@/shop.u}"
+    done
+    lacks reject postgres "$shop" 'CREATE SCHEMA archive; CREATE TABLE archive.u (a int)' 'T1: SELECT * FROM archive.u'
+    lacks reject postgres 'T1: SELECT * FROM public.t'
+}
+
 @test "a table that the server rejects" {
     local product bad good
     while IFS='|' read -r product bad good; do
