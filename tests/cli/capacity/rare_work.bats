@@ -117,6 +117,22 @@ spike=(--rate '20/s 10s, 60/s 5s, 20/s' -T 30)
     [[ $output == *'at least'*'report hardly ran'* ]]
 }
 
+@test "a rough plan names a type that never ran, and no frequent one" {
+    only_long
+    cat >shop.sql <<'END'
+CREATE TABLE item (id int PRIMARY KEY, n int);
+INSERT INTO item SELECT g, 0 FROM generate_series(1, 3000) g;
+-- transaction page, weight 100000000
+SELECT sum(n) FROM item;
+-- transaction report, weight 1
+SELECT n FROM item WHERE id = 1;
+END
+    run -1 "$ccsim" plan shop.sql --slo 'p99 < 50ms' --require met
+    [[ $output == *'The plan is rough'*'report hardly ran'* ]]
+    run -0 "$ccsim" plan shop.sql --slo 'p99 < 50ms' --require met --weights.page 20
+    [[ $output == *'The plan is rough'* && $output != *'hardly ran'* ]]
+}
+
 @test "a server confirms a plan without a warning only if each type ran" {
     flags=(--on sqlite --rate 200 --vary pool --from 4 --to 4 --slo 'page.p50 < 500ms' --search-time 5s --require met)
     write_shop 100000000 20ms
