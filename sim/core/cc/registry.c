@@ -163,6 +163,8 @@ const char *cc_family(const struct cc_ops *ops) {
     return ops->family != NULL ? ops->family : "Other";
 }
 
+bool cc_is_stand_in(const struct cc_ops *ops) { return ops->read == NULL; }
+
 const struct cc_ops *cc_find(const char *name) {
     for (size_t i = 0; i < cc_registry_count; i++) {
         if (strcmp(cc_registry[i]->name, name) == 0) {

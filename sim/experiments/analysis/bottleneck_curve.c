@@ -53,7 +53,7 @@ static struct run_spec shortened(const struct bottleneck_evidence *evidence, str
 /* Simulates a replication again and counts its hotspots. Returns false if that sample is unlike the stored runs. */
 static bool sample(const struct bottleneck_evidence *evidence, struct run_spec spec, uint64_t replication,
                    struct run_result *result) {
-    if (own_file_is_stand_in(spec.algorithm)) {
+    if (cc_is_stand_in(spec.algorithm)) {
         return false;
     }
 

@@ -4,8 +4,8 @@
 #include <stdio.h>
 
 #include "sim/core/base/text/encoding.h"
+#include "sim/core/cc/cc.h"
 #include "sim/experiments/config/label.h"
-#include "sim/experiments/results/own_file.h"
 #include "sim/experiments/stats/statistics.h"
 #include "sim/experiments/sweep/sweep_sql.h"
 
@@ -63,7 +63,7 @@ static struct long_scan scan_of(const struct blame_entry *entry, double rounds) 
 struct long_scan long_scan_find(const struct run_spec *spec) {
     struct long_scan costliest = {0};
     bool rows_take_time = spec->cost.cpu_access.takes_time || spec->cost.cpu_scan.takes_time;
-    if (!rows_take_time || spec->workload->files.make_trial == NULL || own_file_is_stand_in(spec->algorithm)) {
+    if (!rows_take_time || spec->workload->files.make_trial == NULL || cc_is_stand_in(spec->algorithm)) {
         return costliest;
     }
 

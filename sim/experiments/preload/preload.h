@@ -10,7 +10,7 @@
 
 #include "sim/core/exec/run.h"
 
-/* Like run_simulate. If the copy crashes or exits, this process ends in the same way. */
+/* Like run_simulate. If the copy crashes or exits, this process ends in the same way. A stand-in gets an empty result. */
 void preload_simulate(const struct run_spec *spec, struct run_result *result);
 
 #endif

@@ -58,8 +58,6 @@ const struct cc_ops *own_file_first(void) {
     return NULL;
 }
 
-bool own_file_is_stand_in(const struct cc_ops *ops) { return ops->read == NULL; }
-
 bool own_file_check_options(const struct option_table *table, struct text *error) {
     for (size_t i = 0; table != NULL && i < table->count; i++) {
         const struct option *option = &table->options[i];

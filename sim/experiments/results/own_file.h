@@ -22,7 +22,6 @@ struct own_file {
 const struct cc_ops *own_file_register(const struct cc_ops *ops, const char *path, json_t *hashes);
 /* Returns the first algorithm that comes from a file, or NULL. */
 const struct cc_ops *own_file_first(void);
-bool own_file_is_stand_in(const struct cc_ops *ops);
 
 /* Checks that the options have names and valid defaults. Otherwise adds the mistake to `error`. */
 bool own_file_check_options(const struct option_table *table, struct text *error);
