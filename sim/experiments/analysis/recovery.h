@@ -23,7 +23,9 @@ struct recovery {
     double growth_per_s; /* of the backlog, towards the end of the run */
 };
 
-/* `usual` is the mean backlog of the undisturbed system, and the disturbance ends at `after_s`. */
-struct recovery recovery_judge(const struct recovery_interval *intervals, size_t count, double usual, double after_s);
+/* `usual` is the mean backlog of the undisturbed system, and the disturbance ends at `after_s`. The `clients` run beside the
+ * arrivals, and the backlog includes their transactions. */
+struct recovery recovery_judge(const struct recovery_interval *intervals, size_t count, double usual, double clients,
+                               double after_s);
 
 #endif

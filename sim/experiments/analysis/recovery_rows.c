@@ -3,6 +3,7 @@
 #include <math.h>
 #include <string.h>
 
+#include "sim/core/exec/spec/demand.h"
 #include "sim/experiments/analysis/recovery.h"
 #include "sim/experiments/csv/point_index.h"
 #include "sim/experiments/csv/rows.h"
@@ -44,22 +45,39 @@ static double mean_before(struct series_span span, const char *column, double st
     return mean_between(span, column, start_s / 4, start_s);
 }
 
-/* Estimates a healthy backlog by Little's law, for a rate that the run has not shown undisturbed. */
-static double healthy_backlog(struct series_span span, double after_s) {
-    double lowest_ms = (double)NAN;
+/* A run's first interval begins at 0. */
+static double seconds_of(struct series_span span, size_t row) {
+    bool continues_run = row > span.first && cells_value(span.series, row - 1, "replication") ==
+                                                 cells_value(span.series, row, "replication");
+    double begin_s = continues_run ? cells_value(span.series, row - 1, "time_s") : 0;
+    return cells_value(span.series, row, "time_s") - begin_s;
+}
+
+static double served_in(struct series_span span, size_t row) {
+    return cells_value(span.series, row, "commits") + cells_value(span.series, row, "rollbacks");
+}
+
+/* Estimates a healthy backlog by Little's law, for a rate that the run has not shown undisturbed. The part of the backlog
+ * that belongs to clients does not grow with the rate. */
+static double healthy_backlog(const struct run_spec *spec, struct series_span span, double after_s) {
+    double clients = (double)demand_of(spec).clients;
+    double lowest_s = (double)NAN;
+    double busy_clients = clients;
     for (size_t row = span.first; row < span.end; row++) {
-        double response_ms = cells_value(span.series, row, "response_mean_ms");
-        if (isnan(response_ms)) {
+        double backlog = cells_value(span.series, row, ROWS_SERIES_BACKLOG);
+        busy_clients = fmin(busy_clients, backlog);
+
+        double response_s = cells_value(span.series, row, "response_mean_ms") / 1e3;
+        if (isnan(response_s)) {
             continue;
         }
 
         /* While a slow type is blocked, only fast transactions end. The backlog still shows the slow ones. */
-        double in_system_ms =
-            1e3 * cells_value(span.series, row, ROWS_SERIES_BACKLOG) / cells_value(span.series, row, "throughput_tps");
-        lowest_ms = fmin(lowest_ms, fmax(response_ms, in_system_ms));
+        double in_system_s = (backlog - clients) * seconds_of(span, row) / served_in(span, row);
+        lowest_s = fmin(lowest_s, fmax(response_s, in_system_s));
     }
     double rate = mean_between(span, ROWS_SERIES_ARRIVALS, after_s, (double)INFINITY);
-    return fmax(0, rate * QUEUING_FACTOR * lowest_ms / 1e3);
+    return busy_clients + fmax(0, rate * QUEUING_FACTOR * lowest_s);
 }
 
 /* Whether `transactions` exceeds three standard deviations of the number of arrivals from `from_s` to `to_s`. */
@@ -93,26 +111,25 @@ static bool stays_down(struct series_span run, double start_s, double after_s) {
 }
 
 /* The change lasts from `start_s` to `after_s`. */
-static void judge_run(struct series_span run, double usual, double start_s, double after_s,
+static void judge_run(const struct run_spec *spec, struct series_span run, double usual, double start_s, double after_s,
                       struct recovery_tally *tally) {
     VECTOR(struct recovery_interval) intervals = {0};
     for (size_t row = run.first; row < run.end; row++) {
-        double end_s = cells_value(run.series, row, "time_s");
-        double begin_s = row > run.first ? cells_value(run.series, row - 1, "time_s") : 0;
-        struct recovery_interval interval = {
-            .end_s = end_s,
-            .backlog = cells_value(run.series, row, ROWS_SERIES_BACKLOG),
-            .arrivals = cells_value(run.series, row, ROWS_SERIES_ARRIVALS) * (end_s - begin_s),
-            .served = cells_value(run.series, row, "commits") + cells_value(run.series, row, "rollbacks")};
+        struct recovery_interval interval = {.end_s = cells_value(run.series, row, "time_s"),
+                                             .backlog = cells_value(run.series, row, ROWS_SERIES_BACKLOG),
+                                             .arrivals = cells_value(run.series, row, ROWS_SERIES_ARRIVALS) *
+                                                         seconds_of(run, row),
+                                             .served = served_in(run, row)};
         vector_push(&intervals, interval);
     }
 
     /* If the backlog grew even before the change, its earlier mean is too high to show a recovery. */
     bool was_behind = backlog_grows(run, start_s / 4, start_s);
     if (was_behind) {
-        usual = fmin(usual, healthy_backlog(run, after_s));
+        usual = fmin(usual, healthy_backlog(spec, run, after_s));
     }
-    struct recovery recovery = recovery_judge(intervals.items, intervals.count, usual, after_s);
+    struct recovery recovery =
+        recovery_judge(intervals.items, intervals.count, usual, (double)demand_of(spec).clients, after_s);
     vector_free(&intervals);
 
     /* Clients that give up keep the backlog short, even if nothing is served. */
@@ -135,13 +152,14 @@ static void judge_run(struct series_span run, double usual, double start_s, doub
     }
 }
 
-static struct recovery_tally judge_runs(const struct cells *series, double usual, double start_s, double after_s) {
+static struct recovery_tally judge_runs(const struct run_spec *spec, const struct cells *series, double usual,
+                                        double start_s, double after_s) {
     struct recovery_tally tally = {0};
     size_t first = 1;
     for (size_t end = 2; end <= series->rows; end++) {
         if (end == series->rows ||
             cells_value(series, end, "replication") != cells_value(series, first, "replication")) {
-            judge_run((struct series_span){series, first, end}, usual, start_s, after_s, &tally);
+            judge_run(spec, (struct series_span){series, first, end}, usual, start_s, after_s, &tally);
             first = end;
         }
     }
@@ -183,12 +201,12 @@ static void add_outcome(const struct run_spec *spec, const struct cells_row *mea
 
     double usual = mean_before(all, ROWS_SERIES_BACKLOG, start_s);
     if (isnan(usual) || change.has_new_rate) {
-        usual = healthy_backlog(all, after_s);
+        usual = healthy_backlog(spec, all, after_s);
     }
     SCOPED_TEXT(ignored);
     struct recovery_tally tally = {0};
     if (load_change_is_covered(spec, &ignored)) {
-        tally = judge_runs(series, usual, start_s, after_s);
+        tally = judge_runs(spec, series, usual, start_s, after_s);
     }
     if (load_change_exceeds_capacity(spec, cells_read_value, means)) {
         tally.undecided++; /* the backlog would grow in a longer run */

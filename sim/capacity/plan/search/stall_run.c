@@ -52,8 +52,8 @@ enum recovery_state stall_run_judge(const struct run_spec *spec, const struct ru
         before = *sample;
     }
 
-    struct recovery recovery =
-        recovery_judge(intervals, result->samples.count, usual_backlog(spec, response_s), /*after_s=*/0);
+    struct recovery recovery = recovery_judge(intervals, result->samples.count, usual_backlog(spec, response_s),
+                                              (double)demand_of(spec).clients, /*after_s=*/0);
     mem_free(intervals);
     return recovery.state;
 }
