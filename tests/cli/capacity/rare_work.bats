@@ -128,7 +128,7 @@ SELECT sum(n) FROM item;
 SELECT n FROM item WHERE id = 1;
 END
     run -1 "$ccsim" plan shop.sql --slo 'p99 < 50ms' --require met
-    [[ $output == *'The plan is rough'*'report hardly ran'* ]]
+    [[ $output == *'The plan is rough'*'report hardly ran'*'Add --full-plan'* ]]
     run -0 "$ccsim" plan shop.sql --slo 'p99 < 50ms' --require met --weights.page 20
     [[ $output == *'The plan is rough'* && $output != *'hardly ran'* ]]
 }
@@ -182,6 +182,35 @@ COMMIT;
 END
     simulate --rate '100/s 30s, 200/s 5s, 100/s' --clients.report 1 -T 70 --warmup 0 --series 1s --runs 1
     jq -e '.recovery[0].recovery_s | debug | . > 0 and . < 3' run.json
+}
+
+@test "busy clients and rollbacks do not hide a backlog" {
+    cat >shop.sql <<'END'
+CREATE TABLE item (id int PRIMARY KEY, n int);
+INSERT INTO item VALUES (1, 0);
+-- transaction buy
+UPDATE item SET n = n + 1 WHERE id = 1; -- cost: 20ms
+-- transaction sold_out
+BEGIN;
+SELECT n FROM item WHERE id = 1 FOR UPDATE; -- cost: 21ms
+ROLLBACK;
+-- transaction poll
+SELECT 1;
+\sleep 100 s
+END
+    # recovery RATE CONDITION
+    recovery() {
+        simulate "${load[@]}" --rate "20/s 20s, $1" -T 80 --warmup 0 --series 1s --runs 2
+        jq -e ".recovery[0] | debug | $2" run.json
+    }
+
+    # The row serves 46 a second. So the spike leaves 170 transactions, which drain at 26 or 16 a second.
+    for flags in '--weights.sold_out 0 --clients.poll 1000' '--weights.sold_out 100 --weights.poll 0'; do
+        read -ra load <<<"$flags"
+        recovery 52/s '.recovers == "no"'
+        recovery '80/s 5s, 20/s' '.recovery_s > 5 and .recovery_s < 9'
+        recovery '80/s 5s, 30/s' '.recovery_s > 8 and .recovery_s < 15'
+    done
 }
 
 @test "a rate in the mark of a type is refused" {
