@@ -80,8 +80,27 @@ static const struct sql_expr *without_null_test(const struct sql_expr *condition
     return condition;
 }
 
+static bool is_positive_number(struct sql_values *values, const struct sql_expr *expr) {
+    if (expr->op != SQL_VALUE) {
+        return false;
+    }
+    enum sql_kind kind = sql_kind_of(values, expr->value);
+    return (kind == SQL_INTEGER || kind == SQL_DECIMAL) && sql_compare(values, expr->value, 0) > 0;
+}
+
+/* Returns one side of a comparison without a margin that makes it stricter, as in price + 5 <= :bid. */
+static const struct sql_expr *without_margin(struct sql_values *values, const struct sql_expr *test, size_t side) {
+    const struct sql_expr *operand = test->args.items[side];
+    bool is_lower_side = (test->op == SQL_LT || test->op == SQL_LE) == (side == 0);
+    bool narrows = operand->op == (is_lower_side ? SQL_ADD : SQL_SUBTRACT);
+    if (narrows && is_positive_number(values, operand->args.items[1])) {
+        return operand->args.items[0];
+    }
+    return operand;
+}
+
 /* SET best = :score WHERE best < :score keeps the greater value, as GREATEST(best, :score) does. */
-static bool keeps_extreme(const struct sql_program *program, const struct sql_query *update,
+static bool keeps_extreme(const struct sql_unit *unit, const struct sql_query *update,
                           const struct sql_assignment *assignment) {
     if (is_constant(assignment->expr)) {
         return false; /* SET due = 0 WHERE due > 0 wipes out what others have added */
@@ -90,8 +109,11 @@ static bool keeps_extreme(const struct sql_program *program, const struct sql_qu
         const struct sql_expr *test =
             without_null_test(update->conditions.items[i], update->target, assignment->column);
         for (size_t side = 0; side < 2 && sql_operator_is_range(test->op); side++) {
-            if (is_old_value(test->args.items[side], update->target, assignment->column) &&
-                is_same_value(program, assignment->expr, test->args.items[1 - side])) {
+            bool tests_new_value =
+                is_same_value(unit->program, assignment->expr, test->args.items[1 - side]) ||
+                is_same_value(unit->program, assignment->expr, without_margin(unit->values, test, 1 - side));
+            if (tests_new_value &&
+                is_old_value(without_margin(unit->values, test, side), update->target, assignment->column)) {
                 return true;
             }
         }
@@ -109,7 +131,7 @@ void sql_assigned_describe(const struct sql_unit *unit, const struct sql_query *
         uint32_t bit = bit_of(assignment->column);
         access->part.changed |= bit;
         bool uses_old_value = sql_expr_uses_column(assignment->expr, update->target, assignment->column);
-        if (!uses_old_value && !keeps_extreme(unit->program, update, assignment)) {
+        if (!uses_old_value && !keeps_extreme(unit, update, assignment)) {
             access->part.replaced |= bit;
         }
         if (is_stamp(unit->values, assignment->expr)) {
