@@ -151,8 +151,10 @@ enum cc_status innodb_scan_next_row(struct cc *cc, struct txn *txn, int64_t *key
         return innodb_value_next_row(cc, txn, key);
     }
 
-    if (*key < own->scan.from) { /* the scan misses rows that were inserted before the row that it waited for */
+    /* The scan misses rows that were inserted before the row that it waited for. */
+    if (txn->current.finds_rows || *key < own->scan.from) {
         *key = innodb_row_from(cc, txn->current.table, own->scan.from).key;
+        txn->current.finds_rows = false;
     }
     bool is_beyond = *key == INT64_MAX || *key > own->statement.last;
     if (is_locking && is_beyond) {
@@ -173,5 +175,8 @@ enum cc_status innodb_scan_read(struct cc *cc, struct txn *txn, const struct inn
     enum cc_status status = lock_in_scan(cc, txn, row, seen);
     own->scan.met_bound = status == CC_OK && is_on_upper_bound(&own->statement, row->key) && stops_at_bound(cc, txn);
     own->scan.is_over = own->scan.met_bound && is_lookup(&own->statement);
+
+    /* After a wait, the walker's own search would pass all rows again that were purged during earlier waits. */
+    txn->current.finds_rows = status == CC_WAIT;
     return status;
 }
