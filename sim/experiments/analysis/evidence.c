@@ -16,12 +16,28 @@ static double ended_of(const struct run_result *result) {
     return (double)(result->commits + result->rollbacks + result->gave_up);
 }
 
+/* The arrivals per second that a type must serve. A type of the shared load counts only if it mostly waits for locks,
+ * because the other queues hold up all types, and a slow type may only be filling the system. */
+static double rate_to_serve(const struct run_spec *spec, const struct run_result *result, size_t type) {
+    struct type_load load = spec->workload->types.load(spec->workload_options, type);
+    if (load.is_own) {
+        return load.per_second;
+    }
+
+    const struct run_result *own = &result->types[type];
+    bool mostly_waits = metric_of_result(own, "wait_per_commit_ms") > metric_of_result(own, "response_mean_ms") / 2;
+    if (!mostly_waits || !length_has_constant_load(spec)) {
+        return 0;
+    }
+    return demand_share(spec, type) * (demand_last_rate(spec) - demand_of(spec).own_per_second);
+}
+
 /* The totals can look good while a rare type falls behind. Only the expected number of its arrivals is known, so its
  * backlog gets a wide allowance: 1%, four standard deviations and ten transactions. */
 static bool types_keep_up(const struct run_spec *spec, const struct run_result *result) {
     const struct workload_types *types = &spec->workload->types;
     for (size_t t = 0; types->load != NULL && t < result->type_count; t++) {
-        double per_second = types->load(spec->workload_options, t).per_second;
+        double per_second = rate_to_serve(spec, result, t);
         double arrivals = per_second * result->sim_seconds;
         double in_progress = load_change_in_progress(spec, per_second, metric_of_result, &result->types[t]);
         if (ended_of(&result->types[t]) + in_progress < .99 * arrivals - 4 * sqrt(arrivals) - 10) {

@@ -86,9 +86,33 @@ shop() {
     shop '-- transaction buy, weight 1' 'UPDATE t SET n = n + 1 WHERE id = 1; -- cost: 100ms' \
         '-- transaction look, weight 49' 'SELECT n FROM t WHERE id = 1; -- cost: 1ms'
     sentence() { "$ccsim" plan shop.ini -q --json --from "$1" --to "$1" --slo "$2" | jq -r .sentence; }
-    sentence 1500 'response_p95_ms < 50' | grep 'for buy alone, p95 reaches .* the backlog grows by [12]'
+    sentence 1500 'response_p95_ms < 50' | grep '^Nothing that was tried .* a growing backlog'
     sentence 200 'response_p95_ms < 50' | grep 'for buy alone' | grep -v backlog
     sentence 200 'response_p95_ms < 900' | grep carries | grep -v Warning
+
+    # These purchases wait for nothing, but they outlast the runs.
+    sed -i 's/^UPDATE.*/SELECT 1; -- cost: 3s/' shop.ini
+    sentence 1500 'response_p95_ms < 50' | grep 'carries .* the backlog grows by .* long .ccsim run'
+}
+
+@test "an overloaded type limits the rate, although it is a small part of the load" {
+    # The row serves 10 purchases a second, so the limit is 500 transactions.
+    shop '-- transaction buy, weight 1' 'UPDATE t SET n = n + 1 WHERE id = 1; -- cost: 100ms' \
+        '-- transaction look, weight 49' 'SELECT n FROM t WHERE id = 1; -- cost: 1ms'
+    verdict() { "$ccsim" run shop.ini -q --json --no-plot -T 60 --rate "$1" --slo 'p95 < 500ms' | jq -r .verdict.text; }
+    verdict 750 | grep 'does not keep up'
+    verdict 250 | grep 'is met'
+}
+
+@test "a plan without a limit on response times warns of a slight overload" {
+    only_long
+    shop '-- transaction buy, weight 1' 'UPDATE t SET n = n + 1 WHERE id = 1; -- cost: 100ms' \
+        '-- transaction look, weight 49' 'SELECT n FROM t WHERE id = 1; -- cost: 1ms'
+    "$ccsim" plan shop.ini -q --json --max-abort-rate 10% --stall 0 >out
+    jq -e '.answers[0].value | debug | . > 400 and . < 600' out
+    grep 'slight overload' out
+    "$ccsim" plan shop.ini -q --json --slo 'buy.p95 < 1s' --stall 0 >out
+    absent 'slight overload' out
 }
 
 @test "a wrong name of the clients or of a metric leads to the right one" {

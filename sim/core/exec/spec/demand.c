@@ -46,6 +46,19 @@ double demand_last_rate(const struct run_spec *spec) {
     return shared + demand_of(spec).own_per_second;
 }
 
+double demand_share(const struct run_spec *spec, size_t type) {
+    double weights = 0, own_weight = 0;
+    for (size_t t = 0; t < type_count(spec); t++) {
+        struct type_load load = load_of(spec, t);
+        double weight = load.is_own ? 0 : load.weight;
+        weights += weight;
+        if (t == type) {
+            own_weight = weight;
+        }
+    }
+    return own_weight > 0 ? own_weight / weights : 0;
+}
+
 size_t demand_type_of_client(const struct run_spec *spec, int64_t terminal) {
     size_t type = 0;
     for (int64_t rest = terminal - spec->system.terminals; rest > 0; type++) {

@@ -20,6 +20,8 @@ struct demand demand_of(const struct run_spec *spec);
 double demand_peak_rate(const struct run_spec *spec);
 /* The arrivals per second of all types together, at the last step of the rate. */
 double demand_last_rate(const struct run_spec *spec);
+/* The part of the shared load that a type gets by its weight. It is 0 for a type with its own load. */
+double demand_share(const struct run_spec *spec, size_t type);
 /* These two return draw.only_type. The types' own clients are numbered after system.terminals. `position` is uniform
  * from 0 to the whole arrival rate. */
 size_t demand_type_of_client(const struct run_spec *spec, int64_t terminal);
