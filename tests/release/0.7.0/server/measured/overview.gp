@@ -10,7 +10,7 @@ set output picture
 set datafile separator comma
 set datafile missing NaN
 set key autotitle columnheader
-set label 'postgres reaches up to 612 commits/s at 1 to 2 clients' at screen 0.035, 0.925 left font bold . ',38' textcolor rgb '#1b1f27'
+set label 'postgres reaches up to 628 commits/s at 1 to 2 clients' at screen 0.035, 0.925 left font bold . ',38' textcolor rgb '#1b1f27'
 set label 'Stored: a counter on a real database, measured: retries at once' at screen 0.035, 0.865 left font ',20' textcolor rgb '#565d69'
 set label 'Measured on PostgreSQL 15.18 with 2 CPUs. Bars: lowest to highest of 2 runs.' at screen 0.035, 0.045 left font ',21' textcolor rgb '#565d69'
 set border 1 linewidth 1.4 linecolor rgb '#565d69'
@@ -101,4 +101,4 @@ plot prediction using (x_1(0)):(number('wait_per_commit_ms')) with lines linecol
     ranges using (x_1(0)):(number('wait_per_commit_ms')):(low('wait_per_commit_ms')):(high('wait_per_commit_ms')) with yerrorbars pointtype -1 linewidth 2 linecolor rgb '#0072b2' notitle, \
     data using (x_1(0)):(number('wait_per_commit_ms')) with points pointtype 7 pointsize 0.63 linewidth 1.8 linecolor rgb '#0072b2' notitle
 unset multiplot
-# c79d5c44d56c07fb: as ccsim wrote it; who edits it keeps it
+# f57cc75d9d6eb15f: as ccsim wrote it; who edits it keeps it

@@ -18,7 +18,7 @@ unset key
 set errorbars 0
 set pointintervalbox 0.001
 set grid layerdefault ytics linetype 1 linewidth 1.3 linecolor rgb '#e4e2dc'
-set yrange [0:651]
+set yrange [0:666.75]
 set ytics scale 0 offset 0.2, 0 font ',19.8' ('0' 0, '200' 200, '400' 400, '600' 600)
 set label 'throughput (commits/s)' at screen 0.035, 0.885 left font ',20' textcolor rgb '#565d69'
 set label 'measured on PostgreSQL 15.18' at screen 0.3861, 0.8848 front font ',19.8' textcolor rgb '#565d69'
@@ -28,8 +28,8 @@ set label 'simulated' at screen 0.6793, 0.8848 front font ',19.8' textcolor rgb 
 set label 'clients' at screen 0.7783, 0.0775 front font ',19.8' textcolor rgb '#565d69'
 set xrange [0.975:2.025]
 set xtics scale 0 norotate offset 0, 0.1 font ',19.8' ('1' 1, '2' 2)
-set label '' at screen 0.7730, 0.8057 front point pointtype 7 pointsize 0.95 linewidth 1.8 linecolor rgb '#0072b2'
-set label 'PostgreSQL (postgres)' at screen 0.7859, 0.8057 font bold . ',19.8' textcolor rgb '#0072b2'
+set label '' at screen 0.7730, 0.8059 front point pointtype 7 pointsize 0.95 linewidth 1.8 linecolor rgb '#0072b2'
+set label 'PostgreSQL (postgres)' at screen 0.7859, 0.8059 font bold . ',19.8' textcolor rgb '#0072b2'
 set lmargin at screen 0.0736
 set rmargin at screen 0.7560
 set bmargin at screen 0.1116
@@ -45,4 +45,4 @@ x_1(offset) = 1 ? x_of(0) + offset : NaN
 plot prediction using (x_1(0)):(number('throughput_tps')) with lines linecolor rgb '#0072b2' linewidth 4.73 dashtype solid title 'PostgreSQL (postgres)', \
     ranges using (x_1(0)):(number('throughput_tps')):(low('throughput_tps')):(high('throughput_tps')) with yerrorbars pointtype -1 linewidth 2 linecolor rgb '#0072b2' notitle, \
     data using (x_1(0)):(number('throughput_tps')) with points pointtype 7 pointsize 0.95 linewidth 1.8 linecolor rgb '#0072b2' notitle
-# 44d616d0697c75aa: as ccsim wrote it; who edits it keeps it
+# 43a0a36e0620771f: as ccsim wrote it; who edits it keeps it
