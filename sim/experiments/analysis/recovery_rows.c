@@ -45,7 +45,7 @@ static double mean_before(struct series_span span, const char *column, double st
     return mean_between(span, column, start_s / 4, start_s);
 }
 
-/* A run's first interval begins at 0. */
+/* The length of a row's interval. A run's first interval begins at 0. */
 static double seconds_of(struct series_span span, size_t row) {
     bool continues_run = row > span.first && cells_value(span.series, row - 1, "replication") ==
                                                  cells_value(span.series, row, "replication");

@@ -128,7 +128,7 @@ int sql_serial_of(const struct sql_relation *relation);
 
 /* `qualifier` may be NULL. It decides only between relations of the same name. Returns NULL if there is none. */
 struct sql_relation *sql_relation_find(const struct sql_schema *schema, const char *qualifier, const char *name);
-/* Whether the relation was created with a qualifier that contradicts this one, which may be NULL. */
+/* Whether the table was created in another schema or database than `qualifier`. False if either is not named. */
 bool sql_relation_is_elsewhere(const struct sql_relation *relation, const char *qualifier);
 /* The number of a column among those in `shown`, or -1. */
 int sql_column_find(const struct sql_relation *relation, const char *name);
