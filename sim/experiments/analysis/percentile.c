@@ -89,3 +89,28 @@ enum percentile_doubt percentile_doubt(const struct cells *summary, size_t row, 
     }
     return is_long(&means, value_ms) ? PERCENTILE_LONG : PERCENTILE_SOUND;
 }
+
+bool percentile_is(const char *column) { return find_percentile(column) != NULL; }
+
+static bool would_suffice(const struct cells_row *means, const char *name, double seconds) {
+    const struct percentile *percentile = find_percentile(name);
+    double growth = seconds / cells_read_value(means, "sim_seconds");
+    return growth >= 2 && growth * sample_count(means, name, percentile) >= percentile->count_min &&
+           length_shows_percentile(cells_read_value(means, name) / 1e3, /*warmup=*/0, seconds);
+}
+
+int percentile_wanted_seconds(const struct cells *summary, size_t column) {
+    static const int lengths[] = {10, 30, 60, 120, 300, 600, 1800, 3600};
+    for (size_t i = 0; i < sizeof lengths / sizeof *lengths; i++) {
+        size_t sufficient = 0;
+        for (size_t row = 1; row < summary->rows; row++) {
+            if (would_suffice(&(struct cells_row){summary, row}, cells_at(summary, 0, column), lengths[i])) {
+                sufficient++;
+            }
+        }
+        if (2 * sufficient > summary->rows - 1) {
+            return lengths[i];
+        }
+    }
+    return 0;
+}

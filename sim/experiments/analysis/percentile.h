@@ -21,6 +21,12 @@ enum percentile_doubt {
 /* A column with a prefix, such as `order.response_p99_ms`, is judged by the count with the same prefix, `order.commits`. */
 enum percentile_doubt percentile_doubt(const struct cells *summary, size_t row, size_t column);
 
+/* Whether the column holds a percentile. */
+bool percentile_is(const char *column);
+/* Returns a round length of the runs, in seconds, that should be enough for most cells of this column of percentiles. It is
+ * longer than their present runs. Returns 0 if even an hour is too short. */
+int percentile_wanted_seconds(const struct cells *summary, size_t column);
+
 /* The columns about the whole run that percentile_doubt reads. The list ends with NULL. */
 extern const char *const percentile_run_columns[];
 

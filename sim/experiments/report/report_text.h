@@ -4,7 +4,7 @@
 
 #include "sim/experiments/report/report_folder.h"
 
-/* Adds the tables, the bottlenecks, the waits and the conclusion. */
+/* Adds the premises, the tables, the bottlenecks, the waits and the conclusion. */
 void report_text_add(const struct report_folder *folder, struct text *out);
 
 /* The brief form on a terminal shares these two. `gap` stands before each part that is not empty. */

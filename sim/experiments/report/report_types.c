@@ -9,7 +9,7 @@ static bool is_of_sql(const struct cells *types) {
     return types->rows > 1 && strcmp(cells_named(types, 1, "workload"), "sql") == 0;
 }
 
-void report_types_add_lines(const struct report_folder *folder, struct text *out) {
+void report_types_add_lines(const struct report_folder *folder, const struct summary_brief *brief, struct text *out) {
     const struct cells *types = &folder->analysis->types.cells;
     struct csv summary = {0};
     if (is_of_sql(types) && type_summary_make(types, &folder->table.cells, &summary)) {
@@ -19,8 +19,12 @@ void report_types_add_lines(const struct report_folder *folder, struct text *out
         }
         text_add(out, ":\n");
 
-        const bool is_brief = true; /* like the table of a measurement */
-        summary_table_add(folder->analysis, &summary.cells, is_brief, out);
+        if (brief != NULL) {
+            summary_table_add_brief(folder->analysis, &summary.cells, *brief, out);
+        } else {
+            const bool is_narrow = true; /* like the table of a measurement */
+            summary_table_add(folder->analysis, &summary.cells, is_narrow, out);
+        }
     }
     csv_free(&summary);
 }

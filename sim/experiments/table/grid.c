@@ -207,7 +207,7 @@ static void add_paragraphs(const struct grid *grid, size_t width, struct text *o
         for (size_t c = 0; c < grid->columns.count; c++) {
             const struct grid_column *column = &grid->columns.items[c];
             text_clear(&words);
-            text_add(&words, "%s: %s", column->heading, column->cells[row]);
+            text_add(&words, "%s%s%s", column->heading, column->heading[0] != '\0' ? ": " : "", column->cells[row]);
             terminal_add_wrapped(out, text_trim(words.bytes), INDENT, width);
             text_add(out, "\n");
         }

@@ -58,13 +58,13 @@ static void add_given_length(const struct experiment_facts *facts, struct text *
     }
 }
 
-static void add_automatic_length(struct method_lengths lengths, struct text *out) {
+void method_add_lengths(const struct cells *summary, struct text *out) {
+    struct method_lengths lengths = lengths_of(summary);
     char number[32];
-    text_add(out, " of automatic length (");
     if (lengths.shortest < lengths.longest) {
         text_add(out, "%s to ", text_number(number, lengths.shortest));
     }
-    text_add(out, "%s s on average)", text_number(number, lengths.longest));
+    text_add(out, "%s s", text_number(number, lengths.longest));
 }
 
 void method_add(const struct experiment_facts *facts, const struct cells *summary, double replications_min,
@@ -80,7 +80,9 @@ void method_add(const struct experiment_facts *facts, const struct cells *summar
     struct method_lengths lengths = lengths_of(summary);
     double usual = statistics_round((double)facts->duration_ns / 1e9, LENGTH_DIGITS);
     if (facts->finds_length && (lengths.shortest < usual || lengths.longest > usual)) {
-        add_automatic_length(lengths, out);
+        text_add(out, " of automatic length (");
+        method_add_lengths(summary, out);
+        text_add(out, " on average)");
     } else {
         add_given_length(facts, out);
     }

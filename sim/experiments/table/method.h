@@ -15,4 +15,7 @@ bool method_has_unequal_lengths(const struct cells *summary);
  * names in `columns`. */
 void method_add_count_warning(const struct cells *summary, const char *columns, struct text *out);
 
+/* Adds the measured time of the points' runs, such as `40 s` or `10 to 80 s`. */
+void method_add_lengths(const struct cells *summary, struct text *out);
+
 #endif

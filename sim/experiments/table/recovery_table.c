@@ -9,6 +9,7 @@
 #include "sim/experiments/config/label.h"
 #include "sim/experiments/csv/rows.h"
 #include "sim/experiments/stats/statistics.h"
+#include "sim/experiments/table/legend.h"
 #include "sim/experiments/table/summary_table.h"
 
 static void add_answer(const struct cells *rows, size_t row, struct text *out) {
@@ -63,12 +64,14 @@ static void add_column(struct grid *grid, const struct cells *rows, const char *
     vector_push(&grid->columns, column);
 }
 
-struct grid recovery_table_grid(const struct cells *rows) {
+static struct grid make_grid(const struct figure *legend, const struct cells *rows) {
     struct grid grid = {.rows = rows->rows - 1, .starts_group = mem_new(rows->rows, sizeof(bool))};
     for (size_t column = 0; column < rows->width; column++) {
         const char *name = cells_at(rows, 0, column);
         bool is_key = column < cells_keys(rows) || strcmp(name, "source") == 0;
-        if (column == 0 || (is_key && cells_vary(rows, column))) {
+        if (legend_names_axis(legend, rows, column)) {
+            vector_push(&grid.columns, legend_column(legend, rows, column));
+        } else if (column == 0 || (is_key && cells_vary(rows, column))) {
             add_column(&grid, rows, name, label_distinct(name, rows->cells, rows->width), /* has_words */ true);
         }
     }
@@ -79,12 +82,16 @@ struct grid recovery_table_grid(const struct cells *rows) {
     return grid;
 }
 
-void recovery_table_add(const struct cells *rows, struct text *out) {
+struct grid recovery_table_grid(const struct cells *rows) {
+    return make_grid(/*legend=*/NULL, rows);
+}
+
+void recovery_table_add(const struct figure *legend, const struct cells *rows, struct text *out) {
     if (rows->rows < 2) {
         return;
     }
 
-    struct grid grid = recovery_table_grid(rows);
+    struct grid grid = make_grid(legend, rows);
     grid_add(&grid, summary_width(), out);
     grid_free(&grid);
 
@@ -96,5 +103,4 @@ void recovery_table_add(const struct cells *rows, struct text *out) {
         text_add(out, "\n");
         terminal_add_wrapped(out, lines.bytes, /* indent */ 0, summary_width());
     }
-    text_add(out, "\n");
 }

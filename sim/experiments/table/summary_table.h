@@ -15,9 +15,22 @@
  * Extra columns after `digest` are shown too. */
 void summary_table_add(const struct analysis *analysis, const struct cells *summary, bool is_measured,
                        struct text *out);
-/* Like summary_table_add, without the fairness and without blank lines before footnotes. A column that identifies no row is left
- * out, and so is an audit that passed everywhere. Except for the algorithm, `constants` gets them as ", clients 32". */
-void summary_table_add_brief(const struct analysis *analysis, const struct cells *summary, struct text *constants,
+
+/* The form for a terminal. */
+struct summary_brief {
+    const struct figure *legend; /* as in legend.h */
+    unsigned premises;           /* the result of premises_add for the line above the table */
+    bool omits_doubtful;         /* leave out a column of percentiles if most of its cells would be marked */
+    bool is_short_on_purpose;    /* unfinished transactions then need no footnote, unless their times are shown */
+
+    /* Gets the axes that have one value, as in ", theta 0.9", unless the premises state them. It also gets an audit that
+     * passed everywhere. */
+    struct text *constants;
+};
+
+/* Like summary_table_add, without the fairness, the constant columns, and the footnotes that `out` has already.
+ * Returns whether it ends with a footnote. */
+bool summary_table_add_brief(const struct analysis *analysis, const struct cells *summary, struct summary_brief brief,
                              struct text *out);
 /* The width of the summary: that of the terminal or COLUMNS, and otherwise 80. */
 size_t summary_width(void);
