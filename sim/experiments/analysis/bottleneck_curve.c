@@ -17,11 +17,12 @@
 #include "sim/system/jsonout.h"
 
 /* A sample is a short run that finds the hotspots. It covers SAMPLE_ATTEMPTS attempts, and SAMPLE_ATTEMPTS_EACH more
- * for each running transaction. 2,000 attempts give a share to about 1%. The other two limits bound the time. */
+ * for each running transaction. 2,000 attempts give a share to about 1%. The other limits bound the time. */
 #define SAMPLE_ATTEMPTS      2000
 #define SAMPLE_ATTEMPTS_EACH 8
 #define SAMPLE_DEADLOCKS     25    /* their cost is then known to a fifth */
 #define WHOLE_ATTEMPTS_MAX   30000 /* a longer run is never repeated as a whole */
+#define SAMPLED_RUNS_MAX     5
 #define SAMPLED_CURVES_MAX   100
 
 /* ---- The bottleneck of one point ---- */
@@ -50,6 +51,11 @@ static struct run_spec shortened(const struct bottleneck_evidence *evidence, str
     return spec;
 }
 
+/* Deadlocks may be rare and last for seconds, so the start of a run does not show what they cost. */
+static bool repeats_whole_run(const struct bottleneck_evidence *evidence) {
+    return bottleneck_may_have_deadlocks(evidence) && attempts_of(evidence) <= WHOLE_ATTEMPTS_MAX;
+}
+
 /* Simulates a replication again and counts its hotspots. Returns false if that sample is unlike the stored runs. */
 static bool sample(const struct bottleneck_evidence *evidence, struct run_spec spec, uint64_t replication,
                    struct run_result *result) {
@@ -57,9 +63,7 @@ static bool sample(const struct bottleneck_evidence *evidence, struct run_spec s
         return false;
     }
 
-    /* Deadlocks may be rare and last for seconds, so the start of a run does not show what they cost. */
-    bool repeats_whole_run = bottleneck_deadlock_victims(evidence) > 0 && attempts_of(evidence) <= WHOLE_ATTEMPTS_MAX;
-    if (repeats_whole_run) {
+    if (repeats_whole_run(evidence)) {
         spec.warmup_ns = pilot_warmup_ns(&spec);
     } else {
         spec = shortened(evidence, spec);
@@ -72,13 +76,31 @@ static bool sample(const struct bottleneck_evidence *evidence, struct run_spec s
     preload_simulate(&spec, result);
 
     double blocked = result->blocked_area_ns / (result->sim_seconds * 1e9);
-    double stored_blocked = bottleneck_metric(evidence, "blocked_mean");
-    double relative_speed =
-        (double)result->commits / result->sim_seconds / bottleneck_metric(evidence, "throughput_tps");
-    bool has_similar_speed = relative_speed > .5 && relative_speed < 2;
-    /* The slack of one transaction lets a point with hardly any blocking pass. */
-    bool blocks_enough = blocked + 1 > stored_blocked / 2;
-    return result->status == RUN_OK && has_similar_speed && blocks_enough;
+    double tps = (double)result->commits / result->sim_seconds;
+    return result->status == RUN_OK && bottleneck_is_typical(evidence, result->hotspots, tps, blocked);
+}
+
+/* Returns the replication of the first typical sample, or 0. Under arrivals, deadlocks may stop only some of the runs. */
+static uint64_t find_sample(const struct bottleneck_evidence *evidence, const struct run_spec *spec,
+                            struct run_result *result) {
+    uint64_t tries = 1;
+    if (repeats_whole_run(evidence)) {
+        tries = (uint64_t)fmin(bottleneck_metric(evidence, "replications"), SAMPLED_RUNS_MAX);
+    }
+
+    for (uint64_t replication = 1; replication <= tries; replication++) {
+        if (sample(evidence, *spec, replication, result)) {
+            return replication;
+        }
+
+        bool was_spared = (double)result->commits > bottleneck_metric(evidence, "commits");
+        run_result_free(result);
+        *result = (struct run_result){0};
+        if (!was_spared) {
+            break;
+        }
+    }
+    return 0;
 }
 
 static bool same_cell(const struct cells *summary, size_t column, size_t row, size_t other) {
@@ -139,22 +161,25 @@ static double add_hottest_row(const struct blames *blames, struct text *out) {
 
 static struct bottleneck judge_with_samples(struct bottleneck_evidence evidence, const struct run_spec *spec,
                                             bool may_sample) {
-    enum { FIRST_REPLICATION = 1, SECOND_REPLICATION };
     struct run_result first = {0}, second = {0};
-    if (may_sample && bottleneck_needs_hotspots(&evidence, spec)) {
-        bool is_typical = sample(&evidence, *spec, FIRST_REPLICATION, &first);
-        if (is_typical) {
-            evidence.hotspots = first.hotspots;
-            evidence.hotspots_commits = (double)first.commits;
-        }
-    }
+    uint64_t replication = 0;
     struct bottleneck bottleneck = bottleneck_judge(&evidence, spec);
+    if (may_sample && bottleneck_needs_hotspots(&evidence, spec)) {
+        replication = find_sample(&evidence, spec, &first);
+        evidence.hotspots = first.hotspots;
+        evidence.hotspots_commits = (double)first.commits;
+    }
+
+    /* The rows of a jam are only its symptom, so its sample counts only if it shows a timer. */
+    if (bottleneck.cause != CAUSE_DEADLOCK_JAM || bottleneck_deadlock_share(&evidence) > 0) {
+        bottleneck = bottleneck_judge(&evidence, spec);
+    }
 
     /* Transactions can pile up at any row by chance. A hot row is hot in a second replication too. */
     bool names_hot_rows = bottleneck.cause == CAUSE_HOT_ROW || bottleneck.cause == CAUSE_HOT_ROWS;
     bool rows_come_from_sample = evidence.sql_row == NULL;
     if (names_hot_rows && rows_come_from_sample) {
-        bool is_typical = sample(&evidence, *spec, SECOND_REPLICATION, &second);
+        bool is_typical = sample(&evidence, *spec, replication + 1, &second);
         evidence.rows_change = is_typical && !bottleneck_same_rows(first.hotspots, second.hotspots);
         bottleneck = bottleneck_judge(&evidence, spec);
     }
