@@ -8,6 +8,7 @@ setup() {
     "$ccsim" run "$root/configs/hot_row_minimal.ini" -o results/hot_row -q --no-plot --set experiment.duration=1s \
         --set algorithm=2pl --set system.terminals=4 --set 'system.cpus=2 unlimited' --set '2pl.victim=oldest youngest'
     total=$(mlr --icsv --onidx stats1 -a sum -f throughput_tps results/hot_row/summary.csv)
+    PATH=$build:$PATH bash -c "$(grep '^    ccsim report .*>hot_row.csv' "$root/docs/reference/results.md")"
 }
 
 documented() { awk -v kind="$1" -f "$root/scripts/doc_blocks.awk" "$root/docs/reference/results.md"; }
@@ -19,14 +20,17 @@ documented() { awk -v kind="$1" -f "$root/scripts/doc_blocks.awk" "$root/docs/re
     done
     "$python" -c "$(documented python)
 assert len(results) == 4 and results.throughput_tps.sum() == $total
-assert results['system.cpus'].max() == float('inf') and results.rollback_mean_ms.isna().all()
+assert results['system.cpus'].max() == float('inf')
+assert set(results.select_dtypes(exclude='number')) == {'algorithm', '2pl.victim'}
+results = pandas.read_csv('results/hot_row/summary.csv', dtype={'digest': str})
+assert results.rollback_mean_ms.isna().all()
 assert set(results.select_dtypes(exclude='number')) == {'algorithm', 'workload', '2pl.victim', 'audit', 'digest'}"
 }
 
 @test "R" {
     command -v Rscript || skip "needs r-base-core"
     Rscript -e "$(documented r)" -e "stopifnot(nrow(results) == 4, sum(results[['throughput_tps']]) == $total)" \
-        -e 'stopifnot(max(results$system.cpus) == Inf, is.na(results[, "rollback_mean_ms"]), "2pl.victim" %in% names(results))'
+        -e 'stopifnot(max(results$system.cpus) == Inf, "2pl.victim" %in% names(results))'
 }
 
 @test "a spreadsheet" {
