@@ -77,7 +77,8 @@ static void omitted_times_hide_no_fault(void **state) {
                            .is_short_on_purpose = true,
                            .present = {"Versions*", "* Versions: the system is overloaded."}, .absent = "starve"});
     check((struct example){PLENTY, NAMES, .kinds = {MARK_SOME, MARK_SOME, MARK_SOME},
-                           .present = {"* Locks: some transactions starve", "would mislead"}, .absent = "too short"});
+                           .present = {"* Locks, Versions: some transactions starve", "would mislead"},
+                           .absent = "too short"});
 }
 
 static void an_axis_has_names_only_if_all_its_values_do(void **state) {

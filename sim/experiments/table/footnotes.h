@@ -6,7 +6,7 @@
 #include "sim/experiments/analysis/mark.h"
 
 struct footnote {
-    struct text curve;
+    VECTOR(char *) curves;
     struct text reason; /* the mark's words, as if it held in all replications */
     const struct mark *mark;
     bool is_mixed; /* it holds in all replications of one point, and only in some of another */
@@ -15,6 +15,7 @@ struct footnote {
 struct footnotes {
     struct footnote *items;
     size_t count, capacity;
+    bool joins_curves; /* curves with the same reason share a line */
 };
 
 /* The mark must outlive the footnotes. */

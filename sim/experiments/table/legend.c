@@ -62,7 +62,7 @@ void legend_add_curve(const struct figure *legend, struct cells_row point, struc
     SCOPED_TEXT(names);
     for (size_t column = CELLS_FIRST_AXIS; column < cells_keys(point.file); column++) {
         if (legend_names_axis(legend, point.file, column)) {
-            text_add(&names, "%s", names.length > 0 ? ", " : "");
+            text_add(&names, "%s", names.length > 0 ? " / " : "");
             add_name(legend, point, column, &names);
         }
     }
@@ -71,7 +71,7 @@ void legend_add_curve(const struct figure *legend, struct cells_row point, struc
     if (names.length == 0) {
         text_add(out, "%s", algorithm);
     } else if (cells_vary(point.file, 0)) {
-        text_add(out, "%s, %s", algorithm, names.bytes);
+        text_add(out, "%s (%s)", algorithm, names.bytes);
     } else {
         text_add(out, "%s", names.bytes);
     }
