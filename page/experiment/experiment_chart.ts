@@ -4,7 +4,7 @@ import { type Axis, canShow, positionWords } from "../chart/chart_axis";
 import { type Curve, type Curves, type Sample } from "../chart/chart_curves";
 import type { MapCell } from "../chart/chart_map";
 import { type Colour, directed, formatShare, isolated } from "../chart/chart_svg";
-import type { Algorithm, Figure, Row, Summary } from "../runtime/simulator";
+import type { Algorithm, Facts, Figure, Row, Summary } from "../runtime/simulator";
 import { isOverview, metricsOf } from "./experiment_figures";
 
 export interface Results {
@@ -16,7 +16,7 @@ export interface Results {
   isShare: (column: string) => boolean;
   algorithms: Algorithm[];
   /** For the curves that have no colour of their own. */
-  colours: Colour[];
+  colours: Facts["colours"];
 }
 
 const INK: Colour = { colour: "#1b1f27", colourText: "#1b1f27", colourDark: "#e8eaee" };
@@ -147,6 +147,14 @@ function xAxisOf(figure: Figure, results: Results): Axis {
   return { ...axis, log: false, names: names.map((name) => valueName(figure, figure.x, name, results)) };
 }
 
+/** The colour of a setting that means locking or optimistic control, if only this setting tells the curves apart. */
+function settingColour(cells: Row, columns: string[], { colours }: Results): Colour | undefined {
+  if (columns.length !== 1) return undefined;
+  return colours.find(({ settings }) =>
+    settings?.some(({ column, value }) => column === columns[0] && cells[column] === value),
+  );
+}
+
 function meanCurves(figure: Figure, results: Results): Curves {
   const x = xAxisOf(figure, results);
   const names = positionsOf(figure, results);
@@ -171,7 +179,8 @@ function meanCurves(figure: Figure, results: Results): Curves {
         starvation,
       }));
     if (isSwept) samples.sort((a, b) => a.x - b.x);
-    return { name, colour: colours[index] ?? INK, symbol: index, samples };
+    const colour = settingColour(points[0]?.cells ?? {}, columns, results) ?? colours[index] ?? INK;
+    return { name, colour, symbol: index, samples };
   });
 
   return {

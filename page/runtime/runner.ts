@@ -39,8 +39,8 @@ export interface Facts {
   axes: string[];
   workloads: string[];
   figures: Figure[];
-  /** The colours of curves, in the order of their use. */
-  colours: { colour: string; colourText: string; colourDark: string }[];
+  /** The colours of curves, in the order of their use. A curve with one of the `settings` always gets that colour. */
+  colours: { colour: string; colourText: string; colourDark: string; settings?: { column: string; value: string }[] }[];
   points: number;
   replications: number;
   headers: Record<Table, string>;

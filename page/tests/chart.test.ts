@@ -45,7 +45,7 @@ function chart(summary: string, figure: Partial<Figure> = {}, details = "") {
       label: (column) => column,
       isShare: (column) => column.endsWith("share"),
       algorithms: [LOCKING],
-      colours: [hue("#00f"), hue("#0a0"), hue("#a0a")],
+      colours: [hue("#00f"), hue("#0a0"), { ...hue("#a0a"), settings: [{ column: "v.optimistic", value: "1" }] }],
     },
   );
 }
@@ -201,6 +201,11 @@ test("an algorithm keeps its colour and has a plain name, and other curves get f
   assert.deepEqual([first?.words, second?.words], ["Locking (2pl) #00f", "mine #0a0"]);
   assert.ok(first && second && Math.abs(first.y - second.y) >= 20, "the names overlap");
   assert.deepEqual([2e7, 1.5e9, 12345].map(formatNumber), ["20 million", "1.5 billion", "12,345"]);
+});
+
+test("a setting that means optimistic control has its own colour", () => {
+  assert.match(drawForFile(chart("algorithm,v.optimistic,s.n,y | a,0,1,5 | a,1,1,9")), /#a0a/);
+  assert.doesNotMatch(drawForFile(chart("algorithm,v.ordered,s.n,y | a,0,1,5 | a,1,1,9")), /#a0a/);
 });
 
 test("the axes stay until a curve leaves them, and the previous curve stays", () => {

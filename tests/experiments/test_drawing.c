@@ -1,7 +1,8 @@
-/* test_drawing.c - what a map says of numbers that can be compared by eye. */
+/* test_drawing.c - what a map says of numbers that can be compared by eye, and the colours of curves. */
 #include "sim/experiments/figure/drawing.h"
 
 #include "sim/core/base/memory.h"
+#include "sim/experiments/csv/csv.h"
 #include "tests/support/harness.h"
 
 enum { WIDTH = 6 };
@@ -90,5 +91,33 @@ static void an_axis_left_open(void **state) {
     text_free(&error);
 }
 
-TEST_GROUP(drawing, cmocka_unit_test(the_best_and_its_lead), cmocka_unit_test(the_lowest_may_be_the_best),
+static void blue_and_amber_mean_locking_and_optimistic(void **state) {
+    (void)state;
+    static const struct {
+        const char *table;
+        enum look_hue first, second;
+    } cases[] = {
+        {"algorithm,system.cpus\nocc,1\n2pl,1\n", LOOK_AMBER, LOOK_BLUE},
+        {"algorithm,system.cpus\nocc,1\nocc,2\n", LOOK_INK, LOOK_GREEN},
+        {"algorithm,variables.ordered\nsi,0\nsi,1\n", LOOK_INK, LOOK_GREEN},
+        {"algorithm,variables.optimistic\nsi,1\nsi,0\n", LOOK_AMBER, LOOK_BLUE},
+        {"algorithm,variables.optimistic,system.cpus\nsi,1,1\nsi,1,2\n", LOOK_INK, LOOK_GREEN},
+        {"algorithm,workload.protection\nsi,none\nsi,lock\n", LOOK_INK, LOOK_BLUE},
+    };
+    static const struct figure figure = {.kind = FIGURE_CURVES};
+    static const size_t rows[] = {1, 2};
+    for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
+        struct csv data = {0};
+        assert_true(csv_parse(&data, cases[i].table, "summary"));
+        bool by_algorithm = cells_vary(&data.cells, DRAWING_ALGORITHM_COLUMN);
+        struct drawing_look *looks = drawing_looks(&figure, &data.cells, rows, 2, by_algorithm);
+        assert_int_equal(looks[0].hue, cases[i].first);
+        assert_int_equal(looks[1].hue, cases[i].second);
+        mem_free(looks);
+        csv_free(&data);
+    }
+}
+
+TEST_GROUP(drawing, cmocka_unit_test(blue_and_amber_mean_locking_and_optimistic),
+           cmocka_unit_test(the_best_and_its_lead), cmocka_unit_test(the_lowest_may_be_the_best),
            cmocka_unit_test(an_axis_left_open))

@@ -113,6 +113,16 @@ struct look look_of(const struct cc_ops *algorithm) {
     return looks[rank].look;
 }
 
+const struct look_setting look_settings[] = {
+    {"variables.optimistic", "0", LOOK_BLUE},
+    {"variables.optimistic", "1", LOOK_AMBER},
+    {"workload.booking", "for_update", LOOK_BLUE},
+    {"workload.booking", "version", LOOK_AMBER},
+    {"workload.protection", "lock", LOOK_BLUE},
+    {"workload.protection", "version", LOOK_AMBER},
+    {0},
+};
+
 static const struct {
     const char *metric;
     enum look_hue hue;

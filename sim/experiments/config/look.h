@@ -9,10 +9,9 @@
 
 struct cc_ops;
 
-/* The colours, in the order in which a figure gives them to curves that are not algorithms. */
+/* The colours, in the order in which a figure gives them to curves that are not algorithms. Blue and amber come last,
+ * because readers take them for locking and optimistic control. */
 enum look_hue {
-    LOOK_BLUE,
-    LOOK_AMBER,
     LOOK_INK,
     LOOK_GREEN,
     LOOK_PINK,
@@ -21,6 +20,8 @@ enum look_hue {
     LOOK_BROWN,
     LOOK_OLIVE,
     LOOK_GREY,
+    LOOK_BLUE,
+    LOOK_AMBER,
     LOOK_HUES
 };
 
@@ -40,6 +41,13 @@ struct look {
 struct look look_of(const struct cc_ops *algorithm);
 /* Of two algorithms with the same colour, the algorithm with the lower rank keeps it. */
 size_t look_rank(const struct cc_ops *algorithm);
+
+/* The settings with which an application chooses locking or optimistic control. Their curves get those colours. */
+struct look_setting {
+    const char *column, *value;
+    enum look_hue hue;
+};
+extern const struct look_setting look_settings[]; /* ends with {0} */
 
 /* The colour of a cause of time, such as the metric time_useful_ms. Returns LOOK_HUES for any other metric. */
 enum look_hue look_of_cause(const char *metric);
