@@ -44,7 +44,8 @@ static double waits(const struct series_interval *interval) {
 }
 static double throughput(const struct series_interval *interval) { return per_second(interval, commits(interval)); }
 static double abort_rate(const struct series_interval *interval) {
-    return aborts(interval) / (commits(interval) + aborts(interval));
+    double late_commits = (double)(interval->to.late_commits - interval->from.late_commits);
+    return aborts(interval) / (commits(interval) + late_commits + aborts(interval));
 }
 static double response(const struct series_interval *interval) {
     return per_commit(interval, interval->to.response_sum_ns - interval->from.response_sum_ns);
