@@ -89,5 +89,6 @@ export function drawPiles(pen: Pen, piles: Piles, time: number, exitOf: (attempt
   pen.box(pileX, bottom - 2, width, 2, 1, colour.line);
   const isZero = piles.foot.startsWith("0") && !piles.foot.startsWith("0.");
   const weight = isZero ? 400 : 700;
-  pen.text(piles.foot, [pileX + width / 2, pen.footY], colour.ink, "center", weight, piles.foot.length > 17 ? 0.88 : 1);
+  const scale = Math.min(1, (width - 2) / pen.textWidth(piles.foot, weight));
+  pen.text(piles.foot, [pileX + width / 2, pen.footY], colour.ink, "center", weight, scale);
 }

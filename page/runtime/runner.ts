@@ -62,6 +62,8 @@ export interface Conclusions {
   limits: string;
   /** A line for each warning about the numbers. */
   warnings: string;
+  /** The line that states the model, for the `only` of each figure. */
+  premises: Record<string, string>;
 }
 
 export interface Job {

@@ -519,6 +519,7 @@ struct mix *mix_read(const struct workload_entry *entries, size_t count, const s
         struct mix_type *type = &mix->types.items[i];
         /* Only now is this pointer safe: the types move while their vector grows. */
         type->retry.delay = type->has_delay ? &type->delay : NULL;
+        type->rules.has_own_retry = type->has_delay || type->retry.max_attempts != 0;
         mix_analyze_flow(mix, type);
         type->plannable = mix_is_plannable(type);
     }

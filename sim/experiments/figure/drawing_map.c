@@ -235,7 +235,7 @@ static void add_tics(const struct map *map, const char *axis, const size_t *rows
 
 /* Chooses the fonts of the tics and of the cells' texts, so that they fit cells of this size. */
 static void add_fonts(struct map *map, double cell_width, double cell_height, struct text *out) {
-    double font_max = 0.9 * map->data->canvas.font;
+    double font_max = DRAWING_AXIS_FONT * map->data->canvas.font;
     double x_font = 0.9 * cell_width / tics_width(map, map->x_rows.items, map->x_rows.count, map->x);
     text_add(out, "set xtics font ',%.0f'\n", ceil(fmin(font_max, x_font)));
     text_add(out, "set ytics font ',%.0f'\n", ceil(fmin(font_max, cell_height)));
@@ -330,7 +330,7 @@ static struct drawing_room add_head(const struct map *map, struct text *out) {
     if (map->figure->is_standard) {
         text_add(&caption, " A point with a broken invariant or a starved type cannot win.");
     }
-    return drawing_head(map->figure, map->data, text_string(&caption), out);
+    return drawing_head(map->figure, map->data, text_string(&caption), /* chart_scale */ 1, out);
 }
 
 bool drawing_map(const struct figure *figure, const struct cells *data, struct text *script, struct text *error) {

@@ -22,7 +22,8 @@
 /* The heading of the pictures. */
 struct timeline_words {
     const char *title;
-    const char *changes; /* the line under the title (caption.h); "" if there is none */
+    const char *premises; /* NULL in the folders of older versions */
+    const char *changes;  /* the other settings of the command line (caption.h), or "" */
 };
 
 enum { TIMELINE_PANELS = 6 }; /* the largest number of algorithms */

@@ -91,6 +91,9 @@ static void add_view_json(const struct timeline_run *runs, size_t count, const s
                           struct text *out) {
     json_t *root = json_object();
     json_object_set_new(root, "title", string_of(words->title));
+    if (words->premises != NULL) {
+        json_object_set_new(root, "premises", string_of(words->premises));
+    }
     json_object_set_new(root, "changes", string_of(words->changes));
     json_object_set_new(root, "from_ms", json_real((double)runs[0].trace->from_ns / 1e6));
     json_object_set_new(root, "to_ms", json_real((double)runs[0].trace->to_ns / 1e6));
@@ -162,6 +165,7 @@ static bool panel_read(json_t *object, struct timeline_panel *panel, json_error_
 
 /* The view's strings belong to `root`. */
 static bool view_read(json_t *root, struct timeline_view *view, json_error_t *error) {
+    view->words.premises = json_string_value(json_object_get(root, "premises"));
     if (json_unpack_ex(root, error, 0, "{s:s, s:s, s:F, s:F}", "title", &view->words.title, "changes",
                        &view->words.changes, "from_ms", &view->from_ms, "to_ms", &view->to_ms) != 0) {
         return false;

@@ -3,6 +3,7 @@
 #include <inttypes.h>
 #include <string.h>
 
+#include "sim/experiments/analysis/warning.h"
 #include "sim/experiments/results/calibration_folder.h"
 #include "sim/servers/measure/server_fit.h"
 
@@ -51,6 +52,14 @@ static void add_set(const char *set, struct text *command) {
     }
 }
 
+static bool has_fitted_cpu_times(const struct experiment *model, struct model_additions additions) {
+    const struct experiment_facts *facts = experiment_facts(model);
+    if (additions.config != NULL) {
+        return facts->fit_cost == FIT_COST_CPU_ACCESS;
+    }
+    return facts->fitted_to[0] != '\0' && !facts->has_unfitted_sql && !warning_calibration_failed(facts);
+}
+
 /* Simulates the experiment, and stores its summary or the reason why there is none. Returns the exit code. */
 static enum exit_code predict(struct server_prediction *prediction, struct model_additions additions) {
     struct experiment *experiment = load_model(prediction, additions);
@@ -74,6 +83,8 @@ static enum exit_code predict(struct server_prediction *prediction, struct model
     struct notes notes = {0};
     runner.summary = &summary;
     runner.prediction_notes = &notes;
+    json_t *alone = NULL;
+    runner.prediction_alone = has_fitted_cpu_times(experiment, additions) ? &alone : NULL;
     struct notes input = {0};
     notes_add_all(&input, runner.notes);
     runner_note_input(experiment, &input);
@@ -90,9 +101,12 @@ static enum exit_code predict(struct server_prediction *prediction, struct model
         text_add(&prediction->summary, "%s", summary.bytes);
         notes_free(&prediction->notes);
         prediction->notes = notes;
+        json_decref(prediction->alone);
+        prediction->alone = alone;
         notes_add_all(&prediction->notes, prediction->runner->notes);
     } else {
         notes_free(&notes);
+        json_decref(alone);
         text_add(&prediction->failure, "the simulation failed");
     }
     return end;
@@ -145,5 +159,6 @@ void server_prediction_free(struct server_prediction *prediction) {
     text_free(&prediction->summary);
     text_free(&prediction->failure);
     text_free(&prediction->fit);
+    json_decref(prediction->alone);
     notes_free(&prediction->notes);
 }

@@ -14,6 +14,7 @@ struct server_prediction {
     struct text failure; /* why `summary` is empty */
     struct text fit;     /* the sentence of server_fit, or empty */
     struct notes notes;  /* on the input and the prediction */
+    json_t *alone;       /* as in runner_server */
     bool has_written_costs;
 };
 

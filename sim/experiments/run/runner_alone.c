@@ -1,0 +1,58 @@
+/* runner_alone.c - runs the trials with one client, for the line of premises.
+ *
+ * Workers run them, so a user's algorithm that crashes in a trial cannot destroy the results. */
+#include <signal.h>
+#include <string.h>
+#include <sys/param.h>
+
+#include "sim/core/base/assertion.h"
+#include "sim/experiments/analysis/alone.h"
+#include "sim/experiments/run/runner_private.h"
+
+struct alone_jobs {
+    const struct experiment *experiment;
+    struct alone_trials trials;
+};
+
+static void simulate(void *context, size_t job, struct text *answer) {
+    const struct alone_jobs *jobs = context;
+    struct alone alone = alone_simulate(jobs->experiment, jobs->trials.items[job].point);
+    text_add_bytes(answer, (const char *)&alone, sizeof alone);
+}
+
+static bool keep(void *context, size_t job, const char *answer, size_t length) {
+    struct alone_jobs *jobs = context;
+    CHECK(length == sizeof(struct alone));
+    memcpy(&jobs->trials.items[job].alone, answer, length);
+    return true;
+}
+
+/* The trial keeps its empty result, so the line states no time. */
+static void skip(void *context, size_t job, int wait_status) {
+    (void)context;
+    (void)job;
+    (void)wait_status;
+}
+
+json_t *runner_try_alone(struct runner *runner) {
+    if (runner_is_measuring(runner) || runner->facts->points > RESULTS_REPORT_POINTS) {
+        return NULL;
+    }
+    struct csv summary = results_read(&runner->results.summary);
+    struct alone_jobs jobs = {runner->experiment, alone_trials_plan(runner->experiment, &summary.cells)};
+    csv_free(&summary);
+
+    struct workers_order order = {.jobs = jobs.trials.count,
+                                  .workers = MAX(runner_workers(runner), 1),
+                                  .context = &jobs,
+                                  .run = simulate,
+                                  .done = keep,
+                                  .lost = skip};
+    if (order.jobs > 0 && workers_run(&order) == WORKERS_INTERRUPTED) {
+        raise(SIGINT); /* it stays blocked until the finished runs are written */
+    }
+
+    json_t *stored = alone_trials_json(&jobs.trials);
+    alone_trials_free(&jobs.trials);
+    return stored;
+}
