@@ -94,7 +94,7 @@ export function differencesOf(before: string, after: string): string[] {
   const [old, current] = [valuesOf(before), valuesOf(after)];
 
   return [...new Set([...old.keys(), ...current.keys()])]
-    .filter((name) => old.get(name) !== current.get(name))
+    .filter((name) => old.get(name) !== current.get(name) && !name.endsWith(".finding"))
     .map((name) => {
       const key = name.slice(name.lastIndexOf(".") + 1);
       return old.has(name) ? `${key} = ${old.get(name) ?? ""}` : `the default ${key}`;

@@ -70,7 +70,9 @@ async function assertEqualsProgram(page: Page, workload: string, axis: string, v
 
   const summary = String(await download(page, "summary.csv", "summary.csv"));
   assert.equal(summary, readFileSync(join(folder, out, "summary.csv"), "utf8"), workload);
-  const sentences = oneLine(`${await shown(page, "#limits")} ${await shown(page, "h1")}.`);
+  const title = await shown(page, "h1");
+  const finding = title.startsWith("Throughput by ") ? "" : `${title}.`;
+  const sentences = oneLine(`${await shown(page, "#limits")} ${finding}`);
   assert.ok(printed.includes(sentences), `${sentences}\n${printed}`);
   assert.equal(sentences.includes("What limits"), printed.includes("What limits"), workload);
 }

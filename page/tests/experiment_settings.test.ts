@@ -3,12 +3,13 @@ import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { test } from "node:test";
 import { removeEntries, writeValue } from "../experiment/experiment_config";
-import { axisSliders, changeAxis, isVaried } from "../experiment/experiment_presets";
+import { axisSliders, changeAxis, fitFindings, isVaried } from "../experiment/experiment_presets";
 import {
   CLIENTS,
   COST_SLIDERS,
   WORKLOADS,
   systemSliders,
+  toggleAlgorithm,
   trackOf,
   workloadSliders,
 } from "../experiment/experiment_settings";
@@ -81,4 +82,13 @@ test("a slider moves an axis that has a single value", () => {
   assert.ok(clients);
   const { stops, position } = trackOf(config, clients);
   assert.deepEqual(stops[position + 1], { words: "64", key: "sweep.system.terminals", value: "64" });
+});
+
+void test("the config's finding is left out while an algorithm is added", () => {
+  const original = preset("hot_row");
+  const toggle = (config: string, name: string) => fitFindings(toggleAlgorithm(config, name), original);
+  const added = toggle(original, "silo");
+  assert.doesNotMatch(dryRun(added), /locking holds/);
+  assert.match(dryRun(toggle(added, "silo")), /locking holds/);
+  assert.match(dryRun(toggle(original, "ssi")), /locking holds/);
 });

@@ -23,6 +23,10 @@ struct finding_view {
 /* Puts the sentence, without a full stop, into the empty text `out`. */
 enum finding_kind finding_add(const struct analysis *analysis, struct finding_view view, struct text *out);
 
+/* For an overview that draws the throughput: its finding, or else a title such as `Throughput by clients and CPUs`. Both
+ * members of `view` must be set. Adds nothing if there is no finding, and the x axis is no varied setting. */
+void finding_add_title(const struct analysis *analysis, struct finding_view view, struct text *out);
+
 /* ---- One file for each kind. Each adds nothing if it has nothing to say. ---- */
 
 /* Words the part of the verdict that concerns these rows. */

@@ -1,4 +1,4 @@
-"""Draws random sweeps, and checks the finding of each against summary.csv.
+"""Draws random sweeps, and checks the finding of each against summary.csv: it must be true of all curves and the whole axis.
 
 Usage: finding_check.py CCSIM SEED COUNT, in an empty folder.
 """
@@ -28,11 +28,12 @@ AXES = {
     "system.cpus": [1, 2, 3, 4, 8],
     "system.arrival_rate": [50, 100, 200, 400, 800],
 }
-RANGE = r"(\d+)(?: to (\d+))? [A-Za-z ]+"
-AT = r"At (\d+) [A-Za-z ]+, "
+RANGE = r"(?:rate )?(\d+)(?: to (\d+))?[A-Za-z ]*"
 NUMBER = r"([\d.,]+)"
+NAMES = r"((?:\S+, )*\S+(?: and \S+)?)"
 
-Point = namedtuple("Point", "algorithm x tps error is_honest row")
+# The value is the throughput, or the p99 under arrivals.
+Point = namedtuple("Point", "x value error is_open row")
 
 
 def draw_sweep(draw):
@@ -49,155 +50,138 @@ def draw_sweep(draw):
     return axis, [word for key, value in settings.items() for word in ("--set", f"{key}={value}")]
 
 
-def read_points(axis):
-    points = []
-    for row in csv.DictReader(Path("out/summary.csv").read_text().splitlines()):
-        is_honest = row["audit"] != "broken" and "type starved" not in row["starvation"]
-        tps, error = float(row["throughput_tps"]), float(row["throughput_tps_ci95"])
-        points.append(Point(row["algorithm"], int(row[axis]), tps, error, is_honest, row))
-    return points
+def read_curves(axis):
+    is_open = axis == "system.arrival_rate"
+    metric = "response_p99_ms" if is_open else "throughput_tps"
+    curves = {}
+    for row in sorted(csv.DictReader(Path("out/summary.csv").read_text().splitlines()), key=lambda row: int(row[axis])):
+        value, error = float(row[metric] or "nan"), float(row[metric + "_ci95"] or "nan")
+        curves.setdefault(row["algorithm"], []).append(Point(int(row[axis]), value, error, is_open, row))
+    return curves
 
 
-def beats(a, b, factor=1):
-    return a.tps > factor * b.tps and a.tps - b.tps >= math.hypot(a.error, b.error)
+def is_better(a, b, factor):
+    return b.value > factor * a.value if a.is_open else a.value > factor * b.value
 
 
-def has_clear_difference(points):
-    return any(a.x == b.x and a.is_honest and beats(a, b, 1.1) for a in points for b in points)
+def beats(a, b, factor=1.05):
+    return is_better(a, b, factor) and abs(a.value - b.value) >= math.hypot(a.error, b.error)
 
 
-def select(points, algorithm, first=0, last=math.inf):
-    chosen = [p for p in points if p.algorithm == algorithm and float(first) <= p.x <= float(last or first)]
-    assert chosen
-    return chosen
+def names_in(words):
+    return set(re.split(", | and ", words))
+
+
+def leaders_by_x(curves):
+    return {
+        points[0].x: {p.row["algorithm"] for p in points if not any(beats(other, p) for other in points)}
+        for points in zip(*curves.values(), strict=True)
+    }
 
 
 def check_number(words, value):
     assert math.isclose(float(words.replace(",", "")), value, rel_tol=0.05)
 
 
-def check_lead(points, *place):
-    for point in select(points, *place):
-        assert point.is_honest
-        assert all(beats(point, other) for other in points if other.x == point.x and other != point)
+def check_clauses(words, curves, check_claim):
+    named = []
+    for clause in words.split("; "):
+        names, claim = re.fullmatch(rf"{NAMES} (.*)", clause).groups()
+        for name in names_in(names):
+            check_claim(claim, curves[name])
+            named.append(name)
+    assert sorted(named) == sorted(curves)
 
 
-def keeps_up(point):
-    return point.tps > 0.7 * point.x and "overloaded" not in point.row["starvation"]
+def check_overload(claim, curve):
+    border = re.fullmatch(r"keeps? up at rate (\d+), but not at rate (\d+)", claim)
+    for point in curve:
+        keeps_up = float(point.row["throughput_tps"]) > 0.7 * point.x and "overloaded" not in point.row["starvation"]
+        if border:
+            assert keeps_up == (abs(point.x - int(border[1])) < abs(point.x - int(border[2])))
+        else:
+            assert keeps_up == claim.startswith("keep")
 
 
-def check_overload(sentence, points):
-    for clause in sentence.removesuffix("; no curve does better").split("; "):
-        algorithm, claim = clause.split(" ", 1)
-        if claim in ("always keeps up", "never keeps up"):
-            assert all(keeps_up(p) == claim.startswith("always") for p in select(points, algorithm))
-            continue
-        parts = re.findall(r"(keeps up|not|not keep up) at (\d+)", claim)
-        assert parts
-        for verb, x in parts:
-            assert keeps_up(select(points, algorithm, x, x)[0]) == (verb == "keeps up")
+def check_fall(claim, curve):
+    lowest, highest = {"coll": (0, 0.5), "decl": (0.5, 0.84), "hold": (0.83, 1)}[claim[:4]]
+    assert lowest <= curve[-1].value / max(p.value for p in curve) <= highest
 
 
-def p99_of(points, algorithm, x):
-    [point] = select(points, algorithm, x, x)
-    return point._replace(tps=float(point.row["response_p99_ms"]), error=float(point.row["response_p99_ms_ci95"]))
+def check_course(claim, curve):
+    if match := re.match(rf"stays? near {NUMBER}", claim):
+        quoted = [curve[0]]
+        assert math.isclose(float(match[1].replace(",", "")), curve[0].value, rel_tol=0.1)
+    elif match := re.match(rf"(fall|rise)s? from {NUMBER} to {NUMBER}", claim):
+        quoted = [curve[0], curve[-1]]
+        assert (match[1] == "fall") == (curve[0].value > curve[-1].value)
+        assert beats(curve[0], curve[-1]) or beats(curve[-1], curve[0])
+        check_number(match[2], curve[0].value)
+        check_number(match[3], curve[-1].value)
+    else:
+        match = re.fullmatch(rf"(?:peaks? at|dips? to) {NUMBER}.* \({RANGE}\), ending at {NUMBER}", claim)
+        [peak] = [p for p in curve if p.x == int(match[2])]
+        quoted = [curve[0], peak, curve[-1]]
+        assert beats(peak, curve[0]) and beats(peak, curve[-1])
+        check_number(match[1], peak.value)
+        check_number(match[4], curve[-1].value)
+
+    values = [p.value for p in quoted]
+    assert all(min(values) / 1.2 <= p.value <= max(values) * 1.2 for p in curve)
 
 
-def check_question(sentence, points):
-    """Like check, for the sentences that do not compare the throughputs of curves. Returns None for the others."""
-    if match := re.match(r"The invariant breaks under ([^;]*)", sentence):
-        assert set(re.split(", | and ", match[1])) == {p.algorithm for p in points if p.row["audit"] == "broken"}
-        if price := re.search(rf"; (\S+) keeps it, at {NUMBER}%", sentence):
-            peak = max(select(points, match[1]), key=lambda p: p.tps)
-            check_number(price[2], 100 * select(points, price[1], peak.x, None)[0].tps / peak.tps)
-        return "damage"
-    assert all(p.row["audit"] != "broken" for p in points)
+def check_leaders(sentence, curves):
+    leaders = leaders_by_x(curves)
+    leads = sentence.removesuffix("; no clear lead elsewhere")
+    stated = {} if leads == sentence else {x: set(curves) for x in leaders}
+    for clause in re.sub(" (commits? the most|ha(s|ve) the lowest p99)", "", leads).split("; "):
+        names, first, last = re.fullmatch(rf"{NAMES} at {RANGE}", clause).groups()
+        stated |= {x: names_in(names) for x in leaders if int(first) <= x <= int(last or first)}
+    assert stated == leaders
 
-    if sentence.startswith("All points keep up"):
-        assert all(keeps_up(p) for p in points)
-        return "response"
-    if sentence.startswith("No point keeps up"):
-        assert not any(keeps_up(p) for p in points)
+
+def check(sentence, curves):
+    """Returns the kind of the sentence, and fails if it is false or incomplete."""
+    broken = {name for name, curve in curves.items() if any(p.row["audit"] == "broken" for p in curve)}
+    if broken:
+        match = re.fullmatch(r"The invariant breaks (only )?under (.*?)(, but not at every point)?", sentence)
+        assert names_in(match[2]) == broken and bool(match[1]) == (broken != set(curves))
+        return "wrong data"
+    if re.search("keeps? up", sentence):
+        check_clauses(sentence, curves, check_overload)
         return "overload"
-    if "keeps up" in sentence:
-        check_overload(sentence, points)
-        return "overload"
-    if match := re.match(rf"{AT}(\S+) has a p99 of {NUMBER} ms, against {NUMBER} ms (?:for (\S+)|at (\d+))", sentence):
-        slow, quick = p99_of(points, match[2], match[1]), p99_of(points, match[5] or match[2], match[6] or match[1])
-        assert beats(slow, quick, 1.2)
-        check_number(match[3], slow.tps)
-        check_number(match[4], quick.tps)
-        return "response"
+    if re.search("the most|the lowest", sentence):
+        check_leaders(sentence, curves)
+        return "leaders"
 
-    if match := re.match(rf"From {RANGE}, (\S+) (falls|rises) from {NUMBER} to {NUMBER}", sentence):
-        [start], [end] = select(points, match[3], match[1], None), select(points, match[3], match[2], None)
-        assert beats(start, end) if match[4] == "falls" else beats(end, start)
-        check_number(match[5], start.tps)
-        check_number(match[6], end.tps)
-        if lead := re.search(rf", and (\S+) leads with {NUMBER}$", sentence):
-            check_lead(points, lead[1], end.x, None)
-            check_number(lead[2], select(points, lead[1], end.x, None)[0].tps)
-        if " clients, " not in sentence:
-            return "change"
-        assert start.tps == max(p.tps for p in select(points, match[3])) and beats(start, end, 2)
+    leaders = leaders_by_x(curves)
+    is_crossing = len(curves) == 2 and all({name} in leaders.values() for name in curves)
+    assert not is_crossing
+    if match := re.fullmatch("As the load grows, (.*)", sentence):
+        check_clauses(match[1], curves, check_fall)
         return "collapse"
-    return None
 
-
-def check(sentence, points):
-    """Returns the kind of the sentence, and fails if it is false."""
-    sentence = re.sub(r"rate (\d+(?: to \d+)?)", r"\1 arrivals", sentence)
-    if kind := check_question(sentence, points):
-        return kind
-
-    if match := re.fullmatch(rf"(\S+) leads at {RANGE}, and (\S+) at {RANGE}", sentence):
-        check_lead(points, *match.groups()[:3])
-        check_lead(points, *match.groups()[3:])
-        assert match[1] != match[4]
-        return "crossing"
-
-    factor = re.fullmatch(rf"{AT}(\S+) commits {NUMBER} times as much as (\S+)", sentence)
-    if match := factor or re.fullmatch(rf"{AT}(\S+) reaches {NUMBER} commits/s, and (\S+) commits nothing", sentence):
-        x, winner, number, loser = match.groups()
-        [high], [low] = select(points, winner, x, x), select(points, loser, x, x)
-        assert high.is_honest and beats(high, low) and (factor or low.tps == 0)
-        assert not any(p.x == high.x and p.is_honest and beats(p, high) and beats(p, low) for p in points)
-        check_number(number, high.tps / low.tps if factor else high.tps)
-        return "factor"
-
-    if match := re.fullmatch(rf"(\S+) reaches (?:up to )?{NUMBER} commits/s at {RANGE}", sentence):
-        peak = max(points, key=lambda p: p.tps)
-        check_number(match[2], peak.tps)
-        top = select(points, match[1], match[3], match[4])
-        assert peak in top and all(1.2 * p.tps >= peak.tps for p in top)
-        return "peak"
-
-    assert sentence == "The curves show no clear difference in throughput"
-    assert not has_clear_difference(points)
-    assert all(a.tps <= 1.2 * b.tps for a in points for b in points if a.x == b.x)
-    return "tie"
+    match = re.fullmatch(rf"(?:From|The p99 from) {RANGE}[,:] (.*)", sentence)
+    assert (int(match[1]), int(match[2])) == (min(leaders), max(leaders))
+    check_clauses(match[3], curves, check_course)
+    return "course"
 
 
 def main(ccsim, seed, count):
     draw = random.Random(int(seed))
     Path("base.ini").write_text(CONFIG)
     kinds = Counter()
-    stated = []
     for _ in range(int(count)):
         axis, sets = draw_sweep(draw)
         command = [ccsim, "run", "base.ini", "-j1", "-o", "out", "--fresh", "--no-plot", "--json", *sets]
         sentence = json.loads(subprocess.run(command, capture_output=True, check=True).stdout)["finding"]
         print(sentence, sets[1::2], flush=True)
 
-        points = read_points(axis)
-        kinds[check(sentence, points) if sentence else "none"] += 1
-        if has_clear_difference(points):
-            stated.append(sentence is not None)
+        kinds[check(sentence, read_curves(axis)) if sentence else "none"] += 1
 
-    print(dict(kinds), f"{sum(stated)} of {len(stated)} clear differences were stated")
-    assert sum(stated) >= 0.9 * len(stated)
-    assert all(kinds[kind] > 0 for kind in ("collapse", "crossing", "factor", "peak", "tie"))
-    assert all(kinds[kind] > 0 for kind in ("damage", "overload", "response", "change"))
+    print(dict(kinds))
+    assert kinds["none"] < 0.5 * int(count)
+    assert all(kinds[kind] > 0 for kind in ("wrong data", "overload", "leaders", "collapse", "course"))
 
 
 if __name__ == "__main__":
