@@ -142,8 +142,6 @@ sqlite loses the most time to contention at variables.step=2 clients=2: for each
 commit, 12 ms in waits and 2 aborts.
 Statements that wait, by share of all waiting:
   100%  c.ini:23  UPDATE t
-
-At 1 client, sqlite (step 2) commits 3 times as much as sqlite (step 1).
 TEXT
     run -0 --separate-stderr "$ccsim" report $m --table csv --metrics throughput_tps,cpu_utilization
     [ "${lines[0]}" = "${keys/workload,/},throughput_tps,throughput_tps_ci95,simulated_throughput_tps" ]

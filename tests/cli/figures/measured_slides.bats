@@ -68,5 +68,7 @@ cell() { mlr --icsv --onidx filter "\${variables.optimistic} == 1 && \${system.t
     mlr -I --csv put 'if (${variables.optimistic} == 0 && ${system.terminals} == 64) { $throughput_tps = $replication == 1 ? 0 : 777 }' measured/runs.csv
     "$ccsim" plot measured --only clients=1,8,64
     title=$(grep -m1 '^set label' measured/overview.gp | sed 's/. \. "\\n" \. ./ /g')
-    [[ $title == *' to 64 clients, Version column (optimistic) falls'*'FOR UPDATE leads with 777'* ]]
+    [[ $title == *'FOR UPDATE holds up; Version column (optimistic) collapses'* ]]
+    "$ccsim" plot measured --only clients=1,64 --only optimistic=0
+    grep -m1 '^set label' measured/overview.gp | grep ' to 777'
 }
