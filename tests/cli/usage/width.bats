@@ -18,7 +18,7 @@ hot_row() {
     COLUMNS='' hot_row >ran
     for table in merged ran; do
         [ "$(widest $table)" -le 80 ]
-        [ "$(grep -c '^wound-wait' $table)" -eq 2 ]
+        [ "$(grep -cE '^wound-wait +[0-9]' $table)" -eq 2 ]
         grep -x 'audit in every row: ok' $table
     done
 }
