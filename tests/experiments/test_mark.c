@@ -57,6 +57,16 @@ static void unequal_clients_starve_only_if_times_are_long(void **state) {
     assert_mark(CLIENTS "10,8,1000,100,0.09,6000,80,10\n", "", ""); /* most clients are thinking */
 }
 
+static void a_client_with_long_reports_does_not_starve(void **state) {
+    (void)state;
+#define PAIR \
+    "sim_seconds,active_mean,system.terminals,commits,fairness_jain,response_mean_ms,in_system_ms,time_useful_ms\n"
+#define ONE \
+    "one client made nearly all commits, because the other clients' transactions did not finish in the measured time"
+    assert_mark(PAIR "10,2,2,1000,0.55,20,20,20\n", "", "");
+    assert_mark(PAIR "10,2,2,1000,0.5,10,20,20\n", "", ONE);
+}
+
 static void a_rare_type_starves_only_if_it_is_hindered(void **state) {
     (void)state;
     assert_mark(WAITS "1000,2\n", TYPES "audit,0,0,0,0,1,0,\n", "");
@@ -83,8 +93,8 @@ static void wrong_data_cannot_lead(void **state) {
     assert_true(!mark_may_lead(&mark) && !mark_spoils_times(&mark));
 }
 
-TEST_GROUP(mark, cmocka_unit_test(an_earlier_kind_does_not_hide_a_starved_type),
-           cmocka_unit_test(wrong_data_cannot_lead), cmocka_unit_test(a_growing_backlog_is_an_overload),
-           cmocka_unit_test(response_times_must_obey_littles_law),
+TEST_GROUP(mark, cmocka_unit_test(a_client_with_long_reports_does_not_starve),
+           cmocka_unit_test(an_earlier_kind_does_not_hide_a_starved_type), cmocka_unit_test(wrong_data_cannot_lead),
+           cmocka_unit_test(a_growing_backlog_is_an_overload), cmocka_unit_test(response_times_must_obey_littles_law),
            cmocka_unit_test(unequal_clients_starve_only_if_times_are_long),
            cmocka_unit_test(a_rare_type_starves_only_if_it_is_hindered))

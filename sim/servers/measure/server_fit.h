@@ -15,8 +15,8 @@ bool server_fit_is_possible(const struct experiment *experiment);
 
 /* Adds a config with the fitted costs, and a sentence that says what was fitted to which points. `model` is the simulated
  * form of the experiment of `measured`. A server that is not confined has this machine's CPUs. The config stays empty if no
- * finished point is suitable. */
-void server_fit(const struct experiment *model, struct results *measured, bool is_confined, struct text *config,
+ * finished point is suitable. Returns whether the fit has succeeded. */
+bool server_fit(const struct experiment *model, struct results *measured, bool is_confined, struct text *config,
                 struct text *sentence);
 
 #endif

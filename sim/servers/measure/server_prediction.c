@@ -19,9 +19,10 @@ static const char **append_word(const char *const *words, size_t *count, const c
     return copy;
 }
 
-/* What a fit adds to the simulated experiment. Both may be NULL. */
+/* What a fit adds to the simulated experiment. */
 struct model_additions {
-    const char *config, *set;
+    const char *config, *set; /* both may be NULL */
+    bool has_succeeded;
 };
 
 /* Loads the experiment for the simulator. Returns NULL, and stores the reason, if the model refuses the SQL. */
@@ -55,7 +56,7 @@ static void add_set(const char *set, struct text *command) {
 static bool has_fitted_cpu_times(const struct experiment *model, struct model_additions additions) {
     const struct experiment_facts *facts = experiment_facts(model);
     if (additions.config != NULL) {
-        return facts->fit_cost == FIT_COST_CPU_ACCESS;
+        return additions.has_succeeded && facts->fit_cost == FIT_COST_CPU_ACCESS;
     }
     return facts->fitted_to[0] != '\0' && !facts->has_unfitted_sql && !warning_calibration_failed(facts);
 }
@@ -136,7 +137,7 @@ enum exit_code server_prediction_fit(struct server_prediction *prediction, struc
     }
     SCOPED_TEXT(config);
     text_clear(&prediction->fit);
-    server_fit(model, measured, is_confined, &config, &prediction->fit);
+    bool has_succeeded = server_fit(model, measured, is_confined, &config, &prediction->fit);
     bool has_precision = experiment_facts(model)->precision > 0;
     experiment_free(model);
 
@@ -152,7 +153,7 @@ enum exit_code server_prediction_fit(struct server_prediction *prediction, struc
     if (!has_precision && prediction->runner->only_replication == 0) {
         text_add(&set, "experiment.replications=%" PRIu64, 2 * results_rounds(measured));
     }
-    return predict(prediction, (struct model_additions){path.bytes, set.bytes});
+    return predict(prediction, (struct model_additions){path.bytes, set.bytes, has_succeeded});
 }
 
 void server_prediction_free(struct server_prediction *prediction) {

@@ -94,7 +94,8 @@ static const char *line_end(const char *start, double width) {
         const char *here = at;
         struct character right = character_read(&at);
         if (right.code == ' ') {
-            between_words = here;
+            bool precedes_unit = is_between(left.code, '0', '9') && strncmp(at, "ms", strlen("ms")) == 0;
+            between_words = precedes_unit ? between_words : here;
         } else if (left.code != ' ' && !are_joined(&left, &right)) {
             in_word = here;
             bool is_beside_wide_character = left.columns == 2 || right.columns == 2;

@@ -150,7 +150,7 @@ wait_for_file() {
 
 @test "the table has a line per point" {
     small -o out >table
-    [ "$(grep -cE '^(2pl|occ) ' table)" -eq 6 ]
+    [ "$(grep -cE '^(2pl|occ)  ' table)" -eq 6 ]
     grep -q '^A small hot row$' table
     grep -q '^out/runs.csv$' table
     [ "$(wc -L <table)" -le 100 ]

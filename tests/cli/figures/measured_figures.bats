@@ -129,7 +129,9 @@ drawn() {
 }
 
 @test "tables have the simulated value beside the measured one, and no empty column" {
-    "$ccsim" report $m --table text >table
+    "$ccsim" report $m --table text >whole
+    head -n 1 whole | grep -i 'retries with backoff'
+    tail -n +3 whole >table
     diff - table <<'TEXT'
 step  clients  commits/s     +-  simulated  aborted  wait ms
    1        1      100.0   50.0      110.0     0.0%     0.00
