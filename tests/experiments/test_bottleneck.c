@@ -109,6 +109,24 @@ static void a_deadlock_timer_is_named_under_arrivals(void **state) {
     spec_close(&spec);
 }
 
-TEST_GROUP(bottleneck, cmocka_unit_test(a_sentence_counts_whole_clients),
-           cmocka_unit_test(curves_that_all_keep_up_get_no_lines),
+static void a_load_without_retries_is_not_limited_by_them(void **state) {
+    (void)state;
+    struct overload point = {
+        .summary = "commits,throughput_tps,aborts,abort_rate,active_mean,in_system_ms,time_aborted_ms,time_useful_ms\n"
+                   "3000,300,9000,0.75,12,40,30,10\n",
+        .sentence = "retries. 9 of 12 clients work in vain or pause."};
+    struct spec spec;
+    SCOPED_TEXT(error);
+    assert_true(spec_open(&spec, "occ", "bank"));
+    assert_true(spec_set(&spec, "system.terminals=12", &error));
+    assert_limit(&point, &spec.run);
+
+    assert_true(spec_set(&spec, "restart.max_attempts=1", &error));
+    point.sentence = "wasted work. Aborts end 75% of the attempts.";
+    assert_limit(&point, &spec.run);
+    spec_close(&spec);
+}
+
+TEST_GROUP(bottleneck, cmocka_unit_test(a_load_without_retries_is_not_limited_by_them),
+           cmocka_unit_test(a_sentence_counts_whole_clients), cmocka_unit_test(curves_that_all_keep_up_get_no_lines),
            cmocka_unit_test(a_deadlock_timer_is_named_under_arrivals))
