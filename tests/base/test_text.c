@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "sim/core/base/random/random.h"
+#include "sim/core/base/text/terminal.h"
 #include "tests/support/gsl_stream.h"
 #include "tests/support/harness.h"
 
@@ -298,9 +299,23 @@ static void suggestions_are_worded(void **state) {
     assert_string_equal(text_suggestion(tiny, sizeof tiny, "coc", names, 1), "; did y");
 }
 
-TEST_GROUP(text, cmocka_unit_test(text_grows), cmocka_unit_test(numbers_are_spelled),
-           cmocka_unit_test(numbers_can_be_read_back), cmocka_unit_test(a_decimal_comma_changes_nothing),
-           cmocka_unit_test(integers_are_parsed), cmocka_unit_test(decimals_are_parsed),
-           cmocka_unit_test(durations_are_parsed), cmocka_unit_test(shares_sizes_and_rates_are_parsed),
-           cmocka_unit_test(calls_are_split), cmocka_unit_test(blanks_are_trimmed),
-           cmocka_unit_test(the_nearest_name_is_found), cmocka_unit_test(suggestions_are_worded))
+static void a_time_or_a_quoted_comment_stays_on_one_line(void **state) {
+    (void)state;
+    static const char *const cases[][2] = {{"write `-- cost:` here", "write\n`-- cost:`\nhere"},
+                                           {"write -- before it", "write --\nbefore it"},
+                                           {"it takes (50 ms)", "it takes\n(50 ms)"},
+                                           {"a `-- ", "a `-- "}};
+    for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
+        SCOPED_TEXT(wrapped);
+        terminal_add_wrapped(&wrapped, cases[i][0], 0, 12);
+        assert_string_equal(wrapped.bytes, cases[i][1]);
+    }
+}
+
+TEST_GROUP(text, cmocka_unit_test(a_time_or_a_quoted_comment_stays_on_one_line), cmocka_unit_test(text_grows),
+           cmocka_unit_test(numbers_are_spelled), cmocka_unit_test(numbers_can_be_read_back),
+           cmocka_unit_test(a_decimal_comma_changes_nothing), cmocka_unit_test(integers_are_parsed),
+           cmocka_unit_test(decimals_are_parsed), cmocka_unit_test(durations_are_parsed),
+           cmocka_unit_test(shares_sizes_and_rates_are_parsed), cmocka_unit_test(calls_are_split),
+           cmocka_unit_test(blanks_are_trimmed), cmocka_unit_test(the_nearest_name_is_found),
+           cmocka_unit_test(suggestions_are_worded))

@@ -28,6 +28,7 @@ static void line_breaks(void **state) {
     (void)state;
     assert_wrapped("aaa bbb ccc", 4.5, "aaa bbb\nccc");
     assert_wrapped("aaa\nbbb ccc\n", 4.5, "aaa\nbbb ccc");
+    assert_wrapped("aaa `-- cpu:`", 5, "aaa\n`-- cpu:`");
     assert_wrapped("aaaaa", 2, "aaa\naa");
     assert_wrapped("并发控制锁", 3.5, "并发控\n制锁");
     assert_wrapped("两阶段，锁", 3.5, "两阶\n段，锁");

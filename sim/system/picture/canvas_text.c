@@ -95,7 +95,10 @@ static const char *line_end(const char *start, double width) {
         struct character right = character_read(&at);
         if (right.code == ' ') {
             bool precedes_unit = is_between(left.code, '0', '9') && strncmp(at, "ms", strlen("ms")) == 0;
-            between_words = precedes_unit ? between_words : here;
+            bool opens_comment = here - start >= 3 && strncmp(here - 3, "`--", 3) == 0; /* as in `-- cost:` */
+            if (!precedes_unit && !opens_comment) {
+                between_words = here;
+            }
         } else if (left.code != ' ' && !are_joined(&left, &right)) {
             in_word = here;
             bool is_beside_wide_character = left.columns == 2 || right.columns == 2;
