@@ -144,6 +144,41 @@ static void a_transaction_that_keeps_its_cpu_runs_to_its_end(void **state) {
     run_result_free(&result);
 }
 
+/* Two clients share one CPU, and a transaction visits six rows of 1 ms. */
+#define SIX_ROWS                                                                                     \
+    "system.terminals=2 system.cpus=1 system.keeps_cpu=yes cost.cpu_access=1ms workload.accesses=6 " \
+    "workload.hot_rows=0 workload.write_fraction=0 "
+
+static void long_work_shares_its_cpu_wherever_the_window_begins(void **state) {
+    (void)state;
+    static const struct {
+        const char *shares_after;
+        int first_commit_ms;
+    } cases[] = {{"0", 6}, {"6ms", 6}, {"3ms", 11}};
+
+    /* The window ends before the second commit, at 12 ms. */
+    for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
+        for (int warmup_us = 500; warmup_us < 6000; warmup_us += 1000) {
+            struct run_result result =
+                run_of("2pl", "hot_row", SIX_ROWS "system.shares_cpu_after=%s warmup=%dus duration=%dus",
+                       cases[i].shares_after, warmup_us, 11500 - warmup_us);
+            assert_int_equal(result.commits, 1);
+            assert_near(result.response_sum_ns * 1e-6, cases[i].first_commit_ms, 1e-9);
+            run_result_free(&result);
+        }
+    }
+}
+
+static void short_statements_do_not_add_up_to_long_work(void **state) {
+    (void)state;
+    const char *statements = SIX_ROWS "cost.cpu_message=1ms cost.round_trip=exp(1ms) duration=1s";
+    struct run_result kept = run_of("2pl", "hot_row", "%s", statements);
+    struct run_result shared = run_of("2pl", "hot_row", "%s system.shares_cpu_after=3ms", statements);
+    assert_near(shared.response_sum_ns, kept.response_sum_ns, 0);
+    run_result_free(&kept);
+    run_result_free(&shared);
+}
+
 static void two_connections_can_deadlock_a_pool(void **state) {
     (void)state;
     expect_tps("workload.hot_rows=0 system.connections=2 system.mpl=8", 4000);
@@ -164,6 +199,8 @@ static void a_timeout_sheds_arrivals(void **state) {
 TEST_GROUP(charge, cmocka_unit_test(each_message_needs_a_cpu_before_its_lock),
            cmocka_unit_test(open_transactions_make_messages_dearer), cmocka_unit_test(a_woken_transaction_needs_a_cpu),
            cmocka_unit_test(a_transaction_that_keeps_its_cpu_runs_to_its_end),
+           cmocka_unit_test(long_work_shares_its_cpu_wherever_the_window_begins),
+           cmocka_unit_test(short_statements_do_not_add_up_to_long_work),
            cmocka_unit_test(statements_and_begin_have_prices),
            cmocka_unit_test(waiters_and_context_switches_have_prices),
            cmocka_unit_test(two_connections_can_deadlock_a_pool), cmocka_unit_test(a_timeout_sheds_arrivals),
