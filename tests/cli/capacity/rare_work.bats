@@ -77,10 +77,12 @@ spike=(--rate '20/s 10s, 60/s 5s, 20/s' -T 30)
     verdict_is met
 }
 
-@test "a type that never ran leaves a maximum undecided, and gets no impossible length" {
+@test "a type that never ran leaves an upper limit undecided, and gets no impossible length" {
     write_shop 1 2s
     load=(--set rates.page=50/s --set rates.report=0.0001/h -T 20 --runs 3)
     simulate "${load[@]}" --slo 'response_max_ms < 1s'
+    verdict_is undecided 'report ran only 0 times'
+    simulate "${load[@]}" --slo 'gave_up < 1'
     verdict_is undecided 'report ran only 0 times'
     simulate "${load[@]}" --slo 'commits > 100'
     verdict_is met 'without report, which never ran'
@@ -108,6 +110,14 @@ spike=(--rate '20/s 10s, 60/s 5s, 20/s' -T 30)
     done
     run -0 "$ccsim" plan shop.sql --rate 20 --vary pool --from 4 --to 4 --slo 'throughput > 5' -T 20 --require met
     [[ $output == *'report hardly ran'* ]]
+}
+
+@test "a failed check names the type that queues" {
+    # The row serves 5 reports a second, which makes 2,500 transactions.
+    write_shop 499 200ms
+    sed -i '$s/SELECT n FROM item/UPDATE item SET n = n + 1/' shop.sql
+    run -1 "$ccsim" plan shop.sql --p99 50ms --from 2600 --to 2600 --runs 1 --require met
+    [[ $output == *'report queues for a lock'* && $output != *'means of the replications'* ]]
 }
 
 @test "a plan that finds no limit names a type that never ran" {

@@ -13,6 +13,9 @@ enum recovery_state stall_run_judge(const struct run_spec *spec, const struct ru
 
 /* What the run cost to simulate, in events. An event counts for more if long queues for locks make it slow. */
 double stall_run_work(const struct run_result *result);
+/* Whether no longer run follows. The first round may decide a collapse, which is slow to simulate. It cannot decide
+ * that a draining backlog recovers. */
+bool stall_run_is_decided(enum recovery_state state, double work, int round);
 /* Simulates for as long as the verdict needs. Returns true if the system recovers. The caller frees `result`. */
 bool stall_run_simulate(const struct plan *plan, const struct probe *probe, struct run_spec *spec,
                         struct run_result *result);
