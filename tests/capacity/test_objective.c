@@ -3,6 +3,7 @@
 
 #include "sim/capacity/plan/answer/plan_objective.h"
 #include "sim/core/base/memory.h"
+#include "sim/experiments/analysis/check.h"
 #include "sim/experiments/stats/metrics.h"
 #include "tests/support/harness.h"
 
@@ -32,6 +33,20 @@ static void good_ones_are_read(void **state) {
         assert_string_equal(objective.text, rows[i].told);
         assert_string_equal(metrics_all(&count)[objective.of.metric].name, rows[i].metric);
         assert_near(objective.limit, rows[i].limit, 1e-12);
+        objective_free(&objective);
+    }
+}
+
+static void each_upper_limit_needs_all_types(void **state) {
+    (void)state;
+    static const struct {
+        const char *words;
+        bool needs_all;
+    } rows[] = {
+        {"response_p99_ms < 50", true}, {"gave_up < 1", true}, {"deadlocks < 10", true}, {"commits > 100", false}};
+    for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
+        struct objective objective = read_good(rows[i].words);
+        assert_int_equal(check_needs_all_types(&objective), rows[i].needs_all);
         objective_free(&objective);
     }
 }
@@ -96,5 +111,6 @@ static void a_backlog_meets_nothing(void **state) {
     objective_free(&objective);
 }
 
-TEST_GROUP(objective, cmocka_unit_test(good_ones_are_read), cmocka_unit_test(bad_ones_are_explained),
-           cmocka_unit_test(limits_are_strict_or_not), cmocka_unit_test(a_backlog_meets_nothing))
+TEST_GROUP(objective, cmocka_unit_test(each_upper_limit_needs_all_types), cmocka_unit_test(good_ones_are_read),
+           cmocka_unit_test(bad_ones_are_explained), cmocka_unit_test(limits_are_strict_or_not),
+           cmocka_unit_test(a_backlog_meets_nothing))

@@ -120,6 +120,15 @@ spike=(--rate '20/s 10s, 60/s 5s, 20/s' -T 30)
     [[ $output == *'report queues for a lock'* && $output != *'means of the replications'* ]]
 }
 
+@test "thousands of transactions at once do not hide a full row" {
+    only_long
+    # The row serves 3.32 reports a second, which makes 1,660 transactions.
+    write_shop 499 300ms
+    sed -i -e '$s/SELECT n FROM item/UPDATE item SET n = n + 1/' -e 's/ -- cost: 20ms/\n\\sleep 1 s/' shop.sql
+    "$ccsim" plan shop.sql --p99 2s --stall 0 --runs 1 --json >plan.json
+    jq -e '(.value | debug | . > 830 and . < 1660) and (.sentence | contains("report queues"))' plan.json
+}
+
 @test "a plan that finds no limit names a type that never ran" {
     write_shop 100000000 20s
     sed -i 's/ -- cost: 20ms/\n\\sleep 5 s/' shop.sql
