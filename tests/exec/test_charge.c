@@ -154,7 +154,7 @@ static void long_work_shares_its_cpu_wherever_the_window_begins(void **state) {
     static const struct {
         const char *shares_after;
         int first_commit_ms;
-    } cases[] = {{"0", 6}, {"6ms", 6}, {"3ms", 11}};
+    } cases[] = {{"0", 6}, {"6ms", 6}, {"3ms", 9}, {"2ms", 10}};
 
     /* The window ends before the second commit, at 12 ms. */
     for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {

@@ -28,4 +28,42 @@ static void a_failing_statement_is_a_mistake_of_the_workload(void **state) {
     text_free(&error);
 }
 
-TEST_GROUP(sql_load, cmocka_unit_test(a_failing_statement_is_a_mistake_of_the_workload))
+/* Each client sums 1,000 rows. Scanning a row and adding it each cost one cpu_scan. */
+static struct run_result run_sums(const char *settings, bool finds_length) {
+    SCOPED_TEXT(sql);
+    SCOPED_TEXT(error);
+    struct spec spec;
+    assert_true(spec_open(&spec, "postgres", "sql"));
+    assert_true(spec_set(&spec, "system.keeps_cpu=yes system.shares_cpu_after=1ms cost.cpu_access=1us", &error));
+    assert_true(spec_set(&spec, settings, &error));
+    spec.run.finds_length = finds_length;
+    spec.run.certify = false;
+
+    const struct workload_ops *workload = spec.run.workload;
+    struct workload_source *source = mem_new(1, workload->files.source_size);
+    text_add(&sql, "CREATE TABLE t (n int);\nINSERT INTO t SELECT g FROM generate_series(1, 1000) g;\n"
+                   "-- transaction report\nSELECT sum(n) FROM t;\n");
+    workload->files.embed(source, "test.ini", 1, &sql);
+    assert_true(workload->files.attach(spec.workload_options, source, &spec.run, &error));
+
+    struct run_result result;
+    run_simulate(&spec.run, &result);
+    workload->config.discard(spec.workload_options);
+    spec_close(&spec);
+    workload->files.discard(source);
+    mem_free(source);
+    return result;
+}
+
+/* Each sum takes 100 ms. If one added its rows without sharing the CPU, it would end after 150 ms. */
+static void two_long_sums_on_one_cpu_end_together(void **state) {
+    (void)state;
+    struct run_result result =
+        run_sums("system.terminals=2 system.cpus=1 cost.cpu_scan=50us warmup=0 duration=250ms", /*finds_length=*/false);
+    assert_int_equal(result.commits, 2);
+    assert_near(result.response_sum_ns * 1e-6 / 2, 200, 3);
+    run_result_free(&result);
+}
+
+TEST_GROUP(sql_load, cmocka_unit_test(two_long_sums_on_one_cpu_end_together),
+           cmocka_unit_test(a_failing_statement_is_a_mistake_of_the_workload))
