@@ -122,3 +122,12 @@ SQL
     run -0 "$ccsim" play app.sql --on "$url"
     [[ $output != *'has no effect'* ]]
 }
+
+@test "a seed runs with its own settings, and the clients get the earlier ones" {
+    local values="concat_ws('/', current_setting('synchronous_commit'), current_setting('lock_timeout'), current_setting('deadlock_timeout'))"
+    echo "SET synchronous_commit = local; SET deadlock_timeout = '3s'; CREATE TABLE t (seen text);" >schema.sql
+    echo "SET synchronous_commit = off; SET lock_timeout = '2s'; INSERT INTO t SELECT $values;" >seed.sql
+    echo "SELECT 1 / count(*) FROM t WHERE seen = 'off/2s/3s' AND $values = 'local/0/1s';" >look.sql
+    "$ccsim" run schema.sql seed.sql@setup look.sql --detect 'after(1s)' --on "$url" --skip-simulation -c 1 --runs 1 \
+        --warmup 0 -T 100ms --no-plot -o r --slo 'commits > 0' --require met
+}

@@ -73,6 +73,9 @@ bool explore_files_read(struct play_request *request, struct text *input) {
     if (message.length > 0) {
         play_sessions_flush_line(stderr, &message, "ccsim: note: ");
     }
+    for (size_t i = 0; i < project.count; i++) {
+        sql_sections_blank_settings(&project.items[i]);
+    }
     sql_pieces_join(&request->files, &project, input);
     sql_project_free(&project);
     return true;

@@ -11,5 +11,7 @@ void server_inherit_choose(struct server_script *instance, const struct server_s
 void server_inherit_read_back(struct server_script *instance, struct server_link *client);
 /* Adds a note for each setting of the URL's database that the client has lost, unless the set-up has changed it. */
 void server_inherit_note_tuning(struct server_script *instance, struct server_link *client);
+/* Returns the statements that restore the present values of a set of settings (sql_own_settings.h). */
+struct server_state server_inherit_save(struct server_link *link, unsigned own_settings);
 
 #endif

@@ -55,6 +55,7 @@ static const struct sql_excerpt *append_excerpts(struct sql_joiner *joiner, cons
                                       .is_script = file->is_script,
                                       .has_weight = file->is_weighted,
                                       .has_mark = has_mark,
+                                      .own_settings = file->own_settings,
                                       .is_declared_setup = sql_project_is_declared_setup(file) || file->is_migration,
                                       .is_later_setup = argument > 0 && file->load.count == 0};
             vector_push(joiner->pieces, entry);

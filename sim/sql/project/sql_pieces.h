@@ -18,6 +18,7 @@ struct sql_piece {
     bool has_mark;          /* they begin a script, so the line before them is a generated `-- transaction NAME` */
     bool is_declared_setup; /* by the user, or by a migration tool */
     bool is_later_setup;    /* the whole file is set-up, and is not the first one */
+    unsigned own_settings;  /* as in the project's file */
 };
 
 struct sql_pieces {

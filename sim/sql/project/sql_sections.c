@@ -31,9 +31,9 @@ static struct sql_file_line first_line_of(const struct sql_excerpt *excerpt, uin
         .excerpt = excerpt, .start = excerpt->text.bytes, .surveyed = surveyed, .own = excerpt->lines_above + 1};
 }
 
-static void advance(struct sql_file_line *line, const struct sql_section *section) {
+static void advance(struct sql_file_line *line, uint32_t surveyed) {
     enum { BREAKS_BEHIND_EXCERPT = 2 };
-    while (line->surveyed < section->line) {
+    while (line->surveyed < surveyed) {
         char *end = strchr(line->start, '\n');
         if (end == NULL) {
             *line = first_line_of(line->excerpt + 1, line->surveyed + BREAKS_BEHIND_EXCERPT);
@@ -74,7 +74,7 @@ const struct sql_section *sql_sections_find_load(const struct sql_project *proje
     struct sql_file_line line = first_line_of(file->setup.items, 1);
     for (size_t i = 0; i < file->survey.sections.count; i++) {
         const struct sql_section *section = &file->survey.sections.items[i];
-        advance(&line, section);
+        advance(&line, section->line);
         const char *title = title_of(line.start);
         bool is_capitalised = title != NULL && isupper((unsigned char)*title);
 
@@ -127,7 +127,7 @@ void sql_sections_split(struct sql_project *project, struct sql_project_file *fi
     struct sql_file_line line = first_line_of(file->setup.items, 1);
     for (size_t i = 0; i < file->survey.sections.count && &file->survey.sections.items[i] != load; i++) {
         const struct sql_section *section = &file->survey.sections.items[i];
-        advance(&line, section);
+        advance(&line, section->line);
         if (load != NULL && !splitter_sees_marks && !section->only_prepares) {
             load = section; /* the file has types, so it is no pgbench script */
             break;
@@ -151,7 +151,35 @@ void sql_sections_split(struct sql_project *project, struct sql_project_file *fi
         file->load = file->setup;
         file->setup = (struct sql_excerpts){0};
     } else {
-        advance(&line, load);
+        advance(&line, load->line);
         split_at(file, line);
+    }
+}
+
+/* The line breaks stay, so that messages name the right lines. */
+static void blank_statement(char *start, size_t length) {
+    if (start[length] == ';') {
+        length++;
+    }
+    for (size_t i = 0; i < length; i++) {
+        if (start[i] != '\n') {
+            start[i] = ' ';
+        }
+    }
+}
+
+void sql_sections_blank_settings(struct sql_project_file *file) {
+    if (file->own_settings == 0) {
+        return;
+    }
+
+    struct sql_file_line line = first_line_of(file->setup.items, 1);
+    for (size_t i = 0; i < file->survey.settings.count; i++) {
+        const struct sql_survey_setting *setting = &file->survey.settings.items[i];
+        advance(&line, setting->line);
+        char *start = strstr(line.start, setting->sql);
+        if (start != NULL && (file->own_settings & setting->bit) != 0) {
+            blank_statement(start, strlen(setting->sql));
+        }
     }
 }

@@ -33,12 +33,21 @@ struct sql_section {
     bool creates_table; /* in its first statement */
 };
 
+/* A statement whose setting can end with its file (sql_own_settings.h). */
+struct sql_survey_setting {
+    char *sql;
+    uint32_t line;
+    unsigned bit;
+};
+
 struct sql_survey {
     enum sql_aim aim;
     bool defines; /* it creates or alters a permanent object, whatever its aim */
     VECTOR(struct sql_section) sections;
     bool lists_rows;        /* it inserts several rows of constants into one table */
     VECTOR(uint64_t) names; /* digests of the names of the objects that the file creates or fills */
+    VECTOR(struct sql_survey_setting) settings;
+    size_t settings_before_work; /* how many of them stand above a statement that works on the database */
 };
 
 /* If the text has a mistake, the statements above it decide. */
