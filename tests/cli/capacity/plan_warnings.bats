@@ -86,7 +86,7 @@ shop() {
     shop '-- transaction buy, weight 1' 'UPDATE t SET n = n + 1 WHERE id = 1; -- cost: 100ms' \
         '-- transaction look, weight 49' 'SELECT n FROM t WHERE id = 1; -- cost: 1ms'
     sentence() { "$ccsim" plan shop.ini -q --json --from "$1" --to "$1" --slo "$2" | jq -r .sentence; }
-    sentence 1500 'response_p95_ms < 50' | grep '^Nothing that was tried .* a growing backlog'
+    sentence 1500 'response_p95_ms < 50' | grep '^Nothing that was tried .* buy queues for a lock'
     sentence 200 'response_p95_ms < 50' | grep 'for buy alone' | grep -v backlog
     sentence 200 'response_p95_ms < 900' | grep carries | grep -v Warning
 
