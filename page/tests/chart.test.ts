@@ -204,8 +204,8 @@ test("an algorithm keeps its colour and has a plain name, and other curves get f
 });
 
 test("a setting that means optimistic control has its own colour", () => {
-  assert.match(drawForFile(chart("algorithm,v.optimistic,s.n,y | a,0,1,5 | a,1,1,9")), /#a0a/);
-  assert.doesNotMatch(drawForFile(chart("algorithm,v.ordered,s.n,y | a,0,1,5 | a,1,1,9")), /#a0a/);
+  assert.match(drawForFile(chart("algorithm,v.optimistic,s.n,y | a,0,1,5 | a,1,1,9", { group: null })), /#a0a/);
+  assert.doesNotMatch(drawForFile(chart("algorithm,v.ordered,s.n,y | a,0,1,5 | a,1,1,9", { group: null })), /#a0a/);
 });
 
 test("the axes stay until a curve leaves them, and the previous curve stays", () => {

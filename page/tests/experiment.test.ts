@@ -75,6 +75,9 @@ async function assertEqualsProgram(page: Page, workload: string, axis: string, v
   const sentences = oneLine(`${await shown(page, "#limits")} ${finding}`);
   assert.ok(printed.includes(sentences), `${sentences}\n${printed}`);
   assert.equal(sentences.includes("What limits"), printed.includes("What limits"), workload);
+
+  const premises = (await shown(page, ".premises")).replace(/^Simulated: ./, "");
+  assert.ok(premises.includes("CPU") && printed.includes(`${premises}.`), `${premises}\n${printed}`);
 }
 
 async function runsEachWorkload(page: Page): Promise<void> {
