@@ -1,7 +1,7 @@
 /* The workload sql, as an experiment sees it: only through the registry and workload_ops. */
 #include "sim/core/exec/run.h"
 #include "sim/core/exec/spec/spec.h"
-#include "tests/support/harness.h"
+#include "tests/support/runs.h"
 #include "workloads/workload.h"
 
 static void a_failing_statement_is_a_mistake_of_the_workload(void **state) {
@@ -65,5 +65,16 @@ static void two_long_sums_on_one_cpu_end_together(void **state) {
     run_result_free(&result);
 }
 
-TEST_GROUP(sql_load, cmocka_unit_test(two_long_sums_on_one_cpu_end_together),
+/* By the utilisation law, 8 CPUs serve 8 sums in 3 ms. The limit on work allows only a few waves of 250 sums. */
+static void an_automatic_run_of_few_waves_finds_the_capacity(void **state) {
+    (void)state;
+    struct run_result result = run_sums("system.terminals=250 system.cpus=8 cost.cpu_scan=1500ns warmup=1s duration=5s",
+                                        /*finds_length=*/true);
+    assert_true(result.ending.has_whole_cycles);
+    runs_assert_within(runs_tps(&result), 8 / 3e-3, 0.03, "throughput");
+    run_result_free(&result);
+}
+
+TEST_GROUP(sql_load, cmocka_unit_test(an_automatic_run_of_few_waves_finds_the_capacity),
+           cmocka_unit_test(two_long_sums_on_one_cpu_end_together),
            cmocka_unit_test(a_failing_statement_is_a_mistake_of_the_workload))
