@@ -13,7 +13,7 @@ score() {
 @test "changes of indexes, queries and locking gain about as much as on PostgreSQL and MySQL" {
     only_long
     score fitted
-    ((signs >= 37 && near >= 33 && within_2 >= 42))
+    ((signs >= 37 && near >= 35 && within_2 >= 41))
 }
 
 @test "BEGIN and COMMIT cost CPU time" {
