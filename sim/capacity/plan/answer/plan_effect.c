@@ -2,6 +2,8 @@
 
 #include <math.h>
 
+#include "sim/experiments/stats/metrics.h"
+
 #define HARM_MIN 0.01 /* the metric changes by 2% */
 enum { TIES_MAX = 2 };
 
@@ -14,6 +16,14 @@ double plan_effect_harm(double before, double after, bool is_lower_better) {
     }
     double rise = (after - before) / (fabs(after) + fabs(before));
     return is_lower_better ? rise : -rise;
+}
+
+bool plan_effect_is_on_waits(const struct objective *binding, const struct answer *answer) {
+    const double far_factor = 10;
+    const double queue_min = 0.25; /* the mean queue of a lock that is half busy (M/D/1) */
+    bool is_far_below = binding->below && far_factor * answer->metrics[binding->slot] < binding->limit;
+    bool has_queue = answer->metrics[metric_number("blocked_mean")] > queue_min;
+    return answer->saturation == SATURATION_LOCK || (is_far_below && has_queue);
 }
 
 size_t plan_effect_count_deciding(const struct plan *plan, const struct answer *answer) {
