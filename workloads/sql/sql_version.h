@@ -1,0 +1,121 @@
+/* sql_version.h - one of the two versions of a rewrite. The files of the experiment (sql_rewrite.h) share it. */
+#ifndef CCSIM_WORKLOADS_SQL_SQL_VERSION_H
+#define CCSIM_WORKLOADS_SQL_SQL_VERSION_H
+
+#include "sim/core/base/digest.h"
+#include "sim/sql/play/sql_fixture.h"
+#include "sim/sql/play/sql_player.h"
+#include "workloads/sql/sql_load.h"
+
+enum {
+    REWRITE_CALLS_MAX = 400,
+    REWRITE_WORK_MAX = 600000, /* for one stage of the experiment, in rows looked at */
+    REWRITE_ATTEMPTS_MAX = 20, /* a call that needs more ends the play */
+    MEASURE_UNIT = 10000       /* a total counts in these fractions of 1 */
+};
+
+struct sql_call_line {
+    struct sql_statement sent[2]; /* for each of the two clients */
+    uint64_t argument;            /* identifies a \set that both versions have. Otherwise 0 */
+};
+struct sql_call_type {
+    SQL_LIST(struct sql_call_line);
+    const struct source_type *source;
+};
+
+/* A table has one measure of each of the first two kinds. A pair of the last two kinds follows for each column. */
+enum sql_measure_kind {
+    MEASURE_TOUCHED, /* the number of differences from the set-up */
+    MEASURE_ROWS,
+    MEASURE_CELLS, /* a digest of the values with their primary keys */
+    MEASURE_TOTAL  /* the sum of the numbers, or of the digests of other values */
+};
+struct sql_measure {
+    enum sql_measure_kind kind;
+    const struct sql_relation *relation;
+    const char *column; /* "" for the first two kinds */
+    int cell;           /* the column's number */
+    bool is_steady, is_number;
+    uint64_t start; /* the value after the set-up. All other values are changes since then */
+};
+
+/* A client and its latest call. The client 0 makes the even calls, and the client 1 the odd ones. */
+struct sql_caller {
+    size_t call, attempts;
+    size_t position, furthest; /* count the lines of the present attempt, and of the longest one */
+    size_t first_record;       /* in play.statements */
+    uint64_t draws;
+    const struct sql_call_line *line; /* sent, but its result has not been taken */
+    struct sql_bookmark bookmark;
+    bool has_written, has_refused;
+};
+
+struct sql_version {
+    struct sql_bundle bundle;
+    struct sql_script script;
+    struct sql_mistake mistake;
+    struct sql_play_request request;
+    struct sql_watcher watcher;
+    VECTOR(struct sql_call_type) types; /* the types that both versions have, in the same order */
+    const char *own_type;               /* a running type that the other version lacks, or NULL */
+    struct sql_names writes;            /* such as "updates stock.quantity" */
+    VECTOR(struct sql_measure) measures;
+    uint64_t *trace, *now; /* the measures after each call of the serial play, and those of the latest observation */
+    size_t type_of_call[REWRITE_CALLS_MAX];
+    struct text arguments[REWRITE_CALLS_MAX]; /* such as "id=7, amount=2" */
+    bool *omits;   /* for each call: whether a replay leaves it out. Both versions share the array */
+    size_t calls;  /* the length of the trace */
+    bool is_stuck; /* the call after the trace does not end */
+    size_t work;
+
+    /* The running play. */
+    struct sql_player player;
+    struct sql_play play;
+    bool is_control;
+    struct sql_caller callers[2];
+    size_t stop_record; /* the number of play.statements when the overlapped call stopped */
+};
+
+static inline uint64_t sql_mix(uint64_t a, uint64_t b) { return digest_add(digest_add(digest_add(0, a), b), 0); }
+static inline const struct sql_call_type *sql_call_type(const struct sql_version *version, size_t call) {
+    return &version->types.items[version->type_of_call[call]];
+}
+static inline uint64_t *sql_measure_after(const struct sql_version *version, size_t call) {
+    return version->trace + call * version->measures.count;
+}
+
+/* sql_version.c */
+void sql_version_open(struct sql_version *version, const struct run_spec *spec);
+void sql_version_close(struct sql_version *version);
+/* Finds the common types and arguments, and chooses the calls. */
+void sql_version_pair(struct sql_version *old, const struct sql_load_options *old_options, struct sql_version *new,
+                      const struct sql_load_options *new_options);
+bool sql_version_writes(const struct sql_version *version, const char *verb, const char *table, const char *column);
+/* Whether the query or its WITH assigns the column. With "", any change of the table counts. */
+bool sql_version_query_writes(const struct sql_query *query, const char *table, const char *column);
+
+/* sql_call.c. These functions return false after a mistake, or if a call does not end. */
+/* Starts a new play, and runs the first calls one after the other. */
+bool sql_call_replay(struct sql_version *version, size_t calls);
+bool sql_call_run(struct sql_version *version, size_t call);
+/* Runs `cut` lines of the call after the even `call`, then `call` as far as it can, and then the rest of both. */
+bool sql_call_overlap(struct sql_version *version, size_t call, size_t cut);
+void sql_call_end_play(struct sql_version *version);
+
+/* sql_measure.c */
+/* Fills the trace, and finds the steady measures. Returns false after a mistake. */
+bool sql_measure_trace(struct sql_version *version);
+void sql_measure_take(struct sql_version *version, uint64_t *out);
+/* The result is valid until the next use of the version. */
+struct sql_differences *sql_measure_changes(struct sql_version *version, const struct sql_relation *relation);
+/* The version's measure with the same kind, table and column, or NULL. */
+const struct sql_measure *sql_measure_find(const struct sql_version *version, const struct sql_measure *of);
+const struct sql_index *sql_measure_key(const struct sql_relation *relation); /* the primary key, or NULL */
+bool sql_measure_has_same_key(const struct sql_relation *a, const struct sql_relation *b);
+
+/* sql_race.c */
+enum sql_race { RACE_NONE, RACE_IN_NEW, RACE_IN_BOTH };
+/* Adds a witness with RACE_IN_NEW. */
+enum sql_race sql_race_find(struct sql_version *old, struct sql_version *new, struct text *out);
+
+#endif

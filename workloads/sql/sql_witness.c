@@ -1,0 +1,296 @@
+#include "workloads/sql/sql_witness.h"
+
+#include <stdlib.h>
+#include <string.h>
+#include <sys/param.h>
+
+#include "sim/sql/key/sql_key.h"
+
+enum { LISTED_CALLS_MAX = 3, LISTED_STATEMENTS_MAX = 10, STATEMENT_BYTES_MAX = 200 };
+
+/* ---- The calls ---- */
+
+void sql_witness_shorten(struct sql_version *version, size_t call, bool (*shows_fault)(void *context), void *context) {
+    version->work = 0;
+    for (size_t size = call; size > 0; size /= 2) {
+        for (size_t first = 0; first < call && version->work < REWRITE_WORK_MAX / 2; first += size) {
+            bool before[REWRITE_CALLS_MAX];
+            memcpy(before, version->omits, sizeof before);
+            memset(version->omits + first, true, MIN(size, call - first));
+            if (memcmp(before, version->omits, sizeof before) != 0 && !shows_fault(context)) {
+                memcpy(version->omits, before, sizeof before);
+            }
+        }
+    }
+}
+
+void sql_witness_add_call(const struct sql_version *version, size_t call, struct text *out) {
+    text_add(out, "%s(%s)", sql_call_type(version, call)->source->name, text_string(&version->arguments[call]));
+}
+
+void sql_witness_add_earlier(const struct sql_version *version, size_t call, struct text *out) {
+    size_t needed[REWRITE_CALLS_MAX], count = 0;
+    for (size_t i = 0; i < call; i++) {
+        if (!version->omits[i]) {
+            needed[count++] = i;
+        }
+    }
+    if (count == 0) {
+        return;
+    }
+
+    size_t listed = MIN(count, LISTED_CALLS_MAX);
+    text_add(out, " This follows %zu earlier call%s%s ", count, text_plural(count),
+             listed < count ? ", ending with" : ":");
+    for (size_t i = 0; i < listed; i++) {
+        text_add(out, "%s", text_separator(i, listed, " and "));
+        sql_witness_add_call(version, needed[count - listed + i], out);
+    }
+    text_add(out, ".");
+}
+
+/* ---- The statements ---- */
+
+void sql_witness_add_place(const struct sql_version *version, const struct sql_statement *statement, struct text *out) {
+    uint32_t line = statement->place.line;
+    const char *file = sql_bundle_locate(&version->bundle, &line);
+    text_add(out, "%s:%u", file, line);
+}
+
+/* Adds the first words, on one line. */
+static void add_sql(const char *sql, struct text *out) {
+    size_t end = out->length + STATEMENT_BYTES_MAX;
+    while (*sql != '\0' && out->length < end) {
+        size_t length = strcspn(sql, " \t\r\n");
+        text_add(out, " %.*s", (int)length, sql);
+        sql += length + strspn(sql + length, " \t\r\n");
+    }
+    text_add(out, "%s", *sql != '\0' ? " ..." : "");
+}
+
+static void add_outcome(const struct sql_play_statement *record, struct text *out) {
+    if (record->waited) {
+        text_add(out, " (waits)");
+    }
+    if (record->outcome == SQL_PLAY_FAILED) {
+        text_add(out, " (fails: %s)",
+                 record->message != NULL && record->message[0] != '\0' ? record->message : record->code);
+    } else if (record->outcome == SQL_PLAY_SKIPPED) {
+        text_add(out, " (skipped)");
+    } else if (record->has_count && record->count == 0) {
+        text_add(out, " (changes no row)");
+    } else if (record->has_count && record->count > 1) {
+        text_add(out, " (changes %lld rows)", (long long)record->count);
+    }
+}
+
+static bool may_explain(const struct sql_version *version, size_t index, const char *table) {
+    const struct sql_play_statement *record = &version->play.statements.items[index];
+    const struct sql_statement *statement = record->statement;
+    if (statement->command == SQL_QUERY && sql_version_query_writes(statement->query, table, "")) {
+        return true;
+    }
+    bool is_from_file = statement->place.line > 0;
+    if (!is_from_file || record->outcome == SQL_PLAY_SKIPPED) {
+        return false;
+    }
+    if (record->outcome == SQL_PLAY_FAILED || record->waited) {
+        return true;
+    }
+
+    const struct sql_call_type *type = sql_call_type(version, version->callers[statement->session].call);
+    switch (statement->command) {
+    case SQL_QUERY: return !record->has_count || record->count == 0 || statement->stores.count > 0;
+    case SQL_ASSIGN: return strstr(statement->text, "rand") == NULL;
+    case SQL_COMMIT: return statement != &type->items[type->count - 1].sent[statement->session];
+    case SQL_IF:
+    case SQL_ROLLBACK:
+    case SQL_ROLLBACK_TO: return true;
+    default: return false;
+    }
+}
+
+void sql_witness_add_statements(const struct sql_version *version, size_t call, const char *table,
+                                const char *const *names, struct text *out) {
+    size_t count = 0;
+    for (size_t i = version->callers[call % 2].first_record; i < version->play.statements.count; i++) {
+        const struct sql_play_statement *record = &version->play.statements.items[i];
+        if (!may_explain(version, i, table)) {
+            continue;
+        }
+        if (++count > LISTED_STATEMENTS_MAX) {
+            text_add(out, "\n  ...");
+            return;
+        }
+        text_add(out, "\n  %s, ", names[record->statement->session]);
+        sql_witness_add_place(version, record->statement, out);
+        text_add(out, ":");
+        add_sql(record->statement->text, out);
+        add_outcome(record, out);
+    }
+}
+
+/* ---- The row ---- */
+
+static bool can_name_row(const struct sql_version *version, const struct sql_version *other,
+                         const struct sql_relation *relation, const char *column) {
+    const struct sql_measure total = {.kind = MEASURE_TOTAL, .relation = relation, .column = column};
+    const struct sql_measure *own = sql_measure_find(version, &total), *others = sql_measure_find(other, &total);
+    return own != NULL && others != NULL && own->is_steady && others->is_steady &&
+           sql_version_writes(version, "updates", relation->name, column) ==
+               sql_version_writes(other, "updates", relation->name, column);
+}
+
+struct sql_witness sql_witness_open(const struct sql_version *version, const struct sql_version *other,
+                                    const struct sql_measure *measure) {
+    struct sql_witness witness = {.measure = measure};
+    const struct sql_relation *relation = measure->relation;
+    const struct sql_index *key = sql_measure_key(relation);
+    bool uses_key = key != NULL && measure->kind != MEASURE_ROWS;
+    for (size_t i = 0; uses_key && i < key->declared; i++) {
+        const char *column = relation->columns.items[key->columns.items[i]].name;
+        uses_key = can_name_row(version, other, relation, column) && !sql_same_name(column, measure->column);
+        sql_push(&witness.arena, &witness.naming, column);
+    }
+    if (uses_key) {
+        witness.has_only_sum = measure->kind == MEASURE_TOTAL && measure->is_number;
+        return witness;
+    }
+
+    /* A generated key says nothing, so the other values name the row. */
+    witness.naming.count = 0;
+    for (size_t i = 0; i < relation->shown.count; i++) {
+        const char *column = relation->columns.items[relation->shown.items[i]].name;
+        if (can_name_row(version, other, relation, column) && !sql_same_name(column, measure->column)) {
+            sql_push(&witness.arena, &witness.naming, column);
+        }
+    }
+    return witness;
+}
+
+void sql_witness_take(struct sql_witness *witness, struct sql_version *version, enum sql_witness_state state) {
+    const struct sql_measure *measure = sql_measure_find(version, witness->measure);
+    const struct sql_relation *relation = measure->relation;
+    sql_measure_take(version, version->now);
+    witness->amounts[state] = (int64_t)(witness->measure->start + version->now[measure - version->measures.items]);
+
+    const struct sql_differences *changes = sql_measure_changes(version, relation);
+    for (size_t i = 0; i < changes->count; i++) {
+        int64_t cells[SQL_COLUMNS_MAX + 2 * SQL_KEY_COLUMNS_MAX];
+        sql_row_unpack(&version->script.values, relation, changes->items[i].key, changes->items[i].value, cells);
+        SCOPED_TEXT(name);
+        SCOPED_TEXT(value);
+        for (size_t k = 0; k < witness->naming.count; k++) {
+            int cell = sql_column_find(relation, witness->naming.items[k]);
+            text_add(&name, "%s%s = ", k > 0 ? ", " : "", witness->naming.items[k]);
+            sql_literal_add(&version->script.values, cells[cell], relation->columns.items[cell].type.kind, &name);
+        }
+        if (measure->kind != MEASURE_ROWS) {
+            sql_literal_add(&version->script.values, cells[measure->cell],
+                            relation->columns.items[measure->cell].type.kind, &value);
+        }
+
+        struct sql_witness_row row = {.name = sql_arena_string(&witness->arena, text_string(&name), name.length),
+                                      .value = sql_arena_string(&witness->arena, text_string(&value), value.length)};
+        row.counts[state] = changes->items[i].is_new ? 1 : -1;
+        vector_push(&witness->rows, row);
+    }
+}
+
+static int compare_rows(const void *left, const void *right) {
+    const struct sql_witness_row *a = left, *b = right;
+    int order = strcmp(a->name, b->name);
+    return order != 0 ? order : strcmp(a->value, b->value);
+}
+
+static void merge_equal_rows(struct sql_witness *witness) {
+    struct sql_witness_row *rows = witness->rows.items;
+    qsort(rows, witness->rows.count, sizeof *rows, compare_rows);
+    size_t count = 0;
+    for (size_t i = 0; i < witness->rows.count; i++) {
+        if (count == 0 || compare_rows(&rows[count - 1], &rows[i]) != 0) {
+            rows[count++] = rows[i];
+            continue;
+        }
+        for (int state = 0; state < WITNESS_STATES; state++) {
+            rows[count - 1].counts[state] += rows[i].counts[state];
+        }
+    }
+    witness->rows.count = count;
+}
+
+/* Returns a row that is more frequent in `state` than in `other`, or NULL. Unless `name` is NULL, the row has that name. */
+static const struct sql_witness_row *find_extra(const struct sql_witness *witness, enum sql_witness_state state,
+                                                enum sql_witness_state other, const char *name) {
+    for (size_t i = 0; i < witness->rows.count; i++) {
+        const struct sql_witness_row *row = &witness->rows.items[i];
+        if (row->counts[state] > row->counts[other] && (name == NULL || strcmp(row->name, name) == 0)) {
+            return row;
+        }
+    }
+    return NULL;
+}
+
+static void add_row_counts(const struct sql_witness *witness, const char *expected, const char *found,
+                           struct text *out) {
+    const int64_t *counts = witness->amounts;
+    text_add(out, "\n%s had %lld row%s. It has %lld %s, but %lld %s.", witness->measure->relation->name,
+             (long long)counts[WITNESS_BEFORE], text_plural((uint64_t)counts[WITNESS_BEFORE]),
+             (long long)counts[WITNESS_EXPECTED], expected, (long long)counts[WITNESS_FOUND], found);
+
+    bool has_more = counts[WITNESS_FOUND] > counts[WITNESS_EXPECTED];
+    const struct sql_witness_row *extra = find_extra(witness, WITNESS_FOUND, WITNESS_EXPECTED, NULL);
+    const struct sql_witness_row *missing = find_extra(witness, WITNESS_EXPECTED, WITNESS_FOUND, NULL);
+    const struct sql_witness_row *row = has_more ? extra : missing;
+    if (row != NULL && witness->naming.count > 0) {
+        text_add(out, " The row (%s) is %s.", row->name, has_more ? "extra" : "missing");
+    }
+}
+
+static void add_values(const struct sql_witness *witness, const char *expected, const char *found, struct text *out) {
+    const char *table = witness->measure->relation->name, *column = witness->measure->column;
+    const struct sql_witness_row *right = find_extra(witness, WITNESS_EXPECTED, WITNESS_FOUND, NULL);
+    const struct sql_witness_row *extra = find_extra(witness, WITNESS_FOUND, WITNESS_EXPECTED, NULL);
+    if (witness->has_only_sum || right == NULL || extra == NULL) {
+        if (witness->measure->kind != MEASURE_TOTAL || !witness->measure->is_number) {
+            text_add(out, "\nThe values of %s.%s belong to other rows %s.", table, column, found);
+            return;
+        }
+        text_add(out, "\nThe sum of %s.%s was %.15g. It is %.15g %s, but %.15g %s.", table, column,
+                 (double)witness->amounts[WITNESS_BEFORE] / MEASURE_UNIT,
+                 (double)witness->amounts[WITNESS_EXPECTED] / MEASURE_UNIT, expected,
+                 (double)witness->amounts[WITNESS_FOUND] / MEASURE_UNIT, found);
+        return;
+    }
+
+    const struct sql_witness_row *wrong = find_extra(witness, WITNESS_FOUND, WITNESS_EXPECTED, right->name);
+    if (wrong == NULL) {
+        text_add(out, "\n%s has the row (%s = %s, %s) %s, but (%s = %s, %s) %s.", table, column, right->value,
+                 right->name, expected, column, extra->value, extra->name, found);
+        return;
+    }
+
+    const struct sql_witness_row *before = find_extra(witness, WITNESS_BEFORE, WITNESS_EXPECTED, right->name);
+    if (before == NULL) {
+        before = find_extra(witness, WITNESS_BEFORE, WITNESS_FOUND, right->name);
+    }
+    text_add(out, "\n%s.%s", table, column);
+    if (witness->naming.count > 0) {
+        text_add(out, " in the row (%s)", right->name);
+    }
+    if (before != NULL) {
+        text_add(out, " was %s. It", before->value);
+    }
+    text_add(out, " is %s %s, but %s %s.", right->value, expected, wrong->value, found);
+}
+
+void sql_witness_close(struct sql_witness *witness, const char *expected, const char *found, struct text *out) {
+    merge_equal_rows(witness);
+    if (witness->measure->kind == MEASURE_ROWS) {
+        add_row_counts(witness, expected, found, out);
+    } else {
+        add_values(witness, expected, found, out);
+    }
+    vector_free(&witness->rows);
+    sql_arena_free(&witness->arena);
+}
