@@ -5,8 +5,8 @@
 #include "tests/support/harness.h"
 
 struct rewrite {
-    double lost_updates, false_conditions, missing_keys;
-    bool breaks_invariant;
+    double lost_updates, false_conditions, missing_keys, unmatched, anomalies;
+    bool breaks_invariant, is_unchecked;
     const char *objective;
 
     struct blames blames;
@@ -19,7 +19,9 @@ static struct shortfall_evidence evidence_of(struct rewrite *version) {
     for (int i = 0; i < BLAME_WORDS; i++) {
         words[i] = "";
     }
+    words[BLAME_PLACE] = "app.sql:7";
     blames_add(&version->blames, BLAME_PARTIAL, words, version->missing_keys, 0);
+    blames_add(&version->blames, BLAME_UNMATCHED, words, version->unmatched, 0);
     words[BLAME_CAUSE] = BLAME_FALSE_CONDITION;
     blames_add(&version->blames, BLAME_PARTIAL, words, version->false_conditions, 0);
     blames_finish(&version->blames);
@@ -29,6 +31,8 @@ static struct shortfall_evidence evidence_of(struct rewrite *version) {
                                           .blames = &version->blames,
                                           .runs = 1,
                                           .commits = 1000,
+                                          .anomalies = version->anomalies,
+                                          .is_unchecked = version->is_unchecked,
                                           .lost_updates = version->lost_updates,
                                           .breaks_invariant = version->breaks_invariant};
     if (version->objective != NULL) {
@@ -54,7 +58,8 @@ static void assert_kind(struct rewrite *new, struct rewrite *old, enum shortfall
     objective_free(&new->parsed);
 }
 
-#define WITH(...) (&(struct rewrite){__VA_ARGS__})
+#define WITH(...)      (&(struct rewrite){__VA_ARGS__})
+#define UNCHECKED(...) WITH(.is_unchecked = true, __VA_ARGS__)
 
 static void wrong_data_count_only_against_a_version_without_them(void **state) {
     (void)state;
@@ -66,13 +71,16 @@ static void wrong_data_count_only_against_a_version_without_them(void **state) {
     assert_kind(WITH(.breaks_invariant = true), WITH(.breaks_invariant = true), SHORTFALL_NONE);
 }
 
-static void a_false_condition_counts_only_if_it_is_far_more_frequent(void **state) {
+static void a_false_condition_counts_only_if_the_work_is_unchecked(void **state) {
     (void)state;
     assert_kind(WITH(.false_conditions = 1000), NULL, SHORTFALL_NONE);
     assert_kind(WITH(.missing_keys = 900), NULL, SHORTFALL_PARTIAL);
-    assert_kind(WITH(.false_conditions = 90), WITH(0), SHORTFALL_NONE);
-    assert_kind(WITH(.false_conditions = 200), WITH(0), SHORTFALL_PARTIAL);
-    assert_kind(WITH(.false_conditions = 550), WITH(.false_conditions = 500), SHORTFALL_NONE);
+    assert_kind(WITH(.false_conditions = 1000, .unmatched = 1000, .anomalies = 9), WITH(0), SHORTFALL_NONE);
+    assert_kind(UNCHECKED(.false_conditions = 1000, .unmatched = 1000), WITH(0), SHORTFALL_PARTIAL);
+    assert_kind(UNCHECKED(.false_conditions = 1000, .unmatched = 1000), WITH(.false_conditions = 1000), SHORTFALL_NONE);
+    assert_kind(UNCHECKED(.false_conditions = 900), WITH(0), SHORTFALL_NONE);
+    assert_kind(UNCHECKED(.false_conditions = 200, .anomalies = 9), WITH(0), SHORTFALL_PARTIAL);
+    assert_kind(UNCHECKED(.false_conditions = 90, .anomalies = 9), WITH(0), SHORTFALL_NONE);
     assert_kind(WITH(.missing_keys = 500), WITH(.false_conditions = 1000), SHORTFALL_PARTIAL);
 }
 
@@ -82,10 +90,40 @@ static void an_objective_replaces_only_the_rule_for_its_metric(void **state) {
     const char *on_misses = "empty_commits <= 100%";
     assert_kind(WITH(.lost_updates = 9, .objective = on_losses), WITH(0), SHORTFALL_NONE);
     assert_kind(WITH(.lost_updates = 9, .objective = on_misses), WITH(0), SHORTFALL_LOST_UPDATES);
-    assert_kind(WITH(.false_conditions = 900, .objective = on_misses), WITH(0), SHORTFALL_NONE);
-    assert_kind(WITH(.false_conditions = 900, .objective = on_losses), WITH(0), SHORTFALL_PARTIAL);
+    assert_kind(WITH(.missing_keys = 900, .objective = on_misses), WITH(0), SHORTFALL_NONE);
+    assert_kind(WITH(.missing_keys = 900, .objective = on_losses), WITH(0), SHORTFALL_PARTIAL);
 }
 
-TEST_GROUP(shortfall, cmocka_unit_test(wrong_data_count_only_against_a_version_without_them),
-           cmocka_unit_test(a_false_condition_counts_only_if_it_is_far_more_frequent),
+static void skipped_writes_are_neither_a_loss_nor_a_slight_gain(void **state) {
+    (void)state;
+    /* Before the change, a worker and its producer each ended 1,000 transactions, and all changed a row. */
+    static const struct {
+        double ended, changes, produced;
+        enum shortfall_kind kind;
+        bool skips_writes;
+    } cases[] = {
+        {20000, 10, 1000, SHORTFALL_EMPTY, true},  {20000, 1007, 1000, SHORTFALL_EMPTY, true},
+        {20000, 3000, 1000, SHORTFALL_NONE, true}, {1200, 1050, 1000, SHORTFALL_NONE, true},
+        {500, 500, 1000, SHORTFALL_NONE, false},   {20000, 500, 500, SHORTFALL_EMPTY, false},
+    };
+    for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
+        struct shortfall_type old[] = {{.name = "work", .runs = 1, .seconds = 1, .ended = 1000, .changes = 1000},
+                                       {.name = "send", .runs = 1, .seconds = 1, .ended = 1000, .changes = 1000}};
+        struct shortfall_type new[] = {old[0], old[1]};
+        new[0].ended = cases[i].ended;
+        new[0].changes = cases[i].changes;
+        new[0].empty = cases[i].ended - cases[i].changes;
+        new[1].ended = new[1].changes = cases[i].produced;
+
+        struct blames blames = {0};
+        struct shortfall_evidence base = {.types = {.items = old, .count = 2}, .blames = &blames, .runs = 1};
+        struct shortfall_evidence evidence = {.types = {.items = new, .count = 2}, .blames = &blames, .runs = 1};
+        assert_int_equal(shortfall_judge(&evidence, &base).kind, cases[i].kind);
+        assert_int_equal(shortfall_skips_writes(&evidence, &base), cases[i].skips_writes);
+    }
+}
+
+TEST_GROUP(shortfall, cmocka_unit_test(skipped_writes_are_neither_a_loss_nor_a_slight_gain),
+           cmocka_unit_test(wrong_data_count_only_against_a_version_without_them),
+           cmocka_unit_test(a_false_condition_counts_only_if_the_work_is_unchecked),
            cmocka_unit_test(an_objective_replaces_only_the_rule_for_its_metric))

@@ -115,21 +115,32 @@ hot=(--workload hot_row --warmup 1)
     jq -e '.best == "postgres-ser"' json
 }
 
-@test "a verdict on lost updates is the finding, also for a part of the points" {
+@test "a race withdraws the verdict at every point, and an accepted one stays in the finding" {
     compare=(run safe.sql --against racy.sql -c "1,4" -T 5 --warmup 1 --runs 2 --require 'loss < 5%' -o out)
     run -1 "$ccsim" "${compare[@]}"
-    "$ccsim" report out --json | jq -e '.finding | contains("not comparable at 1")'
-    "$ccsim" plot out --only clients=4
-    has out/overview.gp 'loss < 5% is missed'
-    "$ccsim" plot out --only clients=1
-    has out/overview.gp 'loss < 5% is met'
-    "$ccsim" "${compare[@]}" --slo 'anomalies_lost_update >= 0' --no-plot
+    [ "$(grep -c 'If that is intended' <<<"$output")" = 1 ]
+    "$ccsim" report out --json | jq -e '.verdict.work.result == "race" and (.finding | contains("not comparable at 2"))'
+    "$ccsim" "${compare[@]}" --slo 'anomalies_lost_update >= 0'
+    has out/overview.gp 'The new version has a race'
 }
 
-@test "lost updates miss every requirement, and a verdict says if it did not look for them" {
+@test "a race misses every requirement once, also without the certifier" {
     compare=(run safe.sql --against racy.sql -c 4 -T 5 --warmup 1 --runs 2 --require met --no-plot)
     run -1 "$ccsim" "${compare[@]}"
+    [ "$(grep -c ' is missed' <<<"$output")" = 1 ]
     run -1 "$ccsim" "${compare[@]}" --slo 'p50 < 1s'
-    run -0 "$ccsim" "${compare[@]}" --certify no
-    [[ $output == *'a lost update would go unnoticed'* ]]
+    run -1 "$ccsim" "${compare[@]}" --certify no
+}
+
+@test "other values miss only --require same, and are in the title of the points that have them" {
+    sed -i 's/n - 1/n - :step/' buy.sql
+    sed 's/:step/1/' buy.sql >fixed.sql
+    compare=(run buy.sql --against fixed.sql --set 'variables.step=1,2' -c 2 -T 0.3 --warmup 0.1 --runs 2 --require 'loss < 5%' -o out)
+    run -1 "$ccsim" "${compare[@]}" --require same --no-plot
+    has out/manifest.json "--require 'loss < 5%' --require same"
+    "$ccsim" "${compare[@]}" --json | jq -e '.verdict | [.work.result, .differences[].work.result] == ["differs", "same", "differs"]'
+    has out/overview.gp 'The work differs'
+    "$ccsim" plot out --only variables.step=1
+    run -1 has out/overview.gp 'The work differs'
+    run -2 "$ccsim" run fixed.sql --require same
 }

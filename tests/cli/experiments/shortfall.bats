@@ -161,3 +161,20 @@ breaks() {
         '\set i random(1, 2)' 'UPDATE item SET n = 5 WHERE id = :i;' >equal.sql
     "$ccsim" run equal.sql -a mysql -c 2 -T 200ms --warmup 50ms --no-plot -q --slo 'p99 < 1s' --require met
 }
+
+@test "a skipped stamp is not comparable, until an objective accepts it" {
+    app always.sql '-- transaction visit' 'UPDATE item SET version = 1 WHERE id = 1;'
+    sed '$s/;/ AND version = 0;/' always.sql >once.sql
+    run -1 compare always.sql once.sql
+    [[ $output == *': not comparable'* ]]
+    run -0 compare always.sql once.sql --slo 'empty_commits <= 100%'
+    [[ $output == *'faster (throughput'*'The commits that changed a row are 0'* ]]
+}
+
+@test "an UPDATE that never matches fails on a server, although a trigger leaves the work unchecked" {
+    app good.sql 'CREATE TRIGGER tidy AFTER DELETE ON sale BEGIN DELETE FROM job; END;' '-- transaction work' \
+        '\set id random(1, 3)' "$key" 'BEGIN;' "$sell" 'INSERT INTO sale VALUES (:key, :id);' 'COMMIT;'
+    sed 's/id = :id/& AND stock < 0/' good.sql >bad.sql
+    run -1 compare good.sql bad.sql --on sqlite -c 1 --require same
+    [[ $output == *'not comparable'*'found no row to update'*'same work is undecided'* ]]
+}

@@ -26,7 +26,7 @@ settings=('--cpus 1' '--cpus 2,8' '--pool 4' '--pool 2,8' '--max-attempts 1' '--
 loads=('-c 1' '-c 8' '-c 2,16' '-c 1,4,16' '--rate 20' '--rate 10,40,160' "--rate '20/s 1s, 200/s 1s, 20/s'")
 run_flags=('--series 500ms' '--histograms yes' '--table md' '--table latex' '--metrics p99,abort_rate' '--csv out.csv'
     "--slo 'p99 < 100ms'" '--size paper' "--title 'A & B_1'" --dry-run)
-sql_flags=('' '' '--against new.sql')
+sql_flags=('' '' '--against new.sql' "--against new.sql --require same --require 'loss < 5%'")
 afterwards=('report out' 'report out --json' 'report out --table csv' 'plot out --y p99' 'plot out --y p50,p99'
     'plot out --x throughput --y p99' 'plot out --kind bars' 'plot out --logy' 'plot out --y abort_rate --logy'
     'plot out --y wait -o out/mine.svg' 'plot out --kind shares' 'plot out --kind map' 'plot out -x throughput -y p50 --logx')
@@ -129,7 +129,7 @@ outcome() {
 
     if ((code == 2)); then
         echo refused
-    elif ((code != 0)); then
+    elif ((code != 0)) && ! { ((code == 1)) && grep -qE 'requirements are (missed|undecided)' stdout stderr; }; then
         echo "exit code $code: $(tail -n 3 stderr)"
     elif grep -E '\b(nan|inf)\b|\(null\)|\.gp" line' stdout stderr >found; then
         echo "garbage: $(<found)"
