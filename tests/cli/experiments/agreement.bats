@@ -134,13 +134,13 @@ hot=(--workload hot_row --warmup 1)
 
 @test "other values miss only --require same, and are in the title of the points that have them" {
     sed -i 's/n - 1/n - :step/' buy.sql
-    sed 's/:step/1/' buy.sql >fixed.sql
-    compare=(run buy.sql --against fixed.sql --set 'variables.step=1,2' -c 2 -T 0.3 --warmup 0.1 --runs 2 --require 'loss < 5%' -o out)
+    sed 's/:step/:step * :step/' buy.sql >squared.sql
+    compare=(run buy.sql --against squared.sql --set 'variables.step=1, 2' -c 2 -T 0.3 --warmup 0.1 --runs 2 --require 'loss < 5%' -o out)
     run -1 "$ccsim" "${compare[@]}" --require same --no-plot
     has out/manifest.json "--require 'loss < 5%' --require same"
     "$ccsim" "${compare[@]}" --json | jq -e '.verdict | [.work.result, .differences[].work.result] == ["differs", "same", "differs"]'
     has out/overview.gp 'The work differs'
     "$ccsim" plot out --only variables.step=1
     run -1 has out/overview.gp 'The work differs'
-    run -2 "$ccsim" run fixed.sql --require same
+    run -2 "$ccsim" run shop.sql --require same
 }

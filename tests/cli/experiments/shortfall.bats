@@ -172,7 +172,7 @@ breaks() {
 }
 
 @test "an UPDATE that never matches fails on a server, although a trigger leaves the work unchecked" {
-    app good.sql 'CREATE TRIGGER tidy AFTER DELETE ON sale BEGIN DELETE FROM job; END;' '-- transaction work' \
+    app good.sql 'CREATE TRIGGER tidy AFTER INSERT ON sale BEGIN DELETE FROM job; END;' '-- transaction work' \
         '\set id random(1, 3)' "$key" 'BEGIN;' "$sell" 'INSERT INTO sale VALUES (:key, :id);' 'COMMIT;'
     sed 's/id = :id/& AND stock < 0/' good.sql >bad.sql
     run -1 compare good.sql bad.sql --on sqlite -c 1 --require same

@@ -146,3 +146,11 @@ noisy() { printf '%s\n' 'CREATE TABLE lamp (id int PRIMARY KEY);' '-- transactio
     simulate old.sql --against new.sql -c 1 -T 500ms --runs 2 --json | jq -e '.verdict.differences[0] | .low > -1 and .high > 1 and
         ((1 + .low) * (1 + .high) / pow(1 + .change; 2) - 1 | fabs) < 0.01'
 }
+
+@test "a shared rate beside a type's own client is judged by the response time" {
+    printf '%s\n' 'CREATE TABLE account (id int PRIMARY KEY, cents int);' 'INSERT INTO account VALUES (1, 0);' \
+        '-- transaction deposit' 'UPDATE account SET cents = cents + 1 WHERE id = 1;' '-- transaction report' \
+        'BEGIN;' 'SELECT cents FROM account FOR SHARE;' '\sleep 50 ms' 'COMMIT;' '\sleep 50 ms' >locks.sql
+    sed 's/ FOR SHARE//' locks.sql >reads.sql
+    "$ccsim" run locks.sql --against reads.sql --rate 100 --clients.report 1 -T 3 -j1 --no-plot | grep 'faster (mean response'
+}
