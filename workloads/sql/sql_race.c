@@ -3,6 +3,8 @@
 
 #include "workloads/sql/sql_witness.h"
 
+enum { ROUNDS = 3 }; /* each round stops the calls at other statements */
+
 /* The call A, which is `call` + 1, stops after `cut` lines. Meanwhile B runs, which is `call`. */
 struct overlap {
     struct sql_version *version;
@@ -60,23 +62,27 @@ static bool shows_race(void *context) {
     return measure != NULL;
 }
 
-/* Chooses a query, after which the call stops. */
-static size_t choose_cut(const struct sql_call_type *type, size_t pair) {
-    size_t cut = sql_mix(pair, 1) % type->count;
-    for (size_t i = 0; i < type->count && type->items[cut].sent[0].command != SQL_QUERY; i++) {
-        cut = (cut + 1) % type->count;
+/* Returns the cut after the query with this number. The numbers wrap around. */
+static size_t choose_cut(const struct sql_call_type *type, size_t number) {
+    VECTOR(size_t) cuts = {0};
+    for (size_t i = 0; i < type->count; i++) {
+        if (type->items[i].sent->command == SQL_QUERY) {
+            vector_push(&cuts, i + 1);
+        }
     }
-    return cut + 1;
+    size_t cut = cuts.count > 0 ? cuts.items[number % cuts.count] : 1;
+    vector_free(&cuts);
+    return cut;
 }
 
 /* Overlaps pair after pair, and looks closer when the rows leave the trace. */
-static bool search(struct sql_version *version, struct overlap *overlap) {
-    memset(version->omits, false, REWRITE_CALLS_MAX);
-    version->work = 0;
+static bool search_round(struct sql_version *version, size_t round, struct overlap *overlap) {
     bool good = sql_call_replay(version, 0);
     for (size_t call = 0; good && call + 1 < version->calls && version->work / 2 < REWRITE_WORK_MAX; call += 2) {
         *overlap = (struct overlap){
-            .version = version, .call = call, .cut = choose_cut(sql_call_type(version, call + 1), call / 2)};
+            .version = version,
+            .call = call,
+            .cut = choose_cut(sql_call_type(version, call + 1), sql_mix(call / 2, 1) % REWRITE_CALLS_MAX + round)};
         if (sql_call_overlap(version, call, overlap->cut) &&
             find_difference(version, sql_measure_after(version, call + 1)) == NULL) {
             continue;
@@ -85,6 +91,17 @@ static bool search(struct sql_version *version, struct overlap *overlap) {
             return true;
         }
         good = sql_call_replay(version, call + 2);
+    }
+    return false;
+}
+
+static bool search(struct sql_version *version, struct overlap *overlap) {
+    memset(version->omits, false, REWRITE_CALLS_MAX);
+    version->work = 0;
+    for (size_t round = 0; round < ROUNDS; round++) {
+        if (search_round(version, round, overlap)) {
+            return true;
+        }
     }
     return false;
 }

@@ -6,15 +6,38 @@
 
 #include "sim/sql/key/sql_key.h"
 
-enum { LISTED_CALLS_MAX = 3, LISTED_STATEMENTS_MAX = 10, STATEMENT_BYTES_MAX = 200 };
+enum { LISTED_CALLS_MAX = 3, LISTED_STATEMENTS_MAX = 16, STATEMENT_BYTES_MAX = 300 };
 
 /* ---- The calls ---- */
 
+/* Whether the list has the argument with which `wanted` begins. */
+static bool has_argument(const char *list, const char *wanted) {
+    SCOPED_TEXT(all);
+    SCOPED_TEXT(one);
+    text_add(&all, " %s,", list);
+    text_add(&one, " %.*s,", (int)strcspn(wanted, ","), wanted);
+    return strstr(all.bytes, one.bytes) != NULL;
+}
+
 void sql_witness_shorten(struct sql_version *version, size_t call, bool (*shows_fault)(void *context), void *context) {
+    bool before[REWRITE_CALLS_MAX];
+
+    /* The calls that matter often share an argument with this one. */
+    SCOPED_TEXT(arguments);
+    text_add(&arguments, " %s", text_string(&version->arguments[call]));
     version->work = 0;
+    for (const char *at = arguments.bytes; at != NULL && version->work < REWRITE_WORK_MAX; at = strchr(at + 1, ' ')) {
+        memcpy(before, version->omits, sizeof before);
+        for (size_t i = 0; i < call; i++) {
+            version->omits[i] |= !has_argument(text_string(&version->arguments[i]), at + 1);
+        }
+        if (!shows_fault(context)) {
+            memcpy(version->omits, before, sizeof before);
+        }
+    }
+
     for (size_t size = call; size > 0; size /= 2) {
-        for (size_t first = 0; first < call && version->work < REWRITE_WORK_MAX / 2; first += size) {
-            bool before[REWRITE_CALLS_MAX];
+        for (size_t first = 0; first < call && version->work < REWRITE_WORK_MAX; first += size) {
             memcpy(before, version->omits, sizeof before);
             memset(version->omits + first, true, MIN(size, call - first));
             if (memcmp(before, version->omits, sizeof before) != 0 && !shows_fault(context)) {
@@ -68,7 +91,7 @@ static void add_sql(const char *sql, struct text *out) {
     text_add(out, "%s", *sql != '\0' ? " ..." : "");
 }
 
-static void add_outcome(const struct sql_play_statement *record, struct text *out) {
+static void add_outcome(const struct sql_version *version, const struct sql_play_statement *record, struct text *out) {
     if (record->waited) {
         text_add(out, " (waits)");
     }
@@ -81,6 +104,14 @@ static void add_outcome(const struct sql_play_statement *record, struct text *ou
         text_add(out, " (changes no row)");
     } else if (record->has_count && record->count > 1) {
         text_add(out, " (changes %lld rows)", (long long)record->count);
+    } else if (record->rows.columns.count > 0 && record->rows.count == 0) {
+        text_add(out, " (finds no row)");
+    } else if (record->rows.count == 1 && record->statement->stores.count > 0) {
+        for (size_t i = 0; i < record->rows.columns.count; i++) {
+            text_add(out, "%s", i == 0 ? " (gives " : ", ");
+            sql_literal_add(&version->script.values, record->rows.values[i], record->rows.columns.items[i].type.kind, out);
+        }
+        text_add(out, ")");
     }
 }
 
@@ -100,9 +131,12 @@ static bool may_explain(const struct sql_version *version, size_t index, const c
 
     const struct sql_call_type *type = sql_call_type(version, version->callers[statement->session].call);
     switch (statement->command) {
-    case SQL_QUERY: return !record->has_count || record->count == 0 || statement->stores.count > 0;
+    case SQL_QUERY: return true;
+    case SQL_BEGIN: return statement->traits.level != LEVEL_OWN;
     case SQL_ASSIGN: return strstr(statement->text, "rand") == NULL;
     case SQL_COMMIT: return statement != &type->items[type->count - 1].sent[statement->session];
+    case SQL_SET_TRANSACTION:
+    case SQL_ELIF:
     case SQL_IF:
     case SQL_ROLLBACK:
     case SQL_ROLLBACK_TO: return true;
@@ -126,7 +160,7 @@ void sql_witness_add_statements(const struct sql_version *version, size_t call, 
         sql_witness_add_place(version, record->statement, out);
         text_add(out, ":");
         add_sql(record->statement->text, out);
-        add_outcome(record, out);
+        add_outcome(version, record, out);
     }
 }
 

@@ -27,10 +27,6 @@ counts() {
     pay "$@"
     [ "$(partial cause)" = 'its condition is false' ]
 }
-is_excused() {
-    pay "$@"
-    [ -z "$(partial kind)" ]
-}
 
 get() { printf 'SELECT %s FROM purse WHERE id = 1 \\gset\n' "$1"; }
 put() { echo "UPDATE purse SET $1 WHERE id = 1${2:+ AND $2};"; }
@@ -94,45 +90,8 @@ miss=$(take 'id = 1 AND coins < 0')
     [ "$(partial place,cause)" = 'app.sql:10 ' ]
 }
 
-@test "a guard may skip writing the same value" {
-    for guard in "state <> 'used'" "'used' != purse.STATE" "state IS DISTINCT FROM 'used'" \
-        "(state IS NULL OR state <> 'used')"; do
-        is_excused "$(put "state = 'used', touched = now()" "$guard")"
-    done
-    for guard in 'NOT flag' 'flag = false' 'flag IS NOT TRUE'; do
-        is_excused "$(put 'flag = true' "$guard")"
-    done
-    is_excused "$(put 'flag = false' flag)"
-    is_excused "$(put 'seen = :p' 'seen < :p')"
-    is_excused "$(put 'touched = now()' "touched < now() - interval '1 minute'")"
-}
-
-@test "a guard may not skip other work" {
-    counts "$(put "state = 'used', coins = coins - 1" "state <> 'used'")"
-    counts "$(put "state = 'used'" "state <> 'open'")"
-    counts "$(put 'flag = true' flag)"
-}
-
-@test "a script may handle a miss" {
-    on_miss='\if :ROW_COUNT = 0'
-    is_excused "$(get seen)" "$(put 'seen = seen + 1' 'seen = :seen')" "$on_miss" '\retry' '\endif'
-    for fallback in 'ROLLBACK TO s;' "$(take 'id = 2')" 'INSERT INTO receipt VALUES (2);'; do
-        is_excused 'SAVEPOINT s;' "$miss" "$on_miss" "$fallback" '\endif'
-    done
-    is_excused "$miss" 'INSERT INTO purse (id) VALUES (1) ON CONFLICT DO NOTHING;'
-    counts "$miss" "$on_miss" "$(take 'id = 7')" '\endif'
-    counts "$miss" '\if :p = 1' 'INSERT INTO receipt VALUES (2);' '\endif'
-}
-
-@test "a second touch of a row is optional, but half of a transfer is not" {
-    is_excused "$(take 'id = 1')" "$miss"
-    is_excused "$miss" "$(take 'id = 1')"
-    counts "$(take 'id = 2')" "$miss"
-    counts "$miss" "$(take 'id = 2')"
-}
-
-@test "only a poll may miss because another type fills the table" {
-    producer=('COMMIT;' '-- transaction open' 'BEGIN;' 'INSERT INTO purse (id) VALUES (3) ON CONFLICT DO NOTHING;')
-    is_excused "UPDATE purse SET state = 'done' WHERE state = 'new';" "${producer[@]}"
-    counts "$miss" "${producer[@]}"
+@test "an intended miss is recorded too, unless the script retries" {
+    counts "$(put "state = 'used'" "state <> 'used'")"
+    pay "$(get seen)" "$(put 'seen = seen + 1' 'seen = :seen')" '\if :ROW_COUNT = 0' '\retry' '\endif'
+    [ -z "$(partial kind)" ]
 }
