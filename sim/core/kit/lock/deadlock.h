@@ -107,6 +107,9 @@ bool deadlock_search_now(struct cc *cc, const struct deadlock_options *options, 
 /* Breaks all cycles, and returns whether there was one. */
 bool deadlock_search_all(struct cc *cc, const struct deadlock_options *options);
 
+/* The earliest statement of `holder` whose lock blocks `waiter`, or `latest` if no earlier statement took such a lock. */
+uint32_t deadlock_blocking_statement(const struct txn *holder, const struct txn *waiter, uint32_t latest);
+
 /* Finds a shortest cycle through `txn` and stores it in cc->search from index *begin. Returns its length, or 0 if
  * there is none. */
 size_t deadlock_find_cycle(struct cc *cc, struct txn *txn, size_t *begin);

@@ -49,7 +49,7 @@ static bool presence_differs(const struct row *row) {
 }
 
 void validation_explain(const struct cc *cc, const struct txn *txn, const struct row *row) {
-    CAUSE_REPORT(cc, .kind = presence_differs(row) ? CAUSE_PRESENCE : CAUSE_CHANGED, .txn = txn->id, .row = row);
+    txn_explain(cc, txn, /* other */ 0, presence_differs(row) ? CAUSE_PRESENCE : CAUSE_CHANGED, row);
 }
 
 static bool row_passes(const struct txn *txn, const struct row *row, bool by_version,
