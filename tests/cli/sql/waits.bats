@@ -158,3 +158,28 @@ END
     grep -q 'the row id = 12' out/waits.csv
     [ "$(grep -o 'the row id = 1[0-9] of a</td>' out/report.html)" = 'the row id = 11 of a</td>' ]
 }
+
+@test "the holder is the head of the chain of waits, also in the report" {
+    app '-- transaction head' 'BEGIN;' "$(add 'id = 11')" "SELECT '<b>'; -- cost: 50ms" 'COMMIT;' \
+        '-- transaction middle' 'BEGIN;' "$(add 'id = 12')" "$(add 'id = 11')" 'COMMIT;' '-- transaction tail' "$(add 'id = 12')"
+    under postgres --clients.head 1 --clients.middle 1 -o out >said
+    [ "$(first statement place)" = app.sql:14 ]
+    [ "$(first holding place,other_place)" = 'app.sql:5|app.sql:6' ]
+    grep -A1 '%  app.sql:5  UPDATE' said | grep "held during: 9.% line 6 (SELECT '<b>')"
+    "$ccsim" report out
+    grep 'app.sql:5 .*held during: 9.% line 6 (SELECT .*&lt;b&gt;' out/report.html
+}
+
+@test "a measurement shows the holders of its own simulation only" {
+    app '-- transaction t' 'BEGIN;' "$(add 'id = 11')" '\sleep 5 ms' 'COMMIT;'
+    local load=(-c 3 --warmup 0 -T 300ms --runs 1 --no-plot)
+    "$ccsim" run app.sql --on sqlite "${load[@]}" -o out >said
+    grep -A1 '^Statements that took the locks in the simulation' said | grep app.sql:5
+    mv out moved
+    "$ccsim" report moved/measured
+    grep 'took the locks in the simulation' moved/measured/report.html
+    "$ccsim" run app.sql -a "$(sed -n '2s/,.*//p' moved/summary.csv)" "${load[@]}" --round-trip 3ms -q -o other
+    mv moved/measured other
+    "$ccsim" report other/measured --table text >said
+    absent 'took the locks' said
+}
