@@ -24,10 +24,10 @@ static int64_t draw(void *context, struct sql_client *client, int64_t low, int64
     }
     source = sql_mix(source, caller->draws++);
 
-    uint64_t count = (uint64_t)(high - low) + 1;
+    uint64_t count = (uint64_t)high - (uint64_t)low + 1;
     bool is_skewed = client->session.machine.question->args.count > 2;
     bool is_shared = (is_skewed || count <= SHARED_RANGE_MAX) && sql_mix(~source, caller->call / 2) % 3 != 0;
-    return low + (int64_t)(sql_mix(source, is_shared ? caller->call / 2 * 2 : caller->call) % count);
+    return (int64_t)((uint64_t)low + sql_mix(source, is_shared ? caller->call / 2 * 2 : caller->call) % count);
 }
 
 static void send(struct sql_version *version, const struct sql_statement *statement) {

@@ -108,8 +108,10 @@ static struct sql_call_type *add_type(struct sql_version *version, const struct 
         const struct sql_statement *statement = version->script.steps.items[i];
         if (statement->session == (int)number) {
             struct sql_call_line line = {.sent = {*statement, *statement}};
-            line.sent[0].session = 0;
-            line.sent[1].session = 1;
+            for (int client = 0; client < 2; client++) {
+                line.sent[client].session = client;
+                line.sent[client].rejected = NULL; /* a timed run also accepts the syntax of other products */
+            }
             sql_push(&version->script.arena, &type, line);
             if (statement->command == SQL_QUERY) {
                 list_writes(version, statement->query);

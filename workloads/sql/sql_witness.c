@@ -101,7 +101,7 @@ static void add_outcome(const struct sql_version *version, const struct sql_play
     } else if (record->outcome == SQL_PLAY_SKIPPED) {
         text_add(out, " (skipped)");
     } else if (record->has_count && record->count == 0) {
-        text_add(out, " (changes no row)");
+        text_add(out, "%s", record->matched > 0 ? " (writes the same values)" : " (changes no row)");
     } else if (record->has_count && record->count > 1) {
         text_add(out, " (changes %lld rows)", (long long)record->count);
     } else if (record->rows.columns.count > 0 && record->rows.count == 0) {
@@ -109,7 +109,8 @@ static void add_outcome(const struct sql_version *version, const struct sql_play
     } else if (record->rows.count == 1 && record->statement->stores.count > 0) {
         for (size_t i = 0; i < record->rows.columns.count; i++) {
             text_add(out, "%s", i == 0 ? " (gives " : ", ");
-            sql_literal_add(&version->script.values, record->rows.values[i], record->rows.columns.items[i].type.kind, out);
+            sql_literal_add(&version->script.values, record->rows.values[i], record->rows.columns.items[i].type.kind,
+                            out);
         }
         text_add(out, ")");
     }

@@ -84,3 +84,12 @@ END
         [ "$(jq -c '.final.t[0][1:3]' out.json)" = "[${change#*|}]" ]
     done
 }
+
+@test "a time stamp beside an increment is no lost update" {
+    printf '%s\n' 'CREATE TABLE hive (id int PRIMARY KEY, bees int, counted timestamp);' \
+        'INSERT INTO hive VALUES (1, 10, NULL);' 'T1: BEGIN;' 'T1: SELECT bees FROM hive WHERE id = 1;' \
+        {T2,T1}': UPDATE hive SET bees = bees + 1, counted = now() WHERE id = 1;' 'T1: COMMIT;' >hive.sql
+    "$ccsim" play hive.sql | grep 'update after a stale read'
+    sed -i 's/bees + 1/11/' hive.sql
+    "$ccsim" play hive.sql | grep 'lost update'
+}
