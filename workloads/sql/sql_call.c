@@ -1,7 +1,7 @@
 /* sql_call.c - plays the calls of a version, alone or in overlapping pairs. */
 #include <string.h>
 
-#include "workloads/sql/sql_version.h"
+#include "workloads/sql/sql_edition.h"
 
 enum {
     STATEMENT_WORK = 20,      /* a statement takes as long as this many rows */
@@ -16,7 +16,7 @@ enum { CONTROL_SKIPPED_KEYS = 7, CONTROL_CALL_NS = 1001000000 };
 
 /* The calls 2n and 2n + 1 share two thirds of their values, so that their keys collide. */
 static int64_t draw(void *context, struct sql_client *client, int64_t low, int64_t high) {
-    struct sql_version *version = context;
+    struct sql_edition *version = context;
     struct sql_caller *caller = &version->callers[client->session.number];
     uint64_t source = caller->line->argument;
     if (source == 0) {
@@ -30,28 +30,28 @@ static int64_t draw(void *context, struct sql_client *client, int64_t low, int64
     return (int64_t)((uint64_t)low + sql_mix(source, is_shared ? caller->call / 2 * 2 : caller->call) % count);
 }
 
-static void send(struct sql_version *version, const struct sql_statement *statement) {
+static void send(struct sql_edition *version, const struct sql_statement *statement) {
     struct sql_statement *sent = (struct sql_statement *)statement;
     int64_t rows = version->player.driver.world.row_work.rows;
     sql_player_send(&version->player, (struct sql_play_step){.statements = &sent, .count = 1});
     version->work += STATEMENT_WORK + VISIT_WORK * (size_t)(version->player.driver.world.row_work.rows - rows);
 }
 
-static void send_command(struct sql_version *version, int number, enum sql_command command) {
+static void send_command(struct sql_edition *version, int number, enum sql_command command) {
     struct sql_statement statement = {
         .command = command, .text = "", .session = number, .traits = {.level = LEVEL_OWN}};
     send(version, sql_arena_copy(&version->play.arena, &statement, sizeof statement));
 }
 
 /* Notes the variable's value for a witness. */
-static void note_argument(struct sql_version *version, size_t call, size_t variable) {
+static void note_argument(struct sql_edition *version, size_t call, size_t variable) {
     struct text *out = &version->arguments[call];
     text_add(out, "%s%s=", out->length > 0 ? ", " : "", version->script.variables.items[variable]);
     sql_literal_add(&version->script.values, version->player.clients[call % 2].session.variables[variable], SQL_UNKNOWN,
                     out);
 }
 
-static void begin_call(struct sql_version *version, size_t call) {
+static void begin_call(struct sql_edition *version, size_t call) {
     struct sql_caller *caller = &version->callers[call % 2];
     struct sql_session *session = &version->player.clients[call % 2].session;
     *caller =
@@ -74,7 +74,7 @@ static void begin_call(struct sql_version *version, size_t call) {
 }
 
 /* Treats a failure as a client of a timed run does: it repeats after a conflict, and otherwise ends the call. */
-static void recover(struct sql_version *version, int number, const struct sql_failure *failure) {
+static void recover(struct sql_edition *version, int number, const struct sql_failure *failure) {
     struct sql_caller *caller = &version->callers[number];
     struct sql_session *session = &version->player.clients[number].session;
     bool is_conflict =
@@ -94,7 +94,7 @@ static void recover(struct sql_version *version, int number, const struct sql_fa
         repeats ? sql_bookmark_restore(&caller->bookmark, session) : sql_call_type(version, caller->call)->count;
 }
 
-static void take_result(struct sql_version *version, int number) {
+static void take_result(struct sql_edition *version, int number) {
     struct sql_caller *caller = &version->callers[number];
     struct sql_client *client = &version->player.clients[number];
     const struct sql_play_statement record = version->play.statements.items[client->latest];
@@ -126,7 +126,7 @@ static void take_result(struct sql_version *version, int number) {
 }
 
 /* Runs the client until it waits, has failed once, or has reached `end`. Returns whether its call is over. */
-static bool advance(struct sql_version *version, int number, size_t end) {
+static bool advance(struct sql_edition *version, int number, size_t end) {
     struct sql_caller *caller = &version->callers[number];
     const struct sql_call_type *type = sql_call_type(version, caller->call);
     size_t attempts = caller->attempts;
@@ -144,7 +144,7 @@ static bool advance(struct sql_version *version, int number, size_t end) {
     return false;
 }
 
-static bool finish(struct sql_version *version, int first, int second) {
+static bool finish(struct sql_edition *version, int first, int second) {
     for (int turn = 0; turn < REWRITE_ATTEMPTS_MAX && !version->mistake.found; turn++) {
         bool is_over = advance(version, first, SIZE_MAX);
         if (advance(version, second, SIZE_MAX) && is_over) {
@@ -157,12 +157,12 @@ static bool finish(struct sql_version *version, int first, int second) {
     return false;
 }
 
-bool sql_call_run(struct sql_version *version, size_t call) {
+bool sql_call_run(struct sql_edition *version, size_t call) {
     begin_call(version, call);
     return finish(version, call % 2, call % 2);
 }
 
-static void commit_late(struct sql_version *version, size_t cut) {
+static void commit_late(struct sql_edition *version, size_t cut) {
     const struct sql_session *session = &version->player.clients[1].session;
     size_t size = version->script.variables.count * sizeof(int64_t);
     const int64_t *variables = sql_arena_copy(&version->play.arena, session->variables, size);
@@ -175,7 +175,7 @@ static void commit_late(struct sql_version *version, size_t cut) {
     }
 }
 
-bool sql_call_overlap(struct sql_version *version, size_t call, size_t cut) {
+bool sql_call_overlap(struct sql_edition *version, size_t call, size_t cut) {
     begin_call(version, call);
     begin_call(version, call + 1);
     const struct sql_statement *last = &sql_call_type(version, call + 1)->items[cut - 1].sent[1];
@@ -199,13 +199,13 @@ bool sql_call_overlap(struct sql_version *version, size_t call, size_t cut) {
     return finish(version, 1, 0);
 }
 
-void sql_call_end_play(struct sql_version *version) {
+void sql_call_end_play(struct sql_edition *version) {
     sql_player_end(&version->player, /*concludes=*/false);
     sql_play_free(&version->play);
     version->player.clients = NULL;
 }
 
-bool sql_call_replay(struct sql_version *version, size_t calls) {
+bool sql_call_replay(struct sql_edition *version, size_t calls) {
     sql_call_end_play(version);
     text_free(&version->mistake.message);
     version->mistake = (struct sql_mistake){0};

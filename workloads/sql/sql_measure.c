@@ -6,7 +6,7 @@
 #include "sim/sql/data/sql_decimal.h"
 #include "sim/sql/key/sql_key.h"
 #include "sim/sql/session/sql_audit.h"
-#include "workloads/sql/sql_version.h"
+#include "workloads/sql/sql_edition.h"
 
 const struct sql_index *sql_measure_key(const struct sql_relation *relation) {
     for (size_t i = 0; i < relation->indexes.count; i++) {
@@ -25,7 +25,7 @@ bool sql_measure_has_same_key(const struct sql_relation *a, const struct sql_rel
     return key->declared == other->declared;
 }
 
-const struct sql_measure *sql_measure_find(const struct sql_version *version, const struct sql_measure *of) {
+const struct sql_measure *sql_measure_find(const struct sql_edition *version, const struct sql_measure *of) {
     for (size_t i = 0; i < version->measures.count; i++) {
         const struct sql_measure *measure = &version->measures.items[i];
         if (measure->kind == of->kind && sql_same_name(measure->relation->name, of->relation->name) &&
@@ -54,7 +54,7 @@ static uint64_t weigh(const struct sql_values *values, int64_t value) {
 }
 
 /* Adds the row to the table's measures, or with the sign -1 takes it out. Measures that are not steady are left out. */
-static void count_row(struct sql_version *version, size_t first, struct sql_difference row, uint64_t sign,
+static void count_row(struct sql_edition *version, size_t first, struct sql_difference row, uint64_t sign,
                       uint64_t *out) {
     const struct sql_relation *relation = version->measures.items[first].relation;
     const struct sql_index *key = sql_measure_key(relation);
@@ -78,7 +78,7 @@ static void count_row(struct sql_version *version, size_t first, struct sql_diff
     }
 }
 
-struct sql_differences *sql_measure_changes(struct sql_version *version, const struct sql_relation *relation) {
+struct sql_differences *sql_measure_changes(struct sql_edition *version, const struct sql_relation *relation) {
     struct sql_fixture *fixture = version->request.fixture;
     const struct sql_saved_table *saved = sql_undo_find(&fixture->undo, relation);
     fixture->differences.count = 0;
@@ -91,7 +91,7 @@ struct sql_differences *sql_measure_changes(struct sql_version *version, const s
     return &fixture->differences;
 }
 
-void sql_measure_take(struct sql_version *version, uint64_t *out) {
+void sql_measure_take(struct sql_edition *version, uint64_t *out) {
     memset(out, 0, version->measures.count * sizeof *out);
     for (size_t first = 0; first < version->measures.count; first++) {
         if (version->measures.items[first].kind == MEASURE_TOUCHED) {
@@ -103,7 +103,7 @@ void sql_measure_take(struct sql_version *version, uint64_t *out) {
     }
 }
 
-static void add_measures(struct sql_version *version, const struct sql_relation *relation) {
+static void add_measures(struct sql_edition *version, const struct sql_relation *relation) {
     size_t first = version->measures.count;
     struct sql_measure measure = {.kind = MEASURE_TOUCHED, .relation = relation, .column = "", .is_steady = true};
     vector_push(&version->measures, measure);
@@ -133,7 +133,7 @@ static void add_measures(struct sql_version *version, const struct sql_relation 
 }
 
 /* Plays the calls as far as the work allows. The first play fills the trace, and the control is compared with it. */
-static void play_calls(struct sql_version *version) {
+static void play_calls(struct sql_edition *version) {
     size_t call = 0;
     for (version->work = 0; call < version->calls && version->work < REWRITE_WORK_MAX; call++) {
         if (!sql_call_run(version, call)) {
@@ -148,7 +148,7 @@ static void play_calls(struct sql_version *version) {
     version->calls = call;
 }
 
-bool sql_measure_trace(struct sql_version *version) {
+bool sql_measure_trace(struct sql_edition *version) {
     if (!sql_call_replay(version, 0)) {
         return false;
     }

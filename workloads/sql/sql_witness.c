@@ -19,7 +19,7 @@ static bool has_argument(const char *list, const char *wanted) {
     return strstr(all.bytes, one.bytes) != NULL;
 }
 
-void sql_witness_shorten(struct sql_version *version, size_t call, bool (*shows_fault)(void *context), void *context) {
+void sql_witness_shorten(struct sql_edition *version, size_t call, bool (*shows_fault)(void *context), void *context) {
     bool before[REWRITE_CALLS_MAX];
 
     /* The calls that matter often share an argument with this one. */
@@ -47,11 +47,11 @@ void sql_witness_shorten(struct sql_version *version, size_t call, bool (*shows_
     }
 }
 
-void sql_witness_add_call(const struct sql_version *version, size_t call, struct text *out) {
+void sql_witness_add_call(const struct sql_edition *version, size_t call, struct text *out) {
     text_add(out, "%s(%s)", sql_call_type(version, call)->source->name, text_string(&version->arguments[call]));
 }
 
-void sql_witness_add_earlier(const struct sql_version *version, size_t call, struct text *out) {
+void sql_witness_add_earlier(const struct sql_edition *version, size_t call, struct text *out) {
     size_t needed[REWRITE_CALLS_MAX], count = 0;
     for (size_t i = 0; i < call; i++) {
         if (!version->omits[i]) {
@@ -74,7 +74,7 @@ void sql_witness_add_earlier(const struct sql_version *version, size_t call, str
 
 /* ---- The statements ---- */
 
-void sql_witness_add_place(const struct sql_version *version, const struct sql_statement *statement, struct text *out) {
+void sql_witness_add_place(const struct sql_edition *version, const struct sql_statement *statement, struct text *out) {
     uint32_t line = statement->place.line;
     const char *file = sql_bundle_locate(&version->bundle, &line);
     text_add(out, "%s:%u", file, line);
@@ -91,7 +91,7 @@ static void add_sql(const char *sql, struct text *out) {
     text_add(out, "%s", *sql != '\0' ? " ..." : "");
 }
 
-static void add_outcome(const struct sql_version *version, const struct sql_play_statement *record, struct text *out) {
+static void add_outcome(const struct sql_edition *version, const struct sql_play_statement *record, struct text *out) {
     if (record->waited) {
         text_add(out, " (waits)");
     }
@@ -116,10 +116,10 @@ static void add_outcome(const struct sql_version *version, const struct sql_play
     }
 }
 
-static bool may_explain(const struct sql_version *version, size_t index, const char *table) {
+static bool may_explain(const struct sql_edition *version, size_t index, const char *table) {
     const struct sql_play_statement *record = &version->play.statements.items[index];
     const struct sql_statement *statement = record->statement;
-    if (statement->command == SQL_QUERY && sql_version_query_writes(statement->query, table, "")) {
+    if (statement->command == SQL_QUERY && sql_edition_query_writes(statement->query, table, "")) {
         return true;
     }
     bool is_from_file = statement->place.line > 0;
@@ -145,7 +145,7 @@ static bool may_explain(const struct sql_version *version, size_t index, const c
     }
 }
 
-void sql_witness_add_statements(const struct sql_version *version, size_t call, const char *table,
+void sql_witness_add_statements(const struct sql_edition *version, size_t call, const char *table,
                                 const char *const *names, struct text *out) {
     size_t count = 0;
     for (size_t i = version->callers[call % 2].first_record; i < version->play.statements.count; i++) {
@@ -167,16 +167,16 @@ void sql_witness_add_statements(const struct sql_version *version, size_t call, 
 
 /* ---- The row ---- */
 
-static bool can_name_row(const struct sql_version *version, const struct sql_version *other,
+static bool can_name_row(const struct sql_edition *version, const struct sql_edition *other,
                          const struct sql_relation *relation, const char *column) {
     const struct sql_measure total = {.kind = MEASURE_TOTAL, .relation = relation, .column = column};
     const struct sql_measure *own = sql_measure_find(version, &total), *others = sql_measure_find(other, &total);
     return own != NULL && others != NULL && own->is_steady && others->is_steady &&
-           sql_version_writes(version, "updates", relation->name, column) ==
-               sql_version_writes(other, "updates", relation->name, column);
+           sql_edition_writes(version, "updates", relation->name, column) ==
+               sql_edition_writes(other, "updates", relation->name, column);
 }
 
-struct sql_witness sql_witness_open(const struct sql_version *version, const struct sql_version *other,
+struct sql_witness sql_witness_open(const struct sql_edition *version, const struct sql_edition *other,
                                     const struct sql_measure *measure) {
     struct sql_witness witness = {.measure = measure};
     const struct sql_relation *relation = measure->relation;
@@ -203,7 +203,7 @@ struct sql_witness sql_witness_open(const struct sql_version *version, const str
     return witness;
 }
 
-void sql_witness_take(struct sql_witness *witness, struct sql_version *version, enum sql_witness_state state) {
+void sql_witness_take(struct sql_witness *witness, struct sql_edition *version, enum sql_witness_state state) {
     const struct sql_measure *measure = sql_measure_find(version, witness->measure);
     const struct sql_relation *relation = measure->relation;
     sql_measure_take(version, version->now);

@@ -2,7 +2,7 @@
 #ifndef CCSIM_WORKLOADS_SQL_SQL_WITNESS_H
 #define CCSIM_WORKLOADS_SQL_SQL_WITNESS_H
 
-#include "workloads/sql/sql_version.h"
+#include "workloads/sql/sql_edition.h"
 
 enum sql_witness_state { WITNESS_BEFORE, WITNESS_EXPECTED, WITNESS_FOUND, WITNESS_STATES };
 
@@ -21,23 +21,23 @@ struct sql_witness {
 };
 
 /* Omits the calls before `call` without which `shows_fault` stays true. */
-void sql_witness_shorten(struct sql_version *version, size_t call, bool (*shows_fault)(void *context), void *context);
+void sql_witness_shorten(struct sql_edition *version, size_t call, bool (*shows_fault)(void *context), void *context);
 
 /* The measure belongs to `version`. For a race, `other` is the same version. */
-struct sql_witness sql_witness_open(const struct sql_version *version, const struct sql_version *other,
+struct sql_witness sql_witness_open(const struct sql_edition *version, const struct sql_edition *other,
                                     const struct sql_measure *measure);
 /* Notes the rows of the running play. */
-void sql_witness_take(struct sql_witness *witness, struct sql_version *version, enum sql_witness_state state);
+void sql_witness_take(struct sql_witness *witness, struct sql_edition *version, enum sql_witness_state state);
 /* Adds a line with the row and its values, and frees the witness. The two phrases name the states. */
 void sql_witness_close(struct sql_witness *witness, const char *expected, const char *found, struct text *out);
 
 /* Adds words such as buy(id=7). */
-void sql_witness_add_call(const struct sql_version *version, size_t call, struct text *out);
+void sql_witness_add_call(const struct sql_edition *version, size_t call, struct text *out);
 /* Adds a sentence on the calls before `call` that are not omitted, if there are any. */
-void sql_witness_add_earlier(const struct sql_version *version, size_t call, struct text *out);
-void sql_witness_add_place(const struct sql_version *version, const struct sql_statement *statement, struct text *out);
+void sql_witness_add_earlier(const struct sql_edition *version, size_t call, struct text *out);
+void sql_witness_add_place(const struct sql_edition *version, const struct sql_statement *statement, struct text *out);
 /* Adds a line for each statement since the start of `call` that may explain the table. `names` has one for each client. */
-void sql_witness_add_statements(const struct sql_version *version, size_t call, const char *table,
+void sql_witness_add_statements(const struct sql_edition *version, size_t call, const char *table,
                                 const char *const *names, struct text *out);
 
 #endif

@@ -1,4 +1,4 @@
-#include "workloads/sql/sql_rewrite.h"
+#include "workloads/sql/sql_likeness.h"
 
 #include <string.h>
 
@@ -13,7 +13,7 @@ struct match {
 };
 
 struct rewrite {
-    struct sql_version old, new;
+    struct sql_edition old, new;
     bool omits[REWRITE_CALLS_MAX];
     bool has_new_writes, has_other_start;
     VECTOR(struct match) matches;
@@ -27,7 +27,7 @@ struct rewrite {
 /* ---- The gap: what is not compared ---- */
 
 /* Returns whether only this version has some write. */
-static bool add_own_work(const struct sql_version *version, const struct sql_version *other, const char *name,
+static bool add_own_work(const struct sql_edition *version, const struct sql_edition *other, const char *name,
                          struct text *out) {
     if (version->own_type != NULL) {
         text_add(out, "Only the %s version runs the transaction %s. ", name, version->own_type);
@@ -46,21 +46,21 @@ static bool add_own_work(const struct sql_version *version, const struct sql_ver
 }
 
 /* Names the updated columns that have no steady measure, except for times. */
-static void add_unsteady(const struct sql_version *version, struct text *out) {
+static void add_unsteady(const struct sql_edition *version, struct text *out) {
     for (size_t i = 0; i < version->measures.count; i++) {
         const struct sql_measure *cells = &version->measures.items[i], *total = cells + 1;
         if (cells->kind != MEASURE_CELLS || cells->is_steady || total->is_steady) {
             continue;
         }
         bool is_time = sql_kind_is_moment(cells->relation->columns.items[cells->cell].type.kind);
-        if (!is_time && sql_version_writes(version, "updates", cells->relation->name, cells->column)) {
+        if (!is_time && sql_edition_writes(version, "updates", cells->relation->name, cells->column)) {
             text_add(out, "%s.%s varies by chance, so it is not compared. ", cells->relation->name, cells->column);
         }
     }
 }
 
 /* Whether the table always keeps its number of rows, as it does if each upsert finds its row. */
-static bool keeps_size(const struct sql_version *version, const struct sql_measure *measure) {
+static bool keeps_size(const struct sql_edition *version, const struct sql_measure *measure) {
     while (measure->kind != MEASURE_ROWS) {
         measure--;
     }
@@ -73,18 +73,18 @@ static bool keeps_size(const struct sql_version *version, const struct sql_measu
 }
 
 /* A difference proves nothing if the versions write the table or the column with other kinds of statements. */
-static bool is_comparable(const struct sql_version *old, const struct sql_version *new, const struct sql_measure *a,
+static bool is_comparable(const struct sql_edition *old, const struct sql_edition *new, const struct sql_measure *a,
                           const struct sql_measure *b, bool new_has_own_writes) {
     const char *table = a->relation->name;
-    bool old_updates = sql_version_writes(old, "updates", table, a->column);
-    bool old_inserts = sql_version_writes(old, "inserts into", table, ""),
-         new_inserts = sql_version_writes(new, "inserts into", table, "");
+    bool old_updates = sql_edition_writes(old, "updates", table, a->column);
+    bool old_inserts = sql_edition_writes(old, "inserts into", table, ""),
+         new_inserts = sql_edition_writes(new, "inserts into", table, "");
     bool only_drops_rows = old_inserts && !new_inserts && !new_has_own_writes;
     bool only_updates = old_updates && keeps_size(old, a) && keeps_size(new, b);
     bool writes_alike =
         (old_inserts == new_inserts || only_updates || only_drops_rows) &&
-        sql_version_writes(old, "deletes from", table, "") == sql_version_writes(new, "deletes from", table, "") &&
-        old_updates == sql_version_writes(new, "updates", table, a->column);
+        sql_edition_writes(old, "deletes from", table, "") == sql_edition_writes(new, "deletes from", table, "") &&
+        old_updates == sql_edition_writes(new, "updates", table, a->column);
     bool fits_key =
         sql_measure_has_same_key(a->relation, b->relation) || (a->kind == MEASURE_TOTAL && a->is_number && old_updates);
     return a->kind != MEASURE_TOUCHED && a->is_steady && b->is_steady && (a->start == b->start || only_drops_rows) &&
@@ -108,13 +108,13 @@ static void match_measures(struct rewrite *rewrite) {
 
 /* ---- Same work ---- */
 
-static int64_t change_by(const struct sql_version *version, const struct sql_measure *measure, size_t call) {
+static int64_t change_by(const struct sql_edition *version, const struct sql_measure *measure, size_t call) {
     size_t at = (size_t)(measure - version->measures.items);
     return (int64_t)(sql_measure_after(version, call)[at] - (call > 0 ? sql_measure_after(version, call - 1)[at] : 0));
 }
 
 /* Whether the call of `many` is a batch: it changes over twice the rows in some table, and in all that grow or shrink. */
-static bool is_batch(const struct sql_version *many, const struct sql_version *few, size_t call) {
+static bool is_batch(const struct sql_edition *many, const struct sql_edition *few, size_t call) {
     bool has_more = false;
     for (size_t i = 0; i < few->measures.count; i++) {
         const struct sql_measure *touched = &few->measures.items[i];
@@ -136,7 +136,7 @@ static bool is_batch(const struct sql_version *many, const struct sql_version *f
 
 /* Returns why the difference proves nothing, or NULL. */
 static const char *find_excuse(const struct rewrite *rewrite) {
-    const struct sql_version *old = &rewrite->old, *new = &rewrite->new;
+    const struct sql_edition *old = &rewrite->old, *new = &rewrite->new;
     if (old->own_type != NULL || new->own_type != NULL) {
         return "the further transaction may make up for the rows that differ";
     }
@@ -155,14 +155,14 @@ struct updates {
     bool has_miss;
 };
 
-static struct updates count_updates(const struct sql_version *version, size_t call, const struct sql_measure *measure,
+static struct updates count_updates(const struct sql_edition *version, size_t call, const struct sql_measure *measure,
                                     bool has_changed) {
     struct updates updates = {0};
     for (size_t i = version->callers[call % 2].first_record; i < version->play.statements.count; i++) {
         const struct sql_play_statement *record = &version->play.statements.items[i];
         const struct sql_query *query = record->statement->query;
         if (record->outcome != SQL_PLAY_OK || query == NULL ||
-            !sql_version_query_writes(query, measure->relation->name, measure->column)) {
+            !sql_edition_query_writes(query, measure->relation->name, measure->column)) {
             continue;
         }
         int64_t rows = record->count;
@@ -176,7 +176,7 @@ static struct updates count_updates(const struct sql_version *version, size_t ca
 }
 
 /* Runs the call, and leaves its changes of the measures in `now`. */
-static bool measure_call(struct sql_version *version, size_t call) {
+static bool measure_call(struct sql_edition *version, size_t call) {
     uint64_t *before = mem_new(version->measures.count, sizeof *before);
     sql_measure_take(version, before);
     bool good = sql_call_run(version, call);
@@ -188,12 +188,12 @@ static bool measure_call(struct sql_version *version, size_t call) {
     return good;
 }
 
-static uint64_t present(const struct sql_version *version, const struct sql_measure *measure) {
+static uint64_t present(const struct sql_edition *version, const struct sql_measure *measure) {
     return version->now[measure - version->measures.items];
 }
 
 static bool starts_alike(struct rewrite *rewrite) {
-    struct sql_version *old = &rewrite->old, *new = &rewrite->new;
+    struct sql_edition *old = &rewrite->old, *new = &rewrite->new;
     if (!sql_call_replay(old, rewrite->call) || !sql_call_replay(new, rewrite->call)) {
         return false;
     }
@@ -210,7 +210,7 @@ static bool starts_alike(struct rewrite *rewrite) {
 /* Whether the call turns equal rows into different ones. With `skips_update`, only a skipped UPDATE counts. */
 static bool shows_difference(void *context) {
     struct rewrite *rewrite = context;
-    struct sql_version *old = &rewrite->old, *new = &rewrite->new;
+    struct sql_edition *old = &rewrite->old, *new = &rewrite->new;
     old->work = 0;
     bool good = starts_alike(rewrite) && measure_call(old, rewrite->call) && measure_call(new, rewrite->call);
     new->work += old->work; /* one limit serves both */
@@ -250,7 +250,7 @@ static void find_skipped_update(struct rewrite *rewrite) {
 }
 
 static void add_witness(struct rewrite *rewrite, struct text *out) {
-    struct sql_version *old = &rewrite->old, *new = &rewrite->new;
+    struct sql_edition *old = &rewrite->old, *new = &rewrite->new;
     size_t call = rewrite->call;
     sql_witness_shorten(new, call, shows_difference, rewrite);
     struct sql_witness witness = sql_witness_open(old, new, rewrite->measure);
@@ -282,7 +282,7 @@ static enum likeness_kind judge_difference(struct rewrite *rewrite, struct text 
 }
 
 static enum likeness_kind compare_work(struct rewrite *rewrite, bool has_gap, struct text *out) {
-    const struct sql_version *old = &rewrite->old, *new = &rewrite->new;
+    const struct sql_edition *old = &rewrite->old, *new = &rewrite->new;
     bool has_evidence = false;
     for (size_t call = 0; call < new->calls; call++) {
         for (size_t i = 0; i < rewrite->matches.count; i++) {
@@ -297,7 +297,7 @@ static enum likeness_kind compare_work(struct rewrite *rewrite, bool has_gap, st
     }
 
     if (old->is_stuck || new->is_stuck) {
-        const struct sql_version *stuck = new->is_stuck ? new : old;
+        const struct sql_edition *stuck = new->is_stuck ? new : old;
         text_add(out, UNCHECKED "the call ");
         sql_witness_add_call(stuck, stuck->calls, out);
         text_add(out, " of the %s version does not end when it runs alone.", new->is_stuck ? "new" : "old");
@@ -315,7 +315,7 @@ static enum likeness_kind compare_work(struct rewrite *rewrite, bool has_gap, st
 /* ---- The experiment ---- */
 
 /* Returns false, and adds the reason, if the experiment cannot run. */
-static bool trace_versions(struct sql_version *old, struct sql_version *new, struct text *out) {
+static bool trace_versions(struct sql_edition *old, struct sql_edition *new, struct text *out) {
     if (!old->mistake.found && !new->mistake.found) {
         if (old->types.count == 0) {
             text_add(out, UNCHECKED "the versions have no transaction in common.");
@@ -332,7 +332,7 @@ static bool trace_versions(struct sql_version *old, struct sql_version *new, str
         }
     }
 
-    const struct sql_version *failed = old->mistake.found ? old : new;
+    const struct sql_edition *failed = old->mistake.found ? old : new;
     text_add(out, UNCHECKED "the model stops");
     if (failed->mistake.place.line > 0) {
         text_add(out, " at ");
@@ -343,7 +343,7 @@ static bool trace_versions(struct sql_version *old, struct sql_version *new, str
 }
 
 static void judge(struct rewrite *rewrite, struct likeness *likeness) {
-    struct sql_version *old = &rewrite->old, *new = &rewrite->new;
+    struct sql_edition *old = &rewrite->old, *new = &rewrite->new;
     struct text *out = &likeness->sentence;
     add_own_work(old, new, "old", out);
     rewrite->has_new_writes = add_own_work(new, old, "new", out);
@@ -361,9 +361,9 @@ static void judge(struct rewrite *rewrite, struct likeness *likeness) {
     likeness->kind = compare_work(rewrite, likeness->has_gap, &work);
 
     /* Other values may be intended, so they must not hide a race. */
-    enum sql_race race = RACE_NONE;
+    enum sql_overlap_finding race = RACE_NONE;
     if (likeness->kind != LIKENESS_SKIPPED_UPDATE) {
-        race = sql_race_find(old, new, out);
+        race = sql_overlap_find(old, new, out);
     }
     if (race == RACE_IN_NEW) {
         if (likeness->kind == LIKENESS_OTHER_VALUES) {
@@ -378,15 +378,15 @@ static void judge(struct rewrite *rewrite, struct likeness *likeness) {
     }
 }
 
-struct likeness sql_rewrite_compare(const struct run_spec *old_spec, const struct run_spec *new_spec) {
+struct likeness sql_likeness_compare(const struct run_spec *old_spec, const struct run_spec *new_spec) {
     struct rewrite *rewrite = mem_new(1, sizeof *rewrite);
-    struct sql_version *old = &rewrite->old, *new = &rewrite->new;
-    sql_version_open(old, old_spec);
-    sql_version_open(new, new_spec);
+    struct sql_edition *old = &rewrite->old, *new = &rewrite->new;
+    sql_edition_open(old, old_spec);
+    sql_edition_open(new, new_spec);
     old->omits = rewrite->omits;
     new->omits = rewrite->omits;
     if (!old->mistake.found && !new->mistake.found) {
-        sql_version_pair(old, old_spec->workload_options, new, new_spec->workload_options);
+        sql_edition_pair(old, old_spec->workload_options, new, new_spec->workload_options);
     }
 
     struct likeness likeness = {.kind = LIKENESS_UNCHECKED};
@@ -394,8 +394,8 @@ struct likeness sql_rewrite_compare(const struct run_spec *old_spec, const struc
         judge(rewrite, &likeness);
     }
 
-    sql_version_close(old);
-    sql_version_close(new);
+    sql_edition_close(old);
+    sql_edition_close(new);
     vector_free(&rewrite->matches);
     mem_free(rewrite);
     return likeness;

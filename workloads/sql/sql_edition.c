@@ -1,4 +1,4 @@
-#include "workloads/sql/sql_version.h"
+#include "workloads/sql/sql_edition.h"
 
 #include <string.h>
 
@@ -6,9 +6,9 @@
 
 enum { ROWS_MAX = 300000 }; /* the set-up is loaded again, which takes 1 s and 400 MB for a million rows */
 
-void sql_version_open(struct sql_version *version, const struct run_spec *spec) {
+void sql_edition_open(struct sql_edition *version, const struct run_spec *spec) {
     const struct sql_load_options *options = spec->workload_options;
-    *version = (struct sql_version){.bundle = *options->bundle, .calls = REWRITE_CALLS_MAX};
+    *version = (struct sql_edition){.bundle = *options->bundle, .calls = REWRITE_CALLS_MAX};
     version->bundle.source.is_verbatim = false; /* the model also judges what a server has measured */
     sql_bundle_read(&version->bundle, product_dialect(spec->algorithm, spec->algorithm_options), &options->variables,
                     &version->script, &version->mistake);
@@ -30,7 +30,7 @@ void sql_version_open(struct sql_version *version, const struct run_spec *spec) 
     sql_bookmark_init(&version->callers[1].bookmark, &blank);
 }
 
-void sql_version_close(struct sql_version *version) {
+void sql_edition_close(struct sql_edition *version) {
     sql_call_end_play(version);
     sql_fixture_free(version->request.fixture);
     sql_bookmark_free(&version->callers[0].bookmark);
@@ -47,13 +47,13 @@ void sql_version_close(struct sql_version *version) {
 
 /* ---- What a version writes ---- */
 
-bool sql_version_writes(const struct sql_version *version, const char *verb, const char *table, const char *column) {
+bool sql_edition_writes(const struct sql_edition *version, const char *verb, const char *table, const char *column) {
     SCOPED_TEXT(words);
     text_add(&words, "%s %s%s%s", verb, table, column[0] != '\0' ? "." : "", column);
     return sql_names_have(&version->writes, words.bytes);
 }
 
-static void add_write(struct sql_version *version, const char *verb, const char *table, const char *column) {
+static void add_write(struct sql_edition *version, const char *verb, const char *table, const char *column) {
     SCOPED_TEXT(words);
     text_add(&words, "%s %s%s%s", verb, table, column[0] != '\0' ? "." : "", column);
     if (!sql_names_have(&version->writes, words.bytes)) {
@@ -66,7 +66,7 @@ static const char *target_of(const struct sql_query *query) {
     return query->target != NULL ? query->target->name : query->sources.items[0]->name;
 }
 
-static void list_writes(struct sql_version *version, const struct sql_query *query) {
+static void list_writes(struct sql_edition *version, const struct sql_query *query) {
     for (size_t i = 0; i < query->with.count; i++) {
         list_writes(version, query->with.items[i].query);
     }
@@ -82,9 +82,9 @@ static void list_writes(struct sql_version *version, const struct sql_query *que
     }
 }
 
-bool sql_version_query_writes(const struct sql_query *query, const char *table, const char *column) {
+bool sql_edition_query_writes(const struct sql_query *query, const char *table, const char *column) {
     for (size_t i = 0; i < query->with.count; i++) {
-        if (sql_version_query_writes(query->with.items[i].query, table, column)) {
+        if (sql_edition_query_writes(query->with.items[i].query, table, column)) {
             return true;
         }
     }
@@ -101,7 +101,7 @@ bool sql_version_query_writes(const struct sql_query *query, const char *table, 
 
 /* ---- What the versions have in common ---- */
 
-static struct sql_call_type *add_type(struct sql_version *version, const struct sql_load_options *options,
+static struct sql_call_type *add_type(struct sql_edition *version, const struct sql_load_options *options,
                                       size_t number) {
     struct sql_call_type type = {.source = &options->types.items[number]};
     for (size_t i = 0; i < version->script.steps.count; i++) {
@@ -136,7 +136,7 @@ static uint64_t digest_of_draw(const struct sql_call_line *line) {
     return digest;
 }
 
-static void pair_arguments(const struct sql_version *old, struct sql_call_type *old_type, const struct sql_version *new,
+static void pair_arguments(const struct sql_edition *old, struct sql_call_type *old_type, const struct sql_edition *new,
                            struct sql_call_type *new_type, bool needs_name) {
     for (size_t i = 0; i < old_type->count; i++) {
         struct sql_call_line *line = &old_type->items[i];
@@ -188,7 +188,7 @@ static const char *find_own_type(const struct sql_load_options *options, const s
 }
 
 /* The first calls follow the weights, so that stocks and queues develop as in a run. The rest also meet rare types. */
-static size_t choose_type(const struct sql_version *version, size_t call) {
+static size_t choose_type(const struct sql_edition *version, size_t call) {
     uint64_t sum = 0;
     for (size_t t = 0; t < version->types.count; t++) {
         sum += (uint64_t)version->types.items[t].source->weight;
@@ -205,7 +205,7 @@ static size_t choose_type(const struct sql_version *version, size_t call) {
     return type;
 }
 
-void sql_version_pair(struct sql_version *old, const struct sql_load_options *old_options, struct sql_version *new,
+void sql_edition_pair(struct sql_edition *old, const struct sql_load_options *old_options, struct sql_edition *new,
                       const struct sql_load_options *new_options) {
     old->own_type = find_own_type(old_options, new_options);
     new->own_type = find_own_type(new_options, old_options);

@@ -1,6 +1,6 @@
-/* sql_version.h - one of the two versions of a rewrite. The files of the experiment (sql_rewrite.h) share it. */
-#ifndef CCSIM_WORKLOADS_SQL_SQL_VERSION_H
-#define CCSIM_WORKLOADS_SQL_SQL_VERSION_H
+/* sql_edition.h - one of the two versions of a rewrite. The files of the experiment (sql_likeness.h) share it. */
+#ifndef CCSIM_WORKLOADS_SQL_SQL_EDITION_H
+#define CCSIM_WORKLOADS_SQL_SQL_EDITION_H
 
 #include "sim/core/base/digest.h"
 #include "sim/sql/play/sql_fixture.h"
@@ -50,7 +50,7 @@ struct sql_caller {
     bool has_written, has_refused;
 };
 
-struct sql_version {
+struct sql_edition {
     struct sql_bundle bundle;
     struct sql_script script;
     struct sql_mistake mistake;
@@ -77,45 +77,45 @@ struct sql_version {
 };
 
 static inline uint64_t sql_mix(uint64_t a, uint64_t b) { return digest_add(digest_add(digest_add(0, a), b), 0); }
-static inline const struct sql_call_type *sql_call_type(const struct sql_version *version, size_t call) {
+static inline const struct sql_call_type *sql_call_type(const struct sql_edition *version, size_t call) {
     return &version->types.items[version->type_of_call[call]];
 }
-static inline uint64_t *sql_measure_after(const struct sql_version *version, size_t call) {
+static inline uint64_t *sql_measure_after(const struct sql_edition *version, size_t call) {
     return version->trace + call * version->measures.count;
 }
 
-/* sql_version.c */
-void sql_version_open(struct sql_version *version, const struct run_spec *spec);
-void sql_version_close(struct sql_version *version);
+/* sql_edition.c */
+void sql_edition_open(struct sql_edition *version, const struct run_spec *spec);
+void sql_edition_close(struct sql_edition *version);
 /* Finds the common types and arguments, and chooses the calls. */
-void sql_version_pair(struct sql_version *old, const struct sql_load_options *old_options, struct sql_version *new,
+void sql_edition_pair(struct sql_edition *old, const struct sql_load_options *old_options, struct sql_edition *new,
                       const struct sql_load_options *new_options);
-bool sql_version_writes(const struct sql_version *version, const char *verb, const char *table, const char *column);
+bool sql_edition_writes(const struct sql_edition *version, const char *verb, const char *table, const char *column);
 /* Whether the query or its WITH assigns the column. With "", any change of the table counts. */
-bool sql_version_query_writes(const struct sql_query *query, const char *table, const char *column);
+bool sql_edition_query_writes(const struct sql_query *query, const char *table, const char *column);
 
 /* sql_call.c. These functions return false after a mistake, or if a call does not end. */
 /* Starts a new play, and runs the first calls one after the other. */
-bool sql_call_replay(struct sql_version *version, size_t calls);
-bool sql_call_run(struct sql_version *version, size_t call);
+bool sql_call_replay(struct sql_edition *version, size_t calls);
+bool sql_call_run(struct sql_edition *version, size_t call);
 /* Runs `cut` lines of the call after the even `call`, then `call` as far as it can, and then the rest of both. */
-bool sql_call_overlap(struct sql_version *version, size_t call, size_t cut);
-void sql_call_end_play(struct sql_version *version);
+bool sql_call_overlap(struct sql_edition *version, size_t call, size_t cut);
+void sql_call_end_play(struct sql_edition *version);
 
 /* sql_measure.c */
 /* Fills the trace, and finds the steady measures. Returns false after a mistake. */
-bool sql_measure_trace(struct sql_version *version);
-void sql_measure_take(struct sql_version *version, uint64_t *out);
+bool sql_measure_trace(struct sql_edition *version);
+void sql_measure_take(struct sql_edition *version, uint64_t *out);
 /* The result is valid until the next use of the version. */
-struct sql_differences *sql_measure_changes(struct sql_version *version, const struct sql_relation *relation);
+struct sql_differences *sql_measure_changes(struct sql_edition *version, const struct sql_relation *relation);
 /* The version's measure with the same kind, table and column, or NULL. */
-const struct sql_measure *sql_measure_find(const struct sql_version *version, const struct sql_measure *of);
+const struct sql_measure *sql_measure_find(const struct sql_edition *version, const struct sql_measure *of);
 const struct sql_index *sql_measure_key(const struct sql_relation *relation); /* the primary key, or NULL */
 bool sql_measure_has_same_key(const struct sql_relation *a, const struct sql_relation *b);
 
-/* sql_race.c */
-enum sql_race { RACE_NONE, RACE_IN_NEW, RACE_IN_BOTH };
+/* sql_overlap.c */
+enum sql_overlap_finding { RACE_NONE, RACE_IN_NEW, RACE_IN_BOTH };
 /* Adds a witness with RACE_IN_NEW. */
-enum sql_race sql_race_find(struct sql_version *old, struct sql_version *new, struct text *out);
+enum sql_overlap_finding sql_overlap_find(struct sql_edition *old, struct sql_edition *new, struct text *out);
 
 #endif

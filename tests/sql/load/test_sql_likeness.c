@@ -111,6 +111,6 @@ static void a_witness_names_an_extra_row(void **state) {
     text_free(&found.sentence);
 }
 
-TEST_GROUP(sql_rewrite, cmocka_unit_test(each_rewrite_gets_its_answer), cmocka_unit_test(the_experiment_always_ends),
+TEST_GROUP(sql_likeness, cmocka_unit_test(each_rewrite_gets_its_answer), cmocka_unit_test(the_experiment_always_ends),
            cmocka_unit_test(a_witness_has_the_calls_the_row_and_both_values),
            cmocka_unit_test(a_witness_names_an_extra_row))

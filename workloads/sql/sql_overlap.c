@@ -1,4 +1,4 @@
-/* sql_race.c - searches for two overlapping calls whose rows no serial order explains. */
+/* sql_overlap.c - searches for two overlapping calls whose rows no serial order explains. */
 #include <string.h>
 
 #include "workloads/sql/sql_witness.h"
@@ -7,13 +7,13 @@ enum { ROUNDS = 3 }; /* each round stops the calls at other statements */
 
 /* The call A, which is `call` + 1, stops after `cut` lines. Meanwhile B runs, which is `call`. */
 struct overlap {
-    struct sql_version *version;
+    struct sql_edition *version;
     size_t call, cut;
     const struct sql_measure *measure; /* with a race: it has another value if B runs before A */
 };
 
 /* Returns a steady measure of the running play that differs from `expected`, or NULL. */
-static const struct sql_measure *find_difference(struct sql_version *version, const uint64_t *expected) {
+static const struct sql_measure *find_difference(struct sql_edition *version, const uint64_t *expected) {
     sql_measure_take(version, version->now);
     for (size_t i = 0; i < version->measures.count; i++) {
         const struct sql_measure *measure = &version->measures.items[i];
@@ -25,7 +25,7 @@ static const struct sql_measure *find_difference(struct sql_version *version, co
 }
 
 /* Runs the call `first`, and then the other call of its pair. Returns NULL if that may explain the measures. */
-static const struct sql_measure *try_order(struct sql_version *version, size_t first, bool may_omit_second,
+static const struct sql_measure *try_order(struct sql_edition *version, size_t first, bool may_omit_second,
                                            const uint64_t *measures) {
     if (!sql_call_replay(version, first - first % 2) || !sql_call_run(version, first)) {
         return NULL;
@@ -41,7 +41,7 @@ static const struct sql_measure *try_order(struct sql_version *version, size_t f
 
 static bool shows_race(void *context) {
     struct overlap *overlap = context;
-    struct sql_version *version = overlap->version;
+    struct sql_edition *version = overlap->version;
     if (!sql_call_replay(version, overlap->call) || !sql_call_overlap(version, overlap->call, overlap->cut)) {
         return false;
     }
@@ -76,7 +76,7 @@ static size_t choose_cut(const struct sql_call_type *type, size_t number) {
 }
 
 /* Overlaps pair after pair, and looks closer when the rows leave the trace. */
-static bool search_round(struct sql_version *version, size_t round, struct overlap *overlap) {
+static bool search_round(struct sql_edition *version, size_t round, struct overlap *overlap) {
     bool good = sql_call_replay(version, 0);
     for (size_t call = 0; good && call + 1 < version->calls && version->work / 2 < REWRITE_WORK_MAX; call += 2) {
         *overlap = (struct overlap){
@@ -95,7 +95,7 @@ static bool search_round(struct sql_version *version, size_t round, struct overl
     return false;
 }
 
-static bool search(struct sql_version *version, struct overlap *overlap) {
+static bool search(struct sql_edition *version, struct overlap *overlap) {
     memset(version->omits, false, REWRITE_CALLS_MAX);
     version->work = 0;
     for (size_t round = 0; round < ROUNDS; round++) {
@@ -107,7 +107,7 @@ static bool search(struct sql_version *version, struct overlap *overlap) {
 }
 
 /* Tries each cut of the suspected call, and then the other calls. */
-static bool has_race(struct sql_version *version, size_t suspect) {
+static bool has_race(struct sql_edition *version, size_t suspect) {
     const struct sql_call_type *type = sql_call_type(version, suspect + 1);
     struct overlap overlap = {.version = version, .call = suspect};
     version->work = 0;
@@ -120,7 +120,7 @@ static bool has_race(struct sql_version *version, size_t suspect) {
 }
 
 static void add_witness(const struct overlap *overlap, struct text *out) {
-    struct sql_version *version = overlap->version;
+    struct sql_edition *version = overlap->version;
     size_t call = overlap->call;
     struct sql_witness witness = sql_witness_open(version, version, overlap->measure);
     sql_call_replay(version, call + 2);
@@ -146,7 +146,7 @@ static void add_witness(const struct overlap *overlap, struct text *out) {
     sql_witness_add_statements(version, call, overlap->measure->relation->name, (const char *[]){"B", "A"}, out);
 }
 
-enum sql_race sql_race_find(struct sql_version *old, struct sql_version *new, struct text *out) {
+enum sql_overlap_finding sql_overlap_find(struct sql_edition *old, struct sql_edition *new, struct text *out) {
     struct overlap overlap;
     if (!search(new, &overlap)) {
         return RACE_NONE;
