@@ -103,9 +103,10 @@ static void skipped_writes_are_neither_a_loss_nor_a_slight_gain(void **state) {
         enum shortfall_kind kind;
         bool skips_writes;
     } cases[] = {
-        {20000, 10, 1000, SHORTFALL_EMPTY, true},  {20000, 1007, 1000, SHORTFALL_EMPTY, true},
-        {20000, 3000, 1000, SHORTFALL_NONE, true}, {1200, 1050, 1000, SHORTFALL_NONE, true},
-        {500, 500, 1000, SHORTFALL_NONE, false},   {20000, 500, 500, SHORTFALL_EMPTY, false},
+        {20000, 10, 1000, SHORTFALL_EMPTY, true},   {20000, 1007, 1000, SHORTFALL_EMPTY, true},
+        {59000, 1150, 1000, SHORTFALL_EMPTY, true}, {20000, 3000, 1000, SHORTFALL_NONE, true},
+        {1200, 1050, 1000, SHORTFALL_NONE, true},   {500, 500, 1000, SHORTFALL_NONE, false},
+        {20000, 500, 500, SHORTFALL_EMPTY, false},
     };
     for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
         struct shortfall_type old[] = {{.name = "work", .runs = 1, .seconds = 1, .ended = 1000, .changes = 1000},
