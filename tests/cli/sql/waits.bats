@@ -171,10 +171,10 @@ END
 }
 
 @test "a measurement shows the holders of its own simulation only" {
-    app '-- transaction t' 'BEGIN;' "$(add 'id = 11')" '\sleep 5 ms' 'COMMIT;'
+    app 'PRAGMA busy_timeout = 5000;' '-- transaction t' 'BEGIN;' "$(add 'id = 11')" '\sleep 5 ms' 'COMMIT;'
     local load=(-c 3 --warmup 0 -T 300ms --runs 1 --no-plot)
     "$ccsim" run app.sql --on sqlite "${load[@]}" -o out >said
-    grep -A1 '^Statements that took the locks in the simulation' said | grep app.sql:5
+    grep -A1 '^Statements that took the locks in the simulation' said | grep app.sql:6
     mv out moved
     "$ccsim" report moved/measured
     grep 'took the locks in the simulation' moved/measured/report.html

@@ -6,7 +6,7 @@
 #include "tests/support/harness.h"
 
 #define READ             "SELECT n FROM t WHERE id = 10"
-#define LOCK             READ " FOR UPDATE"
+#define LOCK             "SELECT n FROM t WHERE id = 10 FOR UPDATE"
 #define WRITE            "UPDATE t SET n = n + 1 WHERE id = 10"
 #define REWRITE          "UPDATE t SET n = n + 2 WHERE id = 10"
 #define OTHER            "UPDATE t SET n = n + 1 WHERE id = 90"
@@ -65,17 +65,23 @@ static void the_holder_is_the_statement_that_took_the_lock(void **state) {
         {"postgres", HOLD(READ ";" LOCK ";" REWRITE), WRITE, LOCK, SLEEP},
         {"mysql", HOLD(READ ";" LOCK ";" REWRITE), WRITE, LOCK, SLEEP},
         {"lock-rc", HOLD(READ ";" LOCK ";" REWRITE), WRITE, LOCK, SLEEP},
+        {"oracle", HOLD(READ ";" LOCK ";" REWRITE), WRITE, LOCK, SLEEP},
+        {"cockroachdb", HOLD(READ ";" LOCK ";" REWRITE), WRITE, LOCK, SLEEP},
         {"sqlserver", HOLD(READ ";" REWRITE ";" WRITE), WRITE, REWRITE, SLEEP},
         {"sqlite-wal", HOLD(OTHER ";" REWRITE), WRITE, OTHER, SLEEP},
         {"sqlite-wal", "BEGIN IMMEDIATE;" OTHER ";\n" SLEEP "\nCOMMIT;", WRITE, "BEGIN IMMEDIATE", SLEEP},
         /* Only a lock that conflicts counts. */
         {"postgres", HOLD(READ " FOR KEY SHARE;" REWRITE), WRITE, REWRITE, SLEEP},
+        {"postgres", HOLD(READ " FOR KEY SHARE;" REWRITE ";" LOCK), WRITE, REWRITE, SLEEP},
+        {"postgres", HOLD(LOCK ";" REWRITE), "INSERT INTO t VALUES (10, 0)", REWRITE, SLEEP},
+        {"postgres", HOLD(INSERT "; UPDATE t SET n = 1 WHERE id = 30"), "BEGIN; INSERT INTO t VALUES (30, 1); ROLLBACK",
+         INSERT, SLEEP},
         {"2pl", HOLD(READ ";" REWRITE), READ, REWRITE, SLEEP},
         {"2pl", HOLD(READ ";" OTHER), WRITE, READ, SLEEP},
         /* These locks do not know their statement. */
-        {"cockroachdb", HOLD(LOCK ";" REWRITE), WRITE, UNKNOWN, NULL},
-        {"oracle", HOLD(READ ";" LOCK), WRITE, UNKNOWN, NULL},
-        {"cockroachdb", HOLD(REWRITE ";" WRITE), WRITE, REWRITE, SLEEP},
+        {"plor", HOLD(LOCK ";" REWRITE), WRITE, UNKNOWN, NULL},
+        {"plor", HOLD(READ ";" LOCK), WRITE, UNKNOWN, NULL},
+        {"plor", HOLD(REWRITE ";" WRITE), WRITE, REWRITE, SLEEP},
         /* InnoDB creates these locks late: an implicit lock, half of a split gap, and the gap of a removed row. */
         {"mysql", HOLD(INSERT "; UPDATE t SET n = 1 WHERE id = 30;" OTHER), "DELETE FROM t WHERE id = 30", INSERT,
          SLEEP},
@@ -92,6 +98,9 @@ static void the_holder_is_the_statement_that_took_the_lock(void **state) {
     for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
         bool has_third_type = strstr(cases[i].slow, "-- transaction") != NULL;
         const char *setting = has_third_type ? "[system]\nterminals = 2\nthink_time = 50ms" : "";
+        if (strcmp(cases[i].algorithm, "sqlite-wal") == 0) {
+            setting = "[sqlite-wal]\nbusy_timeout = 5s";
+        }
         struct run_result result = simulate(cases[i].algorithm, cases[i].slow, cases[i].quick, setting);
         const char *holder = largest(&result, BLAME_HOLDER, BLAME_TEXT);
         if (strcmp(holder, cases[i].holder) != 0) {
