@@ -89,15 +89,15 @@ static void the_holder_is_the_statement_that_took_the_lock(void **state) {
         {"mysql", "\\sleep 1 ms\n" HOLD(GAP ";" OTHER), "BEGIN; INSERT INTO t VALUES (50, 0);\n\\sleep 12 ms\nROLLBACK",
          GAP, SLEEP},
         /* The ticket of a transaction's advisory lock outlives its commit. A session's lock outlives its transaction. */
-        {"postgres", HOLD(ADVISORY) "\n-- transaction idle\n" ADVISORY " AS idle;", ADVISORY " AS quick", ADVISORY,
-         SLEEP},
+        {"postgres", HOLD(ADVISORY) "\n-- transaction idle\n" ADVISORY " AS idle;\n-- transaction pause",
+         ADVISORY " AS quick", ADVISORY, SLEEP},
         {"mysql", "SELECT GET_LOCK('a', 9);" OTHER ";\n" SLEEP "\nSELECT RELEASE_LOCK('a');",
          "SELECT GET_LOCK('a', 8); SELECT RELEASE_LOCK('a')", "SELECT GET_LOCK('a', 9)", SLEEP},
         {"postgres", "BEGIN;" LOCK ";\n" OTHER "; -- cost: 20ms\nCOMMIT;", WRITE, LOCK, OTHER},
     };
     for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
-        bool has_third_type = strstr(cases[i].slow, "-- transaction") != NULL;
-        const char *setting = has_third_type ? "[system]\nterminals = 2\nthink_time = 50ms" : "";
+        bool has_more_types = strstr(cases[i].slow, "-- transaction") != NULL;
+        const char *setting = has_more_types ? "[system]\narrival_rate = 100/s" : "";
         if (strcmp(cases[i].algorithm, "sqlite-wal") == 0) {
             setting = "[sqlite-wal]\nbusy_timeout = 5s";
         }
