@@ -16,7 +16,7 @@ struct sql_holder {
 
 /* Call at the start of each attempt. */
 static inline void sql_holder_begin(struct sql_terminal *terminal) {
-    struct sql_span span = {.statement = terminal->session.statement};
+    struct sql_statement_span span = {.statement = terminal->session.statement};
     terminal->spans.count = 0;
     vector_push(&terminal->spans, span);
     terminal->waiter.conflict = NULL;
@@ -26,7 +26,7 @@ static inline void sql_holder_begin(struct sql_terminal *terminal) {
 static inline void sql_holder_note_step(struct sql_terminal *terminal) {
     const struct sql_statement *running = terminal->session.statement;
     if (terminal->spans.count == 0 || terminal->spans.items[terminal->spans.count - 1].statement != running) {
-        struct sql_span span = {.statement = running, .after = terminal->run->latest_step(terminal->actor)};
+        struct sql_statement_span span = {.statement = running, .after = terminal->run->latest_step(terminal->actor)};
         vector_push(&terminal->spans, span);
     }
 }
