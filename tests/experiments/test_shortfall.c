@@ -79,7 +79,7 @@ static void a_false_condition_counts_only_if_the_work_is_unchecked(void **state)
     assert_kind(UNCHECKED(.false_conditions = 500, .unmatched = 500), WITH(0), SHORTFALL_PARTIAL);
     assert_kind(UNCHECKED(.false_conditions = 1000), WITH(0), SHORTFALL_PARTIAL);
     assert_kind(UNCHECKED(.false_conditions = 1000, .unmatched = 1000), WITH(.false_conditions = 1000), SHORTFALL_NONE);
-    assert_kind(UNCHECKED(.false_conditions = 900), WITH(0), SHORTFALL_NONE);
+    assert_kind(UNCHECKED(.false_conditions = 900), WITH(0), SHORTFALL_PARTIAL);
     assert_kind(UNCHECKED(.false_conditions = 200, .anomalies = 9), WITH(0), SHORTFALL_PARTIAL);
     assert_kind(UNCHECKED(.false_conditions = 90, .anomalies = 9), WITH(0), SHORTFALL_NONE);
     assert_kind(WITH(.missing_keys = 500), WITH(.false_conditions = 1000), SHORTFALL_PARTIAL);

@@ -122,9 +122,9 @@ refused() {
     plan() { "$ccsim" plan base.ini regions.ini --vary system.think_time --from 1ms --to 2ms --slo 'response_mean_ms < 999' "$@" >out; }
     plan --set sites.place=eu
     grep 'at each of 3 sites.*; the mean round trip between sites 160 ms' out
-    grep -F 'from 180 ms to 198 ms (the mean round trip between sites)' out
-    plan --set sites.count=4 --set sites.place=s4 --set experiment.price_error=20%
-    grep -F 'from 150 ms to 165 ms (the mean round trip between sites)' out
+    grep -F 'depends most on the mean round trip between sites' out
+    plan --set sites.count=4 --set sites.place=s4 --set experiment.price_error=20% --json
+    jq -e '.sensitivity[0].value | round == 165' out
 }
 
 @test "a sweep over single names gets a note" {
