@@ -44,7 +44,7 @@ has_second_round() { (($(wc -l <out/measured/.runs.part) > 20)); }
     "$ccsim" run sql_job_queue out/calibration/costs.ini -c 1,4 --replications 6 -q --no-plot -o again
     cmp again/summary.csv out/measured/prediction.csv
     run -0 "$ccsim" plan sql_job_queue out/calibration/costs.ini --only skips=1 --vary clients --to 4 --slo 'throughput > 30'
-    [[ $output == *'with assumed costs'* ]]
+    [[ $output == *'Assumed: CPU times'* && $output != *Calibrated* ]]
 }
 
 @test "a figure exists after the first round, and Ctrl-C draws the finished runs" {
