@@ -2,7 +2,7 @@
 #ifndef CCSIM_WORKLOADS_SQL_SQL_WITNESS_H
 #define CCSIM_WORKLOADS_SQL_SQL_WITNESS_H
 
-#include "workloads/sql/sql_edition.h"
+#include "workloads/sql/likeness/sql_edition.h"
 
 enum sql_witness_state { WITNESS_BEFORE, WITNESS_EXPECTED, WITNESS_FOUND, WITNESS_STATES };
 

@@ -3,7 +3,7 @@
 #include <string.h>
 
 #include "sim/core/exec/spec/run_spec.h"
-#include "workloads/sql/sql_witness.h"
+#include "workloads/sql/likeness/sql_witness.h"
 
 #define UNCHECKED "The work is unchecked, because "
 

@@ -1,4 +1,4 @@
-#include "workloads/sql/sql_witness.h"
+#include "workloads/sql/likeness/sql_witness.h"
 
 #include <stdlib.h>
 #include <string.h>
