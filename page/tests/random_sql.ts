@@ -9,8 +9,8 @@ INSERT INTO t VALUES (1, 10, 'a"b'), (2, 20, NULL), (4, 30, 'größe');
 
 // K stands for a key that may be absent, and V for a value.
 const STATEMENTS = [
-  "SELECT v FROM t WHERE id = K",
-  "SELECT v FROM t WHERE id = K",
+  "SELECT note FROM t WHERE id = K",
+  "SELECT v, note FROM t WHERE id = K",
   "SELECT * FROM t WHERE v >= V",
   "SELECT count(*) FROM t",
   "SELECT note FROM t WHERE id = K FOR UPDATE",
