@@ -1,6 +1,6 @@
 /* sql_witness.h - shows the fault of a rewrite: the calls, their statements, the row and its values. */
-#ifndef CCSIM_WORKLOADS_SQL_SQL_WITNESS_H
-#define CCSIM_WORKLOADS_SQL_SQL_WITNESS_H
+#ifndef CCSIM_WORKLOADS_SQL_LIKENESS_SQL_WITNESS_H
+#define CCSIM_WORKLOADS_SQL_LIKENESS_SQL_WITNESS_H
 
 #include "workloads/sql/likeness/sql_edition.h"
 
