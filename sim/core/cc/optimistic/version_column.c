@@ -113,7 +113,7 @@ static void version_commit(struct cc *cc, struct txn *txn) {
 const struct cc_ops cc_version_column = {
     .name = "version-column",
     .family = CC_FAMILY_OPTIMISTIC,
-    .summary = "optimistic locking in the application: a write checks that the row is unchanged since it was read",
+    .summary = "optimistic locking in the application, on lock-rc: a write checks that the row is still as it was read",
     .paper = "none",
     .levels = 1u << LEVEL_RC,
     .level = LEVEL_RC,
