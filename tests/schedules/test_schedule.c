@@ -325,6 +325,16 @@ static const struct {
     {"# nothing", "1:1: there is no schedule here"},
 };
 
+static void a_zero_byte_in_a_comment_is_refused(void **state) {
+    (void)state;
+    static const char text[] = "w1(x,7) c1\n# a\0\n# expect 2pl: final x=8\n";
+    struct schedule_book book = {0};
+    schedule_parse(&book, "file", text, sizeof text - 1, NULL);
+    assert_int_equal(book.mistake_count, 1);
+    assert_int_equal(book.mistakes[0].line, 2);
+    schedule_book_free(&book);
+}
+
 static void mistakes_are_told_to_the_byte(void **state) {
     (void)state;
     for (size_t i = 0; i < sizeof malformed / sizeof malformed[0]; i++) {
@@ -407,5 +417,5 @@ TEST_GROUP(schedule, cmocka_unit_test(every_token_is_read), cmocka_unit_test(ste
            cmocka_unit_test(rows_have_ids_and_values), cmocka_unit_test(conditions_are_read),
            cmocka_unit_test(a_text_holds_many_schedules), cmocka_unit_test(arguments_replace_headers),
            cmocka_unit_test(savepoints_are_found), cmocka_unit_test(mistakes_are_told_to_the_byte),
-           cmocka_unit_test(all_mistakes_are_told_at_once), cmocka_unit_test(what_is_too_much_is_said),
-           cmocka_unit_test(schedules_are_told_from_files))
+           cmocka_unit_test(a_zero_byte_in_a_comment_is_refused), cmocka_unit_test(all_mistakes_are_told_at_once),
+           cmocka_unit_test(what_is_too_much_is_said), cmocka_unit_test(schedules_are_told_from_files))

@@ -72,6 +72,20 @@ static bool has_one_step_per_line(struct schedule_parser parser, const char *tex
     return !parser.has_line_of_several_steps;
 }
 
+/* The parser skips a zero byte in a comment. The reader of expectations would take it for the end of the text. */
+static void refuse_zero_byte(struct schedule_book *book, const char *source, const char *text, size_t size) {
+    uint32_t line = 1;
+    for (size_t i = 0; i < size; i++) {
+        if (text[i] == '\0') {
+            schedule_mistake(book, source, line, /*column=*/1, "this is not a text file: the line has the byte 0x00");
+            return;
+        }
+        if (text[i] == '\n') {
+            line++;
+        }
+    }
+}
+
 void schedule_parse(struct schedule_book *book, const char *source, const char *text, size_t size,
                     const struct schedule_header *header) {
     const char *problem = encoding_problem(text, size);
@@ -89,6 +103,9 @@ void schedule_parse(struct schedule_book *book, const char *source, const char *
     size_t mistakes_before = book->mistake_count;
     size_t texts_before = book->text_count;
     read_text(&parser, text, size, header);
+    if (book->mistake_count == mistakes_before) {
+        refuse_zero_byte(book, source, text, size);
+    }
     if (book->count == schedules_before && book->mistake_count == mistakes_before) {
         schedule_mistake(book, source, /*line=*/1, /*column=*/1, "there is no schedule here");
     }
