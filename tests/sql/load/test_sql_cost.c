@@ -82,6 +82,8 @@ static void a_stated_cpu_time_counts_or_gets_a_note(void **state) {
         {LOOK "-- cpu:", 0, false},
         {LOOK "\n-- cpu: 4ms", 0, true},
         {LOOK "-- cpu: 4", 0, true},
+        {LOOK "-- cpu: about 4 ms", 0, true},
+        {LOOK "-- cpu limit 4 ms", 0, false},
         {LOOK "-- cpu: 4ms per call", 0, true},
         {LOOK "/* CPU time = 4 ms */", 0, true},
         {"SELECT n -- cpu: 4ms\nFROM t; -- cost: 1ms", 0, true},

@@ -169,6 +169,7 @@ static void only_a_migration_ends_at_a_down_mark(void **state) {
     } cases[] = {
         {"a.sql", "-- +goose Up\n" UPDATE "-- +goose Down\n" UNDO, true},
         {"a.sql", "-- migrate:up\n" UPDATE "-- migrate:down\n" UNDO, true},
+        {"a.sql", "-- migrate: up\n" UPDATE "-- migrate: down \n" UNDO, true},
         {"a.sql", "-- +migrate Up notransaction\n" UPDATE "-- +migrate Down\n" UNDO, true},
         {"a.sql", "-- Up Migration\r\n" UPDATE "---- down migration (lossy)\r\n" UNDO, true},
         {"001.sql", "-- Down Migration\n" UNDO "-- Up Migration\n" UPDATE, true},
