@@ -1,7 +1,9 @@
 /* test_mark.c - the judgement of points on made-up rows. Each run lasts 10 s. */
 #include "sim/experiments/analysis/point_rows.h"
 #include "sim/experiments/csv/csv.h"
+#include "sim/experiments/sweep/sweep.h"
 #include "tests/support/harness.h"
+#include "tests/support/made_up.h"
 
 /* The first row stands for the means too. */
 static struct mark assert_mark(const char *runs_text, const char *types_text, const char *expected) {
@@ -93,7 +95,40 @@ static void wrong_data_cannot_lead(void **state) {
     assert_true(!mark_may_lead(&mark) && !mark_spoils_times(&mark));
 }
 
-TEST_GROUP(mark, cmocka_unit_test(a_client_with_long_reports_does_not_starve),
+static void a_built_in_type_is_expected_if_it_has_a_share(void **state) {
+    (void)state;
+    static const struct {
+        const char *workload, *settings, *drawn, *not_drawn;
+    } cases[] = {
+        {"tpcc", "workload.delivery=0", "new_order", "delivery"},
+        {"tpcc", "workload.payment=88%", "stock_level", "new_order"},
+        {"smallbank", "workload.balances=0", "amalgamate", "balance"},
+        {"doctors", "workload.leave_fraction=100%", "leave", "return"},
+        {"phantom", "workload.sum_fraction=100%", "sum", "insert"},
+        {"phantom", "workload.insert_fraction=0", "delete", "insert"},
+        {"report", MADE_UP_OPEN "workload.report_fraction=100%", "report", "update"},
+        {"report", "workload.reporters=0", NULL, "report"},
+        {"job_queue", MADE_UP_OPEN "workload.post_fraction=100%", "post", "work"},
+        {"job_queue", MADE_UP_OPEN "workload.rate_counts=jobs", NULL, "post"},
+        {"job_queue", "", NULL, "post"},
+    };
+    for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
+        SCOPED_TEXT(settings);
+        text_add(&settings, "[workload]\nname = %s\n%s", cases[i].workload, cases[i].settings);
+        struct experiment *experiment = made_up_experiment(settings.bytes);
+        struct point point;
+        experiment_point(experiment, 0, &point);
+        bool lacks_type = cases[i].drawn != NULL && !mark_is_drawn(&point.spec, cases[i].drawn);
+        if (lacks_type || mark_is_drawn(&point.spec, cases[i].not_drawn)) {
+            fail_msg("%s", settings.bytes);
+        }
+        point_free(&point);
+        experiment_free(experiment);
+    }
+}
+
+TEST_GROUP(mark, cmocka_unit_test(a_built_in_type_is_expected_if_it_has_a_share),
+           cmocka_unit_test(a_client_with_long_reports_does_not_starve),
            cmocka_unit_test(an_earlier_kind_does_not_hide_a_starved_type), cmocka_unit_test(wrong_data_cannot_lead),
            cmocka_unit_test(a_growing_backlog_is_an_overload), cmocka_unit_test(response_times_must_obey_littles_law),
            cmocka_unit_test(unequal_clients_starve_only_if_times_are_long),

@@ -340,6 +340,12 @@ static const char *smallbank_type_name(const void *raw_options, size_t type) {
     return type_names[type];
 }
 
+static bool smallbank_is_drawn(const void *raw_options, size_t type, bool is_open) {
+    (void)is_open;
+    const struct smallbank_options *options = raw_options;
+    return options->weights[type] > 0;
+}
+
 static size_t smallbank_type_of(const void *raw_state, const void *raw_arguments) {
     (void)raw_state;
     return ((const struct smallbank_arguments *)raw_arguments)->type;
@@ -434,7 +440,10 @@ const struct workload_ops workload_smallbank = {
     .audit = smallbank_audit,
     .check = smallbank_check,
     .unload = smallbank_unload,
-    .types = {.count = smallbank_type_count, .name = smallbank_type_name, .of = smallbank_type_of},
+    .types = {.count = smallbank_type_count,
+              .name = smallbank_type_name,
+              .of = smallbank_type_of,
+              .is_drawn = smallbank_is_drawn},
     .requests = {.marks_returning = true, .declares = smallbank_declares},
     .future = {.remaining = smallbank_remaining, .tells_last_lock = true},
     .footprint = {.list = smallbank_footprint},

@@ -266,6 +266,15 @@ static const char *tpcc_type_name(const void *raw_options, size_t type) {
     return type_names[type];
 }
 
+static bool tpcc_is_drawn(const void *raw_options, size_t type, bool is_open) {
+    (void)is_open;
+    const struct tpcc_options *options = raw_options;
+    double others = options->payment + options->order_status + options->delivery + options->stock_level;
+    const double shares[TPCC_TYPES] = {1 - others, options->payment, options->order_status, options->delivery,
+                                       options->stock_level};
+    return shares[type] > 1e-12; /* the sum has a rounding error */
+}
+
 static size_t tpcc_type_of(const void *raw_state, const void *raw_arguments) {
     (void)raw_state;
     return ((const struct tpcc_arguments *)raw_arguments)->type;
@@ -334,7 +343,7 @@ const struct workload_ops workload_tpcc = {
     .next = tpcc_next,
     .audit = tpcc_audit,
     .check = tpcc_check,
-    .types = {.count = tpcc_type_count, .name = tpcc_type_name, .of = tpcc_type_of},
+    .types = {.count = tpcc_type_count, .name = tpcc_type_name, .of = tpcc_type_of, .is_drawn = tpcc_is_drawn},
     .requests = {.marks_returning = true, .declares = tpcc_declares},
     .future = {.remaining = tpcc_remaining, .writes_again = tpcc_writes_again, .tells_last_lock = true},
     .footprint = {.list = tpcc_footprint, .is_known = tpcc_has_footprints, .partition_keys = tpcc_partition_keys},

@@ -198,6 +198,12 @@ static const char *doctors_type_name(const void *raw_options, size_t type) {
     return type_names[type];
 }
 
+static bool doctors_is_drawn(const void *raw_options, size_t type, bool is_open) {
+    (void)is_open;
+    const struct doctors_options *options = raw_options;
+    return type == TYPE_LEAVE ? options->leave_fraction > 0 : options->leave_fraction < 1;
+}
+
 static size_t doctors_type_of(const void *raw_state, const void *raw_arguments) {
     (void)raw_state;
     return ((const struct doctors_arguments *)raw_arguments)->leaves ? TYPE_LEAVE : TYPE_RETURN;
@@ -268,7 +274,10 @@ const struct workload_ops workload_doctors = {
     .next = doctors_next,
     .audit = doctors_audit,
     .unload = doctors_unload,
-    .types = {.count = doctors_type_count, .name = doctors_type_name, .of = doctors_type_of},
+    .types = {.count = doctors_type_count,
+              .name = doctors_type_name,
+              .of = doctors_type_of,
+              .is_drawn = doctors_is_drawn},
     .future = {.remaining = doctors_remaining, .tells_last_lock = true},
     .footprint = {.list = doctors_footprint},
     .events = {.committed = doctors_committed},

@@ -589,6 +589,14 @@ static const char *job_queue_type_name(const void *raw_options, size_t type) {
     return type_names[type];
 }
 
+static bool job_queue_is_drawn(const void *raw_options, size_t type, bool is_open) {
+    const struct job_queue_options *options = raw_options;
+    if (!is_open || options->rate_counts == RATE_COUNTS_JOBS) {
+        return false;
+    }
+    return (type == KIND_POST && options->post_fraction > 0) || (type == KIND_WORK && options->post_fraction < 1);
+}
+
 static size_t job_queue_type_of(const void *raw_state, const void *raw_arguments) {
     (void)raw_state;
     return ((const struct job_queue_arguments *)raw_arguments)->kind;
@@ -692,7 +700,10 @@ const struct workload_ops workload_job_queue = {
     .check = job_queue_check,
     .join = job_queue_join,
     .unload = job_queue_unload,
-    .types = {.count = job_queue_type_count, .name = job_queue_type_name, .of = job_queue_type_of},
+    .types = {.count = job_queue_type_count,
+              .name = job_queue_type_name,
+              .of = job_queue_type_of,
+              .is_drawn = job_queue_is_drawn},
     .future = {.remaining = job_queue_remaining, .writes_again = job_queue_writes_again, .tells_last_lock = true},
     .events = {.committed = job_queue_committed, .ended = job_queue_ended},
 };

@@ -207,6 +207,16 @@ static const char *phantom_type_name(const void *raw_options, size_t type) {
     return type_names[type];
 }
 
+static bool phantom_is_drawn(const void *raw_options, size_t type, bool is_open) {
+    (void)is_open;
+    const struct phantom_options *options = raw_options;
+    if (type == TYPE_SUM) {
+        return options->sum_fraction > 0;
+    }
+    double share_of_writes = type == TYPE_INSERT ? options->insert_fraction : 1 - options->insert_fraction;
+    return options->sum_fraction < 1 && share_of_writes > 0;
+}
+
 static size_t phantom_type_of(const void *raw_state, const void *raw_arguments) {
     (void)raw_state;
     return ((const struct phantom_arguments *)raw_arguments)->type;
@@ -266,7 +276,10 @@ const struct workload_ops workload_phantom = {
     .next = phantom_next,
     .audit = phantom_audit,
     .check = phantom_check,
-    .types = {.count = phantom_type_count, .name = phantom_type_name, .of = phantom_type_of},
+    .types = {.count = phantom_type_count,
+              .name = phantom_type_name,
+              .of = phantom_type_of,
+              .is_drawn = phantom_is_drawn},
     .requests = {.declares = phantom_declares},
     .future = {.remaining = phantom_remaining, .tells_last_lock = true},
     .footprint = {.list = phantom_footprint},

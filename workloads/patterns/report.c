@@ -219,6 +219,12 @@ static const char *report_type_name(const void *raw_options, size_t type) {
     return type == TYPE_REPORT ? "report" : "update";
 }
 
+static bool report_is_drawn(const void *raw_options, size_t type, bool is_open) {
+    const struct report_options *options = raw_options;
+    double share = type == TYPE_REPORT ? options->report_fraction : 1 - options->report_fraction;
+    return is_open && share > 0;
+}
+
 static size_t report_type_of(const void *raw_state, const void *raw_arguments) {
     (void)raw_state;
     return ((const struct report_arguments *)raw_arguments)->is_report ? TYPE_REPORT : TYPE_UPDATE;
@@ -276,7 +282,7 @@ const struct workload_ops workload_report = {
     .next = report_next,
     .audit = report_audit,
     .check = report_check,
-    .types = {.count = report_type_count, .name = report_type_name, .of = report_type_of},
+    .types = {.count = report_type_count, .name = report_type_name, .of = report_type_of, .is_drawn = report_is_drawn},
     .requests = {.marks_returning = true, .declares = report_declares},
     .future = {.remaining = report_remaining, .tells_last_lock = true},
     .footprint = {.list = report_footprint},
