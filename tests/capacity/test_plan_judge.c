@@ -107,6 +107,8 @@ static void a_run_passes_misses_or_stays_undecided(void **state) {
         {"overdue ones do not queue", 900, CLIENTS, .unfinished = 32, .overdue = 1, PASSES},
         {"clients queue in a short run", 900, CLIENTS, .unfinished = 32, .cycles_s = 60, DOUBTS(DOUBT_THINK_TIME),
          BEYOND, .unserved_share = .55, .has_too_many_clients = true},
+        {"clients queue in a long run", 900, CLIENTS, .unfinished = 32, DOUBTS(DOUBT_THINK_TIME), BEYOND,
+         .unserved_share = .55, .has_too_many_clients = true},
         {"a pool is no number of clients", 900, POOL, .unfinished = 32, PASSES},
     };
     for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {

@@ -159,6 +159,10 @@ void plan_judge(const struct plan *plan, const struct evidence *evidence, struct
     if (run->is_cold) {
         note_doubt(&judgement, DOUBT_UNFINISHED, COLD_FACTOR * reading->fastest_s);
     }
+    if (has_too_many_clients && reading->doubt == DOUBT_NONE) {
+        /* The queue is still growing, so the time is better spent on fewer clients than on a longer check. */
+        note_doubt(&judgement, DOUBT_THINK_TIME, (double)INFINITY);
+    }
     run->is_beyond = is_beyond(plan, &judgement);
 
     bool is_clear_overload = !reading->is_served && !run->is_cold;
