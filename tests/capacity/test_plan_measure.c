@@ -201,7 +201,47 @@ static void require_met_needs_an_answer_right_data_and_all_types(void **state) {
     }
 }
 
-TEST_GROUP(plan_measure, cmocka_unit_test(the_lowest_broken_run_of_the_point_counts),
+static void a_slow_type_is_untested_on_a_server_or_under_a_changing_load(void **state) {
+    (void)state;
+    static const struct {
+        const char *untested, *objective;
+        double mean_ms; /* a page takes 1 ms */
+        int64_t oldest_ms, stall_ns, clients;
+        bool is_on_server;
+    } cases[] = {{"", NULL, 500, .oldest_ms = 900},
+                 {"buy", NULL, 500, 900, .stall_ns = 1},
+                 {"buy", NULL, 500, 900, .is_on_server = true},
+                 {"", "buy.p50 < 2s", 500, 900, .is_on_server = true},
+                 {"", NULL, 500, 900, .clients = 8, .is_on_server = true},
+                 {"", NULL, 2, 900, .is_on_server = true},
+                 {"", NULL, 50, 90, .is_on_server = true}};
+    for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
+        const char *sql = "-- transaction page\nSELECT 1;\n-- transaction buy\nUPDATE t SET n = n + 1;\n";
+        struct paper_plan paper;
+        struct plan *plan = paper_open(&paper, (struct paper_question){.objective = cases[i].objective, .sql = sql});
+        struct runner_server server = {0};
+        paper.request.server = cases[i].is_on_server ? &server : NULL;
+        struct point point;
+        experiment_point(plan->experiment, 0, &point);
+        point.spec.system.stall_ns = cases[i].stall_ns;
+        point.spec.system.terminals = cases[i].clients;
+
+        double buys_ns = 10 * 1e6 * cases[i].mean_ms;
+        struct run_result types[] = {
+            {.commits = 1000, .response_sum_ns = 1e9},
+            {.commits = 10, .response_sum_ns = buys_ns, .unfinished.max_ns = 1000000 * cases[i].oldest_ms}};
+        struct run_result result = {
+            .sim_seconds = 10, .commits = 1010, .response_sum_ns = 1e9 + buys_ns, .types = types, .type_count = 2};
+        struct probe_outcome outcome = {0};
+        plan_summarize(plan, &point.spec, &result, &outcome);
+        assert_string_equal(outcome.untested, cases[i].untested);
+        point_free(&point);
+        paper_close(&paper);
+    }
+}
+
+TEST_GROUP(plan_measure, cmocka_unit_test(a_slow_type_is_untested_on_a_server_or_under_a_changing_load),
+           cmocka_unit_test(the_lowest_broken_run_of_the_point_counts),
            cmocka_unit_test(a_hidden_delay_counts_only_if_each_run_has_it),
            cmocka_unit_test(the_queue_for_the_pool_ranks_last_if_it_is_intended_or_only_an_effect),
            cmocka_unit_test(the_best_pool_is_the_smallest_of_equal_ones),

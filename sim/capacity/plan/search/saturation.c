@@ -127,6 +127,15 @@ struct saturation_signs saturation_signs_of(const struct run_spec *spec, const s
     return signs;
 }
 
+bool saturation_suspects(const struct run_spec *spec, const struct run_result *result, size_t type) {
+    const double overload_min = .05; /* it makes the last wait this share of the run */
+    const struct run_result *own = &result->types[type];
+    double mean_ns = result->response_sum_ns / (double)result->commits;
+    bool is_slow = own->response_sum_ns > 3 * mean_ns * (double)own->commits;
+    double longest_s = (double)MAX(own->response.max_ns, own->unfinished.max_ns) / 1e9;
+    return has_arrivals(spec, type) && is_slow && longest_s > overload_min * result->sim_seconds;
+}
+
 /* ---- All runs ---- */
 
 static struct saturation judge_locks(const struct probe *probes, size_t count) {

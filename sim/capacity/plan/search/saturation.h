@@ -26,6 +26,8 @@ struct saturation {
 
 /* Returns {0} unless the load is constant and has arrivals. */
 struct saturation_signs saturation_signs_of(const struct run_spec *spec, const struct run_result *result);
+/* For a run that gives no signs: whether the type is so slow, beside the other types and the run, that it may queue. */
+bool saturation_suspects(const struct run_spec *spec, const struct run_result *result, size_t type);
 struct saturation saturation_judge(const struct probe *probes, size_t count);
 
 #endif

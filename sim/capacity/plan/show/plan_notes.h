@@ -14,6 +14,7 @@ void plan_notes_add_simulated(const struct plan *plan, struct notes *notes);
 void plan_notes_add_faults(const struct plan *plan, struct notes *notes);
 void plan_notes_add_hidden(const struct plan *plan, const struct slow_type *slow, double rollback_share,
                            struct notes *notes);
+void plan_notes_word_untested(const char *type, struct text *out);
 /* Writes the warning that a type hardly ran. plan_rare_type must name one. */
 void plan_notes_word_rare_type(const struct plan *plan, size_t point_number, struct text *out);
 

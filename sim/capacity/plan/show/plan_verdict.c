@@ -272,6 +272,8 @@ static void add_doubts(const struct plan *plan, struct plan_words *words) {
 
     if (plan_rare_type(plan)[0] != '\0') {
         plan_notes_word_rare_type(plan, /*point_number=*/0, plan_notes_warn(&words->notes, "rare_type"));
+    } else if (checked->untested[0] != '\0') {
+        plan_notes_word_untested(checked->untested, plan_notes_warn(&words->notes, "rare_queues"));
     }
     plan_notes_add_hidden(plan, &checked->slow_type, checked->rollback_share, &words->notes);
     add_warnings(plan, search->check, &words->notes);
