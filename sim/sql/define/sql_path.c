@@ -207,7 +207,7 @@ static bool may_hide_path(const struct sql_statement *statement) {
 }
 
 /* ccsim compares names without their case, so it would take two such schemas for one. */
-static void check_spelling(struct sql_path_walk *walk, const char *name, struct sql_place place) {
+void sql_path_check_spelling(struct sql_path_walk *walk, const char *name, struct sql_place place) {
     for (size_t i = 0; i < walk->spellings.count; i++) {
         const char *known = walk->spellings.items[i];
         if (strcmp(known, name) == 0) {
@@ -225,7 +225,7 @@ static void check_spelling(struct sql_path_walk *walk, const char *name, struct 
 
 static void check_spellings(struct sql_path_walk *walk, const struct sql_statement *statement) {
     if (statement->created_schema != NULL) {
-        check_spelling(walk, statement->created_schema, statement->place);
+        sql_path_check_spelling(walk, statement->created_schema, statement->place);
     }
 
     /* A path folds its words to lower case, but MySQL's CREATE SCHEMA does not. */
@@ -234,7 +234,7 @@ static void check_spellings(struct sql_path_walk *walk, const struct sql_stateme
         return;
     }
     for (size_t i = 0; i < path->schemas.count; i++) {
-        check_spelling(walk, path->schemas.items[i], statement->place);
+        sql_path_check_spelling(walk, path->schemas.items[i], statement->place);
     }
 }
 

@@ -19,7 +19,7 @@ struct sql_path_walk {
     bool is_active;                       /* false if the script's product has no search path */
     const struct sql_search_path *log_in; /* the latest path for later sessions, or NULL */
     struct sql_names created_schemas;
-    struct sql_names spellings; /* of the schemas that exist or that a path has named */
+    struct sql_names spellings; /* of the schemas that exist or that a statement has named */
     struct sql_path_session *setup, *sessions;
 };
 
@@ -29,6 +29,8 @@ void sql_path_start_sessions(struct sql_path_walk *walk);
 /* Notes the statement's effect on the path of its session. Call it in the order of the file. */
 void sql_path_follow(struct sql_path_walk *walk, const struct sql_statement *statement);
 struct sql_path_set sql_path_current(const struct sql_path_walk *walk, int session);
+/* Refuses the name of a schema if an earlier name differs from it only in case. */
+void sql_path_check_spelling(struct sql_path_walk *walk, const char *name, struct sql_place place);
 
 /* Gives a schema to the names of the statement that have none. Call it before its DDL is applied. */
 void sql_resolve_statement(struct sql_path_walk *walk, struct sql_statement *statement);

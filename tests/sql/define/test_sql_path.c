@@ -190,6 +190,12 @@ static void schemas_must_differ_in_more_than_case(void **state) {
         {TYPE "SET search_path = c, \"A\", b;" READ, "only in case"},
         {TYPE "SET search_path = 'A';" READ, "only in case"},
         {"SET search_path = Shop; CREATE SCHEMA \"Shop\";" TYPE A READ, "only in case"},
+        {TYPE "SELECT * FROM \"A\".t;", "only in case"},
+        {"CREATE TABLE \"A\".u (n int);" TYPE READ, "only in case"},
+        {"CREATE TABLE u (n int REFERENCES \"A\".t);" TYPE READ, "only in case"},
+        {TYPE "SELECT * FROM A.t;", "<a>"},
+        {TYPE "SELECT TOP 1 * FROM [A].[t] WITH (UPDLOCK);", "<A>"},
+        {"CREATE VIEW A.v AS SELECT 1; CREATE DATABASE \"A\";" TYPE A READ, "<a>"},
         {"CREATE SCHEMA IF NOT EXISTS A;" TYPE A READ, "<a>"},
         {TYPE "SELECT set_config('search_path', 'A', false);" READ, "<a>"},
         {"CREATE SCHEMA \"Shop\"; SET search_path = \"Shop\"; CREATE TABLE t (n int);" TYPE READ, "<Shop>"},
@@ -202,6 +208,11 @@ static void schemas_must_differ_in_more_than_case(void **state) {
         {"CREATE SCHEMA Shop; SET search_path = Shop, b;" TYPE READ, "<b>"},
     };
     check_cases(mariadb, sizeof mariadb / sizeof *mariadb, SQL_MARIADB);
+
+    SCOPED_TEXT(outcome);
+    add_outcome("CREATE DATABASE shop; CREATE DATABASE IF NOT EXISTS Shop; CREATE TABLE t (n int);" TYPE READ,
+                SQL_MYSQL, &outcome);
+    assert_non_null(strstr(outcome.bytes, "only in case"));
 }
 
 static void the_steps_of_a_spec_run_in_any_order(void **state) {
