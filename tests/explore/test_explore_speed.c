@@ -25,8 +25,9 @@ static struct explore_speed measure_with(const char *algorithm, const char *sett
     struct explore_costs costs = {.spec = spec.run};
     struct explore_speed speed;
     text_add(&costs.sql, "%s", config_sql);
-    explore_speed_measure(&(struct explore_input){file, strlen(file), spec.run.algorithm, spec.algorithm_options, 0},
-                          &costs, false, &speed);
+    explore_speed_measure(
+        &(struct explore_input){file, strlen(file), spec.run.algorithm, spec.algorithm_options, 0, NULL}, &costs, false,
+        &speed);
     text_free(&costs.sql);
     spec_close(&spec);
     return speed;

@@ -142,6 +142,17 @@ const char *sql_pieces_locate(const struct sql_pieces *pieces, uint32_t *line) {
     return piece->path;
 }
 
+static const char *locate_by_name(const void *pieces, uint32_t *line) {
+    return sql_include_file_name(sql_pieces_locate(pieces, line));
+}
+
+void sql_pieces_attach(const struct sql_pieces *pieces, struct sql_script *script) {
+    if (pieces != NULL && pieces->count > 1) {
+        script->locate = locate_by_name;
+        script->files = pieces;
+    }
+}
+
 /* ---- A dump in place of the migrations ---- */
 
 static const struct {

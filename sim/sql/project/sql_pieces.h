@@ -41,6 +41,8 @@ void sql_pieces_free(struct sql_pieces *pieces);
 const struct sql_piece *sql_pieces_at(const struct sql_pieces *pieces, uint32_t line);
 /* Turns a line of the joined text into the line of its file, and returns that file's path. */
 const char *sql_pieces_locate(const struct sql_pieces *pieces, uint32_t *line);
+/* Lets the messages about the script cite the lines of its files. `pieces` may be NULL. */
+void sql_pieces_attach(const struct sql_pieces *pieces, struct sql_script *script);
 /* If a migration may have caused the mistake, adds the command that dumps the database of the mistake's server. */
 void sql_pieces_advise_dump(const struct sql_pieces *pieces, const struct sql_mistake *mistake, struct text *out);
 /* The same for a mistake on a real server, which names no server. */

@@ -193,3 +193,15 @@ below() { printf '%s;\n' "$@" >>postgres.sql; }
     echo 'CREATE TABLE odd (id int PRIMARY KEY, n int ON UPDATE @@timestamp);' >>mysql.sql
     run -0 play mysql 'SELECT 1'
 }
+
+@test "explore and play cite the file and the line of a skipped object" {
+    echo 'CREATE TABLE t (id int PRIMARY KEY);' >tables.sql
+    echo 'CREATE VIEW v AS SELECT id FROM t;' >views.sql
+    echo 'T1: SELECT * FROM v;' >steps.sql
+    run -2 "$ccsim" explore tables.sql views.sql steps.sql -a postgres
+    [[ $output == *"the view v (views.sql:1: "* ]]
+
+    printf '\\i %s\n' tables.sql views.sql steps.sql >all.sql
+    run -2 "$ccsim" play all.sql -a postgres
+    [[ $output == *"the view v (views.sql:1: "* ]]
+}
