@@ -133,7 +133,7 @@ static int change(struct sql_unit *unit, struct sql_query *query, int done_label
     sql_count(unit, query, 1);
     sql_place(unit, count_match_label);
     const int matched_rows = 1;
-    sql_emit(unit, (struct sql_op){.code = SQL_OP_COUNT, .b = matched_rows});
+    sql_emit(unit, (struct sql_op){.code = SQL_OP_COUNT, .b = matched_rows, .c = sql_count_bit(unit, query)});
     return next_label;
 }
 

@@ -126,11 +126,20 @@ void sql_fill(struct sql_unit *unit, int first, int count, int64_t value) {
     }
 }
 
+int sql_count_bit(const struct sql_unit *unit, const struct sql_query *query) {
+    for (size_t i = 0; unit->top != NULL && i < unit->top->changes.count; i++) {
+        if (unit->top->changes.items[i] == query) {
+            return sql_write_bit(i);
+        }
+    }
+    return query == unit->top ? sql_write_bit(query->changes.count) : 0;
+}
+
 void sql_count(struct sql_unit *unit, const struct sql_query *query, int amount) {
     if (query == unit->top) {
-        sql_emit(unit, (struct sql_op){.code = SQL_OP_COUNT, .a = amount});
+        sql_emit(unit, (struct sql_op){.code = SQL_OP_COUNT, .a = amount, .c = sql_count_bit(unit, query)});
     } else if (unit->top != NULL && unit->top->changes.count > 0) { /* a write inside WITH */
-        sql_emit(unit, (struct sql_op){.code = SQL_OP_COUNT, .b = amount});
+        sql_emit(unit, (struct sql_op){.code = SQL_OP_COUNT, .b = amount, .c = sql_count_bit(unit, query)});
     }
 }
 

@@ -61,6 +61,7 @@ void sql_copy(struct sql_unit *unit, int to, int from, int count);
 void sql_fill(struct sql_unit *unit, int first, int count, int64_t value);
 /* Adds to the number of changed rows, if the query is the statement itself. */
 void sql_count(struct sql_unit *unit, const struct sql_query *query, int amount);
+int sql_count_bit(const struct sql_unit *unit, const struct sql_query *query); /* the sql_write_bit of this write */
 void sql_control(struct sql_unit *unit, enum step_kind kind, int operand, struct sql_index *index);
 /* `row` is the register of the row of failure.relation, or 0. */
 void sql_fail(struct sql_unit *unit, struct sql_failure failure, int row);

@@ -91,7 +91,7 @@ enum sql_opcode {
     SQL_OP_ASK,     /* register a = the session's answer to the function expr, whose c arguments begin at register b */
     SQL_OP_RESULT,  /* appends c registers from b on to the result */
     SQL_OP_NEW_ID,  /* register a has the generated id of a row that was inserted */
-    SQL_OP_COUNT,   /* adds a to the number of changed rows, and b to the number of matched rows */
+    SQL_OP_COUNT,   /* adds a to the changed rows, and b to the matched rows. c is the sql_write_bit */
     SQL_OP_FAIL,    /* with the struct sql_failure `subject`; a is the failing row, or 0 */
     SQL_OP_FUNCTION, /* calls `run`, and jumps if it returns false */
     SQL_OP_END
@@ -161,5 +161,8 @@ struct sql_program {
     } reads;
     const struct sql_column *computed; /* the statement gives this column a value, but only the server may; or NULL */
 };
+
+/* WITH gives a statement several writes. They count from 0 in the order of the text, and the first 31 have a bit. */
+static inline int sql_write_bit(size_t number) { return number < 31 ? 1 << number : 0; }
 
 #endif

@@ -75,6 +75,33 @@ static void a_write_inside_with_is_judged_by_its_own_rows(void **state) {
     }
 }
 
+#define KEYS "\\set hit 1\n\\set miss 0\n"
+#define HIT  "UPDATE t SET n = n WHERE n = :hit"
+#define MISS "UPDATE t SET n = n WHERE n = :miss"
+
+static void another_write_of_the_statement_hides_no_miss(void **state) {
+    (void)state;
+    static const struct {
+        const char *sql;
+        bool misses;
+    } cases[] = {
+        {KEYS "WITH u AS (" MISS ") " HIT, true},
+        {KEYS "WITH u AS (" HIT " AND n > 0) " MISS, true},
+        {KEYS "WITH s AS (SELECT 1), u AS (" HIT "), v AS (" MISS ") SELECT 1", true},
+        {KEYS "WITH u AS (DELETE FROM t WHERE n = :miss) " HIT, false},
+        {KEYS "WITH u AS (" HIT ") DELETE FROM t WHERE n = :miss", false},
+        {KEYS "WITH u AS (" MISS " RETURNING n) INSERT INTO t SELECT 1 WHERE NOT EXISTS (SELECT 1 FROM u)", false},
+    };
+    for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
+        struct run_result result =
+            run_statement(cases[i].sql, "system.terminals=1 cost.round_trip=1ms warmup=0s duration=200ms", false);
+        const struct blame_entry *partial = blames_next_of(&result.blames, NULL, BLAME_PARTIAL);
+        assert_true(result.commits > 0);
+        assert_int_equal(partial != NULL && partial->words[BLAME_CAUSE] == NULL, cases[i].misses);
+        run_result_free(&result);
+    }
+}
+
 /* Each client sums 1,000 rows. Scanning a row and adding it each cost one cpu_scan. */
 static struct run_result run_sums(const char *settings, bool finds_length) {
     return run_statement("SELECT sum(n) FROM t", settings, finds_length);
@@ -100,7 +127,8 @@ static void an_automatic_run_of_few_waves_finds_the_capacity(void **state) {
     run_result_free(&result);
 }
 
-TEST_GROUP(sql_load, cmocka_unit_test(a_write_inside_with_is_judged_by_its_own_rows),
+TEST_GROUP(sql_load, cmocka_unit_test(another_write_of_the_statement_hides_no_miss),
+           cmocka_unit_test(a_write_inside_with_is_judged_by_its_own_rows),
            cmocka_unit_test(an_automatic_run_of_few_waves_finds_the_capacity),
            cmocka_unit_test(two_long_sums_on_one_cpu_end_together),
            cmocka_unit_test(a_failing_statement_is_a_mistake_of_the_workload))
