@@ -5,6 +5,6 @@
 #include "sim/core/certifier/certifier.h"
 
 /* The entries of the row with this key no longer match any scan of the search (certifier_scan.search). */
-void certifier_search_omit(struct node *txn, uint32_t search, int64_t key);
+void certifier_search_omit(struct certifier *certifier, struct node *txn, uint32_t search, int64_t key);
 
 #endif

@@ -101,6 +101,9 @@ void recording_scan(struct certifier *certifier, const struct node *txn, uint32_
                     const struct certifier_scan *scan) {
     SCOPED_TEXT(conditions);
     add_condition(&scan->condition, &conditions);
+    if (scan->search != 0) {
+        text_add(&conditions, " search %" PRIu32, scan->search);
+    }
     if (scan->unordered) {
         text_add(&conditions, " %s ", unordered_word(scan));
         add_condition(&scan->also, &conditions);

@@ -5,6 +5,7 @@
 #include <inttypes.h>
 #include <string.h>
 
+#include "sim/core/certifier/certifier_search.h"
 #include "sim/core/certifier/replay/recording_reader.h"
 
 /* ---- Events ---- */
@@ -174,8 +175,8 @@ static bool take_condition(struct reader_state *state, struct condition *conditi
     return reader_take_integer(state, &condition->modulus) && reader_take_integer(state, &condition->constant);
 }
 
-/* Reads the `q` line that ends a scan: ID STATEMENT TABLE FIRST LAST and a condition. A word for the kind of scan
- * may follow, with a second condition. */
+/* Reads the `q` line that ends a scan: ID STATEMENT TABLE FIRST LAST and a condition. The number of a search
+ * may follow, and a word for the kind of scan with a second condition. */
 static bool event_scan(struct reader_state *state) {
     struct recorded_attempt *attempt = reader_take_member(state, READER_RUNNING);
     struct certifier_scan scan = {0};
@@ -189,6 +190,12 @@ static bool event_scan(struct reader_state *state) {
     }
 
     const char *word = reader_next_word(state);
+    if (strcmp(word, "search") == 0) {
+        if (!reader_take_uint32(state, &scan.search)) {
+            return false;
+        }
+        word = reader_next_word(state);
+    }
     scan.snapshot = strcmp(word, "snapshot") == 0;
     scan.stepwise = strcmp(word, "stepwise") == 0;
     scan.unordered = scan.snapshot || scan.stepwise || strcmp(word, "unordered") == 0;
@@ -452,6 +459,17 @@ static bool event_withdrawn(struct reader_state *state) {
     return reader_take_end(state);
 }
 
+static bool event_omitted(struct reader_state *state) {
+    struct recorded_attempt *attempt = reader_take_member(state, READER_RUNNING);
+    uint32_t search = 0;
+    int64_t key = 0;
+    if (attempt == NULL || !reader_take_uint32(state, &search) || !reader_take_integer(state, &key)) {
+        return false;
+    }
+    certifier_search_omit(state->certifier, attempt->node, search, key);
+    return reader_take_end(state);
+}
+
 static bool event_resumed(struct reader_state *state) {
     struct recorded_attempt *attempt = reader_take_member(state, READER_RUNNING);
     uint32_t statement = 0, from = 0;
@@ -478,6 +496,7 @@ static const struct {
     {"set", event_set},         {"table", event_table},         {"over", event_overwrite},
     {"excused", event_excused}, {"waived", event_waived},       {"assignments", event_assignments},
     {"unused", event_unused},   {"withdrawn", event_withdrawn}, {"resumed", event_resumed},
+    {"omitted", event_omitted},
 };
 
 static bool take_event(struct reader_state *state, const char *word) {
