@@ -167,6 +167,10 @@ static bool search_from(struct certifier *certifier, struct node *closer, struct
         return false;
     }
 
+    /* An edge on an index entry or on a second row may have closed the cycle first. */
+    if (flaw == FLAW_G_SINGLE && certifier_nickname(certifier) == FLAW_COUNT) {
+        certifier_prefer_lost_update(certifier, start);
+    }
     found_cycle(certifier, closer, start, flaw);
     return true;
 }

@@ -73,6 +73,8 @@ bool shortcut_is_unreachable(const struct certifier *certifier, const struct nod
 /* ---- lost_update.c ---- */
 /* cycle_nickname of certifier->cycle, but the assignments decide whether it is a lost update. */
 enum flaw certifier_nickname(const struct certifier *certifier);
+/* Replaces certifier->cycle if there is a cycle on a single row that `writer` has updated. A lost update comes first. */
+void certifier_prefer_lost_update(struct certifier *certifier, struct node *writer);
 
 /* ---- witness.c: describes the first broken promise, or else the first anomaly ---- */
 bool witness_is_wanted(const struct witness *witness, bool breaks);

@@ -10,7 +10,8 @@ struct search {
     struct graph *graph;
     struct node *start;
     enum cycle_sort sort;
-    size_t at; /* the index of the visit whose edges are being followed */
+    const struct edge *row; /* if not NULL, the search follows only edges on the row of this edge */
+    size_t at;              /* the index of the visit whose edges are being followed */
     bool found;
     bool met_predicate; /* an rw edge on a predicate was offered */
     struct edge last;   /* the edge that closes the cycle */
@@ -89,7 +90,8 @@ static void visit(void *context, const struct edge *edge) {
     struct search *search = context;
     int before = search->graph->visits.items[search->at].state;
     search->met_predicate |= edge->kind == EDGE_RW_PREDICATE;
-    if (search->found) {
+    bool is_on_other_row = search->row != NULL && (edge->table != search->row->table || edge->key != search->row->key);
+    if (search->found || is_on_other_row) {
         return;
     }
 
@@ -172,6 +174,10 @@ static bool run(struct search *search, struct cycle *cycle) {
 
 bool cycle_find(struct graph *graph, struct node *start, enum cycle_sort sort, struct cycle *cycle) {
     return run(&(struct search){.graph = graph, .start = start, .sort = sort}, cycle);
+}
+
+bool cycle_find_on_row(struct graph *graph, const struct edge *edge, struct cycle *cycle) {
+    return run(&(struct search){.graph = graph, .start = edge->from, .sort = CYCLE_SINGLE, .row = edge}, cycle);
 }
 
 enum flaw cycle_classify(struct graph *graph, struct node *start, struct cycle *cycle) {

@@ -86,6 +86,22 @@ static bool loses_update(const struct cycle *cycle) {
     return into_reader != NULL && discards(into_reader, updated);
 }
 
+void certifier_prefer_lost_update(struct certifier *certifier, struct node *writer) {
+    enum { SEARCHES_MAX = 32 }; /* each search visits all edges of the writer, which may have updated a whole table */
+    int searches = 0;
+    for (size_t i = 0; i < writer->assignments.count && searches < SEARCHES_MAX; i++) {
+        const struct certifier_assignment *set = &writer->assignments.items[i];
+        bool replaces_columns = set->replaced != 0 && set->changed != UINT32_MAX; /* an index entry has no columns */
+        if (replaces_columns) {
+            searches++;
+            struct edge row = {.from = writer, .table = set->table, .key = set->key};
+            if (cycle_find_on_row(&certifier->graph, &row, &certifier->cycle) && loses_update(&certifier->cycle)) {
+                return;
+            }
+        }
+    }
+}
+
 enum flaw certifier_nickname(const struct certifier *certifier) {
     enum flaw nickname = cycle_nickname(&certifier->cycle);
     if (!certifier->knows_assignments || nickname == FLAW_PHANTOM || cycle_flaw(&certifier->cycle) != FLAW_G_SINGLE) {

@@ -1,0 +1,56 @@
+/* test_sql_indexed.c - a secondary index does not change the verdict of a play. */
+#include <string.h>
+
+#include "sim/core/cc/cc.h"
+#include "sim/sql/play/sql_play.h"
+#include "tests/support/harness.h"
+
+static bool loses_update(const char *algorithm, enum sql_dialect dialect, const char *steps) {
+    SCOPED_TEXT(sql);
+    text_add(&sql,
+             "CREATE TABLE t (id int PRIMARY KEY, n int, m int); CREATE INDEX i ON t (n);\n"
+             "INSERT INTO t VALUES (1, 5, 0), (2, 5, 0);\nT1: BEGIN;\n%sT1: COMMIT;\n",
+             steps);
+    struct sql_script script;
+    struct sql_mistake mistake = {0};
+    struct sql_play play = {0};
+    struct sql_play_request request = {.script = &script, .algorithm = cc_find(algorithm)};
+    assert_true(sql_script_read(&script, sql.bytes, sql.length, dialect, &mistake));
+    assert_true(sql_play_run(&play, &request, &mistake));
+
+    bool loses = play.loses_update;
+    sql_play_free(&play);
+    sql_script_free(&script);
+    return loses;
+}
+
+#define READ  "T1: SELECT n, m FROM t WHERE n > 0;\n"
+#define RIVAL "T2: UPDATE t SET n = 6 WHERE id = 1;\n"
+
+static void a_lost_update_of_an_indexed_column_has_its_name(void **state) {
+    (void)state;
+    static const struct {
+        const char *steps;
+        bool loses;
+    } cases[] = {
+        {READ RIVAL "T1: UPDATE t SET n = 7 WHERE id = 1;\n", true},
+        {READ RIVAL "T1: UPDATE t SET n = 7 WHERE id = 2;\nT1: UPDATE t SET n = 6 WHERE id = 1;\n", true},
+        {READ RIVAL "T1: UPDATE t SET n = n + 1 WHERE id = 1;\n", false},
+        {READ RIVAL "T1: UPDATE t SET m = 1 WHERE id = 1;\n", false},
+        {READ RIVAL READ "T1: UPDATE t SET n = 7 WHERE id = 1;\n", false},
+    };
+    for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
+        assert_int_equal(loses_update("postgres", SQL_POSTGRES, cases[i].steps), cases[i].loses);
+        assert_int_equal(loses_update("oracle", SQL_ORACLE, cases[i].steps), cases[i].loses);
+    }
+}
+
+static void readpast_skips_the_locked_row_of_an_entry(void **state) {
+    (void)state;
+    assert_false(
+        loses_update("sqlserver", SQL_SQLSERVER,
+                     "T1: UPDATE t SET m = 6 WHERE id = 1;\nT2: SELECT m FROM t WITH (READPAST) WHERE n = 5;\n"));
+}
+
+TEST_GROUP(sql_indexed, cmocka_unit_test(a_lost_update_of_an_indexed_column_has_its_name),
+           cmocka_unit_test(readpast_skips_the_locked_row_of_an_entry))
