@@ -77,7 +77,7 @@ static void collect_curve(const struct plan *plan, const struct answer *answer, 
         }
 
         struct dot dot = {.x = probe->value, .y = plan_mean(plan, answer->point, probe->value, slot)};
-        if (!isnan(dot.y)) {
+        if (!isnan(dot.y) && !plan_is_overloaded_at(plan, answer->point, probe->value)) {
             vector_push(&sketch->curve, dot);
             sketch->x_max = fmax(sketch->x_max, dot.x);
             sketch->y_max = fmax(sketch->y_max, dot.y);
