@@ -47,7 +47,7 @@ static void curves_that_all_keep_up_get_no_lines(void **state) {
     curves[1].bottleneck = (struct bottleneck){.cause = CAUSE_CPUS, .share = .99};
     bottlenecks_add(&bottlenecks, "", &lines);
     assert_string_equal(text_string(&lines), "What limits the throughput:\n"
-                                             "2pl: nothing. The system keeps up with the arrivals.\n"
+                                             "2pl: nothing yet. The system keeps up with the arrivals.\n"
                                              "occ: the CPUs. They are 99% busy.\n");
     csv_free(&summary);
 }
@@ -160,7 +160,7 @@ static void a_deadlock_timer_is_named_under_arrivals(void **state) {
         {COLUMNS "400,40,160,50,701,700,50000,49930\n", 40, 700, 10, WAITS},
         {COLUMNS "400,40,160,300,701,700,50000,49930\n", 40, 700, 90, TIMER},
         {COLUMNS "400,40,160,300,701,700,50000,49930\n", 40, 700, 0,
-         "a jam of deadlocks. 700 transactions wait for locks."},
+         "lock waits with deadlocks. 700 transactions wait for locks."},
         {COLUMNS "400,40,160,0,700.2,700,50000,49990\n", 40, 700, 90, TIMER}, /* the timer outlasts the run */
         {COLUMNS "0,0,200,50,701,700,,\n", 0, 700, 90, TIMER},
         {COLUMNS "5,0.5,200,50,701,700,,\n", .5, 700, 0, "no clear cause."},

@@ -21,6 +21,7 @@
     "[experiment]\nalgorithm = " algorithm "\nwarmup = 1s\nduration = 10s\n[cost]\ncpu_access = 10ms\n" \
     "[workload]\nname = hot_row\naccesses = 1\nhot_access = increment\n"
 #define TEN_CLIENTS "[system]\nterminals = 10\n"
+#define ARRIVALS    "[system]\narrival_rate = 100/s\n" HOT_ROW("2pl occ")
 #define SWEEP       HOT_ROW("2pl") "[sweep]\n"
 #define BY_CPUS     TEN_CLIENTS SWEEP "system.cpus = 2 1 4\n"
 #define FAILED_FIT  TEN_CLIENTS HOT_ROW("2pl") "[experiment]\nprice_error = 50%\n"
@@ -36,6 +37,7 @@
 #define CPUS     ": the CPUs. They are 100% busy."
 #define POOL     ": the pool. Transactions queue for a connection 90% of the time."
 #define MAY_RISE ": nothing. More clients would commit more.\n"
+#define KEEPS_UP WHAT ":\n2pl: nothing yet. The system keeps up with the arrivals."
 #define LOCKS    ": lock waits. 9 of 10 clients wait for locks.\n"
 #define ROW_1    ": the hot row (row 1 of counters). 9 of 10 clients wait for it.\n"
 
@@ -74,11 +76,16 @@ static const struct judged_sweep sweeps[] = {
      .lines = WHAT " at pool=8:\n2pl" CPUS "\n"},
     {"arrivals load the smallest pool", "[system]\narrival_rate = 150/s\n" SWEEP "system.mpl = 2 8\n",
      {QUEUED "50", IDLE(150) "0"}, .lines = WHAT " at pool=2:\n2pl" POOL "\n"},
+    {"a large reserve", ARRIVALS, {IDLE(100) "0", QUEUED "50"}, .lines = KEEPS_UP "\nocc" POOL "\n"},
+    {"busy CPUs keep up", ARRIVALS, {BUSY(10) "0", QUEUED "50"},
+     .lines = KEEPS_UP " But the CPUs are nearly saturated.\nocc" POOL "\n"},
+    {"a busy row keeps up", ARRIVALS, {BLOCKED(100, 0) "0", QUEUED "50"},
+     .lines = KEEPS_UP " But lock waits take most of the time, so the limit may be near.\nocc" POOL "\n"},
 
     {"a sample finds the row", TEN_CLIENTS HOT_ROW("2pl"), {BLOCKED(100, 0)}, .lines = WHAT ":\n2pl" ROW_1},
     {"the sample is too slow", TEN_CLIENTS HOT_ROW("2pl"), {BLOCKED(300, 0)}, .lines = WHAT ":\n2pl" LOCKS},
     {"the row of a jam is a symptom", TEN_CLIENTS HOT_ROW("2pl"), {BLOCKED(100, 500)},
-     .lines = WHAT ":\n2pl: a jam of deadlocks. 9 of 10 clients wait for locks.\n"},
+     .lines = WHAT ":\n2pl: lock waits with deadlocks. 9 of 10 clients wait for locks.\n"},
     {"waits.csv names the row", SQL("postgres"), {BLOCKED(100, 0)},
      WHAT ":\npostgres: the hot row (t 1). 9 of 10 clients wait for it.\n", .hottest_sql_row = "t 1"},
     {"the other rows are no row", SQL("postgres"), {BLOCKED(100, 0)}, WHAT ":\npostgres" LOCKS,

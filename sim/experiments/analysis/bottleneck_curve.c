@@ -194,6 +194,20 @@ static struct bottleneck judge_with_samples(struct bottleneck_evidence evidence,
     return bottleneck;
 }
 
+/* A system that keeps up may have hardly any reserve. Returns a sentence that says so, or NULL. */
+static const char *sign_of_near_limit(const struct bottleneck_evidence *evidence) {
+    const double busy_from = .9;
+    const double waiting_from = .8; /* of the time in the system, at a row that is about 90% busy (M/D/1) */
+    if (bottleneck_metric(evidence, "cpu_utilization") >= busy_from) {
+        return "But the CPUs are nearly saturated";
+    }
+    if (bottleneck_metric(evidence, "time_lock_wait_ms") >=
+        waiting_from * bottleneck_metric(evidence, "in_system_ms")) {
+        return "But lock waits take most of the time, so the limit may be near";
+    }
+    return NULL;
+}
+
 /* Like judge_with_samples, for an algorithm from a file. Each bottleneck is found once, and stored with the file. */
 static struct bottleneck judge_own(struct bottleneck_evidence evidence, const struct run_spec *spec, bool may_sample) {
     const struct cells_row *at = evidence.row;
@@ -254,6 +268,9 @@ static struct bottleneck judge(const struct bottleneck_source *source, size_t ro
     }
     bottleneck_count(&evidence, &point->spec, &bottleneck);
     bottleneck.remedy = bottleneck_remedy(bottleneck.cause, &point->spec);
+    if (bottleneck.cause == CAUSE_ARRIVALS) {
+        bottleneck.remedy = sign_of_near_limit(&evidence);
+    }
     if (bottleneck.cause == CAUSE_CPUS && experiment_facts(source->experiment)->assumes_costs &&
         product_dialect(point->spec.algorithm, point->spec.algorithm_options) != SQL_STANDARD) {
         bottleneck.remedy = "Their costs are assumed, so confirm this with --on";
