@@ -273,6 +273,7 @@ static enum exit_code calibrate_and_plan(struct planner_request request, const s
                                                 .experiment = *request.experiment,
                                                 .folder = request.folder != NULL ? request.folder : folder.bytes,
                                                 .fresh = recalibrates,
+                                                .skipping_flag = "--skip-simulation",
                                                 .quiet = request.quiet};
         end = probe_calibrate(&order, &calibration);
     }

@@ -58,4 +58,5 @@ counter() {
     done
     counter app.sql '-- Watch long SELECT statements'
     "$ccsim" run app.sql --on sqlite --dry-run
+    "$ccsim" run app.sql --on postgres --dry-run | grep '^calibrate *= yes'
 }

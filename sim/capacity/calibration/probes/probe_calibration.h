@@ -21,6 +21,7 @@ struct probe_calibration_order {
     int64_t clients_max; /* the server gets no more clients than this; 0: no limit */
     bool fresh, quiet;   /* ignore a stored calibration; print no progress */
     bool skips_figure;
+    const char *skipping_flag; /* the flag with which the command does not calibrate, or NULL */
 };
 
 struct probe_calibration {
