@@ -137,6 +137,7 @@ static void a_run_uses_a_part_of_its_allowance(void **state) {
         double used, allowed;
     } cases[] = {{"p95 < 10ms", 3, 5},
                  {"response_mean_ms < 10", 97 + 150, 1000},
+                 {"mean < 10ms", 97 + 150, 1000},
                  {"abort_rate < 10%", 300, 40},
                  {"gave_up < 10%", 0, 10}};
     for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {

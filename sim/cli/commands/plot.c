@@ -174,6 +174,9 @@ static void refuse_plan(const struct plot_arguments *arguments) {
                     outfile_exists(folder, "trace.csv");
     if (outfile_exists(folder, "plan.html") && !has_runs) {
         fprintf(stderr, "ccsim: %s holds only a plan. Its figure is in %s/plan.html\n", folder, folder);
+        if (outfile_exists(folder, "plan.gp")) {
+            fputs("For a PNG, run this in that folder: gnuplot -e \"picture='plan.png'\" plan.gp\n", stderr);
+        }
         exit(EXIT_CODE_INCOMPLETE);
     }
 }

@@ -296,7 +296,7 @@ static void add_name_sample(const struct chart *chart, const struct curve_names 
     double first_line = name->y + (name->height - LINE * names->font) / 2;
     if (names->shows_lines) {
         chart_add_sample(chart, name->curve, left, first_line, width, out);
-    } else {
+    } else if (names->count > 1) { /* a single symbol would look like a further point */
         chart_add_symbol(chart, name->curve, left + width / 2, first_line, out);
     }
 }

@@ -15,7 +15,7 @@ static const struct {
 } short_names[] = {{"commits/s", "throughput_tps"}, {"throughput", "throughput_tps"}, {"tps", "throughput_tps"},
                    {"aborted", "abort_rate"},       {"wait", "wait_mean_ms"},         {"p50", "response_p50_ms"},
                    {"p95", "response_p95_ms"},      {"p99", "response_p99_ms"},       {"fairness", "fairness_jain"},
-                   {"all_done_s", "burst_s"},       {"succeeded", "commits"}};
+                   {"all_done_s", "burst_s"},       {"succeeded", "commits"},         {"mean", "response_mean_ms"}};
 
 /* The unit of a time is optional. */
 static bool is_spelled(const char *words, const char *name, const struct metric *metric) {
