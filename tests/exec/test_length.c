@@ -162,12 +162,67 @@ static void a_wait_is_compared_with_the_rows_of_its_attempt(void **state) {
         actor.row = waits[i].count - 1;
 
         struct wait_order order = {0};
-        wait_order_note(&order, &actor);
+        wait_order_note(&order, &actor, /*type=*/0);
         assert_int_equal(order.rising, waits[i].rising);
         assert_int_equal(order.falling, waits[i].falling);
     }
 }
 
-TEST_GROUP(length, cmocka_unit_test(a_changing_load_gets_a_calm_lead_in), cmocka_unit_test(few_waves_get_whole_cycles),
+/* Statement 1 has read row 5. Statement 2 then waits for a lower row, and later for a higher one. */
+static void only_locked_rows_of_the_same_tables_cross(void **state) {
+    (void)state;
+    static const struct {
+        bool has_read_waited;
+        int lower_table, higher_table;
+        double crossings;
+    } cases[] = {{true, 1, 1, 2}, {false, 1, 1, 0}, {true, 0, 2, 0}};
+    struct table tables[] = {{.index = 0}, {.index = 1}, {.index = 2}};
+    for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
+        struct row rows[2] = {{.table = &tables[1], .key = 5, .read_statement = 1}};
+        struct actor actor = {.phase = PHASE_READ, .txn = {.statement = 1, .rows = {.items = rows, .count = 1}}};
+        struct wait_order order = {0};
+        wait_order_note(&order, &actor, /*type=*/cases[i].has_read_waited ? 0 : 1);
+
+        actor.row = 1;
+        actor.txn.rows.count = 2;
+        actor.txn.statement = 2;
+        rows[1] = (struct row){.table = &tables[cases[i].lower_table], .key = 1};
+        wait_order_note(&order, &actor, /*type=*/0);
+        rows[1] = (struct row){.table = &tables[cases[i].higher_table], .key = 9};
+        wait_order_note(&order, &actor, /*type=*/0);
+        assert_near(wait_order_crossings(&order), cases[i].crossings, 0);
+    }
+}
+
+static void a_run_goes_on_if_a_deadlock_can_jam_it(void **state) {
+    (void)state;
+    static const struct {
+        const char *settings;
+        bool goes_on;
+    } cases[] = {{"", true}, {"workload.order=by_id", false}, {"algorithm.detect=after(10ms)", false}};
+    for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
+        struct spec spec;
+        SCOPED_TEXT(error);
+        assert_true(spec_open(&spec, "2pl", "bank"));
+        spec_set(&spec,
+                 "algorithm.detect=after(1s) workload.rows=50 system.arrival_rate=150/s cost.round_trip=1ms "
+                 "warmup=1s duration=20s",
+                 &error);
+        spec_set(&spec, cases[i].settings, &error);
+        assert_string_equal(text_string(&error), "");
+        spec.run.finds_length = true;
+
+        struct run_result result;
+        run_simulate(&spec.run, &result);
+        assert_int_equal(result.warmup_seconds > 1, cases[i].goes_on);
+        assert_true(result.live_change < 10000);
+        run_result_free(&result);
+        spec_close(&spec);
+    }
+}
+
+TEST_GROUP(length, cmocka_unit_test(only_locked_rows_of_the_same_tables_cross),
+           cmocka_unit_test(a_run_goes_on_if_a_deadlock_can_jam_it),
+           cmocka_unit_test(a_changing_load_gets_a_calm_lead_in), cmocka_unit_test(few_waves_get_whole_cycles),
            cmocka_unit_test(too_much_work_or_backlog_ends_a_window),
            cmocka_unit_test(a_wait_is_compared_with_the_rows_of_its_attempt))

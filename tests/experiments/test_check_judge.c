@@ -24,7 +24,7 @@ struct check_case {
     const double *values;                      /* replaces the value of each run */
     double memory_s;                           /* replaces the memory */
     size_t overloaded, outlasted, fluctuating; /* numbers of runs */
-    bool is_measured, is_filling, keeps_growing, has_no_pages, is_idle;
+    bool is_measured, is_filling, keeps_growing, has_no_pages, is_idle, may_miss_jam;
     struct type_load report;
     double reports, report_ms; /* over all runs */
 };
@@ -55,6 +55,7 @@ static void add_run(const struct check_case *example, const struct check_questio
     run->is_overloaded = number < example->overloaded;
     run->fluctuates = number < example->fluctuating;
     run->oldest_s = number < example->outlasted ? run->seconds / 4 : 0;
+    run->may_miss_jam = example->may_miss_jam;
     run->is_filling = example->is_filling;
     run->keeps_growing = example->keeps_growing;
     run->time_squares = or_default(example->memory_s * run->times_s, run->time_squares);
@@ -125,6 +126,8 @@ static void check_all(const struct check_case *cases, size_t count) {
 
 static const struct check_case on_latency[] = {
     {"far below the limit", MET, .words = " ms$"},
+    {"a possible jam", LACKS_TIME_FINAL, "may jam this load. Set --duration 1500s", .may_miss_jam = true},
+    {"a count has its time", MET, "in a run of 100 s$", .objective = "deadlocks < 1"},
     {"a single run can show that", MET, "", .runs = 1},
     {"5% are late", MISSED, "it is 200 ms$", .first_late = 50, .late = 50},
     {"one unlucky run", MISSED_OPEN, "(the mean of the runs is 57.", .first_late = 100},

@@ -1,5 +1,7 @@
 #include "sim/core/exec/measure/wait_order.h"
 
+#include <sys/param.h>
+
 #include "sim/core/exec/actor.h"
 
 static void extend_span(struct wait_order_span *span, const struct txn *txn) {
@@ -25,12 +27,62 @@ static void extend_span(struct wait_order_span *span, const struct txn *txn) {
     }
 }
 
-void wait_order_note(struct wait_order *order, struct actor *actor) {
+#define RECENT_MAX 16u /* rows or writes that a wait examines. A scan may have thousands */
+
+static uint64_t bit_of(uint32_t statement) { return statement < 64 ? UINT64_C(1) << statement : 0; }
+
+/* Each algorithm stores its locks differently. So a read counts as a lock if its statement has ever waited. */
+static bool is_locked(const struct txn *txn, size_t row, uint64_t waiting_statements) {
+    for (size_t i = txn->writes.count - MIN(txn->writes.count, RECENT_MAX); i < txn->writes.count; i++) {
+        if (txn->writes.items[i].row == row) {
+            return true;
+        }
+    }
+    return (waiting_statements & bit_of(txn->rows.items[row].read_statement)) != 0;
+}
+
+static void note_pairs(struct wait_order *order, const struct txn *txn, size_t type, const struct row *awaited) {
+    /* SQL may find its rows in one step, and lock them in the next. Rows found since the awaited row may still be free. */
+    bool was_just_found = txn->current.continues && awaited->read_statement + 1 == txn->statement;
+    uint32_t found_at = awaited->read_statement != 0 ? awaited->read_statement : txn->statement;
+    uint64_t *waiting_statements = &order->waiting_statements[type % WAIT_ORDER_TYPES];
+    *waiting_statements |= bit_of(was_just_found ? found_at : txn->statement);
+
+    for (size_t i = txn->rows.count - MIN(txn->rows.count, RECENT_MAX); i < txn->rows.count; i++) {
+        const struct row *row = &txn->rows.items[i];
+        uint64_t locking = row->read_statement < found_at ? *waiting_statements : 0;
+        if (row == awaited || row->table->owner != NULL || !is_locked(txn, i, locking)) {
+            continue;
+        }
+
+        int low = MIN(row->table->index, awaited->table->index);
+        int high = MAX(row->table->index, awaited->table->index);
+        int pair = (high * (high + 1) / 2 + low) % WAIT_ORDER_PAIRS;
+        if (row_comes_before(row, awaited)) {
+            order->pairs[pair].rising++;
+        } else {
+            order->pairs[pair].falling++;
+        }
+    }
+}
+
+double wait_order_crossings(const struct wait_order *order) {
+    double crossings = 0;
+    for (size_t i = 0; i < WAIT_ORDER_PAIRS; i++) {
+        if (order->pairs[i].rising > 0 && order->pairs[i].falling > 0) {
+            crossings += (double)order->pairs[i].rising + (double)order->pairs[i].falling;
+        }
+    }
+    return crossings;
+}
+
+void wait_order_note(struct wait_order *order, struct actor *actor, size_t type) {
     const struct row *awaited = actor_awaited_row(actor);
     if (awaited == NULL) {
         return;
     }
 
+    note_pairs(order, &actor->txn, type, awaited);
     struct wait_order_span *span = &actor->row_span;
     extend_span(span, &actor->txn);
     if (!span->has_rows) {

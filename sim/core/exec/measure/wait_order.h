@@ -7,15 +7,25 @@
 #define CCSIM_CORE_EXEC_MEASURE_WAIT_ORDER_H
 
 #include <stdbool.h>
+#include <stddef.h>
 #include <stdint.h>
 
 struct actor;
+
+#define WAIT_ORDER_PAIRS 256
+#define WAIT_ORDER_TYPES 32
 
 /* Covers the warm-up too. */
 struct wait_order {
     uint64_t rising;  /* waits for a row, by a transaction that had accessed a lower row */
     uint64_t falling; /* waits for a row, by a transaction that had accessed a higher row */
     uint64_t deadlocks;
+    /* The same waits, but counted for each row that the waiter has locked, and by a hash of the two tables. A load with
+     * any fixed order of tables has only one kind in each pair. */
+    struct {
+        uint32_t rising, falling;
+    } pairs[WAIT_ORDER_PAIRS];
+    uint64_t waiting_statements[WAIT_ORDER_TYPES]; /* by type: a bit for each statement number that has waited */
 };
 
 /* The lowest and the highest of an attempt's first `seen` rows. A starving scan waits at each of thousands of rows, so
@@ -28,8 +38,10 @@ struct wait_order_span {
 };
 
 /* Call when the actor begins to wait. */
-void wait_order_note(struct wait_order *order, struct actor *actor);
+void wait_order_note(struct wait_order *order, struct actor *actor, size_t type);
 /* A high estimate of the number of deadlocks that this many attempts have on average. */
 double wait_order_deadlocks(const struct wait_order *order, uint64_t attempts);
+/* The number of waits for which another wait had the opposite order of locks. */
+double wait_order_crossings(const struct wait_order *order);
 
 #endif
