@@ -13,6 +13,9 @@ sed -e 's/^replications.*/replications = 1\nbatches = 20/' -e '/^series/d;/^hist
 head -n 2 sessions.sql >schema.sql
 echo 'CREATE TABLE t (id int PRIMARY KEY, n int); INSERT INTO t VALUES (1, 0);' >table.sql
 echo 'UPDATE t SET n = n + 1 WHERE id = 1;' | tee seed.sql >add.sql
+echo 'UPDATE t SET n = n + 2 WHERE id = 1; -- cpu: 1ms' >add_two.sql
+cp table.sql V2__table.sql
+cp seed.sql V10__seed.sql
 echo '1. yes' >answers.txt
 lost_update='r1(x) r2(x) w1(x) w2(x) c1 c2'
 
@@ -57,6 +60,8 @@ exit_codes() {
     code 'plot: one figure' "$ccsim" plot flags --y p99 --set x_label=users -o p99.svg
     code 'run: --require not met' "$ccsim" run counter.sql -c 1 -o required -q --no-plot --slo 'p99 < 1us' --require met
     code 'run: files with roles' "$ccsim" run table.sql seed.sql@setup add.sql@1 -c 1 -T 1 -o roles -q --no-plot
+    code 'run: migrations out of order' "$ccsim" run V10__seed.sql V2__table.sql add.sql@1 -c 1 -T 1 -o migrated -q --no-plot
+    code 'run: --require same, with other values' "$ccsim" run table.sql add.sql --against add_two.sql -c 1 -T 1 -o other -q --no-plot --require same
     code 'trace: two algorithms' "$ccsim" trace --workload hot_row -a 2pl,occ -o panels --no-plot
     code 'run: a watch' "$ccsim" run watched.sql --on sqlite -c 1 -T 1 --warmup 0 --runs 1 --series 500ms -o watched -q
     code 'play: on a database' "$ccsim" play version_column.sql --on sqlite
