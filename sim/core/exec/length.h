@@ -28,10 +28,6 @@ static inline bool length_is_sized(const struct run_spec *spec) {
 /* Whether the run looks for a *jam*: new transactions pile up behind a deadlock until its timer ends it, and form further
  * deadlocks. A sized run does not, because a plan tests that with a stall. */
 bool length_looks_for_jam(const struct run_spec *spec);
-/* Whether a jam is possible, and the limit on work came before the run had seen enough deadlocks. */
-static inline bool length_may_miss_jam(const struct run_result *result) {
-    return result->ending.may_miss_rare_events && result->ending.deadlock_ns > 0;
-}
 
 /* Runs `spec` with `simulate`, such as run_simulate. A longer window can use up the stock or the jobs of the tables, and
  * would then measure empty work. Such a run is repeated with the last window that had enough. */
