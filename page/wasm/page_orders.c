@@ -36,9 +36,11 @@ static char *answer_with(json_t *(*work)(struct page_exploration *), const char 
         answer = page_answer(json_pack("{s:o}", "error", sql_show_string(text_string(&request.error))));
     } else {
         const struct page_choice *choice = request.choices.items;
-        struct page_exploration search = {.is_sql = sql_script_is_sql("editor", text, strlen(text)),
-                                          .playouts = playouts,
-                                          .input = {text, strlen(text), choice->algorithm, choice->options, 0}};
+        struct page_exploration search = {
+            .is_sql = sql_script_is_sql("editor", text, strlen(text)),
+            .playouts = playouts,
+            .input = {
+                .bytes = text, .length = strlen(text), .algorithm = choice->algorithm, .options = choice->options}};
         answer = page_answer(work(&search));
     }
 
