@@ -221,7 +221,62 @@ static void a_run_goes_on_if_a_deadlock_can_jam_it(void **state) {
     }
 }
 
-TEST_GROUP(length, cmocka_unit_test(only_locked_rows_of_the_same_tables_cross),
+static void a_second_lock_without_an_order_may_cross(void **state) {
+    (void)state;
+    static const struct {
+        uint32_t statement;
+        bool is_entry, continues;
+        double crossings;
+    } waits[] = {{4, false, false, 0}, {2, false, false, 0}, {2, true, false, 0},
+                 {3, true, true, 0},   {4, false, false, 1}, {4, true, false, 2}};
+    struct table table = {0}, index = {.index = 1, .owner = &table};
+    struct row entry = {.table = &index};
+    struct wait_order order = {0};
+    for (size_t i = 0; i < sizeof waits / sizeof *waits; i++) {
+        struct actor actor = {.phase = waits[i].is_entry ? PHASE_READ : PHASE_LOCK_TABLE,
+                              .txn = {.statement = waits[i].statement, .rows = {.items = &entry, .count = 1}}};
+        actor.txn.current.continues = waits[i].continues;
+        wait_order_note(&order, &actor, /*type=*/0);
+        assert_near(wait_order_crossings(&order), waits[i].crossings, 0);
+    }
+}
+
+/* Stands for a run that suspects a jam without a deadlock. Only the rush is simulated. */
+static void suspect_jam(const struct run_spec *spec, struct run_result *result) {
+    if (spec->finds_length) {
+        *result = (struct run_result){.ending = {.may_miss_jam = true, .untested_timer_ns = 1000000000}};
+    } else {
+        run_simulate(spec, result);
+    }
+}
+
+static void a_rush_tests_a_suspected_jam(void **state) {
+    (void)state;
+    static const struct {
+        const char *settings;
+        bool may_jam;
+    } cases[] = {{"system.arrival_rate=30/s", true},
+                 {"system.arrival_rate=30/s workload.order=by_id", false},
+                 {"system.terminals=100 system.think_time=exp(5s)", true},
+                 {"system.terminals=100 system.think_time=exp(5s) workload.order=by_id", false}};
+    for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
+        struct spec spec;
+        SCOPED_TEXT(error);
+        assert_true(spec_open(&spec, "2pl", "bank"));
+        spec_set(&spec, "algorithm.detect=after(1s) workload.rows=50 warmup=1s duration=20s", &error);
+        spec_set(&spec, cases[i].settings, &error);
+        assert_string_equal(text_string(&error), "");
+        spec.run.finds_length = true;
+
+        struct run_result result;
+        length_simulate(&spec.run, &result, suspect_jam);
+        assert_int_equal(result.ending.may_miss_jam, cases[i].may_jam);
+        spec_close(&spec);
+    }
+}
+
+TEST_GROUP(length, cmocka_unit_test(a_second_lock_without_an_order_may_cross),
+           cmocka_unit_test(a_rush_tests_a_suspected_jam), cmocka_unit_test(only_locked_rows_of_the_same_tables_cross),
            cmocka_unit_test(a_run_goes_on_if_a_deadlock_can_jam_it),
            cmocka_unit_test(a_changing_load_gets_a_calm_lead_in), cmocka_unit_test(few_waves_get_whole_cycles),
            cmocka_unit_test(too_much_work_or_backlog_ends_a_window),

@@ -66,8 +66,19 @@ static void note_pairs(struct wait_order *order, const struct txn *txn, size_t t
     }
 }
 
+/* Advisory locks and the index entries of upserts have no known order. So each wait for a second such lock counts. */
+static void note_unordered(struct wait_order *order, const struct txn *txn, size_t type) {
+    uint32_t *first = &order->first_unordered[type % WAIT_ORDER_TYPES];
+    if (*first == 0 || txn->statement < *first) {
+        *first = txn->statement;
+    }
+    if (txn->statement > *first) {
+        order->unordered++;
+    }
+}
+
 double wait_order_crossings(const struct wait_order *order) {
-    double crossings = 0;
+    double crossings = (double)order->unordered;
     for (size_t i = 0; i < WAIT_ORDER_PAIRS; i++) {
         if (order->pairs[i].rising > 0 && order->pairs[i].falling > 0) {
             crossings += (double)order->pairs[i].rising + (double)order->pairs[i].falling;
@@ -78,6 +89,11 @@ double wait_order_crossings(const struct wait_order *order) {
 
 void wait_order_note(struct wait_order *order, struct actor *actor, size_t type) {
     const struct row *awaited = actor_awaited_row(actor);
+    bool is_at_entry = awaited != NULL && awaited->table->owner != NULL;
+    bool has_no_order = actor->phase == PHASE_LOCK_TABLE || is_at_entry;
+    if (has_no_order && !actor->txn.current.continues) {
+        note_unordered(order, &actor->txn, type);
+    }
     if (awaited == NULL) {
         return;
     }

@@ -26,6 +26,9 @@ struct wait_order {
         uint32_t rising, falling;
     } pairs[WAIT_ORDER_PAIRS];
     uint64_t waiting_statements[WAIT_ORDER_TYPES]; /* by type: a bit for each statement number that has waited */
+    uint32_t first_unordered
+        [WAIT_ORDER_TYPES]; /* by type: the first statement that has waited for a lock without an order */
+    uint64_t unordered;     /* such waits of later statements */
 };
 
 /* The lowest and the highest of an attempt's first `seen` rows. A starving scan waits at each of thousands of rows, so
@@ -41,7 +44,7 @@ struct wait_order_span {
 void wait_order_note(struct wait_order *order, struct actor *actor, size_t type);
 /* A high estimate of the number of deadlocks that this many attempts have on average. */
 double wait_order_deadlocks(const struct wait_order *order, uint64_t attempts);
-/* The number of waits for which another wait had the opposite order of locks. */
+/* The number of waits for which another wait may have had the opposite order of locks. */
 double wait_order_crossings(const struct wait_order *order);
 
 #endif
