@@ -88,6 +88,9 @@ static void another_write_of_the_statement_hides_no_miss(void **state) {
         {KEYS "WITH u AS (" MISS ") " HIT, true},
         {KEYS "WITH u AS (" HIT " AND n > 0) " MISS, true},
         {KEYS "WITH s AS (SELECT 1), u AS (" HIT "), v AS (" MISS ") SELECT 1", true},
+        {KEYS "WITH u AS (" HIT
+              " RETURNING n) UPDATE t SET n = 1 FROM (SELECT 1 FROM u WHERE n > 5) f WHERE t.n = :hit",
+         false},
         {KEYS "WITH u AS (DELETE FROM t WHERE n = :miss) " HIT, false},
         {KEYS "WITH u AS (" HIT ") DELETE FROM t WHERE n = :miss", false},
         {KEYS "WITH u AS (" MISS " RETURNING n) INSERT INTO t SELECT 1 WHERE NOT EXISTS (SELECT 1 FROM u)", false},
