@@ -46,6 +46,7 @@ struct likeness rewrites_compare(const char *algorithm, const char *pair) {
     struct likeness likeness = old.spec.run.workload->files.compare(&old.spec.run, &new.spec.run);
     close_version(&old);
     close_version(&new);
+    /* cppcheck-suppress returnDanglingLifetime ; a likeness owns its text */
     return likeness;
 }
 

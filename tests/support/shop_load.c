@@ -13,7 +13,10 @@ static const char *name_of(const void *report, size_t type) {
 }
 
 static struct type_load load_of(const void *report, size_t type) {
-    return type == 0 ? (struct type_load){.weight = 90} : *(const struct type_load *)report;
+    if (type == 0) {
+        return (struct type_load){.weight = 90};
+    }
+    return *(const struct type_load *)report;
 }
 
 static bool is_off(const void *report, size_t type) {

@@ -69,6 +69,7 @@ static struct likeness compare_points(const struct experiment *experiment, size_
     }
     point_free(&new_point);
     point_free(&old_point);
+    /* cppcheck-suppress returnDanglingLifetime ; a likeness owns its text */
     return likeness;
 }
 

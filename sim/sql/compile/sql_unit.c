@@ -127,7 +127,10 @@ void sql_fill(struct sql_unit *unit, int first, int count, int64_t value) {
 }
 
 int sql_count_bit(const struct sql_unit *unit, const struct sql_query *query) {
-    for (size_t i = 0; unit->top != NULL && i < unit->top->changes.count; i++) {
+    if (unit->top == NULL) {
+        return 0;
+    }
+    for (size_t i = 0; i < unit->top->changes.count; i++) {
         if (unit->top->changes.items[i] == query) {
             return sql_write_bit(i);
         }
