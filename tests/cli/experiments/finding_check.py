@@ -135,6 +135,7 @@ def check_leaders(sentence, curves):
     leads = sentence.removesuffix("; no clear lead elsewhere")
     stated = {} if leads == sentence else {x: set(curves) for x in leaders}
     for clause in re.sub(" (commits? the most|ha(s|ve) the lowest p99)", "", leads).split("; "):
+        clause = clause.replace("at every point", f"at {min(leaders)} to {max(leaders)}")
         names, first, last = re.fullmatch(rf"{NAMES} at {RANGE}", clause).groups()
         stated |= {x: names_in(names) for x in leaders if int(first) <= x <= int(last or first)}
     assert stated == leaders
