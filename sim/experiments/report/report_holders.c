@@ -20,7 +20,7 @@ double report_holders_named_share(const struct blames *blames) {
             share += blames_share(blames, holder);
         }
     }
-    return samples >= SAMPLES_MIN ? share : 0;
+    return samples >= (double)SAMPLES_MIN ? share : 0;
 }
 
 static bool same_text(const char *a, const char *b) { return a != NULL && b != NULL && strcmp(a, b) == 0; }

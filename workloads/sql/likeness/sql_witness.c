@@ -293,9 +293,9 @@ static void add_values(const struct sql_witness *witness, const char *expected, 
             return;
         }
         text_add(out, "\nThe sum of %s.%s was %.15g. It is %.15g %s, but %.15g %s.", table, column,
-                 (double)witness->amounts[WITNESS_BEFORE] / MEASURE_UNIT,
-                 (double)witness->amounts[WITNESS_EXPECTED] / MEASURE_UNIT, expected,
-                 (double)witness->amounts[WITNESS_FOUND] / MEASURE_UNIT, found);
+                 (double)witness->amounts[WITNESS_BEFORE] / (double)MEASURE_UNIT,
+                 (double)witness->amounts[WITNESS_EXPECTED] / (double)MEASURE_UNIT, expected,
+                 (double)witness->amounts[WITNESS_FOUND] / (double)MEASURE_UNIT, found);
         return;
     }
 
