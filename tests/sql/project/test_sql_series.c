@@ -83,6 +83,8 @@ static const char *const layouts[][2] = {
     {"T:s U:V2_buy U:View__a C:V4__a U:V3__a@1", "s *V2_buy *View__a *V4__a *V3__a"},
     {"T:s U:U1__a L:R__a", "s U1__a *R__a"},
     {"T:V2__a@setup U:V1__a U:U1__a@setup C:buy", "V2__a V1__a U1__a *buy"},
+    {"A:V3__a A:v10__a T:v1__a U:v2__a U:u2__a U:v2_buy", "v1__a v2__a V3__a v10__a *v2_buy"},
+    {"U:a/v3__a.down A:a/v3__a.up T:b/v1__a U:buy", "b/v1__a a/v3__a.up *buy"},
     /* golang-migrate and sqlx, Diesel, Prisma, Supabase, Drizzle, db-migrate, yoyo, Postgrator, Sqitch */
     {"U:10_a.down U:10_a.up U:1_a.down T:1_a.up C:2_a.up U:buy", "1_a.up 2_a.up 10_a.up *buy"},
     {"U:2026-01-02-120000_a/down U:2026-01-02-120000_a/up T:20250101120000_a/up U:buy",
@@ -94,6 +96,11 @@ static const char *const layouts[][2] = {
     {"U:100000000 U:99999999 U:21 T:20 U:buy", "20 21 99999999 100000000 *buy"},
     {"U:1-a-down T:1-a-up U:2_a_down U:2_a_up U:buy", "1-a-up 2_a_up *buy"},
     {"U:0001.a.rollback T:0001.a U:2.do.a U:2.undo.a U:3.down U:3 U:buy", "0001.a 2.do.a 3 *buy"},
+    {"T:1_a.up U:1_a_down U:2_a.down U:2_a-up U:3_a U:3_a_ROLLBACK U:buy", "1_a.up 2_a-up 3_a *buy"},
+    {"T:2_cool.up U:3_cool_down U:4_cool_down.up U:4_cool_down_down U:buy",
+     "2_cool.up 3_cool_down 4_cool_down.up *buy"},
+    {"T:1_mark U:1_markdown U:2_a_down U:2_a_b_up U:3_set_up U:3_set_up.down U:buy",
+     "1_mark 1_markdown 2_a_down 2_a_b_up 3_set_up *buy"},
     {"T:deploy/b U:deploy/a U:revert/a U:verify/b U:buy", "deploy/b deploy/a *buy"},
     {"U:m/down/1 T:m/up/1 U:n/down/1 U:buy", "m/up/1 *n/down/1 *buy"},
     {"T:a/2 A:b/1 A:b/c/0 U:buy", "a/2 b/1 b/c/0 *buy"},
@@ -205,6 +212,31 @@ static void only_a_migration_ends_at_a_down_mark(void **state) {
     }
 }
 
+static void marks_of_two_tools_are_refused(void **state) {
+    (void)state;
+    static const struct {
+        const char *sql;
+        bool is_refused;
+    } cases[] = {
+        {"-- migrate:up\n" UPDATE "-- Down Migration\n" UNDO, true},
+        {"-- +goose Up\n" UPDATE "-- Down\n" UNDO "-- Down\n", true},
+        {"-- Up Migration\n" UPDATE "-- Down\n" UNDO, true},
+        {"-- +goose Up\n-- Down migration: none\n" UPDATE, false},
+        {"-- +goose Up\n" UPDATE "-- Down migration: none\n", false},
+        {"-- migrate:up\n" UPDATE "-- down\n" UPDATE "-- migrate:down\n" UNDO, false},
+    };
+    for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
+        struct sql_project project = {0};
+        struct sql_copies copies = {0};
+        SCOPED_TEXT(error);
+        text_add(sql_copies_find(&copies, "a.sql"), "%s", cases[i].sql);
+        assert_int_equal(sql_project_add(&project, "a.sql", &copies, &error), !cases[i].is_refused);
+        assert_int_equal(strstr(text_string(&error), "a.sql:3:1: ") != NULL, cases[i].is_refused);
+        sql_copies_free(&copies);
+        sql_project_free(&project);
+    }
+}
+
 static void a_new_version_extends_the_series(void **state) {
     (void)state;
     static const char *const cases[][3] = {
@@ -283,4 +315,4 @@ static void a_refused_migration_asks_for_a_dump(void **state) {
 TEST_GROUP(sql_series, cmocka_unit_test(names_give_the_order_and_the_roles),
            cmocka_unit_test(the_note_names_what_is_sorted_and_skipped),
            cmocka_unit_test(only_a_migration_ends_at_a_down_mark), cmocka_unit_test(a_new_version_extends_the_series),
-           cmocka_unit_test(a_refused_migration_asks_for_a_dump))
+           cmocka_unit_test(marks_of_two_tools_are_refused), cmocka_unit_test(a_refused_migration_asks_for_a_dump))
