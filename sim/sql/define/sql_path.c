@@ -104,6 +104,9 @@ void sql_path_start_sessions(struct sql_path_walk *walk) {
         if (step->search_path != NULL && !step->is_local) {
             leaked = with(arena, leaked, step->search_path);
         }
+        if (step->command == SQL_USE) {
+            walk->database = NULL;
+        }
     }
 
     for (size_t i = 0; i < script->sessions.count; i++) {
@@ -207,16 +210,22 @@ static bool may_hide_path(const struct sql_statement *statement) {
 }
 
 /* ccsim compares names without their case, so it would take two such schemas for one. */
-void sql_path_check_spelling(struct sql_path_walk *walk, const char *name, struct sql_place place) {
+void sql_path_check_spelling(struct sql_path_walk *walk, const char *name, const struct sql_statement *statement) {
+    SCOPED_TEXT(bracketed); /* unlike double quotes, brackets do not make the case count */
+    text_add(&bracketed, "[%s]", name);
+    if (strstr(statement->text, bracketed.bytes) != NULL) {
+        return;
+    }
     for (size_t i = 0; i < walk->spellings.count; i++) {
         const char *known = walk->spellings.items[i];
         if (strcmp(known, name) == 0) {
             return;
         }
         if (sql_same_name(known, name)) {
-            sql_refuse_unmodelled(walk->draft->mistake, place,
-                                  "the schemas \"%s\" and \"%s\" differ only in case. Rename one, or spell them alike",
-                                  known, name);
+            bool runs_on_server = statement->created_schema != NULL || statement->search_path != NULL;
+            sql_refuse_as(
+                walk->draft->mistake, runs_on_server ? SQL_MISTAKE_UNMODELLED : SQL_MISTAKE_WRONG, statement->place,
+                "the schemas \"%s\" and \"%s\" differ only in case. Rename one, or spell them alike", known, name);
             return;
         }
     }
@@ -225,7 +234,7 @@ void sql_path_check_spelling(struct sql_path_walk *walk, const char *name, struc
 
 static void check_spellings(struct sql_path_walk *walk, const struct sql_statement *statement) {
     if (statement->created_schema != NULL) {
-        sql_path_check_spelling(walk, statement->created_schema, statement->place);
+        sql_path_check_spelling(walk, statement->created_schema, statement);
     }
 
     /* A path folds its words to lower case, but MySQL's CREATE SCHEMA does not. */
@@ -234,7 +243,17 @@ static void check_spellings(struct sql_path_walk *walk, const struct sql_stateme
         return;
     }
     for (size_t i = 0; i < path->schemas.count; i++) {
-        sql_path_check_spelling(walk, path->schemas.items[i], statement->place);
+        sql_path_check_spelling(walk, path->schemas.items[i], statement);
+    }
+}
+
+static void follow_use(struct sql_path_walk *walk, const char *database) {
+    struct sql_draft *draft = walk->draft;
+    walk->is_active = has_path(walk->script); /* without a path, the file was written for another product */
+    bool qualifiers_are_schemas = walk->is_active || sql_draft_written(draft) == SQL_SQLSERVER;
+    walk->database = qualifiers_are_schemas || draft->is_in_session ? NULL : database;
+    if (draft->home == NULL || draft->schema->relations.count == 0) {
+        draft->home = walk->database;
     }
 }
 
@@ -250,8 +269,8 @@ void sql_path_follow(struct sql_path_walk *walk, const struct sql_statement *sta
         walk->log_in = walk->log_in == NULL ? path : &unknown_path;
     } else if (path != NULL) {
         set_path(arena, &session->state, path, statement->is_local);
-    } else if (statement->command == SQL_USE) { /* the file was written for another product, unless it has a path */
-        walk->is_active = has_path(walk->script);
+    } else if (statement->command == SQL_USE) {
+        follow_use(walk, statement->name);
     } else if (sql_command_branches(statement->command)) {
         follow_branch(arena, session, statement->command);
     } else {

@@ -1,4 +1,4 @@
-/* sql_path.h - PostgreSQL's search_path. Private to this folder.
+/* sql_path.h - PostgreSQL's search_path and MySQL's USE. Private to this folder.
  *
  * ccsim writes the schema into each name before anything runs, so no later stage knows of a path. A statement may run
  * under several paths, for example behind an \if. sql_path.c finds them, and sql_resolve.c refuses a name on which
@@ -18,6 +18,7 @@ struct sql_path_walk {
     struct sql_script *script;
     bool is_active;                       /* false if the script's product has no search path */
     const struct sql_search_path *log_in; /* the latest path for later sessions, or NULL */
+    const char *database; /* from the latest USE of the set-up. NULL once the sessions may choose their own */
     struct sql_names created_schemas;
     struct sql_names spellings; /* of the schemas that exist or that a statement has named */
     struct sql_path_session *setup, *sessions;
@@ -30,7 +31,7 @@ void sql_path_start_sessions(struct sql_path_walk *walk);
 void sql_path_follow(struct sql_path_walk *walk, const struct sql_statement *statement);
 struct sql_path_set sql_path_current(const struct sql_path_walk *walk, int session);
 /* Refuses the name of a schema if an earlier name differs from it only in case. */
-void sql_path_check_spelling(struct sql_path_walk *walk, const char *name, struct sql_place place);
+void sql_path_check_spelling(struct sql_path_walk *walk, const char *name, const struct sql_statement *statement);
 
 /* Gives a schema to the names of the statement that have none. Call it before its DDL is applied. */
 void sql_resolve_statement(struct sql_path_walk *walk, struct sql_statement *statement);

@@ -40,6 +40,7 @@ static void add_outcome(const char *sql, enum sql_dialect dialect, struct text *
 
     if (mistake.found) {
         text_add(out, "%s", text_string(&mistake.message));
+        text_add(out, "%s", mistake.kind == SQL_MISTAKE_WRONG ? " <wrong>" : " <other>");
     } else if (script.invariants.count > 0) {
         text_add(out, "%s", sql_server_holds(&server, script.invariants.items) ? "<true>" : "<false>");
     } else {
@@ -193,6 +194,14 @@ static void schemas_must_differ_in_more_than_case(void **state) {
         {TYPE "SELECT * FROM \"A\".t;", "only in case"},
         {"CREATE TABLE \"A\".u (n int);" TYPE READ, "only in case"},
         {"CREATE TABLE u (n int REFERENCES \"A\".t);" TYPE READ, "only in case"},
+        {"CREATE TABLE \"PUBLIC\".u (n int);" TYPE READ, "alike <wrong>"},
+        {"CREATE SCHEMA \"B\";" TYPE READ, "alike <other>"},
+        {"DROP TABLE IF EXISTS \"A\".t;" TYPE READ, "only in case"},
+        {"DROP TABLE IF EXISTS \"C\".t;" TYPE READ, "<public>"},
+        {"ALTER SCHEMA A RENAME TO \"A\";" TYPE "SELECT * FROM \"A\".t;", "<A>"},
+        {"ALTER SCHEMA b RENAME TO \"A\";" TYPE "SELECT * FROM \"A\".t;", "only in case"},
+        {"DROP SCHEMA c; CREATE SCHEMA \"C\";" TYPE READ, "<public>"},
+        {"CREATE SCHEMA [D]; CREATE TABLE [D].t (n int);" TYPE "SELECT * FROM d.t;", "<d>"},
         {TYPE "SELECT * FROM A.t;", "<a>"},
         {TYPE "SELECT TOP 1 * FROM [A].[t] WITH (UPDLOCK);", "<A>"},
         {"CREATE VIEW A.v AS SELECT 1; CREATE DATABASE \"A\";" TYPE A READ, "<a>"},
@@ -213,6 +222,25 @@ static void schemas_must_differ_in_more_than_case(void **state) {
     add_outcome("CREATE DATABASE shop; CREATE DATABASE IF NOT EXISTS Shop; CREATE TABLE t (n int);" TYPE READ,
                 SQL_MYSQL, &outcome);
     assert_non_null(strstr(outcome.bytes, "only in case"));
+}
+
+#define TWO_DATABASES "USE c; CREATE TABLE u (n int); USE b; DROP TABLE IF EXISTS u; CREATE TABLE u (m int);"
+
+static void use_chooses_the_database_of_a_name(void **state) {
+    (void)state;
+    static const struct path_case cases[] = {
+        {"USE c; CREATE TABLE u (n int); DROP TABLE IF EXISTS c.u;\nINSERT INTO u VALUES (1);" TYPE READ, "no table u"},
+        {"USE c; CREATE TABLE c.u (n int); DROP TABLE u;\nINSERT INTO c.u VALUES (1);" TYPE READ, "no table u"},
+        {"USE c; CREATE TABLE u (n int); CREATE TABLE c.u (n int);" TYPE READ, "exists already"},
+        {"USE c; CREATE TABLE u (n int); DROP TABLE IF EXISTS b.u;" HOLDS("count(n) = 0 FROM u"), "<true>"},
+        {"USE c; ALTER TABLE IF EXISTS c.t ADD x int;" HOLDS("count(x) = 0 FROM t"), "<true>"},
+        {"DROP TABLE t; USE b; ALTER TABLE t ADD x int;" HOLDS("count(x) = 0 FROM b.t"), "<true>"},
+        {TWO_DATABASES "INSERT INTO u (m) VALUES (1);" HOLDS("count(n) = 0 FROM c.u"), "<true>"},
+        {TWO_DATABASES "\nT1: TRUNCATE u;", "<b>"},
+        {TWO_DATABASES TYPE "USE c; SELECT * FROM u;", "<public>"}, /* the session applies USE */
+    };
+    check_cases(cases, sizeof cases / sizeof *cases, SQL_MARIADB);
+    check_cases(cases, sizeof cases / sizeof *cases, SQL_POSTGRES);
 }
 
 static void the_steps_of_a_spec_run_in_any_order(void **state) {
@@ -350,6 +378,7 @@ TEST_GROUP(sql_path, cmocka_unit_test(a_name_that_may_find_another_table_gets_a_
            cmocka_unit_test(the_path_follows_transactions_and_branches),
            cmocka_unit_test(a_migration_may_rebuild_only_an_empty_table),
            cmocka_unit_test(the_steps_of_a_spec_run_in_any_order), cmocka_unit_test(each_schema_has_its_own_objects),
+           cmocka_unit_test(use_chooses_the_database_of_a_name),
            cmocka_unit_test(schemas_must_differ_in_more_than_case),
            cmocka_unit_test(the_flush_setting_of_innodb_names_its_flag),
            cmocka_unit_test(tracked_parameters_do_not_keep_the_connection))
