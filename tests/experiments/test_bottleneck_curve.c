@@ -45,7 +45,7 @@ struct judged_sweep {
     const char *name, *config;
     const char *points[4]; /* the metrics, in the order of the experiment's points */
     const char *lines;
-    const char *axis, *hottest_sql_row;
+    const char *axis, *hottest_sql_row, *holder_activity;
     bool is_on_server;
 };
 
@@ -90,6 +90,9 @@ static const struct judged_sweep sweeps[] = {
      WHAT ":\npostgres: the hot row (t 1). 9 of 10 clients wait for it.\n", .hottest_sql_row = "t 1"},
     {"the other rows are no row", SQL("postgres"), {BLOCKED(100, 0)}, WHAT ":\npostgres" LOCKS,
      .hottest_sql_row = BLAME_OTHER_ROWS},
+    {"waits.csv shows deadlocks", SQL("postgres"), {BLOCKED(100, 0)},
+     WHAT ":\npostgres: deadlocks. Waits for the timer that ends them take 90% of the time.\n",
+     .hottest_sql_row = BLAME_OTHER_ROWS, .holder_activity = BLAME_IN_DEADLOCK},
 
     {"a product with assumed costs", SQL("postgres"), {BUSY(10)},
      .lines = WHAT ":\npostgres" CPUS " Their costs are assumed, so confirm this with --on.\n"},
@@ -135,6 +138,9 @@ static void add_limits(const struct judged_sweep *sweep, struct text *lines) {
         text_clear(&rows);
         text_add(&rows, "algorithm,workload,replication,kind,cause,count,wait_ms\npostgres,sql,1,row,%s,9,9\n",
                  sweep->hottest_sql_row);
+        if (sweep->holder_activity != NULL) {
+            text_add(&rows, "postgres,sql,1,%s,%s,9,9\n", blame_kind_names[BLAME_HOLDING], sweep->holder_activity);
+        }
         assert_true(csv_parse(&waits, rows.bytes, "waits.csv"));
     }
 

@@ -159,6 +159,19 @@ static double add_hottest_row(const struct blames *blames, struct text *out) {
     return blames_share(blames, hottest);
 }
 
+/* The share of the waits of SQL that are in or behind a deadlock. A sample misses a jam that begins late in a run. */
+static double deadlock_share_of(const struct blames *blames) {
+    double share = 0;
+    const struct blame_entry *entry = NULL;
+    while ((entry = blames_next_of(blames, entry, BLAME_HOLDING)) != NULL) {
+        const char *cause = entry->words[BLAME_CAUSE];
+        if (cause != NULL && strcmp(cause, BLAME_IN_DEADLOCK) == 0) {
+            share += blames_share(blames, entry);
+        }
+    }
+    return share;
+}
+
 static struct bottleneck judge_with_samples(struct bottleneck_evidence evidence, const struct run_spec *spec,
                                             bool may_sample) {
     struct run_result first = {0}, second = {0};
@@ -250,6 +263,7 @@ static struct bottleneck judge(const struct bottleneck_source *source, size_t ro
     if (has_sql_waits) {
         evidence.sql_row_share = add_hottest_row(&blames, &sql_row);
         evidence.sql_row = text_string(&sql_row);
+        evidence.sql_deadlock_share = deadlock_share_of(&blames);
     }
     blames_free(&blames);
 

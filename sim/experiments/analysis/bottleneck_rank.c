@@ -36,10 +36,10 @@ double bottleneck_deadlock_victims(const struct bottleneck_evidence *evidence) {
 
 double bottleneck_deadlock_share(const struct bottleneck_evidence *evidence) {
     const struct hotspots *hotspots = evidence->hotspots;
-    if (hotspots == NULL || hotspots->waiters == 0) {
-        return 0;
+    double share = evidence->sql_deadlock_share;
+    if (hotspots != NULL && hotspots->waiters > 0) {
+        share = (double)hotspots->deadlocked / (double)hotspots->waiters;
     }
-    double share = (double)hotspots->deadlocked / (double)hotspots->waiters;
     return share >= DEADLOCKS_FROM ? share : 0;
 }
 
