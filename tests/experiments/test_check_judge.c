@@ -126,7 +126,7 @@ static void check_all(const struct check_case *cases, size_t count) {
 
 static const struct check_case on_latency[] = {
     {"far below the limit", MET, .words = " ms$"},
-    {"a possible jam", LACKS_TIME_FINAL, "may jam this load. Set --duration 1500s", .may_miss_jam = true},
+    {"a possible jam", LACKS_TIME_FINAL, "may jam this load. Lock in one order", .may_miss_jam = true},
     {"a count has its time", MET, "in a run of 100 s$", .objective = "deadlocks < 1"},
     {"a single run can show that", MET, "", .runs = 1},
     {"5% are late", MISSED, "it is 200 ms$", .first_late = 50, .late = 50},
@@ -186,11 +186,11 @@ static const struct check_case on_length[] = {
 
 /* The advised duration is 1.5 * 30 reports / their rate / 4 runs. */
 static const struct check_case on_rare_types[] = {
-    {"its own rate", LACKS_TIME, "report ran only 0 times. Set --duration 45s", RATE(0.25)},
+    {"its own rate", LACKS_TIME, "report never ran. Set --duration 45s", RATE(0.25)},
     {"a tenth of 10/s", LACKS_TIME, "--duration 11s", .report.weight = 10},
     {"without a rate, once in 400 s", LACKS_TIME, "--duration 4500s", CLIENT},
-    {"nothing ran", LACKS_TIME, "page ran only 0 times. Set --duration 4500s", .has_no_pages = true},
-    {"the rarer type is named", LACKS_TIME, "report ran", RATE(0.001), .has_no_pages = true},
+    {"nothing ran", LACKS_TIME, "page never ran. Set --duration 4500s", .has_no_pages = true},
+    {"the rarer type is named", LACKS_TIME, "report never ran", RATE(0.001), .has_no_pages = true},
     {"once in 30 years", LACKS_TIME, "No run is long enough", RATE(1e-9)},
     {"two short reports", LACKS_TIME, "only 2 times", RATE(1), .reports = 2, .report_ms = 90},
     {"three short reports", MET, "", RATE(1), .reports = 3, .report_ms = 90},
@@ -203,7 +203,7 @@ static const struct check_case on_rare_types[] = {
     {"no value, and no report", OPEN, "no value for it, but report ran", RATE(1), .is_idle = true},
 
     {"one overloaded run", MISSED, "its arrivals$", .overloaded = 1},
-    {"a long report explains it", LACKS_TIME, "report ran", .overloaded = 1, LONG_REPORT},
+    {"a long report explains it", LACKS_TIME, "report never ran", .overloaded = 1, LONG_REPORT},
     {"but not in half of the runs", MISSED, "keep up", .overloaded = 2, LONG_REPORT},
     {"nor after a stall", MISSED, "backlog drains", .overloaded = 1, LONG_REPORT, .load = SHOP_STALL},
     {"nor on a server", MISSED, "keep up", .overloaded = 1, RATE(1), .report_ms = 30000, SERVER},

@@ -25,10 +25,6 @@ static inline bool length_is_sized(const struct run_spec *spec) {
     return spec->finds_length && spec->size.transactions > 0;
 }
 
-/* Whether the run looks for a *jam*: new transactions pile up behind a deadlock until its timer ends it, and form further
- * deadlocks. A sized run does not, because a plan tests that with a stall. */
-bool length_looks_for_jam(const struct run_spec *spec);
-
 /* Runs `spec` with `simulate`, such as run_simulate. A longer window can use up the stock or the jobs of the tables, and
  * would then measure empty work. Such a run is repeated with the last window that had enough. */
 void length_simulate(const struct run_spec *spec, struct run_result *result,

@@ -61,7 +61,7 @@ spike=(--rate '20/s 10s, 60/s 5s, 20/s' -T 30)
 @test "a type that hardly ran is named, with a length that decides" {
     write_shop 2000 2s
     simulate --rate 50 -T 20 --runs 3 --slo 'page.p99 < 1s'
-    verdict_is undecided 'report ran only'
+    verdict_is undecided 'but report '
     read -ra flags < <(jq -r .verdict.text run.json | grep -o -- '--duration [0-9]*s --replications [0-9]*')
     simulate --rate 50 --slo 'page.p99 < 1s' "${flags[@]}"
     verdict_is met

@@ -41,6 +41,19 @@ static bool is_locked(const struct txn *txn, size_t row, uint64_t waiting_statem
     return (waiting_statements & bit_of(txn->rows.items[row].read_statement)) != 0;
 }
 
+static size_t position_of(struct wait_order *order, const struct table *table) {
+    for (size_t i = 0; i < order->table_count; i++) {
+        if (order->table_indexes[i] == table->index) {
+            return i;
+        }
+    }
+
+    if (order->table_count < WAIT_ORDER_TABLES) {
+        order->table_indexes[order->table_count++] = table->index;
+    }
+    return order->table_count - 1;
+}
+
 static void note_pairs(struct wait_order *order, const struct txn *txn, size_t type, const struct row *awaited) {
     /* SQL may find its rows in one step, and lock them in the next. Rows found since the awaited row may still be free. */
     bool was_just_found = txn->current.continues && awaited->read_statement + 1 == txn->statement;
@@ -55,14 +68,14 @@ static void note_pairs(struct wait_order *order, const struct txn *txn, size_t t
             continue;
         }
 
-        int low = MIN(row->table->index, awaited->table->index);
-        int high = MAX(row->table->index, awaited->table->index);
-        int pair = (high * (high + 1) / 2 + low) % WAIT_ORDER_PAIRS;
-        if (row_comes_before(row, awaited)) {
-            order->pairs[pair].rising++;
+        size_t held = position_of(order, row->table);
+        size_t wanted = position_of(order, awaited->table);
+        if (held == wanted && row_comes_before(awaited, row)) {
+            order->falling_within[held]++;
         } else {
-            order->pairs[pair].falling++;
+            order->pairs[held][wanted]++;
         }
+        order->second_waits++;
     }
 }
 
@@ -77,11 +90,29 @@ static void note_unordered(struct wait_order *order, const struct txn *txn, size
     }
 }
 
+/* Adds the bit of each table to which a chain of waits leads from `table`. */
+static void add_reached(const struct wait_order *order, size_t table, uint32_t *reached) {
+    *reached |= 1U << table;
+    for (size_t next = 0; next < order->table_count; next++) {
+        if (order->pairs[table][next] > 0 && (*reached & (1U << next)) == 0) {
+            add_reached(order, next, reached);
+        }
+    }
+}
+
 double wait_order_crossings(const struct wait_order *order) {
     double crossings = (double)order->unordered;
-    for (size_t i = 0; i < WAIT_ORDER_PAIRS; i++) {
-        if (order->pairs[i].rising > 0 && order->pairs[i].falling > 0) {
-            crossings += (double)order->pairs[i].rising + (double)order->pairs[i].falling;
+    for (size_t wanted = 0; wanted < order->table_count; wanted++) {
+        if (order->pairs[wanted][wanted] > 0 && order->falling_within[wanted] > 0) {
+            crossings += (double)order->pairs[wanted][wanted] + (double)order->falling_within[wanted];
+        }
+
+        uint32_t reached = 0;
+        add_reached(order, wanted, &reached);
+        for (size_t held = 0; held < order->table_count; held++) {
+            if (held != wanted && (reached & (1U << held)) != 0) {
+                crossings += (double)order->pairs[held][wanted];
+            }
         }
     }
     return crossings;
