@@ -77,7 +77,7 @@ static bool is_expected(const struct check_case *example, const struct check_que
     SCOPED_TEXT(reason);
     struct check_answer found = check_judge(question, &reason), wanted = answers[example->expected];
     text_add(&reason, "$");
-    if (strstr(example->words, "report ran") != NULL) {
+    if (strstr(example->words, "report never ran") != NULL || strstr(example->words, "report ran") != NULL) {
         assert_string_equal(check_rare_type(question), "report");
     }
 
@@ -199,11 +199,12 @@ static const struct check_case on_rare_types[] = {
     {"a client is always present", MET, "", CLIENT, .reports = 1},
     {"a server needs one report", MET, "", RATE(1), .reports = 1, SERVER},
     {"a lower limit", MET, "without report, which never ran", RATE(1), .objective = "commits > 100"},
-    {"a maximum gets no further runs", LACKS_TIME_FINAL, "report ran", RATE(1), .objective = "response_max_ms < 1s"},
-    {"no value, and no report", OPEN, "no value for it, but report ran", RATE(1), .is_idle = true},
+    {"a maximum gets no further runs", LACKS_TIME_FINAL, "report never ran", RATE(1),
+     .objective = "response_max_ms < 1s"},
+    {"no value, and no report", OPEN, "no value for it, but report never ran", RATE(1), .is_idle = true},
 
     {"one overloaded run", MISSED, "its arrivals$", .overloaded = 1},
-    {"a long report explains it", LACKS_TIME, "report never ran", .overloaded = 1, LONG_REPORT},
+    {"a long report explains it", LACKS_TIME, "report ran", .overloaded = 1, LONG_REPORT},
     {"but not in half of the runs", MISSED, "keep up", .overloaded = 2, LONG_REPORT},
     {"nor after a stall", MISSED, "backlog drains", .overloaded = 1, LONG_REPORT, .load = SHOP_STALL},
     {"nor on a server", MISSED, "keep up", .overloaded = 1, RATE(1), .report_ms = 30000, SERVER},
