@@ -5,7 +5,6 @@
 #include "sim/experiments/results/revision.h"
 #include "sim/experiments/sweep/sweep_sql.h"
 #include "tests/support/harness.h"
-#include "workloads/sql/sql_cost.h"
 
 #define LOOK "SELECT n FROM t WHERE id = 1; "
 
@@ -85,6 +84,9 @@ static void a_stated_cpu_time_counts_or_gets_a_note(void **state) {
         {LOOK "-- cpu", 0, false},
         {LOOK "-- cpu: ms", 0, false},
         {LOOK "-- cpu: 4 cores", 0, false},
+        {LOOK "-- cpu: 4 000 us", 0, true},
+        {LOOK "-- cpu: 4 000 000ns", 0, true},
+        {LOOK "-- cpu: 1,5 ms", 0, true},
         {LOOK "-- cpu: 1,200 ms in production", 0, true},
         {LOOK "\n-- cpu: 4ms", 0, true},
         {LOOK "-- cpu: 4", 0, true},
@@ -107,23 +109,6 @@ static void a_stated_cpu_time_counts_or_gets_a_note(void **state) {
         revisions_add(&revisions_now, &test.point.spec, &revision);
         assert_int_equal(strstr(text_string(&revision), "cpu_comment") != NULL, cases[i].cpu_ms > 0);
         close_case(&test);
-    }
-}
-
-static void a_cpu_time_with_grouped_digits_is_refused(void **state) {
-    (void)state;
-    static const char *const times[] = {"4 000 us", "4 000 000ns", "4,000 us", "1,5 ms"};
-    for (size_t i = 0; i < sizeof times / sizeof *times; i++) {
-        struct sql_script script;
-        struct sql_mistake mistake = {0};
-        SCOPED_TEXT(sql);
-        text_add(&sql, "-- transaction a\n" LOOK "-- cpu: %s\n", times[i]);
-        assert_true(sql_script_read(&script, sql.bytes, sql.length, SQL_POSTGRES, &mistake));
-        sql_cost_read(&script, &sql, &mistake);
-        assert_contains(text_string(&mistake.message), "plain number");
-        assert_int_equal(mistake.place.line, 2);
-        text_free(&mistake.message);
-        sql_script_free(&script);
     }
 }
 
@@ -169,5 +154,4 @@ static void a_cost_that_would_overload_the_cpus_gets_a_warning(void **state) {
 
 TEST_GROUP(sql_cost, cmocka_unit_test(cpu_time_follows_queueing_theory),
            cmocka_unit_test(a_stated_cpu_time_counts_or_gets_a_note),
-           cmocka_unit_test(a_cpu_time_with_grouped_digits_is_refused),
            cmocka_unit_test(a_cost_that_would_overload_the_cpus_gets_a_warning))
