@@ -45,6 +45,35 @@ static void a_lost_update_of_an_indexed_column_has_its_name(void **state) {
     }
 }
 
+#define ENTRIES "T1: SELECT n FROM t WHERE n > 0;\n"
+#define WRITE   "T1: UPDATE t SET n = 7 WHERE id = 1;\n"
+
+static void a_read_of_an_index_alone_can_lose_an_update(void **state) {
+    (void)state;
+    static const struct {
+        const char *steps;
+        bool loses_at_rr, loses_at_rc;
+    } cases[] = {
+        {ENTRIES RIVAL WRITE, true, true},
+        {ENTRIES RIVAL "T1: UPDATE t SET n = 6 WHERE id = 1;\n", true, true},
+        {ENTRIES RIVAL "T1: UPDATE t SET n = 7 WHERE n > 0;\n", true, true},
+        {ENTRIES RIVAL "T1: UPDATE t SET m = 1 WHERE id = 1;\n" WRITE, true, true},
+        {ENTRIES RIVAL "T3: UPDATE t SET n = 2 WHERE id = 1;\n" WRITE, true, true},
+        {ENTRIES RIVAL ENTRIES "T3: UPDATE t SET n = 2 WHERE id = 1;\n" WRITE, true, true},
+        {ENTRIES RIVAL ENTRIES WRITE, true, false},
+        {ENTRIES RIVAL READ WRITE, true, false},
+        {ENTRIES RIVAL "T1: UPDATE t SET n = n + 1 WHERE id = 1;\n", false, false},
+        {ENTRIES RIVAL "T1: UPDATE t SET m = 1 WHERE id = 1;\n", false, false},
+        /* T1 reads only the entry of row 2. */
+        {"T2: UPDATE t SET n = 50 WHERE id = 2;\nT1: SELECT n FROM t WHERE n = 50;\nT2: UPDATE t SET n = n + 1;\n" WRITE,
+         false, false},
+    };
+    for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
+        assert_int_equal(loses_update("mysql", SQL_MYSQL, cases[i].steps), cases[i].loses_at_rr);
+        assert_int_equal(loses_update("innodb-rc", SQL_MYSQL, cases[i].steps), cases[i].loses_at_rc);
+    }
+}
+
 static void readpast_skips_the_locked_row_of_an_entry(void **state) {
     (void)state;
     assert_false(
@@ -53,4 +82,5 @@ static void readpast_skips_the_locked_row_of_an_entry(void **state) {
 }
 
 TEST_GROUP(sql_indexed, cmocka_unit_test(a_lost_update_of_an_indexed_column_has_its_name),
+           cmocka_unit_test(a_read_of_an_index_alone_can_lose_an_update),
            cmocka_unit_test(readpast_skips_the_locked_row_of_an_entry))

@@ -38,6 +38,7 @@ struct certifier {
     VECTOR(struct read) strays; /* working space for sorting the reads of a scan */
     VECTOR(char *) tables;
     VECTOR(bool) labelled; /* for each table: whether certifier_hide_keys was called */
+    VECTOR(int) owners;    /* for each table: the table that certifier_index has named, or -1 */
     FILE *record;
     int64_t recorded_ns;
     char recorded_name[32];

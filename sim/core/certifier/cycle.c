@@ -156,6 +156,9 @@ static bool run(struct search *search, struct cycle *cycle) {
     graph->visits.count = 0;
     struct visit first = {.by = {.to = search->start}};
     vector_push(&graph->visits, first);
+    if (search->row != NULL && search->row->to != NULL) {
+        visit(search, search->row);
+    }
 
     for (; search->at < graph->visits.count; search->at++) {
         const struct visit *from = &graph->visits.items[search->at];

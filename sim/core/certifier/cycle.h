@@ -25,7 +25,8 @@ struct cycle {
 
 /* Finds the shortest cycle of the given sort that starts and ends at `start`. Returns false if there is none. */
 bool cycle_find(struct graph *graph, struct node *start, enum cycle_sort sort, struct cycle *cycle);
-/* Finds a CYCLE_SINGLE through the source of the edge. All its edges are on the row of that edge. */
+/* Finds a CYCLE_SINGLE through the source of the edge. All its edges are on the row of that edge. If the edge has a
+ * target, the search follows it too, although the graph lacks it. */
 bool cycle_find_on_row(struct graph *graph, const struct edge *edge, struct cycle *cycle);
 
 /* Finds the simplest kind of cycle through `start`, stores it in `cycle`, and returns its Adya class. Returns

@@ -8,6 +8,7 @@
 #include <inttypes.h>
 
 #include "sim/core/certifier/certifier_private.h"
+#include "sim/core/certifier/certifier_search.h"
 
 void certifier_expect_assignments(struct certifier *certifier) {
     certifier->knows_assignments = true;
@@ -23,6 +24,20 @@ void certifier_assign(struct certifier *certifier, struct node *txn, const struc
                        recording_name(certifier, txn), assignment->statement, (unsigned)assignment->table,
                        assignment->key, assignment->changed, assignment->replaced, assignment->informed_before);
     }
+}
+
+static bool is_index_of(const struct certifier *certifier, uint16_t table, uint16_t owner) {
+    return table < certifier->owners.count && certifier->owners.items[table] == owner;
+}
+
+void certifier_index(struct certifier *certifier, uint16_t table, uint16_t owner) {
+    if (certifier->record != NULL && !is_index_of(certifier, table, owner)) {
+        recording_line(certifier, "index %u %u", (unsigned)table, (unsigned)owner);
+    }
+    while (certifier->owners.count <= table) {
+        vector_push(&certifier->owners, -1);
+    }
+    certifier->owners.items[table] = owner;
 }
 
 /* The columns of the edge's row that its source has written. */
@@ -86,6 +101,37 @@ static bool loses_update(const struct cycle *cycle) {
     return into_reader != NULL && discards(into_reader, updated);
 }
 
+/* Returns the transaction that has removed an index entry of the row, after `reader` read that entry. Returns NULL if there
+ * is none, or if the reader saw a newer entry before its first write of the row. */
+static struct node *remover_of_entry(struct certifier *certifier, const struct node *reader, uint16_t table,
+                                     int64_t key) {
+    const struct certifier_assignment *first = reader->assignments.items;
+    while (first->table != table || first->key != key) {
+        first++;
+    }
+
+    struct node *remover = NULL;
+    size_t end = read_list_since(&reader->accesses, first->informed_before);
+    for (size_t i = 0; i < end; i++) {
+        const struct read *read = &reader->accesses.items[i];
+        if (read->kind != READ_VERSION || !read_gives_edges(read) || !is_index_of(certifier, read->table, table)) {
+            continue;
+        }
+
+        struct install *seen;
+        const struct install *next = chains_after(&certifier->graph.chains, read, &seen);
+        bool is_of_row = seen != NULL && seen->after == key;
+        if (is_of_row && remover != NULL && seen->writer_seq >= remover->seq) {
+            remover = NULL;
+        }
+        bool is_stale = next != NULL && next->before == key && next->writer != reader;
+        if (is_stale && remover == NULL) {
+            remover = next->writer;
+        }
+    }
+    return remover;
+}
+
 void certifier_prefer_lost_update(struct certifier *certifier, struct node *writer) {
     enum { SEARCHES_MAX = 32 }; /* each search visits all edges of the writer, which may have updated a whole table */
     int searches = 0;
@@ -94,7 +140,8 @@ void certifier_prefer_lost_update(struct certifier *certifier, struct node *writ
         bool replaces_columns = set->replaced != 0 && set->changed != UINT32_MAX; /* an index entry has no columns */
         if (replaces_columns) {
             searches++;
-            struct edge row = {.from = writer, .table = set->table, .key = set->key};
+            struct edge row = {.from = writer, .kind = EDGE_RW, .table = set->table, .key = set->key};
+            row.to = remover_of_entry(certifier, writer, set->table, set->key);
             if (cycle_find_on_row(&certifier->graph, &row, &certifier->cycle) && loses_update(&certifier->cycle)) {
                 return;
             }

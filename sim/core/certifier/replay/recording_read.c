@@ -399,6 +399,15 @@ static bool event_table(struct reader_state *state) {
     return reader_take_end(state);
 }
 
+static bool event_index(struct reader_state *state) {
+    uint16_t table = 0, owner = 0;
+    if (!reader_take_table(state, &table) || !reader_take_table(state, &owner)) {
+        return false;
+    }
+    certifier_index(state->certifier, table, owner);
+    return reader_take_end(state);
+}
+
 /* An `excused` line allows reads of aborted writes, unless the caller chose the level. */
 static bool event_excused(struct reader_state *state) {
     if (!state->level_asked) {
@@ -496,7 +505,7 @@ static const struct {
     {"set", event_set},         {"table", event_table},         {"over", event_overwrite},
     {"excused", event_excused}, {"waived", event_waived},       {"assignments", event_assignments},
     {"unused", event_unused},   {"withdrawn", event_withdrawn}, {"resumed", event_resumed},
-    {"omitted", event_omitted},
+    {"omitted", event_omitted}, {"index", event_index},
 };
 
 static bool take_event(struct reader_state *state, const char *word) {
