@@ -2,10 +2,15 @@
 #include <string.h>
 
 #include "sim/core/cc/cc.h"
+#include "sim/core/store/difference.h"
 #include "sim/sql/play/sql_play.h"
 #include "tests/support/harness.h"
 
-static bool loses_update(const char *algorithm, enum sql_dialect dialect, const char *steps) {
+struct verdict {
+    bool loses_update, is_serializable, notes_dropped_row;
+};
+
+static struct verdict verdict_of(const char *algorithm, enum sql_dialect dialect, const char *steps) {
     SCOPED_TEXT(sql);
     text_add(&sql,
              "CREATE TABLE t (id int PRIMARY KEY, n int, m int); CREATE INDEX i ON t (n);\n"
@@ -18,10 +23,14 @@ static bool loses_update(const char *algorithm, enum sql_dialect dialect, const 
     assert_true(sql_script_read(&script, sql.bytes, sql.length, dialect, &mistake));
     assert_true(sql_play_run(&play, &request, &mistake));
 
-    bool loses = play.loses_update;
+    struct verdict verdict = {play.loses_update, play.serializable, (play.differences & DIFFERENCE_DROPPED_ROW) != 0};
     sql_play_free(&play);
     sql_script_free(&script);
-    return loses;
+    return verdict;
+}
+
+static bool loses_update(const char *algorithm, enum sql_dialect dialect, const char *steps) {
+    return verdict_of(algorithm, dialect, steps).loses_update;
 }
 
 #define READ  "T1: SELECT n, m FROM t WHERE n > 0;\n"
@@ -74,6 +83,40 @@ static void a_read_of_an_index_alone_can_lose_an_update(void **state) {
     }
 }
 
+#define CLAIM " LIMIT 1 FOR UPDATE SKIP LOCKED"
+
+/* T1 and T2 each search, and then update their own row. */
+static void an_anomaly_beside_dropped_rows_gets_a_note(void **state) {
+    (void)state;
+    static const struct {
+        enum sql_dialect dialect;
+        const char *first, *second;
+        bool is_serializable, has_note;
+    } cases[] = {
+        {SQL_POSTGRES, "WHERE n = 5 AND id % 2 = 1 ORDER BY m" CLAIM, "WHERE n = 5 AND id % 2 = 0 ORDER BY m" CLAIM,
+         false, true},
+        {SQL_POSTGRES, "ORDER BY m + id" CLAIM, "ORDER BY m - id" CLAIM, false, true},
+        {SQL_POSTGRES, "WHERE n = 5 AND id % 2 = 1", "WHERE n = 5 AND id % 2 = 0", false, true},
+        {SQL_MYSQL, "WHERE n = 5 AND id % 2 = 1", "WHERE n = 5 AND id % 2 = 0", false, true},
+        {SQL_POSTGRES, "ORDER BY m + id" CLAIM, "ORDER BY m + id" CLAIM, true, false},
+        /* Real write skews. */
+        {SQL_POSTGRES, "WHERE n = 5 AND m = 0 ORDER BY m", "WHERE n = 5", false, false},
+        {SQL_POSTGRES, "WHERE id = 2 AND m = 1", "WHERE id = 1 AND m = 1", false, false},
+        {SQL_MYSQL, "WHERE n = 5 AND m = 0", "WHERE n = 5", false, false},
+    };
+    for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
+        SCOPED_TEXT(steps);
+        text_add(&steps,
+                 "T2: BEGIN;\nT1: SELECT m FROM t %s;\nT2: SELECT m FROM t %s;\n"
+                 "T1: UPDATE t SET m = 1 WHERE id = 1;\nT2: UPDATE t SET m = 1 WHERE id = 2;\nT2: COMMIT;\n",
+                 cases[i].first, cases[i].second);
+        const char *algorithm = cases[i].dialect == SQL_MYSQL ? "mysql" : "postgres";
+        struct verdict verdict = verdict_of(algorithm, cases[i].dialect, steps.bytes);
+        assert_int_equal(verdict.is_serializable, cases[i].is_serializable);
+        assert_int_equal(verdict.notes_dropped_row, cases[i].has_note);
+    }
+}
+
 static void readpast_skips_the_locked_row_of_an_entry(void **state) {
     (void)state;
     assert_false(
@@ -82,5 +125,6 @@ static void readpast_skips_the_locked_row_of_an_entry(void **state) {
 }
 
 TEST_GROUP(sql_indexed, cmocka_unit_test(a_lost_update_of_an_indexed_column_has_its_name),
+           cmocka_unit_test(an_anomaly_beside_dropped_rows_gets_a_note),
            cmocka_unit_test(a_read_of_an_index_alone_can_lose_an_update),
            cmocka_unit_test(readpast_skips_the_locked_row_of_an_entry))
