@@ -2,12 +2,14 @@
 #include <string.h>
 
 #include "sim/core/cc/cc.h"
+#include "sim/core/certifier/flaw.h"
 #include "sim/core/store/difference.h"
 #include "sim/sql/play/sql_play.h"
 #include "tests/support/harness.h"
 
 struct verdict {
     bool loses_update, is_serializable, notes_dropped_row;
+    unsigned flaws;
 };
 
 static struct verdict verdict_of(const char *algorithm, enum sql_dialect dialect, const char *steps) {
@@ -23,7 +25,8 @@ static struct verdict verdict_of(const char *algorithm, enum sql_dialect dialect
     assert_true(sql_script_read(&script, sql.bytes, sql.length, dialect, &mistake));
     assert_true(sql_play_run(&play, &request, &mistake));
 
-    struct verdict verdict = {play.loses_update, play.serializable, (play.differences & DIFFERENCE_DROPPED_ROW) != 0};
+    struct verdict verdict = {play.loses_update, play.serializable, (play.differences & DIFFERENCE_DROPPED_ROW) != 0,
+                              play.flaws};
     sql_play_free(&play);
     sql_script_free(&script);
     return verdict;
@@ -81,6 +84,10 @@ static void a_read_of_an_index_alone_can_lose_an_update(void **state) {
         assert_int_equal(loses_update("mysql", SQL_MYSQL, cases[i].steps), cases[i].loses_at_rr);
         assert_int_equal(loses_update("innodb-rc", SQL_MYSQL, cases[i].steps), cases[i].loses_at_rc);
     }
+
+    const char *other_column =
+        READ RIVAL "T3: UPDATE t SET n = 2 WHERE id = 1;\nT1: UPDATE t SET m = 1 WHERE id = 1;\n";
+    assert_true(verdict_of("mysql", SQL_MYSQL, other_column).flaws & 1u << FLAW_PHANTOM);
 }
 
 #define CLAIM " LIMIT 1 FOR UPDATE SKIP LOCKED"

@@ -168,7 +168,7 @@ static bool search_from(struct certifier *certifier, struct node *closer, struct
     }
 
     /* An edge on an index entry or on a second row may have closed the cycle first. */
-    if (flaw == FLAW_G_SINGLE && certifier_nickname(certifier) == FLAW_COUNT) {
+    if (flaw == FLAW_G_SINGLE && certifier_nickname(certifier) != FLAW_LOST_UPDATE) {
         certifier_prefer_lost_update(certifier, start);
     }
     found_cycle(certifier, closer, start, flaw);

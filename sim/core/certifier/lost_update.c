@@ -134,6 +134,7 @@ static struct node *remover_of_entry(struct certifier *certifier, const struct n
 
 void certifier_prefer_lost_update(struct certifier *certifier, struct node *writer) {
     enum { SEARCHES_MAX = 32 }; /* each search visits all edges of the writer, which may have updated a whole table */
+    bool is_phantom = cycle_nickname(&certifier->cycle) == FLAW_PHANTOM;
     int searches = 0;
     for (size_t i = 0; i < writer->assignments.count && searches < SEARCHES_MAX; i++) {
         const struct certifier_assignment *set = &writer->assignments.items[i];
@@ -146,6 +147,11 @@ void certifier_prefer_lost_update(struct certifier *certifier, struct node *writ
                 return;
             }
         }
+    }
+
+    /* Only a lost update takes the place of a phantom. */
+    if (is_phantom && cycle_nickname(&certifier->cycle) != FLAW_PHANTOM) {
+        cycle_find(&certifier->graph, writer, CYCLE_SINGLE, &certifier->cycle);
     }
 }
 
