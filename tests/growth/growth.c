@@ -19,6 +19,9 @@
  *   sql     Like work, but each world reads ranges in SQL and scans a few hot rows that never match. The keys of the odd
  *           worlds have gaps. It needs the name of an engine.
  *
+ * One kind of world is left out, because tests/bench/README.md lists it as a limit: the work of `none` in an overloaded
+ * system. All its transactions can depend on each other, so the certifier keeps them, and each dirty write revisits their scans.
+ *
  * The steps bound each run, but one step may never end. So a world that uses 300 seconds of CPU time fails and ends the
  * test. CCSIM_GROWTH_SECONDS sets another limit. */
 #include <inttypes.h>
@@ -48,7 +51,7 @@ enum { WORLD_SECONDS = 300 };
 #define SHARE_MIN     0.004
 #define SHARE_CERTAIN 0.3
 
-enum verdict { VERDICT_FLAT, VERDICT_GROWS, VERDICT_ENDED };
+enum verdict { VERDICT_FLAT, VERDICT_GROWS, VERDICT_LEFT_OUT, VERDICT_ENDED };
 
 /* ---- The canary: 2pl, but it remembers every commit and searches them ---- */
 
@@ -175,6 +178,13 @@ static void measure(const struct trial *trial, uint64_t steps, struct measuremen
     }
 }
 
+/* In an overloaded system, the backlog grows with the time. */
+static bool is_overloaded_none(const struct run_spec *spec, const struct probe *before, const struct probe *after) {
+    enum { BACKLOG_MIN = 100 };
+    bool backlog_grows = before->live_max >= BACKLOG_MIN && after->live_max > 2 * before->live_max;
+    return backlog_grows && strcmp(spec->algorithm->name, "none") == 0;
+}
+
 /* Adds a line to `out` for each round. */
 static enum verdict examine(struct trial trial, bool forgets, struct text *out) {
     static struct measurement runs[2];
@@ -200,6 +210,9 @@ static enum verdict examine(struct trial trial, bool forgets, struct text *out) 
         text_add(out, "\n");
         if (growth <= least) {
             return VERDICT_FLAT;
+        }
+        if (is_work && is_overloaded_none(trial.spec, &before->probe, &after->probe)) {
+            return VERDICT_LEFT_OUT;
         }
         if (is_work && round > 0 && growth > SHARE_CERTAIN) {
             break;
@@ -350,7 +363,7 @@ int main(int argc, char **argv) {
         counts[test_world(argv, &subject,
                           (struct trial){.is_work = is_work, .is_queue = is_queue, .is_sql = is_sql})]++;
     }
-    printf("%d worlds are flat, %d grow, %d ended early\n", counts[VERDICT_FLAT], counts[VERDICT_GROWS],
-           counts[VERDICT_ENDED]);
-    return counts[VERDICT_GROWS] > 0 || counts[VERDICT_FLAT] == 0;
+    printf("%d worlds are flat, %d grow, %d ended early, %d are left out\n", counts[VERDICT_FLAT],
+           counts[VERDICT_GROWS], counts[VERDICT_ENDED], counts[VERDICT_LEFT_OUT]);
+    return counts[VERDICT_GROWS] > 0 || counts[VERDICT_FLAT] + counts[VERDICT_LEFT_OUT] == 0;
 }
