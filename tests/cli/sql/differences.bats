@@ -167,3 +167,18 @@ mix() {
         'T2: DELETE FROM t WHERE id = 1;' "$try" 'T1: COMMIT;' >in.sql
     says 'may miss an anomaly' "$ccsim" play -a postgres-ser in.sql
 }
+
+@test "a claim that rejects rows has a note under load" {
+    printf '%s\n' 'CREATE TABLE job (id int PRIMARY KEY, state int, kind int, n int);' 'CREATE INDEX ON job (state);' \
+        'INSERT INTO job SELECT g, 0, g % 4, g FROM generate_series(1, 40) g;' '-- transaction work' 'BEGIN;' \
+        'SELECT id FROM job WHERE state = 0 AND kind = :client_id ORDER BY n LIMIT 1 FOR UPDATE SKIP LOCKED \gset' \
+        '\set us random(1, 3000)' '\sleep :us us' 'UPDATE job SET n = n + 40 WHERE id = :id;' 'COMMIT;' >in.sql
+    says 'found but did not return' simulate in.sql -a postgres --set cost.cpu_scan=50us
+}
+
+@test "a history names a lost update whose value came from an index alone" {
+    printf '%s\n' 'CREATE TABLE t (id int PRIMARY KEY, n int);' 'CREATE INDEX i ON t (n);' 'INSERT INTO t VALUES (1, 1);' \
+        '-- transaction add' 'BEGIN;' 'SELECT n FROM t WHERE n > 0 \gset' 'UPDATE t SET n = :n + 1 WHERE id = 1;' 'COMMIT;' >in.sql
+    simulate in.sql -a mysql --history history.txt
+    says 'lost update' "$ccsim" check history.txt
+}
