@@ -106,10 +106,12 @@ static void an_anomaly_beside_dropped_rows_gets_a_note(void **state) {
         {SQL_POSTGRES, "WHERE n = 5 AND id % 2 = 1", "WHERE n = 5 AND id % 2 = 0", false, true},
         {SQL_MYSQL, "WHERE n = 5 AND id % 2 = 1", "WHERE n = 5 AND id % 2 = 0", false, true},
         {SQL_POSTGRES, "ORDER BY m + id" CLAIM, "ORDER BY m + id" CLAIM, true, false},
+        {SQL_MYSQL, "ORDER BY m + id LIMIT 1", "ORDER BY m - id LIMIT 1", false, true},
+        {SQL_POSTGRES, "WHERE EXISTS (SELECT 1 FROM t u WHERE u.id = t.id + 1)" CLAIM, "WHERE id = 1", false, true},
         /* Real write skews. */
-        {SQL_POSTGRES, "WHERE n = 5 AND m = 0 ORDER BY m", "WHERE n = 5", false, false},
+        {SQL_POSTGRES, "WHERE n = 5 ORDER BY m", "WHERE n = 5", false, false},
         {SQL_POSTGRES, "WHERE id = 2 AND m = 1", "WHERE id = 1 AND m = 1", false, false},
-        {SQL_MYSQL, "WHERE n = 5 AND m = 0", "WHERE n = 5", false, false},
+        {SQL_MYSQL, "WHERE m = 0", "WHERE n = 5", false, false},
     };
     for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
         SCOPED_TEXT(steps);

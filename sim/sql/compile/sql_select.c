@@ -10,12 +10,33 @@
 
 #include "sim/core/base/assertion.h"
 
+/* The certifier knows a search by its range and by the filter of that same step. It does not know a later test: the
+ * filter behind a secondary index, the LIMIT behind a sort, or a join or a subquery before SKIP LOCKED. */
+static bool drops_rows(const struct sql_plan *plan, const struct sql_loop *loop) {
+    if (loop->source->relation == NULL || loop->way == SQL_BY_KEY) {
+        return false;
+    }
+
+    bool has_later_test = plan->loops.count > 1;
+    for (size_t i = 0; i < loop->filters.count; i++) {
+        has_later_test |= loop->filters.items[i]->waits;
+    }
+
+    bool filters_behind_index = loop->index != NULL && !sql_holds_rows(loop->index) && loop->filters.count > 0;
+    bool cuts_sorted_rows = plan->sorts && plan->query->limit != NULL;
+    bool tests_before_skip = has_later_test && loop->source->patience == SQL_SKIP_LOCKED;
+    return filters_behind_index || cuts_sorted_rows || tests_before_skip;
+}
+
 struct sql_plan *sql_plan_of(struct sql_unit *unit, struct sql_query *query) {
     CHECK(query->emitted != NULL); /* the query is bound */
     if (query->emitted->plan == NULL) {
         struct sql_plan *plan = unit->context->executor->plan(unit, query);
         query->emitted->plan = plan;
         sql_push_all(unit->arena, &unit->program->loops, &plan->loops);
+        for (size_t i = 0; i < plan->loops.count; i++) {
+            unit->program->drops_rows |= drops_rows(plan, plan->loops.items[i]);
+        }
     }
     return query->emitted->plan;
 }

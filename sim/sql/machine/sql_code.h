@@ -160,6 +160,7 @@ struct sql_program {
         SQL_LIST(struct sql_column_reads);
     } reads;
     const struct sql_column *computed; /* the statement gives this column a value, but only the server may; or NULL */
+    bool drops_rows;                   /* the certifier may count rows as read that the statement does not use */
 };
 
 /* WITH gives a statement several writes. They count from 0 in the order of the text, and the first 31 have a bit. */

@@ -22,5 +22,7 @@ struct sql_server;
 bool sql_audit_has_separate_columns(const struct sql_server *server);
 /* sql_query.c: the same for sql_assigned_shares_bit. */
 bool sql_audit_has_distant_columns(const struct sql_server *server);
+/* sql_query.c: whether a statement that has run has sql_program.drops_rows. */
+bool sql_audit_drops_rows(const struct sql_server *server);
 
 #endif
