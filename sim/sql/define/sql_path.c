@@ -252,7 +252,10 @@ static void follow_use(struct sql_path_walk *walk, const char *database) {
     walk->is_active = has_path(walk->script); /* without a path, the file was written for another product */
     bool qualifiers_are_schemas = walk->is_active || sql_draft_written(draft) == SQL_SQLSERVER;
     walk->database = qualifiers_are_schemas || draft->is_in_session ? NULL : database;
-    if (draft->home == NULL || draft->schema->relations.count == 0) {
+
+    /* The tables before the first USE may belong to its database, unless the files have created that database. */
+    bool may_own_tables = draft->home == NULL && !sql_names_have(&walk->created_schemas, database);
+    if (may_own_tables || draft->schema->relations.count == 0) {
         draft->home = walk->database;
     }
 }
