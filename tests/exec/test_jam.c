@@ -78,6 +78,7 @@ static void waits_cross_in_a_cycle_of_tables(void **state) {
         wait_order_note(&order, &actor, /*type=*/0);
         assert_near(wait_order_crossings(&order), waits[i].crossings, 0);
         assert_int_equal(order.second_waits, i + 1);
+        assert_true(order.has_second_wait[0]);
     }
 }
 
@@ -131,9 +132,12 @@ static void few_waits_or_few_deadlocks_leave_a_suspicion(void **state) {
         uint64_t waits, crossings, deadlocks;
         bool is_suspected;
     } cases[] = {{0, 0, 0, false}, {3, 0, 0, true}, {100, 0, 0, false}, {100, 100, 4, true}, {100, 100, 5, false}};
+    struct spec spec;
+    open_bank(&spec, ARRIVALS);
     for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
         struct run_result result = {0};
-        struct world world = {.result = &result,
+        struct world world = {.spec = &spec.run,
+                              .result = &result,
                               .watches_jam = true,
                               .serial = 1000,
                               .agenda.now_ns = 1000,
@@ -142,6 +146,41 @@ static void few_waits_or_few_deadlocks_leave_a_suspicion(void **state) {
                                              .unordered = cases[i].crossings,
                                              .deadlocks = cases[i].deadlocks}};
         assert_int_equal(jam_suspect(&world).timer_ns > 0, cases[i].is_suspected);
+    }
+    spec_close(&spec);
+}
+
+/* In 10 s, the first type has 1,000 transactions of 1 ms, and 4 of them cross. The second type only reads. */
+static void the_risk_depends_on_the_transactions_that_can_pile_up(void **state) {
+    (void)state;
+    static const struct {
+        const char *settings;
+        uint64_t reads, timeouts;
+        int64_t rush_transactions;
+    } cases[] = {{ARRIVALS, 0, 0, 400},
+                 {ARRIVALS, 99000, 0, 30000},
+                 {ARRIVALS, 0, 5, 0},
+                 {THINKERS, 0, 0, 400},
+                 {THINKERS "system.terminals=2", 0, 0, 0}};
+    for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
+        struct spec spec;
+        open_bank(&spec, cases[i].settings);
+        struct run_result types[] = {{.commits = 1000}, {.commits = cases[i].reads}};
+        histogram_record(&types[0].response, 1000000);
+
+        struct run_result result = {.types = types, .type_count = 2};
+        struct world world = {.spec = &spec.run,
+                              .result = &result,
+                              .watches_jam = true,
+                              .serial = 1000 + cases[i].reads,
+                              .agenda.now_ns = 10000000000,
+                              .cc.deadlock_delay_ns = 1000000000,
+                              .wait_order = {.unordered = 4, .has_second_wait = {true}}};
+        world.tally.commits = world.serial;
+        world.tally.aborts_by_reason[REASON_TIMEOUT] = cases[i].timeouts;
+        assert_int_equal(jam_suspect(&world).rush_transactions, cases[i].rush_transactions);
+        histogram_free(&types[0].response);
+        spec_close(&spec);
     }
 }
 
@@ -153,6 +192,7 @@ static void a_rush_tests_the_suspicion_of_a_fixed_length(void **state) {
     } cases[] = {{ARRIVALS "duration=1s", true},
                  {ARRIVALS "duration=1s workload.order=by_id", false},
                  {THINKERS "workload.rows=15 cost.round_trip=1ms", true},
+
                  {THINKERS "workload.rows=15 cost.round_trip=1ms workload.order=by_id", false}};
     for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
         struct spec spec;
@@ -165,6 +205,35 @@ static void a_rush_tests_the_suspicion_of_a_fixed_length(void **state) {
         run_result_free(&result);
         spec_close(&spec);
     }
+}
+
+static void a_rush_finds_a_deadlock_that_a_timeout_ends(void **state) {
+    (void)state;
+    struct spec spec;
+    SCOPED_TEXT(error);
+    assert_true(spec_open(&spec, "2pl-timeout", "bank"));
+    assert_true(spec_set(&spec, ARRIVALS "algorithm.lock_timeout=1s workload.rows=10", &error));
+    struct run_jam_suspicion suspicion = {.timer_ns = 1000000000, .rush_transactions = 600};
+    assert_true(jam_may_be_missed(&spec.run, suspicion, run_simulate));
+
+    assert_true(spec_set(&spec, "workload.order=by_id", &error));
+    assert_false(jam_may_be_missed(&spec.run, suspicion, run_simulate));
+    spec_close(&spec);
+}
+
+static void expect_50_clients_at_once(const struct run_spec *spec, struct run_result *result) {
+    assert_int_equal(spec->system.terminals, 50);
+    assert_int_equal(spec->system.start_within_ns, 0);
+    *result = (struct run_result){.aborts_by_reason[REASON_DEADLOCK] = 1};
+}
+
+static void a_rush_starts_only_some_of_many_clients(void **state) {
+    (void)state;
+    struct spec spec;
+    open_bank(&spec, THINKERS "system.terminals=50000 system.start_within=20s");
+    struct run_jam_suspicion suspicion = {.timer_ns = 1000000000, .rush_transactions = 50};
+    assert_true(jam_may_be_missed(&spec.run, suspicion, expect_50_clients_at_once));
+    spec_close(&spec);
 }
 
 static void only_stored_runs_that_may_go_on_are_repeated(void **state) {
@@ -189,7 +258,10 @@ static void only_stored_runs_that_may_go_on_are_repeated(void **state) {
     }
 }
 
-TEST_GROUP(jam, cmocka_unit_test(only_locked_rows_of_the_same_tables_cross),
+TEST_GROUP(jam, cmocka_unit_test(a_rush_starts_only_some_of_many_clients),
+           cmocka_unit_test(a_rush_finds_a_deadlock_that_a_timeout_ends),
+           cmocka_unit_test(the_risk_depends_on_the_transactions_that_can_pile_up),
+           cmocka_unit_test(only_locked_rows_of_the_same_tables_cross),
            cmocka_unit_test(a_second_lock_without_an_order_may_cross),
            cmocka_unit_test(waits_cross_in_a_cycle_of_tables), cmocka_unit_test(a_run_goes_on_if_a_deadlock_can_jam_it),
            cmocka_unit_test(a_jam_ends_a_lengthened_run),

@@ -76,6 +76,7 @@ static void note_pairs(struct wait_order *order, const struct txn *txn, size_t t
             order->pairs[held][wanted]++;
         }
         order->second_waits++;
+        order->has_second_wait[type % WAIT_ORDER_TYPES] = true;
     }
 }
 
@@ -87,6 +88,7 @@ static void note_unordered(struct wait_order *order, const struct txn *txn, size
     }
     if (txn->statement > *first) {
         order->unordered++;
+        order->has_second_wait[type % WAIT_ORDER_TYPES] = true;
     }
 }
 

@@ -27,6 +27,7 @@ struct wait_order {
     uint32_t falling_within[WAIT_ORDER_TABLES];
     int table_indexes[WAIT_ORDER_TABLES];
     size_t table_count;
+    bool has_second_wait[WAIT_ORDER_TYPES];        /* by type */
     uint64_t waiting_statements[WAIT_ORDER_TYPES]; /* by type: a bit for each statement number that has waited */
     uint32_t first_unordered
         [WAIT_ORDER_TYPES]; /* by type: the first statement that has waited for a lock without an order */
