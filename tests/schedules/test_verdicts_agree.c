@@ -149,8 +149,19 @@ static bool ran_as_written(const struct play *play) {
     return !can_see_other_values(play->schedule) && !relies_on_lost_change(play->schedule);
 }
 
+/* Only `check` has the note on increments (docs/reference/verdicts.md). */
+static size_t count_shared_caveats(const struct verdict *verdict) {
+    size_t shared = 0;
+    for (size_t i = 0; i < verdict->caveats.count; i++) {
+        if (verdict->caveats.items[i].kind != CAVEAT_INCREMENTS) {
+            shared++;
+        }
+    }
+    return shared;
+}
+
 static bool are_equal(const struct verdict *a, const struct verdict *b) {
-    bool equal = a->order_count == b->order_count && a->caveats.count == b->caveats.count;
+    bool equal = a->order_count == b->order_count && count_shared_caveats(a) == count_shared_caveats(b);
     for (enum judge_property p = 0; p < JUDGE_PROPERTIES; p++) {
         equal = equal && verdict_answer(a, p) == verdict_answer(b, p);
     }
