@@ -244,6 +244,16 @@ static void use_chooses_the_database_of_a_name(void **state) {
     check_cases(cases, sizeof cases / sizeof *cases, SQL_POSTGRES);
 }
 
+static void a_dropped_table_must_name_its_database_as_its_definition_does(void **state) {
+    (void)state;
+    static const struct path_case cases[] = {
+        {"DROP TABLE IF EXISTS shop.dbo.t;" TYPE READ, "everywhere or nowhere"},
+        {"CREATE TABLE shop.dbo.u (n int); DROP TABLE u;" TYPE "SELECT * FROM u;", "everywhere or nowhere"},
+        {"DROP TABLE IF EXISTS shop.dbo.u; CREATE TABLE u (n int);" HOLDS("count(n) = 0 FROM u"), "<true>"},
+    };
+    check_cases(cases, sizeof cases / sizeof *cases, SQL_SQLSERVER);
+}
+
 static void the_steps_of_a_spec_run_in_any_order(void **state) {
     (void)state;
     static const struct path_case cases[] = {{"step one { SELECT 1; }", "<b>"}, {"step one { " A " }", UNKNOWN}};
@@ -379,6 +389,7 @@ TEST_GROUP(sql_path, cmocka_unit_test(a_name_that_may_find_another_table_gets_a_
            cmocka_unit_test(the_path_follows_transactions_and_branches),
            cmocka_unit_test(a_migration_may_rebuild_only_an_empty_table),
            cmocka_unit_test(the_steps_of_a_spec_run_in_any_order), cmocka_unit_test(each_schema_has_its_own_objects),
+           cmocka_unit_test(a_dropped_table_must_name_its_database_as_its_definition_does),
            cmocka_unit_test(use_chooses_the_database_of_a_name),
            cmocka_unit_test(schemas_must_differ_in_more_than_case),
            cmocka_unit_test(the_flush_setting_of_innodb_names_its_flag),
