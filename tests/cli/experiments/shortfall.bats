@@ -14,6 +14,8 @@ app() {
         'CREATE TABLE sale (id bigint PRIMARY KEY, item int);' 'CREATE TABLE job (id bigint PRIMARY KEY, state int);' \
         'INSERT INTO item VALUES (1, 900000, 0), (2, 900000, 0), (3, 900000, 0);' "${@:2}" >"$1"
 }
+# On a busy disk, one flush of SQLite can outlast a short run.
+skip_flushes() { sed -i '1s/^/PRAGMA synchronous = OFF; /' "$1"; }
 key='\set key random(1, 1000000000000)'
 sell='UPDATE item SET stock = stock - 1 WHERE id = :id;'
 take='DELETE FROM job WHERE id = (SELECT id FROM job WHERE state = 0 ORDER BY id LIMIT 1 FOR UPDATE SKIP LOCKED);'
@@ -108,6 +110,7 @@ breaks() {
 
 @test "a real server shows errors, missing keys and stock that runs out" {
     app good.sql '-- transaction buy' '\set id random(1, 3)' "$sell"
+    skip_flushes good.sql
     measure() { "$ccsim" run "$1" --on sqlite --skip-simulation -c 1 -T 500ms --warmup 0 --runs 1 --no-plot -o out --slo 'commits >= 0' --require met; }
     run -0 measure good.sql
     for edit in 's/900000/0/g;# ended in an error' 's/(1, 3)/(4, 9)/;# never found a row' 's/900000/1/g;# ran out of rows to change'; do
@@ -144,6 +147,7 @@ breaks() {
 @test "an UPDATE that never matches fails on a server, although a trigger leaves the work unchecked" {
     app good.sql 'CREATE TRIGGER tidy AFTER INSERT ON sale BEGIN DELETE FROM job; END;' '-- transaction work' \
         '\set id random(1, 3)' "$key" 'BEGIN;' "$sell" 'INSERT INTO sale VALUES (:key, :id);' 'COMMIT;'
+    skip_flushes good.sql
     sed 's/id = :id/& AND stock < 0/' good.sql >bad.sql
     run -1 compare good.sql bad.sql --on sqlite -c 1 --require same
     [[ $output == *'not comparable'*'found no row to update'*'same work is undecided'* ]]
