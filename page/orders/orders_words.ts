@@ -68,6 +68,7 @@ export function headline(search: Search): [string, string] {
   if (!search.complete) return ["Nothing found", ` in ${orders}${end}`];
   if (search.warnings.length > 0) return ["Safe as written", ", but not if a session runs twice at once."];
   if (search.queues?.length) return ["Safe", ", but a session can queue behind DDL that has no lock timeout."];
+  if (search.calls > 0) return ["Safe for 2 sessions", `, and in ${count(search.calls)} random calls.`];
   if (!search.all_orders) return ["All orders", " are safe."];
   return search.orders === 1 ? ["The only order", " is safe."] : [`All ${orders}`, " are safe."];
 }

@@ -38,6 +38,8 @@ export interface Search {
   /** Whether the counts cover all orders. */
   all_orders: boolean;
   orders: number;
+  /** The calls of the random load. Only transaction types have one. */
+  calls: number;
   findings: Finding[];
   /** The faults that need a second copy of a session. */
   warnings: Finding[];

@@ -106,6 +106,10 @@ static json_t *why_json(const struct explore_result *result) {
             SCOPED_TEXT(why);
             explore_story_tell(&story, &result->input, finding, SIZE_MAX);
             explore_show_why(finding, &story, &why);
+            const char *harm = explore_show_harm(result, finding);
+            if (harm != NULL) {
+                text_add(&why, " %s", harm);
+            }
             json_object_set_new(object, explore_show_kind(finding->kind), sql_show_string(text_string(&why)));
             explore_story_free(&story);
         }

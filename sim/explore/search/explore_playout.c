@@ -171,7 +171,7 @@ bool explore_ends(struct explore_playout *playout, uint64_t state) {
 void explore_note(struct explore_playout *playout, enum explore_kind kind, const char *name) {
     struct text *keys = &playout->chooser->keys;
     size_t start = keys->length;
-    bool has_types = kind <= EXPLORE_RETRY && playout->types != NULL;
+    bool has_types = (kind <= EXPLORE_RETRY || kind == EXPLORE_WRONG_ROWS) && playout->types != NULL;
     const char *types = has_types ? playout->types : "";
     text_add(keys, "%c%s%c%s", 'a' + kind, name != NULL ? name : "", EXPLORE_TYPES_SIGN, types);
     text_add_bytes(keys, "", 1);
@@ -218,6 +218,7 @@ static bool play(struct explore *search, struct explore_branch branch, const str
     bool good = search->subject->play(search->subject, playout);
     playout->chooser = NULL;
     search->work += PLAYOUT_WORK + playout->steps;
+    search->answer.calls += playout->calls;
 
     if (good && chooser.has_ended) {
         chooser.report.facts_length = chooser.keys.length;

@@ -46,6 +46,10 @@ void explore_show_bounds(const struct explore_result *result, struct text *out);
 const struct explore_finding *explore_show_worst(const struct explore_answer *answer);
 /* Adds the reason of the story, and what else the reader must know to repeat the finding. */
 void explore_show_why(const struct explore_finding *finding, const struct explore_story *story, struct text *out);
+/* If the finding harms only the results of queries, returns the sentences that say so. Otherwise returns NULL. */
+const char *explore_show_harm(const struct explore_result *result, const struct explore_finding *finding);
+/* Continues "safe in all orders" with the calls of the random load, if there were any. */
+void explore_show_load(const struct explore_answer *answer, struct text *out);
 /* Adds the verdict and a line for each further finding. If `tells` is set, it also shows the example of the worst
  * finding. */
 void explore_show_lead(const struct explore_result *result, bool tells, size_t width, struct text *out);

@@ -401,18 +401,22 @@ static int find_outdating_session(const struct sql_play *play, size_t read,
 
 /* Explains the first write that relies on a stale read: another session has changed the data in between. Returns
  * whether that write is a lost update. */
-static bool add_stale_read(struct explore_story_replay *replay, struct text *out) {
+static bool add_stale_read(struct explore_story_replay *replay, const struct explore_finding *finding,
+                           struct text *out) {
     const struct sql_play *play = &replay->play;
     struct explore_dependency *dependencies = explore_unit_dependencies(play);
     bool loses_update = false;
-    for (size_t i = 0; i < play->statements.count; i++) {
+    for (size_t k = 0; k < play->statements.count; k++) {
+        /* The early calls of a load only prepare the rows, so its example is searched from the end. */
+        size_t i = finding->rules.variant == EXPLORE_LOAD ? play->statements.count - 1 - k : k;
         int other = find_outdating_session(play, i, &dependencies[i]);
         if (other < 0) {
             continue;
         }
 
         bool has_only_other_flaws = play->flaws != 0 && (play->flaws >> FLAW_LOST_UPDATE & 1) == 0;
-        loses_update = dependencies[i].is_overwritten && !has_only_other_flaws;
+        bool has_wrong_rows = finding->has_wrong_rows || finding->kind == EXPLORE_BROKEN;
+        loses_update = has_wrong_rows && dependencies[i].is_overwritten && !has_only_other_flaws;
 
         int session = play->statements.items[i].statement->session;
         const char *action = loses_update ? "writes a value that it chose" : "acts on a result that it read";
@@ -465,7 +469,7 @@ static void find_reason(struct explore_story_replay *replay, const struct explor
             add_sentence(&words, "\n     ", &story->why);
         }
     } else if (finding->kind == EXPLORE_UNSERIAL || finding->kind == EXPLORE_BROKEN) {
-        story->loses_update = add_stale_read(replay, &words);
+        story->loses_update = add_stale_read(replay, finding, &words);
     } else if (fault != NULL && fault->kind != SQL_PLAY_WAITS) {
         sql_why_add_failure(play, fault->statement, &words);
     }

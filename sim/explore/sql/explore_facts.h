@@ -5,7 +5,7 @@
 #include "sim/explore/search/explore_subject.h"
 #include "sim/sql/play/sql_play.h"
 
-/* Reports all facts but EXPLORE_UNSERIAL and EXPLORE_DAMAGE. It sorts the final rows. */
+/* Reports all facts but EXPLORE_UNSERIAL and those that accompany it. It sorts the final rows. */
 void explore_facts_note(struct explore_playout *playout, struct sql_play *play);
 /* Whether the session answers the failure with ROLLBACK TO in an \if, as the get-or-create of an ORM does. */
 bool explore_facts_is_handled(const struct sql_play *play, const struct sql_play_statement *failed);

@@ -77,7 +77,14 @@ static struct explore_lines copy_lines(struct sql_script *script, const struct e
     for (size_t i = 0; i < lines->count; i++) {
         statements[i] = sql_arena_copy(&script->arena, lines->items[i].step.statements[0], sizeof *statements[i]);
         statements[i]->session = session;
-        vector_push(&copy, ((struct explore_line){{&statements[i], 1}, .ends_turn = lines->items[i].ends_turn}));
+
+        struct explore_line line = lines->items[i];
+        line.step = (struct sql_play_step){&statements[i], 1};
+        if (line.hinted != NULL) {
+            line.hinted = sql_arena_copy(&script->arena, line.hinted, sizeof *line.hinted);
+            line.hinted->session = session;
+        }
+        vector_push(&copy, line);
     }
     return copy;
 }

@@ -14,4 +14,8 @@ struct sql_statement *explore_plan_other(struct sql_script *script, const struct
 /* Whether the statement has locked several rows in the order of an index, which may differ from their stored order. */
 bool explore_plan_matters(const struct sql_play *play, const struct sql_play_statement *record);
 
+enum { EXPLORE_ROWS_PER_STEP = 4 }; /* passing this many rows takes as long as a step */
+/* The work for the rows that a step has passed, in steps. */
+uint64_t explore_plan_row_work(const struct step *step, const struct reply *reply);
+
 #endif

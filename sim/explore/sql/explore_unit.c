@@ -583,11 +583,13 @@ static void follow_back(const struct sql_play *play, struct explore_dependency *
     want_inputs(write, FEEDS_VALUE, wanted);
 
     struct explore_slice slice = {.play = play, .wanted = wanted};
-    for (size_t earlier = write_index; earlier-- > 0;) {
+    bool is_at_start = write->begins_call;
+    for (size_t earlier = write_index; !is_at_start && earlier-- > 0;) {
         const struct sql_play_statement *record = &play->statements.items[earlier];
         if (record->statement->session != write->statement->session) {
             continue;
         }
+        is_at_start = record->begins_call;
         struct explore_flow flow = pass_statement(&slice, play->script, record);
         bool reaches_write = (flow.values | flow.branches) != 0;
         /* An earlier write counts too if its result reaches this write. A statement is a write if it has a first

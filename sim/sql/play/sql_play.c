@@ -27,7 +27,7 @@ static struct sql_play_statement *record_of(const struct sql_player *player, uin
 
 static void test_invariants(struct sql_player *player, const struct sql_client *client) {
     const struct sql_script *script = player->play->script;
-    if (player->tested_stamp == player->driver.world.store.stamp) {
+    if (player->request->skips_invariants || player->tested_stamp == player->driver.world.store.stamp) {
         return;
     }
 
@@ -251,6 +251,7 @@ static void start(struct sql_player *player, struct sql_client *client) {
     client->was_in_block = client->session.transaction.in_block || !client->session.settings.autocommit ||
                            record->statement->command == SQL_BEGIN;
     client->has_paused = false;
+    record->stream = client->session.stream;
     record->outcome = SQL_PLAY_HANGS; /* until `finish` records the result */
 
     sql_player_begin_move(player, client);
@@ -400,7 +401,8 @@ static int64_t draw_between(struct sql_session *session, int64_t low, int64_t hi
 bool sql_player_begin(struct sql_player *player, struct sql_play *play, const struct sql_play_request *request,
                       struct sql_mistake *mistake) {
     *player = (struct sql_player){.request = request, .play = play, .mistake = mistake};
-    *play = (struct sql_play){.script = request->script, .algorithm = request->algorithm};
+    *play =
+        (struct sql_play){.script = request->script, .sessions = request->sessions, .algorithm = request->algorithm};
     play->owns_fixture = request->fixture == NULL;
     play->fixture = play->owns_fixture ? sql_fixture_new() : request->fixture;
     play->schema = &play->fixture->schema;
@@ -482,6 +484,14 @@ bool sql_play_run(struct sql_play *play, const struct sql_play_request *request,
 
     sql_player_end(&player, /*concludes=*/true);
     return !mistake->found;
+}
+
+size_t sql_play_session_count(const struct sql_play *play) {
+    return play->sessions.count > 0 ? play->sessions.count : play->script->sessions.count;
+}
+
+const char *sql_play_session_name(const struct sql_play *play, int session) {
+    return play->sessions.count > 0 ? play->sessions.names[session] : play->script->sessions.items[session].name;
 }
 
 void sql_play_free(struct sql_play *play) {
