@@ -25,6 +25,7 @@ static void each_likeness_has_its_answer(void **state) {
         {LIKENESS_OTHER_VALUES, false, ON_TIME, "differs", VERDICT_MISSED, false, false},
         {LIKENESS_SAME, false, ON_TIME, "same", VERDICT_MET, false, true},
         {LIKENESS_SAME, true, ON_TIME, "same", VERDICT_MET, false, false},
+        {LIKENESS_DROPPED_WRITE, true, ON_TIME, "unchecked", VERDICT_UNDECIDED, false, false},
         {LIKENESS_UNCHECKED, false, ON_TIME, "unchecked", VERDICT_UNDECIDED, false, false},
     };
     for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {

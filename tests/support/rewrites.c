@@ -50,6 +50,16 @@ struct likeness rewrites_compare(const char *algorithm, const char *pair) {
     return likeness;
 }
 
+struct likeness rewrites_find_race(const char *algorithm, const char *sql) {
+    struct attached_sql version = {0};
+    text_add(&version.sql, "%s", sql);
+    open_version(&version, algorithm);
+    struct likeness likeness = version.spec.run.workload->files.compare(/*old_spec=*/NULL, &version.spec.run);
+    close_version(&version);
+    /* cppcheck-suppress returnDanglingLifetime ; a likeness owns its text */
+    return likeness;
+}
+
 struct likeness rewrites_compare_file(const char *path) {
     char pair[8192] = "";
     FILE *file = fopen(path, "r");

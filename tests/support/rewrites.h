@@ -8,5 +8,7 @@
 struct likeness rewrites_compare(const char *algorithm, const char *pair);
 /* Uses mysql if the pair names InnoDB, and otherwise postgres. */
 struct likeness rewrites_compare_file(const char *path);
+/* Searches a single version for a race. */
+struct likeness rewrites_find_race(const char *algorithm, const char *sql);
 
 #endif

@@ -173,7 +173,7 @@ mix() {
         'INSERT INTO job SELECT g, 0, g % 4, g FROM generate_series(1, 40) g;' '-- transaction work' 'BEGIN;' \
         'SELECT id FROM job WHERE state = 0 AND kind = :client_id ORDER BY n LIMIT 1 FOR UPDATE SKIP LOCKED \gset' \
         '\set us random(1, 3000)' '\sleep :us us' 'UPDATE job SET n = n + 40 WHERE id = :id;' 'COMMIT;' >in.sql
-    says 'its filter or its LIMIT drops' simulate in.sql -a postgres --set cost.cpu_scan=50us
+    says 'covers whole rows and ranges' simulate in.sql -a postgres --set cost.cpu_scan=50us
 }
 
 @test "a history names a lost update whose value came from an index alone" {

@@ -110,14 +110,14 @@ END
         "$ccsim" run in.sql -a postgres -c 4 -T 200ms --warmup 0 --replications 1 --no-plot -o $column --history run.history
         "$ccsim" check run.history >$column.txt
     done
-    absent note: c1.txt
-    grep '^note: .*different columns.*32 places' c33.txt
+    absent 'places apart' c1.txt
+    grep '^note: .*whole rows.*32 places' c33.txt
     "$ccsim" check run.history --json | jq -e '.note | contains("32 places")'
 
     # This run measures too briefly to see an anomaly, but its history includes the warm-up.
     "$ccsim" run in.sql -a postgres -c 4 -T 1us --warmup 200ms --replications 1 --no-plot -o early --history run.history 2>err
-    absent 'different columns' err
-    "$ccsim" check run.history | grep '^note: .*different columns.*32 places'
+    absent 'whole rows' err
+    "$ccsim" check run.history | grep '^note: .*whole rows.*32 places'
 }
 
 @test "MySQL without a binary log writes an unchanged row" {

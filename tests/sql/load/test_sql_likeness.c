@@ -32,7 +32,7 @@ static void each_rewrite_gets_its_answer(void **state) {
     (void)state;
     static const struct expectation cases[] = {
         {PAIR(TAKE, PUT("-1 + n")), LIKENESS_SAME, false, "Both versions leave the same rows in 400 calls."},
-        {PAIR(TAKE COUNT, TAKE), LIKENESS_SAME, true, "Only the old version updates t.m.\nOtherwise, both"},
+        {PAIR(TAKE COUNT, TAKE), LIKENESS_DROPPED_WRITE, true, "Only the old version updates t.m.\nThe versions do"},
         {PAIR(TAKE, PUT("n - 2")), LIKENESS_OTHER_VALUES, false, "was 3. It is 2 in the old version, but 1 in"},
         {PAIR(TAKE_IF("n > 0"), TAKE), LIKENESS_OTHER_VALUES, false, "3 earlier calls"},
         {PAIR(TAKE, "\\set s random(0, 1)\nUPDATE t SET n = n - 2 WHERE id = :s + 1;\n"), LIKENESS_OTHER_VALUES, false,

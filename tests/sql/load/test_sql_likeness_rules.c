@@ -63,8 +63,8 @@ static void only_like_writes_are_compared(void **state) {
         {"a further delete", PAIR(TAKE, TAKE REMOVE("= 1")), LIKENESS_SAME, "new version deletes from u."},
         {"a random new value", PAIR(SET("n = 1, m = 1"), DRAW("r") SET("n = 1, m = :r")), LIKENESS_UNCHECKED,
          "t.m is random in only one version"},
-        {"a dropped random value", PAIR(DRAW("r") SET("n = 1, m = :r"), SET("n = 1")), LIKENESS_SAME,
-         "old version updates t.m"},
+        {"a dropped random value", PAIR(DRAW("r") SET("n = 1, m = :r"), SET("n = 1")), LIKENESS_DROPPED_WRITE,
+         "drops a write to t.m."},
         {"an added random value", PAIR(SET("n = 1"), DRAW("r") SET("n = 1, m = :r")), LIKENESS_SAME,
          "new version updates t.m"},
         {"two random values", PAIR(SET("n = 1, m = random() * 99"), DRAW("r") SET("n = 1, m = :r")), LIKENESS_SAME,
@@ -87,6 +87,59 @@ static void only_like_writes_are_compared(void **state) {
     check(rules, sizeof rules / sizeof *rules);
 }
 
+static void a_dropped_write_is_not_the_same_work(void **state) {
+    (void)state;
+    static const struct rewrite_rule rules[] = {
+        {"a column", PAIR(TAKE SET("m = m + 1"), TAKE), LIKENESS_DROPPED_WRITE,
+         "It is 1 in the old version, but 0 in the new one.\n  old, [sql]:5: UPDATE t SET m = m + 1 WHERE id = 1$"},
+        {"a delete", PAIR(TAKE REMOVE("= 1"), TAKE), LIKENESS_DROPPED_WRITE, "is extra"},
+        {"a table", T VERSIONS(U CALL TAKE REMOVE("= 1"), CALL TAKE), LIKENESS_DROPPED_WRITE, "drops a write to u.$"},
+        {"an upsert that never inserts is no move",
+         PAIR(SET("n = 1, m = 1"), "INSERT INTO t VALUES (1, 1, 0) ON CONFLICT (id) DO UPDATE SET n = 1;\n"),
+         LIKENESS_DROPPED_WRITE, "t.m in the row"},
+        {"a move to another table", PAIR(TAKE SET("m = m + 1"), TAKE "UPDATE u SET m = m + 1;\n"), LIKENESS_SAME,
+         "^Only the old version updates t.m. Only the new version updates u.m.\nOtherwise"},
+        {"a move to another transaction", PAIR(TAKE SET("m = 1"), TAKE TYPE("later") SET("m = 1")), LIKENESS_SAME,
+         "runs the transaction later"},
+        {"a move into the insert", PAIR(ADD("(7, 1, 0)") "UPDATE u SET m = 2 WHERE id = 7;\n", ADD("(7, 1, 2)")),
+         LIKENESS_SAME, "^Only the old version updates u.m."},
+    };
+    check(rules, sizeof rules / sizeof *rules);
+}
+
+#define KEYED(key)   "CREATE TABLE t (id " key ", n int, m int); INSERT INTO t (n, m) VALUES (1, 0), (2, 0);\n" CALL
+#define SERIAL       KEYED("serial PRIMARY KEY")
+#define UUID         KEYED("uuid PRIMARY KEY DEFAULT gen_random_uuid()")
+#define APPEND(rows) "INSERT INTO t (n, m) VALUES " rows ";\n"
+#define REWARD(n)    APPEND("(0, 0)") "UPDATE t SET m = m + 1 WHERE n = " n ";\n"
+#define PLENTY       T "UPDATE t SET n = 1000000;\n" CALL
+#define GUARD(test)  "UPDATE t SET n = n - 1 WHERE id = 1 AND " test ";\n"
+#define MANY_ROWS    T U "INSERT INTO u SELECT i, 0, 0 FROM generate_series(4, 20000) i;\n"
+#define SCAN         "SELECT sum(n) FROM u;\n"
+#define SCANS        SCAN SCAN SCAN SCAN SCAN SCAN
+
+static void keys_stocks_and_large_tables_hide_nothing(void **state) {
+    (void)state;
+    static const struct rewrite_rule rules[] = {
+        {"another row, with a sequence", SERIAL VERSIONS(REWARD("1"), REWARD("2")), LIKENESS_OTHER_VALUES, "(n = 1)"},
+        {"another row, with UUIDs", UUID VERSIONS(REWARD("1"), REWARD("2")), LIKENESS_OTHER_VALUES, "(n = 1)"},
+        {"new rows swap their values", SERIAL VERSIONS(APPEND("(3, 5), (4, -5)"), APPEND("(3, -5), (4, 5)")),
+         LIKENESS_OTHER_VALUES, "(m = -5) is 4 in the old version, but 3"},
+        {"new rows swap their keys", SERIAL VERSIONS(APPEND("(3, 5), (4, -5)"), APPEND("(4, -5), (3, 5)")),
+         LIKENESS_SAME, "^Both"},
+        {"a dropped guard", PLENTY VERSIONS(GUARD("n > 0"), TAKE), LIKENESS_OTHER_VALUES,
+         "but -1 in the new one. To see"},
+        {"a stricter guard", PLENTY VERSIONS(GUARD("n > 0"), GUARD("n > 1")), LIKENESS_OTHER_VALUES,
+         "(changes no row)"},
+        {"a first guard", PLENTY VERSIONS(TAKE, GUARD("n > 0")), LIKENESS_SAME, "^Both"},
+        {"a large table", MANY_ROWS CALL TAKE REMOVE("= 1") VERSIONS("", ""), LIKENESS_SAME, "in 400 calls"},
+        {"a long report", MANY_ROWS TYPE("report") SCANS CALL TAKE VERSIONS("", ""), LIKENESS_SAME, "in 400 calls"},
+        {"a type without a call", MANY_ROWS CALL TAKE SCANS SCANS TYPE("rare") VERSIONS(TAKE, TAKE_TWO),
+         LIKENESS_UNCHECKED, "rare got no call"},
+    };
+    check(rules, sizeof rules / sizeof *rules);
+}
+
 static void some_differences_prove_nothing(void **state) {
     (void)state;
     static const struct rewrite_rule rules[] = {
@@ -96,14 +149,6 @@ static void some_differences_prove_nothing(void **state) {
         {"only reads", PAIR(READ, READ), LIKENESS_UNCHECKED, "only what transactions write"},
         {"no common type", T VERSIONS(TYPE("a") TAKE TYPE("b weight 0") TAKE, TYPE("a weight 0") TAKE TYPE("b") TAKE),
          LIKENESS_UNCHECKED, "no transaction in common"},
-        {"a new batch", PAIR(TAKE, TAKE_ALL), LIKENESS_UNCHECKED, "larger batches"},
-        {"an old batch", PAIR(REMOVE("> 0"), REMOVE("= 1")), LIKENESS_UNCHECKED, "larger batches"},
-        {"twice the rows are no batch", PAIR(TAKE, "UPDATE t SET n = n - 1 WHERE id < 3;\n"), LIKENESS_OTHER_VALUES,
-         "(changes 2 rows)$"},
-        {"one job is no batch", PAIR(TAKE REMOVE("= 1"), TAKE_ALL REMOVE("= 1")), LIKENESS_OTHER_VALUES,
-         "(changes 3 rows)"},
-        {"a batch with one counter", PAIR(TAKE REMOVE("= 1"), TAKE REMOVE("> 0")), LIKENESS_UNCHECKED,
-         "larger batches"},
         {"the old call never ends", PAIR("BEGIN;\n" TAKE IF("1", "\\retry\n") "COMMIT;\n", TAKE), LIKENESS_UNCHECKED,
          "take() of the old version does not end"},
         {"a mistake in the old version", PAIR(SET("z = 1"), TAKE), LIKENESS_UNCHECKED, "the model stops at [sql]:4"},
@@ -123,7 +168,7 @@ static void types_and_arguments_find_their_partners(void **state) {
          "^Only the old version runs the transaction a.\n"},
         {"a type that is off", T CALL TAKE VERSIONS(TYPE("b weight 0") TAKE, TYPE("b") TAKE_TWO), LIKENESS_SAME,
          "^Only the new version runs the transaction b.\n"},
-        {"a rare type", T TYPE("a weight 100000") READ TYPE("b") VERSIONS(TAKE, TAKE_TWO), LIKENESS_OTHER_VALUES,
+        {"a rare type", T TYPE("a weight 100000") TAKE TYPE("b") VERSIONS(TAKE, TAKE_TWO), LIKENESS_OTHER_VALUES,
          "the call b()"},
         {"arguments by name", PAIR(DRAW("a") DRAW("b") SET("n = :a"), DRAW("b") DRAW("a") SET("n = :a")), LIKENESS_SAME,
          "^Both"},
@@ -141,6 +186,8 @@ static void a_visible_refusal_is_no_race(void **state) {
     (void)state;
     static const struct rewrite_rule rules[] = {
         {"an ignored miss", PAIR(TAKE, READ SWAP), LIKENESS_RACE, "(changes no row)"},
+        {"both versions give up", PAIR(READ SWAP, READ SWAP), LIKENESS_SAME, "^Both"},
+        {"only the old version gives up", PAIR(READ SWAP, READ SET("n = :n - 1")), LIKENESS_RACE, "Only the new"},
         {"a retry", PAIR(TAKE, "BEGIN;\n" READ SWAP IF(":ROW_COUNT = 0", "\\retry\n") "COMMIT;\n"), LIKENESS_SAME,
          "^Both"},
         {"a rollback", PAIR(TAKE, "BEGIN;\n" READ SWAP IF(":ROW_COUNT = 0", "ROLLBACK;\n\\else\nCOMMIT;\n")),
@@ -167,6 +214,7 @@ static void a_visible_refusal_is_no_race(void **state) {
 static void a_witness_fits_its_difference(void **state) {
     (void)state;
     static const struct rewrite_rule rules[] = {
+        {"a forgotten WHERE", PAIR(TAKE, TAKE_ALL), LIKENESS_OTHER_VALUES, "(changes 3 rows)$"},
         {"texts", TYPED("text", "'a'") CALL VERSIONS(SET("m = 'b'"), SET("m = 'c'")), LIKENESS_OTHER_VALUES,
          "t.m in the row (id = 1) was 'a'. It is 'b' in the old version, but 'c'"},
         {"dates", TYPED("date", "NULL") CALL VERSIONS(SET("m = '2020-01-01'"), SET("m = '2020-01-02'")),
@@ -209,7 +257,7 @@ static void a_witness_first_omits_calls_with_other_arguments(void **state) {
     static const char *const arguments[CALLS] = {"k=12", "a=5, k=1", "rank=1", "k=1, a=2"};
     static const bool expected[CALLS] = {true, false, true, false};
     bool omits[REWRITE_CALLS_MAX] = {0};
-    struct sql_edition version = {.omits = omits};
+    struct sql_edition version = {.omits = omits, .work_max = REWRITE_WORK_MAX};
     for (size_t i = 0; i < CALLS; i++) {
         text_add(&version.arguments[i], "%s", arguments[i]);
     }
@@ -222,6 +270,7 @@ static void a_witness_first_omits_calls_with_other_arguments(void **state) {
 }
 
 TEST_GROUP(sql_likeness_rules, cmocka_unit_test(a_witness_first_omits_calls_with_other_arguments),
-           cmocka_unit_test(only_like_writes_are_compared), cmocka_unit_test(some_differences_prove_nothing),
-           cmocka_unit_test(types_and_arguments_find_their_partners), cmocka_unit_test(a_visible_refusal_is_no_race),
-           cmocka_unit_test(a_witness_fits_its_difference))
+           cmocka_unit_test(a_dropped_write_is_not_the_same_work),
+           cmocka_unit_test(keys_stocks_and_large_tables_hide_nothing), cmocka_unit_test(only_like_writes_are_compared),
+           cmocka_unit_test(some_differences_prove_nothing), cmocka_unit_test(types_and_arguments_find_their_partners),
+           cmocka_unit_test(a_visible_refusal_is_no_race), cmocka_unit_test(a_witness_fits_its_difference))

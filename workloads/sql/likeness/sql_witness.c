@@ -7,7 +7,25 @@
 #include "sim/sql/key/sql_key.h"
 #include "sim/sql/read/sql_mention.h"
 
-enum { LISTED_CALLS_MAX = 3, LISTED_STATEMENTS_MAX = 16, STATEMENT_BYTES_MAX = 300 };
+enum { LISTED_CALLS_MAX = 3, LISTED_STATEMENTS_MAX = 16, STATEMENT_BYTES_MAX = 300, BRIEF_BYTES_MAX = 32 };
+
+/* Cuts a long list such as "a=1, b=2" behind an item, or else between two characters. */
+static void add_briefly(const char *list, struct text *out) {
+    size_t length = strcspn(list, "\n");
+    if (length > BRIEF_BYTES_MAX) {
+        length = BRIEF_BYTES_MAX - strlen("...");
+        while (length > 0 && (list[length] & 0xc0) == 0x80) {
+            length--;
+        }
+        for (size_t end = length; end > 2; end--) {
+            if (strncmp(list + end - 2, ", ", 2) == 0) {
+                length = end;
+                break;
+            }
+        }
+    }
+    text_add(out, "%.*s%s", (int)length, list, list[length] != '\0' ? "..." : "");
+}
 
 /* ---- The calls ---- */
 
@@ -27,7 +45,7 @@ void sql_witness_shorten(struct sql_edition *version, size_t call, bool (*shows_
     SCOPED_TEXT(arguments);
     text_add(&arguments, " %s", text_string(&version->arguments[call]));
     version->work = 0;
-    for (const char *at = arguments.bytes; at != NULL && version->work < REWRITE_WORK_MAX; at = strchr(at + 1, ' ')) {
+    for (const char *at = arguments.bytes; at != NULL && version->work < version->work_max; at = strchr(at + 1, ' ')) {
         memcpy(before, version->omits, sizeof before);
         for (size_t i = 0; i < call; i++) {
             version->omits[i] |= !has_argument(text_string(&version->arguments[i]), at + 1);
@@ -38,7 +56,7 @@ void sql_witness_shorten(struct sql_edition *version, size_t call, bool (*shows_
     }
 
     for (size_t size = call; size > 0; size /= 2) {
-        for (size_t first = 0; first < call && version->work < REWRITE_WORK_MAX; first += size) {
+        for (size_t first = 0; first < call && version->work < version->work_max; first += size) {
             memcpy(before, version->omits, sizeof before);
             memset(version->omits + first, true, MIN(size, call - first));
             if (memcmp(before, version->omits, sizeof before) != 0 && !shows_fault(context)) {
@@ -71,6 +89,75 @@ void sql_witness_add_earlier(const struct sql_edition *version, size_t call, str
         sql_witness_add_call(version, needed[count - listed + i], out);
     }
     text_add(out, ".");
+}
+
+/* Adds words such as "job = 4", if the statement is a query that has stored a row in variables. */
+static void add_read(const struct sql_edition *version, const struct sql_play_statement *record, struct text *out) {
+    const struct sql_statement *statement = record->statement;
+    if (statement->command != SQL_QUERY || record->outcome != SQL_PLAY_OK || record->rows.count != 1) {
+        return;
+    }
+    for (size_t i = 0; i < statement->stores.count && i < record->rows.columns.count; i++) {
+        text_add(out, "%s%s = ", i > 0 ? ", " : "", version->script.variables.items[statement->stores.items[i]]);
+        sql_literal_add(&version->script.values, record->rows.values[i], record->rows.columns.items[i].type.kind, out);
+    }
+}
+
+static void add_common_reads(const struct sql_edition *version, struct text *out) {
+    const struct sql_play_statement *records = version->play.statements.items;
+    for (size_t i = version->callers[0].first_record; i < version->play.statements.count; i++) {
+        SCOPED_TEXT(first);
+        add_read(version, &records[i], &first);
+        for (size_t k = i + 1; first.length > 0 && k < version->play.statements.count; k++) {
+            SCOPED_TEXT(second);
+            add_read(version, &records[k], &second);
+            if (records[i].statement->session != records[k].statement->session &&
+                strcmp(first.bytes, text_string(&second)) == 0) {
+                text_add(out, "%s%s", out->length > 0 ? ", " : "", first.bytes);
+                break;
+            }
+        }
+    }
+}
+
+void sql_witness_add_pair(const struct sql_edition *version, size_t call, struct text *out) {
+    for (size_t i = call; i < call + 2; i++) {
+        text_add(out, "%s%s(", i > call ? " and " : "", sql_call_type(version, i)->source->name);
+        add_briefly(text_string(&version->arguments[i]), out);
+        text_add(out, ")");
+    }
+
+    SCOPED_TEXT(reads);
+    add_common_reads(version, &reads);
+    if (reads.length > 0 && version->shortage == NULL) { /* a shortage needs the room */
+        text_add(out, " both read ");
+        add_briefly(reads.bytes, out);
+    } else {
+        text_add(out, " conflict");
+    }
+    text_add(out, "%s", out->bytes[out->length - 1] == '.' ? "" : ".");
+}
+
+void sql_witness_add_shortage(const struct sql_edition *version, struct text *out) {
+    if (version->shortage != NULL) {
+        text_add(out, " To see it, end the set-up with %s.", version->shortage);
+    }
+}
+
+bool sql_witness_add_missing_calls(const struct sql_edition *version, const char *owner, struct text *out) {
+    if (version->is_stuck) {
+        text_add(out, "the call ");
+        sql_witness_add_call(version, version->calls, out);
+        text_add(out, "%s does not end when it runs alone", owner);
+        return true;
+    }
+
+    if (version->calls < version->types.count) {
+        text_add(out, "the first calls read so many rows that %s got no call",
+                 version->types.items[version->calls].source->name);
+        return true;
+    }
+    return false;
 }
 
 /* ---- The statements ---- */
@@ -146,24 +233,77 @@ static bool may_explain(const struct sql_edition *version, size_t index, const c
     }
 }
 
-void sql_witness_add_statements(const struct sql_edition *version, size_t call, const char *table,
-                                const char *const *names, struct text *out) {
-    size_t count = 0;
+struct listed_statement {
+    const struct sql_statement *statement;
+    const char *words; /* the SQL and its result */
+    bool is_common;    /* the other version has the same words */
+};
+struct listing {
+    SQL_LIST(struct listed_statement);
+};
+
+static struct listing list_statements(const struct sql_edition *version, size_t call, const char *table,
+                                      struct sql_arena *arena) {
+    struct listing listing = {0};
     for (size_t i = version->callers[call % 2].first_record; i < version->play.statements.count; i++) {
         const struct sql_play_statement *record = &version->play.statements.items[i];
-        if (!may_explain(version, i, table)) {
+        if (may_explain(version, i, table)) {
+            SCOPED_TEXT(words);
+            add_sql(record->statement->text, &words);
+            add_outcome(version, record, &words);
+            struct listed_statement listed = {.statement = record->statement,
+                                              .words = sql_arena_string(arena, text_string(&words), words.length)};
+            sql_push(arena, &listing, listed);
+        }
+    }
+    return listing;
+}
+
+/* `names` has one name for each client. */
+static void add_listing(const struct sql_edition *version, struct listing listing, const char *const *names,
+                        struct text *out) {
+    size_t count = 0;
+    for (size_t i = 0; i < listing.count; i++) {
+        const struct listed_statement *listed = &listing.items[i];
+        if (listed->is_common) {
             continue;
         }
         if (++count > LISTED_STATEMENTS_MAX) {
             text_add(out, "\n  ...");
             return;
         }
-        text_add(out, "\n  %s, ", names[record->statement->session]);
-        sql_witness_add_place(version, record->statement, out);
-        text_add(out, ":");
-        add_sql(record->statement->text, out);
-        add_outcome(version, record, out);
+        text_add(out, "\n  %s, ", names[listed->statement->session]);
+        sql_witness_add_place(version, listed->statement, out);
+        text_add(out, ":%s", listed->words);
     }
+}
+
+void sql_witness_add_statements(const struct sql_edition *version, size_t call, const char *table, struct text *out) {
+    struct sql_arena arena = {0};
+    add_listing(version, list_statements(version, call, table, &arena), (const char *[]){"B", "A"}, out);
+    sql_arena_free(&arena);
+}
+
+void sql_witness_add_other_statements(const struct sql_edition *old, const struct sql_edition *new, size_t call,
+                                      const char *table, struct text *out) {
+    struct sql_arena arena = {0};
+    struct listing olds = list_statements(old, call, table, &arena), news = list_statements(new, call, table, &arena);
+
+    /* Common statements keep their order, so a statement that has moved is listed. */
+    size_t next = 0;
+    for (size_t i = 0; i < olds.count; i++) {
+        for (size_t k = next; k < news.count && !olds.items[i].is_common; k++) {
+            if (strcmp(olds.items[i].words, news.items[k].words) == 0) {
+                olds.items[i].is_common = true;
+                news.items[k].is_common = true;
+                next = k + 1;
+            }
+        }
+    }
+
+    add_listing(old, olds, (const char *[]){"old", "old"}, out);
+    add_listing(new, news, (const char *[]){"new", "new"}, out);
+    sql_arena_free(&arena);
 }
 
 /* ---- The row ---- */
@@ -179,13 +319,15 @@ static bool can_name_row(const struct sql_edition *version, const struct sql_edi
 
 struct sql_witness sql_witness_open(const struct sql_edition *version, const struct sql_edition *other,
                                     const struct sql_measure *measure) {
-    struct sql_witness witness = {.measure = measure};
+    struct sql_witness witness = {.measure = measure, .is_brief = version->is_single};
     const struct sql_relation *relation = measure->relation;
     const struct sql_index *key = sql_measure_key(relation);
+    bool is_updated_row = version == other && sql_measure_is_updated(version, measure);
     bool uses_key = key != NULL && measure->kind != MEASURE_ROWS;
     for (size_t i = 0; uses_key && i < key->declared; i++) {
         const char *column = relation->columns.items[key->columns.items[i]].name;
-        uses_key = can_name_row(version, other, relation, column) && !sql_same_name(column, measure->column);
+        uses_key = (is_updated_row || can_name_row(version, other, relation, column)) &&
+                   !sql_same_name(column, measure->column);
         sql_push(&witness.arena, &witness.naming, column);
     }
     if (uses_key) {
@@ -193,7 +335,7 @@ struct sql_witness sql_witness_open(const struct sql_edition *version, const str
         return witness;
     }
 
-    /* A generated key says nothing, so the other values name the row. */
+    /* The generated key of a new row says nothing, so the other values name the row. */
     witness.naming.count = 0;
     for (size_t i = 0; i < relation->shown.count; i++) {
         const char *column = relation->columns.items[relation->shown.items[i]].name;
@@ -267,10 +409,19 @@ static const struct sql_witness_row *find_extra(const struct sql_witness *witnes
     return NULL;
 }
 
-static void add_row_counts(const struct sql_witness *witness, const char *expected, const char *found,
-                           struct text *out) {
+/* Returns a name or a value as the witness shows it. */
+static const char *shown(struct sql_witness *witness, const char *words) {
+    if (!witness->is_brief) {
+        return words;
+    }
+    SCOPED_TEXT(brief);
+    add_briefly(words, &brief);
+    return sql_arena_string(&witness->arena, text_string(&brief), brief.length);
+}
+
+static void add_row_counts(struct sql_witness *witness, const char *expected, const char *found, struct text *out) {
     const int64_t *counts = witness->amounts;
-    text_add(out, "\n%s had %lld row%s. It has %lld %s, but %lld %s.", witness->measure->relation->name,
+    text_add(out, "%s had %lld row%s. It has %lld %s, but %lld %s.", witness->measure->relation->name,
              (long long)counts[WITNESS_BEFORE], text_plural((uint64_t)counts[WITNESS_BEFORE]),
              (long long)counts[WITNESS_EXPECTED], expected, (long long)counts[WITNESS_FOUND], found);
 
@@ -279,20 +430,20 @@ static void add_row_counts(const struct sql_witness *witness, const char *expect
     const struct sql_witness_row *missing = find_extra(witness, WITNESS_EXPECTED, WITNESS_FOUND, NULL);
     const struct sql_witness_row *row = has_more ? extra : missing;
     if (row != NULL && witness->naming.count > 0) {
-        text_add(out, " The row (%s) is %s.", row->name, has_more ? "extra" : "missing");
+        text_add(out, " The row (%s) is %s.", shown(witness, row->name), has_more ? "extra" : "missing");
     }
 }
 
-static void add_values(const struct sql_witness *witness, const char *expected, const char *found, struct text *out) {
+static void add_values(struct sql_witness *witness, const char *expected, const char *found, struct text *out) {
     const char *table = witness->measure->relation->name, *column = witness->measure->column;
     const struct sql_witness_row *right = find_extra(witness, WITNESS_EXPECTED, WITNESS_FOUND, NULL);
     const struct sql_witness_row *extra = find_extra(witness, WITNESS_FOUND, WITNESS_EXPECTED, NULL);
     if (witness->has_only_sum || right == NULL || extra == NULL) {
         if (witness->measure->kind != MEASURE_TOTAL || !witness->measure->is_number) {
-            text_add(out, "\nThe values of %s.%s belong to other rows %s.", table, column, found);
+            text_add(out, "The values of %s.%s belong to other rows %s.", table, column, found);
             return;
         }
-        text_add(out, "\nThe sum of %s.%s was %.15g. It is %.15g %s, but %.15g %s.", table, column,
+        text_add(out, "The sum of %s.%s was %.15g. It is %.15g %s, but %.15g %s.", table, column,
                  (double)witness->amounts[WITNESS_BEFORE] / (double)MEASURE_UNIT,
                  (double)witness->amounts[WITNESS_EXPECTED] / (double)MEASURE_UNIT, expected,
                  (double)witness->amounts[WITNESS_FOUND] / (double)MEASURE_UNIT, found);
@@ -301,8 +452,9 @@ static void add_values(const struct sql_witness *witness, const char *expected, 
 
     const struct sql_witness_row *wrong = find_extra(witness, WITNESS_FOUND, WITNESS_EXPECTED, right->name);
     if (wrong == NULL) {
-        text_add(out, "\n%s has the row (%s = %s, %s) %s, but (%s = %s, %s) %s.", table, column, right->value,
-                 right->name, expected, column, extra->value, extra->name, found);
+        text_add(out, "%s has the row (%s = %s, %s) %s, but (%s = %s, %s) %s.", table, column,
+                 shown(witness, right->value), shown(witness, right->name), expected, column,
+                 shown(witness, extra->value), shown(witness, extra->name), found);
         return;
     }
 
@@ -310,14 +462,14 @@ static void add_values(const struct sql_witness *witness, const char *expected, 
     if (before == NULL) {
         before = find_extra(witness, WITNESS_BEFORE, WITNESS_FOUND, right->name);
     }
-    text_add(out, "\n%s.%s", table, column);
+    text_add(out, "%s.%s", table, column);
     if (witness->naming.count > 0) {
-        text_add(out, " in the row (%s)", right->name);
+        text_add(out, " in the row (%s)", shown(witness, right->name));
     }
-    if (before != NULL) {
-        text_add(out, " was %s. It", before->value);
+    if (before != NULL && !witness->is_brief) {
+        text_add(out, " was %s. It", shown(witness, before->value));
     }
-    text_add(out, " is %s %s, but %s %s.", right->value, expected, wrong->value, found);
+    text_add(out, " is %s %s, but %s %s.", shown(witness, right->value), expected, shown(witness, wrong->value), found);
 }
 
 void sql_witness_close(struct sql_witness *witness, const char *expected, const char *found, struct text *out) {
