@@ -20,9 +20,11 @@
 #define ROW(name, ms)                ENTRY("row", NONE, NONE, name, 1, ms)
 #define FAILS_WITH_CONFLICTS(count) \
     ENTRY("failure", "a.sql:7,COMMIT", NONE, "validation", 100, 0) ENTRY("conflict", DEBIT, NONE, "", count, 0)
-#define LACKS_INDEX      ENTRY("statement", CREDIT, NONE, "no index", 100, 100)
-#define WAITS_FOR_DEBIT  WAITER(CREDIT, 100) HOLDER(DEBIT, 100)
-#define WAITS_FOR_ITSELF WAITER(DEBIT, 100) HOLDER(DEBIT, 100) FLUSHES(DEBIT, 100)
+#define OTHER_ROWS(count) ENTRY("row", NONE, NONE, "other rows", count, 100)
+#define VICTIM            ENTRY("failure", CREDIT, NONE, "deadlock", 3, 0)
+#define LACKS_INDEX       ENTRY("statement", CREDIT, NONE, "no index", 100, 100)
+#define WAITS_FOR_DEBIT   WAITER(CREDIT, 100) HOLDER(DEBIT, 100)
+#define WAITS_FOR_ITSELF  WAITER(DEBIT, 100) HOLDER(DEBIT, 100) FLUSHES(DEBIT, 100)
 
 enum waits_form { FORM_FULL, FORM_NARROW, FORM_BRIEF, FORM_WITHOUT_LOSSES, FORM_HTML };
 
@@ -31,14 +33,16 @@ struct waits_case {
     const char *lost_ms; /* in waits and in aborts, of a response time of 20 ms. The default is "8,0" */
     enum waits_form form;
     bool is_measured;
+    int deadlocks;
     struct phrases phrases;
 };
 
 static void analyse(const struct waits_case *example, struct analysis *analysis) {
     SCOPED_TEXT(summary);
-    text_add(&summary, "algorithm,workload,replications,commits,response_mean_ms,%s,time_aborted_ms\n",
+    text_add(&summary, "algorithm,workload,replications,commits,response_mean_ms,%s,time_aborted_ms,deadlocks\n",
              example->is_measured ? "wait_per_commit_ms" : "time_lock_wait_ms");
-    text_add(&summary, "postgres,sql,1,100,20,%s\n", example->lost_ms != NULL ? example->lost_ms : "8,0");
+    text_add(&summary, "postgres,sql,1,100,20,%s,%d\n", example->lost_ms != NULL ? example->lost_ms : "8,0",
+             example->deadlocks);
     SCOPED_TEXT(waits);
     text_add(&waits, WAITS_HEADER "%s", example->waits);
 
@@ -85,6 +89,13 @@ static void the_lists_show_what_explains_the_waits(void **state) {
         {"a second holder", WAITS_FOR_ITSELF HOLDER(CREDIT, 30), HAS("took the locks"), LACKS("its lock")},
         {"two statements in one line", WAITER(DEBIT, 100) HOLDER("a.sql:3,UPDATE b", 100), HAS("took the locks")},
         {"equal SQL in two lines", WAITER(DEBIT, 100) HOLDER("a.sql:4,UPDATE a", 100), HAS("took the locks")},
+        {"a server names only the victim", VICTIM, .is_measured = true, HAS("a.sql:5 (deadlock)")},
+        {"a pair replaces the victim", VICTIM ENTRY("deadlock", CREDIT, DEBIT, "", 3, 0), HAS("that deadlock"),
+         LACKS("that fail")},
+        {"32 listed rows and 993 others", OTHER_ROWS(993), .form = FORM_HTML, HAS("lower bounds")},
+        {"at most 1,024 rows", OTHER_ROWS(992), .form = FORM_HTML, LACKS("lower bounds")},
+        {"many waits for one row", ENTRY("row", NONE, NONE, "stock 1", 5000, 100), .form = FORM_HTML,
+         LACKS("lower bounds")},
         {"a page without waits", "", .form = FORM_HTML, LACKS("<")},
         {"a page with a holder", WAITS_FOR_DEBIT FLUSHES(DEBIT, 100), .form = FORM_HTML,
          HAS("UPDATE b", "100 samples", "<br>held during"), LACKS("deadlock")},
@@ -129,6 +140,10 @@ static void a_terminal_names_only_the_main_cause(void **state) {
          HAS("All waits are in a.sql:5", "no index")},
         {"a share of 99%", LACKS_INDEX WAITER(DEBIT, 1), .form = FORM_BRIEF, .is_measured = true, HAS("99%")},
         {"a wait without a place", WAITER(NONE, 1), .form = FORM_BRIEF, .is_measured = true, LACKS("All waits")},
+        {"measured deadlocks", WAITER(DEBIT, 100) VICTIM, .form = FORM_BRIEF, .is_measured = true, .deadlocks = 3,
+         HAS("All waits", "a.sql:5 (deadlock)")},
+        {"other measured failures", WAITER(DEBIT, 100) FAILS_WITH_CONFLICTS(1), .form = FORM_BRIEF, .is_measured = true,
+         LACKS("that fail")},
         {"no sampled wait", "", .form = FORM_BRIEF, .is_measured = true, LACKS("\n")},
     };
     check(cases, sizeof cases / sizeof *cases);

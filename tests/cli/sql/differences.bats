@@ -154,8 +154,9 @@ mix() {
 @test "waits for very many rows" {
     printf '%s\n' 'CREATE TABLE t (id int PRIMARY KEY, v int);' 'INSERT INTO t SELECT i, 0 FROM generate_series(1, 2000) i;' \
         '-- transaction a' '\set k random(1, 2000)' 'BEGIN;' 'UPDATE t SET v = v + 1 WHERE id = :k;' '\sleep 50 ms' 'COMMIT;' >in.sql
-    says 'lower bounds' "$ccsim" run in.sql -c 1000 --duration 1s --replications 1 --no-plot -o many
-    omits 'lower bounds' simulate in.sql
+    omits 'lower bounds' "$ccsim" run in.sql -c 1000 --duration 1s --replications 1 --no-plot -o many
+    "$ccsim" report many
+    grep 'other rows.*lower bounds' many/report.html
 }
 
 @test "PostgreSQL does not isolate an insert that a savepoint undoes" {
