@@ -14,7 +14,7 @@ struct example {
     enum mark_kind kinds[POINTS];
     bool is_partial[POINTS];
     const char *names;
-    bool is_simulated, is_short_on_purpose;
+    bool is_simulated, is_short_on_purpose, is_broken;
     const char *present[2], *absent;
 };
 
@@ -22,15 +22,16 @@ static void add_table(const struct example *example, struct text *out) {
     struct analysis analysis = {.marks = mem_new(POINTS + 2, sizeof(struct mark))};
     struct text csv = {0};
     text_add(&csv, "algorithm,workload,variables.mode,system.terminals,replications,sim_seconds,commits,throughput_tps,"
-                   "response_p50_ms,response_p99_ms,digest," SUMMARY_STARVATION "\n");
+                   "response_p50_ms,response_p99_ms,audit,digest," SUMMARY_STARVATION "\n");
     for (int i = 0; i < POINTS; i++) {
         enum mark_kind kind = example->kinds[i];
         int commits = example->commits[i];
-        text_add(&csv, "postgres,sql,%d,%d,5,2,%d,%g,3,7,0,%s\n", i / 2, i % 2 == 0 ? 1 : 8, commits, commits / 2.0,
-                 mark_fact(kind));
+        text_add(&csv, "postgres,sql,%d,%d,5,2,%d,%g,3,7,%s,0,%s\n", i / 2, i % 2 == 0 ? 1 : 8, commits, commits / 2.0,
+                 example->is_broken ? "broken" : "", mark_fact(kind));
         if (kind != MARK_NONE) {
             analysis.marks[i + 1] = (struct mark){.kind = kind, .kinds = 1U << kind, .partial = example->is_partial[i]};
         }
+        analysis.marks[i + 1].breaks_invariant = example->is_broken;
     }
     assert_true(csv_parse(&analysis.summary, csv.bytes, "the summary"));
     text_free(&csv);
@@ -95,6 +96,12 @@ static void a_reason_has_one_footnote(void **state) {
                            .present = {"stuck in some replications.", "overloaded."}, .absent = "or all"});
 }
 
-TEST_GROUP(brief_table, cmocka_unit_test(a_mostly_marked_percentile_is_omitted),
-           cmocka_unit_test(omitted_times_hide_no_fault), cmocka_unit_test(an_axis_has_names_only_if_all_its_values_do),
-           cmocka_unit_test(a_reason_has_one_footnote))
+static void a_broken_audit_is_explained(void **state) {
+    (void)state;
+    check((struct example){PLENTY, .is_broken = true, .present = {"audit", "an invariant is false"}, .absent = "*"});
+    check((struct example){PLENTY, .present = {"mode", "clients"}, .absent = "invariant"});
+}
+
+TEST_GROUP(brief_table, cmocka_unit_test(a_broken_audit_is_explained),
+           cmocka_unit_test(a_mostly_marked_percentile_is_omitted), cmocka_unit_test(omitted_times_hide_no_fault),
+           cmocka_unit_test(an_axis_has_names_only_if_all_its_values_do), cmocka_unit_test(a_reason_has_one_footnote))
