@@ -4,28 +4,73 @@
 #include "tests/support/runs.h"
 #include "workloads/workload.h"
 
-static void a_failing_statement_is_a_mistake_of_the_workload(void **state) {
-    (void)state;
-    struct text sql = {0}, error = {0};
-    struct spec spec;
-    struct run_result result;
-    assert_true(spec_open(&spec, "postgres", "sql"));
-    assert_true(spec_set(&spec, "system.terminals=2 cost.round_trip=1ms duration=1s", &error));
-    const struct workload_ops *workload = spec.run.workload;
+/* Closes the spec. */
+static struct run_result simulate(struct spec *spec, struct text *sql) {
+    SCOPED_TEXT(error);
+    const struct workload_ops *workload = spec->run.workload;
     struct workload_source *source = mem_new(1, workload->files.source_size);
-    text_add(&sql, "CREATE TABLE t (n int);\nINSERT INTO t VALUES (0);\n-- transaction divide\nSELECT 1 / n FROM t;\n");
-    workload->files.embed(source, "test.ini", 1, &sql);
-    assert_true(workload->files.attach(spec.workload_options, source, &spec.run, &error));
-    run_simulate(&spec.run, &result);
-    assert_int_equal(result.status, RUN_WORKLOAD_MISTAKE);
-    assert_string_equal(text_string(&result.message), "test.ini:5:1: this statement fails: division by zero");
-    run_result_free(&result);
-    workload->config.discard(spec.workload_options);
-    spec_close(&spec);
+    workload->files.embed(source, "test.ini", 1, sql);
+    assert_true(workload->files.attach(spec->workload_options, source, &spec->run, &error));
+
+    struct run_result result;
+    run_simulate(&spec->run, &result);
+    workload->config.discard(spec->workload_options);
+    spec_close(spec);
     workload->files.discard(source);
     mem_free(source);
-    text_free(&sql);
-    text_free(&error);
+    return result;
+}
+
+static struct run_result run_on_one_row(const char *algorithm, const char *script) {
+    SCOPED_TEXT(error);
+    struct spec spec;
+    assert_true(spec_open(&spec, algorithm, "sql"));
+    assert_true(spec_set(&spec, "system.terminals=4 cost.round_trip=1ms warmup=0s duration=200ms", &error));
+    spec.run.certify = true;
+
+    SCOPED_TEXT(sql);
+    text_add(
+        &sql,
+        "CREATE TABLE t (id int PRIMARY KEY, k int UNIQUE, n int);\nINSERT INTO t VALUES (1, 1, 0);\n-- transaction a\n%s\n",
+        script);
+    return simulate(&spec, &sql);
+}
+
+static void a_failing_statement_is_a_mistake_of_the_workload(void **state) {
+    (void)state;
+    static const struct {
+        const char *script, *message;
+    } cases[] = {
+        {"SELECT 1 / n FROM t;", "test.ini:5:1: this statement fails: division by zero"},
+        {"SELECT n FROM t WHERE n > 0 \\gset", "write \\aset"},
+    };
+    for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
+        struct run_result result = run_on_one_row("postgres", cases[i].script);
+        assert_int_equal(result.status, RUN_WORKLOAD_MISTAKE);
+        assert_contains(text_string(&result.message), cases[i].message);
+        run_result_free(&result);
+    }
+}
+
+#define UPSERT(key, value) "INSERT INTO t VALUES (1, 1, 1) ON CONFLICT (" key ") DO UPDATE SET n = " value "; COMMIT;"
+
+static void an_upsert_reads_only_the_version_that_it_locks(void **state) {
+    (void)state;
+    static const struct {
+        const char *script;
+        bool has_anomalies;
+    } cases[] = {
+        {"BEGIN;" UPSERT("id", "t.n + 1"), false},
+        {"BEGIN;" UPSERT("k", "t.n + 1"), false},
+        {"BEGIN; SELECT n FROM t WHERE id = 1 \\gset\n" UPSERT("id", ":n + 1"), true},
+        {"BEGIN;" UPSERT("id", "(SELECT n + 1 FROM t WHERE id = 1)"), true},
+    };
+    for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
+        struct run_result result = run_on_one_row("postgres", cases[i].script);
+        assert_true(result.commits > 20);
+        assert_int_equal(result.anomalies > 0, cases[i].has_anomalies);
+        run_result_free(&result);
+    }
 }
 
 static struct run_result run_statement(const char *statement, const char *settings, bool finds_length) {
@@ -38,22 +83,11 @@ static struct run_result run_statement(const char *statement, const char *settin
     spec.run.finds_length = finds_length;
     spec.run.certify = false;
 
-    const struct workload_ops *workload = spec.run.workload;
-    struct workload_source *source = mem_new(1, workload->files.source_size);
     text_add(&sql,
              "CREATE TABLE t (n int);\nINSERT INTO t SELECT g FROM generate_series(1, 1000) g;\n"
              "-- transaction report\n%s;\n",
              statement);
-    workload->files.embed(source, "test.ini", 1, &sql);
-    assert_true(workload->files.attach(spec.workload_options, source, &spec.run, &error));
-
-    struct run_result result;
-    run_simulate(&spec.run, &result);
-    workload->config.discard(spec.workload_options);
-    spec_close(&spec);
-    workload->files.discard(source);
-    mem_free(source);
-    return result;
+    return simulate(&spec, &sql);
 }
 
 static void a_write_inside_with_is_judged_by_its_own_rows(void **state) {
@@ -130,7 +164,8 @@ static void an_automatic_run_of_few_waves_finds_the_capacity(void **state) {
     run_result_free(&result);
 }
 
-TEST_GROUP(sql_load, cmocka_unit_test(another_write_of_the_statement_hides_no_miss),
+TEST_GROUP(sql_load, cmocka_unit_test(an_upsert_reads_only_the_version_that_it_locks),
+           cmocka_unit_test(another_write_of_the_statement_hides_no_miss),
            cmocka_unit_test(a_write_inside_with_is_judged_by_its_own_rows),
            cmocka_unit_test(an_automatic_run_of_few_waves_finds_the_capacity),
            cmocka_unit_test(two_long_sums_on_one_cpu_end_together),
