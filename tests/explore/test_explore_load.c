@@ -5,6 +5,7 @@
 #include "sim/explore/show/explore_show.h"
 #include "sim/explore/sql/explore_sample.h"
 #include "sim/explore/sql/explore_sql.h"
+#include "sim/explore/sql/explore_unit.h"
 #include "tests/support/harness.h"
 
 #define ITEMS    "CREATE TABLE item (id int PRIMARY KEY, stock int); INSERT INTO item VALUES (1, 20);\n"
@@ -106,13 +107,24 @@ static void a_client_goes_on_after_a_failed_call(void **state) {
 /* The constant of one call must not count as computed from the read of the call before it. */
 static void a_write_depends_only_on_its_own_call(void **state) {
     (void)state;
-    struct explore_result result =
-        search(ITEMS TYPE "UPDATE item SET stock = 5 WHERE id = 1;\nSELECT stock FROM item WHERE id = 1;\n"
-                          "-- transaction take\n" TAKE,
-               /*keeps_statements=*/true);
-    assert_true(explore_is_safe(&result.answer));
-    assert_int_equal(result.answer.calls, ALL_CALLS);
-    free_result(&result);
+    static const char file[] =
+        ITEMS "T1: SELECT stock FROM item WHERE id = 1;\nT1: BEGIN;\nT1: UPDATE item SET stock = 5 WHERE id = 1;\n";
+    struct sql_script script;
+    struct sql_mistake mistake = {0};
+    struct sql_play play;
+    struct sql_play_request request = {.script = &script, .algorithm = cc_find("postgres")};
+    assert_true(sql_script_read(&script, file, strlen(file), SQL_POSTGRES, &mistake));
+    assert_true(sql_play_run(&play, &request, &mistake));
+
+    for (size_t start = 0; start < 3; start++) {
+        play.statements.items[start].begins_call = true;
+        struct explore_dependency *dependencies = explore_unit_dependencies(&play);
+        assert_int_equal(dependencies[0].write, start == 0 ? 2 : 0);
+        play.statements.items[start].begins_call = false;
+        mem_free(dependencies);
+    }
+    sql_play_free(&play);
+    sql_script_free(&script);
 }
 
 static void the_load_can_stop_after_each_sample(void **state) {
