@@ -21,7 +21,7 @@ simulate() { "$ccsim" run 'my shop.sql' -c 4 -T 0.1 --warmup 0 --runs 1 --no-plo
 @test "a race gets five lines at most, a command that cures it, and its statements in the report" {
     shop 1 ':sold + 1'
     printf '[system]\ncpus = 2\n' >machine.ini
-    COLUMNS=80 simulate machine.ini -q 2>said
+    COLUMNS=80 simulate machine.ini -a postgres -q 2>said
     sed -n '/has a race/,/For a cure/p' said >warning
     [ "$(wc -l <warning)" -le 5 ]
     tr -s ' \n' ' ' <warning | grep -F 'item.sold in the row (id = 1) is 2 if they run in turn, but 1 if they overlap'
