@@ -128,7 +128,7 @@ static void keys_stocks_and_large_tables_hide_nothing(void **state) {
         {"new rows swap their keys", SERIAL VERSIONS(APPEND("(3, 5), (4, -5)"), APPEND("(4, -5), (3, 5)")),
          LIKENESS_SAME, "^Both"},
         {"a dropped guard", PLENTY VERSIONS(GUARD("n > 0"), TAKE), LIKENESS_OTHER_VALUES,
-         "but -1 in the new one. To see"},
+         "but -1 in the new one. To get there"},
         {"a stricter guard", PLENTY VERSIONS(GUARD("n > 0"), GUARD("n > 1")), LIKENESS_OTHER_VALUES,
          "(changes no row)"},
         {"a first guard", PLENTY VERSIONS(TAKE, GUARD("n > 0")), LIKENESS_SAME, "^Both"},

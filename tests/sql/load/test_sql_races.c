@@ -73,7 +73,7 @@ static void the_calls_compete_for_the_last_item(void **state) {
     (void)state;
     static const struct race_rule rules[] = {
         {"a large stock", ITEM("1000000", "0") CALL(READ IF(":n > 0", LOWER)), LIKENESS_RACE,
-         "but -1 if they overlap. To see it, end the set-up with UPDATE \"item\" SET \"n\" = "},
+         "but -1 if they overlap. To get there sooner, ccsim first ran UPDATE \"item\" SET \"n\" = "},
         {"a limit in the row", ITEM("500", "1000000") CALL(READ IF(":n < :cap", RAISE)), LIKENESS_RACE,
          "SET \"cap\" = \"n\" + "},
         {"a limit in the SQL", ITEM("0", "0") CALL(READ IF(":n < 1000000", RAISE)), LIKENESS_RACE, "but 1000001 if"},

@@ -140,7 +140,7 @@ void sql_witness_add_pair(const struct sql_edition *version, size_t call, struct
 
 void sql_witness_add_shortage(const struct sql_edition *version, struct text *out) {
     if (version->shortage != NULL) {
-        text_add(out, " To see it, end the set-up with %s.", version->shortage);
+        text_add(out, " To get there sooner, ccsim first ran %s.", version->shortage);
     }
 }
 
