@@ -77,7 +77,7 @@ static void the_calls_compete_for_the_last_item(void **state) {
         {"a limit in the row", ITEM("500", "1000000") CALL(READ IF(":n < :cap", RAISE)), LIKENESS_RACE,
          "SET \"cap\" = \"n\" + "},
         {"a limit in the SQL", ITEM("0", "0") CALL(READ IF(":n < 1000000", RAISE)), LIKENESS_RACE, "but 1000001 if"},
-        {"a limit on rows", ITEM("0", "1000000") CALL(READ COUNT IF(":sold < :cap", SELL)), LIKENESS_RACE, "but 4 if"},
+        {"a limit on rows", ITEM("0", "1000000") CALL(READ COUNT IF(":sold < :cap", SELL)), LIKENESS_RACE, "but 2 if"},
         {"pairs use an even stock up", ITEM("0", "0") CALL(COUNT IF(":sold < 10", SELL)), LIKENESS_RACE, "but 11 if"},
         {"a locked stock", ITEM("1000000", "0") CALL("SELECT n FROM item FOR UPDATE \\gset\n" IF(":n > 0", LOWER)),
          LIKENESS_SAME, ""},
