@@ -4,7 +4,7 @@
 
 #include "sim/capacity/plan/setup/plan_points.h"
 
-static void write_config(const char *sql, struct text *out) {
+static void write_config(const char *sql, const char *workload, struct text *out) {
     text_add(out, "[experiment]\nreplications = 2\nwarmup = 100ms\nduration = 1s\ncertify = no\nalgorithm = %s\n",
              sql != NULL ? "postgres" : "2pl");
     text_add(out, "[system]\nterminals = 8\ncpus = unlimited\n[cost]\ncpu_access = 0\nlog_force = 1ms\n[workload]\n");
@@ -12,6 +12,8 @@ static void write_config(const char *sql, struct text *out) {
         text_add(out,
                  "name = sql\n[sql]\nCREATE TABLE t (id int PRIMARY KEY, n int);\nINSERT INTO t VALUES (1, 0);\n%s",
                  sql);
+    } else if (workload != NULL) {
+        text_add(out, "name = %s\n", workload);
     } else {
         text_add(out, "name = mix\n[table T]\nrows = 1\n[transaction buy]\nlet a = uniform(T)\nsteps = w(T a, +=1)\n");
     }
@@ -20,7 +22,7 @@ static void write_config(const char *sql, struct text *out) {
 struct plan *paper_open(struct paper_plan *paper, struct paper_question question) {
     static const char *const files[] = {"paper.ini"};
     *paper = (struct paper_plan){.question = question};
-    write_config(question.sql, &paper->config);
+    write_config(question.sql, question.workload, &paper->config);
     paper->experiment = (struct experiment_request){
         .files = files, .file_count = 1, .text = paper->config.bytes, .sets = paper->question.sets};
     for (size_t i = 0; i < sizeof question.sets / sizeof question.sets[0]; i++) {

@@ -12,7 +12,8 @@ struct paper_question {
     const char *key;       /* for PLANNER_OTHER */
     const char *objective; /* the default is p99 < 100ms */
     const char *sets[3];
-    const char *sql; /* transactions on the table t (id, n), which has row 1 */
+    const char *sql;      /* transactions on the table t (id, n), which has row 1 */
+    const char *workload; /* a built-in one, or NULL */
 };
 
 struct paper_plan {

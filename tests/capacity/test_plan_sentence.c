@@ -53,23 +53,24 @@ static void add_server_runs(struct plan *plan, const struct server_answer_case *
 }
 
 static const struct server_answer_case server_answers[] = {
-    {"PostgreSQL carries 100 transactions a second with", "connections", EDGE},
+    {"Plan for 100 transactions a second (PostgreSQL, p99", "connections", EDGE},
     {"Confirmed on the server: 100 met the objective in a run of 10 s", "unfinished", EDGE},
     {", and 120 missed the objective", "--search-time", EDGE},
     {"at 120, a remark", "The range ends", EDGE},
-    {"carries at least 100", ", and 1", PASSED},
+    {"Plan for 100", ", and 1", PASSED},
     {"did not reach the limit", "lock waits", PASSED},
     {"in transactions at 120", "at 120, a remark", PASSED, .overshoots = true},
     {"no value passed", "at 100, a remark", .overshoots = true},
     {"Not confirmed on the server: 200 missed", "did not reach", .overshoots = true},
     /* The limit. */
     {"is lock waits, mostly at UPDATE (25%", NULL, EDGE, .blocked_share = .25},
-    {"no clear limit", NULL, EDGE, .blocked_share = .24},
+    {"Shorten the transactions", NULL, EDGE, .blocked_share = .25},
+    {"no clear limit", "Shorten", EDGE, .blocked_share = .24},
     {"did not show its lock waits", NULL, EDGE, .blocked_share = (double)NAN},
-    {"The limit is the pool", "no more than", POOL, FEWEST, EDGE},
-    {"needs no more than 100", "smallest pool", POOL, FEWEST, PASSED},
-    {"needs 100 clients", "pool", .vary = PLANNER_TERMINALS, FEWEST, EDGE},
-    {"does well with 100 connections (100 commits a second)", "did not reach", BEST},
+    {"The limit is the pool", "did not reach", POOL, FEWEST, EDGE},
+    {"Plan for 100", "smallest pool", POOL, FEWEST, PASSED},
+    {"Plan for 100 clients", "pool", .vary = PLANNER_TERMINALS, FEWEST, EDGE},
+    {"That gives 100 commits a second", "did not reach", BEST},
     {"50 to 100 connections give the same", "noisy", BEST, .search.same_from = 50, .search.same_to = 100},
     {"too noisy", NULL, BEST, .search.same_from = 50, .search.same_to = 100, .search.is_noisy = true},
     /* The reservations. */
@@ -142,14 +143,14 @@ static void points_are_compared_if_one_choice_differs(void **state) {
         double second;
         bool is_first_at_bound, is_second_at_bound;
     } cases[] = {
-        {"oldest carries 4 times as much as 2pl.victim=youngest; ", NULL, {VICTIM}, 25, false, false},
+        {"oldest carries 4 times as much as 2pl.victim=youngest.", NULL, {VICTIM}, 25, false, false},
         {"oldest carries as much as", NULL, {VICTIM}, 99, false, false},
         {"carries at least 4 times", "with up to", {VICTIM}, 25, true, false},
-        {"Next, ", "as much", {VICTIM}, 100, true, true},
+        {", plan for ", "as much", {VICTIM}, 100, true, true},
         {"youngest with up to 1000 clients", "at least 4", {PLANNER_TERMINALS, VICTIM}, 25, true, true},
-        {"Next, ", "as much", {PLANNER_OTHER, "cost.log_force", VICTIM}, 25, false, false},
-        {"Next, ", "as much", {.sets = {"algorithm=2pl occ"}}, 25, false, false},
-        {"Next, ", "as much", {.sets = {"system.mpl=2 4"}}, 25, false, false},
+        {", plan for ", "as much", {PLANNER_OTHER, "cost.log_force", VICTIM}, 25, false, false},
+        {", plan for ", "as much", {.sets = {"algorithm=2pl occ"}}, 25, false, false},
+        {", plan for ", "as much", {.sets = {"system.mpl=2 4"}}, 25, false, false},
     };
     for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
         struct paper_plan paper;

@@ -33,7 +33,7 @@ plan() { "$ccsim" plan "$@" --on "$url" -q --vary system.terminals --to 1 --sear
     printf '%s\n' '-- transaction nap' 'SELECT pg_sleep(0.1);' >app.sql
     COLUMNS=1000 run -0 "$ccsim" plan app.sql --on "$url" --skip-simulation --search-time 15s -o out \
         --vary system.mpl --to 2 --set system.terminals=2 --slo 'throughput_tps > 13'
-    [[ $output == *"needs 2 connections"*"The limit is the pool"*"as a reserve"* ]]
+    [[ $output == *"Plan for 2 connections"*"The limit is the pool"*"as a reserve"* ]]
     grep -F 'app.sql --set system.terminals=2' out/plan.html
 }
 

@@ -22,14 +22,14 @@ refuses() {
 
 @test "400 jobs a second of 21 ms need 9 workers" {
     run "$ccsim" plan "${queue[@]}" -a skip-locked --job-rate 400 --vary workers --p99 1s
-    [[ $output == *'needs 9 workers'*'queue for a worker'* ]]
+    [[ $output == *'Plan for 9 workers'*'queue for a worker'* ]]
     run "$ccsim" plan "${queue[@]}" -a mysql --job-rate 400 --p99 1s
     [[ $output == *'--claim skip_locked'* ]]
 }
 
 @test "plan finds the job rate that two workers carry" {
     run "$ccsim" plan "${queue[@]}" -a skip-locked --workers 2 --vary job-rate --from 3600/h --p99 1s
-    [[ $output =~ carries\ (8[5-9]|9[0-6])[.0-9]*\ jobs\ a\ second ]]
+    [[ $output =~ Plan\ for\ (8[5-9]|9[0-6])[.0-9]*\ jobs\ a\ second ]]
 }
 
 @test "a job's time includes its wait for a worker" {

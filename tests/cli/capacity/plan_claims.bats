@@ -18,7 +18,7 @@ orders() { plan --vary rates.order --set clients.report=4 "$@"; }
     orders --slo 'order.p50 < 8ms' --json >out
     jq -e '(.answers | length) == 1 and .value > 100 and .value < 500 and .confirmed == false' out
     jq -e '.answers[0].metrics | .["order.response_p50_ms"] < 8 and .response_p50_ms > 10' out
-    plan --vary clients.report --to 8 --set rates.order=100/s --slo 'report.throughput > 300' | grep 'needs 4 clients of type report'
+    plan --vary clients.report --to 8 --set rates.order=100/s --slo 'report.throughput > 300' | grep 'at least 4 clients of type report'
     run -2 orders --slo 'ordre.p99 < 1s'
     [[ $output == *"The types are order, report"* ]]
 }
@@ -58,12 +58,12 @@ at() { plan --vary rates.order --from "$1" --to "$1" --set rates.report=5000/s -
 
 @test "a flat curve has no best pool, and a pool without measurements is a guess" {
     plan --vary system.mpl --set system.arrival_rate=200/s --to 32 --slo 'p99 < 200ms' >out
-    grep 'needs 2 ' out
+    grep 'Plan for 2 ' out
     grep 'the pool size is a guess' out
     grep '^response_p99_ms over pool' out
     absent -E 'same throughput|knee' out # the arrivals set the throughput
     plan --vary system.mpl --set system.terminals=16 --set weights.report=0 --set system.think_time=200ms --slo 'p99 < 1s' --json |
-        jq -e '(.sentence | test("does well .* give the same throughput")) and (.answers[0] | .flat_to == 16 and .peak == null and .knee == null)'
+        jq -e '(.sentence | test("as do .* to 16 connections")) and (.answers[0] | .flat_to == 16 and .peak == null and .knee == null)'
 }
 
 @test "the sensitivity leaves out a change within the noise" {

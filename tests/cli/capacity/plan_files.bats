@@ -10,25 +10,25 @@ holds() { mlr --icsv --ojson --no-auto-unflatten cat "$1" | jq -e "$2"; }
 
 @test "the first line, the CSV files and the slide give one answer, and a run confirms it" {
     "$ccsim" plan --workload hot_row -a 2pl --p99 100ms >text
-    [ "$(head -n 1 text)" = '2pl carries 86.2 transactions a second with p99 < 100 ms.' ]
+    [ "$(head -n 1 text)" = 'Plan for 86.2 transactions a second (2pl, p99 < 100 ms).' ]
     grep -E '^2pl +86.2 +[0-9.]+ +[0-9.]+ \.\. [0-9.]+ ' text
     absent -E 'arrival_rate|terminals|Warning' text
 
     cd results/workload_hot_row
-    grep -F '2pl carries 86.2 transactions' plan.svg
+    grep -F 'Plan for 86.2 transactions' plan.svg
     grep -F 'graph 0, first 100 ' plan.gp
     holds plan_curve.csv 'length > 5 and all((.met == "yes") == (.["system.arrival_rate"] < 87))'
     "$ccsim" run --workload hot_row -a 2pl --rate 86.2 -T 1000s --seed 9 --slo 'p99 < 100ms' --require met -q --no-plot -o run
 }
 
 @test "the answer is rounded towards the values that meet the objective" {
-    plan --workload hot_row -a 2pl --p99 1s --to 49.99 | grep '^2pl carries at least 49.9 transactions'
-    plan --workload hot_row -a 2pl --p99 1s --to 9.999 | grep '^2pl carries at least 9.99 transactions'
+    plan --workload hot_row -a 2pl --p99 1s --to 49.99 | grep '^Plan for 49.9 transactions'
+    plan --workload hot_row -a 2pl --p99 1s --to 9.999 | grep '^Plan for 9.99 transactions'
 }
 
 @test "each point has a row and a curve, and only the text has the short keys" {
     plan --workload hot_row -a 2pl --pool 1,8 --p99 100ms -o out --json >answer
-    jq -e '.answers[0].place == "2pl system.mpl=1" and (.sentence | contains("2pl pool=1 carries"))' answer
+    jq -e '.answers[0].place == "2pl system.mpl=1" and (.sentence | contains("2pl pool=1, "))' answer
     holds out/plan.csv 'map(.["system.mpl"]) == [1, 8]'
     [ "$(grep -c 'with lines' out/plan.gp)" -eq 2 ]
 }
@@ -48,7 +48,7 @@ holds() { mlr --icsv --ojson --no-auto-unflatten cat "$1" | jq -e "$2"; }
 
 @test "a config can bound the rate, and the answer names the types that the rate includes" {
     plan --workload job_queue -a skip-locked --plan-rate-max 1000 --slo 'work.p99 < 100ms' -o out >text
-    grep 'at least 1000 transactions a second with work.p99 < 100 ms' text
+    grep 'Plan for 1000 transactions a second (skip-locked, work.p99 < 100 ms). The search ended' text
     grep -E 'a mix: work [45][0-9]%, post [45][0-9]%' text
     holds out/plan.csv '.[0] | .search_ended == "yes" and .["work.response_p99_ms"] > 20'
 }

@@ -88,11 +88,11 @@ shop() {
     sentence() { "$ccsim" plan shop.ini -q --json --from "$1" --to "$1" --slo "$2" | jq -r .sentence; }
     sentence 1500 'response_p95_ms < 50' | grep '^Nothing that was tried .* buy queues for a lock'
     sentence 200 'response_p95_ms < 50' | grep 'for buy alone' | grep -v backlog
-    sentence 200 'response_p95_ms < 900' | grep carries | grep -v Warning
+    sentence 200 'response_p95_ms < 900' | grep 'Plan for' | grep -v Warning
 
     # These purchases wait for nothing, but they outlast the runs.
     sed -i 's/^UPDATE.*/SELECT 1; -- cost: 3s/' shop.ini
-    sentence 1500 'response_p95_ms < 50' | grep 'carries .* the backlog grows by .* long .ccsim run'
+    sentence 1500 'response_p95_ms < 50' | grep 'Plan for .* the backlog grows by .* long .ccsim run'
 }
 
 @test "an overloaded type limits the rate, although it is a small part of the load" {

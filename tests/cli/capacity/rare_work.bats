@@ -76,7 +76,7 @@ spike=(--rate '20/s 10s, 60/s 5s, 20/s' -T 30)
 
     # The pages keep 0.4 connections busy.
     run -0 "$ccsim" plan shop.sql --rate 20 --clients.report 1 --vary pool --slo 'page.p99 < 500ms'
-    [[ $output == *'needs 2 connections'* ]]
+    [[ $output == *'Plan for 2 connections'* ]]
 }
 
 @test "a plan is not shown to hold beside a type that hardly ran" {

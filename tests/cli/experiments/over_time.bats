@@ -43,14 +43,14 @@ values() { mlr --icsv --onidx put -q "print $2" "out/$1.csv" | xargs; }
     simulate "${spike[@]}" --warmup 30 | grep 'is undecided: the warm-up hides the spike'
     run "$ccsim" plan "${spike[@]}" --vary pool -T 8
     [ "$status" -eq 2 ]
-    "$ccsim" plan "${spike[@]}" --vary pool -j1 | grep 'needs [45] connections'
+    "$ccsim" plan "${spike[@]}" --vary pool -j1 | grep 'Plan for [45] connections'
 }
 
 @test "a burst needs no times, and a plan finds its smallest pool" {
     simulate load.sql -c 1000 --pool 1 --burst
     [ "$(values recovery 'round($recovery_s)')" = 10 ]
     simulate load.sql -c 1000 --pool 1 --burst -T 9 --require met | grep 'undecided: the burst did not end'
-    "$ccsim" plan load.sql -c 100 --burst --vary pool --p99 210ms -j1 | grep 'needs 5 connections'
+    "$ccsim" plan load.sql -c 100 --burst --vary pool --p99 210ms -j1 | grep 'Plan for 5 connections'
 }
 
 @test "a stall needs arrivals" {
