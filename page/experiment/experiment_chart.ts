@@ -129,7 +129,7 @@ function crowdsAtZero(values: number[]): boolean {
   return values[0] === 0 && close.length > values.length / 2;
 }
 
-/** As needs_log_y: on a linear axis, the p99 of an overload would flatten all other points. */
+/** As needs_log_y: on a linear axis, a p99 near saturation would flatten all other points. */
 function needsLogY(figure: Figure, { summaries }: Results): boolean {
   if (!isOverview(figure) || figure.y !== "response_p99_ms") return false;
   const times = summaries.map(({ cells }) => valueOf(cells, figure.y)).filter((time) => time > 0);
@@ -226,11 +226,11 @@ function denseCurves(figure: Figure, results: Results): Curves {
   const algorithms = results.summaries.map(({ cells }) => cell(cells, "algorithm"));
   const colours = coloursOf(algorithms, figure, results);
   const samplesOf = isSeries ? timeSeries : distribution;
-  const curves = results.summaries.map(({ cells, starvation }, index) => ({
+  const curves = results.summaries.map(({ cells, starvation, hidden }, index) => ({
     colour: colours[index] ?? INK,
     symbol: index,
     name: curveName(cells, columns, figure, results) + (starvation ? " *" : ""),
-    samples: samplesOf(rows.get(keyOf(cells, columns)) ?? [], figure),
+    samples: hidden.includes(figure.x) ? [] : samplesOf(rows.get(keyOf(cells, columns)) ?? [], figure),
   }));
 
   const xLabel = isSeries ? "simulated time (s)" : `${figure.x} time (ms)`;
@@ -285,7 +285,8 @@ function curvesChart(figure: Figure, results: Results): Chart {
   if (samples.some(({ y, starvation }) => starvation && !Number.isFinite(y))) {
     notes.push("A cross at the top edge has no value.");
   }
-  if (starved.length > 0 && omitsUnfinished(figure.y)) {
+  const marksValue = plot.dense ? starved.length > 0 : defined.some(({ starvation }) => starvation);
+  if (marksValue && omitsUnfinished(figure.y)) {
     notes.push("Times cover committed transactions only, so the marked values look better than they are.");
   }
 
@@ -359,7 +360,13 @@ function panelsChart(figure: Figure, metrics: string[], results: Results): Chart
   return { title: figure.title, plot: { kind: "panels", panels }, notes };
 }
 
-export function chartOf(figure: Figure, results: Results): Chart {
+function withoutHidden(summary: Summary): Summary {
+  const shown = Object.entries(summary.cells).filter(([column]) => !summary.hidden.includes(column));
+  return { ...summary, cells: Object.fromEntries(shown) };
+}
+
+export function chartOf(figure: Figure, all: Results): Chart {
+  const results = { ...all, summaries: all.summaries.map(withoutHidden) };
   if (figure.kind === "map") return mapChart(figure, results);
   const metrics = metricsOf(figure);
   return metrics.length > 1 ? panelsChart(figure, metrics, results) : curvesChart(figure, results);

@@ -52,6 +52,8 @@ export interface Summary {
   cells: Row;
   /** "nothing committed, because ...", or "" if the point does not starve. */
   starvation: string;
+  /** The metrics that no chart may show, because the point is overloaded. */
+  hidden: string[];
 }
 
 /** What `ccsim run` says about the whole experiment. Each text can be empty. */
@@ -246,10 +248,10 @@ export class Experiment {
     if (runs === "") return;
 
     const answer = this.instance.call("summary", this.config, point, state.wanted, runs, rowsOf("types.csv"), batches);
-    const { row, starvation, wanted } = answer as { row: string; starvation: string; wanted: number };
+    const { row, starvation, hidden, wanted } = answer as Summary & { row: string; wanted: number };
     const [cells = {}] = readCsv(this.facts.headers["summary.csv"] + row);
     state.row = row;
-    state.summary = { point, cells, starvation };
+    state.summary = { point, cells, starvation, hidden };
 
     if (state.finished === state.wanted) {
       this.total += wanted - state.wanted;

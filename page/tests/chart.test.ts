@@ -40,7 +40,12 @@ function chart(summary: string, figure: Partial<Figure> = {}, details = "") {
     { ...FIGURE, ...figure },
     {
       axes: Object.keys(rows[0] ?? {}).filter((column) => column.includes(".")),
-      summaries: rows.map((cells, point) => ({ point, cells, starvation: cells.starvation ?? "" })),
+      summaries: rows.map((cells, point) => ({
+        point,
+        cells,
+        starvation: cells.starvation ?? "",
+        hidden: cells.hidden ? [cells.hidden] : [],
+      })),
       rows: () => rowsOf(details),
       label: (column) => column,
       isShare: (column) => column.endsWith("share"),
@@ -62,6 +67,12 @@ test("each group has a curve, and an empty cell is not zero", () => {
     "2;4;",
     "10;5 ± 0.5;no value",
   ]);
+});
+
+test("an overloaded point has no response time", () => {
+  const rows = "algorithm,s.n,y,response_p99_ms,starvation,hidden | a,1,5,7 | a,2,6,900,overloaded,response_p99_ms";
+  assert.deepEqual(table(rows, { y: "response_p99_ms" }), ["s.n;a", "1;7", "2;no value (overloaded)"]);
+  assert.equal(table(rows)[2], "2;6 (overloaded)");
 });
 
 test("a further axis adds curves, unless it is zipped with x", () => {
@@ -101,7 +112,7 @@ test("a marked point without a value has its cross and its reason", () => {
   assert.match(drawForFile(chart(rows, figure)), /class="starved"/);
   assert.equal(table(rows, figure)[2], "2;no value (nothing committed)");
   assert.doesNotMatch(chart(rows, figure).notes.join(), /look better/);
-  assert.match(chart(rows, { y: "wait_mean_ms" }).notes.join(), /look better/);
+  assert.match(chart(`${rows} | a,3,5,5,one won`, { y: "wait_mean_ms" }).notes.join(), /look better/);
 });
 
 test("an interval reaches one half-width to each side", () => {

@@ -20,7 +20,7 @@ static double range_end(const struct chart *chart, const struct chart_curve *cur
 
 /* Lets each error bar reach from the lowest to the highest measured run, and reads the curve's predicted points. */
 void chart_read_measured(struct chart *chart, struct chart_curve *curve) {
-    if (curve->points.count == 0) {
+    if (curve->points.count == 0 && !curve->has_overloads) {
         return;
     }
 

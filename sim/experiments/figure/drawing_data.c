@@ -6,6 +6,18 @@
 
 bool drawing_has_throughput(const char *metrics) { return strstr(metrics, "throughput_tps") != NULL; }
 
+bool drawing_has_column(const struct figure *figure, const char *column) {
+    SCOPED_TEXT(drawn);
+    SCOPED_TEXT(word);
+    text_add(&drawn, " %s %s ", figure->x, figure->y);
+    text_add(&word, " %s ", column);
+    return strstr(drawn.bytes, word.bytes) != NULL;
+}
+
+bool drawing_is_overload(const struct cells *data, size_t row, const char *metric) {
+    return strcmp(cells_named(data, row, metric), DRAWING_OVERLOAD) == 0;
+}
+
 bool drawing_misleads(const struct figure *figure, const struct cells *data, size_t row, const char *metric) {
     if (data->misleading_throughput != NULL && data->misleading_throughput[row] && drawing_has_throughput(metric)) {
         return true;

@@ -6,9 +6,11 @@
 
 #include "sim/core/base/assertion.h"
 #include "sim/core/base/memory.h"
+#include "sim/experiments/analysis/overload.h"
 #include "sim/experiments/csv/median.h"
 #include "sim/experiments/csv/point_index.h"
 #include "sim/experiments/csv/rows.h"
+#include "sim/experiments/figure/drawing.h"
 #include "sim/system/outfile.h"
 #include "sim/system/picture/picture.h"
 
@@ -31,13 +33,17 @@ static bool table_make(struct overlay_table *table, const char *folder, const st
 }
 
 /* Adds the row of the prediction for a row of the data. A point without a prediction gets empty cells. */
-static void add_predicted(const struct cells *data, size_t row, const struct cells *prediction, struct text *out) {
+static void add_predicted(struct overlay *overlay, const struct figure *figure, const struct cells *data, size_t row,
+                          const struct cells *prediction, struct text *out) {
     size_t keys = cells_keys(data);
     size_t found = cells_find_point(prediction, data, row);
     for (size_t column = 0; column < prediction->width; column++) {
+        const char *name = cells_at(prediction, 0, column);
         const char *cell = "";
         if (column < keys) {
             cell = cells_at(data, row, column);
+        } else if (overload_hides_predicted(prediction, found, name) && drawing_has_column(figure, name)) {
+            overlay->predicts_overload = true;
         } else if (found < prediction->rows) {
             cell = cells_at(prediction, found, column);
         }
@@ -115,7 +121,7 @@ static void add_medians(const struct figure *figure, const struct cells *data, s
 
         bool is_drawn = strstr(drawn.bytes, word.bytes) != NULL;
         double median = is_drawn ? median_of_column(runs, name) : (double)NAN;
-        if (isnan(median)) {
+        if (isnan(median) || drawing_is_overload(data, row, name)) {
             rows_cell(out, cells_at(data, row, column));
         } else {
             rows_cell_number(out, median);
@@ -154,7 +160,7 @@ bool overlay_make(struct overlay *overlay, const char *folder, const struct figu
     SCOPED_TEXT(predicted);
     SCOPED_TEXT(ranges);
     for (size_t row = 0; row < data->rows; row++) {
-        add_predicted(data, row, prediction, &predicted);
+        add_predicted(overlay, figure, data, row, prediction, &predicted);
         add_ranges(overlay, figure, data, row, runs, &ranges);
     }
 

@@ -20,6 +20,7 @@ struct overlay {
     struct overlay_table ranges;     /* METRIC, METRIC_lowest and METRIC_highest for each metric of the figure */
     struct csv medians;              /* replaces the figure's data after short rounds; otherwise 0 rows */
     size_t runs_min, runs_max;       /* the smallest and the largest number of runs of a point */
+    bool predicts_overload;          /* the prediction lacks a drawn time for that reason */
 };
 
 static inline bool overlay_has_prediction(const struct overlay *overlay) {
