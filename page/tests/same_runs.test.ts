@@ -95,6 +95,13 @@ test("quoted cells, and a point at which nothing commits", async () => {
   assert.match(slow?.cells["cost.log_force"] ?? "", /^uniform\(.*,.*\)$/);
 });
 
+test("an overload hides the response times, and its CSV keeps them", async () => {
+  const open = config("replications = 2\nwarmup = 0", "hot_row", "2pl").replace("terminals = 8", "mpl = 4");
+  const [calm, overloaded] = (await compare(`${open}system.arrival_rate = 20/s 5000/s\n`)).summaries();
+  assert.deepEqual(calm?.hidden, []);
+  assert.ok(overloaded?.hidden.includes("response_p99_ms") && !overloaded.hidden.includes("throughput_tps"));
+});
+
 test("mistakes have the program's lines and sentences", async () => {
   for (const text of ["", config("sede = 1\nno value\n= 3\nwarmup: soon\n  seed = 2\n[oops")]) {
     const { mistakes } = simulator.open(text);

@@ -72,6 +72,12 @@ static void a_mostly_marked_percentile_is_omitted(void **state) {
         .commits = {5, 5, 5, 5}, .is_simulated = true, .present = {"p50 ms", "p99 ms"}, .absent = "-T"});
 }
 
+static void an_overload_has_no_response_time(void **state) {
+    (void)state;
+    check((struct example){PLENTY, .kinds = {MARK_NONE, MARK_OVERLOAD, MARK_OVERLOAD, MARK_OVERLOAD},
+                           .present = {"7.000", "-*"}, .absent = "0*"});
+}
+
 static void omitted_times_hide_no_fault(void **state) {
     (void)state;
     check((struct example){PLENTY, NAMES, .kinds = {MARK_SOME, MARK_SOME, MARK_SOME, MARK_OVERLOAD},
@@ -103,5 +109,6 @@ static void a_broken_audit_is_explained(void **state) {
 }
 
 TEST_GROUP(brief_table, cmocka_unit_test(a_broken_audit_is_explained),
-           cmocka_unit_test(a_mostly_marked_percentile_is_omitted), cmocka_unit_test(omitted_times_hide_no_fault),
-           cmocka_unit_test(an_axis_has_names_only_if_all_its_values_do), cmocka_unit_test(a_reason_has_one_footnote))
+           cmocka_unit_test(a_mostly_marked_percentile_is_omitted), cmocka_unit_test(an_overload_has_no_response_time),
+           cmocka_unit_test(omitted_times_hide_no_fault), cmocka_unit_test(an_axis_has_names_only_if_all_its_values_do),
+           cmocka_unit_test(a_reason_has_one_footnote))

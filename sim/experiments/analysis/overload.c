@@ -2,14 +2,14 @@
 
 #include <string.h>
 
-bool overload_concerns(const char *metric) { return strncmp(metric, "response", strlen("response")) == 0; }
+static bool is_response(const char *metric) { return strncmp(metric, "response", strlen("response")) == 0; }
 
 bool overload_hides(const struct mark *mark, const char *metric) {
-    return mark->kind == MARK_OVERLOAD && overload_concerns(metric);
+    return mark->kind == MARK_OVERLOAD && is_response(metric);
 }
 
 bool overload_hides_predicted(const struct cells *prediction, size_t row, const char *metric) {
-    if (row >= prediction->rows || !overload_concerns(metric)) {
+    if (row >= prediction->rows || !is_response(metric)) {
         return false;
     }
     return strstr(cells_named(prediction, row, "starvation"), mark_fact(MARK_OVERLOAD)) != NULL;

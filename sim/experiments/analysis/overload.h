@@ -7,8 +7,7 @@
 #include "sim/experiments/analysis/mark.h"
 #include "sim/experiments/csv/cells.h"
 
-/* Whether the metric, which may be a column or the name of a histogram, is a response time. */
-bool overload_concerns(const char *metric);
+/* `metric` is a column, or the name of a histogram. */
 bool overload_hides(const struct mark *mark, const char *metric);
 /* For a row of prediction.csv. Its runs are not stored with it, so its stored mark decides. */
 bool overload_hides_predicted(const struct cells *prediction, size_t row, const char *metric);
