@@ -159,10 +159,20 @@ static void an_equal_change_is_shown_once_and_a_long_line_is_whole(void **state)
            "; COMMIT;\nSafe in all orders.");
 }
 
+static void skip_locked_is_offered_only_if_the_product_has_it(void **state) {
+    (void)state;
+    const char *queue = TABLE "T1: BEGIN;\nT1: SELECT id FROM t ORDER BY id LIMIT 1 \\gset\n"
+                              "T1: DELETE FROM t WHERE id = :id; COMMIT;\n";
+    expect("cockroachdb", queue, "SKIP LOCKED", "FOR UPDATE SKIP LOCKED");
+    expect("tidb-pessimistic", queue, "SKIP LOCKED", "None of ccsim's cures");
+    expect("spanner", queue, "SKIP LOCKED", "None of ccsim's cures");
+}
+
 TEST_GROUP(explore_cure, cmocka_unit_test(an_equal_change_is_shown_once_and_a_long_line_is_whole),
            cmocka_unit_test(new_statements_stay_in_their_session),
            cmocka_unit_test(names_and_texts_are_printed_as_written),
            cmocka_unit_test(a_transaction_does_not_cross_a_branch), cmocka_unit_test(each_product_gets_its_own_syntax),
            cmocka_unit_test(a_level_in_the_file_is_replaced),
            cmocka_unit_test(rows_are_locked_only_by_values_that_are_known),
-           cmocka_unit_test(values_are_sorted_by_their_key), cmocka_unit_test(pairs_and_other_outcomes_are_reported))
+           cmocka_unit_test(values_are_sorted_by_their_key), cmocka_unit_test(pairs_and_other_outcomes_are_reported),
+           cmocka_unit_test(skip_locked_is_offered_only_if_the_product_has_it))

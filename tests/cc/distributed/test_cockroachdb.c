@@ -85,8 +85,19 @@ static void a_plain_read_can_be_part_of_a_deadlock(void **state) {
     TRIAL_TRY(trials);
 }
 
+static void for_share_locks_only_at_read_committed(void **state) {
+    (void)state;
+    static const struct trial trials[] = {
+        {SER, ROWS "s1(x) s2(x) w2(x,1) w1(x,2) c2 c1", "T2 commits; 4 is aborted: write_too_old"},
+        {RC, ROWS "s1(x) w2(x,1) c1 c2", "2 resumes after 3"},
+        {SER, ROWS "b1:rc s1(x) w2(x,1) c1 c2", "3 resumes after 4"},
+    };
+    TRIAL_TRY(trials);
+}
+
 TEST_GROUP(cockroachdb, cmocka_unit_test(hermitage_ends_as_published),
            cmocka_unit_test(a_refresh_is_recorded_in_the_timestamp_cache), cmocka_unit_test(a_scan_pushes_inserts),
            cmocka_unit_test(an_update_waits_for_an_intent_that_may_match),
            cmocka_unit_test(a_repeated_statement_keeps_its_lock),
-           cmocka_unit_test(a_plain_read_can_be_part_of_a_deadlock))
+           cmocka_unit_test(a_plain_read_can_be_part_of_a_deadlock),
+           cmocka_unit_test(for_share_locks_only_at_read_committed))
