@@ -18,6 +18,7 @@ ALGORITHMS = {"rocksdb-occ": "occ", "rocksdb-version": "occ --set occ.check=vers
               "rocksdb-2pl": "2pl --set 2pl.victim=requester", "berkeley-2pl": "2pl"}
 METRICS = ["throughput_tps", "abort_rate", "wait_per_commit_ms"]
 THROUGHPUTS, ABORTS, WAITS = "throughputs within 15%", "abort rates within 5 points", "waits for locks within 15%"
+AGREEING_SHARE = 0.9
 BUSY_SHARE = 0.05
 
 Point = collections.namedtuple("Point", "engine workload clients work cpus scale delay warmup duration")
@@ -177,8 +178,8 @@ def conclude(folder, measured, simulated, busy_share):
         print("The machine was busy, so there is no verdict.")
         return 0
     oks = count(measured, measured, simulated)[THROUGHPUTS]
-    passes = sum(oks) >= 0.9 * len(oks)
-    print(f"{'Passed' if passes else 'Failed'}: {sum(oks)} of {len(oks)} {THROUGHPUTS}, and 90% are expected.")
+    passes = sum(oks) >= AGREEING_SHARE * len(oks)
+    print(f"{'Passed' if passes else 'Failed'}: {sum(oks)} of {len(oks)} {THROUGHPUTS}, and {AGREEING_SHARE:.0%} are expected.")
     return 0 if passes else 1
 
 
@@ -194,8 +195,7 @@ def read_stored(path, prefix):
 
 
 def check_stored(ccsim, path):
-    """Each algorithm must pass by itself. RocksDB does not serve its waiters in order, so fewer waits must agree."""
-    shares = {THROUGHPUTS: 0.9, ABORTS: 0.9, WAITS: 0.6}
+    """Each algorithm must pass by itself."""
     measured = read_stored(path, "measured_")
     simulated = {point: simulate(ccsim, point, runs=2) for point in measured}
 
@@ -203,7 +203,7 @@ def check_stored(ccsim, path):
     for algorithm in "occ", "2pl", "si":
         results = count([point for point in measured if ALGORITHMS[point.engine].split()[0] == algorithm], measured, simulated)
         print_counts(algorithm, results)
-        passes &= all(sum(oks) >= shares[criterion] * len(oks) for criterion, oks in results.items())
+        passes &= all(sum(oks) >= AGREEING_SHARE * len(oks) for oks in results.values())
     return 0 if passes else 1
 
 
