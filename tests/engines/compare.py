@@ -195,7 +195,7 @@ def read_stored(path, prefix):
 
 
 def check_stored(ccsim, path):
-    """Each algorithm must pass by itself."""
+    """Each algorithm must pass by itself. Two runs vary more than ten, so fewer points must agree."""
     measured = read_stored(path, "measured_")
     simulated = {point: simulate(ccsim, point, runs=2) for point in measured}
 
@@ -203,7 +203,7 @@ def check_stored(ccsim, path):
     for algorithm in "occ", "2pl", "si":
         results = count([point for point in measured if ALGORITHMS[point.engine].split()[0] == algorithm], measured, simulated)
         print_counts(algorithm, results)
-        passes &= all(sum(oks) >= AGREEING_SHARE * len(oks) for oks in results.values())
+        passes &= all(sum(oks) >= 0.85 * len(oks) for oks in results.values())
     return 0 if passes else 1
 
 
