@@ -104,17 +104,12 @@ static void add_simulated_entry(const struct chart *chart, double left, double y
     text_add(out, " textcolor rgb '" DRAWING_SOFT "'\n");
 }
 
-/* Adds the key for "measured" and "simulated" to the right of the label `unit`, or else below it. Returns
- * the height that it needs below the label. */
-double chart_add_key(const struct chart *chart, const char *unit, double top, struct text *out) {
+double chart_add_key(const struct chart *chart, double taken_width, double top, struct text *out) {
     const struct canvas *canvas = &chart->data->canvas;
     double font = KEY_FONT * canvas->font;
     double margin = DRAWING_MARGIN * canvas->width;
     double right_max = canvas->width - margin;
-    double left_min = margin;
-    if (unit[0] != '\0') {
-        left_min += canvas_text_width(unit, font) + font;
-    }
+    double left_min = margin + taken_width + font;
 
     /* The piece of line, three gaps, the point and "simulated" have a fixed width. The words of the first entry
      * name the server if there is room. The point is 1 font size wide. */

@@ -11,6 +11,7 @@ struct subtitle_source {
     const struct figure *figure; /* with its filled finding */
     const struct cells *drawn;   /* the rows of the summary that the figure draws */
     struct canvas canvas;
+    bool has_key; /* a key tells measured points from simulated lines */
 };
 
 /* Adds a line such as `Bank transfers, simulated: 100 rows, 4 CPUs. Changed: order=by_id. Only: theta=0`. */

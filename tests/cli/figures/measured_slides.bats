@@ -16,6 +16,7 @@ cell() { mlr --icsv --onidx filter "\${variables.optimistic} == 1 && \${system.t
     "$ccsim" plot measured
     [ "$(cell measured/.overview.ccsim.csv 8 throughput_tps)" = 103 ]
     grep -q 'Points: medians' measured/overview.svg
+    [ "$(grep -ci '<text>.*measured' measured/overview.svg)" = 1 ]
     cmp before.csv measured/summary.csv
 }
 
