@@ -7,6 +7,9 @@
 
 #include "sim/system/release.h"
 
+struct analysis;
+struct text;
+
 enum export_format { EXPORT_NONE, EXPORT_MARKDOWN, EXPORT_LATEX, EXPORT_CSV, EXPORT_TEXT, EXPORT_JSON };
 enum { EXPORT_METRICS_MAX = 16 };
 
@@ -19,5 +22,8 @@ struct export_request {
 
 /* Prints the table on stdout. Returns the exit code, after a message on stderr. */
 enum exit_code report_export(const char *path, const struct export_request *request);
+
+/* Adds what --table csv prints without --metrics. */
+void report_export_add_csv(const struct analysis *analysis, struct text *out);
 
 #endif

@@ -35,6 +35,7 @@ struct results {
     struct outfile summary, compare, manifest;      /* `compare` is opened only if experiment.compare is set */
     struct outfile prediction;                      /* opened only if a real server was measured */
     struct outfile recovery;                        /* opened only if the load changes */
+    struct outfile table;                           /* table.csv; not opened if the user has taken that name */
     struct rows_batches *batches; /* batch statistics for each point, if `batches` is set; count 0: not known */
 };
 enum { RESULTS_REPORT_POINTS = 1000 };
@@ -87,6 +88,9 @@ bool results_add_prediction(struct results *results, const char *summary, struct
 
 /* Writes the rows of recovery.csv, if there are any. Returns false on a file error. */
 bool results_add_recovery(struct results *results, const struct text *rows, struct text *error);
+
+/* Writes table.csv. Returns false on a file error. */
+bool results_add_table(struct results *results, const struct text *content, struct text *error);
 
 /* Writes `manifest` to manifest.json and gives all files their final names. Outdated files are cleared away first
  * (folder.h). */

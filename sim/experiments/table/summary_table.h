@@ -42,8 +42,8 @@ const char *summary_stored_metric(const struct cells *summary, const char *metri
 struct summary_columns {
     const char **items; /* names of columns of summary.csv */
     size_t count, capacity;
-    bool with_extras;         /* also show the extra columns after `digest` */
-    bool csv_has_percentiles; /* the CSV ends with the p50 and the p99, unless it has them already */
+    bool with_extras;          /* also show the extra columns after `digest` */
+    bool csv_has_main_metrics; /* the CSV ends with those main metrics that `items` lacks */
 };
 
 /* Why a table has marked percentiles (percentile.h). */

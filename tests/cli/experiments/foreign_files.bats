@@ -229,3 +229,29 @@ own_picture() { gnuplot -d -e "set terminal $1; set output '$2'; plot x"; }
     "$ccsim" run -q --no-plot -o out -- -a.ini
     [ "$(jq -r .command out/manifest.json)" = "ccsim run ./-a.ini -o out" ]
 }
+
+@test "table.csv is what --table csv prints, also after a merge" {
+    one -a 2pl,occ -c 1,64 --cpus 1,2 --no-plot --table csv >printed
+    cmp printed out/table.csv
+    grep -q wait_per_commit_ms out/table.csv
+    rm -r out
+    for shard in 1/2 2/2; do one -a 2pl,occ -c 1,64 --cpus 1,2 --shard $shard; done
+    "$ccsim" merge out
+    cmp printed out/table.csv
+}
+
+@test "--csv takes the name table.csv from the results, and later runs keep that file" {
+    one --no-plot
+    one --no-plot --csv ./out/table.csv
+    cmp out/summary.csv out/table.csv
+    cp out/table.csv before
+    for seed in 2 3; do one --no-plot --seed $seed; done
+    cmp before out/table.csv
+    [ ! -e out/set-aside ]
+
+    rm out/table.csv
+    one --no-plot
+    echo mine >>out/table.csv
+    one --no-plot --csv out/table.csv
+    grep -q mine out/set-aside/1/table.csv
+}

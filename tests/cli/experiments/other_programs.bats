@@ -8,7 +8,6 @@ setup() {
     "$ccsim" run "$root/configs/hot_row_minimal.ini" -o results/hot_row -q --no-plot --set experiment.duration=1s \
         --set algorithm=2pl --set system.terminals=4 --set 'system.cpus=2 unlimited' --set '2pl.victim=oldest youngest'
     total=$(mlr --icsv --onidx stats1 -a sum -f throughput_tps results/hot_row/summary.csv)
-    PATH=$build:$PATH bash -c "$(grep '^    ccsim report .*>hot_row.csv' "$root/docs/reference/results.md")"
 }
 
 documented() { awk -v kind="$1" -f "$root/scripts/doc_blocks.awk" "$root/docs/reference/results.md"; }
@@ -40,4 +39,9 @@ assert set(results.select_dtypes(exclude='number')) == {'algorithm', 'workload',
     column=$(sed -n 's/.* Col="\([0-9]*\)".*>throughput_tps<.*/\1/p' cells.xml)
     # ValueType 40 is a number.
     [ "$(grep "Col=\"$column\" ValueType=\"40\"" cells.xml | awk -F '[<>]' '{ sum += $3 } END { print NR, sum }')" = "4 $total" ]
+}
+
+@test "gnuplot" {
+    { echo 'set table "points"' && documented gnuplot; } | gnuplot
+    [ "$(awk '$1 == 4 && $3 == "i" { sum += $2 } END { print sum }' points)" = "$total" ]
 }

@@ -135,5 +135,5 @@ block() { awk "/<pre id=\"$1\"/,/<\/pre>/" out/report.html | unescape; }
 
 @test "the CSV table ends with the percentiles" {
     "$ccsim" run --workload hot_row -a 2pl,occ --rate 20,400 -T 2 --warmup 0 --runs 2 --no-plot --table csv >table.csv
-    grep -q ',starvation,response_p50_ms,response_p99_ms$' table.csv
+    grep -q ',starvation,response_p50_ms,response_p99_ms\(,wait_per_commit_ms\)\?$' table.csv
 }

@@ -46,7 +46,7 @@ wait_for_file() {
 
 @test "the files, and nothing else" {
     small -o out >table
-    [ "$(ls out)" = $'manifest.json\nruns.csv\nsummary.csv' ]
+    [ "$(ls out)" = $'manifest.json\nruns.csv\nsummary.csv\ntable.csv' ]
 }
 
 @test "without -o the folder is named after the config" {
@@ -141,7 +141,7 @@ wait_for_file() {
     [ "$(jq -r .seed,.points,.replications,.runs,.runs_finished,.complete,.certified out/manifest.json | tr '\n' ' ')" = \
         "7 6 3 18 18 true true " ]
     [ "$(jq -r .command out/manifest.json)" = "ccsim run small.ini --seed 7 -o out" ]
-    [ "$(jq -r '.files | sort | join(" ")' out/manifest.json)" = "manifest.json runs.csv summary.csv" ]
+    [ "$(jq -r '.files | sort | join(" ")' out/manifest.json)" = "manifest.json runs.csv summary.csv table.csv" ]
     [ "$(jq -r '.axes[0].column' out/manifest.json)" = system.terminals ]
     jq -r .config out/manifest.json >echoed.ini
     "$ccsim" run echoed.ini --no-plot --seed 7 -o echoed --quiet

@@ -30,7 +30,7 @@ types() { "$ccsim" run types.ini --quiet -o out "$@"; }
     types --no-plot
     [ "$(mlr --icsv --onidx --ofs ' ' filter '${replication} == 1' then cut -o -f algorithm,workload.audit_fraction,type out/types.csv)" = \
         $'2pl 0.2 transfer\n2pl 0.2 audit\nsi 0.2 transfer\nsi 0.2 audit' ]
-    [ "$(jq -r '.files | sort | join(" ")' out/manifest.json)" = "manifest.json runs.csv summary.csv types.csv" ]
+    [ "$(jq -r '.files | sort | join(" ")' out/manifest.json)" = "manifest.json runs.csv summary.csv table.csv types.csv" ]
 }
 
 @test "the types add up to the run" {
@@ -61,7 +61,7 @@ types() { "$ccsim" run types.ini --quiet -o out "$@"; }
     types
     [ -s out/types.csv ]
     types --set workload.audit_fraction=0
-    [ "$(echo out/*.csv)" = 'out/runs.csv out/summary.csv' ]
+    [ "$(echo out/*.csv)" = 'out/runs.csv out/summary.csv out/table.csv' ]
 }
 
 @test "the bytes do not depend on the number of workers" {

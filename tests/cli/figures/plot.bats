@@ -45,7 +45,7 @@ small() { "$ccsim" run small.ini -o out "$@"; }
         grep -q '</svg>' "out/$figure.svg"
         grep -qx "out/$figure.svg" table
     done
-    [ "$(ls out | wc -l)" -eq 9 ]
+    [ "$(ls out | wc -l)" -eq 10 ]
 }
 
 @test "title, axes with units, legend" {
