@@ -44,7 +44,7 @@ static void work_has_the_fate_of_its_attempt(void **state) {
 struct panels_case {
     const char *rule;
     struct timeline_panel locking, optimistic;
-    const char *premises, *changes;
+    const char *premises, *changes, *names;
     bool omits_title;
     struct phrases phrases;
 };
@@ -59,6 +59,7 @@ static void check(const struct panels_case *example, void (*add)(const struct ti
     struct timeline_view view = {.canvas = canvas_default,
                                  .words = {"Shop", example->premises, example->changes != NULL ? example->changes : ""},
                                  .to_ms = 100,
+                                 .names = example->names,
                                  .panels = {example->locking, example->optimistic},
                                  .panel_count = example->optimistic.lanes > 0 ? 2 : 1};
     view.panels[0].algorithm = "2pl";
@@ -108,6 +109,10 @@ static void a_timeline_draws_what_happened(void **state) {
          {CYCLE(12, 21)},
          HAS("'deadlocked' at 21.000000, 1 right", ", 2 front head"),
          LACKS("at 21.000000, 3", ", 41 front head")},
+        {"own words",
+         {CYCLE(4, 50)},
+         .names = "deadlocked: verklemmt | 2pl: Sperren | time: T | simulated time: Zeit | wai: X",
+         HAS("'verklemmt' at", "Shop: Sperren'", "'Zeit (ms)'", "'T of the wait-for")},
         {"no room before it", {CYCLE(12, 19)}, HAS("'deadlocked' at 19.000000, 1 left")},
         {"no room in 14 lanes", {CYCLE(7, 50)}, {CYCLE(7, 50)}, HAS("'' at 50.000000, 1"), LACKS("deadlocked")},
         {"too many lanes", {CYCLE(41, 50)}, HAS("the first 40 of 41 lanes")},
@@ -188,14 +193,14 @@ static void the_scripts_follow_from_the_stored_files(void **state) {
     expect_file("trace.csv", ",,,,,2pl\n");
     expect_file("trace.csv", ",us,coordinator,,,occ\n");
 
-    assert_int_equal(timeline_write_scripts(test_directory(), &(struct picture_style){0}), EXIT_CODE_DONE);
+    assert_int_equal(timeline_write_scripts(test_directory(), &(struct picture_style){0}, NULL), EXIT_CODE_DONE);
     expect_file("timeline.gp", "Simulated: 4 CPUs");
 
     /* Without trace.json, the kept script still needs its bars of work. */
     SCOPED_TEXT(view);
     text_add(&view, "%s/trace.json", test_directory());
     assert_int_equal(remove(view.bytes), 0);
-    assert_int_equal(timeline_write_scripts(test_directory(), &(struct picture_style){0}), EXIT_CODE_DONE);
+    assert_int_equal(timeline_write_scripts(test_directory(), &(struct picture_style){0}, NULL), EXIT_CODE_DONE);
     SCOPED_TEXT(copy);
     text_add(&copy, PICTURE_DATA_NAME, "timeline");
     expect_file(copy.bytes, ",unknown,");

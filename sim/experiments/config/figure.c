@@ -1,5 +1,7 @@
 #include "sim/experiments/config/figure.h"
 
+#include <ctype.h>
+
 #include "sim/experiments/config/label.h"
 
 const char *const figure_sources[] = {"summary", "series", "histograms", "types", "watches", "compare", NULL};
@@ -32,14 +34,10 @@ void figure_add_title(const struct figure *figure, const char *experiment_title,
     }
 }
 
-bool figure_add_given_name(const struct figure *figure, const char *column, const char *value, struct text *out) {
-    if (figure == NULL || figure->names == NULL) {
-        return false;
-    }
-
+static bool add_name(const char *entries, const char *column, const char *value, struct text *out) {
     const char *shown = strcmp(value, "inf") == 0 ? "unlimited" : value;
     SCOPED_TEXT(names); /* KEY: NAME | KEY: NAME */
-    text_add(&names, "%s", figure->names);
+    text_add(&names, "%s", entries);
     for (char *rest = names.bytes; rest != NULL;) {
         char *entry = strsep(&rest, "|");
         char *colon = strchr(entry, ':');
@@ -55,4 +53,37 @@ bool figure_add_given_name(const struct figure *figure, const char *column, cons
         }
     }
     return false;
+}
+
+bool figure_add_given_name(const struct figure *figure, const char *column, const char *value, struct text *out) {
+    return figure != NULL && figure->names != NULL && add_name(figure->names, column, value, out);
+}
+
+static bool is_in_word(char character) { return isalnum((unsigned char)character) || (unsigned char)character > 127; }
+
+/* Adds the name of the longest phrase at the start of `words` that has one. Returns the phrase's length, or 0. */
+static size_t add_name_of_phrase(const char *names, const char *words, struct text *out) {
+    for (size_t length = strlen(words); length > 0; length--) {
+        SCOPED_TEXT(phrase);
+        text_add_bytes(&phrase, words, length);
+        if (!is_in_word(words[length]) && add_name(names, /* column */ "", text_string(&phrase), out)) {
+            return length;
+        }
+    }
+    return 0;
+}
+
+void figure_add_renamed(const char *names, const char *words, struct text *out) {
+    for (const char *at = words; *at != '\0';) {
+        bool starts_word = at == words || !is_in_word(at[-1]);
+        size_t length = 0;
+        if (names != NULL && starts_word) {
+            length = add_name_of_phrase(names, at, out);
+        }
+        if (length == 0) {
+            length = 1;
+            text_add_bytes(out, at, length);
+        }
+        at += length;
+    }
 }

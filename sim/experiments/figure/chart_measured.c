@@ -91,8 +91,8 @@ static void add_measured_entry(const struct chart *chart, const char *words, dou
              chart->is_in_row ? CHART_ROW_SYMBOL_SCALE : 1);
 }
 
-/* Adds a piece of line and the word "simulated", from `left` on. */
-static void add_simulated_entry(const struct chart *chart, double left, double y, struct text *out) {
+/* Adds a piece of line and the words, from `left` on. */
+static void add_simulated_entry(const struct chart *chart, const char *words, double left, double y, struct text *out) {
     double font = KEY_FONT * chart->data->canvas.font;
     text_add(out, "set arrow from ");
     chart_add_position(chart, left, y, out);
@@ -100,7 +100,7 @@ static void add_simulated_entry(const struct chart *chart, double left, double y
     chart_add_position(chart, left + KEY_SAMPLE * font, y, out);
     text_add(out, " front nohead linewidth %.1f linecolor rgb '" DRAWING_SOFT "'\n", 0.215 * chart->data->canvas.font);
 
-    chart_add_label(chart, "simulated", left + (KEY_SAMPLE + KEY_GAP) * font, y, font, out);
+    chart_add_label(chart, words, left + (KEY_SAMPLE + KEY_GAP) * font, y, font, out);
     text_add(out, " textcolor rgb '" DRAWING_SOFT "'\n");
 }
 
@@ -111,13 +111,20 @@ double chart_add_key(const struct chart *chart, double taken_width, double top, 
     double right_max = canvas->width - margin;
     double left_min = margin + taken_width + font;
 
+    SCOPED_TEXT(simulated);
+    figure_add_renamed(chart->figure->names, "simulated", &simulated);
+
     /* The piece of line, three gaps, the point and "simulated" have a fixed width. The words of the first entry
      * name the server if there is room. The point is 1 font size wide. */
-    double fixed_width = (KEY_SAMPLE + 3 * KEY_GAP + 1) * font + canvas_text_width("simulated", font);
+    double fixed_width = (KEY_SAMPLE + 3 * KEY_GAP + 1) * font + canvas_text_width(text_string(&simulated), font);
     SCOPED_TEXT(with_server);
     text_add(&with_server, "measured on %s", text_string(&chart->overlay->measured->server));
     bool server_fits = left_min + canvas_text_width(with_server.bytes, font) + fixed_width <= right_max;
     const char *words = server_fits ? with_server.bytes : "measured";
+    SCOPED_TEXT(given);
+    if (figure_add_given_name(chart->figure, /* column */ "", "measured", &given)) {
+        words = text_string(&given);
+    }
     double width = canvas_text_width(words, font) + fixed_width;
 
     double left = fmax(left_min, chart->graph.right - width);
@@ -132,6 +139,6 @@ double chart_add_key(const struct chart *chart, double taken_width, double top, 
     double point_and_gaps = (1 + 2 * KEY_GAP) * font;
     add_measured_entry(chart, words, left, y, out);
     double measured_entry_end = left + width - fixed_width + point_and_gaps;
-    add_simulated_entry(chart, measured_entry_end, y, out);
+    add_simulated_entry(chart, text_string(&simulated), measured_entry_end, y, out);
     return extra_height;
 }

@@ -227,7 +227,7 @@ void chart_make_room_for_note(struct chart *chart) {
     static const double growths[] = {0, 0.12, -0.12, 0.25, -0.25, 0.4, -0.4};
     const double growth_step = 0.12;
     const struct chart_point *point = chart_note_point(chart);
-    if (point == NULL) {
+    if (point == NULL || chart->has_fixed_y) {
         return;
     }
 
@@ -287,9 +287,21 @@ static void add_note_text(const struct chart *chart, const struct chart_note *no
     }
 }
 
+static bool is_shown(const struct chart *chart, const struct chart_point *point) {
+    for (size_t c = 0; c < chart->curves.count; c++) {
+        const struct chart_curve *curve = &chart->curves.items[c];
+        for (size_t i = 0; i < curve->points.count; i++) {
+            if (&curve->points.items[i] == point) {
+                return chart_shows(chart, curve, point);
+            }
+        }
+    }
+    return false;
+}
+
 void chart_add_note(const struct chart *chart, struct text *out) {
     const struct chart_point *point = chart_note_point(chart);
-    if (point == NULL) {
+    if (point == NULL || !is_shown(chart, point)) {
         return;
     }
     struct chart_note note = place_best(chart, point);

@@ -11,8 +11,10 @@
 #include "sim/experiments/config/sentence.h"
 #include "sim/experiments/csv/rows.h"
 #include "sim/experiments/figure/drawing.h"
+#include "sim/experiments/figure/hiding.h"
 
 enum { GREY_CELL = 0 }; /* in a standard figure, a tie has this number in place of that of a group */
+enum { HIDDEN_CELL = -1 };
 
 struct map {
     const struct figure *figure;
@@ -24,7 +26,8 @@ struct map {
     double name_width, lead_width;         /* the widest texts in the cells, in font sizes */
     double name_font, lead_font;
     bool *has_cells; /* for GREY_CELL, and for the number of each group from 1 on */
-    bool *wins;      /* for each group: whether it wins at least one cell */
+    bool *hidden_rows;
+    bool *wins; /* for each group: whether it wins at least one cell */
 };
 
 static size_t *first_at(const struct map *map, size_t x, size_t y) {
@@ -114,7 +117,11 @@ static void add_lead(const struct map *map, size_t best, size_t second, struct t
         return;
     }
     if (is_tie(map, best, second)) {
-        text_add(out, "= %s", drawing_shown(cells_at(map->data, second, map->group)));
+        const char *rival = cells_at(map->data, second, map->group);
+        text_add(out, "= ");
+        if (!map->figure->has_typed_names || !figure_add_given_name(map->figure, map->figure->group, rival, out)) {
+            text_add(out, "%s", drawing_shown(rival));
+        }
         return;
     }
 
@@ -134,19 +141,20 @@ static void add_lead(const struct map *map, size_t best, size_t second, struct t
     }
 }
 
-/* Adds the winner's name as a cell of the data block, which has no way to write a double quote. */
 static void add_name(const struct map *map, size_t row, struct text *out) {
     enum { COLUMNS_FEW = 4 }; /* narrower cells get brief names */
     const char *value = cells_at(map->data, row, map->group);
-    size_t start = out->length;
     if (map->group == DRAWING_ALGORITHM_COLUMN) {
         bool is_brief = map->x_rows.count > COLUMNS_FEW;
         drawing_add_label(map->figure, map->data, &map->group, 1, row, is_brief, out);
     } else if (!figure_add_given_name(map->figure, map->figure->group, value, out)) {
         text_add(out, "%s", drawing_shown(value));
     }
+}
 
-    for (size_t i = start; i < out->length; i++) {
+/* A cell of the data block has no way to write a double quote or a line break. */
+static void make_plain(struct text *out) {
+    for (size_t i = 0; i < out->length; i++) {
         if (out->bytes[i] == '"') {
             out->bytes[i] = '\'';
         } else if (out->bytes[i] == '\n') {
@@ -166,11 +174,18 @@ static void add_cell(struct map *map, size_t x, size_t y, struct text *out) {
     SCOPED_TEXT(lead);
     add_name(map, best, &name);
     add_lead(map, best, second, &lead);
+    make_plain(&name);
+    make_plain(&lead);
     map->name_width = fmax(map->name_width, canvas_text_width(text_string(&name), 1));
     map->lead_width = fmax(map->lead_width, canvas_text_width(text_string(&lead), 1));
 
     size_t group = map->group_places[best];
     map->wins[group] = true;
+    if (map->hidden_rows[best]) {
+        text_add(out, "%zu,%zu,%d,\" \",\" \"\n", x + 1, y + 1, HIDDEN_CELL);
+        return;
+    }
+
     size_t number = group + 1;
     if (map->figure->is_standard && second > 0 && is_tie(map, best, second)) {
         number = GREY_CELL;
@@ -348,6 +363,7 @@ bool drawing_map(const struct figure *figure, const struct cells *data, struct t
     }
 
     values_find(&map);
+    map.hidden_rows = hiding_find_rows(figure, data);
     map.has_cells = mem_new(map.groups.count + 1, sizeof *map.has_cells);
     map.wins = mem_new(map.groups.count, sizeof *map.wins);
 
@@ -366,5 +382,6 @@ bool drawing_map(const struct figure *figure, const struct cells *data, struct t
     mem_free(map.next_rows);
     mem_free(map.has_cells);
     mem_free(map.wins);
+    mem_free(map.hidden_rows);
     return true;
 }

@@ -51,7 +51,7 @@ int64_t timeline_busiest_ns(const struct trace *trace);
 bool timeline_store(const struct timeline_run *runs, size_t count, const struct timeline_words *words,
                     const char *folder);
 /* Writes timeline.gp and waits.dot from these two files. A folder without trace.json keeps its scripts. */
-enum exit_code timeline_write_scripts(const char *folder, const struct picture_style *style);
+enum exit_code timeline_write_scripts(const char *folder, const struct picture_style *style, const char *names);
 /* Runs both scripts. See picture_draw for `again` and `list`. */
 bool timeline_draw(const char *folder, const struct picture_style *style, const char *again, FILE *list);
 
@@ -75,6 +75,7 @@ struct timeline_view {
     struct canvas canvas;
     bool has_size; /* false: the wait-for graph is as large as it needs to be */
     struct timeline_words words;
+    const char *names; /* replaces words in both pictures (figure_add_renamed), or NULL */
     double from_ms, to_ms;
     struct timeline_panel panels[TIMELINE_PANELS];
     size_t panel_count;

@@ -204,7 +204,8 @@ static bool scripts_write(const char *folder, const struct timeline_view *view) 
     return picture_write_script(folder, "timeline.gp", &script) && picture_write_script(folder, "waits.dot", &graph);
 }
 
-static bool view_write(const char *folder, const struct cells *spans, const struct picture_style *style) {
+static bool view_write(const char *folder, const struct cells *spans, const struct picture_style *style,
+                       const char *names) {
     SCOPED_TEXT(path);
     text_add(&path, "%s/trace.json", folder);
     if (access(text_string(&path), F_OK) != 0) {
@@ -220,7 +221,7 @@ static bool view_write(const char *folder, const struct cells *spans, const stru
         return outfile_exists(folder, copy.bytes) || data_write(folder, spans, &(struct timeline_view){0});
     }
 
-    struct timeline_view view = {.canvas = picture_canvas(style), .has_size = style->size != NULL};
+    struct timeline_view view = {.canvas = picture_canvas(style), .has_size = style->size != NULL, .names = names};
     json_error_t error;
     json_t *root = json_load_file(text_string(&path), 0, &error);
     if (root == NULL || !view_read(root, &view, &error)) {
@@ -243,7 +244,7 @@ static enum csv_type type_of(const char *name, size_t column, const void *contex
 }
 
 /* A spreadsheet may have saved trace.csv in another form. */
-enum exit_code timeline_write_scripts(const char *folder, const struct picture_style *style) {
+enum exit_code timeline_write_scripts(const char *folder, const struct picture_style *style, const char *names) {
     enum { REQUIRED_COLUMNS = 9 }; /* from `lane` to `blocker` */
     SCOPED_TEXT(path);
     struct csv csv;
@@ -255,7 +256,7 @@ enum exit_code timeline_write_scripts(const char *folder, const struct picture_s
                                 .may_be_empty = true};
 
     enum exit_code status = csv_read(&csv, text_string(&path), &layout);
-    if (status == EXIT_CODE_DONE && !view_write(folder, &csv.cells, style)) {
+    if (status == EXIT_CODE_DONE && !view_write(folder, &csv.cells, style, names)) {
         status = EXIT_CODE_INCOMPLETE;
     }
     csv_free(&csv);
