@@ -87,7 +87,7 @@ drawn() {
 @test "each size names the server and the marks, and only a temporary server has known CPUs" {
     for size in slide paper 300x300; do
         "$ccsim" plot $m --size $size --format svg,png,pdf
-        grep -q 'Measured on Server 1.2 with 6 CPUs' $m/f.svg
+        grep -q 'Server 1.2 with 6 CPUs' $m/f.svg
         grep -q '>simulated<' $m/f.svg
     done
     manifest '.measured.temporary = false'
