@@ -29,3 +29,21 @@ simulate() { "$ccsim" run --workload hot_row -a 2pl,occ -c 1,4 --runs 2 -T 2 -q 
     "$ccsim" plot out --y p99 -o p99.svg
     run -1 grep 'my bound' p99.svg
 }
+
+@test "the user's small print replaces ccsim's, and a heading keeps its unit apart" {
+    simulate
+    "$ccsim" plot out --no-caption --set caption=Simuliert --set 'names=wait_per_commit_ms: Warten (ms)' -o own.svg
+    grep -q '>Simuliert<' own.svg
+    grep -q '>Warten<' own.svg
+    grep -q '>ms<' own.svg
+    run -1 grep Simulated own.svg
+    "$ccsim" plot out --no-caption -o bare.svg
+    run -1 grep -e Simul -e 'Position of' bare.svg
+}
+
+@test "a prepared slide counts its marked points, and the usual size names them" {
+    "$ccsim" run lecture_hot_row -a occ -c 1,128 --runs 2 -q -o out
+    grep -q 'occ at clients = 128: some transactions starve' out/throughput.svg
+    "$ccsim" plot out --size slide
+    grep -q 'At 1 of the points, some transactions starve' out/throughput.svg
+}
