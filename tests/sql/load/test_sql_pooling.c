@@ -50,6 +50,7 @@ static void state_is_what_outlives_a_transaction(void **state) {
         {SQL_POSTGRES, {"SELECT pg_advisory_xact_lock(1)", "SELECT pg_advisory_lock(1)"}, 2, 0},
         {SQL_POSTGRES, {"PREPARE a AS SELECT 1"}, 1, 0},
         /* PgBouncer restores these. Only the application's name changes no result. */
+        {SQL_POSTGRES, {"SET IntervalStyle = postgres"}, 0, 1},
         {SQL_POSTGRES, {"SET SESSION TIME ZONE 'UTC'", "SET application_name = 'a'"}, 0, 1},
         {SQL_MYSQL, {"SET NAMES utf8"}, 1, 0},
         /* In MySQL, LOCAL means the session, and a table lock outlives a commit. */
