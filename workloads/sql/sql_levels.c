@@ -63,25 +63,23 @@ static void take_statement(struct possible_levels *levels, const struct sql_stat
     }
 }
 
-unsigned sql_levels_find(const struct sql_script *script) {
+unsigned sql_levels_find(const struct sql_script *script, int type) {
     enum sql_dialect dialect = script->values.dialect;
     struct possible_levels set_up = {.of_session = SOURCE_DEFAULT_LEVEL};
     for (size_t i = 0; i < script->setup.count; i++) {
         take_statement(&set_up, script->setup.items[i], dialect);
     }
 
-    struct possible_levels sessions[SQL_SESSIONS_MAX];
-    for (size_t i = 0; i < SQL_SESSIONS_MAX; i++) {
-        sessions[i] = (struct possible_levels){.of_session = set_up.of_session};
-    }
-
+    struct possible_levels levels = {.of_session = set_up.of_session};
     unsigned used = 0;
     for (size_t i = 0; i < script->steps.count; i++) {
         const struct sql_statement *statement = script->steps.items[i];
-        struct possible_levels *levels = &sessions[statement->session];
-        take_statement(levels, statement, dialect);
+        if (statement->session != type) {
+            continue;
+        }
+        take_statement(&levels, statement, dialect);
         if (statement->command == SQL_QUERY) {
-            used |= current_levels(levels);
+            used |= current_levels(&levels);
         }
     }
     return used;

@@ -5,7 +5,7 @@
 
 #include "sim/sql/read/sql_script.h"
 
-/* Returns a bit set like source_facts.levels. */
-unsigned sql_levels_find(const struct sql_script *script);
+/* Returns the levels of one transaction type, as a bit set like source_facts.levels. */
+unsigned sql_levels_find(const struct sql_script *script, int type);
 
 #endif
