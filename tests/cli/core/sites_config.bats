@@ -110,7 +110,7 @@ refused() {
 @test "the planner varies the network, and runs no impossible geography" {
     plan() { "$ccsim" plan base.ini regions.ini --set sites.count=4 --set table.t.place=s4 --slo 'response_p99_ms < 150' "$@"; }
     plan --vary sites.round_trip >out
-    grep -Eq 'up to 7[234][.0-9]* ms for sites.round_trip' out # two round trips, and a reserve
+    grep -Eq 'at most 7[234][.0-9]* ms for sites.round_trip' out # two round trips, and a reserve
     for key in count replicas; do
         run plan --set sites.replicas_at=others --vary sites.$key
         echo "$output"

@@ -49,7 +49,7 @@ png_size() { od -An -j16 -N8 -tu4 --endian=big "$1" | xargs; }
     trace -o expected --format svg --size paper --no-title
     small --no-plot
     trace -o out --no-plot
-    grep -qF 'A "hot" Heading' out/waits.dot
+    grep -qF 'A &#34;hot&#34; Heading' out/waits.dot
     "$ccsim" plot out --format svg --size paper --no-title
     cmp expected/timeline.svg out/timeline.svg
     cmp expected/waits.svg out/waits.svg

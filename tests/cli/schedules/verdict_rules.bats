@@ -111,7 +111,7 @@ mix() {
 
     printf '%s\n' 'CREATE TABLE t (id int PRIMARY KEY, a int, b int); INSERT INTO t VALUES (1, 1, 1);' \
         '-- transaction add' 'BEGIN;' 'SELECT b FROM t;' 'UPDATE t SET a = a + 1;' 'COMMIT;' >in.sql
-    simulate in.sql 2>&1 | grep 'different columns'
+    simulate in.sql 2>&1 | grep 'covers whole rows'
 }
 
 @test "a scan that skips locked rows up to the end of its table can have a phantom" {
