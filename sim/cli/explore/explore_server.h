@@ -17,7 +17,7 @@ struct explore_replay {
 };
 
 /* What the server found in the orders of the file or of a cure. */
-struct explore_sample {
+struct explore_server_sample {
     struct text cure; /* the title of the cure; empty for the original file */
     struct text sentence, bounds;
     uint64_t orders, rounds, differences;
@@ -31,7 +31,7 @@ struct explore_server {
     bool gives_answer;     /* the server's answer has replaced the model's. It is also the first sample */
     uint64_t round_factor; /* multiplies the usual numbers of rounds; 0: there are no rounds */
     VECTOR(struct explore_replay) replays; /* in the order of explore_show_at */
-    VECTOR(struct explore_sample) samples;
+    VECTOR(struct explore_server_sample) samples;
 };
 
 /* Both return an exit code. Unless it is EXIT_CODE_DONE or EXIT_CODE_INTERRUPTED, they have reported an error. */
@@ -45,7 +45,7 @@ void explore_server_free(struct explore_server *server);
 
 /* ---- explore_server_show.c ---- */
 
-struct explore_sample explore_server_describe(const struct server_survey *survey, const char *cure);
+struct explore_server_sample explore_server_describe(const struct server_survey *survey, const char *cure);
 /* Prints the whole answer, if the server gives it. Returns an exit code. */
 int explore_server_print_answer(const struct explore_server *server, const struct explore_arguments *arguments,
                                 const struct explore_result *result);

@@ -16,7 +16,7 @@ static const char *const proofs[] = {[SERVER_NOT_PLAYED] = "not played",
 
 static bool was_used(const struct explore_server *server) { return server->version.length > 0; }
 
-static const char *limits_of(const struct explore_sample *sample) {
+static const char *limits_of(const struct explore_server_sample *sample) {
     if (sample->rounds > 0) {
         return "A round meets a race inside a statement only by chance. Not tried: " NEVER_TRIED;
     }
@@ -62,12 +62,12 @@ static void add_sentence(const struct server_survey *survey, struct text *out) {
     }
 }
 
-struct explore_sample explore_server_describe(const struct server_survey *survey, const char *cure) {
-    struct explore_sample sample = {.orders = survey->answer.orders,
-                                    .rounds = survey->rounds,
-                                    .differences = survey->differences,
-                                    .has_all_orders = survey->answer.has_all_orders,
-                                    .is_unsafe = explore_is_unsafe(&survey->answer)};
+struct explore_server_sample explore_server_describe(const struct server_survey *survey, const char *cure) {
+    struct explore_server_sample sample = {.orders = survey->answer.orders,
+                                           .rounds = survey->rounds,
+                                           .differences = survey->differences,
+                                           .has_all_orders = survey->answer.has_all_orders,
+                                           .is_unsafe = explore_is_unsafe(&survey->answer)};
     text_add(&sample.cure, "%s", cure);
     text_add(&sample.bounds, "%s", text_string(&survey->bounds));
     add_sentence(survey, &sample.sentence);
@@ -83,7 +83,7 @@ static void print_line(const char *start, const char *end) {
 }
 
 static void print_limits(const struct explore_server *server, bool lacks_cure) {
-    const struct explore_sample *of_file = &server->samples.items[0];
+    const struct explore_server_sample *of_file = &server->samples.items[0];
     bool model_refuses = server->refusal.length > 0;
 
     printf("\n");
@@ -128,7 +128,7 @@ static void print_replay(const struct explore_replay *replay, size_t number) {
 
 int explore_server_print_answer(const struct explore_server *server, const struct explore_arguments *arguments,
                                 const struct explore_result *result) {
-    const struct explore_sample *sample = &server->samples.items[0];
+    const struct explore_server_sample *sample = &server->samples.items[0];
     const char *verdict = sample->orders > 0 ? "Played" : "No answer";
     if (sample->is_unsafe) {
         verdict = "Not safe";
@@ -213,7 +213,7 @@ void explore_server_print_tests(const struct explore_server *server, bool quiet)
     }
 
     for (size_t i = 0; i < server->samples.count; i++) {
-        const struct explore_sample *sample = &server->samples.items[i];
+        const struct explore_server_sample *sample = &server->samples.items[i];
         if (sample->is_unsafe) {
             /* This is a cure. If the file itself fails, explore_server_print_answer prints the answer instead. */
             text_add(&line, "The cure \"%s\" fails, so it is not offered", sample->cure.bytes);
@@ -252,7 +252,7 @@ void explore_server_add_json(const struct explore_server *server, json_t *object
 
     json_t *played = json_array();
     for (size_t i = 0; i < server->samples.count; i++) {
-        const struct explore_sample *sample = &server->samples.items[i];
+        const struct explore_server_sample *sample = &server->samples.items[i];
         json_array_append_new(played,
                               json_pack("{so so so sb sb sI sI sI}", "cure", string_or_null(&sample->cure), "sentence",
                                         string_or_null(&sample->sentence), "bounds", string_or_null(&sample->bounds),

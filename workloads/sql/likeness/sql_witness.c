@@ -238,13 +238,13 @@ struct listed_statement {
     const char *words; /* the SQL and its result */
     bool is_common;    /* the other version has the same words */
 };
-struct listing {
+struct witness_listing {
     SQL_LIST(struct listed_statement);
 };
 
-static struct listing list_statements(const struct sql_edition *version, size_t call, const char *table,
-                                      struct sql_arena *arena) {
-    struct listing listing = {0};
+static struct witness_listing list_statements(const struct sql_edition *version, size_t call, const char *table,
+                                              struct sql_arena *arena) {
+    struct witness_listing listing = {0};
     for (size_t i = version->callers[call % 2].first_record; i < version->play.statements.count; i++) {
         const struct sql_play_statement *record = &version->play.statements.items[i];
         if (may_explain(version, i, table)) {
@@ -260,7 +260,7 @@ static struct listing list_statements(const struct sql_edition *version, size_t 
 }
 
 /* `names` has one name for each client. */
-static void add_listing(const struct sql_edition *version, struct listing listing, const char *const *names,
+static void add_listing(const struct sql_edition *version, struct witness_listing listing, const char *const *names,
                         struct text *out) {
     size_t count = 0;
     for (size_t i = 0; i < listing.count; i++) {
@@ -287,7 +287,8 @@ void sql_witness_add_statements(const struct sql_edition *version, size_t call, 
 void sql_witness_add_other_statements(const struct sql_edition *old, const struct sql_edition *new, size_t call,
                                       const char *table, struct text *out) {
     struct sql_arena arena = {0};
-    struct listing olds = list_statements(old, call, table, &arena), news = list_statements(new, call, table, &arena);
+    struct witness_listing olds = list_statements(old, call, table, &arena),
+                           news = list_statements(new, call, table, &arena);
 
     /* Common statements keep their order, so a statement that has moved is listed. */
     size_t next = 0;
