@@ -135,7 +135,7 @@ static void keys_stocks_and_large_tables_hide_nothing(void **state) {
         {"a large table", MANY_ROWS CALL TAKE REMOVE("= 1") VERSIONS("", ""), LIKENESS_SAME, "in 400 calls"},
         {"a long report", MANY_ROWS TYPE("report") SCANS CALL TAKE VERSIONS("", ""), LIKENESS_SAME, "in 400 calls"},
         {"a type without a call", MANY_ROWS CALL TAKE SCANS SCANS TYPE("rare") VERSIONS(TAKE, TAKE_TWO),
-         LIKENESS_UNCHECKED, "rare got no call"},
+         LIKENESS_UNCHECKED, "before it ran the transaction rare"},
     };
     check(rules, sizeof rules / sizeof *rules);
 }

@@ -129,7 +129,7 @@ void sql_witness_add_pair(const struct sql_edition *version, size_t call, struct
 
     SCOPED_TEXT(reads);
     add_common_reads(version, &reads);
-    if (reads.length > 0 && version->shortage == NULL) { /* a shortage needs the room */
+    if (reads.length > 0 && version->shortage == NULL) { /* with a shortage, the warning would exceed five lines */
         text_add(out, " both read ");
         add_briefly(reads.bytes, out);
     } else {
@@ -153,7 +153,7 @@ bool sql_witness_add_missing_calls(const struct sql_edition *version, const char
     }
 
     if (version->calls < version->types.count) {
-        text_add(out, "the first calls read so many rows that %s got no call",
+        text_add(out, "the test reached its limit on rows read before it ran the transaction %s",
                  version->types.items[version->calls].source->name);
         return true;
     }
