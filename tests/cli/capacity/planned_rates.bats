@@ -10,3 +10,11 @@ load ../common
     only_long
     python3 "$root/tests/capacity/planned_rates.py" "$ccsim" "${CCSIM_SEED:-1}" 20
 }
+
+# Only one transaction can hold the row, so further connections cannot shorten a response.
+@test "one unlucky replication does not make a planned pool the largest" {
+    load=(--workload hot_row -a 2pl --rate 100 --slo 'p99 < 300ms')
+    pool=$("$ccsim" plan "${load[@]}" --vary pool --json | jq '.answers[0].value')
+    [ "$pool" -le 8 ]
+    "$ccsim" run "${load[@]}" --pool "$pool" -T 1000 --require met --no-plot -q
+}
