@@ -23,7 +23,7 @@ setup_file() { start_server postgres; }
     [[ $output != *'SQL has changed'* ]]
     run -0 "$ccsim" run app.sql --on "$url" "${briefly[@]:1}" --calibrate 1 --set system.terminals=1,2
     [[ $output == *'using the calibration'* ]]
-    grep -q 'Costs fitted to' results/app/measured/throughput.svg
+    figure_says results/app/measured/throughput.gp 'Costs fitted to'
 
     # Other SQL is measured anew. It never commits, so the fit fails.
     counter app.sql 'BEGIN; UPDATE counter SET n = 0; ROLLBACK;'

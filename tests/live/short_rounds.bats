@@ -33,8 +33,8 @@ has_second_round() { (($(wc -l <out/measured/.runs.part) > 20)); }
     [ "$(wc -l <out/measured/runs.csv)" -eq 13 ]
     [ ! -e out/measured/set-aside ]
     grep -q 'earlier calibration' out/calibration/set-aside/1/costs.ini
-    grep -q 'did not wait for the disk' out/measured/overview.svg
-    grep -q 'round trip was fitted' out/measured/overview.gp
+    figure_says out/measured/overview.gp 'did not wait for the disk'
+    figure_says out/measured/overview.gp 'round trip was fitted'
 
     # The simulated response time of one client is the measured one, unless the server needs no round trip at all.
     measured=$(mlr --icsv --onidx filter '${system.terminals} == 1' then stats1 -a p50 -f response_mean_ms out/measured/runs.csv)
@@ -59,7 +59,7 @@ has_second_round() { (($(wc -l <out/measured/.runs.part) > 20)); }
     [ "$status" -eq 130 ]
     [ "$(wc -l <out/measured/runs.csv)" -gt 5 ]
     [ ! -e out/measured/set-aside ]
-    grep -q 'round trip was fitted' out/measured/overview.gp
+    figure_says out/measured/overview.gp 'round trip was fitted'
     grep -q simulated out/measured/overview.svg
 }
 
@@ -69,7 +69,7 @@ has_second_round() { (($(wc -l <out/measured/.runs.part) > 20)); }
     eventually is_measuring
     [ "$(server_cpus)" -eq 1 ]
     wait "$process"
-    grep -q 'confined to 1 CPU\.' out/measured/overview.gp
+    figure_says out/measured/overview.gp 'confined to 1 CPU.'
     run ! grep -q 'changes only the simulation' said
 
     rm -r out
