@@ -29,7 +29,7 @@ struct server_answer_case {
     double blocked_share;
     enum planner_variable vary;
     enum plan_doubt doubt;
-    bool overshoots;
+    bool overshoots, overloads;
 };
 
 static void add_server_runs(struct plan *plan, const struct server_answer_case *given) {
@@ -43,6 +43,7 @@ static void add_server_runs(struct plan *plan, const struct server_answer_case *
     vector_push(&plan->confirm.runs, check);
     vector_push(&plan->readings, reading);
 
+    reading.is_served = !given->overloads;
     static const double values[] = {150, 120, 200};
     for (size_t i = 0; i < sizeof values / sizeof values[0]; i++) {
         struct confirm_run run = {.value = values[i], .is_beyond = given->overshoots || given->search.missed > 0};
@@ -56,6 +57,7 @@ static const struct server_answer_case server_answers[] = {
     {"Plan for 100 transactions a second (PostgreSQL, p99", "connections", EDGE},
     {"Confirmed on the server: 100 met the objective in a run of 10 s", "unfinished", EDGE},
     {", and 120 missed the objective", "--search-time", EDGE},
+    {"120 was an overload in a run of 0 s.", NULL, EDGE, .overloads = true},
     {"at 120, a remark", "The range ends", EDGE},
     {"Plan for 100", ", and 1", PASSED},
     {"did not reach the limit", "lock waits", PASSED},

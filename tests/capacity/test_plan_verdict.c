@@ -41,13 +41,9 @@ static void a_run_with_errors_is_no_overload(void **state) {
     assert_string_equal(plan_verdict_of(&plan, 0), "overload");
     assert_string_equal(plan_verdict_of(&plan, 1), "missed");
 
-    struct objective p99;
-    SCOPED_TEXT(error);
-    assert_true(planner_objective_parse("p99 < 1s", 0, &p99, &error));
-    plan.request = &(struct planner_request){.objectives = &p99, .objective_count = 1};
-    assert_true(plan_verdict_hides_metric(&plan, 0, p99.slot));
-    assert_false(plan_verdict_hides_metric(&plan, 1, p99.slot));
-    objective_free(&p99);
+    assert_true(plan_verdict_hides_metric(&plan, 0, metric_number("response_p99_ms")));
+    assert_false(plan_verdict_hides_metric(&plan, 0, metric_number("throughput_tps")));
+    assert_false(plan_verdict_hides_metric(&plan, 1, metric_number("response_p99_ms")));
 }
 
 TEST_GROUP(plan_verdict, cmocka_unit_test(only_an_overload_that_lowers_the_throughput_gets_a_note),

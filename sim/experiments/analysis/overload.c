@@ -2,14 +2,14 @@
 
 #include <string.h>
 
-static bool is_response(const char *metric) { return strncmp(metric, "response", strlen("response")) == 0; }
+bool overload_spoils(const char *metric) { return strncmp(metric, "response", strlen("response")) == 0; }
 
 bool overload_hides(const struct mark *mark, const char *metric) {
-    return mark->kind == MARK_OVERLOAD && is_response(metric);
+    return mark->kind == MARK_OVERLOAD && overload_spoils(metric);
 }
 
 bool overload_hides_predicted(const struct cells *prediction, size_t row, const char *metric) {
-    if (row >= prediction->rows || !is_response(metric)) {
+    if (row >= prediction->rows || !overload_spoils(metric)) {
         return false;
     }
     return strstr(cells_named(prediction, row, "starvation"), mark_fact(MARK_OVERLOAD)) != NULL;

@@ -7,7 +7,8 @@
 #include "sim/experiments/analysis/mark.h"
 #include "sim/experiments/csv/cells.h"
 
-/* `metric` is a column, or the name of a histogram. */
+/* Whether the metric is such a time. It is a column, or the name of a histogram. */
+bool overload_spoils(const char *metric);
 bool overload_hides(const struct mark *mark, const char *metric);
 /* For a row of prediction.csv. Its runs are not stored with it, so its stored mark decides. */
 bool overload_hides_predicted(const struct cells *prediction, size_t row, const char *metric);

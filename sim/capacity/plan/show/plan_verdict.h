@@ -8,7 +8,7 @@
 /* "met", "missed", "overload" or "too short", for the run on the server with this index. */
 const char *plan_verdict_of(const struct plan *plan, size_t number);
 /* Whether the metric is a time of an overloaded run, which reflects only the run's length. */
-bool plan_verdict_hides_metric(const struct plan *plan, size_t number, size_t slot);
+bool plan_verdict_hides_metric(const struct plan *plan, size_t number, size_t metric);
 
 void plan_word_verdict(const struct plan *plan, struct plan_words *words);
 
