@@ -56,7 +56,7 @@ static const char *merge(const char *notes) {
 static void only_shards_with_former_costs_are_repeated(void **state) {
     (void)state;
     const char *message = merge(ASSUMED);
-    assert_non_null(strstr(message, "[system] keeps_cpu: no versus yes"));
+    assert_non_null(strstr(message, "runs-2-of-3.part: keeps_cpu"));
     assert_non_null(strstr(message, "runs-1-of-3.part is from ccsim 0.7.0 or earlier, and the assumed costs"));
     assert_non_null(strstr(message, "ccsim run shop --shard 1/3 -o "));
     assert_null(strstr(message, "--shard 2/3"));
