@@ -27,4 +27,18 @@ enum exit_code plot_draw_figure(struct plot *plot, struct figure figure);
 /* Adds the command that repeats the request. */
 void plot_add_command(const struct plot_request *request, struct text *out);
 
+/* Whether --set gave this key of the figure. */
+bool plot_has_set(const struct plot *plot, const struct figure *figure, const char *key);
+/* Returns the header and the selected rows, or no rows at all if none is selected. Free `cells` with mem_free. */
+struct cells plot_selected_rows(const struct plot *plot, const struct cells *all);
+
+/* ---- plot_script.c ---- */
+
+/* Returns false after a message. */
+bool plot_script_make(const struct plot *plot, const struct figure *figure, struct cells data, struct text *script);
+/* Warns that the figure is drawn without one of its keys, such as its note. There is no warning after the user has
+ * changed the experiment, because the config is then not at fault. */
+void plot_warn_left_out(const struct plot *plot, const struct figure *figure, const char *key,
+                        const struct text *reason);
+
 #endif

@@ -55,7 +55,7 @@ enum exit_code timeline_write_scripts(const char *folder, const struct picture_s
 /* Runs both scripts. See picture_draw for `again` and `list`. */
 bool timeline_draw(const char *folder, const struct picture_style *style, const char *again, FILE *list);
 
-/* ---- timeline_script.c ---- */
+/* ---- timeline_script.c and timeline_dot.c ---- */
 
 struct timeline_panel {
     const char *algorithm;
@@ -81,6 +81,8 @@ struct timeline_view {
     size_t panel_count;
 };
 void timeline_script(const struct timeline_view *view, struct text *out);
+void timeline_add_subtitle(const struct timeline_view *view, struct text *out);
+const struct timeline_panel *timeline_graph_panel(const struct timeline_view *view);
 void timeline_graph_script(const struct timeline_view *view, struct text *out);
 
 #define TIMELINE_COLUMNS      "lane,transaction,attempt,what,from_ms,to_ms,on,waits_for,blocker,reason"

@@ -1,4 +1,4 @@
-/* sql_witness.h - shows the fault of a rewrite: the calls, their statements, the row and its values. */
+/* sql_witness.h - shows a race or the fault of a rewrite: the calls, their statements, the row and its values. */
 #ifndef CCSIM_WORKLOADS_SQL_LIKENESS_SQL_WITNESS_H
 #define CCSIM_WORKLOADS_SQL_LIKENESS_SQL_WITNESS_H
 
@@ -24,7 +24,8 @@ struct sql_witness {
 /* Omits the calls before `call` without which `shows_fault` stays true. */
 void sql_witness_shorten(struct sql_edition *version, size_t call, bool (*shows_fault)(void *context), void *context);
 
-/* The measure belongs to `version`. For a race, `other` is the same version. */
+/* sql_witness_row.c has the next three functions.
+ * The measure belongs to `version`. For a race, `other` is the same version. */
 struct sql_witness sql_witness_open(const struct sql_edition *version, const struct sql_edition *other,
                                     const struct sql_measure *measure);
 /* Notes the rows of the running play. */
@@ -32,6 +33,8 @@ void sql_witness_take(struct sql_witness *witness, struct sql_edition *version, 
 /* Adds a sentence with the row and its values, and frees the witness. The two phrases name the states. */
 void sql_witness_close(struct sql_witness *witness, const char *expected, const char *found, struct text *out);
 
+/* Cuts a long list such as "a=1, b=2" behind an item, or else between two characters. */
+void sql_witness_add_briefly(const char *list, struct text *out);
 /* Adds words such as buy(id=7). */
 void sql_witness_add_call(const struct sql_edition *version, size_t call, struct text *out);
 /* Adds a sentence on the calls before `call` that are not omitted, if there are any. */
