@@ -105,10 +105,9 @@ static void add_magnitudes(struct sql_digits *a, const struct sql_digits *b, int
     int count = MAX(a->count, b->count) + 1;
     int carry = 0;
     for (int i = 0; i < count; i++) {
-        /* Always borrow 10 from the next digit, so that the sum is not negative. */
-        int sum = digit_at(a, i) + sign * digit_at(b, i) + carry + 10;
-        a->digit[i] = (uint8_t)(sum % 10);
-        carry = sum / 10 - 1;
+        int sum = digit_at(a, i) + sign * digit_at(b, i) + carry;
+        carry = sum < 0 || sum > 9 ? sign : 0;
+        a->digit[i] = (uint8_t)(sum - 10 * carry);
     }
     a->count = count;
     trim(a);
@@ -316,11 +315,18 @@ int sql_decimal_compare(const struct sql_values *values, int64_t a, int64_t b) {
 
 static void multiply(struct sql_digits *product, const struct sql_digits *a, const struct sql_digits *b) {
     int count = a->count + b->count;
+    unsigned sums[ROOM];
+    memset(sums, 0, (size_t)count * sizeof *sums);
+    for (int k = 0; k < b->count; k++) {
+        unsigned factor = b->digit[k];
+        for (int i = 0; factor > 0 && i < a->count; i++) {
+            sums[i + k] += factor * a->digit[i];
+        }
+    }
+
     unsigned carry = 0;
     for (int place = 0; place < count; place++) {
-        for (int i = MAX(0, place - b->count + 1); i <= MIN(place, a->count - 1); i++) {
-            carry += (unsigned)a->digit[i] * b->digit[place - i];
-        }
+        carry += sums[place];
         product->digit[place] = (uint8_t)(carry % 10);
         carry /= 10;
     }
