@@ -288,7 +288,7 @@ static int play_rounds(struct sample_run *run, size_t count) {
     }
 }
 
-/* `play_work` is the work of the play itself. A statement of a serial play is taken to cost as much as one of those. */
+/* Serial plays do not count their steps. So their work is estimated from `play_work`, which the sample's play took. */
 static bool has_damage(struct sample_run *run, const struct sql_play_request *request, uint64_t play_work) {
     struct explore_sample *sample = run->sample;
     sample->serial->numbers = &run->numbers;
