@@ -32,7 +32,7 @@ static bool judge_file(void *context, const struct explore_input *input, struct 
     assert_string_equal(text_string(&mistake.message), "");
     assert_true(request.stops_when_unsafe);
     sql_script_free(&script);
-    *answer = (struct explore_answer){.is_complete = !judge->is_slow, .orders = 6};
+    *answer = (struct explore_answer){.is_complete = !judge->is_slow, .orders = 6, .playouts = 6};
     if (strstr(input->bytes, judge->words) == NULL || strstr(input->bytes, judge->more_words) == NULL) {
         add_finding(answer, strstr(input->bytes, "LOCK TABLE") != NULL ? EXPLORE_HANG : EXPLORE_DEADLOCK, "");
     }
@@ -168,7 +168,34 @@ static void skip_locked_is_offered_only_if_the_product_has_it(void **state) {
     expect("spanner", queue, "SKIP LOCKED", "None of ccsim's cures");
 }
 
-TEST_GROUP(explore_cure, cmocka_unit_test(an_equal_change_is_shown_once_and_a_long_line_is_whole),
+static bool skip_search(void *context, const struct explore_input *input, struct explore_request request,
+                        struct explore_answer *answer) {
+    (void)input;
+    (void)request;
+    (*(int *)context)++;
+    *answer = (struct explore_answer){0};
+    return true;
+}
+
+static void no_cure_is_tried_after_the_time_limit(void **state) {
+    (void)state;
+    const char *file = TABLE "T1: BEGIN; " READ "; " WRITE "; COMMIT;\n" OTHER;
+    struct explore_input input = {.bytes = file, .length = strlen(file), .algorithm = cc_find("postgres")};
+    struct explore_answer base = {0};
+    add_finding(&base, EXPLORE_DEADLOCK, "");
+
+    int searches = 0;
+    struct explore_cures cures;
+    explore_cures_find(&input, true, (struct explore_request){0}, &base, skip_search, &searches, &cures);
+    assert_int_equal(searches, 1);
+    assert_int_equal(cures.list.count, 1);
+    assert_false(explore_is_cured(&cures.list.items[0].answer));
+    explore_cures_free(&cures);
+    explore_answer_free(&base);
+}
+
+TEST_GROUP(explore_cure, cmocka_unit_test(no_cure_is_tried_after_the_time_limit),
+           cmocka_unit_test(an_equal_change_is_shown_once_and_a_long_line_is_whole),
            cmocka_unit_test(new_statements_stay_in_their_session),
            cmocka_unit_test(names_and_texts_are_printed_as_written),
            cmocka_unit_test(a_transaction_does_not_cross_a_branch), cmocka_unit_test(each_product_gets_its_own_syntax),

@@ -20,6 +20,7 @@ struct explore_trials {
     struct explore_edits commits; /* the edits that add missing COMMITs. Every cure includes them */
     struct explore_draft *before; /* the draft of the user's file with only `commits` applied */
     bool only_retries;            /* the user's file is safe, so a cure must remove the retry */
+    bool is_out_of_time;          /* each further candidate would load the set-up in vain */
     struct explore_candidates tried, safe;
     struct explore_candidates failed; /* the candidates that failed alone. A combination of them may be safe */
     struct explore_cures *cures;
@@ -188,6 +189,9 @@ static bool search(const struct explore_trials *trials, const struct explore_can
     return true;
 }
 
+/* After the time limit or an interruption, the searcher leaves its answer empty. */
+static bool was_searched(const struct explore_cure *cure) { return cure->answer.playouts > 0; }
+
 /* Like `examine`, for a candidate that edits SQL. `after` is the draft of the changed file. */
 static bool examine_edited(const struct explore_trials *trials, const struct explore_candidate *candidate,
                            struct explore_draft *after, struct explore_cure *cure) {
@@ -200,7 +204,7 @@ static bool examine_edited(const struct explore_trials *trials, const struct exp
     if (!search(trials, candidate, after->input, cure)) {
         return false;
     }
-    if (explore_is_unsafe(&cure->answer)) {
+    if (explore_is_unsafe(&cure->answer) || !was_searched(cure)) {
         return true;
     }
     return explore_meaning_holds_in_series(trials->before, after, candidate->kinds, &cure->advice);
@@ -303,7 +307,7 @@ static bool make_cure(struct explore_trials *trials, const struct explore_candid
 
 /* Searches the changed file, and lists the cure if the user should know of it. */
 static void try_candidate(struct explore_trials *trials, struct explore_candidate candidate) {
-    if (!is_worth_trying(trials, &candidate)) {
+    if (trials->is_out_of_time || !is_worth_trying(trials, &candidate)) {
         return;
     }
     struct explore_cure cure;
@@ -312,6 +316,7 @@ static void try_candidate(struct explore_trials *trials, struct explore_candidat
         return;
     }
 
+    trials->is_out_of_time = !was_searched(&cure);
     bool has_fault = explore_cure_has_fault(&cure);
     /* With only_retries, the user's file is safe already, and a cure must remove its need for retries. */
     bool still_needs_retry = !has_fault && trials->only_retries && explore_find(&cure.answer, EXPLORE_RETRY) != NULL;
@@ -325,7 +330,7 @@ static void try_candidate(struct explore_trials *trials, struct explore_candidat
         sql_push(&trials->draft.arena, &trials->failed, candidate);
     }
 
-    bool is_instructive = !still_needs_retry && !candidate.is_speculative;
+    bool is_instructive = trials->is_out_of_time || (!still_needs_retry && !candidate.is_speculative);
     if (is_safe || is_instructive) {
         note_new_findings(trials->base, &cure);
         vector_push(&trials->cures->list, cure);
@@ -426,7 +431,7 @@ static struct explore_candidate combine(struct explore_draft *draft, const struc
  * are combined only if that kind is EXPLORE_CURE_ORDER. */
 static void try_combined(struct explore_trials *trials, const struct explore_candidate *some, size_t next, int more) {
     for (size_t i = next; i < trials->failed.count; i++) {
-        if (trials->safe.count > 0 || trials->tried.count >= TRIALS_MAX) {
+        if (trials->safe.count > 0 || trials->is_out_of_time || trials->tried.count >= TRIALS_MAX) {
             return;
         }
 
