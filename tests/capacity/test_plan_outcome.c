@@ -123,6 +123,14 @@ static void rollbacks_count_apart_for_a_type_with_its_own_load_or_objective(void
     }
 }
 
+static void skipped_writes_are_empty_but_reads_and_polls_are_not(void **state) {
+    (void)state;
+    struct run_result result = {
+        .effects = {
+            [EFFECT_CHANGE] = 300, [EFFECT_EMPTY] = 100, [EFFECT_SKIPPED] = 100, [EFFECT_IDLE] = 7, [EFFECT_NONE] = 9}};
+    assert_near(outcome_of((struct paper_question){0}, result).empty_share, .4, 1e-9);
+}
+
 /* Beside 1,000 commits of 10 ms, the objective is p99 < 100 ms. */
 static void stuck_transactions_count_if_they_break_the_limit(void **state) {
     (void)state;
@@ -155,8 +163,8 @@ static void the_slowest_interval_follows_the_change_of_the_load(void **state) {
     assert_int_equal(outcome_of((struct paper_question){0}, result).slowest.length_ns, 0);
 }
 
-TEST_GROUP(plan_outcome, cmocka_unit_test(each_sign_needs_all_of_its_conditions),
-           cmocka_unit_test(the_totals_do_not_hide_a_type),
+TEST_GROUP(plan_outcome, cmocka_unit_test(skipped_writes_are_empty_but_reads_and_polls_are_not),
+           cmocka_unit_test(each_sign_needs_all_of_its_conditions), cmocka_unit_test(the_totals_do_not_hide_a_type),
            cmocka_unit_test(rollbacks_count_apart_for_a_type_with_its_own_load_or_objective),
            cmocka_unit_test(stuck_transactions_count_if_they_break_the_limit),
            cmocka_unit_test(the_slowest_interval_follows_the_change_of_the_load))
