@@ -151,9 +151,9 @@ static void some_differences_prove_nothing(void **state) {
          LIKENESS_UNCHECKED, "no transaction in common"},
         {"the old call never ends", PAIR("BEGIN;\n" TAKE IF("1", "\\retry\n") "COMMIT;\n", TAKE), LIKENESS_UNCHECKED,
          "take() of the old version does not end"},
-        {"a mistake in the old version", PAIR(SET("z = 1"), TAKE), LIKENESS_UNCHECKED, "the model stops at [sql]:4"},
+        {"a mistake in the old version", PAIR(SET("z = 1"), TAKE), LIKENESS_UNCHECKED, "the test stops at [sql]:4"},
         {"a mistake in the new version", PAIR(TAKE, TAKE SET("z = 1")), LIKENESS_UNCHECKED,
-         "the model stops at [sql]:5"},
+         "the test stops at [sql]:5"},
     };
     check(rules, sizeof rules / sizeof *rules);
 }
