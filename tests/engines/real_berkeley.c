@@ -38,14 +38,14 @@ static void *begin(const struct real_engine *engine) {
 
 static enum real_status access_row(void *txn, enum real_access access, uint32_t row, int32_t *value) {
     DBT key = {.data = &row, .size = sizeof row, .ulen = sizeof row, .flags = DB_DBT_USERMEM};
-    DBT data = {.data = value, .size = sizeof *value, .ulen = sizeof *value, .flags = DB_DBT_USERMEM};
+    DBT content = {.data = value, .size = sizeof *value, .ulen = sizeof *value, .flags = DB_DBT_USERMEM};
     int error = 0;
     switch (access) {
-    case REAL_READ: error = table->get(table, txn, &key, &data, 0); break;
-    case REAL_READ_FOR_UPDATE: error = table->get(table, txn, &key, &data, DB_RMW); break;
-    case REAL_WRITE: error = table->put(table, txn, &key, &data, 0); break;
+    case REAL_READ: error = table->get(table, txn, &key, &content, 0); break;
+    case REAL_READ_FOR_UPDATE: error = table->get(table, txn, &key, &content, DB_RMW); break;
+    case REAL_WRITE: error = table->put(table, txn, &key, &content, 0); break;
     case REAL_DELETE: error = table->del(table, txn, &key, 0); break;
-    case REAL_CONSUME: error = table->get(table, txn, &key, &data, DB_CONSUME); break;
+    case REAL_CONSUME: error = table->get(table, txn, &key, &content, DB_CONSUME); break;
     }
 
     if (error == DB_LOCK_DEADLOCK) {
