@@ -83,7 +83,7 @@ files_and_columns() {
     find {on,watched}/measured -type f ! -name ".*" -printf 'file\tmeasured/%f\n'
     for table in {on,watched}/measured/*.csv; do
         head -n 1 "$table" | tr , '\n' | label "column\t${table#*/}"
-    done
+    done | grep -v 'table.csv.starvation' # only a marked point adds this column, and noise can cause a mark
     for table in full/*.csv batches/batches.csv {trace,panels}/trace.csv sql/waits.csv; do
         head -n 1 "$table" | tr , '\n' | label "column\t${table##*/}"
     done
