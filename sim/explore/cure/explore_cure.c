@@ -20,7 +20,7 @@ struct explore_trials {
     struct explore_edits commits; /* the edits that add missing COMMITs. Every cure includes them */
     struct explore_draft *before; /* the draft of the user's file with only `commits` applied */
     bool only_retries;            /* the user's file is safe, so a cure must remove the retry */
-    bool is_out_of_time;          /* each further candidate would load the set-up in vain */
+    bool is_out_of_time;          /* the searcher has stopped, so no further candidate is tried */
     struct explore_candidates tried, safe;
     struct explore_candidates failed; /* the candidates that failed alone. A combination of them may be safe */
     struct explore_cures *cures;
