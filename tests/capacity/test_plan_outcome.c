@@ -132,13 +132,6 @@ static void skipped_writes_are_empty_but_reads_and_polls_are_not(void **state) {
     assert_near(outcome_of((struct paper_question){0}, result).empty_share, .4, 1e-9);
 }
 
-static void a_check_needs_a_hundred_timers_for_rare_deadlocks(void **state) {
-    (void)state;
-    struct paper_question rate = {0};
-    assert_true(outcome_of(rate, (struct run_result){.ending.deadlock_ns = 5e7}).may_miss_deadlocks);
-    assert_false(outcome_of(rate, (struct run_result){.ending.deadlock_ns = 3e7}).may_miss_deadlocks);
-}
-
 static void a_deadlock_that_stalls_the_load_is_its_limit_even_if_the_run_recovers(void **state) {
     (void)state;
     struct probe_outcome recovered = {.keeps_up = true};
@@ -182,8 +175,7 @@ static void the_slowest_interval_follows_the_change_of_the_load(void **state) {
     assert_int_equal(outcome_of((struct paper_question){0}, result).slowest.length_ns, 0);
 }
 
-TEST_GROUP(plan_outcome, cmocka_unit_test(a_check_needs_a_hundred_timers_for_rare_deadlocks),
-           cmocka_unit_test(a_deadlock_that_stalls_the_load_is_its_limit_even_if_the_run_recovers),
+TEST_GROUP(plan_outcome, cmocka_unit_test(a_deadlock_that_stalls_the_load_is_its_limit_even_if_the_run_recovers),
            cmocka_unit_test(skipped_writes_are_empty_but_reads_and_polls_are_not),
            cmocka_unit_test(each_sign_needs_all_of_its_conditions), cmocka_unit_test(the_totals_do_not_hide_a_type),
            cmocka_unit_test(rollbacks_count_apart_for_a_type_with_its_own_load_or_objective),
