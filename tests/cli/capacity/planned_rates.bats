@@ -2,13 +2,14 @@
 # `run --slo` agrees with the rate that `plan` advises.
 load ../common
 
-@test "run meets the objective at the planned rates of two loads" {
-    python3 "$root/tests/capacity/planned_rates.py" "$ccsim" 1 2
+@test "the planned rates of two large loads recover, and hold in a long run" {
+    python3 "$root/tests/capacity/planned_rates.py" "$ccsim" 1 2 large
 }
 
-@test "run misses none of 20 planned rates, and meets nearly all" {
+@test "run misses none of 40 planned rates, and meets nearly all" {
     only_long
     python3 "$root/tests/capacity/planned_rates.py" "$ccsim" "${CCSIM_SEED:-1}" 20
+    python3 "$root/tests/capacity/planned_rates.py" "$ccsim" "${CCSIM_SEED:-1}" 20 large
 }
 
 # Only one transaction can hold the row, so further connections cannot shorten a response.
