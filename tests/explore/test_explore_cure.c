@@ -194,6 +194,12 @@ static void no_cure_is_tried_after_the_time_limit(void **state) {
     explore_answer_free(&base);
 }
 
+static void a_claim_without_begin_gets_skip_locked(void **state) {
+    (void)state;
+    const char *queue = TABLE "T1: SELECT id FROM t ORDER BY id LIMIT 1 \\gset\nT1: DELETE FROM t WHERE id = :id;\n";
+    expect_of((struct judge){"SKIP LOCKED", "BEGIN", false}, "postgres", queue, "FOR UPDATE SKIP LOCKED");
+}
+
 TEST_GROUP(explore_cure, cmocka_unit_test(no_cure_is_tried_after_the_time_limit),
            cmocka_unit_test(an_equal_change_is_shown_once_and_a_long_line_is_whole),
            cmocka_unit_test(new_statements_stay_in_their_session),
@@ -202,4 +208,5 @@ TEST_GROUP(explore_cure, cmocka_unit_test(no_cure_is_tried_after_the_time_limit)
            cmocka_unit_test(a_level_in_the_file_is_replaced),
            cmocka_unit_test(rows_are_locked_only_by_values_that_are_known),
            cmocka_unit_test(values_are_sorted_by_their_key), cmocka_unit_test(pairs_and_other_outcomes_are_reported),
-           cmocka_unit_test(skip_locked_is_offered_only_if_the_product_has_it))
+           cmocka_unit_test(skip_locked_is_offered_only_if_the_product_has_it),
+           cmocka_unit_test(a_claim_without_begin_gets_skip_locked))
