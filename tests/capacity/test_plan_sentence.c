@@ -145,7 +145,7 @@ static void points_are_compared_if_one_choice_differs(void **state) {
         double second;
         bool is_first_at_bound, is_second_at_bound;
     } cases[] = {
-        {"oldest carries 4 times as much as 2pl.victim=youngest.", NULL, {VICTIM}, 25, false, false},
+        {"oldest carries 4 times as much as victim=youngest.", NULL, {VICTIM}, 25, false, false},
         {"oldest carries as much as", NULL, {VICTIM}, 99, false, false},
         {"carries at least 4 times", "with up to", {VICTIM}, 25, true, false},
         {", plan for ", "as much", {VICTIM}, 100, true, true},

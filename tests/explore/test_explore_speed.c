@@ -67,7 +67,7 @@ static void the_clients_start_within_a_round_trip(void **state) {
 /* If the seat stayed sold, the later rounds would neither write nor retry. */
 static void each_round_sells_the_seat_again(void **state) {
     (void)state;
-    expect_round(measure("postgres", FORCE, BOTH(SALE(" FOR UPDATE"), SALE(" FOR UPDATE"))), 10, 0);
+    expect_round(measure("mysql", FORCE, BOTH(SALE(" FOR UPDATE"), SALE(" FOR UPDATE"))), 10, 0);
     expect_round(measure("postgres", FORCE " algorithm.level=serializable", BOTH(SALE(""), SALE(""))), 10, 1.0 / 3);
     struct explore_speed speed =
         measure("postgres", FORCE, BOTH("INSERT INTO t VALUES (3, 0);\n", "INSERT INTO t VALUES (3, 0);\n"));
@@ -79,7 +79,8 @@ static void a_changed_statement_keeps_its_calibrated_cost(void **state) {
     (void)state;
     static const char config[] = TABLE "-- transaction sale\n\\set id 1\nselect v from t where id = :id; -- cost: 7ms\n"
                                        "SELECT id FROM t WHERE id = :id; -- cost: 1s\n";
-    expect_round(measure_with("postgres", FORCE, BOTH(SALE(" FOR UPDATE"), SALE(" FOR NO KEY UPDATE")), config), 24, 0);
+    expect_round(measure_with("postgres", FORCE, BOTH(SALE(" FOR UPDATE"), SALE(" FOR NO KEY UPDATE")), config),
+                 2 * (7 + 10), 0);
     expect_round(measure("postgres", FORCE, BOTH(BUMP(1), "SELECT 1 FROM t; -- cost: 30ms\n")), 30, 0);
 }
 

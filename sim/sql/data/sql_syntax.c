@@ -45,6 +45,17 @@ static const struct sql_expr *without_cast(const struct sql_expr *expr) {
     return expr;
 }
 
+bool sql_expr_names_user(const struct sql_expr *expr) {
+    static const char *const names[] = {"current_user", "session_user", "system_user", "current_role", "user"};
+    bool is_word = (expr->op == SQL_COLUMN || expr->op == SQL_FUNCTION) && expr->table == NULL && expr->args.count == 0;
+    for (size_t i = 0; is_word && i < sizeof names / sizeof *names; i++) {
+        if (sql_same_name(expr->name, names[i])) {
+            return true;
+        }
+    }
+    return false;
+}
+
 bool sql_expr_equal(const struct sql_expr *a, const struct sql_expr *b) {
     a = without_cast(a);
     b = without_cast(b);

@@ -6,17 +6,26 @@
 #define SYNC(value) "SET synchronous_commit = " value ";"
 
 /* A flush takes 20 ms. All other work of a transaction takes far less than 1 ms. */
-static struct run_result simulate(const char *algorithm, const char *settings, int clients, const char *set_up,
-                                  const char *statement) {
+static struct run_result simulate_script(const char *algorithm, const char *settings, int clients, const char *set_up,
+                                         const char *script) {
     SCOPED_TEXT(config);
     text_add(
         &config,
         "[experiment]\nalgorithm = %s\nwarmup = 0\nduration = 300ms\n%s\n[workload]\nname = sql\n"
         "[system]\nterminals = %d\nthink_time = 10ms\n[cost]\ncpu_access = 1us\nround_trip = 10us\nlog_force = 20ms\n"
         "[sql]\n%s\nCREATE TABLE t (id int PRIMARY KEY, n int); INSERT INTO t VALUES (1, 0);\n"
-        "-- transaction add\nBEGIN; UPDATE t SET n = n + 1 WHERE id = 1; %s COMMIT;\n",
-        algorithm, settings, clients, set_up, statement);
+        "-- transaction add\n%s\n",
+        algorithm, settings, clients, set_up, script);
     return loaded_point_run(config.bytes);
+}
+
+#define WRITE "UPDATE t SET n = n + 1 WHERE id = 1; "
+
+static struct run_result simulate(const char *algorithm, const char *settings, int clients, const char *set_up,
+                                  const char *statement) {
+    SCOPED_TEXT(script);
+    text_add(&script, "BEGIN; " WRITE "%s COMMIT;", statement);
+    return simulate_script(algorithm, settings, clients, set_up, script.bytes);
 }
 
 static void a_commit_follows_the_setting_of_its_session(void **state) {
@@ -96,6 +105,42 @@ static void an_option_beats_the_timeout_of_the_set_up(void **state) {
     }
 }
 
+#define LOCKS      "BEGIN; SELECT n FROM t WHERE id = 1 FOR UPDATE; COMMIT;"
+#define UNDOES     "BEGIN; SELECT n FROM t; SAVEPOINT s; " WRITE "ROLLBACK TO s; COMMIT;"
+#define ROLLS_BACK "BEGIN; " WRITE "ROLLBACK;"
+
+/* Servers with a slow log showed these waits. With two clients, a flush under the row's lock also delays the other one. */
+static void a_transaction_without_a_change_waits_if_it_has_logged(void **state) {
+    (void)state;
+    static const struct {
+        const char *algorithm, *script;
+        int clients;
+        int64_t response_ms;
+    } cases[] = {
+        {"postgres", "SELECT n FROM t;", 1, 0},
+        {"postgres", LOCKS, 1, 20},
+        {"postgres", LOCKS, 2, 30},
+        {"postgres", UNDOES, 1, 20},
+        {"postgres", ROLLS_BACK, 1, 0},
+        {"postgres", "BEGIN; LOCK TABLE t; COMMIT;", 1, 20},
+        {"postgres", "BEGIN; LOCK TABLE t IN EXCLUSIVE MODE; COMMIT;", 1, 0},
+        {"mysql", LOCKS, 1, 0},
+        {"mysql", UNDOES, 4, 10},
+        {"mysql", ROLLS_BACK, 4, 10},
+        {"mysql", "BEGIN; " WRITE "SAVEPOINT s; " WRITE "ROLLBACK TO s; COMMIT;", 1, 20},
+        {"mariadb", ROLLS_BACK, 1, 0},
+        {"innodb-rr", ROLLS_BACK, 1, 0},
+    };
+    for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
+        struct run_result result = simulate_script(cases[i].algorithm, "", cases[i].clients, "", cases[i].script);
+        double ms = (result.response_sum_ns + result.rollback_response_sum_ns) / 1e6 /
+                    (double)(result.commits + result.rollbacks);
+        assert_near(ms, (double)cases[i].response_ms, 1.5);
+        run_result_free(&result);
+    }
+}
+
 TEST_GROUP(sql_commit_wait, cmocka_unit_test(a_commit_follows_the_setting_of_its_session),
            cmocka_unit_test(only_mariadb_without_a_binary_log_releases_early),
-           cmocka_unit_test(an_option_beats_the_timeout_of_the_set_up))
+           cmocka_unit_test(an_option_beats_the_timeout_of_the_set_up),
+           cmocka_unit_test(a_transaction_without_a_change_waits_if_it_has_logged))

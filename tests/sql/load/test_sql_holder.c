@@ -108,7 +108,7 @@ static void a_holder_between_statements_has_a_cause(void **state) {
     static const struct {
         const char *slow, *quick, *cause;
     } cases[] = {
-        {"BEGIN;" LOCK ";" READ ";" READ ";" READ "; COMMIT;", WRITE, "round trips"},
+        {"BEGIN;" LOCK ";" READ ";" READ ";" READ "; ROLLBACK;", WRITE, "round trips"},
         {"BEGIN;" WRITE ";\n" SLEEP "\n" OTHER "; COMMIT;", "BEGIN;" OTHER ";" WRITE "; COMMIT", "undetected deadlock"},
     };
     for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {

@@ -1,6 +1,7 @@
 /* The workload sql, as an experiment sees it: only through the registry and workload_ops. */
 #include "sim/core/exec/run.h"
 #include "sim/core/exec/spec/spec.h"
+#include "tests/support/loaded_point.h"
 #include "tests/support/runs.h"
 #include "workloads/workload.h"
 
@@ -164,9 +165,47 @@ static void an_automatic_run_of_few_waves_finds_the_capacity(void **state) {
     run_result_free(&result);
 }
 
+/* Each visited row takes 1 ms. */
+static double response_ms_of(const char *algorithm, const char *columns, const char *script) {
+    SCOPED_TEXT(config);
+    text_add(
+        &config,
+        "[experiment]\nalgorithm = %s\nwarmup = 0\nduration = 2s\n[workload]\nname = sql\n[system]\nterminals = 1\n"
+        "[cost]\ncpu_access = 1ms\n[sql]\nCREATE TABLE t (%s, n int);\n-- transaction a\nINSERT INTO t (n) VALUES (0);\n%s\n",
+        algorithm, columns, script);
+    struct run_result result = loaded_point_run(config.bytes);
+    assert_int_equal(result.status, RUN_OK);
+    double ms = result.response_sum_ns / 1e6 / (double)result.commits;
+    run_result_free(&result);
+    return ms;
+}
+
+static void only_postgres_scans_for_the_last_key(void **state) {
+    (void)state;
+    assert_true(response_ms_of("mysql", "id int AUTO_INCREMENT PRIMARY KEY",
+                               "UPDATE t SET n = 1 WHERE id = LAST_INSERT_ID();") < 10);
+    assert_true(
+        response_ms_of("sqlite", "id INTEGER PRIMARY KEY", "UPDATE t SET n = 1 WHERE id = last_insert_rowid();") < 10);
+    assert_true(response_ms_of("postgres", "id serial PRIMARY KEY", "UPDATE t SET n = 1 WHERE id = lastval();") > 10);
+    assert_true(
+        response_ms_of("postgres", "id serial PRIMARY KEY", "UPDATE t SET n = 1 WHERE id = currval('t_id_seq');") > 10);
+    assert_true(
+        response_ms_of("postgres", "id serial PRIMARY KEY", "UPDATE t SET n = 1 WHERE id = (SELECT lastval());") < 10);
+}
+
+static void a_default_may_name_the_user_or_utc(void **state) {
+    (void)state;
+    const char *columns = "a text DEFAULT CURRENT_USER, b text DEFAULT (SESSION_USER)::text, c text DEFAULT USER, "
+                          "d text DEFAULT CURRENT_ROLE, e timestamp DEFAULT timezone('utc'::text, now())";
+    assert_true(
+        response_ms_of("postgres", columns, "SELECT n FROM t WHERE a = b AND c = d AND e <= now() LIMIT 1 \\gset") > 0);
+    assert_true(response_ms_of("mysql", "a varchar(40) NOT NULL DEFAULT (current_user())", "") > 0);
+}
+
 TEST_GROUP(sql_load, cmocka_unit_test(an_upsert_reads_only_the_version_that_it_locks),
            cmocka_unit_test(another_write_of_the_statement_hides_no_miss),
            cmocka_unit_test(a_write_inside_with_is_judged_by_its_own_rows),
            cmocka_unit_test(an_automatic_run_of_few_waves_finds_the_capacity),
            cmocka_unit_test(two_long_sums_on_one_cpu_end_together),
-           cmocka_unit_test(a_failing_statement_is_a_mistake_of_the_workload))
+           cmocka_unit_test(a_failing_statement_is_a_mistake_of_the_workload),
+           cmocka_unit_test(only_postgres_scans_for_the_last_key), cmocka_unit_test(a_default_may_name_the_user_or_utc))
