@@ -1,6 +1,8 @@
 #!/usr/bin/env bats
 # Prices of one client predict the curves of real servers: docs/reference/accuracy.md.
 
+load ../common
+
 predict() { "$BATS_TEST_DIRNAME/../../curves/predict.sh" "$BATS_TEST_TMPDIR/out" "$1" >"$BATS_TEST_TMPDIR/points.csv"; }
 
 # fits METRIC PERCENT: at least this share of the 113 points fits.
@@ -23,4 +25,11 @@ fits() {
     fits tps 95
     fits p95 80
     fits jain 80
+}
+
+@test "with a slow log, 130 of 138 points of common patterns are within 25%" {
+    patterns=$root/tests/curves/patterns
+    "$patterns/score.py" "$ccsim" "$patterns" | tee score
+    read -r near _ points _ _ _ far _ < <(tail -n 1 score)
+    ((points == 138 && near >= 130 && far <= 1))
 }
