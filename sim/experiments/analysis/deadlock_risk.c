@@ -35,6 +35,7 @@ bool deadlock_risk_imitate(struct run_spec spec, const struct run_result *calm, 
     spec.finds_length = spec.certify = spec.asks_hotspots = false;
     spec.warmup_ns = spec.series_ns = spec.batches = 0;
     spec.duration_ns = (int64_t)(LONG_RUN_S * 1e9);
+    spec.skips_index_audit = true;
     spec.history = NULL;
     spec.trace = NULL;
     preload_simulate(&spec, imitation);

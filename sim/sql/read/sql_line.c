@@ -15,7 +15,9 @@ const char *sql_next_line(const char *at, const char *end) {
 
 const char *sql_line_behind_copy(const char *at, const char *end) {
     for (const char *line = sql_next_line(at, end); line < end; line = sql_next_line(line, end)) {
-        if (sql_line_end(line, end) - line == 2 && memcmp(line, "\\.", 2) == 0) {
+        ptrdiff_t length = sql_line_end(line, end) - line;
+        bool has_two_bytes = length == 2 || (length == 3 && line[2] == '\r');
+        if (has_two_bytes && memcmp(line, "\\.", 2) == 0) {
             return line;
         }
     }
