@@ -26,7 +26,10 @@ static void run_command(struct sql_session *session, const struct sql_statement 
     }
 }
 
-static void disable(struct sql_statement *statement) {
+static void disable(struct sql_script *script, struct sql_statement *statement, struct sql_statements *disabled) {
+    if (disabled != NULL) {
+        sql_push(&script->arena, disabled, statement);
+    }
     *statement = (struct sql_statement){.command = SQL_NOTHING,
                                         .text = statement->text,
                                         .place = statement->place,
@@ -36,8 +39,8 @@ static void disable(struct sql_statement *statement) {
 
 /* Runs the \set and \if commands among the first `count` statements of the set-up. Disables the branch commands, and
  * the statements that they skip. */
-static void decide_branches(struct sql_session *session, size_t count) {
-    const struct sql_script *script = session->server->script;
+static void decide_branches(struct sql_session *session, size_t count, struct sql_statements *disabled) {
+    struct sql_script *script = session->server->script;
     struct sql_mistake *mistake = session->server->mistake;
     bool knows_variables = true;
 
@@ -45,7 +48,7 @@ static void decide_branches(struct sql_session *session, size_t count) {
         struct sql_statement *statement = script->setup.items[i];
         bool is_branch_command = sql_command_branches(statement->command);
         if (!is_branch_command && sql_session_skips(session)) {
-            disable(statement);
+            disable(script, statement, disabled);
             continue;
         }
 
@@ -60,14 +63,14 @@ static void decide_branches(struct sql_session *session, size_t count) {
                 "ccsim does not model an \\if in the set-up after a query or a random number has set a variable");
         } else if (is_branch_command) {
             run_command(session, statement);
-            disable(statement);
+            disable(script, statement, disabled);
         } else if (statement->command == SQL_ASSIGN && knows_variables) {
             run_command(session, statement);
         }
     }
 }
 
-void sql_branches_decide(struct sql_script *script, struct sql_mistake *mistake) {
+void sql_branches_decide(struct sql_script *script, struct sql_statements *disabled, struct sql_mistake *mistake) {
     /* Only the statements up to the last branch command matter. */
     size_t count = script->setup.count;
     while (count > 0 && !sql_command_branches(script->setup.items[count - 1]->command)) {
@@ -82,7 +85,7 @@ void sql_branches_decide(struct sql_script *script, struct sql_mistake *mistake)
     struct sql_server server = sql_server_without_tables(script, &schema, mistake);
     struct sql_session session;
     sql_session_init(&session, &server, /* number */ 0);
-    decide_branches(&session, count);
+    decide_branches(&session, count, disabled);
     script->setup_branches = true;
 
     sql_session_free(&session);

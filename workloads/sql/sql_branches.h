@@ -7,7 +7,7 @@
 
 #include "sim/sql/read/sql_script.h"
 
-/* Makes the branch commands and the skipped statements do nothing. */
-void sql_branches_decide(struct sql_script *script, struct sql_mistake *mistake);
+/* Makes the branch commands and the skipped statements do nothing. Lists them in `disabled`, unless that is NULL. */
+void sql_branches_decide(struct sql_script *script, struct sql_statements *disabled, struct sql_mistake *mistake);
 
 #endif

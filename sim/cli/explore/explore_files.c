@@ -78,6 +78,7 @@ bool explore_files_read(struct play_request *request, struct text *input) {
     }
     sql_pieces_join(&request->files, &project, input);
     sql_project_free(&project);
+    play_request_write_variables(request, input);
     return true;
 }
 
