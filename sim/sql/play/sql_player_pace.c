@@ -19,6 +19,21 @@ static bool wants_pause(const struct sql_player *player, struct sql_client *clie
     return watcher->pauses != NULL ? watcher->pauses(watcher->context, client) : client->steps == client->steps_max;
 }
 
+static void note_accesses(struct sql_play *play, const struct sql_client *client, const struct reply *reply) {
+    const struct step *step = &client->session.step;
+    bool has_rows = step_accesses_rows(step) && step->kind != STEP_INSERT && reply->status == REPLY_OK;
+    if (!has_rows || step->table->owner != NULL || reply->rows == NULL) {
+        return;
+    }
+    for (int64_t i = 0; i < reply->count; i++) {
+        struct sql_play_access access = {.statement = client->current,
+                                         .table = step->table->index,
+                                         .key = reply->rows[i].key,
+                                         .writes = step->kind != STEP_SELECT};
+        sql_push(&play->arena, &play->accesses, access);
+    }
+}
+
 /* Passes the reply to the client's session, and fills in its next step. That is STEP_HOLD if the client must pause,
  * or if the session has no step for the engine. */
 void sql_player_next_step(struct sql_player *player, struct sql_client *client, const struct reply *reply,
@@ -27,6 +42,9 @@ void sql_player_next_step(struct sql_player *player, struct sql_client *client, 
     bool has_reply = client->awaits_reply;
     if (has_reply) {
         client->steps++;
+        if (!player->request->is_brief) {
+            note_accesses(player->play, client, reply);
+        }
         if (watcher->replies != NULL) {
             watcher->replies(watcher->context, client, reply);
         }

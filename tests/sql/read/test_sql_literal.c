@@ -24,7 +24,7 @@ static void inserts_of_one_form_share_a_tree(void **state) {
         {FIRST "\nINSERT INTO t VALUES (2, 3);", 2, false},
         {FIRST "\nINSERT INTO t VALUES (2, 'b'),\n(-3, NULL);", 4, false},
         {FIRST "\nINSERT INTO t VALUES (2, 'b') ON CONFLICT DO NOTHING;", 0, false},
-        {"INSERT INTO t SELECT a FROM u UNION VALUES (1), (2);", 0, false},
+        {FIRST "\nINSERT INTO t SELECT a FROM u UNION VALUES (1), (2);", 0, false},
     };
     for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
         struct sql_script script;
