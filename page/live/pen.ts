@@ -90,7 +90,7 @@ export class Pen {
   /** A transaction that will be thrown away. */
   loser(at: Point, radius: number, fill = this.colour.aborted): void {
     this.dot(at, radius, fill);
-    if (radius > 5) this.glyph("no", at, radius * 1.35, this.colour.card);
+    if (radius > 5) this.glyph("no", at, radius * 1.35, this.colour.ink);
   }
 
   glyph(name: keyof typeof PATHS, [x, y]: Point, size: number, stroke: string): void {

@@ -142,3 +142,6 @@ enum look_hue look_of_cause(const char *metric) {
     }
     return LOOK_HUES;
 }
+
+/* Full pink is as dark as green, so wasted and useful work would look alike in grey. */
+const char *look_fill(enum look_hue hue) { return hue == LOOK_PINK ? "#e8c3d7" : look_colours[hue].light; }

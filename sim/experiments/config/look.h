@@ -31,6 +31,8 @@ struct look_colour {
     const char *dark;         /* for both lines and text on a dark background */
 };
 extern const struct look_colour look_colours[LOOK_HUES];
+/* The shade for bars and areas. */
+const char *look_fill(enum look_hue hue);
 
 struct look {
     const char *title; /* the name that a figure shows, such as "Optimistic" */

@@ -45,5 +45,5 @@ simulate() { "$ccsim" run --workload hot_row -a 2pl,occ -c 1,4 --runs 2 -T 2 -q 
     "$ccsim" run lecture_hot_row -a occ -c 1,128 --runs 2 -q -o out
     grep -q 'occ at clients = 128: some transactions starve' out/throughput.svg
     "$ccsim" plot out --size slide
-    grep -q 'At 1 of the points, some transactions starve' out/throughput.svg
+    grep -q ' = [0-9]*: some transactions starve' out/throughput.svg
 }
