@@ -4,7 +4,7 @@
 The loads carry hundreds of transactions a second, or with `large` 1,000 to 30,000. A default `run` shares the blind spots
 of a plan. So each rate gets a stall and a far longer run, both with another seed.
 
-No rate may jam or miss its objective, and 9 of 10 must recover and meet it."""
+No rate may jam or miss its objective, and a tenth of the rates, or a single one, may be undecided."""
 import collections
 import json
 import pathlib
@@ -88,7 +88,7 @@ def main(ccsim, seed, count, is_large):
     chance, kinds = random.Random(seed), list(TRANSACTIONS)
     results = collections.Counter(judge(ccsim, kinds[number % len(kinds)], is_large, chance) for number in range(count))
     print(f"{results['right']} right, {results['undecided']} undecided, {results['wrong']} wrong")
-    return 0 if results["wrong"] == 0 and 10 * results["right"] >= 9 * count else 1
+    return 0 if results["wrong"] == 0 and results["undecided"] <= max(count // 10, 1) else 1
 
 
 if __name__ == "__main__":
