@@ -240,30 +240,6 @@ static void a_slow_type_is_untested_on_a_server_or_under_a_changing_load(void **
     }
 }
 
-static void the_check_replaces_probes_that_were_far_too_fast(void **state) {
-    (void)state;
-    static const struct {
-        double checked_ms;
-        bool can_collapse;
-        double reported_ms;
-    } cases[] = {{40, false, 40}, {20, false, 14}, {40, true, 14}};
-    size_t p99 = metric_number("response_p99_ms");
-    for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
-        struct paper_plan paper;
-        struct plan *plan = paper_open(&paper, (struct paper_question){0});
-        struct answer *answer = paper_set_answer(
-            plan, 0, &(struct answer){.found = true, .passed_check = 100, .can_collapse = cases[i].can_collapse});
-        set_metric(plan->probes.items, "response_p99_ms", 14);
-        struct probe check = {.replication = 3, .value = 100, .is_check = true};
-        check.outcome.metrics[p99] = answer->checked[p99] = cases[i].checked_ms;
-        vector_push(&plan->probes, check);
-
-        plan_measure(plan, answer);
-        assert_near(answer->metrics[p99], cases[i].reported_ms, 0);
-        paper_close(&paper);
-    }
-}
-
 TEST_GROUP(plan_measure, cmocka_unit_test(a_slow_type_is_untested_on_a_server_or_under_a_changing_load),
            cmocka_unit_test(the_lowest_broken_run_of_the_point_counts),
            cmocka_unit_test(a_hidden_delay_counts_only_if_each_run_has_it),
@@ -272,5 +248,4 @@ TEST_GROUP(plan_measure, cmocka_unit_test(a_slow_type_is_untested_on_a_server_or
            cmocka_unit_test(the_test_of_a_stall_rises_falls_and_bisects),
            cmocka_unit_test(a_run_names_its_mix_and_a_rare_type_that_holds_the_connections),
            cmocka_unit_test(only_a_broken_promise_breaks_the_plan),
-           cmocka_unit_test(require_met_needs_an_answer_right_data_and_all_types),
-           cmocka_unit_test(the_check_replaces_probes_that_were_far_too_fast))
+           cmocka_unit_test(require_met_needs_an_answer_right_data_and_all_types))

@@ -10,7 +10,6 @@
 #include "sim/capacity/plan/search/plan_outcome.h"
 #include "sim/capacity/plan/search/plan_pool.h"
 #include "sim/experiments/stats/metrics.h"
-#include "sim/experiments/stats/statistics.h"
 
 static void find_binding(const struct plan *plan, struct answer *answer) {
     double min = (double)INFINITY;
@@ -174,15 +173,14 @@ static void name_queue_of_jobs(struct losses *losses) {
     }
 }
 
-/* Ranks the bottlenecks at the answer's value, with the hotspots of all its runs. */
+/* Ranks the bottlenecks at the answer's value, with the hotspots of all replications. */
 static void find_limits(const struct plan *plan, struct answer *answer) {
     struct hotspots hotspots = {0};
     struct bottleneck_evidence evidence = {
         .read = plan_read_metric, .row = answer->metrics, .algorithm = answer->algorithm, .hotspots = &hotspots};
     double sql_row_ns = 0;
-    const struct probe *run;
-    for (uint64_t r = 1; (run = plan_reported_run(plan, answer, r)) != NULL; r++) {
-        const struct probe_outcome *outcome = &run->outcome;
+    for (uint64_t r = 1; r <= (uint64_t)plan->facts->replications; r++) {
+        const struct probe_outcome *outcome = &plan_find(plan, answer->point, r, answer->value)->outcome;
         if (outcome->end != PROBE_OK) {
             continue;
         }
@@ -214,42 +212,9 @@ static void find_limits(const struct plan *plan, struct answer *answer) {
     }
 }
 
-/* At a high rate, the limit on work can end a probe before its slow transactions do. The check then finds far longer
- * times. That proves nothing if the check had much more load. */
-static bool probes_were_too_short(const struct plan *plan, const struct answer *answer) {
-    if (answer->passed_check != answer->value || answer_may_collapse(answer) || plan_is_rough(plan)) {
-        return false;
-    }
-
-    for (size_t i = 0; i < plan->request->objective_count; i++) {
-        const struct objective *objective = &plan->request->objectives[i];
-        struct latency_limit limit;
-        double probed = plan_mean(plan, answer->point, answer->value, objective->slot);
-        if (objective_limits_latency(objective, &limit) && answer->checked[objective->slot] > 2 * probed) {
-            return true;
-        }
-    }
-    return false;
-}
-
-static double reported_mean(const struct plan *plan, const struct answer *answer, size_t slot) {
-    VECTOR(double) values = {0};
-    const struct probe *run;
-    for (uint64_t r = 1; (run = plan_reported_run(plan, answer, r)) != NULL; r++) {
-        if (run->outcome.end == PROBE_OK && !isnan(run->outcome.metrics[slot])) {
-            vector_push(&values, run->outcome.metrics[slot]);
-        }
-    }
-
-    double mean = statistics_mean(values.items, values.count);
-    vector_free(&values);
-    return mean;
-}
-
 void plan_measure(const struct plan *plan, struct answer *answer) {
-    answer->reports_check = probes_were_too_short(plan, answer);
     for (size_t slot = 0; slot < PLAN_METRICS_MAX; slot++) {
-        answer->metrics[slot] = reported_mean(plan, answer, slot);
+        answer->metrics[slot] = plan_mean(plan, answer->point, answer->value, slot);
     }
 
     /* One unlucky probe can spoil a mean that the longer check has shown to hold. */
