@@ -141,6 +141,10 @@ static void a_deadlock_that_stalls_the_load_is_its_limit_even_if_the_run_recover
         plan_note_overload(&recovered, &answer);
         assert_int_equal(answer.overload_has_deadlocks, stalls);
     }
+
+    struct answer clients = {.can_collapse = true};
+    plan_note_overload(&recovered, &clients);
+    assert_true(clients.overload_has_deadlocks);
 }
 
 /* Beside 1,000 commits of 10 ms, the objective is p99 < 100 ms. */
