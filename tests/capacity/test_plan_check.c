@@ -83,6 +83,7 @@ static void a_round_passes_fails_or_wants_runs(void **state) {
         {"single runs judge a rough plan", &hopeless, 4, ROUGH, true, false, {0}},
         {"a full lock", &wide, 2, USUAL, false, false, {.kind = SATURATION_LOCK}},
         {"the CPUs may be full", &clear, 2, USUAL, false, true, {SATURATION_CPUS, .wants_runs = true}},
+        {"the pool falls behind", &clear, 2, USUAL, false, false, {.outgrows_pool = true}},
     };
     for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
         struct paper_plan paper;

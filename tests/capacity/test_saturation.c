@@ -116,5 +116,32 @@ static void the_runs_decide_together(void **state) {
     }
 }
 
+static void short_runs_together_show_that_the_pool_falls_behind(void **state) {
+    (void)state;
+    static const struct {
+        const char *load;
+        size_t runs;
+        bool outgrows_pool;
+    } cases[] = {{"system.arrival_rate=5000/s system.mpl=100", RUNS, true},
+                 {"system.arrival_rate=5000/s system.mpl=100", 1, false},
+                 {"system.arrival_rate=5000/s system.mpl=300", RUNS, false},
+                 {"system.terminals=300 system.mpl=100", RUNS, false}};
+    static struct probe probes[RUNS];
+    static struct hotspots no_waits;
+    struct run_result result = {.sim_seconds = 1, .live_after = 250, .live_change = 150, .hotspots = &no_waits};
+    for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
+        struct spec spec;
+        SCOPED_TEXT(error);
+        assert_true(spec_open(&spec, "2pl", "hot_row"));
+        assert_true(spec_set(&spec, cases[i].load, &error));
+        for (size_t run = 0; run < RUNS; run++) {
+            probes[run].outcome.saturation = saturation_signs_of(&spec.run, &result);
+        }
+        assert_int_equal(saturation_judge(probes, cases[i].runs).outgrows_pool, cases[i].outgrows_pool);
+        spec_close(&spec);
+    }
+}
+
 TEST_GROUP(saturation, cmocka_unit_test(only_a_full_lock_counts_as_saturated),
-           cmocka_unit_test(the_runs_decide_together))
+           cmocka_unit_test(the_runs_decide_together),
+           cmocka_unit_test(short_runs_together_show_that_the_pool_falls_behind))

@@ -5,6 +5,7 @@
 
 #include "sim/core/exec/length.h"
 #include "sim/core/exec/spec/demand.h"
+#include "sim/experiments/analysis/evidence.h"
 #include "workloads/workload.h"
 
 /* Both are about half of what a lock shows at its capacity. */
@@ -92,6 +93,14 @@ static double cpu_share(const struct run_spec *spec, const struct run_result *re
     return result->cpu_busy_ns / result->cpu_capacity_ns;
 }
 
+static double growth_before_pool(const struct run_spec *spec, const struct run_result *result) {
+    int64_t pool = spec->system.mpl;
+    if (pool == OPTION_UNLIMITED || !demand_of(spec).is_open) {
+        return 0;
+    }
+    return (double)(MAX(result->live_after, pool) - MAX(result->live_after - result->live_change, pool));
+}
+
 struct saturation_signs saturation_signs_of(const struct run_spec *spec, const struct run_result *result) {
     struct saturation_signs signs = {0};
     if (result->status != RUN_OK || result->hotspots == NULL || !length_has_constant_load(spec)) {
@@ -124,6 +133,8 @@ struct saturation_signs saturation_signs_of(const struct run_spec *spec, const s
     }
     signs.drift = sqrt(all_squares) / run_ns;
     signs.cpu_share = cpu_share(spec, result);
+    signs.arrivals = demand_peak_rate(spec) * result->sim_seconds;
+    signs.queued = growth_before_pool(spec, result);
     return signs;
 }
 
@@ -186,13 +197,23 @@ static struct saturation judge_cpus(const struct probe *probes, size_t count) {
                                .wants_runs = count < PLAN_CHECK_RUNS && mean < full};
 }
 
+static bool outgrows_pool(const struct probe *probes, size_t count) {
+    double arrivals = 0, queued = 0;
+    for (size_t i = 0; i < count; i++) {
+        arrivals += probes[i].outcome.saturation.arrivals;
+        queued += probes[i].outcome.saturation.queued;
+    }
+    return queued > evidence_tolerated_growth(arrivals);
+}
+
 struct saturation saturation_judge(const struct probe *probes, size_t count) {
     struct saturation locks = judge_locks(probes, count);
     if (locks.kind != SATURATION_NONE) {
         return locks;
     }
 
-    struct saturation cpus = judge_cpus(probes, count);
-    cpus.wants_runs |= locks.wants_runs;
-    return cpus;
+    struct saturation saturation = judge_cpus(probes, count);
+    saturation.wants_runs |= locks.wants_runs;
+    saturation.outgrows_pool = outgrows_pool(probes, count);
+    return saturation;
 }

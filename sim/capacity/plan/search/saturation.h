@@ -1,4 +1,4 @@
-/* saturation.h - whether the runs of a check leave it open that the locks and the CPUs can serve the arrivals.
+/* saturation.h - whether the runs of a check leave it open that the locks, the CPUs and the pool can serve the arrivals.
  *
  * A rare, slow transaction arrives only a few times in a run. So its queue can grow without end, while the percentiles
  * and the backlog look good. A lock may be saturated if the runs show all three signs:
@@ -12,6 +12,9 @@
  * CPUs that share their time hide such a queue too, because short transactions overtake it. At their capacity they are
  * idle only by chance. So their idle time must clearly exceed its variation between the runs.
  *
+ * One short run tolerates more overload than the check's reserve covers. So the runs count together for the growth of the
+ * queue for a connection.
+ *
  * Short runs cannot tell a busy resource from a saturated one, so they give a cautious answer. */
 #ifndef CCSIM_CAPACITY_PLAN_SEARCH_SATURATION_H
 #define CCSIM_CAPACITY_PLAN_SEARCH_SATURATION_H
@@ -22,6 +25,7 @@ struct saturation {
     enum saturation_kind kind;
     bool wants_runs; /* further runs may change that */
     size_t type;     /* the type with the longest waits */
+    bool outgrows_pool;
 };
 
 /* Returns {0} unless the load is constant and has arrivals. */
