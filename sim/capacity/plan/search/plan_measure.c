@@ -212,15 +212,23 @@ static void find_limits(const struct plan *plan, struct answer *answer) {
     }
 }
 
+/* One unlucky probe can spoil a mean that the longer check has shown to hold. At a high rate, a probe can also end before
+ * its slow transactions do. */
+static bool probes_mislead(const struct answer *answer, const struct objective *objective) {
+    struct latency_limit limit;
+    double probe_ms = 1e3 * answer->metrics[PLAN_SECONDS_SLOT];
+    bool are_too_short = objective_limits_latency(objective, &limit) && probe_ms < 2 * answer->checked[objective->slot];
+    return are_too_short || !objective_holds(objective, answer->metrics[objective->slot]);
+}
+
 void plan_measure(const struct plan *plan, struct answer *answer) {
     for (size_t slot = 0; slot < PLAN_METRICS_MAX; slot++) {
         answer->metrics[slot] = plan_mean(plan, answer->point, answer->value, slot);
     }
 
-    /* One unlucky probe can spoil a mean that the longer check has shown to hold. */
     for (size_t i = 0; i < plan->request->objective_count && answer->passed_check == answer->value; i++) {
         const struct objective *objective = &plan->request->objectives[i];
-        if (!objective_holds(objective, answer->metrics[objective->slot])) {
+        if (probes_mislead(answer, objective)) {
             answer->metrics[objective->slot] = answer->checked[objective->slot];
         }
     }
