@@ -11,7 +11,7 @@ set datafile separator comma
 set datafile missing NaN
 set key autotitle columnheader
 set label 'figures' at screen 0.035, 0.946 left font bold . ',31' textcolor rgb '#1b1f27'
-set label 'Simulated: 1 hot row, 4 CPUs; alone, a transaction takes 8 ms (8 ms of CPU); retries at once' at screen 0.035, 0.898 left font ',20' textcolor rgb '#565d69'
+set label 'Simulated: 1 hot row, 4 CPUs; alone, a transaction takes 8 ms of CPU; retries at once' at screen 0.035, 0.898 left font ',20' textcolor rgb '#565d69'
 set label 'Error bars: 95% confidence intervals of the mean. A bar that would end near or below 0 has no lower half. ' . "\n" . 'Crossed-out points are misleading: their times omit unfinished transactions.' . "\n" . 'occ, cpus 4 at clients = 32: some transactions starve or outlast the run.' at screen 0.035, 0.096 left font ',17' textcolor rgb '#565d69'
 set border 1 linewidth 1.4 linecolor rgb '#565d69'
 set tics nomirror textcolor rgb '#565d69'
