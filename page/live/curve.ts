@@ -132,7 +132,8 @@ function drawKnob({ em, small, railY }: Layout, stop: number): SVGElement[] {
     return svg("path", { class: "arrow", d: "M0-5l5 5-5 5", transform });
   };
 
-  const needle = svg("path", { class: "needle", d: `M0 ${em * 0.4}V${railY}` });
+  // The needle begins below the label of the crowded area.
+  const needle = svg("path", { class: "needle", d: `M0 ${em * 2.2}V${railY}` });
   const value = label(String(CLIENTS[stop]), 0, railY, "value", "middle");
   return [needle, pill("ring", 0.25), pill("knob", 0), arrow(-1), arrow(1), value];
 }

@@ -12,8 +12,13 @@ const clip = { x: 0, y: 0, width: 1280, height: 720 };
 async function takeHotRow(browser: Browser): Promise<void> {
   const { page } = await visit(browser, "#live=hot_row");
   await waitForText(page, ".live", "64 clients");
-  // A touch stops the tour, which would go on to 128 clients.
-  await page.$eval(".lanes", (lanes) => lanes.dispatchEvent(new Event("pointerdown")));
+  // The slider stops the tour, which may already have gone on to 128 clients.
+  await page.focus("#clients");
+  await page.keyboard.press("End");
+  await page.keyboard.press("ArrowLeft");
+  await page.$eval("input#clients", (slider) => {
+    slider.blur();
+  });
   await sleep(ANIMATION_MS);
   await page.screenshot({ path: "docs/reference/web-page.png", clip });
 }
