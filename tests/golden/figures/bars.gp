@@ -45,4 +45,4 @@ plot data using (x_1(-0.1875)):(number('throughput_tps')):(0.375) with boxes fil
     data using (x_2(0.1875)):(number('throughput_tps')):(0.375) with boxes fillcolor rgb '#ee9a00' fillstyle solid 1.00 border rgb '#FFFFFF' linewidth 0.5 title 'Optimistic (occ)', \
     data using (x_1(-0.1875)):(number('throughput_tps')):(low('throughput_tps')):(high('throughput_tps')) with yerrorbars pointtype -1 linewidth 1 linecolor rgb '#000000' notitle, \
     data using (x_2(0.1875)):(number('throughput_tps')):(low('throughput_tps')):(high('throughput_tps')) with yerrorbars pointtype -1 linewidth 1 linecolor rgb '#000000' notitle
-# 2befdb0b13bf9097: as ccsim wrote it; who edits it keeps it
+# 8a23da7152043e72: as ccsim wrote it; who edits it keeps it

@@ -52,4 +52,4 @@ plot data using (x_1(0)):(number('response_p99_ms')) with lines linecolor rgb '#
     data using (x_2(0)):(number('response_p99_ms')):(low('response_p99_ms')):(high('response_p99_ms')) with yerrorbars pointtype -1 linewidth 1 linecolor rgb '#ee9a00' notitle, \
     data using (x_2(0)):(number('response_p99_ms')) with points pointtype 5 pointsize 0.80 linewidth 1.8 linecolor rgb '#ee9a00' notitle, \
     data using (strstrt(' 3 ', sprintf(' %d ', int(column(0)))) == 0 ? NaN : x_2(0)):(number('response_p99_ms')) with points pointtype 2 pointsize 1.2 linewidth 1.5 linecolor rgb '#000000' notitle
-# 6271b21b904e728a: as ccsim wrote it; who edits it keeps it
+# a89f3dbc4847f018: as ccsim wrote it; who edits it keeps it

@@ -40,4 +40,4 @@ plot $cells using ($3 == 1 ? $1 : NaN):2:($1 - 0.5):($1 + 0.5):($2 - 0.5):($2 + 
     $cells using ($3 == 2 ? $1 : NaN):2:($1 - 0.5):($1 + 0.5):($2 - 0.5):($2 + 0.5) with boxxyerror fillstyle solid 0.4 border linecolor rgb 'white' fillcolor rgb '#ee9a00' title 'occ', \
     $cells using 1:2:4 with labels offset screen 0,0.0128 font ',20' notitle, \
     $cells using 1:2:5 with labels offset screen 0,-0.0128 font ',17' notitle
-# f706b1ced6be638d: as ccsim wrote it; who edits it keeps it
+# 1b29012fbb28d453: as ccsim wrote it; who edits it keeps it

@@ -52,4 +52,4 @@ plot data using (x_1(0)):(number('throughput_tps')) with lines linecolor rgb '#0
     data using (x_1(0)):(number('throughput_tps')) with points pointtype 7 pointsize 0.86 linewidth 1.8 linecolor rgb '#0072b2' notitle, \
     data using (x_2(0)):(number('throughput_tps')):(low('throughput_tps')):(high('throughput_tps')) with yerrorbars pointtype -1 linewidth 1 linecolor rgb '#ee9a00' notitle, \
     data using (x_2(0)):(number('throughput_tps')) with points pointtype 5 pointsize 0.80 linewidth 1.8 linecolor rgb '#ee9a00' notitle
-# 0ff167d738c722c7: as ccsim wrote it; who edits it keeps it
+# b5d41e1801242477: as ccsim wrote it; who edits it keeps it

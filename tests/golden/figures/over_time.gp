@@ -106,4 +106,4 @@ plot data using (x_1(0)):(number('response_p99_ms')) smooth unique with lines li
     data using (x_7(0)):(number('response_p99_ms')) smooth unique with lines linecolor rgb '#ee9a00' linewidth 2.87 dashtype (10, 4) title 'Optimistic (occ), cpus 4, clients 2', \
     data using (x_8(0)):(number('response_p99_ms')) smooth unique with lines linecolor rgb '#ee9a00' linewidth 2.88 dashtype (3, 4) title 'Optimistic (occ), cpus 4, clients 32 *'
 unset multiplot
-# 0e53e166093fe93e: as ccsim wrote it; who edits it keeps it
+# 71f8b3df8eeb25c1: as ccsim wrote it; who edits it keeps it
