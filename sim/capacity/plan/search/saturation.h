@@ -12,8 +12,7 @@
  * CPUs that share their time hide such a queue too, because short transactions overtake it. At their capacity they are
  * idle only by chance. So their idle time must clearly exceed its variation between the runs.
  *
- * One short run tolerates more overload than the check's reserve covers. So the runs count together for the growth of the
- * queue for a connection.
+ * In one short run, a slowly growing queue for a connection looks like chance. So its growth is added up over all runs.
  *
  * Short runs cannot tell a busy resource from a saturated one, so they give a cautious answer. */
 #ifndef CCSIM_CAPACITY_PLAN_SEARCH_SATURATION_H
