@@ -81,6 +81,21 @@ static const char *const queries[] = {
     "DELETE FROM member WHERE seat = $s",
     "DELETE FROM team WHERE id = $t"};
 
+/* The unique keys of `member` cause so many aborts that a lost SIREAD lock hardly ever shows. */
+static const char visit_table[] = "CREATE TABLE visit (day integer);\nCREATE INDEX by_day ON visit (day);\n";
+static const char *const visit_queries[] = {"SELECT count(*) FROM visit WHERE day = $s",
+                                            "SELECT day FROM visit WHERE day >= $s ORDER BY day LIMIT 2",
+                                            "SELECT day FROM visit WHERE day <= $s ORDER BY day DESC LIMIT 2",
+                                            "INSERT INTO visit VALUES ($s)",
+                                            "INSERT INTO visit VALUES ($s), ($s)",
+                                            "DELETE FROM visit WHERE day = $s"};
+
+/* Half of PostgreSQL's worlds have the pages of a load. These hold only two entries, so leaves split often. */
+static int64_t page_bytes_of(const struct storm_subject *subject, enum sql_dialect dialect) {
+    enum { TWO_ENTRIES = 44 };
+    return dialect == SQL_POSTGRES && subject->number % 4 >= 2 ? TWO_ENTRIES : 0;
+}
+
 /* A statement that not every dialect has. add_pattern later replaces $m, $t and $s with a random member, team and
  * seat. */
 static const char *dialect_statement(struct stream *stream, enum sql_dialect dialect) {
@@ -119,7 +134,8 @@ static const char *begin_statement(enum sql_dialect dialect) {
 
 enum session_state { SESSION_IDLE, SESSION_BEGUN, SESSION_SAVED };
 
-static const char *next_statement(struct stream *stream, enum sql_dialect dialect, enum session_state *state) {
+static const char *next_statement(struct stream *stream, enum sql_dialect dialect, bool has_visits,
+                                  enum session_state *state) {
     bool is_microsoft = dialect == SQL_SQLSERVER;
     /* One draw serves all tests below. After a BEGIN, for example, 0 to 0.22 commits, 0.22 to 0.25 rolls back, and
      * 0.25 to 0.35 sets a savepoint. */
@@ -141,6 +157,9 @@ static const char *next_statement(struct stream *stream, enum sql_dialect dialec
         return is_microsoft ? "ROLLBACK TRANSACTION p" : "ROLLBACK TO SAVEPOINT p";
     }
 
+    if (has_visits) {
+        return PICK(stream, visit_queries);
+    }
     if (storm_chance(stream, 0.2)) {
         return dialect_statement(stream, dialect);
     }
@@ -153,6 +172,10 @@ static void add_file(const struct storm_subject *subject, enum sql_dialect diale
     stream_open(&stream,
                 &(struct stream_key){.seed = subject->seed, .purpose = STREAM_TEST, .number = subject->number});
     add_schema(&stream, out);
+    bool has_visits = page_bytes_of(subject, dialect) > 0 && storm_chance(&stream, 0.5);
+    if (has_visits) {
+        text_add(out, "%s", visit_table);
+    }
 
     enum session_state states[SESSIONS_MAX] = {SESSION_IDLE};
     int sessions = (int)storm_between(&stream, 2, SESSIONS_MAX);
@@ -165,7 +188,7 @@ static void add_file(const struct storm_subject *subject, enum sql_dialect diale
     int64_t steps = storm_between(&stream, STEPS_MIN, STEPS_MAX);
     for (int64_t i = 0; i < steps; i++) {
         int session = (int)storm_between(&stream, 0, sessions - 1);
-        add_pattern(&stream, next_statement(&stream, dialect, &states[session]), out);
+        add_pattern(&stream, next_statement(&stream, dialect, has_visits, &states[session]), out);
         text_add(out, "; -- T%d\n", session + 1);
     }
 
@@ -197,8 +220,12 @@ void storm_sql_tell(const struct storm_subject *subject, struct text *out) {
     draw_options(subject, &world);
     text_add(out, "-- %s", subject->algorithm->name);
     storm_option_tell(subject->algorithm->options, world.algorithm_options, "algorithm", out);
+    enum sql_dialect dialect = product_dialect(subject->algorithm, world.algorithm_options);
+    if (page_bytes_of(subject, dialect) > 0) {
+        text_add(out, " (pages of %d bytes)", (int)page_bytes_of(subject, dialect));
+    }
     text_add(out, "\n");
-    add_file(subject, product_dialect(subject->algorithm, world.algorithm_options), out);
+    add_file(subject, dialect, out);
     storm_world_free(&world);
 }
 
@@ -281,6 +308,7 @@ struct storm_sql_outcome storm_sql_play(const struct storm_subject *subject, str
         struct sql_play_request request = {.script = &script,
                                            .algorithm = subject->algorithm,
                                            .options = world.algorithm_options,
+                                           .page_bytes = page_bytes_of(subject, dialect),
                                            .purges = subject->number % 2 == 0};
         if (sql_play_run(&play, &request, &mistake)) {
             outcome = judge(&play, world.algorithm_options, wrong);

@@ -34,15 +34,17 @@ struct waits_case {
     enum waits_form form;
     bool is_measured;
     int deadlocks;
+    double abort_rate;
     struct phrases phrases;
 };
 
 static void analyse(const struct waits_case *example, struct analysis *analysis) {
     SCOPED_TEXT(summary);
-    text_add(&summary, "algorithm,workload,replications,commits,response_mean_ms,%s,time_aborted_ms,deadlocks\n",
+    text_add(&summary,
+             "algorithm,workload,replications,commits,response_mean_ms,%s,time_aborted_ms,deadlocks,abort_rate\n",
              example->is_measured ? "wait_per_commit_ms" : "time_lock_wait_ms");
-    text_add(&summary, "postgres,sql,1,100,20,%s,%d\n", example->lost_ms != NULL ? example->lost_ms : "8,0",
-             example->deadlocks);
+    text_add(&summary, "postgres,sql,1,100,20,%s,%d,%g\n", example->lost_ms != NULL ? example->lost_ms : "8,0",
+             example->deadlocks, example->abort_rate);
     SCOPED_TEXT(waits);
     text_add(&waits, WAITS_HEADER "%s", example->waits);
 
@@ -149,6 +151,25 @@ static void a_terminal_names_only_the_main_cause(void **state) {
     check(cases, sizeof cases / sizeof *cases);
 }
 
+static void pages_are_named_if_they_explain_many_aborts(void **state) {
+    (void)state;
+#define PAGES(count) \
+    ENTRY("failure", DEBIT, NONE, "ssi_pivot", 100, 0) ENTRY("index_page", NONE, NONE, "the index a<b", count, 0)
+    static const struct waits_case cases[] = {
+        {"most aborts", PAGES(51), .abort_rate = 0.1, HAS("pages of the index a<b", "unique"), LACKS("real size")},
+        {"half of the aborts", PAGES(50), .abort_rate = 0.1, LACKS("pages")},
+        {"few aborts", PAGES(100), .abort_rate = 0.04, LACKS("pages")},
+        {"the brief form", PAGES(100), .form = FORM_WITHOUT_LOSSES, .abort_rate = 0.1, HAS("pages of")},
+        {"the page", PAGES(100), .form = FORM_HTML, .abort_rate = 0.1, HAS("pages of the index a&lt;b")},
+        {"a grown table", PAGES(100) ENTRY("grown_table", NONE, NONE, "the table t", 100, 0), .abort_rate = 0.01,
+         HAS("the table t grows")},
+        {"a grown table with few aborts", PAGES(100) ENTRY("grown_table", NONE, NONE, "the table t", 9, 0),
+         .abort_rate = 0.1, LACKS("grows")},
+    };
+    check(cases, sizeof cases / sizeof *cases);
+}
+
 TEST_GROUP(report_waits, cmocka_unit_test(the_lists_show_what_explains_the_waits),
            cmocka_unit_test(a_holder_has_its_largest_activities),
-           cmocka_unit_test(a_terminal_names_only_the_main_cause))
+           cmocka_unit_test(a_terminal_names_only_the_main_cause),
+           cmocka_unit_test(pages_are_named_if_they_explain_many_aborts))

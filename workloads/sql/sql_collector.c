@@ -2,6 +2,7 @@
 
 #include "sim/core/base/assertion.h"
 #include "sim/core/store/key_order.h"
+#include "sim/core/store/pages.h"
 #include "sim/sql/key/sql_key.h"
 #include "sim/sql/key/sql_label.h"
 
@@ -99,6 +100,11 @@ static void keep_clients(const struct sql_collection *collector) {
 /* ---- Stages ---- */
 
 static void sweep_labels(struct sql_values *values, struct sql_index *index) {
+    /* A leaf keeps its bound after the entry with that key is gone. */
+    const struct pages *pages = index->table->pages;
+    for (size_t i = 0; pages != NULL && i < pages->leaves.count; i++) {
+        sql_label_keep(index->labels, pages->leaves.items[i].first);
+    }
     sql_labels_sweep(values, index->labels, index->table->sparse);
 }
 

@@ -104,6 +104,7 @@ static void add_index(struct sql_draft *draft, struct sql_relation *relation, co
         }
     }
 
+    index->follows_rows = sql_reveal_is_late(draft, relation);
     index->where = constraint->expr;
     if (index->where != NULL) {
         check_columns(draft, relation, index->where);

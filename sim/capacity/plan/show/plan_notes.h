@@ -10,7 +10,7 @@ struct text *plan_notes_warn(struct notes *notes, const char *kind);
 
 /* Adds the notes of a simulated plan. */
 void plan_notes_add_simulated(const struct plan *plan, struct notes *notes);
-/* A plan on a server shares these: broken invariants and undone work, and what the totals of a run hide. */
+/* A plan on a server shares these: broken invariants, undone work, grown tables, and what the totals of a run hide. */
 void plan_notes_add_faults(const struct plan *plan, struct notes *notes);
 void plan_notes_add_hidden(const struct plan *plan, const struct slow_type *slow, const struct probe_outcome *check,
                            struct notes *notes);
