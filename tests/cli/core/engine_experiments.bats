@@ -44,6 +44,12 @@ only() {
     only '$abort_rate > 0.5' postgres-no-index innodb-no-index
 }
 
+@test "an index prevents false positives only if the keys are random" {
+    simulate serializable_keys --only system.terminals=8
+    only '$abort_rate > 0.8' no-index rising-keys
+    only '$abort_rate < 0.1' random-keys
+}
+
 @test "upserts deadlock only under gap locks" {
     simulate upsert_deadlock --only system.terminals=4
     only '$deadlocks > 0' innodb-rr
