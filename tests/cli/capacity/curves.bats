@@ -33,3 +33,25 @@ fits() {
     read -r near _ points _ _ _ far _ < <(tail -n 1 score)
     ((points == 138 && near >= 130 && far <= 1))
 }
+
+# right FOLDER PATTERN: prints the number of points of applications without a miss.
+right() {
+    "$root/tests/curves/applications/score.py" "$ccsim" "$root/tests/curves/$1" "$2" >score
+    cat score >&2
+    awk '/points right/ { sum += $3 } END { print sum }' score
+}
+
+@test "at PostgreSQL's SERIALIZABLE, 14 of 19 applications are right, and 5 of 6 held-out ones" {
+    [ "$(right applications 'postgres ser')" -ge 14 ]
+    [ "$(right applications/held_out 'postgres ser')" -ge 5 ]
+}
+
+@test "all 17 applications are right at PostgreSQL's lower levels, and 31 of 34 on MySQL" {
+    [ "$(right applications 'postgres r[cr]')" -eq 17 ]
+    [ "$(right applications mysql)" -ge 31 ]
+}
+
+@test "the aborts of nine growing indexes are within 5 points" {
+    "$root/tests/curves/pages/score.sh" "$ccsim" "$root/tests/curves/pages/loads" | tee score
+    grep -q '^9 of 9 ' score
+}
