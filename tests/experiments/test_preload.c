@@ -118,7 +118,7 @@ static void the_tables_are_filled_again_only_if_they_differ(void **state) {
     assert_int_equal(compare("once", (struct shop_run){"postgres", "system.terminals=9", "20", "4", "w", 0}), 0);
     assert_int_equal(compare("once", (struct shop_run){"postgres", "", "20", "1", "late", 0}), 0);
     assert_int_equal(compare("once", (struct shop_run){"postgres", "", "20", "4", "w", .5}), 0);
-    assert_int_equal(compare("once", (struct shop_run){"postgres-ser", "", "20", "4", "w", 0}), 0);
+    assert_int_equal(compare("once", (struct shop_run){"postgres-rr", "", "20", "4", "w", 0}), 0);
     assert_int_equal(compare("once", (struct shop_run){"postgres", "", "3", "4", "w", 0}), 1);
     assert_int_equal(compare("once", (struct shop_run){"mysql", "", "20", "4", "w", 0}), 1);
     assert_int_equal(compare("once", (struct shop_run){"postgres", "", "20", "4", "w", 0}), 0);

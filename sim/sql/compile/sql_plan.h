@@ -3,7 +3,9 @@
  *  2. the index with the longest prefix of equalities, plus one range or the keys of an OR. The order breaks a tie;
  *  3. an index that gives the ORDER BY, min or max;
  *  4. the whole table.
- * Joins are nested loops in the written order. Queries in FROM or WITH come first. An executor may reorder the sources. */
+ * Joins are nested loops in the written order. Queries in FROM or WITH come first. An executor may reorder the sources.
+ *
+ * Under load, a clearly narrower search of a large table overrules both the index and the order (sql_estimate.h). */
 #ifndef CCSIM_SQL_COMPILE_SQL_PLAN_H
 #define CCSIM_SQL_COMPILE_SQL_PLAN_H
 
@@ -61,6 +63,19 @@ struct sql_plan {
 static inline bool sql_loop_has_keys(const struct sql_loop *loop) {
     return loop->range.count > 0 && loop->range.items[0].condition->op == SQL_OR;
 }
+static inline bool sql_loop_searches_list(const struct sql_loop *loop) {
+    return loop->range.count > 0 && loop->range.items[0].op == SQL_IN;
+}
+/* Such a query in FROM comes before the tables. */
+static inline bool sql_source_is_joined_query(const struct sql_source *source) {
+    return source->query != NULL && !source->left;
+}
+/* Whether the user has chosen an index or the order of the join. */
+bool sql_sources_have_hint(const struct sql_sources *sources);
+/* Sets the way, the index and the bounds of a loop from its conditions. It stays a scan if no index is of use. */
+void sql_loop_choose_index(struct sql_unit *unit, struct sql_loop *loop);
+/* The rows after which the query ends if this loop comes first and an index gives its order. Otherwise 0. */
+int64_t sql_loop_ordered_limit(struct sql_unit *unit, struct sql_query *query, const struct sql_loop *loop);
 /* Whether a server may use an index for an OR, a NOT or a <> that the loop only tests. */
 bool sql_loop_is_doubtful(const struct sql_loop *loop, enum sql_dialect dialect);
 /* Whether the loop only tests an OR whose branches all have an index. A server may search these indexes. */
@@ -71,9 +86,6 @@ bool sql_loop_can_hash(const struct sql_loop *loop);
 /* Plans a query with these sources and conditions, which the executor may have rewritten. */
 struct sql_plan *sql_plan_new(struct sql_unit *unit, struct sql_query *query, const struct sql_sources *sources,
                               const struct sql_exprs *conditions);
-/* Whether the condition is a bound on a column of the source. */
-bool sql_bound_of(struct sql_unit *unit, struct sql_expr *condition, const struct sql_source *source,
-                  struct sql_bound *bound);
 
 /* Whether the index has each column that the statement reads from the source. */
 bool sql_plan_covers(const struct sql_index *index, const struct sql_source *source);
@@ -85,10 +97,26 @@ static inline size_t sql_searched_width(const struct sql_index *index, enum sql_
     return sql_is_innodb(dialect) && !index->unique ? index->columns.count : index->declared;
 }
 
+/* ---- sql_bound.c ---- */
+
+/* Whether the condition is a bound on a column of the source. */
+bool sql_bound_of(struct sql_unit *unit, struct sql_expr *condition, const struct sql_source *source,
+                  struct sql_bound *bound);
+/* The column of the source that an expression is, or -1. An indexed expression has an internal column. */
+int sql_bound_column(const struct sql_expr *expr, const struct sql_source *source);
+/* Whether the value may differ from row to row. */
+bool sql_bound_is_volatile(const struct sql_expr *expr, enum sql_dialect dialect);
+/* In `name = BINARY 'a'`, an index that ignores case finds too many rows. */
+bool sql_bound_mixes_cases(const struct sql_unit *unit, const struct sql_expr *condition);
+
 /* ---- sql_simplify.c ---- */
 
 /* Appends what remains of a condition without the constant parts of its OR: `1 IS NULL OR id = 1` is `id = 1`. */
 void sql_simplify_fold(struct sql_unit *unit, struct sql_expr *condition, struct sql_exprs *out);
+/* Computes an expression of literals. Returns false for any other expression, and for one that raises an error. */
+bool sql_simplify_literal(struct sql_unit *unit, const struct sql_expr *expr, int64_t *value);
+/* Whether the condition cannot hold if all columns of the source are NULL. */
+bool sql_simplify_needs_row(const struct sql_expr *condition, const struct sql_source *source);
 /* If the loop reads a plain query in FROM, that query also gets the loop's conditions on its columns. */
 void sql_simplify_push_down(struct sql_unit *unit, const struct sql_loop *loop);
 /* Whether a planner proves from a condition that the source's row fulfils `needed`, which is not bound. */

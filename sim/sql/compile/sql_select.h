@@ -58,6 +58,7 @@ struct sql_emitted {
     int has_run;               /* a register */
     int entry, resume;         /* the label of sql_materialize's code, and the register with its return address */
     int buffer;
+    double rows_max; /* of an IN subquery, as sql_estimate.c estimates them; 0: not yet */
     struct {
         SQL_LIST(struct sql_drawn_key);
     } drawn_keys;
