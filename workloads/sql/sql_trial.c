@@ -1,5 +1,7 @@
 #include "workloads/sql/sql_trial.h"
 
+#include <sys/param.h>
+
 #include "sim/core/cc/cc.h"
 
 struct sql_sample *sql_trial_new(const struct sql_script *script, const struct sql_bundle *bundle) {
@@ -15,7 +17,7 @@ struct sql_sample *sql_trial_new(const struct sql_script *script, const struct s
 }
 
 void sql_trial_record(struct sql_sample *samples, const struct sql_session *session,
-                      const struct sql_statement *statement) {
+                      const struct sql_statement *statement, int64_t rows_read) {
     const struct sql_result *result = &session->result;
     if (result->skipped || result->program == NULL) {
         return;
@@ -34,6 +36,7 @@ void sql_trial_record(struct sql_sample *samples, const struct sql_session *sess
             samples[i].program = result->program;
             samples[i].level = (int)result->level;
             samples[i].rows = rows;
+            samples[i].rows_read = MAX(samples[i].rows_read, (size_t)MAX(rows_read, 1));
         }
     }
 }

@@ -11,7 +11,7 @@
 struct sql_sample *sql_trial_new(const struct sql_script *script, const struct sql_bundle *bundle);
 /* Records the statement that the session has just run. */
 void sql_trial_record(struct sql_sample *samples, const struct sql_session *session,
-                      const struct sql_statement *statement);
+                      const struct sql_statement *statement, int64_t rows_read);
 void sql_trial_add_notes(const struct sql_sample *samples, struct sql_server *server, const struct run_spec *spec,
                          struct workload_audit *audit);
 

@@ -13,6 +13,7 @@ struct sql_sample {
     const struct sql_program *program; /* NULL if the statement is no query, or has not run */
     int level;                         /* enum level, by the product's name for it */
     size_t rows;                       /* how many rows the statement has returned or changed */
+    size_t rows_read;                  /* under load: how many rows and index entries it has read; 0: unknown */
     bool waited, is_victim;
     size_t number;    /* the step with SQL_COVERS_ONE_ORDER, or else the line */
     const char *file; /* the file of that line if there are several files, or NULL */

@@ -1,6 +1,8 @@
 /* sql_doubt.c - applies the rules to each search of a statement, and has the tests that they share (sql_doubt.h). */
 #include "sim/sql/caveat/sql_doubt.h"
 
+#include "sim/sql/key/sql_statistics.h"
+
 bool sql_doubt_locks_rows(const struct sql_doubt *doubt) {
     return doubt->source->strength != SQL_UNLOCKED || doubt->query->target == doubt->source;
 }
@@ -21,6 +23,12 @@ size_t sql_doubt_table_rows(const struct sql_doubt *doubt) {
         }
     }
     return 0;
+}
+
+bool sql_doubt_is_narrow(const struct sql_doubt *doubt) {
+    enum { FEW_ROWS = 200 }; /* 100 rows and their entries */
+    size_t read = doubt->sample->rows_read;
+    return read > 0 && read <= FEW_ROWS && sql_doubt_table_rows(doubt) >= SQL_LARGE_ROWS;
 }
 
 const struct sql_loop *sql_doubt_loop_of(const struct sql_doubt *doubt, const struct sql_query *query, size_t number) {
@@ -168,12 +176,14 @@ void sql_doubt_add(const struct sql_evidence *evidence, const struct sql_sample 
     }
 }
 
-static bool is_timed(const struct sql_doubt *doubt) { return doubt->evidence->coverage == SQL_COVERS_LOAD; }
+static bool may_be_slow(const struct sql_doubt *doubt) {
+    return doubt->evidence->coverage == SQL_COVERS_LOAD && !sql_doubt_is_narrow(doubt);
+}
 
 void sql_doubt_add_speed(const struct sql_evidence *evidence, const struct sql_sample *sample, struct text *out) {
     if (evidence->has_product && sample->program != NULL) {
         struct sql_doubt doubt = {
             .evidence = evidence, .sample = sample, .dialect = evidence->server->script->values.dialect};
-        apply(sql_doubt_speed_rules, is_timed, doubt, out);
+        apply(sql_doubt_speed_rules, may_be_slow, doubt, out);
     }
 }

@@ -43,6 +43,8 @@ bool sql_doubt_locks_rows(const struct sql_doubt *doubt);
 /* Whether the search locks or marks the rows that it passes, and not only those that match. */
 bool sql_doubt_locks_path(const struct sql_doubt *doubt);
 size_t sql_doubt_table_rows(const struct sql_doubt *doubt);
+/* Whether the statement has read so little of a large table under load that no other plan can be much better. */
+bool sql_doubt_is_narrow(const struct sql_doubt *doubt);
 /* The statement's search of the query's table with this number, or NULL. */
 const struct sql_loop *sql_doubt_loop_of(const struct sql_doubt *doubt, const struct sql_query *query, size_t number);
 /* Whether an equality of the search fixes a column that the expression uses. */

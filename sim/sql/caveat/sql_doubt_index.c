@@ -4,8 +4,6 @@
 #include "sim/sql/caveat/sql_doubt.h"
 #include "sim/sql/compile/sql_row.h"
 
-static bool is_list(const struct sql_loop *loop) { return loop->range.count > 0 && loop->range.items[0].op == SQL_IN; }
-
 static bool innodb_locks_path(const struct sql_doubt *doubt) {
     return sql_is_innodb(doubt->dialect) && sql_doubt_locks_path(doubt);
 }
@@ -20,7 +18,7 @@ static bool has_needed_columns(const struct sql_index *index, const struct sql_s
 }
 
 static void add_unused_index(const struct sql_doubt *doubt, struct text *out) {
-    if (sql_loop_is_doubtful(doubt->loop, doubt->dialect)) {
+    if (sql_loop_is_doubtful(doubt->loop, doubt->dialect) && !sql_doubt_is_narrow(doubt)) {
         text_add(out,
                  "ccsim uses no index for an OR, NOT or <>. The server may use one, and lock less or in another order");
     }
@@ -58,6 +56,10 @@ static void add_index_merge(const struct sql_doubt *doubt, struct text *out) {
         return;
     }
 
+    if (doubt->query->verb == SQL_SELECT && sql_doubt_is_narrow(doubt)) {
+        return; /* unlike a change, a SELECT can take the cheaper lookup in one index */
+    }
+
     const struct sql_relation *relation = chosen->relation;
     for (size_t i = 0; i < relation->indexes.count; i++) {
         const struct sql_index *other = relation->indexes.items[i];
@@ -87,7 +89,7 @@ static void add_index_merge(const struct sql_doubt *doubt, struct text *out) {
 
 static void add_rival(const struct sql_doubt *doubt, struct text *out) {
     const struct sql_index *rival = rival_of(doubt);
-    if (rival != NULL && sql_doubt_locks_path(doubt)) {
+    if (rival != NULL && sql_doubt_locks_path(doubt) && !sql_doubt_is_narrow(doubt)) {
         sql_doubt_add_rival(doubt, rival, out);
     }
 }
@@ -125,7 +127,7 @@ static void add_wide_range(const struct sql_doubt *doubt, struct text *out) {
     if (index == NULL || sql_holds_rows(index) || doubt->source->index_hint != NULL) {
         return;
     }
-    if (innodb_locks_path(doubt) && is_wide(doubt)) {
+    if (innodb_locks_path(doubt) && is_wide(doubt) && !sql_doubt_is_narrow(doubt)) {
         sql_doubt_add_scan(doubt, out);
     }
 }
@@ -139,7 +141,7 @@ static void add_covering_scan(const struct sql_doubt *doubt, struct text *out) {
     }
 
     const struct sql_index *index = sql_plan_covering(doubt->source);
-    size_t rows = is_list(loop) ? loop->range.items[0].args.count : doubt->sample->rows;
+    size_t rows = sql_loop_searches_list(loop) ? loop->range.items[0].args.count : doubt->sample->rows;
     if (index != NULL && rows > 1 && is_much(doubt, rows)) {
         text_add(
             out,
@@ -183,7 +185,7 @@ static bool may_differ_from_heap_order(const struct sql_doubt *doubt) {
     if (follows_stored_order(loop)) {
         return has_limit && follows_move(doubt);
     }
-    if (is_list(loop)) {
+    if (sql_loop_searches_list(loop)) {
         return loop->range.items[0].args.count > 1;
     }
     return has_limit || doubt->sample->rows > 1;
