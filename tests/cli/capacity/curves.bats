@@ -55,3 +55,9 @@ right() {
     "$root/tests/curves/pages/score.sh" "$ccsim" "$root/tests/curves/pages/loads" | tee score
     grep -q '^9 of 9 ' score
 }
+
+@test "58 of 60 queries of ORMs read at most ten times the server's rows, and the others have a note" {
+    "$root/tests/curves/queries/score.py" "$ccsim" | tee score
+    read -r right _ all _ silent _ _ _ _ needless _ < <(tail -n 1 score)
+    ((all == 60 && right >= 58 && silent == 0 && needless <= 3))
+}
