@@ -4,7 +4,7 @@
 set -euo pipefail
 native=$(realpath "$1/ccsim")
 shift
-[ $# -gt 0 ] || set -- musl i386 s390x macos
+[ $# -gt 0 ] || set -- musl i386 arm64 s390x macos
 tree=$PWD
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
@@ -15,9 +15,10 @@ choose_tools() {
     case $platform in
     musl) compiler=musl-gcc emulator=env libraries=-lfortify ;;
     i386) compiler=i686-linux-gnu-gcc emulator=qemu-i386 ;;
+    arm64) compiler=aarch64-linux-gnu-gcc emulator=qemu-aarch64 ;;
     s390x) compiler=s390x-linux-gnu-gcc emulator=qemu-s390x ;;
     *)
-        echo "unknown platform $platform. Choose musl, i386, s390x or macos." >&2
+        echo "unknown platform $platform. Choose musl, i386, arm64, s390x or macos." >&2
         exit 2
         ;;
     esac
