@@ -112,6 +112,7 @@ enum exit_code calibrate_on(struct calibration *calibration, struct server_order
     order.connections = PROBE_CALIBRATION_CLIENTS_MIN;
     enum exit_code end = (enum exit_code)on_flags_open(&target, &order);
     if (end == EXIT_CODE_DONE) {
+        server_experiment_follow(&request, &target);
         end = server_experiment_admit(experiment, &target);
     }
 

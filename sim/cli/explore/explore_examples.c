@@ -23,6 +23,9 @@ static struct play_request request_for(const struct explore_arguments *arguments
                                    .level = explore_show_level(&result->input)};
     vector_push(&request.algorithms, result->input.algorithm);
 
+    if (own->server_setting != NULL && play_request_applies(own, result->input.algorithm, own->server_setting)) {
+        vector_push(&request.settings, own->server_setting);
+    }
     for (size_t i = 0; i < own->settings.count; i++) {
         const char *setting = own->settings.items[i];
         if (setting != own->level_setting.bytes && play_request_applies(own, result->input.algorithm, setting)) {

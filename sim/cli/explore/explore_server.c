@@ -63,14 +63,15 @@ int explore_server_prepare(struct explore_arguments *arguments, const struct tex
     play_on_check_algorithm(play, dialect);
     int status = check_input(arguments, input, dialect);
 
-    /* Ask the server for its product, because a mysql:// URL may lead to MariaDB. */
+    /* The model depends on MariaDB's settings, and a mysql:// URL may lead to MariaDB too. */
     bool is_existing_server = strchr(play->on.word, ':') != NULL; /* a URL or env:NAME */
-    bool is_product_unknown = sql_is_innodb(dialect) && is_existing_server;
-    if (status == EXIT_CODE_DONE && !is_algorithm_given && is_product_unknown) {
+    bool may_be_mariadb = dialect == SQL_MARIADB || (dialect == SQL_MYSQL && is_existing_server);
+    if (status == EXIT_CODE_DONE && may_be_mariadb) {
         struct server_target target;
         status = on_flags_open(&target, &play->on);
         if (status == EXIT_CODE_DONE) {
             dialect = target.driver->dialect;
+            play_on_follow_server(play, &target);
         }
         server_close(&target);
     }

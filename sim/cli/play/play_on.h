@@ -13,5 +13,7 @@ void play_on_check_algorithm(struct play_request *request, enum sql_dialect serv
  * product. */
 const struct cc_ops *play_on_default_algorithm(const struct play_request *request, const struct text *input,
                                                enum sql_dialect served);
+/* Makes the settings of the server the defaults of its model. */
+void play_on_follow_server(struct play_request *request, const struct server_target *target);
 
 #endif

@@ -147,7 +147,8 @@ static const char *locate_by_name(const void *pieces, uint32_t *line) {
 }
 
 void sql_pieces_attach(const struct sql_pieces *pieces, struct sql_script *script) {
-    if (pieces != NULL && pieces->count > 1) {
+    if (pieces != NULL && pieces->count > 0) {
+        script->has_several_files = pieces->count > 1;
         script->locate = locate_by_name;
         script->files = pieces;
     }
