@@ -427,7 +427,7 @@ static bool has_other_limit_at_far_end(const struct bottlenecks *bottlenecks) {
 }
 
 struct bottlenecks bottlenecks_find(const struct bottleneck_source *source, const char *axis) {
-    struct bottlenecks bottlenecks = {.summary = source->summary};
+    struct bottlenecks bottlenecks = {.experiment = source->experiment, .summary = source->summary};
     if (source->experiment == NULL) {
         return bottlenecks;
     }

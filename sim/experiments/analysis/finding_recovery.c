@@ -3,8 +3,8 @@
 #include <string.h>
 
 #include "sim/experiments/analysis/finding.h"
+#include "sim/experiments/analysis/phrase.h"
 #include "sim/experiments/analysis/recovery_rows.h"
-#include "sim/experiments/config/label.h"
 
 enum { NAMED_POINTS_MAX = 2 }; /* more names do not fit into a title */
 
@@ -19,14 +19,12 @@ static bool is_prediction(const struct cells *rows, size_t row) {
 }
 
 static void add_point(const struct cells *rows, size_t row, struct text *out) {
-    text_add(out, "%s", cells_at(rows, row, 0));
-    const char *separator = " with ";
+    text_add(out, "%s", phrase_algorithm(cells_at(rows, row, 0)));
     for (size_t column = 1; column < cells_keys(rows); column++) {
         if (cells_vary(rows, column)) {
-            const char *name = cells_at(rows, 0, column);
-            text_add(out, "%s%s ", separator, label_distinct(name, rows->cells, rows->width));
-            label_add_value(name, cells_named(rows, row, "workload"), cells_at(rows, row, column), out);
-            separator = ", ";
+            const char *cell = cells_at(rows, row, column);
+            text_add(out, " ");
+            phrase_add_condition(phrase_of_column(/*experiment=*/NULL, rows, row, column), &cell, 1, out);
         }
     }
 }

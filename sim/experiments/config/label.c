@@ -162,6 +162,12 @@ static struct label_meaning meaning_of(const char *column, const char *workload)
         const char *words = starts_with(column, "clients.") ? "clients" : "arrivals per second";
         return (struct label_meaning){.words = words, .unit = "", .subject = label_short(column)};
     }
+    if (starts_with(column, "variables.")) {
+        return (struct label_meaning){.unit = ""}; /* it may share its name with an option */
+    }
+    if (starts_with(column, "weights.")) {
+        return (struct label_meaning){.words = "weight", .unit = "", .subject = label_short(column)};
+    }
     if (strchr(column, '.') == NULL) {
         return metric_meaning(column);
     }
@@ -177,8 +183,7 @@ static struct label_meaning meaning_of(const char *column, const char *workload)
         meaning = section_meaning(text_string(&section), rest, workload != NULL ? workload : "");
     }
 
-    bool is_key = meaning.words != NULL || starts_with(column, "variables.");
-    if (!is_key && metric_find(rest) != NULL) { /* TYPE.METRIC */
+    if (meaning.words == NULL && metric_find(rest) != NULL) { /* TYPE.METRIC */
         meaning = metric_meaning(rest);
         meaning.subject = column;
     }

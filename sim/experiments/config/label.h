@@ -24,6 +24,8 @@ void label_add_value(const char *column, const char *workload, const char *cell,
 
 /* Returns the words for a name, or NULL. `owner` is "metric", a kind of section, or the name of a workload. */
 const char *label_words(const char *owner, const char *name);
+/* Returns the name of a value, such as "exponential backoff", or NULL. `key` has no section, and `value` no arguments. */
+const char *label_choice(const char *key, const char *value);
 
 /* Returns a metric's heading in the table of a run: `abort_rate` becomes `aborted`. */
 const char *label_heading(const char *column);

@@ -28,7 +28,8 @@ static bool falls_behind(const struct plan *plan, const struct answer *answer) {
 
 /* Adds the value that came closest: "2pl with 111 transactions a second (throughput = 110.9/s)". */
 static void add_closest(const struct plan *plan, const struct answer *answer, struct text *out) {
-    text_add(out, "%s with ", text_string(&answer->label));
+    const char *label = text_string(&answer->label);
+    text_add(out, "%s %s ", label, strstr(label, " with ") != NULL ? "and" : "with");
     if (plan_sank_to_no_load(plan, answer)) {
         text_add(out, "hardly any load");
         return;
