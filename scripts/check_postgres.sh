@@ -2,7 +2,7 @@
 # check_postgres.sh BUILD [SCRIPT...]: calibrates on a real PostgreSQL server, and compares the predictions for 2 to 16
 # clients with new measurements. The server is temporary and listens only on a socket in its own folder.
 # Without a SCRIPT, it then calibrates tpcb-like at scale 10 with --cpus, and predicts scale 1 for 1 to 64 clients.
-# That second part only prints its errors, because the server's own repeats vary by more than a useful limit.
+# The server's own repeats vary widely there. So a prediction fails if it lies over 35% outside their range.
 # POSTGRES_SECONDS is the length of a measurement, and POSTGRES_REPEATS the number of repeats at scale 1.
 # POSTGRES_CPUS (the server's) or POSTGRES_FLUSH_US (a delay in each log force) runs only that second part, in this variant.
 # CCSIM_POSTGRES_PREFIX names another installation. Other load on the machine can make the check fail.
@@ -104,9 +104,10 @@ mlr --onidx stats1 -a p50,min,max -f tps -g clients 'then' sort -n clients "$fol
     awk '{
         error = 100 * ($6 / $2 - 1)
         printf "%2d clients: predicted %6.0f, measured %6.0f (%+.0f%% to %+.0f%%), error %+5.1f%%\n", $1, $6, $2, 100 * ($3 / $2 - 1), 100 * ($4 / $2 - 1), error
-        if (error > 15 || error < -15) misses++
+        if ($6 > 1.35 * $4 || $6 < 0.65 * $3) misses++
     }
     END {
-        printf "%d of %d predictions are off by more than 15%%. They do not fail the check.\n", misses, NR
+        printf "%d of %d predictions lie over 35%% outside the measured range.\n", misses, NR
+        exit misses > 0
     }'
 [ "$misses" -eq 0 ]

@@ -6,20 +6,21 @@ load common
 # holds FILE CONDITION: for every row, and there is one.
 holds() { [ "$(mlr --icsv --onidx put -q "print ($2)" "out/measured/$1.csv" | sort -u)" = true ]; }
 
-# experiment NAME PRODUCT FLAG...: its two curves, with 16 clients.
+# experiment NAME PRODUCT FLAG...: its two curves, with 16 clients. On a busy machine, one attempt can outlast a usual run.
 experiment() {
     "$ccsim" run "$configs/$1.ini" --on "$2" --calibrate 0 --only system.terminals=16 --set experiment.replications=1 -o out "${@:3}"
-    [ -s out/measured/prediction.csv ] && [ -s out/measured/throughput.svg ]
+    [ -s out/measured/prediction.csv ]
+    [ -s out/measured/throughput.svg ]
     holds runs '$audit == "ok" && $commits > 0'
 }
 
 experiments_run() {
     need "$1"
-    experiment sql_hot_row "$1" -T 2s # on a busy machine, one attempt can outlast the usual 0.3 s
+    experiment sql_hot_row "$1" -T 3s
     holds runs '${variables.optimistic} == 1 ? $aborts_validation + $aborts_write_conflict > 0 : $aborts == 0'
-    experiment sql_bank "$1"
+    experiment sql_bank "$1" -T 3s
     holds runs '$aborts == $aborts_deadlock && (${variables.ordered} == 0 || $aborts == 0)'
-    experiment sql_job_queue "$1"
+    experiment sql_job_queue "$1" -T 3s
     holds runs '${variables.skips} == 1 ? $blocked_mean < 4 : $blocked_mean > 12'
 }
 

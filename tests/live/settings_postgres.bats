@@ -110,7 +110,7 @@ SQL
 @test "a flag overrides the lock timeout of the set-up" {
     counter app.sql "SELECT 1 / (current_setting('lock_timeout') = '7s')::int;"
     sed -i "1i SET lock_timeout = '3s';" app.sql
-    local brief=(--on "$url" --skip-simulation -c 1 --runs 1 --warmup 0 -T 100ms --no-plot -o r)
+    local brief=(--on "$url" --skip-simulation -c 1 --runs 1 --warmup 0 --burst yes -T 60s --no-plot -o r)
     "$ccsim" run app.sql "${brief[@]}" --lock-timeout 7s --slo 'commits > 0' --require met
     run ! "$ccsim" run app.sql "${brief[@]}" --slo 'commits > 0' --require met
 }
@@ -129,5 +129,5 @@ SQL
     echo "SET synchronous_commit = off; SET lock_timeout = '2s'; INSERT INTO t SELECT $values;" >seed.sql
     echo "SELECT 1 / count(*) FROM t WHERE seen = 'off/2s/3s' AND $values = 'local/0/1s';" >look.sql
     "$ccsim" run schema.sql seed.sql@setup look.sql --detect 'after(1s)' --on "$url" --skip-simulation -c 1 --runs 1 \
-        --warmup 0 -T 100ms --no-plot -o r --slo 'commits > 0' --require met
+        --warmup 0 --burst yes -T 60s --no-plot -o r --slo 'commits > 0' --require met
 }

@@ -3,7 +3,9 @@
 # processor features. tests/golden/NAME.csv is what tests/golden/NAME.ini must give; `make golden` writes them anew, and
 # a change of theirs is a change of what the simulator says.
 
-ccsim() { "$CCSIM_BUILD_DIR/ccsim" "$@"; }
+load ../common
+setup() { cd "$root" || return 1; }
+ccsim() { "$ccsim" "$@"; }
 
 # results DIR CONFIG ARGUMENT...: runs quietly; the canary of hot_row.ini makes it end with 1.
 results() {

@@ -1,10 +1,7 @@
 #!/usr/bin/env bats
 # The manifest names the source of the program.
 
-setup() {
-    root=$PWD
-    cd "$BATS_TEST_TMPDIR" || return 1
-}
+load ../common
 
 # Makes and enters a small repository.
 checkout() {
@@ -53,6 +50,6 @@ origin() { scripts/origin.sh | sed -n 's/.*{\(.*\)}.*/\1/p' | tr -d '" '; }
 }
 
 @test "the manifest has the hash of the build" {
-    "$CCSIM_BUILD_DIR/ccsim" run "$root/tests/golden/bank.ini" -o out --no-plot --quiet
-    grep -F "\"sha256\": $(grep -Eo '"[0-9a-f]{64}"' "$CCSIM_BUILD_DIR/origin.c" | head -1)," out/manifest.json
+    "$build/ccsim" run "$root/tests/golden/bank.ini" -o out --no-plot --quiet
+    grep -F "\"sha256\": $(grep -Eo '"[0-9a-f]{64}"' "$build/origin.c" | head -1)," out/manifest.json
 }

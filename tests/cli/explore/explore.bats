@@ -213,7 +213,7 @@ SPEC
 @test "Ctrl-C gives the answer so far" {
     counters 6 6 >large.sql
     for workers in 1 2; do
-        run -130 timeout --preserve-status -s INT 0.5 ccsim explore large.sql --level rc -j $workers
+        run -130 interrupt_when has_computed ccsim explore large.sql --level rc --time-limit 2min -j $workers
         says 'Nothing found in' 'not complete'
     done
 }

@@ -165,7 +165,8 @@ add=('-- transaction add' 'UPDATE c SET n = n + 1, version = version + 1 WHERE i
     app '-- transaction nap' 'SELECT n FROM c;' '\sleep :nap s'
     measure --set system.terminals=1 --set variables.nap=0 "${burst[@]}"
     mkdir tmp
-    TMPDIR=$PWD/tmp run timeout --preserve-status -s INT 5 "$ccsim" run app.sql --on sqlite "${short[@]}" "${burst[@]}" \
+    has_stored_run() { grep -sq ' run [0-9a-f]* ok' out/measured/.runs.part; }
+    TMPDIR=$PWD/tmp run interrupt_when has_stored_run "$ccsim" run app.sql --on sqlite "${short[@]}" "${burst[@]}" \
         --set system.terminals=1 --set variables.nap=0,50 --skip-simulation -o out
     [ "$status" -eq 130 ]
     [[ "$output" == *"1 of 2 runs that had finished are in out/measured. To measure all again"* ]]
