@@ -147,9 +147,9 @@ static void points_are_compared_if_one_choice_differs(void **state) {
     } cases[] = {
         {"it carries 4 times as much as with the youngest as victim.", NULL, {VICTIM}, 25, false, false},
         {"it carries as much as", NULL, {VICTIM}, 99, false, false},
-        {"carries at least 4 times", "given up to", {VICTIM}, 25, true, false},
+        {"carries at least 4 times", "(up to", {VICTIM}, 25, true, false},
         {", plan for ", "as much", {VICTIM}, 100, true, true},
-        {"youngest as victim, given up to 1000 clients", "at least 4", {PLANNER_TERMINALS, VICTIM}, 25, true, true},
+        {"youngest as victim (up to 1000 clients", "at least 4", {PLANNER_TERMINALS, VICTIM}, 25, true, true},
         {", plan for ", "as much", {PLANNER_OTHER, "cost.log_force", VICTIM}, 25, false, false},
         {", plan for ", "as much", {.sets = {"algorithm=2pl occ"}}, 25, false, false},
         {", plan for ", "as much", {.sets = {"system.mpl=2 4"}}, 25, false, false},

@@ -19,6 +19,7 @@ static void each_kind_of_setting_has_a_label_and_a_condition(void **state) {
         {"system.mpl", {"8", "inf"}, "8 connections", "with 8 connections or no pool"},
         {"restart.max_attempts", {"11"}, "at most 11 attempts", "with at most 11 attempts"},
         {"postgres.level", {"read_committed"}, "READ COMMITTED", "at READ COMMITTED"},
+        {"2pl.detect", {"after(1s)"}, "deadlock detection after 1 s", "with deadlock detection after 1 s"},
         {"ssi.variant", {"basic"}, "variant = basic", "with variant = basic"},
         {"variables.rows", {"5"}, "rows = 5", "with rows = 5"},
         {"variables.level", {"no"}, "level = no", "with level = no"},

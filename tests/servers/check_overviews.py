@@ -15,7 +15,7 @@ import time
 
 SECONDS_MAX = 120
 SHARE_MIN = 0.8
-FINDINGS = {'hot_row': 'optimistic collapses', 'bank': 'a fixed lock order', 'job_queue': 'times as many jobs'}
+FINDINGS = {'hot_row': 'optimistic collapses', 'bank': 'a fixed lock order', 'job_queue': 'only with SKIP LOCKED'}
 METRICS = ('throughput', 'aborts', 'waits')
 
 

@@ -28,7 +28,7 @@ holds() { mlr --icsv --ojson --no-auto-unflatten cat "$1" | jq -e "$2"; }
 
 @test "each point has a row and a curve, and only the text has the short keys" {
     plan --workload hot_row -a 2pl --pool 1,8 --p99 100ms -o out --json >answer
-    jq -e '.answers[0].place == "2pl system.mpl=1" and (.sentence | contains("2pl pool=1, "))' answer
+    jq -e '.answers[0].place == "2pl system.mpl=1" and (.sentence | contains("2pl with 1 connection, "))' answer
     holds out/plan.csv 'map(.["system.mpl"]) == [1, 8]'
     [ "$(grep -c 'with lines' out/plan.gp)" -eq 2 ]
 }

@@ -28,7 +28,7 @@ AXES = {
     "system.cpus": [1, 2, 3, 4, 8],
     "system.arrival_rate": [50, 100, 200, 400, 800],
 }
-RANGE = r"(?:rate )?(\d+)(?: to (\d+))?[A-Za-z ]*"
+RANGE = r"(\d+)(?: to (\d+))?[A-Za-z ]*"
 NUMBER = r"([\d.,]+)"
 NAMES = r"((?:\S+, )*\S+(?: and \S+)?)"
 
@@ -94,7 +94,7 @@ def check_clauses(words, curves, check_claim):
 
 
 def check_overload(claim, curve):
-    border = re.fullmatch(r"keeps? up at rate (\d+), but not at rate (\d+)", claim)
+    border = re.fullmatch(r"keeps? up with (\d+) arrivals per second, but not with (\d+)", claim)
     for point in curve:
         keeps_up = float(point.row["throughput_tps"]) > 0.7 * point.x and "overloaded" not in point.row["starvation"]
         if border:
@@ -119,7 +119,7 @@ def check_course(claim, curve):
         check_number(match[2], curve[0].value)
         check_number(match[3], curve[-1].value)
     else:
-        match = re.fullmatch(rf"(?:peaks? at|dips? to) {NUMBER}.* \({RANGE}\), ending at {NUMBER}", claim)
+        match = re.fullmatch(rf"(?:peaks? at|dips? to) {NUMBER}.* with {RANGE}, ending at {NUMBER}", claim)
         [peak] = [p for p in curve if p.x == int(match[2])]
         quoted = [curve[0], peak, curve[-1]]
         assert beats(peak, curve[0]) and beats(peak, curve[-1])
@@ -138,6 +138,9 @@ def check_leaders(sentence, curves):
         clause = clause.replace("at every point", f"at {min(leaders)} to {max(leaders)}")
         names, first, last = re.fullmatch(rf"{NAMES} at {RANGE}", clause).groups()
         stated |= {x: names_in(names) for x in leaders if int(first) <= x <= int(last or first)}
+    is_over_clients = "system.terminals" in next(iter(curves.values()))[0].row and "client" in sentence
+    if is_over_clients and len(leaders.get(1, ())) > 1:  # a tie at one client is no finding
+        stated[1] = leaders[1]
     assert stated == leaders
 
 
@@ -162,7 +165,7 @@ def check(sentence, curves):
         check_clauses(match[1], curves, check_fall)
         return "collapse"
 
-    match = re.fullmatch(rf"(?:From|The p99 from) {RANGE}[,:] (.*)", sentence)
+    match = re.fullmatch(rf"(?:From|The p99 from) {RANGE}[,:] (?:the p99 of )?(.*)", sentence)
     assert (int(match[1]), int(match[2])) == (min(leaders), max(leaders))
     check_clauses(match[3], curves, check_course)
     return "course"

@@ -18,7 +18,7 @@ simulate() { "$ccsim" run -o r --no-plot -T 20s "$@"; }
     simulate old.sql --against new.sql -c 4 --json >json
     jq -e '.verdict.differences[0] | .verdict == "slower" and .pairs == 5 and .change > -0.21 and .change < -0.19' json
     run -0 simulate new.sql --against old.sql -c 4
-    [[ $output == *'old against new at clients=4: faster'* ]]
+    [[ $output == *'old against new with 4 clients: faster'* ]]
     run -0 simulate old.sql --against old.sql -c 4
     [[ $output == *'no difference shown'* ]]
 
@@ -41,7 +41,7 @@ simulate() { "$ccsim" run -o r --no-plot -T 20s "$@"; }
     for case in 125:slower 50:faster; do
         hold new.sql "${case%:*}"
         run -0 simulate old.sql --against new.sql -c 4
-        [[ $output == *"new against old at clients=4: ${case#*:}"* ]]
+        [[ $output == *"new against old with 4 clients: ${case#*:}"* ]]
     done
 }
 
@@ -97,7 +97,7 @@ simulate() { "$ccsim" run -o r --no-plot -T 20s "$@"; }
     hold new.sql 125
     simulate old.sql --against new.sql -c 4 --slo 'p50 < 1ms'
     "$ccsim" plot r
-    grep 'p50 < 1 ms is missed. new against old at clients=4: slower' r/overview.gp
+    grep 'p50 < 1 ms is missed. new against old with 4 clients: slower' r/overview.gp
     "$ccsim" report r -o report.html
     [ "$(grep -A 1 '<h1' report.html | tail -n 1)" = '<h2>Verdict</h2>' ]
 

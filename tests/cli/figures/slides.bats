@@ -71,6 +71,6 @@ x_tics() { grep -m1 '^set xtics' "$1" | grep -oE "'[0-9]+'" | tr -d "'" | xargs;
     bottom=$(sed -n 's/^set bmargin at screen //p' r/over_time.gp | sort -u)
     name=$(sed -n "s/^set label 'stall' at screen [0-9.]*, \([0-9.]*\).*/\1/p" r/over_time.gp | sort -u)
     awk "BEGIN { exit !($top - $bottom > 0.3 && $name > $top) }"
-    grep -q '>pool unlimited \*<' r/over_time.svg
+    grep -q '>no pool \*<' r/over_time.svg
     grep -q 'occ at pool = unlimited' r/over_time.svg
 }
