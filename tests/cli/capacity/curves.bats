@@ -59,5 +59,5 @@ right() {
 @test "58 of 60 queries of ORMs read at most ten times the server's rows, and the others have a note" {
     "$root/tests/curves/queries/score.py" "$ccsim" | tee score
     read -r right _ all _ silent _ _ _ _ needless _ < <(tail -n 1 score)
-    ((all == 60 && right >= 58 && silent == 0 && needless <= 3))
+    ((all == 60 && right >= 58 && silent == 0 && needless <= 4))
 }

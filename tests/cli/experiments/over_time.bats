@@ -96,7 +96,7 @@ values() { mlr --icsv --onidx put -q "print $2" "out/$1.csv" | xargs; }
     simulate load.sql --pool 1 --rate 50,150 --stall 1s >said
     [ "$(values recovery '$overloaded_runs')" = "0 2" ]
     grep 'no: overloaded before the stall' said
-    grep 'with rate 150 is overloaded even before the stall' said
+    grep 'with 150 arrivals per second is overloaded even before the stall' said
 }
 
 @test "a change of load with too many arrivals is refused before the runs" {
