@@ -81,7 +81,8 @@ static const char *const queries[] = {
     "DELETE FROM member WHERE seat = $s",
     "DELETE FROM team WHERE id = $t"};
 
-/* The unique keys of `member` cause so many aborts that a lost SIREAD lock hardly ever shows. */
+/* The table `visit` tests that SIREAD locks survive a page split. It has no unique key, because duplicate keys would
+ * abort most transactions before they can form an anomaly. */
 static const char visit_table[] = "CREATE TABLE visit (day integer);\nCREATE INDEX by_day ON visit (day);\n";
 static const char *const visit_queries[] = {"SELECT count(*) FROM visit WHERE day = $s",
                                             "SELECT day FROM visit WHERE day >= $s ORDER BY day LIMIT 2",

@@ -19,7 +19,7 @@ struct coarse_lock {
 };
 
 struct coarse_lock coarse_lock_find(const struct blames *blames);
-/* Whether so many attempts abort that their cause needs a cure. */
+/* Whether the abort rate is high enough to report this lock as its cause. */
 bool coarse_lock_matters(const struct coarse_lock *lock, double abort_rate);
 /* Whether the answer depends on how far `grown_table` has grown. */
 bool coarse_lock_growth_matters(const struct coarse_lock *lock, double abort_rate);
