@@ -17,7 +17,7 @@ static void each_kind_of_setting_has_a_label_and_a_condition(void **state) {
         {"system.log_group", {"yes", "no"}, "group commit", "with or without group commit"},
         {"system.mpl", {"inf"}, "no pool", "without a pool"},
         {"system.mpl", {"8", "inf"}, "8 connections", "with 8 connections or no pool"},
-        {"restart.max_attempts", {"11"}, "at most 11 attempts", "with at most 11 attempts"},
+        {"restart.max_attempts", {"11"}, "attempt limit 11", "with an attempt limit of 11"},
         {"postgres.level", {"read_committed"}, "READ COMMITTED", "at READ COMMITTED"},
         {"2pl.detect", {"after(1s)"}, "deadlock detection after 1 s", "with deadlock detection after 1 s"},
         {"ssi.variant", {"basic"}, "variant = basic", "with variant = basic"},
@@ -57,5 +57,13 @@ static void a_point_shows_arguments_only_if_they_tell_it_apart(void **state) {
     }
 }
 
+static void a_course_does_not_bend_the_name_of_a_variable(void **state) {
+    (void)state;
+    SCOPED_TEXT(course);
+    phrase_add_course((struct phrase){.column = "variables.pay_ms", .workload = "sql"}, "5", "50", &course);
+    assert_string_equal(course.bytes, "as the variable pay_ms goes from 5 to 50");
+}
+
 TEST_GROUP(phrase, cmocka_unit_test(each_kind_of_setting_has_a_label_and_a_condition),
-           cmocka_unit_test(a_point_shows_arguments_only_if_they_tell_it_apart))
+           cmocka_unit_test(a_point_shows_arguments_only_if_they_tell_it_apart),
+           cmocka_unit_test(a_course_does_not_bend_the_name_of_a_variable))
