@@ -161,7 +161,7 @@ static bool can_be_long_enough(const struct toy_case *toy) {
 static void confirmed_values_are_true_and_near_the_capacity(void **state) {
     (void)state;
     const char *chosen = getenv("CCSIM_FIRST_SEED");
-    uint64_t first = chosen != NULL ? strtoull(chosen, NULL, 10) : 1;
+    uint64_t first = chosen != NULL ? strtoull(chosen, NULL, 10) : test_seed(1);
     uint64_t cases = test_long() ? 10 * CASES : CASES;
     int confirmed = 0;
     int wrong = 0;

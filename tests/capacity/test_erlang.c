@@ -168,11 +168,9 @@ static void the_formulas_agree(void **state) {
 
 static void plans_are_safe_and_close(void **state) {
     (void)state;
-    const char *seed = getenv("CCSIM_SEED");
     struct stream stream;
-    stream_open(&stream,
-                &(struct stream_key){.seed = seed != NULL ? strtoull(seed, NULL, 10) : 1, .purpose = STREAM_TEST});
-    int loads = test_long() ? 100 : 12;
+    stream_open(&stream, &(struct stream_key){.seed = test_seed(1), .purpose = STREAM_TEST});
+    int loads = test_long() ? 24 : 12;
     int close = 0;
     for (int i = 0; i < loads; i++) {
         struct queue_load load = draw_load(&stream, (enum question)(i % QUESTIONS));

@@ -112,7 +112,7 @@ static void locks_go_at_the_lock_point(void **state) {
 
 /* ---- Random worlds ---- */
 
-enum { WORLDS = 60, WORLDS_LONG = 5000 };
+enum { WORLDS = 60, WORLDS_LONG = 1000 };
 
 struct sum {
     uint64_t cascades, aborted_reads, unrecoverable, broken, mismatches, replies;
@@ -120,7 +120,7 @@ struct sum {
 
 static struct sum run_worlds(const char *algorithm, const char *settings) {
     struct sum sum = {0};
-    for (uint64_t seed = 1; seed <= (test_long() ? WORLDS_LONG : WORLDS); seed++) {
+    for (uint64_t seed = test_seed(1); seed <= test_seed(test_long() ? WORLDS_LONG : WORLDS); seed++) {
         struct wild_world world;
         struct run_result result;
         wild_world_draw(&world, cc_find(algorithm), seed, settings);

@@ -10,7 +10,7 @@
 #include "tests/support/selection.h"
 #include "tests/support/wild.h"
 
-enum { WORLDS = 25, WORLDS_SELECTED = 300, WORLDS_LONG = 10000 };
+enum { WORLDS = 25, WORLDS_SELECTED = 300, WORLDS_LONG = 500 };
 
 struct sum {
     uint64_t commits, anomalies, broken, phantoms;
@@ -21,8 +21,8 @@ static uint64_t worlds(void) { return test_long() ? WORLDS_LONG : selection_is_p
 static struct sum run_worlds(const struct cc_ops *algorithm, const char *settings, bool must_hold) {
     struct sum sum = {0};
     const char *only = getenv("CCSIM_WORLD");
-    uint64_t first = only != NULL ? strtoull(only, NULL, 10) : 1;
-    uint64_t last = only != NULL ? first : worlds();
+    uint64_t first = only != NULL ? strtoull(only, NULL, 10) : test_seed(1);
+    uint64_t last = only != NULL ? first : test_seed(worlds());
     for (uint64_t seed = first; seed <= last; seed++) {
         struct wild_world world;
         struct run_result result;

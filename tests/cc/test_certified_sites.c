@@ -52,7 +52,7 @@ static void certify(const struct storm_subject *subject, struct findings *findin
 static struct findings findings_of(const struct cc_ops *algorithm, enum storm_sites sites, uint64_t worlds) {
     struct findings findings = {0};
     /* The first world of seed 1 loads a large TPC-C database. */
-    struct storm_subject subject = {.algorithm = algorithm, .seed = test_long() ? 1 : 4, .sites = sites};
+    struct storm_subject subject = {.algorithm = algorithm, .seed = test_seed(test_long() ? 1 : 4), .sites = sites};
     for (subject.number = 1; subject.number <= worlds * (test_long() ? 10 : 1); subject.number++) {
         certify(&subject, &findings);
     }

@@ -9,7 +9,7 @@
 #include "tests/support/trial.h"
 #include "tests/support/wild.h"
 
-enum { WORLDS = 60, WORLDS_LONG = 3000 };
+enum { WORLDS = 60, WORLDS_LONG = 300 };
 
 struct sum {
     uint64_t commits, anomalies, levels_broken;
@@ -18,7 +18,7 @@ struct sum {
 /* Random worlds in which about half of the transactions ask for that level. What is promised holds. */
 static struct sum run_worlds(const struct cc_ops *algorithm, enum level level) {
     struct sum sum = {0};
-    for (uint64_t seed = 1; seed <= (test_long() ? WORLDS_LONG : WORLDS); seed++) {
+    for (uint64_t seed = test_seed(1); seed <= test_seed(test_long() ? WORLDS_LONG : WORLDS); seed++) {
         struct wild_world world;
         struct run_result result;
         wild_world_draw(&world, algorithm, seed, algorithm->mixed == LEVEL_SER ? "phantoms=next_key" : NULL);

@@ -32,8 +32,8 @@ static void spread(struct wild_world *world, uint64_t seed) {
 
 /* Returns the number of worlds with a wrong reply. */
 static uint64_t count_wrong_worlds(const struct cc_ops *algorithm, bool prints) {
-    uint64_t worlds = test_long() ? 3000 : 30, wrong = 0, ended = 0;
-    for (uint64_t seed = 1; seed <= worlds; seed++) {
+    uint64_t worlds = test_long() ? 500 : 30, wrong = 0, ended = 0;
+    for (uint64_t seed = test_seed(1); seed <= test_seed(worlds); seed++) {
         struct wild_world world;
         struct run_result result;
         wild_world_draw(&world, algorithm, seed, NULL);

@@ -8,7 +8,7 @@ extern const struct cc_ops manual_example;
 /* wild_world_run fails at an unresolved deadlock or a lost wake-up. The oracle counts wrong answers. */
 static void check_worlds(const struct cc_ops *algorithm, enum reason reason, bool may_wait) {
     uint64_t seeds = test_long() ? 2000 : 50, commits = 0, refusals = 0, waits = 0;
-    for (uint64_t seed = 1; seed <= seeds; seed++) {
+    for (uint64_t seed = test_seed(1); seed <= test_seed(seeds); seed++) {
         struct wild_world world;
         struct run_result result;
         wild_world_draw(&world, algorithm, seed, NULL);

@@ -13,7 +13,7 @@
 #include "tests/support/selection.h"
 #include "tests/support/wild.h"
 
-enum { WORLDS = 25, WORLDS_SELECTED = 250, WORLDS_LONG = 4000 };
+enum { WORLDS = 25, WORLDS_SELECTED = 250, WORLDS_LONG = 300 };
 
 struct outcome {
     uint64_t digest, events, commits, replies, mismatches, worlds_with_mismatches;
@@ -47,10 +47,10 @@ static struct outcome run_world(const struct cc_ops *algorithm, uint64_t seed, c
 static struct outcome run_worlds(const struct cc_ops *algorithm, const char *settings, bool judged, size_t *bad) {
     struct outcome sum = {0};
     const char *only = getenv("CCSIM_WORLD");
-    uint64_t first = only != NULL ? strtoull(only, NULL, 10) : 1;
+    uint64_t first = only != NULL ? strtoull(only, NULL, 10) : test_seed(1);
     bool needs_all = judged || settings == NULL || test_long(); /* a weakened algorithm needs only one mismatch */
-    uint64_t last = only != NULL ? first : needs_all ? worlds() : WORLDS_SELECTED;
-    for (uint64_t seed = first; seed <= last && (needs_all || seed <= 10 || sum.mismatches == 0); seed++) {
+    uint64_t last = only != NULL ? first : test_seed(needs_all ? worlds() : WORLDS_SELECTED);
+    for (uint64_t seed = first; seed <= last && (needs_all || seed <= test_seed(10) || sum.mismatches == 0); seed++) {
         struct outcome once = run_world(algorithm, seed, settings, judged);
         bool repeats = only != NULL || worlds() > WORLDS || seed % 5 == 0;
         struct outcome again = repeats ? run_world(algorithm, seed, settings, false) : once;

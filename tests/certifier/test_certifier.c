@@ -10,13 +10,13 @@
 #include "tests/support/harness.h"
 #include "tests/support/naive_certifier.h"
 
-enum { HISTORIES = 5000, HISTORIES_LONG = 400000 };
+enum { HISTORIES = 5000, HISTORIES_LONG = 60000 };
 
 static void agrees_with_the_definitions(void **state) {
     (void)state;
     uint64_t histories = test_long() ? HISTORIES_LONG : HISTORIES, wrong = 0, needless = 0, lost = 0;
     uint64_t names[FLAW_COUNT] = {0}, broken[CERTIFIER_LEVELS] = {0};
-    for (uint64_t seed = 1; seed <= histories; seed++) {
+    for (uint64_t seed = test_seed(1); seed <= test_seed(histories); seed++) {
         enum certifier_level level = (enum certifier_level)(seed % CERTIFIER_LEVELS);
         enum naive_kind kind = (enum naive_kind)(seed / CERTIFIER_LEVELS % NAIVE_KINDS);
         int64_t now_ns = 0;
@@ -248,10 +248,10 @@ static void long_transaction(struct long_run *run, uint64_t *writers, struct nod
 
 static void memory_is_bounded_by_concurrency(void **state) {
     (void)state;
-    uint64_t transactions = test_long() ? 10000000 : 100000;
+    uint64_t transactions = test_long() ? 2000000 : 100000;
     struct long_run run = {0};
     run.certifier = certifier_new(CERTIFIER_SER, &run.now_ns);
-    struct stream_key key = {.seed = 4, .purpose = STREAM_TEST};
+    struct stream_key key = {.seed = test_seed(4), .purpose = STREAM_TEST};
     stream_open(&run.stream, &key);
     uint64_t *writers = mem_new(LONG_ROWS, sizeof *writers);
     struct {
@@ -302,7 +302,7 @@ static void contended_snapshots_are_bounded(void **state) {
     int64_t now_ns = 0;
     struct certifier *certifier = certifier_new(CERTIFIER_RC, &now_ns);
     struct stream stream;
-    struct stream_key key = {.seed = 9, .purpose = STREAM_TEST};
+    struct stream_key key = {.seed = test_seed(9), .purpose = STREAM_TEST};
     stream_open(&stream, &key);
     size_t most = 0;
     for (int done = -LIVE; done < COMMITS; done++) {

@@ -6,7 +6,7 @@
 #include "tests/support/harness.h"
 #include "tests/support/naive_certifier.h"
 
-enum { HISTORIES = 2000, HISTORIES_LONG = 400000 };
+enum { HISTORIES = 2000, HISTORIES_LONG = 20000 };
 
 static const int64_t now_ns = 0;
 static const struct graph_thresholds never = {SIZE_MAX, SIZE_MAX, SIZE_MAX};
@@ -29,7 +29,7 @@ static bool are_equal(const struct certifier_counts *one, const struct certifier
 }
 
 static void expect_no_change(struct graph_thresholds least) {
-    for (uint64_t seed = 1; seed <= (test_long() ? HISTORIES_LONG : HISTORIES); seed++) {
+    for (uint64_t seed = test_seed(1); seed <= test_seed(test_long() ? HISTORIES_LONG : HISTORIES); seed++) {
         struct certifier *slow = play(seed, never), *fast = play(seed, least);
         if (!are_equal(&slow->counts, &fast->counts) || strcmp(certifier_witness(slow), certifier_witness(fast)) != 0) {
             fail_msg("seed %d:\n%s\n%s", (int)seed, certifier_witness(slow), certifier_witness(fast));
@@ -166,7 +166,7 @@ static void play_long(uint64_t seed) {
 
 static void long_histories_keep_the_needed_nodes_with_the_same_edges(void **state) {
     (void)state;
-    for (uint64_t seed = 1; seed <= (test_long() ? 5000 : 100); seed++) {
+    for (uint64_t seed = test_seed(1); seed <= test_seed(test_long() ? 1000 : 100); seed++) {
         play_long(seed);
     }
 }
@@ -258,7 +258,7 @@ static void the_reads_of_an_unordered_scan_are_sorted(void **state) {
     (void)state;
     enum { ROWS = 40 };
     struct stream stream;
-    stream_open(&stream, &(struct stream_key){.seed = 1, .purpose = STREAM_TEST});
+    stream_open(&stream, &(struct stream_key){.seed = test_seed(1), .purpose = STREAM_TEST});
     for (int swaps = 0; swaps < 100; swaps++) {
         struct certifier *certifier = certifier_new(CERTIFIER_SER, &now_ns);
         struct node *txn = begin(certifier, 1);

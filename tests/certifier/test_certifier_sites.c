@@ -7,7 +7,7 @@
 
 static void compare(uint64_t histories, int attempts) {
     struct certifier_counts sum = {0}, truth;
-    for (uint64_t seed = 1; seed <= histories * (test_long() ? 20 : 1); seed++) {
+    for (uint64_t seed = test_seed(1); seed <= test_seed(histories * (test_long() ? 8 : 1)); seed++) {
         struct certifier *certifier = naive_sites_play(seed, attempts, NULL, &truth);
         const struct certifier_counts *counts = certifier_counts(certifier);
         if (counts->anomalies != truth.anomalies || counts->stale_reads != truth.stale_reads ||

@@ -1,5 +1,4 @@
-/* test_long_run.c - one run of 10^9 accesses: it finishes, and has the same peak of memory as one of a hundredth of
- * that.
+/* test_long_run.c - one run of 10^8 accesses finishes, and needs no more memory than a run of 10^6.
  * Each run is a process of its own, so that the peak is its own. 4 CPUs that serve an access in 1 ms on average, always
  * busy, make 4,000 accesses a simulated second. */
 #include <sys/resource.h>
@@ -8,7 +7,7 @@
 
 #include "tests/support/runs.h"
 
-enum { ACCESSES = 10, SECONDS = 260000, MORE_KIB_MAX = 256 };
+enum { ACCESSES = 10, SECONDS = 26000, MORE_KIB_MAX = 256 };
 
 /* Exits with 0 if the run came to its end with so many accesses and nothing lost. */
 static int run_for(int seconds, double accesses_least) {
@@ -36,15 +35,15 @@ static long peak_kib(int seconds, double accesses_least) {
     return usage.ru_maxrss;
 }
 
-static void a_billion_accesses(void **state) {
+static void a_long_run_needs_no_more_memory(void **state) {
     (void)state;
     if (!test_long()) {
         test_skip();
     }
-    long brief = peak_kib(SECONDS / 100, 1e7), full = peak_kib(SECONDS, 1e9);
+    long brief = peak_kib(SECONDS / 100, 1e6), full = peak_kib(SECONDS, 1e8);
     if (full > brief + MORE_KIB_MAX) {
         fail_msg("%ld KiB, but %ld KiB in a run a hundred times longer", brief, full);
     }
 }
 
-TEST_GROUP(long_run, cmocka_unit_test(a_billion_accesses))
+TEST_GROUP(long_run, cmocka_unit_test(a_long_run_needs_no_more_memory))

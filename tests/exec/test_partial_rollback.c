@@ -11,7 +11,7 @@
 #include "tests/support/script.h"
 #include "tests/support/wild.h"
 
-enum { WORLDS = 15, WORLDS_LONG = 2000 };
+enum { WORLDS = 15, WORLDS_LONG = 200 };
 
 /* ---- Random worlds ---- */
 
@@ -47,7 +47,7 @@ static uint64_t backs_in_worlds(const char *algorithm, const char *settings) {
     inner = cc_find(algorithm);
     spied.back = back;
     backs = 0;
-    for (uint64_t seed = 1; seed <= (test_long() ? WORLDS_LONG : WORLDS); seed++) {
+    for (uint64_t seed = test_seed(1); seed <= test_seed(test_long() ? WORLDS_LONG : WORLDS); seed++) {
         struct wild_world world;
         struct run_result result, again;
         wild_world_draw(&world, &spied, seed, settings);

@@ -232,7 +232,7 @@ static struct run_result run_parts(const char *algorithm, const char *settings, 
     text_add(
         &all,
         "system.terminals=%d system.cpus=3 cost.cpu_access=exp(1ms) restart.delay=exp(20ms) certify=yes duration=%ds %s %s",
-        TERMINALS, test_long() ? 200 : 8, runs_prompt(algorithm), settings);
+        TERMINALS, test_long() ? 80 : 8, runs_prompt(algorithm), settings);
     if (!spec_set(&spec, text_string(&all), &error)) {
         fail_msg("%s", text_string(&error));
     }

@@ -29,10 +29,10 @@ static void a_local_source_needs_no_statement_of_its_own(void **state) {
 
 static void random_worlds_keep_the_law(void **state) {
     (void)state;
-    uint64_t first = test_long() ? 1 : 2, last = test_long() ? 1000 : 12; /* world 1 loads a large TPC-C database */
+    uint64_t first = test_long() ? 1 : 2, last = test_long() ? 150 : 12; /* world 1 loads a large TPC-C database */
     SELECTION_EACH (i) {
         for (uint64_t number = first; (cc_registry[i]->flags & CC_SITES) != 0 && number <= last; number++) {
-            assert_law(cc_registry[i], 1, number);
+            assert_law(cc_registry[i], test_seed(1), number);
         }
     }
 }

@@ -167,7 +167,7 @@ static void world_run(uint64_t seed) {
 
 static void agrees_with_the_naive_model(void **state) {
     (void)state;
-    for (uint64_t seed = 1; seed <= (test_long() ? 1000 : 60); seed++) {
+    for (uint64_t seed = test_seed(1); seed <= test_seed(test_long() ? 1000 : 60); seed++) {
         world_run(seed);
     }
 }

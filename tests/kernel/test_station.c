@@ -146,7 +146,7 @@ static void agrees_with_the_naive_model(void **state) {
     (void)state;
     static const int64_t servers[] = {1, 2, 3, 8, STATION_UNLIMITED};
     for (size_t i = 0; i < sizeof servers / sizeof servers[0]; i++) {
-        for (uint64_t seed = 1; seed <= (test_long() ? 200 : 12); seed++) {
+        for (uint64_t seed = test_seed(1); seed <= test_seed(test_long() ? 200 : 12); seed++) {
             bench_run(servers[i], seed);
         }
     }

@@ -179,7 +179,7 @@ static void is_exact(void **state) {
         spied.back = back;
         spied.release = release;
         spied.abort = give_up;
-        for (uint64_t seed = 1; seed <= (test_long() ? WORLDS_LONG : WORLDS); seed++) {
+        for (uint64_t seed = test_seed(1); seed <= test_seed(test_long() ? WORLDS_LONG : WORLDS); seed++) {
             by_predicate += waits_of(inner, &spied, seed, "phantoms=predicate");
             by_key += waits_of(inner, inner, seed, "phantoms=next_key");
             assert_int_equal(list.count, 0);

@@ -246,7 +246,7 @@ static void compare_one(struct stream *stream, bool plain, size_t *serializable)
 
 static void compare_many(uint64_t owner, bool plain) {
     struct stream stream;
-    struct stream_key key = {.seed = 1, .purpose = STREAM_TEST, .owner = owner};
+    struct stream_key key = {.seed = test_seed(1), .purpose = STREAM_TEST, .owner = owner};
     size_t serializable = 0, count = test_long() ? 50000 : 4000;
     stream_open(&stream, &key);
     for (size_t i = 0; i < count; i++) {

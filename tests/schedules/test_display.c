@@ -101,7 +101,7 @@ static void stamps_follow_the_textbook(void **state) {
     (void)state;
     static const char *const names[] = {"to", "to-thomas", "mvto"};
     struct stream stream;
-    stream_open(&stream, &(struct stream_key){.seed = 1, .purpose = STREAM_TEST, .owner = 1});
+    stream_open(&stream, &(struct stream_key){.seed = test_seed(1), .purpose = STREAM_TEST, .owner = 1});
     size_t count = test_long() ? 10000 : 300, remarks = 0;
     for (size_t i = 0; i < count; i++) {
         struct text text = {0};

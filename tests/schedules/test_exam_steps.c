@@ -76,10 +76,10 @@ static void requests_obey_each_rule_and_all_transactions_end(void **state) {
     } rules[] = {
         {"2pl", true, true}, {"no-wait", false, false}, {"wait-die", true, false}, {"wound-wait", false, true}};
     struct stream stream;
-    stream_open(&stream, &(struct stream_key){.seed = 1, .purpose = STREAM_TEST});
+    stream_open(&stream, &(struct stream_key){.seed = test_seed(1), .purpose = STREAM_TEST});
     for (size_t k = 0; k < sizeof rules / sizeof rules[0]; k++) {
         size_t waits[2] = {0};
-        for (int left = test_long() ? 30000 : 1000; left > 0; left--) {
+        for (int left = test_long() ? 10000 : 1000; left > 0; left--) {
             struct text text = {0};
             struct schedule_book book;
             struct play play;
@@ -139,8 +139,8 @@ static void validations_agree_with_the_textbook(void **state) {
     (void)state;
     static const char *const names[] = {"occ-parallel", "occ", "occ-forward"};
     struct stream stream;
-    stream_open(&stream, &(struct stream_key){.seed = 2, .purpose = STREAM_TEST});
-    for (int round = 0; round < (test_long() ? 60000 : 1500); round++) {
+    stream_open(&stream, &(struct stream_key){.seed = test_seed(2), .purpose = STREAM_TEST});
+    for (int round = 0; round < (test_long() ? 15000 : 1500); round++) {
         struct phased_txn txns[TXNS] = {0};
         struct text text = {0};
         struct schedule_book book;

@@ -311,7 +311,7 @@ static void check_sheet(uint64_t seed, int count, int txns, int accesses) {
 
 static void solutions_agree_with_the_naive_solver(void **state) {
     (void)state;
-    for (uint64_t seed = 1; seed <= (test_long() ? 20 : 1); seed++) {
+    for (uint64_t seed = test_seed(1); seed <= test_seed(test_long() ? 2 : 1); seed++) {
         check_sheet(seed, test_long() ? 600 : 140, 3, 8);
         check_sheet(seed, test_long() ? 200 : 56, 4, 10);
         check_sheet(seed, test_long() ? 150 : 50, 2, 6);

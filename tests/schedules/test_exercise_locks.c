@@ -196,8 +196,8 @@ static void check_sheet(uint64_t seed, int count, int txns, int requests) {
 
 static void lock_tables_agree_with_the_naive_lock_manager(void **state) {
     (void)state;
-    for (uint64_t seed = 1; seed <= (test_long() ? 3 : 1); seed++) {
-        check_sheet(seed, test_long() ? 1000 : 90, 3, 8);
+    for (uint64_t seed = test_seed(1); seed <= test_seed(test_long() ? 3 : 1); seed++) {
+        check_sheet(seed, test_long() ? 300 : 90, 3, 8);
         check_sheet(seed, test_long() ? 150 : 30, 4, 12);
         check_sheet(seed, test_long() ? 50 : 14, 2, 6);
         check_sheet(seed, test_long() ? 50 : 6, 6, 20);

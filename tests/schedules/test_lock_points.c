@@ -193,7 +193,7 @@ static void judge_play(const struct play *play, const struct subject *subject, c
 
 static struct sums play_together(const struct subject *subject) {
     struct sums sums = {0};
-    for (uint64_t seed = 1; seed <= (test_long() ? TOGETHER_LONG : TOGETHER); seed++) {
+    for (uint64_t seed = test_seed(1); seed <= test_seed(test_long() ? TOGETHER_LONG : TOGETHER); seed++) {
         struct schedule_book book;
         struct play play;
         struct text schedule = {0};

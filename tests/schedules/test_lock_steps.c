@@ -120,7 +120,7 @@ static void parse_naive(struct schedule_book *book, const struct naive *naive, s
 static void random_lock_steps_agree(void **state) {
     (void)state;
     struct stream stream;
-    stream_open(&stream, &(struct stream_key){.seed = 1, .purpose = STREAM_TEST, .owner = 1});
+    stream_open(&stream, &(struct stream_key){.seed = test_seed(1), .purpose = STREAM_TEST, .owner = 1});
     size_t count = test_long() ? 100000 : 3000, kept[LOCK_RULES] = {0};
     for (size_t i = 0; i < count; i++) {
         struct naive naive;
@@ -260,7 +260,7 @@ static void serial_orders_are_the_equivalent_permutations(void **state) {
     (void)state;
     static const int codes[TXNS_MAX + 1] = {0, 1, 4, 27, 256, 3125};
     struct stream stream;
-    stream_open(&stream, &(struct stream_key){.seed = 1, .purpose = STREAM_TEST, .owner = 2});
+    stream_open(&stream, &(struct stream_key){.seed = test_seed(1), .purpose = STREAM_TEST, .owner = 2});
     size_t cut = 0, several = 0;
     for (int i = 0; i < 1000; i++) {
         int txns = 1 + below(&stream, TXNS_MAX), shift = below(&stream, txns);

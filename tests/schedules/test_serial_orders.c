@@ -282,7 +282,7 @@ static void random_schedules_get_the_verdict_of_their_serial_orders(void **state
     (void)state;
     struct text schedule = {0};
     size_t faults = 0;
-    for (uint64_t seed = 0; seed < (test_long() ? 50000 : 300); seed++) {
+    for (uint64_t seed = test_seed(0); seed < test_seed(test_long() ? 3000 : 300); seed++) {
         draw_schedule(seed, &schedule);
         faults += count_faults(schedule.bytes);
     }

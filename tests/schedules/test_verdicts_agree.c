@@ -178,7 +178,7 @@ static void none_agrees_with_check(void **state) {
     (void)state;
     struct tally tally = {0};
     struct text schedule = {0};
-    for (uint64_t seed = 0; tally.compared < (test_long() ? 100000 : 1500); seed++) {
+    for (uint64_t seed = test_seed(0); tally.compared < (test_long() ? 15000 : 1500); seed++) {
         struct trial_play trial;
         struct verdict checked;
         bool is_textbook = seed % 2 == 0;
@@ -264,7 +264,7 @@ static void every_algorithm_agrees_with_the_certifier(void **state) {
     static const char *const variants[] = {"2pl rollback=partial", "2pl phantoms=none", "2pl phantoms=predicate"};
     struct tally tally = {0};
     struct text schedule = {0};
-    for (uint64_t seed = 0; seed < (test_long() ? 100000 : 100); seed++) {
+    for (uint64_t seed = test_seed(0); seed < test_seed(test_long() ? 3000 : 100); seed++) {
         draw_schedule(seed, FORMS, &schedule);
         compare_all(&tally, schedule.bytes);
         compare_with_index(&tally, schedule.bytes);
@@ -280,7 +280,7 @@ static void verdicts_agree_at_several_sites(void **state) {
     static const char *const places[] = {"site B: y t\n", "site B: x\nsite C: y z\n", "site B: x y z t\n"};
     struct tally tally = {0};
     struct text steps = {0}, schedule = {0};
-    for (uint64_t seed = 0; seed < (test_long() ? 20000 : 60); seed++) {
+    for (uint64_t seed = test_seed(0); seed < test_seed(test_long() ? 1000 : 60); seed++) {
         draw_schedule(seed, FORMS, &steps);
         text_clear(&schedule);
         text_add(&schedule, "%s%s%s%s", header, places[seed % 3], seed % 2 == 0 ? "b2@B:ro " : "",

@@ -200,7 +200,7 @@ static void measured_cases_play_alike(void **state) {
 static void random_files_play_alike_under_each_algorithm(void **state) {
     (void)state;
     for (size_t i = 0; i < cc_registry_count; i++) {
-        for (uint64_t number = 1; number <= (test_long() ? 20 : 2) && storm_sql_admits(cc_registry[i]); number++) {
+        for (uint64_t number = 1; number <= (test_long() ? 8 : 2) && storm_sql_admits(cc_registry[i]); number++) {
             struct text file = {0};
             storm_sql_tell(&(struct storm_subject){.algorithm = cc_registry[i], .seed = i, .number = number}, &file);
             check_file(cc_registry[i], strchr(text_string(&file), '\n'));

@@ -16,6 +16,13 @@ bool test_long(void) {
     return value != NULL && value[0] != '\0' && strcmp(value, "0") != 0;
 }
 
+uint64_t test_seed(uint64_t number) {
+    enum { RANGE = 1000000 };
+    const char *chosen = getenv("CCSIM_SEED");
+    uint64_t range = chosen != NULL ? strtoull(chosen, NULL, 10) : 1;
+    return range > 1 ? range * RANGE + number : number;
+}
+
 const char *test_program(void) { return CCSIM_BUILD_DIR "/ccsim"; }
 
 const char *test_directory(void) {

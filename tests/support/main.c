@@ -21,7 +21,7 @@
 #include "tests/support/selection.h"
 
 /* A group that hangs must not hang the build. */
-enum { GROUP_SECONDS_MAX = 1800, LONG_GROUP_SECONDS_MAX = 4 * 3600 };
+enum { GROUP_SECONDS_MAX = 1800 };
 
 /* What a group's process hands back, in memory that it shares with the runner. */
 struct tally {
@@ -66,7 +66,7 @@ _Noreturn static void run_group(const struct job *job) {
     if (dup2(fileno(job->output), STDOUT_FILENO) < 0 || dup2(fileno(job->output), STDERR_FILENO) < 0) {
         die("dup2");
     }
-    alarm(test_long() ? LONG_GROUP_SECONDS_MAX : GROUP_SECONDS_MAX);
+    alarm(GROUP_SECONDS_MAX);
     assertion_slow_enable();
     int failed = _cmocka_run_group_tests(job->group->name, job->group->tests, *job->group->count, NULL, NULL);
     job->tally->failed = (size_t)failed;

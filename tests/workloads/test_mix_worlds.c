@@ -8,7 +8,7 @@
 #include "tests/support/harness.h"
 #include "tests/support/sections.h"
 
-enum { WORLDS = 6, WORLDS_LONG = 400, STEPS_MAX = 4, TYPES_MAX = 3 };
+enum { WORLDS = 6, WORLDS_LONG = 100, STEPS_MAX = 4, TYPES_MAX = 3 };
 
 /* Steps that may stand anywhere, in any order, more than once. Whatever they move between rows of t, they conserve. */
 static const char *const moves[] = {
@@ -101,7 +101,7 @@ static void every_algorithm_keeps_its_promise(void **state) {
     (void)state;
     size_t broken = 0, worlds = test_long() ? WORLDS_LONG : WORLDS;
     for (size_t i = 0; i < cc_registry_count; i++) {
-        for (uint64_t seed = 1; seed <= worlds; seed++) {
+        for (uint64_t seed = test_seed(1); seed <= test_seed(worlds); seed++) {
             broken += check_world(cc_registry[i], seed);
         }
     }

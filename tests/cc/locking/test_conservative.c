@@ -62,7 +62,7 @@ static void waits_at_its_begin_only(void **state) {
     spied.range = range;
     spied.read = read;
     spied.claim = claim;
-    for (uint64_t seed = 1; seed <= (test_long() ? WORLDS_LONG : WORLDS); seed++) {
+    for (uint64_t seed = test_seed(1); seed <= test_seed(test_long() ? WORLDS_LONG : WORLDS); seed++) {
         struct wild_world world;
         struct run_result result;
         wild_world_draw(&world, &spied, seed, NULL);

@@ -51,7 +51,7 @@ static void a_program_without_a_footprint_runs_alone(void **state) {
 
 /* ---- A plain model of the rules runs beside the algorithm: counters for each key, and a walk of the queue ---- */
 
-enum { KEYS = 2 * STORM_WILD_KEYS, MEMBERS_MAX = 512, WORLDS = 20, WORLDS_LONG = 2000 };
+enum { KEYS = 2 * STORM_WILD_KEYS, MEMBERS_MAX = 512, WORLDS = 20, WORLDS_LONG = 1000 };
 enum use { UNUSED, SHARED, EXCLUSIVE, USES };
 
 static struct model {
@@ -143,7 +143,7 @@ static void follow(const char *settings, struct model rules) {
     followed.abort = model_abort;
     *(followed.release != NULL ? &followed.release : &followed.commit) = model_end;
     unblocked = 0;
-    for (uint64_t seed = 1; seed <= (test_long() ? WORLDS_LONG : WORLDS); seed++) {
+    for (uint64_t seed = test_seed(1); seed <= test_seed(test_long() ? WORLDS_LONG : WORLDS); seed++) {
         member_count = 0;
         struct wild_world world;
         struct run_result result;

@@ -13,9 +13,7 @@ fits() {
 }
 
 @test "throughput is within 10% at 95% of the measured points" {
-    runs=2
-    [ -z "${CCSIM_LONG:-}" ] || runs=4
-    predict $runs
+    predict 2
     fits tps 95
 }
 

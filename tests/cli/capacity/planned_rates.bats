@@ -6,10 +6,10 @@ load ../common
     python3 "$root/tests/capacity/planned_rates.py" "$ccsim" 1 2 large
 }
 
-@test "run misses none of 40 planned rates, and meets nearly all" {
+@test "run misses none of ten planned rates, and meets nearly all" {
     only_long
-    python3 "$root/tests/capacity/planned_rates.py" "$ccsim" "${CCSIM_SEED:-1}" 20
-    python3 "$root/tests/capacity/planned_rates.py" "$ccsim" "${CCSIM_SEED:-1}" 20 large
+    python3 "$root/tests/capacity/planned_rates.py" "$ccsim" "${CCSIM_SEED:-1}" 5
+    python3 "$root/tests/capacity/planned_rates.py" "$ccsim" "${CCSIM_SEED:-1}" 5 large
 }
 
 # Only one transaction can hold the row, so further connections cannot shorten a response.

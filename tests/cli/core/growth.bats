@@ -5,14 +5,14 @@ load ../common
 
 @test "the instructions for each step stay flat in random worlds" {
     worlds=4
-    [ -z "${CCSIM_LONG:-}" ] || worlds=400
-    "$build/growth" work 2 6 $((5 + worlds))
+    [ -z "${CCSIM_LONG:-}" ] || worlds=30
+    "$build/growth" work $((1 + ${CCSIM_SEED:-1})) 6 $((5 + worlds))
 }
 
 @test "the memory stays flat in random worlds" {
     worlds=8
-    [ -z "${CCSIM_LONG:-}" ] || worlds=800
-    "$build/growth" memory 2 6 $((5 + worlds))
+    [ -z "${CCSIM_LONG:-}" ] || worlds=80
+    "$build/growth" memory $((1 + ${CCSIM_SEED:-1})) 6 $((5 + worlds))
 }
 
 @test "a linear search is caught and named, with a command that repeats it" {

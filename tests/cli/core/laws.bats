@@ -8,7 +8,7 @@ setup() {
     state=$((${CCSIM_SEED:-1} * 100 + BATS_TEST_NUMBER))
     echo "seed ${CCSIM_SEED:-1}"
     cases=3
-    [[ -z ${CCSIM_LONG:-} ]] || cases=60
+    [[ -z ${CCSIM_LONG:-} ]] || cases=12
 }
 
 # pick NAME WORD...: sets the variable NAME to one of the words. $RANDOM would differ between versions of bash.

@@ -142,7 +142,7 @@ refused() {
 
 @test "a storm with sites finds no fault, and the canary contradicts real time" {
     seed=4 worlds=10
-    [ -z "${CCSIM_LONG:-}" ] || seed=1 worlds=40
+    [ -z "${CCSIM_LONG:-}" ] || seed=${CCSIM_SEED:-1} worlds=40
     "$ccsim" storm --sites only --seed $seed --worlds $worlds >out
     grep -Eq "^none contradicted real time, as expected, in [1-9][0-9]* of $worlds worlds" out
     [ "$(grep -c '^occ ' out)" -eq 0 ]

@@ -3,7 +3,7 @@
 bats_require_minimum_version 1.5.0
 load ../common
 
-agree() { python3 -B "$root/tests/explore/agreement/agree.py" "$ccsim" "$@"; }
+agree() { python3 -B "$root/tests/explore/agreement/agree.py" "$ccsim" --seed "${CCSIM_SEED:-1}" "$@"; }
 
 @test "explore finds each fault in two loads of each family" {
     agree --count 18

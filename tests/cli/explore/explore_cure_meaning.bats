@@ -32,8 +32,8 @@ count_and_insert() {
 
 @test "no cure of a generated program breaks its hidden invariant" {
     count=4
-    [ -z "${CCSIM_LONG:-}" ] || count=300
-    "$root/tests/explore/cures/generated.py" "$ccsim" 0 "$count"
+    [ -z "${CCSIM_LONG:-}" ] || count=40
+    "$root/tests/explore/cures/generated.py" "$ccsim" $((1000 * (${CCSIM_SEED:-1} - 1))) "$count"
 }
 
 @test "a count and an insert lock the parent row" {

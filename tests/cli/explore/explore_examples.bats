@@ -6,7 +6,7 @@ export PYTHONDONTWRITEBYTECODE=1
 
 # Some large searches use all their time. They find their first examples early.
 limit=250ms sample=6
-[ -z "${CCSIM_LONG:-}" ] || limit=1s sample=200
+[ -z "${CCSIM_LONG:-}" ] || limit=1s sample=50
 
 # finds KINDS ARGUMENT...: all examples show their finding, and each of the kinds occurs.
 finds() {

@@ -6,7 +6,7 @@ load ../common
 setup() {
     cd "$BATS_TEST_TMPDIR" || return 1
     seed=2 worlds=12 # the first world of seed 1 loads a large TPC-C database
-    [ -z "${CCSIM_LONG:-}" ] || seed=1 worlds=60
+    [ -z "${CCSIM_LONG:-}" ] || seed=${CCSIM_SEED:-1} worlds=60
 }
 
 refused() {

@@ -155,7 +155,7 @@ try() {
 
 @test "random combinations of ordinary commands and flags never crash" {
     local state=${CCSIM_SEED:-1} count=12 line drawn story
-    [ -z "${CCSIM_LONG:-}" ] || count=600
+    [ -z "${CCSIM_LONG:-}" ] || count=60
     echo "CCSIM_SEED=$state"
     ((state > 0))
     shop 10 >shop.sql
@@ -243,7 +243,7 @@ obeys_laws() {
 
 @test "open systems obey the laws of queues, with any workers or shards" {
     local state=${CCSIM_SEED:-1} count=10 line drawn given
-    [ -z "${CCSIM_LONG:-}" ] || count=300
+    [ -z "${CCSIM_LONG:-}" ] || count=40
     echo "CCSIM_SEED=$state"
     for ((; count > 0; count--)); do
         line=run

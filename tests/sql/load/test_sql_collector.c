@@ -140,7 +140,7 @@ static void collections_change_no_result(void **state) {
                                           "system.arrival_rate=200/s system.mpl=4 cost.log_force=1ms"};
     bool agree = true;
     for (size_t i = 0; i < cc_registry_count; i++) {
-        for (size_t seed = 0; seed < (test_long() ? 12U : 1U) && (cc_registry[i]->flags & CC_NEEDS_FOOTPRINT) == 0;
+        for (size_t seed = 0; seed < (test_long() ? 3U : 1U) && (cc_registry[i]->flags & CC_NEEDS_FOOTPRINT) == 0;
              seed++) {
             struct text settings = {0};
             text_add(

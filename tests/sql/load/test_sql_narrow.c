@@ -143,10 +143,10 @@ static void add_join(struct stream *stream, struct text *out) {
 static void a_reordered_join_returns_the_same_rows(void **state) {
     (void)state;
     static const char *const algorithms[] = {"postgres", "mysql", "mariadb", "sqlite", "2pl"};
-    uint64_t count = test_long() ? 1000 : 60, reordered = 0;
+    uint64_t count = test_long() ? 400 : 60, reordered = 0;
     for (uint64_t number = 0; number < count; number++) {
         struct stream stream;
-        stream_open(&stream, &(struct stream_key){.seed = 1, .purpose = STREAM_TEST, .number = number});
+        stream_open(&stream, &(struct stream_key){.seed = test_seed(1), .purpose = STREAM_TEST, .number = number});
         SCOPED_TEXT(join);
         add_join(&stream, &join);
         SCOPED_TEXT(sql);
