@@ -134,7 +134,7 @@ def check_leaders(sentence, curves):
     leaders = leaders_by_x(curves)
     leads = sentence.removesuffix("; no clear lead elsewhere")
     stated = {} if leads == sentence else {x: set(curves) for x in leaders}
-    for clause in re.sub(" (commits? the most|ha(s|ve) the lowest p99)", "", leads).split("; "):
+    for clause in re.sub(" (leads?|ha(s|ve) the lowest p99)", "", leads).split("; "):
         clause = clause.replace("at every point", f"at {min(leaders)} to {max(leaders)}")
         names, first, last = re.fullmatch(rf"{NAMES} at {RANGE}", clause).groups()
         stated |= {x: names_in(names) for x in leaders if int(first) <= x <= int(last or first)}
@@ -154,7 +154,7 @@ def check(sentence, curves):
     if re.search("keeps? up", sentence):
         check_clauses(sentence, curves, check_overload)
         return "overload"
-    if re.search("the most|the lowest", sentence):
+    if re.search("leads? at|the lowest", sentence):
         check_leaders(sentence, curves)
         return "leaders"
 
