@@ -18,7 +18,7 @@ setup() {
     for model in $models; do
         echo "$model"
         "$ccsim" plan shop.sql -a "$model" --p99 100ms "${shorter[@]}" -j1 >answer
-        grep -E "^Plan for [0-9.]+ transactions a second \($model, " answer
+        grep -E "^Plan for (at least )?[0-9.]+ transactions a second \($model, " answer
     done
 }
 

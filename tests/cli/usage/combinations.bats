@@ -118,8 +118,14 @@ draw_command() {
 
 # ---- Judging it ----
 
-# If every algorithm breaks the invariant, the map of winners is rightly empty, and its caption says why.
-has_only_no_winner() { [ "$(<found)" = out/winner.svg ] && grep -q 'invariant broke under' out/winner.svg; }
+# Two figures can rightly be empty, if their caption says why.
+is_rightly_empty() {
+    case $(<found) in
+    out/winner.svg) grep -q 'invariant broke under' out/winner.svg ;;
+    out/distribution.svg) grep -q 'An overloaded point has no response time' out/distribution.svg ;;
+    *) false ;;
+    esac
+}
 
 # outcome ARGUMENTS: runs ccsim, and prints `answered`, `refused` or the fault.
 outcome() {
@@ -137,7 +143,7 @@ outcome() {
         echo "broken JSON: $(<found)"
     elif ((${#figures[@]} > 0)) && ! xmllint --nonet --noout "${figures[@]}" 2>found; then
         echo "broken figure: $(<found)"
-    elif grep -liE 'no values|\bnan\b' /dev/null "${figures[@]}" >found && ! has_only_no_winner; then
+    elif grep -liE 'no values|\bnan\b' /dev/null "${figures[@]}" >found && ! is_rightly_empty; then
         echo "empty figure: $(<found)"
     else
         echo answered
