@@ -185,7 +185,7 @@ int main(int argc, char **argv) {
     int64_t weights = load(text), count = 0;
     double start = stopwatch_seconds();
     /* Reading the stopwatch is a system call, so it happens only once in 64 transactions. */
-    for (; count % 64 != 0 || stopwatch_seconds() < start + 1; count++) {
+    for (; count % 64 != 0 || stopwatch_seconds() < start + 3; count++) {
         const struct type *type = types;
         for (int64_t draw = (int64_t)stream_below(&stream, (uint64_t)weights); draw >= type->weight; type++) {
             draw -= type->weight;
