@@ -87,10 +87,10 @@ static void a_line_names_only_the_keys_on_which_its_limit_depends(void **state) 
     } cases[] = {
         {GRID, {log, fuller, log, log}, "all curves: the log. It is 95-99% busy.\n"},
         {GRID, {unclear, unclear, log, log}, "b" BY_LOG},
-        {GRID, {log, unclear, log, unclear}, "all with 1 CPU" BY_LOG},
+        {GRID, {log, unclear, log, unclear}, "all curves with 1 CPU" BY_LOG},
         {GRID, {log, unclear, unclear, log}, "a with 1 CPU, b with 2 CPUs" BY_LOG},
         {"a,bank,1,1\na,bank,2,1\n", {log, log}, "a" BY_LOG},
-        {"a,bank,1,1\na,bank,2,1\n", {unclear, log}, "with 2 CPUs" BY_LOG},
+        {"a,bank,1,1\na,bank,2,1\n", {unclear, log}, "a with 2 CPUs" BY_LOG},
         {TWO, {log, remote}, "a" BY_LOG "b: the log (at B). It is 95% busy.\n"},
         {TWO, {log, curable}, "a" BY_LOG "b: the log. It is 95% busy. Try this.\n"},
         {TWO, {of_8, of_9}, "all curves: lock waits. 4 clients wait for locks.\n"},
