@@ -8,11 +8,12 @@
 #include "sim/core/exec/world.h"
 #include "sim/core/store/part.h"
 
-enum { LOCKS_MAX = 16, GATES_MAX = 4, CROSSINGS_ENOUGH = 300, IMITATIONS_MAX = 200 };
-#define SAMPLING_WORK 5e5
-#define WORK_MAX      2e6   /* no imitation begins after it. The last one gets as much again to drain */
-#define GAP_MAX_S     36000 /* rarer deadlocks do not count */
-#define JAM_BLOCKED   2000  /* deadlock searches among more waiters are slow */
+enum { LOCKS_MAX = 16, GATES_MAX = 4, IMITATIONS_MAX = 200 };
+#define CROSSINGS_ENOUGH 300
+#define SAMPLING_WORK    5e5
+#define WORK_MAX         2e6   /* no imitation begins after it. The last one gets as much again to drain */
+#define GAP_MAX_S        36000 /* rarer deadlocks do not count */
+#define JAM_BLOCKED      2000  /* deadlock searches among more waiters are slow */
 
 /* The first exclusive locks that an attempt has asked for. */
 struct lock_sequence {
