@@ -28,6 +28,17 @@ teardown() {
     rm -rf "$folder"
 }
 
+# On a busy machine, ccsim may reject a measurement with exit code 1, and ask for another.
+calibrate() { # SCRIPT
+    local status
+    for _ in 1 2 3 4 5; do
+        status=0
+        "$ccsim" calibrate "$1" --seconds 1 -- "$bin/pgbench" -h "$folder" -U ccsim postgres || status=$?
+        [ "$status" -eq 1 ] || break
+    done
+    return "$status"
+}
+
 @test "the server gives keys, indexes, foreign keys, sizes and settings" {
     "$bin/psql" -qX -v ON_ERROR_STOP=1 -h "$folder" -U ccsim postgres <<'SQL'
 CREATE TYPE state AS ENUM ('new','it''s done');
@@ -63,14 +74,14 @@ SELECT pg_sleep(0.02);
 INSERT INTO orders (uid, w, i) VALUES (:u, :w, :i);
 END;
 SQL
-    "$ccsim" calibrate order.sql --seconds 1 -- "$bin/pgbench" -h "$folder" -U ccsim postgres >out.ini
+    calibrate order.sql >out.ini
     cat out.ini
     for line in 'algorithm    = postgres-rr' 'after(100ms)' 'PRIMARY KEY (w, i)' '(lower((email)::text))' "WHERE (s = 'new'::state)" \
         'FOREIGN KEY (w, i) REFERENCES stock(w, i)' 'generate_series(1, 200)' 'triggers of kv'; do
         grep -F "$line" out.ini
     done
     echo 'SELECT * FROM pg_tables;' >view.sql
-    run "$ccsim" calibrate view.sql -- "$bin/pgbench" -h "$folder" -U ccsim postgres
+    run calibrate view.sql
     [ "$status" -eq 2 ]
     [[ $output == *'view.sql:1: the database has no table pg_tables'* ]]
 }
@@ -79,7 +90,7 @@ SQL
     "$bin/psql" -qX -h "$folder" -U ccsim postgres -c 'CREATE TABLE cart (id int PRIMARY KEY); INSERT INTO cart VALUES (1);
         CREATE TABLE line (cart int REFERENCES cart ON DELETE CASCADE)'
     printf '%s\n' 'BEGIN;' 'DELETE FROM cart WHERE id = 1;' 'SELECT pg_sleep(0.02);' 'ROLLBACK;' >drop.sql
-    run "$ccsim" calibrate drop.sql --seconds 1 -- "$bin/pgbench" -h "$folder" -U ccsim postgres
+    run calibrate drop.sql
     [[ $output == *'A DELETE may cascade'* ]]
 }
 
@@ -88,7 +99,9 @@ SQL
         INSERT INTO cart VALUES (1, 1, 1); CREATE TABLE line (cart int REFERENCES cart (code) ON UPDATE CASCADE)'
     for column in code n; do
         printf '%s\n' "UPDATE cart SET $column = $column + 1 WHERE id = 1;" 'SELECT pg_sleep(0.02);' >$column.sql
-        "$ccsim" calibrate $column.sql --seconds 1 -- "$bin/pgbench" -h "$folder" -U ccsim postgres >$column.txt 2>&1
+        run calibrate $column.sql
+        echo "$output" | tee $column.txt
+        [ "$status" -eq 0 ]
     done
     grep 'An UPDATE may cascade' code.txt
     absent 'may cascade' n.txt
