@@ -4,8 +4,8 @@
 #include "sim/experiments/config/label.h"
 
 static const struct {
-    const char *key;           /* without its section. NULL: any key */
-    const char *value, *words; /* words that end with a blank need the time in the value's brackets */
+    const char *key; /* without its section. NULL: any key */
+    const char *value, *words;
 } choices[] = {
     {NULL, "read_uncommitted", "READ UNCOMMITTED"},
     {NULL, "ru", "READ UNCOMMITTED"},
@@ -63,8 +63,6 @@ static const struct {
     {"delay", "climb", "a hill-climbing retry delay"},
 
     {"detect", "wait", "continuous deadlock detection"},
-    {"detect", "period", "deadlock detection every "},
-    {"detect", "after", "deadlock detection after "},
     {"victim", "youngest", "the youngest as victim"},
     {"victim", "oldest", "the oldest as victim"},
     {"victim", "requester", "the requester as victim"},
@@ -73,7 +71,6 @@ static const struct {
     {"granularity", "page", "page locks"},
     {"granularity", "table", "table locks"},
     {"granularity", "database", "one database lock"},
-    {"vacuum", "every", "a vacuum every "},
     {"vacuum", "off", "no vacuum"},
     {"journal_mode", "wal", "WAL"},
     {"journal_mode", "delete", "a rollback journal"},
