@@ -6,7 +6,7 @@
 #include "sim/sql/read/sql_mention.h"
 #include "sim/sql/read/sql_write.h"
 
-/* A session before a step. */
+/* The state of a session's transaction before a step. */
 struct commit_state {
     bool is_manual; /* autocommit is off */
     bool has_begun;
