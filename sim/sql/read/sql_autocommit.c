@@ -6,12 +6,24 @@
 #include "sim/sql/read/sql_mention.h"
 #include "sim/sql/read/sql_write.h"
 
-/* The state of a session's transaction before a step. */
+/* What may be true of a session before a step. */
 struct commit_state {
     bool is_manual; /* autocommit is off */
     bool has_begun;
     bool has_committed_write; /* since the last BEGIN, COMMIT or ROLLBACK */
-    int open_ifs;
+};
+
+/* An \if that has not ended yet. */
+struct commit_branch {
+    struct commit_state before, behind;
+    bool has_else;
+};
+
+struct commit_session {
+    struct commit_state state;
+    struct {
+        SQL_LIST(struct commit_branch);
+    } branches;
 };
 
 /* Returns whether autocommit is off after the statement. */
@@ -46,6 +58,35 @@ bool sql_autocommit_is_off_in_setup(const struct sql_script *script) {
     return is_manual;
 }
 
+static void merge(struct commit_state *state, struct commit_state other) {
+    state->is_manual |= other.is_manual;
+    state->has_begun |= other.has_begun;
+    state->has_committed_write |= other.has_committed_write;
+}
+
+/* Each branch starts with the state before its \if. So a ROLLBACK in one branch leaves the others in a transaction. */
+static void follow_branch(struct commit_session *session, enum sql_command command, struct sql_arena *arena) {
+    if (command == SQL_IF) {
+        sql_push(arena, &session->branches, ((struct commit_branch){.before = session->state}));
+        return;
+    }
+    if (session->branches.count == 0) {
+        return;
+    }
+
+    struct commit_branch *branch = &session->branches.items[session->branches.count - 1];
+    merge(&branch->behind, session->state);
+    branch->has_else |= command == SQL_ELSE;
+    session->state = branch->before;
+    if (command == SQL_ENDIF) {
+        session->state = branch->behind;
+        if (!branch->has_else) {
+            merge(&session->state, branch->before);
+        }
+        session->branches.count--;
+    }
+}
+
 static bool begins(const struct sql_statement *step, enum sql_dialect dialect) {
     return step->command == SQL_BEGIN ||
            (dialect == SQL_SQLITE && sql_mentions_first(step->text, dialect, "savepoint"));
@@ -68,23 +109,18 @@ struct sql_statements sql_autocommit_find_ends(const struct sql_script *script, 
         return ends; /* Oracle needs no BEGIN, and a spec runs its steps in many orders */
     }
 
-    struct commit_state sessions[SQL_SESSIONS_MAX] = {0};
+    struct commit_session sessions[SQL_SESSIONS_MAX] = {0};
     for (size_t i = 0; i < script->steps.count; i++) {
         struct sql_statement *step = script->steps.items[i];
-        struct commit_state *state = &sessions[step->session];
-        if (step->command == SQL_IF) {
-            state->open_ifs++;
-        } else if (step->command == SQL_ENDIF) {
-            state->open_ifs--;
+        struct commit_state *state = &sessions[step->session].state;
+        if (sql_command_branches(step->command)) {
+            follow_branch(&sessions[step->session], step->command, arena);
         } else if (begins(step, dialect)) {
             state->has_begun = true;
             state->has_committed_write = false;
         } else if (step->command == SQL_COMMIT || step->command == SQL_ROLLBACK || step->command == SQL_ROLLBACK_TO) {
             if (state->has_committed_write) {
                 sql_push(arena, &ends, step);
-            }
-            if (state->open_ifs > 0) {
-                continue; /* the transaction may go on in another branch */
             }
             state->has_committed_write = false;
             if (step->command != SQL_ROLLBACK_TO) {

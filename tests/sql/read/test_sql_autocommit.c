@@ -40,6 +40,7 @@ static void the_note_follows_the_state_of_each_session(void **state) {
         {SQL_POSTGRES, "T1: BEGIN;\nT2: " WRITE "T1: COMMIT;\nT2: COMMIT;\n", "line 4 "},
         {SQL_POSTGRES, TYPE WRITE "\\if 1\nROLLBACK;\n\\else\nCOMMIT;\n\\endif\n", "2 places"},
         {SQL_POSTGRES, TYPE "BEGIN;\n\\if 1\n" WRITE "\\endif\nCOMMIT;\n" WRITE "COMMIT;\n", "line 8 "},
+        {SQL_POSTGRES, TYPE "BEGIN;\n\\if 1\nCOMMIT;\n\\else\nROLLBACK;\n\\endif\n" WRITE "ROLLBACK;\n", "line 9 "},
         {SQL_MYSQL, TYPE "SET autocommit = 1;\n" WRITE "COMMIT;\n", "line 4 "},
         {SQL_MYSQL, "SET autocommit = 0;\n" TYPE WRITE "COMMIT;\n", "set-up's autocommit"},
         {SQL_MYSQL, "/*!40101 SET @old = @@AUTOCOMMIT, @@AUTOCOMMIT = 0 */;\n" TYPE WRITE "COMMIT;\n", "line 4 "},
