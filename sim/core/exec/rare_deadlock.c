@@ -31,12 +31,13 @@ struct rare_deadlock {
     struct id_map spans_ns; /* the sum of the spans of each ordered pair of locks */
     double crossings, crossed_ns, sampled_ns;
     int64_t latest_sample_ns;
+    int64_t samples, live_sum, blocked_sum;
 
     /* the imitations */
     int imitations;
     double crossed_since_ns;         /* like crossed_ns, since the last imitation */
     int64_t release_ns;              /* when the imitated deadlock ends; 0 once its backlog has drained */
-    int64_t calm_live, calm_blocked; /* the numbers of transactions before it */
+    int64_t calm_live, calm_blocked; /* its backlog has drained at these numbers of transactions */
 };
 
 /* ---- The order of locks ---- */
@@ -149,6 +150,9 @@ static void sample(struct world *world, const struct actor *actor, const struct 
     if (!is_behind_deadlock) {
         double own_ns = crossed_ns(state, locks, /*adds_sample=*/true);
         state->sampled_ns += (double)(world->agenda.now_ns - state->latest_sample_ns);
+        state->samples++;
+        state->live_sum += world->tally.live;
+        state->blocked_sum += world->tally.blocked;
         if (own_ns > 0) {
             state->crossed_ns += own_ns;
             state->crossings++;
@@ -196,6 +200,13 @@ static bool imitate(struct world *world, struct actor *actor) {
     state->release_ns = world->agenda.now_ns + world->spec->imitated_deadlock_ns;
     state->calm_live = world->tally.live;
     state->calm_blocked = world->tally.blocked;
+
+    /* This moment may be unusually calm. Clients count as jammed unless they calm down in time, so they need only
+     * return to their means. */
+    if (!demand_of(world->spec).is_open) {
+        state->calm_live = MAX(state->calm_live, state->live_sum / state->samples);
+        state->calm_blocked = MAX(state->calm_blocked, state->blocked_sum / state->samples);
+    }
     return charge_delay(world, actor, world->spec->imitated_deadlock_ns);
 }
 
