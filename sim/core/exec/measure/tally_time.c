@@ -59,7 +59,6 @@ void tally_time_finish(struct world *world) {
             tally_time_settle(world, actor);
         }
     }
-    world->result->oldest_live_ns = world->result->unfinished.max_ns;
 
     /* The times of all causes must add up to the area under the number of live transactions. */
     wide_int sum_ns = wide_of(0);
