@@ -84,6 +84,12 @@ static void every_algorithm_keeps_its_promise(void **state) {
     assert_int_equal(bad, 0);
 }
 
+/* In this world, a transaction reads its own increment and undoes it. The row then changes before the commit. */
+static void the_oracle_accepts_the_read_of_an_undone_write(void **state) {
+    (void)state;
+    assert_int_equal(run_world(cc_find("mvcc-rc"), 2000213, NULL, true).mismatches, 0);
+}
+
 /* The oracle must be able to find fault: the algorithm that grants everything is caught in most worlds. */
 static void the_canary_is_caught(void **state) {
     (void)state;
@@ -122,4 +128,5 @@ static void digests_differ_between_worlds(void **state) {
 }
 
 TEST_GROUP(wild, cmocka_unit_test(every_algorithm_keeps_its_promise), cmocka_unit_test(the_canary_is_caught),
-           cmocka_unit_test(phantoms_are_found), cmocka_unit_test(digests_differ_between_worlds))
+           cmocka_unit_test(the_oracle_accepts_the_read_of_an_undone_write), cmocka_unit_test(phantoms_are_found),
+           cmocka_unit_test(digests_differ_between_worlds))

@@ -162,6 +162,11 @@ static void apply(const struct oracle *oracle, const struct oracle_statement *st
         }
         view->inserted[at] |= oracle->sees_new_keys && step->kind == STEP_INSERT && !view->written[at];
         view->written[at] = true;
+
+        /* ROLLBACK TO unlocks the row, so an undone write may have found another value than the commit does. */
+        if (oracle->kind == ORACLE_STATEMENT) {
+            cell->value = statement->rows[i].value;
+        }
         cell->value =
             step->value == VALUE_ADD && step->kind != STEP_INSERT ? cell->value + step->operand : step->operand;
         cell->present = step->kind != STEP_DELETE;
@@ -343,7 +348,6 @@ static void judge(struct oracle *oracle, const struct oracle_attempt *attempt) {
         int wrong = replay(oracle, attempt, &view);
         if (wrong >= 0 && oracle->kind != ORACLE_OFF) {
             say_mismatch(oracle, attempt, wrong, "the state that the commits before it left explains no such reply");
-            say_mismatch(oracle, attempt, wrong, "the state that those before it left explains no such reply");
         }
     }
     oracle->replies += (uint64_t)attempt->count;
