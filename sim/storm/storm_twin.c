@@ -82,6 +82,11 @@ static void separate_instants(struct run_spec *spec) {
     spec->restart.delay =
         (struct option_call){.choice = RESTART_DISTRIBUTION,
                              .distribution = distribution_exponential(spec->restart.delay.distribution.mean_ns + 1000)};
+
+    /* Drawn costs are whole microseconds, so such a timeout could end together with a CPU service. */
+    if (spec->system.client_timeout_ns > 0) {
+        spec->system.client_timeout_ns += 500;
+    }
 }
 
 /* Without parallel commits, CockroachDB flushes its log twice. TiDB's oracle limits the rate of timestamps. One site has

@@ -27,6 +27,12 @@ static void a_local_source_needs_no_statement_of_its_own(void **state) {
     assert_law(cc_find("lock-rc"), 251368, 320);
 }
 
+/* With the drawn timeout of this world, a resend and a retry would ask for a connection in the same nanosecond. */
+static void a_client_timeout_gets_an_instant_of_its_own(void **state) {
+    (void)state;
+    assert_law(cc_find("wait-die"), 2000001, 17);
+}
+
 static void random_worlds_keep_the_law(void **state) {
     (void)state;
     uint64_t first = test_long() ? 1 : 2, last = test_long() ? 150 : 12; /* world 1 loads a large TPC-C database */
@@ -130,6 +136,7 @@ static void remote_deferred_writes_limit_the_throughput(void **state) {
 
 TEST_GROUP(unused_site, cmocka_unit_test(random_worlds_keep_the_law), cmocka_unit_test(busy_terminals_do_the_same_work),
            cmocka_unit_test(free_statements_do_not_take_turns), cmocka_unit_test(arrivals_owe_nothing),
+           cmocka_unit_test(a_client_timeout_gets_an_instant_of_its_own),
            cmocka_unit_test(cockroachdb_pays_once_for_finding_a_deadlock),
            cmocka_unit_test(a_local_source_needs_no_statement_of_its_own),
            cmocka_unit_test(mgl_chooses_by_the_size_of_the_whole_transaction),
