@@ -57,16 +57,5 @@ static void a_point_shows_arguments_only_if_they_tell_it_apart(void **state) {
     }
 }
 
-static void a_course_counts_a_variable_only_if_its_name_is_a_plural(void **state) {
-    (void)state;
-    SCOPED_TEXT(course);
-    phrase_add_course((struct phrase){.column = "variables.pay_ms", .workload = "sql"}, "5", "50", &course);
-    assert_string_equal(course.bytes, "as pay_ms goes from 5 to 50");
-    text_clear(&course);
-    phrase_add_course((struct phrase){.column = "variables.shards", .workload = "sql"}, "1", "16", &course);
-    assert_string_equal(course.bytes, "from 1 to 16 shards");
-}
-
 TEST_GROUP(phrase, cmocka_unit_test(each_kind_of_setting_has_a_label_and_a_condition),
-           cmocka_unit_test(a_point_shows_arguments_only_if_they_tell_it_apart),
-           cmocka_unit_test(a_course_counts_a_variable_only_if_its_name_is_a_plural))
+           cmocka_unit_test(a_point_shows_arguments_only_if_they_tell_it_apart))

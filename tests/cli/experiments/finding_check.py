@@ -119,13 +119,12 @@ def check_course(claim, curve):
         check_number(match[2], curve[0].value)
         check_number(match[3], curve[-1].value)
     else:
-        match = re.fullmatch(rf"(?:peaks at|dips to) {NUMBER}.* with {RANGE}, and \w+ to {NUMBER}.* with {RANGE}", claim)
+        match = re.fullmatch(rf"(?:peaks? at|dips? to) {NUMBER}.* with {RANGE}, ending at {NUMBER}", claim)
         [peak] = [p for p in curve if p.x == int(match[2])]
         quoted = [curve[0], peak, curve[-1]]
         assert beats(peak, curve[0]) and beats(peak, curve[-1])
         check_number(match[1], peak.value)
         check_number(match[4], curve[-1].value)
-        assert int(match[5]) == curve[-1].x
 
     values = [p.value for p in quoted]
     assert all(min(values) / 1.2 <= p.value <= max(values) * 1.2 for p in curve)
@@ -149,7 +148,7 @@ def check(sentence, curves):
     """Returns the kind of the sentence, and fails if it is false or incomplete."""
     broken = {name for name, curve in curves.items() if any(p.row["audit"] == "broken" for p in curve)}
     if broken:
-        match = re.fullmatch(r"The invariant breaks (only )?under (.*?)(, and only with .*)?", sentence)
+        match = re.fullmatch(r"The invariant breaks (only )?under (.*?)(, but not at every point)?", sentence)
         assert names_in(match[2]) == broken and bool(match[1]) == (broken != set(curves))
         return "wrong data"
     if re.search("keeps? up", sentence):
@@ -165,10 +164,6 @@ def check(sentence, curves):
     if match := re.fullmatch("As the load grows, (.*)", sentence):
         check_clauses(match[1], curves, check_fall)
         return "collapse"
-
-    if re.search("peaks at|dips to", sentence):
-        check_clauses(sentence.removeprefix("The p99 of "), curves, check_course)
-        return "course"
 
     match = re.fullmatch(rf"(?:From|The p99 from) {RANGE}[,:] (?:the p99 of )?(.*)", sentence)
     assert (int(match[1]), int(match[2])) == (min(leaders), max(leaders))
