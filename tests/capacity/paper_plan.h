@@ -11,7 +11,7 @@ struct paper_question {
     enum planner_variable vary;
     const char *key;       /* for PLANNER_OTHER */
     const char *objective; /* the default is p99 < 100ms */
-    const char *sets[3];
+    const char *sets[5];
     const char *sql;      /* transactions on the table t (id, n), which has row 1 */
     const char *workload; /* a built-in one, or NULL */
 };

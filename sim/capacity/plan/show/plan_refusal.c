@@ -39,12 +39,17 @@ static void add_closest(const struct plan *plan, const struct answer *answer, st
         text_add(out, " (it commits about %.9g of %.9g a second)", plan_refusal_commits(answer), answer->unmet_rate);
         return;
     }
-    if (isnan(answer->metrics[plan->request->objectives[answer->binding].slot])) {
+    const struct objective *objective = &plan->request->objectives[answer->binding];
+    if (isnan(answer->metrics[objective->slot])) {
         text_add(out, " (which it cannot keep up with)");
         return;
     }
 
+    /* Only a value that seems to meet the objectives needs a reason. */
     plan_add_metrics(plan, answer->metrics, out);
+    if (!objective_holds(objective, answer->metrics[objective->slot])) {
+        return;
+    }
     if (answer->saturation == SATURATION_LOCK) {
         text_add(out, ", where %s queues for a lock and may not keep up", answer->queued_type);
     } else if (answer->saturation == SATURATION_CPUS) {
@@ -116,7 +121,8 @@ static bool shows_cause(const struct plan *plan, const struct answer *closest) {
     double measured = closest->metrics[objective->slot];
     bool shows_miss = closest->unmet_rate > 0 || (!isnan(measured) && !objective_holds(objective, measured));
     bool has_limit = answer_limit(closest) != NULL || answer_ends_in_deadlocks(closest);
-    return plan_is_complete(plan) && (shows_miss || (closest->found_once && has_limit));
+    bool has_seemed_to_meet = closest->found_once || closest->failed_checks.count > 0;
+    return plan_is_complete(plan) && (shows_miss || (has_seemed_to_meet && has_limit));
 }
 
 void plan_refusal_add_cause(const struct plan *plan, struct text *out) {
