@@ -171,7 +171,9 @@ static void a_plan_without_an_answer_names_what_failed(void **state) {
     struct answer *answer = paper_set_answer(plan, 0, &(struct answer){0});
     expect_sentences(plan, "Nothing that was tried", "failed its check");
     vector_push(&answer->failed_checks, 100);
-    expect_sentences(plan, "failed its check in longer runs", NULL);
+    expect_sentences(plan, "failed its check in longer runs", "more load");
+    answer->reserve = .1;
+    expect_sentences(plan, "in longer runs with up to 10% more load", NULL);
 
     struct probe failed = {.value = 7, .outcome.end = PROBE_LOST};
     answer->failed = &failed;

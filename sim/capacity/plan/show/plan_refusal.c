@@ -58,6 +58,9 @@ static void add_closest(const struct plan *plan, const struct answer *answer, st
         text_add(out, " and a growing backlog");
     } else if (answer->failed_checks.count > 0) {
         text_add(out, ", which failed its check in longer runs");
+        if (answer->reserve > 0) {
+            text_add(out, " with up to %g%% more load", 100 * answer->reserve);
+        }
     }
 }
 
