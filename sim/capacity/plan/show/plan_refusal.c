@@ -73,19 +73,9 @@ static bool is_met_in_some_replication(const struct plan *plan) {
     return false;
 }
 
-static bool all_may_saturate(const struct plan *plan) {
-    for (size_t i = 0; i < plan->answers.count; i++) {
-        if (plan->answers.items[i].saturation == SATURATION_NONE) {
-            return false;
-        }
-    }
-    return true;
-}
-
 static void add_nothing_found(const struct plan *plan, struct text *out) {
-    bool found_once = is_met_in_some_replication(plan);
     plan_add_finding(plan, out);
-    if (found_once) {
+    if (is_met_in_some_replication(plan)) {
         text_add(out, " in all runs");
     }
     for (size_t i = 0; i < plan->answers.count; i++) {
@@ -98,10 +88,6 @@ static void add_nothing_found(const struct plan *plan, struct text *out) {
     text_add(out, " to ");
     plan_add_value(plan, plan->max, out);
     text_add(out, " (--from, --to).");
-
-    if (found_once && !all_may_saturate(plan)) {
-        text_add(out, " The metrics are means of the replications.");
-    }
 }
 
 static void add_failures(const struct plan *plan, struct text *out) {
