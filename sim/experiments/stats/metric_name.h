@@ -5,6 +5,8 @@
 
 #include "sim/experiments/stats/metrics.h"
 
+#define METRIC_NAME_WATCH_ON_SERVER "If only a server can run its query, add --on"
+
 struct metric_name {
     size_t metric;  /* for metric_at */
     char type[128]; /* empty: all transactions */

@@ -40,5 +40,9 @@ bool objectives_allow_giving_up(const struct objective *objectives, size_t count
 void objective_add(const struct objective *objective, struct text *out);
 /* Adds a value of the metric with its unit: "89.49 ms", "5%", "400/s". */
 void objective_add_amount(size_t metric, double value, struct text *out);
+bool objectives_need_watches(const struct objective *objectives, size_t count);
+bool objective_is_on_jobs(const struct objective *objective);
+/* Whether one of them is on jobs. The user then means the waiting rows as a queue, and not as a stock. */
+bool objectives_declare_queue(const struct objective *objectives, size_t count);
 
 #endif

@@ -118,7 +118,7 @@ void trend_add_warnings(const struct run_spec *spec, const struct run_result *re
     }
 
     struct source_facts source = spec->workload->files.facts(spec->workload_options);
-    for (size_t i = 0; i < source.watch_count; i++) {
+    for (size_t i = 0; i < source.written_watch_count; i++) {
         if (trend_of_watch(result, source.watches[i]).keeps_growing) {
             text_add(warnings, "the watched value `%s` kept growing during the run.\n", source.watches[i]);
         }

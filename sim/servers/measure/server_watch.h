@@ -1,11 +1,20 @@
 /* server_watch.h - asks the server for the values of the marks `-- watch NAME: SELECT ...` during a run.
  *
- * The watches have their own connection, and a slow query delays only the next value. */
+ * The watches have their own connection, and a slow query delays only the next values. The user has not asked for a
+ * derived watch (workloads/sql/sql_queue.h), so it must not disturb the run: it is read less often if it is slow, and is
+ * dropped if it fails. */
 #ifndef CCSIM_SERVERS_MEASURE_SERVER_WATCH_H
 #define CCSIM_SERVERS_MEASURE_SERVER_WATCH_H
 
 #include "sim/core/exec/run.h"
 #include "sim/servers/script/server_script.h"
+
+struct server_watch_query {
+    const struct sql_invariant *mark;
+    int64_t due_ns; /* the time of its next value, since the end of the warm-up */
+    double seeded;  /* its value before the run */
+    size_t values;
+};
 
 struct server_watch {
     /* The caller sets these four. */
@@ -16,12 +25,13 @@ struct server_watch {
 
     struct server_link *link; /* NULL without watches */
     struct text sql;
-    size_t next;    /* the number of the watch that is asked next, or is being asked */
-    int64_t due_ns; /* the time of that question, since the end of the warm-up */
+    VECTOR(struct server_watch_query) queries;
+    struct server_watch_query *next; /* the query that is asked next, or is being asked */
+    int64_t sent_ns;                 /* when it was sent, since the end of the warm-up */
     bool is_busy, has_warned;
 };
 
-/* Connects, and tries each query once. A query that fails or gives no number is a mistake of the script. */
+/* Connects, and tries each query once. A written query that fails or gives no number is a mistake of the script. */
 void server_watch_open(struct server_watch *watch);
 /* Records values until `descriptor` is readable. `start_ns` is the end of the warm-up, on the monotonic clock. */
 void server_watch_until_readable(struct server_watch *watch, int descriptor, int64_t start_ns);

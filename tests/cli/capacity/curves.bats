@@ -59,3 +59,16 @@ right() {
     read -r right _ all _ silent _ _ _ _ needless _ < <(tail -n 1 score)
     ((all == 60 && right >= 58 && silent == 0 && needless <= 4))
 }
+
+@test "ccsim gives all 46 right answers about measured queues" {
+    queues=$root/tests/curves/queues
+    "$queues/score.py" "$ccsim" "$queues" | tee score
+    grep -x '46 of 46 right' score
+}
+
+@test "ccsim gives all 42 right answers about held-out queues" {
+    only_long
+    queues=$root/tests/curves/queues
+    "$queues/score.py" "$ccsim" "$queues/held_out" | tee score
+    grep -x '42 of 42 right' score
+}

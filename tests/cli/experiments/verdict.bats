@@ -64,12 +64,12 @@ simulate() { "$ccsim" run -o r --no-plot -T 20s "$@"; }
     run -1 "$ccsim" plan app.sql --p99 10s --from 1/s --to 1/s --require met
 }
 
-@test "the model ignores a watch, and follows the branches of the set-up" {
+@test "the model skips a watch that only a server can run, and follows the branches of the set-up" {
     hold app.sql 100 $'-- watch dead: SELECT sum(n_dead_tup) FROM pg_stat_user_tables\n-- invariant rows: SELECT count(*) = 1 + :more FROM lamp'
     sed -i '2a \\\if :more\nINSERT INTO lamp VALUES (2, 0);\n\\endif' app.sql
     run -0 simulate app.sql -c 1 --set variables.more=0,1 --require met
-    run -2 simulate app.sql -c 1 --set variables.more=0 --slo 'dead.max < 5'
-    [[ $output == *'needs --on'* ]]
+    run -1 simulate app.sql -c 1 --set variables.more=0 --slo 'dead.max < 5' --require met
+    [[ $output == *'add --on'* ]]
 }
 
 @test "a report draws the types, gives each figure its own title, and omits zeros" {

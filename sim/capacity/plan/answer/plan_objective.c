@@ -7,9 +7,18 @@
 #include "sim/experiments/stats/metrics.h"
 
 bool objective_needs_throughput(const struct objective *objective) {
-    size_t metric = objective->of.metric;
-    bool counts_commits = metric == metric_number("throughput_tps") || metric == metric_number("commits");
-    return counts_commits && !objective->below;
+    bool counts_work = objective_is_on(objective, "throughput_tps") || objective_is_on(objective, "commits") ||
+                       objective_is_on(objective, "jobs_tps");
+    return counts_work && !objective->below;
+}
+
+bool objectives_need_throughput(const struct objective *objectives, size_t count) {
+    for (size_t i = 0; i < count; i++) {
+        if (objective_needs_throughput(&objectives[i])) {
+            return true;
+        }
+    }
+    return false;
 }
 
 bool plan_objectives_are_defined(const struct plan *plan, const struct probe_outcome *outcome, const char *where) {
@@ -19,6 +28,14 @@ bool plan_objectives_are_defined(const struct plan *plan, const struct probe_out
 
     for (size_t i = 0; i < plan->request->objective_count; i++) {
         const struct objective *objective = &plan->request->objectives[i];
+        if (objective_is_on_jobs(objective)) {
+            continue; /* a short run may have no job. The set-up of the plan has checked the SQL */
+        }
+        if (has_commits && objective->of.is_watch && plan->request->server == NULL &&
+            isnan(outcome->metrics[objective->slot])) {
+            fprintf(stderr, "ccsim: `%s': the watch has no value. " METRIC_NAME_WATCH_ON_SERVER "\n", objective->text);
+            return false;
+        }
         if (has_commits && objective->of.metric < columns && isnan(outcome->metrics[objective->of.metric])) {
             const struct metric *metric = metric_at(objective->of.metric);
             fprintf(stderr, "ccsim: `%s': %s is not defined %s: %s\n", objective->text, metric->name, where,

@@ -54,7 +54,7 @@ bool plan_overload_simulate(const struct plan *plan, const struct probe *probe, 
 
 void plan_overload_judge(const struct run_spec *spec, bool has_clients, struct probe_outcome *outcome) {
     outcome->keeps_up &= !has_clients;
-    outcome->piles_up |= !outcome->keeps_up;
+    outcome->piles_up |= !outcome->keeps_up && outcome->mark.kind != MARK_BEHIND;
 
     struct bottleneck_evidence evidence = {.hotspots = &outcome->hotspots};
     bool wastes_work = plan_read_metric(outcome->metrics, "abort_rate") > PLAN_THRASHING_ABORTS ||

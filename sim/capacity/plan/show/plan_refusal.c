@@ -3,6 +3,7 @@
 #include <math.h>
 #include <string.h>
 
+#include "sim/capacity/plan/answer/plan_jobs.h"
 #include "sim/capacity/plan/answer/plan_result.h"
 #include "sim/capacity/plan/show/plan_cure.h"
 #include "sim/capacity/plan/show/plan_number.h"
@@ -37,6 +38,10 @@ static void add_closest(const struct plan *plan, const struct answer *answer, st
     plan_add_value(plan, answer->value, out);
     if (answer->unmet_rate > 0 && !isnan(plan_refusal_commits(answer))) {
         text_add(out, " (it commits about %.9g of %.9g a second)", plan_refusal_commits(answer), answer->unmet_rate);
+        return;
+    }
+    if (plan_jobs_pile_up(plan, answer)) {
+        text_add(out, " (the workers fall behind)");
         return;
     }
     const struct objective *objective = &plan->request->objectives[answer->binding];
@@ -111,7 +116,8 @@ static bool shows_cause(const struct plan *plan, const struct answer *closest) {
     bool shows_miss = closest->unmet_rate > 0 || (!isnan(measured) && !objective_holds(objective, measured));
     bool has_limit = answer_limit(closest) != NULL || answer_ends_in_deadlocks(closest);
     bool has_seemed_to_meet = closest->found_once || closest->failed_checks.count > 0;
-    return plan_is_complete(plan) && (shows_miss || (has_seemed_to_meet && has_limit));
+    return plan_is_complete(plan) &&
+           (shows_miss || plan_jobs_are_limit(plan, closest) || (has_seemed_to_meet && has_limit));
 }
 
 void plan_refusal_add_cause(const struct plan *plan, struct text *out) {
@@ -140,6 +146,9 @@ static bool needs_higher_bound(const struct plan *plan, const struct answer *clo
     if (closest->value < plan->max || !shows_cause(plan, closest)) {
         return false;
     }
+    if (plan->request->varies_workers) {
+        return plan_jobs_pile_up(plan, closest);
+    }
     switch (plan->request->vary) {
     case PLANNER_MPL: return plan_fills_pool(plan, closest);
     case PLANNER_CPUS: return limit != NULL && limit->kind == LOSS_STATION && strstr(limit->name, "CPUs") != NULL;
@@ -152,6 +161,8 @@ static void add_next_plan(const struct plan *plan, const struct answer *closest,
         text_add(out, " The search ended at ");
         plan_add_quantity(plan, plan->max, out);
         text_add(out, ": extend it with --to.");
+    } else if (plan->request->varies_workers && plan_jobs_pile_up(plan, closest)) {
+        text_add(out, " More workers take no more jobs. If they all want the first job, claim it with SKIP LOCKED.");
     } else if (closest->unmet_rate > 0 && plan_is_rate(plan)) {
         text_add(out, " To find a rate that meets the objective, lower --from.");
     } else if (closest->unmet_rate > 0) {
