@@ -17,6 +17,8 @@ struct alone {
     double cpu_ms;
     double pause_ms; /* what the workload adds to system.think_time */
     double rollback_share;
+    /* The standard deviation that redrawn work gives an attempt, as a share of its length. It is that of the type with the most. */
+    double work_spread;
 };
 
 /* Points that differ only in their load have the same model, and share a trial. */

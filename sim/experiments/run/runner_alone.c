@@ -7,6 +7,8 @@
 
 #include "sim/core/base/assertion.h"
 #include "sim/experiments/analysis/alone.h"
+#include "sim/experiments/analysis/redrawn.h"
+#include "sim/experiments/results/reload.h"
 #include "sim/experiments/run/runner_private.h"
 
 struct alone_jobs {
@@ -34,13 +36,26 @@ static void skip(void *context, size_t job, int wait_status) {
     (void)wait_status;
 }
 
+static void find_redrawn(const struct cells *summary, const struct alone_trials *trials, struct runner *runner) {
+    size_t next = 0;
+    for (struct cells_row row = {summary, 1}; row.row < summary->rows; row.row++) {
+        struct point point;
+        if (!reload_find_point(summary, row.row, runner->experiment, &next, &point)) {
+            continue;
+        }
+        if (redrawn_matters_at(runner->experiment, point.number, row, alone_trials_find(trials, row))) {
+            note_points_add(&runner->verdict.redrawn, point.number);
+        }
+        point_free(&point);
+    }
+}
+
 json_t *runner_try_alone(struct runner *runner) {
     if (runner_is_measuring(runner) || runner->facts->points > RESULTS_REPORT_POINTS) {
         return NULL;
     }
     struct csv summary = results_read(&runner->results.summary);
     struct alone_jobs jobs = {runner->experiment, alone_trials_plan(runner->experiment, &summary.cells)};
-    csv_free(&summary);
 
     struct workers_order order = {.jobs = jobs.trials.count,
                                   .workers = MAX(runner_workers(runner), 1),
@@ -51,6 +66,9 @@ json_t *runner_try_alone(struct runner *runner) {
     if (order.jobs > 0 && workers_run(&order) == WORKERS_INTERRUPTED) {
         raise(SIGINT); /* it stays blocked until the finished runs are written */
     }
+
+    find_redrawn(&summary.cells, &jobs.trials, runner);
+    csv_free(&summary);
 
     json_t *stored = alone_trials_json(&jobs.trials);
     alone_trials_free(&jobs.trials);

@@ -135,13 +135,13 @@ mix() {
 
 @test "retries shorten a random pause in the user's own transaction" {
     mix occ 1 'r(t 1) think(exp(5ms)) w(t 1, +=1)'
-    says 'short attempts commit' simulate in.ini
+    says 'retries draw new times' simulate in.ini
     mix occ 1 'r(t 1) think(5ms) w(t 1, +=1)'
-    omits 'short attempts commit' simulate in.ini
+    omits 'retries draw new times' simulate in.ini
 
     printf '%s\n' 'CREATE TABLE t (id int PRIMARY KEY, v int);' 'INSERT INTO t VALUES (1, 0);' '-- transaction a' \
         'UPDATE t SET v = v + 1 WHERE id = 1; -- cost: exp(10ms)' >in.sql
-    says 'short attempts commit' simulate in.sql -a occ
+    says 'retries draw new times' simulate in.sql -a occ
 }
 
 @test "MariaDB: a queue with SKIP LOCKED" {
