@@ -26,7 +26,7 @@ static const struct {
     {"no-wait", {"Never wait", LOOK_BROWN}},
     {"wait-die", {"Older waits", LOOK_SKY}},
     {"wound-wait", {"Younger waits", LOOK_PINK}},
-    {"bamboo", {"Early release", LOOK_INK}},
+    {"bamboo", {"Unlock before the commit", LOOK_INK}},
     {"escrow", {"Escrow", LOOK_GREEN}},
     {"plor", {"Locks, late writes", LOOK_VIOLET}},
     {"wait-depth", {"Short wait chains", LOOK_GREEN}},
