@@ -142,7 +142,7 @@ static void a_deadlock_that_stalls_the_load_is_its_limit_even_if_the_run_recover
         assert_int_equal(answer.overload_has_deadlocks, stalls);
     }
 
-    struct answer clients = {.can_collapse = true};
+    struct answer clients = {.clients_collapse = true};
     plan_note_overload(&recovered, &clients);
     assert_true(clients.overload_has_deadlocks);
 }

@@ -19,3 +19,9 @@ load ../common
     [ "$pool" -le 8 ]
     "$ccsim" run "${load[@]}" --pool "$pool" -T 1000 --require met --no-plot -q
 }
+
+@test "the answers to related questions fit together" {
+    only_long
+    python3 "$root/tests/capacity/plan_properties.py" "$ccsim" "${CCSIM_SEED:-1}" 3 | tee checks
+    tail -n 1 checks | grep '^violations=0 '
+}
