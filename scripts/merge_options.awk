@@ -1,4 +1,4 @@
-# Turns the output of `ccsim help --options-markdown` into docs/reference/options.md.
+# Turns the output of `ccsim help --options-markdown` into docs/lookup/options.md.
 # An option that an earlier section has described loses its row. A sentence below the table names that section and the default.
 BEGIN { FS = " [|] " }
 

@@ -1,7 +1,7 @@
 /* storm_steps.h - lists what the transactions of a violation did, in the order of time.
  *
  * A cycle alone is no schedule: the fault may depend on when a transaction began, or on its other statements. So the
- * world runs again and records its history (docs/reference/history-format.md). */
+ * world runs again and records its history (docs/lookup/history-format.md). */
 #ifndef CCSIM_STORM_STORM_STEPS_H
 #define CCSIM_STORM_STORM_STEPS_H
 

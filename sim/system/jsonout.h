@@ -1,4 +1,4 @@
-/* jsonout.h - helpers for the output of --json (docs/reference/json.md). */
+/* jsonout.h - helpers for the output of --json (docs/lookup/json.md). */
 #ifndef CCSIM_SYSTEM_JSONOUT_H
 #define CCSIM_SYSTEM_JSONOUT_H
 

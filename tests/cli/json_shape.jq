@@ -1,4 +1,4 @@
-# Prints each difference between the input objects and the table under $heading in $page (docs/reference/json.md).
+# Prints each difference between the input objects and the table under $heading in $page (docs/lookup/json.md).
 
 def objects_in($path): reduce ($path | split("."))[] as $key (.; [.[][$key] | (arrays[], .) | objects]);
 

@@ -11,7 +11,7 @@ plan() { "$ccsim" plan "$@" --on "$url" -q --vary system.terminals --to 1 --sear
     printf '[experiment]\nalgorithm = postgres\nwarmup = 0\nduration = 1s\ncalibrate = no\n' >costs.ini
     plan costs.ini app.sql --slo 'add.commits >= 0' --require met --json -o out >answer
     jq -e '.confirmed and .value == 1 and .server.predicted == 1 and (.server.runs[-1] | .check and .met)' answer
-    jq .server answer | jq -nr --arg heading 'plan: server' --rawfile page "$root/docs/reference/json.md" -f "$root/tests/cli/json_shape.jq" |
+    jq .server answer | jq -nr --arg heading 'plan: server' --rawfile page "$root/docs/lookup/json.md" -f "$root/tests/cli/json_shape.jq" |
         diff /dev/null -
     [ "$(grep -c '<circle' out/plan.html)" = "$(jq '.server.runs | length' answer)" ]
     run -1 grep -F "$server_folder" answer out/plan.html

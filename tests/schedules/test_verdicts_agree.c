@@ -149,7 +149,7 @@ static bool ran_as_written(const struct play *play) {
     return !can_see_other_values(play->schedule) && !relies_on_lost_change(play->schedule);
 }
 
-/* Only `check` has the note on increments (docs/reference/verdicts.md). */
+/* Only `check` has the note on increments (docs/lookup/verdicts.md). */
 static size_t count_shared_caveats(const struct verdict *verdict) {
     size_t shared = 0;
     for (size_t i = 0; i < verdict->caveats.count; i++) {

@@ -1,4 +1,4 @@
-/* brute.h - a reference for the judge of schedules, written from the definitions (docs/reference/verdicts.md) word for word: loops
+/* brute.h - a reference for the judge of schedules, written from the definitions (docs/lookup/verdicts.md) word for word: loops
  * over all pairs, triples and quadruples of operations, all cycles, all permutations. It shares no code with what it
  * checks; fit for a handful of transactions. */
 #ifndef CCSIM_TESTS_SUPPORT_BRUTE_H

@@ -109,7 +109,7 @@ static const struct option type_rows[] = {
      "the latest new id. `let NAME[3]` draws three different rows. Append `not a` to exclude the row of variable a, "
      "or `sorted` to sort the rows"},
     {"steps", OPTION_TEXT, 0, "r(account a) w(account a, $a+1)", 0, 0, NULL, OPTION_REQUIRED,
-     "the steps that a transaction of this type runs, in order. See docs/reference/transactions.md"},
+     "the steps that a transaction of this type runs, in order. See docs/lookup/transactions.md"},
 };
 static const struct option invariant_rows[] = {
     {"level", OPTION_CHOICE, offsetof(struct invariant_settings, level), "ser", 0, 0, level_choices, 0,

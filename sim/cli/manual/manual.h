@@ -1,5 +1,5 @@
 /* manual.h - the reference manual, made from the tables that the program itself runs on, so that it cannot be stale:
- * entries for `ccsim help`, and the pages options.md, metrics.md and functions.md of docs/reference. */
+ * entries for `ccsim help`, and the pages options.md, metrics.md and functions.md of docs/lookup. */
 #ifndef CCSIM_CLI_MANUAL_MANUAL_H
 #define CCSIM_CLI_MANUAL_MANUAL_H
 

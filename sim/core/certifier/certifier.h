@@ -128,7 +128,7 @@ void certifier_free(struct certifier *certifier);
 void certifier_table(struct certifier *certifier, int table, const char *name);
 /* Reports that the keys of a named table mean nothing to a user. A witness then leaves them out. */
 void certifier_hide_keys(struct certifier *certifier, int table);
-/* Writes all reported events to a history file (docs/reference/history-format.md). NULL turns this off. The caller closes the
+/* Writes all reported events to a history file (docs/lookup/history-format.md). NULL turns this off. The caller closes the
  * file. */
 void certifier_record(struct certifier *certifier, FILE *file);
 

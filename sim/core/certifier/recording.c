@@ -1,4 +1,4 @@
-/* recording.c - writes the certifier's events to a history file, one per line (docs/reference/history-format.md). */
+/* recording.c - writes the certifier's events to a history file, one per line (docs/lookup/history-format.md). */
 #include "sim/core/certifier/recording.h"
 
 #include <inttypes.h>

@@ -1,5 +1,5 @@
 /* recording.h - writes and judges history files, which list the events of a run, one per line
- * (docs/reference/history-format.md). */
+ * (docs/lookup/history-format.md). */
 #ifndef CCSIM_CORE_CERTIFIER_RECORDING_H
 #define CCSIM_CORE_CERTIFIER_RECORDING_H
 

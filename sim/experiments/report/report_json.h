@@ -1,4 +1,4 @@
-/* report_json.h - prints the summary of a results folder as one JSON object (docs/reference/json.md). */
+/* report_json.h - prints the summary of a results folder as one JSON object (docs/lookup/json.md). */
 #ifndef CCSIM_EXPERIMENTS_REPORT_REPORT_JSON_H
 #define CCSIM_EXPERIMENTS_REPORT_REPORT_JSON_H
 

@@ -1,7 +1,7 @@
 /* judge.h - judges a written schedule. The steps run in the written order, on one version of each row.
  *
  * Serializability refers to the committed projection: uncommitted transactions and undone writes make no edges.
- * docs/reference/verdicts.md has the definitions. View-serializability needs an exhaustive search and is not judged above
+ * docs/lookup/verdicts.md has the definitions. View-serializability needs an exhaustive search and is not judged above
  * JUDGE_VIEW_MAX transactions. All other tests take nearly linear time in the number of steps. */
 #ifndef CCSIM_SCHEDULES_JUDGE_JUDGE_H
 #define CCSIM_SCHEDULES_JUDGE_JUDGE_H

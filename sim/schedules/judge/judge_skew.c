@@ -1,5 +1,5 @@
 /* judge_skew.c - finds lost update (P4), read skew (A5A) and write skew (A5B). See Berenson et al. 1995 and
- * docs/reference/verdicts.md.
+ * docs/lookup/verdicts.md.
  *
  * P4 is found row by row: T2 writes the row between T1's first read and a write of T1 that replaces the
  * value. A write such as w1(x,+=1) builds on the value instead, and w1(x,$x+1) builds on T1's latest read.

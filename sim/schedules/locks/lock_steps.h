@@ -2,7 +2,7 @@
  *
  * Every lock step counts as granted where it stands. A commit or rollback releases the transaction's locks, except
  * those that a later step unlocks. A lock that is still held when the schedule ends breaks no rule.
- * docs/reference/verdicts.md has the definitions. */
+ * docs/lookup/verdicts.md has the definitions. */
 #ifndef CCSIM_SCHEDULES_LOCKS_LOCK_STEPS_H
 #define CCSIM_SCHEDULES_LOCKS_LOCK_STEPS_H
 

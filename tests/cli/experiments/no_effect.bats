@@ -98,7 +98,7 @@ END
 @test "under every algorithm, the noted costs change no result" {
     costs=(cost.{cpu_lock,cpu_detect,cpu_validate,cpu_hop,cpu_purge,deadlock}'=exp(100us)' 'system.rows_per_page=2')
     count=0
-    mapfile -t algorithms < <(sed -n '/^# Algorithms/,$s/^## \[\(.*\)\]$/\1/p' "$root/docs/reference/options.md")
+    mapfile -t algorithms < <(sed -n '/^# Algorithms/,$s/^## \[\(.*\)\]$/\1/p' "$root/docs/lookup/options.md")
     workloads=('ycsb workload.rows=40 workload.requests=4 workload.scan_fraction=10% workload.scan_length=5')
     [ -z "${CCSIM_LONG:-}" ] || workloads+=('phantom workload.keys=4')
     for algorithm in "${algorithms[@]}"; do

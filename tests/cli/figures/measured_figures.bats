@@ -193,7 +193,7 @@ TEXT
     "$ccsim" report $m --table text >table
     [[ "$(cat printed)" == *"$(cat table)"* ]]
     "$ccsim" run c.ini --on sqlite -o out --json >answer
-    jq -nr --arg heading 'run, merge, report' --rawfile page "$root/docs/reference/json.md" \
+    jq -nr --arg heading 'run, merge, report' --rawfile page "$root/docs/lookup/json.md" \
         -f "$BATS_TEST_DIRNAME/../json_shape.jq" answer | diff - <(printf '%s: no object\n' comparisons limits verdict)
     m=out/measured/set-aside/1
     [ "$(drawn 0)" = "$(awk -F, '$3 == 1 { printf "%s %g;", $4, $8 }' out/summary.csv)" ]

@@ -25,10 +25,8 @@ has_no_dead_link() {
         grep -qF "]($page)" README.md || { echo "no link to $page" && false; }
     done
     cd docs/reference
-    for page in *.md */*.md ../contributing/*.md; do
-        index=README.md
-        [ "$page" != upgrading-0.x.md ] || index=upgrading.md # few readers need the steps for 0.x
-        [ "$page" = README.md ] || grep -qF "]($page)" "$index" || { echo "no link to $page" && false; }
+    for page in *.md */*.md ../lookup/*.md ../contributing/*.md; do
+        [ "$page" = README.md ] || grep -qF "]($page)" README.md || { echo "no link to $page" && false; }
     done
     diff /dev/null <(LC_ALL=C find .. -name '*[A-Z]*' ! -name README.md)
 }

@@ -4,7 +4,7 @@
 load ../common
 
 setup() {
-    manual=$root/docs/reference/history-format.md
+    manual=$root/docs/lookup/history-format.md
     cd "$BATS_TEST_TMPDIR" || return 1
     cat >h.ini <<'END'
 [experiment]

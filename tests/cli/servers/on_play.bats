@@ -72,7 +72,7 @@ TEXT
     [ "${lines[-1]}" = "prediction:    3 differences" ]
     run -1 "$ccsim" play wait.sql differs.sql --on sqlite --json
     [ "$(jq -c '[.differences[].step]' <<<"$output")" = $'[]\n[1,2,null]' ]
-    jq -nr --arg heading 'play FILE.sql' --rawfile page "$root/docs/reference/json.md" -f "$BATS_TEST_DIRNAME/../json_shape.jq" <<<"$output" |
+    jq -nr --arg heading 'play FILE.sql' --rawfile page "$root/docs/lookup/json.md" -f "$BATS_TEST_DIRNAME/../json_shape.jq" <<<"$output" |
         diff /dev/null -
 }
 

@@ -1,7 +1,7 @@
 /* option.h - the declaration of options.
  *
  * A module lists its options in one table: name, type, field, default, bounds, choices and help. The parser, `ccsim
- * help`, docs/reference/options.md, the manifest and the fuzzing dictionary all use this table. Defaults are written as a user
+ * help`, docs/lookup/options.md, the manifest and the fuzzing dictionary all use this table. Defaults are written as a user
  * would type them and are parsed, so they always agree with the documentation. */
 #ifndef CCSIM_CORE_BASE_OPTION_OPTION_H
 #define CCSIM_CORE_BASE_OPTION_OPTION_H

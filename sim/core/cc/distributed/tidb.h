@@ -11,7 +11,7 @@
  *  1. A read ignores a write only if that write will get a commit timestamp above the timestamp of the read.
  *  2. A timestamp that the oracle issues after a commit point exceeds the timestamp of that commit.
  * Paper: Peng and Dabek, "Large-scale incremental processing using distributed transactions and notifications" (2010).
- * Differs from the product: see docs/reference/engines/tidb.md. With one site, timestamps take no time. The commit point then
+ * Differs from the product: see docs/lookup/tidb.md. With one site, timestamps take no time. The commit point then
  * takes the commit timestamp, so readers ignore prewrites. */
 #ifndef CCSIM_CORE_CC_DISTRIBUTED_TIDB_H
 #define CCSIM_CORE_CC_DISTRIBUTED_TIDB_H

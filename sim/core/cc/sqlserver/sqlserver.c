@@ -9,7 +9,7 @@
  *   ser        key-range locks to the end      under key-range locks, held to the end
  *
  * A write then takes X on each row that it changes. Queues are relaxed FIFO (sim/core/kit/lock/lock.h). A monitor finds deadlocks
- * (sim/core/kit/lock/deadlock_monitor.h). docs/reference/engines/sqlserver.md has all rules.
+ * (sim/core/kit/lock/deadlock_monitor.h). docs/lookup/sqlserver.md has all rules.
  *
  * Invariant: an uncommitted version belongs to the holder of X on its key or its table.
  * Sources: Microsoft, "Transaction locking and row versioning guide", "Deadlocks guide" and "Table hints"; Kleppmann,

@@ -1,4 +1,4 @@
-/* recording_sites.c - reads the lines that only the history of a distributed run has (docs/reference/history-format.md). */
+/* recording_sites.c - reads the lines that only the history of a distributed run has (docs/lookup/history-format.md). */
 #include <string.h>
 
 #include "sim/core/certifier/replay/recording_reader.h"
@@ -114,5 +114,5 @@ bool reader_take_distributed_event(struct reader_state *state, const char *word)
             }
         }
     }
-    return reader_fail(state, "unknown event. See docs/reference/history-format.md");
+    return reader_fail(state, "unknown event. See docs/lookup/history-format.md");
 }
