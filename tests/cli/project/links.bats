@@ -31,9 +31,13 @@ has_no_dead_link() {
     diff /dev/null <(LC_ALL=C find .. -name '*[A-Z]*' ! -name README.md)
 }
 
+@test "the reference has at most 50,000 words" {
+    [ "$(find "$root/docs/reference" -name '*.md' -exec cat {} + | wc -w)" -le 50000 ]
+}
+
 @test "each page that a message, a comment or a script names exists" {
     cd "$root"
-    pages=$(grep -rIohE --exclude-dir=node_modules --exclude=ccsim.html '\bdocs/[A-Za-z0-9_/-]+\.(md|png|svg)' \
+    pages=$(grep -rIohE --exclude-dir=node_modules --exclude=ccsim.html '\bdocs/[A-Za-z0-9_/.-]+\.(md|png|svg)' \
         Makefile sim workloads configs scripts page | sort -u)
     [ "$(wc -l <<<"$pages")" -ge 20 ]
     for page in $pages; do
