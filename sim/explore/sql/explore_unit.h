@@ -5,6 +5,15 @@
  *   2. It stands in an \if on such a variable, and does not test the column again.
  *   3. It puts a constant into a column that the read tested or returned. The log of an ORM shows no more than that.
  *
+ * These patterns are usually correct, and form no unit:
+ *   - The write matches no row, and no other write depends on the read. Optimistic locking detects a conflict in this way.
+ *   - The write tests the condition again, or is an upsert on the key that was read.
+ *   - The session reads the row again with a lock before it writes.
+ *   - The write stores a constant in a timestamp column, which the read returned but did not test.
+ *
+ * Two writes are one unit only if the second runs because the first matched no row, or if it overwrites a value that the
+ * first has returned with RETURNING.
+ *
  * A request as a whole is no unit, because most correct requests would then be accused. */
 #ifndef CCSIM_EXPLORE_SQL_EXPLORE_UNIT_H
 #define CCSIM_EXPLORE_SQL_EXPLORE_UNIT_H
