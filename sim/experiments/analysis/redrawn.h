@@ -12,7 +12,7 @@
 
 /* Whether the premise can matter at this abort rate. If not, no trial is needed. */
 bool redrawn_is_frequent(const struct run_spec *spec, double abort_rate);
-/* `alone` is the point's trial. Without one, as with several sites, the time of a row stands for the attempt. */
+/* `alone` is the point's trial. Without one, as with several sites, the time of a row must vary widely. */
 bool redrawn_matters(const struct run_spec *spec, double abort_rate, const struct alone *alone);
 /* Like redrawn_matters, for a point and its row of the summary. */
 bool redrawn_matters_at(const struct experiment *experiment, size_t point, struct cells_row means,

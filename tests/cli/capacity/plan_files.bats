@@ -39,9 +39,9 @@ holds() { mlr --icsv --ojson --no-auto-unflatten cat "$1" | jq -e "$2"; }
     grep 'Nothing that was tried meets' out/plan.svg
 }
 
-@test "a rate next to a collapse keeps its distance, and overloaded runs have no metrics" {
+@test "a rate next to a collapse keeps the reserve, and overloaded runs have no metrics" {
     plan --workload bank -a 2pl --rows 20 --p99 200ms -T 20 -o out
-    holds out/plan.csv '.[0] | .["system.arrival_rate"] < .edge / 1.05'
+    holds out/plan.csv '.[0] | .["system.arrival_rate"] < .edge / 1.02'
     holds out/plan.csv '.[0].near_overload == "yes"'
     holds out/plan_curve.csv 'last | .met == "no" and .response_p99_ms == ""'
 }

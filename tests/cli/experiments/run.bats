@@ -164,7 +164,7 @@ wait_for_file() {
 
 @test "no progress where stderr is no terminal" {
     small -o out >table 2>progress
-    absent -v '^ccsim: warning: ' progress
+    absent -vE '^ccsim: (warning|note): ' progress
 }
 
 @test "progress with a time on a terminal" {

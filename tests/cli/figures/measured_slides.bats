@@ -54,7 +54,7 @@ cell() { mlr --icsv --onidx filter "\${variables.optimistic} == 1 && \${system.t
     grep -q fitted both.svg
     "$ccsim" plot measured --no-prediction --title Mine --size slide -o alone.svg
     absent -iE 'fitted|simulat' alone.svg
-    grep -q 'Commits did not wait for the disk' alone.svg
+    sed -n 's/.*<text>\(.*\)<.text>/\1/p' alone.svg | tr '\n' ' ' | grep -q 'Commits did not wait for the disk'
     grep -q '>Measured: clients pause 20 ms; retries after 30 ms<' alone.svg
 }
 
