@@ -143,13 +143,14 @@ static void audit_finds_what_is_missing(void **state) {
     expect_bank_audit(&world, LEVEL_SI,
                       "2 of 3 committed audits saw a wrong total, the first one 9993 instead of 10000");
     world.store.tables[0].committed_sum = 10001;
-    expect_bank_audit(&world, LEVEL_RC,
-                      "the accounts hold 10001 in all instead of 10000; 2 of 3 committed audits saw a wrong total, the "
-                      "first one 9993 instead of 10000");
+    expect_bank_audit(
+        &world, LEVEL_RC,
+        "the accounts hold 10001 in all instead of 10000, so 1 was created; 2 of 3 committed audits saw a wrong total, the "
+        "first one 9993 instead of 10000");
     rehearsal_close(&world);
     rehearsal_open(&world, "bank", "rows=10");
     world.store.tables[0].committed_sum = 9000;
-    expect_bank_audit(&world, LEVEL_SI, "the accounts hold 9000 in all instead of 10000");
+    expect_bank_audit(&world, LEVEL_SI, "the accounts hold 9000 in all instead of 10000, so 1000 was lost");
     rehearsal_close(&world);
     rehearsal_open(&world, "bank",
                    "rows=10 audit_fraction=1 rollback=1"); /* an audit that does not commit saw nothing */

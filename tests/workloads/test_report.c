@@ -110,7 +110,7 @@ static void the_audit_finds_wrong_reports(void **state) {
     world.store.tables[0].committed_sum = 9999;
     expect_broken(
         &world, LEVEL_RC,
-        "the accounts hold 9999 in all instead of 10000; 2 of 3 committed reports saw a wrong total, the first "
+        "the accounts hold 9999 in all instead of 10000, so 1 was lost; 2 of 3 committed reports saw a wrong total, the first "
         "one 10007 instead of 10000");
     rehearsal_close(&world);
 }
