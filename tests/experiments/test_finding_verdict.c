@@ -10,6 +10,10 @@
 #define RACE                "\"result\": \"race\""
 #define DIFFERS             "\"result\": \"differs\""
 #define PARTIAL             "\"result\": \"same\", \"partial\": true"
+#define VERSION(name, word, metric, change)                                                                   \
+    "{\"version\": \"" name "\", \"verdict\": \"" word "\", \"metric\": \"" metric "\", \"change\": " #change \
+    ", \"point\": \"algorithm=2pl clients=1\"}"
+#define TPS(name, word, change) VERSION(name, word, "throughput_tps", change)
 
 /* The figure shows clients=1, and hides clients=2. */
 static const struct {
@@ -27,6 +31,15 @@ static const struct {
     {GOAL("a", "met"), FASTER(PARTIAL), "The work may differ. R is met. It is faster"},
     {"", FASTER(DIFFERS) "," FASTER(PARTIAL), "The work differs. The new version: faster at 2 of 2 points"},
     {"", FASTER(RACE) "," FASTER(DIFFERS), "The new version has a race. The new version: faster at 2 of 2 points"},
+    {"", TPS("a", "slower", -0.65) "," TPS("b", "faster", 0.6) "," TPS("c", "faster", 3.1),
+     "Faster than 2pl: c by 310%, b by 60%. Slower: a by 65%"},
+    {"", TPS("a", "faster", 0.6) "," VERSION("b", "faster", "response_mean_ms", -0.5),
+     "Faster than 2pl: b by 50%, a by 60%"},
+    {"", TPS("a", "not comparable", 9) "," TPS("b", "no difference shown", 0.01),
+     "No difference shown from 2pl: b. Not comparable: a"},
+    {"", TPS("a", "slower", null) "," TPS("b", "slower", -0.004), "Slower than 2pl: b by 0.4%, a"},
+    {"", TPS("a", "slower", -0.1) "," TPS("a", "faster", 0.1) "," TPS("b", "faster", 0.2) "," TPS("b", "faster", 0.3),
+     "Faster than 2pl with 1 client: b by 30%, a by 10%"},
 };
 
 static void the_line_names_the_worst_result_that_is_shown(void **state) {
@@ -35,7 +48,7 @@ static void the_line_names_the_worst_result_that_is_shown(void **state) {
     struct experiment_request request = {
         .files = &name,
         .file_count = 1,
-        .text = "[experiment]\nalgorithm = 2pl\nduration = 1s\n[sweep]\nsystem.terminals = 1, 2\n"
+        .text = "[experiment]\nalgorithm = 2pl occ\ncompare = 2pl\nduration = 1s\n[sweep]\nsystem.terminals = 1, 2\n"
                 "[workload]\nname = hot_row\n[cost]\ncpu_access = 1ms\n"};
     SCOPED_TEXT(errors);
     struct experiment *experiment = experiment_load(&request, &errors);

@@ -143,3 +143,27 @@ noisy() { printf '%s\n' 'CREATE TABLE lamp (id int PRIMARY KEY);' '-- transactio
     sed 's/ FOR SHARE//' locks.sql >reads.sql
     "$ccsim" run locks.sql --against reads.sql --rate 100 --clients.report 1 -T 3 -j1 --no-plot | grep 'faster (mean response'
 }
+
+@test "several versions are compared with the first, and the slide ranks them" {
+    hold old.sql 100
+    hold long.sql 200
+    hold short.sql 50
+    mkdir other
+    hold other/short.sql 80
+    "$ccsim" run old.sql --against long.sql --against short.sql --against other/short.sql -c 2 -T 20s -o r --json >json
+    jq -e '.verdict.differences | map([.version, .verdict]) == [["long", "slower"], ["short", "faster"], ["file4", "faster"]]' json
+    grep -E 'Faster than old: short by 9[0-9]%, file4 by 2[0-9]%' r/overview.svg
+    run -1 simulate old.sql --against short.sql --against long.sql -c 2 --require 'loss < 5%'
+    run -2 simulate old.sql --against short.sql --against postgres
+}
+
+@test "a slower type is in the JSON, and only its own limit fails the check" {
+    hold old.sql 100 $'-- transaction look\nSELECT n FROM lamp;'
+    hold new.sql 100 $'-- transaction look\nSELECT n FROM lamp; -- cost: 2ms'
+    simulate old.sql --against new.sql -c 2 --require 'loss < 5%' --json >json
+    jq -e '.verdict.differences[0].slower_types | length == 1 and .[0].type == "look" and .[0].low > 3' json
+    run -1 simulate old.sql --against new.sql --rate 8 --require 'look.mean loss < 200%'
+    run -0 simulate old.sql --against new.sql --rate 8 --require 'Flip.p50 LOSS <= 50%'
+    run -2 simulate old.sql --against new.sql --require 'look.aborts loss < 50%'
+    run -2 simulate old.sql --require 'look.p99 loss < 50%'
+}
