@@ -3,6 +3,7 @@
 
     compare.py measure CCSIM DRIVER FOLDER    measures all points, and writes engines.csv and overview.svg
     compare.py stored CCSIM FILE              compares ccsim with the measurements of an earlier engines.csv
+    compare.py draw CCSIM FILE PICTURE        draws the overview of an earlier engines.csv again
 """
 import collections
 import concurrent.futures
@@ -68,7 +69,8 @@ def measure(driver, point, cpus):
     return metrics_of(next(csv.DictReader(output.splitlines())))
 
 
-def simulate(ccsim, point, runs):
+def flags_of(point):
+    """The point's settings, without its algorithm, its clients and its length."""
     def ms(amount):
         return f"{float(amount) * float(point.scale):g}ms"
 
@@ -86,13 +88,21 @@ def simulate(ccsim, point, runs):
     else:
         flags += f" --delay exp({ms(point.delay)})"
 
-    flags += (f" -a {ALGORITHMS[point.engine]} -c {point.clients} --cpus {int(point.cpus) or 'unlimited'} --log-force 0"
-              f" --think-time exp({ms(20)}) --round-trip exp({ms(2 if point.workload == 'bank' else 0.1)})"
-              f" --warmup {point.warmup}s -T {point.duration} --runs {runs} --certify no -j1 -q --no-plot")
+    return (f"{flags} --cpus {int(point.cpus) or 'unlimited'} --log-force 0"
+            f" --think-time exp({ms(20)}) --round-trip exp({ms(2 if point.workload == 'bank' else 0.1)})")
+
+
+def call(*command):
+    done = subprocess.run(command, capture_output=True, text=True, check=False)
+    if done.returncode != 0:
+        sys.exit(f"{' '.join(map(str, command))}\n{done.stderr}")
+
+
+def simulate(ccsim, point, runs):
+    flags = (f"{flags_of(point)} -a {ALGORITHMS[point.engine]} -c {point.clients}"
+             f" --warmup {point.warmup}s -T {point.duration} --runs {runs} --certify no -j1 -q --no-plot")
     with tempfile.TemporaryDirectory() as folder:
-        done = subprocess.run([ccsim, "run", *flags.split(), "-o", folder], capture_output=True, text=True, check=False)
-        if done.returncode != 0:
-            sys.exit(f"ccsim run {flags}\n{done.stderr}")
+        call(ccsim, "run", *flags.split(), "-o", folder)
         with open(f"{folder}/summary.csv", encoding="utf-8") as file:
             return metrics_of(next(csv.DictReader(file)))
 
@@ -154,7 +164,35 @@ def print_counts(name, results):
     print(f"{name}:", ", ".join(f"{sum(oks)} of {len(oks)} {criterion}" for criterion, oks in results.items() if oks))
 
 
-def write_files(folder, measured, simulated, is_busy):
+def title_of(curves, is_busy):
+    """The title states the finding only if the measurements show it."""
+    if is_busy:
+        return "A hot row on RocksDB, disturbed by a busy machine"
+    kept = {algorithm: curve[64][0] / max(tps for tps, *_ in curve.values()) for algorithm, curve in curves.items()}
+    if kept["2pl"] > 0.75 and kept["occ"] < 0.33:
+        return "On RocksDB too, optimistic collapses and locking holds"
+    return "A hot row on RocksDB"
+
+
+def draw(ccsim, measured, picture, is_busy):
+    """Draws RocksDB's hot row on two real CPUs as an overlay of the simulation."""
+    shown = [point for point in measured if point.work == "burn" and int(point.cpus) == 2 and str(point.delay) == "30"]
+    curves = {algorithm: {int(point.clients): measured[point] for point in shown if point.engine == f"rocksdb-{algorithm}"}
+              for algorithm in ("2pl", "occ")}
+    caption = "Nothing is fitted. RocksDB runs in memory, and its driver burns the CPU time that the model assumes."
+
+    with tempfile.TemporaryDirectory() as folder:
+        with open(f"{folder}/RocksDB.csv", "w", encoding="utf-8") as file:
+            table = csv.writer(file)
+            table.writerow(["algorithm", "clients", *METRICS])
+            table.writerows([algorithm, clients, *values] for algorithm, curve in curves.items() for clients, values in curve.items())
+        call(ccsim, "run", *flags_of(shown[0]).split(), "-a", "2pl,occ", "--set", "2pl.victim=requester",
+             "-c", ",".join(map(str, curves["occ"])), "--overlay", file.name, "--no-plot", "-o", f"{folder}/results")
+        picture.unlink(missing_ok=True)
+        call(ccsim, "plot", f"{folder}/results", "--title", title_of(curves, is_busy), "--set", f"caption={caption}", "-o", picture)
+
+
+def write_files(ccsim, folder, measured, simulated, is_busy):
     folder.mkdir(parents=True, exist_ok=True)
     with open(folder / "engines.csv", "w", encoding="utf-8") as file:
         table = csv.writer(file, lineterminator="\n")
@@ -162,16 +200,15 @@ def write_files(folder, measured, simulated, is_busy):
         for point, values in measured.items():
             table.writerow([*point, *(f"{value:.5g}" for value in values + simulated[point])])
 
-    script = pathlib.Path(__file__).resolve().with_name("overview.gp")
-    subprocess.run(["gnuplot", "-d", "-e", f"is_busy = {int(is_busy)}", script], cwd=folder, check=True)
+    draw(ccsim, measured, folder / "overview.svg", is_busy)
     print(f"Wrote {folder}/engines.csv and overview.svg.")
 
 
-def conclude(folder, measured, simulated, busy_share):
+def conclude(ccsim, folder, measured, simulated, busy_share):
     """Returns the exit code."""
     for work, name in ("burn", "The hot row on real CPUs"), ("sleep", "All workloads with sleeping work"):
         print_counts(name, count([point for point in measured if point.work == work], measured, simulated))
-    write_files(folder, measured, simulated, busy_share > BUSY_SHARE)
+    write_files(ccsim, folder, measured, simulated, busy_share > BUSY_SHARE)
 
     print(f"Other programs took up to {busy_share:.0%} of the CPUs.")
     if busy_share > BUSY_SHARE:
@@ -186,7 +223,7 @@ def conclude(folder, measured, simulated, busy_share):
 def check_engines(ccsim, driver, folder):
     simulated = {point: simulate(ccsim, point, runs=10) for point in sleeping_points() + burning_points(1) + burning_points(2)}
     measured, busy_share = measure_all(driver)
-    return conclude(pathlib.Path(folder), measured, simulated, busy_share)
+    return conclude(ccsim, pathlib.Path(folder), measured, simulated, busy_share)
 
 
 def read_stored(path, prefix):
@@ -212,4 +249,6 @@ if __name__ == "__main__":
         sys.exit(check_engines(*sys.argv[2:]))
     if sys.argv[1:2] == ["stored"] and len(sys.argv) == 4:
         sys.exit(check_stored(*sys.argv[2:]))
+    if sys.argv[1:2] == ["draw"] and len(sys.argv) == 5:
+        sys.exit(draw(sys.argv[2], read_stored(sys.argv[3], "measured_"), pathlib.Path(sys.argv[4]), is_busy=False))
     sys.exit(__doc__)

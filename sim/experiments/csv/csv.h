@@ -23,13 +23,18 @@ struct csv_layout {
     enum csv_type (*type_of)(const char *name, size_t column, const void *context);
     const void *context;
     bool may_be_empty;
-    size_t rows_max;     /* only this many rows below the header are read; 0: all */
-    const char *restore; /* the command that writes the file again */
+    size_t rows_max;      /* only this many rows below the header are read; 0: all */
+    const char *restore;  /* the command that writes the file again */
+    const char *advice;   /* ends each message in place of `restore`, for a file that the user has written */
+    struct text *dropped; /* receives the headings of the dropped columns, as csv_list_heading adds them; may be NULL */
 };
 
 /* After a message on stderr, returns EXIT_CODE_INCOMPLETE if the file cannot be opened, and EXIT_CODE_USAGE if its content is
  * invalid. Free `csv` in all cases. */
 enum exit_code csv_read(struct csv *csv, const char *path, const struct csv_layout *layout);
+
+/* Adds a heading in quotes to a list for a message. */
+void csv_list_heading(const char *heading, struct text *list);
 
 /* Splits a copy of `text`, which ccsim made. Returns false if its records differ in their number of cells. */
 bool csv_parse(struct csv *csv, const char *text, const char *path);

@@ -25,11 +25,13 @@ settings=('--cpus 1' '--cpus 2,8' '--pool 4' '--pool 2,8' '--max-attempts 1' '--
 # For run.
 loads=('-c 1' '-c 8' '-c 2,16' '-c 1,4,16' '--rate 20' '--rate 10,40,160' "--rate '20/s 1s, 200/s 1s, 20/s'")
 run_flags=('--series 500ms' '--histograms yes' '--table md' '--table latex' '--metrics p99,abort_rate' '--csv out.csv'
-    "--slo 'p99 < 100ms'" '--size paper' "--title 'A & B_1'" --dry-run)
-sql_flags=('' '' '--against new.sql' "--against new.sql --require same --require 'loss < 5%'")
+    "--slo 'p99 < 100ms'" '--size paper' "--title 'A & B_1'" --dry-run '--overlay points.csv')
+sql_flags=('' '' '--against new.sql' "--against new.sql --require same --require 'loss < 5%'"
+    "--against new.sql --against newer.sql --require 'order.p95 loss < 50%'")
 afterwards=('report out' 'report out --json' 'report out --table csv' 'plot out --y p99' 'plot out --y p50,p99'
     'plot out --x throughput --y p99' 'plot out --kind bars' 'plot out --logy' 'plot out --y abort_rate --logy'
-    'plot out --y wait -o out/mine.svg' 'plot out --kind shares' 'plot out --kind map' 'plot out -x throughput -y p50 --logx')
+    'plot out --y wait -o out/mine.svg' 'plot out --kind shares' 'plot out --kind map' 'plot out -x throughput -y p50 --logx'
+    'plot out --overlay points.csv --logy' 'report out --table text --metrics p95')
 
 # For plan.
 questions=('--to 300' '--vary clients --to 16' '--vary pool -c 16' '--vary pool --rate 30 --to 16' '--vary cpus -c 8 --to 8')
@@ -166,6 +168,8 @@ try() {
     ((state > 0))
     shop 10 >shop.sql
     shop 5 >new.sql
+    shop 2 >newer.sql
+    printf '%s\n' 'clients;tps;p99' '2;30,5;12' '12;70;' >points.csv
     write_project
     printf '[experiment]\ntitle = My shop\n' >title.ini
 

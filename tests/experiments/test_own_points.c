@@ -1,0 +1,184 @@
+/* test_own_points.c - how the file of --overlay is read, kept and drawn. */
+#include "sim/experiments/figure/own_points.h"
+
+#include <string.h>
+
+#include "sim/core/base/memory.h"
+#include "sim/experiments/figure/drawing.h"
+#include "sim/system/outfile.h"
+#include "sim/system/picture/picture.h"
+#include "tests/support/capture.h"
+#include "tests/support/phrases.h"
+
+/* Adds the copy and then the messages, or "refused" and the messages. */
+static void add_reading(const char *content, struct text *out) {
+    const char *name = "test.ini";
+    struct experiment_request request = {.files = &name,
+                                         .file_count = 1,
+                                         .text = "[experiment]\nalgorithm = 2pl\nduration = 1s\n"
+                                                 "[sweep]\nsystem.terminals = 1, 2\nsystem.cpus = 4\n"
+                                                 "[workload]\nname = hot_row\n[cost]\ncpu_access = 1ms\n"};
+    struct experiment *experiment = experiment_load(&request, out);
+    assert_non_null(experiment);
+
+    SCOPED_TEXT(file);
+    SCOPED_TEXT(path);
+    text_add(&file, "%s", content);
+    assert_true(picture_write(test_directory(), "v1.5.csv", &file));
+    text_add(&path, "%s/v1.5.csv", test_directory());
+    struct captured_stderr capture = capture_begin();
+    if (!own_points_read(path.bytes, experiment, out)) {
+        text_add(out, "refused ");
+    }
+    capture_end(capture, out);
+    experiment_free(experiment);
+}
+
+#define CLEAN "curve,system.terminals,throughput_tps,abort_rate\nv1.5,2,71.5,0.12\n"
+
+static void a_file_is_cleaned_or_refused(void **state) {
+    (void)state;
+    static const struct {
+        const char *rule, *content;
+        struct phrases phrases;
+    } cases[] = {
+        {"the file names the curve", "clients,tps,aborted\n2,71.5,0.12\n", HAS(CLEAN), LACKS("ccsim")},
+        {"a spreadsheet", "My runs;;\n;;\nAborted;Threads;TPS\n\n12 %;2;71,5\n;;\n", HAS(CLEAN), LACKS("ccsim")},
+        {"unknown columns", ",clients,tps,aborted,Host,pool\n0,2,71.5,0.12,a,8\n",
+         HAS(CLEAN, "ignored: `Host', `pool'.")},
+        {"one meaning twice", "threads,clients,tps,aborted\n1,2,71.5,0.12\n", HAS(CLEAN, "ignored: `threads'.")},
+        {"another setting", "cpus,clients,tps\n4,2,7\n", HAS("system.cpus"), LACKS("ccsim")},
+        {"capitals of a name", "name,clients,tps\nProd,1,5\nPROD,2,7\n", HAS("Prod,1,5\nProd,2,7")},
+        {"no metric", "clients,speed\n2,7\n", HAS("refused", "`speed'", ":1: the file has no column of a metric")},
+        {"no x", "cpus,tps\n4,7\n", HAS("refused", ":1: ", "Add the column clients")},
+        {"another load", "clients,rate,tps\n2,50,7\n", HAS("refused", "Run with --rate")},
+        {"no known heading", "a,b\n1,2\n", HAS("refused", ":1: the header has no known column. Write a header")},
+        {"a lost percent sign", "clients,aborted\n1,1\n2,12\n", HAS("refused", ":3: ", "12% or 0.12")},
+        {"five names", "name,clients,tps\na,1,1\nb,1,1\nc,1,1\nd,1,1\ne,1,1\na,2,1\n", LACKS("refused")},
+        {"six names", "name,clients,tps\na,1,1\nb,1,1\nc,1,1\nd,1,1\ne,1,1\nf,1,1\n", HAS("refused", ":7: ")},
+    };
+    for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
+        SCOPED_TEXT(reading);
+        add_reading(cases[i].content, &reading);
+        phrases_check(cases[i].rule, &reading, &cases[i].phrases);
+    }
+}
+
+static void the_limit_on_points_is_exact(void **state) {
+    (void)state;
+    SCOPED_TEXT(content);
+    text_add(&content, "clients,tps\n");
+    for (int i = 0; i < 5000; i++) {
+        text_add(&content, "1,1\n");
+    }
+    SCOPED_TEXT(reading);
+    add_reading(content.bytes, &reading);
+    assert_null(strstr(reading.bytes, "refused"));
+
+    text_add(&content, "1,1\n");
+    add_reading(content.bytes, &reading);
+    assert_contains(reading.bytes, ":5002: a figure shows at most 5000 points");
+}
+
+static void keep(const char *content) {
+    SCOPED_TEXT(copy);
+    SCOPED_TEXT(messages);
+    text_add(&copy, "%s", content);
+    struct captured_stderr capture = capture_begin();
+    bool is_kept = own_points_keep(test_directory(), &copy);
+    capture_end(capture, &messages);
+    assert_true(is_kept);
+}
+
+static void expect_copy(const char *subfolder, const char *content) {
+    SCOPED_TEXT(path);
+    text_add(&path, "%s/%s/" OWN_POINTS_COPY, test_directory(), subfolder);
+    char *found = outfile_load(path.bytes);
+    assert_string_equal(found != NULL ? found : "no file", content);
+    mem_free(found);
+}
+
+static void a_replaced_copy_is_set_aside(void **state) {
+    (void)state;
+    keep("first");
+    keep("first");
+    expect_copy("set-aside/1", "no file");
+    keep("second");
+    expect_copy(".", "second");
+    expect_copy("set-aside/1", "first");
+    keep("");
+    expect_copy(".", "no file");
+    expect_copy("set-aside/2", "second");
+}
+
+#define HOLLOW_CIRCLE "front point pointtype 6"
+#define HOLLOW_SQUARE "front point pointtype 4"
+#define THIN_LINE     "front nohead linewidth 2 "
+
+static void add_script(const char *own_rows, struct text *script) {
+    static char name[] = "own", x[] = "system.terminals", y[] = "throughput_tps";
+    struct csv summary = {0};
+    assert_true(csv_parse(&summary,
+                          "algorithm,workload,system.terminals,replications,throughput_tps\n"
+                          "occ,ycsb,1,3,10\nocc,ycsb,8,3,5\n2pl,ycsb,1,3,10\n2pl,ycsb,8,3,20\n",
+                          "summary"));
+    SCOPED_TEXT(content);
+    text_add(&content, "curve,algorithm,system.terminals,throughput_tps\n%s", own_rows);
+    struct csv points = {0};
+    assert_true(csv_parse(&points, content.bytes, "points"));
+    summary.cells.canvas = canvas_default;
+    summary.cells.own_points = &points.cells;
+
+    struct figure figure = {.name = name, .title = name, .x = x, .y = y, .x_label = x, .y_label = y};
+    SCOPED_TEXT(error);
+    assert_true(drawing_script(&figure, &summary.cells, script, &error));
+    csv_free(&points);
+    csv_free(&summary);
+}
+
+static void a_point_has_the_shape_of_its_curve(void **state) {
+    (void)state;
+    static const struct {
+        const char *rule, *rows;
+        struct phrases phrases;
+    } cases[] = {
+        {"locking has circles in any order", "Mine,2PL,3,15\n", HAS(HOLLOW_CIRCLE, "Mine: "), LACKS(HOLLOW_SQUARE)},
+        {"OCC has squares", "Mine,occ,3,15\n", HAS(HOLLOW_SQUARE), LACKS(HOLLOW_CIRCLE)},
+        {"two names differ", "Mine,2pl,3,15\nYours,2pl,3,16\n", HAS(HOLLOW_CIRCLE, HOLLOW_SQUARE)},
+        {"no algorithm", "Mine,,3,15\n", HAS("'Mine'")},
+        {"an algorithm that did not run", "Mine,si,3,15\n", LACKS("Mine")},
+        {"a name stays text", "it's `ls`,,3,15\n", HAS("'it' . \"\\047\" . 's `ls`'")},
+    };
+    for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
+        SCOPED_TEXT(script);
+        add_script(cases[i].rows, &script);
+        phrases_check(cases[i].rule, &script, &cases[i].phrases);
+    }
+}
+
+static void twenty_ordered_points_become_a_line(void **state) {
+    (void)state;
+    static const struct {
+        const char *rule, *last_rows;
+        struct phrases phrases;
+    } cases[] = {
+        {"nineteen", "", HAS(HOLLOW_CIRCLE), LACKS(THIN_LINE)},
+        {"twenty", "Law,,20,9\n", HAS(THIN_LINE), LACKS(HOLLOW_CIRCLE)},
+        {"out of order", "Law,,19,9\n", HAS(HOLLOW_CIRCLE), LACKS(THIN_LINE)},
+        {"a line beside another curve has a symbol", "Law,,20,9\nMine,occ,3,15\n", HAS(THIN_LINE, HOLLOW_CIRCLE)},
+    };
+    for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
+        SCOPED_TEXT(rows);
+        for (int x = 1; x < 20; x++) {
+            text_add(&rows, "Law,,%d,9\n", x);
+        }
+        text_add(&rows, "%s", cases[i].last_rows);
+        SCOPED_TEXT(script);
+        add_script(rows.bytes, &script);
+        phrases_check(cases[i].rule, &script, &cases[i].phrases);
+    }
+}
+
+TEST_GROUP(own_points, cmocka_unit_test(a_file_is_cleaned_or_refused), cmocka_unit_test(the_limit_on_points_is_exact),
+           cmocka_unit_test(a_replaced_copy_is_set_aside), cmocka_unit_test(a_point_has_the_shape_of_its_curve),
+           cmocka_unit_test(twenty_ordered_points_become_a_line))
