@@ -43,7 +43,7 @@ function layoutOf(element: HTMLElement, axisMax: number): Layout {
   const em = parseFloat(getComputedStyle(element).fontSize);
   const small = matchMedia("(max-width: 1000px)").matches;
 
-  const left = em * (small ? 3.4 : 7.5);
+  const left = em * (small ? 3.4 : 8);
   const right = element.clientWidth - em * (small ? 2.3 : 10.5);
   const bottom = element.clientHeight - em * 2.9;
   const railY = element.clientHeight - em * 1.2;
@@ -68,11 +68,12 @@ function endHeights({ bottom, y }: Layout, lines: readonly Line[]): [number, num
 function drawCrowdedArea(layout: Layout, lines: readonly Line[]): SVGElement[] {
   const { em, small, right, bottom } = layout;
   const x = layout.x(CLIENTS.indexOf(HOT_ROW.cpus));
-  const area = svg("rect", { class: "crowd", x, y: em * 0.4, width: right - x, height: bottom - em * 0.4 });
+  const top = em * (small ? 1.1 : 0.4);
+  const area = svg("rect", { class: "crowd", x, y: top, width: right - x, height: bottom - top });
 
   const [a, b] = endHeights(layout, lines);
-  const isTopTaken = Math.min(a, b) < em * 2.4;
-  const labelY = isTopTaken ? (a + b) / 2 : em * 1.4;
+  const isTopTaken = Math.min(a, b) < top + em * 2;
+  const labelY = isTopTaken ? (a + b) / 2 - em * 0.2 : top + em;
   const words = small ? "clients > CPUs" : "more clients than CPUs";
   return [area, label(words, right - em * 0.6, labelY, "soft", "end")];
 }
@@ -86,29 +87,31 @@ function drawGrid({ em, left, right, axisMax, y }: Layout): SVGElement[] {
   ]);
 }
 
-function drawLines(layout: Layout, lines: readonly Line[]): SVGElement[] {
-  const { em, small, left, right, bottom, axisMax, x, y } = layout;
-  const startsHigh = lines.some(({ values: [first = 0] }) => first > axisMax / 2);
+function drawLines({ x, y }: Layout, lines: readonly Line[]): SVGElement[] {
+  return lines.map(({ style, isDashed, values }) => {
+    const points = values.flatMap((value, stop) => (value === undefined ? [] : [x(stop), y(value)]));
+    return svg("polyline", { class: isDashed ? "own dashed" : "own", style, points: points.join(" ") });
+  });
+}
+
+function drawNames(layout: Layout, lines: readonly Line[]): SVGElement[] {
+  const { em, small, right, bottom } = layout;
+
+  // A phone has no room behind the curves, so the names stand in one line above them.
+  if (small) {
+    const entries = lines.map(({ name, style, isDashed }) =>
+      svg("tspan", { class: "own name", dx: em * 0.7, style }, `${isDashed ? "···" : "—"} ${name}`),
+    );
+    return [svg("text", { class: "long", x: right + em * 1.5, y: em * 0.4, "text-anchor": "end" }, ...entries)];
+  }
 
   // Names that would overlap move apart.
   const [a, b] = endHeights(layout, lines);
   const push = Math.max(0, em * 1.3 - Math.abs(a - b)) / 2;
   const nameYs = a <= b ? [a - push, b + push] : [a + push, b - push];
-
-  return lines.flatMap(({ name, style, isDashed, values }, index) => {
-    const line = (points: number[]) =>
-      svg("polyline", { class: isDashed ? "own dashed" : "own", style, points: points.join(" ") });
-    const curve = line(values.flatMap((value, stop) => (value === undefined ? [] : [x(stop), y(value)])));
-    if (!small) {
-      const kind = name.length > 15 ? "own name long" : "own name";
-      return [curve, label(name, right + em * 1.1, nameYs[index] ?? bottom, kind, "start", style)];
-    }
-
-    // A phone has no room behind the curves. The names stand in the left corner that the curves leave free.
-    const cornerY = startsHigh ? bottom - em * 2.3 : em * 2.6;
-    const nameY = cornerY + index * em * 1.3;
-    const sample = line([left, nameY, left + em * 1.4, nameY]);
-    return [curve, sample, label(name, left + em * 2, nameY, "own name", "start", style)];
+  return lines.map(({ name, style }, index) => {
+    const kind = name.length > 15 ? "own name long" : "own name";
+    return label(name, right + em * 1.1, nameYs[index] ?? bottom, kind, "start", style);
   });
 }
 
@@ -175,9 +178,10 @@ export class Curve {
       this.plot,
       ...background,
       ...drawGrid(layout),
-      label(scene.unit, 0, em, "soft", "start"),
+      label(scene.unit, 0, em * (small ? 0.4 : 1), "soft", "start"),
       !small && label("clients", 0, railY, "strong", "start"),
       ...drawLines(layout, lines),
+      ...drawNames(layout, lines),
       svg("path", { class: "rail", d: `M${left - em * 0.6} ${railY}H${right + em * 0.6}` }),
       ...CLIENTS.map((clients, index) => label(String(clients), x(index), railY, "", "middle")),
     );

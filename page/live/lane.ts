@@ -122,7 +122,7 @@ export class Lane {
     this.canvas.ariaLabel = `On average, ${count(rates.blocked)} of ${clients} wait. ${percent(failedShare(rates))} of the attempts are thrown away.`;
   }
 
-  /** `usual` is the film with the scene's first number of clients. It shows the gates that one client never meets. */
+  /** `usual` is the film with the scene's usual number of clients. It shows the gates that one client never meets. */
   showFilm(film: Film, usual: Film, clients: number, deadlocks: Deadlock[], piles: Omit<Piles, "foot">): void {
     const { name } = this.scene;
     const gates =

@@ -7,6 +7,8 @@ import { button, choiceSwitch, el, fill } from "../ui/dom";
 import { icon } from "../ui/icon";
 import type { View } from "../ui/view";
 import { SPOTLIGHT } from "./bank";
+import { CaptionBar } from "./caption_bar";
+import { captionOf } from "./captions";
 import { Curve } from "./curve";
 import { type Attempt, covers, type Deadlock, deadlocksOf, type Film } from "./film";
 import { findingOf, type Side, throughput } from "./finding";
@@ -43,13 +45,15 @@ export class LiveView implements View {
   private readonly lanes: [Lane, Lane];
   private readonly runs: Runs;
   private readonly curve: Curve;
+  /** Only the hot row has captions. */
+  private readonly captions: CaptionBar | undefined;
   private readonly headline = el("h1", { id: "finding" });
   private readonly pause = button("", () => this.setPlaying(!this.isPlaying), { id: "pause", title: "Space" });
   private readonly resizes = new ResizeObserver(() => this.update());
   private readonly themes = new MutationObserver(() => this.draw());
   private position: number;
   private isPlaying = !matchMedia("(prefers-reduced-motion: reduce)").matches;
-  /** The real time that the tour has spent at this stop. Undefined after the user's first touch. */
+  /** The real time that the tour has spent at this stop. Undefined with captions, and after the user's first touch. */
   private tour = this.isPlaying ? 0 : undefined;
   /** The films on the screen, the ends of their loop, and the deadlocks in it. */
   private films: (Film | undefined)[] = [];
@@ -72,7 +76,13 @@ export class LiveView implements View {
     const lane = (side: 0 | 1) =>
       new Lane(side ? "Right" : "Left", scene, simulator.algorithms, scene.choices[side], touched);
     this.lanes = [lane(0), lane(1)];
-    this.position = CLIENTS.indexOf(scene.start);
+    this.position = CLIENTS.indexOf(scene.usual);
+    if (scene.name === "hot_row") {
+      // The reader sets the pace, so that no caption leaves before it is read.
+      this.captions = new CaptionBar((clients) => this.slideTo(CLIENTS.indexOf(clients)));
+      this.position = 0;
+      this.tour = undefined;
+    }
     this.curve = new Curve(scene);
     this.runs = new Runs(scene, config, simulator.startWorkers(2), () => this.update());
 
@@ -89,6 +99,7 @@ export class LiveView implements View {
       "div",
       { class: "live" },
       el("div", { class: "head" }, this.headline, this.pause),
+      this.captions?.element,
       lanes,
       this.curve.element,
     );
@@ -145,7 +156,7 @@ export class LiveView implements View {
     ];
 
     this.runs.want([
-      ...needs("trace", [clients, this.scene.start]),
+      ...needs("trace", [clients, this.scene.usual]),
       ...needs("rates", [clients, ...nearby]),
       ...needs("trace", nearby),
     ]);
@@ -173,6 +184,7 @@ export class LiveView implements View {
       return { name, rates, peak: Math.max(0, ...withFewerClients) };
     });
     this.showHeadline(a, b);
+    this.captions?.show(captionOf(clients, [left.choice, right.choice]));
 
     this.curve.input.ariaValueText = `${clients} clients`;
     if (this.element.isConnected) this.curve.draw(lines, this.position);
@@ -200,10 +212,10 @@ export class LiveView implements View {
   private loadFilms(): void {
     const { runs, clients, scene, lanes } = this;
     const films = lanes.map(({ choice }) => runs.film(choice, clients));
-    const usual = lanes.map(({ choice }) => runs.film(choice, scene.start));
+    const usual = lanes.map(({ choice }) => runs.film(choice, scene.usual));
     const isReady = lanes.every(({ choice }, index) => {
       const hasFilms = films[index] && usual[index];
-      return hasFilms || runs.problem(choice, clients) || runs.problem(choice, scene.start);
+      return hasFilms || runs.problem(choice, clients) || runs.problem(choice, scene.usual);
     });
     if (!isReady || films.every((film, index) => film === this.films[index])) return;
 
@@ -292,7 +304,7 @@ export class LiveView implements View {
   private travel(passed: number): void {
     if (this.tour === undefined) return;
 
-    const home = CLIENTS.indexOf(this.scene.start);
+    const home = CLIENTS.indexOf(this.scene.usual);
     const isAtEnd = this.position === CLIENTS.length - 1;
     let rest = TOUR.step;
     if (isAtEnd || this.holds.length > 0) rest = TOUR.last;

@@ -129,8 +129,10 @@ export class Pen {
     this.context.globalAlpha = 1;
   }
 
-  /** Words on a dark plate, which stays on the stage. */
-  tag(words: string, [x, y]: Point, scale = 0.95): void {
+  /** Words on a dark plate, which stays on the stage. They shrink if the font is too wide for it. */
+  tag(words: string, [x, y]: Point): void {
+    const room = this.pileX - this.size * 1.3;
+    const scale = Math.min(0.95, room / this.textWidth(words, 700));
     const width = this.textWidth(words, 700, scale) + this.size * 0.8;
     const height = this.size * scale * 1.42;
     const centre = Math.max(width / 2, Math.min(x, this.pileX - this.size * 0.5 - width / 2));

@@ -70,7 +70,7 @@ export class Track {
     hasRoom: boolean,
   ) {
     this.pitch = (pen.bottom - pen.top) / GROOVES;
-    this.gateWidth = this.pitch * 0.72;
+    this.gateWidth = Math.max(pen.size, this.pitch * 0.72);
     this.roomWidth = hasRoom || gates.before ? this.pitch * 4 : 0;
 
     this.left = this.roomWidth;
@@ -170,7 +170,8 @@ export class Track {
 
     const hasOnlyPauses = waiters.length === 0 && film.delays.length > 0;
     const words = pausing > blocked || hasOnlyPauses ? countWithVerb(pausing, "pause") : countWithVerb(blocked, "wait");
-    pen.text(words, [roomWidth - 4, pen.labelY], pen.colour.ink, "right", 700);
+    const endX = Math.max(roomWidth - 4, pen.textWidth(words, 700));
+    pen.text(words, [endX, pen.labelY], pen.colour.ink, "right", 700);
   }
 
   /** A runner's tail is the work that it has done. */

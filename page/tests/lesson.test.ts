@@ -11,7 +11,7 @@ import { Game } from "../schedule/game";
 import { parseLesson } from "../ui/lesson_file";
 import { experimentEnd, shown, waitForText } from "./browser";
 import { open, read, simulator } from "./module";
-import { assertAccessible, ccsim, folder, inBrowsers, MARKUP, playToEnd, press, withPage } from "./student";
+import { assertAccessible, ccsim, folder, inBrowsers, MARKUP, PHONE, playToEnd, press, withPage } from "./student";
 
 const files = readdirSync("configs/lessons").sort();
 const lessonOf = (file: string) => parseLesson(read("configs/lessons", file));
@@ -105,6 +105,17 @@ async function playsEveryLesson(page: Page): Promise<void> {
   }
 }
 
+async function fitsPhone(page: Page): Promise<void> {
+  await page.setViewport(PHONE);
+  assert.ok((await page.$eval("a.card", (card) => card.clientHeight)) < 90);
+
+  const places = () => page.$$eval("nav a", (tabs) => tabs.map((tab) => [tab.offsetLeft, tab.offsetTop]));
+  const before = await places();
+  await press(page, "nav [href='#schedule']");
+  await page.waitForSelector(".scheduler");
+  assert.deepEqual(await places(), before);
+}
+
 async function missesAndReaches(page: Page): Promise<void> {
   await assertAccessible(page);
   await page.keyboard.press("a"); // the first choice
@@ -163,6 +174,7 @@ async function opensWrittenLesson(): Promise<void> {
 
 inBrowsers(() => {
   void test("every lesson in SQL reaches its goal on one screen", () => withPage("#lessons", playsEveryLesson));
+  void test("a phone has short cards, and tabs that keep their places", () => withPage("#lessons", fitsPhone));
   void test("a serial order misses the goal, and a deadlock reaches it", () =>
     withPage("#lesson=04_deadlock", missesAndReaches));
   void test("a slider reaches an experiment's goal", () =>

@@ -11,14 +11,10 @@ const clip = { x: 0, y: 0, width: 1280, height: 720 };
 
 async function takeHotRow(browser: Browser): Promise<void> {
   const { page } = await visit(browser, "#live=hot_row");
-  await waitForText(page, ".live", "64 clients");
-  // The slider stops the tour, which may already have gone on to 128 clients.
-  await page.focus("#clients");
-  await page.keyboard.press("End");
-  await page.keyboard.press("ArrowLeft");
-  await page.$eval("input#clients", (slider) => {
-    slider.blur();
-  });
+  await page.waitForSelector(".live[data-state=done]");
+  await page.click("#next-caption");
+  await page.click("#next-caption");
+  await waitForText(page, "h1", "64 clients");
   await sleep(ANIMATION_MS);
   await page.screenshot({ path: "docs/reference/web-page.png", clip });
 }

@@ -44,6 +44,18 @@ export async function press(page: Page, selector: string): Promise<void> {
   await page.keyboard.press("Enter");
 }
 
+export const PHONE = { width: 390, height: 750 };
+export const PROJECTOR = { width: 1280, height: 720 };
+
+/** Whether the element is on the screen from its top to its bottom, and nothing lies over it. */
+export function isInView(page: Page, selector: string): Promise<boolean> {
+  return page.$eval(selector, (element) => {
+    const { top, bottom, left, width } = element.getBoundingClientRect();
+    const heights = [top + 2, (top + bottom) / 2, bottom - 2];
+    return heights.every((y) => element.contains(document.elementFromPoint(left + width / 2, y)));
+  });
+}
+
 export async function playToEnd(page: Page): Promise<void> {
   await page.evaluate(() => {
     for (let next; (next = document.querySelector<HTMLElement>("#next, #say.ask button"));) next.click();
