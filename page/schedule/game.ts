@@ -1,6 +1,6 @@
 // game.ts - the state of the scheduler: a text, an algorithm and the clicks so far. It uses no DOM.
 import type { Mistake, Simulator } from "../runtime/simulator";
-import { AS_WRITTEN, atLevel, type ScheduleSetup } from "../ui/address";
+import { AS_WRITTEN, atLevel, levelValue, type ScheduleSetup } from "../ui/address";
 import { parseLesson } from "../ui/lesson_file";
 import { canRun, count, remainder, type Scene, type Script } from "./scene";
 import { readNotation } from "./scene_notation";
@@ -83,7 +83,23 @@ export class Game {
 
   /** The default level. */
   get level(): string {
-    return this.levels.find((level) => this.family?.[level] === this.algorithm) ?? this.scene?.level ?? "";
+    return (
+      this.levels.find((level) => this.family?.[level] === this.algorithm) ??
+      this.scene?.level ??
+      this.levelWithoutText()
+    );
+  }
+
+  /** The default level while the text cannot run: that of the options, or else that of the database. */
+  private levelWithoutText(): string {
+    const { algorithm, levels, setup } = this;
+    if (levels.length === 0) return "";
+
+    const asked = levels.find((level) => setup.options.includes(`level=${level}`));
+    if (asked) return asked;
+
+    const answer = this.simulator.playSql("Alice: COMMIT;", algorithm, [], [], /* isWritten */ true);
+    return "play" in answer ? levelValue(answer.play.level) : "";
   }
 
   /** `2pl` is a textbook algorithm without levels, unless it is compared with its family. */

@@ -97,6 +97,13 @@ export class Editor {
     this.area.focus();
   }
 
+  /** Selects the whole text, so that pasting replaces it. */
+  openForPasting(): void {
+    this.element.hidden = false;
+    this.area.focus();
+    this.area.select();
+  }
+
   /** A mistake opens the editor. */
   show(mistakes: Mistake[]): void {
     if (this.area.value !== this.setup.text) this.area.value = this.setup.text;

@@ -1,19 +1,33 @@
 // schedule_tab.ts - the scheduler outside a lesson, with examples, a download and an address that follows the clicks.
 import { schedules, sqlExamples, type NamedText } from "../runtime/embedded";
 import type { Simulator } from "../runtime/simulator";
-import { scheduleAddress, type ScheduleSetup, setupOf } from "../ui/address";
+import { scheduleAddress, setupOf } from "../ui/address";
 import { button, download, el, fill, paragraphs } from "../ui/dom";
 import { parseLesson } from "../ui/lesson_file";
+import { linkButton } from "../ui/link_button";
 import type { View } from "../ui/view";
 import { ScheduleView } from "./schedule";
 import { withFullStop } from "./schedule_sentence";
 
 const FIRST = "last_seat.sql";
 
+/** What "Your own SQL" begins with. */
+const OWN_SQL = `-- Your own SQL
+--
+-- Write the tables first, then each statement behind the name of its session.
+CREATE TABLE account (id int PRIMARY KEY, balance int);
+INSERT INTO account VALUES (1, 100);
+
+Alice: BEGIN;
+Alice: UPDATE account SET balance = balance - 30 WHERE id = 1;
+Bob:   SELECT balance FROM account WHERE id = 1;
+Alice: COMMIT;
+`;
+
 /** An example without its expectations and commands. */
 const shortened = (text = "") => text.replace(/^#\s+(expect|ccsim) .*\n/gm, "");
 
-function examples(): HTMLSelectElement {
+function examples(own: HTMLOptionElement): HTMLSelectElement {
   const group = (label: string, files: NamedText[]) =>
     el(
       "optgroup",
@@ -28,24 +42,10 @@ function examples(): HTMLSelectElement {
     "select",
     { id: "examples", "aria-label": "Example" },
     el("option", { value: "", hidden: true }, "Examples"),
+    own,
     group("SQL", sqlExamples),
     group("Short notation", schedules),
   );
-}
-
-function linkButton(setup: ScheduleSetup, status: HTMLElement): HTMLElement {
-  const copy = async () => {
-    history.replaceState(null, "", scheduleAddress(setup));
-    try {
-      await navigator.clipboard.writeText(location.href);
-      status.textContent = "The link is copied.";
-    } catch {
-      status.textContent = "The browser did not allow copying. Copy the link from the address bar.";
-    }
-    if (location.protocol === "file:")
-      status.append(" It works only on this computer. To hand out the schedule, use ccsim play --html.");
-  };
-  return button("Copy link", () => void copy(), { id: "copy-link" });
 }
 
 export function scheduleTab(
@@ -54,7 +54,8 @@ export function scheduleTab(
 ): View {
   const headline = el("h1", { dir: "auto" });
   const status = el("span", { role: "status" });
-  const chooser = examples();
+  const own = el("option", { value: OWN_SQL }, "Your own SQL");
+  const chooser = examples(own);
 
   const onState = () => {
     const { goal, title } = parseLesson(setup.text);
@@ -63,6 +64,9 @@ export function scheduleTab(
     headline.classList.toggle("long", headline.textContent.length > 48);
 
     status.textContent = "";
+    // "Your own SQL" keeps the latest SQL that is no example, so a look at an example does not lose it.
+    const isListed = Array.from(chooser.options).some(({ value }) => value === setup.text);
+    if (!isListed && simulator.sqlAlgorithm(setup.text)) own.value = setup.text;
     chooser.value = setup.text;
     if (chooser.selectedIndex < 0) chooser.selectedIndex = 0;
     if (headline.isConnected) history.replaceState(null, "", scheduleAddress(setup));
@@ -76,6 +80,7 @@ export function scheduleTab(
   chooser.addEventListener("change", () => {
     Object.assign(setup, setupOf(chooser.value), { order: undefined });
     view.reload();
+    if (own.selected) view.editor.openForPasting();
   });
 
   const save = button(
@@ -85,7 +90,11 @@ export function scheduleTab(
     },
     { id: "download-schedule" },
   );
-  view.editor.element.append(el("div", { class: "bar" }, save, linkButton(setup, status), status));
+  const copy = linkButton(status, "ccsim play --html", () => {
+    history.replaceState(null, "", scheduleAddress(setup));
+    return undefined;
+  });
+  view.editor.element.append(el("div", { class: "bar" }, save, copy, status));
 
   return {
     element: view.element,

@@ -128,6 +128,34 @@ async function editsAndCompares(page: Page): Promise<void> {
   await assertAccessible(page);
 }
 
+async function takesOwnSql(page: Page): Promise<void> {
+  const level = () => page.$eval("select#levels", (menu) => menu.selectedOptions[0]?.textContent);
+  const chooseOwn = async () => {
+    await page.focus("#examples");
+    await page.keyboard.press("Home");
+  };
+  await chooseOwn();
+  assert.equal(await shown(page, "h1"), "Your own SQL");
+  assert.equal(await shown(page, "#mistakes"), "");
+
+  // The editor has the focus, and the new text replaces the old one.
+  const text = "CREATE TABLE t (n int); SELECT n FROM t;";
+  await page.keyboard.type(text);
+  await waitForText(page, "#mistakes", "no statement belongs to a session");
+  assert.equal(await page.$(".editor mark"), null);
+  assert.equal(await level(), "READ COMMITTED");
+  await page.select("#algorithm", "mysql");
+  assert.equal(await level(), "REPEATABLE READ");
+  await page.select("#levels", "serializable");
+  assert.equal(await level(), "SERIALIZABLE");
+
+  await page.focus("#examples");
+  await page.keyboard.press("ArrowDown");
+  await page.waitForSelector("#editor[aria-invalid=false]");
+  await chooseOwn();
+  assert.equal(await page.$eval("textarea#editor", ({ value }) => value), text);
+}
+
 async function opensWrittenSchedule(): Promise<void> {
   writeFileSync(join(folder, "own.txt"), `# ${MARKUP}\ninit x=1 y=1\nr1(x) r2(y) w1(y,5) w2(x,6) c1 c2\n`);
   const words = ["own.txt", "-a", "lock-rr", "--init", "x=41,y=42", "--set", "victim=oldest"];
@@ -169,6 +197,8 @@ inBrowsers(() => {
   void test("clicks sell the last seat twice; another level replays them", () =>
     withPage("#schedule", sellsTheSeatTwice));
   void test("the editor marks a mistake; a schedule is compared", () => withPage("#schedule", editsAndCompares));
+  void test("the first example takes the user's SQL, and SQL without sessions gets no underline", () =>
+    withPage("#schedule", takesOwnSql));
   void test("play --html steps through a schedule", opensWrittenSchedule);
   void test("play --html opens SQL at its level", opensWrittenSql);
 });

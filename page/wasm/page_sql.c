@@ -259,7 +259,8 @@ static void read_game(struct page_game *game, const struct page_choice *choice, 
         return;
     }
     if (game->script.steps.count == 0) {
-        sql_refuse(&game->mistake, (struct sql_place){1, 1}, SQL_NO_STEPS);
+        /* No statement is wrong, so the mistake has no place to underline. */
+        sql_refuse(&game->mistake, (struct sql_place){0}, SQL_NO_STEPS);
     } else if (game->script.steps.count > STATEMENTS_MAX) {
         sql_refuse(&game->mistake, game->script.steps.items[STATEMENTS_MAX]->place,
                    "the page plays at most %d statements. Shorten the sessions, or use `ccsim play`", STATEMENTS_MAX);
