@@ -171,7 +171,7 @@ export class LessonView implements View {
     };
 
     const head = el("div", { class: "head" }, this.headline(), this.outcome);
-    return new ExperimentView(this.simulator, this.source.text, { head, onChange });
+    return new ExperimentView(this.simulator, this.source.text, { isGiven: true, head, onChange });
   }
 
   private ending(): HTMLElement {

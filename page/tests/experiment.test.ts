@@ -6,16 +6,20 @@ import { test } from "node:test";
 import type { Page } from "puppeteer-core";
 import { writeValue } from "../experiment/experiment_config";
 import { WORKLOADS } from "../experiment/experiment_settings";
-import { experimentEnd, shown } from "./browser";
+import { experimentAddress } from "../ui/address";
+import { experimentEnd, shown, waitForText } from "./browser";
 import {
   assertAccessible,
   ccsim,
   download,
   folder,
   inBrowsers,
+  isInView,
   MARKUP,
+  PHONE,
   pngSize,
   press,
+  PROJECTOR,
   replaceText,
   withPage,
 } from "./student";
@@ -23,6 +27,10 @@ import {
 const drawn = (page: Page, selector: string) => page.$eval(selector, (element) => element.innerHTML);
 const curves = (page: Page, kind = ".curve") =>
   page.$$eval(`${kind} > :first-child`, (paths) => paths.map((path) => path.getAttribute("d")));
+
+const heightOf = (page: Page, selector: string) =>
+  page.$eval(selector, (element) => element.getBoundingClientRect().height);
+const configOf = (page: Page) => page.$eval("textarea", ({ value }) => value);
 
 async function assertFinishes(page: Page): Promise<void> {
   assert.equal(await experimentEnd(page), "done", await shown(page, ".problem"));
@@ -33,6 +41,8 @@ async function slidesAndDownloads(page: Page): Promise<void> {
   await assertFinishes(page);
   assert.equal(await shown(page, "h1"), "On a hot row, optimistic collapses and locking holds");
   assert.equal((await curves(page)).length, 3 * 4);
+  assert.ok((await heightOf(page, ".axes")) > 270);
+  assert.equal(await shown(page, "#limits"), "");
   const [first, axes] = [await curves(page), await drawn(page, ".axes")];
   await page.focus('input[name="system.cpus"]');
   await page.keyboard.press("ArrowLeft");
@@ -60,7 +70,7 @@ const oneLine = (text: string) => text.replace(/\s+/g, " ").trim();
 
 /** Shortens the page's experiment, and compares its file and its sentences with those of `ccsim run --workload`. */
 async function assertEqualsProgram(page: Page, workload: string, axis: string, values: string, ...flags: string[]) {
-  const config = await page.$eval("textarea", ({ value }) => value);
+  const config = await configOf(page);
   const short = writeValue(writeValue(config, `sweep.${axis}`, values), "experiment.replications", "1");
   await replaceText(page, "[name=config]", short);
   const sets = ["--set", `${axis}=${values}`, "--set", "experiment.replications=1"];
@@ -72,7 +82,10 @@ async function assertEqualsProgram(page: Page, workload: string, axis: string, v
   assert.equal(summary, readFileSync(join(folder, out, "summary.csv"), "utf8"), workload);
   const title = await shown(page, "h1");
   const finding = title.startsWith("Throughput by ") ? "" : `${title}.`;
-  const sentences = oneLine(`${await shown(page, "#limits")} ${finding}`);
+  const heading = await shown(page, "#limits-panel summary");
+  if (heading && !(await shown(page, "#limits"))) await press(page, "#limits-panel summary");
+  const limits = heading && `${heading}: ${await shown(page, "#limits")}`;
+  const sentences = oneLine(`${limits} ${finding}`);
   assert.ok(printed.includes(sentences), `${sentences}\n${printed}`);
   assert.equal(sentences.includes("What limits"), printed.includes("What limits"), workload);
 
@@ -186,7 +199,70 @@ async function opensWrittenExperiment(): Promise<void> {
   await withPage("", check, join(folder, "run.html"));
 }
 
+async function fitsPhoneAndTurns(page: Page): Promise<void> {
+  await page.setViewport(PHONE);
+  await assertFinishes(page);
+  assert.ok(await isInView(page, "input[type=range]"));
+  const curvesEnd = await page.$eval(".axes", (axes) => axes.getBoundingClientRect().bottom);
+  assert.ok(curvesEnd < (await page.$eval(".experiment-controls", (card) => card.getBoundingClientRect().top)));
+
+  await page.focus("#fit");
+  assert.ok(await isInView(page, "#fit"), "the sliders cover the focus");
+
+  await page.setViewport(PROJECTOR);
+  await page.waitForFunction(() => document.documentElement.scrollHeight <= innerHeight, { polling: 50 });
+}
+
+const LINKED = QUEUE.replace("warmup", () => `title = ${MARKUP}\nwarmup`);
+
+async function keepsEditsInAddress(page: Page): Promise<void> {
+  await assertFinishes(page);
+  assert.equal(await configOf(page), LINKED);
+  await press(page, ".figure-buttons button:nth-of-type(2)");
+  assert.equal(await shown(page, "h1"), MARKUP);
+
+  await page.select('[name="workload.claim"]', "Skip (SKIP LOCKED)");
+  await assertFinishes(page);
+  const [config, address] = [await configOf(page), page.url()];
+  assert.notEqual(config, LINKED);
+  await press(page, "nav [href='#lessons']");
+  await page.waitForSelector(".lessons");
+  await press(page, "nav [href='#experiment']");
+  await page.waitForSelector(".experiment");
+  assert.equal(await page.evaluate(() => location.href), address);
+
+  await page.reload();
+  await assertFinishes(page);
+  assert.equal(await configOf(page), config);
+  assert.ok(await page.$("[name=workload]:enabled"));
+  await press(page, "#copy-link");
+  await waitForText(page, "#link-status", "ccsim run --html");
+
+  await replaceText(page, "[name=config]", `${QUEUE}\n${"; a comment\n".repeat(5000)}`);
+  await assertFinishes(page);
+  await press(page, "#copy-link");
+  await waitForText(page, "#link-status", "too long for a link");
+  assert.equal(await page.evaluate(() => location.hash), "#experiment");
+
+  await page.evaluate((hash) => (location.hash = hash), experimentAddress(QUEUE) ?? "");
+  await page.waitForFunction((text) => document.querySelector("textarea")?.value === text, { polling: 50 }, QUEUE);
+}
+
+async function refusesCutLink(page: Page): Promise<void> {
+  assert.match(await shown(page, "main"), /cannot be opened.*cut off or changed/s);
+  assert.equal(await page.$(".experiment"), null);
+  await assertAccessible(page);
+  await press(page, "main a");
+  await waitForText(page, "h1", "ot row");
+}
+
 inBrowsers(() => {
+  void test("a phone shows a slider with its curves, and a turned screen fits", () =>
+    withPage("#experiment", fitsPhoneAndTurns));
+  void test("the address follows the edits, and opens them again", () =>
+    withPage(experimentAddress(LINKED) ?? "", keepsEditsInAddress));
+  void test("a link that was cut off loads nothing", () =>
+    withPage(experimentAddress(QUEUE)?.slice(0, -20) ?? "", refusesCutLink));
   void test("a slider keeps the axes and the previous curves; downloads equal ccsim run", () =>
     withPage("#experiment", slidesAndDownloads));
   void test("each workload of the menu equals --workload", () => withPage("#experiment", runsEachWorkload));

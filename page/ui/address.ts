@@ -1,4 +1,4 @@
-// address.ts - the part of the page's address after "#". It names a view, a lesson or a whole schedule.
+// address.ts - the part of the page's address after "#". It names a view, a lesson, a whole schedule or a config.
 
 /** As the last entry of an order: its steps run as in `ccsim play`, also with the pauses inside statements, and a
  * deadlock's victim goes on. As the only entry, it stands for the whole text. */
@@ -30,10 +30,34 @@ export function atLevel(setup: ScheduleSetup, level?: string | null): ScheduleSe
 }
 
 export type Address =
-  | { view: "start" | "lessons" | "experiment" | "licences" }
+  | { view: "start" | "lessons" | "licences" }
+  | { view: "experiment"; config?: string; problem?: string }
   | { view: "lesson"; name: string }
   | { view: "live"; scene: string }
   | { view: "schedule" | "orders"; setup?: ScheduleSetup };
+
+/** The longest address of an experiment, in characters. */
+const EXPERIMENT_LENGTH_MAX = 60_000;
+
+/** FNV-1a of the text in UTF-8. Released links contain it, so it must never change. */
+function checksumOf(text: string): string {
+  let sum = 0x811c9dc5;
+  for (const byte of new TextEncoder().encode(text)) sum = Math.imul(sum ^ byte, 0x01000193);
+  return (sum >>> 0).toString(16).padStart(8, "0");
+}
+
+/** A config that was cut off can still be valid, and would silently run another experiment. The checksum shows the cut. */
+function linkedExperiment(hash: string, config: string, check: string | null): Address {
+  const view = "experiment";
+  if (hash.length > EXPERIMENT_LENGTH_MAX) {
+    const limit = EXPERIMENT_LENGTH_MAX.toLocaleString("en");
+    return { view, problem: `The link has more than ${limit} characters. Ask for the config as a file.` };
+  }
+  if (check !== checksumOf(config)) {
+    return { view, problem: "The link was cut off or changed. Copy the whole link again, or ask for a new one." };
+  }
+  return { view, config };
+}
 
 export function parseAddress(hash: string): Address {
   // In a typed schedule, "+" is an addition and not an encoded space.
@@ -41,6 +65,10 @@ export function parseAddress(hash: string): Address {
   const name = fields.get("lesson");
   if (name) return { view: "lesson", name };
   if (fields.has("live")) return { view: "live", scene: fields.get("live") ?? "" };
+
+  const config = fields.get("experiment") ?? "";
+  const check = fields.get("check");
+  if (config || (fields.has("experiment") && check)) return linkedExperiment(hash, config, check);
 
   const view = fields.has("orders") ? "orders" : "schedule";
   const text = fields.get(view);
@@ -64,6 +92,15 @@ function format(fields: string[][]): string {
 
 export function lessonAddress(name: string): string {
   return format([["lesson", name]]);
+}
+
+/** Undefined if the config is too long for an address. */
+export function experimentAddress(config: string): string | undefined {
+  const address = format([
+    ["experiment", config],
+    ["check", checksumOf(config)],
+  ]);
+  return address.length <= EXPERIMENT_LENGTH_MAX ? address : undefined;
 }
 
 export function scheduleAddress(
