@@ -206,6 +206,8 @@ async function fitsPhoneAndTurns(page: Page): Promise<void> {
   const curvesEnd = await page.$eval(".axes", (axes) => axes.getBoundingClientRect().bottom);
   assert.ok(curvesEnd < (await page.$eval(".experiment-controls", (card) => card.getBoundingClientRect().top)));
 
+  await page.focus(".figure-buttons button:nth-of-type(4)");
+  assert.ok(await isInView(page, ":focus"), "the row of figures hides the focus");
   await page.focus("#fit");
   assert.ok(await isInView(page, "#fit"), "the sliders cover the focus");
 

@@ -14,7 +14,9 @@ import {
   download,
   folder,
   inBrowsers,
+  isInView,
   MARKUP,
+  PHONE,
   pngSize,
   press,
   replaceText,
@@ -134,6 +136,7 @@ async function takesOwnSql(page: Page): Promise<void> {
     await page.focus("#examples");
     await page.keyboard.press("Home");
   };
+  await page.setViewport(PHONE);
   await chooseOwn();
   assert.equal(await shown(page, "h1"), "Your own SQL");
   assert.equal(await shown(page, "#mistakes"), "");
@@ -199,6 +202,14 @@ inBrowsers(() => {
   void test("the editor marks a mistake; a schedule is compared", () => withPage("#schedule", editsAndCompares));
   void test("the first example takes the user's SQL, and SQL without sessions gets no underline", () =>
     withPage("#schedule", takesOwnSql));
+  void test("a phone's sentence does not cover the button that has the focus", () =>
+    withPage("#schedule", async (page) => {
+      await page.setViewport(PHONE);
+      await page.focus("#examples");
+      await page.keyboard.press("Home");
+      await page.focus("#run-0");
+      assert.ok(await isInView(page, "#run-0"));
+    }));
   void test("play --html steps through a schedule", opensWrittenSchedule);
   void test("play --html opens SQL at its level", opensWrittenSql);
 });
