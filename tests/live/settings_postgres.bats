@@ -131,3 +131,12 @@ SQL
     "$ccsim" run schema.sql seed.sql@setup look.sql --detect 'after(1s)' --on "$url" --skip-simulation -c 1 --runs 1 \
         --warmup 0 --burst yes -T 60s --no-plot -o r --slo 'commits > 0' --require met
 }
+
+@test "a session that returns to the default level gets the level of the run" {
+    echo 'CREATE TABLE t (id int);' >app.sql
+    echo "T1: SET default_transaction_isolation = 'repeatable read';" >>app.sql
+    echo 'T1: SET default_transaction_isolation TO DEFAULT;' >>app.sql
+    shows transaction_isolation >>app.sql
+    run -0 "$ccsim" play app.sql --on "$url" --level serializable
+    [[ $output == *'got = '?'serializable'* ]]
+}

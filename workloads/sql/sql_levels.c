@@ -52,6 +52,11 @@ static void take_statement(struct possible_levels *levels, const struct sql_stat
     switch (command) {
     case SQL_IF: levels->open_branches++; break;
     case SQL_ENDIF: levels->open_branches--; break;
+    case SQL_SET_SESSION:
+        if (statement->traits.resets_level) {
+            levels->of_session = levels_after(levels, levels->of_session, SOURCE_DEFAULT_LEVEL);
+        }
+        break;
     case SQL_BEGIN:
         if (levels->of_transaction == 0 || levels->open_branches > 0) {
             levels->of_transaction |= levels->of_session;

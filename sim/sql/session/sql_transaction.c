@@ -518,6 +518,9 @@ enum sql_yield sql_transaction_command(struct sql_session *session) {
     case SQL_SET_TRANSACTION: return set_transaction(session);
     default:
         CHECK(session->statement->command == SQL_SET_SESSION);
+        if (session->statement->traits.resets_level) {
+            session->settings.traits.level = LEVEL_OWN;
+        }
         merge(session, &session->settings.traits, session->statement->traits);
         return sql_done(session);
     }
