@@ -4,7 +4,7 @@
 #include "sim/cli/manual/manual.h"
 
 const struct cli_command cli_commands[] = {
-    {"run", cli_run, &cli_run_parser, "run a workload or an experiment: table, CSV files, figures",
+    {"run", cli_run, &cli_run_parser, "run a workload, an experiment or SQL: table, CSV files, figures",
      "Compare algorithms under load"},
     {"plot", cli_plot, &cli_plot_parser, "draw the figures of a results folder again", NULL},
     {"report", cli_report, &cli_report_parser, "write an HTML report of a results folder, or print its table", NULL},
@@ -14,9 +14,10 @@ const struct cli_command cli_commands[] = {
     {"play", cli_play, &cli_play_parser, "play SQL sessions or a written schedule, step by step",
      "Ask what can go wrong in your SQL"},
     {"explore", cli_explore, &cli_explore_parser, "search all orders of some transactions for what can go wrong", NULL},
+    {"plan", cli_plan, &cli_plan_parser, "capacity planning: find the highest load that meets an objective",
+     "Ask how much load your SQL carries"},
     {"calibrate", cli_calibrate, &cli_calibrate_parser, "measure your database, and make a config with its costs",
-     "Ask how much load your SQL carries (also `run FILE.sql')"},
-    {"plan", cli_plan, &cli_plan_parser, "capacity planning: find the highest load that meets an objective", NULL},
+     NULL},
     {"check", cli_check, &cli_check_parser, "judge a written schedule: serializability, recovery, anomalies",
      "Teach a class"},
     {"exercises", cli_exercises, &cli_exercises_parser, "write homework with solutions, and mark the answers", NULL},
