@@ -1,6 +1,7 @@
 # A load that changes: the times of its runs, its recovery, and its slide.
 # shellcheck disable=SC2016,SC2154 # the expressions are Miller's, and common.bash sets $ccsim
 
+bats_require_minimum_version 1.5.0
 load ../common
 
 setup() {
@@ -128,4 +129,11 @@ values() { mlr --icsv --onidx put -q "print $2" "out/$1.csv" | xargs; }
 @test "an overload of fixed clients is blamed on their timeout" {
     simulate load.sql -c 16 --pool 1 --client-timeout 20ms -T 5 2>&1 | tr -s '\n ' ' ' >said
     grep 'the clients abandon their requests.*Set a longer --client-timeout' said
+}
+
+@test "a burst of refused SQL blames only the SQL" {
+    printf '%s\n' 'CREATE TABLE gate (id int PRIMARY KEY); INSERT INTO gate VALUES (1);' '-- transaction enter' \
+        'SELECT no_such_function(id) FROM gate;' >gate.sql
+    run -2 "$ccsim" run gate.sql -c 30 --burst
+    [[ $output == *no_such_function* && $output != *warmup* ]]
 }

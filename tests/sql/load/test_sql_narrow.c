@@ -101,6 +101,31 @@ static void a_value_that_the_run_adds_does_not_replace_a_narrow_index(void **sta
     loaded_point_close(&loaded);
 }
 
+/* The binary column decides, so only `user1` has a partner. The script fails if it counts another number. */
+static void a_subquery_under_another_collation_finds_the_same_rows(void **state) {
+    (void)state;
+    static const char *const tests[] = {"EXISTS (SELECT 1 FROM login l WHERE l.name = u.name AND l.day = 1)",
+                                        "u.name IN (SELECT name FROM login WHERE day = 1)"};
+    for (size_t i = 0; i < sizeof tests / sizeof *tests; i++) {
+        SCOPED_TEXT(sql);
+        text_add(&sql,
+                 "CREATE TABLE users (id int PRIMARY KEY, name varchar(30) UNIQUE);\n"
+                 "CREATE TABLE login (id int PRIMARY KEY, day int, name varchar(30) COLLATE utf8mb4_bin, KEY (day));\n"
+                 "INSERT INTO users SELECT id, concat('user', id) FROM a;\n"
+                 "INSERT INTO login VALUES (1, 1, 'user1'), (2, 1, 'User1'), (3, 1, 'USER2');\n"
+                 "-- transaction count\nSELECT count(*) AS n FROM users u WHERE %s \\gset\n"
+                 "\\if :n != 1\n\\set wrong 1 / (:n - :n)\n\\endif\n",
+                 tests[i]);
+        struct loaded_point loaded;
+        open_load(&loaded, "mysql", 1200, sql.bytes);
+        struct run_result trial = sweep_sql_try(&loaded.point.spec, 1, NULL, NULL);
+        assert_int_equal(trial.status, RUN_OK);
+        assert_int_equal(trial.commits, 1);
+        run_result_free(&trial);
+        loaded_point_close(&loaded);
+    }
+}
+
 /* ---- Random joins ---- */
 
 #define PICK(choices) (choices)[stream_below(stream, sizeof(choices) / sizeof *(choices))]
@@ -200,7 +225,8 @@ static void a_reordered_update_changes_each_row_once(void **state) {
     }
 }
 
-TEST_GROUP(sql_narrow, cmocka_unit_test(the_narrower_search_goes_first),
+TEST_GROUP(sql_narrow, cmocka_unit_test(a_subquery_under_another_collation_finds_the_same_rows),
+           cmocka_unit_test(the_narrower_search_goes_first),
            cmocka_unit_test(a_value_that_the_run_adds_does_not_replace_a_narrow_index),
            cmocka_unit_test(a_reordered_join_returns_the_same_rows),
            cmocka_unit_test(a_reordered_update_changes_each_row_once))
