@@ -44,6 +44,7 @@ static void a_file_is_cleaned_or_refused(void **state) {
     } cases[] = {
         {"the file names the curve", "clients,tps,aborted\n2,71.5,0.12\n", HAS(CLEAN), LACKS("ccsim")},
         {"a spreadsheet", "My runs;;\n;;\nAborted;Threads;TPS\n\n12 %;2;71,5\n;;\n", HAS(CLEAN), LACKS("ccsim")},
+        {"units", "clients,Throughput (tps),Abort rate,p99 (s)\n2,71.5,0.12,1\n", HAS(CLEAN, "ignored: `p99 (s)'.")},
         {"unknown columns", ",clients,tps,aborted,Host,pool\n0,2,71.5,0.12,a,8\n",
          HAS(CLEAN, "ignored: `Host', `pool'.")},
         {"one meaning twice", "threads,clients,tps,aborted\n1,2,71.5,0.12\n", HAS(CLEAN, "ignored: `threads'.")},
