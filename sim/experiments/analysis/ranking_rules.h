@@ -24,7 +24,7 @@ struct ranking_rules {
 };
 
 /* `means` has the metrics of the point. */
-void ranking_rules_see(struct ranking_rules *rules, const struct experiment *experiment, size_t point,
+void ranking_rules_see(struct ranking_rules *rules, const struct experiment *experiment, size_t number,
                        metric_reader *read, const void *means);
 /* Adds "silo releases rows before the log flush, and 2pl after it", if the points have both orders. */
 void ranking_rules_add_release(const struct ranking_rules *rules, struct text *out);
