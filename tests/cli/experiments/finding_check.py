@@ -144,6 +144,12 @@ def check_leaders(sentence, curves):
     assert stated == leaders
 
 
+def check_tie(names, curves):
+    assert names_in(names) == set(curves)
+    for points in zip(*curves.values(), strict=True):
+        assert not any(is_better(a, b, 1.05) for a in points for b in points)
+
+
 def check(sentence, curves):
     """Returns the kind of the sentence, and fails if it is false or incomplete."""
     broken = {name for name, curve in curves.items() if any(p.row["audit"] == "broken" for p in curve)}
@@ -157,6 +163,9 @@ def check(sentence, curves):
     if re.search("leads? at|the lowest", sentence):
         check_leaders(sentence, curves)
         return "leaders"
+    if match := re.fullmatch(rf"{NAMES} have about the same (?:p99|throughput) at every point", sentence):
+        check_tie(match[1], curves)
+        return "tie"
 
     leaders = leaders_by_x(curves)
     is_crossing = len(curves) == 2 and all({name} in leaders.values() for name in curves)
@@ -185,7 +194,7 @@ def main(ccsim, seed, count):
 
     print(dict(kinds))
     assert kinds["none"] < 0.5 * int(count)
-    assert all(kinds[kind] > 0 for kind in ("wrong data", "overload", "leaders", "collapse", "course"))
+    assert all(kinds[kind] > 0 for kind in ("wrong data", "overload", "leaders", "tie", "collapse", "course"))
 
 
 if __name__ == "__main__":
