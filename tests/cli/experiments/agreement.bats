@@ -110,7 +110,7 @@ hot=(--workload hot_row --warmup 1)
 @test "a broken invariant neither leads nor wins a plan" {
     sed -i '2a -- invariant total: SELECT n + sold = 100000000 FROM stock' racy.sql
     "$ccsim" run racy.sql -a postgres-rc,postgres-ser -c 4 -T 5 --warmup 1 --json -o out | jq -e '.finding | contains("breaks only under postgres-rc")'
-    has out/overview.gp 'invariant broke'
+    has out/overview.gp 'invariant breaks only under'
     plans invariant racy.sql -a postgres-rc,postgres-ser --vary clients --from 1 --to 4 --slo 'abort_rate < 10%' --slo 'gave_up < 1' -T 5
     jq -e '.best == "postgres-ser"' json
 }

@@ -121,7 +121,7 @@ block() { awk "/<pre id=\"$1\"/,/<\/pre>/" out/report.html | unescape; }
     run -2 ccsim report out --table word
     run -2 ccsim report out --table md --metrics abort_rat
     [[ $output == *'did you mean abort_rate'* ]]
-    run -2 ccsim report out --table text --metrics abort_rate
+    run -2 ccsim report out --table text --metrics abort_rat
     run -2 ccsim report out -o 'my lab.ini'
     run -2 small --table md --shard 1/2
     run -3 ccsim report missing
