@@ -1,5 +1,7 @@
 #include "sim/experiments/analysis/analysis.h"
 
+#include <math.h>
+
 #include "sim/experiments/analysis/point_rows.h"
 
 /* Returns the number of the row's point, or SIZE_MAX. `next` is as in reload_find_point. */
@@ -97,6 +99,16 @@ void analysis_free(struct analysis *analysis) {
 
 const struct mark *analysis_mark(const struct analysis *analysis, const struct cells *table, size_t row) {
     return &analysis->marks[point_index_find(&analysis->index, (struct cells_row){table, row})];
+}
+
+bool analysis_counts_jobs(const struct analysis *analysis, const struct cells *rows) {
+    for (size_t row = 1; row < rows->rows; row++) {
+        if (isnan(cells_value(rows, row, "jobs_tps")) ||
+            analysis_mark(analysis, rows, row)->jobs.state == JOBS_NOT_JUDGED) {
+            return false;
+        }
+    }
+    return true;
 }
 
 struct bottlenecks analysis_bottlenecks(const struct analysis *analysis, const char *axis) {

@@ -11,7 +11,8 @@ double omission_negligible_value(const struct cells *data, const char *metric);
 
 /* If the figure is an overview of the usual metrics, points figure->y to `kept`, which gets the metrics whose graphs
  * show something. Each other metric gets a sentence, either in `warnings` or in figure->caption, which is allocated
- * anew. A canvas without a caption keeps all graphs. */
-void omission_apply(struct figure *figure, const struct cells *data, struct text *kept, struct text *warnings);
+ * anew. A canvas without a caption keeps all graphs. With `counts_jobs`, the jobs replace the commits. */
+void omission_apply(struct figure *figure, const struct cells *data, bool counts_jobs, struct text *kept,
+                    struct text *warnings);
 
 #endif
