@@ -293,7 +293,10 @@ struct source_worker sql_queue_describe(struct sql_script *script, size_t type) 
 
     const struct sql_claim *claim = sql_queue_find_claim(script, type);
     for (size_t step = 0; step < script->steps.count; step++) {
-        worker.counts_jobs |= sql_queue_take(script, claim, step) != TAKE_NONE;
+        if (sql_queue_take(script, claim, step) != TAKE_NONE) {
+            worker.finishes_later = worker.counts_jobs;
+            worker.counts_jobs = true;
+        }
     }
 
     SCOPED_TEXT(query);
