@@ -134,7 +134,10 @@ void warnings_add_notes(const struct warnings *warnings, const struct experiment
         const struct warning *warning = &warnings->items[slot];
         bool is_intended = facts->has_short_rounds && warning->asks_for_longer_runs;
         bool is_precise_enough = slot == (size_t)MARK_KINDS + WARNING_WIDE && is_answered && facts->precision <= 0;
-        if (warning->points.count > 0 && !is_intended && !is_precise_enough) {
+        if (warning->points.count == 0 || is_intended || is_precise_enough) {
+            continue;
+        }
+        if (!warnings->has_declared_queue || strcmp(warning->kind, NOTE_KIND_STOCK) != 0) {
             add_note(warning, experiment, notes);
         }
     }

@@ -40,9 +40,12 @@ bool objectives_allow_giving_up(const struct objective *objectives, size_t count
 void objective_add(const struct objective *objective, struct text *out);
 /* Adds a value of the metric with its unit: "89.49 ms", "5%", "400/s". */
 void objective_add_amount(size_t metric, double value, struct text *out);
-bool objectives_need_watches(const struct objective *objectives, size_t count);
+
+typedef bool objective_test(const struct objective *objective);
+/* Whether one of the objectives passes the test. */
+bool objectives_have(const struct objective *objectives, size_t count, objective_test *test);
+static inline bool objective_is_on_watch(const struct objective *objective) { return objective->of.is_watch; }
+/* Such an objective shows that the user means the waiting rows as a queue, and not as a stock. */
 bool objective_is_on_jobs(const struct objective *objective);
-/* Whether one of them is on jobs. The user then means the waiting rows as a queue, and not as a stock. */
-bool objectives_declare_queue(const struct objective *objectives, size_t count);
 
 #endif

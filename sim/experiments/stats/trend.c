@@ -10,7 +10,7 @@
 
 #define FALL_SHARE 0.2 /* the throughput of a busy machine varies by less than this */
 
-#define VALUES_MIN   8 /* each quarter needs two values */
+#define SAMPLES_MIN  8 /* each quarter needs two samples */
 #define RISE_STEPS   2 /* a rise counts if it is this many times the usual step from one value to the next */
 #define FALL_ERRORS  4 /* a fall counts if it is this many times the error of random counts */
 #define FALL_SECONDS 3 /* in a shorter run, one stall looks like a fall */
@@ -20,7 +20,7 @@
 /* Whether the series grows without settling. All values of its last quarter must lie above the mean of its first
  * half, because a queue that keeps up returns to its usual level. */
 static bool keeps_growing(const double *values, size_t count) {
-    if (count < VALUES_MIN) {
+    if (count < RUN_WATCHED_MIN) {
         return false;
     }
 
@@ -97,7 +97,7 @@ double trend_commits_until(const struct run_samples *series, int64_t time_ns) {
 static double fallen_share(const struct run_result *result) {
     double early = (double)result->commits_first_half;
     double late = (double)result->commits - early;
-    if (result->samples.count >= VALUES_MIN) {
+    if (result->samples.count >= SAMPLES_MIN) {
         int64_t quarter_ns = (int64_t)(1e9 * result->sim_seconds / 4);
         early = trend_commits_until(&result->samples, quarter_ns);
         late = (double)result->commits - trend_commits_until(&result->samples, 3 * quarter_ns);

@@ -12,15 +12,6 @@ bool objective_needs_throughput(const struct objective *objective) {
     return counts_work && !objective->below;
 }
 
-bool objectives_need_throughput(const struct objective *objectives, size_t count) {
-    for (size_t i = 0; i < count; i++) {
-        if (objective_needs_throughput(&objectives[i])) {
-            return true;
-        }
-    }
-    return false;
-}
-
 bool plan_objectives_are_defined(const struct plan *plan, const struct probe_outcome *outcome, const char *where) {
     size_t columns;
     metrics_all(&columns);

@@ -5,7 +5,6 @@
 #include "sim/capacity/plan/answer/plan.h"
 
 bool objective_needs_throughput(const struct objective *objective);
-bool objectives_need_throughput(const struct objective *objectives, size_t count);
 /* Returns false with a message if an objective's metric is undefined in a run with commits, and so can never be met. */
 bool plan_objectives_are_defined(const struct plan *plan, const struct probe_outcome *outcome, const char *where);
 

@@ -7,7 +7,5 @@
 /* Adds clients.TYPE for the worker type whose clients are not given, or for the only one. Adds nothing unless the load
  * has a worker type and a rate. Returns false with a message if the user must choose, or if the backlog is unknown. */
 bool plan_workers_find_key(const struct experiment_request *request, struct text *key, struct text *error);
-/* Whether the key is clients.TYPE, and arrivals fill the queue of that type. */
-bool plan_workers_have_key(const struct experiment_request *request, const char *key);
 
 #endif
