@@ -23,6 +23,9 @@ struct export_request {
 /* Prints the table on stdout. Returns the exit code, after a message on stderr. */
 enum exit_code report_export(const char *path, const struct export_request *request);
 
+/* Whether the output is the usual text, which ends with the verdict and the doubts about a queue. */
+bool export_has_conclusion(const struct export_request *request);
+
 /* Adds what --table csv prints without --metrics. */
 void report_export_add_csv(const struct analysis *analysis, struct text *out);
 

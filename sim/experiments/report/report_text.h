@@ -13,4 +13,7 @@ void report_text_add_bottlenecks(const struct bottlenecks *bottlenecks, const ch
 void report_text_add_conclusion(const struct analysis *analysis, const char *gap, size_t verdict_width,
                                 struct text *out);
 
+/* Adds the warnings that stand above the table. */
+void report_text_add_caveats(const struct analysis *analysis, size_t indent, struct text *out);
+
 #endif
