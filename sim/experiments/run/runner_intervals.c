@@ -74,7 +74,8 @@ static void print_line(const struct runner_intervals *intervals, const struct ru
     struct source_facts source = sweep_sql_facts(&intervals->point->spec);
     for (size_t i = 0; i < source.watch_count; i++) {
         char number[32];
-        const char *value = text_number(number, trend_of_watch(recent, source.watches[i]).figures[TREND_LAST]);
+        const char *value =
+            text_number(number, trend_of_watch(&recent->watched, source.watches[i]).figures[TREND_LAST]);
         text_add(&line, " %12s", value[0] != '\0' ? value : "-");
     }
     fprintf(stderr, "%s\n", line.bytes);

@@ -2,6 +2,7 @@
 
 #include <math.h>
 #include <strings.h>
+#include <sys/param.h>
 
 #include "sim/core/base/memory.h"
 #include "sim/experiments/stats/load_change.h"
@@ -65,17 +66,42 @@ struct trend trend_of_values(const double *values, size_t count) {
     return trend;
 }
 
-struct trend trend_of_watch(const struct run_result *result, const char *name) {
+struct trend trend_of_watch(const struct run_watches *watched, const char *name) {
     VECTOR(double) values = {0};
-    for (size_t i = 0; i < result->watched.count; i++) {
-        if (strcasecmp(result->watched.items[i].name, name) == 0) {
-            vector_push(&values, result->watched.items[i].value);
+    const struct run_watched *previous = NULL;
+    int64_t span_ns = 0, longest_gap_ns = 0;
+    for (size_t i = 0; i < watched->count; i++) {
+        const struct run_watched *item = &watched->items[i];
+        if (strcasecmp(item->name, name) != 0) {
+            continue;
         }
+
+        vector_push(&values, item->value);
+        if (previous != NULL) {
+            span_ns += item->time_ns - previous->time_ns;
+            longest_gap_ns = MAX(longest_gap_ns, item->time_ns - previous->time_ns);
+        }
+        previous = item;
     }
 
     struct trend trend = trend_of_values(values.items, values.count);
+    trend.has_long_gap = run_watch_is_long_gap(longest_gap_ns, span_ns);
+    trend.is_sparse = values.count < RUN_WATCHED_MIN || trend.has_long_gap;
+    trend.has_nulls = previous != NULL && previous->has_nulls;
     vector_free(&values);
     return trend;
+}
+
+double trend_sure_figure(const struct trend *trend, enum trend_figure figure) {
+    /* The age of the oldest job is NULL while no job waits. The gaps between such values hide nothing. */
+    if (trend->has_nulls) {
+        return trend->figures[figure];
+    }
+
+    bool may_miss_extreme = trend->is_sparse && (figure == TREND_MIN || figure == TREND_MAX);
+    bool has_risen = trend->figures[TREND_LAST] > trend->figures[TREND_FIRST];
+    bool may_hide_growth = trend->has_long_gap && has_risen && !trend->keeps_growing;
+    return may_miss_extreme || may_hide_growth ? (double)NAN : trend->figures[figure];
 }
 
 /* ---- The throughput ---- */
@@ -119,7 +145,7 @@ void trend_add_warnings(const struct run_spec *spec, const struct run_result *re
 
     struct source_facts source = spec->workload->files.facts(spec->workload_options);
     for (size_t i = 0; i < source.written_watch_count; i++) {
-        if (trend_of_watch(result, source.watches[i]).keeps_growing) {
+        if (trend_of_watch(&result->watched, source.watches[i]).keeps_growing) {
             text_add(warnings, "the watched value `%s` kept growing during the run.\n", source.watches[i]);
         }
     }

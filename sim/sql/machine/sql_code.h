@@ -120,6 +120,7 @@ struct sql_frame {
     int64_t *registers;
     struct sql_buffer *buffers;
     int register_room, buffer_room; /* the allocated sizes. Later programs reuse the memory */
+    uint64_t searched;              /* the rows of a buffer that the latest SQL_OP_FUNCTION has searched */
 };
 
 struct sql_op {

@@ -1,0 +1,1 @@
+watches_postgres.bats
