@@ -15,9 +15,10 @@ static void add_reading(const char *content, struct text *out) {
     const char *name = "test.ini";
     struct experiment_request request = {.files = &name,
                                          .file_count = 1,
-                                         .text = "[experiment]\nalgorithm = 2pl\nduration = 1s\n"
-                                                 "[sweep]\nsystem.terminals = 1, 2\nsystem.cpus = 4\n"
-                                                 "[workload]\nname = hot_row\n[cost]\ncpu_access = 1ms\n"};
+                                         .text =
+                                             "[experiment]\nalgorithm = 2pl\nduration = 1s\n"
+                                             "[sweep]\nsystem.terminals = 1, 2\nsystem.cpus = 4\ncost.log_force = 2ms\n"
+                                             "[workload]\nname = hot_row\n[cost]\ncpu_access = 1ms\n"};
     struct experiment *experiment = experiment_load(&request, out);
     assert_non_null(experiment);
 
@@ -49,6 +50,14 @@ static void a_file_is_cleaned_or_refused(void **state) {
          HAS(CLEAN, "ignored: `Host', `pool'.")},
         {"one meaning twice", "threads,clients,tps,aborted\n1,2,71.5,0.12\n", HAS(CLEAN, "ignored: `threads'.")},
         {"another setting", "cpus,clients,tps\n4,2,7\n", HAS("system.cpus"), LACKS("ccsim")},
+        {"values as flags", "algorithm,log_force,clients,tps\nNO_WAIT,500us,2,7\nPostgreSQL,0.02 ms,2,7\n",
+         HAS("no-wait,2,7,0.5\n", "postgres,2,7,0.02\n"), LACKS("ccsim")},
+        {"a decimal comma with a unit", "log_force;clients;tps\n0,5 ms;2;7\n", HAS("2,7,0.5\n")},
+        {"a plain number is in ms", "log_force,clients,tps\n2,1,7\n", HAS("1,7,2\n")},
+        {"mixed experiments", "skew,clients,tps\n0,1,7\n0,2,9\n1,2,5\n", HAS("warning: ", "lines 3 and 4")},
+        {"one place in two spellings", "skew,log_force,clients,tps\n0,2,1,7\n1,2ms,1,5\n", HAS("lines 2 and 3")},
+        {"repeated runs", "clients,tps\n2,9\n2,5\n", LACKS("warning")},
+        {"two curves", "skew,name,clients,tps\n0,a,2,9\n1,b,2,5\n", LACKS("warning")},
         {"capitals of a name", "name,clients,tps\nProd,1,5\nPROD,2,7\n", HAS("Prod,1,5\nProd,2,7")},
         {"no metric", "clients,speed\n2,7\n", HAS("refused", "`speed'", ":1: the file has no column of a metric")},
         {"no x", "cpus,tps\n4,7\n", HAS("refused", ":1: ", "Add the column clients")},
@@ -79,6 +88,28 @@ static void the_limit_on_points_is_exact(void **state) {
     text_add(&content, "1,1\n");
     add_reading(content.bytes, &reading);
     assert_contains(reading.bytes, ":5002: a figure shows at most 5000 points");
+}
+
+static void a_path_in_a_config_starts_at_its_folder(void **state) {
+    (void)state;
+    static const char *const cases[][2] = {{"our server.csv", "study/our server.csv"},
+                                           {"\"our server.csv\"", "study/our server.csv"},
+                                           {"'/data/a b.csv'", "/data/a b.csv"},
+                                           {"none", "none"}};
+    for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
+        SCOPED_TEXT(config);
+        SCOPED_TEXT(errors);
+        text_add(&config,
+                 "[experiment]\nalgorithm = 2pl\noverlay = %s\n[system]\nterminals = 1\n"
+                 "[workload]\nname = hot_row\n[cost]\ncpu_access = 1ms\n",
+                 cases[i][0]);
+        const char *name = "study/test.ini";
+        struct experiment_request request = {.files = &name, .file_count = 1, .text = config.bytes};
+        struct experiment *experiment = experiment_load(&request, &errors);
+        assert_non_null(experiment);
+        assert_string_equal(experiment_facts(experiment)->overlay, cases[i][1]);
+        experiment_free(experiment);
+    }
 }
 
 static void keep(const char *content) {
@@ -180,6 +211,7 @@ static void twenty_ordered_points_become_a_line(void **state) {
     }
 }
 
-TEST_GROUP(own_points, cmocka_unit_test(a_file_is_cleaned_or_refused), cmocka_unit_test(the_limit_on_points_is_exact),
+TEST_GROUP(own_points, cmocka_unit_test(a_path_in_a_config_starts_at_its_folder),
+           cmocka_unit_test(a_file_is_cleaned_or_refused), cmocka_unit_test(the_limit_on_points_is_exact),
            cmocka_unit_test(a_replaced_copy_is_set_aside), cmocka_unit_test(a_point_has_the_shape_of_its_curve),
            cmocka_unit_test(twenty_ordered_points_become_a_line))
