@@ -43,6 +43,22 @@ is_durable_innodb() {
 @test "MariaDB is durable, has no TCP port, and ignores ~/.my.cnf" { is_durable_innodb mariadb MariaDB; }
 @test "MySQL is durable, has no TCP port, and ignores ~/.my.cnf" { need mysql && is_durable_innodb mysql 'MySQL 8'; }
 
+# agrees_outside_utc PRODUCT TYPE SECONDS: the expression SECONDS turns the column into the seconds since 1970.
+agrees_outside_utc() {
+    printf '%s\n' "CREATE TABLE slot (id int PRIMARY KEY, starts $2);" "INSERT INTO slot VALUES (1, '2024-03-01 10:00:00');" \
+        "T1: SELECT starts, $3 AS seconds FROM slot;" >slot.sql
+    TZ=JST-9 run -0 "$ccsim" play slot.sql --on "$1"
+    [[ $output == *'2024-03-01 10:00:00'*'seconds = 1709287200'* ]]
+}
+
+@test "PostgreSQL runs in UTC" { agrees_outside_utc postgres timestamptz 'extract(epoch FROM starts)'; }
+@test "MariaDB runs in UTC" { agrees_outside_utc mariadb timestamp 'unix_timestamp(starts)'; }
+@test "MySQL runs in UTC" { need mysql && agrees_outside_utc mysql timestamp 'unix_timestamp(starts)'; }
+
+@test "PostgreSQL ignores libpq's variables for times" {
+    PGTZ=Asia/Tokyo PGDATESTYLE=German agrees_outside_utc postgres timestamptz 'extract(epoch FROM starts)'
+}
+
 @test "a server allows as many connections as the sweep needs" {
     counter app.sql
     for product in postgres mariadb; do
