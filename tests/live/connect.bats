@@ -43,6 +43,17 @@ start_mock() {
     plain "$tcp?ssl-mode=DISABLED"
 }
 
+@test "a size with a unit in an option file limits no answer" {
+    echo "T1: SELECT repeat('x', 100000) AS long_text;" >long.sql
+    for lines in '[client]|max_allowed_packet = 64M' '[client-server]|max-allowed-packet=1G' \
+        '[client-mariadb]|max_allowed_packet=16384k' '[client]|max_allowed_packet=16M|net_buffer_length=16K'; do
+        tr '|' '\n' <<<"$lines" >.my.cnf
+        for DB in "$url" "$tcp"; do
+            DB=$DB run -0 "$ccsim" play long.sql --on env:DB
+        done
+    done
+}
+
 @test "VERIFY_CA checks the CA, and VERIFY_IDENTITY also the name" {
     local other_name=${tcp/127.0.0.1/localhost}
     if ! has_library_3_4; then
