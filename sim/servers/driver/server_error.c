@@ -98,3 +98,22 @@ bool server_error_is_shortage(const char *code, const char *message) {
     }
     return false;
 }
+
+static bool begins_with(const char *text, const char *start) { return strncmp(text, start, strlen(start)) == 0; }
+
+static const char *next_line(const char *line) {
+    const char *end = strchr(line, '\n');
+    return end != NULL ? end + 1 : "";
+}
+
+/* libpq's own words are English, because ccsim never calls setlocale. An indented line continues its entry. */
+const char *server_error_find_cause(const char *message) {
+    for (const char *line = message; *line != '\0'; line = next_line(line)) {
+        bool has_no_server = begins_with(next_line(line), "\tIs the server running") ||
+                             begins_with(line, "could not translate host name");
+        if (*line != '\t' && !has_no_server) {
+            return line;
+        }
+    }
+    return message;
+}

@@ -16,5 +16,8 @@ enum server_verdict server_error_judge(const char *code, const char *message, en
 /* Whether the server lacks disk space or memory, or cannot write. Such an error says nothing about the SQL, so it is
  * never an abort, a step's result or a finding. */
 bool server_error_is_shortage(const char *code, const char *message);
+/* libpq's message on a failed connection has an entry for each address that it has tried, such as ::1 and 127.0.0.1 for
+ * localhost. Returns the first entry for an address at which a server listens, or else the whole message. */
+const char *server_error_find_cause(const char *message);
 
 #endif
