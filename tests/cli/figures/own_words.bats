@@ -47,3 +47,9 @@ simulate() { "$ccsim" run --workload hot_row -a 2pl,occ -c 1,4 --runs 2 -T 2 -q 
     "$ccsim" plot out --size slide
     grep -q ' = [0-9]*: some transactions starve' out/throughput.svg
 }
+
+@test "a figure is drawn although GNUTERM names a missing terminal" {
+    simulate
+    GNUTERM=missing "$ccsim" plot out -o own.svg
+    grep -q '</svg>' own.svg
+}
