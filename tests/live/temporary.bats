@@ -119,6 +119,15 @@ agrees_outside_utc() {
     rm -r "$TMPDIR/bin"
 }
 
+@test "MariaDB starts from the folders of its own archives" {
+    local PATH=$mariadb_prefix/bin:$mariadb_prefix/sbin:$mariadb_prefix/scripts:$PATH
+    mkdir -m 755 "$TMPDIR"/{bin,scripts}
+    ln -s "$(command -v mariadbd)" "$TMPDIR/bin"
+    ln -s "$(command -v mariadb-install-db)" "$TMPDIR/scripts"
+    CCSIM_MARIADB_PREFIX=$TMPDIR run -0 "$ccsim" play one.sql --on mariadb
+    rm -r "$TMPDIR"/{bin,scripts}
+}
+
 @test "MariaDB does not pass for MySQL, and a server that fails is explained" {
     CCSIM_MYSQL_PREFIX=$mariadb_prefix run -3 "$ccsim" play one.sql --on mysql
     [[ $output == *"mysqld was not found"* ]]
