@@ -139,4 +139,7 @@ SQL
     shows transaction_isolation >>app.sql
     run -0 "$ccsim" play app.sql --on "$url" --level serializable
     [[ $output == *'got = '?'serializable'* ]]
+    sed -i 's/SET \(.*\) TO DEFAULT/RESET \1/' app.sql
+    run -0 "$ccsim" play app.sql --on "$url" --level serializable
+    [[ $output == *'got = '?'serializable'* ]]
 }

@@ -12,7 +12,4 @@ void server_options_apply(struct server_script *instance, const struct cc_ops *a
 void server_options_note_overridden(struct server_script *instance, const struct cc_ops *algorithm,
                                     const void *options);
 
-/* Adds the statement that sets the level of a session. */
-void server_options_add_level(enum level level, enum sql_dialect dialect, struct text *sql);
-
 #endif
