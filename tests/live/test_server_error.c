@@ -37,4 +37,30 @@ static void the_cause_comes_from_an_address_with_a_server(void **state) {
     }
 }
 
-TEST_GROUP(server_error, cmocka_unit_test(the_cause_comes_from_an_address_with_a_server))
+static void a_conflict_keeps_its_reason_in_another_language(void **state) {
+    (void)state;
+    static const struct {
+        const char *code, *message, *source;
+        enum server_verdict verdict;
+        enum reason reason;
+    } cases[] = {
+        {"40001", "konnte Zugriff nicht serialisieren", "predicate.c", SERVER_CONFLICT, REASON_SSI_PIVOT},
+        {"40001", "konnte Zugriff nicht serialisieren", "nodeModifyTable.c", SERVER_CONFLICT, REASON_WRITE_CONFLICT},
+        {"40001", "storniere Anfrage wegen Konflikt", "postgres.c", SERVER_CONFLICT, REASON_WRITE_CONFLICT},
+        {"55P03", "storniere Anfrage wegen Zeitüberschreitung", "postgres.c", SERVER_CONFLICT, REASON_TIMEOUT},
+        {"55P03", "konnte Sperre nicht setzen", "heapam.c", SERVER_CONFLICT, REASON_NOWAIT},
+        {"57014", "storniere Anfrage wegen Zeitüberschreitung", "postgres.c", SERVER_CONFLICT, REASON_TIMEOUT},
+        {"57014", "canceling statement due to user request", "postgres.c", SERVER_MISTAKE, REASON_NONE},
+        {"57014", "canceling statement due to statement timeout", NULL, SERVER_CONFLICT, REASON_TIMEOUT},
+        {"53200", "Shared Memory aufgebraucht", "predicate.c", SERVER_MISTAKE, REASON_NONE},
+    };
+    for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
+        enum reason reason;
+        assert_int_equal(server_error_judge(cases[i].code, cases[i].message, cases[i].source, &reason),
+                         cases[i].verdict);
+        assert_int_equal(reason, cases[i].reason);
+    }
+}
+
+TEST_GROUP(server_error, cmocka_unit_test(a_conflict_keeps_its_reason_in_another_language),
+           cmocka_unit_test(the_cause_comes_from_an_address_with_a_server))

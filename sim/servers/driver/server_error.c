@@ -41,8 +41,26 @@ static const struct server_error {
     {"SQLITE_BUSY_SNAPSHOT", "", REASON_BUSY_SNAPSHOT},
 };
 
-enum server_verdict server_error_judge(const char *code, const char *message, enum reason *reason) {
-    *reason = REASON_NONE;
+/* lc_messages translates PostgreSQL's words, but not the name of the source file that raises an error. */
+static enum reason reason_of_source(const char *code, const char *message, const char *source) {
+    if (strcmp(code, "40001") == 0 && strcmp(source, "predicate.c") == 0) {
+        return REASON_SSI_PIVOT;
+    }
+
+    /* Only the words tell pg_cancel_backend from a statement's timeout. */
+    bool may_be_timeout = strcmp(code, "55P03") == 0 || strcmp(code, "57014") == 0;
+    if (may_be_timeout && strcmp(source, "postgres.c") == 0 && strstr(message, "user request") == NULL) {
+        return REASON_TIMEOUT;
+    }
+    return REASON_NONE;
+}
+
+enum server_verdict server_error_judge(const char *code, const char *message, const char *source, enum reason *reason) {
+    *reason = source != NULL ? reason_of_source(code, message, source) : REASON_NONE;
+    if (*reason != REASON_NONE) {
+        return SERVER_CONFLICT;
+    }
+
     for (size_t i = 0; i < sizeof errors / sizeof *errors; i++) {
         const struct server_error *error = &errors[i];
         if (strcmp(code, error->code) == 0 && strstr(message, error->words) != NULL) {

@@ -11,8 +11,8 @@ enum server_verdict {
     SERVER_REFUSAL,  /* a constraint or a trigger has refused the change, so the transaction is not repeated */
     SERVER_MISTAKE   /* the run stops, because the error would hide in the count of rollbacks */
 };
-/* Sets *reason to that of a conflict, or else to REASON_NONE. */
-enum server_verdict server_error_judge(const char *code, const char *message, enum reason *reason);
+/* Sets *reason to that of a conflict, or else to REASON_NONE. `source` is that of struct server_answer, or NULL. */
+enum server_verdict server_error_judge(const char *code, const char *message, const char *source, enum reason *reason);
 /* Whether the server lacks disk space or memory, or cannot write. Such an error says nothing about the SQL, so it is
  * never an abort, a step's result or a finding. */
 bool server_error_is_shortage(const char *code, const char *message);

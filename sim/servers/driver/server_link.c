@@ -201,6 +201,7 @@ void server_answer_clear(struct server_answer *answer) {
     answer->code[0] = '\0';
     text_clear(&answer->message);
     text_clear(&answer->context);
+    answer->source[0] = '\0';
     answer->rolled_back = false;
     answer->is_raised = false;
     answer->is_unprepared = false;

@@ -39,7 +39,7 @@ static bool may_follow_from_error(const struct sql_play_statement *step) {
 
 static enum reason reason_of(const struct sql_play_statement *step) {
     enum reason reason;
-    (void)server_error_judge(step->code, step->message, &reason);
+    (void)server_error_judge(step->code, step->message, step->source, &reason);
     return reason;
 }
 
