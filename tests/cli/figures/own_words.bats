@@ -53,3 +53,9 @@ simulate() { "$ccsim" run --workload hot_row -a 2pl,occ -c 1,4 --runs 2 -T 2 -q 
     GNUTERM=missing "$ccsim" plot out -o own.svg
     grep -q '</svg>' own.svg
 }
+
+@test "a title that looks like a character reference gives a valid SVG file" {
+    simulate
+    "$ccsim" plot out --title 'Row &#x41' -o own.svg
+    grep -q 'Row &amp;.*#x41' own.svg
+}
