@@ -47,6 +47,8 @@ void tally_blocked(struct world *world, const struct actor *actor, int change);
 void tally_active(struct world *world, int change);
 void tally_commit(struct world *world, struct actor *actor);
 void tally_inner_commit(struct world *world, struct actor *actor); /* a commit with STEP_CONTINUES */
+/* Call it before the abort for STEP_FROM_START. The work that the sequence has committed is wasted too. */
+void tally_start_over(struct world *world, struct actor *actor);
 void tally_abort(struct world *world, struct actor *actor, enum reason reason);
 void tally_wait(struct world *world, struct actor *actor);
 void tally_rollback(struct world *world, const struct actor *actor);

@@ -310,6 +310,9 @@ static bool phase_release(struct world *world, struct actor *actor) {
         if (!branches_have_paid(actor)) {
             return false;
         }
+        for (const struct actor *branch = first_branch(actor); branch != NULL; branch = next_branch(branch)) {
+            actor->account.sequence.branch_cpu_ns += branch->cpu_ns;
+        }
         return end_coordinator(world, actor);
     }
 
