@@ -71,6 +71,8 @@ enum option_flag {
     OPTION_MAY_BE_AUTO = 16,     /* an OPTION_DURATION accepts `auto`, stored as OPTION_AUTO */
     OPTION_MAY_BE_OFF = 64,      /* `off` is another spelling of 0 */
     OPTION_LEVEL = 128,          /* the choices are isolation levels, in any spelling (level_words.h) */
+    OPTION_WORK = 256,           /* a cost that a retry keeps with restart.keeps_times (kept_times.h) */
+    OPTION_PER_JOB = 512,        /* a time of a workload that is the same in each attempt, even without keeps_times */
     OPTION_OPTIONAL = 4,         /* no default; the field stays zero if the option is not set */
     /* Set this flag on every option added after version 0.1.0, and choose a default that changes no result. At its
      * default, the option is left out of the hash that identifies a run. So older stored results stay valid. */
