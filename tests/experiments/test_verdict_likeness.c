@@ -36,7 +36,7 @@ static void each_likeness_has_its_answer(void **state) {
         struct likeness likeness = {.kind = cases[i].kind, .has_gap = cases[i].has_gap};
 
         struct likeness_answer answer = verdict_likeness_answer(&likeness, &request);
-        assert_string_equal(answer.result, cases[i].result);
+        assert_string_equal(verdict_rows_word(answer.result), cases[i].result);
         assert_int_equal(answer.sameness, cases[i].sameness);
         assert_int_equal(answer.rejects, cases[i].rejects);
         assert_int_equal(answer.excuses_lost_updates, cases[i].excuses_lost_updates);
