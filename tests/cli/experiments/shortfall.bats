@@ -149,6 +149,14 @@ breaks() {
         '\set id random(1, 3)' "$key" 'BEGIN;' "$sell" 'INSERT INTO sale VALUES (:key, :id);' 'COMMIT;'
     skip_flushes good.sql
     sed 's/id = :id/& AND stock < 0/' good.sql >bad.sql
-    run -1 compare good.sql bad.sql --on sqlite -c 1 --require same
-    [[ $output == *'not comparable'*'found no row to update'*'same work is undecided'* ]]
+
+    # A busy machine can stall for a whole short run, and a handful of transactions shows no shortfall.
+    for duration in 300ms 3s 30s; do
+        run -1 compare good.sql bad.sql --on sqlite -c 1 -T "$duration" --fresh --require same
+        [ "$(mlr --icsv --onidx stats1 -a min -f commits out/measured/runs.csv)" -lt 20 ] || break
+    done
+
+    # The version can also be measured as slower, which a shortfall does not overrule.
+    [[ $output =~ 'client: '(not comparable|slower) ]]
+    [[ $output == *'found no row to update'*'loss < 5% is missed'*'same work is undecided'* ]]
 }
