@@ -124,6 +124,9 @@ bool shortcut_is_unreachable(const struct certifier *certifier, const struct nod
     if (graph->has_late_edges || certifier->distributed || !fast_path_is_on(certifier->fast, FAST_SHORTCUT)) {
         return false;
     }
+    if (graph->stripped_seq > node->begin_seq) {
+        return false; /* a sweep may have removed the target of a lost backward edge */
+    }
 
     for (size_t i = 0; i < node->scans.count; i++) {
         if (node->scans.items[i].has_unvisited) {
