@@ -40,6 +40,25 @@ static void work_has_the_fate_of_its_attempt(void **state) {
     }
 }
 
+static void a_repeated_sequence_was_in_vain(void **state) {
+    (void)state;
+    static const char *const cases[][2] = {{"", "1,B,1,useful,1,2,\n"}, {"sequence", "1,B,1,aborted,1,2,\n"}};
+    for (size_t i = 0; i < 2; i++) {
+        SCOPED_TEXT(content);
+        text_add(&content,
+                 "lane,transaction,attempt,what,from_ms,to_ms,on\n1,A,1,run,0,1,\n1,A,1,commit,1,1,\n"
+                 "1,B,1,run,1,2,\n1,B,1,commit,2,2,\n1,B,1,abort,2,2,%s\n",
+                 cases[i][0]);
+        struct csv spans = {0};
+        assert_true(csv_parse(&spans, content.bytes, "trace"));
+        SCOPED_TEXT(bars);
+        timeline_work_add(&(struct timeline_work){.algorithm = ""}, &spans.cells, &bars);
+        assert_contains(bars.bytes, "1,A,1,useful");
+        assert_contains(bars.bytes, cases[i][1]);
+        csv_free(&spans);
+    }
+}
+
 /* The trace lasts 100 ms. A second panel exists if it has lanes. */
 struct panels_case {
     const char *rule;
@@ -207,5 +226,6 @@ static void the_scripts_follow_from_the_stored_files(void **state) {
 }
 
 TEST_GROUP(timeline_script, cmocka_unit_test(work_has_the_fate_of_its_attempt),
-           cmocka_unit_test(a_timeline_draws_what_happened), cmocka_unit_test(the_graph_prefers_a_deadlock_to_a_wait),
-           cmocka_unit_test(waits_for_one_row_share_a_box), cmocka_unit_test(the_scripts_follow_from_the_stored_files))
+           cmocka_unit_test(a_repeated_sequence_was_in_vain), cmocka_unit_test(a_timeline_draws_what_happened),
+           cmocka_unit_test(the_graph_prefers_a_deadlock_to_a_wait), cmocka_unit_test(waits_for_one_row_share_a_box),
+           cmocka_unit_test(the_scripts_follow_from_the_stored_files))

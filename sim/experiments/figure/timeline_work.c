@@ -77,6 +77,11 @@ static void take_row(struct work_lane *lane, const struct cells *spans, size_t r
         take_work(lane, spans, row);
     } else if (what == TRACE_COMMIT || what == TRACE_ROLLBACK || what == TRACE_ABORT) {
         struct timeline_end end = {.attempt = cells_value(spans, row, "attempt"), .is_abort = what == TRACE_ABORT};
+        bool wastes_sequence = strcmp(cells_named(spans, row, "on"), TRACE_SEQUENCE) == 0;
+        while (wastes_sequence && lane->settled > 0 &&
+               have_same(spans, "transaction", lane->bars.items[lane->settled - 1].first_row, row)) {
+            lane->settled--;
+        }
         settle(lane, spans, row, end);
         lane->end_row = row;
     }

@@ -1,6 +1,6 @@
 /* timeline_work.h - joins the spans of trace.csv into bars of work, and finds the fate of each bar's attempt.
  *
- * As in the time by cause, work is aborted if its attempt aborts, and so is the undo that follows. A rollback that the
+ * As in the time by cause, work is aborted if its attempt aborts or its sequence starts again, and so is the undo that follows. A rollback that the
  * application asks for is useful. */
 #ifndef CCSIM_EXPERIMENTS_FIGURE_TIMELINE_WORK_H
 #define CCSIM_EXPERIMENTS_FIGURE_TIMELINE_WORK_H

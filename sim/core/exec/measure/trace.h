@@ -51,6 +51,9 @@ enum { TRACE_BLOCKERS_MAX = 64 };
 /* The names of the states in output files. */
 extern const char *const trace_words[TRACE_WHAT_COUNT];
 
+/* Stands in place of a row in the mark of an abort that also wastes what its sequence has committed. */
+#define TRACE_SEQUENCE "sequence"
+
 /* A transaction of a run. */
 struct trace_name {
     uint64_t terminal, number; /* terminal 0: the number-th arrival of an open system */
@@ -83,7 +86,8 @@ struct trace_edge {
 struct trace_open {
     struct trace_span span;
     bool open, queued;
-    bool awaits_end; /* the attempt has outlasted the window, and has not ended yet */
+    bool awaits_end;             /* the attempt has outlasted the window, and has not ended yet */
+    struct trace_name committer; /* of the lane's latest commit */
 };
 
 struct trace {
