@@ -53,6 +53,7 @@ static void a_file_is_cleaned_or_refused(void **state) {
         {"values as flags", "algorithm,log_force,clients,tps\nNO_WAIT,500us,2,7\nPostgreSQL,0.02 ms,2,7\n",
          HAS("no-wait,2,7,0.5\n", "postgres,2,7,0.02\n"), LACKS("ccsim")},
         {"a decimal comma with a unit", "log_force;clients;tps\n0,5 ms;2;7\n", HAS("2,7,0.5\n")},
+        {"a comma with two readings", "log_force;clients;tps\n1,000 ms;2;7\n", HAS("1,000 ms")},
         {"a plain number is in ms", "log_force,clients,tps\n2,1,7\n", HAS("1,7,2\n")},
         {"mixed experiments", "skew,clients,tps\n0,1,7\n0,2,9\n1,2,5\n", HAS("warning: ", "lines 3 and 4")},
         {"one place in two spellings", "skew,log_force,clients,tps\n0,2,1,7\n1,2ms,1,5\n", HAS("lines 2 and 3")},
