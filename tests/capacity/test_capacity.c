@@ -9,6 +9,7 @@
 #include <jansson.h>
 #include <math.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "tests/support/harness.h"
@@ -258,9 +259,42 @@ static void limits_are_named(void **state) {
     json_decref(object);
 }
 
-TEST_GROUP(capacity, cmocka_unit_test(the_oracle_itself), cmocka_unit_test(carries_what_a_single_server_does),
-           cmocka_unit_test(whole_numbers_are_exact), cmocka_unit_test(bounds_are_told),
-           cmocka_unit_test(what_gets_easier_begins_somewhere),
+#define POSTGRES_SQL "[experiment]\nalgorithm = postgres\n[workload]\nname = sql\n[sql]\n"
+
+static void equally_hot_rows_get_their_true_share_with_each_seed(void **state) {
+    (void)state;
+    static const char config[] = POSTGRES_SQL
+        "CREATE TABLE till (id int PRIMARY KEY, cents int);\n"
+        "INSERT INTO till VALUES (1, 0), (2, 0), (3, 0), (4, 0);\n-- transaction pay\n\\set t random(1, 4)\nBEGIN;\n"
+        "UPDATE till SET cents = cents + 1 WHERE id = :t;\n\\sleep 50 ms\nCOMMIT;\n";
+    static const char *const arguments[] = {"--p99 1s --from 40 --to 50 -T 40s --seed 1",
+                                            "--p99 1s --from 40 --to 50 -T 40s --seed 2"};
+    for (size_t i = 0; i < sizeof arguments / sizeof arguments[0]; i++) {
+        json_t *object = plan(config, arguments[i]);
+        assert_contains(worst(answer(object, 0), "name"), "4 rows of till (25% of all waits");
+        json_decref(object);
+    }
+}
+
+/* With a longer sleep, over a tenth of the bills fail. The plan tries such a sleep only to measure its effect. */
+static void errors_at_higher_costs_give_no_warning(void **state) {
+    (void)state;
+    static const char config[] = POSTGRES_SQL
+        "CREATE TABLE invoice (id int PRIMARY KEY);\nINSERT INTO invoice VALUES (1);\n"
+        "-- transaction bill\nBEGIN;\nSELECT max(id) + 1 AS n FROM invoice \\gset\nSELECT pg_sleep(0.01);\n"
+        "INSERT INTO invoice VALUES (:n);\nCOMMIT;\n";
+    json_t *object = plan(config, "--p99 100ms --to 8.2 --cpus 8 --round-trip 0.2ms --log-force 1ms");
+    assert_near(real(answer(object, 0), "value"), 8.2, 0);
+    char *words = json_dumps(object, 0);
+    assert_null(strstr(words, "failed because"));
+    free(words);
+    json_decref(object);
+}
+
+TEST_GROUP(capacity, cmocka_unit_test(equally_hot_rows_get_their_true_share_with_each_seed),
+           cmocka_unit_test(errors_at_higher_costs_give_no_warning), cmocka_unit_test(the_oracle_itself),
+           cmocka_unit_test(carries_what_a_single_server_does), cmocka_unit_test(whole_numbers_are_exact),
+           cmocka_unit_test(bounds_are_told), cmocka_unit_test(what_gets_easier_begins_somewhere),
            cmocka_unit_test(what_nothing_meets_is_told_with_the_closest),
            cmocka_unit_test(what_only_single_replications_meet_is_not_met),
            cmocka_unit_test(a_growing_backlog_is_no_capacity), cmocka_unit_test(limits_are_named))

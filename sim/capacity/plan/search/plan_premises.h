@@ -6,7 +6,7 @@
 
 #include "sim/capacity/plan/answer/plan.h"
 
-/* Fills plan->model. Returns EXIT_CODE_DONE or EXIT_CODE_INTERRUPTED. */
+/* Sets each answer's redraws_times, and then fills plan->model. Returns EXIT_CODE_DONE or EXIT_CODE_INTERRUPTED. */
 enum exit_code plan_premises_describe(struct plan *plan);
 
 #endif
