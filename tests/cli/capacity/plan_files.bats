@@ -62,3 +62,24 @@ holds() { mlr --icsv --ojson --no-auto-unflatten cat "$1" | jq -e "$2"; }
         grep -F $name messages
     done
 }
+
+@test "--format draws the slide in run's folder, and a new plan redraws the other formats" {
+    printf 'CREATE TABLE t (id int PRIMARY KEY, n int);\nINSERT INTO t VALUES (1, 0);\n' >shop.sql
+    printf -- '-- transaction order\nUPDATE t SET n = n + 1 WHERE id = 1;\n' >>shop.sql
+    plan shop.sql --p99 1s --to 30 -f svg,pdf
+    cd results/shop
+    head -c 4 plan.pdf | grep -a PDF
+    grep 'Plan for 30 ' plan.svg
+
+    plan ../../shop.sql --p99 1s --to 20 -f png -o .
+    head -c 4 plan.png | grep -a PNG
+    grep 'Plan for 20 ' plan.svg
+}
+
+@test "a missing gnuplot fails a plan only with --format" {
+    PATH=/nonexistent plan --workload hot_row -a 2pl --p99 1s --to 20
+    status=0
+    PATH=/nonexistent plan --workload hot_row -a 2pl --p99 1s --to 20 -f svg 2>messages || status=$?
+    [ "$status" -eq 3 ]
+    grep 'gnuplot is not installed' messages
+}
