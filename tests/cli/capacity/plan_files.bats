@@ -16,6 +16,8 @@ holds() { mlr --icsv --ojson --no-auto-unflatten cat "$1" | jq -e "$2"; }
 
     cd results/workload_hot_row
     grep -F 'Plan for 86.2 transactions' plan.svg
+    grep -F 'higher costs' plan.svg
+    grep -F '<p>To allow for 50% more load' plan.html
     grep -F 'graph 0, first 100 ' plan.gp
     holds plan_curve.csv 'length > 5 and all((.met == "yes") == (.["system.arrival_rate"] < 87))'
     "$ccsim" run --workload hot_row -a 2pl --rate 86.2 -T 1000s --seed 9 --slo 'p99 < 100ms' --require met -q --no-plot -o run
