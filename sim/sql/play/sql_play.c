@@ -15,6 +15,9 @@ struct sql_play_event *sql_player_note(struct sql_player *player, enum sql_play_
                                        uint32_t statement) {
     struct sql_play *play = player->play;
     struct sql_play_event event = {.kind = kind, .during = player->now, .statement = statement, .session = session};
+    if (statement != SQL_PLAY_NONE && player->clients[session].current == statement) {
+        event.has_committed = player->clients[session].session.result.commits_block;
+    }
     sql_push(&play->arena, &play->events, event);
     return &play->events.items[play->events.count - 1];
 }

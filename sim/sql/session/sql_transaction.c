@@ -96,7 +96,11 @@ static enum sql_yield leave(struct sql_session *session, bool committed) {
     return sql_then(session, session->after_end);
 }
 
-static enum sql_yield after_commit(struct sql_session *session) { return leave(session, true); }
+static enum sql_yield after_commit(struct sql_session *session) {
+    session->result.commits_block |= session->transaction.in_block;
+    return leave(session, true);
+}
+
 static enum sql_yield after_rollback(struct sql_session *session) { return leave(session, false); }
 
 static enum sql_yield commit(struct sql_session *session) {
