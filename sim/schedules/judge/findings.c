@@ -1,6 +1,8 @@
 /* findings.c - lists each anomaly of a verdict once, under its most specific name (findings.h). */
 #include "sim/schedules/judge/findings.h"
 
+#include <string.h>
+
 #define STALE_READ ANOMALY_COUNT /* verdict->stale_read, which has no code */
 
 /* The anomalies from the most specific to the most general. A finding states the cycles of the classes in `covers` if
@@ -95,6 +97,20 @@ static void add_entries(const struct verdict *verdict, bool harm, struct text *o
 }
 
 void findings_add_anomalies(const struct verdict *verdict, struct text *out) { add_entries(verdict, true, out); }
+
+void findings_add_first_anomaly(const struct verdict *verdict, struct text *name, struct text *line) {
+    for (const struct finding_kind *entry = entries; entry < entries + ENTRIES; entry++) {
+        if (is_stated(verdict, entry) && is_harm(verdict, entry)) {
+            SCOPED_TEXT(with_codes);
+            add_name(verdict, entry, &with_codes);
+            const char *codes = strstr(with_codes.bytes, " (");
+            text_add_bytes(name, with_codes.bytes,
+                           codes != NULL ? (size_t)(codes - with_codes.bytes) : with_codes.length);
+            add_entry(verdict, entry, line);
+            return;
+        }
+    }
+}
 
 void findings_add_phenomena(const struct verdict *verdict, struct text *out) {
     for (enum anomaly_name name = ANOMALY_P0; name <= ANOMALY_P3; name++) {

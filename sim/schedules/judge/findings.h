@@ -17,6 +17,10 @@ void findings_add_phenomena(const struct verdict *verdict, struct text *out);
 /* Adds "name (codes): witness" for an anomaly that was found, under the most specific name of its cycle. */
 void findings_add_anomaly(const struct verdict *verdict, enum anomaly_name name, struct text *out);
 
+/* Adds the first line of findings_add_anomalies to `line`, and its name without the codes to `name`. Adds nothing if no
+ * harm was done. */
+void findings_add_first_anomaly(const struct verdict *verdict, struct text *name, struct text *line);
+
 /* Adds the name and codes of the anomaly that states the verdict's cycle. Returns false if there is none. */
 bool findings_name_cycle(const struct verdict *verdict, struct text *out);
 

@@ -52,7 +52,7 @@ bool picture_name_is_free(const char *folder, const char *name, unsigned formats
 bool picture_is_unsealed(const char *path);
 
 /* Adds the first lines of a gnuplot script that reads the file `data`, which is SOURCE.csv or its copy, and draws NAME.svg. The gnuplot variable `picture`
- * can name another output file, whose extension selects the format. */
+ * can name another output file, whose extension selects the format. `source` is NULL if the script reads no file. */
 void picture_head(const struct canvas *canvas, const char *name, const char *source, struct text *out);
 
 /* Writes a file atomically. Returns false with a message on stderr. */
@@ -69,6 +69,7 @@ struct picture_job {
     const char *output; /* the file to write; NULL: FOLDER/NAME.FORMAT */
     const char *again;  /* the command that a message suggests after a failure */
     FILE *list;         /* receives the path of the picture; may be NULL */
+    bool has_no_data;   /* the command writes no CSV files */
 };
 
 /* Draws a picture from NAME.gp or NAME.dot. Returns false after a message. PNG and PDF fail if the installed fonts do not
