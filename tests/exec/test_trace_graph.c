@@ -37,6 +37,62 @@ static void the_graph_has_each_wait_once(void **state) {
     }
 }
 
+/* Returns whether following the first wait of each transaction leads from `terminal` back to it. */
+static bool is_deadlocked(const struct trace *trace, uint64_t terminal) {
+    uint64_t at = terminal;
+    for (size_t step = 0; step < trace->edges.count; step++) {
+        for (size_t i = 0; i < trace->edges.count; i++) {
+            if (trace->edges.items[i].from.terminal == at) {
+                at = trace->edges.items[i].to.terminal;
+                if (at == terminal) {
+                    return true;
+                }
+                break;
+            }
+        }
+    }
+    return false;
+}
+
+/* The first waiter starts the search after 20 ms, so the detector's cycle passes it even if it is a bystander. */
+static void a_deadlock_has_only_the_members_that_it_needs(void **state) {
+    (void)state;
+    static const struct {
+        const char *schedule, *members;
+        int64_t first_wait_ms;
+    } cases[] = {
+        {"w1(1,1) w2(2,1) w1(2,1) w2(1,1)", "12", 2},
+        {"w1(1,1) w2(2,1) w3(3,1) w1(2,1) w2(3,1) w3(1,1)", "123", 3},
+        {"w1(1,1) w2(2,1) w3(3,1) w4(4,1) w1(2,1) w2(3,1) w3(4,1) w4(1,1)", "1234", 4},
+        {"w1(1,1) w2(2,1) w3(1,1) w1(2,1) w2(1,1)", "12", 2},
+        {"w1(1,1) w2(2,1) w3(1,1) w4(1,1) w1(2,1) w2(1,1)", "12", 2},
+        {"w1(1,1) w2(2,1) w3(3,1) w4(1,1) w1(2,1) w2(3,1) w3(1,1)", "123", 3},
+        {"w1(1,1) w2(2,1) w3(3,1) w4(4,1) w5(1,1) w1(2,1) w2(3,1) w3(4,1) w4(1,1)", "1234", 4},
+        /* T3 only queues, but T2 could share the row with T1 without it. */
+        {"r1(1) w2(2,1) w3(1,1) w1(2,1) r2(1)", "123", 2},
+        /* T2 waits for the readers T1 and T3. The way back through T3 and T4 is a detour. */
+        {"r1(1) r3(1) w1(3,1) w2(2,1) w4(4,1) w3(4,1) w4(3,1) w1(2,1) w2(1,1)", "12", 5},
+    };
+    for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
+        struct script script;
+        struct trace trace = {.at_ns = (cases[i].first_wait_ms + 20) * MS, .spans_max = 1000};
+        script_open(&script, "2pl", "detect=after(20ms)", cases[i].schedule);
+        script.spec.trace = &trace;
+        script_run(&script);
+        assert_int_equal(trace.deadlock_ns, trace.at_ns);
+
+        SCOPED_TEXT(members);
+        for (int terminal = 1; terminal <= 5; terminal++) {
+            if (is_deadlocked(&trace, (uint64_t)terminal)) {
+                text_add(&members, "%d", terminal);
+            }
+        }
+        assert_string_equal(text_string(&members), cases[i].members);
+        trace_free(&trace);
+        script_close(&script);
+    }
+}
+
 /* Both clients update one row. Each holds it for 10 ms, and then flushes for 50 ms. */
 static void a_trace_of_sql_names_the_row_the_flush_and_the_later_ends(void **state) {
     (void)state;
@@ -63,4 +119,5 @@ static void a_trace_of_sql_names_the_row_the_flush_and_the_later_ends(void **sta
 }
 
 TEST_GROUP(trace_graph, cmocka_unit_test(the_graph_has_each_wait_once),
+           cmocka_unit_test(a_deadlock_has_only_the_members_that_it_needs),
            cmocka_unit_test(a_trace_of_sql_names_the_row_the_flush_and_the_later_ends))
