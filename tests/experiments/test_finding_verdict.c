@@ -14,6 +14,9 @@
     "{\"version\": \"" name "\", \"verdict\": \"" word "\", \"metric\": \"" metric "\", \"change\": " #change \
     ", \"point\": \"algorithm=2pl clients=1\"}"
 #define TPS(name, word, change) VERSION(name, word, "throughput_tps", change)
+#define STATED(sentence, low)                                                                               \
+    "{\"version\": \"occ\", \"verdict\": \"faster\", \"metric\": \"response_mean_ms\", \"change\": -0.25, " \
+    "\"point\": \"algorithm=2pl clients=1\", \"low\": " #low ", \"sentence\": \"" sentence "\"}"
 
 /* The figure shows clients=1, and hides clients=2. */
 static const struct {
@@ -27,6 +30,10 @@ static const struct {
      "R is missed at b (2 of 3 checks missed)"},
     {GOAL("algorithm=2pl clients=1", "met") "," GOAL("algorithm=2pl clients=2", "missed"), "", "R is met"},
     {"", FASTER(""), "It is faster"},
+    {"", STATED("-25.0%, between -30.0% and -20.0%", -0.3),
+     "occ against 2pl with 1 client: faster (mean response time -25.0%)"},
+    {"", STATED("-25.0%, but one pair gives no interval", null), "-25.0%, but one pair gives no interval"},
+    {"", STATED("exactly the same runs", 0), "exactly the same runs"},
     {"", FASTER("") "," CHANGE("slower", "") "," FASTER(""), "The new version: faster at 2, slower at 1 of 3 points"},
     {GOAL("a", "met"), FASTER(PARTIAL), "The work may differ. R is met. It is faster"},
     {"", FASTER(DIFFERS) "," FASTER(PARTIAL), "The work differs. The new version: faster at 2 of 2 points"},
