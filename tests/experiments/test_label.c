@@ -22,6 +22,8 @@ static void columns_become_words_with_units(void **state) {
         {"transaction.pay.rollback", "mix", "0.5", "share of rollbacks of pay: 50%"},
         {"transaction.batch.let size", "mix", "4", "size of batch: 4"},
         {"table.system.rows", "mix", "4", "rows of system: 4"},
+        {"system.lock_release", "bank", "before_flush", "lock release: before flush"},
+        {"variables.order", "sql", "by_id", "order: by_id"},
         {"mine.new_option", "unknown", "4", "new option: 4"},
     };
     for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
@@ -34,12 +36,26 @@ static void columns_become_words_with_units(void **state) {
     }
 }
 
+/* A sentence needs words for a choice. The choices of a figure and of the method are never those of a curve. */
+static void find_missing_choices(const char *owner, const struct option *option, struct text *missing) {
+    bool is_of_model = strcmp(owner, "figure") != 0 && strcmp(owner, "experiment") != 0;
+    for (size_t i = 0; is_of_model && option->choices != NULL && option->choices[i] != NULL; i++) {
+        SCOPED_TEXT(choice);
+        text_add(&choice, "%.*s", (int)strcspn(option->choices[i], "("), option->choices[i]);
+        bool has_general_words = strcmp(choice.bytes, "none") == 0 || strcmp(choice.bytes, "distribution") == 0;
+        if (!has_general_words && label_choice(option->name, choice.bytes) == NULL) {
+            text_add(missing, " %s.%s=%s", owner, option->name, choice.bytes);
+        }
+    }
+}
+
 static void find_missing(const char *owner, const char *kind, const struct option_table *table, struct text *missing) {
     for (size_t i = 0; table != NULL && i < table->count; i++) {
         const char *name = table->options[i].name;
         if (table->options[i].type != OPTION_TEXT && !label_words(owner, name) && !label_words(kind, name)) {
             text_add(missing, " %s.%s", owner, name);
         }
+        find_missing_choices(owner, &table->options[i], missing);
     }
 }
 
@@ -67,7 +83,7 @@ static void every_metric_and_option_has_words(void **state) {
         }
     }
     if (missing.length > 0) {
-        fail_msg("no axis label for:%s. Add the words to sim/experiments/config/label_words.c.", text_string(&missing));
+        fail_msg("no words for:%s. Add them to label_words.c or label_choices.c.", text_string(&missing));
     }
 }
 

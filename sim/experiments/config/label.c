@@ -254,6 +254,16 @@ void label_add_explained(const char *name, const char *column, const char *workl
     }
 }
 
+void label_add_cell(const char *column, const char *cell, struct text *out) {
+    bool is_option = strchr(column, '.') != NULL && !starts_with(column, "variables.");
+    SCOPED_TEXT(choice);
+    text_add(&choice, "%.*s", (int)strcspn(cell, "("), cell);
+    bool is_choice = is_option && label_choice(label_short(column), text_string(&choice)) != NULL;
+    for (const char *at = strcmp(cell, "inf") == 0 ? "unlimited" : cell; *at != '\0'; at++) {
+        text_add_bytes(out, is_choice && *at == '_' ? " " : at, 1);
+    }
+}
+
 void label_add_value(const char *column, const char *workload, const char *cell, struct text *out) {
     const char *unit = label_unit(column, workload);
     double value = rows_value(cell);
@@ -262,7 +272,7 @@ void label_add_value(const char *column, const char *workload, const char *cell,
     } else if (isfinite(value) && is_measure(unit)) {
         text_add(out, "%s %s", cell, unit);
     } else {
-        text_add(out, "%s", strcmp(cell, "inf") == 0 ? "unlimited" : cell);
+        label_add_cell(column, cell, out);
     }
 }
 

@@ -27,6 +27,9 @@ const char *label_words(const char *owner, const char *name);
 /* Returns the name of a value, such as "exponential backoff", or NULL. `key` has no section, and `value` no arguments. */
 const char *label_choice(const char *key, const char *value);
 
+/* Adds a cell beside the name of its column: "unlimited", or "before flush". A name that the user chose stays as it is. */
+void label_add_cell(const char *column, const char *cell, struct text *out);
+
 /* Returns a metric's heading in the table of a run: `abort_rate` becomes `aborted`. */
 const char *label_heading(const char *column);
 

@@ -120,7 +120,7 @@ static void add_lead(const struct map *map, size_t best, size_t second, struct t
         const char *rival = cells_at(map->data, second, map->group);
         text_add(out, "= ");
         if (!map->figure->has_typed_names || !figure_add_given_name(map->figure, map->figure->group, rival, out)) {
-            text_add(out, "%s", drawing_shown(rival));
+            label_add_cell(map->figure->group, rival, out);
         }
         return;
     }
@@ -148,7 +148,7 @@ static void add_name(const struct map *map, size_t row, struct text *out) {
         bool is_brief = map->x_rows.count > COLUMNS_FEW;
         drawing_add_label(map->figure, map->data, &map->group, 1, row, is_brief, out);
     } else if (!figure_add_given_name(map->figure, map->figure->group, value, out)) {
-        text_add(out, "%s", drawing_shown(value));
+        label_add_cell(map->figure->group, value, out);
     }
 }
 
@@ -219,7 +219,7 @@ static const char *tic_text(const struct map *map, size_t row, size_t column, st
     } else if (isfinite(rows_value(cell))) {
         label_add_number(rows_value(cell), buffer);
     } else {
-        return drawing_shown(cell);
+        label_add_cell(name, cell, buffer);
     }
     return text_string(buffer);
 }
@@ -318,9 +318,10 @@ static void add_plots(const struct map *map, struct text *out) {
     text_add(out, "plot ");
     for (size_t i = 0; i < winners.count; i++) {
         size_t row = winners.items[i];
-        const char *name = drawing_shown(cells_at(map->data, row, map->group));
+        SCOPED_TEXT(name);
+        label_add_cell(map->figure->group, cells_at(map->data, row, map->group), &name);
         if (map->has_cells[map->group_places[row] + 1]) {
-            add_filled_cells(map->group_places[row] + 1, look_colours[looks[i].hue].light, name, out);
+            add_filled_cells(map->group_places[row] + 1, look_colours[looks[i].hue].light, text_string(&name), out);
         }
     }
     if (map->has_cells[GREY_CELL]) {
