@@ -5,6 +5,7 @@
 #ifndef CCSIM_EXPERIMENTS_ANALYSIS_REDRAWN_H
 #define CCSIM_EXPERIMENTS_ANALYSIS_REDRAWN_H
 
+#include "sim/experiments/config/figure.h"
 #include "sim/experiments/results/alone_trials.h"
 #include "sim/experiments/results/note.h"
 
@@ -17,6 +18,8 @@ bool redrawn_matters(const struct run_spec *spec, double abort_rate, const struc
 /* Like redrawn_matters, for a point and its row of the summary. */
 bool redrawn_matters_at(const struct experiment *experiment, size_t point, struct cells_row means,
                         const struct alone *alone);
+/* Whether the figure shows a throughput or a time. Other figures omit the premise. */
+bool redrawn_concerns(const struct figure *figure);
 /* Adds the note that names the key, unless there are no such points. */
 void redrawn_add_note(const struct note_points *points, enum note_severity severity, struct notes *notes);
 

@@ -106,7 +106,7 @@ only_fonts() { # FILE...
     hot --no-plot --set system.cpus=3 --set system.cpus=2 --set 'cost.cpu_access=uniform(1ms, 2ms)' --set algorithm=2pl
     "$ccsim" plot out
     grep -q '>On 2 CPUs' out/response.svg
-    [[ "$(words out/response.svg)" == *', 2 CPUs; '*'. Changed: cpu access=uniform(1ms, 2ms)'* ]]
+    [[ "$(words out/response.svg)" == *', 2 CPUs, '*'. Changed: cpu access=uniform(1ms, 2ms)'* ]]
     trace --set system.cpus=2
     grep -q 'Simulated: .*2 CPUs' traced/timeline.svg
     grep -q 'Simulated: .*2 CPUs' traced/waits.svg

@@ -55,7 +55,7 @@ cell() { mlr --icsv --onidx filter "\${variables.optimistic} == 1 && \${system.t
     "$ccsim" plot measured --no-prediction --title Mine --size slide -o alone.svg
     absent -iE 'fitted|simulat' alone.svg
     sed -n 's/.*<text>\(.*\)<.text>/\1/p' alone.svg | tr '\n' ' ' | grep -q 'Commits did not wait for the disk'
-    grep -q '>Measured: clients pause 20 ms; retries after 30 ms<' alone.svg
+    grep -q '>Measured: pauses of 20 ms, retries after 30 ms<' alone.svg
 }
 
 @test "a computed title has the names of the legend, and the medians that are drawn" {
