@@ -97,7 +97,7 @@ simulate() { "$ccsim" run -o r --no-plot -T 20s "$@"; }
     hold new.sql 125
     simulate old.sql --against new.sql -c 4 --slo 'p50 < 1ms'
     "$ccsim" plot r
-    grep 'p50 < 1 ms is missed. new against old with 4 clients: slower' r/overview.gp
+    grep 'p50 < 1 ms is missed.*new against old with 4 clients: slower (throughput -[0-9.]*%)' r/overview.gp
     "$ccsim" report r -o report.html
     [ "$(grep -A 1 '<h1' report.html | tail -n 1)" = '<h2>Verdict</h2>' ]
 
