@@ -46,8 +46,11 @@ struct judged_sweep {
     const char *points[4]; /* the metrics, in the order of the experiment's points */
     const char *lines;
     const char *axis, *hottest_sql_row, *holder_activity;
-    bool is_on_server;
+    bool is_on_server, is_brief;
+    char *names;
 };
+
+static char german_names[] = "2pl: Sperren";
 
 /* clang-format off */
 static const struct judged_sweep sweeps[] = {
@@ -81,6 +84,12 @@ static const struct judged_sweep sweeps[] = {
      .lines = KEEPS_UP " But the CPUs are nearly saturated.\nocc" POOL "\n"},
     {"a busy row keeps up", ARRIVALS, {BLOCKED(100, 0) "0", QUEUED "50"},
      .lines = KEEPS_UP " But lock waits take most of the time, so the limit may be near.\nocc" POOL "\n"},
+
+    {"a slide names no curve if all agree", HOT_ROW("2pl occ") "[sweep]\nsystem.terminals = 8\n", {BUSY(10), BUSY(10)},
+     "Limit with 8 clients: the CPUs.", .is_brief = true},
+    {"a slide has the names of its legend", TEN_CLIENTS HOT_ROW("2pl occ to"), {BUSY(10), QUEUED, BUSY(10)},
+     "Limit: the CPUs under Sperren, to; the pool under occ.", .is_brief = true, .names = german_names},
+    {"a slide omits a curve without a limit", ARRIVALS, {IDLE(100) "0", QUEUED "50"}, "Limit: the pool under occ.", .is_brief = true},
 
     {"a sample finds the row", TEN_CLIENTS HOT_ROW("2pl"), {BLOCKED(100, 0)}, .lines = WHAT ":\n2pl" ROW_1},
     {"the sample is too slow", TEN_CLIENTS HOT_ROW("2pl"), {BLOCKED(300, 0)}, .lines = WHAT ":\n2pl" LOCKS},
@@ -146,7 +155,13 @@ static void add_limits(const struct judged_sweep *sweep, struct text *lines) {
 
     struct bottleneck_source source = {experiment, &summary.cells, &waits.cells};
     struct bottlenecks bottlenecks = bottlenecks_find(&source, sweep->axis);
-    bottlenecks_add(&bottlenecks, "", lines);
+    struct figure figure = {.names = sweep->names};
+    if (sweep->is_brief) {
+        bottlenecks.figure = &figure;
+        bottlenecks_add_brief(&bottlenecks, lines);
+    } else {
+        bottlenecks_add(&bottlenecks, "", lines);
+    }
     bottlenecks_free(&bottlenecks);
     csv_free(&summary);
     csv_free(&waits);

@@ -29,6 +29,8 @@ bool drawing_misleads(const struct figure *figure, const struct cells *data, siz
     return shows_time && data->misleading != NULL && data->misleading[row];
 }
 
+bool drawing_needs_wide_chart(const struct figure *figure) { return figure->note != NULL || figure->limits; }
+
 const char *drawing_x_column(const struct figure *figure) {
     return figure->source == FIGURE_HISTOGRAMS ? "below_ms" : figure->x;
 }

@@ -60,7 +60,7 @@ x_tics() { grep -m1 '^set xtics' "$1" | grep -oE "'[0-9]+'" | tr -d "'" | xargs;
     "$ccsim" plot r --y throughput --log x --size slide
     [ "$(x_tics r/throughput.gp)" = '3 10 20 40' ]
     write_collapse 3,6,12,25,50,100,200,400
-    "$ccsim" plot r --log x --no-caption # keeps all three graphs, which are narrow
+    "$ccsim" plot r --log x --no-caption # keeps all four graphs, which are narrow
     [ "$(x_tics r/overview.gp)" = '6 25 100 400' ]
 }
 

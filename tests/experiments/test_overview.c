@@ -1,0 +1,204 @@
+/* test_overview.c - the added graph of an overview, its layout and its caption, for a summary written by hand. */
+#include "sim/experiments/figure/overview.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "sim/experiments/analysis/note_caveat.h"
+#include "sim/experiments/figure/caption.h"
+#include "sim/experiments/run/disturbance.h"
+#include "sim/system/picture/picture.h"
+#include "tests/support/harness.h"
+
+static char name[] = FIGURE_OVERVIEW, title[] = "Shop", clients[] = "system.terminals", no_label[] = "";
+static char usual[] = FIGURE_OVERVIEW_Y, with_rate[] = FIGURE_OVERVIEW_ARRIVALS_Y, occ[] = "occ";
+
+struct slide {
+    struct analysis analysis;
+    struct figure figure;
+    struct cells data;
+    struct overview_addition addition;
+};
+
+/* The second point gets the mark. The long response times have wide tics. */
+static void slide_open(struct slide *slide, char *metrics, struct mark mark) {
+    *slide = (struct slide){.figure = {.name = name, .title = title, .x = clients, .y = metrics, .is_standard = true}};
+    slide->figure.x_label = title;
+    slide->figure.y_label = no_label;
+
+    struct analysis *analysis = &slide->analysis;
+    assert_true(
+        csv_parse(&analysis->summary,
+                  "algorithm,workload,system.terminals,replications,throughput_tps,abort_rate,"
+                  "wait_per_commit_ms,response_mean_ms\n"
+                  "occ,bank,100000,1,10,0.1,1,5\nocc,bank,200000,1,20,0.2,2,9\nocc,bank,300000,1,9,0.3,3,900000\n",
+                  "summary"));
+    assert_true(csv_parse(&analysis->types,
+                          "algorithm,workload,system.terminals,replication,type,throughput_tps,commits,rollbacks\n"
+                          "occ,bank,100000,1,report,4,4,0\nocc,bank,200000,1,report,0,0,0\n",
+                          "types"));
+    const struct cells *summary = &analysis->summary.cells;
+    analysis->marks = mem_new(summary->rows + 1, sizeof *analysis->marks);
+    analysis->marks[2] = mark;
+    analysis_judge(analysis);
+
+    slide->data = *summary;
+    slide->data.cells = mem_new(summary->rows * summary->width, sizeof *summary->cells);
+    memcpy(slide->data.cells, summary->cells, summary->rows * summary->width * sizeof *summary->cells);
+}
+
+static void slide_add_graph(struct slide *slide) {
+    overview_add_graph(&slide->analysis, &slide->figure, &slide->data, &slide->addition);
+}
+
+static void slide_close(struct slide *slide) {
+    overview_addition_free(&slide->addition);
+    mem_free(slide->data.cells);
+    analysis_free(&slide->analysis);
+}
+
+static void slide_draw(struct slide *slide, const char *size, struct text *script) {
+    SCOPED_TEXT(error);
+    text_clear(script);
+    slide->data.canvas = picture_canvas(&(struct picture_style){.size = size});
+    assert_true(drawing_script(&slide->figure, &slide->data, script, &error));
+}
+
+/* Returns an edge of a graph, such as "lmargin", as a share of the picture. The graphs are counted from 0. */
+static double edge_of(const struct text *script, const char *edge, int graph) {
+    const char *at = script->bytes;
+    for (int i = 0; i <= graph; i++) {
+        at = strstr(at + 1, edge);
+        assert_non_null(at);
+    }
+    return strtod(at + strlen(edge) + strlen(" at screen "), NULL);
+}
+
+static void the_last_graph_shows_the_response_time_or_a_starved_type(void **state) {
+    (void)state;
+    static char own[] = FIGURE_OVERVIEW_Y " response_p99_ms";
+    static const struct mark starved = {
+        .kind = MARK_ONE_CLIENT, .kinds = 1U << MARK_ONE_CLIENT | 1U << MARK_TYPE, .type = "report"};
+    const struct {
+        char *metrics;
+        struct mark mark;
+        const char *drawn;
+    } cases[] = {{usual, .drawn = FIGURE_OVERVIEW_Y " response_mean_ms"},
+                 {with_rate, .drawn = FIGURE_OVERVIEW_ARRIVALS_Y},
+                 {usual, starved, FIGURE_OVERVIEW_Y " report.throughput_tps"},
+                 {own, starved, own}};
+    for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
+        struct slide slide;
+        slide_open(&slide, cases[i].metrics, cases[i].mark);
+        slide_add_graph(&slide);
+        assert_string_equal(slide.figure.y, cases[i].drawn);
+        if (strstr(cases[i].drawn, "report") != NULL) {
+            assert_true(cells_value(&slide.data, 1, "report.throughput_tps") == 4);
+        }
+        slide_close(&slide);
+    }
+}
+
+static void the_throughput_keeps_its_width(void **state) {
+    (void)state;
+    struct slide slide;
+    SCOPED_TEXT(three);
+    SCOPED_TEXT(four);
+    slide_open(&slide, usual, (struct mark){0});
+    slide_draw(&slide, "slide", &three);
+    slide_add_graph(&slide);
+    slide_draw(&slide, "slide", &four);
+
+    assert_true(edge_of(&four, "lmargin", 0) <= edge_of(&three, "lmargin", 0));
+    assert_true(edge_of(&four, "rmargin", 0) == edge_of(&three, "rmargin", 0));
+    assert_true(edge_of(&four, "tmargin", 3) == edge_of(&four, "tmargin", 0));
+    slide_close(&slide);
+}
+
+static void a_narrow_graph_drops_tics_that_would_touch(void **state) {
+    (void)state;
+    struct slide slide;
+    SCOPED_TEXT(script);
+    slide_open(&slide, usual, (struct mark){0});
+    slide_add_graph(&slide);
+    slide_draw(&slide, "slide", &script);
+
+    const char *last_graph = strstr(script.bytes, "'Response time'");
+    assert_non_null(strstr(last_graph, "'100,000' 100000"));
+    assert_null(strstr(last_graph, "'200,000' 200000, '300,000'"));
+    slide_close(&slide);
+}
+
+static void a_paper_has_two_rows(void **state) {
+    (void)state;
+    struct slide slide;
+    SCOPED_TEXT(script);
+    slide_open(&slide, usual, (struct mark){0});
+    slide_add_graph(&slide);
+    slide_draw(&slide, "paper", &script);
+
+    assert_true(edge_of(&script, "tmargin", 1) == edge_of(&script, "tmargin", 0));
+    assert_true(edge_of(&script, "tmargin", 2) < edge_of(&script, "bmargin", 0));
+    assert_true(edge_of(&script, "lmargin", 2) == edge_of(&script, "lmargin", 0));
+    slide_close(&slide);
+}
+
+static void a_hidden_curve_leaves_only_the_room_of_the_limit(void **state) {
+    (void)state;
+    struct slide slide;
+    SCOPED_TEXT(shown);
+    SCOPED_TEXT(hidden);
+    slide_open(&slide, usual, (struct mark){0});
+    slide.data.limit_line = "Limit: the CPUs.";
+    slide_draw(&slide, "slide", &shown);
+    slide.figure.hide = occ;
+    slide_draw(&slide, "slide", &hidden);
+
+    assert_contains(shown.bytes, "Limit: the CPUs.");
+    assert_null(strstr(hidden.bytes, "Limit"));
+    assert_true(edge_of(&hidden, "bmargin", 0) == edge_of(&shown, "bmargin", 0));
+    slide_close(&slide);
+}
+
+static void a_limit_never_takes_two_lines(void **state) {
+    (void)state;
+    struct slide slide;
+    SCOPED_TEXT(script);
+    slide_open(&slide, usual, (struct mark){0});
+    slide.data.limit_line =
+        "Limit with 64 clients: lock waits with deadlocks under 2pl; the CPUs and wasted work under occ.";
+    slide_draw(&slide, "paper", &script);
+    assert_null(strstr(script.bytes, "Limit"));
+    slide_close(&slide);
+}
+
+static void another_mark_does_not_hide_that_the_workers_fall_behind(void **state) {
+    (void)state;
+    struct slide slide;
+    SCOPED_TEXT(caption);
+    slide_open(&slide, usual, (struct mark){.kind = MARK_SHORTFALL, .kinds = 1U << MARK_SHORTFALL | 1U << MARK_BEHIND});
+    caption_add_backlog(&slide.figure, &slide.analysis.summary.cells, slide.analysis.marks, &caption);
+    assert_string_equal(text_string(&caption), "The workers fall behind under occ at clients = 200000.\n");
+    slide_close(&slide);
+}
+
+static void a_disturbed_measurement_gets_a_caveat(void **state) {
+    (void)state;
+    for (enum disturbance kind = 0; kind < DISTURBANCE_KINDS; kind++) {
+        struct notes notes = {0};
+        SCOPED_TEXT(caption);
+        notes_put(&notes, NOTE_KIND_MEASUREMENT, NOTE_WARNING, disturbance_sentence(kind));
+        note_caveats_add(&notes, /*shown=*/NULL, /*said=*/"", &caption);
+        bool is_disturbed = kind != DISTURBANCE_DRIVER && kind != DISTURBANCE_UNKNOWN;
+        assert_int_equal(strstr(text_string(&caption), "was disturbed") != NULL, is_disturbed);
+        notes_free(&notes);
+    }
+}
+
+TEST_GROUP(overview, cmocka_unit_test(the_last_graph_shows_the_response_time_or_a_starved_type),
+           cmocka_unit_test(the_throughput_keeps_its_width),
+           cmocka_unit_test(a_narrow_graph_drops_tics_that_would_touch), cmocka_unit_test(a_paper_has_two_rows),
+           cmocka_unit_test(a_hidden_curve_leaves_only_the_room_of_the_limit),
+           cmocka_unit_test(a_limit_never_takes_two_lines),
+           cmocka_unit_test(another_mark_does_not_hide_that_the_workers_fall_behind),
+           cmocka_unit_test(a_disturbed_measurement_gets_a_caveat))
