@@ -45,7 +45,7 @@ write_skew() { simulate --workload doctors -a postgres-rr,postgres-ser -c 16 --s
 }
 
 write_collapse() { simulate --workload hot_row -a occ -c "$1" --warmup 0 -T 1s; }
-x_tics() { grep -m1 '^set xtics' "$1" | grep -oE "'[0-9]+'" | tr -d "'" | xargs; }
+x_tics() { grep '^set xtics' "$1" | tail -n 1 | grep -oE "'[0-9]+'" | tr -d "'" | xargs; }
 
 @test "a slide keeps its whole caption beside a warning" {
     write_collapse 1,64
@@ -60,7 +60,7 @@ x_tics() { grep -m1 '^set xtics' "$1" | grep -oE "'[0-9]+'" | tr -d "'" | xargs;
     "$ccsim" plot r --y throughput --log x --size slide
     [ "$(x_tics r/throughput.gp)" = '3 10 20 40' ]
     write_collapse 3,6,12,25,50,100,200,400
-    "$ccsim" plot r --log x --no-caption # keeps all four graphs, which are narrow
+    "$ccsim" plot r --log x --no-caption # keeps all four graphs, so the last one is narrow
     [ "$(x_tics r/overview.gp)" = '6 25 100 400' ]
 }
 
