@@ -65,6 +65,13 @@ holds() { mlr --icsv --ojson --no-auto-unflatten cat "$1" | jq -e "$2"; }
     done
 }
 
+@test "a plan fails if a user's file takes the place of the slide that --format asks for" {
+    mkdir out
+    echo mine | tee out/plan.png >mine
+    run -3 plan --workload hot_row -a 2pl --p99 100ms --to 30 -f png -o out
+    cmp mine out/plan.png
+}
+
 @test "--format draws the slide in run's folder, and a new plan redraws the other formats" {
     printf 'CREATE TABLE t (id int PRIMARY KEY, n int);\nINSERT INTO t VALUES (1, 0);\n' >shop.sql
     printf -- '-- transaction order\nUPDATE t SET n = n + 1 WHERE id = 1;\n' >>shop.sql

@@ -207,8 +207,8 @@ enum exit_code plan_operating_level_search(struct probe_runner *runner, struct a
     /* A rate can fail for its reserve, or because its runs decide nothing. So a miss needs a proof of its own. */
     enum operating_finding finding = OPERATING_OPEN;
     enum exit_code end = run_short(runner, answer, variant_at(answer, failed), &finding);
-    if (finding == OPERATING_MISSED) {
-        answer->operating_level = (struct operating_level){.rate = failed};
+    if (end == EXIT_CODE_DONE) {
+        answer->operating_level = (struct operating_level){.rate = failed, .is_missed = finding == OPERATING_MISSED};
     }
     return end;
 }
