@@ -4,7 +4,7 @@
  * `table u: k P`, `index v`, `site B: y`, `ts T1=150`, `tree Book: B4`) or a schedule. An indented line continues the schedule above it. A header line applies to
  * the schedules below it until another line of the same kind and name replaces it.
  *
- * Textbook spellings, tables and files with one step on each line are read too (docs/lookup/schedules.md).
+ * Textbook spellings, tables and files with one step on each line are read too (docs/reference/schedules.md).
  *
  * Steps refer to rows, predicates, transactions and savepoints by index, in order of first appearance. The parser
  * collects all mistakes of a text. If there are any, the schedules must not be used. */

@@ -1,5 +1,5 @@
 /* lesson.h - what the comments of a schedule file contain: a question, an explanation and `# expect` lines
- * (docs/lookup/schedules.md). */
+ * (docs/reference/schedules.md). */
 #ifndef CCSIM_SCHEDULES_SHOW_LESSON_H
 #define CCSIM_SCHEDULES_SHOW_LESSON_H
 
