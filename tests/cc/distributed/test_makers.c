@@ -1,5 +1,5 @@
 /* test_makers.c - schedules that were rewritten from the tests of CockroachDB, TiDB and Spanner's emulator.
- * The outcomes are model-labelled. Each comment names the maker's test. docs/reference/engines.md counts the schedules,
+ * The outcomes are model-labelled. Each comment names the maker's test. docs/reference/accuracy.md counts the schedules,
  * and names those that the models do not match. */
 #include <stdio.h>
 #include <string.h>

@@ -1,6 +1,6 @@
 #!/usr/bin/env bats
 # How often the 95% interval of five runs of automatic length contains the value of very long runs.
-# docs/reference/statistics.md cites this test. CCSIM_SEED chooses other seeds.
+# docs/reference/accuracy.md cites this test. CCSIM_SEED chooses other seeds.
 
 load ../common
 
