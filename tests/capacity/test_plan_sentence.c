@@ -16,8 +16,8 @@
 static void expect_sentences(const struct plan *plan, const char *wanted, const char *unwanted) {
     struct plan_words words = plan_words_new(plan);
     SCOPED_TEXT(all);
-    text_add(&all, "%s %s %s%s", text_string(&words.number), text_string(&words.limit), text_string(&words.certainty),
-             text_string(&words.details));
+    text_add(&all, "%s %s %s %s%s", text_string(&words.number), text_string(&words.limit),
+             text_string(&words.certainty), text_string(&words.warnings), text_string(&words.details));
     plan_words_free(&words);
     paper_expect(&all, wanted, unwanted);
 }
