@@ -20,6 +20,8 @@ bool redrawn_matters_at(const struct experiment *experiment, size_t point, struc
                         const struct alone *alone);
 /* Whether the figure shows a throughput or a time. Other figures omit the premise. */
 bool redrawn_concerns(const struct figure *figure);
+/* Whether the algorithms of these points also run with kept times. The results then need no note. */
+bool redrawn_is_compared(const struct experiment *experiment, const struct note_points *points);
 /* Adds the note that names the key, unless there are no such points. */
 void redrawn_add_note(const struct note_points *points, enum note_severity severity, struct notes *notes);
 

@@ -35,7 +35,7 @@ void figure_add_title(const struct figure *figure, const char *experiment_title,
 }
 
 static bool add_name(const char *entries, const char *column, const char *value, struct text *out) {
-    const char *shown = strcmp(value, "inf") == 0 ? "unlimited" : value;
+    const char *shown = label_shown(value);
     SCOPED_TEXT(names); /* KEY: NAME | KEY: NAME */
     text_add(&names, "%s", entries);
     for (char *rest = names.bytes; rest != NULL;) {

@@ -254,12 +254,14 @@ void label_add_explained(const char *name, const char *column, const char *workl
     }
 }
 
+const char *label_shown(const char *cell) { return strcmp(cell, "inf") == 0 ? "unlimited" : cell; }
+
 void label_add_cell(const char *column, const char *cell, struct text *out) {
     bool is_option = strchr(column, '.') != NULL && !starts_with(column, "variables.");
     SCOPED_TEXT(choice);
     text_add(&choice, "%.*s", (int)strcspn(cell, "("), cell);
     bool is_choice = is_option && label_choice(label_short(column), text_string(&choice)) != NULL;
-    for (const char *at = strcmp(cell, "inf") == 0 ? "unlimited" : cell; *at != '\0'; at++) {
+    for (const char *at = label_shown(cell); *at != '\0'; at++) {
         text_add_bytes(out, is_choice && *at == '_' ? " " : at, 1);
     }
 }

@@ -27,6 +27,8 @@ const char *label_words(const char *owner, const char *name);
 /* Returns the name of a value, such as "exponential backoff", or NULL. `key` has no section, and `value` no arguments. */
 const char *label_choice(const char *key, const char *value);
 
+/* Returns the cell of a setting as users write it: `inf` becomes `unlimited`. */
+const char *label_shown(const char *cell);
 /* Adds a cell beside the name of its column: "unlimited", or "before flush". A name that the user chose stays as it is. */
 void label_add_cell(const char *column, const char *cell, struct text *out);
 
