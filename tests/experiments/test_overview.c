@@ -27,12 +27,12 @@ static void slide_open(struct slide *slide, char *metrics, struct mark mark) {
     slide->figure.y_label = no_label;
 
     struct analysis *analysis = &slide->analysis;
-    assert_true(
-        csv_parse(&analysis->summary,
-                  "algorithm,workload,system.terminals,replications,throughput_tps,abort_rate,"
-                  "wait_per_commit_ms,response_mean_ms\n"
-                  "occ,bank,100000,1,10,0.1,1,5\nocc,bank,200000,1,20,0.2,2,9\nocc,bank,300000,1,9,0.3,3,900000\n",
-                  "summary"));
+    assert_true(csv_parse(
+        &analysis->summary,
+        "algorithm,workload,system.terminals,replications,throughput_tps,abort_rate,"
+        "wait_per_commit_ms,response_mean_ms,jobs_tps\n"
+        "occ,bank,100000,1,10,0.1,1,5,1\nocc,bank,200000,1,20,0.2,2,9,1\nocc,bank,300000,1,9,0.3,3,900000,1\n",
+        "summary"));
     assert_true(csv_parse(&analysis->types,
                           "algorithm,workload,system.terminals,replication,type,throughput_tps,commits,rollbacks\n"
                           "occ,bank,100000,1,report,4,4,0\nocc,bank,200000,1,report,0,0,0\n",
@@ -97,6 +97,18 @@ static void the_last_graph_shows_the_response_time_or_a_starved_type(void **stat
         }
         slide_close(&slide);
     }
+}
+
+static void a_queue_gets_no_mean_response_time(void **state) {
+    (void)state;
+    struct slide slide;
+    slide_open(&slide, usual, (struct mark){0});
+    for (size_t row = 1; row < slide.data.rows; row++) {
+        slide.analysis.marks[row].jobs.state = JOBS_BEHIND;
+    }
+    slide_add_graph(&slide);
+    assert_string_equal(slide.figure.y, FIGURE_OVERVIEW_Y);
+    slide_close(&slide);
 }
 
 static void the_throughput_keeps_its_width(void **state) {
@@ -196,7 +208,7 @@ static void a_disturbed_measurement_gets_a_caveat(void **state) {
 }
 
 TEST_GROUP(overview, cmocka_unit_test(the_last_graph_shows_the_response_time_or_a_starved_type),
-           cmocka_unit_test(the_throughput_keeps_its_width),
+           cmocka_unit_test(a_queue_gets_no_mean_response_time), cmocka_unit_test(the_throughput_keeps_its_width),
            cmocka_unit_test(a_narrow_graph_drops_tics_that_would_touch), cmocka_unit_test(a_paper_has_two_rows),
            cmocka_unit_test(a_hidden_curve_leaves_only_the_room_of_the_limit),
            cmocka_unit_test(a_limit_never_takes_two_lines),
