@@ -119,8 +119,10 @@ export class LiveView implements View {
   onKey(event: KeyboardEvent): void {
     if (event.key === "ArrowLeft" || event.key === "ArrowRight") {
       this.slideTo(this.position + (event.key === "ArrowLeft" ? -1 : 1));
-    } else if (event.key === " " && !(event.target instanceof HTMLButtonElement)) this.setPlaying(!this.isPlaying);
-    else if (event.key === ".") {
+    } else if (event.key === " ") {
+      // A clicked button keeps the focus, and Space must not press it again. Enter presses it.
+      this.setPlaying(!this.isPlaying);
+    } else if (event.key === ".") {
       this.setPlaying(false);
       this.holdLeft = 0;
       this.advance(120);
