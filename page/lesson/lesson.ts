@@ -193,14 +193,15 @@ export class LessonView implements View {
     text.append(el("div", { class: "explanation" }, ...paragraphs(explanation)));
 
     const run = this.trialPicture();
-    const runCard =
-      run && el("div", { id: "own-run", class: "card" }, el("h2", {}, "Your run"), scroller("Your run", run));
+    const runCard = run && el("div", { id: "own-run", class: "card" }, el("h2", {}, "Your run"), run);
     return el("div", { class: "columns ending" }, text, runCard, this.onwardLinks());
   }
 
   private trialPicture(): Child {
-    if (this.trial instanceof ScheduleView) return this.trial.summary();
-    return this.trial?.element.querySelector(".chart svg")?.cloneNode(true);
+    if (this.trial instanceof ExperimentView) return this.trial.summary();
+
+    const timeline = this.trial instanceof ScheduleView && this.trial.summary();
+    return timeline && scroller("Your run", timeline);
   }
 
   private onwardLinks(): HTMLElement {

@@ -7,11 +7,23 @@ import type { Page } from "puppeteer-core";
 import { writeValue } from "../experiment/experiment_config";
 import { systemSliders, workloadSliders } from "../experiment/experiment_settings";
 import { playReaches, resultsReach } from "../lesson/lesson_goal";
+import { CLIENTS } from "../live/scenes";
 import { Game } from "../schedule/game";
 import { parseLesson } from "../ui/lesson_file";
 import { experimentEnd, shown, waitForText } from "./browser";
 import { open, read, simulator } from "./module";
-import { assertAccessible, ccsim, folder, inBrowsers, MARKUP, PHONE, playToEnd, press, withPage } from "./student";
+import {
+  assertAccessible,
+  ccsim,
+  folder,
+  inBrowsers,
+  MARKUP,
+  PHONE,
+  playToEnd,
+  press,
+  PROJECTOR,
+  withPage,
+} from "./student";
 
 const files = readdirSync("configs/lessons").sort();
 const lessonOf = (file: string) => parseLesson(read("configs/lessons", file));
@@ -63,6 +75,13 @@ void test("each experiment misses its goal at first, and one slider reaches it",
     };
     assert.deepEqual([await reaches(text), await reaches(writeValue(text, key, value))], [false, true], file);
   }
+});
+
+void test("lesson 9 keeps its released numbers, in which optimistic control rises at first", async () => {
+  const experiment = open(writeValue(lessonOf("09_hot_row.ini").text, "sweep.system.terminals", "8"));
+  await experiment.run();
+  const rates = experiment.rows("summary.csv").map((row) => Math.round(Number(row.throughput_tps)));
+  assert.deepEqual(rates, [111, 148]);
 });
 
 void test("one row must meet all conditions, and an empty cell meets none", () => {
@@ -145,6 +164,40 @@ async function slidesToTheGoal(page: Page): Promise<void> {
   await assertOneScreen(page, "the experiment");
 }
 
+/** The labels of the closing chart that are whole, and whose letters have at least 14 px on the screen. */
+function readableLabels(page: Page): Promise<(string | null)[]> {
+  return page.$eval("#own-run .chart", (chart) => {
+    const frame = chart.getBoundingClientRect();
+    const readable = [...chart.querySelectorAll("text")].filter((label) => {
+      const { left, right, bottom } = label.getBoundingClientRect();
+      const size = parseFloat(getComputedStyle(label).fontSize) * (label.getScreenCTM()?.a ?? 0);
+      return size >= 14 && left >= frame.left - 1 && right <= frame.right + 1 && bottom <= frame.bottom + 1;
+    });
+    return readable.map((label) => label.textContent);
+  });
+}
+
+async function closesWithWholeChart(page: Page): Promise<void> {
+  await page.setViewport(PROJECTOR);
+  await press(page, ".prediction button");
+  assert.equal(await experimentEnd(page), "done");
+  await press(page, "#stages button:last-child");
+  await page.waitForSelector("#own-run svg");
+  await assertOneScreen(page, "the explanation");
+
+  for (const size of [PROJECTOR, PHONE]) {
+    await page.setViewport(size);
+    await page.waitForFunction(() => {
+      const chart = document.querySelector("#own-run .chart");
+      return chart && chart.scrollWidth <= chart.clientWidth;
+    });
+    const labels = await readableLabels(page);
+    assert.equal(labels.length, (await page.$$("#own-run text")).length, labels.join());
+    for (const clients of CLIENTS) assert.ok(labels.includes(String(clients)), labels.join());
+  }
+  await assertAccessible(page);
+}
+
 async function opensReleasedFiles(page: Page): Promise<void> {
   for (const file of readdirSync("page/tests/released")) {
     await page.evaluate(() => (location.hash = "lessons"));
@@ -179,6 +232,8 @@ inBrowsers(() => {
     withPage("#lesson=04_deadlock", missesAndReaches));
   void test("a slider reaches an experiment's goal", () =>
     withPage("#lesson=12_forgotten_transaction", slidesToTheGoal));
+  void test("lesson 9 closes with a chart of all clients, whose labels are readable", () =>
+    withPage("#lesson=09_hot_row", closesWithWholeChart));
   void test("lessons without a goal, as released in 0.2.0, run to their explanation", () =>
     withPage("#lessons", opensReleasedFiles));
   void test("play --html opens with a lesson in SQL", opensWrittenLesson);
