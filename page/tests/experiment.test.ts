@@ -90,7 +90,8 @@ async function assertEqualsProgram(page: Page, workload: string, axis: string, v
   assert.equal(sentences.includes("What limits"), printed.includes("What limits"), workload);
 
   const premises = (await shown(page, ".premises")).replace(/^Simulated: ./, "");
-  assert.ok(premises.includes("CPU") && printed.includes(`${premises}.`), `${premises}\n${printed}`);
+  assert.match(premises, /CPUs?, (transactions|pauses) of /);
+  assert.ok(printed.includes(`${premises}.`), `${premises}\n${printed}`);
 }
 
 async function runsEachWorkload(page: Page): Promise<void> {
