@@ -171,7 +171,8 @@ function readableLabels(page: Page): Promise<(string | null)[]> {
     const readable = [...chart.querySelectorAll("text")].filter((label) => {
       const { left, right, bottom } = label.getBoundingClientRect();
       const size = parseFloat(getComputedStyle(label).fontSize) * (label.getScreenCTM()?.a ?? 0);
-      return size >= 14 && left >= frame.left - 1 && right <= frame.right + 1 && bottom <= frame.bottom + 1;
+      const overhang = Math.max(frame.left - left, right - frame.right, bottom - frame.bottom);
+      return size >= 14 && overhang <= 3; // Firefox pads the box of a text
     });
     return readable.map((label) => label.textContent);
   });
