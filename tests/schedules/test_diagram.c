@@ -92,7 +92,20 @@ static void the_title_names_the_worst_event(void **state) {
          "w1(x) w2(x) c1 c2",
          "A wait under 2pl, wound-wait; an abort under no-wait",
          ""},
-        {{"si", "2pl"}, "r1(a,b) r2(a,b) w1(a) w2(b) c1 c2", "Write skew under si; a deadlock under 2pl", "write skew"},
+        {{"si", "2pl"}, "r1(a,b) r2(a,b) w1(a) w2(b) c1 c2", "Write skew under si; a deadlock under 2pl", "Write skew"},
+        {{"lock-rr", "postgres", "2pl"},
+         "init x=10 y=5\npred P: v>=10\nq1(P) i2(z,15) c2 q1(P) c1",
+         "Phantom under lock-rr, postgres; a wait under 2pl",
+         "Phantom (G-single): T1 scanned"},
+        {{"lock-rc", "si"}, "r1(x) w2(x) c2 w1(y) r1(x) c1", "Fuzzy read under lock-rc; no wait under si", "Fuzzy"},
+        {{"lock-rc"}, "r1(x) w2(x) c2 c1", "No wait under lock-rc", ""},
+        {{"lock-rc"}, "r1(x) w2(x) w1(x) c2 c1", "Lost update under lock-rc", "Lost update"},
+        {{"lock-rc"},
+         "r1(x,z) w2(x) w2(y) c2 w1(y) w1(z) r1(z) c1",
+         "Cycle with a single overwritten read under lock-rc",
+         "Cycle"},
+        {{"lock-ru", "2pl"}, "w1(x) r2(x) c1 c2", "A dirty read under lock-ru; a wait under 2pl", "Dirty read (P1)"},
+        {{"none"}, "w1(x) w2(x) c1 c2", "A dirty write under none", "Dirty write (P0)"},
         {{"mysql"}, WRITE_SQL DUPLICATE_SQL, "An error under mysql", "id = 1"},
         {{"mysql"}, WRITE_SQL DUPLICATE_SQL "A: COMMIT;\n" DUPLICATE_SQL, "An abort under mysql", "id = 1"},
         {{"mysql"}, DUPLICATE_SQL DEADLOCK_SQL, "A deadlock under mysql", "deadlock"},
@@ -107,6 +120,23 @@ static void the_title_names_the_worst_event(void **state) {
         assert_string_equal(text_string(&title), cases[i].title);
         assert_contains(diagram_explanation(&diagram.panels.items[0]), cases[i].explanation);
         diagram_free(&diagram);
+    }
+}
+
+static void a_correct_result_is_no_anomaly(void **state) {
+    (void)state;
+    struct diagram diagram = {0};
+    add_steps(&diagram, "lock-ru", "w1(x) r2(x) c1 c2");
+    assert_int_equal(diagram.panels.items[0].anomaly.length, 0);
+    diagram_free(&diagram);
+}
+
+static void every_reason_has_words(void **state) {
+    (void)state;
+    for (enum reason reason = REASON_NONE + 1; reason < REASON_TEXTS; reason++) {
+        SCOPED_TEXT(words);
+        diagram_add_reason(reason, &words);
+        assert_true(words.length > strlen(": "));
     }
 }
 
@@ -167,6 +197,41 @@ static void a_play_is_refused_if_it_cannot_be_read(void **state) {
     }
 }
 
+static void a_picture_has_its_premises_rows_and_sentences(void **state) {
+    (void)state;
+    static const struct {
+        const char *algorithm, *steps, *part;
+    } cases[] = {
+        {"to", "ts T1=200 T2=150\nr2(y) r1(x) w2(x) c1 c2", "Timestamps: T1=200 T2=150"},
+        {"to", "r1(x) r2(x) w1(x) c1 c2", "aborted: timestamp too old"},
+        {"2pl", "pred P: v%3=0 & id>1\nq1(P) r1(x) c1", "P: v%3=0 & id>=2"},
+        {"2pl", "q1(P) r1(x) c1", "P: every row"},
+        {"2pl", "w1(x) c1", "Serializable? Yes, as T1."},
+        {"2pl", "w1(x) c1", "At the end: x=101."},
+        {"mysql", DUPLICATE_SQL, "Cause of the abort: "},
+        {"postgres", "A: SELECT id, v + 7 FROM t;\n", "(2, 7)"},
+        {"postgres", "A: INSERT INTO t VALUES (3, 0), (4, 0), (5, 0), (6, 0);\nA: SELECT id FROM t;\n",
+         "(1) (2) (3) (4) and 2 more"},
+    };
+    for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
+        SCOPED_TEXT(script);
+        assert_true(draw(cases[i].algorithm, cases[i].steps, "slide", &script));
+        assert_contains(script.bytes, cases[i].part);
+    }
+}
+
+static void returned_rows_are_no_reason_to_refuse(void **state) {
+    (void)state;
+    SCOPED_TEXT(steps);
+    text_add(&steps, "A: INSERT INTO t VALUES (3, 0), (4, 0), (5, 0);\n");
+    for (int i = 0; i < 40; i++) {
+        text_add(&steps, "A: SELECT * FROM t;\n");
+    }
+    SCOPED_TEXT(script);
+    assert_true(draw("postgres", steps.bytes, "slide", &script));
+    assert_int_equal(count_parts(&script, "and 1 more"), 0);
+}
+
 static void a_long_literal_is_no_reason_to_refuse(void **state) {
     (void)state;
     SCOPED_TEXT(steps);
@@ -177,5 +242,7 @@ static void a_long_literal_is_no_reason_to_refuse(void **state) {
 
 TEST_GROUP(diagram, cmocka_unit_test(a_lane_shows_the_fate_of_its_transaction),
            cmocka_unit_test(the_title_names_the_worst_event), cmocka_unit_test(only_the_waits_of_a_deadlock_are_red),
-           cmocka_unit_test(a_play_is_refused_if_it_cannot_be_read),
+           cmocka_unit_test(a_play_is_refused_if_it_cannot_be_read), cmocka_unit_test(a_correct_result_is_no_anomaly),
+           cmocka_unit_test(every_reason_has_words), cmocka_unit_test(a_picture_has_its_premises_rows_and_sentences),
+           cmocka_unit_test(returned_rows_are_no_reason_to_refuse),
            cmocka_unit_test(a_long_literal_is_no_reason_to_refuse))

@@ -76,19 +76,76 @@ void diagram_add_deadlock_edge(const struct diagram *diagram, struct diagram_pan
     line->in_cycle |= 1U << blocker;
 }
 
-/* The name gets blanks, so that it can wrap in a narrow lane. */
+/* The words are short, so that they can wrap in a narrow lane. */
 void diagram_add_reason(enum reason reason, struct text *out) {
-    text_add(out, ": ");
-    for (const char *at = reason_texts[reason].name; *at != '\0'; at++) {
-        text_add(out, "%c", *at == '_' ? ' ' : *at);
+    static const char *const words[REASON_TEXTS] = {
+        [REASON_DEADLOCK] = "deadlock",
+        [REASON_TIMEOUT] = "lock timeout",
+        [REASON_NOWAIT] = "may not wait",
+        [REASON_WAIT_DIE] = "too young to wait",
+        [REASON_WOUNDED] = "wounded",
+        [REASON_TS_LATE] = "timestamp too old",
+        [REASON_VALIDATION] = "failed validation",
+        [REASON_WRITE_CONFLICT] = "write conflict",
+        [REASON_SSI_PIVOT] = "possible cycle",
+        [REASON_CASCADE] = "cascading abort",
+        [REASON_BUSY] = "database busy",
+        [REASON_DEPTH] = "wait chain too long",
+        [REASON_DUPLICATE] = "duplicate key",
+        [REASON_EXCLUSION] = "possible cycle",
+        [REASON_BUSY_SNAPSHOT] = "outdated snapshot",
+        [REASON_RETRY_SERIALIZABLE] = "outdated read",
+        [REASON_WRITE_TOO_OLD] = "write too old",
+        [REASON_READ_ONLY] = "read-only",
+        [REASON_EARLIER_ERROR] = "earlier error",
+    };
+    if (words[reason] != NULL) {
+        text_add(out, ": %s", words[reason]);
     }
 }
 
-void diagram_add_rows(const char *label, const struct text *rows, struct text *out) {
-    enum { ROWS_BYTES_MAX = 160 };
-    if (rows->length > 0) {
+static void add_list(const char *label, const struct text *list, struct text *out) {
+    enum { LIST_BYTES_MAX = 160 };
+    if (list->length > 0) {
         text_add(out, "%s: ", label);
-        encoding_add_short(text_string(rows), ROWS_BYTES_MAX, out);
+        encoding_add_short(text_string(list), LIST_BYTES_MAX, out);
+    }
+}
+
+void diagram_add_premise(struct diagram *diagram, const char *label, const struct text *list) {
+    if (diagram->premises.length > 0 && list->length > 0) {
+        text_add(&diagram->premises, ". ");
+    }
+    add_list(label, list, &diagram->premises);
+}
+
+void diagram_add_fact(struct diagram_panel *panel, const char *label, const struct text *list) {
+    SCOPED_TEXT(fact);
+    add_list(label, list, &fact);
+    diagram_add_sentence("", &fact, &panel->facts);
+}
+
+void diagram_add_sentence(const char *lead, const struct text *words, struct text *out) {
+    if (words->length == 0) {
+        return;
+    }
+    bool has_stop = words->bytes[words->length - 1] == '.';
+    text_add(out, "%s%s%s%s", out->length > 0 ? "\n" : "", lead, words->bytes, has_stop ? "" : ".");
+}
+
+void diagram_add_cause(struct diagram_line *line, const struct text *cause) {
+    const char *lead = line->kind == DIAGRAM_ROLLS_BACK ? "Cause of the abort: " : "Cause of the error: ";
+    diagram_add_sentence(lead, cause, &line->cause);
+}
+
+void diagram_add_verdict(struct diagram_panel *panel, struct text *answer) {
+    diagram_capitalize(answer);
+    diagram_add_sentence("Serializable? ", answer, &panel->verdict);
+}
+
+void diagram_capitalize(struct text *words) {
+    if (words->length > 0) {
+        words->bytes[0] = (char)toupper((unsigned char)words->bytes[0]);
     }
 }
 
@@ -118,7 +175,7 @@ struct diagram_state diagram_state_at(const struct diagram_panel *panel, int lan
     return state;
 }
 
-/* From the mildest to the worst. Only an anomaly is worse. */
+/* From the mildest to the worst. Only an anomaly is worse. A dirty access ranks between a wait and an error. */
 enum severity { SEVERITY_NONE, SEVERITY_WAIT, SEVERITY_ERROR, SEVERITY_ABORT, SEVERITY_DEADLOCK };
 static const char *const severity_words[] = {"no wait", "a wait", "an error", "an abort", "a deadlock"};
 
@@ -152,7 +209,11 @@ static const char *finding_of(const struct diagram_panel *panel) {
         return panel->anomaly.bytes;
     }
     const struct diagram_line *worst = worst_line(panel, /*among_errors=*/false);
-    return severity_words[worst != NULL ? severity_of(worst) : SEVERITY_NONE];
+    enum severity severity = worst != NULL ? severity_of(worst) : SEVERITY_NONE;
+    if (severity <= SEVERITY_WAIT && panel->dirty_access.length > 0) {
+        return panel->dirty_access.bytes;
+    }
+    return severity_words[severity];
 }
 
 const char *diagram_explanation(const struct diagram_panel *panel) {
@@ -160,7 +221,7 @@ const char *diagram_explanation(const struct diagram_panel *panel) {
         return text_string(&panel->witness);
     }
     const struct diagram_line *worst = worst_line(panel, /*among_errors=*/true);
-    return worst != NULL ? text_string(&worst->cause) : "";
+    return text_string(worst != NULL ? &worst->cause : &panel->witness);
 }
 
 void diagram_add_finding(const struct diagram *diagram, struct text *out) {
@@ -178,9 +239,7 @@ void diagram_add_finding(const struct diagram *diagram, struct text *out) {
             }
         }
     }
-    if (out->length > 0) {
-        out->bytes[0] = (char)toupper((unsigned char)out->bytes[0]);
-    }
+    diagram_capitalize(out);
     mem_free(is_named);
 }
 
@@ -190,11 +249,13 @@ void diagram_free(struct diagram *diagram) {
         for (size_t k = 0; k < panel->lines.count; k++) {
             text_free(&panel->lines.items[k].action);
             text_free(&panel->lines.items[k].result);
+            text_free(&panel->lines.items[k].rows);
             text_free(&panel->lines.items[k].cause);
         }
         vector_free(&panel->lines);
         text_free(&panel->heading);
         text_free(&panel->anomaly);
+        text_free(&panel->dirty_access);
         text_free(&panel->verdict);
         text_free(&panel->facts);
         text_free(&panel->witness);

@@ -2,7 +2,6 @@
 #include <inttypes.h>
 
 #include "sim/cli/play/diagram.h"
-#include "sim/schedules/judge/findings.h"
 #include "sim/schedules/show/play.h"
 
 /* The lanes stand in the order of the transactions' numbers. */
@@ -55,7 +54,7 @@ static void add_event(struct diagram_panel *panel, const struct play *play, cons
     text_add(&line->result, "%s", line->kind == DIAGRAM_ROLLS_BACK ? "aborted" : "fails");
     diagram_add_reason(event->reason, &line->result);
     line->is_victim = event->reason == REASON_DEADLOCK;
-    text_add(&line->cause, "%s", text_string(&event->cause));
+    diagram_add_cause(line, &event->cause);
 }
 
 static void add_deadlock(const struct diagram *diagram, struct diagram_panel *panel, const struct play *play,
@@ -72,18 +71,61 @@ static void add_deadlock(const struct diagram *diagram, struct diagram_panel *pa
 static void add_outcome(const struct play *play, struct diagram_panel *panel) {
     SCOPED_TEXT(answer);
     play_add_serial(play, &answer);
-    text_add(&panel->verdict, "Serializable? %s", answer.bytes);
-
-    findings_add_first_anomaly(&play->verdict, &panel->anomaly, &panel->witness);
+    diagram_add_verdict(panel, &answer);
+    diagram_name_anomaly(panel, play);
 
     SCOPED_TEXT(rows);
     play_add_final(play, &rows);
-    diagram_add_rows("At the end", &rows, &panel->facts);
+    diagram_add_fact(panel, "At the end", &rows);
     for (enum play_chance chance = 0; chance < PLAY_CHANCES; chance++) {
         if (play->depends_on[chance].length > 0) {
-            text_add(&panel->facts, "\nThis depends on %s", play_chance_titles[chance]);
+            SCOPED_TEXT(title);
+            text_add(&title, "%s", play_chance_titles[chance]);
+            diagram_add_sentence("The outcome depends on ", &title, &panel->facts);
         }
     }
+}
+
+static const char *conjunction(const struct text *tests) { return tests->length > 0 ? " & " : ""; }
+
+static void add_filter(const struct condition *test, struct text *tests) {
+    if (!schedule_is_filter(test)) {
+        return;
+    }
+    text_add(tests, "%s%s", conjunction(tests), test->of_id ? "id" : "v");
+    if (test->modulus > 0) {
+        text_add(tests, "%%%" PRId64, test->modulus);
+    }
+    text_add(tests, "%s%" PRId64, condition_signs[test->operator], test->constant);
+}
+
+static void add_predicate(struct diagram *diagram, const struct schedule_predicate *predicate) {
+    SCOPED_TEXT(tests);
+    add_filter(&predicate->condition, &tests);
+    add_filter(&predicate->also, &tests);
+    if (predicate->first != SCHEDULE_ALL_ROWS.first) {
+        text_add(&tests, "%sid>=%" PRId64, conjunction(&tests), predicate->first);
+    }
+    if (predicate->last < SCHEDULE_ALL_ROWS.last) {
+        text_add(&tests, "%sid<=%" PRId64, conjunction(&tests), predicate->last);
+    }
+    if (tests.length == 0) {
+        text_add(&tests, "every row");
+    }
+    diagram_add_premise(diagram, predicate->name, &tests);
+}
+
+static void add_timestamps(struct diagram *diagram, const struct schedule *schedule) {
+    int64_t of_lane[DIAGRAM_LANES_MAX] = {0};
+    for (size_t i = 0; i < schedule->txn_count; i++) {
+        of_lane[lane_of(schedule, schedule->txns[i])] = schedule->timestamps[i];
+    }
+
+    SCOPED_TEXT(list);
+    for (int lane = 0; lane < diagram->lane_count; lane++) {
+        text_add(&list, "%s%s=%" PRId64, lane > 0 ? " " : "", text_string(&diagram->lanes[lane]), of_lane[lane]);
+    }
+    diagram_add_premise(diagram, "Timestamps", &list);
 }
 
 static void add_start(struct diagram *diagram, const struct play *play) {
@@ -94,7 +136,13 @@ static void add_start(struct diagram *diagram, const struct play *play) {
     if (!schedule->has_only_locks) {
         SCOPED_TEXT(rows);
         play_add_initial(play, &rows);
-        diagram_add_rows("At the start", &rows, &diagram->premises);
+        diagram_add_premise(diagram, "At the start", &rows);
+    }
+    for (size_t i = 0; i < schedule->predicate_count; i++) {
+        add_predicate(diagram, &schedule->predicates[i]);
+    }
+    if (schedule->timestamps != NULL) {
+        add_timestamps(diagram, schedule);
     }
 }
 

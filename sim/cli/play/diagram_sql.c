@@ -1,5 +1,8 @@
 /* diagram_sql.c - turns the play of SQL sessions into a panel of a diagram. */
+#include <string.h>
+
 #include "sim/cli/play/diagram.h"
+#include "sim/sql/data/sql_value.h"
 #include "sim/sql/show/sql_words.h"
 
 /* `is_open` says whether the session was in a transaction before the event. */
@@ -59,7 +62,43 @@ static void add_failure(const struct sql_play *play, uint32_t statement, struct 
 
     SCOPED_TEXT(cause);
     sql_why_add_failure(play, statement, &cause);
-    encoding_add_plain(text_string(&cause), &line->cause);
+    SCOPED_TEXT(plain);
+    encoding_add_plain(text_string(&cause), &plain);
+    diagram_add_cause(line, &plain);
+}
+
+/* Adds "(1, 'alice', 100)". A long row is cut short. */
+static void add_row(const struct sql_play *play, const struct sql_play_rows *rows, size_t row, struct text *out) {
+    enum { ROW_BYTES_MAX = 60 };
+    SCOPED_TEXT(values);
+    size_t width = rows->columns.count;
+    for (size_t i = 0; i < width; i++) {
+        text_add(&values, "%s", i > 0 ? ", " : "");
+        sql_literal_add(&play->script->values, rows->values[row * width + i], rows->columns.items[i].type.kind,
+                        &values);
+    }
+    text_add(out, "(");
+    encoding_add_short(text_string(&values), ROW_BYTES_MAX, out);
+    text_add(out, ")");
+}
+
+static void add_rows(const struct sql_play *play, const struct sql_play_statement *record, struct diagram_line *line) {
+    enum { ROWS_MAX = 4 };
+    SCOPED_TEXT(count);
+    sql_words_add_result(record, &count);
+    if (strcmp(text_string(&count), text_string(&line->result)) != 0) {
+        return; /* the result is the only row */
+    }
+
+    const struct sql_play_rows *rows = &record->rows;
+    const char *separator = rows->columns.count > 1 ? "\n" : " ";
+    for (size_t row = 0; row < rows->count && row < ROWS_MAX; row++) {
+        text_add(&line->rows, "%s", row > 0 ? separator : "");
+        add_row(play, rows, row, &line->rows);
+    }
+    if (rows->count > ROWS_MAX) {
+        text_add(&line->rows, "%sand %zu more", separator, rows->count - ROWS_MAX);
+    }
 }
 
 static void add_statement(struct diagram_panel *panel, const struct sql_play *play, size_t number) {
@@ -90,6 +129,8 @@ static void add_statement(struct diagram_panel *panel, const struct sql_play *pl
     bool has_ended = event->kind == SQL_PLAY_DONE || event->kind == SQL_PLAY_RESUMED;
     if (has_ended && record->outcome == SQL_PLAY_FAILED && kind != DIAGRAM_IDLE) {
         add_failure(play, event->statement, line);
+    } else if (has_ended && record->outcome == SQL_PLAY_OK) {
+        add_rows(play, record, line);
     }
 }
 
@@ -113,15 +154,17 @@ static void add_event(const struct diagram *diagram, struct diagram_panel *panel
 }
 
 static void add_outcome(const struct sql_play *play, struct diagram_panel *panel) {
-    text_add(&panel->verdict, "Serializable? ");
-    sql_words_add_verdict(play, &panel->verdict);
+    SCOPED_TEXT(answer);
+    sql_words_add_verdict(play, &answer);
+    diagram_add_verdict(panel, &answer);
     if (play->judged && !play->serializable) {
         text_add(&panel->anomaly, "%s", sql_anomaly_name(play) != NULL ? sql_anomaly_name(play) : "an anomaly");
     }
 
     for (size_t i = 0; i < play->script->invariants.count; i++) {
-        text_add(&panel->verdict, "\n");
-        sql_words_add_invariant(play, i, &panel->verdict);
+        SCOPED_TEXT(invariant);
+        sql_words_add_invariant(play, i, &invariant);
+        diagram_add_sentence("Invariant ", &invariant, &panel->verdict);
         if (sql_words_breaker(play, i) != SQL_PLAY_NONE && panel->anomaly.length == 0) {
             text_add(&panel->anomaly, "a broken invariant");
         }
@@ -129,7 +172,7 @@ static void add_outcome(const struct sql_play *play, struct diagram_panel *panel
 
     SCOPED_TEXT(rows);
     sql_show_add_final(play, &rows);
-    diagram_add_rows("At the end", &rows, &panel->facts);
+    diagram_add_fact(panel, "At the end", &rows);
 }
 
 void diagram_add_sql_play(struct diagram *diagram, const struct sql_play *play) {
