@@ -76,17 +76,17 @@ static void short_runs_decide_only_if_they_agree(void **state) {
         bool falls_behind, has_deadlock_risk;
         const char *objective;
     } cases[] = {
-        {OPERATING_MET, .check = {VERDICT_MET}},
-        {OPERATING_OPEN, .check = {VERDICT_UNDECIDED}},
-        {OPERATING_OPEN, .check = {VERDICT_MET}, .has_deadlock_risk = true},
-        {OPERATING_OPEN, 1, .check = {VERDICT_MET}},
-        {OPERATING_OPEN, 1, .check = {VERDICT_MISSED}}, /* one rare deadlock */
+        {OPERATING_MET, .check = {.result = VERDICT_MET}},
+        {OPERATING_OPEN, .check = {.result = VERDICT_UNDECIDED}},
+        {OPERATING_OPEN, .check = {.result = VERDICT_MET}, .has_deadlock_risk = true},
+        {OPERATING_OPEN, 1, .check = {.result = VERDICT_MET}},
+        {OPERATING_OPEN, 1, .check = {.result = VERDICT_MISSED}}, /* one rare deadlock */
         {OPERATING_OPEN, 1, .end = PROBE_SATURATED},
-        {OPERATING_UNLIKELY, 4, .check = {VERDICT_MISSED, .strain.low = 0.9}},
+        {OPERATING_UNLIKELY, 4, .check = {.result = VERDICT_MISSED, .strain.low = 0.9}},
         {OPERATING_UNLIKELY, 4, .end = PROBE_SATURATED, .falls_behind = true},
-        {OPERATING_MISSED, 4, .check = {VERDICT_MISSED, .strain.low = 1.1}},
+        {OPERATING_MISSED, 4, .check = {.result = VERDICT_MISSED, .strain.low = 1.1}},
         {OPERATING_MISSED, 4, .falls_behind = true},
-        {OPERATING_MISSED, 4, .check = {VERDICT_MISSED}, .objective = "response_max_ms < 100"},
+        {OPERATING_MISSED, 4, .check = {.result = VERDICT_MISSED}, .objective = "response_max_ms < 100"},
     };
     for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
         struct paper_plan paper;

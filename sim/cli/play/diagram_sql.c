@@ -56,7 +56,7 @@ static void add_failure(const struct sql_play *play, uint32_t statement, struct 
     const struct sql_failure *failure = &sql_words_statement(play, statement)->failure;
     line->is_error = true;
     if (failure->kind == SQL_FAILS_IN_ENGINE) {
-        diagram_add_reason(failure->reason, &line->result);
+        diagram_add_reason((enum reason)failure->reason, &line->result);
         line->is_victim = failure->reason == REASON_DEADLOCK;
     }
 
