@@ -70,6 +70,14 @@ holds() { mlr --icsv --ojson --no-auto-unflatten cat "$1" | jq -e "$2"; }
     echo mine | tee out/plan.png >mine
     run -3 plan --workload hot_row -a 2pl --p99 100ms --to 30 -f png -o out
     cmp mine out/plan.png
+
+    mv out/plan.png out/plan_curve.csv
+    run -3 plan --workload hot_row -a 2pl --p99 100ms --to 30 -f png -o out
+}
+
+@test "--format json points to the plan's own numbers" {
+    run -2 plan --workload hot_row -a 2pl --p99 100ms --format json
+    [[ $output == *'give --json, or -o DIR for plan.csv'* ]]
 }
 
 @test "--format draws the slide in run's folder, and a new plan redraws the other formats" {

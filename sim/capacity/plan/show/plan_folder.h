@@ -1,7 +1,7 @@
 /* plan_folder.h - writes the files of a plan.
  *
  * The page holds the whole answer, so the command fails without it. If a user's file has the name of a CSV file or of the
- * slide, the command says so and still succeeds. A missing gnuplot is a failure only with --format. */
+ * slide, the command says so and still succeeds. A missing slide is a failure only with --format. */
 #ifndef CCSIM_CAPACITY_PLAN_SHOW_PLAN_FOLDER_H
 #define CCSIM_CAPACITY_PLAN_SHOW_PLAN_FOLDER_H
 
