@@ -209,6 +209,7 @@ static void a_picture_has_its_premises_rows_and_sentences(void **state) {
         {"2pl", "w1(x) c1", "Serializable? Yes, as T1."},
         {"2pl", "w1(x) c1", "At the end: x=101."},
         {"mysql", DUPLICATE_SQL, "Cause of the abort: "},
+        {"postgres", "A: BEGIN;\nA: SELECT v FROM t;\n", "A has not committed."},
         {"postgres", "A: SELECT id, v + 7 FROM t;\n", "(2, 7)"},
         {"postgres", "A: INSERT INTO t VALUES (3, 0), (4, 0), (5, 0), (6, 0);\nA: SELECT id FROM t;\n",
          "(1) (2) (3) (4) and 2 more"},

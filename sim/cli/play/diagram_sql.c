@@ -157,6 +157,9 @@ static void add_outcome(const struct sql_play *play, struct diagram_panel *panel
     SCOPED_TEXT(answer);
     sql_words_add_verdict(play, &answer);
     diagram_add_verdict(panel, &answer);
+    SCOPED_TEXT(unfinished);
+    sql_words_add_unfinished(play, &unfinished);
+    diagram_add_sentence("Only commits are judged: ", &unfinished, &panel->verdict);
     if (play->judged && !play->serializable) {
         text_add(&panel->anomaly, "%s", sql_anomaly_name(play) != NULL ? sql_anomaly_name(play) : "an anomaly");
     }

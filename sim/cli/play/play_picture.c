@@ -98,8 +98,9 @@ static bool write_script(const struct play_request *request, const struct diagra
     if (!diagram_script(diagram, &canvas, title, &body)) {
         fprintf(
             stderr,
-            "%s: the play is too large for a picture of the size `%s'. Draw fewer steps, transactions or algorithms, or give a size such as --size 20x25cm\n",
-            request->command, request->style.size);
+            "%s: the play is too large for a picture of the size `%s'. Draw fewer steps, transactions or algorithms%s\n",
+            request->command, request->style.size,
+            diagram->is_too_large ? "" : ", or give a larger --size, such as 40x50cm");
         return false;
     }
 
