@@ -90,7 +90,7 @@ async function assertEqualsProgram(page: Page, workload: string, axis: string, v
   assert.equal(sentences.includes("What limits"), printed.includes("What limits"), workload);
 
   const premises = (await shown(page, ".premises")).replace(/^Simulated: ./, "");
-  assert.match(premises, /CPUs?, (transactions|pauses) of /);
+  assert.match(premises, /CPUs?, .*(transactions|pauses) of /);
   assert.ok(printed.includes(`${premises}.`), `${premises}\n${printed}`);
 }
 
