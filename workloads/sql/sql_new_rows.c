@@ -11,12 +11,10 @@ struct question {
 };
 
 /* It reads one token, and so passes over a cast. */
-static const struct sql_expr *literal_at(struct sql_clauses *clauses, const struct sql_token *token) {
-    return sql_clauses_tree(clauses, (struct sql_token_range){token, token + 1});
-}
-
 static bool is_value(const struct question *question, const struct sql_token *token) {
-    return token->kind != SQL_TOKEN_END && sql_expr_equal(literal_at(question->clauses, token), question->value);
+    struct sql_token_range literal = {token, token + 1};
+    return token->kind != SQL_TOKEN_END &&
+           sql_expr_equal(sql_clauses_tree(question->clauses, literal), question->value);
 }
 
 static bool is_named(const struct question *question, const struct sql_token *token, const char *name) {
@@ -71,9 +69,9 @@ static bool is_inserted(const struct question *question, const struct sql_statem
 }
 
 bool sql_new_rows_have(struct sql_clauses *clauses, const char *table, const char *column,
-                       const struct sql_token *value) {
-    struct question question = {clauses, table, column, literal_at(clauses, value)};
-    if (question.value->op != SQL_VALUE) {
+                       const struct sql_expr *value) {
+    struct question question = {clauses, table, column, value};
+    if (value->op != SQL_VALUE) {
         return false;
     }
 

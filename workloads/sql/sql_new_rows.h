@@ -4,8 +4,8 @@
 
 #include "workloads/sql/sql_clauses.h"
 
-/* Whether the literal at `value` is the column's default, or its value in the INSERT of a transaction type. */
+/* Whether `value` is a literal that is the column's default, or its value in the INSERT of a transaction type. */
 bool sql_new_rows_have(struct sql_clauses *clauses, const char *table, const char *column,
-                       const struct sql_token *value);
+                       const struct sql_expr *value);
 
 #endif
