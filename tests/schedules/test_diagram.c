@@ -204,7 +204,7 @@ static void a_picture_has_its_premises_rows_and_sentences(void **state) {
     } cases[] = {
         {"to", "ts T1=200 T2=150\nr2(y) r1(x) w2(x) c1 c2", "Timestamps: T1=200 T2=150"},
         {"to", "r1(x) r2(x) w1(x) c1 c2", "aborted: timestamp too old"},
-        {"2pl", "pred P: v%3=0 & id>1\nq1(P) r1(x) c1", "P: v%3=0 & id>=2"},
+        {"2pl", "pred P: v%3=0 & id>1\nq1(P) r1(x) c1", "P: v%3=0 & id>1"},
         {"2pl", "q1(P) r1(x) c1", "P: every row"},
         {"2pl", "w1(x) c1", "Serializable? Yes, as T1."},
         {"2pl", "w1(x) c1", "At the end: x=101."},

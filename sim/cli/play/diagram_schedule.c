@@ -86,31 +86,12 @@ static void add_outcome(const struct play *play, struct diagram_panel *panel) {
     }
 }
 
-static const char *conjunction(const struct text *tests) { return tests->length > 0 ? " & " : ""; }
-
-static void add_filter(const struct condition *test, struct text *tests) {
-    if (!schedule_is_filter(test)) {
-        return;
-    }
-    text_add(tests, "%s%s", conjunction(tests), test->of_id ? "id" : "v");
-    if (test->modulus > 0) {
-        text_add(tests, "%%%" PRId64, test->modulus);
-    }
-    text_add(tests, "%s%" PRId64, condition_signs[test->operator], test->constant);
-}
-
 static void add_predicate(struct diagram *diagram, const struct schedule_predicate *predicate) {
     SCOPED_TEXT(tests);
-    add_filter(&predicate->condition, &tests);
-    add_filter(&predicate->also, &tests);
-    if (predicate->first != SCHEDULE_ALL_ROWS.first) {
-        text_add(&tests, "%sid>=%" PRId64, conjunction(&tests), predicate->first);
-    }
-    if (predicate->last < SCHEDULE_ALL_ROWS.last) {
-        text_add(&tests, "%sid<=%" PRId64, conjunction(&tests), predicate->last);
-    }
-    if (tests.length == 0) {
+    if (predicate->condition.operator== CONDITION_TRUE) {
         text_add(&tests, "every row");
+    } else {
+        schedule_add_tests(predicate, &tests);
     }
     diagram_add_premise(diagram, predicate->name, &tests);
 }

@@ -19,6 +19,7 @@
 #include "sim/core/base/lock_mode.h"
 #include "sim/core/base/memory.h"
 #include "sim/core/base/table_mode.h"
+#include "sim/core/base/text/text.h"
 #include "sim/schedules/notation/formula.h"
 
 /* Limits of the input. Constants and steps are limited so that no sum of constants overflows int64_t. */
@@ -156,6 +157,9 @@ static inline bool schedule_is_filter(const struct condition *test) {
     }
     return !test->of_id || test->modulus > 0 || test->operator== CONDITION_NE;
 }
+
+/* schedule_predicate.c: adds a text such as "v>0 & id<=3", or "true". */
+void schedule_add_tests(const struct schedule_predicate *predicate, struct text *out);
 
 /* print(A + B) or display(A + B) in a table. It is no step. */
 struct schedule_print {
