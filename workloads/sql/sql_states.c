@@ -1,5 +1,7 @@
 #include "workloads/sql/sql_states.h"
 
+#include <math.h>
+#include <stdlib.h>
 #include <strings.h>
 #include <sys/param.h>
 
@@ -20,35 +22,97 @@ static enum match both(enum match a, enum match b) { return a == MATCH_NO || b =
 
 static bool is_null(const struct sql_expr *value) { return value->op == SQL_VALUE && value->value == SQL_NULL; }
 
-/* `test` compares the column at `side` with its other arguments. */
-static enum match match_comparison(const struct sql_expr *test, size_t side, const struct sql_expr *value) {
-    if (sql_operator_is_range(test->op)) {
-        const struct sql_expr *bound = test->args.items[1 - side];
-        if (is_null(value) || value->op != SQL_VALUE || bound->op != SQL_VALUE) {
-            return match_if(!is_null(value)); /* as in finished_at < now() */
-        }
-        bool wants_less = (test->op == SQL_LT || test->op == SQL_LE) == (side == 0);
-        bool may_equal = test->op == SQL_LE || test->op == SQL_GE;
-        return match_if(value->value == bound->value ? may_equal : (value->value < bound->value) == wants_less);
-    }
-
-    bool is_equal = false;
-    for (size_t i = 0; i < test->args.count; i++) {
-        is_equal |= i != side && sql_expr_equal(test->args.items[i], value);
-    }
-    return match_if(is_equal != (test->op == SQL_NE));
+/* Returns the literal inside any casts, or NULL. */
+static const struct sql_expr *literal_of(const struct sql_expr *expr) {
+    expr = sql_expr_without_cast(expr);
+    return expr->op == SQL_VALUE ? expr : NULL;
 }
 
-static enum match match_test(const struct sql_expr *test, const char *name, const struct sql_expr *value) {
-    const struct sql_expr column = {.op = SQL_COLUMN, .name = name};
+/* A value of one column. */
+struct state {
+    const struct sql_values *values;
+    const struct sql_enums *enums;
+    const char *column;
+    const struct sql_expr *value;
+};
+
+/* Returns NaN unless the literal is a whole number. mysqldump writes the default of a number in quotes. */
+static double number_of(const struct sql_values *values, const struct sql_expr *literal) {
+    enum sql_kind kind = sql_kind_of(values, literal->value);
+    if (kind != SQL_TEXT) {
+        return kind == SQL_INTEGER ? (double)literal->value : (double)NAN;
+    }
+    const char *text = sql_text_of(values, literal->value);
+    char *end;
+    long long number = strtoll(text, &end, 10);
+    return end > text && *end == '\0' ? (double)number : (double)NAN;
+}
+
+/* Returns a negative number if `a` comes first. Returns NaN unless both are whole numbers, or labels of one enum. */
+static double difference_of(const struct state *state, const struct sql_expr *a, const struct sql_expr *b) {
+    const struct sql_values *values = state->values;
+    bool are_texts = sql_kind_of(values, a->value) == SQL_TEXT && sql_kind_of(values, b->value) == SQL_TEXT;
+    for (size_t i = 0; are_texts && i < state->enums->count; i++) {
+        const struct sql_names *labels = &state->enums->items[i].labels;
+        size_t first = sql_names_find(labels, sql_text_of(values, a->value));
+        size_t second = sql_names_find(labels, sql_text_of(values, b->value));
+        if (first < labels->count && second < labels->count) {
+            return (double)first - (double)second;
+        }
+    }
+    return number_of(values, a) - number_of(values, b);
+}
+
+static enum match match_equal(const struct state *state, const struct sql_expr *other) {
+    if (sql_expr_equal(state->value, other)) {
+        return MATCH_YES;
+    }
+    const struct sql_expr *value = literal_of(state->value), *wanted = literal_of(other);
+    if (value == NULL || wanted == NULL) {
+        return is_null(state->value) ? MATCH_NO : MATCH_UNKNOWN;
+    }
+    return match_if(number_of(state->values, value) == number_of(state->values, wanted));
+}
+
+static enum match match_range(const struct state *state, const struct sql_expr *test, size_t side) {
+    const struct sql_expr *value = literal_of(state->value), *bound = literal_of(test->args.items[1 - side]);
+    if (is_null(state->value) || value == NULL || bound == NULL) {
+        return match_if(!is_null(state->value)); /* as in finished_at < now() */
+    }
+    if (match_equal(state, bound) == MATCH_YES) {
+        return match_if(test->op == SQL_LE || test->op == SQL_GE);
+    }
+
+    double difference = difference_of(state, value, bound);
+    bool wants_less = (test->op == SQL_LT || test->op == SQL_LE) == (side == 0);
+    return isnan(difference) ? MATCH_UNKNOWN : match_if((difference < 0) == wants_less);
+}
+
+/* `test` compares the column at `side` with its other arguments. */
+static enum match match_comparison(const struct state *state, const struct sql_expr *test, size_t side) {
+    if (sql_operator_is_range(test->op)) {
+        return match_range(state, test, side);
+    }
+
+    enum match best = MATCH_NO;
+    for (size_t i = 0; i < test->args.count; i++) {
+        enum match own = i != side ? match_equal(state, test->args.items[i]) : MATCH_NO;
+        best = MAX(best, own);
+    }
+    return test->op == SQL_NE ? opposite(best) : best;
+}
+
+static enum match match_test(const struct state *state, const struct sql_expr *test) {
+    const struct sql_expr column = {.op = SQL_COLUMN, .name = state->column};
     if (sql_expr_equal(test, &column)) {
-        return match_if(!is_null(value) && (value->op != SQL_VALUE || value->value != 0));
+        const struct sql_expr *value = literal_of(state->value);
+        return match_if(!is_null(state->value) && (value == NULL || number_of(state->values, value) != 0));
     }
     if (test->op == SQL_NOT) {
-        return opposite(match_test(test->args.items[0], name, value));
+        return opposite(match_test(state, test->args.items[0]));
     }
     if (test->op == SQL_SAME && test->args.items[1]->type.kind == SQL_BOOLEAN) { /* IS TRUE and IS FALSE */
-        enum match inner = match_test(test->args.items[0], name, value);
+        enum match inner = match_test(state, test->args.items[0]);
         return test->args.items[1]->value != 0 ? inner : opposite(inner);
     }
 
@@ -56,21 +120,23 @@ static enum match match_test(const struct sql_expr *test, const char *name, cons
     for (size_t i = 0; i < test->args.count; i++) {
         const struct sql_expr *arg = test->args.items[i];
         if (test->op == SQL_AND || test->op == SQL_OR) {
-            enum match own = match_test(arg, name, value);
+            enum match own = match_test(state, arg);
             match = test->op == SQL_AND ? both(match, own) : MAX(match, own);
         } else if (sql_expr_equal(arg, &column) && test->op == SQL_IS_NULL) {
-            return match_if(is_null(value));
+            return match_if(is_null(state->value));
         } else if (sql_expr_equal(arg, &column) && (sql_operator_compares(test->op) || test->op == SQL_IN)) {
-            return match_comparison(test, i, value);
+            return match_comparison(state, test, i);
         }
     }
     return match;
 }
 
-static enum match match_all(struct sql_exprs tests, const char *name, const struct sql_expr *value) {
+static enum match match_all(const struct sql_clauses *clauses, struct sql_exprs tests, const char *column,
+                            const struct sql_expr *value) {
+    struct state state = {&clauses->values, &clauses->script->enums, column, value};
     enum match match = MATCH_UNKNOWN;
     for (size_t i = 0; i < tests.count; i++) {
-        match = both(match, match_test(tests.items[i], name, value));
+        match = both(match, match_test(&state, tests.items[i]));
     }
     return match;
 }
@@ -147,23 +213,34 @@ static enum match match_new(const struct state_column *column, struct sql_exprs 
         if (token != NULL && token->kind != SQL_TOKEN_END) {
             const struct sql_expr *value =
                 sql_clauses_tree(column->clauses, (struct sql_token_range){token, token + 1});
-            enum match own = match_all(tests, column->name, value);
+            enum match own = match_all(column->clauses, tests, column->name, value);
             best = MAX(best, own);
             has_value = true;
         }
     }
-    return has_value ? best : match_all(tests, column->name, &(struct sql_expr){.op = SQL_VALUE, .value = SQL_NULL});
+    return has_value ? best
+                     : match_all(column->clauses, tests, column->name,
+                                 &(struct sql_expr){.op = SQL_VALUE, .value = SQL_NULL});
 }
 
 /* ---- The questions ---- */
 
-bool sql_states_ask_for_written(struct sql_clauses *clauses, struct sql_exprs tests, const struct sql_token *verb) {
+static enum match match_written(struct sql_clauses *clauses, struct sql_exprs tests, const struct sql_token *verb) {
     struct sql_assignments set = sql_clauses_assignments(clauses, verb);
     enum match match = MATCH_UNKNOWN;
     for (size_t i = 0; i < set.count; i++) {
-        match = both(match, match_all(tests, set.items[i].column, sql_clauses_tree(clauses, set.items[i].value)));
+        match =
+            both(match, match_all(clauses, tests, set.items[i].column, sql_clauses_tree(clauses, set.items[i].value)));
     }
-    return match == MATCH_YES;
+    return match;
+}
+
+bool sql_states_ask_for_written(struct sql_clauses *clauses, struct sql_exprs tests, const struct sql_token *verb) {
+    return match_written(clauses, tests, verb) == MATCH_YES;
+}
+
+bool sql_states_reject_written(struct sql_clauses *clauses, struct sql_exprs tests, const struct sql_token *verb) {
+    return match_written(clauses, tests, verb) == MATCH_NO;
 }
 
 bool sql_states_ask_for_new(struct sql_clauses *clauses, struct sql_exprs tests, const struct sql_token *verb,

@@ -37,8 +37,7 @@ static bool is_column(const struct sql_expr *expr) {
     return expr->op == SQL_COLUMN || (expr->op == SQL_REGISTER && expr->source != NULL);
 }
 
-/* A dump writes casts where a statement has none, as in lower((email)::text). */
-static const struct sql_expr *without_cast(const struct sql_expr *expr) {
+const struct sql_expr *sql_expr_without_cast(const struct sql_expr *expr) {
     while (expr->op == SQL_CAST) {
         expr = expr->args.items[0];
     }
@@ -57,8 +56,9 @@ bool sql_expr_names_user(const struct sql_expr *expr) {
 }
 
 bool sql_expr_equal(const struct sql_expr *a, const struct sql_expr *b) {
-    a = without_cast(a);
-    b = without_cast(b);
+    /* A dump writes casts where a statement has none, as in lower((email)::text). */
+    a = sql_expr_without_cast(a);
+    b = sql_expr_without_cast(b);
     if (is_column(a) && is_column(b)) {
         return sql_same_name(a->name, b->name);
     }
