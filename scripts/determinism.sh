@@ -9,7 +9,7 @@ for compiler in gcc clang; do
         echo "$compiler $opt"
         build=build-determinism/$compiler$opt
         make --no-print-directory CC="$compiler" OPT="$opt" BUILD="$build" GROUPS="$group" \
-            TESTS="$group $(echo tests/support/{main,harness,selection}.c)" "$build"/ccsim{,_tests} >/dev/null
+            TESTS="$group $(echo tests/support/{main,harness,selection,samples}.c)" "$build"/ccsim{,_tests} >/dev/null
         scripts/test.sh "$build" 2 "$group" tests/cli/core/golden.bats
     done
 done

@@ -32,7 +32,7 @@ build_programs() {
     fi
     make --no-print-directory BUILD="$build" CC="$compiler" CPPFLAGS="-isystem $root/include" WERROR=yes \
         LDFLAGS="-static -L$root/lib" LDLIBS="$libraries" GROUPS="$groups" \
-        TESTS="$groups $(echo tests/support/{main,harness,selection}.c)" "$build"/ccsim{,_tests} >/dev/null
+        TESTS="$groups $(echo tests/support/{main,harness,selection,samples}.c)" "$build"/ccsim{,_tests} >/dev/null
 }
 
 # Exit code 1 is an answer too: an algorithm broke its promise, or a schedule has an anomaly.
