@@ -53,7 +53,7 @@ static double round_down(double rate) {
     if (nearest <= rate) {
         return nearest;
     }
-    double last_digit = pow(10, floor(log10(rate)) + 1 - DIGITS);
+    double last_digit = pow(10, floor(log10(rate)) + 1 - (double)DIGITS);
     return statistics_round(nearest - last_digit, DIGITS);
 }
 
