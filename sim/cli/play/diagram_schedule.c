@@ -60,7 +60,7 @@ static void add_event(struct diagram_panel *panel, const struct play *play, cons
 static void add_deadlock(const struct diagram *diagram, struct diagram_panel *panel, const struct play *play,
                          const struct play_event *event) {
     const struct schedule *schedule = play->schedule;
-    const uint32_t *cycle = &play->cycles.items[event->first];
+    const uint32_t *cycle = play->cycles.items + event->first;
     for (uint32_t i = 0; i < event->count; i++) {
         int waiter = lane_of(schedule, schedule->txns[cycle[i]]);
         int blocker = lane_of(schedule, schedule->txns[cycle[(i + 1) % event->count]]);
