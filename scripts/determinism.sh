@@ -2,7 +2,7 @@
 # Holds four builds to the golden digests and CSV files: both compilers, each with two levels of optimisation.
 # golden.bats also varies the workers and the processor's features. The builds go to build-determinism/.
 set -euo pipefail
-group=tests/golden/test_revisions.c
+group=tests/golden/test_digests.c
 
 for compiler in gcc clang; do
     for opt in -O0 -O3; do

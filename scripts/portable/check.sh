@@ -8,7 +8,7 @@ shift
 tree=$PWD
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
-groups="tests/golden/test_revisions.c $(echo tests/*/test_{agenda,axis,journal,sort,wide}.c)"
+groups="tests/golden/test_digests.c $(echo tests/*/test_{agenda,axis,journal,sort,wide}.c)"
 
 choose_tools() {
     libraries=

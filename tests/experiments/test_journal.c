@@ -158,7 +158,7 @@ static void each_run_keeps_its_revision_and_writer(void **state) {
     for (size_t i = 0; i < 2; i++) {
         assert_true(journal_find(&journal, 1, i, &entry));
         assert_string_equal(text_string(&entry.outcome), awkward);
-        assert_string_equal(text_string(&entry.revision), revisions[i]);
+        assert_string_equal(text_string(&entry.kind), revisions[i]);
         assert_string_equal(entry.writer->columns, headers[i].columns);
         assert_int_equal(entry.writer->build, headers[i].build);
     }

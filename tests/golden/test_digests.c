@@ -1,15 +1,14 @@
-/* test_revisions.c - an outcome may change only if a revision that concerns it was raised (sim/experiments/results/revision.h).
+/* test_digests.c - no outcome changes unnoticed.
  *
  * The cases are short runs, generated from the registries and the option tables. digests.txt begins with the columns
- * that its digests cover, so new columns change no outcome. After an empty line, each line is `CASE: KEY DIGEST REVISION`.
- * With CCSIM_GOLDEN set, the test writes the file again, unless a case has changed without a raised revision. */
+ * that its digests cover, so new columns change no outcome. After an empty line, each line is `CASE: DIGEST`.
+ * With CCSIM_GOLDEN set, the test writes the file again. */
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "sim/core/cc/cc.h"
-#include "sim/experiments/results/revision.h"
 #include "sim/experiments/run/runner_private.h"
 #include "sim/system/picture/picture.h"
 #include "tests/support/harness.h"
@@ -71,79 +70,32 @@ static const char *const layouts[] = {
     "sites.count=2 sites.round_trip=2ms system.arrival_rate=400/s cost.io_write=1ms cost.cpu_abort=300us",
 };
 
-struct fingerprint {
-    uint64_t key, digest;
-    char revision[512];
-};
-
-enum verdict { VERDICT_SAME, VERDICT_UNRECORDED, VERDICT_OUTCOME_CHANGED, VERDICT_KEY_CHANGED, VERDICTS };
-
-static const char *const advice[VERDICTS] = {
-    [VERDICT_UNRECORDED] = "the case or its revision is new. Run `make golden`.",
-    [VERDICT_OUTCOME_CHANGED] =
-        "the outcome changed, but no revision was raised. See sim/experiments/results/revision.h.",
-    [VERDICT_KEY_CHANGED] = "the key changed, so stored runs are not found. A new option needs OPTION_ADDED."};
-
 struct survey {
     char *recorded; /* the content of digests.txt */
     struct text recorded_columns, columns, next;
-    size_t verdicts[VERDICTS];
+    size_t differences;
     bool rewrites;
 };
 
-static const char *next_item(const char *list) {
-    list += strcspn(list, ",");
-    return *list == ',' ? list + 1 : list;
-}
-
-/* The number in `revision` that has the name of `item` (`name=...`), or 0. */
-static long number_of(const char *revision, const char *item) {
-    size_t length = strcspn(item, "=") + 1;
-    for (; *revision != '\0'; revision = next_item(revision)) {
-        if (strncmp(revision, item, length) == 0) {
-            return strtol(revision + length, NULL, 10);
-        }
-    }
-    return 0;
-}
-
-static enum verdict judge(const struct fingerprint *before, const struct fingerprint *after) {
-    if (before->key != after->key) {
-        return VERDICT_KEY_CHANGED;
-    }
-    bool raised = false;
-    for (const char *item = after->revision; strchr(item, '=') != NULL; item = next_item(item)) {
-        raised = raised || number_of(item, item) > number_of(before->revision, item);
-    }
-    if (before->digest != after->digest && !raised) {
-        return VERDICT_OUTCOME_CHANGED;
-    }
-    return strcmp(before->revision, after->revision) == 0 ? VERDICT_SAME : VERDICT_UNRECORDED;
-}
-
-static bool find_record(const struct survey *survey, const char *name, struct fingerprint *record) {
-    struct text start = {0};
+static bool find_record(const struct survey *survey, const char *name, uint64_t *digest) {
+    SCOPED_TEXT(start);
     text_add(&start, "\n%s: ", name);
     const char *line = strstr(survey->recorded, text_string(&start));
     if (line != NULL) {
-        assert_int_equal(sscanf(line + start.length, "%" SCNx64 " %" SCNx64 " %511s", &record->key, &record->digest,
-                                record->revision),
-                         3);
+        *digest = strtoull(line + start.length, NULL, 16);
     }
-    text_free(&start);
     return line != NULL;
 }
 
 /* The wording of a message is not part of the digest. */
 static uint64_t digest_in(const struct survey *survey, const struct text *bytes, const struct text *columns) {
     struct outcome outcome;
-    struct text converted = {0}, lacking = {0};
+    struct text converted = {0};
     assert_true(outcome_read(bytes->bytes, bytes->length, &outcome));
     outcome.sentence.length = 0;
-    assert_true(outcome_convert(&outcome, text_string(&survey->columns), text_string(columns), &converted, &lacking));
+    assert_true(outcome_convert(&outcome, text_string(&survey->columns), text_string(columns), &converted));
     uint64_t digest = text_digest(outcome.broken, strchr(text_string(&converted), ':'));
     text_free(&converted);
-    text_free(&lacking);
     return digest;
 }
 
@@ -151,27 +103,23 @@ static void run_case(struct survey *survey, const char *name, const struct exper
     enum { MESSAGES_MAX = 20 };
     struct point point;
     struct run_result result;
-    struct text outcome = {0}, revision = {0};
+    SCOPED_TEXT(outcome);
     experiment_point(experiment, 0, &point);
-    revisions_add(&revisions_now, &point.spec, &revision);
     point.spec.replay = name;
     point.spec.warmup_ns = pilot_warmup_ns(&point.spec);
     run_simulate(&point.spec, &result);
     runner_add_outcome(&point, &result, true, &outcome);
-    struct fingerprint before, after = {.key = experiment_run_key(experiment, 0, 1),
-                                        .digest = digest_in(survey, &outcome, &survey->recorded_columns)};
-    snprintf(after.revision, sizeof after.revision, "%s", revision.length > 0 ? revision.bytes : "0");
-    enum verdict verdict = find_record(survey, name, &before) ? judge(&before, &after) : VERDICT_UNRECORDED;
-    verdict = survey->rewrites && verdict == VERDICT_UNRECORDED ? VERDICT_SAME : verdict;
-    if (survey->verdicts[verdict]++ < MESSAGES_MAX && verdict != VERDICT_SAME) {
-        print_error("%s: %s\n", name, advice[verdict]);
+
+    uint64_t recorded;
+    bool is_recorded = find_record(survey, name, &recorded);
+    bool is_same = is_recorded && recorded == digest_in(survey, &outcome, &survey->recorded_columns);
+    if (!is_same && !survey->rewrites && survey->differences++ < MESSAGES_MAX) {
+        print_error("%s: %s. If that is intended, run `make golden`.\n", name,
+                    is_recorded ? "the outcome has changed" : "the case is new");
     }
-    text_add(&survey->next, "%s: %016" PRIx64 " %016" PRIx64 " %s\n", name, after.key,
-             digest_in(survey, &outcome, &survey->columns), after.revision);
+    text_add(&survey->next, "%s: %016" PRIx64 "\n", name, digest_in(survey, &outcome, &survey->columns));
     run_result_free(&result);
     point_free(&point);
-    text_free(&outcome);
-    text_free(&revision);
 }
 
 static struct experiment *load(const char *algorithm, const char *workload, const char *settings, struct text *errors) {
@@ -199,7 +147,7 @@ static bool try_case(struct survey *survey, const char *algorithm, const char *w
         return true;
     }
     struct text name = {0}, errors = {0};
-    struct fingerprint record;
+    uint64_t record;
     text_add(&name, "%s %s%s%s", algorithm, workload, settings[0] != '\0' ? " " : "", settings);
     struct experiment *experiment = load(algorithm, workload, settings, &errors);
     bool valid = experiment != NULL;
@@ -286,7 +234,7 @@ static void try_all(struct survey *survey) {
     }
 }
 
-static void outcomes_change_only_with_a_revision(void **state) {
+static void outcomes_have_their_recorded_digests(void **state) {
     (void)state;
     struct survey survey = {.recorded = outfile_load("tests/golden/digests.txt"),
                             .rewrites = getenv("CCSIM_GOLDEN") != NULL};
@@ -297,9 +245,7 @@ static void outcomes_change_only_with_a_revision(void **state) {
     outcome_columns(&survey.columns);
     text_add(&survey.next, "%s\n", survey.columns.bytes);
     try_all(&survey);
-    assert_int_equal(survey.verdicts[VERDICT_KEY_CHANGED], 0);
-    assert_int_equal(survey.verdicts[VERDICT_OUTCOME_CHANGED], 0);
-    assert_int_equal(survey.verdicts[VERDICT_UNRECORDED], 0);
+    assert_int_equal(survey.differences, 0);
     assert_true(!survey.rewrites || picture_write("tests/golden", "digests.txt", &survey.next));
     mem_free(survey.recorded);
     text_free(&survey.recorded_columns);
@@ -307,25 +253,4 @@ static void outcomes_change_only_with_a_revision(void **state) {
     text_free(&survey.next);
 }
 
-static void only_a_raised_number_allows_another_digest(void **state) {
-    (void)state;
-    const struct fingerprint before = {1, 1, "kernel=2,price=1"};
-    static const struct {
-        struct fingerprint after;
-        enum verdict verdict;
-    } cases[] = {
-        {{1, 1, "kernel=2,price=1"}, VERDICT_SAME},
-        {{1, 2, "kernel=2,price=1"}, VERDICT_OUTCOME_CHANGED},
-        {{1, 2, "kernel=1,price=1"}, VERDICT_OUTCOME_CHANGED},
-        {{1, 2, "0"}, VERDICT_OUTCOME_CHANGED},
-        {{1, 2, "kernel=2,price=2"}, VERDICT_UNRECORDED},
-        {{1, 2, "kernel=2,algorithm.si=1,price=1"}, VERDICT_UNRECORDED},
-        {{2, 1, "kernel=3,price=1"}, VERDICT_KEY_CHANGED},
-    };
-    for (size_t i = 0; i < COUNT(cases); i++) {
-        assert_int_equal(judge(&before, &cases[i].after), cases[i].verdict);
-    }
-}
-
-TEST_GROUP(revisions, cmocka_unit_test(outcomes_change_only_with_a_revision),
-           cmocka_unit_test(only_a_raised_number_allows_another_digest))
+TEST_GROUP(digests, cmocka_unit_test(outcomes_have_their_recorded_digests))
