@@ -1,5 +1,5 @@
 #!/bin/bash
-# Checks that the program's version is recorded, and names exactly one commit. `make release` runs it in the top folder.
+# Checks that the program's version is not outdated, and names exactly one commit. `make release` runs it in the top folder.
 #   check_version.sh PROGRAM
 set -euo pipefail
 version=$("$1" --version | cut -d' ' -f2)
@@ -10,8 +10,12 @@ refuse() {
     status=1
 }
 
-[ "$version" = "$recorded" ] ||
-    refuse "the version $version is not the highest one in tests/release, $recorded. Run tests/release/record.sh $1"
+# Only a release that changes a format has a folder, so the version may be higher than all of them.
+if [[ ! $version =~ ^[0-9]+\.[0-9]+\.[0-9]+$ ]]; then
+    refuse "the version $version does not have three numbers. Correct release_version in sim/system/release.c."
+elif ! printf '%s\n' "$recorded" "$version" | sort --version-sort --check=quiet; then
+    refuse "the version $version is lower than $recorded in tests/release. Raise release_version in sim/system/release.c."
+fi
 
 if [ ! -e .git ]; then
     refuse "this folder is not a git checkout. Run make release in a clone."

@@ -23,7 +23,7 @@ check-packages: ## install ccsim from the Debian package, the archive and a git 
 	@+$(MAKE) --no-print-directory page
 	@+$(MAKE) --no-print-directory deb archive
 	@scripts/test.sh $(BUILD) $(JOBS) $(addprefix tests/packages/,git_url.bats deb.bats archive.bats)
-check-promises: ## check that the interface and the stored results of the last release still work
+check-promises: ## check that released interfaces still work, and that stored files still open
 	@scripts/setup.sh test
 	@+$(MAKE) --no-print-directory all
 	@scripts/test.sh $(BUILD) $(JOBS) tests/release/*.bats

@@ -44,7 +44,7 @@ static struct experiment *load(const char *sections) {
     static const char *const files[] = {"stored.ini"};
     SCOPED_TEXT(config);
     text_add(&config,
-             "%s[workload]\nname = sql\nfile = tests/release/0.7.0/counter.sql\n"
+             "%s[workload]\nname = sql\nfile = tests/release/inputs/counter.sql\n"
              "[sweep]\nalgorithm = postgres\nsystem.terminals = 1 2\n",
              sections);
     SCOPED_TEXT(errors);

@@ -1,5 +1,5 @@
 #!/usr/bin/env bats
-# Costs and defaults stay, so ordinary commands keep their numbers, digit for digit. In numbers/recorded.txt, each
+# Ordinary commands keep their numbers, digit for digit. In numbers/recorded.txt, each
 # command is followed by its runs. A later version may add runs, as `-a all` does with a new algorithm.
 
 @test "ordinary commands give their recorded numbers" {

@@ -1,48 +1,74 @@
 #!/bin/bash
-# Records what a release promises, in the folder VERSION beside this script: the facts that it adds to the interface,
-# and results that later versions must open. Some are measured on a temporary PostgreSQL, so run nothing else meanwhile.
-#   record.sh PROGRAM
+# Stores files that later versions must open, in the folder VERSION beside this script. Name only the parts whose format
+# this release changes. A measurement and a calibration use a temporary PostgreSQL, so run nothing else meanwhile.
+#   record.sh PROGRAM PART...      PART is results, history, measurement or calibration
 set -euo pipefail
 export LC_ALL=C
-ccsim=$(realpath -e "$1")
-version=$("$ccsim" --version | cut -d' ' -f2)
-cd "$(dirname "$0")"
-if [ -e "$version" ]; then
-    echo "record.sh: $version is recorded already. Raise release_version in sim/system/release.c." >&2
+
+fail() {
+    echo "record.sh: $*" >&2
     exit 2
-fi
-facts=$(./interface.sh "$ccsim" | comm -23 - <(sort ./*/interface.txt))
-mkdir "$version" "$version/interrupted"
-cp inputs/{stored.ini,types.sql,measured.ini,counter.sql,watched.sql} "$version"
-cd "$version"
-printf '%s\n' "$facts" >interface.txt
+}
+
+run() { ccsim run stored.ini --quiet -j1 "$@"; }
+
+record_results() {
+    run -o stored/done
+    for shard in 1 2 3; do
+        run -o stored/shard --shard $shard/3
+    done
+
+    # An interruption leaves the first part of the journal, and may tear its last line.
+    mkdir stored/interrupted
+    head -c $(($(wc -c <stored/done/.runs.part) / 2)) stored/done/.runs.part >stored/interrupted/.runs.part
+}
+
+record_history() {
+    run -o history --no-plot --history stored/stored.history --only algorithm=2pl --only system.terminals=8 \
+        --set experiment.replications=1 --set experiment.duration=100ms
+}
+
+record_measurement() {
+    ccsim run measured.ini --on postgres --quiet -o stored/server
+
+    # A killed measurement leaves a journal, but no results.
+    touch log
+    ccsim run watched.sql --on postgres --skip-simulation -c 2 -T 10min --series 1s -o stored/killed &>log &
+    local measurement=$!
+    until grep -q ' 4 s ' log; do
+        kill -0 "$measurement"
+        sleep 0.1
+    done
+    kill -KILL "$measurement"
+    wait "$measurement" || true
+}
+
+record_calibration() {
+    ccsim calibrate counter.sql --on postgres --seconds 30 -o calibrated.ini
+    ccsim run calibrated.ini -c 1,8 --quiet --no-plot -o stored/predicted
+    mv calibrated.ini results stored
+}
+
+[ $# -ge 2 ] || fail "give the program, and each part to record: results, history, measurement or calibration"
+program=$(realpath -e "$1")
+shift
+for part; do
+    declare -F "record_$part" >/dev/null || fail "$part is no part. Write results, history, measurement or calibration."
+done
 
 # The stored commands name the program without its path.
-PATH=${ccsim%/*}:$PATH
-run() { ccsim run stored.ini --quiet -j1 "$@"; }
-run -o ./done
-run -o shard --shard 1/3
-run -o history --no-plot --history stored.history --only algorithm=2pl --only system.terminals=8 \
-    --set experiment.replications=1 --set experiment.duration=100ms
-rm -r history
-ccsim run measured.ini --on postgres --quiet -o server
-# An interruption leaves the first part of the journal, and may tear its last line.
-head -c $(($(wc -c <done/.runs.part) / 2)) done/.runs.part >interrupted/.runs.part
+PATH=${program%/*}:$PATH
+here=$(realpath "$(dirname "$0")")
+version=$(ccsim --version | cut -d' ' -f2)
+[ ! -e "$here/$version" ] || fail "$version is recorded already. Raise release_version in sim/system/release.c."
 
-ccsim calibrate counter.sql --on postgres --seconds 30 -o calibrated.ini
-ccsim run calibrated.ini -c 1,8 --quiet --no-plot -o predicted
-
-# A killed measurement leaves a journal, but no results.
-# The journal names the working folder, so that must be a temporary one.
+# A journal can name the working folder, so that must be a temporary one.
 scratch=$(mktemp -d)
 trap 'rm -rf "$scratch"' EXIT
-cp watched.sql "$scratch"
-env -C "$scratch" ccsim run watched.sql --on postgres --skip-simulation -c 2 -T 10min --series 1s -o killed &>"$scratch/log" &
-measurement=$!
-until grep -q ' 4 s ' "$scratch/log"; do
-    kill -0 "$measurement"
-    sleep 0.1
+cd "$scratch"
+cp "$here"/inputs/* .
+mkdir stored
+for part; do
+    "record_$part"
 done
-kill -KILL "$measurement"
-wait "$measurement" || true
-cp -r "$scratch/killed" killed
+cp -r stored "$here/$version"

@@ -8,7 +8,7 @@ commit() { git -c user.name=test -c user.email=test@example.org commit --quiet -
 setup() {
     mkdir -p "$BATS_TEST_TMPDIR"/tree/tests/release/0.{9,10}.0
     cd "$BATS_TEST_TMPDIR/tree"
-    touch tests/release/0.{9,10}.0/interface.txt
+    touch tests/release/0.{9,10}.0/stored.history
     git init --quiet
     git add .
     commit
@@ -20,12 +20,17 @@ check_version() {
     "$BATS_TEST_DIRNAME/../../scripts/packaging/check_version.sh" ../ccsim
 }
 
-@test "the version must be the highest one that is recorded" {
-    check_version 0.10.0
-    for version in 0.9.0 0.11.0 1.0; do
-        run -1 check_version $version
-        [[ $output == *"the version $version is not"* ]]
+@test "a release passes with a folder of its own, and without one" {
+    for version in 0.10.0 0.10.1 0.11.0 2.0.0; do
+        check_version $version
     done
+}
+
+@test "the version must have three numbers, and must not be lower than a recorded one" {
+    run -1 check_version 0.9.0
+    [[ $output == *"the version 0.9.0 is lower than 0.10.0"* ]]
+    run -1 check_version 1.0
+    [[ $output == *"the version 1.0 does not have three numbers"* ]]
 }
 
 @test "an uncommitted file is named" {
