@@ -3,10 +3,9 @@
 # CCSIM_POSTGRES_PREFIX names another installation. A script calls postgres_remove from its trap on EXIT.
 
 folder=
-pin=() # a command that runs the server, such as taskset
 
 # server PROGRAM ARGUMENT...: runs a program of PostgreSQL on the data folder.
-server() { (cd "$folder" && "${owner[@]}" "${pin[@]}" "$bin/$1" -D "$folder/data" "${@:2}" >/dev/null); }
+server() { (cd "$folder" && "${owner[@]}" "$bin/$1" -D "$folder/data" "${@:2}" >/dev/null); }
 
 # postgres_create INITDB_FLAG...: sets $folder, and the commands $pgbench and $psql.
 # shellcheck disable=SC2034,SC2120

@@ -1,5 +1,5 @@
 /* test_rate_fit.c - calibrates on simulated servers, whose CPUs and costs are known. */
-#include "sim/capacity/calibration/probes/rate_fit.h"
+#include "sim/capacity/calibration/rate_fit.h"
 
 #include <inttypes.h>
 #include <math.h>

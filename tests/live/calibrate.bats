@@ -9,10 +9,14 @@ setup_file() { start_server postgres; }
     counter app.sql
     # On a busy machine, a very short run may have no commit.
     for seconds in 1 30 120; do
-        run "$ccsim" calibrate app.sql --on "$url" --seconds $seconds -o app.ini
+        run --separate-stderr "$ccsim" calibrate app.sql --on "$url" --seconds $seconds -o app.ini --json
         [ "$status" -eq 1 ] || break
     done
     [ "$status" -eq 0 ]
+    echo "$output" >answer
+    jq -nr --arg heading calibrate --rawfile page "$root/docs/lookup/json.md" -f "$root/tests/cli/json_shape.jq" answer | diff /dev/null -
+    [ "$(jq -r .file answer)" = app.ini ]
+    jq -j .config answer | cmp - app.ini
     grep 'fitted_to = .* 1, 8 and 32 clients' app.ini
     grep ^postgres,hot,32, results/app/calibration/probes.csv
     grep -x 'transaction_isolation=read committed' results/app/calibration/settings.txt
@@ -34,6 +38,22 @@ setup_file() { start_server postgres; }
     grep ^postgres,own,1,0.0, results/app/calibration/curves.csv
     [ ! -e results/app/calibration/costs.ini ]
     ls results/app/calibration/set-aside/*/costs.ini
+}
+
+@test "a dump and weighted pgbench scripts give a config, and the database keeps its rows" {
+    local psql=("$postgres_bin/psql" -qAtX "$url")
+    "${psql[@]}" -c 'CREATE TABLE item (id int PRIMARY KEY, stock int)' -c 'INSERT INTO item SELECT n, 5 FROM generate_series(1, 100) AS n'
+    "$postgres_bin/pg_dump" --table item "$url" >dump.sql
+    printf '%s\n' '\set id random(1, :items)' 'BEGIN;' 'UPDATE item SET stock = stock - 1 WHERE id = :id;' 'END;' >order.sql
+    printf '%s\n' '\set id random(1, :items)' 'SELECT stock FROM item WHERE id = :id;' >look.sql
+    for seconds in 1 30 120; do
+        run "$ccsim" calibrate dump.sql order.sql@3 look.sql -D items=100 --on "$url" --seconds $seconds -o shop.ini
+        [ "$status" -eq 1 ] || break
+    done
+    [ "$status" -eq 0 ]
+    [ "$("${psql[@]}" -c 'SELECT sum(stock) FROM item' -c 'DROP TABLE item')" = 500 ]
+    grep -x 'file = dump.sql order.sql@3 look.sql' shop.ini
+    "$ccsim" run shop.ini "${briefly[@]}" -o simulated
 }
 
 @test "SQL with a trigger gets neither a config nor a prediction" {

@@ -1,6 +1,6 @@
 /* explore_statement_costs.h - the costs of single statements (sql_cost.h) for a file whose cures are timed.
  *
- * A calibrated config has the measured costs in its own SQL. Two statements are *similar* if they differ only in values
+ * A config can state the costs of statements in its own SQL. Two statements are *similar* if they differ only in values
  * and in FOR UPDATE or SKIP LOCKED. So a statement keeps its cost when a cure changes it. */
 #ifndef CCSIM_EXPLORE_CURE_EXPLORE_STATEMENT_COSTS_H
 #define CCSIM_EXPLORE_CURE_EXPLORE_STATEMENT_COSTS_H

@@ -1,7 +1,7 @@
 /* probe_calibration.h - measures small standard transactions (probes) and the user's SQL on a real server, and fits
  * the model's costs to the results. */
-#ifndef CCSIM_CAPACITY_CALIBRATION_PROBES_PROBE_CALIBRATION_H
-#define CCSIM_CAPACITY_CALIBRATION_PROBES_PROBE_CALIBRATION_H
+#ifndef CCSIM_CAPACITY_CALIBRATION_PROBE_CALIBRATION_H
+#define CCSIM_CAPACITY_CALIBRATION_PROBE_CALIBRATION_H
 
 #include "sim/experiments/run/runner.h"
 #include "sim/servers/target/server_target.h"

@@ -3,10 +3,10 @@
  * The probes give the costs of the server. A second step scales these costs by a few factors, to match the user's
  * SQL. Both steps are least squares on the logarithms of the throughputs. A weak pull keeps a factor near 1 if no
  * point needs it. The number of iterations is fixed, so the same measurements always give the same costs. */
-#ifndef CCSIM_CAPACITY_CALIBRATION_PROBES_RATE_FIT_H
-#define CCSIM_CAPACITY_CALIBRATION_PROBES_RATE_FIT_H
+#ifndef CCSIM_CAPACITY_CALIBRATION_RATE_FIT_H
+#define CCSIM_CAPACITY_CALIBRATION_RATE_FIT_H
 
-#include "sim/capacity/calibration/probes/rate_cpus.h"
+#include "sim/capacity/calibration/rate_cpus.h"
 
 enum rate_cost {
     RATE_ROUND_TRIP,

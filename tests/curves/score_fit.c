@@ -1,32 +1,36 @@
-#include "sim/capacity/calibration/probes/rate_score.h"
-
+/* score_fit.c - tests the fit of `ccsim calibrate` on stored measurements. It calibrates on each base workload, and then
+ * predicts the variants of that workload. It prints the points as CSV, and the score on stderr. README.md describes the
+ * files.
+ *
+ *     score_fit [--cpus N] FOLDER [SQL_FOLDER]
+ */
 #include <inttypes.h>
 #include <math.h>
 #include <stdlib.h>
 #include <string.h>
 
-#include "sim/capacity/calibration/probes/rate_fit.h"
+#include "sim/capacity/calibration/rate_fit.h"
 #include "sim/experiments/analysis/warning.h"
 
 enum { CLIENTS_MAX = 10000 };
 
 static const char *const servers[] = {"mariadb", "mysql", "postgres"};
 
-#define RESTORE "ccsim calibrate --on"
+#define RESTORE "tests/curves/held_out/measure.sh"
 
 /* The numbers of predictions within 15% and 30% of the measurement. */
-struct rate_hits {
+struct fit_hits {
     int within_15, within_30;
 };
 
-struct rate_score {
+struct fit_score {
     const char *folder, *server;
-    int64_t stated_cpus;
+    int64_t stated_cpus; /* 0: the probe `burn` counts them */
     struct text sql_folder, errors;
     struct csv variants, probes, curves;
     int points;
-    struct rate_hits fitted; /* predicted by the fit */
-    struct rate_hits copied; /* copied from the base workload's curve */
+    struct fit_hits fitted; /* predicted by the fit */
+    struct fit_hits copied; /* copied from the base workload's curve */
 };
 
 static enum csv_type column_type(const char *name, size_t column, const void *context) {
@@ -58,8 +62,19 @@ static bool is_server(const char *name) {
     return false;
 }
 
+static bool is_probe(const char *name) {
+    for (enum rate_kind kind = 0; kind < RATE_KINDS; kind++) {
+        struct rate_curve curve = {0};
+        rate_curve_plan(&curve, kind, /*clients_max=*/0);
+        if (strcmp(name, curve.name) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* Returns why no fit can use this run, or NULL. */
-static const char *find_fault(const struct rate_score *score, const struct csv *csv, size_t row) {
+static const char *find_fault(const struct fit_score *score, const struct csv *csv, size_t row) {
     const struct cells *runs = &csv->cells;
     if (!is_between(runs, row, "clients", 1, CLIENTS_MAX) || !is_between(runs, row, "commits_s", 0, 1e7) ||
         !is_between(runs, row, "rollbacks_s", 0, 1e7)) {
@@ -68,15 +83,15 @@ static const char *find_fault(const struct rate_score *score, const struct csv *
     if (!is_server(cells_named(runs, row, "server"))) {
         return "the server must be postgres, mysql or mariadb";
     }
-    if (csv == &score->probes && !rate_curve_is_probe(cells_named(runs, row, "variant"))) {
+    if (csv == &score->probes && !is_probe(cells_named(runs, row, "variant"))) {
         return "the variant must be one of the probes ping, cold, undo, hot, nap, clash and burn";
     }
     return NULL;
 }
 
 /* Prints a note on the rows of curves.csv whose variant or server is missing from variants.csv or probes.csv. This
- * is no error, because users omit them there to score only a part. */
-static void note_unused_curves(const struct rate_score *score) {
+ * is no error, because a test omits them there to score only a part. */
+static void note_unused_curves(const struct fit_score *score) {
     const struct cells *runs = &score->curves.cells;
     size_t first = 0, count = 0;
     for (size_t row = 1; row < runs->rows; row++) {
@@ -98,7 +113,7 @@ static void note_unused_curves(const struct rate_score *score) {
     }
 }
 
-static bool read_runs(const struct rate_score *score, struct csv *csv, const char *name) {
+static bool read_runs(const struct fit_score *score, struct csv *csv, const char *name) {
     struct csv_layout layout = {.header = RATE_HEADER, .required = 5, .type_of = column_type, .restore = RESTORE};
     SCOPED_TEXT(path);
     text_add(&path, "%s/%s", score->folder, name);
@@ -116,7 +131,7 @@ static bool read_runs(const struct rate_score *score, struct csv *csv, const cha
     return true;
 }
 
-static bool read_variants(struct rate_score *score) {
+static bool read_variants(struct fit_score *score) {
     struct csv *csv = &score->variants;
     struct csv_layout layout = {.header = "variant,file,variables,postgres,mysql,mariadb,cpus",
                                 .required = 3,
@@ -140,7 +155,7 @@ static bool read_variants(struct rate_score *score) {
 }
 
 /* Adds a line KEY=VALUE for the variant's algorithm, its level, and each of its variables. */
-static void add_settings(const struct rate_score *score, size_t row, struct text *lines) {
+static void add_settings(const struct fit_score *score, size_t row, struct text *lines) {
     text_add(lines, "algorithm=%s", score->server);
     const char *level = cells_named(&score->variants.cells, row, score->server);
     if (level[0] != '\0') {
@@ -158,7 +173,7 @@ static void add_settings(const struct rate_score *score, size_t row, struct text
 }
 
 /* Returns false after a failure, or if the variant was not measured on this server. */
-static bool load_variant(struct rate_score *score, struct rate_fit *fit, size_t row, struct rate_curve *curve) {
+static bool load_variant(struct fit_score *score, struct rate_fit *fit, size_t row, struct rate_curve *curve) {
     const struct cells *variants = &score->variants.cells;
     curve->name = cells_named(variants, row, "variant");
     rate_curve_read(curve, &score->curves.cells, score->server);
@@ -186,7 +201,7 @@ static bool load_variant(struct rate_score *score, struct rate_fit *fit, size_t 
     return fit->end == EXIT_CODE_DONE;
 }
 
-static void count_prediction(struct rate_hits *hits, double predicted, double measured) {
+static void count_prediction(struct fit_hits *hits, double predicted, double measured) {
     double error = fabs(fmax(1, predicted) / fmax(1, measured) - 1);
     if (error <= .15) {
         hits->within_15++;
@@ -196,7 +211,7 @@ static void count_prediction(struct rate_hits *hits, double predicted, double me
     }
 }
 
-static void count_points(struct rate_score *score, const struct rate_curve *curve, const struct rate_curve *base) {
+static void count_points(struct fit_score *score, const struct rate_curve *curve, const struct rate_curve *base) {
     for (size_t i = 0; i < curve->points.count; i++) {
         const struct rate_point *point = &curve->points.items[i];
         double from_base = rate_curve_at(base, point->clients);
@@ -231,7 +246,7 @@ static void fit_base(struct rate_fit *fit, const struct rate_curve *base) {
 }
 
 /* `fit` is a copy, because a variant may have its own number of CPUs. */
-static enum exit_code score_variant(struct rate_score *score, struct rate_fit fit, size_t row,
+static enum exit_code score_variant(struct fit_score *score, struct rate_fit fit, size_t row,
                                     const struct rate_curve *base) {
     int64_t own_cpus = strtoll(cells_named(&score->variants.cells, row, "cpus"), NULL, 10);
     if (own_cpus > 0) {
@@ -250,7 +265,7 @@ static enum exit_code score_variant(struct rate_score *score, struct rate_fit fi
 }
 
 /* Fits a copy of the server's costs to a base workload, and predicts the other variants of its file. */
-static enum exit_code score_base(struct rate_score *score, struct rate_fit fit, size_t base_row) {
+static enum exit_code score_base(struct fit_score *score, struct rate_fit fit, size_t base_row) {
     struct rate_curve base = {0};
     if (!load_variant(score, &fit, base_row, &base)) {
         rate_curve_free(&base);
@@ -269,7 +284,7 @@ static enum exit_code score_base(struct rate_score *score, struct rate_fit fit, 
     return fit.end;
 }
 
-static enum exit_code fit_and_score(struct rate_score *score, struct rate_curve *probes) {
+static enum exit_code fit_and_score(struct fit_score *score, struct rate_curve *probes) {
     struct rate_fit fit = {.probes = probes, .cpus.count = score->stated_cpus, .errors = &score->errors};
     rate_fit_server(&fit);
     if (fit.end != EXIT_CODE_DONE) {
@@ -295,7 +310,7 @@ static enum exit_code fit_and_score(struct rate_score *score, struct rate_curve 
 }
 
 /* Skips a server without probes. */
-static enum exit_code score_server(struct rate_score *score) {
+static enum exit_code score_server(struct fit_score *score) {
     enum { PROBE_KINDS = RATE_OWN }; /* all kinds before the user's SQL */
     struct rate_curve probes[PROBE_KINDS];
     int64_t planned_clients = 0; /* the points come from the file */
@@ -318,7 +333,7 @@ static enum exit_code score_server(struct rate_score *score) {
     return end;
 }
 
-static enum exit_code score_servers(struct rate_score *score) {
+static enum exit_code score_servers(struct fit_score *score) {
     if (!read_variants(score) || !read_runs(score, &score->probes, "probes.csv") ||
         !read_runs(score, &score->curves, "curves.csv")) {
         return EXIT_CODE_USAGE;
@@ -342,17 +357,38 @@ static enum exit_code score_servers(struct rate_score *score) {
     return EXIT_CODE_DONE;
 }
 
-static void print_hits(const char *method, struct rate_hits hits, int points) {
+static void print_hits(const char *method, struct fit_hits hits, int points) {
     fprintf(stderr, "The %s puts %d of %d points within 15%%, and %d within 30%%.\n", method, hits.within_15, points,
             hits.within_30);
 }
 
-enum exit_code rate_score(const char *folder, const char *sql_folder, int64_t stated_cpus) {
-    struct rate_score score = {.folder = folder, .stated_cpus = stated_cpus};
-    if (sql_folder != NULL) {
-        text_add(&score.sql_folder, "%s", sql_folder);
+/* Returns false if the arguments are wrong. */
+static bool read_arguments(struct fit_score *score, int count, char **words) {
+    if (count >= 2 && strcmp(words[0], "--cpus") == 0) {
+        if (!text_parse_integer(words[1], &score->stated_cpus) || score->stated_cpus < 1) {
+            return false;
+        }
+        count -= 2;
+        words += 2;
+    }
+    if (count < 1 || count > 2) {
+        return false;
+    }
+
+    score->folder = words[0];
+    if (count == 2) {
+        text_add(&score->sql_folder, "%s", words[1]);
     } else {
-        text_add(&score.sql_folder, "%s/sql", folder);
+        text_add(&score->sql_folder, "%s/sql", score->folder);
+    }
+    return true;
+}
+
+int main(int argc, char **argv) {
+    struct fit_score score = {0};
+    if (!read_arguments(&score, argc - 1, argv + 1)) {
+        fputs("usage: score_fit [--cpus N] FOLDER [SQL_FOLDER]\n", stderr);
+        return EXIT_CODE_USAGE;
     }
 
     enum exit_code end = score_servers(&score);
@@ -369,5 +405,5 @@ enum exit_code rate_score(const char *folder, const char *sql_folder, int64_t st
     csv_free(&score.curves);
     text_free(&score.sql_folder);
     text_free(&score.errors);
-    return end;
+    return (int)end;
 }

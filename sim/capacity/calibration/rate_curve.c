@@ -1,4 +1,4 @@
-#include "sim/capacity/calibration/probes/rate_curve.h"
+#include "sim/capacity/calibration/rate_curve.h"
 
 #include <gsl/gsl_statistics_double.h>
 #include <inttypes.h>
@@ -28,15 +28,6 @@ static const struct {
     [RATE_BURN] = {"burn", "computation", PAIRS, 200, {1, 8, 32, 128}},
     [RATE_OWN] = {"own", "your SQL", NULL, 0, {1, 8, 32, 128}},
 };
-
-bool rate_curve_is_probe(const char *name) {
-    for (int kind = 0; kind < RATE_KINDS; kind++) {
-        if (strcmp(name, kinds[kind].name) == 0) {
-            return true;
-        }
-    }
-    return false;
-}
 
 void rate_curve_plan(struct rate_curve *curve, enum rate_kind kind, int64_t clients_max) {
     curve->name = kinds[kind].name;
@@ -148,7 +139,6 @@ struct run_spec rate_curve_spec(const struct rate_curve *curve, const struct rat
     return spec;
 }
 
-/* Files of 0.4.0 lack both columns. */
 static void read_drivers(struct rate_curve *curve, const struct cells *runs, size_t row) {
     curve->is_remote = strcmp(cells_named(runs, row, "remote"), "yes") == 0;
     int64_t drivers = strtoll(cells_named(runs, row, "drivers"), NULL, 10);

@@ -1,4 +1,4 @@
-#include "sim/capacity/calibration/probes/rate_cpus.h"
+#include "sim/capacity/calibration/rate_cpus.h"
 
 #include <gsl/gsl_statistics_double.h>
 #include <inttypes.h>
@@ -12,16 +12,13 @@ enum {
 };
 
 struct rate_cpus rate_cpus_count(const struct rate_curve *probes) {
-    /* RATE_BURN is the probe that only uses CPU time. Measurements saved by 0.4.0 lack it. RATE_COLD, which updates
-     * many rows, comes closest to it. */
-    bool has_burn = rate_curve_at(&probes[RATE_BURN], 1) > 0;
-    const struct rate_curve *curve = &probes[has_burn ? RATE_BURN : RATE_COLD];
+    const struct rate_curve *curve = &probes[RATE_BURN];
     double one_client_tps = fmax(1, rate_curve_at(curve, 1));
 
     /* A network's round trip is no CPU time. */
     double cpu_seconds = 1 / one_client_tps;
     double ping_tps = rate_curve_at(&probes[RATE_PING], 1);
-    if (has_burn && ping_tps > one_client_tps) {
+    if (ping_tps > one_client_tps) {
         cpu_seconds -= 1 / ping_tps;
     }
 
@@ -41,8 +38,7 @@ struct rate_cpus rate_cpus_count(const struct rate_curve *probes) {
         bool leaves_cpus_idle = point->measured / one_client_tps >= QUEUED_SHARE * (double)point->clients;
         if (leaves_cpus_idle || has_few_clients) {
             count = fmax(count, busy);
-        } else if (has_burn || estimates.count == 0) {
-            /* Updates get slower with more clients, so only their first full point counts. */
+        } else {
             vector_push(&estimates, busy);
         }
     }
@@ -53,8 +49,7 @@ struct rate_cpus rate_cpus_count(const struct rate_curve *probes) {
         origin = RATE_CPUS_COUNTED;
     }
     vector_free(&estimates);
-    return (struct rate_cpus){.count = llround(fmin(count, RATE_CPUS_MAX)),
-                              .origin = has_burn ? origin : RATE_CPUS_GUESSED};
+    return (struct rate_cpus){.count = llround(fmin(count, RATE_CPUS_MAX)), .origin = origin};
 }
 
 void rate_cpus_describe(struct rate_cpus cpus, struct text *out) {
@@ -67,7 +62,5 @@ void rate_cpus_describe(struct rate_cpus cpus, struct text *out) {
     text_add(out, "%" PRId64 " %s", cpus.count, cpus.count == 1 ? "CPU" : "CPUs");
     if (cpus.origin == RATE_CPUS_STATED) {
         text_add(out, ", as stated");
-    } else if (cpus.origin == RATE_CPUS_GUESSED) {
-        text_add(out, ". That is a guess, because no probe has counted them. State the number with --cpus");
     }
 }

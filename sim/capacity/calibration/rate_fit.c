@@ -1,4 +1,4 @@
-#include "sim/capacity/calibration/probes/rate_fit.h"
+#include "sim/capacity/calibration/rate_fit.h"
 
 #include <gsl/gsl_blas.h>
 #include <gsl/gsl_multifit.h>
@@ -358,6 +358,7 @@ void rate_fit_server(struct rate_fit *fit) {
 
     bool lacks_stated_cpus = fit->cpus.count == 0;
     if (lacks_stated_cpus) {
+        cycle_us(fit, &fit->probes[RATE_BURN], 1); /* fails if the probe that counts them never commits */
         fit->cpus = rate_cpus_count(fit->probes);
     }
     guess_costs(fit);

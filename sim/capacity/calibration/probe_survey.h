@@ -1,10 +1,10 @@
 /* probe_survey.h - measures the curves of a calibration within a given time.
  *
  * Each round runs every point once, so a disturbance of the machine spoils only one repeat of a point. */
-#ifndef CCSIM_CAPACITY_CALIBRATION_PROBES_PROBE_SURVEY_H
-#define CCSIM_CAPACITY_CALIBRATION_PROBES_PROBE_SURVEY_H
+#ifndef CCSIM_CAPACITY_CALIBRATION_PROBE_SURVEY_H
+#define CCSIM_CAPACITY_CALIBRATION_PROBE_SURVEY_H
 
-#include "sim/capacity/calibration/probes/rate_curve.h"
+#include "sim/capacity/calibration/rate_curve.h"
 #include "sim/servers/target/server_target.h"
 
 /* Measures RATE_KINDS curves, and adds the runs as CSV to `probes` and `own`. The first round and the rounds that count

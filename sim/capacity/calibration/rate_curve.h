@@ -1,8 +1,8 @@
 /* rate_curve.h - the throughput of one piece of SQL for several numbers of clients, and the standard probes.
  *
  * The clients of a curve never think, and each has a connection. The server and the simulator run the same text. */
-#ifndef CCSIM_CAPACITY_CALIBRATION_PROBES_RATE_CURVE_H
-#define CCSIM_CAPACITY_CALIBRATION_PROBES_RATE_CURVE_H
+#ifndef CCSIM_CAPACITY_CALIBRATION_RATE_CURVE_H
+#define CCSIM_CAPACITY_CALIBRATION_RATE_CURVE_H
 
 #include "sim/experiments/csv/csv.h"
 #include "sim/experiments/sweep/experiment.h"
@@ -45,8 +45,5 @@ double rate_curve_at(const struct rate_curve *curve, int64_t clients);
 /* Draws RATE_KINDS curves into FOLDER/fit.svg. */
 void rate_curve_draw(const struct rate_curve *curves, const char *folder);
 void rate_curve_free(struct rate_curve *curve);
-
-/* Whether a calibration writes rows with this name into probes.csv. */
-bool rate_curve_is_probe(const char *name);
 
 #endif
