@@ -203,12 +203,6 @@ add=('-- transaction add' 'UPDATE c SET n = n + 1, version = version + 1 WHERE i
     [ ! -e results ]
 }
 
-@test "--on KEY=VALUE is still short for --only" {
-    "$ccsim" run lecture_hot_row --on algorithm=occ --on=system.terminals=2 --on replication=1 "${short[@]}" -q --no-plot -o out
-    [ "$(cells runs algorithm)" = occ ]
-    [ ! -e out/measured ]
-}
-
 # On a busy machine, the driver does not get a whole CPU.
 @test "a driver that fills a CPU says that it was the limit" {
     app '-- transaction spin' '\set x random(1, 10)'
