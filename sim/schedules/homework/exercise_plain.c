@@ -77,21 +77,17 @@ static bool opens_set(const char *text, const char *at) {
 
 /* Adds the ASCII form of a UTF-8 character of three bytes. Returns false if `at` has no character with such a form. */
 static bool add_ascii_form(const char *at, struct text *out) {
-    if (strnlen(at, 3) < 3) {
-        return false;
-    }
-
-    int offset = (unsigned char)at[2] - 0x80; /* among the 64 characters with the same first two bytes */
-    bool is_subscript = strncmp(at, "\xe2\x82", 2) == 0 && offset >= 0 && offset <= 9;
-    bool is_left_arrow = strncmp(at, "\xe2\x86\x90", 3) == 0;
-    bool is_full_width = strncmp(at, "\xef\xbc", 2) == 0 && offset > 0 && offset < 64; /* a digit, sign or capital */
-    if (is_subscript) {
-        text_add(out, "%d", offset);
-    } else if (is_left_arrow) {
+    enum { SUBSCRIPT_ZERO = 0x2080, LEFT_ARROW = 0x2190, FULL_WIDTH_FIRST = 0xff01, FULL_WIDTH_LAST = 0xff3f };
+    uint32_t code = 0;
+    size_t length = encoding_read_in_string(at, &code);
+    if (code >= SUBSCRIPT_ZERO && code <= SUBSCRIPT_ZERO + 9) {
+        text_add(out, "%d", (int)(code - SUBSCRIPT_ZERO));
+    } else if (code == LEFT_ARROW) {
         text_add(out, "<-");
-    } else if (is_full_width) {
-        text_add(out, "%c", ' ' + offset); /* these forms have the order of ASCII */
-    } else if (encoding_break_length(at, 3) > 0) {
+    } else if (code >= FULL_WIDTH_FIRST && code <= FULL_WIDTH_LAST) {
+        /* These digits, signs and capitals have the order of ASCII. */
+        text_add(out, "%c", '!' + (int)(code - FULL_WIDTH_FIRST));
+    } else if (encoding_break_length(at, length) > 0) {
         text_add(out, "\n");
     } else {
         return false;

@@ -3,6 +3,8 @@
 
 #include <string.h>
 
+#include "sim/core/base/text/encoding.h"
+
 enum { TAB_WIDTH = 8 };
 
 bool cell_has_bracket(struct cell cell) {
@@ -49,10 +51,9 @@ const char *cell_end(const char *at, const char *end, char delimiter) {
 
 size_t cell_advance(size_t position, const char *at, const char *end) {
     for (; at < end; at++) {
-        bool is_utf8_continuation = ((unsigned char)*at & 0xc0) == 0x80;
         if (*at == '\t') {
             position += TAB_WIDTH - position % TAB_WIDTH;
-        } else if (!is_utf8_continuation) {
+        } else if (!encoding_is_continuation(*at)) {
             position++;
         }
     }

@@ -10,8 +10,9 @@
 
 /* Returns the plain form of a box-drawing character (U+2500 to U+257F), or 0 for any other character. */
 static char plain_box(const char *at) {
-    const unsigned char *bytes = (const unsigned char *)at;
-    if (bytes[0] != 0xe2 || (bytes[1] != 0x94 && bytes[1] != 0x95) || (bytes[2] & 0xc0) != 0x80) {
+    uint32_t code = 0;
+    encoding_read_in_string(at, &code);
+    if (code < 0x2500 || code > 0x257f) {
         return 0;
     }
     const char character[] = {at[0], at[1], at[2], '\0'};

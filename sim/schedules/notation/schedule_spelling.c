@@ -6,6 +6,8 @@
 #include <string.h>
 #include <strings.h>
 
+#include "sim/core/base/text/encoding.h"
+
 const char *schedule_after_blanks(const char *at, const char *end) {
     while (at < end && schedule_blank(*at)) {
         at++;
@@ -30,17 +32,13 @@ bool schedule_word_is(const char *at, const char *end, const char *word) { retur
 
 /* Takes a plain or subscript digit. Returns its value, or -1. */
 static int take_digit(const char **at, const char *end) {
-    const unsigned char *bytes = (const unsigned char *)*at;
-    if (*at < end && schedule_digit(**at)) {
-        *at += 1;
-        return bytes[0] - '0';
-    }
-
-    /* In UTF-8, the subscript digits are e2 82 80 to e2 82 89. */
-    bool has_subscript_prefix = end - *at >= 3 && bytes[0] == 0xe2 && bytes[1] == 0x82;
-    if (has_subscript_prefix && bytes[2] >= 0x80 && bytes[2] <= 0x89) {
-        *at += 3;
-        return bytes[2] - 0x80;
+    enum { SUBSCRIPT_ZERO = 0x2080 };
+    uint32_t code = 0;
+    size_t length = encoding_read_character(*at, (size_t)(end - *at), &code);
+    uint32_t zero = code >= SUBSCRIPT_ZERO ? SUBSCRIPT_ZERO : '0';
+    if (code >= zero && code <= zero + 9) {
+        *at += length;
+        return (int)(code - zero);
     }
     return -1;
 }

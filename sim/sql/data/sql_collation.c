@@ -5,6 +5,7 @@
 #include <string.h>
 #include <sys/param.h>
 
+#include "sim/core/base/text/encoding.h"
 #include "sim/sql/data/sql_object.h"
 
 enum { FIRST_LETTER = 0xc0, END_OF_LATIN_1 = 0x100, END_OF_LETTERS = 0x180 };
@@ -56,14 +57,6 @@ struct letter {
     bool is_guess;
 };
 
-/* The code of a character that has two bytes in UTF-8, or 0 for any other character. */
-static inline int two_byte_code(const unsigned char *bytes) {
-    if ((bytes[0] & 0xe0) != 0xc0 || bytes[1] == 0) {
-        return 0;
-    }
-    return (bytes[0] & 0x1f) << 6 | (bytes[1] & 0x3f);
-}
-
 static struct letter look_up_letter(enum sql_dialect dialect, int collation, int code) {
     /* MySQL's default collation counts blanks at the end. A collation with the other padding is an older one. */
     bool is_modern = dialect == SQL_MYSQL && (collation & SQL_OTHER_PADDING) == 0;
@@ -97,10 +90,11 @@ static struct letter read_letter(enum sql_dialect dialect, int collation, const 
         return (struct letter){.weight = sql_collation_weigh(dialect, collation, (char)bytes[0])};
     }
 
-    int code = two_byte_code(bytes);
+    uint32_t code = 0;
+    size_t length = encoding_read_in_string(*at, &code);
     if (code >= FIRST_LETTER && code < END_OF_LETTERS && sql_is_innodb(dialect)) {
-        *at += 2;
-        return look_up_letter(dialect, collation, code);
+        *at += length;
+        return look_up_letter(dialect, collation, (int)code);
     }
 
     /* The byte 255 is no letter: it ends the range of a LIKE. */

@@ -434,11 +434,10 @@ void sql_lexer_skip(struct sql_lexer *lexer, const char *to) {
     struct sql_place place = lexer->place;
     const char *at = lexer->at;
     for (; at < to; at++) {
-        bool continues_character = ((unsigned char)*at & 0xc0) == 0x80;
         if (*at == '\n') {
             place.line++;
             place.column = 1;
-        } else if (!continues_character) {
+        } else if (!encoding_is_continuation(*at)) {
             place.column++;
         }
     }

@@ -1,9 +1,9 @@
 /* canvas_text.c - measures and wraps the text of a picture. The drawing program or the SVG viewer shapes the letters. */
 #include <string.h>
 
+#include "sim/core/base/text/encoding.h"
 #include "sim/core/base/text/terminal.h"
 #include "sim/system/picture/canvas.h"
-#include "sim/system/picture/font.h"
 
 struct character {
     unsigned code;
@@ -13,7 +13,7 @@ struct character {
 
 static struct character character_read(const char **at) {
     const char *start = *at;
-    struct character character = {.code = font_next_character(at)};
+    struct character character = {.code = encoding_take_character(at)};
     memcpy(character.bytes, start, (size_t)(*at - start));
     character.columns = terminal_text_width(character.bytes);
     return character;
@@ -132,7 +132,7 @@ static bool is_letter(unsigned code) {
 static bool is_right_to_left(const char *words) {
     int right_to_left = 0, left_to_right = 0;
     while (*words != '\0') {
-        unsigned code = font_next_character(&words);
+        unsigned code = encoding_take_character(&words);
         if (is_right_to_left_letter(code)) {
             if (left_to_right == 0) {
                 return true;

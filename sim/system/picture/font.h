@@ -13,7 +13,4 @@ enum font_coverage { FONT_COVERED, FONT_MISSING, FONT_UNKNOWN /* fc-list could n
  * characters and the packages to install. */
 enum font_coverage font_check(const char *script, struct text *error);
 
-/* Decodes one UTF-8 character and moves `*at` past it. A malformed sequence gives U+FFFD. */
-unsigned font_next_character(const char **at);
-
 #endif

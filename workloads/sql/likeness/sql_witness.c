@@ -3,6 +3,7 @@
 #include <string.h>
 #include <sys/param.h>
 
+#include "sim/core/base/text/encoding.h"
 #include "sim/sql/read/sql_mention.h"
 
 enum { LISTED_CALLS_MAX = 3, LISTED_STATEMENTS_MAX = 16, STATEMENT_BYTES_MAX = 300, BRIEF_BYTES_MAX = 32 };
@@ -10,10 +11,7 @@ enum { LISTED_CALLS_MAX = 3, LISTED_STATEMENTS_MAX = 16, STATEMENT_BYTES_MAX = 3
 void sql_witness_add_briefly(const char *list, struct text *out) {
     size_t length = strcspn(list, "\n");
     if (length > BRIEF_BYTES_MAX) {
-        length = BRIEF_BYTES_MAX - strlen("...");
-        while (length > 0 && (list[length] & 0xc0) == 0x80) {
-            length--;
-        }
+        length = encoding_prefix_length(list, length, BRIEF_BYTES_MAX - strlen("..."));
         for (size_t end = length; end > 2; end--) {
             if (strncmp(list + end - 2, ", ", 2) == 0) {
                 length = end;
