@@ -16,7 +16,7 @@
 #include "sim/core/base/memory.h"
 #include "sim/core/base/text/terminal.h"
 #include "sim/core/exec/spec/geography.h"
-#include "sim/experiments/results/own_file.h"
+#include "sim/experiments/config/own_file.h"
 #include "sim/experiments/table/grid.h"
 #include "sim/storm/storm_sql.h"
 #include "sim/storm/storm_steps.h"

@@ -3,7 +3,7 @@
 
 #include <string.h>
 
-#include "sim/experiments/results/own_file.h"
+#include "sim/experiments/config/own_file.h"
 #include "sim/experiments/results/results.h"
 #include "tests/support/harness.h"
 #include "workloads/workload.h"

@@ -1,4 +1,4 @@
-/* test_journal.c - finished runs on disk: found again byte for byte, whatever was torn, spoilt or of another build. */
+/* test_journal.c - finished runs on disk: found again byte for byte, whatever was torn or spoilt. */
 #include "sim/experiments/results/journal.h"
 
 #include <stdio.h>
@@ -7,6 +7,8 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "sim/system/origin.h"
+#include "sim/system/release.h"
 #include "tests/support/harness.h"
 
 static char path[4200];
@@ -18,8 +20,7 @@ static int choose_path(void **state) {
     return 0;
 }
 
-static const struct journal_header ours = {.build = 7,
-                                           .sweep = 9,
+static const struct journal_header ours = {.sweep = 9,
                                            .shard = {2, 3},
                                            .name = "a b",
                                            .command = "ccsim run a\\b.ini --set 'x=1 2'",
@@ -139,17 +140,16 @@ static void a_spoilt_line_is_passed_over(void **state) {
     }
 }
 
-static void each_run_keeps_its_revision_and_writer(void **state) {
+static void each_run_keeps_its_kind_and_writer(void **state) {
     (void)state;
     struct journal journal;
     struct journal_header headers[] = {ours, ours};
-    const char *const revisions[] = {"", "kernel=1,algorithm.a b=2"};
-    headers[1].build++;
+    const char *const kinds[] = {"", "a kind"};
     headers[1].sweep++;
     headers[1].columns = "a,new,b\nc\n";
     for (size_t i = 0; i < 2; i++) {
         open_journal(&journal, &headers[i], false);
-        assert_true(journal_add(&journal, 1, revisions[i], awkward, strlen(awkward)));
+        assert_true(journal_add(&journal, 1, kinds[i], awkward, strlen(awkward)));
         journal_close(&journal);
     }
     struct journal_entry entry = {0};
@@ -158,9 +158,9 @@ static void each_run_keeps_its_revision_and_writer(void **state) {
     for (size_t i = 0; i < 2; i++) {
         assert_true(journal_find(&journal, 1, i, &entry));
         assert_string_equal(text_string(&entry.outcome), awkward);
-        assert_string_equal(text_string(&entry.kind), revisions[i]);
+        assert_string_equal(text_string(&entry.kind), kinds[i]);
         assert_string_equal(entry.writer->columns, headers[i].columns);
-        assert_int_equal(entry.writer->build, headers[i].build);
+        assert_int_equal(entry.writer->sweep, headers[i].sweep);
     }
     assert_false(journal_find(&journal, 1, 2, &entry));
     journal_entry_free(&entry);
@@ -181,13 +181,20 @@ static void two_cannot_write_at_once(void **state) {
     text_free(&error);
 }
 
-static void the_build_is_what_the_program_is(void **state) {
+static void a_header_names_this_program(void **state) {
     (void)state;
-    assert_int_not_equal(journal_build(), 0);
-    assert_int_equal(journal_build(), journal_build());
+    struct journal journal;
+    open_journal(&journal, &ours, false);
+    journal_close(&journal);
+
+    open_journal(&journal, &ours, false);
+    assert_string_equal(journal.header.version, release_version);
+    assert_string_equal(journal.header.source, origin_of_program.sha256);
+    assert_false(journal_is_foreign(&journal) || journal.header.is_old);
+    journal_close(&journal);
 }
 
 #define WITH_FOLDER(test) cmocka_unit_test_setup(test, choose_path)
 TEST_GROUP(journal, WITH_FOLDER(what_was_added_is_found_by_the_next), WITH_FOLDER(a_torn_end_is_cut_off),
-           WITH_FOLDER(a_spoilt_line_is_passed_over), WITH_FOLDER(each_run_keeps_its_revision_and_writer),
-           WITH_FOLDER(two_cannot_write_at_once), cmocka_unit_test(the_build_is_what_the_program_is))
+           WITH_FOLDER(a_spoilt_line_is_passed_over), WITH_FOLDER(each_run_keeps_its_kind_and_writer),
+           WITH_FOLDER(two_cannot_write_at_once), WITH_FOLDER(a_header_names_this_program))

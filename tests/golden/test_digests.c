@@ -9,6 +9,7 @@
 #include <string.h>
 
 #include "sim/core/cc/cc.h"
+#include "sim/experiments/old_formats/old_columns.h"
 #include "sim/experiments/run/runner_private.h"
 #include "sim/system/picture/picture.h"
 #include "tests/support/harness.h"
@@ -93,7 +94,7 @@ static uint64_t digest_in(const struct survey *survey, const struct text *bytes,
     struct text converted = {0};
     assert_true(outcome_read(bytes->bytes, bytes->length, &outcome));
     outcome.sentence.length = 0;
-    assert_true(outcome_convert(&outcome, text_string(&survey->columns), text_string(columns), &converted));
+    assert_true(old_columns_convert(&outcome, text_string(&survey->columns), text_string(columns), &converted));
     uint64_t digest = text_digest(outcome.broken, strchr(text_string(&converted), ':'));
     text_free(&converted);
     return digest;
@@ -242,7 +243,7 @@ static void outcomes_have_their_recorded_digests(void **state) {
     const char *gap = strstr(survey.recorded, "\n\n");
     assert_non_null(gap);
     text_add_bytes(&survey.recorded_columns, survey.recorded, (size_t)(gap + 1 - survey.recorded));
-    outcome_columns(&survey.columns);
+    results_add_columns(&survey.columns);
     text_add(&survey.next, "%s\n", survey.columns.bytes);
     try_all(&survey);
     assert_int_equal(survey.differences, 0);

@@ -8,7 +8,7 @@
 #include "sim/cli/play/play_sessions.h"
 #include "sim/cli/schedule_input.h"
 #include "sim/core/cc/cc.h"
-#include "sim/experiments/results/own_file.h"
+#include "sim/experiments/config/own_file.h"
 #include "sim/system/outfile.h"
 #include "sim/system/ownership.h"
 #include "sim/system/release.h"

@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "sim/experiments/analysis/type_summary.h"
+#include "sim/experiments/old_formats/old_wait.h"
 #include "sim/experiments/report/markup.h"
 
 static bool is_of_sql(const struct cells *types) {
@@ -35,7 +36,7 @@ void report_types_add_html(const struct report_folder *folder, const struct summ
     for (size_t i = 0; i < wanted->count; i++) {
         /* A half-width follows its metric, and is shown if types.csv has that metric. */
         bool is_spread = i > 0 && strstr(wanted->items[i], SUMMARY_SPREAD) != NULL;
-        const char *name = summary_stored_metric(types, wanted->items[i]);
+        const char *name = old_wait_metric(types, wanted->items[i]);
         const char *metric = is_spread ? wanted->items[i - 1] : name;
         bool types_have_metric = cells_column(types, metric) < types->width;
         if (types_have_metric) {

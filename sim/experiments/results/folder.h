@@ -27,9 +27,10 @@ bool folder_gets_table(const char *name, const char *csv);
 
 /* Clears the folder of outdated files and reports on stderr which were set aside. Call it just before the new files
  * get their final names. `manifest` is the text of the new manifest, and `summary_path` is the path of the new
- * summary. With `holds_draft`, the folder's results are a part of the new ones. Returns false with a message if a file
- * cannot be moved, or if folder_accepts fails. */
+ * summary. With `holds_draft`, the folder's results are a part of the new ones. `place` is a folder in set-aside/
+ * that receives the files, or NULL for a new one. Returns false with a message if a file cannot be moved, or if
+ * folder_accepts fails. */
 bool folder_prepare(const char *name, const char *manifest, const char *summary_path, bool holds_draft,
-                    struct text *error);
+                    const char *place, struct text *error);
 
 #endif

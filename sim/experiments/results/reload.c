@@ -10,7 +10,7 @@
 #include "sim/core/base/assertion.h"
 #include "sim/core/base/text/encoding.h"
 #include "sim/experiments/csv/rows.h"
-#include "sim/experiments/csv/stored_wait.h"
+#include "sim/experiments/old_formats/old_wait.h"
 #include "sim/experiments/results/results.h"
 #include "workloads/workload.h"
 
@@ -270,7 +270,7 @@ static enum exit_code wait_derive(struct csv *csv, const struct reload_source *s
         end = reload_optional(&runs, source, "runs");
     }
     if (end == EXIT_CODE_DONE) {
-        stored_wait_add(csv, &runs.cells);
+        old_wait_add(csv, &runs.cells);
     }
     csv_free(&runs);
     return end;
@@ -308,8 +308,7 @@ enum exit_code reload_table(struct csv *csv, const struct reload_source *source,
     if (has_same_axes(source) && !rows_order(csv, source, kind, text_string(&path))) {
         return EXIT_CODE_USAGE;
     }
-    /* Files of earlier versions lack the wait per commit. */
-    if (stored_wait_is_derivable(&csv->cells)) {
+    if (old_wait_is_derivable(&csv->cells)) {
         return wait_derive(csv, source, name);
     }
     return EXIT_CODE_DONE;

@@ -28,7 +28,8 @@ struct results {
     bool folder_is_new;
     int folder_lock; /* locked descriptor of the folder, which keeps other processes from writing */
     int64_t only_replication;
-    bool replaces_draft;                            /* the folder holds the first round of the same measurement */
+    bool replaces_draft;   /* the folder holds the first round of the same measurement */
+    const char *set_aside; /* the place in set-aside/ for the previous results, or NULL for a new one */
     size_t points, jobs, first_unwritten, finished; /* `jobs` counts all possible jobs */
     struct results_slot *slots;                     /* one slot for each job */
     struct outfile tables[OUTCOME_TABLES];          /* opened at their first row; runs.csv is opened at once */
@@ -77,6 +78,8 @@ void results_write_all(struct results *results);
 /* Adds the header of a table that has the axes of the experiment. */
 typedef void results_header(const char *const *axes, size_t axis_count, struct text *row);
 extern results_header *const results_table_headers[OUTCOME_TABLES];
+/* Adds the column names of this program's outcomes: one line for each table, with commas between the names. */
+void results_add_columns(struct text *out);
 void results_add_header(const struct experiment *experiment, results_header *writer, struct text *row);
 /* Splits rows of such a table into cells, below their header. Free the result with csv_free. */
 struct csv results_split(const struct experiment *experiment, results_header *writer, char *const *rows, size_t count);

@@ -35,10 +35,6 @@ bool summary_table_add_brief(const struct analysis *analysis, const struct cells
 /* The width of the summary: that of the terminal or COLUMNS, and otherwise 80. */
 size_t summary_width(void);
 
-/* Returns `metric`, or wait_mean_ms in place of a wait per commit that the cells lack. The types.csv of versions up to
- * 0.4.0 has no column from which the wait per commit follows. */
-const char *summary_stored_metric(const struct cells *summary, const char *metric);
-
 struct summary_columns {
     const char **items; /* names of columns of summary.csv */
     size_t count, capacity;

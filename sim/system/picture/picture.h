@@ -39,9 +39,8 @@ bool picture_write_data(const char *folder, const char *name, const char *source
 #define PICTURE_PREDICTION "prediction"
 #define PICTURE_RANGES     "ranges"
 
-/* Whether a picture may be drawn under this name. picture_draw replaces a sealed picture (seal.h). A picture of 0.1.0
- * or 0.2.0 has no seal, and neither has an edited one: it is set aside if it stands beside ccsim's files. For any other
- * file, adds a message to `error`. */
+/* Whether a picture may be drawn under this name. picture_draw replaces a sealed picture (seal.h). A picture without
+ * an intact seal is set aside if it stands beside ccsim's files. For any other file, adds a message to `error`. */
 bool picture_allows(const char *folder, const char *file_name, struct text *error);
 /* Like picture_allows for each format, with the message on stderr. */
 bool picture_may_draw(const char *folder, const char *name, unsigned formats);

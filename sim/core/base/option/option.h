@@ -74,8 +74,8 @@ enum option_flag {
     OPTION_WORK = 256,           /* a cost that a retry keeps with restart.keeps_times (kept_times.h) */
     OPTION_PER_JOB = 512,        /* a time of a workload that is the same in each attempt, even without keeps_times */
     OPTION_OPTIONAL = 4,         /* no default; the field stays zero if the option is not set */
-    /* Set this flag on every option added after version 0.1.0, and choose a default that changes no result. At its
-     * default, the option is left out of the hash that identifies a run. So older stored results stay valid. */
+    /* Set this flag on every new option. At its default, the option is then left out of the key of a run. A shard names
+     * its runs only by their keys, so the shards of earlier releases merge only as long as their keys stay. */
     OPTION_ADDED = 32
 };
 

@@ -1,6 +1,7 @@
-#include "sim/experiments/csv/stored_wait.h"
+#include "sim/experiments/old_formats/old_wait.h"
 
 #include <math.h>
+#include <string.h>
 
 #include "sim/core/base/memory.h"
 #include "sim/experiments/csv/point_index.h"
@@ -9,7 +10,7 @@
 
 static bool has_column(const struct cells *table, const char *name) { return cells_column(table, name) < table->width; }
 
-bool stored_wait_is_derivable(const struct cells *table) {
+bool old_wait_is_derivable(const struct cells *table) {
     return !has_column(table, METRIC_WAIT_PER_COMMIT) && has_column(table, "blocked_mean") &&
            has_column(table, "throughput_tps");
 }
@@ -38,8 +39,7 @@ static double wait_of(struct cells_row row, const struct point_index *index, dou
     return metric_wait_per_commit_ms(cells_read_value(&row, "blocked_mean"), cells_read_value(&row, "throughput_tps"));
 }
 
-/* Inserts the column of the wait per commit into a table that an older version stored. */
-void stored_wait_add(struct csv *table, const struct cells *runs) {
+void old_wait_add(struct csv *table, const struct cells *runs) {
     const struct cells *cells = &table->cells;
     bool is_summary = has_column(cells, "replications");
     size_t insert_before = cells_column(cells, has_column(cells, "audit") ? "audit" : "digest");
@@ -68,4 +68,9 @@ void stored_wait_add(struct csv *table, const struct cells *runs) {
 
     point_index_free(&index);
     csv_take(table, &content, cells->rows);
+}
+
+const char *old_wait_metric(const struct cells *table, const char *metric) {
+    bool is_lacking = strcmp(metric, METRIC_WAIT_PER_COMMIT) == 0 && cells_are_empty(table, metric);
+    return is_lacking ? "wait_mean_ms" : metric;
 }

@@ -1,11 +1,10 @@
-/* outcome_columns.c - converts the shards and killed measurements that another version stored with other columns. */
-#include "sim/experiments/csv/outcome.h"
+#include "sim/experiments/old_formats/old_columns.h"
 
 #include <string.h>
 
 #include "sim/core/base/memory.h"
 #include "sim/experiments/csv/rows.h"
-#include "sim/experiments/results/results.h"
+#include "sim/experiments/stats/metrics.h"
 
 /* Journals of version 0.1.0 do not name their columns. This list must never change. */
 static const char columns_of_0_1_0[] =
@@ -31,18 +30,6 @@ static const char columns_of_0_1_0[] =
     "metric,below_ms,count,share_below\n"
     "time_s,throughput_tps,commits,aborts,rollbacks,abort_rate,waits,wait_mean_ms,response_mean_ms,"
     "blocked_mean,active_mean,versions_mean,versions_dead_mean\n";
-
-void outcome_columns(struct text *out) {
-    SCOPED_TEXT(place);
-    SCOPED_TEXT(header);
-    rows_place_header(NULL, 0, &place);
-    for (int i = 0; i < OUTCOME_TABLES; i++) {
-        text_clear(&header);
-        results_table_headers[i](NULL, 0, &header);
-        const char *after_place = text_string(&header) + place.length + strlen(",");
-        text_add(out, "%s", after_place);
-    }
-}
 
 enum { COLUMNS_MAX = 1024 };
 
@@ -70,9 +57,22 @@ static size_t line_find(const struct line *names, const char *name, size_t guess
     return names->count;
 }
 
-/* An abort count is 0, because a version without that abort reason never used it. */
-static const char *missing_cell(const char *column) {
-    return strncmp(column, "aborts_", strlen("aborts_")) == 0 ? "0" : "";
+/* Returns NAN if the row lacks the column. */
+static double value_of(const struct line *row, const struct line *names, const char *name) {
+    size_t column = line_find(names, name, 0);
+    return rows_value(column < row->count ? row->cells[column] : "");
+}
+
+/* Adds the cell of a column that the stored row lacks. */
+static void add_missing_cell(const struct line *row, const struct line *names, const char *column, struct text *out) {
+    if (strncmp(column, "aborts_", strlen("aborts_")) == 0) {
+        text_add(out, "0"); /* a version without this abort reason never used it */
+    } else if (strcmp(column, METRIC_WAIT_PER_COMMIT) == 0) {
+        char buffer[32];
+        double blocked = value_of(row, names, "blocked_mean");
+        double wait_ms = metric_wait_per_commit_ms(blocked, value_of(row, names, "throughput_tps"));
+        rows_quoted(out, text_number(buffer, wait_ms));
+    }
 }
 
 static void convert_row(const struct line *row, const struct line *from, const struct line *to, struct text *out) {
@@ -81,7 +81,11 @@ static void convert_row(const struct line *row, const struct line *from, const s
         size_t source = line_find(from, to->cells[i], guess);
         guess = source + 1;
 
-        rows_quoted(out, source < row->count ? row->cells[source] : missing_cell(to->cells[i]));
+        if (source < row->count) {
+            rows_quoted(out, row->cells[source]);
+        } else {
+            add_missing_cell(row, from, to->cells[i], out);
+        }
         text_add_bytes(out, i + 1 < to->count ? "," : "\n", 1);
     }
 }
@@ -118,8 +122,7 @@ static bool convert_tables(const struct outcome *outcome, char *from, char *to, 
     return true;
 }
 
-/* `from` lists the columns with which the outcome was stored, and `to` the wanted ones. */
-bool outcome_convert(const struct outcome *outcome, const char *from, const char *to, struct text *out) {
+bool old_columns_convert(const struct outcome *outcome, const char *from, const char *to, struct text *out) {
     char *from_copy = mem_string(from[0] != '\0' ? from : columns_of_0_1_0);
     char *to_copy = mem_string(to);
     struct text tables[OUTCOME_TABLES] = {{0}};

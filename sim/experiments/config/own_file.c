@@ -1,4 +1,4 @@
-#include "sim/experiments/results/own_file.h"
+#include "sim/experiments/config/own_file.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -4,8 +4,8 @@
  * `plot`, `report` and `merge` register a stand-in, with which the stored config loads.
  *
  * Invariant: a stand-in has no code and is never simulated. Nothing here opens a file that a description names. */
-#ifndef CCSIM_EXPERIMENTS_RESULTS_OWN_FILE_H
-#define CCSIM_EXPERIMENTS_RESULTS_OWN_FILE_H
+#ifndef CCSIM_EXPERIMENTS_CONFIG_OWN_FILE_H
+#define CCSIM_EXPERIMENTS_CONFIG_OWN_FILE_H
 
 #include <jansson.h>
 
