@@ -177,6 +177,19 @@ static void the_results_of_another_source_are_set_aside(void **state) {
     }
 }
 
+static void a_manifest_names_the_program_that_computed_the_runs(void **state) {
+    (void)state;
+    struct loaded_point loaded;
+    loaded_point_open(&loaded, CONFIG);
+    const struct journal_header foreign = {.version = "9.0.0", .source = "another"};
+    struct stored_manifest stored;
+    stored_manifest_make(&(struct manifest){.foreign = &foreign, .experiment = loaded.experiment}, folder, &stored);
+    assert_string_equal(stored.version, "9.0.0");
+    assert_string_equal(stored.source, "another");
+    stored_manifest_free(&stored);
+    loaded_point_close(&loaded);
+}
+
 static void the_plan_of_another_version_is_set_aside(void **state) {
     (void)state;
     static const char table[] = "algorithm,workload,rate,replications,met,\n";
@@ -201,4 +214,5 @@ static void the_plan_of_another_version_is_set_aside(void **state) {
 TEST_GROUP(other_source, WITH_FOLDER(a_run_uses_only_the_journals_of_its_source),
            WITH_FOLDER(a_merge_takes_the_runs_of_the_last_header_of_an_old_journal),
            WITH_FOLDER(the_results_of_another_source_are_set_aside),
+           WITH_FOLDER(a_manifest_names_the_program_that_computed_the_runs),
            WITH_FOLDER(the_plan_of_another_version_is_set_aside))

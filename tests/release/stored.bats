@@ -128,6 +128,13 @@ merges_to_stored_runs() { # the last shard
     for_each own/shard/runs-3-of-3.part merges_to_stored_runs
 }
 
+@test "each algorithm and workload keeps the key that its runs have in stored shards" {
+    for set in "$BATS_TEST_DIRNAME"/1.4.0/keys/*/; do
+        "$ccsim" merge "$set" -o "$BATS_TEST_TMPDIR/keys" -q --no-plot
+        [ "$(jq .runs_finished "$BATS_TEST_TMPDIR/keys/manifest.json")" -eq "$(grep -c '^[^ ]* run ' "$set"/*.part)" ]
+    done
+}
+
 @test "merge simulates nothing, so it refuses stored shards that lack a run" {
     refuses() {
         sed -i '$d' "$1"

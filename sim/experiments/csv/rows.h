@@ -62,8 +62,7 @@ void rows_series_cells(const struct run_samples *samples, struct text *lines);
 void rows_histograms_header(const char *const *axes, size_t axis_count, struct text *row);
 void rows_histograms_cells(const struct run_result *result, struct text *lines);
 
-/* waits.csv has one line for each entry of `blames`. rows_waits_words has the names of its text columns. */
-extern const char *const rows_waits_words[BLAME_WORDS];
+/* waits.csv has one line for each entry of `blames`. */
 void rows_waits_header(const char *const *axes, size_t axis_count, struct text *row);
 void rows_waits_cells(const struct blames *blames, struct text *lines);
 struct cells;

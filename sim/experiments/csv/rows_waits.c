@@ -5,16 +5,16 @@
 #include "sim/experiments/csv/cells.h"
 #include "sim/experiments/csv/rows.h"
 
-const char *const rows_waits_words[BLAME_WORDS] = {"place",           "statement", "other_place",
-                                                   "other_statement", "cause",     "type"};
+static const char *const text_columns[BLAME_WORDS] = {"place",           "statement", "other_place",
+                                                      "other_statement", "cause",     "type"};
 
 void rows_waits_header(const char *const *axes, size_t axis_count, struct text *row) {
     rows_place_header(axes, axis_count, row);
     rows_cell(row, "kind");
     for (int i = 0; i < BLAME_TYPE; i++) {
-        rows_cell(row, rows_waits_words[i]);
+        rows_cell(row, text_columns[i]);
     }
-    text_add(row, ",count,wait_ms,share,%s\n", rows_waits_words[BLAME_TYPE]);
+    text_add(row, ",count,wait_ms,share,%s\n", text_columns[BLAME_TYPE]);
 }
 
 void rows_waits_cells(const struct blames *blames, struct text *lines) {
@@ -36,7 +36,7 @@ void rows_waits_cells(const struct blames *blames, struct text *lines) {
 static void add_blame(struct blames *blames, enum blame_kind kind, const struct cells *waits, size_t row) {
     const char *words[BLAME_WORDS];
     for (int i = 0; i < BLAME_WORDS; i++) {
-        words[i] = cells_named(waits, row, rows_waits_words[i]);
+        words[i] = cells_named(waits, row, text_columns[i]);
     }
 
     /* fmax turns the NaN of an empty cell into 0. */

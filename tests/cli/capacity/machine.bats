@@ -68,9 +68,11 @@ rates() { mlr --icsv --onidx put -q 'print int(roundm($throughput_tps, 250))' ou
 }
 
 @test "any number of replications works with an experiment that has a precision" {
+    printf '%s\n' '[experiment]' 'algorithm = 2pl' 'duration = 20s' 'precision = 20%' 'replications_max = 15' \
+        '[workload]' 'name = bank' >precise.ini
     for runs in 1 16; do
-        "$ccsim" run "$root/configs/released/0.5.0/sql_hot_row.ini" -c 1 --replications $runs --no-plot -o out
-        [ "$(wc -l <out/runs.csv)" -eq $((2 * runs + 1)) ]
+        "$ccsim" run precise.ini -c 1 --replications $runs --no-plot -o out
+        [ "$(wc -l <out/runs.csv)" -eq $((runs + 1)) ]
     done
 }
 

@@ -160,5 +160,5 @@ write_refused_twice() {
     write_mix '[table u]' 'rows = 2' '[transaction copy]' 'steps = i(u 1, @2) else (think(2ms) r(u 2))' \
         '[transaction change]' 'steps = w(u 2, +=1) think(1ms)'
     simulate --set algorithm=2pl --set system.terminals=4
-    grep -q failed_source out/.runs.part
+    [ "$(mlr --icsv --onidx cut -f anomalies out/runs.csv | sort -u)" = 0 ]
 }

@@ -73,11 +73,10 @@ block() { awk "/<pre id=\"$1\"/,/<\/pre>/" out/report.html | unescape; }
     run ! grep -E '<(script|b|i)\b' out/report.html
 }
 
-@test "an older manifest takes the question from the config, and new results set the report aside" {
+@test "a manifest needs no description, and new results set the report aside" {
     small -q
     sed -i '/"description"/d' out/manifest.json
-    ccsim report out
-    grep 'faster?' out/report.html
+    ccsim report out 2>&1 | grep 'the report has no question'
     small -q --seed 2
     [ ! -e out/report.html ]
     [ -e out/set-aside/1/report.html ]

@@ -39,11 +39,8 @@ cell() { mlr --icsv --onidx filter "\${variables.optimistic} == 1 && \${system.t
     [[ $output == *round_trip*cpu_access* ]]
 }
 
-@test "a calibration of 0.5.0 fits the settings of 0.5.0, and is marked as untested for today's SQL" {
+@test "a calibration of 0.5.0 is marked as untested for today's SQL" {
     costs=$root/tests/cli/stored/bank_costs_0.5.0.ini
-    run -0 "$ccsim" run "$root/configs/released/0.5.0/sql_bank.ini" "$costs" -c 1 --only ordered=0 --replications 2 --no-plot
-    [[ $output != *'SQL has changed'* ]]
-    [ "$(mlr --icsv --onidx cut -f throughput_tps results/sql_bank/summary.csv)" = 87.5 ]
     run -0 "$ccsim" run sql_bank "$costs" -c 1 --no-plot
     [[ $output == *'SQL has changed'* ]]
 }

@@ -48,10 +48,10 @@ refuses() {
     "$ccsim" run "${short[@]}" -a mine.c,2pl -o out
     jq -r '.own_algorithms[0].files[] | "\(.sha256)  \(.name)"' out/manifest.json | diff - <(sha256sum mine.c 'my own.h')
     run -0 "$ccsim" run "${short[@]}" -a mine.c,2pl -o out
-    [[ $output != *"set aside"* ]]
+    [[ $output == *"8 of 8 runs are known"* ]]
     echo '#define OWN 2' >'my own.h'
     run -0 "$ccsim" run "${short[@]}" -a mine.c,2pl -o out
-    [[ $output == *"set aside 4 stored runs"* ]]
+    [[ $output == *"4 of 8 runs are known"* ]]
 }
 
 @test "report, plot and merge need neither the file nor a compiler" {
