@@ -39,7 +39,6 @@ static void judge_ops(struct verdict *verdict, const struct versions_op *ops, si
         copies[i] = ops[i];
         copies[i].step = ops[i].life;
         life->first = life->first == VERSIONS_NONE ? i : life->first;
-        life->last = i;
     }
     struct versions_history history = {
         .schedule = &book.schedules[0], .lives = all, .life_count = lives, .ops = copies, .op_count = count};

@@ -19,7 +19,7 @@ struct recording_verdict {
     enum certifier_level level; /* the level against which the history was checked */
     struct certifier_counts counts;
     struct text witness;
-    uint64_t attempts, aborts, unfinished;
+    uint64_t aborts, unfinished;
     uint64_t partly_judged; /* committed transactions that passed over rows because of SKIP LOCKED or a limit */
     bool is_waived;         /* the engine broke its level as the real database does */
     bool distributed;

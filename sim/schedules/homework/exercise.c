@@ -3,7 +3,7 @@
 
 #include <string.h>
 
-/* The first ACT_KINDS entries are the printed names, in the order of enum exercise_action. */
+/* The list begins with the printed name of each action, in the order of enum exercise_action. */
 static const struct {
     const char *name;
     enum exercise_action action;

@@ -95,8 +95,7 @@ enum exercise_action {
     ACT_X,
     ACT_IS,
     ACT_IX,
-    ACT_SIX,
-    ACT_KINDS
+    ACT_SIX
 };
 struct exercise_step {
     uint8_t action; /* enum exercise_action */

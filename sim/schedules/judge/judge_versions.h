@@ -17,7 +17,7 @@ struct versions_life {
     uint32_t txn;     /* index into schedule->txns */
     unsigned attempt; /* counts the attempts of the transaction, from 1 */
     bool committed, ended;
-    uint32_t first, last, end; /* indices of operations; `end` is VERSIONS_NONE while unfinished */
+    uint32_t first, end; /* indices of operations; `end` is VERSIONS_NONE while unfinished */
 };
 
 /* A read of a row, or the install of a version. An operation's index serves as its time. */

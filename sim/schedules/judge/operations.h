@@ -53,9 +53,9 @@ struct operations_life {
     uint32_t txn;
     unsigned attempt; /* counts the attempts of the transaction, from 1 */
     enum operations_state state;
-    uint32_t first, last, end; /* indices of operations, or OPERATIONS_NONE if there is no such operation yet */
-    uint32_t last_write;       /* the newest write that has not been undone */
-    uint32_t touches;          /* head of the attempt's list of operations_touch, linked by next_of_life */
+    uint32_t first, end; /* indices of operations, or OPERATIONS_NONE if there is no such operation yet */
+    uint32_t last_write; /* the newest write that has not been undone */
+    uint32_t touches;    /* head of the attempt's list of operations_touch, linked by next_of_life */
     uint32_t last_step;
 };
 

@@ -167,7 +167,6 @@ struct schedule_print {
     uint32_t formula;
     uint32_t place; /* the number of steps that were read before it */
     const char *text;
-    uint32_t line, column;
 };
 
 struct schedule_values {

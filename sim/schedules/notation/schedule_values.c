@@ -204,9 +204,7 @@ static void add_print(struct schedule_parser *parser, uint32_t formula, struct c
     struct schedule_print print = {.txn = parser->implied_txn,
                                    .formula = formula,
                                    .place = (uint32_t)parser->steps.count,
-                                   .text = schedule_keep(parser->book, text.at, (size_t)(text.end - text.at)),
-                                   .line = parser->line,
-                                   .column = schedule_column_of(parser, text.at)};
+                                   .text = schedule_keep(parser->book, text.at, (size_t)(text.end - text.at))};
     vector_push(&parser->values.prints, print);
 }
 

@@ -106,7 +106,6 @@ static void judge_history(const struct player *player, bool without_skews, struc
                                           .attempt = life->attempt,
                                           .committed = life->committed,
                                           .first = VERSIONS_NONE,
-                                          .last = VERSIONS_NONE,
                                           .end = VERSIONS_NONE};
     }
 
@@ -117,7 +116,6 @@ static void judge_history(const struct player *player, bool without_skews, struc
             if (life->first == VERSIONS_NONE) {
                 life->first = count;
             }
-            life->last = count;
             ops[count] = op_of(player->schedule, event);
             ops[count].builds = event->kind == HISTORY_INSTALL && builds_on_predecessor(player, i);
             count++;

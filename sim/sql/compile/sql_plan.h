@@ -56,7 +56,6 @@ struct sql_plan {
     struct sql_orders order;
     bool sorts;   /* no index gives `order` */
     bool buffers; /* the loop finds all rows, up to the limit, before it uses the first */
-    void *own;    /* for the executor's own use */
 };
 
 /* Whether the loop searches the keys of an OR, such as `(a, b) IN ((1, 2), (3, 4))`. */

@@ -234,10 +234,6 @@ static void start(struct sql_player *player, struct sql_client *client) {
             sql_play_drops(player->play, record, client->session.transaction.in_block, &client->has_given_up);
     }
     record->is_dropped |= client->lacks_ddl && changes_tables(record->statement);
-    bool was_postponed = record->step < player->now;
-    if (was_postponed) {
-        record->ran_after = player->now;
-    }
 
     if (client->skips_step || record->is_dropped) {
         if (!step_continues_after(player, index)) {
@@ -317,7 +313,6 @@ static void add_statement(struct sql_player *player, const struct sql_statement 
     struct sql_play_statement record = {.statement = statement,
                                         .step = player->now,
                                         .resumed_after = SQL_PLAY_NONE,
-                                        .ran_after = is_postponed ? player->now : SQL_PLAY_NONE,
                                         .level = play->level,
                                         .wait = SQL_PLAY_NONE,
                                         .cause = SQL_PLAY_NONE};
@@ -444,13 +439,6 @@ void sql_player_end(struct sql_player *player, bool concludes) {
         sql_truth_end(player->play);
     }
 
-    for (size_t i = 0; i < player->play->statements.count; i++) {
-        struct sql_play_statement *record = &player->play->statements.items[i];
-        /* A postponed statement got its `ran_after` in advance. */
-        if (record->outcome == SQL_PLAY_NOT_RUN) {
-            record->ran_after = SQL_PLAY_NONE;
-        }
-    }
     sql_player_conclude(player);
     sql_player_close(player);
     vector_free(&player->next_in_session);

@@ -27,7 +27,6 @@ static bool event_begin(struct reader_state *state) {
     attempt->node = certifier_begin(state->certifier, id);
 
     HASH_ADD(hh, state->attempts, id, sizeof attempt->id, attempt);
-    state->verdict->attempts++;
     return reader_take_end(state);
 }
 

@@ -59,15 +59,13 @@ static struct predicate_lock *enqueue(struct predicate_locks *locks, struct txn 
     int index = entry.table->index;
     entry.owner = txn;
     entry.statement = txn->statement;
-    entry.previous = locks->lines[index].last;
+    entry.previous = locks->last[index];
     *queued = entry;
 
     if (entry.previous != NULL) {
         entry.previous->next = queued;
-    } else {
-        locks->lines[index].first = queued;
     }
-    locks->lines[index].last = queued;
+    locks->last[index] = queued;
     txn->work.locks++;
     return queued;
 }
@@ -91,13 +89,11 @@ static void dequeue(struct cc *cc, struct predicate_locks *locks, struct predica
 
     if (entry->previous != NULL) {
         entry->previous->next = entry->next;
-    } else {
-        locks->lines[index].first = entry->next;
     }
     if (entry->next != NULL) {
         entry->next->previous = entry->previous;
     } else {
-        locks->lines[index].last = entry->previous;
+        locks->last[index] = entry->previous;
     }
 
     for (struct predicate_lock *behind = entry->next; behind != NULL; behind = behind->next) {

@@ -35,9 +35,7 @@ struct predicate_lock {
 
 struct predicate_locks {
     struct pool pool;
-    struct {
-        struct predicate_lock *first, *last;
-    } lines[STORE_TABLES_MAX];
+    struct predicate_lock *last[STORE_TABLES_MAX]; /* the newest entry in each table's queue */
 };
 
 void predicate_locks_start(struct predicate_locks *locks);
