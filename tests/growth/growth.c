@@ -1,6 +1,6 @@
 /* growth.c - finds work and memory that grow faster than the model, in the random worlds of `ccsim storm`.
  *
- *     growth work|memory|queue|sql SEED FIRST_WORLD LAST_WORLD [ALGORITHM]
+ *     growth work|memory|sql SEED FIRST_WORLD LAST_WORLD [ALGORITHM]
  *
  * The worlds take the algorithms in turn, unless one is named. The algorithm `canary` has a fault of each kind.
  * The algorithm `stall` never finishes a commit.
@@ -14,8 +14,6 @@
  *   memory  The heap may grow in proportion to the rows and versions, and by a fixed size for each new row, version and
  *           transaction. Any excess grows if it doubles in each round. Histograms and vectors that follow a maximum
  *           grow more slowly.
- *   queue   Like work, but each world is a job queue whose finished jobs stay in the table.
- *           Its rows cost no time, so the rows that a claim passes are no steps of the model.
  *   sql     Like work, but each world reads ranges in SQL and scans a few hot rows that never match. The keys of the odd
  *           worlds have gaps. It needs the name of an engine.
  *
@@ -43,7 +41,7 @@
 /* A pool that doubles late looks like a leak for one round, so the memory gets another. */
 enum { WORK_ROUNDS = 3, MEMORY_ROUNDS = 4 };
 enum { LONGER = 4, FORGETS_ONE_IN = 3, SLOWER_MAX = 16 };
-enum { WORK_STEPS = 3000, MEMORY_STEPS = 20000, QUEUE_STEPS = 400, RANGES_STEPS = 3000 }; /* of the first run */
+enum { WORK_STEPS = 3000, MEMORY_STEPS = 20000, RANGES_STEPS = 3000 }; /* of the first run */
 enum { ROW_BYTES = 1024, TXN_BYTES = 16384, NOISE_BYTES = 65536 };
 enum { WORLD_SECONDS = 300 };
 /* Shares of all instructions. A function below the first is ignored; this limit doubles in each round. Above the
@@ -116,7 +114,7 @@ static void guard_set(const char *message) {
 
 struct trial {
     const struct run_spec *spec;
-    bool is_work, is_queue, is_sql;
+    bool is_work, is_sql;
     double step_seconds; /* if not 0, a transaction is forgotten, and this is the time of a step without it */
 };
 
@@ -171,7 +169,7 @@ static void measure(const struct trial *trial, uint64_t steps, struct measuremen
         spec.duration_ns = 1 + (int64_t)((double)SLOWER_MAX * trial->step_seconds * (double)steps * 1e9);
     }
     canary_searches = trial->is_work;
-    measurement->probe = probe_run(&spec, steps, forgets, !trial->is_queue);
+    measurement->probe = probe_run(&spec, steps, forgets);
     vector_free(&canary_past);
     if (trial->is_work) {
         profile_read(&measurement->profile);
@@ -189,7 +187,7 @@ static bool is_overloaded_none(const struct run_spec *spec, const struct probe *
 static enum verdict examine(struct trial trial, bool forgets, struct text *out) {
     static struct measurement runs[2];
     bool is_work = trial.is_work;
-    uint64_t steps = trial.is_queue ? QUEUE_STEPS : trial.is_sql ? RANGES_STEPS : is_work ? WORK_STEPS : MEMORY_STEPS;
+    uint64_t steps = trial.is_sql ? RANGES_STEPS : is_work ? WORK_STEPS : MEMORY_STEPS;
     double least = is_work ? SHARE_MIN : (double)NOISE_BYTES;
     measure(&trial, steps, &runs[0]);
     if (forgets && runs[0].probe.complete) {
@@ -220,31 +218,6 @@ static enum verdict examine(struct trial trial, bool forgets, struct text *out) 
         least = 2 * (is_work ? least : growth);
     }
     return VERDICT_GROWS;
-}
-
-static void queue_fault(void *context, size_t entry, size_t at, const char *sentence) {
-    (void)context;
-    fprintf(stderr, "the job queue, entry %zu, byte %zu: %s\n", entry, at, sentence);
-}
-
-/* The table has more jobs than the longest run can finish. */
-static void queue_open(struct spec *queue, const struct storm_subject *subject) {
-    static const struct workload_entry entries[] = {
-        {"table jobs", NULL, NULL},
-        {"table jobs", "rows", "100000"},
-        {"table jobs", "value", "0"},
-        {"transaction work", NULL, NULL},
-        {"transaction work", "steps", "u(jobs v=0):skip:1 as job else rollback think(exp(50ms)) w(jobs job, 1)"}};
-    struct text error = {0};
-    if (!spec_open(queue, subject->algorithm->name, "mix") ||
-        !spec_set(queue, "duration=100000s cost.cpu_access=0 cost.round_trip=100us cost.log_force=400us", &error) ||
-        !queue->run.workload->config.compile(queue->workload_options, entries, sizeof entries / sizeof *entries,
-                                             &(struct workload_faults){NULL, queue_fault})) {
-        fprintf(stderr, "cannot run a job queue under %s. %s\n", subject->algorithm->name, text_string(&error));
-        exit(2);
-    }
-    queue->run.seed = subject->seed;
-    queue->run.system.terminals = 1 + (int64_t)(subject->number % 16);
 }
 
 struct ranges {
@@ -292,11 +265,10 @@ static enum verdict test_world(char **argv, const struct storm_subject *subject,
     struct ranges ranges;
     struct storm_world world;
     struct text replay = {0}, report = {0}, stalled = {0};
-    if (trial.is_queue || trial.is_sql) {
-        trial.is_sql ? ranges_open(&spec, &ranges, subject) : queue_open(&spec, subject);
-        world = (struct storm_world){.spec = spec.run,
-                                     .algorithm_options = spec.algorithm_options,
-                                     .workload_options = trial.is_sql ? &ranges.options : spec.workload_options};
+    if (trial.is_sql) {
+        ranges_open(&spec, &ranges, subject);
+        world = (struct storm_world){
+            .spec = spec.run, .algorithm_options = spec.algorithm_options, .workload_options = &ranges.options};
     } else {
         storm_world_draw(&world, subject);
     }
@@ -305,7 +277,7 @@ static enum verdict test_world(char **argv, const struct storm_subject *subject,
     text_add(&replay, " %s %" PRIu64 " %" PRIu64 " %" PRIu64 " %s", argv[1], subject->seed, subject->number,
              subject->number, subject->algorithm->name);
     world.spec.replay = text_string(&replay);
-    bool forgets = trial.is_work && !trial.is_queue && subject->number % FORGETS_ONE_IN == 0;
+    bool forgets = trial.is_work && subject->number % FORGETS_ONE_IN == 0;
     text_add(&stalled, "world %" PRIu64 " of seed %" PRIu64 " exceeds %" PRId64 " s of CPU time\n  repeat: %s\n",
              subject->number, subject->seed, guard_seconds, text_string(&replay));
     guard_set(text_string(&stalled));
@@ -321,10 +293,7 @@ static enum verdict test_world(char **argv, const struct storm_subject *subject,
     text_free(&replay);
     text_free(&report);
     text_free(&stalled);
-    if (trial.is_queue) {
-        spec.run.workload->config.discard(spec.workload_options);
-        spec_close(&spec);
-    } else if (trial.is_sql) {
+    if (trial.is_sql) {
         workload_sql.config.discard(&ranges.options);
         sql_bundle_free(&ranges.bundle.source);
         spec_close(&spec);
@@ -336,14 +305,13 @@ static enum verdict test_world(char **argv, const struct storm_subject *subject,
 
 int main(int argc, char **argv) {
     int64_t seed, first, last;
-    bool is_queue = argc > 1 && strcmp(argv[1], "queue") == 0;
     bool is_sql = argc == 6 && strcmp(argv[1], "sql") == 0;
-    bool is_work = is_queue || is_sql || (argc > 1 && strcmp(argv[1], "work") == 0);
+    bool is_work = is_sql || (argc > 1 && strcmp(argv[1], "work") == 0);
     const struct cc_ops *named = argc == 6 ? find_algorithm(argv[5]) : NULL;
     if ((argc != 5 && named == NULL) || (!is_work && strcmp(argv[1], "memory") != 0) ||
         !text_parse_integer(argv[2], &seed) || !text_parse_integer(argv[3], &first) ||
         !text_parse_integer(argv[4], &last) || first < 1 || last < first) {
-        fprintf(stderr, "usage: %s work|memory|queue|sql SEED FIRST_WORLD LAST_WORLD [ALGORITHM]\n", argv[0]);
+        fprintf(stderr, "usage: %s work|memory|sql SEED FIRST_WORLD LAST_WORLD [ALGORITHM]\n", argv[0]);
         return 2;
     }
     const char *seconds = getenv("CCSIM_GROWTH_SECONDS");
@@ -360,8 +328,7 @@ int main(int argc, char **argv) {
                                         .seed = (uint64_t)seed,
                                         .number = number,
                                         .sites = STORM_SITES_SOME};
-        counts[test_world(argv, &subject,
-                          (struct trial){.is_work = is_work, .is_queue = is_queue, .is_sql = is_sql})]++;
+        counts[test_world(argv, &subject, (struct trial){.is_work = is_work, .is_sql = is_sql})]++;
     }
     printf("%d worlds are flat, %d grow, %d ended early, %d are left out\n", counts[VERDICT_FLAT],
            counts[VERDICT_GROWS], counts[VERDICT_ENDED], counts[VERDICT_LEFT_OUT]);

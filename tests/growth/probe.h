@@ -20,8 +20,7 @@ struct probe {
 };
 
 /* If `forgets` is set, one reading transaction stays open, so that old versions and their bookkeeping pile up.
- * The rows that scans visit are steps only if `counts_scans` is set.
  * Under callgrind, each call also dumps the instructions of the run. */
-struct probe probe_run(const struct run_spec *spec, uint64_t steps, bool forgets, bool counts_scans);
+struct probe probe_run(const struct run_spec *spec, uint64_t steps, bool forgets);
 
 #endif

@@ -77,7 +77,6 @@ struct certifier_scan {
     bool backwards; /* the scan visits the keys in descending order */
     struct condition also;
     uint16_t table;
-    bool has_late_reads; /* some unmatched rows were reported after rows with higher keys */
     /* If not 0, the scan reads index entries, whose values are keys of rows, and the next statement reads the row that
      * it has found. The scans of one search have the same number (certifier_withdraw). */
     uint32_t search;

@@ -169,7 +169,7 @@ void certifier_scan(struct certifier *certifier, struct node *txn, uint32_t stat
         recording_scan(certifier, txn, statement, scan);
     }
 
-    bool may_be_unsorted = scan->unordered || scan->backwards || scan->has_late_reads;
+    bool may_be_unsorted = scan->unordered || scan->backwards;
     bool has_several_reads = txn->accesses.count > txn->statement_from + 1;
     if (has_several_reads && may_be_unsorted) {
         sort_reads(certifier, txn, scan->table);

@@ -54,12 +54,6 @@ load ../common
     done
 }
 
-@test "the claims of a job queue leap over the finished jobs" {
-    for algorithm in postgres-rc ${CCSIM_LONG:+postgres-rr mvcc-rc}; do
-        "$build/growth" queue 2 15 15 "$algorithm"
-    done
-}
-
 @test "a writer that starves at its begin keeps no commits in the certifier" {
     "$build/growth" memory 2 317 317 sqlite
 }

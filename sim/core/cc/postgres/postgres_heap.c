@@ -524,24 +524,3 @@ void postgres_heap_next_row(struct cc *cc, struct txn *txn, int64_t *key) {
         own->scanned_to = reached;
     }
 }
-
-/* A scan may skip rows (cc_ops.leap) only up to the first row that is charged for a dead index entry. A scan in
- * physical order may skip none. */
-int64_t postgres_heap_leap(struct cc *cc, struct txn *txn, int64_t from, int64_t to) {
-    const struct postgres_txn *own = postgres_txn_of(txn);
-    const struct postgres_dead *dead = dead_of(cc, txn->current.table);
-    int64_t paid = dead_below(dead, own->scanned_to);
-    if (own->page != NULL || dead_below(dead, from) != paid) {
-        return from;
-    }
-
-    while (from < to && dead_below(dead, to - 1) != paid) {
-        int64_t middle = from + (to - from) / 2;
-        if (dead_below(dead, middle) == paid) {
-            from = middle + 1;
-        } else {
-            to = middle;
-        }
-    }
-    return to;
-}

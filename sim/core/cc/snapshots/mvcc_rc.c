@@ -54,11 +54,6 @@ static enum cc_status mvcc_rc_read(struct cc *cc, struct txn *txn, struct row *r
     return CC_OK;
 }
 
-static int64_t mvcc_rc_leap(struct cc *cc, struct txn *txn, int64_t from, int64_t to) {
-    (void)txn;
-    return deadlock_counts_rows(deadlock_of(cc)) ? from : to;
-}
-
 static enum cc_status mvcc_rc_claim(struct cc *cc, struct txn *txn, struct row *row, enum change change,
                                     enum patience patience, struct version **base) {
     enum lock_mode mode = change == LOCK_SHARE ? MODE_S : MODE_X;
@@ -142,5 +137,4 @@ const struct cc_ops cc_mvcc_rc = {
     .timer = mvcc_rc_timer,
     .blockers = rowlock_blockers,
     .bounds_gap = lock_bounds_gap,
-    .leap = mvcc_rc_leap,
 };

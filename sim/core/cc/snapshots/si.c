@@ -44,11 +44,6 @@ static enum cc_status si_read(struct cc *cc, struct txn *txn, struct row *row, e
     return CC_OK;
 }
 
-static int64_t si_leap(struct cc *cc, struct txn *txn, int64_t from, int64_t to) {
-    (void)txn;
-    return deadlock_counts_rows(deadlock_of(cc)) ? from : to;
-}
-
 static enum cc_status si_claim(struct cc *cc, struct txn *txn, struct row *row, enum change change,
                                enum patience patience, struct version **base) {
     return rowlock_claim(cc, deadlock_of(cc), txn, row, change, patience, base);
@@ -107,5 +102,4 @@ const struct cc_ops cc_si = {
     .timer = si_timer,
     .blockers = rowlock_blockers,
     .bounds_gap = lock_bounds_gap,
-    .leap = si_leap,
 };

@@ -64,7 +64,6 @@ void tally_finish(struct world *world);
 /* ---- tally_versions.c ---- */
 void tally_versions(struct world *world); /* call when the number of versions may have changed */
 void tally_hops(struct world *world, uint32_t passed, bool is_scan);
-void tally_leap(struct world *world, uint64_t rows); /* tally_hops for rows of a scan that have no old version */
 void tally_versions_sample(struct world *world, struct run_sample *sample);
 void tally_versions_start(struct world *world);
 void tally_versions_finish(struct world *world);

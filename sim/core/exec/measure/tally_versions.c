@@ -33,11 +33,6 @@ void tally_hops(struct world *world, uint32_t passed, bool is_scan) {
     }
 }
 
-void tally_leap(struct world *world, uint64_t rows) {
-    world->versions.rows += rows;
-    world->versions.scan_rows += rows;
-}
-
 void tally_versions_start(struct world *world) {
     int64_t now_ns = world->agenda.now_ns;
     uint64_t stored = world->versions.stored.number;

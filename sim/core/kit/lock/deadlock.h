@@ -48,11 +48,6 @@ struct deadlock_options {
     int (*priority)(const struct cc *cc, const struct txn *txn);
 };
 
-/* Whether the choice of a victim depends on the number of entries in txn->rows. */
-static inline bool deadlock_counts_rows(const struct deadlock_options *options) {
-    return options->victim == VICTIM_LEAST_WORK;
-}
-
 extern const char *const deadlock_detect_choices[];
 extern const char *const deadlock_victim_choices[];
 extern const char *const deadlock_rollback_choices[];

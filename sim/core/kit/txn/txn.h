@@ -29,7 +29,6 @@
 #include "sim/core/store/place.h"
 #include "sim/core/store/reason.h"
 #include "sim/core/store/store.h"
-#include "sim/core/store/unmatched.h"
 
 enum txn_state { TXN_IDLE, TXN_ACTIVE, TXN_WAITING, TXN_SEALED };
 
@@ -302,7 +301,6 @@ static inline struct write *txn_add_write(struct txn *txn) {
 /* Creates a new version of `row` and adds it to `writes`. Links it above `base`; without `base` it stays private. */
 ALWAYS_INLINE void txn_write(struct txn *txn, struct store *store, struct row *row, struct version *base, int64_t value,
                              bool absent) {
-    unmatched_forget(row->table, row->key);
     if (base == &store->seen) {
         base = store_newest(store, row->table, row->key, row->record);
     }
