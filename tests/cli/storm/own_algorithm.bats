@@ -129,4 +129,7 @@ refuses() {
 
     CC='cc -DACT=raise(SIGSEGV)' run ! "$ccsim" trace --workload hot_row -a mine.c --no-plot
     [[ $output == *'crashed, probably because of a bug in mine.c'* ]]
+
+    CC='cc -DACT=raise(SIGSEGV)' run -3 "$ccsim" plan --workload hot_row -a mine.c --p99 100ms -o crashed
+    [[ $output == *'a worker crashed'*'replay: ccsim run'* ]]
 }
