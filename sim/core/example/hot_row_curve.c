@@ -1,5 +1,5 @@
 /* hot_row_curve.c - the smallest program on the core: optimistic control on a hot row, with 1 to 128 clients.
- * `make example` builds and runs it. The headers of the core are not a released interface. */
+ * `make example` builds and runs it. The headers of sim/core/exec are internal, and may change. */
 #include <stdio.h>
 
 #include "sim/core/base/assertion.h"
