@@ -10,7 +10,8 @@ setup() {
 
 # The steps that CHANGELOG.md gives for own algorithms and workloads.
 upgrade() {
-    sed -E -e 's/\b(mem|key_order|store)_expect/\1_prefetch/g' -e 's/_MOST\b/_MAX/g' -e '/^ *\.revision = /d'
+    sed -E -e 's/\b(mem|key_order|store)_expect/\1_prefetch/g' -e 's/_MOST\b/_MAX/g' -e '/^ *\.revision = /d' \
+        -e '/^ *\.leap = /d' -e '/^static .*_leap\(/,/^}/d'
 }
 
 compile() { gcc -std=c11 -D_GNU_SOURCE -I. -Wall -Wextra -Werror -fsyntax-only -x c -; }
