@@ -7,20 +7,16 @@
 #include "sim/experiments/run/runner.h"
 #include "tests/support/harness.h"
 
-#define CONFIG     "[experiment]\nalgorithm = 2pl\n[workload]\nname = hot_row\n[system]\nterminals = 1\n"
-#define CONFIG_0_7 CONFIG "keeps_cpu = no\n"
-#define CONFIG_0_8 CONFIG "keeps_cpu = yes\nshares_cpu_after = 1ms\n"
-#define ASSUMED    "[{\"kind\": \"default_costs\", \"severity\": \"note\", \"points\": [], \"sentence\": \"\"}]"
+#define CONFIG        "[experiment]\nalgorithm = 2pl\n[workload]\nname = hot_row\n[system]\nterminals = 1\n"
+#define EDITED_CONFIG CONFIG "keeps_cpu = yes\n"
 
-static void write_shard(const char *folder, uint32_t number, const char *config, const char *notes) {
-    struct journal_header header = {.build = 1,
-                                    .sweep = text_digest(0, config),
+static void write_shard(const char *folder, uint32_t number, const char *config) {
+    struct journal_header header = {.sweep = text_digest(0, config),
                                     .shard = {number, 3},
                                     .name = "shop",
                                     .command = "ccsim run shop",
                                     .config = config,
-                                    .columns = "commits",
-                                    .notes = notes};
+                                    .columns = "commits"};
     SCOPED_TEXT(path);
     SCOPED_TEXT(error);
     text_add(&path, "%s/", folder);
@@ -30,12 +26,12 @@ static void write_shard(const char *folder, uint32_t number, const char *config,
     journal_close(&journal);
 }
 
-/* Merges a new shard between two old ones, and returns the message. */
-static const char *merge(const char *notes) {
+/* Merges three shards, of which the second has an edited config. Returns the message. */
+static const char *merge(void) {
     const char *folder = test_directory();
-    write_shard(folder, 1, CONFIG_0_7, notes);
-    write_shard(folder, 2, CONFIG_0_8, notes);
-    write_shard(folder, 3, CONFIG_0_7, notes);
+    write_shard(folder, 1, CONFIG);
+    write_shard(folder, 2, EDITED_CONFIG);
+    write_shard(folder, 3, CONFIG);
 
     FILE *output = tmpfile();
     int terminal = dup(STDERR_FILENO);
@@ -53,23 +49,12 @@ static const char *merge(const char *notes) {
     return message;
 }
 
-static void only_shards_with_former_costs_are_repeated(void **state) {
-    (void)state;
-    const char *message = merge(ASSUMED);
-    assert_non_null(strstr(message, "runs-2-of-3.part: keeps_cpu"));
-    assert_non_null(strstr(message, "runs-1-of-3.part is from ccsim 0.7.0 or earlier, and the assumed costs"));
-    assert_non_null(strstr(message, "ccsim run shop --shard 1/3 -o "));
-    assert_null(strstr(message, "--shard 2/3"));
-    assert_non_null(strstr(message, "--shard 3/3"));
-}
-
 static void an_edited_config_repeats_all_shards(void **state) {
     (void)state;
-    const char *message = merge("");
-    assert_null(strstr(message, "assumed costs"));
+    const char *message = merge();
+    assert_non_null(strstr(message, "runs-2-of-3.part: keeps_cpu"));
     assert_non_null(strstr(message, "--shard 1/3"));
     assert_non_null(strstr(message, "--shard 2/3"));
 }
 
-TEST_GROUP(merge_configs, cmocka_unit_test(only_shards_with_former_costs_are_repeated),
-           cmocka_unit_test(an_edited_config_repeats_all_shards))
+TEST_GROUP(merge_configs, cmocka_unit_test(an_edited_config_repeats_all_shards))

@@ -110,14 +110,7 @@ merges_to_stored_runs() { # the last shard
     has_cells_of merged/runs.csv "$stored/${folder%shard}done/runs.csv"
     are_unchanged "$folder"
 
-    # The earliest shards name only the executable that wrote them, so their release is unknown.
-    named=$(jq -r .version merged/manifest.json)
-    echo "the manifest names the version $named"
-    if [[ $version == 0.* ]]; then
-        [ "$named" != "$present_version" ]
-    else
-        [ "$named" = "$version" ]
-    fi
+    [ "$(jq -r .version merged/manifest.json)" = "$version" ]
 }
 
 @test "the complete shards of one version merge to the stored numbers, and the manifest names that version" {
