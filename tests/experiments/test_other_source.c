@@ -150,6 +150,26 @@ static void a_merge_takes_the_runs_of_the_last_header_of_an_old_journal(void **s
     loaded_point_close(&loaded);
 }
 
+static void the_programs_of_an_old_release_count_as_one(void **state) {
+    (void)state;
+    static const char source_of_1_4_0[] = "8f1faac70cf77f2ff24a3e9abeb2c5dd52e7b396c39a27388ba7114cd2077ef5";
+    SCOPED_TEXT(small);
+    SCOPED_TEXT(large);
+    add_header(text_digest(5000000, source_of_1_4_0) | 1, 1, "", &small);
+    add_header(text_digest(9000000, source_of_1_4_0) | 1, 1, "", &large);
+    write_file("runs-1-of-2.part", small.bytes);
+    write_file("runs-2-of-2.part", large.bytes);
+
+    struct journals parts = {0};
+    SCOPED_TEXT(error);
+    assert_true(journal_read_folder(folder, NULL, &parts, &error));
+    assert_string_equal(parts.items[0].header.version, "1.4.0");
+    assert_int_equal(parts.items[0].header.build, parts.items[1].header.build);
+    journal_close(&parts.items[0]);
+    journal_close(&parts.items[1]);
+    vector_free(&parts);
+}
+
 /* ---- Tables and plans ---- */
 
 static void add_manifest(const char *source, struct text *out) {
@@ -213,6 +233,7 @@ static void the_plan_of_another_version_is_set_aside(void **state) {
 #define WITH_FOLDER(test) cmocka_unit_test_setup(test, make_folder)
 TEST_GROUP(other_source, WITH_FOLDER(a_run_uses_only_the_journals_of_its_source),
            WITH_FOLDER(a_merge_takes_the_runs_of_the_last_header_of_an_old_journal),
+           WITH_FOLDER(the_programs_of_an_old_release_count_as_one),
            WITH_FOLDER(the_results_of_another_source_are_set_aside),
            WITH_FOLDER(a_manifest_names_the_program_that_computed_the_runs),
            WITH_FOLDER(the_plan_of_another_version_is_set_aside))

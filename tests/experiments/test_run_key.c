@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "sim/experiments/config/catalog.h"
+#include "sim/experiments/config/own_file.h"
 #include "sim/experiments/run/runner_private.h"
 #include "sim/experiments/sweep/sweep_sql.h"
 #include "tests/support/harness.h"
@@ -123,5 +124,20 @@ static void the_options_of_each_workload_count(void **state) {
     assert_int_equal(walk(SQL, "postgres", "workload", workload_find("sql")->options), 2);
 }
 
-TEST_GROUP(run_key, cmocka_unit_test(the_general_options_count), cmocka_unit_test(the_options_of_each_algorithm_count),
+static void the_source_of_an_own_algorithm_counts(void **state) {
+    (void)state;
+    struct experiment *experiment = load(BANK, "2pl", NULL);
+    struct own_file file = {.revision = "first"};
+    struct cc_ops own = *cc_find("2pl");
+    own.file = &file;
+    experiment->candidates.items[0].spec.algorithm = &own;
+
+    uint64_t first_key = experiment_run_key(experiment, 0, 1);
+    file.revision = "edited";
+    assert_int_not_equal(experiment_run_key(experiment, 0, 1), first_key);
+    experiment_free(experiment);
+}
+
+TEST_GROUP(run_key, cmocka_unit_test(the_source_of_an_own_algorithm_counts),
+           cmocka_unit_test(the_general_options_count), cmocka_unit_test(the_options_of_each_algorithm_count),
            cmocka_unit_test(the_options_of_each_workload_count))
