@@ -160,7 +160,6 @@ static void each_run_keeps_its_kind_and_writer(void **state) {
         assert_string_equal(text_string(&entry.outcome), awkward);
         assert_string_equal(text_string(&entry.kind), kinds[i]);
         assert_string_equal(entry.writer->columns, headers[i].columns);
-        assert_int_equal(entry.writer->sweep, headers[i].sweep);
     }
     assert_false(journal_find(&journal, 1, 2, &entry));
     journal_entry_free(&entry);

@@ -11,6 +11,8 @@
 #include "sim/system/picture/picture.h"
 #include "tests/support/loaded_point.h"
 
+#define FIXED  "run_length\\_=\\_fixed"
+#define AUTO   "run_length\\_=\\_auto"
 #define CONFIG "[experiment]\nalgorithm = 2pl\n[system]\nterminals = 1\n[workload]\nname = bank\n"
 
 static char folder[4200];
@@ -57,9 +59,9 @@ static void add_line(const struct text *fields, struct text *journal) {
 }
 
 /* `last_fields` are the own algorithms, and then the version and the source if the format has them. */
-static void add_header(uint64_t build, uint64_t sweep, const char *last_fields, struct text *journal) {
+static void add_header(uint64_t build, const char *config, const char *last_fields, struct text *journal) {
     SCOPED_TEXT(fields);
-    text_add(&fields, "header %016" PRIx64 " %016" PRIx64 " 0/0 name command config commits\\n    %s", build, sweep,
+    text_add(&fields, "header %016" PRIx64 " %016d 0/0 name command %s commits\\n    %s", build, 0, config,
              last_fields);
     add_line(&fields, journal);
 }
@@ -87,9 +89,9 @@ static void a_run_uses_only_the_journals_of_its_source(void **state) {
     (void)state;
     SCOPED_TEXT(foreign);
     SCOPED_TEXT(own);
-    add_header(journal_build() + 2, 1, " 9.0.0 source", &foreign);
+    add_header(journal_build() + 2, FIXED, " 9.0.0 source", &foreign);
     add_run(1, 7, "", &foreign);
-    add_header(journal_build(), 1, " 9.0.0 source", &own);
+    add_header(journal_build(), FIXED, " 9.0.0 source", &own);
     add_run(2, 8, "", &own);
     write_file(".runs.part", foreign.bytes);
     write_file("runs-1-of-2.part", foreign.bytes);
@@ -115,22 +117,20 @@ static void a_run_uses_only_the_journals_of_its_source(void **state) {
 
 static void a_merge_takes_the_runs_of_the_last_header_of_an_old_journal(void **state) {
     (void)state;
-    enum { EARLIER_BUILD = 3, BUILD = 5, FIRST_CONFIG = 1, SECOND_CONFIG = 2 };
+    enum { EARLIER_BUILD = 3, BUILD = 5 };
     SCOPED_TEXT(journal);
-    add_header(EARLIER_BUILD, FIRST_CONFIG, "", &journal);
+    add_header(EARLIER_BUILD, FIXED, "", &journal);
     add_run(1, 1, "", &journal);
-    add_header(BUILD, SECOND_CONFIG, "aaaa", &journal);
-    add_run(2, 2, "", &journal);
+    add_header(BUILD, AUTO, "aaaa", &journal);
     add_run(3, 3, "run_length=3", &journal);
+    add_run(6, 6, "run_length=3", &journal);
+    add_header(BUILD, "seed\\n" FIXED, "aaaa", &journal);
+    add_run(2, 2, "", &journal);
     add_run(4, 4, "algorithm.mine=file-aaaa", &journal);
     add_run(5, 5, "algorithm.mine=file-aaaa", &journal);
-    add_header(BUILD, FIRST_CONFIG, "bbbb", &journal);
+    add_header(BUILD, FIXED, "bbbb", &journal);
     add_run(3, 6, "", &journal);
     add_run(4, 7, "algorithm.mine=file-bbbb,crowd=1", &journal);
-    add_run(6, 8, "", &journal);
-    add_header(BUILD, SECOND_CONFIG, "bbbb", &journal);
-    add_run(6, 9, "run_length=3", &journal);
-    add_header(BUILD, FIRST_CONFIG, "bbbb", &journal);
     write_file(".runs.part", journal.bytes);
 
     struct loaded_point loaded;
@@ -144,7 +144,7 @@ static void a_merge_takes_the_runs_of_the_last_header_of_an_old_journal(void **s
     assert_int_equal(commits_of(&runner, 3), 6);
     assert_int_equal(commits_of(&runner, 4), 7);
     assert_int_equal(commits_of(&runner, 5), 0); /* the user has changed the algorithm since */
-    assert_int_equal(commits_of(&runner, 6), 8);
+    assert_int_equal(commits_of(&runner, 6), 0); /* it has only an automatic length */
     assert_int_equal(runner_key(&runner, 0, 1), experiment_run_key_without_switches(loaded.experiment, 0, 1));
     runner_end(&runner);
     loaded_point_close(&loaded);
@@ -155,8 +155,8 @@ static void the_programs_of_an_old_release_count_as_one(void **state) {
     static const char source_of_1_4_0[] = "8f1faac70cf77f2ff24a3e9abeb2c5dd52e7b396c39a27388ba7114cd2077ef5";
     SCOPED_TEXT(small);
     SCOPED_TEXT(large);
-    add_header(text_digest(5000000, source_of_1_4_0) | 1, 1, "", &small);
-    add_header(text_digest(9000000, source_of_1_4_0) | 1, 1, "", &large);
+    add_header(text_digest(5000000, source_of_1_4_0) | 1, FIXED, "", &small);
+    add_header(text_digest(9000000, source_of_1_4_0) | 1, FIXED, "", &large);
     write_file("runs-1-of-2.part", small.bytes);
     write_file("runs-2-of-2.part", large.bytes);
 

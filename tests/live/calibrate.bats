@@ -9,7 +9,8 @@ setup_file() { start_server postgres; }
     counter app.sql
     # On a busy machine, a very short run may have no commit.
     for seconds in 1 30 120; do
-        run --separate-stderr "$ccsim" calibrate app.sql --on "$url" --seconds $seconds -o app.ini --json
+        cp "$root/tests/cli/stored/pgbench_1.4.0.ini" app.ini
+    run --separate-stderr "$ccsim" calibrate app.sql --on "$url" --seconds $seconds -o app.ini --json
         [ "$status" -eq 1 ] || break
     done
     [ "$status" -eq 0 ]
@@ -17,6 +18,7 @@ setup_file() { start_server postgres; }
     jq -nr --arg heading calibrate --rawfile page "$root/docs/lookup/json.md" -f "$root/tests/cli/json_shape.jq" answer | diff /dev/null -
     [ "$(jq -r .file answer)" = app.ini ]
     jq -j .config answer | cmp - app.ini
+    cmp "$root/tests/cli/stored/pgbench_1.4.0.ini" set-aside/1/app.ini
     grep 'fitted_to = .* 1, 8 and 32 clients' app.ini
     grep ^postgres,hot,32, results/app/calibration/probes.csv
     grep -x 'transaction_isolation=read committed' results/app/calibration/settings.txt

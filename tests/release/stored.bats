@@ -154,6 +154,33 @@ is_refused_as_mixed() {
     is_refused_as_mixed
 }
 
+@test "a shard that two earlier versions wrote names both" {
+    enter 1.4.0
+    cat "$BATS_TEST_DIRNAME"/1.3.0/shard/runs-1-of-3.part <(head -n 1 shard/runs-1-of-3.part) >continued
+    mv continued shard/runs-1-of-3.part
+    is_refused_as_mixed
+    [[ $output == *' began '*'version 1.4.0 continued'* ]]
+}
+
+@test "a repeated merge of stored shards sets nothing aside" {
+    enter 1.4.0
+    merge shard
+    merge shard
+    [ ! -e merged/set-aside ]
+}
+
+@test "a new trace sets that of another version aside" {
+    cd "$BATS_TEST_TMPDIR"
+    trace() { "$ccsim" trace --workload hot_row -a 2pl -c 2 --no-plot -o out; }
+    trace && trace
+    [ ! -e out/set-aside ]
+    jq 'del(.version)' out/trace.json >earlier.json
+    cp earlier.json out/trace.json
+    trace
+    cmp earlier.json out/set-aside/1/trace.json
+    cmp out/trace.csv out/set-aside/1/trace.csv
+}
+
 @test "a stored shard merges with new shards only after it is computed again, and is then set aside" {
     computes_again() {
         ! is_own_version || return 0

@@ -1,4 +1,5 @@
 /* timeline_folder.c - writes and reads trace.json, and draws the pictures of a trace folder. */
+#include <errno.h>
 #include <jansson.h>
 #include <string.h>
 #include <sys/param.h>
@@ -106,10 +107,35 @@ static void add_view_json(const struct timeline_run *runs, size_t count, const s
         json_array_append_new(further, panel);
     }
     json_object_set_new(root, "further_panels", further);
+    json_object_set_new(root, "version", json_string(release_version));
 
     jsonout_add(root, JSON_INDENT(2), out);
     text_add(out, "\n");
     json_decref(root);
+}
+
+/* This version may not be able to compute the stored trace again. `ccsim plot` draws its pictures from the two files. */
+static bool set_aside_other_version(const char *folder) {
+    SCOPED_TEXT(view);
+    SCOPED_TEXT(table);
+    text_add(&view, "%s/trace.json", folder);
+    text_add(&table, "%s/trace.csv", folder);
+    json_t *root = json_load_file(view.bytes, 0, NULL);
+    const char *version = json_string_value(json_object_get(root, "version"));
+    bool is_foreign = root != NULL && (version == NULL || strcmp(version, release_version) != 0);
+    json_decref(root);
+    if (!is_foreign) {
+        return true;
+    }
+
+    SCOPED_TEXT(place);
+    bool has_table = outfile_exists(folder, "trace.csv");
+    if ((has_table && !outfile_set_aside(table.bytes, &place)) || !outfile_set_aside(view.bytes, &place)) {
+        fprintf(stderr, "ccsim: %s: cannot set the trace of another version aside: %s\n", folder, strerror(errno));
+        return false;
+    }
+    fprintf(stderr, "ccsim: the trace of another version was moved to %s.\n", place.bytes);
+    return true;
 }
 
 bool timeline_store(const struct timeline_run *runs, size_t count, const struct timeline_words *words,
@@ -118,7 +144,8 @@ bool timeline_store(const struct timeline_run *runs, size_t count, const struct 
     SCOPED_TEXT(json);
     timeline_csv(runs, count, &csv);
     add_view_json(runs, count, words, &json);
-    return picture_write(folder, "trace.csv", &csv) && picture_write(folder, "trace.json", &json);
+    return set_aside_other_version(folder) && picture_write(folder, "trace.csv", &csv) &&
+           picture_write(folder, "trace.json", &json);
 }
 
 /* Returns NULL if the array has no such item. The file of an earlier release may lack the whole array. */

@@ -2,6 +2,9 @@
 
 #include <string.h>
 
+#include "sim/core/base/memory.h"
+#include "sim/core/base/text/text.h"
+
 /* These releases stored text_digest(the size of the program, source) | 1 as their build. */
 static const struct old_release by_source[] = {
     {"0.6.0", "e36a194d62ed5c7bb208f6b2a6b11b8cb0f2e6f5564febcc2f7d348091f81a8a"},
@@ -60,6 +63,22 @@ const struct old_release *old_journal_release(uint64_t build, const char *config
         }
     }
     return NULL;
+}
+
+uint64_t old_journal_switches(const char *config) {
+    static const char *const keys[] = {"run_length ", "always_flushes ", "setup_timeout "};
+    uint64_t digest = 0;
+    char *copy = mem_string(config);
+    for (char *rest = copy; rest != NULL;) {
+        const char *line = strsep(&rest, "\n");
+        for (size_t i = 0; i < sizeof keys / sizeof *keys; i++) {
+            if (strstr(line, keys[i]) != NULL) {
+                digest = text_digest(digest, line);
+            }
+        }
+    }
+    mem_free(copy);
+    return digest;
 }
 
 bool old_journal_is_outdated(const char *revision, const char *own_algorithms) {

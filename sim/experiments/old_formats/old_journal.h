@@ -16,6 +16,10 @@ struct old_release {
 /* Returns the release that wrote a header with these two fields. Returns NULL if its source was changed. */
 const struct old_release *old_journal_release(uint64_t build, const char *config);
 
+/* Returns a digest of the settings that the keys lack, from the config of a header. Runs with the same key differ if the
+ * digests of their headers do. */
+uint64_t old_journal_switches(const char *config);
+
 /* Whether the run came from another state of a user's algorithm than `own_algorithms`, a field of the header, describes. */
 bool old_journal_is_outdated(const char *revision, const char *own_algorithms);
 
