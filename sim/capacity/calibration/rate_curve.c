@@ -39,7 +39,7 @@ void rate_curve_plan(struct rate_curve *curve, enum rate_kind kind, int64_t clie
 }
 
 static void add_probe_config(enum rate_kind kind, const char *server, struct text *out) {
-    text_add(out, "[cost]\nround_trip = 0\n"); /* turns the assumed costs off, because the fit finds all costs */
+    text_add(out, "defaults = none\n"); /* the fit finds all costs */
     text_add(out,
              "[experiment]\nalgorithm = %s\n" RATE_SYSTEM RATE_LOG "terminals = 1\n[workload]\nname = sql\n[sql]\n"
              "CREATE TABLE probe (id int PRIMARY KEY, n bigint NOT NULL);\nINSERT INTO probe VALUES (1, 0)",
