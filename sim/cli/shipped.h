@@ -1,5 +1,5 @@
 /* shipped.h - finds the experiments and schedules that come with ccsim. They are found relative to the program, so an
- * installation can be moved. A file's name without its folder and extension identifies it: hot_row, last_seat.
+ * installation can be moved. A file's name without its folder and extension identifies it: thrashing, last_seat.
  * The name of an SQL example keeps its extension: last_seat.sql. */
 #ifndef CCSIM_CLI_SHIPPED_H
 #define CCSIM_CLI_SHIPPED_H

@@ -5,7 +5,7 @@
  *   mean        E S = 9 ms, E S^2 = 8 + 81 = 89 ms^2; response E S + L E S^2 / (2 (1 - L E S))  (Pollaczek, Khinchine)
  *   percentile  P(response > t) = C M(h) e^(-h t) for all but small t, where M(h) = e^h (1 - h)^-8 is the transform of S,
  *               h solves L (M(h) - 1) = h, and C = (1 - L E S) / (L M'(h) - 1)  (Cramer, Lundberg)
- * and at most 1 / E S = 111.1 a second. Prices are those of configs/hot_row.ini. */
+ * and at most 1 / E S = 111.1 a second. Prices are those of tests/configs/six_on_hot_row.ini. */
 #include <jansson.h>
 #include <math.h>
 #include <stdio.h>

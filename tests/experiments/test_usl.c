@@ -75,7 +75,7 @@ static void what_cannot_be_fitted_is_refused(void **state) {
     assert_true(!usl_fit(nothing, 5, &fit));
 }
 
-/* Optimistic control on 8 CPUs (configs/hot_row.ini): no law of this shape passes through it. */
+/* Optimistic control on 8 CPUs (tests/configs/six_on_hot_row.ini): no law of this shape passes through it. */
 static void a_collapse_has_another_shape(void **state) {
     (void)state;
     static const struct usl_point points[] = {{1, 111}, {2, 122}, {4, 134}, {8, 148},

@@ -1,5 +1,5 @@
 /* The hot row: closed forms with an application time d between reading and writing it, and the numbers of
- * configs/hot_row.ini. All with prompt retry on the same row. */
+ * tests/configs/six_on_hot_row.ini. All with prompt retry on the same row. */
 #include "tests/support/runs.h"
 
 static int seconds(void) { return test_long() ? 400 : 150; }
@@ -89,7 +89,7 @@ static void no_protection_loses_all_but_one(void **state) {
     }
 }
 
-/* configs/hot_row.ini: 8 CPUs, 8 accesses of exp(1 ms), the first the hot row, log force 1 ms. Locking: 1/(8 x 1 ms + 1
+/* tests/configs/six_on_hot_row.ini: 8 CPUs, 8 accesses of exp(1 ms), the first the hot row, log force 1 ms. Locking: 1/(8 x 1 ms + 1
  * ms) at every N; serial validation falls like C/N once N exceeds the CPUs. */
 static void the_collapse(void **state) {
     (void)state;

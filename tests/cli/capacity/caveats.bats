@@ -23,7 +23,7 @@ simulate() {
 
 @test "report prints the table of run with all extra columns, also if a point is missing" {
     export COLUMNS=200
-    "$ccsim" run hot_row --no-plot -j1 -o out --set 'experiment.algorithm=2pl si' --set system.cpus=1 \
+    "$ccsim" run "$root/tests/configs/six_on_hot_row.ini" --no-plot -j1 -o out --set 'experiment.algorithm=2pl si' --set system.cpus=1 \
         --set 'system.terminals=1 2 16' --set=experiment.{compare=2pl,measured_clients=2,duration=1s,replications=2} >table
     "$ccsim" report out --table text >again
     for word in range calibrated untested against 'nearly all commits'; do grep "$word" again; done

@@ -60,7 +60,7 @@ near() { jq -en "input | $1 | debug | (. / ($2) - 1 | fabs) < ${3:-0.01}"; } # F
 }
 
 @test "the best pool is found between the doubled sizes, and is the smallest of equal ones" {
-    plan "$root/configs/hot_row.ini" --set 'algorithm=2pl occ' --set system.terminals=16 --set system.cpus=6 \
+    plan "$root/tests/configs/six_on_hot_row.ini" --set 'algorithm=2pl occ' --set system.terminals=16 --set system.cpus=6 \
         --set experiment.warmup=1s --set experiment.duration=10s --set experiment.replications=2 \
         --vary system.mpl --slo 'response_mean_ms < 2000' | jq -en 'input | [.answers[].value] == [1, 6] and (.best | test("^occ"))'
 }
@@ -94,7 +94,7 @@ near() { jq -en "input | $1 | debug | (. / ($2) - 1 | fabs) < ${3:-0.01}"; } # F
 }
 
 @test "values that the workload rejects are skipped without a message" {
-    plan "$root/configs/hot_row.ini" --only algorithm=2pl --set system.terminals=1 --set experiment.replications=1 \
+    plan "$root/tests/configs/six_on_hot_row.ini" --only algorithm=2pl --set system.terminals=1 --set experiment.replications=1 \
         --vary workload.rows --from 1 --to 16 --slo 'throughput_tps > 1' >out 2>errors
     jq -e '.complete and .answers[0].value >= 7' out
     [ ! -s errors ]

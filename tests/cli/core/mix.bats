@@ -25,7 +25,7 @@ short() { "$ccsim" run "$configs/$1" --quiet --no-plot --fresh -o out --set expe
 }
 
 @test "seats: read committed oversells, snapshots do not" {
-    short mix/seats.ini --set experiment.duration=500ms
+    short mix/seats_mix.ini --set experiment.duration=500ms
     [ "$(mlr --icsv --onidx --ofs : cut -o -f algorithm,audit out/runs.csv | tr '\n' ' ')" = "mvcc-rc:broken si:ok ssi:ok 2pl:ok " ]
 }
 

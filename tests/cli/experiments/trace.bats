@@ -133,7 +133,7 @@ bars() { awk -F, -v end="$2" '$4 ~ /^(useful|aborted|unknown)$/ && $5 < end { pr
 
 @test "a cause has one colour in the timeline, in any stack and on the page" {
     "$ccsim" trace --workload hot_row -a 2pl,occ -o out --no-plot
-    "$ccsim" run hot_row -a 2pl,occ -c 8 -T 1 --set restart.delay=5ms -o out -q \
+    "$ccsim" run "$root/tests/configs/six_on_hot_row.ini" -a 2pl,occ -c 8 -T 1 --set restart.delay=5ms -o out -q \
         --set 'figure.time.y=time_lock_wait_ms time_restart_ms time_aborted_ms' --set 'figure.time.names=2pl: Locks'
     colour() { sed -n "s/.*rgb '\(#[0-9a-f]*\)' title '$1'.*/\1/p" out/timeline.gp; }
     for cause in 'lock wait' 'retry delay' 'aborted work'; do

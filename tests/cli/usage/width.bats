@@ -7,7 +7,7 @@ widest() { LC_ALL=C.UTF-8 wc -L <"$1"; }
 decimals() { grep -oE '[0-9]+\.[0-9]+[%*]?' "$1" | sort; }
 
 hot_row() {
-    "$ccsim" run "$root/configs/hot_row.ini" --no-plot -o out --set experiment.duration=1s --set experiment.warmup=1s \
+    "$ccsim" run "$root/tests/configs/six_on_hot_row.ini" --no-plot -o out --set experiment.duration=1s --set experiment.warmup=1s \
         --set experiment.replications=2 --set 'system.terminals=2 16' "$@"
 }
 
