@@ -34,8 +34,9 @@ extern const char shipped_missing[];
 /* Finds a file by any of its spellings: pool, pool.ini or configs/plan/pool.ini. Returns NULL if there is none. */
 const struct shipped_file *shipped_find(const struct shipped_list *list, const char *word);
 
-/* Returns the name in the list that is most similar to `word`, or NULL if none is similar. */
-const char *shipped_nearest(const struct shipped_list *list, const char *word);
+/* Returns the name in the list that is most similar to `word`, or NULL if none is similar. If `kinds` includes
+ * experiments, the names of the workloads count too. */
+const char *shipped_nearest(const struct shipped_list *list, unsigned kinds, const char *word);
 
 /* Returns the path to read for a command's argument. The user's file WORD comes first, then the user's WORD.ini or
  * WORD.txt, then the shipped file. An unknown name is a usage error. Anything else, such as `-`, a written schedule or
