@@ -141,7 +141,7 @@ own_picture() { gnuplot -d -e "set terminal $1; set output '$2'; plot x"; }
     linked h.txt one --history h.txt
     linked p.html "$ccsim" run one.ini --html p.html
     linked p.html "$ccsim" play 'r1(x) c1' --html p.html
-    linked hot_row.ini "$ccsim" copy hot_row
+    linked zipf.ini "$ccsim" copy zipf
 }
 
 @test "an edited table is set aside" {
