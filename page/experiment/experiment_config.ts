@@ -1,109 +1,111 @@
-// experiment_config.ts - reads and changes single values in the text of a config, and keeps its comments and layout.
-// The simulator alone decides whether a config is valid.
+// experiment_config.ts - changes single values in the text of a config, and keeps its comments and layout.
+// The simulator reads the text. It tells each key's value, and the line that sets the key.
+import type { Key, Simulator } from "../runtime/simulator";
 
-export interface Entry {
-  /** The section and the key, in lower case. */
-  section: string;
-  key: string;
-  value: string;
-  /** The first and the last line of the entry, from 0. */
-  first: number;
-  last: number;
-}
-
-const HEADER = /^\s*\[([^\]]*)\]/;
-// The groups are the key, the sign, the value and the comment.
-const ASSIGNMENT = /^([^=:]+)([=:](?:\s(?![;#]))*)(.*?)(\s+[;#].*|\s*)$/;
-const NO_CONTENT = /^\s*([;#]|$)/;
+// The groups are the key with its sign, the value and the comment.
+const ASSIGNMENT = /^([^=:]+[=:](?:\s(?![;#]))*)(.*?)(\s+[;#].*|\s*)$/;
 
 const linesOf = (text: string) => text.split(/\r\n|\r|\n/);
-const sectionOf = (line: string) => HEADER.exec(line)?.[1]?.trim().toLowerCase();
-const unquote = (value: string) => value.trim().replace(/^["'“‘](.*)["'”’]$/, "$1");
+const hasContent = (line: string) => !/^\s*([;#]|$)/.test(line);
 
-export function entriesOf(text: string): Entry[] {
-  const entries: Entry[] = [];
-  let section = "";
-  let open: Entry | undefined;
-
-  linesOf(text).forEach((line, index) => {
-    if (NO_CONTENT.test(line)) return;
-    const header = sectionOf(line);
-    const [, key, , value = ""] = ASSIGNMENT.exec(line) ?? [];
-    if (header !== undefined) {
-      section = header;
-      open = undefined;
-    } else if (open && /^\s/.test(line)) {
-      open.value = `${open.value} ${line.replace(/\s[;#].*/, "").trim()}`.trim();
-      open.last = index;
-    } else if (key !== undefined) {
-      open = { section, key: key.trim().toLowerCase(), value: unquote(value), first: index, last: index };
-      entries.push(open);
-    }
-  });
-  return entries;
+/** The number of lines of the entry at this index. Indented lines continue its value. */
+function lengthOfEntry(lines: string[], first: number): number {
+  let length = 1;
+  for (const [index, line] of lines.slice(first + 1).entries()) {
+    if (!hasContent(line)) continue;
+    if (!/^\s/.test(line)) break;
+    length = index + 2;
+  }
+  return length;
 }
 
-/** Splits `sweep.system.cpus` into `sweep` and `system.cpus`. */
-function splitName(name: string): [section: string, key: string] {
-  const dot = name.indexOf(".");
-  return [name.slice(0, dot), name.slice(dot + 1)];
-}
-
-function findEntry(text: string, name: string): Entry | undefined {
-  const [section, key] = splitName(name);
-  return entriesOf(text).find((entry) => entry.section === section && entry.key === key);
-}
-
-/** Returns the value of `section.key`, if the config sets it. */
-export function readValue(text: string, name: string): string | undefined {
-  return findEntry(text, name)?.value;
-}
-
-/** Sets `section.key`. Adds the key and the section if they are missing. */
-export function writeValue(text: string, name: string, value: string): string {
+/** Adds the line to those without a section. If there are none, it follows the opening comments. */
+function addLine(text: string, added: string): string {
   const lines = linesOf(text);
-  const entry = findEntry(text, name);
-  if (entry) {
-    const [, key = "", sign = "", old = "", comment = ""] = ASSIGNMENT.exec(lines[entry.first] ?? "") ?? [];
-    const padded = comment.trim() ? value.padEnd(old.length) + comment : value;
-    lines.splice(entry.first, entry.last - entry.first + 1, key + sign + padded);
-    return lines.join("\n");
+  const header = lines.findIndex((line) => /^\s*\[/.test(line));
+  const last = (header < 0 ? lines : lines.slice(0, header)).map(hasContent).lastIndexOf(true);
+  if (last >= 0) lines.splice(last + 1, 0, added);
+  else if (header >= 0) lines.splice(header, 0, added, "");
+  else lines.push(added);
+  return lines.join("\n");
+}
+
+export class Config {
+  private listed: Key[] | undefined;
+
+  constructor(
+    private readonly simulator: Simulator,
+    readonly text: string,
+  ) {}
+
+  get keys(): Key[] {
+    return (this.listed ??= this.simulator.keys(this.text));
   }
 
-  const [section, key] = splitName(name);
-  const header = lines.findIndex((line) => sectionOf(line) === section);
-  if (header < 0) return `${lines.join("\n").trimEnd()}\n\n[${section}]\n${key} = ${value}\n`;
+  /** `name` is a full name, such as "system.cpus". */
+  find(name: string): Key | undefined {
+    return this.keys.find((key) => key.name === name);
+  }
 
-  const previous = entriesOf(text)
-    .filter((other) => other.section === section)
-    .at(-1);
-  lines.splice((previous?.last ?? header) + 1, 0, `${key} = ${value}`);
-  return lines.join("\n");
+  get workload(): string {
+    return this.find("workload.name")?.value ?? "";
+  }
+
+  get algorithms(): string[] {
+    return this.find("experiment.algorithm")?.value.match(/[^\s,]+/g) ?? [];
+  }
+
+  /** The names of the sections `[algorithm NAME]`. */
+  get variants(): string[] {
+    return this.keys.flatMap(({ name }) => /^algorithm\.([^.]+)\.type$/.exec(name)?.[1] ?? []);
+  }
+
+  /** The lines that set this key of a figure. */
+  figureKeys(key: string): Key[] {
+    return this.keys.filter(({ name, line }) => line > 0 && name.startsWith("figure.") && name.endsWith(`.${key}`));
+  }
+
+  /** Changes the line that sets the key, or adds one. */
+  with(name: string, value: string): Config {
+    const { word = name, line = 0 } = this.find(name) ?? {};
+    if (line === 0) return new Config(this.simulator, addLine(this.text, `${word} = ${value}`));
+
+    const [, start = "", old = "", comment = ""] = ASSIGNMENT.exec(linesOf(this.text)[line - 1] ?? "") ?? [];
+    const padded = comment.trim() ? value.padEnd(old.length) + comment : value;
+    return this.replaceEntry(line, start + padded);
+  }
+
+  /** Removes the line that sets the key. */
+  without(name: string): Config {
+    const line = this.find(name)?.line;
+    return line ? this.replaceEntry(line) : this;
+  }
+
+  private replaceEntry(line: number, ...replacement: string[]): Config {
+    const lines = linesOf(this.text);
+    lines.splice(line - 1, lengthOfEntry(lines, line - 1), ...replacement);
+    return new Config(this.simulator, lines.join("\n"));
+  }
 }
 
-export function removeEntries(text: string, matches: (entry: Entry) => boolean): string {
-  const lines = linesOf(text);
-  for (const { first, last } of entriesOf(text).filter(matches).reverse()) lines.splice(first, last - first + 1);
-  return lines.join("\n");
+/** A link or a lesson must open, even if the simulator asks for its `defaults`. Without that key, it has none. */
+export function openable(simulator: Simulator, text: string): string {
+  if (simulator.open(text).experiment) return text;
+  const answered = addLine(text, "defaults = none");
+  return simulator.open(answered).experiment ? answered : text;
 }
 
-/** Describes how the config `before` differs from `after`: "cpus = 8". */
-export function differencesOf(before: string, after: string): string[] {
-  const valuesOf = (text: string) =>
-    new Map(entriesOf(text).map(({ section, key, value }) => [`${section}.${key}`, value]));
-  const [old, current] = [valuesOf(before), valuesOf(after)];
+/** Describes how the lines of the config `before` differ from those of `after`: "cpus = 8". */
+export function differencesOf(before: Config, after: Config): string[] {
+  const written = [...before.keys, ...after.keys].filter(({ name, line }) => line > 0 && !name.endsWith(".finding"));
 
-  return [...new Set([...old.keys(), ...current.keys()])]
-    .filter((name) => old.get(name) !== current.get(name) && !name.endsWith(".finding"))
+  return [...new Set(written.map(({ name }) => name))]
+    .filter((name) => before.find(name)?.value !== after.find(name)?.value)
     .map((name) => {
-      const key = name.slice(name.lastIndexOf(".") + 1);
-      return old.has(name) ? `${key} = ${old.get(name) ?? ""}` : `the default ${key}`;
+      const old = before.find(name);
+      const word = (old ?? after.find(name))?.word.replace(/.*\./, "") ?? "";
+      return old ? `${word} = ${old.value}` : `the default ${word}`;
     });
-}
-
-/** Returns the names of the sections `[algorithm NAME]`. */
-export function variantsOf(text: string): string[] {
-  return linesOf(text).flatMap((line) => /^\s*\[\s*algorithm\s+([^\]\s]+)/i.exec(line)?.[1] ?? []);
 }
 
 /** Returns the offsets at which a line (from 1) starts and ends. */

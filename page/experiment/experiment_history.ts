@@ -2,12 +2,11 @@
 import { type Chart, curvesOf } from "../chart/chart";
 import { type Curves, keepAxes } from "../chart/chart_curves";
 import type { Figure } from "../runtime/simulator";
-import { differencesOf } from "./experiment_config";
-import { workloadOf } from "./experiment_settings";
+import { type Config, differencesOf } from "./experiment_config";
 
 /** An experiment that has results. */
 export interface Run {
-  config: string;
+  config: Config;
   chartOf: (figure: Figure) => Chart;
   figures: Figure[];
 }
@@ -28,9 +27,9 @@ export class History {
   }
 
   /** An experiment begins. Another workload begins a new history. */
-  begin(config: string): void {
-    if (this.finished?.config !== config) this.previous = this.finished;
-    if (this.finished && workloadOf(this.finished.config) !== workloadOf(config)) {
+  begin(config: Config): void {
+    if (this.finished?.config.text !== config.text) this.previous = this.finished;
+    if (this.finished && this.finished.config.workload !== config.workload) {
       this.finished = undefined;
       this.clear();
     }

@@ -1,5 +1,4 @@
 // experiment_tab.ts - the experiment outside a lesson, with an address that follows the edits.
-import { presets } from "../runtime/embedded";
 import type { Simulator } from "../runtime/simulator";
 import { experimentAddress } from "../ui/address";
 import { el } from "../ui/dom";
@@ -24,7 +23,7 @@ export class ExperimentTab implements View {
       if (this.element.isConnected) this.showAddress();
     };
 
-    this.usual = handout ?? presetOf(presets, "hot_row");
+    this.usual = handout ?? presetOf("hot_row");
     this.view = new ExperimentView(simulator, linked ?? this.usual, { isGiven: handout !== undefined, onOpen });
     this.element = this.view.element;
 

@@ -15,7 +15,6 @@ declare const EMBEDDED_LESSONS: NamedText[];
 declare const EMBEDDED_SCHEDULES: NamedText[];
 declare const EMBEDDED_SQL: NamedText[];
 declare const EMBEDDED_LECTURES: NamedText[];
-declare const EMBEDDED_PRESETS: NamedText[];
 declare const EMBEDDED_LICENCES: (NamedText & { licence: string })[];
 
 /** The files of configs/lessons, sorted by name. */
@@ -26,8 +25,6 @@ export const schedules = EMBEDDED_SCHEDULES;
 export const sqlExamples = EMBEDDED_SQL;
 /** The configs that "Watch it run" animates. */
 export const lectures = EMBEDDED_LECTURES;
-/** The configs of `ccsim run --workload`. */
-export const presets = EMBEDDED_PRESETS;
 /** Each work inside the page, with the short name and the text of its licence. */
 export const licences = EMBEDDED_LICENCES;
 

@@ -8,6 +8,7 @@ export type Entry =
   | "sql"
   | "sql_algorithm"
   | "open"
+  | "keys"
   | "label"
   | "is_share"
   | "run"

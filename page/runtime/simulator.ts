@@ -53,6 +53,19 @@ export interface Opened {
   experiment?: Experiment;
 }
 
+/** A key of a config, as the simulator reads it. */
+export interface Key {
+  /** In full: "system.terminals", "algorithm.NAME.type", "figure.NAME.x". */
+  name: string;
+  /** What a line without a section calls the key: "clients". */
+  word: string;
+  value: string;
+  /** From 1. It is 0 if the value is a default. */
+  line: number;
+  /** Whether it is an axis with several values. */
+  varies: boolean;
+}
+
 export class Simulator {
   readonly algorithms: Algorithm[];
   private readonly instance: Instance;
@@ -130,6 +143,15 @@ export class Simulator {
       return opened;
     } catch (error) {
       return { mistakes: [failure(error)], warnings: [] };
+    }
+  }
+
+  /** The keys that a config or its defaults set. The config may have mistakes, which `open` reports. */
+  keys(config: string): Key[] {
+    try {
+      return this.instance.call("keys", config) as Key[];
+    } catch {
+      return [];
     }
   }
 

@@ -8,6 +8,7 @@ import { chartOf } from "../experiment/experiment_chart";
 import { figuresOf } from "../experiment/experiment_figures";
 import { History, type Run } from "../experiment/experiment_history";
 import type { Facts, Figure, Row } from "../runtime/simulator";
+import { configOf } from "./module";
 
 const FIGURE: Figure = {
   kind: "curves",
@@ -222,7 +223,7 @@ test("a setting that means optimistic control has its own colour", () => {
 test("the axes stay until a curve leaves them, and the previous curve stays", () => {
   const history = new History();
   const show = (cpus: number, rows: string, workload = "bank") => {
-    const config = `[system]\ncpus = ${cpus}\n[workload]\nname = ${workload}`;
+    const config = configOf(`[system]\ncpus = ${cpus}\n[workload]\nname = ${workload}`);
     const run: Run = { config, figures: [FIGURE], chartOf: () => chart(`algorithm,s.n,y,y_ci95 | ${rows}`) };
     history.begin(config);
     history.finish(run);

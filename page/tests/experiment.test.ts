@@ -4,10 +4,10 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { test } from "node:test";
 import type { Page } from "puppeteer-core";
-import { writeValue } from "../experiment/experiment_config";
 import { WORKLOADS } from "../experiment/experiment_settings";
 import { experimentAddress } from "../ui/address";
 import { experimentEnd, shown, waitForText } from "./browser";
+import { configOf as readConfig } from "./module";
 import {
   assertAccessible,
   ccsim,
@@ -70,9 +70,8 @@ const oneLine = (text: string) => text.replace(/\s+/g, " ").trim();
 
 /** Shortens the page's experiment, and compares its file and its sentences with those of `ccsim run --workload`. */
 async function assertEqualsProgram(page: Page, workload: string, axis: string, values: string, ...flags: string[]) {
-  const config = await configOf(page);
-  const short = writeValue(writeValue(config, `sweep.${axis}`, values), "experiment.replications", "1");
-  await replaceText(page, "[name=config]", short);
+  const config = readConfig(await configOf(page));
+  await replaceText(page, "[name=config]", config.with(axis, values).with("experiment.replications", "1").text);
   const sets = ["--set", `${axis}=${values}`, "--set", "experiment.replications=1"];
   const out = `${workload}_${axis}`;
   const printed = oneLine(ccsim("run", "--workload", workload, ...flags, ...sets, "--no-plot", "-o", out));
@@ -128,7 +127,7 @@ title = Plain
 only = postgres-rc 2pl
 names = 2pl: ${MARKUP}
 finding = {throughput_tps(postgres-rc, 8)} jobs {if throughput_tps(postgres-rc, 8) < 200}`;
-  const config = `${QUEUE.replace(/algorithm.*\n/, "")}\n${figure}`;
+  const config = `defaults = none\n${QUEUE.replace(/algorithm.*\n/, "")}\n${figure}`;
   await replaceText(page, "[name=config]", config);
   await assertFinishes(page);
   await press(page, ".figure-buttons button");
@@ -160,7 +159,7 @@ async function claimsJobs(page: Page): Promise<void> {
   await page.select('[name="workload.claim"]', "Skip (SKIP LOCKED)");
   await assertFinishes(page);
   assert.ok((await peak()) > 3 * waiting);
-  assert.match(await shown(page, "figcaption"), /with the default claim/);
+  assert.match(await shown(page, "figcaption"), /with claim = for_update/);
   await page.select('[name="workload.claim"]', "Wait (FOR UPDATE)");
   await assertFinishes(page);
   assert.ok((await peak()) > 3 * waiting);
@@ -198,6 +197,63 @@ async function opensWrittenExperiment(): Promise<void> {
     assert.match(await shown(page, ".experiment"), /at most [\d,]+ rows/);
   };
   await withPage("", check, join(folder, "run.html"));
+}
+
+const SHORT = "workload = hot_row\nalgorithm = 2pl, occ\nclients = 8, 32\n";
+
+const readingOf = (page: Page, key: string) =>
+  page.$eval(`input[name="${key}"]`, (input) => input.getAttribute("aria-valuetext"));
+
+/** Compares the page's summary.csv with that of `ccsim run`. */
+async function assertSummary(page: Page, out: string, ...words: string[]): Promise<void> {
+  ccsim("run", ...words, "--no-plot", "-o", out);
+  await assertFinishes(page);
+  const summary = String(await download(page, "summary.csv", "summary.csv"));
+  assert.equal(summary, readFileSync(join(folder, out, "summary.csv"), "utf8"));
+}
+
+async function opensWrittenShortConfig(): Promise<void> {
+  writeFileSync(join(folder, "short.ini"), SHORT);
+  ccsim("run", "short.ini", "--html", "short.html");
+  const check = async (page: Page) => {
+    await assertSummary(page, "short", "short.ini");
+    assert.equal(await page.$eval("select[name=workload]", ({ value }) => value), "hot_row");
+    const checked = await page.$$eval(".algorithm-boxes input:checked", (boxes) => boxes.map(({ value }) => value));
+    assert.deepEqual(checked, ["2pl", "occ"]);
+    assert.equal(await readingOf(page, "system.terminals"), "varied by the config");
+    assert.equal(await readingOf(page, "system.cpus"), "4");
+
+    await page.focus('input[name="system.cpus"]');
+    await page.keyboard.press("ArrowLeft");
+    assert.equal(await configOf(page), `${SHORT}cpus = 2\n`);
+    await assertSummary(page, "short_2", "short.ini", "--cpus", "2");
+  };
+  await withPage("", check, join(folder, "short.html"));
+}
+
+async function opensWrittenWorkload(): Promise<void> {
+  const words = ["--workload", "hot_row", "--runs", "1"];
+  ccsim("run", ...words, "--html", "workload.html");
+  const check = async (page: Page) => {
+    await assertSummary(page, "workload", ...words);
+    await page.focus('input[name="system.terminals"]');
+    await page.keyboard.press("ArrowLeft");
+    await assertSummary(page, "workload_32", ...words, "-c", "1..32*2");
+  };
+  await withPage("", check, join(folder, "workload.html"));
+}
+
+/** It compares algorithms without CPUs and costs, so `ccsim run` asks for its defaults. */
+const BARE = QUEUE.replace("postgres-rc", "2pl occ");
+
+async function answersForLink(page: Page): Promise<void> {
+  writeFileSync(join(folder, "bare.ini"), `defaults = none\n${BARE}`);
+  await assertSummary(page, "bare", "bare.ini");
+  assert.match(await configOf(page), /^defaults = none$/m);
+
+  await replaceText(page, "[name=config]", BARE);
+  assert.equal(await experimentEnd(page), "refused");
+  assert.match(await shown(page, ".experiment"), /defaults = teaching/);
 }
 
 async function fitsPhoneAndTurns(page: Page): Promise<void> {
@@ -275,5 +331,9 @@ inBrowsers(() => {
   void test("a figure selects and names its curves, and states a finding while it holds", () =>
     withPage("#experiment", statesFindings));
   void test("a changed axis loses its old label", () => withPage("#experiment", dropsOldLabel));
+  void test("a short config has its controls, and a slider overrides a default", opensWrittenShortConfig);
+  void test("run --workload --html opens with the workload's settings", opensWrittenWorkload);
+  void test("a link opens without defaults, but a typed config must choose them", () =>
+    withPage(experimentAddress(BARE) ?? "", answersForLink));
   void test("run --html opens with its experiment; too many rows are refused", opensWrittenExperiment);
 });

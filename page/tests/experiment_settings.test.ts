@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { test } from "node:test";
-import { removeEntries, writeValue } from "../experiment/experiment_config";
+import type { Config } from "../experiment/experiment_config";
 import { axisSliders, changeAxis, fitFindings, isVaried } from "../experiment/experiment_presets";
 import {
   CLIENTS,
@@ -13,42 +13,58 @@ import {
   trackOf,
   workloadSliders,
 } from "../experiment/experiment_settings";
-import { preset } from "./module";
+import { configOf, preset, read } from "./module";
 
 const program = `${process.env.CCSIM_BUILD_DIR ?? "build"}/ccsim`;
 
 /** Returns the config with all defaults. Throws if the program refuses it. */
-const dryRun = (input: string) =>
+const dryRun = ({ text: input }: Config) =>
   execFileSync(program, ["run", "-", "--dry-run"], { input, encoding: "utf8", stdio: "pipe" }).replaceAll(
     "= 0%",
     "= 0",
   );
 
-/** A variant of the job queue sets this key, which disables its list. */
-const withoutVariedClaim = (config: string) => removeEntries(config, ({ key }) => key === "workload.claim");
+/** Without skip-locked, which sets the claim of the job queue and so disables its list. */
+const locking = (workload: string) => preset(workload).with("experiment.algorithm", "2pl");
 
-const HOT_ROW = preset("hot_row");
 const cases = [
-  { name: "system and costs", config: HOT_ROW, sliders: [...systemSliders(HOT_ROW), ...COST_SLIDERS] },
-  ...WORKLOADS.map(({ name, sliders }) => ({ name, config: withoutVariedClaim(preset(name)), sliders })),
+  {
+    name: "system and costs",
+    config: locking("hot_row"),
+    sliders: [...systemSliders(preset("hot_row")), ...COST_SLIDERS],
+  },
+  ...WORKLOADS.map(({ name, sliders }) => ({ name, config: locking(name), sliders })),
 ];
 
 for (const { name, config, sliders } of cases) {
   test(`${name}: each stop of each slider gives a valid and different experiment`, () => {
     for (const slider of sliders) {
       const { stops } = trackOf(config, slider);
-      const experiments = new Set(stops.map(({ key, value }) => dryRun(writeValue(config, key, value))));
+      const experiments = new Set(stops.map(({ value }) => dryRun(config.with(slider.key, value))));
+      assert.ok(stops.length > 1, slider.key);
       assert.equal(experiments.size, stops.length, slider.key);
     }
   });
 
   test(`${name}: the slider of a missing key shows the program's default`, () => {
-    for (const slider of sliders.filter(({ key }) => key !== "system.terminals")) {
-      const bare = removeEntries(config, ({ section, key }) => `${section.split(" ")[0]}.${key}` === slider.key);
-      assert.equal(dryRun(writeValue(bare, slider.key, slider.fallback)), dryRun(bare), slider.key);
+    const bare = configOf(`algorithm = 2pl\nclients = 1\n[workload]\nname = ${config.workload}`);
+    for (const start of [config, bare]) {
+      const expected = dryRun(start);
+      for (const slider of sliders) {
+        const { stops, position } = trackOf(start, slider);
+        assert.equal(dryRun(start.with(slider.key, stops[position]?.value ?? "")), expected, slider.key);
+      }
     }
   });
 }
+
+test("a list is disabled while one of the algorithms has its own value", () => {
+  const config = preset("job_queue");
+  const [claim] = workloadSliders(config);
+  assert.ok(claim);
+  assert.equal(trackOf(config, claim).stops.length, 1);
+  assert.equal(trackOf(toggleAlgorithm(config, "skip-locked"), claim).stops.length, claim.stops.length);
+});
 
 for (const { name } of WORKLOADS) {
   test(`${name}: each setting can become the only axis, and the clients bring the first experiment back`, () => {
@@ -63,32 +79,40 @@ for (const { name } of WORKLOADS) {
       );
       assert.ok(/^; axes: .*/m.exec(dryRun(config))?.[0].includes(slider.key), slider.key);
     }
-    assert.equal(dryRun(changeAxis(config, CLIENTS, first)), dryRun(first));
+    assert.equal(changeAxis(config, CLIENTS, first).text, first.text);
   });
 }
 
 test("a slider shows and changes a value in the workload's own section", () => {
-  const config = preset("smallbank");
+  const config = configOf(read("configs/workload_any.ini"));
   const [slider] = workloadSliders(config);
   assert.ok(slider);
   const { stops, position } = trackOf(config, slider);
   assert.equal(stops[position]?.value, "20");
-  assert.match(dryRun(writeValue(config, stops[position].key, "50")), /^hot_customers *= 50/m);
+  assert.match(dryRun(config.with(slider.key, "50")), /^hot_customers *= 50/m);
 });
 
 test("a slider moves an axis that has a single value", () => {
-  const config = writeValue(HOT_ROW, "sweep.system.terminals", "32");
+  const config = configOf("workload = hot_row\n[sweep]\nsystem.terminals = 32");
   const [clients] = systemSliders(config);
   assert.ok(clients);
   const { stops, position } = trackOf(config, clients);
-  assert.deepEqual(stops[position + 1], { words: "64", key: "sweep.system.terminals", value: "64" });
+  assert.deepEqual(stops[position + 1], { words: "64", value: "64" });
 });
 
-void test("the config's finding is left out while an algorithm is added", () => {
-  const original = preset("hot_row");
-  const toggle = (config: string, name: string) => fitFindings(toggleAlgorithm(config, name), original);
-  const added = toggle(original, "silo");
-  assert.doesNotMatch(dryRun(added), /locking holds/);
-  assert.match(dryRun(toggle(added, "silo")), /locking holds/);
-  assert.match(dryRun(toggle(original, "ssi")), /locking holds/);
+test("a config in sections gets its first experiment back after another axis", () => {
+  const first = configOf(read("configs/workload_hot_row.ini"));
+  let config = first;
+  for (const slider of [...axisSliders(first), CLIENTS]) config = changeAxis(config, slider, preset("hot_row"));
+  assert.equal(dryRun(config), dryRun(first));
+});
+
+test("the finding of a config or of its defaults is left out while an algorithm is added", () => {
+  for (const original of [preset("hot_row"), configOf(read("configs/workload_hot_row.ini"))]) {
+    const toggle = (config: Config, name: string) => fitFindings(toggleAlgorithm(config, name), original);
+    const added = toggle(original, "silo");
+    assert.doesNotMatch(dryRun(added), /locking holds/);
+    assert.match(dryRun(toggle(added, "silo")), /locking holds/);
+    assert.match(dryRun(toggle(original, "ssi")), /locking holds/);
+  }
 });

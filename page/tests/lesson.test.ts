@@ -4,14 +4,14 @@ import { readdirSync, writeFileSync } from "node:fs";
 import { join, parse, resolve } from "node:path";
 import { test } from "node:test";
 import type { Page } from "puppeteer-core";
-import { writeValue } from "../experiment/experiment_config";
+import type { Config } from "../experiment/experiment_config";
 import { systemSliders, workloadSliders } from "../experiment/experiment_settings";
 import { playReaches, resultsReach } from "../lesson/lesson_goal";
 import { CLIENTS } from "../live/scenes";
 import { Game } from "../schedule/game";
 import { parseLesson } from "../ui/lesson_file";
 import { experimentEnd, shown, waitForText } from "./browser";
-import { open, read, simulator } from "./module";
+import { configOf, open, read, simulator } from "./module";
 import {
   assertAccessible,
   ccsim,
@@ -57,28 +57,29 @@ void test("each lesson has a level switch, and SERIALIZABLE keeps its rule in th
 
 /** The slider that reaches the goal, and the point of the goal. Running only that point saves time. */
 const MOVES: Record<string, [key: string, value: string, axis: string, point: string]> = {
-  "09_hot_row.ini": ["system.cpus", "128", "sweep.system.terminals", "128"],
-  "11_connection_pool.ini": ["workload.write_fraction", "10%", "sweep.system.mpl", "256"],
-  "12_forgotten_transaction.ini": ["workload.rows", "20", "sweep.workload.pause", "4s"],
+  "09_hot_row.ini": ["system.cpus", "128", "system.terminals", "128"],
+  "11_connection_pool.ini": ["workload.write_fraction", "10%", "system.mpl", "256"],
+  "12_forgotten_transaction.ini": ["workload.rows", "20", "workload.pause", "4s"],
 };
 
 void test("each experiment misses its goal at first, and one slider reaches it", async () => {
   assert.deepEqual([...plays, ...Object.keys(MOVES)].sort(), files);
   for (const [file, [key, value, axis, point]] of Object.entries(MOVES)) {
     const { text, reached } = lessonOf(file);
-    const sliders = [...systemSliders(text), ...workloadSliders(text)];
+    const first = configOf(text);
+    const sliders = [...systemSliders(first), ...workloadSliders(first)];
     assert.ok(sliders.find((slider) => slider.key === key)?.stops.includes(value), file);
-    const reaches = async (config: string) => {
-      const experiment = open(writeValue(writeValue(config, axis, point), "experiment.replications", "1"));
+    const reaches = async (config: Config) => {
+      const experiment = open(config.with(axis, point).with("experiment.replications", "1").text);
       await experiment.run();
       return resultsReach(reached, experiment.rows("summary.csv"));
     };
-    assert.deepEqual([await reaches(text), await reaches(writeValue(text, key, value))], [false, true], file);
+    assert.deepEqual([await reaches(first), await reaches(first.with(key, value))], [false, true], file);
   }
 });
 
 void test("lesson 9 keeps its released numbers, in which optimistic control rises at first", async () => {
-  const experiment = open(writeValue(lessonOf("09_hot_row.ini").text, "sweep.system.terminals", "8"));
+  const experiment = open(configOf(lessonOf("09_hot_row.ini").text).with("system.terminals", "8").text);
   await experiment.run();
   const rates = experiment.rows("summary.csv").map((row) => Math.round(Number(row.throughput_tps)));
   assert.deepEqual(rates, [111, 148]);

@@ -79,6 +79,13 @@ void test("the conditions of a goal are read, and a wrong one is reported with i
     assert.match(read(wrong, "[system]").problems.join(), /^Line 2: .*not a condition/);
 });
 
+void test("a lesson is an experiment if its config has no section, but not if its schedule has a label", () => {
+  const kindOf = (body: string) => parseLesson(`# Title\n${body}`).kind;
+  assert.equal(kindOf("clients = 8\nworkload = bank"), "experiment");
+  assert.equal(kindOf("defaults = none\n[workload]\nname = bank"), "experiment");
+  assert.equal(kindOf("H = r1(x) c1"), "schedule");
+});
+
 void test("every lesson of the page has all its parts", () => {
   for (const name of readdirSync("configs/lessons")) {
     const { kind, title, question, situation, explanation, goal, reached, problems } = parseLesson(

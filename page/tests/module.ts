@@ -8,8 +8,8 @@ import { join } from "node:path";
 import { setImmediate } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 import { gunzipSync } from "node:zlib";
+import { Config } from "../experiment/experiment_config";
 import { presetOf } from "../experiment/experiment_presets";
-import type { NamedText } from "../runtime/embedded";
 import { Instance, replyTo } from "../runtime/instance";
 import { type JobWorker, runJob } from "../runtime/runner";
 import { type Experiment, Simulator } from "../runtime/simulator";
@@ -24,9 +24,6 @@ export function embedded(name: string): unknown {
   assert.ok(json, `the page has no ${name}`);
   return JSON.parse(json);
 }
-
-/** The config that the menu of workloads loads. */
-export const preset = (workload: string) => presetOf(embedded("PRESETS") as NamedText[], workload);
 
 export const module = new WebAssembly.Module(gunzipSync(Buffer.from(embedded("MODULE") as string, "base64")));
 
@@ -44,6 +41,10 @@ function startWorker(): JobWorker {
 }
 
 export const simulator = new Simulator(module, startWorker, 3);
+
+export const configOf = (text: string) => new Config(simulator, text);
+/** The config that the menu of workloads loads. */
+export const preset = (workload: string) => configOf(presetOf(workload));
 
 export function open(config: string): Experiment {
   const { experiment, mistakes } = simulator.open(config);

@@ -115,6 +115,16 @@ function conditionsOf(head: Paragraph[], kind: Lesson["kind"]): Pick<Lesson, "re
   return { reached, problems: [] };
 }
 
+function isConfig(lines: string[]): boolean {
+  const isHeader = (line: string) => /^\s*\[.+\]/.test(line);
+  // The first line behind the comments decides, because a later line of SQL may begin with a name in brackets.
+  const first = lines.find((line) => line.trim() !== "" && !COMMENT.test(line)) ?? "";
+  if (!/^\s*[\w.-]+\s*=/.test(first)) return isHeader(first);
+
+  // A schedule can begin with the label `H =`, but it names no workload.
+  return lines.some((line) => isHeader(line) || /^\s*workload[\w.]*\s*=/i.test(line));
+}
+
 export function parseLesson(text: string): Lesson {
   const lines = text.replace(PASTED, "").split(/\r\n?|\n/);
   const length = headLength(lines);
@@ -123,9 +133,7 @@ export function parseLesson(text: string): Lesson {
   const [title = "", ...prose] = texts("");
   const keyed = head.some(({ key }) => ["goal", "predict", "explanation"].includes(key));
 
-  // Only the first line behind the comments decides, because a line of SQL may begin with a name in brackets.
-  const first = lines.find((line) => line.trim() !== "" && !COMMENT.test(line)) ?? "";
-  const kind = /^\s*\[.+\]/.test(first) ? "experiment" : "schedule";
+  const kind = isConfig(lines) ? "experiment" : "schedule";
 
   const { question, problems } = questionOf(head);
   const conditions = conditionsOf(head, kind);

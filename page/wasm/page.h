@@ -68,6 +68,8 @@ char *PAGE_EXPORT(page_trace)(const char *config, char *sets);
 /* --- page_experiment.c --- */
 
 char *PAGE_EXPORT(page_open)(const char *config);
+/* The keys of a config, as experiment_keys.h lists them. */
+char *PAGE_EXPORT(page_keys)(const char *config);
 char *PAGE_EXPORT(page_label)(const char *column, const char *workload);
 char *PAGE_EXPORT(page_is_share)(const char *column, const char *workload);
 /* Simulates one run of point `number`. `warmup_ns` is negative if no earlier run of the point has reported it. */
