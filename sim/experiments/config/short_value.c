@@ -48,22 +48,36 @@ static bool add_with_unit(const char *list, const char *unit, struct text *out) 
     return is_bare;
 }
 
-char *short_value_with_unit(const char *key, const char *value) {
-    bool is_time = strcasecmp(key, "experiment.duration") == 0 || strcasecmp(key, "experiment.warmup") == 0 ||
-                   strcasecmp(key, "experiment.series") == 0;
-    bool is_rate = strcasecmp(key, "system.arrival_rate") == 0 || strncasecmp(key, "rates.", strlen("rates.")) == 0;
-    bool may_have_decimal_comma = is_time && strchr(value, ',') != NULL; /* these times take no list */
-    bool has_obvious_unit = is_time || is_rate;
-    bool needs_no_unit = strcmp(value, "0") == 0 && strcasecmp(key, "system.arrival_rate") != 0;
-    if (!has_obvious_unit || may_have_decimal_comma || needs_no_unit) {
+static char *with_unit(const char *value, const char *unit) {
+    struct text expanded = {0};
+    if (add_with_unit(value, unit, &expanded)) {
+        return expanded.bytes;
+    }
+    text_free(&expanded);
+    return mem_string(value);
+}
+
+char *short_value_in_seconds(const char *value) {
+    bool may_have_decimal_comma = strchr(value, ',') != NULL; /* these times take no list */
+    if (may_have_decimal_comma || strcmp(value, "0") == 0) {
         return mem_string(value);
     }
+    return with_unit(value, "s");
+}
 
-    struct text with_unit = {0};
-    if (add_with_unit(value, is_time ? "s" : "/s", &with_unit)) {
-        return with_unit.bytes;
+char *short_value_with_unit(const char *key, const char *value) {
+    static const char *const times[] = {"experiment.duration", "experiment.warmup", "experiment.series",
+                                        "experiment.compare_time"};
+    for (size_t i = 0; i < sizeof times / sizeof *times; i++) {
+        if (strcasecmp(key, times[i]) == 0) {
+            return short_value_in_seconds(value);
+        }
     }
-    text_free(&with_unit);
+
+    bool is_rate_of_type = strncasecmp(key, "rates.", strlen("rates.")) == 0 && strcmp(value, "0") != 0;
+    if (is_rate_of_type || strcasecmp(key, "system.arrival_rate") == 0) {
+        return with_unit(value, "/s");
+    }
     return mem_string(value);
 }
 

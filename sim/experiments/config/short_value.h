@@ -7,6 +7,8 @@
 
 /* Returns a copy of the value. Bare numbers get a unit if the full key has an obvious one. Free it with mem_free. */
 char *short_value_with_unit(const char *key, const char *value);
+/* Returns a copy of a time, in which a bare number means seconds. Free it with mem_free. */
+char *short_value_in_seconds(const char *value);
 
 /* Returns the value as a config would have it. Free it with mem_free. If a range was completed, `message` says how.
  * Returns NULL if the meaning is unclear, and `message` then says what to write. `option` may be NULL. */

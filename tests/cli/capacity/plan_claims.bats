@@ -23,6 +23,25 @@ orders() { plan --vary rates.order --set clients.report=4 "$@"; }
     [[ $output == *"The types are order, report"* ]]
 }
 
+@test "--dry-run shows the same config for a line and a flag, and writes nothing" {
+    echo 'log_force = 2ms' >disk.ini
+    "$ccsim" plan shop.sql --log-force 2ms --p99 1s --dry-run -o out >flag
+    "$ccsim" plan shop.sql disk.ini --dry-run | diff flag -
+    grep -x 'log_force *= 2ms' flag
+    "$ccsim" plan shop.sql --p99 1s --on postgres --dry-run -o out | grep -x 'calibrate *= yes'
+    [ ! -e out ]
+    run -2 "$ccsim" plan shop.sql --vary nothing --dry-run
+}
+
+@test "run takes the objectives of plan" {
+    check() { "$ccsim" run shop.sql --rate 20 -T 2 --runs 2 --no-plot --json "$@" | jq -c .verdict; }
+    check --p50 900 --p95 1s --p99 2s --max-abort-rate 50% >short
+    check --slo 'p50 < 900ms' --slo 'p95 < 1s' --slo 'p99 < 2s' --slo 'abort_rate <= 50%' | diff short -
+    grep 'p50 < 900 ms' short
+    run -2 "$ccsim" run shop.sql --p99 soon
+    [[ $output == *'--p99: '* ]]
+}
+
 # rare STATEMENT: an order holds one row for 100 ms, beside frequent reports.
 rare() {
     printf '%s\n' 'CREATE TABLE stock (id int PRIMARY KEY, n int CHECK (n >= 0)); INSERT INTO stock VALUES (1, 1);' \
@@ -100,6 +119,7 @@ at() { plan --vary rates.order --from "$1" --to "$1" --set rates.report=5000/s -
 --on postgres --vary system.mpl|Add --set clients=VALUE
 --on postgres --search-time 0|at least 1s
 --search-time 9s|need --on
+--search-time 9|need --on
 --require safe|the only choice
 CASES
 }

@@ -111,4 +111,6 @@ rare() {
     "$ccsim" help against | grep -e '--against'
     "$ccsim" run --help | grep -e '--compare-time'
     "$ccsim" run hot_row --compare-time 3min --compare 2pl --dry-run | grep -E '^compare_time *= *(3min|180s)'
+    "$ccsim" run hot_row --compare-time 90 --compare 2pl --dry-run | grep -x 'compare_time *= 90s'
+    printf 'workload = bank\ncompare = 2pl\ncompare_time = 90\n' | "$ccsim" run - --dry-run | grep -x 'compare_time *= 90s'
 }

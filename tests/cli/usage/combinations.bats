@@ -25,7 +25,7 @@ settings=('--cpus 1' '--cpus 2,8' '--pool 4' '--pool 2,8' '--max-attempts 1' '--
 # For run.
 loads=('-c 1' '-c 8' '-c 2,16' '-c 1,4,16' '--rate 20' '--rate 10,40,160' "--rate '20/s 1s, 200/s 1s, 20/s'")
 run_flags=('--series 500ms' '--histograms yes' '--table md' '--table latex' '--metrics p99,abort_rate' '--csv out.csv'
-    "--slo 'p99 < 100ms'" '--size paper' "--title 'A & B_1'" --dry-run '--overlay points.csv')
+    "--slo 'p99 < 100ms'" '--p95 50ms' '--size paper' "--title 'A & B_1'" --dry-run '--overlay points.csv')
 sql_flags=('' '' '--against new.sql' "--against new.sql --require same --require 'loss < 5%'"
     "--against new.sql --against newer.sql --require 'order.p95 loss < 50%'")
 afterwards=('report out' 'report out --json' 'report out --table csv' 'plot out --y p99' 'plot out --y p50,p99'
