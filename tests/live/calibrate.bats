@@ -42,6 +42,21 @@ setup_file() { start_server postgres; }
     ls results/app/calibration/set-aside/*/costs.ini
 }
 
+@test "a line overrides a new calibration, and the stored command repeats the prediction" {
+    counter app.sql
+    echo 'log_force = 2ms' >disk.ini
+    for seconds in 1 30 120; do
+        "$ccsim" run app.sql disk.ini --on "$url" "${briefly[@]}" --calibrate $seconds -o out
+        [ ! -e out/calibration/costs.ini ] || break
+    done
+    jq -r .config out/manifest.json >effective.ini
+    grep -x 'log_force *= 2ms' effective.ini
+    grep '^fitted_to' effective.ini
+    command=$(jq -r .command out/manifest.json)
+    eval "\"\$ccsim\" ${command#ccsim } -q --no-plot -o again"
+    cmp out/summary.csv again/summary.csv
+}
+
 @test "a dump and weighted pgbench scripts give a config, and the database keeps its rows" {
     local psql=("$postgres_bin/psql" -qAtX "$url")
     "${psql[@]}" -c 'CREATE TABLE item (id int PRIMARY KEY, stock int)' -c 'INSERT INTO item SELECT n, 5 FROM generate_series(1, 100) AS n'

@@ -4,6 +4,7 @@
 #define CCSIM_CAPACITY_CALIBRATION_PROBE_CALIBRATION_H
 
 #include "sim/experiments/run/runner.h"
+#include "sim/experiments/sweep/sweep_fitted.h"
 #include "sim/servers/target/server_target.h"
 
 enum {
@@ -25,13 +26,10 @@ struct probe_calibration_order {
 };
 
 struct probe_calibration {
-    /* The caller's request, with the config of the fitted costs as a further file. It is unchanged if there is no
-     * fit. */
-    struct experiment_request experiment;
-    struct text path;     /* the path of the config with the fitted costs; empty if there is no fit */
-    struct text sentence; /* names the fitted points and the error of the fit, or says why there is no fit */
-    bool is_refused;      /* the model does not accept the SQL, so nothing was measured */
-    VECTOR(const char *) files;
+    struct sweep_fitted fitted; /* the caller's request with the fitted costs, or unchanged if there is no fit */
+    struct text path;           /* the path of the config with the fitted costs; empty if there is no fit */
+    struct text sentence;       /* names the fitted points and the error of the fit, or says why there is no fit */
+    bool is_refused;            /* the model does not accept the SQL, so nothing was measured */
 };
 
 /* Calibrates, or reuses the stored calibration of the same server and SQL. Returns EXIT_CODE_DONE also if there can be no

@@ -91,8 +91,7 @@ bool measured_ignores_key(const char *key, bool is_confined) {
         return false;
     }
 
-    const char *binary_log = strstr(key, "binary_log");
-    if (binary_log != NULL && binary_log < key + strcspn(key, "=")) {
+    if (strstr(key, "binary_log") != NULL) {
         return true;
     }
 

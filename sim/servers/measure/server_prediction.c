@@ -5,35 +5,30 @@
 
 #include "sim/experiments/analysis/warning.h"
 #include "sim/experiments/results/calibration_folder.h"
+#include "sim/experiments/sweep/sweep_fitted.h"
 #include "sim/servers/measure/server_fit.h"
-
-/* Returns a copy of the words, with one more unless `word` is NULL. Free the array with mem_free. */
-static const char **append_word(const char *const *words, size_t *count, const char *word) {
-    const char **copy = mem_new(*count + 1, sizeof *copy);
-    for (size_t i = 0; i < *count; i++) {
-        copy[i] = words[i];
-    }
-    if (word != NULL) {
-        copy[(*count)++] = word;
-    }
-    return copy;
-}
 
 /* What a fit adds to the simulated experiment. */
 struct model_additions {
-    const char *config, *set; /* both may be NULL */
+    const struct sweep_fitted *fitted; /* may be NULL */
+    const char *set;                   /* may be NULL */
     bool has_succeeded;
 };
 
 /* Loads the experiment for the simulator. Returns NULL, and stores the reason, if the model refuses the SQL. */
 static struct experiment *load_model(struct server_prediction *prediction, struct model_additions additions) {
-    struct experiment_request request = *prediction->experiment;
+    struct experiment_request request = additions.fitted != NULL ? additions.fitted->request : *prediction->experiment;
     request.is_on_server = false; /* the model must accept the SQL */
     request.has_server = true;    /* its refusal must not suggest --on */
-    const char **files = append_word(request.files, &request.file_count, additions.config);
-    const char **sets = append_word(request.sets, &request.set_count, additions.set);
-    request.files = files;
-    request.sets = sets;
+    VECTOR(const char *) sets = {0};
+    for (size_t i = 0; i < request.set_count; i++) {
+        vector_push(&sets, request.sets[i]);
+    }
+    if (additions.set != NULL) {
+        vector_push(&sets, additions.set);
+    }
+    request.sets = sets.items;
+    request.set_count = sets.count;
 
     SCOPED_TEXT(errors);
     struct experiment *experiment = experiment_load(&request, &errors);
@@ -41,8 +36,7 @@ static struct experiment *load_model(struct server_prediction *prediction, struc
         text_clear(&prediction->failure);
         text_add_bytes(&prediction->failure, text_string(&errors), strcspn(text_string(&errors), "\n"));
     }
-    mem_free(files);
-    mem_free(sets);
+    vector_free(&sets);
     return experiment;
 }
 
@@ -55,7 +49,7 @@ static void add_set(const char *set, struct text *command) {
 
 static bool has_fitted_cpu_times(const struct experiment *model, struct model_additions additions) {
     const struct experiment_facts *facts = experiment_facts(model);
-    if (additions.config != NULL) {
+    if (additions.fitted != NULL) {
         return additions.has_succeeded && facts->fit_cost == FIT_COST_CPU_ACCESS;
     }
     return facts->fitted_to[0] != '\0' && !facts->has_unfitted_sql && !warning_calibration_failed(facts);
@@ -71,9 +65,8 @@ static enum exit_code predict(struct server_prediction *prediction, struct model
     struct runner_request runner = *prediction->runner;
     SCOPED_TEXT(command);
     text_add(&command, "%s", runner.command);
-    if (additions.config != NULL) {
-        text_add(&command, " ");
-        text_add_shell_path(&command, additions.config);
+    if (additions.fitted != NULL) {
+        text_add(&command, "%s", additions.fitted->arguments.bytes);
     }
     add_set(prediction->choice, &command);
     add_set(additions.set, &command);
@@ -130,30 +123,46 @@ static bool write_costs(struct server_prediction *prediction, const char *result
     return is_written;
 }
 
+static enum exit_code fit_and_predict(struct server_prediction *prediction, const struct experiment *model,
+                                      struct results *measured, bool is_confined) {
+    SCOPED_TEXT(config);
+    text_clear(&prediction->fit);
+    struct model_additions additions = {.has_succeeded =
+                                            server_fit(model, measured, is_confined, &config, &prediction->fit)};
+
+    struct sweep_fitted fitted = {.request = *prediction->experiment};
+    if (config.length > 0) {
+        SCOPED_TEXT(path);
+        if (!write_costs(prediction, measured->folder, &config, &path)) {
+            text_clear(&prediction->failure);
+            text_add(&prediction->failure, "the fitted cost could not be written");
+            return EXIT_CODE_INCOMPLETE;
+        }
+        sweep_fitted_add(&fitted, model, path.bytes);
+        additions.fitted = &fitted;
+    }
+
+    /* Simulated runs are cheap, so the lines get twice as many as the points. */
+    SCOPED_TEXT(set);
+    bool has_precision = experiment_facts(model)->precision > 0;
+    if (!has_precision && prediction->runner->only_replication == 0) {
+        text_add(&set, "experiment.replications=%" PRIu64, 2 * results_rounds(measured));
+        additions.set = set.bytes;
+    }
+
+    enum exit_code end = predict(prediction, additions);
+    sweep_fitted_free(&fitted);
+    return end;
+}
+
 enum exit_code server_prediction_fit(struct server_prediction *prediction, struct results *measured, bool is_confined) {
     struct experiment *model = load_model(prediction, (struct model_additions){0});
     if (model == NULL) {
         return EXIT_CODE_DONE;
     }
-    SCOPED_TEXT(config);
-    text_clear(&prediction->fit);
-    bool has_succeeded = server_fit(model, measured, is_confined, &config, &prediction->fit);
-    bool has_precision = experiment_facts(model)->precision > 0;
+    enum exit_code end = fit_and_predict(prediction, model, measured, is_confined);
     experiment_free(model);
-
-    SCOPED_TEXT(path);
-    if (config.length > 0 && !write_costs(prediction, measured->folder, &config, &path)) {
-        text_clear(&prediction->failure);
-        text_add(&prediction->failure, "the fitted cost could not be written");
-        return EXIT_CODE_INCOMPLETE;
-    }
-
-    /* Simulated runs are cheap, so the lines get twice as many as the points. */
-    SCOPED_TEXT(set);
-    if (!has_precision && prediction->runner->only_replication == 0) {
-        text_add(&set, "experiment.replications=%" PRIu64, 2 * results_rounds(measured));
-    }
-    return predict(prediction, (struct model_additions){path.bytes, set.bytes, has_succeeded});
+    return end;
 }
 
 void server_prediction_free(struct server_prediction *prediction) {
