@@ -105,6 +105,8 @@ static const struct judged_sweep sweeps[] = {
 
     {"a product with assumed costs", SQL("postgres"), {BUSY(10)},
      .lines = WHAT ":\npostgres" CPUS " Their costs are assumed, so confirm this with --on.\n"},
+    {"a given CPU time is not assumed", "cpu_statement = 1ms\n" SQL("postgres"), {BUSY(10)},
+     .lines = WHAT ":\npostgres" CPUS "\n"},
     {"no server runs this algorithm", SQL("2pl"), {BUSY(10)}, .lines = WHAT ":\n2pl" CPUS "\n"},
     {"a sleep holds a connection", SQL("2pl") "\\sleep 5 ms\nSELECT 1;\n", {QUEUED},
      .lines = WHAT ":\n2pl" POOL " " BOTTLENECK_POOL_REMEDY ".\n"},

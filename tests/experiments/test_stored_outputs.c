@@ -126,8 +126,8 @@ static void an_overview_warns_only_about_numbers_that_it_draws(void **state) {
         {"a failed calibration", SIMULATED, FAILED_FIT, HAS("calibration failed")},
         {"its prediction", MEASURED, FAILED_FIT, HAS("calibration failed"), LACKS("only the simulation")},
         {"no prediction", MEASURED, FAILED_FIT, .omits_prediction = true, LACKS("calibration", "fitted")},
-        {"a simulated recovery", SIMULATED, "", .has_recovery = true, HAS("costs are assumed")},
-        {"a measured recovery", MEASURED, "", .has_recovery = true, LACKS("costs are assumed")},
+        {"a simulated recovery", SIMULATED, "", .has_recovery = true, HAS("costs are not fitted")},
+        {"a measured recovery", MEASURED, "", .has_recovery = true, LACKS("costs are not fitted")},
     };
     for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
         SCOPED_TEXT(script);

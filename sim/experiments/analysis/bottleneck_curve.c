@@ -14,6 +14,7 @@
 #include "sim/experiments/results/reload.h"
 #include "sim/experiments/results/results.h"
 #include "sim/experiments/stats/pilot.h"
+#include "sim/experiments/sweep/sweep_cost.h"
 #include "sim/system/jsonout.h"
 
 /* A sample is a short run that finds the hotspots. It covers SAMPLE_ATTEMPTS attempts, and SAMPLE_ATTEMPTS_EACH more
@@ -286,6 +287,7 @@ static struct bottleneck judge(const struct bottleneck_source *source, size_t ro
         bottleneck.remedy = sign_of_near_limit(&evidence);
     }
     if (bottleneck.cause == CAUSE_CPUS && experiment_facts(source->experiment)->assumes_costs &&
+        !sweep_cost_cpu_times(source->experiment, point).has_given &&
         product_dialect(point->spec.algorithm, point->spec.algorithm_options) != SQL_STANDARD) {
         bottleneck.remedy = "Their costs are assumed, so confirm this with --on";
     }

@@ -22,7 +22,7 @@ struct measured {
 void measured_read(const json_t *manifest, struct measured *measured);
 void measured_free(struct measured *measured);
 
-/* Whether the key describes the simulated machine, and so has no effect on a server. `key` may be KEY=VALUE. */
+/* Whether the key describes the simulated machine, and so has no effect on a server. */
 bool measured_ignores_key(const char *key, bool is_confined);
 
 /* The folders that a command reads when the user names one. */

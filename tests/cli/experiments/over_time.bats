@@ -19,7 +19,7 @@ values() { mlr --icsv --onidx put -q "print $2" "out/$1.csv" | xargs; }
     grep 'unlimited .* no: the backlog grows by' said
     [ ! -s warned ]
     grep 'After a stall of 1 s, occ without a pool does not recover' out/overview.svg
-    grep 'costs are assumed' out/overview.svg
+    grep 'costs are not fitted' out/overview.svg
     grep '>stall<' out/overview.svg
     "$ccsim" report out --json | jq -e '.recovery[0].end_tps < 5 and .recovery[1].end_tps > 40'
 }
