@@ -95,6 +95,17 @@ bars() { awk -F, -v end="$2" '$4 ~ /^(useful|aborted|unknown)$/ && $5 < end { pr
     cmp expected out/timeline.svg
 }
 
+@test "lines choose and override the scene as flags do" {
+    printf 'workload = hot_row\nalgorithm = 2pl occ\n' >lines.ini
+    for cpus in '' 2; do
+        [ -z "$cpus" ] || echo "cpus = $cpus" >>lines.ini
+        "$ccsim" trace --workload hot_row -a 2pl,occ ${cpus:+--cpus $cpus} --no-plot -o "flags$cpus"
+        "$ccsim" trace lines.ini --no-plot -o "lines$cpus"
+        cmp "flags$cpus/trace.csv" "lines$cpus/trace.csv"
+    done
+    run ! cmp -s lines/trace.csv lines2/trace.csv
+}
+
 @test "a panel has the spans of its algorithm's own trace, and a flag overrides the scene" {
     "$ccsim" trace --workload hot_row -a 2pl,occ --cpus 2 -o both --no-plot
     "$ccsim" trace --workload hot_row -a occ --cpus 2 --for 200ms -o one --no-plot
