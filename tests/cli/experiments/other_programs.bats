@@ -5,9 +5,9 @@ load ../common
 
 setup() {
     cd "$BATS_TEST_TMPDIR" || return 1
-    "$ccsim" run "$root/configs/hot_row_minimal.ini" -o results/hot_row -q --no-plot --set experiment.duration=1s \
+    "$ccsim" run "$root/configs/hot_row_minimal.ini" -o results/workload_hot_row -q --no-plot --set experiment.duration=1s \
         --set algorithm=2pl --set system.terminals=4 --set 'system.cpus=2 unlimited' --set '2pl.victim=oldest youngest'
-    total=$(mlr --icsv --onidx stats1 -a sum -f throughput_tps results/hot_row/summary.csv)
+    total=$(mlr --icsv --onidx stats1 -a sum -f throughput_tps results/workload_hot_row/summary.csv)
 }
 
 documented() { awk -v kind="$1" -f "$root/scripts/doc_blocks.awk" "$root/docs/reference/results.md"; }
@@ -21,7 +21,7 @@ documented() { awk -v kind="$1" -f "$root/scripts/doc_blocks.awk" "$root/docs/re
 assert len(results) == 4 and results.throughput_tps.sum() == $total
 assert results['system.cpus'].max() == float('inf')
 assert set(results.select_dtypes(exclude='number')) == {'algorithm', '2pl.victim'}
-results = pandas.read_csv('results/hot_row/summary.csv', dtype={'digest': str})
+results = pandas.read_csv('results/workload_hot_row/summary.csv', dtype={'digest': str})
 assert results.rollback_mean_ms.isna().all()
 assert set(results.select_dtypes(exclude='number')) == {'algorithm', 'workload', '2pl.victim', 'audit', 'digest'}"
 }
