@@ -21,7 +21,7 @@ static bool has_name(const struct glossary_term *term, const char *word) {
     SCOPED_TEXT(names);
     text_add(&names, "%s", term->names);
     for (char *rest = names.bytes; rest != NULL;) {
-        if (manual_same_name(word, text_trim(strsep(&rest, ",")))) {
+        if (spelling_same_name(word, text_trim(strsep(&rest, ",")))) {
             return true;
         }
     }

@@ -2,6 +2,7 @@
 #include "sim/cli/cli.h"
 
 #include "sim/cli/manual/manual.h"
+#include "sim/core/base/text/spelling.h"
 
 const struct cli_command cli_commands[] = {
     {"run", cli_run, &cli_run_parser, "run a workload, an experiment or SQL: table, CSV files, figures",
@@ -30,7 +31,7 @@ const size_t cli_command_count = sizeof cli_commands / sizeof cli_commands[0];
 
 const struct cli_command *cli_find_command(const char *word) {
     for (size_t i = 0; i < cli_command_count; i++) {
-        if (manual_same_name(word, cli_commands[i].name)) {
+        if (spelling_same_name(word, cli_commands[i].name)) {
             return &cli_commands[i];
         }
     }

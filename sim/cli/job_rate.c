@@ -4,11 +4,15 @@
 
 #include "sim/experiments/config/short_key.h"
 
-const char *job_rate_key(const char *word) {
-    if (short_key_is_name(word, "job_rate")) {
-        return "system.arrival_rate";
+const char *job_rate_find_flag(const struct cli_config *config) {
+    struct experiment_request request = cli_request(config);
+    for (size_t i = 0; i < config->sets.count; i++) {
+        const struct experiment_flag *flag = experiment_flag_of(&request, config->sets.items[i]);
+        if (flag != NULL && short_key_is_name(flag->name, "job_rate")) {
+            return flag->typed;
+        }
     }
-    return short_key_is_name(word, "workers") ? "system.mpl" : NULL;
+    return NULL;
 }
 
 static void replace_setting(const char **settings, size_t count, const char *old, const char *new) {
@@ -37,7 +41,7 @@ void job_rate_take_flags(struct cli_config *config) {
             continue;
         }
 
-        const char *key = job_rate_key(flag->name);
+        const char *key = short_key_of_jobs(flag->name);
         if (key != NULL) {
             change_key(config, flag, key);
         } else if (short_key_names(flag->setting, "system.terminals")) {

@@ -1,14 +1,11 @@
-/* job_rate.h - the flag --job-rate of the job queue.
- *
- * It is short for two settings: system.arrival_rate, and workload.rate_counts = jobs. Each arrival is then one job, which
- * queues for a worker as a transaction queues for a connection. So the word `workers` then means system.mpl. */
+/* job_rate.h - gives the flags their meaning under a job rate (short_key_of_jobs), which a flag or a config has set. */
 #ifndef CCSIM_CLI_JOB_RATE_H
 #define CCSIM_CLI_JOB_RATE_H
 
 #include "sim/cli/cli.h"
 
-/* Returns the full key of `job-rate` or `workers` under a job rate, or NULL for any other word. */
-const char *job_rate_key(const char *word);
+/* Returns the flag that sets a job rate, as it was typed, or NULL. */
+const char *job_rate_find_flag(const struct cli_config *config);
 /* Turns the workers into the pool. Exits with a usage error if another flag contradicts the job rate. */
 void job_rate_take_flags(struct cli_config *config);
 /* Call it when the files are known. Exits with a usage error unless their workload is the job queue. */

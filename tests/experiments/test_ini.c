@@ -13,10 +13,7 @@ static const char *read_bytes(const char *bytes, size_t length) {
     static const char *const names[] = {"!"};
     struct ini ini = {0};
     struct mistakes mistakes = {0};
-    FILE *stream = length > 0 ? fmemopen((void *)(uintptr_t)bytes, length, "r") : tmpfile();
-    assert_non_null(stream);
-    ini_read_stream(&ini, stream, 0, &mistakes);
-    fclose(stream);
+    ini_read_bytes(&ini, bytes, length, 0, &mistakes);
     text_clear(&out);
     for (size_t i = 0; i < ini.entries.count; i++) {
         const struct ini_entry *entry = &ini.entries.items[i];
@@ -67,10 +64,7 @@ static void values_know_their_columns(void **state) {
     struct ini ini = {0};
     struct mistakes mistakes = {0};
     struct text out = {0};
-    FILE *stream = fmemopen((void *)(uintptr_t)text, strlen(text), "r");
-    assert_non_null(stream);
-    ini_read_stream(&ini, stream, 0, &mistakes);
-    fclose(stream);
+    ini_read_text(&ini, text, 0, &mistakes);
     for (size_t i = 0; i < ini.entries.count; i++) {
         const struct ini_pieces *pieces = &ini.entries.items[i].pieces;
         for (size_t k = 0; k < pieces->count; k++) {
@@ -92,7 +86,7 @@ static void repeated_keys_are_found(void **state) {
 static void lines_that_say_nothing_are_found(void **state) {
     (void)state;
     assert_string_equal(read_text("x = 1\n[a]\nnothing\ny\n"),
-                        "!:1: `x` stands before any [section]\n"
+                        "1 [experiment] x=1\n"
                         "!:3: the line has no `=`: expected `key = value` or `[section]`\n"
                         "!:4: the line has no `=`: expected `key = value` or `[section]`\n");
     assert_string_equal(read_text("[a]\nx = 1\n[b\ny = 2\n[c] d\n[ ]\n[a ;b]\n"),
@@ -165,8 +159,8 @@ static void files_that_cannot_be_read(void **state) {
 static void mistakes_are_sorted(void **state) {
     (void)state;
     static const char *const names[] = {"a", "b", "--set x", "--set y"};
-    static const struct place places[] = {{2, 0, 0}, {1, 0, 0}, {1, 7, 5}, {0, 0, 0},
-                                          {0, 9, 0}, {0, 3, 0}, {1, 7, 2}, {3, 0, 4}};
+    static const struct place places[] = {{2, 0, 0, false}, {1, 0, 0, false}, {1, 7, 5, false}, {0, 0, 0, false},
+                                          {0, 9, 0, false}, {0, 3, 0, false}, {1, 7, 2, false}, {3, 0, 4, false}};
     struct mistakes mistakes = {0};
     struct text out = {0};
     for (size_t i = 0; i < sizeof places / sizeof places[0]; i++) {

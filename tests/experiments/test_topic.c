@@ -5,6 +5,7 @@
 #include "sim/cli/manual/manual.h"
 #include "sim/cli/shipped.h"
 #include "sim/cli/topic.h"
+#include "sim/core/base/text/spelling.h"
 #include "sim/experiments/config/catalog.h"
 #include "tests/support/harness.h"
 
@@ -22,7 +23,7 @@ static void no_experiment_has_the_name_of_a_workload(void **state) {
     struct shipped_list list = included_experiments();
     for (size_t i = 0; i < list.count; i++) {
         for (size_t k = 0; k < workload_registry_count; k++) {
-            if (manual_same_name(list.items[i].name, workload_registry[k]->name)) {
+            if (spelling_same_name(list.items[i].name, workload_registry[k]->name)) {
                 fail_msg("%s has the name of a workload", list.items[i].path);
             }
         }

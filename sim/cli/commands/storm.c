@@ -11,6 +11,7 @@
 #include "sim/cli/manual/manual.h"
 #include "sim/cli/shipped.h"
 #include "sim/core/base/memory.h"
+#include "sim/core/base/text/spelling.h"
 #include "sim/core/exec/spec/geography.h"
 #include "sim/core/exec/spec/spec.h"
 #include "sim/experiments/run/runner.h"
@@ -204,7 +205,7 @@ static const struct workload_ops *find_workload(const char *command, const char 
     SCOPED_TEXT(names);
     const struct workload_ops *found = NULL;
     for (size_t i = 0; i < workload_standalone_count; i++) {
-        if (manual_same_name(word, workload_registry[i]->name)) {
+        if (spelling_same_name(word, workload_registry[i]->name)) {
             found = workload_registry[i];
         }
         text_add(&names, "%s%s", text_separator(i, workload_standalone_count, ", "), workload_registry[i]->name);

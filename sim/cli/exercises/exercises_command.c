@@ -6,6 +6,7 @@
 #include "sim/cli/cli.h"
 #include "sim/cli/exercises/exercises_marks.h"
 #include "sim/cli/manual/manual.h"
+#include "sim/core/base/text/spelling.h"
 #include "sim/schedules/homework/exercise_sheet.h"
 #include "sim/system/jsonout.h"
 #include "sim/system/outfile.h"
@@ -48,13 +49,13 @@ static unsigned topic_named(const char *command, const char *word) {
     const char *names[EXERCISE_TOPICS];
     for (unsigned i = 0; i < EXERCISE_TOPICS; i++) {
         names[i] = exercise_topics[i].name;
-        if (manual_same_name(word, names[i]) || manual_same_name(word, exercise_topics[i].title) ||
-            manual_same_name(word, others[i])) {
+        if (spelling_same_name(word, names[i]) || spelling_same_name(word, exercise_topics[i].title) ||
+            spelling_same_name(word, others[i])) {
             return 1U << i;
         }
     }
 
-    if (!manual_same_name(word, "all")) {
+    if (!spelling_same_name(word, "all")) {
         char suggestion[64];
         cli_bad_usage(command, "--topic: there is no topic `%s'%s", word,
                       text_suggestion(suggestion, sizeof suggestion, word, names, EXERCISE_TOPICS));
@@ -64,13 +65,14 @@ static unsigned topic_named(const char *command, const char *word) {
 
 static enum exercise_format format_named(const char *command, const char *word) {
     for (int i = 0; i < EXERCISE_FORMATS; i++) {
-        if (manual_same_name(word, exercise_format_names[i]) || manual_same_name(word, exercise_format_endings[i])) {
+        if (spelling_same_name(word, exercise_format_names[i]) ||
+            spelling_same_name(word, exercise_format_endings[i])) {
             return (enum exercise_format)i;
         }
     }
     cli_bad_usage(
         command, "--format: `%s' is not html, latex or markdown%s", word,
-        manual_same_name(word, "pdf") ? ". For a PDF, print the HTML sheet, or run pdflatex on the LaTeX sheet" : "");
+        spelling_same_name(word, "pdf") ? ". For a PDF, print the HTML sheet, or run pdflatex on the LaTeX sheet" : "");
 }
 
 static error_t parse(int key, char *text, struct argp_state *state) {

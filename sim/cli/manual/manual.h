@@ -38,8 +38,6 @@ void manual_key(const struct manual_option *option, struct text *out);
 /* Adds the option's default: "exp(1ms)", "none, for example 16" or "required, for example 2pl". */
 void manual_default(const struct option *option, struct text *out);
 
-/* Whether two names are equal apart from letter case, blanks, hyphens and underscores. */
-bool manual_same_name(const char *word, const char *name);
 /* Adds an indented paragraph that fits the terminal. */
 void manual_add_paragraph(const char *words, struct text *out);
 

@@ -4,6 +4,7 @@
 
 #include "sim/cli/manual/manual.h"
 #include "sim/core/base/memory.h"
+#include "sim/core/base/text/spelling.h"
 
 enum { QUERY_BYTES_MIN = 3 }; /* the leading blank and two letters */
 
@@ -26,7 +27,7 @@ static struct text words_of(const char *text) {
 
 static bool is_listed(const struct catalog_names *names, const char *name) {
     for (size_t i = 0; i < names->count; i++) {
-        if (manual_same_name(names->items[i], name)) {
+        if (spelling_same_name(names->items[i], name)) {
             return true;
         }
     }

@@ -60,7 +60,7 @@ struct ini {
 /* Reads the file ("-": standard input) into the zeroed `ini`. Mistakes are reported under `source`. Valid lines are
  * kept even if others are wrong. */
 void ini_read(struct ini *ini, const char *path, size_t source, struct mistakes *mistakes);
-void ini_read_stream(struct ini *ini, FILE *stream, size_t source, struct mistakes *mistakes);
+void ini_read_bytes(struct ini *ini, const char *bytes, size_t length, size_t source, struct mistakes *mistakes);
 void ini_read_text(struct ini *ini, const char *text, size_t source, struct mistakes *mistakes);
 void ini_free(struct ini *ini);
 

@@ -30,6 +30,11 @@ const char *short_key_synonym(const char *word);
 
 /* Returns the key of an alias, or NULL. */
 const char *short_key_alias(const char *word);
+/* Returns the full key that `job_rate` or `workers` has under a job rate, or NULL for any other word.
+ *
+ * A job rate is short for two settings: system.arrival_rate, and workload.rate_counts = jobs. Each arrival is then one job,
+ * which queues for a worker as a transaction queues for a connection. So the word `workers` then means system.mpl. */
+const char *short_key_of_jobs(const char *word);
 /* Returns the key's first alias, or else the part behind its section. */
 const char *short_key_usual(const char *key);
 /* Returns clients, rate or pool for these three keys, and any other key unchanged. */

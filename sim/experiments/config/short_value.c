@@ -223,7 +223,7 @@ static bool lacks_time_unit(const char *value, struct text *message) {
     return true;
 }
 
-/* Adds the value as a config spells it: `1-4` becomes `1..4+1`. Returns false with a message if it is
+/* Adds the value in its full form: `1-4` becomes `1..4+1`. Returns false with a message if it is
  * unclear. */
 static bool add_expanded(const char *key, const struct option *option, const char *value, struct text *out,
                          struct text *message) {
@@ -239,7 +239,7 @@ static bool add_expanded(const char *key, const struct option *option, const cha
         return true;
     }
 
-    bool is_delay = strcmp(key, "restart.delay") == 0;
+    bool is_delay = option->type == OPTION_CALL && strcmp(option->name, "delay") == 0;
     bool is_time = is_delay || option->type == OPTION_DURATION || option->type == OPTION_DISTRIBUTION;
     bool takes_list = strncmp(key, "experiment.", strlen("experiment.")) != 0;
     if (is_time && takes_list && lacks_time_unit(value, message)) {

@@ -1,4 +1,4 @@
-/* short_value.h - short forms of values that only the command line accepts: `10` for 10s, `inf`, and `1-64`. */
+/* short_value.h - short forms of values, in flags and in configs: `10` for 10s, `inf`, and `1-64`. */
 #ifndef CCSIM_EXPERIMENTS_CONFIG_SHORT_VALUE_H
 #define CCSIM_EXPERIMENTS_CONFIG_SHORT_VALUE_H
 
@@ -10,7 +10,7 @@ char *short_value_with_unit(const char *key, const char *value);
 /* Returns a copy of a time, in which a bare number means seconds. Free it with mem_free. */
 char *short_value_in_seconds(const char *value);
 
-/* Returns the value as a config would have it. Free it with mem_free. If a range was completed, `message` says how.
+/* Returns the value in its full form. Free it with mem_free. If a range was completed, `message` says how.
  * Returns NULL if the meaning is unclear, and `message` then says what to write. `option` may be NULL. */
 char *short_value_expand(const char *key, const struct option *option, const char *value, struct text *message);
 

@@ -348,3 +348,16 @@ bool spelling_has_digit_groups(const char *text, struct text *error) {
     }
     return false;
 }
+
+bool spelling_same_name(const char *word, const char *name) {
+    for (;; word++, name++) {
+        word += strspn(word, " -_");
+        name += strspn(name, " -_");
+        if (*word == '\0') {
+            return *name == '\0';
+        }
+        if (strncasecmp(word, name, 1) != 0) {
+            return false;
+        }
+    }
+}

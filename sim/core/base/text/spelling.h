@@ -39,4 +39,7 @@ void spelling_refuse_comma(const char *text, struct text *error);
  * begins with 0 counts, because `10,100` is a list. */
 bool spelling_has_digit_groups(const char *text, struct text *error);
 
+/* Whether two names are equal apart from letter case, blanks, hyphens and underscores. */
+bool spelling_same_name(const char *word, const char *name);
+
 #endif
