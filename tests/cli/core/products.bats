@@ -13,8 +13,8 @@ exits() {
 
 # config ALGORITHMS LINE...
 config() {
-    printf '%s\n' '[experiment]' "algorithm = $1" 'duration = 1s' 'warmup = 0' 'replications = 1' '[system]' 'terminals = 4' \
-        '[workload]' 'name = hot_row' "${@:2}" >c.ini
+    printf '%s\n' 'defaults = none' '[experiment]' "algorithm = $1" 'duration = 1s' 'warmup = 0' 'replications = 1' \
+        '[system]' 'terminals = 4' '[workload]' 'name = hot_row' "${@:2}" >c.ini
 }
 
 @test "--level takes the usual spellings" {
@@ -46,7 +46,7 @@ config() {
 @test "another name of a product leads to its algorithm" {
     exits 2 'did you mean sqlserver?' play 'r1(x) c1' -a mssql
     config PostgreSQL
-    exits 2 'did you mean postgres?' run c.ini
+    exits 0 'postgres: PostgreSQL at READ COMMITTED' run c.ini
     exits 0 'The algorithm postgres' help postgresql
     exits 0 'postgres, an algorithm' help postgres
 }

@@ -75,5 +75,6 @@ refuses() { # MESSAGE ARGUMENTS...
     [[ "$output" == *"several.ini:12: unknown section [workload hotrow]"* ]]
     sed -i 's/workload hotrow/workload hot_row/' several.ini
     run -2 "$ccsim" run several.ini -o bad
-    [ "$output" = "several.ini:11: unknown key \`acess\` in [workload]; did you mean access?" ]
+    [[ ${lines[0]} == "several.ini:11: unknown key \`acess\`"*"; did you mean access?" ]]
+    [ "$(grep -c several.ini <<<"$output")" -eq 1 ]
 }

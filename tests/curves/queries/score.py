@@ -8,7 +8,7 @@ import collections, csv, os, re, subprocess, sys, tempfile
 HERE = os.path.dirname(os.path.abspath(__file__))
 KEY = "77"
 # Only rows take time, so a query's microseconds are its rows.
-COSTS = "[cost]\ncpu_access = 1us\n"
+COSTS = "defaults = none\n[cost]\ncpu_access = 1us\n"
 
 
 def queries_of(path):
