@@ -68,8 +68,8 @@ INI
 
 # shop LINE...: writes shop.ini, in which only the SQL takes time.
 shop() {
-    printf '%s\n' '[experiment]' 'algorithm = postgres' 'replications = 2' 'warmup = 100ms' 'duration = 2s' '[system]' \
-        'terminals = 1' 'cpus = unlimited' '[cost]' 'cpu_access = 0' 'wake = 0' '[workload]' 'name = sql' '[sql]' \
+    printf '%s\n' 'defaults = none' '[experiment]' 'algorithm = postgres' 'replications = 2' 'warmup = 100ms' 'duration = 2s' \
+        '[system]' 'terminals = 1' 'cpus = unlimited' '[cost]' 'cpu_access = 0' 'wake = 0' '[workload]' 'name = sql' '[sql]' \
         'CREATE TABLE t (id int PRIMARY KEY, n int);' 'INSERT INTO t VALUES (1, 0);' "$@" >shop.ini
 }
 

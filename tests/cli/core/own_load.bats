@@ -8,6 +8,7 @@ load ../common
 # The types share no row, and cost only their sleep.
 shop() {
     cat >shop.ini <<'END'
+defaults = none
 [experiment]
 algorithm = postgres
 warmup = 1s

@@ -10,7 +10,7 @@ all="$at_sites 2pl-strict 2pl-basic lock-ru version-column bamboo sqlserver-ser"
 # simulate ALGORITHMS: runs 8 workers, certified. The input is the rest of the config.
 simulate() {
     {
-        printf '%s\n' '[experiment]' 'certify = yes' 'replications = 1' 'warmup = 1s' 'duration = 2s' \
+        printf '%s\n' 'defaults = none' '[experiment]' 'certify = yes' 'replications = 1' 'warmup = 1s' 'duration = 2s' \
             '[system]' 'terminals = 8' 'cpus = 2' 'think_time = exp(2ms)' \
             '[cost]' 'cpu_access = exp(20us)' 'round_trip = exp(100us)' 'log_force = 1ms' \
             '[restart]' 'delay = exp(10ms)' '[sweep]' "algorithm = $1"

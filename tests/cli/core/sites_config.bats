@@ -86,7 +86,7 @@ refused() {
     refused '[sites]\ncount = 1001' 'bad.ini:2: count: `1001` is out of bounds'
     refused '[sites]\nlinks = us-us 1ms' 'bad.ini:2: links: `us-us` is not a pair of different sites'
     refused '[sites]\nlinks = us-eu 90 us-asia 5ms' 'round trip of us-eu: `90` has no unit'
-    refused '[sites]\nlinks = us-eu 0,5ms' '`0,5ms` has a decimal comma'
+    refused '[sites]\nlinks = us-eu 0,5ms' '`us-eu 0,5ms` has a decimal comma'
     refused '[sites]\nlinks = us-eu' 'round trip of us-eu: the value is missing'
     refused '[sites]\nlinks = us-eu 1ms eu-us 2ms' 'the link `eu-us` is given twice'
     refused '[sites]\nclock_offset = eu 3 us 4ms' 'bad.ini:2: clock_offset: `3` is not an offset'

@@ -6,6 +6,7 @@ load ../common
 setup() {
     cd "$BATS_TEST_TMPDIR" || return 1
     cat >types.ini <<'INI'
+defaults = none
 [experiment]
 algorithm    = 2pl si
 replications = 2

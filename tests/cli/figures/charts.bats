@@ -5,8 +5,8 @@ load ../common
 
 setup() {
     cd "$BATS_TEST_TMPDIR" || return 1
-    printf '%s\n' '[experiment]' 'warmup = 0' 'duration = 50ms' '[workload]' 'name = hot_row' 'rows = 100' '[sweep]' \
-        'algorithm = 2pl occ si' 'system.terminals = 1 2' '[figure f]' 'x = system.terminals' 'y = throughput_tps' >c.ini
+    printf '%s\n' 'defaults = none' '[experiment]' 'warmup = 0' 'duration = 50ms' '[workload]' 'name = hot_row' 'rows = 100' \
+        '[sweep]' 'algorithm = 2pl occ si' 'system.terminals = 1 2' '[figure f]' 'x = system.terminals' 'y = throughput_tps' >c.ini
     cat >summary.csv <<'CSV'
 algorithm,workload,system.terminals,replications,throughput_tps,throughput_tps_ci95,abort_rate,aborts_deadlock,aborts_timeout,aborts_validation
 2pl,hot_row,1,2,100,1,0,1,0,3

@@ -14,7 +14,7 @@ setup() {
     cp "$BATS_TEST_DIRNAME/../../../page/page.mk" page
     make -s --eval 'list: ; @: $(foreach name,MAIN EXAMPLE COMMON CLANG_FORMAT_FILES GROUPS TESTS WASM_OBJECTS,$(file >$(name),$($(name))))' list
     list() { cat "$@" | tr -s ' ' '\n' | sed 's|^build[a-z-]*/||; s/\.o$/.c/' | sort; }
-    diff <(find sim workloads -name '*.c' | sort) <(list MAIN EXAMPLE COMMON | grep -vx origin.c)
+    diff <(find sim workloads -name '*.c' | sort) <(list MAIN EXAMPLE COMMON | grep -vx -e origin.c -e defaults.c)
     diff <(find sim workloads tests page -name '*.[ch]' | sort) <(list CLANG_FORMAT_FILES)
     [ "$(list GROUPS TESTS | grep -cx tests/a/b/c/test_deep.c)" -eq 2 ]
     [ "$(list WASM_OBJECTS | grep -cE '^(workloads|page)/a/b/c/deep.c')" -eq 2 ]

@@ -202,7 +202,7 @@ CASES
     schema
     while IFS='|' read -r query rows; do
         script "$query"
-        bench --set cost.cpu_access=1ms --set cost.cpu_statement=0 --set cost.round_trip=0
+        bench --cpu-access 1ms --cpu-scan 0 --cpu-statement 0 --cpu-message 0 --round-trip 0
         [ "$(cell response_mean_ms)" = "$rows" ]
     done <<'CASES'
 SELECT * FROM c LIMIT 2|2

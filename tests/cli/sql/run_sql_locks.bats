@@ -12,7 +12,7 @@ simulate() {
         echo '-- transaction t'
         cat
     } >app.sql
-    printf '%s\n' '[experiment]' "algorithm = $1" 'certify = yes' 'warmup = 0' 'duration = 300ms' 'replications = 1' \
+    printf '%s\n' 'defaults = none' '[experiment]' "algorithm = $1" 'certify = yes' 'warmup = 0' 'duration = 300ms' 'replications = 1' \
         '[system]' "terminals = $2" 'cpus = 8' '[cost]' 'cpu_access = 10us' 'round_trip = 1ms' >costs.ini
     "$ccsim" run costs.ini app.sql "${@:3}" -q --no-plot --fresh -j 1 -o out
 }

@@ -78,7 +78,7 @@ INSERT INTO log VALUES (now());
 INSERT INTO log VALUES (now());
 END
     printf '%s\n' '[workload]' 'name = sql' 'file = t.sql' '[system]' 'terminals = 8' '[cost]' 'round_trip = 0.1ms' 'log_force = 1ms' \
-        '[experiment]' 'algorithm = postgres' 'warmup = 10ms' 'duration = 100ms' >t.ini
+        '[experiment]' 'defaults = none' 'algorithm = postgres' 'warmup = 10ms' 'duration = 100ms' >t.ini
     "$ccsim" run t.ini --out out
     absent rollback out/waits.csv
 }

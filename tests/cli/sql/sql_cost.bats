@@ -5,10 +5,10 @@ load ../common
 
 setup() { cd "$BATS_TEST_TMPDIR" || return 1; }
 
-# config STATEMENT...: the first statement is in line 14.
+# config STATEMENT...: the first statement is in line 15.
 config() {
-    printf '%s\n' '[experiment]' 'algorithm = postgres-rc' 'replications = 1' 'warmup = 1s' 'duration = 1s' '[cost]' \
-        'cpu_access = 0' '[workload]' 'name = sql' '[sql]' 'CREATE TABLE t (id int PRIMARY KEY, n int) ;' \
+    printf '%s\n' 'defaults = none' '[experiment]' 'algorithm = postgres-rc' 'replications = 1' 'warmup = 1s' 'duration = 1s' \
+        '[cost]' 'cpu_access = 0' '[workload]' 'name = sql' '[sql]' 'CREATE TABLE t (id int PRIMARY KEY, n int) ;' \
         'INSERT INTO t VALUES (1, 0);' '-- transaction a' "$@" '[sweep]' 'system.terminals = 1 4' >a.ini
 }
 
@@ -34,7 +34,7 @@ gives() {
         config "$statement"
         run "$ccsim" run a.ini -o out
         [ "$status" -eq 2 ]
-        [[ $output == a.ini:14:* ]]
+        [[ $output == a.ini:15:* ]]
     done
 }
 

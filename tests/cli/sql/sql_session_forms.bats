@@ -103,7 +103,7 @@ INSERT INTO t (v) VALUES (0);
 BEGIN; INSERT INTO t (v) VALUES (1); NOTIFY more, 'x'; COMMIT;
 END
     printf '%s\n' '[workload]' 'name = sql' 'file = t.sql' '[system]' 'terminals = 8' '[cost]' 'round_trip = 0.1ms' 'log_force = 1ms' \
-        '[experiment]' 'algorithm = postgres' 'warmup = 10ms' 'duration = 100ms' >t.ini
+        '[experiment]' 'defaults = none' 'algorithm = postgres' 'warmup = 10ms' 'duration = 100ms' >t.ini
     "$ccsim" run t.ini --out out
     grep 'statement.*COMMIT' out/waits.csv
 }
