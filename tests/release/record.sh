@@ -10,7 +10,7 @@ fail() {
     exit 2
 }
 
-run() { ccsim run stored.ini --quiet -j1 "$@"; }
+run() { ccsim run stored.ini --defaults none --quiet -j1 "$@"; }
 
 record_results() {
     run -o stored/done
@@ -29,7 +29,7 @@ record_history() {
 }
 
 record_measurement() {
-    ccsim run measured.ini --on postgres --quiet -o stored/server
+    ccsim run measured.ini --defaults none --on postgres --quiet -o stored/server
 
     # A killed measurement leaves a journal, but no results.
     touch log

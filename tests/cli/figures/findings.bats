@@ -9,6 +9,7 @@ load ../common
 setup() {
     cd "$BATS_TEST_TMPDIR" || return 1
     cat >c.ini <<'INI'
+defaults = none
 [experiment]
 title    = Plain
 warmup   = 0
@@ -140,7 +141,7 @@ colour() { sed -n "s/.*linecolor rgb '\([^']*\)'.* title '$1'.*/\1/p" out/f.gp; 
     while IFS='|' read -r line message; do
         { head -15 c.ini && echo "$line"; } >bad.ini
         run -2 "$ccsim" run bad.ini -o bad
-        [[ "$output" == *bad.ini:1[36]:*"$message"* ]]
+        [[ "$output" == *bad.ini:1[47]:*"$message"* ]]
     done <<'CASES'
 finding = Locking wins|needs a condition
 finding = {if speed(occ) > 1}|no metric `speed`
