@@ -288,6 +288,32 @@ static void an_algorithm_gets_the_access_that_it_needs_in_both_forms(void **stat
     }
 }
 
+static void ignore_notes(const char *lines) { (void)lines; }
+
+static void a_comparison_without_a_machine_must_choose_its_defaults(void **state) {
+    (void)state;
+    static const struct {
+        const char *lines, *workload;
+        bool is_refused;
+    } cases[] = {{"algorithm = 2pl occ", "bank", true},
+                 {"algorithm = 2pl", "bank", false},
+                 {"algorithm = 2pl occ", "ycsb", false},
+                 {"algorithm = 2pl occ\ncpus = 4", "bank", false},
+                 {"algorithm = 2pl occ\nlog_force = 1ms", "bank", false},
+                 {"algorithm = 2pl occ\ndefaults = none", "bank", false}};
+    for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
+        SCOPED_TEXT(config);
+        text_add(&config, "%s\nclients = 2\n[workload]\nname = %s\n", cases[i].lines, cases[i].workload);
+        const char *name = "bare.ini";
+        struct experiment_request request = {
+            .files = &name, .file_count = 1, .text = config.bytes, .note = ignore_notes};
+        text_clear(&errors);
+        experiment_free(experiment_load(&request, &errors));
+        assert_int_equal(errors.length > 0, cases[i].is_refused);
+        assert_int_equal(strstr(text_string(&errors), "`defaults = teaching`") != NULL, cases[i].is_refused);
+    }
+}
+
 static void the_effective_config_loads_as_itself(void **state) {
     (void)state;
     static const char *const configs[] = {"workload = job_queue\nalgorithm = 2pl\n",
@@ -309,4 +335,5 @@ TEST_GROUP(same_meaning, cmocka_unit_test(each_key_of_a_workload_has_one_meaning
            cmocka_unit_test(a_job_rate_turns_the_workers_into_the_pool),
            cmocka_unit_test(zip_takes_the_keys_of_a_sweep), cmocka_unit_test(the_first_naming_chooses_the_defaults),
            cmocka_unit_test(an_algorithm_gets_the_access_that_it_needs_in_both_forms),
+           cmocka_unit_test(a_comparison_without_a_machine_must_choose_its_defaults),
            cmocka_unit_test(the_effective_config_loads_as_itself))

@@ -24,7 +24,7 @@ static struct system_settings system_of(const char *lines) {
     return system;
 }
 
-static void a_setting_replaces_its_assumptions(void **state) {
+static void a_setting_replaces_only_its_own_assumption(void **state) {
     (void)state;
     static const struct {
         const char *lines;
@@ -32,12 +32,13 @@ static void a_setting_replaces_its_assumptions(void **state) {
         bool keeps_cpu, log_group;
     } cases[] = {
         {"", 1, 1, true, true},
-        {"keeps_cpu = no", 0, 1, false, true},
-        {"keeps_cpu = yes", 0, 1, true, true},
+        {"keeps_cpu = no", 1, 1, false, true},
+        {"keeps_cpu = yes", 1, 1, true, true},
         {"shares_cpu_after = 4ms", 4, 1, true, true},
-        {"log_devices = 2", 1, 2, true, false},
+        {"log_devices = 2", 1, 2, true, true},
         {"log_group = no", 1, 1, true, false},
-        {"[cost]\nlog_force = 1ms", 0, OPTION_UNLIMITED, false, false},
+        {"[cost]\nlog_force = 1ms", 1, 1, true, true},
+        {"defaults = none", 0, OPTION_UNLIMITED, false, false},
     };
 
     for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
@@ -49,4 +50,4 @@ static void a_setting_replaces_its_assumptions(void **state) {
     }
 }
 
-TEST_GROUP(sweep_cost, cmocka_unit_test(a_setting_replaces_its_assumptions))
+TEST_GROUP(sweep_cost, cmocka_unit_test(a_setting_replaces_only_its_own_assumption))

@@ -76,6 +76,10 @@ static bool names_section(const struct experiment *experiment, const char *key) 
 
 /* Adds the message, with the key's true section or a similar key as a hint. Always returns false. */
 static bool refuse_unknown_key(const struct experiment *experiment, const char *key, struct text *error) {
+    if (error == NULL) {
+        return false; /* the search for a similar key is slow */
+    }
+
     SCOPED_TEXT(hint);
     const char *dot = strrchr(key, '.');
     if (names_section(experiment, key)) {
@@ -136,7 +140,9 @@ bool sweep_algorithm_key(const struct experiment *experiment, const char *scope,
         return false;
     }
     if (target->scope != NULL || !target_may_differ(target)) {
-        text_add(error, "`%s` cannot differ between algorithms", key);
+        if (error != NULL) {
+            text_add(error, "`%s` cannot differ between algorithms", key);
+        }
         return false;
     }
     target->scope = scope;
