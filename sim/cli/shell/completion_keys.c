@@ -282,11 +282,15 @@ static void offer_swept_keys(const struct keys *keys) {
 /* Returns NULL unless the arguments are valid configs. Never opens a pipe or a terminal, which could block the shell. */
 static struct experiment *load_configs(const struct completion *completion) {
     struct cli_config config = {.command = "ccsim"};
-    for (size_t i = 0; i < completion->arguments.count; i++) {
-        vector_push(&config.names, completion->arguments.items[i]);
-    }
-
     const char *workload = completion->workload != NULL ? preset_workload(completion->workload) : NULL;
+    for (size_t i = 0; i < completion->arguments.count; i++) {
+        const char *word = completion->arguments.items[i];
+        if (preset_meant(word) != NULL) {
+            workload = preset_meant(word);
+        } else {
+            vector_push(&config.names, word);
+        }
+    }
 
     /* A workload that compiles programs needs a config that contains them. */
     bool runs_without_config = workload != NULL && workload_find(workload)->config.compile == NULL;
