@@ -20,6 +20,8 @@ workload.hot_rows = 1 2
 END
 }
 
+keys_of_hot_row='The workload hot_row has: rows, accesses, hot_rows, hot_position, hot_access, app_time, write_fraction, theta, order, rollback (ccsim help hot_row)'
+
 line() { sed -i "$1s|.*|$2|" c.ini; }            # line NUMBER TEXT: replaces a line of the config
 append() { printf '%s\n' "$@" >>c.ini; }          # the first is line 10, in [sweep]
 without() { sed -i "$1d" c.ini; }                 # without LINES: deletes them
@@ -60,9 +62,9 @@ accepts() {
 
 @test "an empty file" {
     : >empty.ini
-    says 2 'empty.ini: the section [experiment] is missing; it needs `algorithm`, unless [sweep] has it
-empty.ini: the section [workload] is missing; it needs `name`
-empty.ini: neither system.terminals nor system.arrival_rate is given' run --dry-run empty.ini
+    says 2 'empty.ini: the workload is missing. Add a line such as `workload = hot_row`
+empty.ini: the algorithm is missing. Add a line such as `algorithm = 2pl`
+empty.ini: the load is missing. Add a line such as `clients = 8` or `rate = 100`' run --dry-run empty.ini
 }
 
 @test "a binary file" {
@@ -93,11 +95,10 @@ empty.ini: neither system.terminals nor system.arrival_rate is given' run --dry-
     refuses 'c.ini:5: the line has no `=`: expected `key = value` or `[section]`'
 }
 
-@test "a key before any section" {
+@test "a key needs no section" {
     line 1 'seed = 5'
-    refuses 'c.ini:1: `seed` stands before any [section]
-c.ini:2: `algorithm` stands before any [section]
-c.ini:3: `duration` stands before any [section]'
+    accepts
+    grep -x 'seed *= 5' out
 }
 
 @test "no key before the =" {
@@ -136,7 +137,7 @@ c.ini:3: `duration` stands before any [section]'
 @test "an unknown section" {
     line 4 '[sytem]'
     refuses 'c.ini:4: unknown section [sytem]; did you mean system?
-c.ini: neither system.terminals nor system.arrival_rate is given'
+c.ini: the load is missing. Add a line such as `clients = 8` or `rate = 100`'
 }
 
 @test "a section without its name" {
@@ -146,35 +147,40 @@ c.ini: neither system.terminals nor system.arrival_rate is given'
 
 @test "missing sections" {
     without '6,7'
-    refuses 'c.ini: the section [workload] is missing; it needs `name`'
+    refuses 'c.ini: the workload is missing. Add a line such as `workload = hot_row`'
     without '1,3'
-    refuses 'c.ini: the section [experiment] is missing; it needs `algorithm`, unless [sweep] has it
-c.ini: the section [workload] is missing; it needs `name`'
+    refuses 'c.ini: the workload is missing. Add a line such as `workload = hot_row`
+c.ini: the algorithm is missing. Add a line such as `algorithm = 2pl`'
 }
 
 @test "missing keys" {
     without '7'
     without '2'
-    refuses 'c.ini:1: [experiment] needs `algorithm`, unless [sweep] has it
-c.ini:5: [workload] needs `name`'
+    refuses 'c.ini: the workload is missing. Add a line such as `workload = hot_row`
+c.ini: the algorithm is missing. Add a line such as `algorithm = 2pl`'
 }
 
 @test "an unknown key" {
-    line 5 'terminals = 4\ncpu = 8'
-    refuses 'c.ini:6: unknown key `cpu` in [system]; did you mean cpus?'
+    line 5 'terminals = 4\ncpsu = 8'
+    refuses "c.ini:6: unknown key \`cpsu\`; did you mean cpus?
+$keys_of_hot_row"
     line 6 'colour = 8'
-    refuses 'c.ini:6: unknown key `colour` in [system]'
+    refuses "c.ini:6: unknown key \`colour\`
+$keys_of_hot_row"
 }
 
-@test "a key of another section" {
+@test "a key of another section means what its flag means" {
+    "$ccsim" run --dry-run c.ini --log-force 1ms >flagged
     line 5 'terminals = 4\nlog_force = 1ms'
-    refuses 'c.ini:6: unknown key `log_force` in [system]; it belongs to [cost]'
+    accepts
+    diff flagged out
 }
 
 @test "an option of another workload" {
     without '8,9'
     line 7 'name = acl87\nhot_rows = 4'
-    refuses 'c.ini:8: unknown key `hot_rows` in [workload]; it is an option of the workload hot_row'
+    refuses 'c.ini:8: unknown key `hot_rows`; it is an option of the workload hot_row
+The workload acl87 has: rows, reads_min, reads_max, write_probability, rollback (ccsim help acl87)'
 }
 
 @test "an option of another algorithm" {
@@ -198,8 +204,8 @@ c.ini:2: unknown algorithm `nonsense`. `ccsim list algorithms` shows the names'
 }
 
 @test "an unknown workload" {
-    line 7 'name = hotrow'
-    refuses 'c.ini:7: name: unknown workload `hotrow`; did you mean hot_row?'
+    line 7 'name = hot_rwo'
+    refuses 'c.ini:7: name: unknown workload `hot_rwo`; did you mean hot_row?'
 }
 
 @test "variants" {
@@ -221,7 +227,9 @@ c.ini:2: unknown algorithm `nonsense`. `ccsim list algorithms` shows the names'
 
 @test "a missing unit" {
     line 3 'duration = 5'
-    refuses 'c.ini:3: duration: `5` has no unit (ns, us, ms, s, min, h)'
+    accepts
+    line 5 'terminals = 4\nthink_time = 5'
+    refuses 'c.ini:6: `5` has no unit (ns, us, ms, s, min, h). For milliseconds, write 5ms'
 }
 
 @test "negative durations" {
@@ -284,9 +292,9 @@ c.ini:4: precision_of: `throughput_tp` is not a metric; did you mean throughput_
 
 @test "terminals and arrivals exclude each other" {
     line 5 'terminals = 4\narrival_rate = 500/s'
-    refuses 'c.ini:6: both system.terminals and system.arrival_rate are given; remove one of them'
+    refuses 'c.ini:6: a load has either `clients` or a `rate`, so remove one of them'
     without '5,6'
-    refuses 'c.ini: neither system.terminals nor system.arrival_rate is given'
+    refuses 'c.ini: the load is missing. Add a line such as `clients = 8` or `rate = 100`'
 }
 
 @test "options that make no sense together" {
@@ -300,16 +308,16 @@ c.ini:4: precision_of: `throughput_tp` is not a metric; did you mean throughput_
     line 5 'cpus = 4'
     line 7 'name = hot_row\nrows = 1'
     refuses 'c.ini:7: workload hot_row: accesses = 8 needs 7 different cold rows, but rows = 1 and hot_rows = 1 leave 0. rows is the size of the whole table. To split the hot row instead, write --hot-rows 1,2,4 (with workload.hot_rows = 1)
-c.ini: neither system.terminals nor system.arrival_rate is given'
+c.ini: the load is missing. Add a line such as `clients = 8` or `rate = 100`'
 }
 
 @test "all mistakes at once, in order" {
     line 2 'algorithm = 2lp'
     line 5 'terminals = x'
-    line 3 'duration = 5'
+    line 3 'duration = 5x'
     append '[figure f]' 'y = throughput_tps' '[wat]'
     refuses 'c.ini:2: unknown algorithm `2lp`; did you mean 2pl?
-c.ini:3: duration: `5` has no unit (ns, us, ms, s, min, h)
+c.ini:3: duration: `5x` has no known unit (ns, us, ms, s, min, h)
 c.ini:5: terminals: `x` is not a whole number
 c.ini:10: [figure f] needs `x`
 c.ini:12: unknown section [wat]'
@@ -326,9 +334,9 @@ d.ini:2: cpus: `x` is not a whole number, nor `unlimited`
 # --- the sweep ---
 
 @test "sweeps of keys that are none" {
-    append 'system.cpu = 1 2' 'cpus = 1 2' 'experiment.duration = 1s 2s' 'experiment.seed = 1 2'
+    append 'system.cpu = 1 2' 'cost.cpus = 1 2' 'experiment.duration = 1s 2s' 'experiment.seed = 1 2'
     refuses 'c.ini:10: unknown key `system.cpu`; did you mean system.cpus?
-c.ini:11: unknown key `cpus`; it belongs to [system] (a key is written section.key)
+c.ini:11: unknown key `cost.cpus`; it belongs to [system]
 c.ini:12: `experiment.duration` cannot be swept
 c.ini:13: `experiment.seed` cannot be swept'
 }
@@ -351,8 +359,8 @@ c.ini:12: cost.cpu_lock: the value `1000us` is listed twice'
 @test "ranges" {
     append 'system.cpus = 8..1 +1' 'system.mpl = 1..8' 'system.disks = 0..8 *2' 'cost.cpu_lock = 1ms..2s +1' \
         'workload.theta = 0..1 +0' 'workload.rows = 1..8 *1' 'cost.cpu_hop = 1ms..2ms *2ms' 'system.think_time = 1..x +1'
-    refuses 'c.ini:10: system.cpus: the range `8..1 +1` is empty: it begins above its end
-c.ini:11: system.mpl: the range `1..8` has no step, such as +1 or *2
+    refuses "c.ini:11: note: this is read as '1..8+1'"'
+c.ini:10: system.cpus: the range `8..1 +1` is empty: it begins above its end
 c.ini:12: system.disks: the range `0..8 *2` multiplies, so it must begin above 0
 c.ini:13: cost.cpu_lock: the units of the range `1ms..2s +1` do not go together
 c.ini:14: workload.theta: the step of the range `0..1 +0` must be above 0
@@ -363,7 +371,7 @@ c.ini:17: system.think_time: `x` in a range is not a number of at most 17 digits
 
 @test "a range without the unit" {
     append 'cost.cpu_lock = 10..50 +10'
-    refuses 'c.ini:10: cost.cpu_lock: `10` has no unit (ns, us, ms, s, min, h)'
+    refuses 'c.ini:10: `10..50 +10` has no unit (ns, us, ms, s, min, h). For milliseconds, write 10ms,20ms,30ms,40ms,50ms'
 }
 
 @test "ten million points" {
@@ -435,7 +443,7 @@ c.ini:15: unknown key `colour` in [figure f]'
 }
 
 @test "--set of both terminals and arrivals" {
-    refuses '--set system.arrival_rate=5/s: both system.terminals and system.arrival_rate are given; remove one of them' \
+    refuses '--set system.arrival_rate=5/s: a load has either `clients` or a `rate`, so remove one of them' \
         --set system.terminals=4 --set system.arrival_rate=5/s
 }
 
