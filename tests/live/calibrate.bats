@@ -84,9 +84,9 @@ setup_file() { start_server postgres; }
     [ ! -e results/app/calibration ]
 }
 
-@test "SQL whose config sets no cost is not calibrated, and a note says that the costs are not fitted" {
+@test "the line calibrate = no skips the calibration, and a note says that the costs are not fitted" {
     counter app.sql
-    printf '[experiment]\ntitle = My shop\n' >title.ini
+    printf '[experiment]\ntitle = My shop\ncalibrate = no\n' >title.ini
     run -0 "$ccsim" run app.sql title.ini --on "$url" -a postgres -c 2 --warmup 0 -T 300ms --runs 1 --no-plot
     [[ $output == *'not fitted to this server'* ]]
     [ ! -e results/app/calibration ]

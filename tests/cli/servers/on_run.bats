@@ -223,6 +223,13 @@ add=('-- transaction add' 'UPDATE c SET n = n + 1, version = version + 1 WHERE i
     grep -q 'system.cpus changes only the simulation' out/measured/overview.svg
 }
 
+@test "a line with a cost is said to leave the server alone" {
+    app "${add[@]}"
+    echo 'log_force = 2ms' >disk.ini
+    run measure -c 1 disk.ini
+    [[ $output == *'cost.log_force changes only the simulation'* ]]
+}
+
 @test "a comment with a cost is said to leave the server alone" {
     app '-- transaction add' 'UPDATE c SET n = n + 1 WHERE id = 1; -- cost: 5ms'
     run measure -c 1
@@ -247,4 +254,8 @@ add=('-- transaction add' 'UPDATE c SET n = n + 1, version = version + 1 WHERE i
     "$ccsim" report out/measured -o report.html
     run grep -il 'no prediction\|costs are assumed' said report.html out/measured/overview.gp
     [ "$status" -eq 1 ]
+
+    echo 'clients = 1' >one.ini
+    measure one.ini --against app.sql --fresh
+    [ "$(jq -r .measured.no_prediction out/measured/manifest.json)" = 'a comparison needs none' ]
 }

@@ -41,6 +41,25 @@ lookup() {
     grep 'The plan is rough.*--full-plan' plan.json
 }
 
+@test "a rough plan has one replication, unless a flag or a line sets more" {
+    lookup 3000
+    runs() { "$ccsim" plan "$@" --dry-run | sed -n 's/^replications *= //p'; }
+    echo 'runs = 4' >runs.ini
+    [ "$(runs look.sql)" = 1 ]
+    [ "$(runs look.sql --runs 4)" = 4 ]
+    [ "$(runs look.sql runs.ini)" = 4 ]
+}
+
+@test "a calibration leaves the pairs of a comparison to a line, as to a flag" {
+    lookup 10
+    pairs() { "$ccsim" run look.sql fitted.ini "$@" --against look.sql --dry-run | sed -n 's/^replications *= //p'; }
+    printf 'fitted_to = probes\nreplications = 3\n' >fitted.ini
+    echo 'runs = 3' >runs.ini
+    [ "$(pairs)" = 5 ]
+    [ "$(pairs --runs 3)" = 3 ]
+    [ "$(pairs runs.ini)" = 3 ]
+}
+
 @test "a rough plan for thousands of clients says why it stops" {
     lookup 2000
     run -3 "$ccsim" plan look.sql --vary clients --think-time 'exp(1s)' --p99 1s
