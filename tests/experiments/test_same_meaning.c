@@ -217,6 +217,9 @@ static void a_job_rate_turns_the_workers_into_the_pool(void **state) {
     add_echo(load("pool = 4\nrate = 50\nrate_counts = jobs", "workload = job_queue\n", NULL), &full_form);
     assert_contains(full_form.bytes, "rate_counts    = jobs");
     assert_string_equal(short_form.bytes, full_form.bytes);
+
+    assert_null(load("job_rate = 50", "workload = bank\n", NULL));
+    assert_contains(errors.bytes, "same.ini:1: job_rate needs the workload job_queue");
 }
 
 static void zip_takes_the_keys_of_a_sweep(void **state) {
