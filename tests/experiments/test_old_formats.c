@@ -5,7 +5,7 @@
 #include "sim/experiments/old_formats/old_columns.h"
 #include "sim/experiments/old_formats/old_journal.h"
 #include "sim/experiments/run/runner_private.h"
-#include "tests/support/harness.h"
+#include "tests/support/loaded_point.h"
 
 static struct outcome read_outcome(const char *bytes) {
     struct outcome outcome;
@@ -52,6 +52,15 @@ static void an_old_header_gives_its_release(void **state) {
     }
 }
 
+static void a_config_from_pgbench_keeps_the_general_defaults(void **state) {
+    (void)state;
+    struct loaded_point loaded;
+    loaded_point_open(&loaded, "; Written by ccsim calibrate.\n[experiment]\nalgorithm = postgres\nmeasured_clients = 1\n"
+                               "[system]\nterminals = 1\n[workload]\nname = sql\n[sql]\n-- transaction ping\nSELECT 1;\n");
+    assert_int_equal(experiment_facts(loaded.experiment)->replications, 5);
+    loaded_point_close(&loaded);
+}
+
 static void unknown_tables_are_skipped(void **state) {
     (void)state;
     assert_string_equal(read_outcome("ok 2 0 0 0 0 0 0 0 0 0 2 3:1\n2\nwhy").sentence.bytes, "why");
@@ -81,7 +90,7 @@ static void an_old_manifest_gives_its_facts_in_sentences(void **state) {
     assert_int_equal(remove(path.bytes), 0);
 }
 
-TEST_GROUP(old_formats, cmocka_unit_test(an_old_header_gives_its_release),
+TEST_GROUP(old_formats, cmocka_unit_test(a_config_from_pgbench_keeps_the_general_defaults), cmocka_unit_test(an_old_header_gives_its_release),
            cmocka_unit_test(the_wait_per_commit_follows_from_older_columns),
            cmocka_unit_test(an_old_manifest_gives_its_facts_in_sentences),
            cmocka_unit_test(cells_are_matched_by_column_name), cmocka_unit_test(unknown_tables_are_skipped))
