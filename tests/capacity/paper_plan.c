@@ -5,7 +5,9 @@
 #include "sim/capacity/plan/setup/plan_points.h"
 
 static void write_config(const char *sql, const char *workload, struct text *out) {
-    text_add(out, "[experiment]\nreplications = 2\nwarmup = 100ms\nduration = 1s\ncertify = no\nalgorithm = %s\n",
+    text_add(out,
+             "defaults = none\n"
+             "[experiment]\nreplications = 2\nwarmup = 100ms\nduration = 1s\ncertify = no\nalgorithm = %s\n",
              sql != NULL ? "postgres" : "2pl");
     text_add(out, "[system]\nterminals = 8\ncpus = unlimited\n[cost]\ncpu_access = 0\nlog_force = 1ms\n[workload]\n");
     if (sql != NULL) {

@@ -97,11 +97,12 @@ static void a_deadlock_has_only_the_members_that_it_needs(void **state) {
 static void a_trace_of_sql_names_the_row_the_flush_and_the_later_ends(void **state) {
     (void)state;
     struct loaded_point loaded;
-    loaded_point_open(&loaded,
-                      "[experiment]\nalgorithm = mariadb\nwarmup = 0\nduration = 30ms\n[workload]\nname = sql\n"
-                      "[system]\nterminals = 2\n[cost]\ncpu_access = 1us\nround_trip = 10us\nlog_force = 50ms\n[sql]\n"
-                      "CREATE TABLE stock (id int PRIMARY KEY, n int); INSERT INTO stock VALUES (1, 0);\n"
-                      "-- transaction add\nBEGIN; UPDATE stock SET n = n + 1 WHERE id = 1;\n\\sleep 10 ms\nCOMMIT;\n");
+    loaded_point_open(
+        &loaded,
+        "defaults = none\n[experiment]\nalgorithm = mariadb\nwarmup = 0\nduration = 30ms\n[workload]\nname = sql\n"
+        "[system]\nterminals = 2\n[cost]\ncpu_access = 1us\nround_trip = 10us\nlog_force = 50ms\n[sql]\n"
+        "CREATE TABLE stock (id int PRIMARY KEY, n int); INSERT INTO stock VALUES (1, 0);\n"
+        "-- transaction add\nBEGIN; UPDATE stock SET n = n + 1 WHERE id = 1;\n\\sleep 10 ms\nCOMMIT;\n");
     struct trace trace = {.at_ns = 5 * MS, .spans_max = 1000, .runs_on = true};
     struct run_result result;
     loaded.point.spec.trace = &trace;

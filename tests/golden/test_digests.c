@@ -18,9 +18,10 @@
 
 #define COUNT(array) (sizeof(array) / sizeof(array)[0])
 
-static const char common_config[] = "[experiment]\nreplications = 1\nwarmup = 10ms\nduration = 150ms\nseries = 75ms\n"
-                                    "[system]\nterminals = 8\ncpus = 4\nthink_time = exp(1ms)\n"
-                                    "[restart]\ndelay = exp(2ms)\n";
+static const char common_config[] =
+    "defaults = none\n[experiment]\nreplications = 1\nwarmup = 10ms\nduration = 150ms\nseries = 75ms\n"
+    "[system]\nterminals = 8\ncpus = 4\nthink_time = exp(1ms)\n"
+    "[restart]\ndelay = exp(2ms)\n";
 
 /* Small tables make conflicts frequent. Workloads that are not listed run with their defaults. */
 static const char *const workload_configs[][2] = {

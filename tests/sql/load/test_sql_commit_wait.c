@@ -11,7 +11,7 @@ static struct run_result simulate_script(const char *algorithm, const char *sett
     SCOPED_TEXT(config);
     text_add(
         &config,
-        "[experiment]\nalgorithm = %s\nwarmup = 0\nduration = 300ms\n%s\n[workload]\nname = sql\n"
+        "defaults = none\n[experiment]\nalgorithm = %s\nwarmup = 0\nduration = 300ms\n%s\n[workload]\nname = sql\n"
         "[system]\nterminals = %d\nthink_time = 10ms\n[cost]\ncpu_access = 1us\nround_trip = 10us\nlog_force = 20ms\n"
         "[sql]\n%s\nCREATE TABLE t (id int PRIMARY KEY, n int); INSERT INTO t VALUES (1, 0);\n"
         "-- transaction add\n%s\n",

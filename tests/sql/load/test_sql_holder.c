@@ -20,7 +20,7 @@
 static struct run_result simulate(const char *algorithm, const char *slow, const char *quick, const char *setting) {
     SCOPED_TEXT(config);
     text_add(&config,
-             "[experiment]\nalgorithm = %s\nwarmup = 0\nduration = 1s\n%s\n[workload]\nname = sql\n"
+             "defaults = none\n[experiment]\nalgorithm = %s\nwarmup = 0\nduration = 1s\n%s\n[workload]\nname = sql\n"
              "[clients]\nslow = 1\nquick = 1\n[cost]\ncpu_access = 10us\nround_trip = 100us\nlog_force = 100us\n[sql]\n"
              "CREATE TABLE t (id int PRIMARY KEY, n int);\nINSERT INTO t VALUES (10, 0), (70, 0), (90, 0);\n"
              "-- transaction slow\n%s\n\\sleep 7 ms\n-- transaction quick\n%s;\n\\sleep 3 ms\n",

@@ -170,6 +170,7 @@ static double response_ms_of(const char *algorithm, const char *columns, const c
     SCOPED_TEXT(config);
     text_add(
         &config,
+        "defaults = none\n"
         "[experiment]\nalgorithm = %s\nwarmup = 0\nduration = 2s\n[workload]\nname = sql\n[system]\nterminals = 1\n"
         "[cost]\ncpu_access = 1ms\n[sql]\nCREATE TABLE t (%s, n int);\n-- transaction a\nINSERT INTO t (n) VALUES (0);\n%s\n",
         algorithm, columns, script);

@@ -20,6 +20,7 @@ static void add_table(const char *name, int rows, struct text *sql) {
 static void open_load(struct loaded_point *loaded, const char *algorithm, int rows, const char *sql) {
     SCOPED_TEXT(config);
     text_add(&config,
+             "defaults = none\n"
              "[experiment]\nalgorithm = %s\nwarmup = 0\nduration = 100s\ncertify = no\n[system]\nterminals = 1\n"
              "[cost]\ncpu_access = 1us\n[workload]\nname = sql\n[sql]\n",
              algorithm);

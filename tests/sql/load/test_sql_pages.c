@@ -27,6 +27,7 @@ static void look_at_pages(const void *state, const struct store *store, struct w
 static struct run_result run_load(const char *sql, int ms, enum sql_collecting collects) {
     SCOPED_TEXT(config);
     text_add(&config,
+             "defaults = none\n"
              "[experiment]\nalgorithm = postgres\ncertify = yes\nwarmup = 0\nduration = %dms\n[system]\nterminals = 8\n"
              "[cost]\ncpu_access = 10us\nround_trip = exp(1ms)\n[workload]\nname = sql\n[sql]\n%s",
              ms, sql);

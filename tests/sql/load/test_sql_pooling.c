@@ -120,11 +120,12 @@ static void only_an_idle_client_returns_its_connection(void **state) {
         size_t count = strstr(cases[i].script, "pg_") != NULL ? 1 : sizeof algorithms / sizeof *algorithms;
         for (size_t k = 0; k < count; k++) {
             SCOPED_TEXT(config);
-            text_add(&config,
-                     "[experiment]\nalgorithm = %s\nwarmup = 50ms\nduration = 1s\n[workload]\nname = sql\n"
-                     "[system]\nterminals = 4\nmpl = 1\npool_mode = %s\n[cost]\ncpu_access = 1us\nround_trip = 10us\n"
-                     "[sql]\n" TABLE "-- transaction work\n%s\n",
-                     algorithms[k], cases[i].mode, cases[i].script);
+            text_add(
+                &config,
+                "defaults = none\n[experiment]\nalgorithm = %s\nwarmup = 50ms\nduration = 1s\n[workload]\nname = sql\n"
+                "[system]\nterminals = 4\nmpl = 1\npool_mode = %s\n[cost]\ncpu_access = 1us\nround_trip = 10us\n"
+                "[sql]\n" TABLE "-- transaction work\n%s\n",
+                algorithms[k], cases[i].mode, cases[i].script);
             struct run_result result = loaded_point_run(config.bytes);
             runs_assert_within(runs_tps(&result), cases[i].tps, 0.1, config.bytes);
             run_result_free(&result);

@@ -4,8 +4,8 @@
 #include "sim/core/store/difference.h"
 #include "tests/support/loaded_point.h"
 
-#define CONFIG(algorithm)                                                                           \
-    "[experiment]\nalgorithm = " algorithm "\nwarmup = 0\nduration = 1s\n[system]\nterminals = 4\n" \
+#define CONFIG(algorithm)                                                                                            \
+    "defaults = none\n[experiment]\nalgorithm = " algorithm "\nwarmup = 0\nduration = 1s\n[system]\nterminals = 4\n" \
     "[cost]\ncpu_access = 1us\nround_trip = 1ms\n[workload]\n"
 #define JOBS                                                                                                            \
     "name = sql\n[sql]\nCREATE TABLE job (id int PRIMARY KEY, state int);\nCREATE INDEX by_state ON job (state, id);\n" \

@@ -76,7 +76,8 @@ static void a_chosen_option_beats_the_set_up(void **state) {
         const char *config;
         bool setup_timeout, setup_detect;
     } cases[] = {
-        {"[postgres]\nlock_timeout = 0ms\ndetect = after(1000ms)", true, true},
+        {"", true, true},
+        {"[postgres]\nlock_timeout = 0ms\ndetect = after(1000ms)", false, false}, /* also at their defaults */
         {"[postgres]\nlock_timeout = 2s", false, true},
         {"[postgres]\ndetect = wait", true, false},
         {"[sweep]\npostgres.detect = after(1s), after(2s)", true, false},
