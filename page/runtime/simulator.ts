@@ -170,8 +170,8 @@ function failure(error: unknown): Mistake {
   return { line: 0, column: 0, sentence: messageOf(error) };
 }
 
-/** Reads lines of the form `experiment.ini[:LINE[:COLUMN]]: sentence`. */
+/** Reads lines of the form `experiment.ini[:LINE[:COLUMN]]: sentence`. A sentence can continue on further lines. */
 function readMistakes(lines: string): Mistake[] {
-  const found = lines.matchAll(/^(?:experiment\.ini(?::(\d+))?(?::(\d+))?: )?([^\n]+)/gm);
+  const found = lines.matchAll(/^(?:experiment\.ini(?::(\d+))?(?::(\d+))?: )?(.+(?:\n(?!experiment\.ini).+)*)/gm);
   return Array.from(found, ([, line = 0, column = 0, sentence = ""]) => ({ line: +line, column: +column, sentence }));
 }

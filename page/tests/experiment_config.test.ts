@@ -71,6 +71,7 @@ test("a slider shows the default of the config's starting point", () => {
   assert.equal(track("workload = hot_row", "CPUs").here?.words, "4");
   assert.equal(track("[workload]\nname = hot_row", "CPUs").here?.words, "unlimited");
   assert.equal(track("workload = hot_row\ndefaults = server", "CPUs").here?.words, "8");
+  assert.equal(track("workload = hot_row", "Writes to other rows").here?.words, "0%");
   assert.equal(track("workload = hot_row\nrate = 50", "Arrivals").right?.value, "100/s");
 });
 

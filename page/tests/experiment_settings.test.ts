@@ -100,6 +100,13 @@ test("a slider moves an axis that has a single value", () => {
   assert.deepEqual(stops[position + 1], { words: "64", value: "64" });
 });
 
+test("a config keeps its arrivals while another setting varies", () => {
+  const config = configOf("workload = smallbank\nrate = 100, 200");
+  const [customers] = workloadSliders(config);
+  assert.ok(customers);
+  assert.equal(changeAxis(config, customers, preset("smallbank")).find("system.arrival_rate")?.value, "100/s");
+});
+
 test("a config in sections gets its first experiment back after another axis", () => {
   const first = configOf(read("configs/workload_hot_row.ini"));
   let config = first;

@@ -105,7 +105,7 @@ test("an overload hides the response times, and its CSV keeps them", async () =>
 test("mistakes have the program's lines and sentences", async () => {
   for (const text of ["", config("sede = 1\nno value\n= 3\nwarmup: soon\n  seed = 2\n[oops")]) {
     const { mistakes } = simulator.open(text);
-    const native = (await ccsim(["run", "-", "--dry-run"], text)).stderr.trimEnd().split("\n");
+    const native = (await ccsim(["run", "-", "--dry-run"], text)).stderr.trimEnd().split(/\n(?=standard input)/);
     assert.deepEqual(
       mistakes.map(
         ({ line, column, sentence }) => `${["standard input", line, column].filter(Boolean).join(":")}: ${sentence}`,
