@@ -2,8 +2,9 @@
 #include "sim/experiments/stats/metrics.h"
 #include "tests/support/loaded_point.h"
 
-#define COSTS \
-    "[experiment]\ndefaults = none\n[cost]\ncpu_access = 1us\ncpu_statement = 80us\nround_trip = 0.2ms\nlog_force = 1ms\n"
+#define COSTS                         \
+    "[experiment]\ndefaults = none\n" \
+    "[cost]\ncpu_access = 1us\ncpu_statement = 80us\nround_trip = 0.2ms\nlog_force = 1ms\n"
 
 /* Each holds that gap for its pause of 20 ms and the log flush of 1 ms. */
 static void only_the_first_woken_upsert_passes_with_any_costs(void **state) {

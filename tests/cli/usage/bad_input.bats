@@ -165,7 +165,7 @@ c.ini: the algorithm is missing. Add a line such as `algorithm = 2pl`'
     refuses "c.ini:6: unknown key \`cpsu\`; did you mean cpus?
 $keys_of_hot_row"
     line 6 'colour = 8'
-    refuses "c.ini:6: unknown key \`colour\`
+    refuses "c.ini:6: unknown key \`colour\`. \`ccsim list options\` shows all keys
 $keys_of_hot_row"
 }
 
