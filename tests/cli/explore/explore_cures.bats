@@ -87,8 +87,8 @@ safe_cures() {
 
 @test "--costs takes the costs and the deadlock timeout of a config" {
     local file=$root/configs/sql/opposite_transfers.sql
-    printf '%s\n' '[experiment]' 'algorithm = postgres' '[workload]' 'name = bank' '[system]' 'terminals = 1' '[postgres]' \
-        'detect = after(80ms)' '[cost]' 'cpu_access = 0' 'round_trip = 1us' 'wake = 0' 'log_force = 10ms' >own.ini
+    printf '%s\n' 'defaults = none' '[experiment]' 'algorithm = postgres' '[workload]' 'name = bank' '[system]' 'terminals = 1' \
+        '[postgres]' 'detect = after(80ms)' '[cost]' 'cpu_access = 0' 'round_trip = 1us' 'wake = 0' 'log_force = 10ms' >own.ini
     run "$ccsim" explore "$file" --fix --costs own.ini
     [[ $output == *$'\n100 transactions/s. Without a cure: '*'% of the attempts'*'those of own.ini.'* ]]
     for wrong in '-a mysql --fix --costs own.ini' '--costs own.ini' '--fix --costs absent.ini'; do
