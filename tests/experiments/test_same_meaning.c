@@ -1,6 +1,7 @@
 /* test_same_meaning.c - a key has one meaning, as a flag and as a line of a config, and it changes only itself.
  *
  * The first tests walk the option tables, so a new option cannot break these rules. */
+#include <stdio.h>
 #include <string.h>
 
 #include "sim/experiments/config/catalog.h"
@@ -184,6 +185,7 @@ static void each_section_takes_short_values_and_lists(void **state) {
         {SQL, "clients.add=1-3", "[clients]\nadd = 1-3"},
         {SQL, "weights.add=1,9", "[weights]\nadd = 1,9"},
         {"algorithm = 2pl\nclients = 1\n" MIX, "transaction.a.mpl=1,inf", "[transaction a]\nmpl = 1,inf"},
+        {"workload = bank\nrate = 9\n", "2pl.system.arrival_rate=10", "[2pl]\nsystem.arrival_rate = 10"},
         {"workload = job_queue\n", "skip-locked.restart.delay=none", "[algorithm skip-locked]\nrestart.delay = none"},
     };
     for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
@@ -220,6 +222,45 @@ static void a_job_rate_turns_the_workers_into_the_pool(void **state) {
 
     assert_null(load("job_rate = 50", "workload = bank\n", NULL));
     assert_contains(errors.bytes, "same.ini:1: job_rate needs the workload job_queue");
+}
+
+static void save(const char *name, const char *config, struct text *path) {
+    text_add(path, "%s/%s", test_directory(), name);
+    FILE *file = fopen(path->bytes, "w");
+    assert_non_null(file);
+    fputs(config, file);
+    assert_int_equal(fclose(file), 0);
+}
+
+/* Loads two configs, in this order. */
+static struct experiment *load_both(const char *first, const char *second) {
+    SCOPED_TEXT(first_path);
+    SCOPED_TEXT(second_path);
+    save("first.ini", first, &first_path);
+    save("second.ini", second, &second_path);
+    const char *names[] = {first_path.bytes, second_path.bytes};
+    struct experiment_request request = {.files = names, .file_count = 2, .only_reads_results = true};
+    text_clear(&errors);
+    return experiment_load(&request, &errors);
+}
+
+static void a_later_config_acts_like_a_flag(void **state) {
+    (void)state;
+    static const char *const cases[][3] = {
+        {SQL "[clients]\nadd = 2\n", "rates.add=10", "rates.add = 10"},
+        {SQL "[rates]\nadd = 10\n", "clients.add=2", "clients.add = 2"},
+        {"workload = hot_row\nrate = 9\n[figure own]\nx = algorithm\ny = throughput_tps\n", "stall=1s", "stall = 1s"}};
+    for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
+        SCOPED_TEXT(by_flag);
+        SCOPED_TEXT(by_config);
+        add_echo(load("", cases[i][0], cases[i][1]), &by_flag);
+        add_echo(load_both(cases[i][0], cases[i][2]), &by_config);
+        assert_string_equal(text_string(&errors), "");
+        assert_string_equal(by_config.bytes, by_flag.bytes);
+    }
+
+    assert_null(load_both("workload = job_queue\njob_rate = 50\n", "rate = 5\n"));
+    assert_contains(errors.bytes, "second.ini:1: an earlier config has job_rate");
 }
 
 static void zip_takes_the_keys_of_a_sweep(void **state) {
@@ -336,7 +377,8 @@ TEST_GROUP(same_meaning, cmocka_unit_test(each_key_of_a_workload_has_one_meaning
            cmocka_unit_test(each_key_of_sql_has_one_meaning),
            cmocka_unit_test(each_section_takes_short_values_and_lists),
            cmocka_unit_test(a_job_rate_turns_the_workers_into_the_pool),
-           cmocka_unit_test(zip_takes_the_keys_of_a_sweep), cmocka_unit_test(the_first_naming_chooses_the_defaults),
+           cmocka_unit_test(a_later_config_acts_like_a_flag), cmocka_unit_test(zip_takes_the_keys_of_a_sweep),
+           cmocka_unit_test(the_first_naming_chooses_the_defaults),
            cmocka_unit_test(an_algorithm_gets_the_access_that_it_needs_in_both_forms),
            cmocka_unit_test(a_comparison_without_a_machine_must_choose_its_defaults),
            cmocka_unit_test(the_effective_config_loads_as_itself))

@@ -75,7 +75,8 @@ char *short_value_with_unit(const char *key, const char *value) {
     }
 
     bool is_rate_of_type = strncasecmp(key, "rates.", strlen("rates.")) == 0 && strcmp(value, "0") != 0;
-    if (is_rate_of_type || strcasecmp(key, "system.arrival_rate") == 0) {
+    bool is_rate = strcasestr(key, "system.arrival_rate") != NULL; /* also that of one algorithm */
+    if (is_rate_of_type || is_rate) {
         return with_unit(value, "/s");
     }
     return mem_string(value);
