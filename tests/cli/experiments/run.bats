@@ -223,7 +223,8 @@ wait_for_file() {
 }
 
 @test "a file that cannot grow leaves old files alone, and the same command finishes" {
-    run bash -c "ulimit -f 7; '$ccsim' run small.ini --no-plot -o out"
+    # The journal has 7 kB before the first run, and 14 kB after the last.
+    run bash -c "ulimit -f 10; '$ccsim' run small.ini --no-plot -o out"
     [ "$status" -eq 3 ]
     [[ "$output" == *"File too large"* ]]
     [[ "$output" == *"kept in out/.runs.part"* ]]
@@ -233,7 +234,7 @@ wait_for_file() {
     small -o undisturbed --quiet
     cmp out/runs.csv undisturbed/runs.csv
     cp -r out before
-    run bash -c "ulimit -f 7; '$ccsim' run small.ini --no-plot -o out --seed 5"
+    run bash -c "ulimit -f 10; '$ccsim' run small.ini --no-plot -o out --seed 5"
     [ "$status" -eq 3 ]
     diff -r --exclude=.runs.part before out
 }
