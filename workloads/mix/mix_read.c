@@ -50,13 +50,14 @@ static const char *const isolation_names[] = {"own", "ru", "rc", "rr", "si", "se
 static const char *const declares_names[] = {"nothing", "read_only", "deferrable", NULL};
 static const char *const begin_names[] = {"plain", "immediate", "snapshot", "message", "autocommit", NULL};
 static const char *const read_names[] = {"leader", "follower", NULL};
-/* The choices of restart.delay in their order, without climb. */
+/* The choices of restart.delay in their order, without climb and auto. */
 static const char *const delay_choices[] = {"distribution",
                                             "adaptive",
                                             "backoff(duration, number, duration)",
                                             "no_jitter(duration, number, duration)",
                                             "equal_jitter(duration, number, duration)",
                                             "decorrelated(duration, duration)",
+                                            "brief",
                                             NULL};
 static const char *const level_choices[] = {"ru", "rc", "rr", "si", "ser", NULL};
 

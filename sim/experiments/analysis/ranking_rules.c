@@ -7,12 +7,18 @@
 #include "sim/experiments/sweep/sweep.h"
 
 #define FLUSHES_MIN 0.1 /* flushes that fill less of the time hardly limit a hot row */
-#define ABORTS_MIN  0.1 /* fewer retries hold hardly any connections */
+#define ABORTS_MIN  0.1 /* fewer retries hardly change a ranking */
 #define COST_MIN    0.1 /* of a row's CPU time. A smaller cost hardly changes a ranking */
 
 static const struct {
     const char *key, *work;
 } costs[RANKING_COSTS] = {{"cpu_lock", "locks"}, {"cpu_validate", "validation"}};
+
+static const struct {
+    int choice;
+    const char *words;
+} delays[RANKING_DELAYS] = {
+    {RESTART_ADAPTIVE, "with backoff"}, {RESTART_BRIEF, "after a brief pause"}, {RESTART_DISTRIBUTION, "at once"}};
 
 static void join(struct ranking_group *group, const char *algorithm) {
     if (group->first == NULL) {
@@ -43,6 +49,19 @@ static void see_release(struct ranking_rules *rules, const struct run_spec *spec
     }
 }
 
+/* A stored config spells out the defaults, so the value decides, and not where it came from. */
+static void see_delay(struct ranking_rules *rules, const struct run_spec *spec) {
+    const struct option_call *delay = spec_restart_delay(spec);
+    const struct option_call *usual =
+        spec_default_delay(spec->algorithm, !distribution_is_zero(&spec->cost.round_trip));
+    bool is_default = delay->choice == usual->choice && distribution_is_zero(&delay->distribution);
+    for (size_t i = 0; is_default && i < RANKING_DELAYS; i++) {
+        if (delays[i].choice == delay->choice) {
+            join(&rules->delayed[i], spec->algorithm->name);
+        }
+    }
+}
+
 static void see_costs(struct ranking_rules *rules, const struct experiment *experiment, const struct run_spec *spec) {
     for (size_t i = 0; i < RANKING_COSTS; i++) {
         const struct option *option = option_find(&cost_options, costs[i].key);
@@ -59,27 +78,50 @@ void ranking_rules_see(struct ranking_rules *rules, const struct experiment *exp
     struct point point;
     experiment_point(experiment, number, &point);
     see_release(rules, &point.spec, read, means);
+    see_delay(rules, &point.spec);
     see_costs(rules, experiment, &point.spec);
+    bool has_many_retries = read(means, "abort_rate") >= ABORTS_MIN && point.spec.restart.max_attempts != 1;
     point_free(&point);
 
-    bool retries_pause = read(means, "abort_rate") >= ABORTS_MIN && read(means, "time_restart_ms") > 0;
+    rules->has_many_retries |= has_many_retries;
+    bool retries_pause = has_many_retries && read(means, "time_restart_ms") > 0;
     rules->retries_fill_pool |= retries_pause && read(means, "time_admission_ms") > 0;
 }
 
-/* Adds "silo releases", or "silo and others release". */
-static void add_subject(struct ranking_group group, const char *verb, struct text *out) {
+/* Adds "calvin releases", or "calvin and others release". */
+static void add_subject(struct ranking_group group, const char *singular, const char *plural, struct text *out) {
     if (group.has_more) {
-        text_add(out, "%s and others %s", group.first, verb);
+        text_add(out, "%s and others %s", group.first, plural);
     } else {
-        text_add(out, "%s %ss", group.first, verb);
+        text_add(out, "%s %s", group.first, singular);
     }
 }
 
+/* With one name on both sides, a setting such as binary_log differs, and the legend shows it. */
+static bool are_rivals(struct ranking_group one, struct ranking_group other) {
+    return one.first != NULL && other.first != NULL && strcmp(one.first, other.first) != 0;
+}
+
 void ranking_rules_add_release(const struct ranking_rules *rules, struct text *out) {
-    /* With one name on both sides, an option such as binary_log differs, and the legend shows it. */
-    if (rules->early.first != NULL && rules->late.first != NULL && strcmp(rules->early.first, rules->late.first) != 0) {
-        add_subject(rules->early, "release", out);
+    if (are_rivals(rules->early, rules->late)) {
+        add_subject(rules->early, "releases", "release", out);
         text_add(out, " rows before the log flush, and %s after it", rules->late.first);
+    }
+}
+
+void ranking_rules_add_delays(const struct ranking_rules *rules, struct text *out) {
+    if (!rules->has_many_retries) {
+        return;
+    }
+    for (size_t longer = 0; longer < RANKING_DELAYS; longer++) {
+        for (size_t shorter = longer + 1; shorter < RANKING_DELAYS; shorter++) {
+            if (are_rivals(rules->delayed[longer], rules->delayed[shorter])) {
+                add_subject(rules->delayed[longer], "retries", "retry", out);
+                text_add(out, " %s, and %s %s", delays[longer].words, rules->delayed[shorter].first,
+                         delays[shorter].words);
+                return;
+            }
+        }
     }
 }
 
@@ -87,7 +129,7 @@ void ranking_rules_add_costs(const struct ranking_rules *rules, struct text *out
     for (size_t i = 0; i < RANKING_COSTS; i++) {
         if (rules->exempt[i].first != NULL && rules->paying[i].first != NULL) {
             text_add(out, "%s", out->length > 0 ? "; " : "");
-            add_subject(rules->exempt[i], "pay", out);
+            add_subject(rules->exempt[i], "pays", "pay", out);
             text_add(out, " no CPU time for %s", costs[i].work);
         }
     }

@@ -6,6 +6,7 @@
 
 #include "sim/core/base/digest.h"
 #include "sim/core/exec/length.h"
+#include "sim/core/exec/spec/spec.h"
 #include "sim/experiments/sweep/sweep_sql.h"
 #include "sim/servers/guard/server_words.h"
 #include "sim/servers/measure/server_measure.h"
@@ -89,7 +90,7 @@ static bool has_slow_retries(const struct run_spec *spec, const struct run_resul
         aborts += result->aborts_by_reason[reason];
     }
 
-    const struct option_call *delay = &spec->restart.delay;
+    const struct option_call *delay = spec_restart_delay(spec);
     bool has_backoff = delay->choice != RESTART_DISTRIBUTION;
     return result->aborts_by_reason[REASON_DEADLOCK] > 0 || (aborts > 0 && has_backoff);
 }
