@@ -61,7 +61,7 @@ static void a_hot_row_is_idle_during_each_wake_up(void **state) {
 /* Four readers upgrade together: each round has one commit and three deadlocks. */
 static void deadlocks_are_paid_one_after_another(void **state) {
     (void)state;
-    expect_tps("workload.hot_access=read_write cost.deadlock=3ms", 100);
+    expect_tps("workload.hot_access=read_write cost.deadlock=3ms restart.delay=0", 100);
 }
 
 static void each_purged_version_is_paid(void **state) {

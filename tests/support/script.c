@@ -388,6 +388,7 @@ void script_open(struct script *script, const char *algorithm, const char *setti
     options_default(&restart_options, &spec->restart);
     spec->cost.cpu_access = distribution_constant(0);
     spec->system.terminals = script->transactions;
+    spec->restart.delay.choice = RESTART_DISTRIBUTION;
     spec->restart.max_attempts = 1;
     spec->transactions_max = 1;
     spec->seed = spec->replication = 1;

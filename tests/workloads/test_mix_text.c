@@ -184,7 +184,7 @@ static void mistakes_in_sections(void **state) {
          "10: unknown key `wait` in [transaction t]\n"
          "11:13: isolation: `linearizable` is none of own, ru, rc, rr, si, ser\n"
          "12:12: rollback: `150%` is out of bounds (0% .. 100%)\n"
-         "13:9: delay: `backof(1ms)` is none of duration, distribution, adaptive, backoff(duration, number, duration), no_jitter(duration, number, duration), equal_jitter(duration, number, duration), decorrelated(duration, duration); did you mean backoff?\n"},
+         "13:9: delay: `backof(1ms)` is none of duration, distribution, adaptive, backoff(duration, number, duration), no_jitter(duration, number, duration), equal_jitter(duration, number, duration), decorrelated(duration, duration), brief; did you mean backoff?\n"},
         {"rows = 10\n[transaction t]\nweight = 0\nsteps = r(account 1)\n",
          "6: all transactions have the weight 0 or a start time (`at`)\n"},
         {"rows = 10\n[transaction t]\ndeclares = read_only\nsteps = w(account 1, 2)\n",
