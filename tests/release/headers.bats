@@ -10,7 +10,10 @@ setup() {
 
 # The steps that CHANGELOG.md gives for own algorithms and workloads.
 upgrade() {
+    local section=$BATS_TEST_TMPDIR/occ_section.h
+    git show "$release:sim/core/cc/optimistic/occ_section.h" >"$section"
     sed -E -e 's/\b(mem|key_order|store)_expect/\1_prefetch/g' -e 's/_MOST\b/_MAX/g' -e '/^ *\.revision = /d' \
+        -e 's/CC_(RESTART_ADAPTIVE|EARLY_PUBLISH)/0/g' -e '/#include .*occ_section\.h/{r '"$section"$'\nd}' \
         -e '/^ *\.leap = /d' -e '/^static .*_leap\(/,/^}/d'
 }
 
