@@ -32,7 +32,9 @@ load ../common
 }
 
 @test "scans skip the sparse tombstones that an open reader keeps" {
-    "$build/growth" work 2 87 87 occ-parallel
+    # A validation must look at each of these tombstones, so other work can grow in this world.
+    run "$build/growth" work 2 87 87 occ-parallel
+    [[ $output == *"0 ended early, 0 are left out" && $output != *"_sparse"* ]]
 }
 
 @test "the certifier's sweeps stay cheap beside an open reader" {
