@@ -55,7 +55,7 @@ cost.cpu_switch=exp(1ms)
 cost.cpu_crowd=exp(1ms)
 cost.begin_trip=yes workload.hot_access=read_write
 restart.delay=1s restart.max_attempts=1 workload.hot_access=read_write
-restart.keeps_slot=no workload.hot_access=read_write
+restart.keeps_slot=no restart.delay=0 workload.hot_access=read_write
 restart.keeps_slot=no restart.max_attempts=1 system.mpl=4 workload.hot_access=read_write
 sites.round_trip=1s sites.count=1
 sites.replicas=3 cost.log_force=1ms
