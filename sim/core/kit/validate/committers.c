@@ -1,7 +1,6 @@
 #include "sim/core/kit/validate/committers.h"
 
 #include "sim/core/kit/validate/overlap.h"
-#include "sim/core/kit/version/snapshot.h"
 
 static struct roster *list_of(const struct cc *cc) { return cc->state; }
 static struct committers_txn *tail_of(const struct txn *txn) { return txn->tail; }
@@ -111,12 +110,10 @@ void committers_commit(struct cc *cc, struct txn *txn) {
     if (tail_of(txn)->is_awaited) {
         wake_waiters(cc, txn);
     }
-    snapshot_close(cc, txn);
 }
 
 void committers_abort(struct cc *cc, struct txn *txn) {
     if (tail_of(txn)->is_listed) {
         leave(cc, txn);
     }
-    snapshot_close(cc, txn);
 }

@@ -40,7 +40,7 @@ enum cc_status committers_await_turn(struct cc *cc, struct txn *txn);
 /* Makes the transaction a committer. It must have no conflict. */
 void committers_join(struct cc *cc, struct txn *txn);
 
-/* For cc_ops. The commit installs the writes. Both the commit and the abort close the transaction's snapshot. */
+/* For cc_ops. The commit installs the writes. */
 void committers_commit(struct cc *cc, struct txn *txn);
 void committers_abort(struct cc *cc, struct txn *txn);
 void committers_blockers(struct cc *cc, const struct txn *waiting, struct txn_list *out, size_t max_count);
