@@ -64,6 +64,13 @@ export function filmOf(trace: Trace): Film {
   return film;
 }
 
+/** The pauses after failures, or none if they take less than a fifth of the clients' time. Every retry pauses for a
+ * moment, and a waiting room for these moments would distract from the wasted work. */
+export function longPausesOf({ delays, length }: Film, clients: number): Span[] {
+  const paused = delays.reduce((sum, { from, to }) => sum + to - from, 0);
+  return paused < 0.2 * clients * length ? [] : delays;
+}
+
 /** A frame shows the state just before its time, so the frame of a deadlock still shows the victim. */
 export const covers = (from: number, to: number, time: number) => from < time && time <= to;
 export const spanAt = ({ spans }: Attempt, time: number) => spans.find(({ from, to }) => covers(from, to, time));

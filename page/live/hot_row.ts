@@ -1,7 +1,7 @@
 // hot_row.ts - the stage of the hot row. Each groove is a CPU, and a runner's distance is the work that it has done.
 //
 // The simulator has one queue for all CPUs. The stage gives each attempt the first free place in the grooves.
-import { type Attempt, covers, type Film, placesOf, spanAt } from "./film";
+import { type Attempt, covers, type Film, longPausesOf, placesOf, spanAt } from "./film";
 import { clamp, mix, type Pen, type Point } from "./pen";
 import type { Stage } from "./piles";
 import { HOT_ROW } from "./scenes";
@@ -51,8 +51,8 @@ function drawGrooves(pen: Pen, track: Track, used: number, running: number[]): v
   }
 }
 
-function firstGateWords(film: Film, waiters: number): string {
-  if (film.delays.length > waiters) return "hot row free?";
+function firstGateWords(film: Film, pauses: number, waiters: number): string {
+  if (pauses > waiters) return "hot row free?";
 
   const waitsToBegin = ({ spans: [first] }: Attempt) => first?.state === "wait" && first.from !== 0 && first.row < 0;
   return film.attempts.some(waitsToBegin) ? "wait to begin" : "get the hot row";
@@ -63,11 +63,11 @@ function secondGateWords(gates: Gates, small: boolean): string {
   return small ? "row unchanged?" : "hot row unchanged?";
 }
 
-function drawLegend(pen: Pen, film: Film, gates: Gates, waitsLate: boolean): void {
+function drawLegend(pen: Pen, hasPauses: boolean, gates: Gates, waitsLate: boolean): void {
   const { colour, small } = pen;
   const own = (at: Point, size: number) => pen.dot(at, size, colour.own);
 
-  if (film.delays.length > 0) {
+  if (hasPauses) {
     pen.legend([own, "a transaction"], [(at, size) => pen.hollow(at, size, colour.delay), "pauses after an abort"]);
   } else if (gates.after) {
     const lost = small ? "lost: row changed" : "lost: the row has changed";
@@ -90,7 +90,8 @@ export function hotRowStage(film: Film, clients: number, gates: Gates): Stage {
     .map(({ attempt, from }) => ({ from: attempt.start, to: from }))
     .filter(({ from, to }) => from < to);
   waiters.sort((a, b) => a.from - b.from || a.to - b.to);
-  const firstGate = firstGateWords(film, waiters.length);
+  const pauses = longPausesOf(film, clients);
+  const firstGate = firstGateWords(film, pauses.length, waiters.length);
   const waitsLate = runs.some(({ attempt, from }) =>
     attempt.spans.some((span) => span.state === "wait" && span.from > from),
   );
@@ -101,7 +102,7 @@ export function hotRowStage(film: Film, clients: number, gates: Gates): Stage {
 
   return (pen, time) => {
     const { colour, small } = pen;
-    const track = new Track(pen, gates, film.delays.length > 0);
+    const track = new Track(pen, gates, pauses.length > 0);
     const { pitch, left, right } = track;
     const radius = pitch * 0.3 * Math.max(0.44, depth ** -0.4);
     const [startX, finishX] = [left + pitch * 1.25, right - pitch * 0.3 - 2];
@@ -131,17 +132,17 @@ export function hotRowStage(film: Film, clients: number, gates: Gates): Stage {
     }
 
     track.drawGates(firstGate, secondGateWords(gates, small), flashOf(film, time, 4));
-    track.drawRoom(waiters, film, clients, time, 2.5);
+    track.drawRoom(waiters, pauses, clients, time, 2.5);
     track.drawRunners(runners, depth ** -0.25);
 
     const working = runners.filter(({ doing }) => doing !== "wait").length;
-    // Without a room, a runner waits only for a moment at the check. Counting it keeps the label still.
+    // Without a room, a client stops only for a moment, at the check or before its retry. Counting it keeps the label still.
     const isCrowd = left === 0 && working > 0.7 * runners.length;
-    pen.text(crowdLabel(isCrowd ? runners.length : working, left > 0), [left + 4, pen.labelY], colour.ink, "left", 700);
+    pen.text(crowdLabel(isCrowd ? clients : working, left > 0), [left + 4, pen.labelY], colour.ink, "left", 700);
 
     const [winner, rival] = runners.filter(({ attempt }) => attempt.outcome === "committed");
     if (winner && !rival && depth > 1) track.drawFavourite(winner.at, "will win");
-    drawLegend(pen, film, gates, waitsLate);
+    drawLegend(pen, pauses.length > 0, gates, waitsLate);
 
     return (attempt) => {
       const place = places.get(attempt);

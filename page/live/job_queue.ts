@@ -1,6 +1,6 @@
 // job_queue.ts - the stage of the job queue. Each groove is a job, and a runner's distance is the share of its work.
 import type { Span } from "../runtime/live";
-import { type Attempt, covers, type Film, placesOf, spanAt } from "./film";
+import { type Attempt, covers, type Film, longPausesOf, placesOf, spanAt } from "./film";
 import { countWithVerb } from "./finding";
 import { clamp, mix, type Pen, type Point } from "./pen";
 import type { Stage } from "./piles";
@@ -68,11 +68,11 @@ function drawHops(pen: Pen, points: readonly Point[], reach: number): void {
   context.stroke();
 }
 
-function drawLegend(pen: Pen, film: Film, gates: Gates): void {
+function drawLegend(pen: Pen, hasPauses: boolean, gates: Gates): void {
   const { colour, small } = pen;
   const own = (at: Point, size: number) => pen.dot(at, size, colour.own);
 
-  if (film.delays.length > 0) {
+  if (hasPauses) {
     pen.legend([own, "a client"], [(at, size) => pen.hollow(at, size, colour.delay), "pauses after a failure"]);
   } else if (gates.after) {
     const lost = small ? "lost: job is done" : "lost: the job is already done";
@@ -100,10 +100,11 @@ export function jobQueueStage(film: Film, clients: number, gates: Gates): Stage 
     .filter(({ spans }) => spans.some(({ state }) => state === "wait"))
     .map((attempt) => ({ from: attempt.start, to: claimTime(attempt) }))
     .sort((a, b) => a.from - b.from || a.to - b.to);
+  const pauses = longPausesOf(film, clients);
 
   return (pen, time) => {
     const { colour } = pen;
-    const track = new Track(pen, gates, film.delays.length > 0);
+    const track = new Track(pen, gates, pauses.length > 0);
     const left = Math.max(track.left, hasSkips ? track.pitch * 0.6 : 0);
     const width = (track.right - left + 3) / columns;
     const pitch = (pen.bottom - pen.top) / rows;
@@ -150,7 +151,7 @@ export function jobQueueStage(film: Film, clients: number, gates: Gates): Stage 
       pen.text("other jobs lie idle", [(left + track.right) / 2, track.grooveY(4)], colour.soft, "center", 400, 1.1);
     const flash = used < GROOVES ? flashOf(film, time, 4) : 0;
     track.drawGates("get the first job", "job still there?", flash);
-    track.drawRoom(waiters, film, clients, time, 2.5);
+    track.drawRoom(waiters, pauses, clients, time, 2.5);
 
     const workers = open.flatMap((job) =>
       job.workers
@@ -179,7 +180,7 @@ export function jobQueueStage(film: Film, clients: number, gates: Gates): Stage 
       track.drawFavourite(runnerOf(claim.attempt, skipper).at, `skipped ${length} locked job${length > 1 ? "s" : ""}`);
     }
 
-    drawLegend(pen, film, gates);
+    drawLegend(pen, pauses.length > 0, gates);
     return (attempt) => {
       const job = jobOf.get(attempt);
       return job ? track.exit(runnerOf(attempt, job).at) : track.door;

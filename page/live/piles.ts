@@ -83,7 +83,8 @@ export function drawPiles(pen: Pen, piles: Piles, time: number, exitOf: (attempt
 
   pen.text("committed", [pileX, labelY], colour.ink);
   pen.text(commits, [pen.width, labelY], colour["own-text"], "right", 700, commits.length > 3 ? 1 : 1.25);
-  pen.text(pen.small ? "wasted" : "thrown away", [pileX, heapTop - size * 0.7], colour.ink);
+  const isTight = pen.small || piles.failuresMax >= 1000;
+  pen.text(isTight ? "wasted" : "thrown away", [pileX, heapTop - size * 0.7], colour.ink);
   pen.text(failures, [pen.width, heapTop - size * 0.7], colour.ink, "right", 700, failures.length > 3 ? 1 : 1.25);
 
   pen.box(pileX, bottom - 2, width, 2, 1, colour.line);

@@ -124,7 +124,7 @@ export class Track {
    * `waiters` are in order of `from`. `step` is the time that the queue needs to move up. */
   drawRoom(
     waiters: readonly { from: number; to: number }[],
-    film: Film,
+    pauses: readonly { from: number; to: number }[],
     clients: number,
     time: number,
     step: number,
@@ -164,11 +164,11 @@ export class Track {
       ahead++;
     }
 
-    const pausing = film.delays.filter(({ from, to }) => covers(from, to, time)).length;
+    const pausing = pauses.filter(({ from, to }) => covers(from, to, time)).length;
     for (let index = 0; index < pausing; index++)
       pen.hollow(placeOf(Math.min(last, blocked + index)), cell * 0.3, pen.colour.delay);
 
-    const hasOnlyPauses = waiters.length === 0 && film.delays.length > 0;
+    const hasOnlyPauses = waiters.length === 0 && pauses.length > 0;
     const words = pausing > blocked || hasOnlyPauses ? countWithVerb(pausing, "pause") : countWithVerb(blocked, "wait");
     const endX = Math.max(roomWidth - 4, pen.textWidth(words, 700));
     pen.text(words, [endX, pen.labelY], pen.colour.ink, "right", 700);

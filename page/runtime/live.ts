@@ -24,8 +24,6 @@ export interface Rates {
   usefulCpus: number;
   /** The workload's audit has failed. */
   isBroken: boolean;
-  /** One commit at a time forces the log, and that limits the throughput. */
-  isLogSerial: boolean;
 }
 
 export interface Trace {

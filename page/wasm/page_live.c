@@ -6,8 +6,6 @@
 #include "sim/core/base/assertion.h"
 #include "sim/core/exec/measure/trace.h"
 #include "sim/core/exec/run.h"
-#include "sim/experiments/analysis/bottleneck.h"
-#include "sim/experiments/stats/metrics.h"
 #include "sim/experiments/sweep/experiment.h"
 
 enum { LIVE_SPANS_MAX = 400000 };
@@ -46,11 +44,6 @@ static char *refuse(const struct text *problem) {
     return page_answer(json_pack("{s:s}", "problem", text_string(problem)));
 }
 
-static double read_metric(const void *result, const char *name) {
-    const struct metric *metric = metric_find(name);
-    return metric->get(result, metric->argument);
-}
-
 /* Adds the mean of a number whose integral over the run is `area_ns`. */
 static void add_mean(const struct run_result *result, const char *key, double area_ns, struct text *out) {
     text_add(out, ",\"%s\":%.17g", key, area_ns / 1e9 / result->sim_seconds);
@@ -71,9 +64,7 @@ static void add_rates(const struct run_result *result, struct text *out) {
     add_mean(result, "busyCpus", result->cpu_busy_ns, out);
     add_mean(result, "usefulCpus", result->cpu_useful_ns, out);
 
-    struct bottleneck_evidence evidence = {.read = read_metric, .row = result};
-    text_add(out, ",\"isBroken\":%s", result->audit == RUN_AUDIT_BROKEN ? "true" : "false");
-    text_add(out, ",\"isLogSerial\":%s}", bottleneck_log_is_serial(&evidence) ? "true" : "false");
+    text_add(out, ",\"isBroken\":%s}", result->audit == RUN_AUDIT_BROKEN ? "true" : "false");
 }
 
 char *page_rates(const char *config, char *sets) {
