@@ -54,6 +54,14 @@ start_mock() {
     done
 }
 
+@test "an option file gives the whole login and the database" {
+    options 'user = ann # staging' 'password = "sesame" # staging' host=127.0.0.1 "port=$port" database=shop
+    encrypted mysql://
+    options user=ann password=sesame "socket=$server_folder/socket" database=missing
+    refused missing mysql://
+    connects 0 mysql:///shop
+}
+
 @test "VERIFY_CA checks the CA, and VERIFY_IDENTITY also the name" {
     local other_name=${tcp/127.0.0.1/localhost}
     if ! has_library_3_4; then
