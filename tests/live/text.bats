@@ -38,8 +38,13 @@ UPDATE `t``;'\` SET `n``;` = 9; SELECT 1; -- T1
 UPDATE `t``;'\` SET `n``;` = 9; SELECT 2; -- T2
 -- invariant restored: SELECT `n``;` <= 2 FROM `t``;'\`
 SQL
+    sql "SET GLOBAL log_output = 'TABLE', GLOBAL general_log = 1"
     "$ccsim" explore app.sql --on "$url" --json | jq -e '.findings == []'
+    sql 'SET GLOBAL general_log = 0'
     [ "$(sql "SHOW GLOBAL STATUS LIKE 'Com_show_privileges'" | cut -f 2)" -le 2 ]
+
+    # MySQL 9.6 lacks md5 by default.
+    [ "$(sql "SELECT sum(argument LIKE '%md5(%'), max(argument LIKE '%sha2(%') FROM mysql.general_log")" = $'0\t1' ]
 }
 
 @test "a pasted function loses its no-break spaces and curly quotes, except in its texts" {

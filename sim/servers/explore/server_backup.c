@@ -25,7 +25,7 @@ static const char postgres_objects[] =
  * sequences and versioned tables. */
 static const char innodb_objects[] =
     "SELECT concat('CREATE TEMPORARY TABLE ', spare, ' AS SELECT ', list, ' FROM ', name), "
-    "concat('SELECT count(*), sum(crc32(md5(concat(', cells, ')))) FROM ', name), concat('SHOW CREATE TABLE ', name), "
+    "concat('SELECT count(*), sum(crc32(sha2(concat(', cells, '), 256))) FROM ', name), concat('SHOW CREATE TABLE ', name), "
     "concat('SELECT replace(trigger_name, ''`'', ''``'') FROM information_schema.triggers "
     "WHERE event_object_schema = ''@'' AND "
     "event_object_table = ', quote(table_name), ' ORDER BY action_order'), concat('TRUNCATE ', name), "
