@@ -140,7 +140,34 @@ static void a_transaction_without_a_change_waits_if_it_has_logged(void **state) 
     }
 }
 
-TEST_GROUP(sql_commit_wait, cmocka_unit_test(a_commit_follows_the_setting_of_its_session),
+#define UNLOGGED "CREATE UNLOGGED TABLE u (id int PRIMARY KEY, n int UNIQUE); INSERT INTO u VALUES (1, 0);"
+#define COUNTS   "UPDATE u SET n = n + 1 WHERE id = 1; "
+
+static void a_commit_that_touched_only_unlogged_tables_waits_for_no_flush(void **state) {
+    (void)state;
+    static const struct {
+        const char *set_up, *script;
+        int64_t response_ms;
+    } cases[] = {
+        {UNLOGGED, COUNTS, 0},
+        {UNLOGGED, "BEGIN; SELECT n FROM t; SELECT n FROM u FOR UPDATE; " COUNTS "COMMIT;", 0},
+        {UNLOGGED, "BEGIN; " COUNTS WRITE "COMMIT;", 20},
+        {UNLOGGED, "BEGIN; " COUNTS "INSERT INTO t SELECT n + 1, 0 FROM u; COMMIT;", 20},
+        {UNLOGGED, "BEGIN; " COUNTS "SELECT n FROM t FOR SHARE; COMMIT;", 20},
+        {UNLOGGED "ALTER TABLE u SET LOGGED;", COUNTS, 20},
+        {UNLOGGED "ALTER TABLE u SET LOGGED; ALTER TABLE u SET UNLOGGED;", COUNTS, 0},
+    };
+    for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
+        struct run_result result = simulate_script("postgres", "", 1, cases[i].set_up, cases[i].script);
+        if (result.commits == 0 || result.response.max_ns / 1000000 != cases[i].response_ms) {
+            fail_msg("case %zu takes %g ms", i, (double)result.response.max_ns / 1e6);
+        }
+        run_result_free(&result);
+    }
+}
+
+TEST_GROUP(sql_commit_wait, cmocka_unit_test(a_commit_that_touched_only_unlogged_tables_waits_for_no_flush),
+           cmocka_unit_test(a_commit_follows_the_setting_of_its_session),
            cmocka_unit_test(only_mariadb_without_a_binary_log_releases_early),
            cmocka_unit_test(an_option_beats_the_timeout_of_the_set_up),
            cmocka_unit_test(a_transaction_without_a_change_waits_if_it_has_logged))
