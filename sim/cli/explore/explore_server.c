@@ -26,20 +26,26 @@ static void report(const struct explore_arguments *arguments, const struct sql_m
 
 /* ---- Before the model's search ---- */
 
+void explore_server_read(const void *text, enum sql_dialect dialect, struct sql_script *script,
+                         struct sql_mistake *mistake) {
+    const struct text *input = text;
+    struct sql_place start = {.line = 1, .column = 1};
+    (void)sql_script_read_verbatim(script, text_string(input), input->length, dialect, NULL, mistake);
+
+    if (script->is_spec) {
+        sql_refuse(mistake, start, "--on cannot play a spec of the isolation tester");
+    } else if (script->steps.count == 0) {
+        sql_refuse(mistake, start, SQL_NO_STEPS);
+    } else if (script->sessions.count == SQL_SESSIONS_MAX) {
+        /* A transaction type needs a free session for its second copy. */
+        sql_refuse(mistake, start, "--on searches at most %d sessions", SQL_SESSIONS_MAX - 1);
+    }
+}
+
 static int check_input(struct explore_arguments *arguments, const struct text *input, enum sql_dialect dialect) {
     struct sql_script script;
     struct sql_mistake mistake = {0};
-    struct sql_place start = {.line = 1, .column = 1};
-    (void)sql_script_read_verbatim(&script, text_string(input), input->length, dialect, NULL, &mistake);
-
-    if (script.is_spec) {
-        sql_refuse(&mistake, start, "--on cannot play a spec of the isolation tester");
-    } else if (script.steps.count == 0) {
-        sql_refuse(&mistake, start, SQL_NO_STEPS);
-    } else if (script.sessions.count == SQL_SESSIONS_MAX) {
-        /* A transaction type needs a free session for its second copy. */
-        sql_refuse(&mistake, start, "--on searches at most %d sessions", SQL_SESSIONS_MAX - 1);
-    }
+    explore_server_read(input, dialect, &script, &mistake);
     if (mistake.found) {
         report(arguments, &mistake);
     }

@@ -34,6 +34,10 @@ struct explore_server {
     VECTOR(struct explore_server_sample) samples;
 };
 
+/* Reads a `struct text` for a server, as in `struct on_offer`. */
+void explore_server_read(const void *text, enum sql_dialect dialect, struct sql_script *script,
+                         struct sql_mistake *mistake);
+
 /* Both return an exit code. Unless it is EXIT_CODE_DONE or EXIT_CODE_INTERRUPTED, they have reported an error. */
 
 /* Checks the input, and chooses the algorithm. */

@@ -6,6 +6,8 @@
 
 /* Plays all arguments on one target. Returns the exit code. */
 int play_on(struct play_request *request);
+/* Reads a `struct text` for a server, as in `struct on_offer`. */
+void play_on_read(const void *text, enum sql_dialect dialect, struct sql_script *script, struct sql_mistake *mistake);
 /* Sets the request's algorithm to the user's choice, or else to the model of the server's product. Choosing the
  * model of another product is a usage error. */
 void play_on_check_algorithm(struct play_request *request, enum sql_dialect served);

@@ -16,7 +16,8 @@
 #include "sim/experiments/stats/statistics.h"
 #include "workloads/workload.h"
 
-static const char *const audit_words[] = {[RUN_AUDIT_NONE] = "", [RUN_AUDIT_OK] = "ok", [RUN_AUDIT_BROKEN] = "broken"};
+static const char *const audit_words[] = {
+    [RUN_AUDIT_NONE] = "", [RUN_AUDIT_OK] = "ok", [RUN_AUDIT_UNDECIDED] = "undecided", [RUN_AUDIT_BROKEN] = "broken"};
 
 static void separate(struct text *row) {
     if (row->length > 0) {

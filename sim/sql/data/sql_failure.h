@@ -20,7 +20,7 @@ enum sql_mistake_kind {
     SQL_MISTAKE_WRONG,     /* a real server would not help */
     SQL_MISTAKE_FAILED,    /* a statement of a timed run fails, perhaps because of the rows */
     SQL_MISTAKE_UNREAD,    /* a syntax error, or syntax that ccsim does not know */
-    SQL_MISTAKE_UNMODELLED /* a real server can run it */
+    SQL_MISTAKE_UNMODELLED /* a real server may run it */
 };
 
 /* {0}: no mistake. The owner frees the message. */
@@ -40,9 +40,6 @@ void sql_refuse_as(struct sql_mistake *mistake, enum sql_mistake_kind kind, stru
                    ...) __attribute__((format(printf, 4, 5)));
 #define sql_refuse(mistake, ...)            sql_refuse_as(mistake, SQL_MISTAKE_WRONG, __VA_ARGS__)
 #define sql_refuse_unmodelled(mistake, ...) sql_refuse_as(mistake, SQL_MISTAKE_UNMODELLED, __VA_ARGS__)
-
-/* Adds the command that runs the file on a real server, unless the input is known to be wrong. */
-void sql_mistake_add_offer(const struct sql_mistake *mistake, const char *command, const char *files, struct text *out);
 
 enum sql_failure_kind {
     SQL_NO_FAILURE,
