@@ -1,0 +1,187 @@
+/* test_sql_stages.c - a queue counts each job once, whatever else its worker does with the rows. */
+#include <inttypes.h>
+#include <math.h>
+#include <string.h>
+
+#include "sim/core/base/random/random.h"
+#include "sim/experiments/stats/metrics.h"
+#include "tests/support/loaded_point.h"
+
+#define LOCK                    " FOR UPDATE SKIP LOCKED"
+#define PICK(test, rest)        "(SELECT id FROM job WHERE " test " ORDER BY id LIMIT " rest ")"
+#define SET(change, test, rest) "UPDATE job SET " change " WHERE id IN " PICK(test, rest) ";\n"
+#define DELETE(test, rest)      "DELETE FROM job WHERE id IN " PICK(test, rest) ";\n"
+#define DELETE_OTHER(rest)      "DELETE FROM other WHERE id IN (SELECT id FROM other LIMIT " rest LOCK ");\n"
+#define FINISH                  SET("state = 9", "state = 0", "1" LOCK)
+#define IF_FOUND(sql)           " \\aset\n\\if :ROW_COUNT > 0\n" sql "\n\\endif\n"
+
+#define POST       "\\set lane random(1, 2)\nINSERT INTO job (lane) VALUES (:lane);\n"
+#define POST_BOTH  POST "INSERT INTO other (lane) VALUES (1);\n"
+#define HISTORY    "INSERT INTO job (state) SELECT 9 FROM generate_series(1, 2000);\n"
+#define OTHER_ROWS "INSERT INTO other (lane) SELECT 1 FROM generate_series(1, 2000);\n"
+#define BESIDE     "-- transaction beside\n\\sleep 10 ms\n"
+#define WATCH      "-- watch work_backlog: SELECT count(*) FROM job WHERE state = 0\n"
+
+struct queue {
+    const char *setup, *post, *work;
+    int workers;
+};
+
+/* `post` runs 100 times a second, and each worker pauses for 10 ms. `work` may end with the type BESIDE. */
+static struct run_result run(struct queue queue) {
+    SCOPED_TEXT(config);
+    text_add(&config,
+             "[experiment]\nalgorithm = postgres\nwarmup = 0\nduration = 2s\n"
+             "[rates]\npost = 100/s\n[clients]\nwork = %d\n%s[workload]\nname = sql\n[sql]\n"
+             "CREATE TABLE job (id serial PRIMARY KEY, lane int DEFAULT 1, state int DEFAULT 0);\n"
+             "CREATE INDEX ON job (state, id);\nCREATE TABLE other (id serial PRIMARY KEY, lane int);\n"
+             "INSERT INTO job (state) VALUES (-1);\n%s\n"
+             "-- transaction post\n%s\n-- transaction work\n\\sleep 10 ms\n%s",
+             queue.workers, strstr(queue.work, BESIDE) != NULL ? "beside = 1\n" : "", queue.setup, queue.post,
+             queue.work);
+    return loaded_point_run(config.bytes);
+}
+
+static double count_jobs(const struct run_result *result) {
+    return fmax(metric_of_result(result, "jobs_tps"), 0) * result->sim_seconds;
+}
+
+static void the_jobs_are_the_posted_rows(void **state) {
+    (void)state;
+    static const struct {
+        struct queue queue;
+        double jobs; /* for each commit of `post` */
+        bool has_wait;
+    } cases[] = {
+        /* Stages, lanes and tables. */
+        {{"", POST, SET("state = state + 1", "state = 0", "1" LOCK) SET("state = state + 1", "state = 1", "1" LOCK), 3},
+         1,
+         true},
+        {{"", POST, DELETE("state = 0 AND lane = 1", "1" LOCK) SET("state = 9", "state = 0 AND lane = 2", "1" LOCK), 3},
+         1,
+         true},
+        {{"", POST, DELETE("state = 0", "1" LOCK) FINISH, 1}, 1, true},
+        {{"", POST_BOTH, FINISH DELETE_OTHER("1"), 3}, 2, true},
+        {{OTHER_ROWS, POST, DELETE_OTHER("1") FINISH, 3}, 1, true},
+        {{"", POST, DELETE("lane = 1", "1" LOCK) BESIDE DELETE("lane = 2", "9" LOCK), 2}, 1, true},
+        /* Purged rows. */
+        {{"", POST, FINISH BESIDE DELETE("state = 9", "3" LOCK), 3}, 1, true},
+        {{HISTORY, POST, FINISH BESIDE DELETE("state = 9", "3" LOCK), 3}, 1, false},
+        {{HISTORY, POST, FINISH DELETE("state = 9", "3" LOCK), 3}, 1, false},
+        {{HISTORY WATCH, POST, FINISH DELETE("state = 9", "3" LOCK), 3}, 1, true},
+        {{WATCH, POST_BOTH, DELETE_OTHER("9") FINISH, 3}, 1, true},
+        {{OTHER_ROWS, POST_BOTH, FINISH DELETE_OTHER("3"), 3}, 1, false},
+        {{"", POST,
+          "UPDATE job SET state = 9 WHERE id = " PICK("state = 0", "1" LOCK) " RETURNING id" IF_FOUND(
+              "INSERT INTO other (lane) VALUES (1), (1), (1);") DELETE_OTHER("9"),
+          3},
+         1,
+         true},
+        {{HISTORY, POST,
+          "SELECT id FROM job WHERE state = 0 LIMIT 1" IF_FOUND(
+              "UPDATE job SET state = 1 WHERE id = :id;") "DELETE FROM job WHERE state = 9;",
+          1},
+         0.85,
+         true},
+        /* Lost races. Without BEGIN, the lock ends with its query. */
+        {{"", POST, SET("state = 9", "state = 0", "1"), 12}, 1, true},
+        {{"", POST,
+          "SELECT id FROM job WHERE state = 0 LIMIT 1" LOCK IF_FOUND(
+              "\\sleep 2 ms\nUPDATE job SET state = 9 WHERE id = :id;"),
+          8},
+         1,
+         true},
+        /* Half of the posted rows are no jobs, so they confirm no count. Only a claim that can lose a race needs that. */
+        {{"", POST, SET("state = 9", "state = 0 AND lane = 1", "1"), 2}, 0, false},
+        {{"", POST, SET("state = 9", "state = 0 AND lane = 1", "1"), 1}, 0.5, true},
+        {{"", POST, SET("state = 9", "state = 0 AND lane = 1", "1" LOCK), 2}, 0.5, true},
+        {{"", POST, DELETE("state = 0 AND lane = 1", "1"), 2}, 0.5, true},
+        {{"", POST, "UPDATE job SET state = 9 WHERE state = 0 AND id = " PICK("state = 0 AND lane = 1", "1") ";", 2},
+         0.5,
+         true},
+        {{WATCH, POST, SET("state = 9", "state = 0 AND lane = 1", "1" LOCK) DELETE("state = 9", "1" LOCK), 2},
+         0.5,
+         true},
+    };
+    bool all_pass = true;
+    for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
+        struct run_result result = run(cases[i].queue);
+        double jobs = count_jobs(&result) / (double)result.types[0].commits;
+        bool has_wait = !isnan(metric_of_result(&result, "job_wait_ms"));
+        if (fabs(jobs - cases[i].jobs) > 0.1 || has_wait != cases[i].has_wait) {
+            print_error("case %zu has %g jobs and %s wait:\n%s\n", i, jobs, has_wait ? "a" : "no", cases[i].queue.work);
+            all_pass = false;
+        }
+        run_result_free(&result);
+    }
+    assert_true(all_pass);
+}
+
+/* ---- Random queues ---- */
+
+static int draw(struct stream *stream, int low, int high) {
+    int count = high - low + 1;
+    return low + (int)stream_below(stream, (uint64_t)count);
+}
+
+/* Adds a claim that moves rows to another state, in one statement or in two. */
+static void add_stage(struct stream *stream, int from, int to, struct text *work) {
+    const char *lock = draw(stream, 0, 1) == 1 ? LOCK : "";
+    if (draw(stream, 0, 1) == 1) {
+        text_add(work, SET("state = %d", "state = %d", "%d%s"), to, from, draw(stream, 1, 4), lock);
+    } else {
+        text_add(work, "SELECT id FROM job WHERE state = %d LIMIT 1%s", from, lock);
+        text_add(work, IF_FOUND("\\sleep %d ms\nUPDATE job SET state = %d WHERE id = :id;"), draw(stream, 0, 9), to);
+    }
+}
+
+/* The finished rows of the set-up are no jobs, so the limit omits them. */
+static void no_more_jobs_are_taken_than_posted_seeded_or_put_back(void **state) {
+    (void)state;
+    double all_jobs = 0, all_rows = 0;
+    for (uint64_t number = 1; number <= 30; number++) {
+        struct stream stream;
+        stream_open_one(&stream, test_seed(number), 0);
+        SCOPED_TEXT(setup);
+        SCOPED_TEXT(post);
+        SCOPED_TEXT(work);
+
+        int seeded = 40 * draw(&stream, 0, 1), stages = draw(&stream, 1, 3), tables = draw(&stream, 1, 2);
+        text_add(&setup, "INSERT INTO job (state) SELECT 0 FROM generate_series(1, %d);\n", seeded);
+        text_add(&setup, "%s%s", draw(&stream, 0, 1) == 1 ? HISTORY : "", draw(&stream, 0, 2) == 0 ? WATCH : "");
+        text_add(&post, "%s", tables == 2 ? POST_BOTH : POST);
+        for (int stage = 0; stage < stages; stage++) {
+            add_stage(&stream, stage, stage + 1 < stages ? stage + 1 : 9, &work);
+        }
+        text_add(&work, "%s", tables == 2 ? DELETE_OTHER("1") : "");
+
+        int ending = draw(&stream, 0, 4);
+        int puts_back = 0;
+        if (ending == 0) {
+            text_add(&work, DELETE("state = 9", "%d" LOCK), draw(&stream, 1, 20));
+        } else if (ending == 1) {
+            add_stage(&stream, 9, 10, &work);
+        } else if (ending == 2) {
+            text_add(&work, BESIDE DELETE("state = 9", "%d" LOCK), draw(&stream, 1, 20));
+        } else if (ending == 3) {
+            puts_back = 1; /* at most one row for each commit */
+            text_add(&post, "UPDATE job SET state = 0 WHERE id = (SELECT max(id) FROM job WHERE state = 9);\n");
+        }
+
+        struct run_result result = run((struct queue){setup.bytes, post.bytes, work.bytes, draw(&stream, 1, 8)});
+        /* A transaction of `post` may be unfinished at the end. */
+        double posts = (double)result.types[0].commits + 1;
+        double rows = posts * (tables + puts_back) + seeded, jobs = count_jobs(&result);
+        run_result_free(&result);
+        if (jobs > rows) {
+            fail_msg("seed %" PRIu64 ": %g jobs from %g rows\n%s%s%s", test_seed(number), jobs, rows, setup.bytes,
+                     post.bytes, work.bytes);
+        }
+        all_jobs += jobs;
+        all_rows += rows;
+    }
+    assert_true(all_jobs > all_rows / 2);
+}
+
+TEST_GROUP(sql_stages, cmocka_unit_test(the_jobs_are_the_posted_rows),
+           cmocka_unit_test(no_more_jobs_are_taken_than_posted_seeded_or_put_back))
