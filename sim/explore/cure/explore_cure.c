@@ -81,7 +81,7 @@ static bool has_conflict(const struct explore_answer *base) {
 static bool only_reads_differ(const struct explore_answer *answer) {
     for (size_t i = 0; i < answer->findings.count; i++) {
         enum explore_kind kind = answer->findings.items[i].kind;
-        bool is_information = kind == EXPLORE_CODE || kind == EXPLORE_FINAL || kind == EXPLORE_CAVEAT;
+        bool is_information = kind == EXPLORE_CODE || kind == EXPLORE_FINAL || kind >= EXPLORE_CAVEAT;
         if (kind != EXPLORE_UNSERIAL && !is_information) {
             return false;
         }

@@ -9,6 +9,9 @@
 void explore_facts_note(struct explore_playout *playout, struct sql_play *play);
 /* Whether the session answers the failure with ROLLBACK TO in an \if, as the get-or-create of an ORM does. */
 bool explore_facts_is_handled(const struct sql_play *play, const struct sql_play_statement *failed);
+/* Returns EXPLORE_RETRY_RUN or EXPLORE_RETRY_PASSED, and adds the fact's name. Returns EXPLORE_KINDS for neither. */
+enum explore_kind explore_facts_of_retry(const struct sql_play *play, const struct sql_play_statement *record,
+                                         struct text *name);
 /* Whether the sessions have run one after the other. */
 bool explore_facts_is_serial(const struct sql_play *play);
 

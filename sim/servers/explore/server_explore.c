@@ -7,6 +7,7 @@
 
 #include "sim/core/base/text/terminal.h"
 #include "sim/explore/sql/explore_ddl.h"
+#include "sim/explore/sql/explore_facts.h"
 #include "sim/explore/sql/explore_range.h"
 #include "sim/servers/explore/server_backup.h"
 #include "sim/servers/explore/server_facts.h"
@@ -177,6 +178,16 @@ static bool must_know_names(const struct server_search *search, const struct ser
     return search->survey->answer.orders == 0 && fact->step->statement->session == 0;
 }
 
+static void count_retries(struct explore_answer *answer, const struct sql_play *play) {
+    for (size_t i = 0; i < play->statements.count; i++) {
+        SCOPED_TEXT(name);
+        enum explore_kind kind = explore_facts_of_retry(play, &play->statements.items[i], &name);
+        if (kind != EXPLORE_KINDS) {
+            finding_of(&answer->findings, &(struct server_fact){.kind = kind, .name = name.bytes})->orders++;
+        }
+    }
+}
+
 static void count_play(struct server_search *search, struct sql_play *play, uint32_t switches) {
     struct explore_answer *answer = &search->survey->answer;
     struct server_facts facts = server_facts_of(play);
@@ -205,6 +216,7 @@ static void count_play(struct server_search *search, struct sql_play *play, uint
             server_facts_add_example(play, &finding->example);
         }
     }
+    count_retries(answer, play);
     answer->orders++;
 
     /* The model refuses a statement that needs the column of DDL which has timed out. */
@@ -375,7 +387,14 @@ void server_explore_orders(struct server_explorer *explorer, const struct explor
         server_orders_init(&search.orders, &search.instance.script, effort.orders);
         server_values_read_keys(&search.values, &search.instance);
         play_orders(&search, effort.orders, explorer->progress);
-        play_rounds(&search, effort.rounds, explorer->progress);
+
+        uint32_t line = explore_find_endless_retry(&survey->answer);
+        if (line > 0) {
+            sql_refuse(&search.instance.mistake, (struct sql_place){.line = line, .column = 1}, "%s",
+                       EXPLORE_ENDLESS_RETRY);
+        } else {
+            play_rounds(&search, effort.rounds, explorer->progress);
+        }
     }
     describe_bounds(&search, &survey->bounds);
 

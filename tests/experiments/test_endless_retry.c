@@ -1,0 +1,107 @@
+/* test_endless_retry.c - a \retry is judged by whole passes, and one that no pass gets past is named. */
+#include <math.h>
+#include <string.h>
+
+#include "sim/core/cc/cc.h"
+#include "sim/experiments/analysis/mark.h"
+#include "sim/explore/search/explore.h"
+#include "sim/explore/sql/explore_sql.h"
+#include "tests/support/loaded_point.h"
+
+#define TABLE    "CREATE TABLE t (id int PRIMARY KEY, v int);\nINSERT INTO t VALUES (1, 0);\n"
+#define RETRY    "\\if :ROW_COUNT = 0\n\\retry\n\\endif\n"
+#define SWAP     "SELECT v FROM t WHERE id = 1 \\gset\nUPDATE t SET v = :v + 1 WHERE id = 1 AND v = :v;\n"
+#define OPTIMIST "-- transaction add\n" SWAP RETRY
+#define ENDLESS  "-- transaction add\nBEGIN;\n" SWAP "COMMIT;\n" RETRY /* :ROW_COUNT is 0 after COMMIT */
+#define READER   "-- transaction look\nSELECT v FROM t;\n"
+
+static void open_load(struct loaded_point *loaded, const char *demand, const char *types) {
+    SCOPED_TEXT(config);
+    text_add(&config,
+             "[experiment]\nalgorithm = postgres\nwarmup = 0\nduration = 1s\n%s\n[workload]\nname = sql\n[sql]\n%s%s",
+             demand, TABLE, types);
+    loaded_point_open(loaded, config.bytes);
+}
+
+static void a_pass_that_takes_time_never_stalls(void **state) {
+    (void)state;
+    struct loaded_point loaded;
+    open_load(&loaded, "[system]\nterminals = 2\n[restart]\ndelay = 0",
+              "-- transaction hold\nUPDATE t SET v = 1 WHERE id = 1 AND v = 0;\n" RETRY "\\sleep 2 s\n");
+    struct run_result result;
+    run_simulate(&loaded.point.spec, &result);
+    assert_true(result.aborts_by_reason[REASON_VALIDATION] > 2000);
+    assert_false(result.restarts_stalled);
+    run_result_free(&result);
+    loaded_point_close(&loaded);
+}
+
+static double read_metric(const void *result, const char *name) {
+    bool is_known = metric_find(name) != NULL || strcmp(name, "sim_seconds") == 0;
+    return is_known ? metric_of_result(result, name) : (double)NAN;
+}
+
+static void a_run_names_a_retry_that_no_pass_gets_past(void **state) {
+    (void)state;
+    static const struct {
+        const char *demand, *types;
+        bool is_named;
+    } cases[] = {
+        {"[system]\nterminals = 1", ENDLESS, true},
+        {"[system]\nterminals = 4", ENDLESS, true},
+        {"[clients]\nadd = 1\nlook = 1", ENDLESS READER, true},
+        {"[system]\nterminals = 4", OPTIMIST, false},
+    };
+    for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
+        struct loaded_point loaded;
+        struct run_result result;
+        open_load(&loaded, cases[i].demand, cases[i].types);
+        run_simulate(&loaded.point.spec, &result);
+
+        struct shortfall_evidence work = shortfall_evidence_of_run(&loaded.point.spec, &result);
+        struct mark mark = mark_judge(
+            &(struct mark_evidence){.spec = &loaded.point.spec, .read = read_metric, .means = &result, .work = &work});
+        SCOPED_TEXT(words);
+        mark_add_sentence(&mark, &words);
+        assert_int_equal(strstr(text_string(&words), "retry for ever") != NULL, cases[i].is_named);
+
+        vector_free(&work.types);
+        run_result_free(&result);
+        loaded_point_close(&loaded);
+    }
+}
+
+static void a_search_refuses_a_retry_that_no_order_gets_past(void **state) {
+    (void)state;
+    static const struct {
+        const char *sql;
+        uint32_t line; /* 0: it is not refused */
+    } cases[] = {
+        {TABLE ENDLESS, 9},
+        {TABLE ENDLESS READER, 9},
+        /* A session that fails skips its \retry, but has not got past it. */
+        {TABLE "-- transaction add\nUPDATE t SET v = v + 1;\nBEGIN ISOLATION LEVEL SERIALIZABLE;\n" SWAP
+               "\\if :ROW_COUNT > 0\n\\retry\n\\endif\nCOMMIT;\n",
+         9},
+        {TABLE OPTIMIST, 0},
+        /* Alone, `take` would retry for ever. */
+        {TABLE "-- transaction take\nUPDATE t SET v = 0 WHERE v = 1;\n" RETRY
+               "-- transaction give\nUPDATE t SET v = 1;\n",
+         0},
+    };
+    for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
+        struct explore_input input = {
+            .bytes = cases[i].sql, .length = strlen(cases[i].sql), .algorithm = cc_find("postgres")};
+        struct explore_subject *subject = explore_sql_new(&input);
+        struct explore *search = explore_new(subject, (struct explore_request){.omits_variants = true});
+        enum explore_status status = explore_advance(search, UINT64_MAX);
+        assert_int_equal(status, cases[i].line > 0 ? EXPLORE_REFUSED : EXPLORE_IS_DONE);
+        assert_int_equal(subject->line, cases[i].line);
+        explore_free(search);
+        subject->free(subject);
+    }
+}
+
+TEST_GROUP(endless_retry, cmocka_unit_test(a_pass_that_takes_time_never_stalls),
+           cmocka_unit_test(a_run_names_a_retry_that_no_pass_gets_past),
+           cmocka_unit_test(a_search_refuses_a_retry_that_no_order_gets_past))
