@@ -80,6 +80,10 @@ hot=(--workload hot_row --warmup 1)
 @test "a shortfall" {
     sed -i 's/id = 1/id = 2/' buy.sql
     agrees shortfall 'many transactions failed or changed no row' missed buy.sql -c 2 -T 0.3 --warmup 0
+    run -2 "$ccsim" plan buy.sql --vary clients --from 2 --to 3 --p99 1h -j1
+    [[ $output == *'changed no row, at buy.sql:4'* ]]
+
+    sed -i 's/id = 2/id = 1 AND random() < 0.1/' buy.sql
     plans shortfall buy.sql --vary clients --from 2 --to 3
 }
 
