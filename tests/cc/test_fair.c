@@ -117,11 +117,12 @@ static void all_have_the_same_retry_delay(void **state) {
     assert_int_equal(delay_of("sqlite", "[cost]\nround_trip = 1ms\n"), RESTART_ADAPTIVE);
 }
 
-static void a_brief_delay_lasts_as_long_as_one_row(void **state) {
+static void a_brief_delay_lasts_as_long_as_a_statement_on_one_row(void **state) {
     (void)state;
     struct run_result result =
         loaded_point_run("[experiment]\nalgorithm = no-wait\nwarmup = 0\nduration = 5s\n[system]\nterminals = 4\n"
-                         "cpus = 4\n[cost]\ncpu_access = 3ms\n[workload]\nname = hot_row\n");
+                         "cpus = 4\nio_miss = 50%\n[cost]\ncpu_access = 1ms\nio_access = 2ms\ncpu_statement = 0.5ms\n"
+                         "statement = 0.5ms\n[workload]\nname = hot_row\n");
     double delay_ms = metric_of_result(&result, "time_restart_ms") / metric_of_result(&result, "restarts_per_commit");
     assert_near(delay_ms, 3, 0.2);
     run_result_free(&result);
@@ -145,9 +146,23 @@ static void clients_of_sql_do_not_stay_in_step(void **state) {
     run_result_free(&result);
 }
 
-TEST_GROUP(fair, cmocka_unit_test(without_conflicts_all_are_as_fast_as_locking),
+static void a_validation_waits_for_the_row_of_a_committer(void **state) {
+    (void)state;
+    struct run_result result = loaded_point_run(
+        "[experiment]\nalgorithm = occ\nwarmup = 0\nduration = 0.05s\n[system]\nterminals = 4\n[workload]\nname = sql\n"
+        "[sql]\nCREATE TABLE t (id int PRIMARY KEY, n int);\nINSERT INTO t VALUES (1, 0), (2, 0);\n"
+        "-- transaction add\nBEGIN;\nSELECT n FROM t WHERE id = 1;\nUPDATE t SET n = n + 1 WHERE id = 2;\nCOMMIT;\n");
+    const struct blame_entry *row = blames_next_of(&result.blames, NULL, BLAME_ROW);
+    assert_non_null(row);
+    assert_string_equal(row->words[BLAME_TEXT], "the row id = 2 of t");
+    assert_null(blames_next_of(&result.blames, row, BLAME_ROW));
+    run_result_free(&result);
+}
+
+TEST_GROUP(fair, cmocka_unit_test(a_validation_waits_for_the_row_of_a_committer),
+           cmocka_unit_test(without_conflicts_all_are_as_fast_as_locking),
            cmocka_unit_test(a_commit_holds_a_hot_row_through_its_flush),
            cmocka_unit_test(retries_without_a_round_trip_do_not_livelock),
            cmocka_unit_test(few_conflicts_cost_little_behind_a_pool), cmocka_unit_test(all_have_the_same_retry_delay),
-           cmocka_unit_test(a_brief_delay_lasts_as_long_as_one_row),
+           cmocka_unit_test(a_brief_delay_lasts_as_long_as_a_statement_on_one_row),
            cmocka_unit_test(clients_of_sql_do_not_stay_in_step))
