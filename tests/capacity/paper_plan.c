@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "sim/capacity/plan/answer/plan_result.h"
 #include "sim/capacity/plan/setup/plan_points.h"
 
 static void write_config(const char *sql, const char *workload, struct text *out) {
@@ -89,6 +90,9 @@ struct answer *paper_set_answer(struct plan *plan, size_t point, const struct an
     answer->metrics[plan->request->objectives[0].slot] = 50;
     answer->metrics[metric_number("response_mean_ms")] = 10;
     paper_add_probes(plan, point, answer->value, 50);
+    if (plan_planned_value(plan, answer) != answer->value) {
+        paper_add_probes(plan, point, plan_planned_value(plan, answer), 30);
+    }
     return answer;
 }
 

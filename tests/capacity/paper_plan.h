@@ -30,7 +30,8 @@ struct plan *paper_open(struct paper_plan *paper, struct paper_question question
 void paper_close(struct paper_plan *paper);
 /* Adds the probes of both replications, and returns the first. They keep up, and the objective's metric is `result`. */
 struct probe *paper_add_probes(struct plan *plan, size_t point, double value, double result);
-/* Copies the findings in `given` to the point's answer. Its value is 100 by default. Its probes have the result 50. */
+/* Copies the findings in `given` to the point's answer. Its value is 100 by default. Its probes have the result 50, and
+ * those of a lower planned rate have the result 30. */
 struct answer *paper_set_answer(struct plan *plan, size_t point, const struct answer *given);
 /* Fails unless the text has `wanted` and lacks `unwanted`. Both may be NULL. */
 void paper_expect(const struct text *text, const char *wanted, const char *unwanted);

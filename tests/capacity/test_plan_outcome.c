@@ -83,16 +83,15 @@ static void each_sign_needs_all_of_its_conditions(void **state) {
 static void the_totals_do_not_hide_a_type(void **state) {
     (void)state;
     static const struct {
-        const char *objective;
         uint64_t audits;
         double audit_ms;
-        const char *mix, *holder, *slow;
+        const char *mix, *holder;
     } cases[] = {
-        {"response_mean_ms < 100", 0, 0, "", "", ""},
-        {"response_mean_ms < 100", 4, 200, "look over 99%, audit under 1%", "", "audit"},
-        {"response_mean_ms < 100", 100, 50, "look 90%, audit 10%", "audit", ""},
-        {"look.response_mean_ms < 100", 250, 200, "look 75%, audit 25%", "", ""},
-        {"response_mean_ms > 100", 500, 1, "look 50%, audit 50%", "", ""},
+        {0, 0, "", ""},
+        {4, 200, "look over 99%, audit under 1%", ""},
+        {100, 50, "look 90%, audit 10%", "audit"},
+        {250, 200, "look 75%, audit 25%", ""},
+        {500, 1, "look 50%, audit 50%", ""},
     };
     for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
         struct run_result types[] = {{.commits = 1000 - cases[i].audits}, {.commits = cases[i].audits}};
@@ -101,11 +100,9 @@ static void the_totals_do_not_hide_a_type(void **state) {
         struct run_result result = {.commits = 1000, .types = types, .type_count = 2};
         result.response_sum_ns = types[0].response_sum_ns + types[1].response_sum_ns;
 
-        struct paper_question question = {TWO_TYPES, .objective = cases[i].objective};
-        struct probe_outcome outcome = outcome_of(question, result);
+        struct probe_outcome outcome = outcome_of((struct paper_question){TWO_TYPES}, result);
         assert_string_equal(outcome.mix, cases[i].mix);
         assert_string_equal(outcome.holder, cases[i].holder);
-        assert_string_equal(outcome.slow_type.name, cases[i].slow);
     }
 }
 

@@ -17,6 +17,16 @@ static struct answer *add_curve(struct plan *plan, struct answer given, double l
     return answer;
 }
 
+static void expect_retests(struct plan *plan, const struct answer *answer, const char *expected) {
+    size_t first = plan->probes.count;
+    plan_retest_request(plan, answer);
+    SCOPED_TEXT(values);
+    for (size_t k = first; k < plan->probes.count; k += 2) {
+        text_add(&values, "%g ", plan->probes.items[k].value);
+    }
+    assert_string_equal(text_string(&values), expected);
+}
+
 static void only_a_few_misses_on_the_safe_side_of_the_check_are_retested(void **state) {
     (void)state;
     static const struct {
@@ -35,18 +45,24 @@ static void only_a_few_misses_on_the_safe_side_of_the_check_are_retested(void **
     for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
         struct paper_plan paper;
         struct plan *plan = paper_open(&paper, (struct paper_question){0});
+        paper.request.folder = "out";
         plan->goal = cases[i].goal;
         plan->needs_fixed_length = cases[i].needs_fixed_length;
         struct answer given = {.passed_check = cases[i].passed_check, .other_end = cases[i].other_end};
-        const struct answer *answer = add_curve(plan, given, cases[i].low, cases[i].high);
+        expect_retests(plan, add_curve(plan, given, cases[i].low, cases[i].high), cases[i].retested);
+        paper_close(&paper);
+    }
+}
 
-        size_t first = plan->probes.count;
-        plan_retest_request(plan, answer);
-        SCOPED_TEXT(values);
-        for (size_t k = first; k < plan->probes.count; k += 2) {
-            text_add(&values, "%g ", plan->probes.items[k].value);
-        }
-        assert_string_equal(text_string(&values), cases[i].retested);
+static void the_planned_rate_is_retested_with_and_without_a_curve(void **state) {
+    (void)state;
+    static const struct { const char *folder, *retested; } cases[] = {{"out", "20 40 60 80 "}, {NULL, "80 "}};
+    for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
+        struct paper_plan paper;
+        struct plan *plan = paper_open(&paper, (struct paper_question){0});
+        paper.request.folder = cases[i].folder;
+        struct answer given = {.passed_check = 100, .stall = {80, .fails_at = 90}};
+        expect_retests(plan, add_curve(plan, given, 20, 200), cases[i].retested);
         paper_close(&paper);
     }
 }
@@ -58,6 +74,7 @@ static void the_curve_shows_the_retest_even_if_it_misses(void **state) {
     for (size_t i = 0; i < 2; i++) {
         struct paper_plan paper;
         struct plan *plan = paper_open(&paper, (struct paper_question){.objective = objectives[i]});
+        paper.request.folder = "out";
         const struct answer *answer = add_curve(plan, (struct answer){.passed_check = 100, .other_end = 80}, 90, 90);
 
         struct probe_runner runner = {.plan = plan, .first_new = plan->probes.count};
@@ -71,4 +88,5 @@ static void the_curve_shows_the_retest_even_if_it_misses(void **state) {
 }
 
 TEST_GROUP(plan_retest, cmocka_unit_test(only_a_few_misses_on_the_safe_side_of_the_check_are_retested),
+           cmocka_unit_test(the_planned_rate_is_retested_with_and_without_a_curve),
            cmocka_unit_test(the_curve_shows_the_retest_even_if_it_misses))

@@ -13,12 +13,13 @@ void plan_retest_request(struct plan *plan, const struct answer *answer) {
         return;
     }
 
-    struct plan_curve curve = plan_curve_of(plan, answer);
+    struct plan_curve curve = plan_curve_reported(plan, answer);
     size_t retests = 0;
-    for (size_t k = 0; k < curve.count && retests < RETESTS_MAX; k++) {
+    for (size_t k = 0; k < curve.count; k++) {
         /* The safest values come first, because their misses contradict the answer most. */
         double value = plan_wants_min(plan) ? curve.values[curve.count - 1 - k] : curve.values[k];
-        if (!plan_is_on_safe_side(plan, answer, value)) {
+        bool is_planned = value == plan_planned_value(plan, answer); /* its metrics must not depend on the curve */
+        if (!plan_is_on_safe_side(plan, answer, value) || (retests >= RETESTS_MAX && !is_planned)) {
             continue;
         }
 

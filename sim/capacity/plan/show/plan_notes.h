@@ -12,8 +12,9 @@ struct text *plan_notes_warn(struct notes *notes, const char *kind);
 void plan_notes_add_simulated(const struct plan *plan, struct notes *notes);
 /* A plan on a server shares these: broken invariants, undone work, grown tables, and what the totals of a run hide. */
 void plan_notes_add_faults(const struct plan *plan, struct notes *notes);
-void plan_notes_add_hidden(const struct plan *plan, const struct slow_type *slow, const struct probe_outcome *check,
-                           struct notes *notes);
+/* Names the types that miss an objective of the whole load. The plan must have a result. */
+void plan_notes_add_slow_types(const struct plan *plan, struct notes *notes);
+void plan_notes_add_rollbacks(const struct probe_outcome *check, struct notes *notes);
 void plan_notes_word_untested(const char *type, struct text *out);
 /* Writes the warning that a type hardly ran. plan_rare_type must name one. */
 void plan_notes_word_rare_type(const struct plan *plan, size_t point_number, struct text *out);
