@@ -39,7 +39,7 @@ struct summary_columns {
     const char **items; /* names of columns of summary.csv */
     size_t count, capacity;
     bool with_extras;          /* also show the extra columns after `digest` */
-    bool csv_has_main_metrics; /* the CSV ends with those main metrics that `items` lacks */
+    bool csv_has_main_metrics; /* in the CSV, six fixed metrics stand between the keys and the other columns */
 };
 
 /* Why a table has marked percentiles (percentile.h). */

@@ -132,7 +132,7 @@ block() { awk "/<pre id=\"$1\"/,/<\/pre>/" out/report.html | unescape; }
     [ ! -e out/report.html ]
 }
 
-@test "the CSV table ends with the percentiles" {
+@test "the CSV table has its marks after the main metrics" {
     "$ccsim" run --workload hot_row -a 2pl,occ --rate 20,400 -T 2 --warmup 0 --runs 2 --no-plot --table csv >table.csv
-    grep -q ',starvation,response_p50_ms,response_p99_ms\(,wait_per_commit_ms\)\?$' table.csv
+    grep -q ',wait_per_commit_ms,response_p50_ms,response_p99_ms,starvation$' table.csv
 }
