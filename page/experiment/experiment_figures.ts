@@ -13,6 +13,12 @@ const METRICS = [
 
 export const metricsOf = ({ y }: Figure): string[] => y?.match(/\S+/g) ?? [];
 export const isOverview = ({ name, source }: Figure) => name.toLowerCase() === "overview" && source === "summary";
+export const withJobs = (figure: Figure): Figure => ({
+  ...figure,
+  y: metricsOf(figure)
+    .map((metric) => (metric === "throughput_tps" ? "jobs_tps" : metric))
+    .join(" "),
+});
 
 const showsResponse = ({ y }: Pick<Figure, "y">) => y?.startsWith("response_") === true;
 const metricOf = ({ source, y }: Figure) => METRICS.find((metric) => source === "summary" && metric.y === y);

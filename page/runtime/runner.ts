@@ -60,6 +60,8 @@ export interface Summary {
 export interface Conclusions {
   /** The title of the overview. */
   finding: string;
+  /** The finding compares jobs, so the overview shows them in place of the commits. */
+  counts_jobs: boolean;
   /** What limits the throughput: a heading, and a line for each cause. */
   limits: string;
   /** A line for each warning about the numbers. */

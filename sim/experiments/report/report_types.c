@@ -6,14 +6,15 @@
 #include "sim/experiments/old_formats/old_wait.h"
 #include "sim/experiments/report/markup.h"
 
-static bool is_of_sql(const struct cells *types) {
-    return types->rows > 1 && strcmp(cells_named(types, 1, "workload"), "sql") == 0;
+static bool has_own_types(const struct cells *types) {
+    const char *workload = types->rows > 1 ? cells_named(types, 1, "workload") : "";
+    return strcmp(workload, "sql") == 0 || strcmp(workload, "mix") == 0;
 }
 
 void report_types_add_lines(const struct report_folder *folder, const struct summary_brief *brief, struct text *out) {
     const struct cells *types = &folder->analysis->types.cells;
     struct csv summary = {0};
-    if (is_of_sql(types) && type_summary_make(types, &folder->table.cells, &summary)) {
+    if (has_own_types(types) && type_summary_make(types, &folder->table.cells, &summary)) {
         text_add(out, "\nEach transaction type");
         if (manifest_is_measured(&folder->analysis->manifest)) {
             text_add(out, ", as measured");
@@ -45,7 +46,7 @@ void report_types_add_html(const struct report_folder *folder, const struct summ
     }
 
     struct csv summary = {0};
-    if (is_of_sql(types) && type_summary_make(types, &folder->table.cells, &summary)) {
+    if (has_own_types(types) && type_summary_make(types, &folder->table.cells, &summary)) {
         struct summary_table shown = summary_table_new(folder->analysis, &summary.cells, &columns);
         markup_add_table(MARKUP_HTML, &shown, "Each transaction type at the same points.", out);
         summary_table_free(&shown);
