@@ -176,7 +176,23 @@ static void the_slowest_interval_follows_the_change_of_the_load(void **state) {
     assert_int_equal(outcome_of((struct paper_question){0}, result).slowest.length_ns, 0);
 }
 
-TEST_GROUP(plan_outcome, cmocka_unit_test(a_deadlock_that_stalls_the_load_is_its_limit_even_if_the_run_recovers),
+static void a_run_that_may_miss_anomalies_cannot_meet_their_limit(void **state) {
+    (void)state;
+    static const struct {
+        const char *objective;
+        bool may_miss_anomalies, passes;
+    } cases[] = {{"anomalies < 1", false, true}, {"anomalies < 1", true, false}, {"deadlocks < 1", true, true}};
+    for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
+        struct run_result result = {
+            .commits = 1000, .certified = true, .may_miss_anomalies = cases[i].may_miss_anomalies};
+        struct probe_outcome outcome = outcome_of((struct paper_question){.objective = cases[i].objective}, result);
+        assert_int_equal(outcome.keeps_up, cases[i].passes);
+        assert_int_equal(outcome.shortfall[0] == '\0', cases[i].passes);
+    }
+}
+
+TEST_GROUP(plan_outcome, cmocka_unit_test(a_run_that_may_miss_anomalies_cannot_meet_their_limit),
+           cmocka_unit_test(a_deadlock_that_stalls_the_load_is_its_limit_even_if_the_run_recovers),
            cmocka_unit_test(skipped_writes_are_empty_but_reads_and_polls_are_not),
            cmocka_unit_test(each_sign_needs_all_of_its_conditions), cmocka_unit_test(the_totals_do_not_hide_a_type),
            cmocka_unit_test(rollbacks_count_apart_for_a_type_with_its_own_load_or_objective),

@@ -30,6 +30,10 @@ double objective_margin(const struct objective *objective, double value);
 bool objective_limits_latency(const struct objective *objective, struct latency_limit *limit);
 /* Whether the objective is an upper limit on a watch that keeps growing. A longer run would then miss the limit. */
 bool objective_watch_grows(const struct objective *objective, const struct run_result *result);
+/* Whether the run may have counted too little for this objective. OBJECTIVE_UNDERCOUNTED gives the reason. */
+bool objective_is_undercounted(const struct objective *objective, const struct run_result *result);
+#define OBJECTIVE_UNDERCOUNTED \
+    "the certifier could not follow all dependencies, so the counts of anomalies may be too low"
 /* Whether the objective is on a count or a maximum, which grow with the length of a run. */
 bool objective_depends_on_length(const struct objective *objective);
 /* Whether the objective limits this count, or its share. */
