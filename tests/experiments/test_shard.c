@@ -70,6 +70,7 @@ static void shards_are_typed_as_k_of_n(void **state) {
 static const char *const variables[] = {"SLURM_ARRAY_TASK_ID",
                                         "SLURM_ARRAY_TASK_COUNT",
                                         "SLURM_ARRAY_TASK_MIN",
+                                        "SLURM_ARRAY_TASK_MAX",
                                         "OMPI_COMM_WORLD_RANK",
                                         "OMPI_COMM_WORLD_SIZE",
                                         "PMI_RANK",
@@ -110,6 +111,8 @@ static void launchers_say_which_shard(void **state) {
     assert_automatic("SLURM_ARRAY_TASK_ID=5 SLURM_ARRAY_TASK_COUNT=8 SLURM_ARRAY_TASK_MIN=1", "5/8");
     assert_automatic(
         "SLURM_ARRAY_TASK_ID=7 SLURM_ARRAY_TASK_COUNT=4 SLURM_ARRAY_TASK_MIN=4 SLURM_PROCID=0 SLURM_NTASKS=1", "4/4");
+    assert_automatic("SLURM_ARRAY_TASK_ID=2 SLURM_ARRAY_TASK_COUNT=3 SLURM_ARRAY_TASK_MIN=0 SLURM_ARRAY_TASK_MAX=2",
+                     "3/3");
     assert_automatic("SLURM_PROCID=0 SLURM_NTASKS=3", "1/3");
     assert_automatic("OMPI_COMM_WORLD_RANK=2 OMPI_COMM_WORLD_SIZE=3", "3/3");
     assert_automatic("PMI_RANK=1 PMI_SIZE=2", "2/2");
@@ -124,6 +127,8 @@ static void launchers_that_make_no_sense_are_refused(void **state) {
     assert_automatic("PMI_RANK=2 PMI_SIZE=2", "PMI_RANK = 2 is not among the 2 from 0 on that PMI_SIZE names");
     assert_automatic("PMI_RANK=x PMI_SIZE=2", "PMI_RANK is `x', which is not a whole number");
     assert_automatic("SLURM_ARRAY_TASK_ID=9 SLURM_ARRAY_TASK_COUNT=5 SLURM_ARRAY_TASK_MIN=1", "arrays must step by 1");
+    assert_automatic("SLURM_ARRAY_TASK_ID=2 SLURM_ARRAY_TASK_COUNT=2 SLURM_ARRAY_TASK_MIN=2 SLURM_ARRAY_TASK_MAX=4",
+                     "its 2 tasks from 2 to 4 have gaps");
 }
 
 TEST_GROUP(shard, cmocka_unit_test(shards_are_even_and_mixed), cmocka_unit_test(no_shard_has_the_slow_ones_to_itself),

@@ -31,18 +31,20 @@ bool shard_parse(const char *words, struct shard *shard, struct text *error) {
     return true;
 }
 
-/* A launcher's environment variables: the task's number, the count of tasks, and the first number (NULL: 0). */
+/* A launcher's environment variables: the task's number, the count of tasks, and the first number (NULL: 0).
+ * Only a job array has a last number, which shows its gaps. */
 struct launcher {
-    const char *name, *number, *count, *first;
+    const char *name, *number, *count, *first, *last;
 };
 
 /* The first match wins. Job arrays come first, because their batch scripts also have SLURM_PROCID set. */
 static const struct launcher launchers[] = {
-    {"a Slurm job array", "SLURM_ARRAY_TASK_ID", "SLURM_ARRAY_TASK_COUNT", "SLURM_ARRAY_TASK_MIN"},
-    {"Open MPI", "OMPI_COMM_WORLD_RANK", "OMPI_COMM_WORLD_SIZE", NULL},
-    {"MPICH (PMI)", "PMI_RANK", "PMI_SIZE", NULL},
-    {"Slurm tasks", "SLURM_PROCID", "SLURM_NTASKS", NULL},
-    {"a Kubernetes indexed job", "JOB_COMPLETION_INDEX", "JOB_COMPLETIONS", NULL},
+    {"a Slurm job array", "SLURM_ARRAY_TASK_ID", "SLURM_ARRAY_TASK_COUNT", "SLURM_ARRAY_TASK_MIN",
+     "SLURM_ARRAY_TASK_MAX"},
+    {"Open MPI", "OMPI_COMM_WORLD_RANK", "OMPI_COMM_WORLD_SIZE", NULL, NULL},
+    {"MPICH (PMI)", "PMI_RANK", "PMI_SIZE", NULL, NULL},
+    {"Slurm tasks", "SLURM_PROCID", "SLURM_NTASKS", NULL, NULL},
+    {"a Kubernetes indexed job", "JOB_COMPLETION_INDEX", "JOB_COMPLETIONS", NULL, NULL},
 };
 
 static bool read_variable(const char *name, int64_t *value, struct text *error) {
@@ -58,6 +60,25 @@ static bool read_variable(const char *name, int64_t *value, struct text *error) 
     return true;
 }
 
+/* An array such as 2,4 does not say how many shards the experiment has, so none of its tasks knows its shard. */
+static bool check_gaps(const struct launcher *launcher, int64_t first, int64_t count, struct text *error) {
+    if (launcher->last == NULL || getenv(launcher->last) == NULL) {
+        return true;
+    }
+    int64_t last;
+    if (!read_variable(launcher->last, &last, error)) {
+        return false;
+    }
+    if (last - first + 1 != count) {
+        text_add(error,
+                 "its %" PRId64 " tasks from %" PRId64 " to %" PRId64 " have gaps. Send the whole array, as in "
+                 "--array=1-8. It computes only the missing runs",
+                 count, first, last);
+        return false;
+    }
+    return true;
+}
+
 /* Reads the shard from the launcher's environment variables. launcher->number, ->count and ->first are their names. */
 static bool take_launcher(const struct launcher *launcher, struct shard *shard, struct text *source,
                           struct text *error) {
@@ -68,6 +89,10 @@ static bool take_launcher(const struct launcher *launcher, struct shard *shard, 
     }
     int64_t first = 0;
     if (launcher->first != NULL && !read_variable(launcher->first, &first, error)) {
+        return false;
+    }
+
+    if (!check_gaps(launcher, first, count, error)) {
         return false;
     }
 
