@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "sim/core/base/components.h"
 #include "sim/core/base/text/encoding.h"
 #include "sim/experiments/config/look.h"
 #include "sim/experiments/csv/rows.h"
@@ -108,51 +109,52 @@ void timeline_csv(const struct timeline_run *runs, size_t count, struct text *ou
 
 /* ---- The wait-for graph ---- */
 
-/* Returns true if the wait-for graph has a path from `from` to `goal`. `seen` is indexed by lane. */
-static bool reaches(const struct trace *trace, uint32_t from, uint32_t goal, bool *seen) {
-    if (from == goal) {
-        return true;
+static uint32_t blocker_at(const void *blockers, size_t edge) { return ((const uint32_t *)blockers)[edge]; }
+
+/* Returns the strongly connected component of each lane. The caller frees the array. */
+static uint32_t *find_components(const struct trace *trace) {
+    size_t lanes = trace->open.count + 1; /* they count from 1 */
+    const struct trace_edge *edges = trace->edges.items;
+
+    /* Sort the blockers by the lanes of their waiters. Each entry of `begin` moves from the end of its range to the start. */
+    size_t *begin = mem_new(lanes + 1, sizeof *begin);
+    for (size_t i = 0; i < trace->edges.count; i++) {
+        begin[edges[i].from.lane]++;
+    }
+    for (size_t lane = 1; lane <= lanes; lane++) {
+        begin[lane] += begin[lane - 1];
+    }
+    uint32_t *blockers = mem_new(trace->edges.count + 1, sizeof *blockers);
+    for (size_t i = 0; i < trace->edges.count; i++) {
+        blockers[--begin[edges[i].from.lane]] = edges[i].to.lane;
     }
 
-    VECTOR(uint32_t) todo = {0};
-    vector_push(&todo, from);
-    while (todo.count > 0) {
-        uint32_t lane = todo.items[--todo.count];
-        if (seen[lane]) {
-            continue;
-        }
-        seen[lane] = true;
-
-        for (size_t i = 0; i < trace->edges.count; i++) {
-            const struct trace_edge *edge = &trace->edges.items[i];
-            if (edge->from.lane != lane) {
-                continue;
-            }
-            if (edge->to.lane == goal) {
-                vector_free(&todo);
-                return true;
-            }
-            vector_push(&todo, edge->to.lane);
-        }
-    }
-    vector_free(&todo);
-    return false;
+    uint32_t *components = mem_new(lanes, sizeof *components);
+    components_find(&(struct components_graph){lanes, begin, blocker_at, blockers}, components);
+    mem_free(blockers);
+    mem_free(begin);
+    return components;
 }
 
-bool timeline_is_on_cycle(const struct trace *trace, const struct trace_edge *edge) {
-    bool *seen = mem_new(trace->open.count + 1, sizeof *seen);
-    bool found = reaches(trace, edge->to.lane, edge->from.lane, seen);
-    mem_free(seen);
-    return found;
+bool *timeline_find_cycles(const struct trace *trace) {
+    uint32_t *components = find_components(trace);
+    bool *is_on_cycle = mem_new(trace->edges.count + 1, sizeof *is_on_cycle);
+    for (size_t i = 0; i < trace->edges.count; i++) {
+        const struct trace_edge *edge = &trace->edges.items[i];
+        is_on_cycle[i] = components[edge->from.lane] == components[edge->to.lane];
+    }
+    mem_free(components);
+    return is_on_cycle;
 }
 
 bool timeline_has_cycle(const struct trace *trace) {
-    for (size_t i = 0; i < trace->edges.count; i++) {
-        if (timeline_is_on_cycle(trace, &trace->edges.items[i])) {
-            return true;
-        }
+    bool *is_on_cycle = timeline_find_cycles(trace);
+    bool has_cycle = false;
+    for (size_t i = 0; i < trace->edges.count && !has_cycle; i++) {
+        has_cycle = is_on_cycle[i];
     }
-    return false;
+    mem_free(is_on_cycle);
+    return has_cycle;
 }
 
 /* A transaction of the graph, indexed by lane. */
@@ -290,7 +292,7 @@ static void add_ring(const struct timeline_node *nodes, uint32_t lanes, const st
 static const struct trace_edge *add_edges(const struct trace *trace, struct timeline_node *nodes, struct text *out) {
     const struct trace_edge *edges = trace->edges.items;
     const struct trace_edge *cycle = NULL;
-    bool *is_on_cycle = mem_new(trace->edges.count + 1, sizeof *is_on_cycle);
+    bool *is_on_cycle = timeline_find_cycles(trace);
 
     /* The waits on cycles come first. The first wait for a box draws the arrow from the box to the blocker, and
      * that arrow must be bold on a cycle. */
@@ -301,7 +303,6 @@ static const struct trace_edge *add_edges(const struct trace *trace, struct time
             waiter->has_holder = true;
         }
 
-        is_on_cycle[i] = timeline_is_on_cycle(trace, &edges[i]);
         if (is_on_cycle[i]) {
             if (waiter->cycle == NULL) {
                 waiter->cycle = &edges[i];

@@ -35,8 +35,8 @@ struct timeline_run {
 };
 
 void timeline_csv(const struct timeline_run *runs, size_t count, struct text *out);
-/* Whether this edge of the wait-for graph is part of a deadlock. */
-bool timeline_is_on_cycle(const struct trace *trace, const struct trace_edge *edge);
+/* Returns for each edge of the wait-for graph whether it is part of a deadlock. The caller frees the array. */
+bool *timeline_find_cycles(const struct trace *trace);
 bool timeline_has_cycle(const struct trace *trace);
 /* Adds the nodes and edges of the wait-for graph, in the language of dot. */
 void timeline_graph(const struct trace *trace, struct text *out);

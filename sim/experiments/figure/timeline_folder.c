@@ -59,13 +59,15 @@ static json_t *later_ends(const struct trace *trace) {
 
 static json_t *deadlocked_waits(const struct trace *trace) {
     json_t *waits = json_array();
+    bool *is_on_cycle = timeline_find_cycles(trace);
     for (size_t i = 0; i < trace->edges.count; i++) {
         const struct trace_edge *edge = &trace->edges.items[i];
-        if (timeline_is_on_cycle(trace, edge)) {
+        if (is_on_cycle[i]) {
             json_array_append_new(waits,
                                   json_pack("{s:i, s:i}", "lane", (int)edge->from.lane, "blocker", (int)edge->to.lane));
         }
     }
+    mem_free(is_on_cycle);
     return waits;
 }
 

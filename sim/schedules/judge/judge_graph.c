@@ -16,6 +16,7 @@
 #include <sys/param.h>
 
 #include "sim/core/base/assertion.h"
+#include "sim/core/base/components.h"
 #include "sim/core/base/sort.h"
 #include "sim/schedules/judge/judge_private.h"
 
@@ -417,84 +418,22 @@ bool judge_graph_order(const struct judge_graph *graph, uint32_t *order) {
     return placed == graph->node_count;
 }
 
-/* --- components: Tarjan 1972, without recursion --- */
+/* --- components --- */
 
-enum { UNVISITED = 0 }; /* the visited nodes are numbered from 1 */
-
-struct tarjan {
-    uint32_t *number, *low, *stack, *path;
-    size_t *next;
-    size_t stack_count, path_count;
-    uint32_t numbered, components;
+struct masked_graph {
+    const struct judge_graph *graph;
+    unsigned mask;
 };
 
-static void enter(struct tarjan *tarjan, const struct judge_graph *graph, uint32_t node) {
-    tarjan->numbered++;
-    tarjan->number[node] = tarjan->numbered;
-    tarjan->low[node] = tarjan->numbered;
-    tarjan->next[node] = graph->begin[node];
-    tarjan->stack[tarjan->stack_count++] = node;
-    tarjan->path[tarjan->path_count++] = node;
+static uint32_t masked_target(const void *context, size_t number) {
+    const struct masked_graph *masked = context;
+    const struct judge_edge *edge = &masked->graph->edges[number];
+    return (edge->kind & masked->mask) != 0 ? edge->to : COMPONENTS_NO_NODE;
 }
 
-static void leave(struct tarjan *tarjan, uint32_t node, uint32_t *component) {
-    tarjan->path_count--;
-    if (tarjan->path_count > 0) {
-        uint32_t above = tarjan->path[tarjan->path_count - 1];
-        tarjan->low[above] = MIN(tarjan->low[above], tarjan->low[node]);
-    }
-
-    if (tarjan->low[node] == tarjan->number[node]) {
-        uint32_t member;
-        do {
-            member = tarjan->stack[--tarjan->stack_count];
-            component[member] = tarjan->components;
-        } while (member != node);
-        tarjan->components++;
-    }
-}
-
-/* Tarjan's algorithm for strongly connected components, on the edges whose kind is in `mask`. `path` replaces the
- * recursion. Returns the number of components. */
 uint32_t judge_graph_components(const struct judge_graph *graph, unsigned mask, uint32_t *component) {
-    size_t count = graph->node_count;
-    struct tarjan tarjan = {.number = mem_new(count, sizeof *tarjan.number),
-                            .low = mem_new(count, sizeof *tarjan.low),
-                            .stack = mem_new(count, sizeof *tarjan.stack),
-                            .path = mem_new(count, sizeof *tarjan.path),
-                            .next = mem_new(count, sizeof *tarjan.next)};
-    for (size_t i = 0; i < count; i++) {
-        component[i] = OPERATIONS_NONE;
-    }
-
-    for (uint32_t root = 0; root < count; root++) {
-        if (tarjan.number[root] == UNVISITED) {
-            enter(&tarjan, graph, root);
-        }
-        while (tarjan.path_count > 0) {
-            uint32_t node = tarjan.path[tarjan.path_count - 1];
-            bool has_followed_all_edges = tarjan.next[node] == graph->begin[node + 1];
-            if (has_followed_all_edges) {
-                leave(&tarjan, node, component);
-                continue;
-            }
-
-            const struct judge_edge *edge = &graph->edges[tarjan.next[node]++];
-            if ((edge->kind & mask) == 0) {
-                continue;
-            }
-            if (tarjan.number[edge->to] == UNVISITED) {
-                enter(&tarjan, graph, edge->to);
-            } else if (component[edge->to] == OPERATIONS_NONE) { /* the target is still on the stack */
-                tarjan.low[node] = MIN(tarjan.low[node], tarjan.number[edge->to]);
-            }
-        }
-    }
-
-    mem_free(tarjan.number);
-    mem_free(tarjan.low);
-    mem_free(tarjan.stack);
-    mem_free(tarjan.path);
-    mem_free(tarjan.next);
-    return tarjan.components;
+    struct masked_graph masked = {graph, mask};
+    struct components_graph edges = {
+        .node_count = graph->node_count, .begin = graph->begin, .target = masked_target, .context = &masked};
+    return components_find(&edges, component);
 }
