@@ -200,7 +200,48 @@ static void a_claim_without_begin_gets_skip_locked(void **state) {
     expect_of((struct judge){"SKIP LOCKED", "BEGIN", false}, "postgres", queue, "FOR UPDATE SKIP LOCKED");
 }
 
-TEST_GROUP(explore_cure, cmocka_unit_test(no_cure_is_tried_after_the_time_limit),
+#define LOANS                                                                                               \
+    "CREATE TABLE member (id int PRIMARY KEY, name text); CREATE TABLE card (member_id int PRIMARY KEY);\n" \
+    "CREATE TABLE loan (id serial PRIMARY KEY, member_id int, state text);\n"
+#define COUNT_OPEN "(SELECT count(*) FROM loan l WHERE l.member_id = m.id AND l.state = 'open')"
+
+static void a_lock_gets_the_key_that_comes_through_a_join(void **state) {
+    (void)state;
+    static const char by_member[] = "hashtext(concat('loan/', :who";
+    static const struct {
+        const char *set_up, *read, *expected;
+    } cases[] = {
+        {"", "SELECT 1 FROM member m WHERE m.id = :who AND " COUNT_OPEN " < 2", by_member},
+        {"", "SELECT " COUNT_OPEN " FROM member m WHERE id = :who", by_member},
+        {"", "SELECT count(*) FROM member m JOIN loan l ON m.id = l.member_id WHERE m.id = :who AND state = 'open'",
+         by_member},
+        {"", "SELECT count(*) FROM loan JOIN member ON member.id = member_id AND member.id = :who WHERE state = 'open'",
+         by_member},
+        {"", "SELECT count(*) FROM card c JOIN loan USING (member_id) WHERE c.member_id = :who AND state = 'open'",
+         by_member},
+        {"",
+         "SELECT count(*) FROM loan l, card c, member m WHERE l.member_id = c.member_id AND m.id = c.member_id AND m.id = :who",
+         by_member},
+        {"CREATE INDEX ON loan (state);", "SELECT count(*) FROM loan WHERE member_id = :who AND state = 'open'",
+         by_member},
+        {"", "SELECT 1 FROM member m WHERE m.name = 'a' AND " COUNT_OPEN " < 2", "one advisory lock for all of loan"},
+        {"", "SELECT 1 FROM member m WHERE (m.id = :who OR m.id = 1) AND " COUNT_OPEN " < 2",
+         "one advisory lock for all of loan"},
+        {"", "SELECT count(*) FROM loan WHERE member_id = (SELECT max(id) FROM member) AND state = 'open'",
+         "one advisory lock for all of loan"},
+    };
+    for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
+        SCOPED_TEXT(file);
+        text_add(&file,
+                 LOANS "%s\n-- transaction borrow\n\\set who random(1, 2)\nBEGIN;\n%s;\n"
+                       "INSERT INTO loan (member_id, state) VALUES (:who, 'open');\nCOMMIT;\n",
+                 cases[i].set_up, cases[i].read);
+        expect("postgres", file.bytes, "hashtext(", cases[i].expected);
+    }
+}
+
+TEST_GROUP(explore_cure, cmocka_unit_test(a_lock_gets_the_key_that_comes_through_a_join),
+           cmocka_unit_test(no_cure_is_tried_after_the_time_limit),
            cmocka_unit_test(an_equal_change_is_shown_once_and_a_long_line_is_whole),
            cmocka_unit_test(new_statements_stay_in_their_session),
            cmocka_unit_test(names_and_texts_are_printed_as_written),

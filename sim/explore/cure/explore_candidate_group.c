@@ -7,6 +7,10 @@
  * other columns could pass the search too, but only because the sessions of the file happen to have equal values. */
 #include "sim/explore/cure/explore_candidate.h"
 
+#include <string.h>
+
+#include "sim/explore/cure/explore_join.h"
+
 enum { GET_LOCK_TIMEOUT_S = 60, LOCK_NAME_BYTES = 20, LOCK_COLUMNS_MAX = 2 }; /* MySQL's names have up to 64 letters */
 
 /* One use of the table. */
@@ -18,6 +22,7 @@ struct explore_access {
         EXPLORE_ACCESS_LOOKUP, /* a read by a unique key */
         EXPLORE_ACCESS_SCAN
     } kind;
+    bool has_unknown_key; /* another table chooses its rows */
 };
 
 /* A transaction that writes and uses the table, together with the reads before its BEGIN. */
@@ -49,12 +54,14 @@ static struct explore_access access_of(struct explore_draft *draft, const struct
                                        const struct explore_statement *statement, const struct sql_table_use *use) {
     bool changes = use->mode == TABLE_RX;
     if (changes && statement->outline->verb == SQL_INSERT) {
-        return (struct explore_access){statement, statement->outline->sets, EXPLORE_ACCESS_WRITE};
+        return (struct explore_access){
+            .statement = statement, .values = statement->outline->sets, .kind = EXPLORE_ACCESS_WRITE};
     }
 
     /* A DELETE or an UPDATE before an INSERT relies on finding all rows, as a read does. */
     struct explore_outline outline = explore_outline_of_read(draft, statement, use->source);
-    struct explore_access access = {statement, outline.tests, EXPLORE_ACCESS_WRITE};
+    bool has_unknown_key = !explore_join_follow(draft, statement, &outline);
+    struct explore_access access = {statement, outline.tests, EXPLORE_ACCESS_WRITE, has_unknown_key};
     if (!changes || inserts_later(accessor, statement)) {
         access.kind = outline.key != NULL ? EXPLORE_ACCESS_LOOKUP : EXPLORE_ACCESS_SCAN;
     }
@@ -261,6 +268,50 @@ static bool is_indexed(const struct sql_relation *relation, int column) {
     return false;
 }
 
+/* Whether all transactions that give the column a value give it the same one, without a variable. */
+static bool is_constant(const struct explore_accessors *accessors, int column) {
+    const char *first = NULL;
+    for (size_t i = 0; i < accessors->count; i++) {
+        const struct explore_term *value = value_of(accessors, &accessors->items[i], column);
+        if (value == NULL) {
+            continue;
+        }
+        for (const struct sql_token *token = value->value; token < value->to; token++) {
+            if (token->kind == SQL_TOKEN_VARIABLE) {
+                return false;
+            }
+        }
+
+        const char *words = words_of(accessors, &accessors->items[i], column);
+        if (first != NULL && strcmp(first, words) != 0) {
+            return false;
+        }
+        first = words;
+    }
+    return true;
+}
+
+static bool are_constant(const struct explore_accessors *accessors, const struct sql_numbers *columns) {
+    for (size_t i = 0; i < columns->count; i++) {
+        if (!is_constant(accessors, columns->items[i])) {
+            return false;
+        }
+    }
+    return true;
+}
+
+static bool has_unknown_key(const struct explore_accessors *accessors) {
+    for (size_t i = 0; i < accessors->count; i++) {
+        for (size_t k = 0; k < accessors->items[i].count; k++) {
+            const struct explore_access *access = &accessors->items[i].items[k];
+            if (access->kind == accessors->widest_kind && access->has_unknown_key) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
 /* If an index finds the group, its columns name the lock. The other tests are filters, such as `live = 1`. */
 static struct sql_numbers find_group_columns(const struct explore_accessors *accessors) {
     const struct sql_relation *relation = accessors->relation;
@@ -282,7 +333,10 @@ static struct sql_numbers find_group_columns(const struct explore_accessors *acc
             sql_push(&accessors->draft->arena, columns, column);
         }
     }
-    return uses_index ? indexed : others;
+
+    /* An index on a filter must not turn the name into a constant. */
+    bool indexes_filter = indexed.count > 0 && are_constant(accessors, &indexed) && !are_constant(accessors, &others);
+    return uses_index && !indexes_filter ? indexed : others;
 }
 
 /* Makes the transaction lock the name of its group, such as concat('riders/', :van). */
@@ -360,8 +414,13 @@ static void propose_advisory(const struct explore_accessors *accessors, const st
 void explore_candidate_advisory_groups(struct explore_draft *draft, struct explore_candidates *out) {
     for (const struct sql_relation **relation = draft->relations; *relation != NULL; relation++) {
         struct explore_accessors accessors;
-        if (find_accessors(draft, *relation, &accessors)) {
-            struct sql_numbers columns = find_group_columns(&accessors);
+        if (!find_accessors(draft, *relation, &accessors)) {
+            continue;
+        }
+
+        /* If a join hides the key, only filters remain. Their lock would stop all groups, under another title. */
+        struct sql_numbers columns = find_group_columns(&accessors);
+        if (!has_unknown_key(&accessors) || !are_constant(&accessors, &columns)) {
             propose_advisory(&accessors, &columns, out);
         }
     }

@@ -44,6 +44,8 @@ const struct explore_outline *explore_outline_of(struct explore_draft *draft,
 /* The outline of a SELECT inside the statement. */
 struct explore_outline explore_outline_of_read(struct explore_draft *draft, const struct explore_statement *statement,
                                                const struct sql_source *source);
+/* Sets `key` and `is_one_row` from the tests. */
+void explore_outline_find_key(struct explore_outline *outline);
 /* Whether a later statement names the only row that `read` returns. */
 bool explore_outline_is_same_row(struct explore_draft *draft, const struct explore_statement *read,
                                  const struct explore_statement *write);
@@ -57,6 +59,9 @@ bool explore_outline_sets(struct explore_draft *draft, const struct explore_outl
 /* The entries between the commas. */
 struct explore_terms explore_terms_split(struct explore_draft *draft, const struct sql_token *from,
                                          const struct sql_token *to);
+/* The parts of a condition between its ANDs. Their columns are those of `relation`, whatever their qualifiers. */
+struct explore_terms explore_tests_split(struct explore_draft *draft, const struct sql_relation *relation,
+                                         const struct sql_token *from, const struct sql_token *to);
 /* NULL if no term gives the column a value. */
 const struct explore_term *explore_terms_find(const struct explore_terms *terms, int column);
 /* Whether one of the terms says the same as `term`, which may be NULL. */
