@@ -195,6 +195,12 @@ static void doubtful_steps_are_named(void **state) {
         {"T1\tT2\nR(A)\nW(A)", "1:1: the column of T2 has no steps*"},
         {"T1\tT2\nR(A)\n\t\tW(A)", "3:3: this cell is not in the column*"},
         {"Time,T1,T2\n#REF!,R(A),", "2:1: a cell begins with `#'*"},
+        {"|Time|T(A)|T(B)|\n|-|-|-|\n|1|READ(x)||\n|2||WRITE(x)|",
+         "1:7: the titles of the transactions must be T1, T2 and so on, not `T(A)' and `T(B)'*"},
+        {"Alice    Bob\nR(x)\n         W(x)",
+         "1:1: the titles of the transactions must be T1, T2 and so on, not `Alice' and `Bob'*"},
+        {"T1,Tb,Notes\nR(x),,\n,W(x),", "1:4: the titles of the transactions must be T1, T2 and so on, not `Tb'*"},
+        {"Alice, Bob\nr1(x), w2(x)", "1:1: `Alice' is n*"},
         {"Time,T1,T2\nR(A),,", "2:1: this cell is not in the column*"},
         {0},
     };

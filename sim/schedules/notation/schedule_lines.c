@@ -196,6 +196,10 @@ static void read_line(struct schedule_parser *parser, const struct schedule_line
         schedule_table_open(parser, &table, *line);
         return;
     }
+    bool knows_txns = schedule_in_column_table(parser) || parser->is_across_table || parser->has_txn_prefix;
+    if (!knows_txns && schedule_table_refuse_titles(parser, *line)) {
+        return;
+    }
 
     bool follows_latex_break = line->offset > 0;
     bool indented = schedule_blank(*parser->at) || *parser->at == '&' || follows_latex_break;

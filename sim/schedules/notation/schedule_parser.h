@@ -52,7 +52,8 @@ struct schedule_head {
 };
 
 struct schedule_column {
-    int64_t txn;                  /* SCHEDULE_NO_TXN for times and remarks */
+    int64_t txn; /* SCHEDULE_NO_TXN for times and remarks */
+    const char *title, *title_end;
     size_t left, right;           /* the position of the title on the screen */
     size_t last_start, first_end; /* the extreme positions of its steps, in an aligned table */
     bool titled, used;
@@ -292,6 +293,8 @@ const char *schedule_after_label(const char *start, const char *end);   /* skips
 
 /* Fills `table` if the current line has the titles of at least two transactions. */
 bool schedule_table_heading(const struct schedule_parser *parser, struct schedule_table *table);
+/* Reports a heading such as `T(A) | T(B)` above steps, and opens its table. Returns false for any other line. */
+bool schedule_table_refuse_titles(struct schedule_parser *parser, struct schedule_line line);
 /* Takes over `table`, and begins a schedule with it. Titles that a page break has repeated continue the schedule. */
 void schedule_table_open(struct schedule_parser *parser, struct schedule_table *table, struct schedule_line line);
 void schedule_table_line(struct schedule_parser *parser);

@@ -8,6 +8,8 @@
 #include <string.h>
 #include <sys/param.h>
 
+#include "sim/core/base/text/encoding.h"
+
 enum { COLUMNS_MAX = 1000 };
 
 /* --- the heading --- */
@@ -62,6 +64,8 @@ static void split_heading(const struct schedule_parser *parser, struct schedule_
             table->lower_case = true;
         }
         struct schedule_column column = {.txn = txn,
+                                         .title = cell.at,
+                                         .title_end = cell.end,
                                          .of_times = cell_names_time(cell),
                                          .of_remarks = cell_names_remarks(cell),
                                          .of_lock_manager = cell_names_lock_manager(cell),
@@ -102,6 +106,88 @@ bool schedule_table_heading(const struct schedule_parser *parser, struct schedul
         }
     }
     vector_free(table);
+    return false;
+}
+
+/* --- titles that name no transaction --- */
+
+/* Whether the line has a step such as R(A), and does not say to which transaction it belongs. */
+static bool has_ownerless_step(const struct schedule_line *line, char delimiter) {
+    bool has_step = false;
+    for (const char *at = line->start, *end; at < line->end; at = end + 1) {
+        end = cell_end(at, line->end, delimiter);
+        struct cell cell = cell_trimmed(at, end);
+        if (schedule_begins_step(cell.at, cell.end)) {
+            return false;
+        }
+        has_step |= cell_is_step(cell);
+    }
+    return has_step;
+}
+
+static bool has_other_name(const struct schedule_column *column) {
+    struct cell title = {column->title, column->title_end};
+    bool has_own_role =
+        column->txn != SCHEDULE_NO_TXN || column->of_times || column->of_remarks || column->of_lock_manager;
+    int64_t time;
+    return column->titled && !has_own_role && !cell_is_time(title, &time) &&
+           schedule_find_any(title.at, title.end, "=<>") == title.end;
+}
+
+/* Returns how many titles have other names. It is 0 unless at least two titles may be meant as transactions. */
+static size_t count_other_names(const struct schedule_table *table) {
+    size_t others = 0, txns = 0;
+    for (size_t i = 0; i < table->count; i++) {
+        if (has_other_name(&table->items[i])) {
+            others++;
+        } else if (table->items[i].txn != SCHEDULE_NO_TXN) {
+            txns++;
+        }
+    }
+    return others + txns >= 2 ? others : 0;
+}
+
+/* The columns get numbers, so that the lines below cause no further mistakes. */
+static void refuse_other_names(struct schedule_parser *parser, struct schedule_table *table, size_t count) {
+    enum { TITLE_BYTES_MAX = 40, NAMED_MAX = 4 };
+    SCOPED_TEXT(titles);
+    const char *first = NULL;
+    size_t named = 0;
+    for (size_t i = 0; i < table->count; i++) {
+        struct schedule_column *column = &table->items[i];
+        if (!has_other_name(column)) {
+            continue;
+        }
+        if (first == NULL) {
+            first = column->title;
+        }
+        if (named < NAMED_MAX) {
+            size_t length = (size_t)(column->title_end - column->title);
+            text_add(&titles, "%s`%.*s'", text_separator(named++, MIN(count, NAMED_MAX), " and "),
+                     (int)encoding_prefix_length(column->title, length, TITLE_BYTES_MAX), column->title);
+        }
+        column->txn = (int64_t)i + 1;
+    }
+    schedule_mistake_at(parser, first, "the titles of the transactions must be T1, T2 and so on, not %s", titles.bytes);
+}
+
+bool schedule_table_refuse_titles(struct schedule_parser *parser, struct schedule_line line) {
+    struct schedule_line below = line;
+    if (!schedule_next_content(&below)) {
+        return false;
+    }
+
+    for (const char *delimiter = CELL_DELIMITERS; *delimiter != '\0'; delimiter++) {
+        struct schedule_table table = {.line = parser->line, .delimiter = *delimiter};
+        split_heading(parser, &table);
+        size_t count = count_other_names(&table);
+        if (count > 0 && has_ownerless_step(&below, *delimiter)) {
+            refuse_other_names(parser, &table, count);
+            schedule_table_open(parser, &table, line);
+            return true;
+        }
+        vector_free(&table);
+    }
     return false;
 }
 
