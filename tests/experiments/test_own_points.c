@@ -1,6 +1,7 @@
 /* test_own_points.c - how the file of --overlay is read, kept and drawn. */
 #include "sim/experiments/figure/own_points.h"
 
+#include <stdio.h>
 #include <string.h>
 
 #include "sim/core/base/memory.h"
@@ -57,6 +58,8 @@ static void a_file_is_cleaned_or_refused(void **state) {
         {"a plain number is in ms", "log_force,clients,tps\n2,1,7\n", HAS("1,7,2\n")},
         {"mixed experiments", "skew,clients,tps\n0,1,7\n0,2,9\n1,2,5\n", HAS("warning: ", "lines 3 and 4")},
         {"one place in two spellings", "skew,log_force,clients,tps\n0,2,1,7\n1,2ms,1,5\n", HAS("lines 2 and 3")},
+        {"formulas", "curve,algorithm,clients,tps\n=1+1,@x,2,7\n+index,2pl,2,-7\n",
+         HAS("\n'=1+1','@x',2,7\n", "\n'+index',2pl,2,-7\n")},
         {"repeated runs", "clients,tps\n2,9\n2,5\n", LACKS("warning")},
         {"two curves", "skew,name,clients,tps\n0,a,2,9\n1,b,2,5\n", LACKS("warning")},
         {"capitals of a name", "name,clients,tps\nProd,1,5\nPROD,2,7\n", HAS("Prod,1,5\nProd,2,7")},
@@ -212,7 +215,23 @@ static void twenty_ordered_points_become_a_line(void **state) {
     }
 }
 
-TEST_GROUP(own_points, cmocka_unit_test(a_path_in_a_config_starts_at_its_folder),
-           cmocka_unit_test(a_file_is_cleaned_or_refused), cmocka_unit_test(the_limit_on_points_is_exact),
-           cmocka_unit_test(a_replaced_copy_is_set_aside), cmocka_unit_test(a_point_has_the_shape_of_its_curve),
-           cmocka_unit_test(twenty_ordered_points_become_a_line))
+static void a_curve_loses_the_quotes_of_its_copy(void **state) {
+    (void)state;
+    SCOPED_TEXT(copy);
+    text_add(&copy, "curve,throughput_tps\n'+index',7\n'mine',7\n=old,7\n");
+    assert_true(picture_write(test_directory(), OWN_POINTS_COPY, &copy));
+    struct csv points = own_points_load(test_directory());
+    assert_string_equal(cells_at(&points.cells, 1, 0), "+index");
+    assert_string_equal(cells_at(&points.cells, 2, 0), "'mine'");
+    assert_string_equal(cells_at(&points.cells, 3, 0), "=old");
+    csv_free(&points);
+
+    SCOPED_TEXT(path);
+    text_add(&path, "%s/" OWN_POINTS_COPY, test_directory());
+    assert_int_equal(remove(path.bytes), 0);
+}
+
+TEST_GROUP(own_points, cmocka_unit_test(a_curve_loses_the_quotes_of_its_copy),
+           cmocka_unit_test(a_path_in_a_config_starts_at_its_folder), cmocka_unit_test(a_file_is_cleaned_or_refused),
+           cmocka_unit_test(the_limit_on_points_is_exact), cmocka_unit_test(a_replaced_copy_is_set_aside),
+           cmocka_unit_test(a_point_has_the_shape_of_its_curve), cmocka_unit_test(twenty_ordered_points_become_a_line))

@@ -406,8 +406,8 @@ static bool add_milliseconds(const char *text, struct text *out) {
     return true;
 }
 
-/* Whether a spreadsheet would evaluate the text. A number or a duration may have a sign. */
-static bool is_formula(const char *text) {
+/* A number or a duration may have a sign. */
+bool option_is_formula(const char *text) {
     double number;
     int64_t duration_ns;
     if (*text == '+' || *text == '-') {
@@ -459,7 +459,7 @@ static void add_csv_cell(const struct option *option, const char *text, struct t
     }
 
     /* The quotes keep a spreadsheet from evaluating the cell. */
-    if (option->type == OPTION_WORDS && is_formula(text)) {
+    if (option->type == OPTION_WORDS && option_is_formula(text)) {
         text_add(out, "'%s'", text);
     } else {
         text_add(out, "%s", text);

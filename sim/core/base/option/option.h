@@ -123,6 +123,8 @@ char *option_spelling(const struct option *option, const char *text);
 /* Adds the value `text` as result files show it: durations in ms, shares as fractions, sizes in bytes, `unlimited`
  * as inf, and everything else as typed. `text` must be valid. */
 void option_column(const struct option *option, const char *text, struct text *out);
+/* Whether a spreadsheet would evaluate the text. A CSV file has such a text between single quotes. */
+bool option_is_formula(const char *text);
 
 /* Returns `digest` (digest.h) with the name and value of every option added, except options with OPTION_ADDED that have
  * their default. Different values practically never give the same digest. Stored results are found by this number: keep
