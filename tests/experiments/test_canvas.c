@@ -3,6 +3,7 @@
 
 #include <math.h>
 
+#include "sim/system/picture/picture.h"
 #include "tests/support/harness.h"
 
 static void spellings_of_one_size(void **state) {
@@ -44,5 +45,17 @@ static void each_line_has_the_direction_of_the_text(void **state) {
     assert_wrapped("table صف", 20, "table صف");
 }
 
-TEST_GROUP(canvas, cmocka_unit_test(spellings_of_one_size), cmocka_unit_test(line_breaks),
-           cmocka_unit_test(each_line_has_the_direction_of_the_text))
+static void a_text_in_svg_cannot_end_a_section(void **state) {
+    (void)state;
+    static const char *const cases[][2] = {{"<text>a]]>b ]]]> c>d</text>", "<text>a]]&gt;b ]]]&gt; c>d</text>"},
+                                           {"<script><![CDATA[x]]></script>", "<script><![CDATA[x]]></script>"}};
+    for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
+        SCOPED_TEXT(svg);
+        text_add(&svg, "%s", cases[i][0]);
+        picture_escape_svg(&svg);
+        assert_string_equal(svg.bytes, cases[i][1]);
+    }
+}
+
+TEST_GROUP(canvas, cmocka_unit_test(a_text_in_svg_cannot_end_a_section), cmocka_unit_test(spellings_of_one_size),
+           cmocka_unit_test(line_breaks), cmocka_unit_test(each_line_has_the_direction_of_the_text))

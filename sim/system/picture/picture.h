@@ -75,4 +75,7 @@ struct picture_job {
  * cover the text. */
 bool picture_draw(const struct picture_job *job);
 
+/* XML forbids ]]> in a text, but gnuplot does not escape its >. picture_draw calls this function for each SVG file. */
+void picture_escape_svg(struct text *svg);
+
 #endif
