@@ -26,6 +26,8 @@ static void good_ones_are_read(void **state) {
                 {"response_mean_ms < 50ms", "response_mean_ms < 50", "response_mean_ms", 50},
                 {"abort_rate <= 5%", "abort_rate <= 0.05", "abort_rate", .05},
                 {"throughput_tps >= 100/s", "throughput_tps >= 100", "throughput_tps", 100},
+                {"wait < 10ms", "wait_per_commit_ms < 10", "wait_per_commit_ms", 10},
+                {"wait_mean < 10ms", "wait_mean_ms < 10", "wait_mean_ms", 10},
                 {"fairness_jain > 0.9", "fairness_jain > 0.9", "fairness_jain", .9}};
     for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
         struct objective objective = read_good(rows[i].words);

@@ -4,6 +4,7 @@
 
 #include "sim/capacity/plan/answer/plan_result.h"
 #include "sim/capacity/plan/planner.h"
+#include "sim/capacity/plan/search/plan_measure.h"
 #include "sim/capacity/plan/show/plan_csv.h"
 #include "sim/capacity/plan/show/plan_json.h"
 #include "sim/capacity/plan/show/plan_report.h"
@@ -127,6 +128,29 @@ static void a_server_that_jams_gives_the_rate_that_recovered(void **state) {
     }
 }
 
-TEST_GROUP(plan_value, cmocka_unit_test(all_outputs_have_the_value_of_the_first_line),
+static void points_of_a_queue_are_compared_by_their_jobs(void **state) {
+    (void)state;
+    struct paper_plan paper;
+    struct plan *plan = paper_open(&paper, (struct paper_question){PLANNER_TERMINALS, .workload = "job_queue",
+                                                                   .sets = {"workload.work=outside inside"}});
+    static const double commits_tps[] = {500, 400}, jobs_tps[] = {250, 400};
+    for (size_t point = 0; point < 2; point++) {
+        struct answer *answer = paper_set_answer(plan, point, &(struct answer){FOUND});
+        for (size_t k = plan->probes.count - 2; k < plan->probes.count; k++) {
+            plan->probes.items[k].outcome.metrics[metric_number("throughput_tps")] = commits_tps[point];
+            plan->probes.items[k].outcome.metrics[metric_number("jobs_tps")] = jobs_tps[point];
+        }
+        plan_measure(plan, answer);
+    }
+
+    SCOPED_TEXT(report);
+    plan_add_report(plan, /*is_brief=*/false, /*width=*/2000, &report);
+    paper_expect(&report, "With work inside the transaction, it carries 1.6 times", NULL);
+    paper_expect(&report, "jobs/s", NULL);
+    paper_close(&paper);
+}
+
+TEST_GROUP(plan_value, cmocka_unit_test(points_of_a_queue_are_compared_by_their_jobs),
+           cmocka_unit_test(all_outputs_have_the_value_of_the_first_line),
            cmocka_unit_test(require_judges_the_point_of_the_first_line),
            cmocka_unit_test(a_server_that_jams_gives_the_rate_that_recovered))

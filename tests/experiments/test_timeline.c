@@ -123,6 +123,31 @@ static void the_busiest_instant(void **state) {
     trace_free(&trace);
 }
 
-TEST_GROUP(timeline, cmocka_unit_test(two_take_turns_at_a_row), cmocka_unit_test(a_queue_is_no_wait),
-           cmocka_unit_test(the_window_begins_late), cmocka_unit_test(too_many_spans_are_said),
-           cmocka_unit_test(a_cycle_is_thick), cmocka_unit_test(the_busiest_instant))
+/* Each lane waits for the next one. Two far parts of the chain are closed, and the waits between them are on no cycle. */
+static void a_long_chain_has_only_its_own_cycles(void **state) {
+    (void)state;
+    enum { LANES = 100000 };
+    struct trace trace = {0};
+    for (uint32_t lane = 1; lane <= LANES; lane++) {
+        vector_push(&trace.open, (struct trace_open){0});
+        if (lane < LANES) {
+            vector_push(&trace.edges, ((struct trace_edge){.from.lane = lane, .to.lane = lane + 1}));
+        }
+    }
+    assert_false(timeline_has_cycle(&trace));
+
+    vector_push(&trace.edges, ((struct trace_edge){.from.lane = 3, .to.lane = 1}));
+    vector_push(&trace.edges, ((struct trace_edge){.from.lane = LANES, .to.lane = LANES - 1}));
+    assert_true(timeline_has_cycle(&trace));
+    bool *is_on_cycle = timeline_find_cycles(&trace);
+    for (size_t i = 0; i < trace.edges.count; i++) {
+        assert_int_equal(is_on_cycle[i], i < 2 || i >= LANES - 2);
+    }
+    mem_free(is_on_cycle);
+    trace_free(&trace);
+}
+
+TEST_GROUP(timeline, cmocka_unit_test(a_long_chain_has_only_its_own_cycles), cmocka_unit_test(two_take_turns_at_a_row),
+           cmocka_unit_test(a_queue_is_no_wait), cmocka_unit_test(the_window_begins_late),
+           cmocka_unit_test(too_many_spans_are_said), cmocka_unit_test(a_cycle_is_thick),
+           cmocka_unit_test(the_busiest_instant))

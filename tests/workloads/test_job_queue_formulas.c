@@ -1,5 +1,6 @@
 /* test_job_queue_formulas.c - closed forms of the job queue, work s = 10 ms, and of edited documents. All CPUs are free, so that
  * nothing but the claims is in anybody's way. */
+#include "sim/experiments/stats/metrics.h"
 #include "tests/support/runs.h"
 
 static struct run_result queue(const char *algorithm, const char *claim, int workers, const char *more) {
@@ -136,7 +137,28 @@ static void edits(void **state) {
     }
 }
 
-TEST_GROUP(job_queue_formulas, cmocka_unit_test(blocking_claims_pass_one_job_at_a_time),
+/* Four workers finish 400 jobs a second. A producer posts 100, a crash loses its job, and an empty queue has none. */
+static void a_job_counts_once_when_it_is_finished(void **state) {
+    (void)state;
+    static const struct {
+        const char *settings;
+        int clients;
+        double jobs_tps;
+    } cases[] = {{"", 4, 400},
+                 {"workload.work=outside", 4, 400},
+                 {"workload.producers=1 workload.jobs=2000", 5, 400},
+                 {"workload.crash=50% duration=20s", 4, 200},
+                 {"workload.work=outside workload.crash=50% workload.lease=100ms duration=20s", 5, 200},
+                 {"workload.jobs=0", 4, 0}};
+    for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
+        struct run_result result = queue("mvcc-rc", "skip_locked", cases[i].clients, cases[i].settings);
+        assert_near(metric_of_result(&result, "jobs_tps"), cases[i].jobs_tps, 0.04 * cases[i].jobs_tps);
+        run_result_free(&result);
+    }
+}
+
+TEST_GROUP(job_queue_formulas, cmocka_unit_test(a_job_counts_once_when_it_is_finished),
+           cmocka_unit_test(blocking_claims_pass_one_job_at_a_time),
            cmocka_unit_test(skip_locked_gives_each_worker_his_own),
            cmocka_unit_test(nowait_loses_the_time_to_look_again), cmocka_unit_test(crashes_cost_their_share),
            cmocka_unit_test(short_claims), cmocka_unit_test(leases_lose_no_job), cmocka_unit_test(edits))
