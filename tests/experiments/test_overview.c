@@ -27,15 +27,15 @@ static void slide_open(struct slide *slide, char *metrics, struct mark mark) {
     slide->figure.y_label = no_label;
 
     struct analysis *analysis = &slide->analysis;
-    assert_true(csv_parse(
-        &analysis->summary,
-        "algorithm,workload,system.terminals,replications,throughput_tps,abort_rate,"
-        "wait_per_commit_ms,response_mean_ms,jobs_tps\n"
-        "occ,bank,100000,1,10,0.1,1,5,1\nocc,bank,200000,1,20,0.2,2,9,1\nocc,bank,300000,1,9,0.3,3,900000,1\n",
-        "summary"));
+    assert_true(
+        csv_parse(&analysis->summary,
+                  "algorithm,workload,system.terminals,replications,throughput_tps,abort_rate,"
+                  "wait_per_commit_ms,response_mean_ms,jobs_tps\n"
+                  "occ,sql,100000,1,10,0.1,1,5,1\nocc,sql,200000,1,20,0.2,2,9,1\nocc,sql,300000,1,9,0.3,3,900000,1\n",
+                  "summary"));
     assert_true(csv_parse(&analysis->types,
                           "algorithm,workload,system.terminals,replication,type,throughput_tps,commits,rollbacks\n"
-                          "occ,bank,100000,1,report,4,4,0\nocc,bank,200000,1,report,0,0,0\n",
+                          "occ,sql,100000,1,report,4,4,0\nocc,sql,200000,1,report,0,0,0\n",
                           "types"));
     const struct cells *summary = &analysis->summary.cells;
     analysis->marks = mem_new(summary->rows + 1, sizeof *analysis->marks);
