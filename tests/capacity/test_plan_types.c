@@ -59,8 +59,9 @@ static void a_miss_at_only_the_higher_rate_names_that_rate(void **state) {
         double higher_ms, planned_ms;
         const char *wanted, *unwanted;
     } cases[] = {{300, 200,
-                  "Warning: the objective covers all types together; for audit alone, response_mean reaches 200", NULL},
-                 {300, 50, "Warning: at 100, the objective covers all types together; for audit alone", NULL},
+                  "Warning: the objective covers all types together; for audit alone, response_mean reaches 200 ms.",
+                  NULL},
+                 {300, 50, "for audit alone, response_mean reaches 300 ms at 100 a second.", NULL},
                  {60, 50, "By transaction type, with 70 transactions", "Warning"}};
     for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
         struct paper_plan paper;
