@@ -38,9 +38,15 @@ static void all_outputs_have_the_value_of_the_first_line(void **state) {
         const char *first_line, *in_table;
         double value, higher_rate, level, p99_ms;
     } cases[] = {
-        {{FOUND, .stall = {100}, .operating_level = {66, .is_met = true}}, "for 100 ", " 50 ", 100, 0, 66, 50},
+        {{FOUND, .stall.recovers_up_to = 100, .operating_level = {66, .is_met = true}},
+         "for 100 ",
+         " 50 ",
+         100,
+         0,
+         66,
+         50},
         {{FOUND, .stall = {70, .fails_at = 80, .pool = 4}}, "for 70 ", " 30 ", 70, 100, 0, 30},
-        {{FOUND, .stall = {70, .fails_at = 80}, .operating_level = {1}}, "for 70 ", " 30 ", 70, 100, 0, 30},
+        {{FOUND, .stall = {70, .fails_at = 80}, .operating_level.rate = 1}, "for 70 ", " 30 ", 70, 100, 0, 30},
         {{FOUND, .stall = {70, .is_cut_short = true}}, "for at least 70 ", " 30 ", 70, 100, 0, 30},
         {{FOUND, .stall = {0, .fails_at = 80, .pool = 4}}, "for 100 ", " 50 ", 100, 0, 0, 50},
         {{FOUND, .value = 987.6, .stopped_at_bound = true}, "for 987 ", " 30 ", 987, 0, 0, 30},
