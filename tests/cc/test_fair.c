@@ -154,7 +154,7 @@ static void a_validation_waits_for_the_row_of_a_committer(void **state) {
         "-- transaction add\nBEGIN;\nSELECT n FROM t WHERE id = 1;\nUPDATE t SET n = n + 1 WHERE id = 2;\nCOMMIT;\n");
     const struct blame_entry *row = blames_next_of(&result.blames, NULL, BLAME_ROW);
     assert_non_null(row);
-    assert_string_equal(row->words[BLAME_TEXT], "the row id = 2 of t");
+    assert_string_equal(row->words[BLAME_CAUSE], "the row id = 2 of t");
     assert_null(blames_next_of(&result.blames, row, BLAME_ROW));
     run_result_free(&result);
 }
