@@ -10,13 +10,16 @@ enum {
     HAS_AUTOCOMMIT = 1 << 0,
     LACKS_BEGIN = 1 << 1,
     HAS_OPEN_WRITE = 1 << 2,
+    MAY_HAVE_ROLLED_BACK = 1 << 3, /* a routine may have ended the transaction */
 
     /* The reasons why a ROLLBACK would leave a write in place. */
-    WROTE_WITHOUT_BEGIN = 1 << 3, /* until the session writes in a transaction */
-    HAS_COMMITTED = 1 << 4,       /* by COMMIT, and no transaction has started since */
-    HAS_COMMITTED_IMPLICITLY = 1 << 5,
-    WROTE_WITHOUT_UNDO = 1 << 6,
-    KEEPS_WRITE = WROTE_WITHOUT_BEGIN | HAS_COMMITTED | HAS_COMMITTED_IMPLICITLY | WROTE_WITHOUT_UNDO
+    WROTE_WITHOUT_BEGIN = 1 << 4, /* until the session writes in a transaction */
+    HAS_COMMITTED = 1 << 5,       /* by COMMIT, and no transaction has started since */
+    HAS_COMMITTED_IMPLICITLY = 1 << 6,
+    WROTE_WITHOUT_UNDO = 1 << 7,
+    WROTE_AFTER_ROUTINE = 1 << 8,
+    KEEPS_WRITE =
+        WROTE_WITHOUT_BEGIN | HAS_COMMITTED | HAS_COMMITTED_IMPLICITLY | WROTE_WITHOUT_UNDO | WROTE_AFTER_ROUTINE
 };
 
 static void commit_implicitly(struct sql_flow *flow) {
@@ -31,13 +34,13 @@ static void follow_begin(struct sql_flow *flow, enum sql_dialect dialect) {
     if (sql_is_innodb(dialect)) {
         commit_implicitly(flow);
     }
-    sql_flow_set(flow, LACKS_BEGIN | HAS_COMMITTED, false);
+    sql_flow_set(flow, LACKS_BEGIN | HAS_COMMITTED | MAY_HAVE_ROLLED_BACK, false);
 }
 
 static void follow_end(struct sql_flow *flow, const struct sql_statement *step, enum sql_dialect dialect) {
     bool commits_write = step->command == SQL_COMMIT && sql_flow_has(flow, HAS_OPEN_WRITE | KEEPS_WRITE);
     bool begins_next = sql_mentions(step->text, dialect, "and chain");
-    sql_flow_set(flow, HAS_OPEN_WRITE | KEEPS_WRITE, false);
+    sql_flow_set(flow, HAS_OPEN_WRITE | MAY_HAVE_ROLLED_BACK | KEEPS_WRITE, false);
     sql_flow_set(flow, HAS_COMMITTED, commits_write && !begins_next);
     sql_flow_set(flow, LACKS_BEGIN, !begins_next);
 }
@@ -50,6 +53,9 @@ static void follow_write(struct sql_flow *flow, struct server_effect effect) {
 
     sql_flow_set(flow, WROTE_WITHOUT_BEGIN | HAS_COMMITTED, false);
     sql_flow_set(flow, HAS_OPEN_WRITE, true);
+    if (sql_flow_has(flow, HAS_AUTOCOMMIT) && sql_flow_has(flow, MAY_HAVE_ROLLED_BACK)) {
+        sql_flow_set(flow, WROTE_AFTER_ROUTINE, true);
+    }
     if (effect.lacks_undo) {
         sql_flow_set(flow, WROTE_WITHOUT_UNDO, true);
     }
@@ -59,6 +65,9 @@ static void follow_statement(struct sql_flow *flow, const struct sql_statement *
                              enum sql_dialect dialect) {
     if (effect.change != SERVER_READS) {
         follow_write(flow, effect);
+    }
+    if (effect.may_roll_back) {
+        sql_flow_set(flow, MAY_HAVE_ROLLED_BACK, true);
     }
     if (effect.commits) {
         commit_implicitly(flow);
@@ -85,8 +94,16 @@ static const char *explain(const struct sql_flow *flow, enum sql_dialect dialect
         return "A statement has committed it, as BEGIN, LOCK TABLES, DDL or a routine's COMMIT do. Move that statement "
                "out of the transaction, or write COMMIT if the change should stay";
     }
+    if (sql_flow_has(flow, WROTE_AFTER_ROUTINE)) {
+        return "A routine with a ROLLBACK or an error handler may have ended the transaction. Write SET autocommit = 0 "
+               "before the BEGIN";
+    }
     if (!sql_flow_has(flow, WROTE_WITHOUT_BEGIN)) {
         return "Remove the COMMIT between them, or remove the ROLLBACK if the change should stay";
+    }
+    if (!sql_flow_has(flow, LACKS_BEGIN)) {
+        return "The write is above the BEGIN. If it should stay, give it a BEGIN and a COMMIT of its own. Otherwise move "
+               "the BEGIN before it";
     }
     if (sql_is_innodb(dialect)) {
         return "Write BEGIN right before the write, whatever autocommit the set-up or the server has, or write COMMIT "
