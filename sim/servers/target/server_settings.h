@@ -12,12 +12,15 @@
  * inherit them. */
 struct server_tuning {
     struct server_names names, values;
+    struct text lock_timeout; /* as a value of the model's option */
 };
 
 /* Call it before any SET. Returns false if the query fails. */
 bool server_settings_read_tuning(struct server_link *link, struct server_tuning *tuning);
 /* Adds a line NAME=VALUE for each recorded setting of this connection. Returns false if the query fails. */
 bool server_settings_read(struct server_link *link, struct text *lines);
+/* The same for the timeouts of locks and statements, which stay on existing tables. */
+bool server_settings_read_timeouts(struct server_link *link, struct text *lines);
 /* Keeps the server from closing the connection while it is idle outside a transaction. */
 void server_settings_allow_idling(struct server_link *link);
 /* For ccsim's own connections: also removes the time limits of statements and transactions. */
