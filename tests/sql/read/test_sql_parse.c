@@ -172,6 +172,8 @@ static const struct example refusals[] = {
     {SQL_MYSQL, "User Load (0.4ms)  SELECT 1", "1:1: expected a statement, but found 'User'; from a log"},
     {SQL_POSTGRES, "(0.001) SELECT 1", "1:1: expected a statement, but found '('; from a log"},
     {SQL_POSTGRES, "2024-05-01 12:00:00.123 UTC LOG:  statement: BEGIN", "keep only the SQL"},
+    {SQL_POSTGRES, "T2 BEGIN", "write a colon after it: `T2: BEGIN`"},
+    {SQL_MYSQL, "Bob SET autocommit = 0", "write a colon after it: `Bob: SET`"},
     {SQL_MYSQL, "*** 1. row ***\nTable: a\nCreate Table: CREATE TABLE a (b int)", "keep only the SQL"},
     {SQL_MYSQL, "SHOW CREATE TABLE a", "keep only the CREATE TABLE"},
     {SQL_POSTGRES, "CREATE TABLE t (a mood)", "the type mood; write a common type"},
