@@ -196,7 +196,7 @@ export class OrdersView implements View {
 
     const levels = "levels" in answer ? answer.levels : [];
     const main = "error" in answer ? answer : (levels.find(({ main }) => main) ?? { error: "" });
-    this.map.show("error" in main ? [] : levels, (level, order) => scheduleAddress(playedSetup(setup, level, order)));
+    this.map.show("error" in main ? [] : levels, (level, order) => scheduleAddress(playedSetup(this.simulator, setup, level, order)));
     if ("error" in main) {
       fill(this.title, "The orders cannot be searched.");
       fill(this.notes, el("p", { class: "problem" }, problemOf(main)));

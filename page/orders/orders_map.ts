@@ -21,7 +21,8 @@ import {
 type AddressOf = (level: string | null, order: Playable) => string;
 
 const lanesOf = (turns: readonly Turn[]) => [...new Set(turns.map(({ number }) => number))].sort((a, b) => a - b);
-const keyOf = ({ turns, example }: Tile) => example ?? turns.map(({ number }) => number).join();
+const keyOf = ({ turns, example, needsExample }: Tile) =>
+  needsExample ? example : turns.map(({ number }) => number).join();
 
 /** One dot for each statement, from left to right. Each session has its own height. */
 function miniature(turns: readonly Turn[]): SVGElement {

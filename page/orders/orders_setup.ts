@@ -1,6 +1,7 @@
 // orders_setup.ts - turns a setup of the scheduler into a search, and an order back into a setup. It uses no DOM.
 import type { Tile } from "../runtime/orders";
 import type { Simulator } from "../runtime/simulator";
+import { Game } from "../schedule/game";
 import { AS_WRITTEN, atLevel, type ScheduleSetup } from "../ui/address";
 import { parseLesson } from "../ui/lesson_file";
 
@@ -35,14 +36,28 @@ export function searchSetup(simulator: Simulator, given: ScheduleSetup): Schedul
   };
 }
 
-/** A tile, or a finding. If it has a file of its own, that file is played instead of the turns. */
-export type Playable = Pick<Tile, "example"> & Partial<Pick<Tile, "turns">>;
+/** A tile, or a finding. A finding has only its file. */
+export type Playable = Pick<Tile, "example"> & Partial<Tile>;
 
+function outcomeOf(simulator: Simulator, setup: ScheduleSetup): string {
+  const { state, scene } = new Game(simulator, { ...setup });
+  const rows = scene?.tables.map((table) =>
+    table.rows.flatMap(({ versions }) => versions.findLast((version) => version.state === "committed")?.cells ?? []),
+  );
+  return JSON.stringify([state, rows]);
+}
+
+/** The order as clicks on the student's own text, if they end as in the search. They may not, because a search gives a
+ * transaction up after a deadlock, and sends each BEGIN as late as possible. The order's own file then shows that. */
 export function playedSetup(
+  simulator: Simulator,
   setup: ScheduleSetup,
   level: string | null,
-  { example, turns = [] }: Playable,
+  { example, needsExample = true, turns = [] }: Playable,
 ): ScheduleSetup {
-  const order = example === null ? turns.map(({ session }) => session) : [AS_WRITTEN];
-  return atLevel({ ...setup, text: example ?? setup.text, order }, level);
+  const written = atLevel({ ...setup, text: example, order: [AS_WRITTEN] }, level);
+  if (needsExample) return written;
+
+  const clicked = atLevel({ ...setup, order: turns.map(({ session }) => session) }, level);
+  return outcomeOf(simulator, clicked) === outcomeOf(simulator, written) ? clicked : written;
 }

@@ -24,8 +24,10 @@ export interface Tile {
   kinds: Kind[];
   orders: number;
   turns: Turn[];
-  /** The order's own file. It is null for SQL without transaction types and random values. */
-  example: string | null;
+  /** The order's own file. */
+  example: string;
+  /** The turns cannot describe the order: it belongs to a schedule, or to SQL with transaction types or random values. */
+  needsExample: boolean;
 }
 
 export interface Search {

@@ -112,17 +112,10 @@ export class Simulator {
     return this.instance.call("sql_algorithm", text) as string | null;
   }
 
-  /** `order` has the number of a session for each click. With `isWritten`, the clicks follow the file's own order. */
-  playSql(text: string, algorithm: string, options: readonly string[], order: number[], isWritten: boolean): SqlAnswer {
+  /** `order` has the number of a session for each click. */
+  playSql(text: string, algorithm: string, options: readonly string[], order: number[]): SqlAnswer {
     try {
-      return this.instance.call(
-        "sql",
-        text,
-        algorithm,
-        options.join("\n"),
-        order.join(" "),
-        Number(isWritten),
-      ) as SqlAnswer;
+      return this.instance.call("sql", text, algorithm, options.join("\n"), order.join(" ")) as SqlAnswer;
     } catch (error) {
       return { mistake: failure(error) };
     }

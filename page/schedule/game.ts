@@ -51,8 +51,6 @@ export class Game {
   algorithm = "";
   /** The session of each click. */
   order: number[] = [];
-  /** The number of leading clicks that followed the order of the text. */
-  private followed = 0;
   /** The algorithms for a text that names none. */
   private defaults: string[] = [];
 
@@ -98,7 +96,7 @@ export class Game {
     const asked = levels.find((level) => setup.options.includes(`level=${level}`));
     if (asked) return asked;
 
-    const answer = this.simulator.playSql("Alice: COMMIT;", algorithm, [], [], /* isWritten */ true);
+    const answer = this.simulator.playSql("Alice: COMMIT;", algorithm, [], []);
     return "play" in answer ? levelValue(answer.play.level) : "";
   }
 
@@ -166,10 +164,6 @@ export class Game {
       const session = script.sessions.findIndex((each) => each.name === name);
       if (remainder(script, order).includes(session)) order.push(session);
     }
-
-    if (clicks.at(-1) === AS_WRITTEN) this.followed = order.length;
-    const stillFollows = order.slice(0, this.followed).every((session, index) => session === script.written[index]);
-    if (!stillFollows) this.followed = 0;
     this.play(order);
   }
 
@@ -181,9 +175,7 @@ export class Game {
   /** Sends the earliest turns of the text that are left. A waiting session puts its turn off. */
   follow(turns: number): void {
     if (!this.script) return;
-    const order = [...this.order, ...remainder(this.script, this.order).slice(0, turns)];
-    if (this.followed === this.order.length) this.followed = order.length;
-    this.play(order);
+    this.play([...this.order, ...remainder(this.script, this.order).slice(0, turns)]);
   }
 
   undo(clicks: number): void {
@@ -213,7 +205,7 @@ export class Game {
   /** The same clicks under another algorithm. */
   sceneUnder(algorithm: string): Scene | Mistake[] {
     const script = this.read(algorithm);
-    return Array.isArray(script) ? script : script.play(this.order, this.followed === this.order.length);
+    return Array.isArray(script) ? script : script.play(this.order);
   }
 
   private play(order: number[]): void {
@@ -221,12 +213,9 @@ export class Game {
     if (!script) return;
 
     this.order = order;
-    this.followed = Math.min(this.followed, order.length);
     this.setup.order = order.length > 0 ? order.map((session) => script.sessions[session]?.name ?? "") : undefined;
-    const isWritten = this.followed === order.length;
-    if (this.isSql && isWritten) this.setup.order?.push(AS_WRITTEN);
 
-    const result = script.play(order, isWritten);
+    const result = script.play(order);
     if (Array.isArray(result)) {
       this.scene = undefined;
       this.mistakes = result;

@@ -135,8 +135,8 @@ export interface Script {
   tree?: { name: string; depth: number }[];
   /** The comment `-- broken:` of each invariant that has one. */
   verdicts?: Map<string, string>;
-  /** With `isWritten`, `order` is the start of `written`, and is played exactly as `ccsim play` plays the text. */
-  play(order: number[], isWritten: boolean): Scene | Mistake[];
+  /** `order` has the session of each click. */
+  play(order: number[]): Scene | Mistake[];
 }
 
 export function count<T>(items: readonly T[], test: (item: T) => boolean): number {

@@ -360,7 +360,7 @@ function verdictsOf(text: string, { invariants }: SqlGame): Map<string, string> 
 }
 
 export function readSql(simulator: Simulator, text: string, algorithm: string, options: string[]): Script | Mistake[] {
-  const start = simulator.playSql(text, algorithm, options, [], /* isWritten */ false);
+  const start = simulator.playSql(text, algorithm, options, []);
   if ("mistake" in start) return inBytes(text, start.mistake);
 
   const ends = start.sessions.flatMap(({ statements }, session) =>
@@ -369,7 +369,7 @@ export function readSql(simulator: Simulator, text: string, algorithm: string, o
   const written = ends.sort((a, b) => a.line - b.line || a.column - b.column).map(({ session }) => session);
 
   // A statement is compiled when it runs, so only a whole play finds a wrong column.
-  const whole = simulator.playSql(text, algorithm, options, written, /* isWritten */ true);
+  const whole = simulator.playSql(text, algorithm, options, written);
   if ("mistake" in whole) return inBytes(text, whole.mistake);
 
   return {
@@ -377,15 +377,15 @@ export function readSql(simulator: Simulator, text: string, algorithm: string, o
     verdicts: verdictsOf(text, start),
     written,
     levels: whole.levels.map((level) => (level === whole.play.level ? null : levelValue(level))),
-    play(order, isWritten) {
-      const game = simulator.playSql(text, algorithm, options, order, isWritten);
+    play(order) {
+      const game = simulator.playSql(text, algorithm, options, order);
       if ("mistake" in game) return inBytes(text, game.mistake);
 
       // An abort removes the victim's versions, so its cycle is taken from the play before the click.
       const scene = sqlScene(game, order);
       if (!scene.marks.slice(scene.fresh).some(({ ends }) => ends === "abort")) return scene;
       const earlier = order.slice(0, -1);
-      const before = simulator.playSql(text, algorithm, options, earlier, isWritten);
+      const before = simulator.playSql(text, algorithm, options, earlier);
       if ("mistake" in before) return scene;
       return { ...scene, undoneConflicts: findCycle(latestConflicts(sqlScene(before, earlier))) };
     },

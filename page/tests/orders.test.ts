@@ -52,7 +52,7 @@ function assertAddsUp(level: Search & { tiles: Tile[] }, context: string): void 
 /** The scheduler's state after it has opened the order's address. */
 function opened(text: string, { algorithm, level }: Search, order: Playable) {
   const address = parseAddress(
-    scheduleAddress(playedSetup({ ...setupOf(text), algorithms: [algorithm] }, level, order)),
+    scheduleAddress(playedSetup(simulator, { ...setupOf(text), algorithms: [algorithm] }, level, order)),
   );
   assert.ok(address.view === "schedule" && address.setup);
   return new Game(simulator, address.setup).state;
@@ -136,6 +136,29 @@ test("the tiles of random SQL and random schedules add up, and the answers are t
   assert.ok(groups > 20);
 });
 
+test("a tile whose victim would go on without its transaction plays its own file, and any other the student's", () => {
+  const transfer = (name: string, from: number, to: number) =>
+    [
+      "BEGIN",
+      `UPDATE t SET v = v - 1 WHERE id = ${from}`,
+      `UPDATE t SET v = v + 1 WHERE id = ${to}`,
+      `UPDATE t SET v = v + 1 WHERE id = ${from}`,
+      "COMMIT",
+    ].map((sql) => `${name}: ${sql};\n`);
+  const text = TABLE + [...transfer("a", 1, 2), ...transfer("b", 2, 1)].join("");
+  for (const algorithm of ["postgres", "mysql", "oracle"]) {
+    const level = levelsOf(text, algorithm).find(({ main }) => main);
+    assert.ok(level?.tiles.some(({ kinds }) => kinds.includes("deadlock")));
+    for (const tile of level?.tiles ?? []) {
+      const played = playedSetup(simulator, { ...setupOf(text), algorithms: [algorithm] }, null, tile);
+      const goesOn = algorithm !== "postgres" && tile.kinds.includes("deadlock");
+      assert.equal(played.text, goesOn ? tile.example : text, algorithm);
+      const { commits } = new Game(simulator, played).state;
+      assert.equal(commits, tile.kinds.includes("deadlock") ? 1 : 2, algorithm);
+    }
+  }
+});
+
 test("a tile of a schedule ends in the scheduler as drawn", () => {
   const text = "r1(x) w1(x) c1 b2 r2(x) w2(x) c2";
   const [level] = levelsOf(text, "2pl");
@@ -186,7 +209,7 @@ test("an order of transaction types has its own file, with the drawn values", ()
   assert.equal(level?.orders, 8);
   assertAddsUp(level, text);
   for (const tile of level.tiles) {
-    assert.match(tile.example ?? "", /\\set id [12] -- .*pay_2/);
+    assert.match(tile.example, /\\set id [12] -- .*pay_2/);
     assertEndsAsDrawn(text, level, tile);
   }
 });

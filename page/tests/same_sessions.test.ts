@@ -13,8 +13,8 @@ import { gameOf, nativePlays } from "./games";
 import { HEADER, randomSchedule } from "./random_schedule";
 import { picker, randomSql } from "./random_sql";
 
-function play(text: string, algorithm: string, options: string[], order: number[], isWritten: boolean): SqlGame {
-  const game = simulator.playSql(text, algorithm, options, order, isWritten);
+function play(text: string, algorithm: string, options: string[], order: number[]): SqlGame {
+  const game = simulator.playSql(text, algorithm, options, order);
   assert.ok(!("mistake" in game), JSON.stringify(game));
   return game;
 }
@@ -40,7 +40,7 @@ void test("every SQL example in its written order, under each product that can r
     for (const level of ["read_committed", "repeatable_read", "serializable"]) {
       const native = await nativePlays(own, algorithm, [`level=${level}`]);
       const written = (text: string) => gameOf(text).script?.written ?? [];
-      const plays = own.map((text) => play(text, algorithm, [`level=${level}`], written(text), true).play);
+      const plays = own.map((text) => play(text, algorithm, [`level=${level}`], written(text)).play);
       assert.deepEqual(plays, native);
     }
   }
@@ -56,21 +56,13 @@ void test("1,000 random SQL cases in random orders", async () => {
     const texts = cases.map(({ interleaved }) => interleaved);
     const native = await nativePlays(texts, algorithm, options);
     for (const [index, { grouped, interleaved, order }] of cases.entries()) {
-      const game = play(grouped, algorithm, options, order, false);
-      // After a deadlock, a clicked session gives its transaction up. A file goes on, and so does its written order.
-      if (game.details.some(({ ignored }, step) => ignored && game.play.steps[step]?.outcome === "skipped")) {
-        const written = gameOf(interleaved, algorithm).script?.written ?? [];
-        assert.deepEqual(play(interleaved, algorithm, options, written, true).play, native[index], interleaved);
-        seen.add("gives up");
-      } else {
-        assert.equal(withoutLines(game.play), withoutLines(native[index]), interleaved);
-      }
+      const game = play(grouped, algorithm, options, order);
+      assert.equal(withoutLines(game.play), withoutLines(native[index]), interleaved);
       checkScene(game, order, `${choice}\n${interleaved}`);
       for (const kind of [...game.play.events.map(({ kind }) => kind), ...game.play.anomalies]) seen.add(kind);
     }
   }
-  for (const kind of ["waits", "deadlock", "put off", "broken", "lost_update", "gives up"])
-    assert.ok(seen.has(kind), kind);
+  for (const kind of ["waits", "deadlock", "put off", "broken", "lost_update"]) assert.ok(seen.has(kind), kind);
 });
 
 void test("clicks on a schedule give the play of the schedule in that order, and never take a mark back", () => {
@@ -146,7 +138,7 @@ void test("a mistake in SQL has the program's line and sentence, also in a state
   assert.match(String(Buffer.from(text.split("\n")[mistake.line - 1] ?? "").subarray(mistake.column - 1)), /^colour/);
 });
 
-void test("an address restores the state, also where a deadlock's victim goes on as written", () => {
+void test("an address restores the state, after clicks and after the written order", () => {
   const text = read("configs/sql/gap_deadlock.sql");
   for (const isWritten of [true, false]) {
     const setup: ScheduleSetup = { text, algorithms: [], options: [], index: 0 };

@@ -55,8 +55,8 @@ char *PAGE_EXPORT(page_play)(const char *text, char *algorithms, char *options, 
 
 /* The default algorithm for the text, or null if the text is not SQL. */
 char *PAGE_EXPORT(page_sql_algorithm)(const char *text);
-/* `order` has the number of a session for each click. With `is_written`, the clicks follow the order of the file. */
-char *PAGE_EXPORT(page_sql)(const char *text, char *algorithm, char *options, const char *order, bool is_written);
+/* `order` has the number of a session for each click. */
+char *PAGE_EXPORT(page_sql)(const char *text, char *algorithm, char *options, const char *order);
 
 /* --- page_live.c --- */
 

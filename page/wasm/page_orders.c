@@ -92,8 +92,8 @@ static json_t *tile_json(const struct explore_tile *tile, bool needs_file) {
                               json_pack("{s:i, s:o, s:o}", "number", turn->number, "session",
                                         sql_show_string(turn->session), "statement", sql_show_string(turn->statement)));
     }
-    return json_pack("{s:o, s:I, s:o, s:o}", "kinds", kinds, "orders", (json_int_t)tile->orders, "turns", turns,
-                     "example", needs_file ? sql_show_string(text_string(&tile->example)) : json_null());
+    return json_pack("{s:o, s:I, s:o, s:o, s:b}", "kinds", kinds, "orders", (json_int_t)tile->orders, "turns", turns,
+                     "example", sql_show_string(text_string(&tile->example)), "needsExample", needs_file);
 }
 
 /* The reason for the worst finding of each kind, by the name of that kind. */
@@ -117,7 +117,7 @@ static json_t *why_json(const struct explore_result *result) {
     return object;
 }
 
-/* Describes the search at one level, and frees the result. For a schedule, each tile includes its order as a file,
+/* Describes the search at one level, and frees the result. For a schedule, each tile needs its own file,
  * because another order of the steps is another schedule. */
 static json_t *level_json(const struct page_exploration *search, struct explore_result *result, bool is_main) {
     json_t *object = result_json(result);

@@ -1,6 +1,8 @@
 /* page_sql.c - plays the SQL sessions of a file in the order of a student's clicks.
  *
- * A click sends one turn, as in a search (explore_participants.h). Timers fire only when no session can run. */
+ * A click sends one turn, as in a search (explore_participants.h). The statements run as in `ccsim play`: after an
+ * error, a session sends its further statements. A play depends only on the order of the clicks, and a click never
+ * changes what earlier clicks have caused. */
 #include <string.h>
 
 #include "page/wasm/page.h"
@@ -21,6 +23,8 @@ struct page_game {
     struct sql_play play;
     struct page_ledger ledger;
     size_t sent[SQL_SESSIONS_MAX]; /* the number of lines that each session has sent */
+    bool follows_file;             /* all clicks so far are in the order of the file */
+    size_t position;               /* the number of the file's lines that these clicks have sent */
 };
 
 char *page_sql_algorithm(const char *text) {
@@ -42,50 +46,93 @@ static bool send_line(struct page_game *game, size_t session) {
     return line->ends_turn;
 }
 
-static void send_clicks(struct page_game *game, const char *order) {
-    size_t session;
-    while (page_next_number(&order, &session) && session < game->script.sessions.count) {
-        while (!game->mistake.found && has_lines(game, session)) {
-            bool ends_turn = send_line(game, session);
-            if (ends_turn) {
-                break;
-            }
+static bool has_any_lines(const struct page_game *game) {
+    for (size_t i = 0; i < game->player.client_count; i++) {
+        if (has_lines(game, i)) {
+            return true;
         }
     }
-}
-
-/* Sends the lines in the order of the file, as `ccsim play` does. A BEGIN stays at its place, and the file's pauses
- * inside statements apply. */
-static void send_written(struct page_game *game, const char *order) {
-    const struct sql_script *script = &game->script;
-    if (script->paces.count > 0) {
-        sql_player_become_paced(&game->player);
-        game->player.prescribed_paces = script->paces;
-    }
-
-    /* Each click sends the next turn of the file, whichever session it names. */
-    size_t sent = 0;
-    size_t clicked_session;
-    while (page_next_number(&order, &clicked_session)) {
-        while (sent < script->steps.count && !game->mistake.found) {
-            bool ends_turn = send_line(game, (size_t)script->steps.items[sent]->session);
-            sent++;
-            sql_player_obey_paces(&game->player, sent);
-            if (ends_turn) {
-                break;
-            }
-        }
-    }
+    return false;
 }
 
 static bool can_run(const struct page_game *game) {
+    bool obeys_paces = game->player.prescribed_paces.count > 0;
     for (size_t i = 0; i < game->player.client_count; i++) {
-        bool accepts_line = game->player.is_paced || game->player.clients[i].current == SQL_PLAY_NONE;
+        bool accepts_line = obeys_paces || game->player.clients[i].current == SQL_PLAY_NONE;
         if (has_lines(game, i) && accepts_line) {
             return true;
         }
     }
     return false;
+}
+
+/* Whether the next turn that ends in the file belongs to this session. */
+static bool is_next_in_file(const struct page_game *game, size_t session) {
+    size_t sent[SQL_SESSIONS_MAX];
+    memcpy(sent, game->sent, sizeof sent);
+    for (size_t i = game->position; i < game->script.steps.count; i++) {
+        size_t owner = (size_t)game->script.steps.items[i]->session;
+        if (game->participants.roles[owner].lines.items[sent[owner]].ends_turn) {
+            return owner == session;
+        }
+        sent[owner]++;
+    }
+    return false;
+}
+
+/* Sends the file's lines up to the end of the next turn. Another session's BEGIN stays at its place, and the file's
+ * pauses inside statements apply. */
+static void send_written_turn(struct page_game *game) {
+    const struct sql_script *script = &game->script;
+    if (game->position == 0 && script->paces.count > 0) {
+        sql_player_become_paced(&game->player);
+        game->player.prescribed_paces = script->paces;
+    }
+
+    bool ends_turn = false;
+    while (!ends_turn && !game->mistake.found) {
+        ends_turn = send_line(game, (size_t)script->steps.items[game->position]->session);
+        game->position++;
+        sql_player_obey_paces(&game->player, game->position);
+    }
+}
+
+/* The file's pauses apply only to the file's own order. */
+static void end_pauses(struct page_game *game) {
+    game->player.prescribed_paces = (struct sql_paces){0};
+    while (!game->mistake.found && sql_player_movable(&game->player) != 0) {
+        sql_player_move(&game->player, __builtin_ctzll(sql_player_movable(&game->player)), /*steps=*/0);
+    }
+}
+
+static void send_own_turn(struct page_game *game, size_t session) {
+    end_pauses(game);
+    bool ends_turn = false;
+    while (!ends_turn && !game->mistake.found && has_lines(game, session)) {
+        ends_turn = send_line(game, session);
+        end_pauses(game);
+    }
+}
+
+/* If every session with further lines waits, time passes until one of them can run. */
+static void await_runnable(struct page_game *game) {
+    while (has_any_lines(game) && !can_run(game) && sql_player_await_timer(&game->player)) {
+        end_pauses(game);
+    }
+}
+
+static void send_clicks(struct page_game *game, const char *order) {
+    game->follows_file = !game->script.is_spec && game->participants.types.count == 0;
+    size_t session;
+    while (!game->mistake.found && page_next_number(&order, &session) && session < game->script.sessions.count) {
+        game->follows_file = game->follows_file && is_next_in_file(game, session);
+        if (game->follows_file) {
+            send_written_turn(game);
+        } else {
+            send_own_turn(game, session);
+        }
+        await_runnable(game);
+    }
 }
 
 /* ---- The answer ---- */
@@ -144,8 +191,7 @@ static json_t *details_json(const struct sql_play *play) {
     for (size_t i = 0; i < play->statements.count; i++) {
         const struct sql_play_statement *record = &play->statements.items[i];
         json_t *first = first_row_json(play, &record->rows);
-        bool follows_error = record->outcome == SQL_PLAY_FAILED && record->failure.reason == REASON_EARLIER_ERROR;
-        bool is_ignored = record->is_dropped || follows_error;
+        bool is_ignored = record->outcome == SQL_PLAY_FAILED && record->failure.reason == REASON_EARLIER_ERROR;
         json_array_append_new(list, json_pack("{so sb sb sb ss}", "first", first, "ignored", is_ignored, "rollsBack",
                                               record->rolls_back, "staysOpen", record->stays_open, "verb",
                                               verb_of(record->statement)));
@@ -211,17 +257,14 @@ static void on_deadlock(void *context, const struct sql_play_event *event) {
     json_array_append_new(ledger->deadlocks, page_locks_deadlock(ledger->player, event));
 }
 
-static void play_game(struct page_game *game, const struct page_choice *choice, const char *order, bool is_written,
-                      json_t *answer) {
+static void play_game(struct page_game *game, const struct page_choice *choice, const char *order, json_t *answer) {
     struct sql_watcher watcher = page_ledger_watcher(&game->ledger);
     watcher.deadlocks = on_deadlock;
-    bool follows_file = is_written && !game->script.is_spec && game->participants.types.count == 0;
     struct sql_play_request request = {.script = &game->script,
                                        .algorithm = choice->algorithm,
                                        .options = choice->options,
                                        .watcher = &watcher,
-                                       .purges = game->script.purges,
-                                       .gives_up = !follows_file};
+                                       .purges = game->script.purges};
 
     game->ledger.player = &game->player;
     game->ledger.undone = json_array();
@@ -231,11 +274,7 @@ static void play_game(struct page_game *game, const struct page_choice *choice, 
     json_object_set_new(answer, "undone", game->ledger.undone);
 
     if (sql_player_begin(&game->player, &game->play, &request, &game->mistake)) {
-        if (follows_file) {
-            send_written(game, order);
-        } else {
-            send_clicks(game, order);
-        }
+        send_clicks(game, order);
     }
     if (!game->mistake.found && !can_run(game)) {
         driver_check_wakes(&game->player.driver, /*is_last=*/true);
@@ -269,7 +308,7 @@ static void read_game(struct page_game *game, const struct page_choice *choice, 
     }
 }
 
-char *page_sql(const char *text, char *algorithm, char *options, const char *order, bool is_written) {
+char *page_sql(const char *text, char *algorithm, char *options, const char *order) {
     struct page_game state = {0};
     struct page_game *game = &state;
     struct page_request request = {0};
@@ -282,7 +321,7 @@ char *page_sql(const char *text, char *algorithm, char *options, const char *ord
     }
 
     if (!game->mistake.found) {
-        play_game(game, request.choices.items, order, is_written, answer);
+        play_game(game, request.choices.items, order, answer);
     }
     if (game->mistake.found) {
         json_object_set_new(answer, "mistake",

@@ -138,6 +138,8 @@ void sql_player_run_issued(struct sql_player *player);
 /* sql_player_time.c */
 /* Runs until every session is idle, waits or is paused. */
 void sql_player_settle(struct sql_player *player);
+/* Fires timers until one has an effect, and runs what it sets free. Returns false if no timer has an effect. */
+bool sql_player_await_timer(struct sql_player *player);
 /* Fires timers while the client waits, or with NULL while any client waits. In a paced play, it does
  * nothing while a session is movable, and returns true after the first timer that has an effect. */
 bool sql_player_let_time_pass(struct sql_player *player, const struct sql_client *client);

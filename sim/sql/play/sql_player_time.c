@@ -184,28 +184,31 @@ static bool gives_up_table(const struct sql_player *player, const struct sql_cli
            sql_metadata_newest(&player->server.metadata, &client->session)->relation != NULL;
 }
 
-/* Fires timers while `client` waits, or with NULL while any client waits. Returns true only in a paced play, which
- * stops after the first timer that has an effect. */
-bool sql_player_let_time_pass(struct sql_player *player, const struct sql_client *client) {
+bool sql_player_await_timer(struct sql_player *player) {
     int64_t until_ns = end_of_patience_ns(player);
-    while (!player->mistake->found && sql_player_movable(player) == 0) {
-        bool needs_timer = client == NULL || sql_client_waits(client) || gives_up_table(player, client);
-        if (!needs_timer) {
-            break;
-        }
-
+    bool fired = true;
+    while (fired && !player->mistake->found && sql_player_movable(player) == 0) {
         size_t events_before = player->play->events.count;
-        bool fired = fire_timer(player, until_ns);
+        fired = fire_timer(player, until_ns);
         bool had_effect = player->play->events.count > events_before;
         if (had_effect) {
             sql_player_settle(player);
             sql_player_run_issued(player);
-            if (player->is_paced) {
-                return true;
-            }
-            until_ns = end_of_patience_ns(player);
-        } else if (!fired) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Fires timers while `client` waits, or with NULL while any client waits. Returns true only in a paced play, which
+ * stops after the first timer that has an effect. */
+bool sql_player_let_time_pass(struct sql_player *player, const struct sql_client *client) {
+    while (client == NULL || sql_client_waits(client) || gives_up_table(player, client)) {
+        if (!sql_player_await_timer(player)) {
             break;
+        }
+        if (player->is_paced) {
+            return true;
         }
     }
     return false;
