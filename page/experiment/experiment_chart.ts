@@ -287,7 +287,7 @@ function curvesChart(figure: Figure, results: Results): Chart {
   }
   const marksValue = plot.dense ? starved.length > 0 : defined.some(({ starvation }) => starvation);
   if (marksValue && omitsUnfinished(figure.y)) {
-    notes.push("Times cover committed transactions only, so the marked values look better than they are.");
+    notes.push("Times cover committed transactions only, so marked values look too good.");
   }
 
   return { title: figure.title, plot, notes };

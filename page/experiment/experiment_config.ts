@@ -95,17 +95,22 @@ export function openable(simulator: Simulator, text: string): string {
   return simulator.open(answered).experiment ? answered : text;
 }
 
-/** Describes how the lines of the config `before` differ from those of `after`: "cpus = 8". */
-export function differencesOf(before: Config, after: Config): string[] {
-  const written = [...before.keys, ...after.keys].filter(({ name, line }) => line > 0 && !name.endsWith(".finding"));
+/** The names of the keys that a line of either config sets, and that have different values. */
+export function differingKeys(a: Config, b: Config): string[] {
+  const written = [...a.keys, ...b.keys].filter(({ name, line }) => line > 0 && !name.endsWith(".finding"));
+  return [...new Set(written.map(({ name }) => name))].filter((name) => a.find(name)?.value !== b.find(name)?.value);
+}
 
-  return [...new Set(written.map(({ name }) => name))]
-    .filter((name) => before.find(name)?.value !== after.find(name)?.value)
-    .map((name) => {
-      const old = before.find(name);
-      const word = (old ?? after.find(name))?.word.replace(/.*\./, "") ?? "";
-      return old ? `${word} = ${old.value}` : `the default ${word}`;
-    });
+/** The key's value in `config`: "cpus = 8". If `config` lacks the key, `other` gives its word. */
+export function settingOf(config: Config, other: Config, name: string): string {
+  const own = config.find(name);
+  const word = (own ?? other.find(name))?.word.replace(/.*\./, "") ?? "";
+  return own ? `${word} = ${own.value}` : `the default ${word}`;
+}
+
+/** Describes how the lines of the config `before` differ from those of `after`. */
+export function differencesOf(before: Config, after: Config): string[] {
+  return differingKeys(before, after).map((name) => settingOf(before, after, name));
 }
 
 /** Returns the offsets at which a line (from 1) starts and ends. */

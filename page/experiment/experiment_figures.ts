@@ -13,9 +13,11 @@ const METRICS = [
 
 export const metricsOf = ({ y }: Figure): string[] => y?.match(/\S+/g) ?? [];
 export const isOverview = ({ name, source }: Figure) => name.toLowerCase() === "overview" && source === "summary";
+/** The mean response time of a queue shows only the mix of its producers and workers, so it is left out. */
 export const withJobs = (figure: Figure): Figure => ({
   ...figure,
   y: metricsOf(figure)
+    .filter((metric) => metric !== "response_mean_ms")
     .map((metric) => (metric === "throughput_tps" ? "jobs_tps" : metric))
     .join(" "),
 });

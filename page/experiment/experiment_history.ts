@@ -3,13 +3,7 @@ import { type Chart, curvesOf } from "../chart/chart";
 import { type Curves, keepAxes } from "../chart/chart_curves";
 import type { Figure } from "../runtime/simulator";
 import { type Config, differencesOf } from "./experiment_config";
-
-/** An experiment that has results. */
-export interface Run {
-  config: Config;
-  chartOf: (figure: Figure) => Chart;
-  figures: Figure[];
-}
+import type { Run } from "./experiment_run";
 
 const DIFFERENCES_MAX = 3;
 

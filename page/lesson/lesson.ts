@@ -4,18 +4,19 @@ import type { NamedText } from "../runtime/embedded";
 import type { Experiment, Simulator } from "../runtime/simulator";
 import { Game, type ScheduleState } from "../schedule/game";
 import { ScheduleView } from "../schedule/schedule";
-import { scheduleAddress, type ScheduleSetup } from "../ui/address";
-import { button, choiceSwitch, download, el, fill, paragraphs, scroller, type Child } from "../ui/dom";
+import { scheduleAddress, setupOf, type ScheduleSetup } from "../ui/address";
+import { button, choiceSwitch, download, el, fill, paragraphs, type Child } from "../ui/dom";
 import { icon } from "../ui/icon";
 import { parseLesson, type Lesson } from "../ui/lesson_file";
 import type { View } from "../ui/view";
+import { keep, type LessonWork, type Stage, visit } from "../ui/visit";
 import { missingColumns, playReaches, resultsReach } from "./lesson_goal";
 import { askPrediction, feedback, preview, type Choice } from "./lesson_prediction";
+import { ExperimentRuns, playsCard } from "./lesson_runs";
 
 export type LessonSource = NamedText & Partial<Pick<ScheduleSetup, "algorithms" | "options">>;
 
-const STAGES = ["Predict", "Try", "Explain"] as const;
-type Stage = (typeof STAGES)[number];
+const STAGES: Stage[] = ["Predict", "Try", "Explain"];
 
 export class LessonView implements View {
   readonly element = el("div", { class: "lesson" });
@@ -31,8 +32,9 @@ export class LessonView implements View {
     { id: "why", class: "primary", hidden: true },
   );
   private readonly outcome = el("div");
-  private stage: Stage = "Predict";
-  private chosen: Choice | undefined;
+  private readonly work: LessonWork;
+  /** Only an experiment has them. */
+  private readonly runs: ExperimentRuns | undefined;
   /** It starts when the student first tries, and keeps its state in the other stages. */
   private trial: View | undefined;
 
@@ -43,13 +45,21 @@ export class LessonView implements View {
     private readonly next?: Child,
   ) {
     this.lesson = parseLesson(source.text);
+    if (this.lesson.kind === "experiment") this.runs = new ExperimentRuns(simulator, source.text);
+
+    const setup = this.setup();
+    const lesson = JSON.stringify(setup);
+    const stage = this.lesson.question ? "Predict" : "Try";
+    const { work } = visit();
+    this.work = work?.lesson === lesson ? work : { lesson, stage, choice: -1, isReached: false, setup };
+
     this.why.append(icon("next"));
     fill(this.problems, ...paragraphs(this.lesson.problems));
-    this.show(this.lesson.question ? "Predict" : "Try");
+    this.show(this.work.stage);
   }
 
   onKey(event: KeyboardEvent): void {
-    if (this.stage === "Try") this.trial?.onKey?.(event);
+    if (this.work.stage === "Try") this.trial?.onKey?.(event);
     else if (/^[a-z]$/i.test(event.key)) {
       const index = event.key.toLowerCase().charCodeAt(0) - "a".charCodeAt(0);
       this.element.querySelectorAll<HTMLElement>(".prediction button")[index]?.click();
@@ -57,11 +67,28 @@ export class LessonView implements View {
   }
 
   get played(): ScheduleSetup | undefined {
-    return this.trial?.played;
+    if (this.lesson.kind !== "schedule") return undefined;
+    const { setup } = this.work;
+    return this.trial?.played ?? { ...setup, algorithms: setup.algorithms.slice(0, 1) };
   }
 
   stop(): void {
     this.trial?.stop?.();
+    this.runs?.stop();
+  }
+
+  private get chosen(): Choice | undefined {
+    return this.lesson.question?.choices[this.work.choice];
+  }
+
+  /** A late timer must not write into the entry of the next view, so only a lesson on the screen is saved. */
+  private save(): void {
+    const { work, trial } = this;
+    if (trial instanceof ExperimentView) {
+      work.setup.text = trial.config;
+      work.figure = trial.chosenFigure;
+    }
+    if (this.element.isConnected) keep({ work });
   }
 
   /** The lesson as it was handed out. */
@@ -71,7 +98,8 @@ export class LessonView implements View {
   }
 
   private show(stage: Stage): void {
-    this.stage = stage;
+    this.work.stage = stage;
+    this.save();
     const offered = STAGES.filter((each) => each !== "Predict" || this.lesson.question);
     const stages = offered.map((each) => [each, each] as const);
     fill(
@@ -105,7 +133,7 @@ export class LessonView implements View {
     const prediction =
       question &&
       askPrediction(question, this.chosen, (choice) => {
-        this.chosen = choice;
+        this.work.choice = question.choices.indexOf(choice);
         this.enter("Try");
       });
 
@@ -127,11 +155,13 @@ export class LessonView implements View {
     );
   }
 
-  /** Without conditions, the lesson is over when its run ends. */
+  /** Without conditions, the lesson is over when its run ends. A goal that was reached stays reached. */
   private judge(isReached: boolean, hasEnded: boolean, advice: string): void {
     const { goal, reached, kind } = this.lesson;
     const hasConditions = reached.length > 0;
-    const isWon = hasConditions && isReached;
+    this.work.isReached ||= hasConditions && isReached;
+    const isWon = this.work.isReached;
+    this.save();
 
     let words = "";
     if (isWon) words = " Goal reached";
@@ -153,7 +183,7 @@ export class LessonView implements View {
     const onState = (state: ScheduleState) => {
       this.judge(playReaches(this.lesson.reached, state), state.ended, "Press Restart.");
     };
-    return new ScheduleView(this.simulator, this.setup(), { headline: this.headline(), onState });
+    return new ScheduleView(this.simulator, this.work.setup, { headline: this.headline(), onState });
   }
 
   private startExperiment(): View {
@@ -161,59 +191,52 @@ export class LessonView implements View {
     const onChange = (finished?: Experiment) => {
       const rows = finished?.summaries().map(({ cells }) => cells) ?? [];
       this.judge(resultsReach(reached, rows), rows.length > 0, "Move a slider.");
+      if (finished) this.runs?.keep(finished);
+      const hasFeedback = finished !== undefined || this.outcome.hasChildNodes();
+      if (hasFeedback && question && this.chosen) {
+        fill(this.outcome, feedback(question, this.chosen, this.runs?.changedSettings(this.work.setup.text)));
+      }
       if (!finished) return;
 
       const missing = missingColumns(reached, rows).map(
         (column) => `The goal needs the column "${column}", which these results lack.`,
       );
       fill(this.problems, ...paragraphs([...this.lesson.problems, ...missing]));
-      fill(this.outcome, question && this.chosen && feedback(question, this.chosen));
     };
 
     const head = el("div", { class: "head" }, this.headline(), this.outcome);
-    return new ExperimentView(this.simulator, this.source.text, { isGiven: true, head, onChange });
+    const { setup, figure } = this.work;
+    const onShow = () => this.save();
+    return new ExperimentView(this.simulator, setup.text, { isGiven: true, head, figure, onChange, onShow });
   }
 
   private ending(): HTMLElement {
     const { question, explanation, algorithms } = this.lesson;
-    const setup = this.setup();
-    const [original = "2pl"] = algorithms;
-    const [played = original] = setup.algorithms;
-    const isChanged = played !== original || setup.options.length > 0;
+    const { setup } = this.work;
+    // Flags of --html can change the algorithm and its options, but not the lesson's words.
+    const asked = { ...setupOf(this.source.text), algorithms };
+    const runs = this.runs?.card(setup.text) ?? playsCard(this.simulator, asked, setup);
 
     const text = el("div");
     if (question) {
       text.append(
         el("div", { class: "card" }, el("p", { dir: "auto" }, question.text), feedback(question, this.chosen)),
       );
-      if (isChanged) {
-        text.append(el("p", { class: "note" }, `The question is about the original lesson, under ${original}.`));
-      }
     }
     text.append(el("div", { class: "explanation" }, ...paragraphs(explanation)));
-
-    const run = this.trialPicture();
-    const runCard = run && el("div", { id: "own-run", class: "card" }, el("h2", {}, "Your run"), run);
-    return el("div", { class: "columns ending" }, text, runCard, this.onwardLinks());
-  }
-
-  private trialPicture(): Child {
-    if (this.trial instanceof ExperimentView) return this.trial.summary();
-
-    const timeline = this.trial instanceof ScheduleView && this.trial.summary();
-    return timeline && scroller("Your run", timeline);
+    if (runs.childElementCount > 1) {
+      runs.append(el("p", { class: "note" }, "The answer and the explanation are about the question’s run."));
+    }
+    return el("div", { class: "columns ending" }, text, runs, this.onwardLinks());
   }
 
   private onwardLinks(): HTMLElement {
-    const { kind, live } = this.lesson;
+    const { live } = this.lesson;
+    const { played } = this;
     const link = (href: string, words: string) => el("a", { class: "card", href }, words, icon("next"));
     const links = el("div", { class: "onward" }, this.next);
 
-    if (kind === "schedule") {
-      const setup = this.setup();
-      const searched = this.played ?? { ...setup, algorithms: setup.algorithms.slice(0, 1) };
-      links.append(link(scheduleAddress(searched, "orders"), "Can any order break it?"));
-    }
+    if (played) links.append(link(scheduleAddress(played, "orders"), "Can any order break it?"));
     if (live !== "") links.append(link(`#live=${encodeURIComponent(live)}`, "Watch it run"));
 
     const save = () => download(this.source.name, new Blob([this.source.text]));

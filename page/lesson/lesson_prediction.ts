@@ -29,17 +29,19 @@ export function askPrediction(
   );
 }
 
-export function feedback({ choices }: Question, chosen: Choice | undefined): HTMLElement {
+/** `settings` are those of the question that the student has changed since. */
+export function feedback({ choices }: Question, chosen: Choice | undefined, settings: string[] = []): HTMLElement {
+  const scope = settings.length > 0 ? ` (${settings.join(", ")})` : "";
   const answer = choices.flatMap(({ text, right }) => (right ? text : [])).join(" ");
   const line = (symbol: Child, lead: string, text: string) =>
     el("p", {}, symbol, el("b", {}, ` ${lead}: `), el("bdi", {}, text));
 
   const element = el("div", { class: "feedback" });
   if (chosen?.right) {
-    element.append(line(icon("yes"), "Your prediction was right", chosen.text));
+    element.append(line(icon("yes"), `Your prediction was right${scope}`, chosen.text));
   } else {
     if (chosen) element.append(line(icon("no"), "You predicted", chosen.text));
-    element.append(line(icon("next"), "The answer", answer));
+    element.append(line(icon("next"), `The answer${scope}`, answer));
   }
   return element;
 }

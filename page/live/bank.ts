@@ -89,9 +89,10 @@ function drawDeadlock(pen: Pen, { time: closes, cycle, victim }: Deadlock, time:
   }
 
   const at: Point = [0, pen.labelY - 1];
+  const right = pen.pileX - pen.size * 0.5;
   if (!isClosed) pen.text(formingWords(cycle, holders, waiters), at, colour.ink, "left", 700);
-  else if (pen.small) pen.tag(`Deadlock of ${cycle.length}: one is aborted`, at);
-  else pen.tag(`Deadlock! ${cycle.length} wait in a cycle; one is aborted`, at);
+  else if (pen.small) pen.tag(`Deadlock of ${cycle.length}: one is aborted`, at, 0, right);
+  else pen.tag(`Deadlock! ${cycle.length} wait in a cycle; one is aborted`, at, 0, right);
 }
 
 const isWaiting = (attempt: Attempt, time: number) => spanAt(attempt, time)?.state === "wait";

@@ -129,13 +129,13 @@ export class Pen {
     this.context.globalAlpha = 1;
   }
 
-  /** Words on a dark plate, which stays on the stage. They shrink if the font is too wide for it. */
-  tag(words: string, [x, y]: Point): void {
-    const room = this.pileX - this.size * 1.3;
-    const scale = Math.min(0.95, room / this.textWidth(words, 700));
-    const width = this.textWidth(words, 700, scale) + this.size * 0.8;
+  /** Words on a dark plate, which stays between `left` and `right`. They shrink if the font is too wide for it. */
+  tag(words: string, [x, y]: Point, left: number, right: number): void {
+    const padding = this.size * 0.8;
+    const scale = Math.min(0.95, (right - left - padding) / this.textWidth(words, 700));
+    const width = this.textWidth(words, 700, scale) + padding;
     const height = this.size * scale * 1.42;
-    const centre = Math.max(width / 2, Math.min(x, this.pileX - this.size * 0.5 - width / 2));
+    const centre = Math.max(left + width / 2, Math.min(x, right - width / 2));
     this.box(centre - width / 2, y - height / 2, width, height, 5, this.colour.ink);
     this.text(words, [centre, y + 1], this.colour.card, "center", 700, scale);
   }

@@ -203,14 +203,15 @@ export class Track {
   drawFavourite([x, y]: Point, words: string): void {
     const { pen, pitch } = this;
     const radius = pitch * 0.3;
-    const isNearTop = y < pen.top + pitch * 1.2;
     const distance = radius + pen.size * 1.3;
+    // The tag stays on the grooves, because labels stand above them and on the gates.
+    const isNearTop = y - distance - pen.size * 0.7 < pen.top;
     const tagY = isNearTop ? y + distance : y - distance;
 
     pen.line([x, y], [x, tagY], 3, pen.colour.ink);
     pen.dot([x, y], radius * 1.3, pen.colour.ink);
     pen.dot([x, y], radius * 0.98, pen.colour.own);
-    pen.tag(words, [Math.min(x, this.right - pen.size * words.length * 0.3), tagY]);
+    pen.tag(words, [x, tagY], this.left, this.right);
   }
 }
 

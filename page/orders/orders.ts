@@ -20,6 +20,7 @@ import { capital, faultsOf, headline, tally } from "./orders_words";
 import type { JobWorker } from "../runtime/runner";
 import type { Simulator } from "../runtime/simulator";
 import type { View } from "../ui/view";
+import { keep, pushAddress, visit } from "../ui/visit";
 
 type Entry = "orders" | "cures";
 
@@ -58,7 +59,7 @@ export class OrdersView implements View {
   ) {
     // The view stays, so that a menu keeps the focus while the arrow keys pass through it.
     const go = (setup: ScheduleSetup) => {
-      history.pushState(null, "", scheduleAddress(setup, "orders"));
+      pushAddress(scheduleAddress(setup, "orders"));
       this.open(setup);
     };
     this.chooser.addEventListener("change", () => {
@@ -163,7 +164,7 @@ export class OrdersView implements View {
     const cards = cureCards(answer, tally(main, main.tiles).join(""), (card) => {
       for (const [index, other] of cards.entries()) other.ariaPressed = String(index === card);
       // The browser's Back button returns from the scheduler to this card.
-      history.replaceState({ card }, "");
+      keep({ card });
       void this.showMap(card, answer.cures[card - 1]);
       // On a phone, the map is above the cards.
       this.title.scrollIntoView({ block: "nearest" });
@@ -176,7 +177,7 @@ export class OrdersView implements View {
       answer.speed && "clients" in answer.speed ? `simulated, ${answer.speed.clients} clients` : "";
     this.load.title = answer.costs?.replace(/ --costs.*/, "") ?? "";
 
-    const earlier = (history.state as { card?: number } | null)?.card;
+    const earlier = visit().card;
     if (earlier) cards[earlier]?.click();
   }
 
@@ -196,7 +197,9 @@ export class OrdersView implements View {
 
     const levels = "levels" in answer ? answer.levels : [];
     const main = "error" in answer ? answer : (levels.find(({ main }) => main) ?? { error: "" });
-    this.map.show("error" in main ? [] : levels, (level, order) => scheduleAddress(playedSetup(this.simulator, setup, level, order)));
+    this.map.show("error" in main ? [] : levels, (level, order) =>
+      scheduleAddress(playedSetup(this.simulator, setup, level, order)),
+    );
     if ("error" in main) {
       fill(this.title, "The orders cannot be searched.");
       fill(this.notes, el("p", { class: "problem" }, problemOf(main)));

@@ -1,6 +1,6 @@
 // schedule.ts - "You are the scheduler": the student clicks which session runs next, in SQL or in the short notation.
 import type { Simulator } from "../runtime/simulator";
-import { scheduleAddress, type ScheduleSetup } from "../ui/address";
+import { levelName, scheduleAddress, type ScheduleSetup } from "../ui/address";
 import { AlgorithmMenu } from "../ui/algorithm_menu";
 import { button, el, fill, paragraphs, scroller, type Child } from "../ui/dom";
 import { icon } from "../ui/icon";
@@ -35,8 +35,6 @@ function lengthClass(letters: number): string {
   if (letters > 160) return "longest";
   return letters > 90 ? "long" : "";
 }
-
-const levelName = (level: string) => level.replace("_", " ").toUpperCase();
 
 function pictureOf(script: Script, scene: Scene, deadlock?: Deadlock): HTMLElement {
   if (deadlock) return waitForGraph(script, scene, deadlock);
@@ -87,9 +85,7 @@ export class ScheduleView {
     private readonly hooks: ScheduleHooks = {},
   ) {
     this.game = new Game(simulator, setup);
-    this.editor = new Editor(setup, () => {
-      this.reload();
-    });
+    this.editor = new Editor(setup, () => this.reload(), this.tools.edit);
 
     const onChoose = (name: string) => {
       if (name === "compare") this.showEnding();
@@ -126,13 +122,6 @@ export class ScheduleView {
 
   get played(): ScheduleSetup {
     return { ...this.setup, algorithms: [this.game.algorithm] };
-  }
-
-  /** The student's run so far, to stand beside an explanation. */
-  summary(): Child {
-    const { script, scene, order } = this.game;
-    if (!script || !scene || order.length === 0) return undefined;
-    return timeline(script, scene);
   }
 
   /** The deadlock that the latest click has caused. */
@@ -198,6 +187,8 @@ export class ScheduleView {
       else game.run(session);
     }
 
+    // An open editor would push the picture of this step off the screen.
+    if (game.scene) this.editor.close();
     if (game.order.length > clicks) this.draw();
     else this.draw(this.guess ?? "skipped");
   }

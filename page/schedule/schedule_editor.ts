@@ -60,10 +60,11 @@ export class Editor {
   private readonly marks = el("pre", { "aria-hidden": "true" });
   private readonly messages = el("div", { id: "mistakes", role: "status" });
 
-  /** Edits `setup` in place. `onChange` is called after a pause in typing. */
+  /** Edits `setup` in place. `onChange` is called after a pause in typing. `opener` gets the focus back. */
   constructor(
     private readonly setup: ScheduleSetup,
     onChange: () => void,
+    private readonly opener: HTMLElement,
   ) {
     this.element = el(
       "div",
@@ -76,8 +77,13 @@ export class Editor {
         el("label", { class: "field" }, "Options", this.options),
         help("SQL", SQL),
         help("Short notation", NOTATION),
+        button("Close the editor", () => this.close(), { id: "close-editor", title: "Escape" }),
       ),
     );
+
+    this.element.addEventListener("keydown", ({ key }) => {
+      if (key === "Escape") this.close();
+    });
 
     let timer: number | undefined;
     this.element.addEventListener("input", () => {
@@ -95,6 +101,12 @@ export class Editor {
   toggle(): void {
     this.element.hidden = !this.element.hidden;
     this.area.focus();
+  }
+
+  close(): void {
+    const hadFocus = this.element.contains(document.activeElement);
+    this.element.hidden = true;
+    if (hadFocus) this.opener.focus({ preventScroll: true });
   }
 
   /** Selects the whole text, so that pasting replaces it. */

@@ -6,6 +6,7 @@ import { button, download, el, fill, paragraphs } from "../ui/dom";
 import { parseLesson } from "../ui/lesson_file";
 import { linkButton } from "../ui/link_button";
 import type { View } from "../ui/view";
+import { showAddress } from "../ui/visit";
 import { ScheduleView } from "./schedule";
 import { withFullStop } from "./schedule_sentence";
 
@@ -69,7 +70,7 @@ export function scheduleTab(
     if (!isListed && simulator.sqlAlgorithm(setup.text)) own.value = setup.text;
     chooser.value = setup.text;
     if (chooser.selectedIndex < 0) chooser.selectedIndex = 0;
-    if (headline.isConnected) history.replaceState(null, "", scheduleAddress(setup));
+    if (headline.isConnected) showAddress(scheduleAddress(setup));
   };
   const explanation = () => {
     const texts = parseLesson(setup.text).explanation;
@@ -91,7 +92,7 @@ export function scheduleTab(
     { id: "download-schedule" },
   );
   const copy = linkButton(status, "ccsim play --html", () => {
-    history.replaceState(null, "", scheduleAddress(setup));
+    showAddress(scheduleAddress(setup));
     return undefined;
   });
   view.editor.element.append(el("div", { class: "bar" }, save, copy, status));
@@ -101,6 +102,9 @@ export function scheduleTab(
     chooser,
     get played() {
       return view.played;
+    },
+    get address() {
+      return scheduleAddress(setup);
     },
     onKey: (event) => {
       view.onKey(event);

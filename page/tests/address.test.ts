@@ -29,6 +29,10 @@ void test("a config survives its trip through an address, and a released link st
   assert.deepEqual(parseAddress(hash), { view: "experiment", config });
   assert.deepEqual(parseAddress("#experiment=foobar&check=bf9cf968"), { view: "experiment", config: "foobar" });
   assert.deepEqual(parseAddress("#experiment"), { view: "experiment" });
+
+  const figure = "Response time & more";
+  assert.deepEqual(parseAddress(experimentAddress(config, figure) ?? ""), { view: "experiment", config, figure });
+  assert.deepEqual(parseAddress(experimentAddress(undefined, figure) ?? ""), { view: "experiment", figure });
 });
 
 void test("a link to a config is refused if it is cut anywhere, changed or too long", () => {

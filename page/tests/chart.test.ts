@@ -6,7 +6,8 @@ import { fittingTicks, scaleOf } from "../chart/chart_axis";
 import { formatNumber, textWidth, wrap } from "../chart/chart_svg";
 import { chartOf } from "../experiment/experiment_chart";
 import { figuresOf } from "../experiment/experiment_figures";
-import { History, type Run } from "../experiment/experiment_history";
+import { History } from "../experiment/experiment_history";
+import type { Run } from "../experiment/experiment_run";
 import type { Facts, Figure, Row } from "../runtime/simulator";
 import { configOf } from "./module";
 

@@ -40,15 +40,17 @@ async function slidesAndDownloads(page: Page): Promise<void> {
   await page.setViewport({ width: 1280, height: 720 });
   await assertFinishes(page);
   assert.equal(await shown(page, "h1"), "On a hot row, optimistic collapses and locking holds");
-  assert.equal((await curves(page)).length, 3 * 4);
-  assert.ok((await heightOf(page, ".axes")) > 270);
+  assert.equal((await curves(page)).length, 4 * 4);
+  assert.ok((await heightOf(page, ".axes")) > 250);
   assert.equal(await shown(page, "#limits"), "");
   const [first, axes] = [await curves(page), await drawn(page, ".axes")];
   await page.focus('input[name="system.cpus"]');
   await page.keyboard.press("ArrowLeft");
   await assertFinishes(page);
   assert.notDeepEqual(await curves(page), first);
-  assert.deepEqual(await curves(page, ".previous"), first);
+  // The last graph's axis grows with the response time, so its previous curves move.
+  const previous = await curves(page, ".previous");
+  assert.deepEqual([previous.length, previous.slice(0, 3 * 4)], [first.length, first.slice(0, 3 * 4)]);
   assert.equal(await drawn(page, ".axes"), axes);
   assert.match(await shown(page, "figcaption"), /previous run, with cpus = 4/);
   assert.ok(await page.evaluate(() => document.documentElement.scrollHeight <= innerHeight));

@@ -147,7 +147,7 @@ async function missesAndReaches(page: Page): Promise<void> {
   await press(page, "#why");
   assert.match(await shown(page, ".feedback"), /You predicted: One waits.*The answer: One is aborted/s);
   assert.match(await shown(page, ".explanation"), /cycle of waits/);
-  assert.match(await shown(page, "#own-run"), /sets 80\s+sets 90\s+waits.*aborted/s);
+  assert.match(await shown(page, "#runs section:nth-child(2)"), /sets 80\s+sets 90\s+waits.*aborted/s);
   await assertAccessible(page);
   await press(page, "nav [href='#orders']");
   await waitForText(page, "h1", "deadlock");
@@ -167,7 +167,7 @@ async function slidesToTheGoal(page: Page): Promise<void> {
 
 /** The labels of the closing chart that are whole, and whose letters have at least 14 px on the screen. */
 function readableLabels(page: Page): Promise<(string | null)[]> {
-  return page.$eval("#own-run .chart", (chart) => {
+  return page.$eval("#runs .chart", (chart) => {
     const frame = chart.getBoundingClientRect();
     const readable = [...chart.querySelectorAll("text")].filter((label) => {
       const { left, right, bottom } = label.getBoundingClientRect();
@@ -184,17 +184,17 @@ async function closesWithWholeChart(page: Page): Promise<void> {
   await press(page, ".prediction button");
   assert.equal(await experimentEnd(page), "done");
   await press(page, "#stages button:last-child");
-  await page.waitForSelector("#own-run svg");
+  await page.waitForSelector("#runs svg");
   await assertOneScreen(page, "the explanation");
 
   for (const size of [PROJECTOR, PHONE]) {
     await page.setViewport(size);
     await page.waitForFunction(() => {
-      const chart = document.querySelector("#own-run .chart");
+      const chart = document.querySelector("#runs .chart");
       return chart && chart.scrollWidth <= chart.clientWidth;
     });
     const labels = await readableLabels(page);
-    assert.equal(labels.length, (await page.$$("#own-run text")).length, labels.join());
+    assert.equal(labels.length, (await page.$$("#runs text")).length, labels.join());
     for (const clients of CLIENTS) assert.ok(labels.includes(String(clients)), labels.join());
   }
   await assertAccessible(page);

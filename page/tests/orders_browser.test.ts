@@ -12,6 +12,17 @@ const settled = (page: Page) => page.waitForSelector(".orders[data-cures=done][d
 const countOf = (page: Page, selector: string) => page.$$eval(selector, (all) => all.length);
 const focusedTile = (page: Page) =>
   page.$$eval(".bands button", (all) => all.findIndex((tile) => tile === document.activeElement));
+/** The cards and menus that are smaller than their content. */
+const clipped = (page: Page) =>
+  page.$$eval(".fix, .foot select", (all) =>
+    (all as HTMLElement[]).flatMap((element) => {
+      const { offsetWidth, offsetHeight } = element;
+      element.style.cssText = "flex:none; max-height:none";
+      const grows = element.offsetWidth > offsetWidth || element.offsetHeight > offsetHeight;
+      element.style.cssText = "";
+      return grows ? element.textContent : [];
+    }),
+  );
 
 inBrowsers(() => {
   test("the map opens on the doctors, and a click or Enter plays an order in the scheduler", () =>
@@ -22,6 +33,7 @@ inBrowsers(() => {
       assert.match(await shown(page, ".notes"), /^Why: \w+ acts on a result/);
       assert.deepEqual([await countOf(page, ".tiles .broken"), await countOf(page, ".tiles .retry")], [36, 18]);
       assert.ok(await page.evaluate(() => document.documentElement.scrollHeight <= innerHeight));
+      assert.deepEqual(await clipped(page), []);
       await page.click(".band:nth-child(2) .tile.broken");
       await waitForText(page, "#sentence", "You broke");
       assert.equal(await page.$eval("select#levels", ({ value }) => value), "repeatable_read");

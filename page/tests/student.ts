@@ -70,6 +70,21 @@ export async function chooseRare(page: Page, menu: string, name: string): Promis
   await page.select(menu, name);
 }
 
+/** Moves a slider stop by stop, until it shows these words. */
+export async function slideTo(page: Page, key: string, words: string, arrow: "ArrowLeft" | "ArrowRight") {
+  const slider = `input[name="${key}"]`;
+  await page.focus(slider);
+  for (let stops = 0; (await page.$eval(slider, (input) => input.ariaValueText)) !== words; stops++) {
+    assert.ok(stops < 12, `${key} has no stop "${words}"`);
+    await page.keyboard.press(arrow);
+  }
+}
+
+export async function reload(page: Page): Promise<void> {
+  await page.reload();
+  await page.waitForSelector("body[data-ready]");
+}
+
 export async function replaceText(page: Page, selector: string, text: string): Promise<void> {
   await page.$eval(
     selector,

@@ -1,7 +1,6 @@
 // address.ts - the part of the page's address after "#". It names a view, a lesson, a whole schedule or a config.
 
-/** As the last entry of an order: its steps run as in `ccsim play`, also with the pauses inside statements, and a
- * deadlock's victim goes on. As the only entry, it stands for the whole text. */
+/** As the only entry of an order, it stands for the whole text in its written order. */
 export const AS_WRITTEN = "*";
 
 export interface ScheduleSetup {
@@ -22,6 +21,8 @@ export const setupOf = (text: string): ScheduleSetup => ({ text, algorithms: [],
 /** The value of the option `level` for a name such as "READ COMMITTED". */
 export const levelValue = (name: string) => name.toLowerCase().replaceAll(" ", "_");
 
+export const levelName = (value: string) => value.replace("_", " ").toUpperCase();
+
 /** `level` is a name or a value of the option. */
 export function atLevel(setup: ScheduleSetup, level?: string | null): ScheduleSetup {
   if (!level) return setup;
@@ -31,7 +32,7 @@ export function atLevel(setup: ScheduleSetup, level?: string | null): ScheduleSe
 
 export type Address =
   | { view: "start" | "lessons" | "licences" }
-  | { view: "experiment"; config?: string; problem?: string }
+  | { view: "experiment"; config?: string; figure?: string; problem?: string }
   | { view: "lesson"; name: string }
   | { view: "live"; scene: string }
   | { view: "schedule" | "orders"; setup?: ScheduleSetup };
@@ -68,7 +69,10 @@ export function parseAddress(hash: string): Address {
 
   const config = fields.get("experiment") ?? "";
   const check = fields.get("check");
-  if (config || (fields.has("experiment") && check)) return linkedExperiment(hash, config, check);
+  const figure = fields.get("figure");
+  const shown = figure ? { figure } : {};
+  if (config || (fields.has("experiment") && check)) return { ...linkedExperiment(hash, config, check), ...shown };
+  if (fields.has("experiment")) return { view: "experiment", ...shown };
 
   const view = fields.has("orders") ? "orders" : "schedule";
   const text = fields.get(view);
@@ -82,7 +86,7 @@ export function parseAddress(hash: string): Address {
     return { view, setup };
   }
 
-  const views = ["lessons", "schedule", "orders", "experiment", "licences"] as const;
+  const views = ["lessons", "schedule", "orders", "licences"] as const;
   return { view: views.find((tab) => fields.has(tab)) ?? "start" };
 }
 
@@ -94,12 +98,16 @@ export function lessonAddress(name: string): string {
   return format([["lesson", name]]);
 }
 
-/** Undefined if the config is too long for an address. */
-export function experimentAddress(config: string): string | undefined {
-  const address = format([
-    ["experiment", config],
-    ["check", checksumOf(config)],
-  ]);
+/** Without a config, the address opens the tab's usual one. Undefined if the config is too long for an address. */
+export function experimentAddress(config: string | undefined, figure?: string): string | undefined {
+  let address = "#experiment";
+  if (config !== undefined) {
+    address = format([
+      ["experiment", config],
+      ["check", checksumOf(config)],
+    ]);
+  }
+  if (figure !== undefined) address += `&figure=${encodeURIComponent(figure)}`;
   return address.length <= EXPERIMENT_LENGTH_MAX ? address : undefined;
 }
 

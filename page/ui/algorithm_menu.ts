@@ -32,12 +32,13 @@ export class AlgorithmMenu {
   ) {
     const menu = el("select", { "aria-label": label });
     this.element = menu;
-    menu.addEventListener("change", () => {
+    menu.addEventListener("change", (event) => {
       if (menu.value !== "more") {
         onChoose(menu.value);
         return;
       }
 
+      event.stopPropagation(); // nothing is chosen yet, so the menu keeps the focus
       this.showsAll = true;
       this.list();
       if ("showPicker" in menu && navigator.userActivation.isActive) menu.showPicker();
