@@ -113,8 +113,8 @@ test("a marked point without a value has its cross and its reason", () => {
   const figure = { y: "wait_per_commit_ms" };
   assert.match(drawForFile(chart(rows, figure)), /class="starved"/);
   assert.equal(table(rows, figure)[2], "2;no value (nothing committed)");
-  assert.doesNotMatch(chart(rows, figure).notes.join(), /look better/);
-  assert.match(chart(`${rows} | a,3,5,5,one won`, { y: "wait_mean_ms" }).notes.join(), /look better/);
+  assert.doesNotMatch(chart(rows, figure).notes.join(), /look too good/);
+  assert.match(chart(`${rows} | a,3,5,5,one won`, { y: "wait_mean_ms" }).notes.join(), /look too good/);
 });
 
 test("an interval reaches one half-width to each side", () => {
