@@ -1,5 +1,6 @@
 #include "tests/capacity/paper_plan.h"
 
+#include <math.h>
 #include <string.h>
 
 #include "sim/capacity/plan/answer/plan_result.h"
@@ -89,6 +90,7 @@ struct answer *paper_set_answer(struct plan *plan, size_t point, const struct an
 
     answer->metrics[plan->request->objectives[0].slot] = 50;
     answer->metrics[metric_number("response_mean_ms")] = 10;
+    answer->metrics[metric_number("jobs_tps")] = (double)NAN;
     paper_add_probes(plan, point, answer->value, 50);
     if (plan_planned_value(plan, answer) != answer->value) {
         paper_add_probes(plan, point, plan_planned_value(plan, answer), 30);
