@@ -51,6 +51,8 @@ static void a_run_names_a_retry_that_no_pass_gets_past(void **state) {
         {"[system]\nterminals = 4", ENDLESS, true},
         {"[clients]\nadd = 1\nlook = 1", ENDLESS READER, true},
         {"[system]\nterminals = 4", OPTIMIST, false},
+        {"[clients]\nadd = 1\nquick = 2", OPTIMIST "-- transaction quick\nUPDATE t SET v = v + 1 WHERE id = 1;\n",
+         false},
     };
     for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
         struct loaded_point loaded;

@@ -125,6 +125,23 @@ static int draw(struct stream *stream, int low, int high) {
 }
 
 /* Adds a claim that moves rows to another state, in one statement or in two. */
+static void types_on_one_table_count_a_backlog_and_a_job_once(void **state) {
+    (void)state;
+    /* Each of the two workers takes 32 of the 100 jobs a second. */
+    struct run_result shared =
+        run((struct queue){"", POST, "\\sleep 20 ms\n" FINISH BESIDE "\\sleep 20 ms\n" FINISH, 1});
+    assert_near(metric_of_result(&shared, "jobs_tps"), 63, 3);
+    run_result_free(&shared);
+
+    struct run_result chain = run((struct queue){"", POST,
+                                                 "\\sleep 200 ms\n" SET("state = 1", "state = 0", "99" LOCK) BESIDE
+                                                 "\\sleep 120 ms\n" SET("state = 2", "state = 1", "99" LOCK),
+                                                 1});
+    double sum_ms = metric_of_result(&chain.types[1], "job_wait_ms") + metric_of_result(&chain.types[2], "job_wait_ms");
+    assert_near(metric_of_result(&chain, "job_wait_ms") / sum_ms, 1, 0.1);
+    run_result_free(&chain);
+}
+
 static void add_stage(struct stream *stream, int from, int to, struct text *work) {
     const char *lock = draw(stream, 0, 1) == 1 ? LOCK : "";
     if (draw(stream, 0, 1) == 1) {
@@ -184,4 +201,5 @@ static void no_more_jobs_are_taken_than_posted_seeded_or_put_back(void **state) 
 }
 
 TEST_GROUP(sql_stages, cmocka_unit_test(the_jobs_are_the_posted_rows),
+           cmocka_unit_test(types_on_one_table_count_a_backlog_and_a_job_once),
            cmocka_unit_test(no_more_jobs_are_taken_than_posted_seeded_or_put_back))
