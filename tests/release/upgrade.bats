@@ -35,10 +35,27 @@ gives() {
     [ "$digits" = "$1" ] || { echo "run ${*:2}: $digits, and not $1" && false; }
 }
 
+write_fair_steps() {
+    local name
+    printf '%s\n' '[restart]' 'delay = 0' '[occ]' 'validation = serial' >steps.ini
+    for name in cicada hekaton hstore maat mocc plor polaris silo no-wait wait-die wait-depth occ-parallel occ-forward; do
+        echo "[$name]"
+        [[ $name == *wait* || $name == occ-* ]] || echo 'system.lock_release = before_flush'
+        [[ $name != @(*wait*|occ-*|maat|hekaton) ]] || echo 'restart.delay = adaptive'
+    done >>steps.ini
+}
+
+@test "the fair defaults" {
+    printf '%s\n' '[workload]' 'name = bank' 'rows = 50' '[cost]' 'log_force = 1ms' >model.ini
+    write_fair_steps
+    gives '27508.5000 282.2308' short.ini model.ini steps.ini \
+        -a 2pl,occ,cicada,hekaton,hstore,maat,mocc,plor,polaris,silo,no-wait,wait-die,wait-depth,occ-parallel,occ-forward
+}
+
 @test "a config that compares algorithms without CPUs and costs" {
     printf '%s\n' '[workload]' 'name = hot_row' >>short.ini
     add_first short.ini 'defaults = none'
-    gives '284.0000 411.7299' short.ini -a 2pl,occ
+    gives '284.0000 411.7299' short.ini -a 2pl,occ --delay 0 --validation serial
 }
 
 @test "--workload beside a config that names no workload" {
@@ -54,15 +71,15 @@ gives() {
 
 @test "SQL with a config that sets no cost" {
     add_first load.ini 'replications = 5' 'calibrate = no'
-    gives '19.8387 58.2844' shop.sql load.ini --rate 20 --stall 1s
-    gives '23.2867 40.1244' shop.sql load.ini --rate '10/s 10s, 30/s'
-    gives '201.8441 101.3751' shop.sql load.ini -c 20 --burst
+    gives '19.8387 58.2844' shop.sql load.ini --round-trip 0.2ms --rate 20 --stall 1s
+    gives '23.2867 40.1244' shop.sql load.ini --round-trip 0.2ms --rate '10/s 10s, 30/s'
+    gives '201.8441 101.3751' shop.sql load.ini --round-trip 0.2ms -c 20 --burst
     add_first load.ini 'warmup = 20s' 'duration = 100s'
-    gives '86.1120 42.6803' shop.sql load.ini
+    gives '86.1120 42.6803' shop.sql load.ini --round-trip 0.2ms
 }
 
 @test "SQL with one of the four settings that changed another" {
-    sql=(shop.sql -c 8 -T 2 --runs 1 --cpus 1)
+    sql=(shop.sql --round-trip 0.2ms -c 8 -T 2 --runs 1 --cpus 1)
     gives '231.5000 103.7107' "${sql[@]}" --cpu-statement 1ms --cpu-message 0
     gives '233 80.4454' "${sql[@]}" --cpu-access 50us --cpu-scan 0
     gives '112 134.9386' "${sql[@]}" --keeps-cpu yes --cpu-scan 200us --shares-cpu-after 0
@@ -86,17 +103,18 @@ gives() {
     sed -i "2a SET lock_timeout = '5ms';" shop.sql
     printf '%s\n' '[postgres]' 'lock_timeout = 0' >>short.ini
     sed -i '/^lock_timeout/d' short.ini
-    gives '253.5000 95.5843' shop.sql short.ini -a postgres
+    gives '253.5000 95.5843' shop.sql short.ini --round-trip 0.2ms -a postgres
 }
 
 @test "the new names of experiments" {
     short=(-c 8 -T 0.2 --warmup 0 --runs 1)
     gives '13.1000 56629.5819' acl87_mix -T 20 --warmup 0 --runs 1
-    gives '20365 31.5535' seats_mix "${short[@]}"
+    gives '20365 31.5535' seats_mix "${short[@]}" --delay 0
     gives '2880 125.5752' write_skew "${short[@]}"
     gives '18.5000 14927.7900' lost_edits -T 2 --warmup 0 --runs 1
     gives '515 561.5691' claim_methods "${short[@]}"
     gives '5355 160.2437' smallbank_isolation "${short[@]}"
-    gives '6945 141.6397' tpcc_warehouse "${short[@]}"
-    gives '7275 1051.3247' ycsb_skew "${short[@]}"
+    gives '6945 141.6397' tpcc_warehouse "${short[@]}" --validation serial
+    write_fair_steps
+    gives '7275 1051.3247' ycsb_skew steps.ini "${short[@]}"
 }

@@ -94,7 +94,7 @@ static void no_protection_loses_all_but_one(void **state) {
 static void the_collapse(void **state) {
     (void)state;
     static const double occ_tps[] = {122, 134, 148, 68, 32, 16, 8};
-    const char *more = "system.cpus=8 cost.log_force=1ms warmup=20s";
+    const char *more = "system.cpus=8 cost.log_force=1ms restart.delay=0 warmup=20s";
     for (int n = 1, i = -1; n <= 128; n *= 2, i++) {
         struct run_result locking =
             run_of("2pl", "hot_row", "system.terminals=%d %s duration=%ds", n, more, test_long() ? 2000 : 200);

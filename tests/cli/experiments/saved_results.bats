@@ -7,7 +7,7 @@ load ../common
 setup_file() {
     cd "$BATS_FILE_TMPDIR" || return 1
     printf '%s\n' '; A question?' 'defaults = none' '[experiment]' 'algorithm = occ 2pl' 'compare = 2pl' 'replications = 2' 'warmup = 0' \
-        'duration = 200ms' 'series = 50ms' 'histograms = yes' '[workload]' 'name = hot_row' '[sweep]' \
+        'duration = 200ms' 'series = 50ms' 'histograms = yes' '[restart]' 'delay = 0' '[workload]' 'name = hot_row' '[sweep]' \
         'restart.keeps_slot = yes no' 'system.terminals = 1 2 4 8' '[figure f]' 'x = system.terminals' 'y = throughput_tps' \
         '[figure m]' 'x = throughput_tps' 'y = response_mean_ms' '[figure s]' 'source = series' 'y = throughput_tps' \
         '[figure h]' 'source = histograms' 'x = response' >s.ini
