@@ -120,7 +120,7 @@ static void guard(const struct server_target *target, struct sql_script *script,
             server_words_split(&script->arena, statement->text, statement->place, script->values.dialect);
         server_doubt_find(target, &catalog, &words);
         server_change_follow_renames(&catalog, &words);
-        server_change_of(&catalog, &words);
+        server_change_of(target, &catalog, &words);
     }
     server_catalog_free(&catalog);
 }
