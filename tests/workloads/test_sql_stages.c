@@ -29,16 +29,17 @@ struct queue {
 
 /* `post` runs 100 times a second, and each worker pauses for 10 ms. `work` may end with the type BESIDE. */
 static struct run_result run(struct queue queue) {
+    const char *beside = strstr(queue.work, BESIDE) != NULL ? "beside = 1\n" : "";
+    const char *purge = strstr(queue.work, "transaction purge") != NULL ? "purge = 1\n" : "";
     SCOPED_TEXT(config);
     text_add(&config,
              "[experiment]\nalgorithm = postgres\nwarmup = 0\nduration = 2s\n"
-             "[rates]\npost = 100/s\n[clients]\nwork = %d\n%s[workload]\nname = sql\n[sql]\n"
+             "[rates]\npost = 100/s\n[clients]\nwork = %d\n%s%s[workload]\nname = sql\n[sql]\n"
              "CREATE TABLE job (id serial PRIMARY KEY, lane int DEFAULT 1, state int DEFAULT 0);\n"
              "CREATE INDEX ON job (state, id);\nCREATE TABLE other (id serial PRIMARY KEY, lane int);\n"
              "INSERT INTO job (state) VALUES (-1);\n%s\n"
              "-- transaction post\n%s\n-- transaction work\n\\sleep 10 ms\n%s",
-             queue.workers, strstr(queue.work, BESIDE) != NULL ? "beside = 1\n" : "", queue.setup, queue.post,
-             queue.work);
+             queue.workers, beside, purge, queue.setup, queue.post, queue.work);
     return loaded_point_run(config.bytes);
 }
 
@@ -132,6 +133,16 @@ static void types_on_one_table_count_a_backlog_and_a_job_once(void **state) {
         run((struct queue){"", POST, "\\sleep 20 ms\n" FINISH BESIDE "\\sleep 20 ms\n" FINISH, 1});
     assert_near(metric_of_result(&shared, "jobs_tps"), 63, 3);
     run_result_free(&shared);
+
+    /* The second worker serves only one lane, so the two backlogs overlap. A purge takes the same jobs again. */
+    struct run_result purged = run(
+        (struct queue){"", POST,
+                       "\\sleep 20 ms\n" FINISH "-- transaction purge\n\\sleep 10 ms\n" DELETE("state = 9", "9" LOCK)
+                           BESIDE "\\sleep 20 ms\n" SET("state = 9", "state = 0 AND lane = 1", "1" LOCK),
+                       1});
+    double worked_tps = metric_of_result(&purged.types[1], "jobs_tps") + metric_of_result(&purged.types[3], "jobs_tps");
+    assert_near(metric_of_result(&purged, "jobs_tps") / worked_tps, 1, 0.05);
+    run_result_free(&purged);
 
     struct run_result chain = run((struct queue){"", POST,
                                                  "\\sleep 200 ms\n" SET("state = 1", "state = 0", "99" LOCK) BESIDE
