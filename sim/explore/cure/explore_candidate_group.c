@@ -418,7 +418,7 @@ void explore_candidate_advisory_groups(struct explore_draft *draft, struct explo
             continue;
         }
 
-        /* If a join hides the key, only filters remain. Their lock would stop all groups, under another title. */
+        /* If a join hides the key, the lock would be named by constant filters, and so would block every group. */
         struct sql_numbers columns = find_group_columns(&accessors);
         if (!has_unknown_key(&accessors) || !are_constant(&accessors, &columns)) {
             propose_advisory(&accessors, &columns, out);

@@ -14,7 +14,7 @@ struct jobs_finding plan_jobs_finding(const struct plan *plan, const struct answ
 bool plan_jobs_pile_up(const struct plan *plan, const struct answer *answer);
 /* The subject of "queues or waits" if no transaction does. It is "nothing" unless jobs wait. */
 const char *plan_jobs_subject(const struct plan *plan, const struct answer *answer);
-/* The factor by which the commits of points become comparable. It is 1 unless the workload counts its own jobs. */
+/* Returns the finished jobs per commit, so that points are compared by jobs. It is 1 unless the workload counts its jobs. */
 double plan_jobs_per_commit(const struct plan *plan, const struct answer *answer);
 
 #endif
