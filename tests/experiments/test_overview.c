@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "sim/experiments/analysis/note_caveat.h"
+#include "sim/experiments/analysis/type_summary.h"
 #include "sim/experiments/figure/caption.h"
 #include "sim/experiments/run/disturbance.h"
 #include "sim/system/picture/picture.h"
@@ -17,6 +18,7 @@ struct slide {
     struct analysis analysis;
     struct figure figure;
     struct cells data;
+    struct csv types;
     struct overview_addition addition;
 };
 
@@ -41,6 +43,7 @@ static void slide_open(struct slide *slide, char *metrics, struct mark mark) {
     analysis->marks = mem_new(summary->rows + 1, sizeof *analysis->marks);
     analysis->marks[2] = mark;
     analysis_judge(analysis);
+    type_summary_make(&analysis->types.cells, summary, &slide->types);
 
     slide->data = *summary;
     slide->data.cells = mem_new(summary->rows * summary->width, sizeof *summary->cells);
@@ -48,11 +51,12 @@ static void slide_open(struct slide *slide, char *metrics, struct mark mark) {
 }
 
 static void slide_add_graph(struct slide *slide) {
-    overview_add_graph(&slide->analysis, &slide->figure, &slide->data, &slide->addition);
+    overview_add_graph(&slide->analysis, &slide->types.cells, &slide->figure, &slide->data, &slide->addition);
 }
 
 static void slide_close(struct slide *slide) {
     overview_addition_free(&slide->addition);
+    csv_free(&slide->types);
     mem_free(slide->data.cells);
     analysis_free(&slide->analysis);
 }
@@ -194,6 +198,56 @@ static void another_mark_does_not_hide_that_the_workers_fall_behind(void **state
     slide_close(&slide);
 }
 
+static void a_slide_keeps_a_long_sentence_whole(void **state) {
+    (void)state;
+    SCOPED_TEXT(warning);
+    for (int i = 0; i < 30; i++) {
+        text_add(&warning, "workers ");
+    }
+    text_add(&warning, "fall behind.\n");
+
+    struct slide slide;
+    SCOPED_TEXT(script);
+    slide_open(&slide, usual, (struct mark){0});
+    slide.data.caption = warning.bytes;
+    slide_draw(&slide, "slide", &script);
+    assert_contains(script.bytes, "behind.'");
+    slide_close(&slide);
+}
+
+static void a_caption_of_two_lines_shrinks_to_keep_them_whole(void **state) {
+    (void)state;
+    struct slide slide;
+    SCOPED_TEXT(script);
+    slide_open(&slide, usual, (struct mark){0});
+    slide.data.caption =
+        "The costs were fitted to other SQL.\n"
+        "With so many lock waits on so few rows, a real server may commit half as much as its model does, or even less than that.\n";
+    slide_draw(&slide, "slide", &script);
+    assert_contains(script.bytes, "does, or even less than that.'");
+    slide_close(&slide);
+}
+
+static void the_value_of_a_bar_stays_below_the_heading(void **state) {
+    (void)state;
+    static char algorithm[] = "algorithm", metrics[] = "throughput_tps abort_rate";
+    struct csv summary = {0};
+    assert_true(csv_parse(&summary,
+                          "algorithm,workload,replications,throughput_tps,throughput_tps_ci95,abort_rate\n"
+                          "2pl,bank,2,77,900,0\nocc,bank,2,33,1,0\n",
+                          "summary"));
+    struct slide slide = {.figure = {.name = name, .title = title, .x = algorithm, .y = metrics, .y_label = no_label},
+                          .data = summary.cells};
+    SCOPED_TEXT(script);
+    slide_draw(&slide, "slide", &script);
+
+    const char *value = strstr(script.bytes, "set label '77' at screen");
+    assert_non_null(value);
+    double height = strtod(strchr(value, ',') + 1, NULL);
+    assert_true(height < edge_of(&script, "tmargin", 0));
+    csv_free(&summary);
+}
+
 static void a_disturbed_measurement_gets_a_caveat(void **state) {
     (void)state;
     for (enum disturbance kind = 0; kind < DISTURBANCE_KINDS; kind++) {
@@ -211,6 +265,9 @@ TEST_GROUP(overview, cmocka_unit_test(the_last_graph_shows_the_response_time_or_
            cmocka_unit_test(a_queue_gets_no_mean_response_time), cmocka_unit_test(the_throughput_keeps_its_width),
            cmocka_unit_test(a_narrow_graph_drops_tics_that_would_touch), cmocka_unit_test(a_paper_has_two_rows),
            cmocka_unit_test(a_hidden_curve_leaves_only_the_room_of_the_limit),
+           cmocka_unit_test(a_slide_keeps_a_long_sentence_whole),
+           cmocka_unit_test(a_caption_of_two_lines_shrinks_to_keep_them_whole),
+           cmocka_unit_test(the_value_of_a_bar_stays_below_the_heading),
            cmocka_unit_test(a_limit_never_takes_two_lines),
            cmocka_unit_test(another_mark_does_not_hide_that_the_workers_fall_behind),
            cmocka_unit_test(a_disturbed_measurement_gets_a_caveat))

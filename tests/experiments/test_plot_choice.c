@@ -37,4 +37,14 @@ static void a_map_takes_the_varied_settings_that_the_user_leaves_open(void **sta
     }
 }
 
-TEST_GROUP(plot_choice, cmocka_unit_test(a_map_takes_the_varied_settings_that_the_user_leaves_open))
+static void panels_pass_over_the_overview(void **state) {
+    (void)state;
+    char overview[] = FIGURE_OVERVIEW, throughput[] = "throughput";
+    struct figure both[] = {{.name = overview, .is_standard = true}, {.name = throughput, .is_standard = true}};
+    struct figures figures = {.items = both, .count = 2};
+    struct plot_request request = {.keys = &(struct plot_key){"panel", "cpus", ""}, .key_count = 1};
+    assert_string_equal(plot_choice_base(&request, &figures)->name, throughput);
+}
+
+TEST_GROUP(plot_choice, cmocka_unit_test(panels_pass_over_the_overview),
+           cmocka_unit_test(a_map_takes_the_varied_settings_that_the_user_leaves_open))

@@ -6,6 +6,14 @@
 
 const char *const figure_sources[] = {"summary", "series", "histograms", "types", "watches", "compare", NULL};
 
+const char *figure_missing_response(const struct figure *figure) {
+    bool is_overview = figure_is_overview(figure) && figure->source == FIGURE_SUMMARY;
+    if (is_overview && strcmp(figure->y, FIGURE_OVERVIEW_Y) == 0) {
+        return "response_mean_ms";
+    }
+    return NULL;
+}
+
 void figure_add_title(const struct figure *figure, const char *experiment_title, struct text *out) {
     text_add(out, "%s", figure->title);
     if (!figure->is_standard || figure_is_overview(figure) || strcmp(figure->title, experiment_title) != 0) {

@@ -114,3 +114,15 @@ size_t *cells_number_values(const struct cells *data, const size_t *columns, siz
     mem_free(values);
     return numbers;
 }
+
+bool cells_follow(const struct cells *data, size_t column, size_t leader) {
+    size_t *alone = cells_number_values(data, &leader, 1);
+    size_t *together = cells_number_values(data, (size_t[]){leader, column}, 2);
+    bool follows = true;
+    for (size_t row = 1; row < data->rows && follows; row++) {
+        follows = alone[row] == together[row];
+    }
+    mem_free(alone);
+    mem_free(together);
+    return follows;
+}

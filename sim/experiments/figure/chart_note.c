@@ -158,7 +158,7 @@ static void shape(const char *words, int lines, struct chart_note *note) {
         text_clear(&wrapped);
         note->wrap += note->font / 2;
     }
-    note->box = (struct chart_box){.right = chart_widest_line(&wrapped, note->font),
+    note->box = (struct chart_box){.right = canvas_text_width(text_string(&wrapped), note->font),
                                    .top = LINE * note->font * (double)chart_line_count(&wrapped)};
 }
 

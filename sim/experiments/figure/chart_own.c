@@ -4,7 +4,6 @@
  * user's file. */
 #include <math.h>
 #include <string.h>
-#include <sys/param.h>
 
 #include "sim/experiments/figure/chart.h"
 #include "sim/experiments/figure/own_points.h"
@@ -59,8 +58,7 @@ static struct chart_curve *curve_named(struct chart *chart, const char *given, c
 
 /* A point may lie between the simulated values of x, unless these stand at 1, 2, 3, ... */
 static bool belongs_to_row(const struct chart *chart, struct cells_row point, size_t row) {
-    size_t along = MIN(chart->x_column, cells_keys(chart->data) - 1); /* the innermost axis, if x is a metric */
-    const char *ignored = chart->is_numbered ? "" : cells_at(chart->data, 0, along);
+    const char *ignored = chart->is_numbered ? "" : cells_at(chart->data, 0, chart->curve_axis);
     return chart->group_places[row] < chart->groups.count &&
            own_points_match(point, (struct cells_row){chart->data, row}, ignored);
 }
@@ -77,8 +75,15 @@ static void point_read(struct chart *chart, struct cells_row point, size_t metri
 
     double y = cells_value(point.file, point.row, chart->metrics.items[metric]);
     bool fits_y_axis = isfinite(y) && (y > 0 || !chart->figure->log_y);
-    size_t places = chart->is_numbered ? rows.count : MIN(rows.count, 1);
-    for (size_t i = 0; i < places; i++) {
+    bool is_in_panel[PANELS_MAX] = {0};
+    for (size_t i = 0; i < rows.count; i++) {
+        /* The point is drawn once in each of its panels. On a numbered axis, each row gives it another place. */
+        size_t panel = chart->panels.places[rows.items[i]];
+        if (is_in_panel[panel] && !chart->is_numbered) {
+            continue;
+        }
+        is_in_panel[panel] = true;
+
         size_t group = chart->group_places[rows.items[i]];
         const struct chart_curve *partner = &chart->curves.items[group * chart->metrics.count + metric];
         size_t x_row = chart->is_numbered ? rows.items[i] : point.row;
@@ -88,7 +93,8 @@ static void point_read(struct chart *chart, struct cells_row point, size_t metri
         if (isfinite(x) && (fits_y_axis || chart->is_in_row)) {
             struct chart_curve *own =
                 curve_named(chart, cells_at(point.file, point.row, 0), has_one_group ? partner : NULL);
-            vector_push(&own->points, ((struct chart_point){.x = x, .y = fits_y_axis ? y : (double)NAN}));
+            vector_push(&own->points,
+                        ((struct chart_point){.x = x, .y = fits_y_axis ? y : (double)NAN, .row = rows.items[i]}));
         }
     }
     vector_free(&rows);
@@ -106,13 +112,26 @@ void chart_read_own(struct chart *chart) {
     }
 }
 
-static bool is_line(const struct chart_curve *own) {
-    for (size_t i = 1; i < own->points.count; i++) {
-        if (own->points.items[i].x <= own->points.items[i - 1].x) {
+static bool is_line_in_panel(const struct chart *chart, const struct chart_curve *own, size_t panel) {
+    size_t count = 0;
+    double previous_x = -HUGE_VAL;
+    for (size_t i = 0; i < own->points.count; i++) {
+        const struct chart_point *point = &own->points.items[i];
+        if (chart->panels.places[point->row] != panel) {
+            continue;
+        }
+        if (point->x <= previous_x) {
             return false;
         }
+        previous_x = point->x;
+        count++;
     }
-    return own->points.count >= LINE_POINTS_MIN;
+    return count >= LINE_POINTS_MIN;
+}
+
+/* The panels share one legend, so the curve has the same form in all of them. */
+static bool is_line(const struct chart *chart, const struct chart_curve *own) {
+    return is_line_in_panel(chart, own, chart->panels.places[own->points.items[0].row]);
 }
 
 static void add_line(const struct chart *chart, const struct chart_curve *own, struct chart_point from,
@@ -126,12 +145,12 @@ static void add_line(const struct chart *chart, const struct chart_curve *own, s
 
 /* All lines look alike in grey print, so each one of several ends in its symbol. */
 static bool has_symbol(const struct chart *chart, const struct chart_curve *own) {
-    return !is_line(own) || chart->own.count > 1;
+    return !is_line(chart, own) || chart->own.count > 1;
 }
 
 void chart_add_own_sample(const struct chart *chart, const struct chart_curve *own, double x, double y, double width,
                           struct text *out) {
-    if (is_line(own)) {
+    if (is_line(chart, own)) {
         add_line(chart, own, (struct chart_point){.x = x, .y = y}, (struct chart_point){.x = x + width, .y = y}, out);
     }
     if (has_symbol(chart, own)) {
@@ -140,11 +159,14 @@ void chart_add_own_sample(const struct chart *chart, const struct chart_curve *o
 }
 
 static void add_own_curve(const struct chart *chart, const struct chart_curve *own, struct text *out) {
-    bool is_joined = is_line(own);
+    bool is_joined = is_line(chart, own);
     bool has_previous = false;
     struct chart_point previous = {.y = (double)NAN};
     for (size_t i = 0; i < own->points.count; i++) {
         const struct chart_point *point = &own->points.items[i];
+        if (!chart_is_in_panel(chart, point->row)) {
+            continue;
+        }
         bool is_visible = point->y >= chart->y.from && point->y <= chart->y.to;
         if (is_visible) {
             struct chart_point place = {.x = chart_x(chart, point->x), .y = chart_y(chart, point->y)};

@@ -34,3 +34,12 @@ bool drawing_needs_wide_chart(const struct figure *figure) { return figure->note
 const char *drawing_x_column(const struct figure *figure) {
     return figure->source == FIGURE_HISTOGRAMS ? "below_ms" : figure->x;
 }
+
+size_t drawing_axes_end(const struct figure *figure, const struct cells *data) {
+    return cells_column(data, figure->source == FIGURE_SUMMARY ? "replications" : "replication");
+}
+
+bool drawing_is_narrow(const struct canvas *canvas) {
+    const double row_width_min = 39.4; /* in fonts. A slide has 46, and the column of a paper 30 */
+    return canvas->width < row_width_min * canvas->font || canvas->width <= canvas->height;
+}

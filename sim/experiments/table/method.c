@@ -38,7 +38,9 @@ void method_add_count_warning(const struct cells *summary, const char *columns, 
         const char *dot = strrchr(name, '.'); /* the metric may follow the name of a type */
         const struct metric *metric = metric_find(dot != NULL ? dot + 1 : name);
         if (metric != NULL && metric_is_count(metric) && method_has_unequal_lengths(summary)) {
-            text_add(out, "The runs have different lengths, so their counts do not compare. Run with --duration.\n");
+            text_add(
+                out,
+                "The runs have different lengths, so their counts do not compare. Give all runs the same duration.\n");
             return;
         }
     }

@@ -26,7 +26,7 @@ bool canvas_parse(const char *size, struct canvas *canvas, struct text *error);
 
 /* ---- canvas_text.c ---- */
 
-/* Estimates the width of a line. The viewer chooses the font, so the estimate assumes a wide one. */
+/* Estimates the width of the widest line. The viewer chooses the font, so the estimate assumes a wide one. */
 double canvas_text_width(const char *text, double font);
 /* Adds `words` with line breaks that keep them within `width`, and returns the number of lines. If the text runs from
  * right to left, each line gets Unicode's controls for that direction. */

@@ -1,4 +1,5 @@
 /* canvas_text.c - measures and wraps the text of a picture. The drawing program or the SVG viewer shapes the letters. */
+#include <math.h>
 #include <string.h>
 
 #include "sim/core/base/text/encoding.h"
@@ -52,12 +53,18 @@ static double character_width(const struct character *character) {
 }
 
 double canvas_text_width(const char *text, double font) {
-    double width = 0;
+    double widest = 0, width = 0;
     while (*text != '\0') {
+        if (*text == '\n') {
+            width = 0;
+            text++;
+            continue;
+        }
         struct character character = character_read(&text);
         width += character_width(&character);
+        widest = fmax(widest, width);
     }
-    return width * font;
+    return widest * font;
 }
 
 /* The blocks from Devanagari to Malayalam have their vowel signs and their virama, which joins consonants, at the same

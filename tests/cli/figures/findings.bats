@@ -156,3 +156,12 @@ names = mine:|and a name
 names = mien: Mine|`mien` is neither a value of an axis nor a metric
 CASES
 }
+
+@test "a config with its own sweep gets no warning about the sentences of the teaching defaults" {
+    printf '%s\n' 'defaults = teaching' '[experiment]' 'duration = 1s' 'replications = 1' '[workload]' 'name = bank' \
+        '[sweep]' 'algorithm = 2pl occ' 'clients = 1 4' >own.ini
+    run -0 "$ccsim" run own.ini -o out
+    [[ "$output" != *'drawn without it'* ]]
+    run -0 "$ccsim" plot out --set 'caption={throughput_tps(2pl, clients=9)} a second'
+    [[ "$output" == *'drawn without it'* ]]
+}

@@ -69,3 +69,37 @@ simulate() { "$ccsim" run --workload hot_row -a 2pl,occ -c 1,4,16 --warmup 0 -T 
     run -2 "$ccsim" plot out --y nonsense
     [[ $output == *'--y nonsense'* && $output != *figure.* ]]
 }
+
+@test "a third setting gets panels, by itself and with --panel" {
+    simulate -o out --cpus 1,2,4
+    run -0 --separate-stderr "$ccsim" plot out
+    [ -z "$stderr" ]
+    [ "$(grep -c '^plot ' out/throughput.gp)" -eq 3 ]
+    grep -q '>4 CPUs<' out/throughput.svg
+    grep -q '2pl, 4 CPUs' out/overview.svg
+
+    [ "$("$ccsim" plot out --panel none)" = out/throughput.svg ]
+    [ "$(grep -c '^plot ' out/throughput.gp)" -eq 1 ]
+    run -0 --separate-stderr "$ccsim" plot out --panel algorithm --kind bars --set hide=occ --format svg,png,pdf
+    [ -z "$stderr" ]
+    [ "$(grep -c '^plot ' out/throughput.gp)" -eq 2 ]
+    run -2 "$ccsim" plot out --panel cpu_count
+    [[ "$output" == *'not an axis'* ]]
+}
+
+@test "the panels of a config and its note give way to later flags" {
+    printf '%s\n' '[workload]' 'name = bank' '[sweep]' 'system.cpus = 1 2' '[figure main]' 'x = clients' 'y = throughput' >base.ini
+    { cat base.ini && echo 'panel = cpus'; } >panels.ini
+    { cat base.ini && echo 'limits = yes'; } >limits.ini
+    for config in panels limits; do
+        "$ccsim" run $config.ini -a 2pl,occ -c 1,4 --warmup 0 -T 1 --runs 1 -q -o $config
+    done
+    [ "$(grep -c '^plot ' panels/main.gp)" -eq 2 ]
+    [ "$("$ccsim" plot panels --kind map)" = panels/winner.svg ]
+    "$ccsim" plot limits --panel cpus
+    [ "$(grep -c '^plot ' limits/main.gp)" -eq 2 ]
+
+    echo 'limits = yes' >>panels.ini
+    run -2 "$ccsim" run panels.ini --dry-run
+    [[ "$output" == *'panels.ini:8'*'no room'* ]]
+}

@@ -29,7 +29,7 @@ run_flags=('--series 500ms' '--histograms yes' '--table md' '--table latex' '--m
 sql_flags=('' '' '--against new.sql' "--against new.sql --require same --require 'loss < 5%'"
     "--against new.sql --against newer.sql --require 'order.p95 loss < 50%'")
 afterwards=('report out' 'report out --json' 'report out --table csv' 'plot out --y p99' 'plot out --y p50,p99'
-    'plot out --x throughput --y p99' 'plot out --kind bars' 'plot out --logy' 'plot out --y abort_rate --logy'
+    'plot out --x throughput --y p99' 'plot out --kind bars' 'plot out --panel algorithm' 'plot out --logy' 'plot out --y abort_rate --logy'
     'plot out --y wait -o out/mine.svg' 'plot out --kind shares' 'plot out --kind map' 'plot out -x throughput -y p50 --logx'
     'plot out --overlay points.csv --logy' 'report out --table text --metrics p95')
 

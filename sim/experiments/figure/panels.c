@@ -1,0 +1,129 @@
+#include "sim/experiments/figure/panels.h"
+
+#include <string.h>
+
+#include "sim/experiments/config/figure_x.h"
+
+enum { DEFAULT_PANELS_MAX = 4 };
+
+struct panels panels_find(const struct figure *figure, const struct cells *data) {
+    struct panels panels = {0};
+    size_t key = figure_has_panels(figure) ? cells_column(data, figure->panel) : data->width;
+    if (cells_vary(data, key)) {
+        for (size_t column = 0; column < drawing_axes_end(figure, data); column++) {
+            if (cells_vary(data, column) && cells_follow(data, column, key)) {
+                vector_push(&panels.keys, column);
+            }
+        }
+    }
+
+    panels.places = cells_number_values(data, panels.keys.items, panels.keys.count);
+    for (size_t row = 1; row < data->rows; row++) {
+        bool is_new_panel = panels.places[row] == panels.rows.count;
+        if (is_new_panel) {
+            vector_push(&panels.rows, row);
+        }
+    }
+    return panels;
+}
+
+void panels_free(struct panels *panels) {
+    vector_free(&panels->keys);
+    vector_free(&panels->rows);
+    mem_free(panels->places);
+}
+
+size_t panels_count(const struct figure *figure, const struct cells *data) {
+    struct panels panels = panels_find(figure, data);
+    size_t count = panels.rows.count;
+    panels_free(&panels);
+    return count;
+}
+
+bool panels_have_key(const struct panels *panels, size_t column) {
+    for (size_t i = 0; i < panels->keys.count; i++) {
+        if (panels->keys.items[i] == column) {
+            return true;
+        }
+    }
+    return false;
+}
+
+size_t panels_curve_axis(const struct figure *figure, const struct cells *summary) {
+    size_t x = cells_column(summary, figure->x);
+    if (x < cells_keys(summary)) {
+        return x;
+    }
+
+    struct panels panels = panels_find(figure, summary);
+    size_t axis = cells_keys(summary) - 1;
+    while (axis > 0 && panels_have_key(&panels, axis)) {
+        axis--;
+    }
+    panels_free(&panels);
+    return axis;
+}
+
+static bool may_take_default(const struct figure *figure, const struct cells *summary) {
+    bool is_single_metric = figure->is_standard && !figure_is_overview(figure) && strchr(figure->y, ' ') == NULL;
+    bool has_curves_or_bars = figure->kind == FIGURE_CURVES || figure->kind == FIGURE_BARS;
+    if (!is_single_metric || !has_curves_or_bars || figure->source != FIGURE_SUMMARY || summary->rows == 0) {
+        return false;
+    }
+
+    bool is_by_algorithm = figure->group == NULL || strcmp(figure->group, "algorithm") == 0;
+    size_t x = cells_column(summary, figure->x);
+    bool x_is_setting = x != DRAWING_ALGORITHM_COLUMN && x < cells_keys(summary);
+    return is_by_algorithm && x_is_setting && cells_vary(summary, x) && cells_vary(summary, DRAWING_ALGORITHM_COLUMN) &&
+           !drawing_needs_wide_chart(figure);
+}
+
+char *panels_default_key(const struct figure *figure, const struct cells *summary) {
+    if (figure->panel != NULL || !may_take_default(figure, summary)) {
+        return NULL;
+    }
+
+    size_t x = cells_column(summary, figure->x);
+    size_t key = DRAWING_ALGORITHM_COLUMN; /* until a further setting is found */
+    for (size_t column = 0; column < cells_keys(summary); column++) {
+        if (cells_follow(summary, column, x) || cells_follow(summary, column, DRAWING_ALGORITHM_COLUMN) ||
+            cells_follow(summary, column, key)) {
+            continue;
+        }
+        bool is_third_setting = key != DRAWING_ALGORITHM_COLUMN && !cells_follow(summary, key, column);
+        if (is_third_setting) {
+            return NULL;
+        }
+        key = column;
+    }
+
+    if (key == DRAWING_ALGORITHM_COLUMN || figure_x_of_column(summary, key).values > DEFAULT_PANELS_MAX) {
+        return NULL;
+    }
+    return summary->cells[key];
+}
+
+bool panels_check(const struct figure *figure, const struct cells *data, struct text *error) {
+    struct panels panels = panels_find(figure, data);
+    bool takes_x = panels_have_key(&panels, cells_column(data, figure->x));
+    size_t count = panels.rows.count;
+    panels_free(&panels);
+
+    if (takes_x) {
+        text_add(error, "[figure %s]: each panel of `%s` would have only one value of x. Choose another x or panel",
+                 figure->name, figure->panel);
+        return false;
+    }
+    if (count > PANELS_MAX) {
+        text_add(error,
+                 "[figure %s]: `%s` has %zu values, and a figure holds at most %d panels. Choose some with --only",
+                 figure->name, figure->panel, count, PANELS_MAX);
+        return false;
+    }
+    return true;
+}
+
+bool panels_need_two_rows(size_t count, const struct canvas *canvas) {
+    size_t row_max = drawing_is_narrow(canvas) ? 3 : 4;
+    return count > row_max;
+}
