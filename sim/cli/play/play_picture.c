@@ -7,8 +7,8 @@
 #include <string.h>
 
 #include "sim/cli/on_flags.h"
-#include "sim/cli/play/diagram.h"
 #include "sim/cli/style_flags.h"
+#include "sim/diagrams/diagram.h"
 #include "sim/schedules/player/player.h"
 #include "sim/system/outfile.h"
 

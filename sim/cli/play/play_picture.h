@@ -1,4 +1,4 @@
-/* play_picture.h - the picture of `ccsim play`: its flags and its files. diagram.h has its content. */
+/* play_picture.h - the picture of `ccsim play`: its flags and its files. sim/diagrams has its content. */
 #ifndef CCSIM_CLI_PLAY_PLAY_PICTURE_H
 #define CCSIM_CLI_PLAY_PLAY_PICTURE_H
 

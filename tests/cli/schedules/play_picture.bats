@@ -1,5 +1,5 @@
 #!/usr/bin/env bats
-# The files and flags of a play's picture. tests/schedules/test_diagram.c tests its content.
+# The files and flags of a play's picture. tests/diagrams/test_diagram.c tests its content.
 bats_require_minimum_version 1.5.0
 load ../common
 

@@ -5,7 +5,7 @@
  * a step did, so they are true even if the result is correct. */
 #include <string.h>
 
-#include "sim/cli/play/diagram.h"
+#include "sim/diagrams/diagram.h"
 #include "sim/schedules/judge/findings.h"
 #include "sim/schedules/player/player.h"
 

@@ -1,7 +1,7 @@
 /* diagram_schedule.c - turns the play of a schedule in the short notation into a panel of a diagram. */
 #include <inttypes.h>
 
-#include "sim/cli/play/diagram.h"
+#include "sim/diagrams/diagram.h"
 #include "sim/schedules/show/play.h"
 
 /* The lanes stand in the order of the transactions' numbers. */

@@ -3,8 +3,8 @@
 
 #include <string.h>
 
-#include "sim/cli/play/diagram.h"
 #include "sim/core/cc/cc.h"
+#include "sim/diagrams/diagram.h"
 #include "sim/schedules/player/player.h"
 #include "sim/sql/play/sql_play.h"
 

@@ -6,7 +6,7 @@
 #include <math.h>
 #include <string.h>
 
-#include "sim/cli/play/diagram.h"
+#include "sim/diagrams/diagram.h"
 #include "sim/experiments/figure/drawing.h"
 
 #define RED "#B00020"

@@ -1,7 +1,7 @@
 /* diagram_sql.c - turns the play of SQL sessions into a panel of a diagram. */
 #include <string.h>
 
-#include "sim/cli/play/diagram.h"
+#include "sim/diagrams/diagram.h"
 #include "sim/sql/data/sql_value.h"
 #include "sim/sql/show/sql_words.h"
 

@@ -1,5 +1,5 @@
 /* diagram.c - collects the lines of a diagram, and judges them: the fate of each lane, and the worst event. */
-#include "sim/cli/play/diagram.h"
+#include "sim/diagrams/diagram.h"
 
 #include <ctype.h>
 #include <string.h>

@@ -4,8 +4,8 @@
  * diagram_script.c knows only these lines. Each algorithm has a panel, and a step has the same height in all panels.
  *
  * The timeline of a trace (timeline.h) cannot serve here, because a play has no times, and its steps need their text. */
-#ifndef CCSIM_CLI_PLAY_DIAGRAM_H
-#define CCSIM_CLI_PLAY_DIAGRAM_H
+#ifndef CCSIM_DIAGRAMS_DIAGRAM_H
+#define CCSIM_DIAGRAMS_DIAGRAM_H
 
 #include "sim/core/base/memory.h"
 #include "sim/core/store/reason.h"
