@@ -142,11 +142,8 @@ static bool open_library(const struct job *job, struct compiled *compiled, struc
 }
 
 static bool load_in_new_folder(struct job *job, struct compiled *compiled, struct text *error) {
-    const char *parent = variable_or("TMPDIR", "/tmp");
     SCOPED_TEXT(folder);
-    text_add(&folder, "%s/ccsim-XXXXXX", parent);
-    if (mkdtemp(folder.bytes) == NULL) {
-        text_add(error, "cannot create a folder in %s: %s. Set TMPDIR to another folder", parent, strerror(errno));
+    if (!outfile_make_temporary_folder(&folder, error)) {
         return false;
     }
 

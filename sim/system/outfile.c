@@ -308,6 +308,20 @@ bool outfile_make_folder(const char *folder, bool *created) {
     return is_folder;
 }
 
+bool outfile_make_temporary_folder(struct text *folder, struct text *error) {
+    const char *parent = getenv("TMPDIR");
+    if (parent == NULL || parent[0] == '\0') {
+        parent = "/tmp";
+    }
+
+    text_add(folder, "%s/ccsim-XXXXXX", parent);
+    if (mkdtemp(folder->bytes) == NULL) {
+        text_add(error, "cannot create a folder in %s: %s. Set TMPDIR to another folder", parent, strerror(errno));
+        return false;
+    }
+    return true;
+}
+
 /* Creates the next free folder set-aside/N. mkdir fails if the folder exists, so two processes never get the same N. */
 static bool make_place(const char *folder, int length, struct text *place) {
     text_add(place, "%.*s/set-aside", length, folder);

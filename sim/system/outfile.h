@@ -58,6 +58,10 @@ uint64_t outfile_digest_bytes(uint64_t digest, const char *bytes, size_t count);
 /* Creates the folder and its parents. Sets *created if the folder is new. On failure, returns false and sets errno. */
 bool outfile_make_folder(const char *folder, bool *created);
 
+/* Creates a private folder in TMPDIR or /tmp, and writes its path into the empty `folder`. The caller deletes it. On
+ * failure, returns false and adds a message to `error`. */
+bool outfile_make_temporary_folder(struct text *folder, struct text *error);
+
 /* Moves the file FOLDER/NAME into the folder that `place` names. If `place` is an empty text, creates
  * FOLDER/set-aside/N first and stores that path in `place`. On failure, returns false and sets errno. */
 bool outfile_set_aside(const char *path, struct text *place);

@@ -5,6 +5,7 @@
 #include <errno.h>
 #include <inttypes.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "sim/cli/on_flags.h"
 #include "sim/cli/style_flags.h"
@@ -87,9 +88,45 @@ static void add_script_name(const char *stem, const struct canvas *canvas, const
     text_add(out, "-%016" PRIx64, digest);
 }
 
-/* Writes the script of the picture STEM.FORMAT, and fills the empty `name`. Returns false after a message. */
+struct picture_script {
+    struct text folder, name; /* the file is FOLDER/NAME.gp */
+    bool is_temporary;
+};
+
+/* The script stays in PLAY_PICTURE_FOLDER, where the user can edit it. But a picture that -o puts elsewhere does not
+ * depend on that folder. Returns false after a message. */
+static bool make_script_folder(const struct play_request *request, struct picture_script *script) {
+    bool is_new;
+    if (outfile_make_folder(PLAY_PICTURE_FOLDER, &is_new) && access(PLAY_PICTURE_FOLDER, W_OK) == 0) {
+        text_add(&script->folder, PLAY_PICTURE_FOLDER);
+        return true;
+    }
+    if (request->output == NULL) {
+        fprintf(stderr, "ccsim: " PLAY_PICTURE_FOLDER ": %s. With -o, the picture can go to another folder\n",
+                strerror(errno));
+        return false;
+    }
+
+    SCOPED_TEXT(error);
+    script->is_temporary = outfile_make_temporary_folder(&script->folder, &error);
+    if (!script->is_temporary) {
+        fprintf(stderr, "ccsim: %s\n", text_string(&error));
+    }
+    return script->is_temporary;
+}
+
+static void close_script(struct picture_script *script) {
+    if (script->is_temporary) {
+        unlink(cli_keep("%s/%s.gp", text_string(&script->folder), text_string(&script->name)));
+        rmdir(text_string(&script->folder));
+    }
+    text_free(&script->folder);
+    text_free(&script->name);
+}
+
+/* Writes the script of the picture STEM.FORMAT. Returns false after a message. Call close_script in either case. */
 static bool write_script(const struct play_request *request, const struct diagram *diagram, const char *stem,
-                         struct text *name) {
+                         struct picture_script *script) {
     SCOPED_TEXT(finding);
     diagram_add_finding(diagram, &finding);
     const char *title = request->title != NULL ? request->title : text_string(&finding);
@@ -104,17 +141,16 @@ static bool write_script(const struct play_request *request, const struct diagra
         return false;
     }
 
-    bool is_new;
-    if (!outfile_make_folder(PLAY_PICTURE_FOLDER, &is_new)) {
-        fprintf(stderr, "ccsim: " PLAY_PICTURE_FOLDER ": %s\n", strerror(errno));
+    if (!make_script_folder(request, script)) {
         return false;
     }
 
-    add_script_name(stem, &canvas, &body, name);
-    SCOPED_TEXT(script);
-    picture_head(&canvas, text_string(name), /*source=*/NULL, &script);
-    text_add(&script, "%s", text_string(&body));
-    return picture_write_script(PLAY_PICTURE_FOLDER, cli_keep("%s.gp", text_string(name)), &script);
+    add_script_name(stem, &canvas, &body, &script->name);
+    const char *name = text_string(&script->name);
+    SCOPED_TEXT(content);
+    picture_head(&canvas, name, /*source=*/NULL, &content);
+    text_add(&content, "%s", text_string(&body));
+    return picture_write_script(text_string(&script->folder), cli_keep("%s.gp", name), &content);
 }
 
 /* ---- The files ---- */
@@ -128,7 +164,7 @@ static const char *stem_of(const struct play_request *request, size_t number) {
     return number == 0 ? stem : cli_keep("%s_%zu", stem, number + 1);
 }
 
-static bool draw_file(const struct play_request *request, const char *script_name, const char *stem,
+static bool draw_file(const struct play_request *request, const struct picture_script *script, const char *stem,
                       const char *format) {
     const char *ending = request->output != NULL ? strrchr(request->output, '.') + 1 : format; /* it may be PNG */
     const char *path = cli_keep("%s.%s", stem, ending);
@@ -137,8 +173,8 @@ static bool draw_file(const struct play_request *request, const char *script_nam
         return false;
     }
     return picture_draw(&(struct picture_job){.program = PICTURE_GNUPLOT,
-                                              .folder = PLAY_PICTURE_FOLDER,
-                                              .name = script_name,
+                                              .folder = text_string(&script->folder),
+                                              .name = text_string(&script->name),
                                               .format = format,
                                               .output = path,
                                               .again = "repeat the command",
@@ -150,15 +186,16 @@ static bool draw_and_free(const struct play_request *request, struct diagram *di
     fflush(stdout); /* messages follow the steps */
     add_settings(request, &diagram->premises);
     const char *stem = stem_of(request, number);
-    SCOPED_TEXT(script_name);
-    bool is_drawn = write_script(request, diagram, stem, &script_name);
+    struct picture_script script = {0};
+    bool is_drawn = write_script(request, diagram, stem, &script);
     diagram_free(diagram);
 
     for (unsigned i = 0; is_drawn && i < PICTURE_FORMATS; i++) {
         if ((request->style.formats & 1U << i) != 0) {
-            is_drawn = draw_file(request, text_string(&script_name), stem, picture_formats[i]);
+            is_drawn = draw_file(request, &script, stem, picture_formats[i]);
         }
     }
+    close_script(&script);
     return is_drawn;
 }
 

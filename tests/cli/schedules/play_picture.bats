@@ -44,6 +44,19 @@ words() { sed 's/<[^>]*>/ /g' "$1" | tr -s ' \t\n' ' '; }
     [ "$(cat mine.svg both_2.svg results/play/schedule.svg)" = $'mine\nmine\nmine' ]
 }
 
+@test "-o needs no folder for the script, and leaves no temporary file" {
+    mkdir temporary
+    touch results # a file in the folder's place stops root too
+    TMPDIR=$PWD/temporary "$ccsim" play 'w1(apple) c1' -a 2pl,si -o fruit.svg
+    TMPDIR=$PWD/temporary "$ccsim" play doctors.sql -o doctors.png
+    grep -q apple fruit.svg
+    [ -s doctors.png ]
+    [ -z "$(ls -A temporary)" ]
+
+    run -3 "$ccsim" play 'w1(apple) c1' --format svg
+    [[ $output == *'results/play: '*'With -o'* ]]
+}
+
 @test "special characters stay text" {
     # shellcheck disable=SC2016
     literal='`touch ran` @a_b^c {"d"} <&> Ωж'
