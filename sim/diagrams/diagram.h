@@ -89,8 +89,6 @@ void diagram_add_cause(struct diagram_line *line, const struct text *cause);
 /* Adds the line "Serializable? Yes." It changes the first letter of `answer`. */
 void diagram_add_verdict(struct diagram_panel *panel, struct text *answer);
 void diagram_capitalize(struct text *words);
-/* diagram_anomaly.c: names and explains the anomaly of a schedule, or else its dirty access. */
-void diagram_name_anomaly(struct diagram_panel *panel, const struct play *play);
 
 /* ---- Judging a panel ---- */
 

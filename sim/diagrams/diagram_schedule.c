@@ -2,6 +2,7 @@
 #include <inttypes.h>
 
 #include "sim/diagrams/diagram.h"
+#include "sim/schedules/judge/findings.h"
 #include "sim/schedules/show/play.h"
 
 /* The lanes stand in the order of the transactions' numbers. */
@@ -68,11 +69,33 @@ static void add_deadlock(const struct diagram *diagram, struct diagram_panel *pa
     }
 }
 
+/* P0 and P1 state what a step did, so they are true even if the result is correct. The text lists P0 first. */
+static void add_dirty_access(struct diagram_panel *panel, const struct verdict *verdict, struct text *witness) {
+    enum anomaly_name name = verdict->anomalies[ANOMALY_P0].found ? ANOMALY_P0 : ANOMALY_P1;
+    if (!verdict->anomalies[name].found) {
+        return;
+    }
+    text_add(&panel->dirty_access, "a ");
+    anomaly_add_title(name, &panel->dirty_access);
+    anomaly_add_name(name, witness);
+    text_add(witness, ": %s", text_string(&verdict->anomalies[name].witness));
+}
+
+static void add_anomaly(struct diagram_panel *panel, const struct verdict *verdict) {
+    SCOPED_TEXT(witness);
+    findings_add_first_anomaly(verdict, &panel->anomaly, &witness);
+    if (panel->anomaly.length == 0) {
+        add_dirty_access(panel, verdict, &witness);
+    }
+    diagram_capitalize(&witness);
+    diagram_add_sentence("", &witness, &panel->witness);
+}
+
 static void add_outcome(const struct play *play, struct diagram_panel *panel) {
     SCOPED_TEXT(answer);
     play_add_serial(play, &answer);
     diagram_add_verdict(panel, &answer);
-    diagram_name_anomaly(panel, play);
+    add_anomaly(panel, &play->verdict);
 
     SCOPED_TEXT(rows);
     play_add_final(play, &rows);

@@ -161,7 +161,10 @@ static void add_outcome(const struct sql_play *play, struct diagram_panel *panel
     sql_words_add_unfinished(play, &unfinished);
     diagram_add_sentence("Only commits are judged: ", &unfinished, &panel->verdict);
     if (play->judged && !play->serializable) {
-        text_add(&panel->anomaly, "%s", sql_anomaly_name(play) != NULL ? sql_anomaly_name(play) : "an anomaly");
+        sql_anomaly_add_name(play, &panel->anomaly);
+        if (panel->anomaly.length == 0) {
+            text_add(&panel->anomaly, "an anomaly");
+        }
     }
 
     for (size_t i = 0; i < play->script->invariants.count; i++) {

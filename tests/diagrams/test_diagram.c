@@ -97,7 +97,10 @@ static void the_title_names_the_worst_event(void **state) {
          "init x=10 y=5\npred P: v>=10\nq1(P) i2(z,15) c2 q1(P) c1",
          "Phantom under lock-rr, postgres; a wait under 2pl",
          "Phantom (G-single): T1 scanned"},
-        {{"lock-rc", "si"}, "r1(x) w2(x) c2 w1(y) r1(x) c1", "Fuzzy read under lock-rc; no wait under si", "Fuzzy"},
+        {{"lock-rc", "si"},
+         "r1(x) w2(x) c2 w1(y) r1(x) c1",
+         "Non-repeatable read under lock-rc; no wait under si",
+         "Non-repeatable read (G-single)"},
         {{"lock-rc"}, "r1(x) w2(x) c2 c1", "No wait under lock-rc", ""},
         {{"lock-rc"}, "r1(x) w2(x) w1(x) c2 c1", "Lost update under lock-rc", "Lost update"},
         {{"lock-rc"},
@@ -106,6 +109,7 @@ static void the_title_names_the_worst_event(void **state) {
          "Cycle"},
         {{"lock-ru", "2pl"}, "w1(x) r2(x) c1 c2", "A dirty read under lock-ru; a wait under 2pl", "Dirty read (P1)"},
         {{"none"}, "w1(x) w2(x) c1 c2", "A dirty write under none", "Dirty write (P0)"},
+        {{"none"}, "w1(x) r2(x) w2(x) c1 c2", "A dirty write under none", "Dirty write (P0)"},
         {{"mysql"}, WRITE_SQL DUPLICATE_SQL, "An error under mysql", "id = 1"},
         {{"mysql"}, WRITE_SQL DUPLICATE_SQL "A: COMMIT;\n" DUPLICATE_SQL, "An abort under mysql", "id = 1"},
         {{"mysql"}, DUPLICATE_SQL DEADLOCK_SQL, "A deadlock under mysql", "deadlock"},
@@ -121,6 +125,66 @@ static void the_title_names_the_worst_event(void **state) {
         assert_contains(diagram_explanation(&diagram.panels.items[0]), cases[i].explanation);
         diagram_free(&diagram);
     }
+}
+
+#define READ_X "A: SELECT v FROM t WHERE id = 1;\n"
+#define READ_Y "A: SELECT v FROM t WHERE id = 2;\n"
+#define SCAN   "A: SELECT * FROM t WHERE v < 5;\n"
+#define START  "init x=0 y=0\npred P: v<5\n"
+
+static void assert_name(const char *algorithm, const char *steps, const char *name) {
+    struct diagram diagram = {0};
+    add_steps(&diagram, algorithm, steps);
+    const struct diagram_panel *panel = &diagram.panels.items[0];
+    assert_string_equal(text_string(&panel->anomaly), name);
+
+    /* These are the words of the play's text: its verdict for SQL, and its first finding for a schedule. */
+    const struct text *words = strchr(steps, ';') != NULL ? &panel->verdict : &panel->witness;
+    assert_contains(text_string(words), name + 1);
+    diagram_free(&diagram);
+}
+
+static void a_play_has_one_name_in_both_notations(void **state) {
+    (void)state;
+    static const struct {
+        const char *name, *schedule, *sql;
+    } cases[] = {
+        {"non-repeatable read", "r1(x) w2(x,1) c2 r1(x) c1", READ_X "B: UPDATE t SET v = 1 WHERE id = 1;\n" READ_X},
+        {"non-repeatable read", "r1(x) w2(x,1) c2 q1(P) c1", READ_X "B: UPDATE t SET v = 1 WHERE id = 1;\n" SCAN},
+        {"phantom", "q1(P) i2(z,1) c2 q1(P) c1", SCAN "B: INSERT INTO t VALUES (3, 1);\n" SCAN},
+        {"phantom", "q1(P) d2(x) c2 q1(P) c1", SCAN "B: DELETE FROM t WHERE id = 1;\n" SCAN},
+        {"phantom", "q1(P) w2(x,9) c2 q1(P) c1", SCAN "B: UPDATE t SET v = 9 WHERE id = 1;\n" SCAN},
+        {"phantom", "q1(P) q2(P) i2(z,1) c2 i1(u,1) c1",
+         SCAN "B: BEGIN;\nB: SELECT * FROM t WHERE v < 5;\nB: INSERT INTO t VALUES (3, 1);\nB: COMMIT;\n"
+              "A: INSERT INTO t VALUES (4, 1);\n"},
+        {"non-repeatable read", "q1(P) w2(x,1) w2(y,1) c2 q1(P) c1", SCAN "B: UPDATE t SET v = 1;\n" SCAN},
+        {"read skew", "r1(x) w2(x,1) w2(y,1) c2 r1(y) c1", READ_X "B: UPDATE t SET v = 1;\n" READ_Y},
+        {"lost update", "r1(x) w2(x,1) c2 w1(x,2) c1",
+         READ_X "B: UPDATE t SET v = 1 WHERE id = 1;\nA: UPDATE t SET v = 2 WHERE id = 1;\n"},
+        {"update after a stale read", "r1(x) w2(x,1) c2 w1(x,+=2) c1",
+         READ_X "B: UPDATE t SET v = 1 WHERE id = 1;\nA: UPDATE t SET v = v + 2 WHERE id = 1;\n"},
+        {"write skew", "r1(x) r2(y) w2(x,1) c2 w1(y,1) c1",
+         READ_X "B: BEGIN;\nB: SELECT v FROM t WHERE id = 2;\nB: UPDATE t SET v = 1 WHERE id = 1;\nB: COMMIT;\n"
+                "A: UPDATE t SET v = 1 WHERE id = 2;\n"},
+    };
+    static const char *const algorithms[] = {"postgres-rc", "innodb-rc"};
+    for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
+        SCOPED_TEXT(schedule);
+        SCOPED_TEXT(sql);
+        text_add(&schedule, START "%s", cases[i].schedule);
+        text_add(&sql, "A: BEGIN;\n%sA: COMMIT;\n", cases[i].sql);
+        assert_name("lock-rc", schedule.bytes, cases[i].name);
+        for (size_t k = 0; k < sizeof algorithms / sizeof algorithms[0]; k++) {
+            assert_name(algorithms[k], schedule.bytes, cases[i].name);
+            assert_name(algorithms[k], sql.bytes, cases[i].name);
+        }
+    }
+}
+
+static void a_row_and_its_index_entry_are_no_read_skew(void **state) {
+    (void)state;
+    assert_name("postgres-rc", "A: BEGIN;\n" SCAN "B: DELETE FROM t WHERE id = 1;\n" READ_X "A: COMMIT;\n",
+                "cycle with a single overwritten read");
 }
 
 static void a_correct_result_is_no_anomaly(void **state) {
@@ -244,6 +308,8 @@ static void a_long_literal_is_no_reason_to_refuse(void **state) {
 TEST_GROUP(diagram, cmocka_unit_test(a_lane_shows_the_fate_of_its_transaction),
            cmocka_unit_test(the_title_names_the_worst_event), cmocka_unit_test(only_the_waits_of_a_deadlock_are_red),
            cmocka_unit_test(a_play_is_refused_if_it_cannot_be_read), cmocka_unit_test(a_correct_result_is_no_anomaly),
-           cmocka_unit_test(every_reason_has_words), cmocka_unit_test(a_picture_has_its_premises_rows_and_sentences),
+           cmocka_unit_test(a_play_has_one_name_in_both_notations),
+           cmocka_unit_test(a_row_and_its_index_entry_are_no_read_skew), cmocka_unit_test(every_reason_has_words),
+           cmocka_unit_test(a_picture_has_its_premises_rows_and_sentences),
            cmocka_unit_test(returned_rows_are_no_reason_to_refuse),
            cmocka_unit_test(a_long_literal_is_no_reason_to_refuse))

@@ -219,6 +219,7 @@ const struct certifier_counts *certifier_counts(const struct certifier *certifie
 /* Describes, in several lines, the first commit that broke the promise, or else the first anomaly. Returns "" if
  * there was no anomaly. */
 const char *certifier_witness(const struct certifier *certifier);
+struct flaw_split certifier_witness_split(const struct certifier *certifier);
 /* certifier_kept counts the attempts in memory, including running ones. certifier_dropped counts the commits that
  * were discarded to limit memory, although a long cycle might pass through them. */
 size_t certifier_kept(const struct certifier *certifier);

@@ -252,3 +252,12 @@ enum flaw cycle_nickname(const struct cycle *cycle) {
     }
     return FLAW_COUNT;
 }
+
+struct flaw_split cycle_split(const struct cycle *cycle) {
+    if (cycle->edges.count != 2 || count_edges(cycle, EDGE_RW) != 1 || count_edges(cycle, EDGE_WR) != 1) {
+        return (struct flaw_split){0};
+    }
+    const struct edge *edges = cycle->edges.items;
+    return (struct flaw_split){
+        .found = true, .is_on_one_row = is_on_one_row(cycle), .tables = {edges[0].table, edges[1].table}};
+}

@@ -39,4 +39,6 @@ enum flaw cycle_flaw(const struct cycle *cycle);
 /* Returns the cycle's common name (lost update, write skew, phantom), or FLAW_COUNT if it has none. */
 enum flaw cycle_nickname(const struct cycle *cycle);
 
+struct flaw_split cycle_split(const struct cycle *cycle);
+
 #endif

@@ -3,6 +3,8 @@
 #ifndef CCSIM_CORE_CERTIFIER_FLAW_H
 #define CCSIM_CORE_CERTIFIER_FLAW_H
 
+#include <stdbool.h>
+
 enum flaw {
     FLAW_G0, /* Adya's classes. A commit that closes cycles counts only in the simplest class. */
     FLAW_G1A,
@@ -15,6 +17,12 @@ enum flaw {
     FLAW_WRITE_SKEW,
     FLAW_PHANTOM,
     FLAW_COUNT
+};
+
+/* A cycle of one rw edge and one wr edge: a transaction has read from before and from after another one. */
+struct flaw_split {
+    bool found, is_on_one_row;
+    int tables[2]; /* the tables of the two edges */
 };
 
 struct flaw_text {

@@ -17,6 +17,7 @@ static bool try_start_witness(struct witness *witness, bool breaks) {
         return false;
     }
     witness->breaks = breaks;
+    witness->split = (struct flaw_split){0};
     text_clear(&witness->text);
     return true;
 }
@@ -70,6 +71,7 @@ void witness_cycle(struct certifier *certifier, const struct node *closer, enum 
 
     struct text *text = &certifier->witness.text;
     const struct cycle *cycle = &certifier->cycle;
+    certifier->witness.split = cycle_split(cycle);
     enum flaw nickname = certifier_nickname(certifier);
     bool has_nickname = nickname != FLAW_COUNT;
     if (has_nickname) {

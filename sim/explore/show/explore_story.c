@@ -478,10 +478,11 @@ static void find_reason(struct explore_story_replay *replay, const struct explor
     if (lacks_reason && fault != NULL) {
         sql_why_add_event(play, fault, &words);
     } else if (lacks_reason && finding->kind == EXPLORE_UNSERIAL) {
-        const char *name = sql_anomaly_name(play);
+        SCOPED_TEXT(name);
+        sql_anomaly_add_name(play, &name);
         text_add(&words, "each session would have to come before another one to get these results");
-        if (name != NULL) {
-            text_add(&words, " (%s)", name);
+        if (name.length > 0) {
+            text_add(&words, " (%s)", name.bytes);
         }
     }
     add_sentence(&words, " ", &story->why);

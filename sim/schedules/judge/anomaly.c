@@ -20,7 +20,7 @@ const struct anomaly_text anomaly_texts[ANOMALY_COUNT] = {
          "versions of each row, the reader gets an older, committed version instead.",
          "w1(x) r2(x) a1 c2"},
     [ANOMALY_P2] =
-        {"P2", "fuzzy read, broad sense",
+        {"P2", "non-repeatable read, broad sense",
          "A transaction writes a row that another unfinished transaction has read. If the reader reads the row "
          "again, it gets a different value. Read locks that are held to the end (REPEATABLE READ by locking) prevent "
          "this. A snapshot allows the write and shows the reader the old value.",

@@ -35,6 +35,8 @@ extern const struct anomaly_text anomaly_texts[ANOMALY_COUNT];
 /* Adds the title up to its comma, such as "dirty read". anomaly_add_name adds the code too: "dirty read (P1)". */
 void anomaly_add_title(enum anomaly_name name, struct text *out);
 void anomaly_add_name(enum anomaly_name name, struct text *out);
+/* The steps of a lost update, except that the later write builds on the earlier one. The papers have no code for it. */
+#define ANOMALY_STALE_READ_TITLE "update after a stale read"
 
 /* The help texts of the properties of a schedule, indexed by enum judge_property. The definitions follow Bernstein,
  * Hadzilacos, Goodman, "Concurrency Control and Recovery in Database Systems" (1987). */

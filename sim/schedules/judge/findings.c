@@ -1,9 +1,8 @@
 /* findings.c - lists each anomaly of a verdict once, under its most specific name (findings.h). */
 #include "sim/schedules/judge/findings.h"
 
-#include <string.h>
-
-#define STALE_READ ANOMALY_COUNT /* verdict->stale_read, which has no code */
+#define STALE_READ ANOMALY_COUNT       /* verdict->stale_read, which has no code */
+#define REREAD     (ANOMALY_COUNT + 1) /* the G-single cycle, if it repeats a read. It has no code of its own either */
 
 /* The anomalies from the most specific to the most general. A finding states the cycles of the classes in `covers` if
  * they have the same transactions. */
@@ -13,8 +12,9 @@ static const struct finding_kind {
     unsigned covers;
 } entries[] = {
     {ANOMALY_P4, ANOMALY_G_SINGLE,
-     1u << ANOMALY_G_SINGLE | 1u << ANOMALY_G2_ITEM | 1u << ANOMALY_G2 | 1u << STALE_READ},
-    {STALE_READ, ANOMALY_G_SINGLE, 1u << ANOMALY_G_SINGLE | 1u << ANOMALY_G2_ITEM | 1u << ANOMALY_G2},
+     1u << ANOMALY_G_SINGLE | 1u << ANOMALY_G2_ITEM | 1u << ANOMALY_G2 | 1u << STALE_READ | 1u << REREAD},
+    {STALE_READ, ANOMALY_G_SINGLE, 1u << ANOMALY_G_SINGLE | 1u << ANOMALY_G2_ITEM | 1u << ANOMALY_G2 | 1u << REREAD},
+    {REREAD, ANOMALY_G_SINGLE, 1u << ANOMALY_A5A | 1u << ANOMALY_G_SINGLE | 1u << ANOMALY_G2_ITEM | 1u << ANOMALY_G2},
     {ANOMALY_A5A, ANOMALY_G_SINGLE, 1u << ANOMALY_G_SINGLE | 1u << ANOMALY_G2_ITEM | 1u << ANOMALY_G2},
     {ANOMALY_A5B, ANOMALY_G2_ITEM, 1u << ANOMALY_G2_ITEM | 1u << ANOMALY_G2},
     {ANOMALY_G0, ANOMALY_G0, 1u << ANOMALY_G1C},
@@ -28,6 +28,11 @@ static const struct finding_kind {
 enum { ENTRIES = sizeof entries / sizeof entries[0] };
 
 static const struct judge_finding *finding_of(const struct verdict *verdict, const struct finding_kind *entry) {
+    static const struct judge_finding not_found = {0};
+    if (entry->name == REREAD) {
+        const struct judge_finding *cycle = &verdict->anomalies[ANOMALY_G_SINGLE];
+        return cycle->rereads ? cycle : &not_found;
+    }
     return entry->name == STALE_READ ? &verdict->stale_read : &verdict->anomalies[entry->name];
 }
 
@@ -54,23 +59,32 @@ static bool is_harm(const struct verdict *verdict, const struct finding_kind *en
     return entry->cycle == entry->name || verdict->properties[JUDGE_CONFLICT_SERIALIZABLE] == JUDGE_NO;
 }
 
+static void add_title(const struct verdict *verdict, const struct finding_kind *entry, struct text *out) {
+    const struct judge_finding *finding = finding_of(verdict, entry);
+    if (entry->name == STALE_READ) {
+        text_add(out, ANOMALY_STALE_READ_TITLE);
+    } else if (finding->is_phantom) {
+        anomaly_add_title(ANOMALY_P3, out);
+    } else if (entry->name == REREAD) {
+        anomaly_add_title(ANOMALY_P2, out);
+    } else {
+        anomaly_add_title(entry->name, out);
+    }
+}
+
 static void add_name(const struct verdict *verdict, const struct finding_kind *entry, struct text *out) {
     const struct judge_finding *cycle = &verdict->anomalies[entry->cycle];
+    bool has_code = entry->name < ANOMALY_COUNT;
     bool has_cycle =
         entry->cycle != entry->name && cycle->found && cycle->members == finding_of(verdict, entry)->members;
 
-    if (entry->name == STALE_READ) {
-        text_add(out, "update after a stale read");
-        if (has_cycle) {
-            text_add(out, " (%s)", anomaly_texts[entry->cycle].name);
-        }
-    } else if (entry->name == ANOMALY_G_SINGLE && cycle->rereads) {
-        text_add(out, "non-repeatable read (%s)", anomaly_texts[entry->name].name);
-    } else if (has_cycle) {
-        anomaly_add_title(entry->name, out);
+    add_title(verdict, entry, out);
+    if (has_code && has_cycle) {
         text_add(out, " (%s, %s)", anomaly_texts[entry->name].name, anomaly_texts[entry->cycle].name);
-    } else {
-        anomaly_add_name(entry->name, out);
+    } else if (has_code) {
+        text_add(out, " (%s)", anomaly_texts[entry->name].name);
+    } else if (has_cycle) {
+        text_add(out, " (%s)", anomaly_texts[entry->cycle].name);
     }
 }
 
@@ -101,11 +115,7 @@ void findings_add_anomalies(const struct verdict *verdict, struct text *out) { a
 void findings_add_first_anomaly(const struct verdict *verdict, struct text *name, struct text *line) {
     for (const struct finding_kind *entry = entries; entry < entries + ENTRIES; entry++) {
         if (is_stated(verdict, entry) && is_harm(verdict, entry)) {
-            SCOPED_TEXT(with_codes);
-            add_name(verdict, entry, &with_codes);
-            const char *codes = strstr(with_codes.bytes, " (");
-            text_add_bytes(name, with_codes.bytes,
-                           codes != NULL ? (size_t)(codes - with_codes.bytes) : with_codes.length);
+            add_title(verdict, entry, name);
             add_entry(verdict, entry, line);
             return;
         }

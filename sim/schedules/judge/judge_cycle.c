@@ -309,20 +309,38 @@ static void set_order_or_cycle(const struct judge_graph *graph, struct verdict *
     mem_free(order);
 }
 
-static bool rereads(const struct judge_graph *graph, const struct judge_cycle *cycle) {
+/* Whether the cycle consists of one rw edge and one wr edge. If so, sets `rw` and `wr`. */
+static bool split_cycle(const struct judge_graph *graph, const struct judge_cycle *cycle, const struct judge_edge **rw,
+                        const struct judge_edge **wr) {
     if (cycle->count != 2) {
         return false;
     }
     const struct judge_edge *a = &graph->edges[cycle->items[0]];
     const struct judge_edge *b = &graph->edges[cycle->items[1]];
-    if ((a->kind | b->kind) != (JUDGE_RW | JUDGE_WR)) {
-        return false;
+    *wr = a->kind == JUDGE_WR ? a : b;
+    *rw = a->kind == JUDGE_WR ? b : a;
+    return (*wr)->kind == JUDGE_WR && ((*rw)->kind & (JUDGE_RW | JUDGE_PREDICATE_RW)) != 0;
+}
+
+/* Sets `rereads` and `is_phantom`. */
+static void judge_reads(const struct judge_graph *graph, const struct judge_cycle *cycle,
+                        struct judge_finding *finding) {
+    finding->is_phantom = count_edges(graph, cycle, JUDGE_PREDICATE_RW) > 0;
+    const struct judge_edge *rw, *wr;
+    if (!split_cycle(graph, cycle, &rw, &wr)) {
+        return;
     }
 
+    /* In a multiversion history, a commit is no operation, and has the index of the next one. */
     const struct operation *ops = graph->history->ops;
-    const struct judge_edge *wr = a->kind == JUDGE_WR ? a : b;
     uint32_t commit = graph->history->lives[ops[wr->first].life].end;
-    return ops[a->first].row == ops[b->first].row && commit < wr->second;
+    finding->rereads = ops[rw->second].row == ops[wr->first].row && commit <= wr->second;
+
+    /* The first scan has read a row that later leaves the predicate, so that edge is a plain rw edge. */
+    bool repeats_scan = ops[wr->second].kind == OPERATION_SCAN && ops[rw->first].predicate == ops[wr->second].predicate;
+    if (finding->rereads && repeats_scan) {
+        finding->is_phantom = true;
+    }
 }
 
 void judge_cycles(const struct judge_graph *graph, struct verdict *verdict) {
@@ -353,7 +371,7 @@ void judge_cycles(const struct judge_graph *graph, struct verdict *verdict) {
             finding->found = true;
             finding->members = members_of(graph, &cycle);
             finding->has_closer_name = has_closer_name(graph, &cycle, kinds[i].name);
-            finding->rereads = rereads(graph, &cycle);
+            judge_reads(graph, &cycle, finding);
             judge_cycle_text(graph, &cycle, &finding->witness);
         }
         vector_free(&cycle);

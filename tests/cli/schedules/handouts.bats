@@ -54,7 +54,7 @@ r1(x) r2(x) w1(x) w2(x) c1 c2|lost update (P4, G-single)
 r1(x) r2(y) w1(y) w2(x) c1 c2|write skew (A5B, G2-item)
 r1(x) w2(x) w2(y) c2 r1(y) c1|read skew (A5A, G-single)
 w1(x) w2(x) w2(y) c2 w1(y) c1|write cycle (G0)
-q1(P) q2(P) i1(a,1) i2(b,1) c1 c2|cycle with overwritten reads of conditions (G2)
+q1(P) q2(P) i1(a,1) i2(b,1) c1 c2|phantom (G2)
 END
 }
 
