@@ -218,6 +218,39 @@ static void a_value_and_an_own_point_stand_only_in_their_panel(void **state) {
     csv_free(&summary);
 }
 
+static void draw_table(const struct figure *figure, const char *table, struct text *script) {
+    struct csv data = {0};
+    assert_true(csv_parse(&data, table, "data"));
+    assert_true(draw(figure, data.cells, "slide", script));
+    csv_free(&data);
+}
+
+static void an_overload_has_its_cross_only_in_its_panel(void **state) {
+    (void)state;
+    struct figure figure = standard_figure(cpus);
+    SCOPED_TEXT(script);
+    draw_table(&figure,
+               "algorithm,workload,system.terminals,system.cpus,replications,throughput_tps\n"
+               "occ,bank,1,1,1,5\nocc,bank,2,1,1," DRAWING_OVERLOAD "\nocc,bank,1,2,1,5\nocc,bank,2,2,1,9\n",
+               &script);
+    assert_int_equal(count_of(&script, "'×'"), 1);
+}
+
+static void a_series_is_averaged_within_its_panel(void **state) {
+    (void)state;
+    static char time[] = "time_s";
+    struct figure figure = standard_figure(cpus);
+    figure.source = FIGURE_SERIES;
+    figure.x = time;
+    SCOPED_TEXT(script);
+    draw_table(&figure,
+               "algorithm,workload,system.cpus,replication,time_s,throughput_tps\n"
+               "occ,bank,1,1,1,0\nocc,bank,1,2,1,0\nocc,bank,2,1,1,900\nocc,bank,2,2,1,1100\n",
+               &script);
+    assert_int_equal(count_of(&script, "set yrange [0:1010]"), 2);
+    assert_int_equal(count_of(&script, "with lines"), 2);
+}
+
 /* gnuplot would warn of a curve without points. */
 static void a_hidden_panel_has_no_curves(void **state) {
     (void)state;
@@ -237,4 +270,5 @@ TEST_GROUP(panels, cmocka_unit_test(a_standard_figure_gets_panels_for_one_furthe
            cmocka_unit_test(many_panels_take_two_rows), cmocka_unit_test(impossible_panels_are_refused),
            cmocka_unit_test(a_curve_over_a_metric_stays_within_its_panel),
            cmocka_unit_test(a_value_and_an_own_point_stand_only_in_their_panel),
-           cmocka_unit_test(a_hidden_panel_has_no_curves))
+           cmocka_unit_test(an_overload_has_its_cross_only_in_its_panel),
+           cmocka_unit_test(a_series_is_averaged_within_its_panel), cmocka_unit_test(a_hidden_panel_has_no_curves))
