@@ -36,6 +36,41 @@ static void columns_become_words_with_units(void **state) {
     }
 }
 
+static void values_get_their_words(void **state) {
+    (void)state;
+    static const struct {
+        const char *key, *value, *words;
+    } rows[] = {
+        {"disk_queues", "shared", "one queue for all disks"},
+        {"delay", "backoff", "exponential backoff"},
+        {"delay", "back", "none"},
+        {"delay", "0", "immediate retries"},
+        {"detect", "monitor", "a deadlock monitor"}, /* the first algorithms with this key lack the choice */
+        {"hot_access", "for_update", "FOR UPDATE"},
+        {"begin", "snapshot", "a snapshot at BEGIN"},
+        {"level", "snapshot", "SNAPSHOT"},
+        {"isolation", "rc", "READ COMMITTED"},
+        {"isolation", "own", "the algorithm's own level"},
+        {"phantoms", "none", "none"},
+        {"log", "x", "none"}, /* a list without labels */
+    };
+    for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
+        const char *words = label_choice(rows[i].key, rows[i].value);
+        assert_string_equal(words != NULL ? words : "none", rows[i].words);
+    }
+}
+
+static void only_a_flagged_list_has_labels(void **state) {
+    (void)state;
+    static const char *const choices[] = {OPTION_LABEL("every(duration)", "a pause every "), NULL};
+    struct option option = {.type = OPTION_CALL, .choices = choices};
+    assert_string_equal(choices[0], "every(duration)");
+    assert_null(option_label(&option, "every"));
+
+    option.flags = OPTION_HAS_LABELS;
+    assert_string_equal(option_label(&option, "every"), "a pause every ");
+}
+
 /* A sentence needs words for a choice. The choices of a figure and of the method are never those of a curve. */
 static void find_missing_choices(const char *owner, const struct option *option, struct text *missing) {
     bool is_of_model = strcmp(owner, "figure") != 0 && strcmp(owner, "experiment") != 0;
@@ -45,6 +80,11 @@ static void find_missing_choices(const char *owner, const struct option *option,
         bool has_general_words = strcmp(choice.bytes, "none") == 0 || strcmp(choice.bytes, "distribution") == 0;
         if (!has_general_words && label_choice(option->name, choice.bytes) == NULL) {
             text_add(missing, " %s.%s=%s", owner, option->name, choice.bytes);
+        }
+
+        const char *own = option_label(option, choice.bytes);
+        if (own != NULL) { /* options with the same key must agree */
+            assert_string_equal(own, label_choice(option->name, choice.bytes));
         }
     }
 }
@@ -83,9 +123,10 @@ static void every_metric_and_option_has_words(void **state) {
         }
     }
     if (missing.length > 0) {
-        fail_msg("no words for:%s. Add them to label_words.c or label_choices.c.", text_string(&missing));
+        fail_msg("no words for:%s. Add them to label_words.c, or as an OPTION_LABEL to the list of choices.",
+                 text_string(&missing));
     }
 }
 
-TEST_GROUP(label, cmocka_unit_test(columns_become_words_with_units),
-           cmocka_unit_test(every_metric_and_option_has_words))
+TEST_GROUP(label, cmocka_unit_test(columns_become_words_with_units), cmocka_unit_test(values_get_their_words),
+           cmocka_unit_test(only_a_flagged_list_has_labels), cmocka_unit_test(every_metric_and_option_has_words))

@@ -90,7 +90,8 @@ static const struct script scripts[] = {
 
 static const char *const type_names[] = {"balance", "deposit_checking", "transact_savings", "amalgamate",
                                          "write_check"};
-static const char *const write_check_names[] = {"plain", "promote", NULL};
+static const char *const write_check_names[] = {OPTION_LABEL("plain", "plain cheques"),
+                                                OPTION_LABEL("promote", "cheques that write both accounts"), NULL};
 
 #define FIELD(field) offsetof(struct smallbank_options, field)
 #define WEIGHT(type, name, does)                                            \
@@ -112,7 +113,7 @@ static const struct option option_rows[] = {
     WEIGHT(TYPE_TRANSACT, "transacts", "add to a savings account or take from it"),
     WEIGHT(TYPE_AMALGAMATE, "amalgamates", "move all of a customer's money to another's checking account"),
     WEIGHT(TYPE_CHECK, "checks", "take a cheque from a checking account, with a penalty if funds are too low"),
-    {"write_check", OPTION_CHOICE, FIELD(write_check), "plain", 0, 0, write_check_names, 0,
+    {"write_check", OPTION_CHOICE, FIELD(write_check), "plain", 0, 0, write_check_names, OPTION_HAS_LABELS,
      "which rows a cheque writes. plain: the checking account. promote: also the savings account, with an "
      "unchanged balance, which makes this workload serializable under snapshot isolation. No effect with checks = 0"},
     {"rollback", OPTION_SHARE, FIELD(rollback), "0", 0, 0, NULL, 0,

@@ -29,8 +29,11 @@ enum { UNDELIVERED_TENTHS = 3, ITEMS_MIN = 100, CUSTOMERS_MIN = 10 };
 #define LINE_AMOUNT_MAX 9999
 #define THINK_MEANS_MAX 10
 
-static const char *const access_names[] = {"for_update", "read_write", "returning", NULL};
-static const char *const order_names[] = {"random", "by_key", NULL};
+static const char *const access_names[] = {OPTION_LABEL("for_update", "FOR UPDATE"),
+                                           OPTION_LABEL("read_write", "read-modify-write"),
+                                           OPTION_LABEL("returning", "UPDATE RETURNING"), NULL};
+static const char *const order_names[] = {OPTION_LABEL("random", "a random lock order"),
+                                          OPTION_LABEL("by_key", "a fixed lock order"), NULL};
 static const char *const type_names[TPCC_TYPES] = {"new_order", "payment", "order_status", "delivery", "stock_level"};
 
 #define FIELD(field) offsetof(struct tpcc_options, field)
@@ -48,10 +51,10 @@ static const struct option option_rows[] = {
      "share of Delivery transactions, which deliver the oldest order of each district"},
     {"stock_level", OPTION_SHARE, FIELD(stock_level), "4%", 0, 0, NULL, 0,
      "share of Stock-Level transactions, which read the stock of recently sold items"},
-    {"access", OPTION_CHOICE, FIELD(access), "for_update", 0, 0, access_names, 0,
+    {"access", OPTION_CHOICE, FIELD(access), "for_update", 0, 0, access_names, OPTION_HAS_LABELS,
      "how a row is read before it is written. for_update: SELECT FOR UPDATE. read_write: plain SELECT, as in "
      "TPC-C's sample programs, so locks are upgraded. returning: one statement reads and writes"},
-    {"order", OPTION_CHOICE, FIELD(order), "random", 0, 0, order_names, 0,
+    {"order", OPTION_CHOICE, FIELD(order), "random", 0, 0, order_names, OPTION_HAS_LABELS,
      "order in which a New-Order processes its lines. random: unsorted. by_key: by the key of the stock row"},
     {"by_name", OPTION_SHARE, FIELD(by_name), "60%", 0, 0, NULL, 0,
      "share of the Payment and Order-Status transactions that look up the customer by last name. They read all "

@@ -76,8 +76,11 @@ struct ycsb_registers {
     uint32_t stage;
 };
 
-static const char *const update_names[] = {"increment", "read_write", "blind", NULL};
-static const char *const order_names[] = {"random", "by_key", NULL};
+static const char *const update_names[] = {OPTION_LABEL("increment", "atomic increments"),
+                                           OPTION_LABEL("read_write", "read-modify-write"),
+                                           OPTION_LABEL("blind", "blind writes"), NULL};
+static const char *const order_names[] = {OPTION_LABEL("random", "a random lock order"),
+                                          OPTION_LABEL("by_key", "a fixed lock order"), NULL};
 
 #define FIELD(field) offsetof(struct ycsb_options, field)
 static const struct option option_rows[] = {
@@ -86,7 +89,7 @@ static const struct option option_rows[] = {
      "number of requests (reads, updates, scans and inserts) per transaction"},
     {"read_fraction", OPTION_SHARE, FIELD(read_fraction), "50%", 0, 0, NULL, 0,
      "share of reads among the requests that neither scan nor insert; the others update"},
-    {"update", OPTION_CHOICE, FIELD(update), "increment", 0, 0, update_names, 0,
+    {"update", OPTION_CHOICE, FIELD(update), "increment", 0, 0, update_names, OPTION_HAS_LABELS,
      "how a row is updated. increment: in one statement. read_write: a read, then a write, which upgrades the "
      "lock. blind: a write without a read"},
     {"scan_fraction", OPTION_SHARE, FIELD(scan_fraction), "0", 0, 0, NULL, 0,
@@ -99,7 +102,7 @@ static const struct option option_rows[] = {
      "Zipf skew in the choice of rows. 0: uniform. Higher values put more load on the lowest ids"},
     {"distinct", OPTION_BOOL, FIELD(distinct), "yes", 0, 0, NULL, 0,
      "whether the requests of a transaction use distinct keys. For a scan, only its first key counts"},
-    {"order", OPTION_CHOICE, FIELD(order), "random", 0, 0, order_names, 0,
+    {"order", OPTION_CHOICE, FIELD(order), "random", 0, 0, order_names, OPTION_HAS_LABELS,
      "order of a transaction's requests. random: unsorted. by_key: ascending keys, inserts last"},
     {"rollback", OPTION_SHARE, FIELD(rollback), "0", 0, 0, NULL, 0,
      "share of the transactions that end with a rollback instead of a commit"},

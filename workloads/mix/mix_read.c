@@ -33,23 +33,36 @@ struct invariant_settings {
 
 #define VALUE_MAX 1e15
 enum { INDEX_NONE, INDEX_ON_VALUE };
-static const char *const index_names[] = {"none", "v", NULL};
+static const char *const index_names[] = {OPTION_LABEL("none", ""), OPTION_LABEL("v", "an index on the value"), NULL};
 static const char *const place_names[] = {"hash", "range", NULL};
 static const struct option table_rows[] = {
     {"rows", OPTION_COUNT, offsetof(struct table_settings, rows), "1000", 0, PROGRAM_ROWS_MAX, NULL, OPTION_REQUIRED,
      "number of rows in the table at the start. They have the ids 1, 2, 3, ..."},
     {"value", OPTION_NUMBER, offsetof(struct table_settings, value), "0", -VALUE_MAX, VALUE_MAX, NULL, 0,
      "initial value of each row of the table, a whole number"},
-    {"index", OPTION_CHOICE, offsetof(struct table_settings, index), "none", 0, 0, index_names, OPTION_ADDED,
+    {"index", OPTION_CHOICE, offsetof(struct table_settings, index), "none", 0, 0, index_names,
+     OPTION_ADDED | OPTION_HAS_LABELS,
      "secondary index of the table. v: a non-unique index on the value. Only the models of real engines use it"},
     {"place", OPTION_NAME, offsetof(struct table_settings, place), "range", 0, 0, place_names,
      OPTION_OPTIONAL | OPTION_ADDED, "where the rows of this table are stored. Overrides sites.place"},
 };
 
-static const char *const isolation_names[] = {"own", "ru", "rc", "rr", "si", "ser", NULL};
-static const char *const declares_names[] = {"nothing", "read_only", "deferrable", NULL};
-static const char *const begin_names[] = {"plain", "immediate", "snapshot", "message", "autocommit", NULL};
-static const char *const read_names[] = {"leader", "follower", NULL};
+static const char *const isolation_names[] = {OPTION_LABEL("own", "the algorithm's own level"),
+                                              OPTION_LABEL("ru", ""),
+                                              OPTION_LABEL("rc", ""),
+                                              OPTION_LABEL("rr", ""),
+                                              OPTION_LABEL("si", ""),
+                                              OPTION_LABEL("ser", ""),
+                                              NULL};
+static const char *const declares_names[] = {OPTION_LABEL("nothing", "no declaration"),
+                                             OPTION_LABEL("read_only", "READ ONLY"),
+                                             OPTION_LABEL("deferrable", "READ ONLY DEFERRABLE"), NULL};
+static const char *const begin_names[] = {
+    OPTION_LABEL("plain", "a plain BEGIN"),          OPTION_LABEL("immediate", "BEGIN IMMEDIATE"),
+    OPTION_LABEL("snapshot", "a snapshot at BEGIN"), OPTION_LABEL("message", "a round trip for BEGIN"),
+    OPTION_LABEL("autocommit", "autocommit"),        NULL};
+static const char *const read_names[] = {OPTION_LABEL("leader", "reads at the leader"),
+                                         OPTION_LABEL("follower", "follower reads"), NULL};
 /* The choices of restart.delay in their order, without climb and auto. */
 static const char *const delay_choices[] = {"distribution",
                                             "adaptive",
@@ -66,13 +79,16 @@ static const struct option type_rows[] = {
      "frequency of this transaction type, relative to the weights of the other types"},
     {"rollback", OPTION_SHARE, offsetof(struct type_settings, rollback), "0", 0, 0, NULL, 0,
      "share of this type's transactions that end with a rollback instead of a commit"},
-    {"isolation", OPTION_CHOICE, offsetof(struct type_settings, isolation), "own", 0, 0, isolation_names, OPTION_LEVEL,
+    {"isolation", OPTION_CHOICE, offsetof(struct type_settings, isolation), "own", 0, 0, isolation_names,
+     OPTION_LEVEL | OPTION_HAS_LABELS,
      "isolation level that this transaction type requests. Under a product such as postgres, rr means the level that "
      "the product calls REPEATABLE READ, and so on. own: the algorithm's own level"},
-    {"declares", OPTION_CHOICE, offsetof(struct type_settings, declares), "nothing", 0, 0, declares_names, 0,
+    {"declares", OPTION_CHOICE, offsetof(struct type_settings, declares), "nothing", 0, 0, declares_names,
+     OPTION_HAS_LABELS,
      "what this transaction type declares when it begins. read_only: it will not write. deferrable: it is "
      "read-only and waits for a safe snapshot instead of risking an abort"},
-    {"begin", OPTION_CHOICE, offsetof(struct type_settings, begin), "plain", 0, 0, begin_names, OPTION_ADDED,
+    {"begin", OPTION_CHOICE, offsetof(struct type_settings, begin), "plain", 0, 0, begin_names,
+     OPTION_ADDED | OPTION_HAS_LABELS,
      "how this transaction type begins. immediate: SQLite's BEGIN IMMEDIATE. snapshot: InnoDB's START TRANSACTION "
      "WITH CONSISTENT SNAPSHOT. message: BEGIN costs a round trip. autocommit: neither BEGIN nor COMMIT costs a "
      "round trip"},
@@ -99,7 +115,8 @@ static const struct option type_rows[] = {
      "time before an aborted transaction of this type is retried. Overrides restart.delay"},
     {"site", OPTION_NAME, offsetof(struct type_settings, site), "eu", 0, 0, NULL, OPTION_OPTIONAL | OPTION_ADDED,
      "site of the clients that run this transaction type. Overrides sites.clients"},
-    {"read", OPTION_CHOICE, offsetof(struct type_settings, read), "leader", 0, 0, read_names, OPTION_ADDED,
+    {"read", OPTION_CHOICE, offsetof(struct type_settings, read), "leader", 0, 0, read_names,
+     OPTION_ADDED | OPTION_HAS_LABELS,
      "where this transaction type reads. follower: the transaction is read-only and accepts slightly old data, which "
      "a replica at the client's site can serve. Only the distributed databases have followers"},
     {"staleness", OPTION_DURATION, offsetof(struct type_settings, staleness_ns), "5s", 1e-9, 3600, NULL, OPTION_ADDED,

@@ -63,22 +63,26 @@ struct bank_registers {
     int64_t stage;
 };
 
-static const char *const order_names[] = {"random", "by_id", NULL};
-static const char *const access_names[] = {"for_update", "read_write", "increment", NULL};
-static const char *const overdraft_names[] = {"allowed", "refused", NULL};
+static const char *const order_names[] = {OPTION_LABEL("random", "a random lock order"),
+                                          OPTION_LABEL("by_id", "a fixed lock order"), NULL};
+static const char *const access_names[] = {OPTION_LABEL("for_update", "FOR UPDATE"),
+                                           OPTION_LABEL("read_write", "read-modify-write"),
+                                           OPTION_LABEL("increment", "atomic increments"), NULL};
+static const char *const overdraft_names[] = {OPTION_LABEL("allowed", "overdrafts"),
+                                              OPTION_LABEL("refused", "no overdrafts"), NULL};
 
 #define FIELD(field) offsetof(struct bank_options, field)
 static const struct option option_rows[] = {
     {"rows", OPTION_COUNT, FIELD(rows), "1000", 2, PROGRAM_ROWS_MAX, NULL, 0,
      "number of accounts. Each starts with a balance of 1000"},
-    {"order", OPTION_CHOICE, FIELD(order), "random", 0, 0, order_names, 0,
+    {"order", OPTION_CHOICE, FIELD(order), "random", 0, 0, order_names, OPTION_HAS_LABELS,
      "order in which a transfer accesses its two accounts. random: the payer first. by_id: the lower id first"},
-    {"access", OPTION_CHOICE, FIELD(access), "for_update", 0, 0, access_names, 0,
+    {"access", OPTION_CHOICE, FIELD(access), "for_update", 0, 0, access_names, OPTION_HAS_LABELS,
      "how a transfer changes its accounts. for_update: read both FOR UPDATE, then write. read_write: plain reads, "
      "then writes, which upgrade the locks. increment: one UPDATE for each account"},
     {"app_time", OPTION_DISTRIBUTION, FIELD(app_time), "0", 0, 0, NULL, 0,
      "application time between the reads and the writes of a transfer. It uses no server CPU, and locks stay held"},
-    {"overdraft", OPTION_CHOICE, FIELD(overdraft), "allowed", 0, 0, overdraft_names, 0,
+    {"overdraft", OPTION_CHOICE, FIELD(overdraft), "allowed", 0, 0, overdraft_names, OPTION_HAS_LABELS,
      "whether a balance may fall below zero. refused: a transfer rolls back if the payer has too little"},
     {"audit_fraction", OPTION_SHARE, FIELD(audit_fraction), "0", 0, 0, NULL, 0,
      "share of the transactions that are audits, which add up all accounts. The others are transfers"},

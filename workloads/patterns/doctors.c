@@ -52,7 +52,8 @@ struct doctors_registers {
     int64_t stage;
 };
 
-static const char *const access_names[] = {"read", "for_update", NULL};
+static const char *const access_names[] = {OPTION_LABEL("read", "plain reads"),
+                                           OPTION_LABEL("for_update", "FOR UPDATE"), NULL};
 
 #define FIELD(field) offsetof(struct doctors_options, field)
 static const struct option option_rows[] = {
@@ -60,7 +61,7 @@ static const struct option option_rows[] = {
     {"doctors", OPTION_COUNT, FIELD(doctors), "2", 1, DOCTORS_MAX, NULL, 0, "number of doctors per shift"},
     {"leave_fraction", OPTION_SHARE, FIELD(leave_fraction), "50%", 0, 0, NULL, 0,
      "share of the transactions in which a doctor tries to go off call. In the others, a doctor returns"},
-    {"access", OPTION_CHOICE, FIELD(access), "read", 0, 0, access_names, 0,
+    {"access", OPTION_CHOICE, FIELD(access), "read", 0, 0, access_names, OPTION_HAS_LABELS,
      "how a leaving doctor reads the shift's roster. read: plain SELECT. for_update: SELECT FOR UPDATE. No effect with leave_fraction = 0"},
     {"app_time", OPTION_DISTRIBUTION, FIELD(app_time), "0", 0, 0, NULL, 0,
      "time between reading the roster and going off call. It uses no server CPU, and locks stay held. No effect with leave_fraction = 0"},

@@ -74,17 +74,20 @@ struct edit_form_registers {
     int32_t stage, outcome;
 };
 
-static const char *const protection_names[] = {"none", "version", "compare", "lock", NULL};
-static const char *const transaction_names[] = {"each", "whole", NULL};
+static const char *const protection_names[] = {OPTION_LABEL("none", ""), OPTION_LABEL("version", "a version check"),
+                                               OPTION_LABEL("compare", "a comparison of values"),
+                                               OPTION_LABEL("lock", "a lock"), NULL};
+static const char *const transaction_names[] = {OPTION_LABEL("each", "separate transactions to read and save"),
+                                                OPTION_LABEL("whole", "one transaction per edit"), NULL};
 
 #define FIELD(field) offsetof(struct edit_form_options, field)
 static const struct option option_rows[] = {
     {"rows", OPTION_COUNT, FIELD(rows), "100", 1, PROGRAM_ROWS_MAX, NULL, 0, "number of documents"},
-    {"protection", OPTION_CHOICE, FIELD(protection), "none", 0, 0, protection_names, 0,
+    {"protection", OPTION_CHOICE, FIELD(protection), "none", 0, 0, protection_names, OPTION_HAS_LABELS,
      "how a save avoids overwriting another user's edit. none: it overwrites. version: the user edits again if the "
      "version has changed. compare: the user edits again if the content has changed. lock: the document stays "
      "locked during the edit"},
-    {"transaction", OPTION_CHOICE, FIELD(transaction), "each", 0, 0, transaction_names, 0,
+    {"transaction", OPTION_CHOICE, FIELD(transaction), "each", 0, 0, transaction_names, OPTION_HAS_LABELS,
      "how an edit is divided into transactions. each: one transaction reads, and a second one saves. whole: one "
      "transaction stays open for the whole edit. Open systems and protection = lock always use whole. No effect with "
      "an open system. No effect with protection = lock"},

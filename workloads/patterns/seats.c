@@ -57,7 +57,9 @@ struct seats_registers {
     int32_t stale_reads; /* consecutive reads that returned the same version again */
 };
 
-static const char *const booking_names[] = {"read_write", "conditional", "for_update", "version", NULL};
+static const char *const booking_names[] = {
+    OPTION_LABEL("read_write", "read-modify-write"), OPTION_LABEL("conditional", "a conditional UPDATE"),
+    OPTION_LABEL("for_update", "FOR UPDATE"), OPTION_LABEL("version", "a version check"), NULL};
 
 #define FIELD(field) offsetof(struct seats_options, field)
 static const struct option option_rows[] = {
@@ -65,7 +67,7 @@ static const struct option option_rows[] = {
      "number of trains. Each customer tries to book a seat on one train"},
     {"seats", OPTION_COUNT, FIELD(seats), "100", 1, SEATS_MAX, NULL, 0,
      "number of seats per train. All are free at the start"},
-    {"booking", OPTION_CHOICE, FIELD(booking), "read_write", 0, 0, booking_names, 0,
+    {"booking", OPTION_CHOICE, FIELD(booking), "read_write", 0, 0, booking_names, OPTION_HAS_LABELS,
      "how a seat is booked. read_write: read the number of free seats, then write that number minus 1. conditional: "
      "subtract 1 if a seat is left, in one UPDATE. for_update: read FOR UPDATE, then write. version: write if the "
      "row's version is unchanged, otherwise read again"},

@@ -7,6 +7,8 @@
 
 #include "sim/core/base/memory.h"
 #include "sim/core/base/option/option.h"
+#include "sim/core/base/text/level_words.h"
+#include "sim/core/store/level.h"
 #include "sim/experiments/config/catalog.h"
 #include "sim/experiments/config/short_key.h"
 #include "sim/experiments/csv/rows.h"
@@ -252,6 +254,47 @@ void label_add_explained(const char *name, const char *column, const char *workl
     } else {
         text_add(out, "%s (%s)", name, text_string(&words));
     }
+}
+
+static const char *choice_in_table(const struct option_table *table, const char *key, const char *value) {
+    const struct option *option = table != NULL ? option_find(table, key) : NULL;
+    if (option == NULL) {
+        return NULL;
+    }
+
+    size_t length;
+    int level = level_words_find(value, &length);
+    if ((option->flags & OPTION_LEVEL) != 0 && level >= 0) {
+        return level_sql_names[level];
+    }
+    return option_label(option, value);
+}
+
+static const char *choice_in_workload(const struct workload_ops *workload, const char *key, const char *value) {
+    const char *words = choice_in_table(workload->options, key, value);
+    const struct workload_section *section = workload->config.sections;
+    for (; words == NULL && section != NULL && section->name != NULL; section++) {
+        words = choice_in_table(section->options, key, value);
+    }
+    return words;
+}
+
+/* A variant's name does not tell its algorithm, so the first option with this key and choice gives the words. */
+const char *label_choice(const char *key, const char *value) {
+    SCOPED_TEXT(setting);
+    text_add(&setting, "%s=%s", key, value);
+    const char *words = label_words("value", setting.bytes);
+
+    for (size_t i = 0; words == NULL && i < catalog_section_count; i++) {
+        words = choice_in_table(catalog_sections[i].options, key, value);
+    }
+    for (size_t i = 0; words == NULL && i < cc_registry_count; i++) {
+        words = choice_in_table(cc_registry[i]->options, key, value);
+    }
+    for (size_t i = 0; words == NULL && i < workload_registry_count; i++) {
+        words = choice_in_workload(workload_registry[i], key, value);
+    }
+    return words;
 }
 
 const char *label_shown(const char *cell) { return strcmp(cell, "inf") == 0 ? "unlimited" : cell; }

@@ -22,7 +22,7 @@ bool label_is_share(const char *column, const char *workload);
 /* Adds a cell of the column with its unit: "35%", "10 ms", "unlimited". */
 void label_add_value(const char *column, const char *workload, const char *cell, struct text *out);
 
-/* Returns the words for a name, or NULL. `owner` is "metric", a kind of section, or the name of a workload. */
+/* Returns the words for a name, or NULL. `owner` is "metric", "value", a kind of section, or the name of a workload. */
 const char *label_words(const char *owner, const char *name);
 /* Returns the name of a value, such as "exponential backoff", or NULL. `key` has no section, and `value` no arguments. */
 const char *label_choice(const char *key, const char *value);

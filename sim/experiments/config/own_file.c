@@ -96,10 +96,10 @@ static json_t *describe_option(const struct option *option) {
     for (size_t i = 0; option->choices != NULL && option->choices[i] != NULL; i++) {
         json_array_append_new(choices, jsonout_string(option->choices[i]));
     }
+    unsigned flags = option->flags & ~(unsigned)OPTION_HAS_LABELS; /* the copied choices have none */
     return json_pack("{so si si so so so so}", "name", jsonout_string(option->name), "type", (int)option->type, "flags",
-                     (int)option->flags, "default", jsonout_string(option->fallback != NULL ? option->fallback : ""),
-                     "min", json_sprintf("%.17g", option->min), "max", json_sprintf("%.17g", option->max), "choices",
-                     choices);
+                     (int)flags, "default", jsonout_string(option->fallback != NULL ? option->fallback : ""), "min",
+                     json_sprintf("%.17g", option->min), "max", json_sprintf("%.17g", option->max), "choices", choices);
 }
 
 static json_t *describe_traits(const struct cc_ops *ops) {

@@ -385,6 +385,21 @@ enum option_assignment option_assign(const struct option_table *table, const cha
     return OPTION_ASSIGNED;
 }
 
+const char *option_label(const struct option *option, const char *choice) {
+    if ((option->flags & OPTION_HAS_LABELS) == 0) {
+        return NULL;
+    }
+
+    size_t length = strlen(choice);
+    for (const char *const *entry = option->choices; *entry != NULL; entry++) {
+        if (strcspn(*entry, "(") == length && strncmp(*entry, choice, length) == 0) {
+            const char *label = *entry + strlen(*entry) + 1;
+            return label[0] == '=' && label[1] != '\0' ? label + 1 : NULL;
+        }
+    }
+    return NULL;
+}
+
 const struct option *option_find(const struct option_table *table, const char *name) {
     for (size_t i = 0; i < table->count; i++) {
         if (strcmp(table->options[i].name, name) == 0) {

@@ -73,11 +73,17 @@ enum option_flag {
     OPTION_LEVEL = 128,          /* the choices are isolation levels, in any spelling (level_words.h) */
     OPTION_WORK = 256,           /* a cost that a retry keeps with restart.keeps_times (kept_times.h) */
     OPTION_PER_JOB = 512,        /* a time of a workload that is the same in each attempt, even without keeps_times */
+    OPTION_HAS_LABELS = 1024,    /* every entry of `choices` is an OPTION_LABEL */
     OPTION_OPTIONAL = 4,         /* no default; the field stays zero if the option is not set */
     /* Set this flag on every new option. At its default, the option is then left out of the key of a run. A shard names
      * its runs only by their keys, so the shards of earlier releases merge only as long as their keys stay. */
     OPTION_ADDED = 32
 };
+
+/* An entry of `choices` with the words that name it in a sentence, after "with": "a FIFO lock queue". Words that end in a
+ * blank are followed by the argument of the call. Empty words leave the choice to the general wording, as in "no index".
+ * The words stand behind the end of the choice's string, so the entry is still an ordinary string with the choice. */
+#define OPTION_LABEL(choice, words) (choice "\0=" words)
 
 struct option {
     const char *name;
@@ -136,6 +142,9 @@ bool option_is(const struct option_table *table, const void *values, const char 
 
 /* The option of that name, or NULL. */
 const struct option *option_find(const struct option_table *table, const char *name);
+
+/* Returns the words of the choice's OPTION_LABEL, or NULL. `choice` has no arguments. */
+const char *option_label(const struct option *option, const char *choice);
 
 /* Adds the option's type as the documentation shows it, such as "yes or no" or "wait | period(duration)". */
 void option_type_name(const struct option *option, struct text *out);

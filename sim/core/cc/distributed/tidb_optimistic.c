@@ -15,14 +15,15 @@ struct optimistic_options {
     int prewrite_lock;
 };
 
-static const char *const prewrite_choices[] = {"wait", "abort", NULL};
+static const char *const prewrite_choices[] = {OPTION_LABEL("wait", "prewrites that wait"),
+                                               OPTION_LABEL("abort", "prewrites that abort"), NULL};
 static const struct option options[] = {
     {.name = "prewrite_lock",
      .type = OPTION_CHOICE,
      .offset = offsetof(struct optimistic_options, prewrite_lock),
      .fallback = "wait",
      .choices = prewrite_choices,
-     .flags = OPTION_ADDED,
+     .flags = OPTION_ADDED | OPTION_HAS_LABELS,
      .help = "what a commit does at a row that another commit has locked. wait: it waits if the holder began earlier, "
              "and aborts otherwise (TiDB). abort: it always aborts (Percolator)"},
     TIDB_OPTIONS,

@@ -21,14 +21,15 @@ struct pessimistic_options {
     int64_t lock_timeout_ns, statement_retries;
 };
 
-static const char *const snapshot_choices[] = {"transaction", "statement", NULL};
+static const char *const snapshot_choices[] = {OPTION_LABEL("transaction", "a snapshot per transaction"),
+                                               OPTION_LABEL("statement", "a snapshot per statement"), NULL};
 static const struct option options[] = {
     {.name = "snapshot",
      .type = OPTION_CHOICE,
      .offset = offsetof(struct pessimistic_options, snapshot),
      .fallback = "transaction",
      .choices = snapshot_choices,
-     .flags = OPTION_ADDED,
+     .flags = OPTION_ADDED | OPTION_HAS_LABELS,
      .help = "which snapshot plain reads use. transaction: the snapshot from the start of the transaction "
              "(REPEATABLE READ). statement: a new one for each statement (READ COMMITTED)"},
     {.name = "lock_timeout",

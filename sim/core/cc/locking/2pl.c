@@ -21,8 +21,10 @@
 
 enum { UPGRADE_FIRST, UPGRADE_FIFO };
 enum { READ_ONLY_LOCKS, READ_ONLY_SNAPSHOT };
-static const char *const upgrade_choices[] = {"first", "fifo", NULL};
-static const char *const read_only_choices[] = {"locks", "snapshot", NULL};
+static const char *const upgrade_choices[] = {OPTION_LABEL("first", "upgrades that queue first"),
+                                              OPTION_LABEL("fifo", "upgrades that queue last"), NULL};
+static const char *const read_only_choices[] = {OPTION_LABEL("locks", "readers that lock"),
+                                                OPTION_LABEL("snapshot", "snapshot readers"), NULL};
 
 struct two_phase_options {
     struct deadlock_options deadlock;
@@ -38,14 +40,14 @@ static const struct option options[] = {
      .offset = offsetof(struct two_phase_options, upgrade),
      .fallback = "first",
      .choices = upgrade_choices,
-     .flags = OPTION_ADDED,
+     .flags = OPTION_ADDED | OPTION_HAS_LABELS,
      .help = "where a lock upgrade queues. first: before new requests. fifo: behind all waiting requests"},
     {.name = "read_only",
      .type = OPTION_CHOICE,
      .offset = offsetof(struct two_phase_options, read_only),
      .fallback = "locks",
      .choices = read_only_choices,
-     .flags = OPTION_ADDED,
+     .flags = OPTION_ADDED | OPTION_HAS_LABELS,
      .help = "how a transaction that is declared read-only reads. locks: like any other transaction. snapshot: "
              "without locks, from a snapshot taken at its begin"},
 };

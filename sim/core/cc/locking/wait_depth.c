@@ -22,13 +22,15 @@ struct depth_options {
     int phantoms;
 };
 
-static const char *const priority_choices[] = {"length", "running", NULL};
+static const char *const priority_choices[] = {OPTION_LABEL("length", "priority by locks held"),
+                                               OPTION_LABEL("running", "priority for running transactions"), NULL};
 static const struct option options[] = {
     {.name = "priority",
      .type = OPTION_CHOICE,
      .offset = offsetof(struct depth_options, priority),
      .fallback = "length",
      .choices = priority_choices,
+     .flags = OPTION_HAS_LABELS,
      .help = "which transaction aborts if T1 would wait for T2 while T2 waits for T3. length: T2, unless it holds "
              "the most locks. running: always T2"},
     LOCKING_OPTION_PHANTOMS(struct depth_options, phantoms),

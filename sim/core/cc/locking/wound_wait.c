@@ -15,7 +15,8 @@
 #include "sim/core/kit/locking/locking.h"
 
 enum queue_order { QUEUE_FIFO, QUEUE_AGE };
-static const char *const queue_choices[] = {"fifo", "age", NULL};
+static const char *const queue_choices[] = {OPTION_LABEL("fifo", "a FIFO lock queue"),
+                                            OPTION_LABEL("age", "a lock queue by age"), NULL};
 
 struct wound_wait_options {
     int phantoms;
@@ -29,7 +30,7 @@ static const struct option options[] = {
      .offset = offsetof(struct wound_wait_options, queue),
      .fallback = "fifo",
      .choices = queue_choices,
-     .flags = OPTION_ADDED,
+     .flags = OPTION_ADDED | OPTION_HAS_LABELS,
      .help = "the order of the transactions that wait for a row. fifo: in order of arrival, so a transaction aborts "
              "the younger waiters ahead of it. age: the oldest first, so a transaction aborts only lock holders"},
 };

@@ -26,13 +26,16 @@ struct version_column_options {
     struct option_call token;
 };
 
-static const char *const token_choices[] = {"version", "timestamp(duration)", "value", NULL};
+static const char *const token_choices[] = {OPTION_LABEL("version", "a version counter"),
+                                            OPTION_LABEL("timestamp(duration)", "timestamps rounded to "),
+                                            OPTION_LABEL("value", "a comparison of values"), NULL};
 static const struct option options[] = {
     {.name = "token",
      .type = OPTION_CALL,
      .offset = offsetof(struct version_column_options, token),
      .fallback = "version",
      .choices = token_choices,
+     .flags = OPTION_HAS_LABELS,
      .help = "what a write compares to detect a change since the read. version: a counter. timestamp: the time of "
              "the last change, rounded down to this resolution. value: the value of the row"},
     DEADLOCK_OPTIONS(struct version_column_options, duration.deadlock, "youngest"),

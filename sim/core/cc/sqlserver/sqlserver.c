@@ -22,8 +22,13 @@
 #include "sim/core/kit/version/snapshot.h"
 
 enum { PRIORITY_LOW, PRIORITY_NORMAL, PRIORITY_HIGH };
-static const char *const priority_choices[] = {"low", "normal", "high", NULL};
-static const char *const detect_choices[] = {"wait", "period(duration)", "after(duration)", "monitor", NULL};
+static const char *const priority_choices[] = {OPTION_LABEL("low", "a low priority for readers"),
+                                               OPTION_LABEL("normal", "a normal priority for readers"),
+                                               OPTION_LABEL("high", "a high priority for readers"), NULL};
+static const char *const detect_choices[] = {OPTION_LABEL("wait", "continuous deadlock detection"),
+                                             OPTION_LABEL("period(duration)", "deadlock detection every "),
+                                             OPTION_LABEL("after(duration)", "deadlock detection after "),
+                                             OPTION_LABEL("monitor", "a deadlock monitor"), NULL};
 static const char *const levels[] = {"read_uncommitted", "read_committed", "repeatable_read",
                                      "snapshot",         "serializable",   NULL};
 
@@ -35,7 +40,7 @@ static const struct option options[] = {
      .fallback = "monitor",
      .min = 1e-6,
      .choices = detect_choices,
-     .flags = OPTION_ADDED,
+     .flags = OPTION_ADDED | OPTION_HAS_LABELS,
      .help =
          "when to search for deadlocks. wait: at every wait. period: periodically. after: when a transaction has waited "
          "for this duration. monitor: every 5 s, and down to every 100 ms while deadlocks are frequent"},
@@ -44,7 +49,7 @@ static const struct option options[] = {
      .offset = FIELD(read_only_priority),
      .fallback = "normal",
      .choices = priority_choices,
-     .flags = OPTION_ADDED,
+     .flags = OPTION_ADDED | OPTION_HAS_LABELS,
      .help = "DEADLOCK_PRIORITY of transactions that declare themselves read-only. All other transactions have "
              "normal priority"},
     {.name = "lock_timeout",

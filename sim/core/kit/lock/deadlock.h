@@ -60,6 +60,7 @@ extern const char *const deadlock_rollback_choices[];
      .fallback = "wait",                                                                                    \
      .min = 1e-6,                                                                                           \
      .choices = deadlock_detect_choices,                                                                    \
+     .flags = OPTION_HAS_LABELS,                                                                            \
      .help = "when to search for deadlocks. wait: at every wait. period: periodically. after: when a "      \
              "transaction has waited for this duration"},                                                   \
         {.name = "victim",                                                                                  \
@@ -67,6 +68,7 @@ extern const char *const deadlock_rollback_choices[];
          .offset = offsetof(struct_type, member.victim),                                                    \
          .fallback = default_victim,                                                                        \
          .choices = deadlock_victim_choices,                                                                \
+         .flags = OPTION_HAS_LABELS,                                                                        \
          .help = "which transaction of a deadlock cycle is aborted. " DEADLOCK_VICTIM_HELP},                \
     {                                                                                                       \
         .name = "spare_after", .type = OPTION_COUNT, .offset = offsetof(struct_type, member.spare_after),   \
@@ -80,7 +82,7 @@ extern const char *const deadlock_rollback_choices[];
 #define DEADLOCK_OPTION_ROLLBACK(struct_type, member)                                                            \
     {                                                                                                            \
         .name = "rollback", .type = OPTION_CHOICE, .offset = offsetof(struct_type, member.rollback),             \
-        .fallback = "whole", .choices = deadlock_rollback_choices,                                               \
+        .fallback = "whole", .choices = deadlock_rollback_choices, .flags = OPTION_HAS_LABELS,                   \
         .help = "how far a deadlock victim is rolled back. whole: it aborts. partial: it goes back only to the " \
                 "statement that took the contested lock, and continues from there"                               \
     }

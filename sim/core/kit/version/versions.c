@@ -2,8 +2,10 @@
 
 #include "sim/core/base/assertion.h"
 
-const char *const versions_choices[] = {"undo", "heap", NULL};
-const char *const versions_vacuum_choices[] = {"every(duration)", "off", NULL};
+const char *const versions_choices[] = {OPTION_LABEL("undo", "old versions in an undo chain"),
+                                        OPTION_LABEL("heap", "old versions in the heap"), NULL};
+const char *const versions_vacuum_choices[] = {OPTION_LABEL("every(duration)", "a vacuum every "),
+                                               OPTION_LABEL("off", "no vacuum"), NULL};
 
 void versions_start(struct cc *cc, const struct version_options *options) {
     if (options->versions == VERSIONS_HEAP) {
