@@ -5,7 +5,8 @@
 #include <string.h>
 
 #include "sim/core/base/text/text.h"
-#include "sim/experiments/stats/metrics.h"
+#include "sim/experiments/stats/metric_name.h"
+#include "tests/support/runs.h"
 
 static double metric(const char *name, const struct run_result *result) {
     const struct metric *found = metric_find(name);
@@ -81,6 +82,7 @@ static void values_from_counts(void **state) {
                     {"aborts_validation", 30},
                     {"aborts_nowait", 0},
                     {"deadlocks", 20},
+                    {"deadlocks_per_commit", 0.1},
                     {"lock_upgrades", 4},
                     {"escalations", 2},
                     {"versions_mean", 3},
@@ -118,6 +120,64 @@ static void percentiles_are_in_milliseconds(void **state) {
     histogram_free(&result.response);
     histogram_free(&result.wait);
     histogram_free(&result.rollback_response);
+}
+
+static void one_in_a_thousand_lies_beyond_p999(void **state) {
+    (void)state;
+    struct run_result result = sample();
+    assert_true(isnan(metric("response_p999_ms", &result)));
+
+    histogram_add_bin(&result.response, (struct histogram_bin){.value_ns = 1000000, .count = 998});
+    histogram_record(&result.response, 20000000);
+    histogram_record(&result.response, 300000000);
+    assert_near(metric("response_p999_ms", &result), 20, 0.02);
+    histogram_free(&result.response);
+}
+
+/* The response time of M/M/1 is exponential. With a mean of 2 ms, its p99.9 is 2 ms * ln 1000. Runs of this length
+ * have a standard deviation of 0.3 ms. */
+static void p999_of_a_queue_follows_the_formula(void **state) {
+    (void)state;
+    struct run_result result =
+        run_of("2pl", "hot_row", "workload.accesses=1 system.arrival_rate=500/s warmup=1s duration=1000s");
+    assert_near(metric("response_p999_ms", &result), 2 * log(1000), 0.9);
+    run_result_free(&result);
+}
+
+/* If all aborts are deadlocks, they equal the retries per commit. */
+static void deadlocks_per_commit_count_late_commits(void **state) {
+    (void)state;
+    struct run_result result = {.aborts_by_reason[REASON_DEADLOCK] = 6};
+    assert_true(isnan(metric("deadlocks_per_commit", &result)));
+
+    result.commits = 10;
+    result.late_commits = 2;
+    assert_near(metric("deadlocks_per_commit", &result), 0.5, 0);
+    assert_near(metric("restarts_per_commit", &result), 0.5, 0);
+}
+
+static void the_dot_of_a_percentile_names_no_type(void **state) {
+    (void)state;
+    static const struct {
+        const char *words, *answer;
+    } rows[] = {
+        {"p99.9", "response_p999_ms"},
+        {"P99.9 ms", "response_p999_ms"},
+        {"p999", "response_p999_ms"},
+        {"order.p99.9", "order.response_p999_ms"},
+        {"v1.2.p99.9", "v1.2.response_p999_ms"},
+        {"order.p99", "order.response_p99_ms"},
+        {"order.deadlocks_per_commit", "order.deadlocks_per_commit"},
+        {"order.p99.99", "there is no metric `p99.99'. The percentiles are p50, p95, p99 and p99.9"},
+    };
+    for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
+        SCOPED_TEXT(answer);
+        struct metric_name name;
+        if (metric_name_parse(rows[i].words, &name, &answer)) {
+            metric_name_add(&name, &answer);
+        }
+        assert_string_equal(text_string(&answer), rows[i].answer);
+    }
 }
 
 static void counts_of_a_distributed_database(void **state) {
@@ -252,8 +312,10 @@ static void order_of_the_manual(void **state) {
 }
 
 TEST_GROUP(metrics, cmocka_unit_test(values_from_counts), cmocka_unit_test(percentiles_are_in_milliseconds),
-           cmocka_unit_test(counts_of_a_distributed_database), cmocka_unit_test(nothing_happened),
-           cmocka_unit_test(unlimited_cpus_have_no_utilization), cmocka_unit_test(open_systems_have_no_fairness),
-           cmocka_unit_test(only_aborts_and_no_commit), cmocka_unit_test(anomalies_are_empty_without_a_certificate),
-           cmocka_unit_test(every_reason_has_its_column), cmocka_unit_test(names_are_unique_and_explained),
-           cmocka_unit_test(order_of_the_manual))
+           cmocka_unit_test(one_in_a_thousand_lies_beyond_p999), cmocka_unit_test(p999_of_a_queue_follows_the_formula),
+           cmocka_unit_test(deadlocks_per_commit_count_late_commits),
+           cmocka_unit_test(the_dot_of_a_percentile_names_no_type), cmocka_unit_test(counts_of_a_distributed_database),
+           cmocka_unit_test(nothing_happened), cmocka_unit_test(unlimited_cpus_have_no_utilization),
+           cmocka_unit_test(open_systems_have_no_fairness), cmocka_unit_test(only_aborts_and_no_commit),
+           cmocka_unit_test(anomalies_are_empty_without_a_certificate), cmocka_unit_test(every_reason_has_its_column),
+           cmocka_unit_test(names_are_unique_and_explained), cmocka_unit_test(order_of_the_manual))

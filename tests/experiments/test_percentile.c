@@ -16,6 +16,8 @@ static void the_first_column_gets_its_doubt(void **state) {
     } cases[] = {
         {"response_p99_ms,commits\n5,99\n", PERCENTILE_FEW},
         {"response_p99_ms,commits\n5,100\n", PERCENTILE_SOUND},
+        {"response_p999_ms,commits\n5,999\n", PERCENTILE_FEW},
+        {"response_p999_ms,commits\n5,1000\n", PERCENTILE_SOUND},
         {"wait_p95_ms,commits\n5,19\n", PERCENTILE_FEW},
         {"wait_p95_ms,commits\n5,20\n", PERCENTILE_SOUND},
         {"rollback_p50_ms,commits,rollbacks\n5,500,9\n", PERCENTILE_FEW},

@@ -7,8 +7,8 @@
 #include "sim/experiments/csv/rows.h"
 #include "sim/experiments/stats/statistics.h"
 
-/* With fewer transactions, none lies beyond p95 or p99. The number for p50 is a convention. */
-enum { P50_MIN = 10, P95_MIN = 20, P99_MIN = 100 };
+/* With fewer transactions, none lies beyond p95, p99 or p99.9. The number for p50 is a convention. */
+enum { P50_MIN = 10, P95_MIN = 20, P99_MIN = 100, P999_MIN = 1000 };
 
 const char *const percentile_run_columns[] = {"sim_seconds", "warmup_s", "fluctuation", "burst_s", NULL};
 
@@ -21,7 +21,7 @@ static const struct percentile {
     {"response_p99_ms", "commits", P99_MIN},   {"wait_p50_ms", "commits", P50_MIN},
     {"wait_p95_ms", "commits", P95_MIN},       {"wait_p99_ms", "commits", P99_MIN},
     {"rollback_p50_ms", "rollbacks", P50_MIN}, {"rollback_p99_ms", "rollbacks", P99_MIN},
-    {"commit_p99_ms", "commits", P99_MIN},
+    {"commit_p99_ms", "commits", P99_MIN},     {"response_p999_ms", "commits", P999_MIN},
 };
 
 /* Returns the percentile with which the column's name ends, or NULL. */

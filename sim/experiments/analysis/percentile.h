@@ -8,7 +8,7 @@
 #include "sim/experiments/csv/cells.h"
 
 #define PERCENTILE_MARK      "~"
-#define PERCENTILE_RULE      "p99 needs 100 per run, p95 20, and p50 10."
+#define PERCENTILE_RULE      "p99.9 needs 1000 per run, p99 100, p95 20, and p50 10."
 #define PERCENTILE_UNSETTLED "the runs are too short for the slowest transactions."
 
 enum percentile_doubt {

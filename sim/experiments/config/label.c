@@ -32,7 +32,7 @@ const char *label_heading(const char *column) {
         const char *column, *heading;
     } headings[] = {{"throughput_tps", "commits/s"},     {"throughput_tps_ci95", "+-"}, {"abort_rate", "aborted"},
                     {METRIC_WAIT_PER_COMMIT, "wait ms"}, {"response_p50_ms", "p50 ms"}, {"response_p99_ms", "p99 ms"},
-                    {"fairness_jain", "fairness"}};
+                    {"response_p999_ms", "p99.9 ms"},    {"fairness_jain", "fairness"}};
     for (size_t i = 0; i < sizeof headings / sizeof headings[0]; i++) {
         if (strcmp(column, headings[i].column) == 0) {
             return headings[i].heading;

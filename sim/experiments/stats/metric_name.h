@@ -18,7 +18,7 @@ bool metric_name_parse(const char *words, struct metric_name *name, struct text 
 bool metric_name_check(const struct metric_name *name, const struct run_spec *spec, struct text *error);
 /* Whether the name belongs to a type without weight, clients or rate. */
 bool metric_name_never_runs(const struct metric_name *name, const struct run_spec *spec);
-/* Like metric_name_parse, but also accepts `p99.9` and the figures of a watch. */
+/* Like metric_name_parse, but also accepts shares such as `gave_up_share`, and the figures of a watch. */
 bool metric_name_parse_for_objective(const char *words, struct metric_name *name, struct text *error);
 /* The counts of the named type, or `result` itself if no type is named. NULL if the run lacks the type. */
 const struct run_result *metric_name_result(const struct metric_name *name, const struct run_spec *spec,

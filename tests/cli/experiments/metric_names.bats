@@ -7,7 +7,7 @@ load ../common
 # Columns that the run below does not write.
 other_columns=(type on watch value what curve)
 # Strings that resemble a metric, and are right.
-words=(abort aborts_ client_timeout commit deadlock error escalation fluctuating lost_update response_p999_ms rollback vacuum)
+words=(abort aborts_ client_timeout commit deadlock error escalation fluctuating lost_update rollback vacuum)
 
 setup() {
     cd "$BATS_TEST_TMPDIR" || return 1

@@ -43,3 +43,22 @@ marks() { grep "$1" said | grep -o '~[0-9]' | wc -l; }
     simulate 6s
     [ "$(grep -c '~' said)" = 0 ]
 }
+
+@test "p99.9 is marked only where it is shown" {
+    simulate 6s
+    "$ccsim" report out --metrics p99,p99.9,usual.p99.9,rare.p99,rare.p99.9 >said
+    [ "$(marks .)" = 1 ]
+    grep -F 'p99.9 needs 1000 per run' said
+}
+
+@test "stored results without a metric say how to compute it" {
+    cd "$BATS_TEST_TMPDIR"
+    cp -r "$root/tests/release/1.4.0/done" old
+    local type
+    type=$(mlr --icsv --onidx head -n 1 'then' cut -f type old/types.csv)
+    for request in 'report old --metrics p99.9' "report old --metrics $type.p99.9" 'plot old --y p99.9' 'plot old --x p99.9'; do
+        read -ra words <<<"$request"
+        run -3 "$ccsim" "${words[@]}"
+        [[ "$output" == *'has no column response_p999_ms, because an older version wrote it. To compute it: ccsim run'* ]]
+    done
+}

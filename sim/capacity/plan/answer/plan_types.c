@@ -27,7 +27,7 @@ static void fill_metrics(const struct plan *plan, const struct run_result *resul
         }
     }
 
-    /* An objective such as the p99.9 has a slot of its own. */
+    /* An objective such as gave_up < 1% has a slot of its own. */
     for (size_t i = 0; i < plan->request->objective_count; i++) {
         const struct objective *objective = &plan->request->objectives[i];
         const struct metric *metric = metric_at(objective->of.metric);
