@@ -139,14 +139,8 @@ void diagram_add_cause(struct diagram_line *line, const struct text *cause) {
 }
 
 void diagram_add_verdict(struct diagram_panel *panel, struct text *answer) {
-    diagram_capitalize(answer);
+    drawing_capitalize(answer);
     diagram_add_sentence("Serializable? ", answer, &panel->verdict);
-}
-
-void diagram_capitalize(struct text *words) {
-    if (words->length > 0) {
-        words->bytes[0] = (char)toupper((unsigned char)words->bytes[0]);
-    }
 }
 
 /* ---- Judging a panel ---- */
@@ -239,7 +233,7 @@ void diagram_add_finding(const struct diagram *diagram, struct text *out) {
             }
         }
     }
-    diagram_capitalize(out);
+    drawing_capitalize(out);
     mem_free(is_named);
 }
 

@@ -88,7 +88,6 @@ void diagram_add_sentence(const char *lead, const struct text *words, struct tex
 void diagram_add_cause(struct diagram_line *line, const struct text *cause);
 /* Adds the line "Serializable? Yes." It changes the first letter of `answer`. */
 void diagram_add_verdict(struct diagram_panel *panel, struct text *answer);
-void diagram_capitalize(struct text *words);
 
 /* ---- Judging a panel ---- */
 

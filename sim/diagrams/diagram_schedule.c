@@ -2,6 +2,7 @@
 #include <inttypes.h>
 
 #include "sim/diagrams/diagram.h"
+#include "sim/experiments/figure/drawing.h"
 #include "sim/schedules/judge/findings.h"
 #include "sim/schedules/show/play.h"
 
@@ -87,7 +88,7 @@ static void add_anomaly(struct diagram_panel *panel, const struct verdict *verdi
     if (panel->anomaly.length == 0) {
         add_dirty_access(panel, verdict, &witness);
     }
-    diagram_capitalize(&witness);
+    drawing_capitalize(&witness);
     diagram_add_sentence("", &witness, &panel->witness);
 }
 

@@ -183,13 +183,48 @@ static void assert_refused(const struct figure *figure, int cpu_count, const cha
 
 static void impossible_panels_are_refused(void **state) {
     (void)state;
-    static char two_units[] = "throughput_tps abort_rate";
     struct figure figure = standard_figure(cpus);
     assert_refused(&figure, 7, "has 7 values, and a figure holds at most 6 panels");
-    figure.y = two_units;
-    assert_refused(&figure, 2, "different units");
     figure = standard_figure(clients);
     assert_refused(&figure, 2, "only one value of x");
+}
+
+static void a_config_says_why_its_figure_takes_no_panels(void **state) {
+    (void)state;
+    static const struct {
+        const char *figure, *mistake;
+    } cases[] = {
+        {"[figure own]\nx = clients\ny = p50 p99\npanel = cpus\n", ""},
+        {"[figure own]\nx = clients\ny = p50\npanel = level\n", ""},
+        {"[figure time_by_cause]\npanel = cpus\n", ""},
+        {"[figure own]\nx = clients\ny = p50\npanel = disks\n", "not an axis"},
+        {"[figure overview]\npanel = cpus\n", "different units"},
+        {"[figure own]\nx = clients\ny = p50\nlimits = yes\npanel = cpus\n", "no room"},
+        {"[figure own]\nkind = map\nx = clients\ny = cpus\ngroup = algorithm\npanel = level\n", "a map"},
+    };
+    for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
+        SCOPED_TEXT(config);
+        SCOPED_TEXT(errors);
+        text_add(&config,
+                 "[workload]\nname = bank\n[sweep]\nalgorithm = postgres mysql\nclients = 1 2\ncpus = 1 2\n"
+                 "postgres.level = rc rr\nmysql.level = rc rr\nzip = postgres.level mysql.level\n%s",
+                 cases[i].figure);
+        const char *file = "panels.ini";
+        struct experiment *experiment = experiment_load(
+            &(struct experiment_request){.files = &file, .file_count = 1, .text = config.bytes}, &errors);
+        assert_contains(text_string(&errors), cases[i].mistake);
+        assert_int_equal(experiment != NULL, cases[i].mistake[0] == '\0');
+        experiment_free(experiment);
+    }
+}
+
+static void x_gives_way_to_the_panels(void **state) {
+    (void)state;
+    struct csv summary = summary_of((struct sweep_shape){2, 3, 2, 1});
+    struct figure figure = standard_figure(clients);
+    assert_true(panels_take_x(&figure, &summary.cells));
+    assert_string_equal(panels_choose_x(&figure, &summary.cells).key, cpus);
+    csv_free(&summary);
 }
 
 static void a_curve_over_a_metric_stays_within_its_panel(void **state) {
@@ -247,7 +282,7 @@ static void a_series_is_averaged_within_its_panel(void **state) {
                "algorithm,workload,system.cpus,replication,time_s,throughput_tps\n"
                "occ,bank,1,1,1,0\nocc,bank,1,2,1,0\nocc,bank,2,1,1,900\nocc,bank,2,2,1,1100\n",
                &script);
-    assert_int_equal(count_of(&script, "set yrange [0:1010]"), 2);
+    assert_int_equal(count_of(&script, "set yrange [0:1050]"), 2);
     assert_int_equal(count_of(&script, "with lines"), 2);
 }
 
@@ -271,4 +306,6 @@ TEST_GROUP(panels, cmocka_unit_test(a_standard_figure_gets_panels_for_one_furthe
            cmocka_unit_test(a_curve_over_a_metric_stays_within_its_panel),
            cmocka_unit_test(a_value_and_an_own_point_stand_only_in_their_panel),
            cmocka_unit_test(an_overload_has_its_cross_only_in_its_panel),
-           cmocka_unit_test(a_series_is_averaged_within_its_panel), cmocka_unit_test(a_hidden_panel_has_no_curves))
+           cmocka_unit_test(a_series_is_averaged_within_its_panel),
+           cmocka_unit_test(a_config_says_why_its_figure_takes_no_panels), cmocka_unit_test(x_gives_way_to_the_panels),
+           cmocka_unit_test(a_hidden_panel_has_no_curves))

@@ -150,13 +150,24 @@ void warnings_add_notes(const struct warnings *warnings, const struct experiment
     }
 }
 
-void warning_add_facts(const struct notes *notes, struct text *out) {
+static size_t count_shown(const struct note *note, const struct note_points *shown) {
+    size_t count = 0;
+    for (size_t i = 0; i < note->points.count; i++) {
+        if (shown == NULL || note_points_have(shown, note->points.items[i])) {
+            count++;
+        }
+    }
+    return count;
+}
+
+void warning_add_facts(const struct notes *notes, const struct note_points *shown, struct text *out) {
     for (size_t i = 0; i < notes->count; i++) {
         const struct note *note = &notes->items[i];
-        for (size_t slot = MARK_KINDS; slot < count_slots(); slot++) {
+        size_t count = count_shown(note, shown);
+        for (size_t slot = MARK_KINDS; slot < count_slots() && count > 0; slot++) {
             const struct warning_rule *rule = rule_at(slot);
             if (note->severity == NOTE_WARNING && note_is(note, rule->kind) && rule->fact != NULL) {
-                text_add(out, "At %zu point%s, %s.\n", note->points.count, text_plural(note->points.count), rule->fact);
+                text_add(out, "At %zu point%s, %s.\n", count, text_plural(count), rule->fact);
             }
         }
     }

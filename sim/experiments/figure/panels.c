@@ -2,7 +2,7 @@
 
 #include <string.h>
 
-#include "sim/experiments/config/figure_x.h"
+#include "sim/experiments/config/short_key.h"
 
 enum { DEFAULT_PANELS_MAX = 4 };
 
@@ -78,46 +78,64 @@ static bool may_take_default(const struct figure *figure, const struct cells *su
            !drawing_needs_wide_chart(figure);
 }
 
+/* Whether the column is neither x nor the algorithm, nor zipped with one of them. A constant column follows both. */
+static bool is_further_setting(const struct cells *summary, size_t column, size_t x) {
+    return !cells_follow(summary, column, x) && !cells_follow(summary, column, DRAWING_ALGORITHM_COLUMN);
+}
+
 char *panels_default_key(const struct figure *figure, const struct cells *summary) {
     if (figure->panel != NULL || !may_take_default(figure, summary)) {
         return NULL;
     }
 
     size_t x = cells_column(summary, figure->x);
-    size_t key = DRAWING_ALGORITHM_COLUMN; /* until a further setting is found */
-    for (size_t column = 0; column < cells_keys(summary); column++) {
-        if (cells_follow(summary, column, x) || cells_follow(summary, column, DRAWING_ALGORITHM_COLUMN) ||
-            cells_follow(summary, column, key)) {
-            continue;
-        }
-        bool is_third_setting = key != DRAWING_ALGORITHM_COLUMN && !cells_follow(summary, key, column);
-        if (is_third_setting) {
-            return NULL;
-        }
-        key = column;
+    size_t key = 0;
+    while (key < cells_keys(summary) && !is_further_setting(summary, key, x)) {
+        key++;
+    }
+    if (key == cells_keys(summary) || figure_x_of_column(summary, key).values > DEFAULT_PANELS_MAX) {
+        return NULL;
     }
 
-    if (key == DRAWING_ALGORITHM_COLUMN || figure_x_of_column(summary, key).values > DEFAULT_PANELS_MAX) {
-        return NULL;
+    for (size_t other = key + 1; other < cells_keys(summary); other++) {
+        if (is_further_setting(summary, other, x) && !cells_follow(summary, other, key)) {
+            return NULL;
+        }
     }
     return summary->cells[key];
 }
 
-bool panels_check(const struct figure *figure, const struct cells *data, struct text *error) {
+struct figure_x panels_choose_x(const struct figure *figure, const struct cells *summary) {
+    struct panels panels = panels_find(figure, summary);
+    struct figure_x best = {0};
+    for (size_t column = 0; column < cells_keys(summary); column++) {
+        struct figure_x x = figure_x_of_column(summary, column);
+        if (!panels_have_key(&panels, column) && figure_x_is_preferred(&x, &best)) {
+            best = x;
+        }
+    }
+    panels_free(&panels);
+    return best;
+}
+
+bool panels_take_x(const struct figure *figure, const struct cells *data) {
     struct panels panels = panels_find(figure, data);
     bool takes_x = panels_have_key(&panels, cells_column(data, figure->x));
-    size_t count = panels.rows.count;
     panels_free(&panels);
+    return takes_x;
+}
 
-    if (takes_x) {
+bool panels_check(const struct figure *figure, const struct cells *data, struct text *error) {
+    if (panels_take_x(figure, data)) {
         text_add(error, "[figure %s]: each panel of `%s` would have only one value of x. Choose another x or panel",
-                 figure->name, figure->panel);
+                 figure->name, short_key_usual(figure->panel));
         return false;
     }
+    size_t count = panels_count(figure, data);
     if (count > PANELS_MAX) {
         text_add(error,
                  "[figure %s]: `%s` has %zu values, and a figure holds at most %d panels. Choose some with --only",
-                 figure->name, figure->panel, count, PANELS_MAX);
+                 figure->name, short_key_usual(figure->panel), count, PANELS_MAX);
         return false;
     }
     return true;

@@ -3,6 +3,7 @@
 #define CCSIM_EXPERIMENTS_FIGURE_PANELS_H
 
 #include "sim/core/base/memory.h"
+#include "sim/experiments/config/figure_x.h"
 #include "sim/experiments/figure/drawing.h"
 
 enum { PANELS_MAX = 6 };
@@ -22,9 +23,14 @@ bool panels_have_key(const struct panels *panels, size_t column);
 /* Returns the axis whose values a curve joins. That is x, or the innermost axis within a panel if x is a metric. */
 size_t panels_curve_axis(const struct figure *figure, const struct cells *summary);
 
-/* Returns the key that gives a standard figure of one metric its panels, or NULL. It needs several algorithms, and two to
- * four values of one setting besides x. The key points into `summary`. */
+/* Returns the key that gives a standard figure of one metric its panels, or NULL. It needs several algorithms, and
+ * two to four values of one setting besides x. The key points into `summary`. */
 char *panels_default_key(const struct figure *figure, const struct cells *summary);
+
+/* Whether each panel would have only one value of x. */
+bool panels_take_x(const struct figure *figure, const struct cells *data);
+/* Returns the best x axis that varies within a panel. Its key is NULL if there is none. */
+struct figure_x panels_choose_x(const struct figure *figure, const struct cells *summary);
 
 /* Returns false with a message if the figure cannot have its panels. */
 bool panels_check(const struct figure *figure, const struct cells *data, struct text *error);

@@ -83,6 +83,8 @@ simulate() { "$ccsim" run --workload hot_row -a 2pl,occ -c 1,4,16 --warmup 0 -T 
     run -0 --separate-stderr "$ccsim" plot out --panel algorithm --kind bars --set hide=occ --format svg,png,pdf
     [ -z "$stderr" ]
     [ "$(grep -c '^plot ' out/throughput.gp)" -eq 2 ]
+    "$ccsim" plot out --panel cpus --only clients=16
+    grep -q 'with boxes' out/throughput.gp
     run -2 "$ccsim" plot out --panel cpu_count
     [[ "$output" == *'not an axis'* ]]
 }
