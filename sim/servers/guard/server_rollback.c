@@ -99,7 +99,7 @@ static const char *explain(const struct sql_flow *flow, enum sql_dialect dialect
                "before the BEGIN";
     }
     if (!sql_flow_has(flow, WROTE_WITHOUT_BEGIN)) {
-        return "Remove the COMMIT between them, or remove the ROLLBACK if the change should stay";
+        return "Remove the ROLLBACK. If the change should not stay, remove the COMMIT between them instead";
     }
     if (!sql_flow_has(flow, LACKS_BEGIN)) {
         return "The write is above the BEGIN. If it should stay, give it a BEGIN and a COMMIT of its own. Otherwise move "
