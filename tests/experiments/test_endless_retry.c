@@ -8,12 +8,16 @@
 #include "sim/explore/sql/explore_sql.h"
 #include "tests/support/loaded_point.h"
 
-#define TABLE    "CREATE TABLE t (id int PRIMARY KEY, v int);\nINSERT INTO t VALUES (1, 0);\n"
-#define RETRY    "\\if :ROW_COUNT = 0\n\\retry\n\\endif\n"
-#define SWAP     "SELECT v FROM t WHERE id = 1 \\gset\nUPDATE t SET v = :v + 1 WHERE id = 1 AND v = :v;\n"
-#define OPTIMIST "-- transaction add\n" SWAP RETRY
-#define ENDLESS  "-- transaction add\nBEGIN;\n" SWAP "COMMIT;\n" RETRY /* :ROW_COUNT is 0 after COMMIT */
-#define READER   "-- transaction look\nSELECT v FROM t;\n"
+#define TABLE           "CREATE TABLE t (id int PRIMARY KEY, v int);\nINSERT INTO t VALUES (1, 0);\n"
+#define RETRY           "\\if :ROW_COUNT = 0\n\\retry\n\\endif\n"
+#define SWAP            "SELECT v FROM t WHERE id = 1 \\gset\nUPDATE t SET v = :v + 1 WHERE id = 1 AND v = :v;\n"
+#define OPTIMIST        "-- transaction add\n" SWAP RETRY
+#define ENDLESS         "-- transaction add\nBEGIN;\n" SWAP "COMMIT;\n" RETRY /* :ROW_COUNT is 0 after COMMIT */
+#define STAGE(from, to) "-- transaction to_" #to "\nUPDATE t SET v = " #to " WHERE v = " #from ";\n" RETRY
+#define CREATE_IF_MISSING(before, after)                                                                             \
+    "A: UPDATE t SET v = 1 WHERE id = 2;\nA: \\if :ROW_COUNT = 0\n" before "A: INSERT INTO t VALUES (2, 0);\n" after \
+    "A: \\retry\nA: \\endif\n"
+#define READER "-- transaction look\nSELECT v FROM t;\n"
 
 static void open_load(struct loaded_point *loaded, const char *demand, const char *types) {
     SCOPED_TEXT(config);
@@ -82,20 +86,35 @@ static void a_search_refuses_a_retry_that_no_order_gets_past(void **state) {
         {TABLE ENDLESS, 9},
         {TABLE ENDLESS READER, 9},
         /* A session that fails skips its \retry, but has not got past it. */
-        {TABLE "-- transaction add\nUPDATE t SET v = v + 1;\nBEGIN ISOLATION LEVEL SERIALIZABLE;\n" SWAP
+        {TABLE "-- transaction bump\nUPDATE t SET v = v + 1;\n"
+               "-- transaction add\nBEGIN ISOLATION LEVEL SERIALIZABLE;\n" SWAP
                "\\if :ROW_COUNT > 0\n\\retry\n\\endif\nCOMMIT;\n",
-         9},
+         10},
         {TABLE OPTIMIST, 0},
         /* Alone, `take` would retry for ever. */
         {TABLE "-- transaction take\nUPDATE t SET v = 0 WHERE v = 1;\n" RETRY
                "-- transaction give\nUPDATE t SET v = 1;\n",
          0},
+        /* The second pass finds the row, but only if the first has committed it. */
+        {TABLE CREATE_IF_MISSING("", ""), 0},
+        {TABLE CREATE_IF_MISSING("A: BEGIN;\n", "A: COMMIT;\n"), 0},
+        {TABLE CREATE_IF_MISSING("A: BEGIN;\n", "A: ROLLBACK;\n"), 8},
+        {TABLE CREATE_IF_MISSING("A: BEGIN;\n", ""), 7},
+        /* B waits for the second pass of A. */
+        {TABLE CREATE_IF_MISSING(
+             "", "") "B: SELECT v FROM t WHERE v = 1;\nB: \\if :ROW_COUNT = 0\nB: \\retry\nB: \\endif\n",
+         0},
+        /* Only three sessions get to the last stage. A file with a session has no random load. */
+        {TABLE "A: SELECT 1;\n" STAGE(0, 1) STAGE(1, 2) STAGE(2, 3), 0},
+        /* Only the random load gets there. */
+        {TABLE STAGE(0, 1) STAGE(1, 2) STAGE(2, 3) STAGE(3, 4), 0},
+        {TABLE STAGE(0, 1) STAGE(2, 3), 11},
     };
     for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
         struct explore_input input = {
             .bytes = cases[i].sql, .length = strlen(cases[i].sql), .algorithm = cc_find("postgres")};
         struct explore_subject *subject = explore_sql_new(&input);
-        struct explore *search = explore_new(subject, (struct explore_request){.omits_variants = true});
+        struct explore *search = explore_new(subject, (struct explore_request){0});
         enum explore_status status = explore_advance(search, UINT64_MAX);
         assert_int_equal(status, cases[i].line > 0 ? EXPLORE_REFUSED : EXPLORE_IS_DONE);
         assert_int_equal(subject->line, cases[i].line);
