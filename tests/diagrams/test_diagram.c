@@ -127,10 +127,13 @@ static void the_title_names_the_worst_event(void **state) {
     }
 }
 
-#define READ_X "A: SELECT v FROM t WHERE id = 1;\n"
-#define READ_Y "A: SELECT v FROM t WHERE id = 2;\n"
-#define SCAN   "A: SELECT * FROM t WHERE v < 5;\n"
-#define START  "init x=0 y=0\npred P: v<5\n"
+#define READ_X  "A: SELECT v FROM t WHERE id = 1;\n"
+#define READ_Y  "A: SELECT v FROM t WHERE id = 2;\n"
+#define READ_XY "A: SELECT v FROM t WHERE id IN (1, 2);\n"
+#define SCAN    "A: SELECT * FROM t WHERE v < 5;\n"
+#define COUNT   "A: SELECT count(*) FROM t WHERE v < 5;\n"
+#define SUM     "A: SELECT sum(v) FROM t WHERE v < 5;\n"
+#define START   "init x=0 y=0\npred P: v<5\n"
 
 static void assert_name(const char *algorithm, const char *steps, const char *name) {
     struct diagram diagram = {0};
@@ -158,6 +161,11 @@ static void a_play_has_one_name_in_both_notations(void **state) {
          SCAN "B: BEGIN;\nB: SELECT * FROM t WHERE v < 5;\nB: INSERT INTO t VALUES (3, 1);\nB: COMMIT;\n"
               "A: INSERT INTO t VALUES (4, 1);\n"},
         {"non-repeatable read", "q1(P) w2(x,1) w2(y,1) c2 q1(P) c1", SCAN "B: UPDATE t SET v = 1;\n" SCAN},
+        {"phantom", "q1(P) d2(x) c2 q1(P) c1", COUNT "B: DELETE FROM t WHERE id = 1;\n" COUNT},
+        {"phantom", "q1(P) w2(x,9) c2 q1(P) c1", COUNT "B: UPDATE t SET v = 9 WHERE id = 1;\n" COUNT},
+        {"non-repeatable read", "q1(P) w2(x,1) c2 q1(P) c1", SUM "B: UPDATE t SET v = 1 WHERE id = 1;\n" SUM},
+        {"non-repeatable read", "r1(x) d2(x) c2 r1(x) c1", READ_X "B: DELETE FROM t WHERE id = 1;\n" READ_X},
+        {"non-repeatable read", "r1(x,y) d2(x) c2 r1(x,y) c1", READ_XY "B: DELETE FROM t WHERE id = 1;\n" READ_XY},
         {"read skew", "r1(x) w2(x,1) w2(y,1) c2 r1(y) c1", READ_X "B: UPDATE t SET v = 1;\n" READ_Y},
         {"lost update", "r1(x) w2(x,1) c2 w1(x,2) c1",
          READ_X "B: UPDATE t SET v = 1 WHERE id = 1;\nA: UPDATE t SET v = 2 WHERE id = 1;\n"},
@@ -179,6 +187,16 @@ static void a_play_has_one_name_in_both_notations(void **state) {
             assert_name(algorithms[k], sql.bytes, cases[i].name);
         }
     }
+}
+
+static void a_second_read_may_precede_the_commit(void **state) {
+    (void)state;
+    assert_name("none", "r1(x) w2(x) r1(x) c1 c2", "non-repeatable read");
+    assert_name("none", START "q1(P) d2(x) q1(P) c1 c2", "phantom");
+    assert_name("none",
+                "A: BEGIN;\n" READ_X "B: BEGIN;\nB: UPDATE t SET v = 1 WHERE id = 1;\n" READ_X
+                "A: COMMIT;\nB: COMMIT;\n",
+                "non-repeatable read");
 }
 
 static void a_row_and_its_index_entry_are_no_read_skew(void **state) {
@@ -309,6 +327,7 @@ TEST_GROUP(diagram, cmocka_unit_test(a_lane_shows_the_fate_of_its_transaction),
            cmocka_unit_test(the_title_names_the_worst_event), cmocka_unit_test(only_the_waits_of_a_deadlock_are_red),
            cmocka_unit_test(a_play_is_refused_if_it_cannot_be_read), cmocka_unit_test(a_correct_result_is_no_anomaly),
            cmocka_unit_test(a_play_has_one_name_in_both_notations),
+           cmocka_unit_test(a_second_read_may_precede_the_commit),
            cmocka_unit_test(a_row_and_its_index_entry_are_no_read_skew), cmocka_unit_test(every_reason_has_words),
            cmocka_unit_test(a_picture_has_its_premises_rows_and_sentences),
            cmocka_unit_test(returned_rows_are_no_reason_to_refuse),

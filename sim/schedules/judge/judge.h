@@ -40,8 +40,8 @@ struct judge_finding {
     struct text witness;  /* a sentence that names the steps involved */
     uint64_t members;     /* for a cycle, a lost update or a skew: a hash of the set of transactions; otherwise 0 */
     bool has_closer_name; /* the cycle also meets a narrower definition, as every G0 is a G1c */
-    bool rereads;         /* in the cycle, a transaction reads one row before and after another's commit */
-    bool is_phantom;      /* in the cycle, a row enters or leaves a predicate after a scan */
+    bool rereads;         /* in the cycle, a transaction reads one row before and after another's write */
+    bool is_phantom;      /* in the cycle, a row enters a predicate after a scan, or leaves it between two scans */
     /* The finding disappears if each added commit directly follows its transaction's last step. */
     bool needs_late_commits;
 };

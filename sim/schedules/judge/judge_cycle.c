@@ -325,22 +325,14 @@ static bool split_cycle(const struct judge_graph *graph, const struct judge_cycl
 /* Sets `rereads` and `is_phantom`. */
 static void judge_reads(const struct judge_graph *graph, const struct judge_cycle *cycle,
                         struct judge_finding *finding) {
-    finding->is_phantom = count_edges(graph, cycle, JUDGE_PREDICATE_RW) > 0;
-    const struct judge_edge *rw, *wr;
-    if (!split_cycle(graph, cycle, &rw, &wr)) {
-        return;
-    }
-
-    /* In a multiversion history, a commit is no operation, and has the index of the next one. */
     const struct operation *ops = graph->history->ops;
-    uint32_t commit = graph->history->lives[ops[wr->first].life].end;
-    finding->rereads = ops[rw->second].row == ops[wr->first].row && commit <= wr->second;
+    const struct judge_edge *rw, *wr;
+    finding->rereads = split_cycle(graph, cycle, &rw, &wr) && ops[rw->second].row == ops[wr->first].row;
 
-    /* The first scan has read a row that later leaves the predicate, so that edge is a plain rw edge. */
-    bool repeats_scan = ops[wr->second].kind == OPERATION_SCAN && ops[rw->first].predicate == ops[wr->second].predicate;
-    if (finding->rereads && repeats_scan) {
-        finding->is_phantom = true;
-    }
+    /* A scan has read the row that later leaves its predicate, so that edge is a plain rw edge. */
+    bool leaves_between_scans = finding->rereads && ops[wr->second].kind == OPERATION_SCAN &&
+                                ops[rw->first].predicate == ops[wr->second].predicate;
+    finding->is_phantom = leaves_between_scans || count_edges(graph, cycle, JUDGE_PREDICATE_RW) > 0;
 }
 
 void judge_cycles(const struct judge_graph *graph, struct verdict *verdict) {

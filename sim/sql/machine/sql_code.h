@@ -92,6 +92,7 @@ enum sql_opcode {
     SQL_OP_RESULT,  /* appends c registers from b on to the result */
     SQL_OP_NEW_ID,  /* register a has the generated id of a row that was inserted */
     SQL_OP_COUNT,   /* adds a to the changed rows, and b to the matched rows. c is the sql_write_bit */
+    SQL_OP_SCANNED, /* register a has the key of a row that a scan of a SELECT has matched */
     SQL_OP_FAIL,    /* with the struct sql_failure `subject`; a is the failing row, or 0 */
     SQL_OP_FUNCTION, /* calls `run`, and jumps if it returns false */
     SQL_OP_END
