@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "sim/experiments/old_formats/old_columns.h"
+#include "sim/experiments/old_formats/old_config.h"
 #include "sim/experiments/old_formats/old_journal.h"
 #include "sim/experiments/run/runner_private.h"
 #include "tests/support/loaded_point.h"
@@ -61,6 +62,41 @@ static void a_config_from_pgbench_keeps_the_general_defaults(void **state) {
     loaded_point_close(&loaded);
 }
 
+#define STORED(experiment, release, rest)                                                                      \
+    "[experiment]\n" experiment "\n\n[system]\nterminals = 2\ncpus = 2\nlock_release = " release "\n\n[workload]\n" \
+    "name = bank\n" rest
+
+static void an_old_config_keeps_the_meaning_of_its_defaults(void **state) {
+    (void)state;
+    static const struct {
+        const char *config, *validation; /* NULL: the first point is not occ */
+        int release;
+    } cases[] = {
+        {STORED("algorithm = occ silo", "auto", "[occ]\ncheck = start\n"), "serial", LOCK_RELEASE_AUTO},
+        {STORED("algorithm = mine", "auto", "[algorithm mine]\ntype = occ\n"), "serial", LOCK_RELEASE_AUTO},
+        {STORED("algorithm = silo,occ", "auto", ""), NULL, LOCK_RELEASE_BEFORE_FLUSH},
+        {STORED("seed = 1", "auto", "[sweep]\nalgorithm = maat 2pl\n"), NULL, LOCK_RELEASE_BEFORE_FLUSH},
+        {STORED("algorithm = tictoc silo", "auto", ""), NULL, LOCK_RELEASE_AUTO},
+        {STORED("algorithm = silo", "after_flush", ""), NULL, LOCK_RELEASE_AFTER_FLUSH},
+        {STORED("algorithm = silo", "auto", "[silo]\nsystem.lock_release = after_flush\n"), NULL, LOCK_RELEASE_AFTER_FLUSH},
+        {STORED("algorithm = silo", "auto", "[sweep]\nsystem.lock_release = after_flush before_flush\n"), NULL, LOCK_RELEASE_AFTER_FLUSH},
+        {STORED("algorithm = silo\ndefaults = none", "auto", ""), NULL, LOCK_RELEASE_AUTO},
+        {STORED("algorithm = occ\ndefaults = none", "auto", ""), "by_row", LOCK_RELEASE_AUTO},
+    };
+    for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
+        char *config = old_config_convert(cases[i].config);
+        struct loaded_point loaded;
+        loaded_point_open(&loaded, config);
+        const struct run_spec *spec = &loaded.point.spec;
+        assert_int_equal(spec->system.lock_release, cases[i].release);
+        if (cases[i].validation != NULL) {
+            assert_true(option_is(spec->algorithm->options, spec->algorithm_options, "validation", cases[i].validation));
+        }
+        loaded_point_close(&loaded);
+        mem_free(config);
+    }
+}
+
 static void unknown_tables_are_skipped(void **state) {
     (void)state;
     assert_string_equal(read_outcome("ok 2 0 0 0 0 0 0 0 0 0 2 3:1\n2\nwhy").sentence.bytes, "why");
@@ -71,7 +107,7 @@ static void an_old_manifest_gives_its_facts_in_sentences(void **state) {
     SCOPED_TEXT(path);
     text_add(&path, "%s/manifest.json", test_directory());
     json_t *root =
-        json_pack("{s:[], s:s, s:{s:s, s:[{s:s}, {s:s}]}}", "figures", "description", "The costs are assumed: 1 ms.",
+        json_pack("{s:s, s:[], s:s, s:{s:s, s:[{s:s}, {s:s}]}}", "config", STORED("algorithm = occ", "auto", ""), "figures", "description", "The costs are assumed: 1 ms.",
                   "verdict", "text", "A remark.\na: faster\nAnother remark.\nb: slower\n", "differences", "verdict",
                   "faster", "verdict", "slower");
     assert_int_equal(json_dump_file(root, path.bytes, 0), 0);
@@ -86,11 +122,13 @@ static void an_old_manifest_gives_its_facts_in_sentences(void **state) {
         assert_string_equal(json_string_value(json_object_get(difference, "sentence")), sentences[i]);
     }
     assert_contains(manifest.description, "assumed"); /* a simulation keeps its costs */
+    assert_contains(manifest.config, "validation = serial");
     stored_manifest_free(&manifest);
     assert_int_equal(remove(path.bytes), 0);
 }
 
 TEST_GROUP(old_formats, cmocka_unit_test(a_config_from_pgbench_keeps_the_general_defaults), cmocka_unit_test(an_old_header_gives_its_release),
+           cmocka_unit_test(an_old_config_keeps_the_meaning_of_its_defaults),
            cmocka_unit_test(the_wait_per_commit_follows_from_older_columns),
            cmocka_unit_test(an_old_manifest_gives_its_facts_in_sentences),
            cmocka_unit_test(cells_are_matched_by_column_name), cmocka_unit_test(unknown_tables_are_skipped))

@@ -37,9 +37,23 @@ static bool conflicts_wait_for_flush(metric_reader *read, const void *means) {
     return flush_share >= FLUSHES_MIN && lost_ms > flush_ms;
 }
 
-static void see_release(struct ranking_rules *rules, const struct run_spec *spec, metric_reader *read,
-                        const void *means) {
-    if (spec->system.lock_release != LOCK_RELEASE_AUTO) {
+/* Whether an axis or a variant sets the option. The algorithm's name then does not tell its value. */
+static bool is_varied(const struct experiment *experiment, const struct point *point, enum area area,
+                      const struct option *option) {
+    const struct variant *variant = sweep_variant(experiment, point->algorithm);
+    struct candidate candidate = {.ops = point->spec.algorithm,
+                                  .own_section = point->spec.algorithm->name,
+                                  .variant_section = variant != NULL ? variant->section : NULL};
+    const struct setting *setting = sweep_setting(experiment, &candidate, area, option);
+    bool is_of_variant = variant != NULL && setting != NULL && strcmp(setting->section, variant->section) == 0;
+    return is_of_variant || sweep_varies(experiment, &candidate, option);
+}
+
+static void see_release(struct ranking_rules *rules, const struct experiment *experiment, const struct point *point,
+                        metric_reader *read, const void *means) {
+    const struct run_spec *spec = &point->spec;
+    if (spec->system.lock_release != LOCK_RELEASE_AUTO &&
+        is_varied(experiment, point, AREA_SYSTEM, option_find(&system_options, "lock_release"))) {
         return;
     }
     if (spec_publishes_early(spec) || spec_releases_before_flush(spec)) {
@@ -50,12 +64,20 @@ static void see_release(struct ranking_rules *rules, const struct run_spec *spec
 }
 
 /* A stored config spells out the defaults, so the value decides, and not where it came from. */
-static void see_delay(struct ranking_rules *rules, const struct run_spec *spec) {
+static void see_delay(struct ranking_rules *rules, const struct experiment *experiment, const struct point *point) {
+    const struct run_spec *spec = &point->spec;
     const struct option_call *delay = spec_restart_delay(spec);
     const struct option_call *usual =
         spec_default_delay(spec->algorithm, !distribution_is_zero(&spec->cost.round_trip));
-    bool is_default = delay->choice == usual->choice && distribution_is_zero(&delay->distribution);
-    for (size_t i = 0; is_default && i < RANKING_DELAYS; i++) {
+    if (!distribution_is_zero(&delay->distribution)) {
+        return;
+    }
+    if (delay->choice != usual->choice &&
+        is_varied(experiment, point, AREA_RESTART, option_find(&restart_options, "delay"))) {
+        return;
+    }
+
+    for (size_t i = 0; i < RANKING_DELAYS; i++) {
         if (delays[i].choice == delay->choice) {
             join(&rules->delayed[i], spec->algorithm->name);
         }
@@ -77,8 +99,8 @@ void ranking_rules_see(struct ranking_rules *rules, const struct experiment *exp
                        metric_reader *read, const void *means) {
     struct point point;
     experiment_point(experiment, number, &point);
-    see_release(rules, &point.spec, read, means);
-    see_delay(rules, &point.spec);
+    see_release(rules, experiment, &point, read, means);
+    see_delay(rules, experiment, &point);
     see_costs(rules, experiment, &point.spec);
     bool has_many_retries = read(means, "abort_rate") >= ABORTS_MIN && point.spec.restart.max_attempts != 1;
     point_free(&point);

@@ -14,7 +14,7 @@ struct ranking_group {
 };
 
 enum { RANKING_COSTS = 2 };  /* cpu_lock and cpu_validate */
-enum { RANKING_DELAYS = 3 }; /* the defaults of restart.delay: adaptive, brief and 0 */
+enum { RANKING_DELAYS = 3 }; /* the named values of restart.delay: adaptive, brief and 0 */
 
 /* It is {0} before the first point. */
 struct ranking_rules {

@@ -2,7 +2,9 @@
 
 #include <string.h>
 
+#include "sim/core/base/memory.h"
 #include "sim/core/base/text/text.h"
+#include "sim/experiments/old_formats/old_config.h"
 #include "sim/system/jsonout.h"
 
 /* The line that states a difference was only in the text of the whole verdict. */
@@ -47,7 +49,17 @@ static void drop_unused_costs(json_t *manifest) {
     }
 }
 
+static void convert_config(json_t *manifest) {
+    const char *config = json_string_value(json_object_get(manifest, "config"));
+    if (config != NULL) {
+        char *converted = old_config_convert(config);
+        json_object_set_new(manifest, "config", json_string(converted));
+        mem_free(converted);
+    }
+}
+
 void old_manifest_convert(json_t *manifest) {
+    convert_config(manifest);
     add_sentences(json_object_get(manifest, "verdict"));
     drop_unused_costs(manifest);
 }

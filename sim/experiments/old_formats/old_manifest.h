@@ -1,4 +1,4 @@
-/* old_manifest.h - reads the two facts that the manifests up to version 0.6.0 have only in sentences.
+/* old_manifest.h - converts the config of a manifest, and two facts that versions up to 0.6.0 have only in sentences.
  *
  * No other code searches the words of a stored result. */
 #ifndef CCSIM_EXPERIMENTS_OLD_FORMATS_OLD_MANIFEST_H
