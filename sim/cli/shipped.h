@@ -49,7 +49,7 @@ const char *shipped_resolve_config(const char *command, const char *word);
 /* Whether ccsim has this experiment, or the current folder has NAME.ini. */
 bool shipped_has_experiment(const char *name);
 
-/* If WORD is no folder, returns results/WORD, or else the results of --workload WORD. Returns `word` if neither exists.
+/* If WORD is no folder, returns the results of --workload WORD, or else results/WORD. Returns `word` if neither exists.
  * The result stays valid until the program ends. */
 const char *shipped_results(const char *word);
 

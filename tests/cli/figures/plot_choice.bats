@@ -54,12 +54,14 @@ simulate() { "$ccsim" run --workload hot_row -a 2pl,occ -c 1,4,16 --warmup 0 -T 
     absent 'logscale x' out/throughput.gp
 }
 
-@test "plot points to newer results of the same name, and to large letters" {
+@test "a workload's name means its own results, and plot points to newer ones and to large letters" {
     simulate -o results/hot_row
+    [ "$("$ccsim" report hot_row --json | jq -r .folder)" = results/hot_row ]
     simulate
-    touch -d yesterday results/hot_row/manifest.json
+    [ "$("$ccsim" report hot_row --json | jq -r .folder)" = results/workload_hot_row ]
+    touch -d yesterday results/workload_hot_row/manifest.json
     run -0 "$ccsim" plot hot_row -o one.svg
-    [[ $output == *'newer results'*results/workload_hot_row* ]]
+    [[ $output == *'reads results/workload_hot_row'*'newer results'*results/hot_row* ]]
     run -2 "$ccsim" plot hot_row --font-size 24
     [[ $output == *'--size slide'* ]]
 }
