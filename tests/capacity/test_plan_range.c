@@ -181,7 +181,46 @@ static void only_a_number_of_the_system_can_be_varied(void **state) {
     paper_close(&paper);
 }
 
-TEST_GROUP(plan_range, cmocka_unit_test(the_bounds_follow_the_config_and_the_flags),
+static struct text notes;
+
+static void keep_notes(const char *lines) { text_add(&notes, "%s", lines); }
+
+static void a_replaced_line_gets_a_note(void **state) {
+    (void)state;
+    static const struct {
+        const char *config;
+        enum planner_variable vary;
+        const char *note;
+    } cases[] = {
+        {"workload = job_queue\nworkers = 2\n", PLANNER_ARRIVAL_RATE,
+         "paper.ini:2: note: this line has no effect, because plan varies the rate. Use --pool or --vary clients\n"},
+        {"workload = bank\nclients = 2, 4\n", PLANNER_ARRIVAL_RATE,
+         "paper.ini:2: note: this line has no effect, because plan varies the rate. Use --pool or --vary clients\n"},
+        {"workload = bank\nrate = 10/s\n", PLANNER_TERMINALS,
+         "paper.ini:2: note: this line has no effect, because plan varies the clients. Use --vary pool\n"},
+        {"workload = bank\nclients = 2\n", PLANNER_MPL, ""},
+        {"workload = bank\n", PLANNER_ARRIVAL_RATE, ""},
+        {"workload = bank\nclients = 2\nmeasured_clients = 1000\n", PLANNER_ARRIVAL_RATE, ""},
+    };
+    for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
+        struct paper_plan paper;
+        paper_open(&paper, (struct paper_question){.vary = cases[i].vary});
+        paper.experiment.text = cases[i].config;
+        paper.experiment.note = keep_notes;
+        struct plan plan = plan_of(&paper.request);
+        struct plan_experiments experiments = {0};
+        assert_true(plan_load(&plan, &experiments));
+        assert_string_equal(text_string(&notes), cases[i].note);
+
+        text_free(&notes);
+        plan_free(&plan);
+        plan_experiments_free(&experiments);
+        paper_close(&paper);
+    }
+}
+
+TEST_GROUP(plan_range, cmocka_unit_test(a_replaced_line_gets_a_note),
+           cmocka_unit_test(the_bounds_follow_the_config_and_the_flags),
            cmocka_unit_test(only_a_rate_is_tested_with_a_stall),
            cmocka_unit_test(the_sweep_doubles_and_omits_a_fraction_just_below_the_bound),
            cmocka_unit_test(a_time_keeps_its_shape_at_a_mean_of_4_ms),
