@@ -128,6 +128,14 @@ merges_to_stored_runs() { # the last shard
     done
 }
 
+@test "the config of merged shards states the defaults that their runs had" {
+    cd "$BATS_TEST_TMPDIR"
+    merge "$BATS_TEST_DIRNAME"/1.4.0/keys/algorithms
+    jq -r .config merged/manifest.json >merged.ini
+    sed -n '/^\[occ]/,/^$/p' merged.ini | grep -x 'validation *= serial'
+    sed -n '/^\[silo]/,/^$/p' merged.ini | grep -x 'system.lock_release = before_flush'
+}
+
 @test "merge simulates nothing, so it refuses stored shards that lack a run" {
     refuses() {
         sed -i '$d' "$1"
@@ -176,7 +184,11 @@ is_refused_as_mixed() {
     [ ! -e out/set-aside ]
     jq 'del(.version)' out/trace.json >earlier.json
     cp earlier.json out/trace.json
+    "$ccsim" plot out
     trace
+    ls out/set-aside/1/{timeline.{gp,svg,png},waits.{dot,svg,png}}
+    [ ! -e out/timeline.svg ]
+    [ ! -e out/waits.png ]
     cmp earlier.json out/set-aside/1/trace.json
     cmp out/trace.csv out/set-aside/1/trace.csv
 }

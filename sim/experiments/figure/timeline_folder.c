@@ -116,12 +116,45 @@ static void add_view_json(const struct timeline_run *runs, size_t count, const s
     json_decref(root);
 }
 
-/* This version may not be able to compute the stored trace again. `ccsim plot` draws its pictures from the two files. */
+/* Also succeeds if the file does not exist. */
+static bool set_aside(const char *folder, const char *file, struct text *place) {
+    SCOPED_TEXT(path);
+    text_add(&path, "%s/%s", folder, file);
+    return !outfile_exists(folder, file) || outfile_set_aside(path.bytes, place);
+}
+
+static bool set_aside_figure(const char *folder, const char *name, const char *script, struct text *place) {
+    for (size_t i = 0; i < PICTURE_FORMATS; i++) {
+        SCOPED_TEXT(picture);
+        text_add(&picture, "%s.%s", name, picture_formats[i]);
+        if (!set_aside(folder, picture.bytes, place)) {
+            return false;
+        }
+    }
+
+    SCOPED_TEXT(data);
+    text_add(&data, PICTURE_DATA_NAME, name);
+    if (!set_aside(folder, data.bytes, place)) {
+        return false;
+    }
+
+    /* An edited script stays in place, because the new pictures use it. */
+    SCOPED_TEXT(path);
+    text_add(&path, "%s/%s", folder, script);
+    return picture_is_edited(path.bytes) || set_aside(folder, script, place);
+}
+
+/* trace.json moves last, so that the next command moves the remaining files after a failure. */
+static bool set_aside_all(const char *folder, struct text *place) {
+    return set_aside_figure(folder, "timeline", "timeline.gp", place) &&
+           set_aside_figure(folder, "waits", "waits.dot", place) && set_aside(folder, "trace.csv", place) &&
+           set_aside(folder, "trace.json", place);
+}
+
+/* This version may not be able to compute the stored trace again. */
 static bool set_aside_other_version(const char *folder) {
     SCOPED_TEXT(view);
-    SCOPED_TEXT(table);
     text_add(&view, "%s/trace.json", folder);
-    text_add(&table, "%s/trace.csv", folder);
     json_t *root = json_load_file(view.bytes, 0, NULL);
     const char *version = json_string_value(json_object_get(root, "version"));
     bool is_foreign = root != NULL && (version == NULL || strcmp(version, release_version) != 0);
@@ -131,8 +164,7 @@ static bool set_aside_other_version(const char *folder) {
     }
 
     SCOPED_TEXT(place);
-    bool has_table = outfile_exists(folder, "trace.csv");
-    if ((has_table && !outfile_set_aside(table.bytes, &place)) || !outfile_set_aside(view.bytes, &place)) {
+    if (!set_aside_all(folder, &place)) {
         fprintf(stderr, "ccsim: %s: cannot set the trace of another version aside: %s\n", folder, strerror(errno));
         return false;
     }
