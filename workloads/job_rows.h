@@ -11,6 +11,17 @@
 
 enum { JOB_QUEUE_STAGES = 6, JOB_STAGES = 4 * JOB_QUEUE_STAGES };
 enum { JOB_TABLES = 16 }; /* the polled tables of a load have numbers from 1. Any further one gets 0 */
+enum { JOB_TYPES = 64 };  /* the bits of a set of types */
+
+/* How the jobs of a worker type relate to other types. Each field is a bit set of types. */
+struct job_ties {
+    uint64_t later;     /* they may get a job after this type */
+    uint64_t same_jobs; /* they take its jobs too: earlier, later or independently */
+    uint64_t unknown;   /* only a stored function of this type can tell whether they come later */
+};
+
+static inline uint64_t job_ties_bit(size_t type) { return UINT64_C(1) << type; }
+static inline bool job_ties_have(uint64_t types, size_t type) { return (types & job_ties_bit(type)) != 0; }
 
 /* What the rows of a statement mean for a queue. */
 struct job_role {
@@ -30,6 +41,7 @@ struct job_rows {
 struct job_list {
     struct job_rows items[JOB_STAGES];
     size_t count;
+    struct job_ties ties; /* of its type, if it has rows */
 };
 
 #endif

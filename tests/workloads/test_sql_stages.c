@@ -65,6 +65,7 @@ static void the_jobs_are_the_posted_rows(void **state) {
         {{"", POST_BOTH, FINISH DELETE_OTHER("1"), 3}, 2, true},
         {{OTHER_ROWS, POST, DELETE_OTHER("1") FINISH, 3}, 1, true},
         {{"", POST, DELETE("lane = 1", "1" LOCK) BESIDE DELETE("lane = 2", "9" LOCK), 2}, 1, true},
+        {{"", POST, SET("state = 9", "state = 0", "99") BESIDE SET("state = 9", "state = 0", "99"), 1}, 1, true},
         /* Purged rows. */
         {{"", POST, FINISH BESIDE DELETE("state = 9", "3" LOCK), 3}, 1, true},
         {{HISTORY, POST, FINISH BESIDE DELETE("state = 9", "3" LOCK), 3}, 1, false},
@@ -143,14 +144,80 @@ static void types_on_one_table_count_a_backlog_and_a_job_once(void **state) {
     double worked_tps = metric_of_result(&purged.types[1], "jobs_tps") + metric_of_result(&purged.types[3], "jobs_tps");
     assert_near(metric_of_result(&purged, "jobs_tps") / worked_tps, 1, 0.05);
     run_result_free(&purged);
+}
 
-    struct run_result chain = run((struct queue){"", POST,
-                                                 "\\sleep 200 ms\n" SET("state = 1", "state = 0", "99" LOCK) BESIDE
-                                                 "\\sleep 120 ms\n" SET("state = 2", "state = 1", "99" LOCK),
-                                                 1});
-    double sum_ms = metric_of_result(&chain.types[1], "job_wait_ms") + metric_of_result(&chain.types[2], "job_wait_ms");
-    assert_near(metric_of_result(&chain, "job_wait_ms") / sum_ms, 1, 0.1);
-    run_result_free(&chain);
+#define SECOND            "-- transaction purge\n\\sleep 160 ms\n"
+#define THIRD             BESIDE "\\sleep 110 ms\n"
+#define FIRST             "\\sleep 200 ms\n"
+#define MOVE(from, to)    SET("state = " #to, "state = " #from, "99" LOCK)
+#define FLAGS             "ALTER TABLE job ADD a int DEFAULT 0;\nALTER TABLE job ADD b int DEFAULT 0;\n"
+#define RAISE(flag, test) SET(#flag " = 1", #flag " = 0" test, "99" LOCK)
+#define OWN(from, to)                                   \
+    SET("a = 1", "a = 0 AND state = " #from, "99" LOCK) \
+    "UPDATE job SET a = 0, state = " #to " WHERE a = 1 AND state = " #from ";\n"
+
+static void the_sql_says_which_types_a_job_passes_in_turn(void **state) {
+    (void)state;
+    static const char by_update[] = "\\set id random(2, 2000)\nUPDATE job SET state = 0 WHERE id = :id;\n";
+    static const char half[] = "\\set state random(-1, 0)\nINSERT INTO job (state) VALUES (:state);\n";
+    static const struct {
+        const char *setup, *post, *work;
+        double jobs;  /* for each commit of `post` */
+        size_t waits; /* the job waits for this many of the workers, in the order of the file */
+    } cases[] = {
+        /* In turn. */
+        {"", POST, FIRST MOVE(0, 1) THIRD MOVE(1, 2), 1, 2},
+        {"", POST, FIRST MOVE(1, 2) THIRD MOVE(0, 1), 1, 2},
+        {"", POST, FIRST SET("state = '1'", "state = 0", "99") THIRD MOVE(1, 2), 1, 2},
+        {HISTORY, by_update, FIRST MOVE(0, 1) THIRD MOVE(1, 2), 1, 2},
+        {"", half, FIRST MOVE(0, 1) THIRD MOVE(1, 2), 0.5, 2},
+        {"", half, FIRST MOVE(0, 1) SECOND MOVE(1, 2) THIRD MOVE(2, 3), 0.5, 3},
+        {"", half, FIRST MOVE(0, 1) SECOND MOVE(1, 2) THIRD MOVE(7, 0), 0.5, 2},
+        {FLAGS, half, FIRST OWN(0, 1) THIRD OWN(1, 2), 0.5, 2},
+        {"", POST,
+         FIRST MOVE(0, 1)
+             THIRD MOVE(2, 3) "-- transaction purge\n\\sleep 5 ms\nUPDATE job SET state = 2 WHERE state = 1;\n",
+         1, 2},
+        {"", POST,
+         FIRST "INSERT INTO other (lane) SELECT 1 FROM job WHERE state = 0;\n" MOVE(0, 1) THIRD DELETE_OTHER("99"), 1,
+         2},
+        /* Independent consumers. */
+        {FLAGS, POST, FIRST RAISE(a, "") THIRD RAISE(b, ""), 1, 1},
+        {FLAGS, half, FIRST MOVE(0, 1) SECOND RAISE(a, " AND state = 1") THIRD RAISE(b, " AND state = 1"), 0.5, 2},
+        /* Side by side. */
+        {"", half, FIRST MOVE(0, 1) THIRD MOVE(-1, 2), 1, 1},
+        {"", POST,
+         FIRST SET("state = 1", "state = 0 AND lane = 1", "99" LOCK)
+             THIRD SET("state = 1", "state IN (0, 5) AND lane = 2", "99" LOCK),
+         1, 1},
+    };
+    bool all_pass = true;
+    for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
+        struct run_result result = run((struct queue){cases[i].setup, cases[i].post, cases[i].work, 1});
+        double sum_ms = 0;
+        for (size_t type = 1; type <= cases[i].waits; type++) {
+            sum_ms += metric_of_result(&result.types[type], "job_wait_ms");
+        }
+        double jobs = count_jobs(&result) / (double)result.types[0].commits;
+        double wait_ms = metric_of_result(&result, "job_wait_ms");
+        bool is_right = fabs(jobs - cases[i].jobs) < 0.15 && fabs(wait_ms - sum_ms) < 1;
+        if (!is_right) {
+            print_error("case %zu has %g jobs, and waits %g ms for %g ms\n", i, jobs, wait_ms, sum_ms);
+            all_pass = false;
+        }
+        run_result_free(&result);
+    }
+    assert_true(all_pass);
+}
+
+/* Only a server can run the function, so this test sets the tie itself. */
+static void a_stored_function_leaves_the_wait_undecided(void **state) {
+    (void)state;
+    struct run_result result = run((struct queue){FLAGS, POST, FIRST RAISE(a, "") THIRD RAISE(b, ""), 1});
+    assert_true(metric_of_result(&result, "job_wait_ms") > 0);
+    result.types[1].jobs.ties.unknown = job_ties_bit(2);
+    assert_true(isnan(metric_of_result(&result, "job_wait_ms")));
+    run_result_free(&result);
 }
 
 static void add_stage(struct stream *stream, int from, int to, struct text *work) {
@@ -213,4 +280,6 @@ static void no_more_jobs_are_taken_than_posted_seeded_or_put_back(void **state) 
 
 TEST_GROUP(sql_stages, cmocka_unit_test(the_jobs_are_the_posted_rows),
            cmocka_unit_test(types_on_one_table_count_a_backlog_and_a_job_once),
+           cmocka_unit_test(the_sql_says_which_types_a_job_passes_in_turn),
+           cmocka_unit_test(a_stored_function_leaves_the_wait_undecided),
            cmocka_unit_test(no_more_jobs_are_taken_than_posted_seeded_or_put_back))

@@ -13,11 +13,18 @@ static void add_taken(struct run_stage *stage, struct job_role role, uint64_t co
     stage->taken += count;
 }
 
+static void add_ties(struct job_ties *sum, struct job_ties part) {
+    sum->later |= part.later;
+    sum->same_jobs |= part.same_jobs;
+    sum->unknown |= part.unknown;
+}
+
 void run_jobs_count(struct run_result *total, struct run_result *own, const struct job_list *list) {
     for (size_t i = 0; i < list->count; i++) {
         const struct job_rows *rows = &list->items[i];
         if (!rows->role.posts) {
             add_taken(&own->jobs.stages[rows->role.stage], rows->role, rows->count);
+            add_ties(&own->jobs.ties, list->ties);
             continue;
         }
         for (size_t type = 0; type < total->type_count; type++) {
@@ -33,4 +40,5 @@ void run_jobs_add(struct run_jobs *sum, const struct run_jobs *part) {
     for (size_t table = 0; table < JOB_TABLES; table++) {
         sum->posted[table] += part->posted[table];
     }
+    add_ties(&sum->ties, part->ties);
 }
