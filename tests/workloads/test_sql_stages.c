@@ -152,6 +152,7 @@ static void types_on_one_table_count_a_backlog_and_a_job_once(void **state) {
 #define MOVE(from, to)    SET("state = " #to, "state = " #from, "99" LOCK)
 #define FLAGS             "ALTER TABLE job ADD a int DEFAULT 0;\nALTER TABLE job ADD b int DEFAULT 0;\n"
 #define RAISE(flag, test) SET(#flag " = 1", #flag " = 0" test, "99" LOCK)
+#define PUT_BACK          "UPDATE job SET state = 0 WHERE id = 2;\n"
 #define OWN(from, to)                                   \
     SET("a = 1", "a = 0 AND state = " #from, "99" LOCK) \
     "UPDATE job SET a = 0, state = " #to " WHERE a = 1 AND state = " #from ";\n"
@@ -181,9 +182,11 @@ static void the_sql_says_which_types_a_job_passes_in_turn(void **state) {
         {"", POST,
          FIRST "INSERT INTO other (lane) SELECT 1 FROM job WHERE state = 0;\n" MOVE(0, 1) THIRD DELETE_OTHER("99"), 1,
          2},
+        {"", POST, FIRST MOVE(0, 1) THIRD SET("state = 2", "state = 1", "3"), 0.25, 2},
         /* Independent consumers. */
         {FLAGS, POST, FIRST RAISE(a, "") THIRD RAISE(b, ""), 1, 1},
         {FLAGS, half, FIRST MOVE(0, 1) SECOND RAISE(a, " AND state = 1") THIRD RAISE(b, " AND state = 1"), 0.5, 2},
+        {FLAGS, POST, FIRST RAISE(a, " AND state = 0") PUT_BACK THIRD RAISE(b, " AND state = 0") PUT_BACK, 1, 1},
         /* Side by side. */
         {"", half, FIRST MOVE(0, 1) THIRD MOVE(-1, 2), 1, 1},
         {"", POST,
