@@ -193,6 +193,22 @@ static void the_sql_says_which_types_a_job_passes_in_turn(void **state) {
          FIRST SET("state = 1", "state = 0 AND lane = 1", "99" LOCK)
              THIRD SET("state = 1", "state IN (0, 5) AND lane = 2", "99" LOCK),
          1, 1},
+        {"", POST,
+         FIRST SET("state = 1", "state = 0 AND lane = 1", "99" LOCK)
+             THIRD SET("state = 2", "state = 0 AND lane <> 1", "99" LOCK),
+         1, 1},
+        {FLAGS, POST,
+         FIRST SET("state = 1", "state = 0 AND lane = 1 AND a < 5",
+                   "99" LOCK) "UPDATE job SET a = a + 1 WHERE id = 2;\n" THIRD SET("state = 1",
+                                                                                   "state = 0 AND lane = 2 AND a < 3",
+                                                                                   "99" LOCK),
+         1, 1},
+        /* One worker fills two tables. */
+        {"CREATE TABLE copy (id serial PRIMARY KEY);\n", POST,
+         FIRST "INSERT INTO other (lane) SELECT 1 FROM job WHERE state = 0;\n"
+               "INSERT INTO copy SELECT id FROM job WHERE state = 0;\n" MOVE(0, 1) SECOND DELETE_OTHER("99") THIRD
+         "DELETE FROM copy WHERE id IN (SELECT id FROM copy ORDER BY id LIMIT 99" LOCK ");\n",
+         1, 2},
     };
     bool all_pass = true;
     for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
@@ -211,6 +227,33 @@ static void the_sql_says_which_types_a_job_passes_in_turn(void **state) {
         run_result_free(&result);
     }
     assert_true(all_pass);
+}
+
+static double wait_ms_of(const struct run_result *result) { return metric_of_result(result, "job_wait_ms"); }
+
+static void a_later_type_adds_its_wait_only_for_its_share_of_the_jobs(void **state) {
+    (void)state;
+    struct run_result result = run(
+        (struct queue){"", POST, FIRST MOVE(0, 1) THIRD SET("state = 2", "state = 1 AND id % 5 = 0", "99" LOCK), 1});
+    double share = (wait_ms_of(&result) - wait_ms_of(&result.types[1])) / wait_ms_of(&result.types[2]);
+    assert_true(fabs(share - 0.2) < 0.05);
+    run_result_free(&result);
+}
+
+static void a_job_that_is_put_back_does_not_start_the_way(void **state) {
+    (void)state;
+    struct run_result result = run((struct queue){
+        FLAGS, POST, FIRST MOVE(0, 1) THIRD SET("state = 0, a = 1", "state = 1 AND a = 0 AND id % 5 = 0", "99" LOCK),
+        1});
+    assert_true(wait_ms_of(&result) < wait_ms_of(&result.types[1]) + 0.3 * wait_ms_of(&result.types[2]));
+    run_result_free(&result);
+}
+
+static void types_with_one_claim_share_their_wait(void **state) {
+    (void)state;
+    struct run_result result = run((struct queue){"", POST, FIRST MOVE(0, 1) THIRD MOVE(0, 1), 1});
+    assert_true(wait_ms_of(&result) < 55); /* the quicker type alone leaves a job for half of its pause */
+    run_result_free(&result);
 }
 
 /* Only a server can run the function, so this test sets the tie itself. */
@@ -284,5 +327,8 @@ static void no_more_jobs_are_taken_than_posted_seeded_or_put_back(void **state) 
 TEST_GROUP(sql_stages, cmocka_unit_test(the_jobs_are_the_posted_rows),
            cmocka_unit_test(types_on_one_table_count_a_backlog_and_a_job_once),
            cmocka_unit_test(the_sql_says_which_types_a_job_passes_in_turn),
+           cmocka_unit_test(a_later_type_adds_its_wait_only_for_its_share_of_the_jobs),
+           cmocka_unit_test(a_job_that_is_put_back_does_not_start_the_way),
+           cmocka_unit_test(types_with_one_claim_share_their_wait),
            cmocka_unit_test(a_stored_function_leaves_the_wait_undecided),
            cmocka_unit_test(no_more_jobs_are_taken_than_posted_seeded_or_put_back))
