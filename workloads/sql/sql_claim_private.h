@@ -1,0 +1,49 @@
+/* sql_claim_private.h - the picks and the writes of one transaction type, as sql_claim.c has read them. */
+#ifndef CCSIM_WORKLOADS_SQL_SQL_CLAIM_PRIVATE_H
+#define CCSIM_WORKLOADS_SQL_SQL_CLAIM_PRIVATE_H
+
+#include "workloads/sql/sql_claim.h"
+
+/* How a value differs between the transactions of a type. */
+enum variation {
+    VARIATION_NONE, /* a literal, or a variable of the set-up or the config. A watch has the same value */
+    VARIATION_OWN,  /* only the client has the value, as with client_id */
+    VARIATION_DRAWN /* it is random, or comes from a query */
+};
+
+/* A query that picks rows. It is a claim if the type takes them. */
+struct pick {
+    struct sql_claim claim;
+    struct sql_exprs tests;       /* the parts of the WHERE between the ANDs */
+    bool is_indirect;             /* an outer query picks from these rows, and may have further tests */
+    bool skips_rows;              /* it has OFFSET or HAVING, so it leaves rows of its WHERE alone */
+    bool locks;                   /* it has FOR UPDATE, or is a write itself */
+    bool is_copy;                 /* see struct job_role */
+    const struct sql_token *verb; /* of the first write that takes its rows */
+};
+
+struct claim_reader {
+    struct sql_clauses *clauses;
+    const struct sql_script *script;
+    enum variation *variations; /* for each variable of the script */
+    const char *watch;          /* the user's count of the backlog, or NULL. Only the tables that it names are queues */
+    struct sql_claims claims;
+    struct {
+        SQL_LIST(struct pick);
+    } picks; /* one for each claim */
+    struct {
+        SQL_LIST(struct sql_write);
+    } writes; /* all of the type */
+};
+
+bool sql_pick_has_test(const struct pick *pick, const struct sql_expr *test);
+bool sql_pick_sets_column_of(const struct claim_reader *reader, const struct sql_token *verb,
+                             const struct sql_expr *test);
+/* Whether the test demands one value of a column, and the pick demands another. */
+bool sql_pick_contradicts(const struct sql_expr *test, const struct pick *pick);
+/* Whether no job passes both claims. The write of a claim takes its job out of any narrower WHERE too. */
+bool sql_picks_are_alternatives(const struct claim_reader *reader, const struct pick *a, const struct pick *b);
+bool sql_picks_insert_into(const struct claim_reader *reader, const char *table);
+struct claim_reader sql_picks_read(struct sql_clauses *clauses, size_t type);
+
+#endif
