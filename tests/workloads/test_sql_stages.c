@@ -203,6 +203,30 @@ static void the_sql_says_which_types_a_job_passes_in_turn(void **state) {
                                                                                    "state = 0 AND lane = 2 AND a < 3",
                                                                                    "99" LOCK),
          1, 1},
+        {FLAGS, POST,
+         FIRST SET("state = 1", "state = 0 AND lane IN (1, 7) AND a < 5",
+                   "99" LOCK) "UPDATE job SET a = a + 1 WHERE id = 2;\n" THIRD
+             SET("state = 1", "state = 0 AND lane IN (2, 8) AND a < 3", "99" LOCK),
+         1, 1},
+        {FLAGS, POST,
+         FIRST SET("state = 1", "state = 0 AND lane <= 1 AND a < 5",
+                   "99" LOCK) "UPDATE job SET a = a + 1 WHERE id = 2;\n" THIRD SET("state = 1",
+                                                                                   "state = 0 AND lane > 1 AND a < 3",
+                                                                                   "99" LOCK),
+         1, 1},
+        {FLAGS, POST,
+         FIRST SET("state = 1", "state = 0 AND lane IN (1, 7) AND a < 5",
+                   "99" LOCK) "UPDATE job SET a = a + 1 WHERE id = 2;\n" THIRD
+             SET("state = 1", "state = 0 AND lane NOT IN (1, 7) AND a < 3", "99" LOCK),
+         1, 1},
+        /* Equal backlogs in two lanes, and in two tables with one reaper. */
+        {"", "INSERT INTO job (lane) VALUES (1), (2);\n",
+         FIRST DELETE("lane = 1", "99" LOCK) BESIDE FIRST DELETE("lane = 2", "99" LOCK), 2, 1},
+        {"", POST_BOTH,
+         FIRST MOVE(0, 1) THIRD
+         "DELETE FROM other WHERE id IN (SELECT id FROM other WHERE lane >= 0 LIMIT 99);\n"
+         "-- transaction purge\n\\sleep 1 s\nUPDATE job SET state = 0 WHERE state = 7;\nUPDATE other SET lane = 0 WHERE lane = -1;\n",
+         2, 1},
         /* One worker fills two tables. */
         {"CREATE TABLE copy (id serial PRIMARY KEY);\n", POST,
          FIRST "INSERT INTO other (lane) SELECT 1 FROM job WHERE state = 0;\n"
@@ -231,21 +255,12 @@ static void the_sql_says_which_types_a_job_passes_in_turn(void **state) {
 
 static double wait_ms_of(const struct run_result *result) { return metric_of_result(result, "job_wait_ms"); }
 
-static void a_later_type_adds_its_wait_only_for_its_share_of_the_jobs(void **state) {
-    (void)state;
-    struct run_result result = run(
-        (struct queue){"", POST, FIRST MOVE(0, 1) THIRD SET("state = 2", "state = 1 AND id % 5 = 0", "99" LOCK), 1});
-    double share = (wait_ms_of(&result) - wait_ms_of(&result.types[1])) / wait_ms_of(&result.types[2]);
-    assert_true(fabs(share - 0.2) < 0.05);
-    run_result_free(&result);
-}
-
-static void a_job_that_is_put_back_does_not_start_the_way(void **state) {
+static void a_type_that_puts_few_jobs_back_adds_no_wait(void **state) {
     (void)state;
     struct run_result result = run((struct queue){
-        FLAGS, POST, FIRST MOVE(0, 1) THIRD SET("state = 0, a = 1", "state = 1 AND a = 0 AND id % 5 = 0", "99" LOCK),
+        FLAGS, POST, FIRST MOVE(0, 1) THIRD SET("state = 0, a = 1", "state = 1 AND a = 0 AND id % 10 = 0", "99" LOCK),
         1});
-    assert_true(wait_ms_of(&result) < wait_ms_of(&result.types[1]) + 0.3 * wait_ms_of(&result.types[2]));
+    assert_true(fabs(wait_ms_of(&result) - wait_ms_of(&result.types[1])) < 1);
     run_result_free(&result);
 }
 
@@ -253,6 +268,11 @@ static void types_with_one_claim_share_their_wait(void **state) {
     (void)state;
     struct run_result result = run((struct queue){"", POST, FIRST MOVE(0, 1) THIRD MOVE(0, 1), 1});
     assert_true(wait_ms_of(&result) < 55); /* the quicker type alone leaves a job for half of its pause */
+    assert_true(fabs(wait_ms_of(&result.types[1]) - wait_ms_of(&result.types[2])) < 1);
+    run_result_free(&result);
+
+    result = run((struct queue){"", POST, FIRST DELETE("lane = 1", "99" LOCK) THIRD DELETE("lane = 2", "99" LOCK), 1});
+    assert_true(wait_ms_of(&result) > 80); /* a lane has only its own type */
     run_result_free(&result);
 }
 
@@ -327,8 +347,7 @@ static void no_more_jobs_are_taken_than_posted_seeded_or_put_back(void **state) 
 TEST_GROUP(sql_stages, cmocka_unit_test(the_jobs_are_the_posted_rows),
            cmocka_unit_test(types_on_one_table_count_a_backlog_and_a_job_once),
            cmocka_unit_test(the_sql_says_which_types_a_job_passes_in_turn),
-           cmocka_unit_test(a_later_type_adds_its_wait_only_for_its_share_of_the_jobs),
-           cmocka_unit_test(a_job_that_is_put_back_does_not_start_the_way),
+           cmocka_unit_test(a_type_that_puts_few_jobs_back_adds_no_wait),
            cmocka_unit_test(types_with_one_claim_share_their_wait),
            cmocka_unit_test(a_stored_function_leaves_the_wait_undecided),
            cmocka_unit_test(no_more_jobs_are_taken_than_posted_seeded_or_put_back))

@@ -39,8 +39,7 @@ struct claim_reader {
 bool sql_pick_has_test(const struct pick *pick, const struct sql_expr *test);
 bool sql_pick_sets_column_of(const struct claim_reader *reader, const struct sql_token *verb,
                              const struct sql_expr *test);
-/* Whether the test demands one value of a column, and the pick demands another. */
-bool sql_pick_contradicts(const struct sql_expr *test, const struct pick *pick);
+bool sql_pick_has_tests_of(const struct pick *other, const struct pick *pick);
 /* Whether no job passes both claims. The write of a claim takes its job out of any narrower WHERE too. */
 bool sql_picks_are_alternatives(const struct claim_reader *reader, const struct pick *a, const struct pick *b);
 bool sql_picks_insert_into(const struct claim_reader *reader, const char *table);

@@ -38,10 +38,11 @@ static bool are_different_literals(const struct sql_expr *a, const struct sql_ex
     return a->op == SQL_VALUE && b->op == SQL_VALUE && a->type.kind == b->type.kind && !sql_expr_equal(a, b);
 }
 
+static bool lists_values(const struct sql_expr *test) { return test->op == SQL_EQ || test->op == SQL_IN; }
+
 /* Whether the test lists the literals that the column may have, and the value is another literal. */
-static bool rejects(const struct sql_expr *test, const char *name, const struct sql_expr *value) {
-    const struct sql_expr column = {.op = SQL_COLUMN, .name = name};
-    if ((test->op != SQL_EQ && test->op != SQL_IN) || !sql_expr_equal(test->args.items[0], &column)) {
+static bool rejects(const struct sql_expr *test, const struct sql_expr *column, const struct sql_expr *value) {
+    if (!lists_values(test) || !sql_expr_equal(test->args.items[0], column)) {
         return false;
     }
     for (size_t i = 1; i < test->args.count; i++) {
@@ -52,6 +53,51 @@ static bool rejects(const struct sql_expr *test, const char *name, const struct 
     return true;
 }
 
+/* Returns the outcomes for which a comparison is true, as a bit set. It is 0 for any other test. */
+static unsigned outcomes_of(const struct sql_expr *test) {
+    enum { LESS = 1, EQUAL = 2, GREATER = 4 };
+    switch (test->op) {
+    case SQL_EQ: return EQUAL;
+    case SQL_NE: return LESS | GREATER;
+    case SQL_LT: return LESS;
+    case SQL_LE: return LESS | EQUAL;
+    case SQL_GT: return GREATER;
+    case SQL_GE: return GREATER | EQUAL;
+    default: return 0;
+    }
+}
+
+static bool negates(const struct sql_expr *test, const struct sql_expr *other) {
+    return test->op == SQL_NOT && sql_expr_equal(test->args.items[0], other);
+}
+
+/* Whether no row passes both tests: lists without a common literal, or opposite tests such as n > 0 and n = 0. */
+static bool exclude_each_other(const struct sql_expr *a, const struct sql_expr *b) {
+    if (lists_values(a) && lists_values(b)) {
+        for (size_t i = 1; i < a->args.count; i++) {
+            if (!rejects(b, a->args.items[0], a->args.items[i])) {
+                return false;
+            }
+        }
+        return true;
+    }
+    if (outcomes_of(a) == 0 || outcomes_of(b) == 0) {
+        return negates(a, b) || negates(b, a);
+    }
+    return (outcomes_of(a) & outcomes_of(b)) == 0 && sql_expr_equal(a->args.items[0], b->args.items[0]) &&
+           sql_expr_equal(a->args.items[1], b->args.items[1]);
+}
+
+/* Whether no row that passes the test can be picked. */
+static bool excludes(const struct sql_expr *test, const struct pick *pick) {
+    for (size_t i = 0; i < pick->tests.count; i++) {
+        if (exclude_each_other(test, pick->tests.items[i])) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* Whether the type's UPDATE at `verb` may move a row into the WHERE of `next`. A test that the type has itself does not
  * count, because the write then only puts a job back. */
 static bool moves_row_to(const struct claim_reader *type, const struct sql_token *verb, const struct pick *next) {
@@ -60,7 +106,8 @@ static bool moves_row_to(const struct claim_reader *type, const struct sql_token
     for (size_t i = 0; i < next->tests.count; i++) {
         const struct sql_expr *test = next->tests.items[i];
         for (size_t k = 0; k < set.count; k++) {
-            if (rejects(test, set.items[k].column, sql_clauses_tree(type->clauses, set.items[k].value))) {
+            const struct sql_expr column = {.op = SQL_COLUMN, .name = set.items[k].column};
+            if (rejects(test, &column, sql_clauses_tree(type->clauses, set.items[k].value))) {
                 return false;
             }
         }
@@ -96,8 +143,7 @@ static bool stays_in_other_lane(const struct claim_reader *type, const struct pi
         const struct pick *own = &type->picks.items[i];
         bool is_apart = !sql_same_name(own->claim.table, other->claim.table);
         for (size_t k = 0; k < own->tests.count; k++) {
-            is_apart |=
-                sql_pick_contradicts(own->tests.items[k], other) && !changes_column_of(type, own->tests.items[k]);
+            is_apart |= excludes(own->tests.items[k], other) && !changes_column_of(type, own->tests.items[k]);
         }
         if (!is_apart) {
             return false;
@@ -179,7 +225,7 @@ static enum overlap overlap_of(const struct claim_reader *type, const struct cla
 
             bool are_apart = false;
             for (size_t test = 0; test < a->tests.count; test++) {
-                are_apart |= sql_pick_contradicts(a->tests.items[test], b);
+                are_apart |= excludes(a->tests.items[test], b);
             }
             if (sql_same_name(a->claim.table, b->claim.table)) {
                 highest = MAX(highest, are_apart ? OVERLAP_TABLE : OVERLAP_JOBS);
@@ -189,13 +235,28 @@ static enum overlap overlap_of(const struct claim_reader *type, const struct cla
     return highest;
 }
 
-static bool follow_one_type(const struct job_ties *ties, size_t count, size_t a, size_t b) {
-    for (size_t type = 0; type < count; type++) {
-        if (job_ties_have(ties[type].later, a) && job_ties_have(ties[type].later, b)) {
+static bool fills_table_of(const struct claim_reader *type, const struct claim_reader *next) {
+    return is_worker(type) && is_worker(next) && sql_picks_insert_into(type, next->picks.items[0].claim.table);
+}
+
+/* Whether one worker passes its jobs to the tables of both, as the relay of an outbox does. */
+static bool get_copies(const struct claim_reader *types, size_t count, size_t a, size_t b) {
+    for (const struct claim_reader *type = types; type < types + count; type++) {
+        if (fills_table_of(type, &types[a]) && fills_table_of(type, &types[b])) {
             return true;
         }
     }
     return false;
+}
+
+static bool have_same_claim(const struct claim_reader *a, const struct claim_reader *b) {
+    if (a->claims.count != 1 || b->claims.count != 1) {
+        return false;
+    }
+    const struct pick *own = &a->picks.items[0], *other = &b->picks.items[0];
+    return a->claims.items[0].describes_rows && b->claims.items[0].describes_rows &&
+           sql_same_name(own->claim.table, other->claim.table) && sql_pick_has_tests_of(own, other) &&
+           sql_pick_has_tests_of(other, own);
 }
 
 void sql_claims_tie(struct sql_clauses *clauses, struct job_ties ties[SQL_SESSIONS_MAX]) {
@@ -225,8 +286,11 @@ void sql_claims_tie(struct sql_clauses *clauses, struct job_ties ties[SQL_SESSIO
         for (size_t other = 0; other < count; other++) {
             bool are_in_turn = job_ties_have(ties[type].later, other) || job_ties_have(ties[other].later, type);
             enum overlap overlap = overlap_of(&types[type], &types[other]);
-            bool get_copies = overlap == OVERLAP_NONE && follow_one_type(ties, count, type, other);
-            if (are_in_turn || get_copies || overlap == OVERLAP_JOBS) {
+            bool have_copies = overlap == OVERLAP_NONE && get_copies(types, count, type, other);
+            if (other != type && have_same_claim(&types[type], &types[other])) {
+                ties[type].same_claim |= job_ties_bit(other);
+            }
+            if (are_in_turn || have_copies || overlap == OVERLAP_JOBS) {
                 ties[type].same_jobs |= job_ties_bit(other);
             }
             if (!are_in_turn && (overlap == OVERLAP_TABLE || overlap == OVERLAP_JOBS)) {

@@ -19,12 +19,22 @@ static void add_ties(struct job_ties *sum, struct job_ties part) {
     sum->unknown |= part.unknown;
 }
 
+/* A lost race would count twice, and shorten the wait. */
+static void tell_rivals(struct run_result *total, const struct job_rows *rows, struct job_ties ties) {
+    for (size_t type = 0; type < total->type_count && !rows->role.may_race; type++) {
+        if (job_ties_have(ties.same_claim, type)) {
+            total->types[type].jobs.taken_by_rivals += rows->count;
+        }
+    }
+}
+
 void run_jobs_count(struct run_result *total, struct run_result *own, const struct job_list *list) {
     for (size_t i = 0; i < list->count; i++) {
         const struct job_rows *rows = &list->items[i];
         if (!rows->role.posts) {
             add_taken(&own->jobs.stages[rows->role.stage], rows->role, rows->count);
             add_ties(&own->jobs.ties, list->ties);
+            tell_rivals(total, rows, list->ties);
             continue;
         }
         for (size_t type = 0; type < total->type_count; type++) {
@@ -40,5 +50,6 @@ void run_jobs_add(struct run_jobs *sum, const struct run_jobs *part) {
     for (size_t table = 0; table < JOB_TABLES; table++) {
         sum->posted[table] += part->posted[table];
     }
+    sum->taken_by_rivals += part->taken_by_rivals;
     add_ties(&sum->ties, part->ties);
 }
