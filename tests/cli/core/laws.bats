@@ -38,7 +38,7 @@ simulate() {
     app.sql)
         printf '%s\n' 'CREATE TABLE t (id int PRIMARY KEY, n int);' 'INSERT INTO t SELECT g, 0 FROM generate_series(1, 50) AS g;' \
             '-- transaction add' '\set id random(1, 50)' 'BEGIN;' 'UPDATE t SET n = n + 1 WHERE id = :id;' 'COMMIT;' >app.sql
-        flags=(app.sql --cpu-statement "exp(30$unit)" --cpu-write 0 --cpu-waiter 0 --cpu-resume 0 --wake 0)
+        flags=(app.sql --cpu-statement "exp(30$unit)" --cpu-message 0 --cpu-scan 0 --cpu-write 0 --cpu-waiter 0 --cpu-resume 0 --wake 0)
         ;;
     esac
     flags+=(-a "$algorithm" -c "$clients" --think-time "${shape/\%s/$think$unit}" --cpu-access "uniform(500$unit,1500$unit)"
