@@ -10,7 +10,7 @@ static const char *const early_algorithms[] = {"cicada", "hekaton", "hstore",  "
                                                "mocc",   "plor",    "polaris", "silo"};
 
 /* Returns NULL if the section lacks the key. */
-static const char *value_of(const struct ini *ini, const char *section, const char *key) {
+static const char *stored_value(const struct ini *ini, const char *section, const char *key) {
     for (size_t i = 0; i < ini->entries.count; i++) {
         const struct ini_entry *entry = &ini->entries.items[i];
         if (strcmp(entry->key, key) == 0 && strcmp(ini->sections.items[entry->section].name, section) == 0) {
@@ -45,11 +45,11 @@ static bool is_used(const struct ini *ini, const char *algorithm) {
 static bool has_automatic_release(const struct ini *ini, const char *algorithm) {
     SCOPED_TEXT(own_axis);
     text_add(&own_axis, "%s.system.lock_release", algorithm);
-    if (value_of(ini, algorithm, "system.lock_release") != NULL || value_of(ini, "sweep", own_axis.bytes) != NULL ||
-        value_of(ini, "sweep", "system.lock_release") != NULL) {
+    if (stored_value(ini, algorithm, "system.lock_release") != NULL || stored_value(ini, "sweep", own_axis.bytes) != NULL ||
+        stored_value(ini, "sweep", "system.lock_release") != NULL) {
         return false;
     }
-    const char *shared = value_of(ini, "system", "lock_release");
+    const char *shared = stored_value(ini, "system", "lock_release");
     return shared == NULL || strcmp(shared, "auto") == 0;
 }
 
@@ -77,7 +77,7 @@ char *old_config_convert(const char *config) {
     ini_read_text(&ini, config, /*source=*/0, &ignored);
 
     struct text out = {0};
-    bool is_old = value_of(&ini, "experiment", "defaults") == NULL;
+    bool is_old = stored_value(&ini, "experiment", "defaults") == NULL;
     if (is_old) {
         text_add_bytes(&out, config, (size_t)(system - config));
         text_add(&out, "defaults = none\n");
