@@ -118,9 +118,10 @@ static void the_stored_copy_replaces_sql_that_has_changed_or_is_gone(void **stat
         SCOPED_TEXT(path);
         text_add(&path, "%s/%s", test_directory(), cases[i].file);
         SCOPED_TEXT(config);
-        text_add(&config,
-                 "[experiment]\ndefaults = server\nalgorithm = postgres\n[system]\nterminals = 1\n[workload]\nname = sql\nfile = %s\n",
-                 path.bytes);
+        text_add(
+            &config,
+            "[experiment]\ndefaults = server\nalgorithm = postgres\n[system]\nterminals = 1\n[workload]\nname = sql\nfile = %s\n",
+            path.bytes);
         json_t *manifest = manifest_of("Shop", "ccsim run", config.bytes);
         json_object_set_new(manifest, "sql_digest", json_string("0123456789abcdef"));
         if (cases[i].has_copy) {

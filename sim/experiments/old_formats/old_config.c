@@ -45,7 +45,8 @@ static bool is_used(const struct ini *ini, const char *algorithm) {
 static bool has_automatic_release(const struct ini *ini, const char *algorithm) {
     SCOPED_TEXT(own_axis);
     text_add(&own_axis, "%s.system.lock_release", algorithm);
-    if (stored_value(ini, algorithm, "system.lock_release") != NULL || stored_value(ini, "sweep", own_axis.bytes) != NULL ||
+    if (stored_value(ini, algorithm, "system.lock_release") != NULL ||
+        stored_value(ini, "sweep", own_axis.bytes) != NULL ||
         stored_value(ini, "sweep", "system.lock_release") != NULL) {
         return false;
     }
