@@ -51,9 +51,9 @@ spike=(--rate '20/s 10s, 60/s 5s, 20/s' -T 30)
 
 @test "short transactions get no lead-in, and a stall's verdict says what it omits" {
     write_shop 19 200ms
-    simulate --rate 100 --stall 1s -T 30 --lead-in 0
+    simulate --rate 100 --stall 1s -T 30 --runs 3 --lead-in 0
     mv out/runs.csv without.csv
-    simulate --rate 100 --stall 1s -T 30 --slo 'p99 < 1s'
+    simulate --rate 100 --stall 1s -T 30 --runs 3 --slo 'p99 < 1s'
     cmp without.csv out/runs.csv
     verdict_is met 'omit the stall itself'
 }
