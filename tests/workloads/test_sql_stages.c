@@ -157,93 +157,94 @@ static void types_on_one_table_count_a_backlog_and_a_job_once(void **state) {
     SET("a = 1", "a = 0 AND state = " #from, "99" LOCK) \
     "UPDATE job SET a = 0, state = " #to " WHERE a = 1 AND state = " #from ";\n"
 
+static const char by_update[] = "\\set id random(2, 2000)\nUPDATE job SET state = 0 WHERE id = :id;\n";
+static const char half[] = "\\set state random(-1, 0)\nINSERT INTO job (state) VALUES (:state);\n";
+static const struct {
+    const char *setup, *post, *work;
+    double jobs;  /* for each commit of `post` */
+    size_t waits; /* the job waits for this many of the workers, in the order of the file */
+} passages[] = {
+    /* In turn. */
+    {"", POST, FIRST MOVE(0, 1) THIRD MOVE(1, 2), 1, 2},
+    {"", POST, FIRST MOVE(1, 2) THIRD MOVE(0, 1), 1, 2},
+    {"", POST, FIRST SET("state = '1'", "state = 0", "99") THIRD MOVE(1, 2), 1, 2},
+    {HISTORY, by_update, FIRST MOVE(0, 1) THIRD MOVE(1, 2), 1, 2},
+    {"", half, FIRST MOVE(0, 1) THIRD MOVE(1, 2), 0.5, 2},
+    {"", half, FIRST MOVE(0, 1) SECOND MOVE(1, 2) THIRD MOVE(2, 3), 0.5, 3},
+    {"", half, FIRST MOVE(0, 1) SECOND MOVE(1, 2) THIRD MOVE(7, 0), 0.5, 2},
+    {FLAGS, half, FIRST OWN(0, 1) THIRD OWN(1, 2), 0.5, 2},
+    {"", POST,
+     FIRST MOVE(0, 1)
+         THIRD MOVE(2, 3) "-- transaction purge\n\\sleep 5 ms\nUPDATE job SET state = 2 WHERE state = 1;\n",
+     1, 2},
+    {"", POST,
+     FIRST "INSERT INTO other (lane) SELECT 1 FROM job WHERE state = 0;\n" MOVE(0, 1) THIRD DELETE_OTHER("99"), 1, 2},
+    {"", POST, FIRST MOVE(0, 1) THIRD SET("state = 2", "state = 1", "3"), 0.25, 2},
+    /* Independent consumers. */
+    {FLAGS, POST, FIRST RAISE(a, "") THIRD RAISE(b, ""), 1, 1},
+    {FLAGS, half, FIRST MOVE(0, 1) SECOND RAISE(a, " AND state = 1") THIRD RAISE(b, " AND state = 1"), 0.5, 2},
+    {FLAGS, POST, FIRST RAISE(a, " AND state = 0") PUT_BACK THIRD RAISE(b, " AND state = 0") PUT_BACK, 1, 1},
+    /* Side by side. */
+    {"", half, FIRST MOVE(0, 1) THIRD MOVE(-1, 2), 1, 1},
+    {"", POST,
+     FIRST SET("state = 1", "state = 0 AND lane = 1", "99" LOCK)
+         THIRD SET("state = 1", "state IN (0, 5) AND lane = 2", "99" LOCK),
+     1, 1},
+    {"", POST,
+     FIRST SET("state = 1", "state = 0 AND lane = 1", "99" LOCK)
+         THIRD SET("state = 2", "state = 0 AND lane <> 1", "99" LOCK),
+     1, 1},
+    {FLAGS, POST,
+     FIRST SET("state = 1", "state = 0 AND lane = 1 AND a < 5",
+               "99" LOCK) "UPDATE job SET a = a + 1 WHERE id = 2;\n" THIRD SET("state = 1",
+                                                                               "state = 0 AND lane = 2 AND a < 3",
+                                                                               "99" LOCK),
+     1, 1},
+    {FLAGS, POST,
+     FIRST SET("state = 1", "state = 0 AND lane IN (1, 7) AND a < 5",
+               "99" LOCK) "UPDATE job SET a = a + 1 WHERE id = 2;\n" THIRD SET("state = 1",
+                                                                               "state = 0 AND lane IN (2, 8) AND a < 3",
+                                                                               "99" LOCK),
+     1, 1},
+    {FLAGS, POST,
+     FIRST SET("state = 1", "state = 0 AND lane <= 1 AND a < 5",
+               "99" LOCK) "UPDATE job SET a = a + 1 WHERE id = 2;\n" THIRD SET("state = 1",
+                                                                               "state = 0 AND lane > 1 AND a < 3",
+                                                                               "99" LOCK),
+     1, 1},
+    {FLAGS, POST,
+     FIRST SET("state = 1", "state = 0 AND lane IN (1, 7) AND a < 5",
+               "99" LOCK) "UPDATE job SET a = a + 1 WHERE id = 2;\n" THIRD
+         SET("state = 1", "state = 0 AND lane NOT IN (1, 7) AND a < 3", "99" LOCK),
+     1, 1},
+    /* Equal backlogs in two lanes, and in two tables with one reaper. */
+    {"", "INSERT INTO job (lane) VALUES (1), (2);\n",
+     FIRST DELETE("lane = 1", "99" LOCK) BESIDE FIRST DELETE("lane = 2", "99" LOCK), 2, 1},
+    {"", POST_BOTH,
+     FIRST MOVE(0, 1) THIRD
+     "DELETE FROM other WHERE id IN (SELECT id FROM other WHERE lane >= 0 LIMIT 99);\n"
+     "-- transaction purge\n\\sleep 1 s\nUPDATE job SET state = 0 WHERE state = 7;\nUPDATE other SET lane = 0 WHERE lane = -1;\n",
+     2, 1},
+    /* One worker fills two tables. */
+    {"CREATE TABLE copy (id serial PRIMARY KEY);\n", POST,
+     FIRST "INSERT INTO other (lane) SELECT 1 FROM job WHERE state = 0;\n"
+           "INSERT INTO copy SELECT id FROM job WHERE state = 0;\n" MOVE(0, 1) SECOND DELETE_OTHER("99") THIRD
+     "DELETE FROM copy WHERE id IN (SELECT id FROM copy ORDER BY id LIMIT 99" LOCK ");\n",
+     1, 2},
+};
+
 static void the_sql_says_which_types_a_job_passes_in_turn(void **state) {
     (void)state;
-    static const char by_update[] = "\\set id random(2, 2000)\nUPDATE job SET state = 0 WHERE id = :id;\n";
-    static const char half[] = "\\set state random(-1, 0)\nINSERT INTO job (state) VALUES (:state);\n";
-    static const struct {
-        const char *setup, *post, *work;
-        double jobs;  /* for each commit of `post` */
-        size_t waits; /* the job waits for this many of the workers, in the order of the file */
-    } cases[] = {
-        /* In turn. */
-        {"", POST, FIRST MOVE(0, 1) THIRD MOVE(1, 2), 1, 2},
-        {"", POST, FIRST MOVE(1, 2) THIRD MOVE(0, 1), 1, 2},
-        {"", POST, FIRST SET("state = '1'", "state = 0", "99") THIRD MOVE(1, 2), 1, 2},
-        {HISTORY, by_update, FIRST MOVE(0, 1) THIRD MOVE(1, 2), 1, 2},
-        {"", half, FIRST MOVE(0, 1) THIRD MOVE(1, 2), 0.5, 2},
-        {"", half, FIRST MOVE(0, 1) SECOND MOVE(1, 2) THIRD MOVE(2, 3), 0.5, 3},
-        {"", half, FIRST MOVE(0, 1) SECOND MOVE(1, 2) THIRD MOVE(7, 0), 0.5, 2},
-        {FLAGS, half, FIRST OWN(0, 1) THIRD OWN(1, 2), 0.5, 2},
-        {"", POST,
-         FIRST MOVE(0, 1)
-             THIRD MOVE(2, 3) "-- transaction purge\n\\sleep 5 ms\nUPDATE job SET state = 2 WHERE state = 1;\n",
-         1, 2},
-        {"", POST,
-         FIRST "INSERT INTO other (lane) SELECT 1 FROM job WHERE state = 0;\n" MOVE(0, 1) THIRD DELETE_OTHER("99"), 1,
-         2},
-        {"", POST, FIRST MOVE(0, 1) THIRD SET("state = 2", "state = 1", "3"), 0.25, 2},
-        /* Independent consumers. */
-        {FLAGS, POST, FIRST RAISE(a, "") THIRD RAISE(b, ""), 1, 1},
-        {FLAGS, half, FIRST MOVE(0, 1) SECOND RAISE(a, " AND state = 1") THIRD RAISE(b, " AND state = 1"), 0.5, 2},
-        {FLAGS, POST, FIRST RAISE(a, " AND state = 0") PUT_BACK THIRD RAISE(b, " AND state = 0") PUT_BACK, 1, 1},
-        /* Side by side. */
-        {"", half, FIRST MOVE(0, 1) THIRD MOVE(-1, 2), 1, 1},
-        {"", POST,
-         FIRST SET("state = 1", "state = 0 AND lane = 1", "99" LOCK)
-             THIRD SET("state = 1", "state IN (0, 5) AND lane = 2", "99" LOCK),
-         1, 1},
-        {"", POST,
-         FIRST SET("state = 1", "state = 0 AND lane = 1", "99" LOCK)
-             THIRD SET("state = 2", "state = 0 AND lane <> 1", "99" LOCK),
-         1, 1},
-        {FLAGS, POST,
-         FIRST SET("state = 1", "state = 0 AND lane = 1 AND a < 5",
-                   "99" LOCK) "UPDATE job SET a = a + 1 WHERE id = 2;\n" THIRD SET("state = 1",
-                                                                                   "state = 0 AND lane = 2 AND a < 3",
-                                                                                   "99" LOCK),
-         1, 1},
-        {FLAGS, POST,
-         FIRST SET("state = 1", "state = 0 AND lane IN (1, 7) AND a < 5",
-                   "99" LOCK) "UPDATE job SET a = a + 1 WHERE id = 2;\n" THIRD
-             SET("state = 1", "state = 0 AND lane IN (2, 8) AND a < 3", "99" LOCK),
-         1, 1},
-        {FLAGS, POST,
-         FIRST SET("state = 1", "state = 0 AND lane <= 1 AND a < 5",
-                   "99" LOCK) "UPDATE job SET a = a + 1 WHERE id = 2;\n" THIRD SET("state = 1",
-                                                                                   "state = 0 AND lane > 1 AND a < 3",
-                                                                                   "99" LOCK),
-         1, 1},
-        {FLAGS, POST,
-         FIRST SET("state = 1", "state = 0 AND lane IN (1, 7) AND a < 5",
-                   "99" LOCK) "UPDATE job SET a = a + 1 WHERE id = 2;\n" THIRD
-             SET("state = 1", "state = 0 AND lane NOT IN (1, 7) AND a < 3", "99" LOCK),
-         1, 1},
-        /* Equal backlogs in two lanes, and in two tables with one reaper. */
-        {"", "INSERT INTO job (lane) VALUES (1), (2);\n",
-         FIRST DELETE("lane = 1", "99" LOCK) BESIDE FIRST DELETE("lane = 2", "99" LOCK), 2, 1},
-        {"", POST_BOTH,
-         FIRST MOVE(0, 1) THIRD
-         "DELETE FROM other WHERE id IN (SELECT id FROM other WHERE lane >= 0 LIMIT 99);\n"
-         "-- transaction purge\n\\sleep 1 s\nUPDATE job SET state = 0 WHERE state = 7;\nUPDATE other SET lane = 0 WHERE lane = -1;\n",
-         2, 1},
-        /* One worker fills two tables. */
-        {"CREATE TABLE copy (id serial PRIMARY KEY);\n", POST,
-         FIRST "INSERT INTO other (lane) SELECT 1 FROM job WHERE state = 0;\n"
-               "INSERT INTO copy SELECT id FROM job WHERE state = 0;\n" MOVE(0, 1) SECOND DELETE_OTHER("99") THIRD
-         "DELETE FROM copy WHERE id IN (SELECT id FROM copy ORDER BY id LIMIT 99" LOCK ");\n",
-         1, 2},
-    };
     bool all_pass = true;
-    for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
-        struct run_result result = run((struct queue){cases[i].setup, cases[i].post, cases[i].work, 1});
+    for (size_t i = 0; i < sizeof passages / sizeof *passages; i++) {
+        struct run_result result = run((struct queue){passages[i].setup, passages[i].post, passages[i].work, 1});
         double sum_ms = 0;
-        for (size_t type = 1; type <= cases[i].waits; type++) {
+        for (size_t type = 1; type <= passages[i].waits; type++) {
             sum_ms += metric_of_result(&result.types[type], "job_wait_ms");
         }
         double jobs = count_jobs(&result) / (double)result.types[0].commits;
         double wait_ms = metric_of_result(&result, "job_wait_ms");
-        bool is_right = fabs(jobs - cases[i].jobs) < 0.15 && fabs(wait_ms - sum_ms) < 1;
+        bool is_right = fabs(jobs - passages[i].jobs) < 0.15 && fabs(wait_ms - sum_ms) < 1;
         if (!is_right) {
             print_error("case %zu has %g jobs, and waits %g ms for %g ms\n", i, jobs, wait_ms, sum_ms);
             all_pass = false;
