@@ -222,7 +222,7 @@ static void a_caption_of_two_lines_shrinks_to_keep_them_whole(void **state) {
     slide_open(&slide, usual, (struct mark){0});
     slide.data.caption =
         "The costs were fitted to other SQL.\n"
-        "With so many lock waits on so few rows, a real server may commit half as much as its model does, or even less than that.\n";
+        "If many clients wait for the same row, a real server may commit half as much as its model does, or even less than that.\n";
     slide_draw(&slide, "slide", &script);
     assert_contains(script.bytes, "does, or even less than that.'");
     slide_close(&slide);
