@@ -19,7 +19,7 @@ enum flaw {
     FLAW_COUNT
 };
 
-/* A cycle of one rw edge and one wr edge: a transaction has read from before and from after another one. */
+/* A cycle of one rw edge and one wr edge: one transaction has missed a write of the other, and has seen a write of it. */
 struct flaw_split {
     bool found, is_on_one_row;
     int tables[2]; /* the tables of the two edges */

@@ -19,7 +19,7 @@ static void add_ties(struct job_ties *sum, struct job_ties part) {
     sum->unknown |= part.unknown;
 }
 
-/* A lost race would count twice, and shorten the wait. */
+/* Reports taken jobs to the other types with the same claim. A claim that may race could count a job twice, so it is omitted. */
 static void tell_rivals(struct run_result *total, const struct job_rows *rows, struct job_ties ties) {
     for (size_t type = 0; type < total->type_count && !rows->role.may_race; type++) {
         if (job_ties_have(ties.same_claim, type)) {
