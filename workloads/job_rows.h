@@ -15,10 +15,10 @@ enum { JOB_TYPES = 64 };  /* the bits of a set of types */
 
 /* How the jobs of a worker type relate to other types. Each field is a bit set of types. */
 struct job_ties {
-    uint64_t later;      /* they may get a job after this type */
-    uint64_t same_jobs;  /* they take its jobs too: earlier, later or independently */
-    uint64_t same_claim; /* they serve its backlog too */
-    uint64_t unknown;    /* only a stored function of this type can tell whether they come later */
+    uint64_t later;     /* they may get a job after this type */
+    uint64_t same_jobs; /* they take its jobs too: earlier, later or independently */
+    uint64_t served;    /* each job that it takes leaves their backlogs too */
+    uint64_t unknown;   /* only a stored function of this type can tell whether they come later */
 };
 
 static inline uint64_t job_ties_bit(size_t type) { return UINT64_C(1) << type; }

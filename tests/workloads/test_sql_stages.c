@@ -277,6 +277,25 @@ static void types_with_one_claim_share_their_wait(void **state) {
     run_result_free(&result);
 }
 
+static void a_narrow_claim_shortens_the_wait_of_a_wide_one(void **state) {
+    (void)state;
+#define LANE " AND lane = 1"
+    static const struct {
+        const char *work;
+        bool is_shortened;
+    } cases[] = {
+        {FIRST MOVE(0, 1) BESIDE SET("state = 1", "state = 0" LANE, "99" LOCK), true},
+        {FIRST DELETE("state = 0", "99" LOCK) BESIDE DELETE("state = 0" LANE, "99" LOCK), true},
+        {FIRST MOVE(0, 1) BESIDE RAISE(a, " AND state = 0" LANE), false}, /* it leaves the jobs in the backlog */
+    };
+    for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
+        /* Half of the jobs wait 105 ms for the slow type. The other half wait as long, or 5 ms. */
+        struct run_result result = run((struct queue){FLAGS, POST, cases[i].work, 1});
+        assert_near(wait_ms_of(&result.types[1]), cases[i].is_shortened ? 55 : 105, 20);
+        run_result_free(&result);
+    }
+}
+
 /* Only a server can run the function, so this test sets the tie itself. */
 static void a_stored_function_leaves_the_wait_undecided(void **state) {
     (void)state;
@@ -350,5 +369,6 @@ TEST_GROUP(sql_stages, cmocka_unit_test(the_jobs_are_the_posted_rows),
            cmocka_unit_test(the_sql_says_which_types_a_job_passes_in_turn),
            cmocka_unit_test(a_type_that_puts_few_jobs_back_adds_no_wait),
            cmocka_unit_test(types_with_one_claim_share_their_wait),
+           cmocka_unit_test(a_narrow_claim_shortens_the_wait_of_a_wide_one),
            cmocka_unit_test(a_stored_function_leaves_the_wait_undecided),
            cmocka_unit_test(no_more_jobs_are_taken_than_posted_seeded_or_put_back))

@@ -249,14 +249,20 @@ static bool get_copies(const struct claim_reader *types, size_t count, size_t a,
     return false;
 }
 
-static bool have_same_claim(const struct claim_reader *a, const struct claim_reader *b) {
-    if (a->claims.count != 1 || b->claims.count != 1) {
+/* Whether each job that the type takes leaves the backlog of `other`, whose claim is the same or wider. */
+static bool serves_backlog_of(const struct claim_reader *type, const struct claim_reader *other) {
+    if (type->claims.count != 1 || other->claims.count != 1) {
         return false;
     }
-    const struct pick *own = &a->picks.items[0], *other = &b->picks.items[0];
-    return a->claims.items[0].describes_rows && b->claims.items[0].describes_rows &&
-           sql_same_name(own->claim.table, other->claim.table) && sql_pick_has_tests_of(own, other) &&
-           sql_pick_has_tests_of(other, own);
+    if (!type->claims.items[0].describes_rows || !other->claims.items[0].describes_rows) {
+        return false;
+    }
+
+    const struct pick *own = &type->picks.items[0], *wide = &other->picks.items[0];
+    if (!sql_same_name(own->claim.table, wide->claim.table) || !sql_pick_has_tests_of(own, wide)) {
+        return false;
+    }
+    return sql_token_is(own->verb, "delete") || leave_one_state(type, own, wide);
 }
 
 void sql_claims_tie(struct sql_clauses *clauses, struct job_ties ties[SQL_SESSIONS_MAX]) {
@@ -287,8 +293,8 @@ void sql_claims_tie(struct sql_clauses *clauses, struct job_ties ties[SQL_SESSIO
             bool are_in_turn = job_ties_have(ties[type].later, other) || job_ties_have(ties[other].later, type);
             enum overlap overlap = overlap_of(&types[type], &types[other]);
             bool have_copies = overlap == OVERLAP_NONE && get_copies(types, count, type, other);
-            if (other != type && have_same_claim(&types[type], &types[other])) {
-                ties[type].same_claim |= job_ties_bit(other);
+            if (other != type && serves_backlog_of(&types[type], &types[other])) {
+                ties[type].served |= job_ties_bit(other);
             }
             if (are_in_turn || have_copies || overlap == OVERLAP_JOBS) {
                 ties[type].same_jobs |= job_ties_bit(other);

@@ -19,10 +19,11 @@ static void add_ties(struct job_ties *sum, struct job_ties part) {
     sum->unknown |= part.unknown;
 }
 
-/* Reports taken jobs to the other types with the same claim. A claim that may race could count a job twice, so it is omitted. */
+/* Reports taken jobs to the other types whose backlogs held them. A claim that may race could count a job twice, so it
+ * is omitted. */
 static void tell_rivals(struct run_result *total, const struct job_rows *rows, struct job_ties ties) {
     for (size_t type = 0; type < total->type_count && !rows->role.may_race; type++) {
-        if (job_ties_have(ties.same_claim, type)) {
+        if (job_ties_have(ties.served, type)) {
             total->types[type].jobs.taken_by_rivals += rows->count;
         }
     }
