@@ -40,6 +40,16 @@ spike=(--rate '20/s 10s, 60/s 5s, 20/s' -T 30)
     verdict_is undecided 'Set --lead-in 240s'
 }
 
+@test "a check sees twenty spikes, also with a precision or a second version" {
+    write_shop 19 20ms
+    sed 's/cost: 20ms/cost: 10ms/' shop.sql >fast.sql
+    for flags in '--precision 50%' '--against fast.sql'; do
+        read -ra words <<<"$flags"
+        simulate "${spike[@]}" --slo 'p99 < 1s' "${words[@]}"
+        jq -e 'debug | all(.points[]; .replications >= 20)' run.json
+    done
+}
+
 @test "only the points that start cold are undecided" {
     write_shop 19 20s
     for sweep in '--lead-in 0s,200s --stall-at 5s' '--warmup 0 --stall-at 5s,200s'; do
