@@ -59,6 +59,7 @@ static void assert_runs(const char *method, double fast_runs, double slow_runs) 
     assert_near(cells_value(&table.cells, 1, "replications"), fast_runs, 0);
     assert_near(cells_value(&table.cells, 2, "replications"), slow_runs, 0);
     csv_free(&table);
+    objective_free(&objective);
     experiment_free(experiment);
 }
 
