@@ -43,7 +43,7 @@ static void six_metrics_follow_the_settings(void **state) {
         SCOPED_TEXT(table);
         report_export_add_csv(&analysis, &table);
         assert_contains(table.bytes, cases[i].header);
-        analysis_free(&analysis);
+        analysis_close(&analysis);
     }
 }
 
@@ -76,7 +76,7 @@ static void the_text_shows_jobs_and_the_types_of_a_mix(void **state) {
         report_text_add(&folder, &report);
         phrases_check(cases[i].rule, &report, &cases[i].phrases);
         report_folder_close(&folder);
-        analysis_free(&analysis);
+        analysis_close(&analysis);
     }
 }
 
