@@ -77,7 +77,8 @@ static size_t tokens_with(struct sql_script *script, const struct sql_statement 
     struct text sql = {0};
     size_t count = 0;
     if (server_client_start(&session, statement, &(struct server_link){.driver = &driver}, &sql) == SERVER_SENDS) {
-        struct sql_lexer lexer = {sql.bytes, sql.bytes + sql.length, {0}, script->values.dialect};
+        struct sql_lexer lexer = {
+            .at = sql.bytes, .end = sql.bytes + sql.length, .place = {0}, .dialect = script->values.dialect};
         while (sql_token_next(&lexer).kind != SQL_TOKEN_END) {
             count++;
         }

@@ -26,7 +26,8 @@ typedef bool stamp_rule(struct stamp_reader *reader, struct sql_parser *parser);
 /* Whether the rule accepts the whole text. */
 static bool read_text(struct stamp_reader *reader, const char *text, stamp_rule *rule) {
     struct sql_parser parser;
-    struct sql_lexer range = {text, text + strlen(text), reader->trigger->place, reader->written};
+    struct sql_lexer range = {
+        .at = text, .end = text + strlen(text), .place = reader->trigger->place, .dialect = reader->written};
     sql_parser_open(&parser, &reader->parse, range);
     bool fits = rule(reader, &parser);
     return sql_parser_close(&parser) && fits;

@@ -441,6 +441,7 @@ void sql_lexer_skip(struct sql_lexer *lexer, const char *to) {
             place.column++;
         }
     }
+    lexer->has_advanced |= at > lexer->at;
     lexer->at = at;
     lexer->place = place;
 }
@@ -460,7 +461,7 @@ struct sql_token sql_token_next(struct sql_lexer *lexer) {
         return token;
     }
 
-    bool joined = lexer->at == before && lexer->place.column > 1;
+    bool joined = lexer->at == before && lexer->has_advanced;
     const char *end = scan(lexer, joined, &token.kind);
     if (end == NULL) {
         token.kind = SQL_TOKEN_UNCLOSED;

@@ -41,6 +41,7 @@ struct sql_lexer {
     const char *at, *end;
     struct sql_place place;   /* of `at` */
     enum sql_dialect dialect; /* the text's own dialect */
+    bool has_advanced;        /* so the byte before `at` may be read */
 };
 
 /* Skips spaces and returns the next token. It accepts any bytes, and advances unless it returns SQL_TOKEN_END. */

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "sim/core/base/memory.h"
+#include "sim/sql/read/sql_tokens.h"
 #include "tests/support/harness.h"
 
 #define COUNT(array) (sizeof(array) / sizeof *(array))
@@ -27,7 +28,8 @@ static struct sql_statement *parse(struct parsed *p, enum sql_dialect dialect, c
     }
     struct sql_parse file = {
         .arena = &p->arena, .values = &p->values, .variables = &p->variables, .mistake = &p->mistake};
-    p->statement = sql_parse_statement(&file, (struct sql_lexer){bytes, bytes + length, {1, 1}, dialect});
+    p->statement = sql_parse_statement(
+        &file, (struct sql_lexer){.at = bytes, .end = bytes + length, .place = {1, 1}, .dialect = dialect});
     mem_free(bytes);
     assert_true((p->statement == NULL) == p->mistake.found);
     return p->statement;
@@ -364,6 +366,20 @@ static void damaged_statements_are_read_or_refused(void **state) {
     }
 }
 
-TEST_GROUP(sql_parse, cmocka_unit_test(spellings_give_the_same_tree), cmocka_unit_test(refusals_name_their_cause),
+/* A routine's body has the place of its call, which may lie in the middle of a line. */
+static void the_lexer_reads_nothing_before_its_text(void **state) {
+    (void)state;
+    const char *bytes = "a.5";
+    struct sql_arena arena = {0};
+    struct sql_tokens tokens = sql_tokens_read(&arena, bytes + 1, (struct sql_place){1, 9}, SQL_POSTGRES);
+    assert_int_equal(tokens.items[0].kind, SQL_TOKEN_NUMBER);
+
+    tokens = sql_tokens_read(&arena, bytes, (struct sql_place){0}, SQL_POSTGRES);
+    assert_int_equal(tokens.items[1].kind, SQL_TOKEN_SYMBOL);
+    sql_arena_free(&arena);
+}
+
+TEST_GROUP(sql_parse, cmocka_unit_test(the_lexer_reads_nothing_before_its_text),
+           cmocka_unit_test(spellings_give_the_same_tree), cmocka_unit_test(refusals_name_their_cause),
            cmocka_unit_test(a_table_is_a_list_of_alterations), cmocka_unit_test(nesting_is_limited),
            cmocka_unit_test(printed_trees_parse_back), cmocka_unit_test(damaged_statements_are_read_or_refused))
