@@ -14,7 +14,7 @@ function copyright(name) {
 
 /** The first comment of a system header whose macros are compiled into the module. */
 function headerNotice(header) {
-  const files = execFileSync("clang", ["-M", "-include", header, "-x", "c", "/dev/null"], { encoding: "utf8" });
+  const files = execFileSync("clang-22", ["-M", "-include", header, "-x", "c", "/dev/null"], { encoding: "utf8" });
   const text = read(files.split(/\s+/).find((file) => file.endsWith(`/${header}`)));
   return text
     .slice(2, text.indexOf("*/"))
@@ -32,14 +32,13 @@ function npmLicence(folder) {
 /** `inputs` are the files that esbuild has read, relative to the folder `page`. */
 export function collectLicences(page, inputs) {
   const packages = new Set(inputs.flatMap((path) => /.*node_modules\/(@[^/]+\/)?[^/]+/.exec(path)?.[0] ?? []));
-  const clang = parseInt(execFileSync("clang", ["-dumpversion"], { encoding: "utf8" }));
   return [
     { name: "ccsim", licence: "GPL-3.0-or-later", text: read(page, "../LICENSE") },
     { name: "wasi-libc, with musl", licence: "MIT, Apache-2.0, BSD and CC0-1.0", text: copyright("wasi-libc") },
     {
       name: "LLVM compiler-rt",
       licence: "Apache-2.0 WITH LLVM-exception",
-      text: copyright(`libclang-rt-${clang}-dev-wasm32`) + read("/usr/share/common-licenses/Apache-2.0"),
+      text: copyright("libclang-rt-22-dev-wasm32") + read("/usr/share/common-licenses/Apache-2.0"),
     },
     { name: "uthash", licence: "BSD-1-Clause", text: headerNotice("uthash.h") },
     { name: "sys/queue.h", licence: "BSD-3-Clause", text: headerNotice("sys/queue.h") },

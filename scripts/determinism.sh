@@ -4,7 +4,7 @@
 set -euo pipefail
 group=tests/golden/test_digests.c
 
-for compiler in gcc clang; do
+for compiler in gcc clang-22; do
     for opt in -O0 -O3; do
         echo "$compiler $opt"
         build=build-determinism/$compiler$opt

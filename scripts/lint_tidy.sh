@@ -7,5 +7,5 @@ while [ "$1" != -- ]; do
     shift
 done
 shift
-clang-tidy --quiet --checks="$checks" "$@" -- "${flags[@]}" 2>/dev/null
+clang-tidy-22 --quiet --checks="$checks" "$@" -- "${flags[@]}" 2>/dev/null
 exit 0

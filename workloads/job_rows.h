@@ -5,7 +5,6 @@
 #ifndef CCSIM_WORKLOADS_JOB_ROWS_H
 #define CCSIM_WORKLOADS_JOB_ROWS_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

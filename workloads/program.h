@@ -7,7 +7,6 @@
 #define CCSIM_WORKLOADS_PROGRAM_H
 
 #include <inttypes.h>
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "sim/core/base/assertion.h"
@@ -22,7 +21,7 @@
  * and two flags must fit in 32 bits. */
 #define PROGRAM_ROWS_MAX 1000000000
 enum { PROGRAM_FIRST_KEY = 1 };
-_Static_assert(PROGRAM_ROWS_MAX < UINT32_MAX >> 2, "a key and two flags fit 32 bits");
+static_assert(PROGRAM_ROWS_MAX < UINT32_MAX >> 2, "a key and two flags fit 32 bits");
 
 static inline void step_select(struct step *step, struct table *table, int64_t key, enum step_locking locking) {
     *step = (struct step){.kind = STEP_SELECT, .table = table, .first = key, .last = key, .locking = locking};

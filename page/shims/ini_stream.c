@@ -1,7 +1,6 @@
 /* ini_stream.c - replaces libinih for sim/experiments/config/ini.c. That file handles comments, sections and values itself, so it
  * needs only the keys and the continuation lines. */
 #include <ini.h>
-#include <stdbool.h>
 #include <string.h>
 
 #include "sim/core/base/text/text.h"

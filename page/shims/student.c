@@ -2,7 +2,6 @@
  * a finite series (Abramowitz and Stegun, 26.7.3 and 26.7.4), which Newton's method inverts. */
 #include <gsl/gsl_cdf.h>
 #include <math.h>
-#include <stdbool.h>
 
 /* The probability of |T| < t. */
 static double within(double t, int n) {

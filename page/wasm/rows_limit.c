@@ -11,7 +11,7 @@
 
 enum { ROWS_MAX = 10000000 };
 
-__typeof__(store_add_table) __real_store_add_table, __wrap_store_add_table;
+typeof(store_add_table) __real_store_add_table, __wrap_store_add_table;
 
 struct table *__wrap_store_add_table(struct store *store, const char *name, int64_t first_key, int64_t rows,
                                      int64_t initial_value, bool absent) {

@@ -10,6 +10,7 @@ work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 groups="tests/golden/test_digests.c $(echo tests/*/test_{agenda,axis,journal,sort,wide}.c)"
 
+# Debian's compilers for these platforms are too old for ccsim, so they compile only its libraries.
 choose_tools() {
     libraries=
     case $platform in
@@ -22,6 +23,12 @@ choose_tools() {
         exit 2
         ;;
     esac
+
+    if [ "$platform" = musl ]; then
+        new_compiler="gcc -specs /usr/lib/$(uname -m)-linux-musl/musl-gcc.specs"
+    else
+        new_compiler="clang-22 --target=${compiler%-gcc}"
+    fi
 }
 
 build_programs() {
@@ -30,7 +37,7 @@ build_programs() {
         scripts/portable/sysroot.sh "$platform" "$root" "$compiler"
         touch "$root/complete"
     fi
-    make --no-print-directory BUILD="$build" CC="$compiler" CPPFLAGS="-isystem $root/include" WERROR=yes \
+    make --no-print-directory BUILD="$build" CC="$new_compiler" CPPFLAGS="-isystem $root/include" WERROR=yes \
         LDFLAGS="-static -L$root/lib" LDLIBS="$libraries" GROUPS="$groups" \
         TESTS="$groups $(echo tests/support/{main,harness,selection,samples}.c)" "$build"/ccsim{,_tests} >/dev/null
 }

@@ -4,7 +4,6 @@
 #ifndef CCSIM_CLI_SHIPPED_H
 #define CCSIM_CLI_SHIPPED_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 enum shipped_kind { SHIPPED_EXPERIMENT = 1, SHIPPED_SCHEDULE = 2, SHIPPED_SQL = 4, SHIPPED_ANY = 7 };

@@ -13,6 +13,6 @@ const struct option *unknown_flag_option(const char *key);
 const char *unknown_flag_hint(const struct argp *argp, const char *flag);
 
 /* Ends the program with a usage error. */
-_Noreturn void unknown_flag_refuse(const struct argp *argp, const char *command, const char *flag);
+[[noreturn]] void unknown_flag_refuse(const struct argp *argp, const char *command, const char *flag);
 
 #endif

@@ -3,7 +3,6 @@
 
 #include <inttypes.h>
 #include <stdarg.h>
-#include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -28,7 +27,7 @@ const struct argp_option cli_common_options[] = {
     {0},
 };
 
-_Noreturn void cli_bad_usage(const char *command, const char *format, ...) {
+[[noreturn]] void cli_bad_usage(const char *command, const char *format, ...) {
     va_list arguments;
     fprintf(stderr, "%s: ", command);
     va_start(arguments, format);

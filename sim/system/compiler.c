@@ -18,7 +18,7 @@ extern char **environ; /* NOLINT(readability-redundant-declaration): only some s
 /* The language and the arithmetic are those of the Makefile, so a result does not depend on the processor. */
 /* clang-format off */
 static const char *const flags[] = {
-    "-std=c11", "-D_GNU_SOURCE", "-D_FILE_OFFSET_BITS=64", "-ffp-contract=off",
+    "-std=c23", "-D_GNU_SOURCE", "-D_FILE_OFFSET_BITS=64", "-ffp-contract=off",
 #ifdef __i386__
     "-msse2", "-mfpmath=sse",
 #endif
@@ -83,7 +83,7 @@ static bool compile(const struct job *job, struct text *error) {
     int status = 0;
     int failure = spawn(job, words.items, &child);
     if (failure != 0) {
-        text_add(error, "cannot start the C compiler `%s': %s. Install gcc or clang, or set CC to your compiler",
+        text_add(error, "cannot start the C compiler `%s': %s. Install GCC 16 or clang 22, or set CC to your compiler",
                  words.items[0], strerror(failure));
     } else if (waitpid(child, &status, 0) != child || status != 0) {
         text_add(error, "%s could not compile it", words.items[0]);

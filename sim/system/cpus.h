@@ -5,7 +5,6 @@
 #ifndef CCSIM_SYSTEM_CPUS_H
 #define CCSIM_SYSTEM_CPUS_H
 
-#include <stdbool.h>
 #include <stdint.h>
 #include <sys/types.h>
 

@@ -3,7 +3,6 @@
 #define CCSIM_SYSTEM_JSONOUT_H
 
 #include <jansson.h>
-#include <stdbool.h>
 #include <stdio.h>
 
 #include "sim/core/base/text/text.h"

@@ -6,7 +6,6 @@
 #ifndef CCSIM_SYSTEM_OUTFILE_H
 #define CCSIM_SYSTEM_OUTFILE_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -5,8 +5,6 @@
 #ifndef CCSIM_SYSTEM_OWNERSHIP_H
 #define CCSIM_SYSTEM_OWNERSHIP_H
 
-#include <stdbool.h>
-
 #include "sim/core/base/text/text.h"
 #include "sim/system/release.h"
 

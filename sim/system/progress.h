@@ -2,7 +2,6 @@
 #ifndef CCSIM_SYSTEM_PROGRESS_H
 #define CCSIM_SYSTEM_PROGRESS_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <time.h>
 

@@ -3,8 +3,6 @@
 #ifndef CCSIM_SYSTEM_SEAL_H
 #define CCSIM_SYSTEM_SEAL_H
 
-#include <stdbool.h>
-
 #include "sim/core/base/text/text.h"
 
 /* Seals the complete content of a file. `format` is svg, png, pdf, html, ini, sql or txt. */

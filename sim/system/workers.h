@@ -6,7 +6,6 @@
 #ifndef CCSIM_SYSTEM_WORKERS_H
 #define CCSIM_SYSTEM_WORKERS_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #include "sim/core/base/text/text.h"

@@ -6,7 +6,6 @@
  * against the model's truth, per simulated second, the mean and the 99th percentile of the response in ms.
  * While no CPU idles, which holds for many rows, there are 4/(10 x 1 ms) = 400 transactions per simulated second. */
 #include <inttypes.h>
-#include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
 

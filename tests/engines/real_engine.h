@@ -2,7 +2,6 @@
 #ifndef CCSIM_TESTS_ENGINES_REAL_ENGINE_H
 #define CCSIM_TESTS_ENGINES_REAL_ENGINE_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 enum real_access {

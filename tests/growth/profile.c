@@ -14,12 +14,12 @@
 
 #define PATH_VARIABLE "CCSIM_PROFILE"
 
-_Noreturn static void give_up(const char *what) {
+[[noreturn]] static void give_up(const char *what) {
     perror(what);
     exit(2);
 }
 
-_Noreturn static void become_callgrind(const char *path, char **argv) {
+[[noreturn]] static void become_callgrind(const char *path, char **argv) {
     struct text output = {0};
     text_add(&output, "--callgrind-out-file=%s", path);
     const char *words[16] = {

@@ -24,7 +24,7 @@ teardown_file() { rm -rf "$user_home"; }
 installed() {
     local as_user=()
     [ "$(id -u)" -ne 0 ] || as_user=(setpriv --reuid=$nobody --regid=$nobody --clear-groups)
-    "${as_user[@]}" env -i -C "$folder" HOME="$user_home" PATH="$prefix/bin:/usr/bin:/bin" "$@"
+    "${as_user[@]}" env -i -C "$folder" HOME="$user_home" PATH="$prefix/bin:/usr/local/bin:/usr/bin:/bin" "$@"
 }
 
 @test "hot_row gives the table, CSV files and figures of the checkout" { hot_row_equals_checkout; }

@@ -17,7 +17,7 @@ upgrade() {
         -e '/^ *\.leap = /d' -e '/^static .*_leap\(/,/^}/d'
 }
 
-compile() { gcc -std=c11 -D_GNU_SOURCE -I. -Wall -Wextra -Werror -fsyntax-only -x c -; }
+compile() { gcc -std=c23 -D_GNU_SOURCE -I. -Wall -Wextra -Werror -fsyntax-only -x c -; }
 
 @test "the skeletons, algorithms and workloads of 1.4.0 compile with today's headers" {
     local file count=0

@@ -4,8 +4,6 @@
 #ifndef CCSIM_TESTS_SUPPORT_BRUTE_H
 #define CCSIM_TESTS_SUPPORT_BRUTE_H
 
-#include <stdbool.h>
-
 enum { BRUTE_STEPS = 24, BRUTE_TXNS = 6, BRUTE_ROWS = 4, BRUTE_LIVES = 12, BRUTE_OPS = 400 };
 
 /* Numbered as they are named in verdicts: P0 P1 P2 P3 P4 A5A A5B G0 G1a G1b G1c G-single G2-item G2. */

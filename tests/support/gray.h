@@ -3,8 +3,6 @@
 #ifndef CCSIM_TESTS_SUPPORT_GRAY_H
 #define CCSIM_TESTS_SUPPORT_GRAY_H
 
-#include <stdbool.h>
-
 #include "sim/core/base/lock_mode.h"
 
 /* Can two transactions use all the rights of the two modes at once and still be isolated? */

@@ -62,7 +62,7 @@ static bool is_named(const struct test_group *group, char **names, int count) {
     return count == 0;
 }
 
-_Noreturn static void run_group(const struct job *job) {
+[[noreturn]] static void run_group(const struct job *job) {
     if (dup2(fileno(job->output), STDOUT_FILENO) < 0 || dup2(fileno(job->output), STDERR_FILENO) < 0) {
         die("dup2");
     }

@@ -17,7 +17,6 @@
 #ifndef CCSIM_TESTS_SUPPORT_ORACLE_H
 #define CCSIM_TESTS_SUPPORT_ORACLE_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "sim/core/base/text/text.h"

@@ -4,7 +4,6 @@
 #ifndef CCSIM_TESTS_SUPPORT_SELECTION_H
 #define CCSIM_TESTS_SUPPORT_SELECTION_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 /* Loops over the positions of the selected algorithms in cc_registry. */

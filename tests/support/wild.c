@@ -6,7 +6,6 @@
 #include "tests/support/wild.h"
 
 #include <inttypes.h>
-#include <stdalign.h>
 #include <stddef.h>
 #include <stdio.h>
 #include <string.h>
@@ -23,8 +22,8 @@
 #include "tests/support/watch.h"
 #include "workloads/testing/wild.h"
 
-_Static_assert((int)STORM_WILD_KEYS <= (int)ORACLE_KEYS, "the oracle has a cell for every key");
-_Static_assert((int)WILD_STEPS_MAX <= (int)ORACLE_STATEMENTS_MAX, "and room for every step");
+static_assert((int)STORM_WILD_KEYS <= (int)ORACLE_KEYS, "the oracle has a cell for every key");
+static_assert((int)WILD_STEPS_MAX <= (int)ORACLE_STATEMENTS_MAX, "and room for every step");
 
 /* The state, the registers: ours before those of `wild`. */
 struct witness_state {

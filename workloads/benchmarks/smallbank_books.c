@@ -1,8 +1,6 @@
 /* smallbank_books.c - detects the read-only anomaly in smallbank. smallbank_books.h explains the method. */
 #include "workloads/benchmarks/smallbank_books.h"
 
-#include <stdbool.h>
-
 #include "sim/core/base/memory.h"
 
 enum { CHANGES_KEPT = 4 };

@@ -289,7 +289,7 @@ static bool tpcc_has_footprints(const void *raw_options) {
 
 /* The arguments name all warehouses of a transaction. The table item is only read, so it needs no partition. */
 static size_t tpcc_partition_keys(const void *raw_state, const void *raw_arguments, int64_t *keys) {
-    _Static_assert(1 + TPCC_LINES_MAX <= PARTITION_KEYS_MAX, "each line may have its own warehouse");
+    static_assert(1 + TPCC_LINES_MAX <= PARTITION_KEYS_MAX, "each line may have its own warehouse");
     (void)raw_state;
     const struct tpcc_arguments *arguments = raw_arguments;
 

@@ -20,7 +20,7 @@
 #include "workloads/program.h"
 
 enum { REQUESTS_MAX = 256, SCAN_LENGTH_MAX = 10000 };
-_Static_assert((int)REQUESTS_MAX <= (int)ZIPF_DISTINCT_MAX, "a transaction's rows are drawn at once");
+static_assert((int)REQUESTS_MAX <= (int)ZIPF_DISTINCT_MAX, "a transaction's rows are drawn at once");
 
 enum update { UPDATE_INCREMENT, UPDATE_READ_WRITE, UPDATE_BLIND };
 enum order { ORDER_RANDOM, ORDER_BY_KEY };
@@ -42,7 +42,7 @@ struct ycsb_options {
 enum kind { KIND_READ, KIND_UPDATE, KIND_SCAN, KIND_INSERT };
 enum { NO_REQUEST = 0, KIND_BITS = 2, KIND_MASK = (1 << KIND_BITS) - 1 };
 #define INSERT_REQUEST UINT32_MAX
-_Static_assert((INSERT_REQUEST & KIND_MASK) == KIND_INSERT, "all bits set are an insert behind every key");
+static_assert((INSERT_REQUEST & KIND_MASK) == KIND_INSERT, "all bits set are an insert behind every key");
 
 /* Thresholds for a request's two random draws. The first draw gives a scan if it is below `scan`, or else an insert
  * if it is below `insert`. Otherwise the second draw gives a read if it is below `read`, or else an update. */

@@ -5,7 +5,7 @@
 
 #include "workloads/sql/sql_claim_private.h"
 
-_Static_assert((int)SQL_SESSIONS_MAX <= (int)JOB_TYPES, "struct job_ties has a bit for each type");
+static_assert((int)SQL_SESSIONS_MAX <= (int)JOB_TYPES, "struct job_ties has a bit for each type");
 
 static bool is_worker(const struct claim_reader *type) { return type->claims.count > 0; }
 

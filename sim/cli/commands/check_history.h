@@ -2,8 +2,6 @@
 #ifndef CCSIM_CLI_COMMANDS_CHECK_HISTORY_H
 #define CCSIM_CLI_COMMANDS_CHECK_HISTORY_H
 
-#include <stdbool.h>
-
 #include "sim/core/base/text/text.h"
 
 /* Whether the text begins with the header of a history file. */

@@ -2,7 +2,6 @@
 #ifndef CCSIM_CLI_EXERCISES_EXERCISES_MARKS_H
 #define CCSIM_CLI_EXERCISES_EXERCISES_MARKS_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #include "sim/system/release.h"

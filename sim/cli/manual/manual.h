@@ -3,7 +3,6 @@
 #ifndef CCSIM_CLI_MANUAL_MANUAL_H
 #define CCSIM_CLI_MANUAL_MANUAL_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #include "sim/core/base/option/option.h"

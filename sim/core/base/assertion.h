@@ -6,7 +6,6 @@
 #ifndef CCSIM_CORE_BASE_ASSERTION_H
 #define CCSIM_CORE_BASE_ASSERTION_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 
@@ -25,7 +24,7 @@ void assertion_slow_enable(void);
 void assertion_context(const int64_t *now_ns, const char *replay_command);
 
 /* Reports a failed CHECK and aborts the process. `format` may be NULL. */
-_Noreturn void assertion_failed(const char *expression, const char *file, int line, const char *format, ...)
+[[noreturn]] void assertion_failed(const char *expression, const char *file, int line, const char *format, ...)
     __attribute__((format(printf, 4, 5), cold));
 
 #endif

@@ -21,7 +21,7 @@ struct btree_entry {
 
 struct btree_page {
     size_t count, height; /* a leaf has the height 0 */
-    _Alignas(32) struct btree_entry entries[BTREE_FANOUT];
+    alignas(32) struct btree_entry entries[BTREE_FANOUT];
 };
 
 struct btree {

@@ -1,7 +1,6 @@
 /* components.c - Tarjan's algorithm of 1972. The array `path` replaces the recursion. */
 #include "sim/core/base/components.h"
 
-#include <stdbool.h>
 #include <sys/param.h>
 
 #include "sim/core/base/memory.h"

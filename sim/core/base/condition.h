@@ -5,11 +5,10 @@
 #ifndef CCSIM_CORE_BASE_CONDITION_H
 #define CCSIM_CORE_BASE_CONDITION_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 
-enum condition_operator {
+enum condition_operator : uint8_t {
     CONDITION_TRUE, /* any row that is present */
     CONDITION_EQ,
     CONDITION_NE,
@@ -18,7 +17,7 @@ enum condition_operator {
     CONDITION_GT,
     CONDITION_GE,
     CONDITION_CALL /* asks `test`; `of_id` is false */
-} __attribute__((packed));
+};
 
 enum { CONDITION_OPERATORS = CONDITION_GE + 1 };
 

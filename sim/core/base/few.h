@@ -5,7 +5,6 @@
 #ifndef CCSIM_CORE_BASE_FEW_H
 #define CCSIM_CORE_BASE_FEW_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 struct few {

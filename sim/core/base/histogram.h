@@ -3,7 +3,6 @@
 #ifndef CCSIM_CORE_BASE_HISTOGRAM_H
 #define CCSIM_CORE_BASE_HISTOGRAM_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 enum { HISTOGRAM_BLOCKS = 64, HISTOGRAM_BINS = 1024 };

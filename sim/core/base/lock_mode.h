@@ -17,7 +17,6 @@
 #ifndef CCSIM_CORE_BASE_LOCK_MODE_H
 #define CCSIM_CORE_BASE_LOCK_MODE_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /* The modes for rows come first. The intention modes are used only on pages, tables and the database. */

@@ -14,7 +14,6 @@
 #ifndef CCSIM_CORE_BASE_MEMORY_H
 #define CCSIM_CORE_BASE_MEMORY_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -5,7 +5,6 @@
 #ifndef CCSIM_CORE_BASE_WIDE_H
 #define CCSIM_CORE_BASE_WIDE_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "sim/core/base/inline.h"

@@ -26,7 +26,6 @@
 #ifndef CCSIM_CORE_CERTIFIER_CERTIFIER_H
 #define CCSIM_CORE_CERTIFIER_CERTIFIER_H
 
-#include <stdbool.h>
 #include <stdint.h>
 #include <stdio.h>
 

@@ -3,8 +3,6 @@
 #ifndef CCSIM_CORE_CERTIFIER_FLAW_H
 #define CCSIM_CORE_CERTIFIER_FLAW_H
 
-#include <stdbool.h>
-
 enum flaw {
     FLAW_G0, /* Adya's classes. A commit that closes cycles counts only in the simplest class. */
     FLAW_G1A,

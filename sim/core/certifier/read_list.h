@@ -7,7 +7,6 @@
 #ifndef CCSIM_CORE_CERTIFIER_READ_LIST_H
 #define CCSIM_CORE_CERTIFIER_READ_LIST_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -7,7 +7,6 @@
 #ifndef CCSIM_CORE_CERTIFIER_RECENT_H
 #define CCSIM_CORE_CERTIFIER_RECENT_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

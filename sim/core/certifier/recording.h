@@ -3,7 +3,6 @@
 #ifndef CCSIM_CORE_CERTIFIER_RECORDING_H
 #define CCSIM_CORE_CERTIFIER_RECORDING_H
 
-#include <stdbool.h>
 #include <stdint.h>
 #include <stdio.h>
 

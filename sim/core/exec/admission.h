@@ -11,7 +11,6 @@
 #ifndef CCSIM_CORE_EXEC_ADMISSION_H
 #define CCSIM_CORE_EXEC_ADMISSION_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "sim/core/exec/actor.h"

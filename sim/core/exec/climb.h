@@ -7,7 +7,6 @@
 #ifndef CCSIM_CORE_EXEC_CLIMB_H
 #define CCSIM_CORE_EXEC_CLIMB_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "sim/core/base/option/option.h"

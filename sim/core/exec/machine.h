@@ -2,7 +2,6 @@
 #ifndef CCSIM_CORE_EXEC_MACHINE_H
 #define CCSIM_CORE_EXEC_MACHINE_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "sim/core/exec/spec/settings.h"

@@ -11,8 +11,6 @@
 #ifndef CCSIM_CORE_EXEC_RARE_DEADLOCK_H
 #define CCSIM_CORE_EXEC_RARE_DEADLOCK_H
 
-#include <stdbool.h>
-
 struct world;
 
 #define RARE_DEADLOCK_HORIZON_S \

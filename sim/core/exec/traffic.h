@@ -6,7 +6,6 @@
 #ifndef CCSIM_CORE_EXEC_TRAFFIC_H
 #define CCSIM_CORE_EXEC_TRAFFIC_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "sim/core/exec/actor.h"

@@ -54,7 +54,7 @@ static void report_lost(struct world *world, const struct actor *actor) {
                      text_string(&wait), world->ops->name);
 }
 
-_Noreturn static void report_deadlock(const struct world *world, const struct txn *txn) {
+[[noreturn]] static void report_deadlock(const struct world *world, const struct txn *txn) {
     struct text wait = {0};
     add_wait(actor_seen(txn), &wait);
     assertion_failed("every wait can end", __FILE__, __LINE__,

@@ -26,7 +26,7 @@
 #ifndef CCSIM_CORE_KERNEL_AGENDA_H
 #define CCSIM_CORE_KERNEL_AGENDA_H
 
-#include <stdbool.h>
+#include <stdckdint.h>
 #include <stdint.h>
 
 #include "sim/core/base/assertion.h"
@@ -157,7 +157,7 @@ ALWAYS_INLINE agenda_key agenda_key_of(int64_t time_ns, uint64_t low) { return w
 /* Returns the low half of the key for a new event. */
 ALWAYS_INLINE uint64_t agenda_low(struct agenda *agenda, uint32_t slot) {
     uint64_t next = agenda->next;
-    bool counter_overflows = __builtin_add_overflow(next, AGENDA_NEXT_STEP, &agenda->next);
+    bool counter_overflows = ckd_add(&agenda->next, next, AGENDA_NEXT_STEP);
     CHECK(!counter_overflows);
     return next | slot;
 }

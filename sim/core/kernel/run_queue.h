@@ -11,7 +11,6 @@
 #ifndef CCSIM_CORE_KERNEL_RUN_QUEUE_H
 #define CCSIM_CORE_KERNEL_RUN_QUEUE_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "sim/core/base/memory.h"

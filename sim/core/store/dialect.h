@@ -5,8 +5,6 @@
 #ifndef CCSIM_CORE_STORE_DIALECT_H
 #define CCSIM_CORE_STORE_DIALECT_H
 
-#include <stdbool.h>
-
 #include "sim/core/store/reason.h"
 
 /* SQL_STANDARD serves the algorithms that model no engine. In SQL, its values and texts are those of PostgreSQL. */

@@ -6,7 +6,6 @@
 #ifndef CCSIM_CORE_STORE_FOOTPRINT_H
 #define CCSIM_CORE_STORE_FOOTPRINT_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -14,7 +14,6 @@
 #ifndef CCSIM_CORE_STORE_KEY_ORDER_H
 #define CCSIM_CORE_STORE_KEY_ORDER_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 
@@ -26,9 +25,9 @@ struct key_links {
 
 /* The record lies behind the node. */
 struct key_node {
-    _Alignas(8) struct key_links links;
+    alignas(8) struct key_links links;
     struct key_node *same_hash;
-    _Alignas(8) int64_t key;
+    alignas(8) int64_t key;
     uint32_t pins; /* attempts that hold the record */
     bool is_sampled, is_hidden;
     bool is_reported; /* the watcher knows of this node, and later clears the flag */

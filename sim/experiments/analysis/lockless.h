@@ -2,8 +2,6 @@
 #ifndef CCSIM_EXPERIMENTS_ANALYSIS_LOCKLESS_H
 #define CCSIM_EXPERIMENTS_ANALYSIS_LOCKLESS_H
 
-#include <stdbool.h>
-
 struct run_spec;
 
 /* Returns false if in doubt: for a workload without SQL, and for SQL that a real server runs. */

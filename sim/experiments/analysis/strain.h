@@ -5,8 +5,6 @@
 #ifndef CCSIM_EXPERIMENTS_ANALYSIS_STRAIN_H
 #define CCSIM_EXPERIMENTS_ANALYSIS_STRAIN_H
 
-#include <stdbool.h>
-
 struct strain_sums {
     double used, allowed, used_squares, products, allowed_squares;
 };

@@ -2,7 +2,6 @@
 #ifndef CCSIM_EXPERIMENTS_CONFIG_FIGURE_X_H
 #define CCSIM_EXPERIMENTS_CONFIG_FIGURE_X_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #include "sim/experiments/csv/cells.h"

@@ -9,7 +9,6 @@
 #ifndef CCSIM_EXPERIMENTS_CONFIG_INI_H
 #define CCSIM_EXPERIMENTS_CONFIG_INI_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdio.h>
 

@@ -3,7 +3,6 @@
 #include "sim/experiments/config/mistakes.h"
 
 #include <stdarg.h>
-#include <stdbool.h>
 
 #include "sim/core/base/memory.h"
 #include "sim/core/base/text/encoding.h"

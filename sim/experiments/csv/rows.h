@@ -12,7 +12,6 @@
 #ifndef CCSIM_EXPERIMENTS_CSV_ROWS_H
 #define CCSIM_EXPERIMENTS_CSV_ROWS_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

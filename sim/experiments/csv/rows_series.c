@@ -108,7 +108,7 @@ static const struct column {
     {.name = ROWS_SERIES_BACKLOG, .get = backlog},
 };
 enum { COLUMNS = sizeof columns / sizeof columns[0], TIME_COLUMN = 0 };
-_Static_assert((int)COLUMNS <= (int)ROWS_BATCH_COLUMNS, "room for all of them");
+static_assert((int)COLUMNS <= (int)ROWS_BATCH_COLUMNS, "room for all of them");
 
 const char *rows_series_column(size_t number) { return number < COLUMNS ? columns[number].name : NULL; }
 

@@ -5,7 +5,6 @@
 #ifndef CCSIM_EXPERIMENTS_OLD_FORMATS_OLD_JOURNAL_H
 #define CCSIM_EXPERIMENTS_OLD_FORMATS_OLD_JOURNAL_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 struct old_release {

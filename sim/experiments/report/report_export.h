@@ -2,7 +2,6 @@
 #ifndef CCSIM_EXPERIMENTS_REPORT_REPORT_EXPORT_H
 #define CCSIM_EXPERIMENTS_REPORT_REPORT_EXPORT_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #include "sim/system/release.h"

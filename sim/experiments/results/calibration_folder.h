@@ -2,8 +2,6 @@
 #ifndef CCSIM_EXPERIMENTS_RESULTS_CALIBRATION_FOLDER_H
 #define CCSIM_EXPERIMENTS_RESULTS_CALIBRATION_FOLDER_H
 
-#include <stdbool.h>
-
 #include "sim/core/base/text/text.h"
 
 #define CALIBRATION_FOLDER_COSTS "costs.ini"

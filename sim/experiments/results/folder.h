@@ -5,8 +5,6 @@
 #ifndef CCSIM_EXPERIMENTS_RESULTS_FOLDER_H
 #define CCSIM_EXPERIMENTS_RESULTS_FOLDER_H
 
-#include <stdbool.h>
-
 #include "sim/core/base/text/text.h"
 
 #define REPORT_PAGE_NAME "report.html"

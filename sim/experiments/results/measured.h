@@ -5,7 +5,6 @@
 #define CCSIM_EXPERIMENTS_RESULTS_MEASURED_H
 
 #include <jansson.h>
-#include <stdbool.h>
 
 #include "sim/core/base/text/text.h"
 

@@ -9,7 +9,6 @@
 #ifndef CCSIM_EXPERIMENTS_RESULTS_RESULTS_H
 #define CCSIM_EXPERIMENTS_RESULTS_RESULTS_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #include "sim/core/base/memory.h"

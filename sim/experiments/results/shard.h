@@ -5,7 +5,6 @@
 #ifndef CCSIM_EXPERIMENTS_RESULTS_SHARD_H
 #define CCSIM_EXPERIMENTS_RESULTS_SHARD_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

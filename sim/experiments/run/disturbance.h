@@ -2,8 +2,6 @@
 #ifndef CCSIM_EXPERIMENTS_RUN_DISTURBANCE_H
 #define CCSIM_EXPERIMENTS_RUN_DISTURBANCE_H
 
-#include <stdbool.h>
-
 enum disturbance {
     DISTURBANCE_HOST,     /* the host of a virtual machine stole CPU time */
     DISTURBANCE_PROGRAMS, /* other programs ran */

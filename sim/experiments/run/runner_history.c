@@ -26,7 +26,7 @@ bool runner_history_allows(const char *path, struct text *error) {
     return is_stream(path) || ownership_allows(path, OWNERSHIP_HISTORY, error);
 }
 
-static _Noreturn void fail(struct runner_history *history, int failure) {
+[[noreturn]] static void fail(struct runner_history *history, int failure) {
     fprintf(stderr, "ccsim: %s: %s\n", history->path, strerror(failure));
     outfile_close(&history->file);
     _exit(EXIT_CODE_INCOMPLETE);

@@ -14,7 +14,6 @@
 #ifndef CCSIM_EXPERIMENTS_STATS_PILOT_H
 #define CCSIM_EXPERIMENTS_STATS_PILOT_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

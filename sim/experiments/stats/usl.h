@@ -11,7 +11,6 @@
 #ifndef CCSIM_EXPERIMENTS_STATS_USL_H
 #define CCSIM_EXPERIMENTS_STATS_USL_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 struct usl_point {

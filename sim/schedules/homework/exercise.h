@@ -9,7 +9,6 @@
 #ifndef CCSIM_SCHEDULES_HOMEWORK_EXERCISE_H
 #define CCSIM_SCHEDULES_HOMEWORK_EXERCISE_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

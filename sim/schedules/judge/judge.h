@@ -6,7 +6,6 @@
 #ifndef CCSIM_SCHEDULES_JUDGE_JUDGE_H
 #define CCSIM_SCHEDULES_JUDGE_JUDGE_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -1,7 +1,6 @@
 #include "sim/schedules/notation/formula.h"
 
 #include <inttypes.h>
-#include <stdbool.h>
 #include <stddef.h>
 
 static struct fraction reduced(struct fraction value) {

@@ -11,7 +11,6 @@
 #ifndef CCSIM_SCHEDULES_NOTATION_SCHEDULE_H
 #define CCSIM_SCHEDULES_NOTATION_SCHEDULE_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

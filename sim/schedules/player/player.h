@@ -25,7 +25,6 @@
 #ifndef CCSIM_SCHEDULES_PLAYER_PLAYER_H
 #define CCSIM_SCHEDULES_PLAYER_PLAYER_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "sim/core/base/memory.h"

@@ -9,7 +9,7 @@
 #include "sim/schedules/player/player_private.h"
 
 /* A set of rows is a bit set, so it needs a bit for each row. */
-_Static_assert(PLAY_DISPLAY_ROWS_MAX <= 32, "a set of rows must fit in uint32_t");
+static_assert(PLAY_DISPLAY_ROWS_MAX <= 32, "a set of rows must fit in uint32_t");
 
 struct display_txn {
     struct text remarks; /* for the transaction's next event */

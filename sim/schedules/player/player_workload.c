@@ -36,7 +36,7 @@ static void load(void *state, const void *options, struct store *store, struct s
     struct player *player = player_of(options);
     *(struct player **)state = player;
 
-    _Static_assert((int)SCHEDULE_TABLES_MAX <= (int)STORE_TABLES_MAX, "the store must hold the tables of a schedule");
+    static_assert((int)SCHEDULE_TABLES_MAX <= (int)STORE_TABLES_MAX, "the store must hold the tables of a schedule");
     uint8_t key_bits = bits_of_ids(player->schedule);
     for (size_t i = 0; i < player->schedule->table_count; i++) {
         const char *name = i == 0 ? "rows" : player->schedule->tables[i]; /* table 0 has no name */

@@ -11,8 +11,6 @@
 #ifndef CCSIM_SCHEDULES_SHOW_FACTS_H
 #define CCSIM_SCHEDULES_SHOW_FACTS_H
 
-#include <stdbool.h>
-
 #include "sim/core/base/text/text.h"
 #include "sim/schedules/player/player.h"
 

@@ -2,8 +2,6 @@
 #ifndef CCSIM_SERVERS_DRIVER_SERVER_ERROR_H
 #define CCSIM_SERVERS_DRIVER_SERVER_ERROR_H
 
-#include <stdbool.h>
-
 #include "sim/core/store/reason.h"
 
 enum server_verdict {

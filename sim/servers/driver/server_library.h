@@ -8,7 +8,7 @@
 #include "sim/core/base/text/text.h"
 #include "sim/servers/driver/server_headers.h"
 
-#define SERVER_POINTER(name) __typeof__(name) *(name);
+#define SERVER_POINTER(name) typeof(name) *(name);
 #define SERVER_NAME(name)    #name,
 
 struct server_library {

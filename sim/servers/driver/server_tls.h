@@ -2,8 +2,6 @@
 #ifndef CCSIM_SERVERS_DRIVER_SERVER_TLS_H
 #define CCSIM_SERVERS_DRIVER_SERVER_TLS_H
 
-#include <stdbool.h>
-
 /* Each mode is stricter than the one before it. */
 enum server_tls_mode {
     SERVER_TLS_UNSET,

@@ -5,7 +5,6 @@
 #ifndef CCSIM_SERVERS_DRIVER_SERVER_WAIT_H
 #define CCSIM_SERVERS_DRIVER_SERVER_WAIT_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #define SERVER_SECOND_NS INT64_C(1000000000)

@@ -2,6 +2,7 @@
  *
  * Each joined row is stored as its group's keys, the registers of its sources, and an argument for each aggregate. After
  * a sort, the rows of a group collapse into the first, and the arguments become the results. */
+#include <stdckdint.h>
 #include <string.h>
 
 #include "sim/core/base/assertion.h"
@@ -65,7 +66,7 @@ bool sql_group_knows(enum sql_dialect dialect, struct sql_expr *call) {
 /* A total beyond 64 bits becomes a decimal, except in SQL Server and in SQLite's sum(). */
 static int64_t add_up(struct sql_values *values, enum aggregate kind, int64_t total, int64_t value) {
     int64_t sum;
-    bool overflows = sql_is_integer(total) && sql_is_integer(value) && __builtin_add_overflow(total, value, &sum);
+    bool overflows = sql_is_integer(total) && sql_is_integer(value) && ckd_add(&sum, total, value);
     if (overflows && values->dialect == SQL_SQLITE && kind == AGGREGATE_SUM) {
         values->failure = (struct sql_failure){.kind = SQL_FAILS_OVERFLOW};
         return SQL_NULL;

@@ -5,6 +5,7 @@
  * evaluation: it is recorded in values->failure, and the operator returns NULL. */
 #include "sim/sql/data/sql_evaluate.h"
 
+#include <stdckdint.h>
 #include <sys/param.h>
 
 #include "sim/core/base/assertion.h"
@@ -23,9 +24,9 @@ static bool divides_exactly(enum sql_dialect dialect) { return sql_is_innodb(dia
 static bool compute_integer(enum sql_operator op, int64_t a, int64_t b, int64_t *result) {
     bool overflows = false;
     switch (op) {
-    case SQL_ADD: overflows = __builtin_add_overflow(a, b, result); break;
-    case SQL_SUBTRACT: overflows = __builtin_sub_overflow(a, b, result); break;
-    case SQL_MULTIPLY: overflows = __builtin_mul_overflow(a, b, result); break;
+    case SQL_ADD: overflows = ckd_add(result, a, b); break;
+    case SQL_SUBTRACT: overflows = ckd_sub(result, a, b); break;
+    case SQL_MULTIPLY: overflows = ckd_mul(result, a, b); break;
     case SQL_DIVIDE: *result = a / b; break;
     default: *result = a % b;
     }

@@ -6,7 +6,6 @@
 #define CCSIM_SQL_DATA_SQL_FAILURE_H
 
 #include <stdarg.h>
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "sim/core/base/text/text.h"

@@ -7,7 +7,7 @@
 enum { SQL_TEXT_BYTES_MAX = 1 << 24 };
 
 struct sql_object {
-    _Alignas(8) const void *bytes; /* aligned for int64. Except in a tuple, a zero byte follows them */
+    alignas(8) const void *bytes; /* aligned for int64. Except in a tuple, a zero byte follows them */
     uint32_t size;
     /* Of a text or an enum: its collation. Of a decimal or a timestamp: the digits behind the point. Of a time of day:
      * these digits plus 1. Of an opaque value: its form. */

@@ -30,7 +30,7 @@ enum sql_kind {
     SQL_ENUM /* only values have this kind. The type of an enum is SQL_TEXT with `labels` */
 };
 
-_Static_assert(SQL_UNKNOWN == 0 && SQL_INTEGER < SQL_DECIMAL && SQL_BOOLEAN < SQL_DECIMAL && SQL_DECIMAL < SQL_TEXT &&
+static_assert(SQL_UNKNOWN == 0 && SQL_INTEGER < SQL_DECIMAL && SQL_BOOLEAN < SQL_DECIMAL && SQL_DECIMAL < SQL_TEXT &&
                    SQL_DATE < SQL_TIMESTAMP,
                "a higher kind can hold the values of a lower one");
 

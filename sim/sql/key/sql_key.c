@@ -14,7 +14,7 @@
 #include "sim/sql/key/sql_label.h"
 
 enum { WIDTH_MAX = 2 * SQL_KEY_COLUMNS_MAX }; /* the declared columns, and those of the rows' key */
-_Static_assert((int)WIDTH_MAX <= SQL_LABEL_ITEMS_MAX, "each key fits a label");
+static_assert((int)WIDTH_MAX <= SQL_LABEL_ITEMS_MAX, "each key fits a label");
 
 /* The operator of a bound that admits every value except NULL. */
 static const enum sql_operator any_but_null = SQL_NOT;

@@ -19,7 +19,7 @@ static inline int sql_row_width(const struct sql_relation *relation) { return sq
 /* The registers of a cursor. A step by key uses only the first. A scan moves its bound behind each row that it returns. */
 enum { SQL_FIRST, SQL_LAST, SQL_ON_FIRST, SQL_ON_LAST, SQL_CONTINUES, SQL_CURSOR_WIDTH };
 
-_Static_assert((int)SQL_WAIT == PATIENCE_BLOCK && (int)SQL_NOWAIT == PATIENCE_NOWAIT &&
+static_assert((int)SQL_WAIT == PATIENCE_BLOCK && (int)SQL_NOWAIT == PATIENCE_NOWAIT &&
                    (int)SQL_SKIP_LOCKED == PATIENCE_SKIP_LOCKED,
                "the executors convert between the two enums");
 

@@ -39,7 +39,7 @@ static void note_waits(struct sql_player *player) {
 
 /* Removes the waiters that wait for no waiter, until only cycles and their dependants are left. */
 static bool has_deadlock(struct sql_player *player) {
-    _Static_assert(SQL_SESSIONS_MAX <= 64, "a set of sessions is one word");
+    static_assert(SQL_SESSIONS_MAX <= 64, "a set of sessions is one word");
     struct world *world = &player->driver.world;
     uint64_t blockers[SQL_SESSIONS_MAX] = {0};
     uint64_t waiters = 0;

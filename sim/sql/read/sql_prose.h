@@ -3,8 +3,6 @@
 #ifndef CCSIM_SQL_READ_SQL_PROSE_H
 #define CCSIM_SQL_READ_SQL_PROSE_H
 
-#include <stdbool.h>
-
 /* Whether the line has an article, an ellipsis, or a row of names that no query would have. */
 bool sql_prose_is_likely(const char *line);
 /* Whether the comment `-- ...` continues the query whose last line ends at `query_end`. */

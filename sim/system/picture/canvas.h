@@ -5,8 +5,6 @@
 #ifndef CCSIM_SYSTEM_PICTURE_CANVAS_H
 #define CCSIM_SYSTEM_PICTURE_CANVAS_H
 
-#include <stdbool.h>
-
 #include "sim/core/base/text/text.h"
 
 struct canvas {

@@ -3,7 +3,6 @@
 #ifndef CCSIM_SYSTEM_PICTURE_PICTURE_H
 #define CCSIM_SYSTEM_PICTURE_PICTURE_H
 
-#include <stdbool.h>
 #include <stdio.h>
 
 #include "sim/core/base/text/text.h"

@@ -52,5 +52,5 @@ setup() {
 
 @test "the drivers compile without the headers of the client libraries" {
     # With its guard defined, server_headers.h finds no header.
-    gcc -std=c11 -D_GNU_SOURCE -DCCSIM_SERVERS_DRIVER_SERVER_HEADERS_H -Wall -Werror -I. -fsyntax-only sim/servers/driver/*.c
+    gcc -std=c23 -D_GNU_SOURCE -DCCSIM_SERVERS_DRIVER_SERVER_HEADERS_H -Wall -Werror -I. -fsyntax-only sim/servers/driver/*.c
 }

@@ -2,8 +2,6 @@
 #ifndef CCSIM_CAPACITY_PLAN_ANSWER_CONFIRMATION_H
 #define CCSIM_CAPACITY_PLAN_ANSWER_CONFIRMATION_H
 
-#include <stdbool.h>
-
 #include "sim/core/base/memory.h"
 
 /* Which of the values that meet the objectives is the answer. GOAL_BEST: the value with the best throughput. */

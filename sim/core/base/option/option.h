@@ -6,7 +6,6 @@
 #ifndef CCSIM_CORE_BASE_OPTION_OPTION_H
 #define CCSIM_CORE_BASE_OPTION_OPTION_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

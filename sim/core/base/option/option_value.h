@@ -3,7 +3,6 @@
 #ifndef CCSIM_CORE_BASE_OPTION_OPTION_VALUE_H
 #define CCSIM_CORE_BASE_OPTION_OPTION_VALUE_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "sim/core/base/option/option.h"

@@ -1,6 +1,5 @@
 #include "sim/core/base/text/level_words.h"
 
-#include <stdbool.h>
 #include <string.h>
 #include <strings.h>
 

@@ -6,7 +6,6 @@
 #ifndef CCSIM_CORE_BASE_TEXT_SPELLING_H
 #define CCSIM_CORE_BASE_TEXT_SPELLING_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #include "sim/core/base/text/text.h"

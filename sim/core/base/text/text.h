@@ -4,7 +4,6 @@
 #define CCSIM_CORE_BASE_TEXT_TEXT_H
 
 #include <stdarg.h>
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

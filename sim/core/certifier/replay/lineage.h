@@ -3,7 +3,6 @@
 #ifndef CCSIM_CORE_CERTIFIER_REPLAY_LINEAGE_H
 #define CCSIM_CORE_CERTIFIER_REPLAY_LINEAGE_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 struct lineage;

@@ -12,7 +12,6 @@
 #ifndef CCSIM_CORE_EXEC_FAST_AHEAD_H
 #define CCSIM_CORE_EXEC_FAST_AHEAD_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "sim/core/base/inline.h"

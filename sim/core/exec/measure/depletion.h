@@ -4,7 +4,6 @@
 #ifndef CCSIM_CORE_EXEC_MEASURE_DEPLETION_H
 #define CCSIM_CORE_EXEC_MEASURE_DEPLETION_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "workloads/runtime.h"

@@ -12,7 +12,6 @@
 #ifndef CCSIM_CORE_EXEC_MEASURE_HOTSPOTS_H
 #define CCSIM_CORE_EXEC_MEASURE_HOTSPOTS_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 enum { HOTSPOTS_ROWS = 32, HOTSPOTS_NAME_SIZE = 32 };

@@ -2,7 +2,6 @@
 #ifndef CCSIM_CORE_EXEC_MEASURE_TALLY_H
 #define CCSIM_CORE_EXEC_MEASURE_TALLY_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "sim/core/base/wide.h"

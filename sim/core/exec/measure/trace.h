@@ -14,7 +14,6 @@
 #ifndef CCSIM_CORE_EXEC_MEASURE_TRACE_H
 #define CCSIM_CORE_EXEC_MEASURE_TRACE_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

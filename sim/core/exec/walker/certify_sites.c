@@ -3,7 +3,7 @@
 #include "sim/core/exec/walker/certify.h"
 #include "sim/core/kernel/clock.h"
 
-_Static_assert((int)REAL_TIME_NONE == (int)CERTIFIER_ANY_TIME && (int)REAL_TIME_FRESH == (int)CERTIFIER_FRESH &&
+static_assert((int)REAL_TIME_NONE == (int)CERTIFIER_ANY_TIME && (int)REAL_TIME_FRESH == (int)CERTIFIER_FRESH &&
                    (int)REAL_TIME_STRICT == (int)CERTIFIER_STRICT,
                "algorithms and certifier number the promises alike");
 

@@ -6,7 +6,6 @@
 #ifndef CCSIM_CORE_EXEC_WALKER_CHECKPOINT_H
 #define CCSIM_CORE_EXEC_WALKER_CHECKPOINT_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "sim/core/base/memory.h"

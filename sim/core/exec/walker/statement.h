@@ -2,7 +2,6 @@
 #ifndef CCSIM_CORE_EXEC_WALKER_STATEMENT_H
 #define CCSIM_CORE_EXEC_WALKER_STATEMENT_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "sim/core/exec/actor.h"

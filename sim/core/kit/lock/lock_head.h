@@ -8,7 +8,6 @@
 #ifndef CCSIM_CORE_KIT_LOCK_LOCK_HEAD_H
 #define CCSIM_CORE_KIT_LOCK_LOCK_HEAD_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 
@@ -19,7 +18,7 @@
  * that several transactions use. */
 struct lock {
     /* The owner's locks, newest first. It must be the first member, for pool_put_chain. */
-    _Alignas(MEMORY_LINE) struct lock *held_next;
+    alignas(MEMORY_LINE) struct lock *held_next;
     struct lock *held_previous; /* undefined in the newest lock */
     struct lock *next;          /* in the record's list: granted locks, requests or gap locks */
     struct txn *owner;
@@ -41,8 +40,8 @@ struct lock {
     bool follows_writer;   /* for a relaxed request: a new request for IX, SIX or X may wait ahead of it */
     struct lock *sleeper_next, *sleeper_previous;
 };
-_Static_assert(offsetof(struct lock, held_next) == 0, "pool_put_chain needs the link as the first member");
-_Static_assert(sizeof(void *) != 8 || offsetof(struct lock, previous) == MEMORY_LINE,
+static_assert(offsetof(struct lock, held_next) == 0, "pool_put_chain needs the link as the first member");
+static_assert(sizeof(void *) != 8 || offsetof(struct lock, previous) == MEMORY_LINE,
                "the fields that every lock needs fill one cache line");
 
 /* The first bytes of a record's tail. One word, because every row of the database has one:
@@ -71,7 +70,7 @@ enum {
     LOCK_HEAD_ALIGNMENT = (LOCK_THIN_MASK | 1) + 1 /* the alignment of every object that a lock head points to */
 };
 #define LOCK_WIDE ((UINTPTR_MAX / 2 + 1) >> LOCK_OWNERS_SHIFT) /* the highest bit of the owners */
-_Static_assert((int)LOCK_HEAD_ALIGNMENT <= (int)MEMORY_LINE, "locks are aligned to a cache line");
+static_assert((int)LOCK_HEAD_ALIGNMENT <= (int)MEMORY_LINE, "locks are aligned to a cache line");
 
 /* Whether the transaction can own a thin lock. A lock head stores the owner's slot, and 0 means no owner, so slot 0
  * cannot own one. No actor has that slot. */

@@ -7,7 +7,7 @@
 /* The waiting requests and gap locks of one record. Freed when it has no requests, no gap locks and no cached
  * `oldest`. */
 struct lock_queue {
-    _Alignas(LOCK_HEAD_ALIGNMENT) struct lock *granted; /* must be the first member, for lock_granted */
+    alignas(LOCK_HEAD_ALIGNMENT) struct lock *granted; /* must be the first member, for lock_granted */
     struct lock *first, *last;                          /* requests for the record */
     uint32_t strong;                                    /* number of requests in modes other than S and IS */
     struct lock *upgrades_last;                         /* the last upgrade; upgrades queue first */
@@ -20,7 +20,7 @@ struct lock_queue {
     uint32_t new_by_mode[MODE_COUNT], upgrades_by_mode[MODE_COUNT];
     struct lock *writers_first, *writers_last; /* the upgrades to IX, SIX or X, linked like sleepers */
 };
-_Static_assert(_Alignof(struct lock_queue) > LOCK_THIN_MASK, "the address of a queue must not look like a thin lock");
+static_assert(alignof(struct lock_queue) > LOCK_THIN_MASK, "the address of a queue must not look like a thin lock");
 
 /* Whether the mode is S or IS. Such locks never conflict with each other. */
 static inline bool lock_only_reads(int mode) { return mode == MODE_S || mode == MODE_IS; }

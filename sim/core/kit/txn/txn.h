@@ -17,7 +17,6 @@
 #ifndef CCSIM_CORE_KIT_TXN_TXN_H
 #define CCSIM_CORE_KIT_TXN_TXN_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "sim/core/base/condition.h"
@@ -64,7 +63,7 @@ struct row {
     bool kept;               /* an insert failed on this duplicate key, which still counts as a read */
     uint8_t claimed;         /* enum claimed, set by cc_ops.read */
 };
-_Static_assert(sizeof(void *) != 8 || sizeof(struct row) == 64, "a row fills one cache line");
+static_assert(sizeof(void *) != 8 || sizeof(struct row) == 64, "a row fills one cache line");
 
 /* Compares two rows by table, and then by key. */
 static inline bool row_comes_before(const struct row *row, const struct row *other) {
@@ -152,7 +151,7 @@ struct txn {
     struct txn_snapshot snapshot;
     struct txn_current current;
     /* The following fields are used by some row accesses. */
-    _Alignas(MEMORY_LINE) uint64_t id; /* the id of the attempt (base/attempt_id.h); never reused */
+    alignas(MEMORY_LINE) uint64_t id; /* the id of the attempt (base/attempt_id.h); never reused */
     uint32_t slot;                     /* the transaction's slot in the agenda of events */
     uint32_t row_index_size;
     struct work work;
@@ -182,7 +181,7 @@ struct txn {
         uint32_t count, capacity;
     } writes;
 };
-_Static_assert(sizeof(void *) != 8 || sizeof(struct txn) == offsetof(struct txn, locks.taken) + MEMORY_LINE,
+static_assert(sizeof(void *) != 8 || sizeof(struct txn) == offsetof(struct txn, locks.taken) + MEMORY_LINE,
                "every access touches one cache line");
 
 /* For statement_end: the number of the first statement or part that ends. */

@@ -2,7 +2,6 @@
 #ifndef CCSIM_CORE_KIT_TXN_TXN_SEARCH_H
 #define CCSIM_CORE_KIT_TXN_TXN_SEARCH_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 struct txn;
