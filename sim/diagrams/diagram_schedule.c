@@ -112,7 +112,7 @@ static void add_outcome(const struct play *play, struct diagram_panel *panel) {
 
 static void add_predicate(struct diagram *diagram, const struct schedule_predicate *predicate) {
     SCOPED_TEXT(tests);
-    if (predicate->condition.operator== CONDITION_TRUE) {
+    if (predicate->condition.operator == CONDITION_TRUE) {
         text_add(&tests, "every row");
     } else {
         schedule_add_tests(predicate, &tests);

@@ -77,7 +77,7 @@ static void a_width_counts_the_columns_of_a_terminal(void **state) {
         size_t columns;
     } cases[] = {
         {"Größe", 5},   {"数据", 4}, {"done ✅🎉", 9}, {"（１）", 6},
-        {"e\u0301", 1}, {"กิน", 2},   {"caf\xe9", 4}, {"é\xc2\x85", 2},
+        {"e\u0301", 1}, {"กิน", 2},   {"caf\xe9", 4},   {"é\xc2\x85", 2},
     };
     for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
         assert_int_equal(terminal_text_width(cases[i].text), cases[i].columns);

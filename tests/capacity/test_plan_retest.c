@@ -56,7 +56,9 @@ static void only_a_few_misses_on_the_safe_side_of_the_check_are_retested(void **
 
 static void the_planned_rate_is_retested_with_and_without_a_curve(void **state) {
     (void)state;
-    static const struct { const char *folder, *retested; } cases[] = {{"out", "20 40 60 80 "}, {NULL, "80 "}};
+    static const struct {
+        const char *folder, *retested;
+    } cases[] = {{"out", "20 40 60 80 "}, {NULL, "80 "}};
     for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
         struct paper_plan paper;
         struct plan *plan = paper_open(&paper, (struct paper_question){0});

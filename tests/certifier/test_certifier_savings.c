@@ -84,7 +84,7 @@ struct long_attempt {
 static void commit_long(struct certifier *pair[2], const struct long_attempt *attempt, struct row_state *rows,
                         struct stream *stream) {
     int64_t first = (int64_t)stream_below(stream, LONG_ROWS - 1), wanted = (int64_t)stream_below(stream, LONG_VALUES);
-    struct certifier_scan scan = {first, first + 1, .condition = {.operator= CONDITION_EQ, .constant = wanted}};
+    struct certifier_scan scan = {first, first + 1, .condition = {.operator = CONDITION_EQ, .constant = wanted}};
     struct certifier_install install = {.key = (int64_t)stream_below(stream, LONG_ROWS)};
     install.after = (int64_t)stream_below(stream, LONG_VALUES);
     install.behind = rows[install.key].writer;
@@ -187,7 +187,7 @@ static void walks_beside_an_open_reader_pause_until_a_search_needs_them(void **s
     (void)state;
     enum { PAIRS = 300 };
     static const struct row_test test = {is_zero};
-    struct certifier_scan scan = {.condition = {.operator= CONDITION_CALL, .test = &test}};
+    struct certifier_scan scan = {.condition = {.operator = CONDITION_CALL, .test = &test}};
     struct certifier *certifier = certifier_new(CERTIFIER_RC, &now_ns);
     struct node *open = begin(certifier, 1);
     certifier_read_row(certifier, open, 1, 0, 0, 0, 0);

@@ -90,7 +90,7 @@ static void move(struct tables *t, const struct arguments *a, struct registers *
     case 2:
         r->old = reply->rows[0].value;
         at_key(step, STEP_UPDATE, t->rows, a->id, a->bucket);
-        step->condition = (struct condition){.operator= CONDITION_CALL, .test = &equal, .constant = r->old};
+        step->condition = (struct condition){.operator = CONDITION_CALL, .test = &equal, .constant = r->old};
         break;
     case 3: at_key(step, STEP_DELETE, t->index, r->old * ROWS + a->id, 0); break;
     case 4: at_key(step, STEP_INSERT, t->index, a->bucket * ROWS + a->id, a->id); break;

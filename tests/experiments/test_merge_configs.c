@@ -7,7 +7,7 @@
 #include "sim/experiments/run/runner.h"
 #include "tests/support/harness.h"
 
-#define CONFIG        "[experiment]\ndefaults = none\nalgorithm = 2pl\n[workload]\nname = hot_row\n[system]\nterminals = 1\n"
+#define CONFIG "[experiment]\ndefaults = none\nalgorithm = 2pl\n[workload]\nname = hot_row\n[system]\nterminals = 1\n"
 #define EDITED_CONFIG CONFIG "keeps_cpu = yes\n"
 
 static void write_shard(const char *folder, uint32_t number, const char *config) {

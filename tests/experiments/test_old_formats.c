@@ -56,13 +56,14 @@ static void an_old_header_gives_its_release(void **state) {
 static void a_config_from_pgbench_keeps_the_general_defaults(void **state) {
     (void)state;
     struct loaded_point loaded;
-    loaded_point_open(&loaded, "; Written by ccsim calibrate.\n[experiment]\nalgorithm = postgres\nmeasured_clients = 1\n"
-                               "[system]\nterminals = 1\n[workload]\nname = sql\n[sql]\n-- transaction ping\nSELECT 1;\n");
+    loaded_point_open(&loaded,
+                      "; Written by ccsim calibrate.\n[experiment]\nalgorithm = postgres\nmeasured_clients = 1\n"
+                      "[system]\nterminals = 1\n[workload]\nname = sql\n[sql]\n-- transaction ping\nSELECT 1;\n");
     assert_int_equal(experiment_facts(loaded.experiment)->replications, 5);
     loaded_point_close(&loaded);
 }
 
-#define STORED(experiment, release, rest)                                                                      \
+#define STORED(experiment, release, rest)                                                                           \
     "[experiment]\n" experiment "\n\n[system]\nterminals = 2\ncpus = 2\nlock_release = " release "\n\n[workload]\n" \
     "name = bank\n" rest
 
@@ -78,8 +79,10 @@ static void an_old_config_keeps_the_meaning_of_its_defaults(void **state) {
         {STORED("seed = 1", "auto", "[sweep]\nalgorithm = maat 2pl\n"), NULL, LOCK_RELEASE_BEFORE_FLUSH},
         {STORED("algorithm = tictoc silo", "auto", ""), NULL, LOCK_RELEASE_AUTO},
         {STORED("algorithm = silo", "after_flush", ""), NULL, LOCK_RELEASE_AFTER_FLUSH},
-        {STORED("algorithm = silo", "auto", "[silo]\nsystem.lock_release = after_flush\n"), NULL, LOCK_RELEASE_AFTER_FLUSH},
-        {STORED("algorithm = silo", "auto", "[sweep]\nsystem.lock_release = after_flush before_flush\n"), NULL, LOCK_RELEASE_AFTER_FLUSH},
+        {STORED("algorithm = silo", "auto", "[silo]\nsystem.lock_release = after_flush\n"), NULL,
+         LOCK_RELEASE_AFTER_FLUSH},
+        {STORED("algorithm = silo", "auto", "[sweep]\nsystem.lock_release = after_flush before_flush\n"), NULL,
+         LOCK_RELEASE_AFTER_FLUSH},
         {STORED("algorithm = silo\ndefaults = none", "auto", ""), NULL, LOCK_RELEASE_AUTO},
         {STORED("algorithm = occ\ndefaults = none", "auto", ""), "by_row", LOCK_RELEASE_AUTO},
     };
@@ -90,7 +93,8 @@ static void an_old_config_keeps_the_meaning_of_its_defaults(void **state) {
         const struct run_spec *spec = &loaded.point.spec;
         assert_int_equal(spec->system.lock_release, cases[i].release);
         if (cases[i].validation != NULL) {
-            assert_true(option_is(spec->algorithm->options, spec->algorithm_options, "validation", cases[i].validation));
+            assert_true(
+                option_is(spec->algorithm->options, spec->algorithm_options, "validation", cases[i].validation));
         }
         loaded_point_close(&loaded);
         mem_free(config);
@@ -106,10 +110,10 @@ static void an_old_manifest_gives_its_facts_in_sentences(void **state) {
     (void)state;
     SCOPED_TEXT(path);
     text_add(&path, "%s/manifest.json", test_directory());
-    json_t *root =
-        json_pack("{s:s, s:[], s:s, s:{s:s, s:[{s:s}, {s:s}]}}", "config", STORED("algorithm = occ", "auto", ""), "figures", "description", "The costs are assumed: 1 ms.",
-                  "verdict", "text", "A remark.\na: faster\nAnother remark.\nb: slower\n", "differences", "verdict",
-                  "faster", "verdict", "slower");
+    json_t *root = json_pack(
+        "{s:s, s:[], s:s, s:{s:s, s:[{s:s}, {s:s}]}}", "config", STORED("algorithm = occ", "auto", ""), "figures",
+        "description", "The costs are assumed: 1 ms.", "verdict", "text",
+        "A remark.\na: faster\nAnother remark.\nb: slower\n", "differences", "verdict", "faster", "verdict", "slower");
     assert_int_equal(json_dump_file(root, path.bytes, 0), 0);
     json_decref(root);
 
@@ -127,7 +131,8 @@ static void an_old_manifest_gives_its_facts_in_sentences(void **state) {
     assert_int_equal(remove(path.bytes), 0);
 }
 
-TEST_GROUP(old_formats, cmocka_unit_test(a_config_from_pgbench_keeps_the_general_defaults), cmocka_unit_test(an_old_header_gives_its_release),
+TEST_GROUP(old_formats, cmocka_unit_test(a_config_from_pgbench_keeps_the_general_defaults),
+           cmocka_unit_test(an_old_header_gives_its_release),
            cmocka_unit_test(an_old_config_keeps_the_meaning_of_its_defaults),
            cmocka_unit_test(the_wait_per_commit_follows_from_older_columns),
            cmocka_unit_test(an_old_manifest_gives_its_facts_in_sentences),

@@ -84,7 +84,7 @@ static void a_full_list_starves_no_descriptor(void **state) {
     for (int round = 0; round < 2; round++) {
         assert_int_equal(ready_now(), POLLER_READY_MAX);
         for (int i = 0; i < POLLER_READY_MAX; i++) {
-            int(*ends)[2] = ready[i];
+            int (*ends)[2] = ready[i];
             is_reported[ends - pipes] = true;
         }
     }

@@ -145,7 +145,9 @@ static enum csv_type always_text(const char *name, size_t column, const void *co
 
 static void a_table_can_be_read_in_part(void **state) {
     (void)state;
-    static const struct { size_t rows_max, points; } cases[] = {{0, 2}, {1, 1}, {2, 2}, {9, 2}};
+    static const struct {
+        size_t rows_max, points;
+    } cases[] = {{0, 2}, {1, 1}, {2, 2}, {9, 2}};
     for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
         struct csv_layout layout = {
             .header = "algorithm,workload", .required = 2, .type_of = always_text, .rows_max = cases[i].rows_max};

@@ -4,7 +4,7 @@
 #include "tests/support/harness.h"
 
 #define AT(address) "connection to server at \"localhost\" (" address "), port 5432 failed: "
-#define REFUSED     AT("::1") "Connection refused\n\tIs the server running on that host and accepting TCP/IP connections?\n"
+#define REFUSED AT("::1") "Connection refused\n\tIs the server running on that host and accepting TCP/IP connections?\n"
 #define NO_SOCKET \
     "connection to server on socket \"/s\" failed: No such file or directory\n\tIs the server running locally and accepting connections on that socket?\n"
 #define NO_HOST     "could not translate host name \"db\" to address: Name or service not known\n"

@@ -117,7 +117,7 @@ static int add_value(char *at, size_t room, const struct brute_step *step) {
     case '=': length = snprintf(at, room, ",%d", step->constant); break;
     case '+': length = snprintf(at, room, ",+=%d", step->constant); break;
     case '$':
-    case '@': length = snprintf(at, room, ",%c%c+%d", step->form, "xyz"[step->source], step -> constant); break;
+    case '@': length = snprintf(at, room, ",%c%c+%d", step->form, "xyz"[step->source], step->constant); break;
     default: break;
     }
     if (step->conditional) {
@@ -131,7 +131,7 @@ static void spell(const struct brute_schedule *schedule, char *text) {
     at += snprintf(at, (size_t)(end - at), "P: v>=%d\n%s", schedule->threshold, schedule->with_init ? "init" : "");
     for (int row = 0; row < schedule->row_count && schedule->with_init; row++) {
         if (schedule->present[row]) {
-            at += snprintf(at, (size_t)(end - at), " %c=%d", "xyz"[row], schedule -> value[row]);
+            at += snprintf(at, (size_t)(end - at), " %c=%d", "xyz"[row], schedule->value[row]);
         }
     }
     at += snprintf(at, (size_t)(end - at), "%s", schedule->with_init ? "\n" : "");

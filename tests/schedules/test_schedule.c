@@ -184,17 +184,16 @@ static void conditions_are_read(void **state) {
         const char *text;
         struct condition condition;
     } conditions[] = {
-        {"P: true",
-         {
-             .operator= CONDITION_TRUE } },
-         {"pred P: v%3=0", {.operator= CONDITION_EQ, .modulus = 3}},
-         {"pred P: v % 3 == 1", {.operator= CONDITION_EQ, .modulus = 3, .constant = 1}},
-         {"P:v>=10", {.operator= CONDITION_GE, .constant = 10}},
-         {"P: v > -1", {.operator= CONDITION_GT, .constant = -1}},
-         {"P: id<=2", {.operator= CONDITION_LE, .of_id = true, .constant = 2}},
-         {"P : id<2 # small", {.operator= CONDITION_LT, .of_id = true, .constant = 2}},
-         {"P: v!=2", {.operator= CONDITION_NE, .constant = 2}}, {"P: v<>2", {.operator= CONDITION_NE, .constant = 2}},
-        };
+        {"P: true", {.operator = CONDITION_TRUE}},
+        {"pred P: v%3=0", {.operator = CONDITION_EQ, .modulus = 3}},
+        {"pred P: v % 3 == 1", {.operator = CONDITION_EQ, .modulus = 3, .constant = 1}},
+        {"P:v>=10", {.operator = CONDITION_GE, .constant = 10}},
+        {"P: v > -1", {.operator = CONDITION_GT, .constant = -1}},
+        {"P: id<=2", {.operator = CONDITION_LE, .of_id = true, .constant = 2}},
+        {"P : id<2 # small", {.operator = CONDITION_LT, .of_id = true, .constant = 2}},
+        {"P: v!=2", {.operator = CONDITION_NE, .constant = 2}},
+        {"P: v<>2", {.operator = CONDITION_NE, .constant = 2}},
+    };
     for (size_t i = 0; i < sizeof conditions / sizeof conditions[0]; i++) {
         struct schedule_book book;
         struct text text = {0};

@@ -15,7 +15,7 @@ struct example {
 static void spell(const struct schedule *schedule, struct text *out) {
     for (size_t i = 0; i < schedule->step_count; i++) {
         const struct schedule_step *step = &schedule->steps[i];
-        text_add(out, "%s%c%d", i > 0 ? " " : "", "brwusqidpfcalvL"[step->kind], (int)schedule -> txns[step->txn]);
+        text_add(out, "%s%c%d", i > 0 ? " " : "", "brwusqidpfcalvL"[step->kind], (int)schedule->txns[step->txn]);
         for (uint32_t k = 0; k < step->row_count; k++) {
             text_add(out, "(%s)", schedule->rows[schedule->row_list[step->first_row + k]].name);
         }

@@ -6,7 +6,7 @@
 #include "sim/sql/play/sql_play.h"
 #include "tests/support/harness.h"
 
-#define READ(level)        "A: SET TRANSACTION ISOLATION LEVEL " level ";\nA: BEGIN;\nA: SELECT v FROM t WHERE id = 1;\n"
+#define READ(level) "A: SET TRANSACTION ISOLATION LEVEL " level ";\nA: BEGIN;\nA: SELECT v FROM t WHERE id = 1;\n"
 #define WRITE(session, id) session ": UPDATE t SET v = v + 1 WHERE id = " #id ";\n"
 #define STALE              READ("REPEATABLE READ") WRITE("B", 1) WRITE("A", 1)
 

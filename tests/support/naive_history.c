@@ -141,7 +141,7 @@ static void scan_begin(struct naive *naive, int number) {
     statement(naive, attempt);
     attempt->scans = attempt->scanning = true;
     attempt->scan_statement = attempt->statement;
-    attempt->condition = (struct condition){.operator=(enum condition_operator) below(naive, CONDITION_GE + 1),
+    attempt->condition = (struct condition){.operator = (enum condition_operator)below(naive, CONDITION_GE + 1),
                                             .modulus = below(naive, 3),
                                             .constant = below(naive, VALUES)};
     scan_on(naive, number);

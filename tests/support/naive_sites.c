@@ -189,7 +189,7 @@ static bool read_row(struct play *play, int number, int key, bool scans) {
 static void start_scan(struct play *play, struct txn *txn) {
     txn->statement++;
     txn->scanning = (1u << SITES) - 1;
-    txn->condition.operator=(enum condition_operator) below(play, CONDITION_GE + 1);
+    txn->condition.operator = (enum condition_operator)below(play, CONDITION_GE + 1);
     txn->condition.constant = below(play, VALUES);
     for (int site = 0; site < SITES; site++) {
         txn->cursors[site] = site;

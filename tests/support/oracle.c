@@ -82,7 +82,7 @@ void oracle_answer(const struct oracle *oracle, struct oracle_attempt *attempt, 
 /* ---- Replaying ---- */
 
 static bool is_blind(const struct step *step) {
-    bool unconditional = step->condition.operator== CONDITION_TRUE || step->condition.of_id;
+    bool unconditional = step->condition.operator == CONDITION_TRUE || step->condition.of_id;
     return !step->scan && unconditional &&
            (step->kind == STEP_DELETE || (step->kind == STEP_UPDATE && step->value == VALUE_SET));
 }
@@ -282,7 +282,7 @@ static void say_statement(struct text *out, const struct oracle_statement *state
     if (step->scan) {
         text_add(out, "..%" PRId64 " limit %" PRId64, step->last, (int64_t)step->limit);
     }
-    if (step->condition.operator!= CONDITION_TRUE) {
+    if (step->condition.operator != CONDITION_TRUE) {
         text_add(out, " if %s operator %d mod %" PRId64 " %" PRId64, step->condition.of_id ? "id" : "v",
                  (int)step->condition.operator, step->condition.modulus, step->condition.constant);
     }

@@ -204,7 +204,7 @@ static void say_rows(struct rehearsal *rehearsal, const struct step *step) {
 }
 
 static void say_condition(struct rehearsal *rehearsal, const struct condition *condition) {
-    if (condition->operator== CONDITION_TRUE) {
+    if (condition->operator == CONDITION_TRUE) {
         return;
     }
     assert_false(condition->of_id);

@@ -57,7 +57,7 @@ static void read_value(const char *at, struct step *step) {
         enum condition_operator sign = CONDITION_TRUE;
         test += strlen(",if");
         test += condition_read_sign(test, strlen(test), &sign);
-        step->condition = (struct condition){.operator= sign, .constant = strtoll(test, NULL, 10)};
+        step->condition = (struct condition){.operator = sign, .constant = strtoll(test, NULL, 10)};
     }
 }
 

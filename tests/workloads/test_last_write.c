@@ -4,7 +4,9 @@
 #include "tests/support/sections.h"
 
 /* Second writes that were announced, that were not announced, and that were announced but did not come. */
-static struct answers { uint64_t right, unannounced, missing; } answers;
+static struct answers {
+    uint64_t right, unannounced, missing;
+} answers;
 
 static void ask(struct cc *cc, struct txn *txn, bool failed) {
     (void)failed;

@@ -84,7 +84,7 @@ static struct toy_row *toy_insert(struct toy *toy, int table, int64_t key) {
 /* ---- The transcript ---- */
 
 static void say_condition(struct text *said, const struct condition *condition) {
-    if (condition->operator!= CONDITION_TRUE) {
+    if (condition->operator != CONDITION_TRUE) {
         text_add(said, " %s", condition->of_id ? "id" : "v");
         if (condition->modulus > 0) {
             text_add(said, "%%%d", (int)condition->modulus);

@@ -74,10 +74,8 @@ struct script {
     int count;
 };
 enum { SCRIPT_CHECK_PROMOTE = TYPE_COUNT };
-#define READ(account) \
-    { false, (account), 0 }
-#define CHANGE(account, customer) \
-    { true, (account), (customer) }
+#define READ(account)             {false, (account), 0}
+#define CHANGE(account, customer) {true, (account), (customer)}
 static const struct script scripts[] = {
     [TYPE_BALANCE] = {{READ(SAVINGS), READ(CHECKING)}, 2},
     [TYPE_DEPOSIT] = {{CHANGE(CHECKING, 0)}, 1},
@@ -94,11 +92,16 @@ static const char *const write_check_names[] = {OPTION_LABEL("plain", "plain che
                                                 OPTION_LABEL("promote", "cheques that write both accounts"), NULL};
 
 #define FIELD(field) offsetof(struct smallbank_options, field)
-#define WEIGHT(type, name, does)                                            \
-    {                                                                       \
-        name, OPTION_COUNT, FIELD(weights[type]), "1", 0, 1000000, NULL, 0, \
-            "relative frequency of the transactions that " does             \
-    }
+#define WEIGHT(type, name, does) \
+    {name,                       \
+     OPTION_COUNT,               \
+     FIELD(weights[type]),       \
+     "1",                        \
+     0,                          \
+     1000000,                    \
+     NULL,                       \
+     0,                          \
+     "relative frequency of the transactions that " does}
 static const struct option option_rows[] = {
     {"customers", OPTION_COUNT, FIELD(customers), "18000", 2, CUSTOMERS_MAX, NULL, 0,
      "number of customers. Each has a savings account and a checking account"},

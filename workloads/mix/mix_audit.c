@@ -64,12 +64,12 @@ static void check_invariant(const struct mix_invariant *invariant, const struct 
         total = wrap_add(total, wrap_multiply(term->sign, value));
     }
 
-    struct condition wanted = {.operator= invariant->operator, .constant = invariant->constant };
+    struct condition wanted = {.operator = invariant->operator, .constant = invariant->constant};
     if (!condition_holds(&wanted, /* id */ 0, total)) {
         audit->verdict = AUDIT_BROKEN;
         audit_separate_finding(audit);
-text_add(&audit->message, "%s: %s is %" PRId64 ", not %s %" PRId64,
-                 invariant->name, invariant->text, total, condition_signs[invariant->operator], invariant->constant);
+        text_add(&audit->message, "%s: %s is %" PRId64 ", not %s %" PRId64, invariant->name, invariant->text, total,
+                 condition_signs[invariant->operator], invariant->constant);
     }
 }
 

@@ -347,8 +347,8 @@ bool mix_sees_predicate(struct mix_reader *reader) {
 static bool set_bound(struct mix_scope *scope, struct mix_instruction *statement, const struct mix_test *test,
                       const char *at) {
     struct mix_reader *reader = scope->reader;
-    bool sets_low = test->operator== CONDITION_GE || test->operator== CONDITION_EQ;
-    bool sets_high = test->operator== CONDITION_LE || test->operator== CONDITION_EQ;
+    bool sets_low = test->operator == CONDITION_GE || test->operator == CONDITION_EQ;
+    bool sets_high = test->operator == CONDITION_LE || test->operator == CONDITION_EQ;
     if (!sets_low && !sets_high) {
         return mix_fail(reader, at, "ids are tested with = <= >=, or by their remainder (id%%2=0)");
     }

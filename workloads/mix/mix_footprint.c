@@ -99,7 +99,7 @@ static void add_range(struct footprint_builder *builder, const struct mix_instru
 
     if (instruction->tests.count == 1 && is_drawn(builder->type, instruction->tests.items[0].right)) {
         const struct mix_test *test = &instruction->tests.items[0];
-        range.condition = (struct condition){.operator= test->operator,
+        range.condition = (struct condition){.operator = test->operator,
                                              .of_id = test->of_id,
                                              .modulus = test->modulus,
                                              .constant = value_of(builder, test->right)};

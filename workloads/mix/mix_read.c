@@ -446,7 +446,7 @@ static int64_t at_start(const struct mix *mix, const struct mix_invariant *invar
 
 static bool read_relation(struct mix_reader *reader, struct mix_invariant *invariant) {
     if (mix_take_word(reader, "constant")) {
-        invariant->operator= CONDITION_EQ;
+        invariant->operator = CONDITION_EQ;
         invariant->constant = at_start(reader->mix, invariant);
         return true;
     }

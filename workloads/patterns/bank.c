@@ -176,7 +176,7 @@ static void write_account(const struct bank_state *state, const struct bank_argu
     if (state->options.access == ACCESS_INCREMENT) {
         step_update(step, state->accounts, arguments->account[which], VALUE_ADD, gain);
         if (state->options.overdraft == OVERDRAFT_REFUSED && which == arguments->payer_index) {
-            step->condition = (struct condition){.operator= CONDITION_GE, .constant = arguments->amount};
+            step->condition = (struct condition){.operator = CONDITION_GE, .constant = arguments->amount};
         }
     } else {
         step_update(step, state->accounts, arguments->account[which], VALUE_SET, registers->seen[which] + gain);

@@ -109,7 +109,7 @@ static void write_doctor(const struct doctors_state *state, const struct doctors
                          struct doctors_registers *registers, struct step *step) {
     step_update(step, state->doctors, first_of_shift(state, arguments) + arguments->doctor, VALUE_SET, status);
     if (status == ON_CALL) {
-        step->condition = (struct condition){.operator= CONDITION_EQ, .constant = OFF_CALL};
+        step->condition = (struct condition){.operator = CONDITION_EQ, .constant = OFF_CALL};
     }
     step->last_lock = true;
     registers->stage = STAGE_END;

@@ -174,10 +174,10 @@ static void save_document(const struct edit_form_state *state, const struct edit
     step_update(step, state->documents, arguments->row, VALUE_SET, (version + 1) * options->contents + new_content);
 
     if (options->protection == PROTECTION_VERSION) {
-        step->condition = (struct condition){.operator= CONDITION_EQ, .constant = registers->seen};
+        step->condition = (struct condition){.operator = CONDITION_EQ, .constant = registers->seen};
     } else if (options->protection == PROTECTION_COMPARE) {
         step->condition =
-            (struct condition){.operator= CONDITION_EQ, .modulus = options->contents, .constant = content};
+            (struct condition){.operator = CONDITION_EQ, .modulus = options->contents, .constant = content};
     }
     step->last_lock = true;
     registers->stage = STAGE_SAVED;

@@ -136,12 +136,12 @@ static void write_train(const struct seats_state *state, const struct seats_argu
         break;
     case BOOKING_CONDITIONAL:
         step_update(step, state->trains, key, VALUE_ADD, -1);
-        step->condition = (struct condition){.operator= CONDITION_GE, .constant = 1};
+        step->condition = (struct condition){.operator = CONDITION_GE, .constant = 1};
         step->last_lock = true;
         break;
     case BOOKING_VERSION:
         step_update(step, state->trains, key, VALUE_SET, registers->seen - 1 + ONE_VERSION);
-        step->condition = (struct condition){.operator= CONDITION_EQ, .constant = registers->seen};
+        step->condition = (struct condition){.operator = CONDITION_EQ, .constant = registers->seen};
         break;
     }
 }

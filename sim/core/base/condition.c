@@ -24,7 +24,7 @@ size_t condition_read_sign(const char *text, size_t length, enum condition_opera
  * interval. */
 bool condition_narrow(const struct condition *condition, int64_t *first, int64_t *last) {
     /* A test of a remainder gives no interval. A call has no modulus, because its `test` shares that field. */
-    if (condition->operator!= CONDITION_CALL && condition->modulus> 0) {
+    if (condition->operator != CONDITION_CALL && condition->modulus > 0) {
         return false;
     }
 

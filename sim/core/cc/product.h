@@ -31,13 +31,15 @@ struct product {
 
 /* The option `level`. `member` is an int. `levels` ends with NULL, and has some of read_uncommitted, read_committed,
  * repeatable_read, snapshot and serializable. */
-#define PRODUCT_LEVEL_OPTION(struct_type, member, levels, default_level)                                            \
-    {                                                                                                               \
-        .name = "level", .type = OPTION_CHOICE, .offset = offsetof(struct_type, member), .fallback = default_level, \
-        .choices = levels, .flags = OPTION_LEVEL,                                                                   \
-        .help = "default isolation level, as the product names it. It applies to transactions that do not set "     \
-                "their own level"                                                                                   \
-    }
+#define PRODUCT_LEVEL_OPTION(struct_type, member, levels, default_level)                                     \
+    {.name = "level",                                                                                        \
+     .type = OPTION_CHOICE,                                                                                  \
+     .offset = offsetof(struct_type, member),                                                                \
+     .fallback = default_level,                                                                              \
+     .choices = levels,                                                                                      \
+     .flags = OPTION_LEVEL,                                                                                  \
+     .help = "default isolation level, as the product names it. It applies to transactions that do not set " \
+             "their own level"}
 
 /* In these functions, `ops` may be any algorithm, and NULL for `options` means the defaults. */
 

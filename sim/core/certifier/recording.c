@@ -84,7 +84,7 @@ void recording_read(struct certifier *certifier, const struct node *txn, uint32_
 }
 
 static void add_condition(const struct condition *condition, struct text *out) {
-    CHECK_MSG(condition->operator!= CONDITION_CALL, "a history file cannot hold a condition of SQL");
+    CHECK_MSG(condition->operator != CONDITION_CALL, "a history file cannot hold a condition of SQL");
     const char *column = condition->of_id ? "id" : "v";
     const char *sign = condition_signs[(condition->operator)];
     text_add(out, "%s %s %" PRId64 " %" PRId64, column, sign, condition->modulus, condition->constant);

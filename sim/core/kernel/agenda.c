@@ -11,7 +11,7 @@
 #include "sim/core/base/memory.h"
 
 enum { ARITY = AGENDA_ARITY, NODE = AGENDA_NODE, BLIND_BITS = 6, CACHE_LINE = 64 };
-static_assert(ARITY *NODE == CACHE_LINE, "siblings fill a cache line");
+static_assert(ARITY * NODE == CACHE_LINE, "siblings fill a cache line");
 
 /* Stores a key in a leaf and recomputes its ancestors, but stops early at an unchanged ancestor. The lowest levels
  * are always recomputed, which is cheaper than a mispredicted branch. */

@@ -18,7 +18,7 @@ static bool stands_before(const struct footprint_item *a, const struct footprint
 }
 
 static bool is_same_condition(struct condition a, struct condition b) {
-    bool same_kind = a.operator== b.operator;
+    bool same_kind = a.operator == b.operator;
     return same_kind && a.of_id == b.of_id && a.modulus == b.modulus && a.constant == b.constant;
 }
 

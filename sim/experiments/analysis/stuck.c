@@ -12,7 +12,7 @@
 
 #define STUCK_FACTOR \
     3 /* times the slowest transaction that ended. Progress gives at most 1, and the rest is a margin */
-#define STUCK_SHARE      0.1 /* of the measured time. By convention, a shorter stall may just lie at the end of the run */
+#define STUCK_SHARE 0.1 /* of the measured time. By convention, a shorter stall may just lie at the end of the run */
 #define STUCK_SHARE_POOL 0.01 /* a deadlock of the pool never ends, so a smaller share is enough */
 
 static double window_ms(metric_reader *read, const void *row) { return 1e3 * read(row, "sim_seconds"); }

@@ -190,7 +190,9 @@ static void grid_try(const struct chart *chart, struct chart_note note, struct c
 /* Finds the best place for the note's text. The cost of the place is infinite if the text fits nowhere in the graph. */
 static struct chart_note place_best(const struct chart *chart, const struct chart_point *point) {
     enum { LINES_MAX = 5 };
-    static const struct { double scale, cost; } fonts[] = {{.scale = 1, .cost = 0}, {.scale = 0.85, .cost = 3}};
+    static const struct {
+        double scale, cost;
+    } fonts[] = {{.scale = 1, .cost = 0}, {.scale = 0.85, .cost = 3}};
     const double preferred_lines = 2;
 
     struct chart_note best = {.cost = HUGE_VAL};

@@ -82,9 +82,7 @@ static struct grid make_grid(const struct figure *legend, const struct cells *ro
     return grid;
 }
 
-struct grid recovery_table_grid(const struct cells *rows) {
-    return make_grid(/*legend=*/NULL, rows);
-}
+struct grid recovery_table_grid(const struct cells *rows) { return make_grid(/*legend=*/NULL, rows); }
 
 void recovery_table_add(const struct figure *legend, const struct cells *rows, struct text *out) {
     if (rows->rows < 2) {

@@ -55,7 +55,7 @@ void judge_conflicts_list(const struct judge_graph *graph, struct judge_conflict
     }
 
     /* For each target and kind: 1 + the source of the last listed edge. The edges are sorted by source. */
-    uint32_t(*listed)[CONFLICT_KINDS] = mem_new(graph->node_count, sizeof *listed);
+    uint32_t (*listed)[CONFLICT_KINDS] = mem_new(graph->node_count, sizeof *listed);
     for (size_t i = 0; i < graph->edge_count; i++) {
         const struct judge_edge *edge = &graph->edges[i];
         uint32_t *source = &listed[edge->to][kind_of(graph->history, edge)];

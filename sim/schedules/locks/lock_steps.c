@@ -15,9 +15,9 @@ const char *const lock_rule_keys[LOCK_RULES] = {"well_formed", "no_conflict", "l
 const char *const lock_rule_names[LOCK_RULES] = {"well-formed",      "no conflicting locks", "legal",    "two-phase",
                                                  "strict two-phase", "rigorous two-phase",   "hierarchy"};
 
-static const char *const mode_names[MODE_COUNT] = {
-    [MODE_S] = "a shared", [MODE_U] = "an update", [MODE_X] = "an exclusive",
-    [MODE_IS] = "an IS",   [MODE_IX] = "an IX",    [MODE_SIX] = "a SIX"};
+static const char *const mode_names[MODE_COUNT] = {[MODE_S] = "a shared",     [MODE_U] = "an update",
+                                                   [MODE_X] = "an exclusive", [MODE_IS] = "an IS",
+                                                   [MODE_IX] = "an IX",       [MODE_SIX] = "a SIX"};
 
 /* The locks of one attempt of a transaction on one row. */
 struct lock_claim {

@@ -183,10 +183,10 @@ static bool read_operator(struct schedule_parser *parser, struct condition *cond
     size_t left = (size_t)(parser->end - parser->at);
     size_t length = condition_read_sign(parser->at, left, &condition->operator);
     if (left >= 2 && memcmp(parser->at, "==", 2) == 0) {
-        condition->operator= CONDITION_EQ;
+        condition->operator = CONDITION_EQ;
         length = 2;
     } else if (left >= 2 && memcmp(parser->at, "<>", 2) == 0) {
-        condition->operator= CONDITION_NE;
+        condition->operator = CONDITION_NE;
         length = 2;
     }
 
@@ -207,7 +207,7 @@ static bool read_condition(struct schedule_parser *parser, struct condition *con
     parser->at += length;
 
     const char *subject = text_string(&word);
-    *condition = (struct condition){.operator= CONDITION_TRUE, .of_id = strcmp(subject, "id") == 0};
+    *condition = (struct condition){.operator = CONDITION_TRUE, .of_id = strcmp(subject, "id") == 0};
     if (strcmp(subject, "true") == 0) {
         return true;
     }
@@ -249,12 +249,12 @@ static bool add_test(struct schedule_predicate *predicate, struct condition test
         return false;
     }
 
-    bool is_first_test = predicate->condition.operator== CONDITION_TRUE;
+    bool is_first_test = predicate->condition.operator == CONDITION_TRUE;
     bool is_first_filter = filters && !schedule_is_filter(&predicate->condition);
     if (is_first_test || is_first_filter) {
         predicate->also = predicate->condition;
         predicate->condition = test;
-    } else if (filters || predicate->also.operator== CONDITION_TRUE) {
+    } else if (filters || predicate->also.operator == CONDITION_TRUE) {
         predicate->also = test;
     }
     return true;

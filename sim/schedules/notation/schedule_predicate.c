@@ -4,7 +4,7 @@
 #include "sim/schedules/notation/schedule.h"
 
 static void add_test(const struct condition *test, struct text *out) {
-    if (test->operator== CONDITION_TRUE) {
+    if (test->operator == CONDITION_TRUE) {
         text_add(out, "true");
         return;
     }
@@ -19,7 +19,7 @@ void schedule_add_tests(const struct schedule_predicate *predicate, struct text 
     const struct condition *tests[] = {&predicate->condition, &predicate->also};
     struct schedule_predicate implied = SCHEDULE_ALL_ROWS;
 
-    bool has_second_test = predicate->also.operator!= CONDITION_TRUE;
+    bool has_second_test = predicate->also.operator != CONDITION_TRUE;
     size_t count = has_second_test ? 2 : 1;
     for (size_t i = 0; i < count; i++) {
         if (i > 0) {

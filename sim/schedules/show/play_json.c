@@ -289,11 +289,11 @@ static void set_outcome(const struct play *play, const struct play_event *event,
 
 /* `scratch` is an empty text to work in. move_text empties it again. */
 static json_t *json_event(const struct play *play, const struct play_event *event, struct text *scratch) {
-    static const char *const kinds[] = {
-        [PLAY_DONE] = "done",       [PLAY_WAITS] = "waits", [PLAY_PUT_OFF] = "put_off",
-        [PLAY_RESUMED] = "resumed", [PLAY_LATE] = "late",   [PLAY_LATE_WAITS] = "late_waits",
-        [PLAY_KILLED] = "killed",   [PLAY_BACK] = "back",   [PLAY_DEADLOCK] = "deadlock",
-        [PLAY_TIMER] = "timer"};
+    static const char *const kinds[] = {[PLAY_DONE] = "done",         [PLAY_WAITS] = "waits",
+                                        [PLAY_PUT_OFF] = "put_off",   [PLAY_RESUMED] = "resumed",
+                                        [PLAY_LATE] = "late",         [PLAY_LATE_WAITS] = "late_waits",
+                                        [PLAY_KILLED] = "killed",     [PLAY_BACK] = "back",
+                                        [PLAY_DEADLOCK] = "deadlock", [PLAY_TIMER] = "timer"};
 
     json_t *object = json_object();
     json_object_set_new(object, "kind", json_string(kinds[event->kind]));

@@ -226,9 +226,9 @@ static void add_remainder(const struct play_sql_writer *writer, const char *colu
 }
 
 static void add_test(const struct play_sql_writer *writer, const char **joint, struct condition test) {
-    const char *sign = test.operator== CONDITION_NE ? "<>" : condition_signs[test.operator];
+    const char *sign = test.operator == CONDITION_NE ? "<>" : condition_signs[test.operator];
     const char *column = test.of_id ? "id" : "v";
-    if (test.operator== CONDITION_TRUE) {
+    if (test.operator == CONDITION_TRUE) {
         return;
     }
 
@@ -257,11 +257,11 @@ static bool tests_exclude(const struct schedule_predicate *predicate, int64_t id
 static void add_bounds(const struct play_sql_writer *writer, const char **joint,
                        const struct schedule_predicate *predicate) {
     if (predicate->first != SCHEDULE_ALL_ROWS.first && !tests_exclude(predicate, predicate->first - 1)) {
-        struct condition lower = {.operator= CONDITION_GE, .of_id = true, .constant = predicate->first};
+        struct condition lower = {.operator = CONDITION_GE, .of_id = true, .constant = predicate->first};
         add_test(writer, joint, lower);
     }
     if (predicate->last != SCHEDULE_ALL_ROWS.last && !tests_exclude(predicate, predicate->last + 1)) {
-        struct condition upper = {.operator= CONDITION_LE, .of_id = true, .constant = predicate->last};
+        struct condition upper = {.operator = CONDITION_LE, .of_id = true, .constant = predicate->last};
         add_test(writer, joint, upper);
     }
 }
@@ -420,9 +420,9 @@ static const char *variant_of(const struct cc_ops *algorithm) {
 
 /* The level that the transaction sets, in the form of a variant: "rc". */
 static const char *short_level_of(const struct play_sql_writer *writer) {
-    static const char *const snapshots[SQL_DIALECTS] = {
-        [SQL_POSTGRES] = "rr", [SQL_MYSQL] = "rr",           [SQL_MARIADB] = "rr",
-        [SQL_SQLITE] = "ser",  [SQL_SQLSERVER] = "snapshot", [SQL_ORACLE] = "ser"};
+    static const char *const snapshots[SQL_DIALECTS] = {[SQL_POSTGRES] = "rr",        [SQL_MYSQL] = "rr",
+                                                        [SQL_MARIADB] = "rr",         [SQL_SQLITE] = "ser",
+                                                        [SQL_SQLSERVER] = "snapshot", [SQL_ORACLE] = "ser"};
     bool asks_for_level = writer->step->level != 0;
     int level = writer->step->level - 1;
 

@@ -21,12 +21,8 @@ static struct sql_expr *leaf(struct sql_unit *unit, enum sql_operator op, int64_
     return expr;
 }
 
-struct sql_expr *sql_register(struct sql_unit *unit, int number) {
-    return leaf(unit, SQL_REGISTER, number);
-}
-struct sql_expr *sql_constant(struct sql_unit *unit, int64_t value) {
-    return leaf(unit, SQL_VALUE, value);
-}
+struct sql_expr *sql_register(struct sql_unit *unit, int number) { return leaf(unit, SQL_REGISTER, number); }
+struct sql_expr *sql_constant(struct sql_unit *unit, int64_t value) { return leaf(unit, SQL_VALUE, value); }
 
 struct sql_expr *sql_cast(struct sql_unit *unit, struct sql_expr *expr, struct sql_type type) {
     struct sql_expr *cast = sql_expr_of(unit->arena, SQL_CAST, expr, NULL);

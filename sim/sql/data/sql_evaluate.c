@@ -186,9 +186,9 @@ static int64_t apply_to_texts(struct sql_values *values, enum sql_operator op, i
 /* `op` is a comparison. No operand is NULL. */
 static inline int64_t compare(struct sql_values *values, enum sql_operator op, int64_t a, int64_t b) {
     /* The result of each operator for a < b, a = b and a > b. */
-    static const bool truths[SQL_OPERATORS][3] = {
-        [SQL_EQ] = {0, 1, 0}, [SQL_NE] = {1, 0, 1}, [SQL_LT] = {1, 0, 0},  [SQL_LE] = {1, 1, 0},
-        [SQL_GT] = {0, 0, 1}, [SQL_GE] = {0, 1, 1}, [SQL_SAME] = {0, 1, 0}};
+    static const bool truths[SQL_OPERATORS][3] = {[SQL_EQ] = {0, 1, 0},  [SQL_NE] = {1, 0, 1}, [SQL_LT] = {1, 0, 0},
+                                                  [SQL_LE] = {1, 1, 0},  [SQL_GT] = {0, 0, 1}, [SQL_GE] = {0, 1, 1},
+                                                  [SQL_SAME] = {0, 1, 0}};
 
     bool are_integers = sql_is_integer(a) && sql_is_integer(b);
     int sign;

@@ -31,8 +31,8 @@ enum sql_kind {
 };
 
 static_assert(SQL_UNKNOWN == 0 && SQL_INTEGER < SQL_DECIMAL && SQL_BOOLEAN < SQL_DECIMAL && SQL_DECIMAL < SQL_TEXT &&
-                   SQL_DATE < SQL_TIMESTAMP,
-               "a higher kind can hold the values of a lower one");
+                  SQL_DATE < SQL_TIMESTAMP,
+              "a higher kind can hold the values of a lower one");
 
 /* Tells apart the types that share a kind. */
 enum sql_type_form {

@@ -20,8 +20,8 @@ static inline int sql_row_width(const struct sql_relation *relation) { return sq
 enum { SQL_FIRST, SQL_LAST, SQL_ON_FIRST, SQL_ON_LAST, SQL_CONTINUES, SQL_CURSOR_WIDTH };
 
 static_assert((int)SQL_WAIT == PATIENCE_BLOCK && (int)SQL_NOWAIT == PATIENCE_NOWAIT &&
-                   (int)SQL_SKIP_LOCKED == PATIENCE_SKIP_LOCKED,
-               "the executors convert between the two enums");
+                  (int)SQL_SKIP_LOCKED == PATIENCE_SKIP_LOCKED,
+              "the executors convert between the two enums");
 
 /* Why a statement takes a step, for the sentence that explains a wait. */
 enum sql_purpose {

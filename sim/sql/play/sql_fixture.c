@@ -6,9 +6,7 @@
 #include "sim/sql/define/sql_define.h"
 #include "sim/sql/play/sql_play.h"
 
-struct sql_fixture *sql_fixture_new(void) {
-    return mem_new(1, sizeof(struct sql_fixture));
-}
+struct sql_fixture *sql_fixture_new(void) { return mem_new(1, sizeof(struct sql_fixture)); }
 
 void sql_fixture_free(struct sql_fixture *fixture) {
     if (fixture != NULL) {

@@ -16,7 +16,9 @@ static struct run_result uniform(int terminals, int accesses, int rows, const ch
 /* A request meets a held row with probability (N-1) (k+1)/(2D) on average, k times a transaction. k^2 N/D <= .7 */
 static void blocks_per_transaction(void **state) {
     (void)state;
-    static const struct { int n, k, d; } cases[] = {{10, 8, 2000}, {20, 8, 2000}, {20, 4, 1000}, {40, 10, 6000}};
+    static const struct {
+        int n, k, d;
+    } cases[] = {{10, 8, 2000}, {20, 8, 2000}, {20, 4, 1000}, {40, 10, 6000}};
     for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
         double n = cases[i].n, k = cases[i].k, d = cases[i].d;
         struct run_result result = uniform(cases[i].n, cases[i].k, cases[i].d, "duration=1500s");
@@ -31,7 +33,9 @@ static void blocks_per_transaction(void **state) {
  * k^2 N/D <= .5, and k >= 8, because the terms left out are of order 1/k. */
 static void deadlocks_per_transaction(void **state) {
     (void)state;
-    static const struct { int n, k, d; } cases[] = {{10, 8, 1400}, {8, 10, 1700}, {5, 16, 4000}};
+    static const struct {
+        int n, k, d;
+    } cases[] = {{10, 8, 1400}, {8, 10, 1700}, {5, 16, 4000}};
     for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
         double n = cases[i].n, k = cases[i].k, d = cases[i].d;
         struct run_result result = uniform(cases[i].n, cases[i].k, cases[i].d, "duration=40000s");

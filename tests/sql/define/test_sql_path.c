@@ -12,14 +12,14 @@
     "CREATE SCHEMA a; CREATE SCHEMA b; CREATE SCHEMA c;\n"                                                \
     "CREATE TABLE a.t (id serial PRIMARY KEY, n int); CREATE TABLE b.t (id serial PRIMARY KEY, n int);\n" \
     "CREATE TABLE t (id serial PRIMARY KEY, n int);\n"
-#define TYPE             "\n-- transaction x\n"
-#define A                "SET search_path = a;\n"
-#define B                "SET search_path = b;\n"
-#define LOCAL_B          "SET LOCAL search_path = b;\n"
-#define READ             "SELECT * FROM t;"
-#define UNSURE           "depends on what ran before"
-#define UNKNOWN          "is not known"
-#define INDEXES          "CREATE UNIQUE INDEX i ON t (n); CREATE UNIQUE INDEX i ON a.t (n); CREATE UNIQUE INDEX i ON b.t (n);"
+#define TYPE    "\n-- transaction x\n"
+#define A       "SET search_path = a;\n"
+#define B       "SET search_path = b;\n"
+#define LOCAL_B "SET LOCAL search_path = b;\n"
+#define READ    "SELECT * FROM t;"
+#define UNSURE  "depends on what ran before"
+#define UNKNOWN "is not known"
+#define INDEXES "CREATE UNIQUE INDEX i ON t (n); CREATE UNIQUE INDEX i ON a.t (n); CREATE UNIQUE INDEX i ON b.t (n);"
 #define HOLDS(condition) "\n-- invariant: SELECT " condition "\nT1: SELECT 1;"
 
 struct path_case {

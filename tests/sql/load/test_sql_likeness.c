@@ -4,7 +4,7 @@
 #include "tests/support/rewrites.h"
 #include "tests/support/runs.h"
 
-#define SET_UP             "CREATE TABLE t (id int PRIMARY KEY, n int, m int);\nINSERT INTO t VALUES (1, 3, 0), (2, 3, 0);\n"
+#define SET_UP "CREATE TABLE t (id int PRIMARY KEY, n int, m int);\nINSERT INTO t VALUES (1, 3, 0), (2, 3, 0);\n"
 #define PAIR(old, new)     SET_UP "-- transaction take\n\\set k random(1, 2)\n== old\n" old "== new\n" new
 #define PUT(value)         "UPDATE t SET n = " value " WHERE id = :k;\n"
 #define TAKE               PUT("n - 1")

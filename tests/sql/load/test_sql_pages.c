@@ -14,7 +14,9 @@
 #define READER            TYPE("read") SERIALIZABLE("SELECT k FROM t ORDER BY k LIMIT 1")
 #define WIDE(number)      "rpad((1000000 + " number ")::text, 1500, 'x')" /* a leaf holds five such keys */
 
-static struct { int64_t leaves, entries, rows_in_page; } at_end;
+static struct {
+    int64_t leaves, entries, rows_in_page;
+} at_end;
 
 static void look_at_pages(const void *state, const struct store *store, struct workload_audit *result) {
     const struct table *index = &store->tables[store->table_count - 1];

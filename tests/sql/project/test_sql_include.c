@@ -100,7 +100,9 @@ static void a_file_is_sql_by_its_name_or_its_first_statement(void **state) {
 
 static void a_copy_is_as_private_as_its_file(void **state) {
     (void)state;
-    static const struct { mode_t file, copy; } cases[] = {{0644, 0664}, {0640, 0660}, {0600, 0600}};
+    static const struct {
+        mode_t file, copy;
+    } cases[] = {{0644, 0664}, {0640, 0660}, {0600, 0600}};
     for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
         SCOPED_TEXT(path);
         FILE *stream = create("private.sql", &path);

@@ -20,7 +20,7 @@ static void add_statements(const struct sql_script *script, const struct sql_sta
         for (size_t k = 0; k < statement->splices.count; k++) {
             const struct sql_splice *splice = &statement->splices.items[k];
             text_add(out, "%.*s{%c %s}", (int)(splice->at - done), statement->text + done, "vtusec"[splice->form],
-                     script -> variables.items[splice->variable]);
+                     script->variables.items[splice->variable]);
             done = splice->at + splice->length;
         }
         text_add(out, "%s]", statement->text + done);

@@ -101,8 +101,7 @@ struct option_table {
     size_t size; /* size in bytes of the struct that holds the values */
 };
 /* Initialises a struct option_table from an array of options and the type of the struct that holds their values. */
-#define OPTION_TABLE(array, values_type) \
-    { (array), sizeof(array) / sizeof(array)[0], sizeof(values_type) }
+#define OPTION_TABLE(array, values_type) {(array), sizeof(array) / sizeof(array)[0], sizeof(values_type)}
 
 /* Sets every option that has a default. The struct must be zeroed before. Aborts if a default does not parse: that is
  * a bug in a table. */

@@ -45,10 +45,10 @@ static uint64_t add_field(uint64_t digest, enum option_type type, const void *fi
     case OPTION_BOOL: return digest_add(digest, *(const bool *)field);
     case OPTION_COUNT:
     case OPTION_SIZE:
-    case OPTION_DURATION: return digest_add(digest, (uint64_t) * (const int64_t *)field);
+    case OPTION_DURATION: return digest_add(digest, (uint64_t)*(const int64_t *)field);
     case OPTION_NUMBER:
     case OPTION_SHARE: return add_number(digest, *(const double *)field);
-    case OPTION_CHOICE: return digest_add(digest, (uint64_t) * (const int *)field);
+    case OPTION_CHOICE: return digest_add(digest, (uint64_t)*(const int *)field);
     case OPTION_DISTRIBUTION: return add_distribution(digest, field);
     case OPTION_NAME:
     case OPTION_WORDS:

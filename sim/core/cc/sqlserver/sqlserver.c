@@ -135,7 +135,7 @@ static void stop(struct cc *cc) {
 /* ---- Statements ---- */
 
 static bool is_indexable(const struct condition *condition) {
-    return condition->operator!= CONDITION_CALL && !condition->of_id && condition->modulus == 0;
+    return condition->operator != CONDITION_CALL && !condition->of_id && condition->modulus == 0;
 }
 
 static bool uses_rcsi(const struct cc *cc, const struct txn *txn) {

@@ -27,9 +27,7 @@ struct lineage {
     struct lineage_row *rows; /* a uthash table */
 };
 
-struct lineage *lineage_new(void) {
-    return mem_new(1, sizeof(struct lineage));
-}
+struct lineage *lineage_new(void) { return mem_new(1, sizeof(struct lineage)); }
 
 void lineage_free(struct lineage *lineage) {
     while (lineage->rows != NULL) {

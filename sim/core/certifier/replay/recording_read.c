@@ -170,7 +170,7 @@ static bool take_condition(struct reader_state *state, struct condition *conditi
         return reader_fail(state, "unknown operator. Use one of true = != < <= > >=");
     }
 
-    condition->operator=(enum condition_operator) at;
+    condition->operator = (enum condition_operator)at;
     return reader_take_integer(state, &condition->modulus) && reader_take_integer(state, &condition->constant);
 }
 

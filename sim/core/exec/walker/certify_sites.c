@@ -4,8 +4,8 @@
 #include "sim/core/kernel/clock.h"
 
 static_assert((int)REAL_TIME_NONE == (int)CERTIFIER_ANY_TIME && (int)REAL_TIME_FRESH == (int)CERTIFIER_FRESH &&
-                   (int)REAL_TIME_STRICT == (int)CERTIFIER_STRICT,
-               "algorithms and certifier number the promises alike");
+                  (int)REAL_TIME_STRICT == (int)CERTIFIER_STRICT,
+              "algorithms and certifier number the promises alike");
 
 /* Covers the distance of a timestamp from its clock: logical ticks, uncertainty, and the steps of an oracle. */
 enum { LOOKBACK_MARGIN_NS = 1000000000 };

@@ -53,39 +53,44 @@ extern const char *const deadlock_victim_choices[];
 extern const char *const deadlock_rollback_choices[];
 
 /* Rows for an option table. `member` is the struct deadlock_options in `struct_type`. */
-#define DEADLOCK_OPTIONS(struct_type, member, default_victim)                                               \
-    {.name = "detect",                                                                                      \
-     .type = OPTION_CALL,                                                                                   \
-     .offset = offsetof(struct_type, member.detect),                                                        \
-     .fallback = "wait",                                                                                    \
-     .min = 1e-6,                                                                                           \
-     .choices = deadlock_detect_choices,                                                                    \
-     .flags = OPTION_HAS_LABELS,                                                                            \
-     .help = "when to search for deadlocks. wait: at every wait. period: periodically. after: when a "      \
-             "transaction has waited for this duration"},                                                   \
-        {.name = "victim",                                                                                  \
-         .type = OPTION_CHOICE,                                                                             \
-         .offset = offsetof(struct_type, member.victim),                                                    \
-         .fallback = default_victim,                                                                        \
-         .choices = deadlock_victim_choices,                                                                \
-         .flags = OPTION_HAS_LABELS,                                                                        \
-         .help = "which transaction of a deadlock cycle is aborted. " DEADLOCK_VICTIM_HELP},                \
-    {                                                                                                       \
-        .name = "spare_after", .type = OPTION_COUNT, .offset = offsetof(struct_type, member.spare_after),   \
-        .fallback = "never", .min = 1, .max = 1e6, .flags = OPTION_MAY_BE_NEVER,                            \
-        .help = "a transaction that was a deadlock victim this many times is not chosen again, unless all " \
-                "transactions of the cycle have reached this number"                                        \
-    }
+#define DEADLOCK_OPTIONS(struct_type, member, default_victim)                                                \
+    {.name = "detect",                                                                                       \
+     .type = OPTION_CALL,                                                                                    \
+     .offset = offsetof(struct_type, member.detect),                                                         \
+     .fallback = "wait",                                                                                     \
+     .min = 1e-6,                                                                                            \
+     .choices = deadlock_detect_choices,                                                                     \
+     .flags = OPTION_HAS_LABELS,                                                                             \
+     .help = "when to search for deadlocks. wait: at every wait. period: periodically. after: when a "       \
+             "transaction has waited for this duration"},                                                    \
+        {.name = "victim",                                                                                   \
+         .type = OPTION_CHOICE,                                                                              \
+         .offset = offsetof(struct_type, member.victim),                                                     \
+         .fallback = default_victim,                                                                         \
+         .choices = deadlock_victim_choices,                                                                 \
+         .flags = OPTION_HAS_LABELS,                                                                         \
+         .help = "which transaction of a deadlock cycle is aborted. " DEADLOCK_VICTIM_HELP},                 \
+        {.name = "spare_after",                                                                              \
+         .type = OPTION_COUNT,                                                                               \
+         .offset = offsetof(struct_type, member.spare_after),                                                \
+         .fallback = "never",                                                                                \
+         .min = 1,                                                                                           \
+         .max = 1e6,                                                                                         \
+         .flags = OPTION_MAY_BE_NEVER,                                                                       \
+         .help = "a transaction that was a deadlock victim this many times is not chosen again, unless all " \
+                 "transactions of the cycle have reached this number"}
 
 /* An additional option for algorithms that implement cc_ops.back. With `partial`, start() must set
  * cc->keeps_programs. */
-#define DEADLOCK_OPTION_ROLLBACK(struct_type, member)                                                            \
-    {                                                                                                            \
-        .name = "rollback", .type = OPTION_CHOICE, .offset = offsetof(struct_type, member.rollback),             \
-        .fallback = "whole", .choices = deadlock_rollback_choices, .flags = OPTION_HAS_LABELS,                   \
-        .help = "how far a deadlock victim is rolled back. whole: it aborts. partial: it goes back only to the " \
-                "statement that took the contested lock, and continues from there"                               \
-    }
+#define DEADLOCK_OPTION_ROLLBACK(struct_type, member)                                                         \
+    {.name = "rollback",                                                                                      \
+     .type = OPTION_CHOICE,                                                                                   \
+     .offset = offsetof(struct_type, member.rollback),                                                        \
+     .fallback = "whole",                                                                                     \
+     .choices = deadlock_rollback_choices,                                                                    \
+     .flags = OPTION_HAS_LABELS,                                                                              \
+     .help = "how far a deadlock victim is rolled back. whole: it aborts. partial: it goes back only to the " \
+             "statement that took the contested lock, and continues from there"}
 
 /* Call when `txn` is about to wait, or must keep waiting after a wake-up. Searches for deadlocks at once or sets a
  * timer. Returns CC_WAIT, or CC_ABORT if `txn` is the victim. */

@@ -42,7 +42,7 @@ struct lock {
 };
 static_assert(offsetof(struct lock, held_next) == 0, "pool_put_chain needs the link as the first member");
 static_assert(sizeof(void *) != 8 || offsetof(struct lock, previous) == MEMORY_LINE,
-               "the fields that every lock needs fill one cache line");
+              "the fields that every lock needs fill one cache line");
 
 /* The first bytes of a record's tail. One word, because every row of the database has one:
  *   0                          no lock and no request

@@ -8,9 +8,9 @@
  * `oldest`. */
 struct lock_queue {
     alignas(LOCK_HEAD_ALIGNMENT) struct lock *granted; /* must be the first member, for lock_granted */
-    struct lock *first, *last;                          /* requests for the record */
-    uint32_t strong;                                    /* number of requests in modes other than S and IS */
-    struct lock *upgrades_last;                         /* the last upgrade; upgrades queue first */
+    struct lock *first, *last;                         /* requests for the record */
+    uint32_t strong;                                   /* number of requests in modes other than S and IS */
+    struct lock *upgrades_last;                        /* the last upgrade; upgrades queue first */
     struct lock *aside_last; /* the last request moved by lock_step_aside; these follow the upgrades */
     struct lock *gaps;       /* granted gap locks */
     struct lock *oldest;     /* the granted lock of the oldest owner; NULL: not known */

@@ -13,8 +13,8 @@
 #include "sim/core/kit/lock/lock_private.h"
 
 /* Ranks the modes for sorting. S and IX can share a rank, because they are never granted together. */
-static const uint8_t strength[MODE_COUNT] = {
-    [MODE_IS] = 1, [MODE_S] = 2, [MODE_IX] = 2, [MODE_U] = 3, [MODE_SIX] = 4, [MODE_X] = 5};
+static const uint8_t strength[MODE_COUNT] = {[MODE_IS] = 1, [MODE_S] = 2,   [MODE_IX] = 2,
+                                             [MODE_U] = 3,  [MODE_SIX] = 4, [MODE_X] = 5};
 
 static bool stands_before(const struct lock *a, const struct lock *b) {
     if (a->mode != b->mode) {

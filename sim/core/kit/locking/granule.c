@@ -314,7 +314,7 @@ static void weaken_locks(struct cc *cc, struct granules *granules, struct txn *t
 
     /* Clears the temporary flags that note_reads and note_intention have set. */
     for (size_t i = 0; i < txn->rows.count; i++) {
-        txn->rows.items[i].note &= (uint8_t) ~(unsigned)SCRATCH;
+        txn->rows.items[i].note &= (uint8_t)~(unsigned)SCRATCH;
     }
 }
 

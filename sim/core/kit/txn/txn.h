@@ -152,7 +152,7 @@ struct txn {
     struct txn_current current;
     /* The following fields are used by some row accesses. */
     alignas(MEMORY_LINE) uint64_t id; /* the id of the attempt (base/attempt_id.h); never reused */
-    uint32_t slot;                     /* the transaction's slot in the agenda of events */
+    uint32_t slot;                    /* the transaction's slot in the agenda of events */
     uint32_t row_index_size;
     struct work work;
     void *tail; /* cc_ops.txn_size bytes for the algorithm, zeroed at each begin */
@@ -182,7 +182,7 @@ struct txn {
     } writes;
 };
 static_assert(sizeof(void *) != 8 || sizeof(struct txn) == offsetof(struct txn, locks.taken) + MEMORY_LINE,
-               "every access touches one cache line");
+              "every access touches one cache line");
 
 /* For statement_end: the number of the first statement or part that ends. */
 static inline uint32_t txn_first_ending(const struct txn *txn) {

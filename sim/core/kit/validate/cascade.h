@@ -42,13 +42,14 @@ struct cascade_txn {
 
 enum cascade_how { CASCADE_READ, CASCADE_OVERWRITE };
 
-#define CASCADE_OPTION_RECOVERABLE(struct_type, member, ending)                                                 \
-    {                                                                                                           \
-        .name = "recoverable", .type = OPTION_BOOL, .offset = offsetof(struct_type, member), .fallback = "yes", \
-        .help = "whether a transaction that read or overwrote uncommitted data delays its commit "              \
-                "until the writer of that data has committed. no: a committed transaction may have "            \
-                "read data that is rolled back later" ending                                                    \
-    }
+#define CASCADE_OPTION_RECOVERABLE(struct_type, member, ending)                                   \
+    {.name = "recoverable",                                                                       \
+     .type = OPTION_BOOL,                                                                         \
+     .offset = offsetof(struct_type, member),                                                     \
+     .fallback = "yes",                                                                           \
+     .help = "whether a transaction that read or overwrote uncommitted data delays its commit "   \
+             "until the writer of that data has committed. no: a committed transaction may have " \
+             "read data that is rolled back later" ending}
 
 void cascade_start(struct cascade *cascade, bool recoverable, size_t tail_offset);
 void cascade_stop(struct cascade *cascade);

@@ -38,12 +38,15 @@ extern const char *const versions_choices[], *const versions_vacuum_choices[];
      .help = "where old versions are stored. undo: in a chain behind the newest version, purged as soon as "     \
              "no snapshot needs them. heap: beside the newest version, where every lookup must skip them until " \
              "a vacuum removes them"},                                                                           \
-    {                                                                                                            \
-        .name = "vacuum", .type = OPTION_CALL, .offset = offsetof(struct_type, member.vacuum),                   \
-        .fallback = "every(30s)", .min = 1e-6, .choices = versions_vacuum_choices, .flags = OPTION_HAS_LABELS,   \
-        .help = "how often a vacuum removes the versions that no snapshot needs. No effect with versions = "     \
-                "undo"                                                                                           \
-    }
+        {.name = "vacuum",                                                                                       \
+         .type = OPTION_CALL,                                                                                    \
+         .offset = offsetof(struct_type, member.vacuum),                                                         \
+         .fallback = "every(30s)",                                                                               \
+         .min = 1e-6,                                                                                            \
+         .choices = versions_vacuum_choices,                                                                     \
+         .flags = OPTION_HAS_LABELS,                                                                             \
+         .help = "how often a vacuum removes the versions that no snapshot needs. No effect with versions = "    \
+                 "undo"}
 
 /* Call from cc_ops.start. */
 void versions_start(struct cc *cc, const struct version_options *options);
