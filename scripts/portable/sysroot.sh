@@ -49,7 +49,7 @@ compile_argp() {
 
 prepare_musl() {
     local host
-    host=$(gcc -dumpmachine)
+    host=$(gcc -print-multiarch)
     cp -r /usr/include/{gsl,ini.h,jansson*.h} "$root/include"
     cp "/usr/include/$host/sys/queue.h" "$root/include/sys"
     cp "/usr/lib/$host"/lib{gsl,gslcblas,inih,jansson}.a "$root/lib"
