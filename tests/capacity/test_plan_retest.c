@@ -84,7 +84,7 @@ static void the_curve_shows_the_retest_even_if_it_misses(void **state) {
         assert_int_equal(plan_compute(&runner), EXIT_CODE_DONE);
         assert_int_equal(plan_summary_at(plan, 0, 90).met, i == 0);
         assert_near(plan_drawn_mean(plan, answer, 90, paper.objective.slot), 2, 1);
-        assert_true(plan_mean(plan, 0, 90, metric_number("commits")) > PLAN_CHECK_TRANSACTIONS);
+        assert_true(plan_mean(plan, 0, 90, metric_number("commits")) > (double)PLAN_CHECK_TRANSACTIONS);
         paper_close(&paper);
     }
 }

@@ -41,7 +41,7 @@ static struct saturation judge_case(const struct lock_case *test, const char *lo
     add_group(test->groups[0], first);
     first->blocked = test->blocked_at_end;
     if (test->groups[0].count == 0) {
-        first->blocked_area_ns = 1e9 * SECONDS * test->blocked_at_end / 2;
+        first->blocked_area_ns = 1e9 * (double)SECONDS * test->blocked_at_end / 2;
     }
     for (int row = 0; row < test->rows; row++) {
         hotspots_add(result.hotspots, "item", row, (int64_t)(first->blocked_area_ns / test->rows));

@@ -16,6 +16,7 @@ void by_table_grow(struct by_table *array, size_t bytes);
 
 /* The item of `size` bytes at `index`, or NULL if the array does not reach it yet. */
 static inline void *by_table_find(const struct by_table *array, int index, size_t size) {
+    /* NOLINTNEXTLINE(clang-analyzer-core.NullPointerArithm): an array with bytes has items */
     return (size_t)index * size < array->bytes ? array->items + (size_t)index * size : NULL;
 }
 
@@ -24,6 +25,7 @@ static inline void *by_table_at(struct by_table *array, int index, size_t size) 
     if ((size_t)index * size >= array->bytes) {
         by_table_grow(array, ((size_t)index + 1) * size);
     }
+    /* NOLINTNEXTLINE(clang-analyzer-core.NullPointerArithm): an array with bytes has items */
     return array->items + (size_t)index * size;
 }
 

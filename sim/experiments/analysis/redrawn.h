@@ -16,7 +16,7 @@ bool redrawn_is_frequent(const struct run_spec *spec, double abort_rate);
 /* `alone` is the point's trial. Without one, as with several sites, the time of a row must vary widely. */
 bool redrawn_matters(const struct run_spec *spec, double abort_rate, const struct alone *alone);
 /* Like redrawn_matters, for a point and its row of the summary. */
-bool redrawn_matters_at(const struct experiment *experiment, size_t point, struct cells_row means,
+bool redrawn_matters_at(const struct experiment *experiment, size_t number, struct cells_row means,
                         const struct alone *alone);
 /* Whether the figure shows a throughput or a time. Other figures omit the premise. */
 bool redrawn_concerns(const struct figure *figure);

@@ -112,7 +112,7 @@ bool schedule_take_table_lock(struct schedule_parser *parser, struct schedule_st
     if (parser->at < parser->end && *parser->at == ',') {
         parser->at = schedule_after_blanks(parser->at + 1, parser->end);
         const char *end = parser->at + schedule_name_length(parser);
-        for (step->table_mode = 0; step->table_mode < TABLE_MODES; step->table_mode++) {
+        for (step->table_mode = 0; step->table_mode < (uint8_t)TABLE_MODES; step->table_mode++) {
             if (schedule_word_is(parser->at, end, table_mode_names[step->table_mode])) {
                 parser->at = end;
                 return true;
