@@ -53,6 +53,8 @@ prepare_musl() {
     cp -r /usr/include/{gsl,ini.h,jansson*.h} "$root/include"
     cp "/usr/include/$host/sys/queue.h" "$root/include/sys"
     cp "/usr/lib/$host"/lib{gsl,gslcblas,inih,jansson}.a "$root/lib"
+    # Before 1.2.5, musl declares basename without its parameter. In C23, that means a function without one.
+    grep -vF 'basename();' "/usr/include/${host%-gnu}-musl/string.h" >"$root/include/string.h"
     archive fortify "$here/fortify.c"
     compile_argp
 }
