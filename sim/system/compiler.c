@@ -86,7 +86,8 @@ static bool compile(const struct job *job, struct text *error) {
         text_add(error, "cannot start the C compiler `%s': %s. Install GCC 16 or clang 22, or set CC to your compiler",
                  words.items[0], strerror(failure));
     } else if (waitpid(child, &status, 0) != child || status != 0) {
-        text_add(error, "%s could not compile it", words.items[0]);
+        text_add(error, "%s could not compile it. If that compiler does not know C23, set CC to GCC 16 or clang 22",
+                 words.items[0]);
     }
     vector_free(&words);
     return error->length == 0;

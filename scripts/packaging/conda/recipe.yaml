@@ -22,7 +22,7 @@ build:
 
 requirements:
   build:
-    - ${{ compiler("c") }}
+    - gcc_${{ target_platform }} 16.*
     - sysroot_${{ target_platform }} 2.28.*
     - make
   host:
