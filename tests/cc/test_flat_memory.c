@@ -60,6 +60,9 @@ static long growth_kib(const struct cc_ops *algorithm, const struct load *load) 
 
 /* The short suite gives each algorithm one of the two workloads: `half` is 0 or 1. */
 static void expect_flat(const struct load loads[2], size_t half) {
+#ifdef __SANITIZE_ADDRESS__
+    skip(); /* the sanitizer keeps the frames of returned functions, so its own memory grows */
+#endif
     bool is_full_size = test_long() || selection_is_partial();
     const struct load *load = &loads[is_full_size];
     SELECTION_EACH (i) {
