@@ -41,7 +41,7 @@ struct sql_lexer {
     const char *at, *end;
     struct sql_place place;   /* of `at` */
     enum sql_dialect dialect; /* the text's own dialect */
-    bool has_advanced;        /* so the byte before `at` may be read */
+    bool has_advanced;        /* the lexer has passed a byte, so it may read the byte before `at` */
 };
 
 /* Skips spaces and returns the next token. It accepts any bytes, and advances unless it returns SQL_TOKEN_END. */
