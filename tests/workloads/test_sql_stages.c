@@ -272,6 +272,12 @@ static void types_with_one_claim_share_their_wait(void **state) {
     assert_true(fabs(wait_ms_of(&result.types[1]) - wait_ms_of(&result.types[2])) < 1);
     run_result_free(&result);
 
+    /* With the same claim, the form of a written watch does not matter. */
+    const char *watch = "-- watch work_backlog: SELECT (SELECT count(*) FROM job WHERE state = 0)\n";
+    result = run((struct queue){watch, POST, FIRST MOVE(0, 1) THIRD MOVE(0, 1), 1});
+    assert_true(wait_ms_of(&result) < 55);
+    run_result_free(&result);
+
     result = run((struct queue){"", POST, FIRST DELETE("lane = 1", "99" LOCK) THIRD DELETE("lane = 2", "99" LOCK), 1});
     assert_true(wait_ms_of(&result) > 80); /* a lane has only its own type */
     run_result_free(&result);
@@ -279,18 +285,28 @@ static void types_with_one_claim_share_their_wait(void **state) {
 
 static void a_narrow_claim_shortens_the_wait_of_a_wide_one(void **state) {
     (void)state;
-#define LANE " AND lane = 1"
+#define LANE         " AND lane = 1"
+#define TAKE(test)   SET("state = 1", "state = 0" test, "99" LOCK)
+#define COUNT(query) "-- watch work_backlog: SELECT " query "\n"
     static const struct {
-        const char *work;
+        const char *setup, *work;
         bool is_shortened;
     } cases[] = {
-        {FIRST MOVE(0, 1) BESIDE SET("state = 1", "state = 0" LANE, "99" LOCK), true},
-        {FIRST DELETE("state = 0", "99" LOCK) BESIDE DELETE("state = 0" LANE, "99" LOCK), true},
-        {FIRST MOVE(0, 1) BESIDE RAISE(a, " AND state = 0" LANE), false}, /* it leaves the jobs in the backlog */
+        {"", FIRST TAKE("") BESIDE TAKE(LANE), true},
+        {"", FIRST DELETE("state = 0", "99" LOCK) BESIDE DELETE("state = 0" LANE, "99" LOCK), true},
+        {FLAGS, FIRST TAKE("") BESIDE RAISE(a, " AND state = 0" LANE), false}, /* it leaves the jobs in the backlog */
+        /* A list of lanes is wider only if it has the narrow claim's lane. */
+        {"", FIRST TAKE(" AND lane IN (1, 2)") BESIDE TAKE(LANE), true},
+        {"", FIRST TAKE(" AND lane IN (2, 3)") BESIDE TAKE(LANE), false},
+        {"", FIRST TAKE(" AND lane IN (0, 2)") BESIDE TAKE(LANE), false}, /* the 0 is that of another column */
+        /* A written watch decides which jobs the backlog has. */
+        {WATCH, FIRST TAKE("") BESIDE TAKE(LANE), true},
+        {COUNT("count(*) FROM job WHERE state = 0 AND lane = 2"), FIRST TAKE("") BESIDE TAKE(LANE), false},
+        {COUNT("(SELECT count(*) FROM job WHERE state = 0 AND lane = 2)"), FIRST TAKE("") BESIDE TAKE(LANE), false},
     };
     for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
         /* Half of the jobs wait 105 ms for the slow type. The other half wait as long, or 5 ms. */
-        struct run_result result = run((struct queue){FLAGS, POST, cases[i].work, 1});
+        struct run_result result = run((struct queue){cases[i].setup, POST, cases[i].work, 1});
         assert_near(wait_ms_of(&result.types[1]), cases[i].is_shortened ? 55 : 105, 20);
         run_result_free(&result);
     }

@@ -27,6 +27,7 @@ struct claim_reader {
     const struct sql_script *script;
     enum variation *variations; /* for each variable of the script */
     const char *watch;          /* the user's count of the backlog, or NULL. Only the tables that it names are queues */
+    struct pick *watched;       /* the rows of that count, or NULL. It has no table if its query has no FROM */
     struct sql_claims claims;
     struct {
         SQL_LIST(struct pick);
@@ -39,7 +40,6 @@ struct claim_reader {
 bool sql_pick_has_test(const struct pick *pick, const struct sql_expr *test);
 bool sql_pick_sets_column_of(const struct claim_reader *reader, const struct sql_token *verb,
                              const struct sql_expr *test);
-bool sql_pick_has_tests_of(const struct pick *other, const struct pick *pick);
 /* Whether no job passes both claims. The write of a claim takes its job out of any narrower WHERE too. */
 bool sql_picks_are_alternatives(const struct claim_reader *reader, const struct pick *a, const struct pick *b);
 bool sql_picks_insert_into(const struct claim_reader *reader, const char *table);

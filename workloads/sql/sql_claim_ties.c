@@ -249,6 +249,42 @@ static bool get_copies(const struct claim_reader *types, size_t count, size_t a,
     return false;
 }
 
+static bool lists_value(const struct sql_expr *test, const struct sql_expr *value) {
+    for (size_t i = 1; i < test->args.count; i++) {
+        if (sql_expr_equal(test->args.items[i], value)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Whether the tests are equal, or `wide` lists each value that `narrow` lists for the same column. */
+static bool implies(const struct sql_expr *narrow, const struct sql_expr *wide) {
+    if (!lists_values(narrow) || !lists_values(wide)) {
+        return sql_expr_equal(narrow, wide);
+    }
+    for (size_t i = 1; i < narrow->args.count; i++) {
+        if (!lists_value(wide, narrow->args.items[i])) {
+            return false;
+        }
+    }
+    return sql_expr_equal(narrow->args.items[0], wide->args.items[0]);
+}
+
+/* Whether each row of `narrow` is a row of `wide` too. */
+static bool lies_within(const struct pick *narrow, const struct pick *wide) {
+    for (size_t i = 0; i < wide->tests.count; i++) {
+        bool is_implied = false;
+        for (size_t k = 0; k < narrow->tests.count; k++) {
+            is_implied |= implies(narrow->tests.items[k], wide->tests.items[i]);
+        }
+        if (!is_implied) {
+            return false;
+        }
+    }
+    return sql_same_name(narrow->claim.table, wide->claim.table);
+}
+
 /* Whether each job that the type takes leaves the backlog of `other`, whose claim is the same or wider. */
 static bool serves_backlog_of(const struct claim_reader *type, const struct claim_reader *other) {
     if (type->claims.count != 1 || other->claims.count != 1) {
@@ -259,7 +295,13 @@ static bool serves_backlog_of(const struct claim_reader *type, const struct clai
     }
 
     const struct pick *own = &type->picks.items[0], *wide = &other->picks.items[0];
-    if (!sql_same_name(own->claim.table, wide->claim.table) || !sql_pick_has_tests_of(own, wide)) {
+    if (!lies_within(own, wide)) {
+        return false;
+    }
+
+    /* The user's watch may leave out the jobs that a narrower claim takes. */
+    bool is_narrower = !lies_within(wide, own);
+    if (is_narrower && other->watched != NULL && !lies_within(own, other->watched)) {
         return false;
     }
     return sql_token_is(own->verb, "delete") || leave_one_state(type, own, wide);
