@@ -46,6 +46,7 @@ static enum real_status access_row(void *txn, enum real_access access, uint32_t 
     case REAL_WRITE: error = table->put(table, txn, &key, &content, 0); break;
     case REAL_DELETE: error = table->del(table, txn, &key, 0); break;
     case REAL_CONSUME: error = table->get(table, txn, &key, &content, DB_CONSUME); break;
+    case REAL_APPEND: error = table->put(table, txn, &key, &content, DB_APPEND); break;
     }
 
     if (error == DB_LOCK_DEADLOCK) {

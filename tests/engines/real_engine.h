@@ -9,7 +9,8 @@ enum real_access {
     REAL_READ_FOR_UPDATE,
     REAL_WRITE,
     REAL_DELETE,
-    REAL_CONSUME /* deletes the first row that is not locked */
+    REAL_CONSUME, /* deletes the first row that is not locked */
+    REAL_APPEND   /* writes a row with the next free number. Both need `can_consume` */
 };
 enum real_status { REAL_OK, REAL_MISSING, REAL_CONFLICT };
 

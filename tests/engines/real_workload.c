@@ -56,11 +56,14 @@ static void do_job(struct real_client *client) {
     round_trip(client);
 }
 
-/* Each worker replaces its job, so a job that was done twice leaves a row too many. */
+/* Each worker replaces its job, so a job that was done twice leaves a row too many. Beside consumers, the engine must
+ * number the new rows: Berkeley DB's queue can lose a row that arrives after one with a higher number. */
 static bool post_job_and_finish(struct real_client *client) {
     round_trip(client);
     if (!client->has_conflict) {
-        write_row(client, ++last_row, 0);
+        enum real_access access = client->point->workload->consumes ? REAL_APPEND : REAL_WRITE;
+        real_client_access(client, access, ++last_row, &(int32_t){0});
+        round_trip(client);
     }
     return real_client_finish(client);
 }
