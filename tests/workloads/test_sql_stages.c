@@ -302,6 +302,9 @@ static void a_narrow_claim_shortens_the_wait_of_a_wide_one(void **state) {
         /* A written watch decides which jobs the backlog has. */
         {WATCH, FIRST TAKE("") BESIDE TAKE(LANE), true},
         {COUNT("count(*) FROM job WHERE state = 0 AND lane = 2"), FIRST TAKE("") BESIDE TAKE(LANE), false},
+        {COUNT("count(*) FILTER (WHERE lane = 2) FROM job WHERE state = 0"), FIRST TAKE("") BESIDE TAKE(LANE), false},
+        {COUNT("sum(CASE lane WHEN 2 THEN 1 ELSE 0 END) FROM job WHERE state = 0"), FIRST TAKE("") BESIDE TAKE(LANE),
+         false},
         {COUNT("(SELECT count(*) FROM job WHERE state = 0 AND lane = 2)"), FIRST TAKE("") BESIDE TAKE(LANE), false},
     };
     for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
