@@ -10,7 +10,7 @@ enum real_access {
     REAL_WRITE,
     REAL_DELETE,
     REAL_CONSUME, /* deletes the first row that is not locked */
-    REAL_APPEND   /* writes a row with the next free number. Both need `can_consume` */
+    REAL_APPEND   /* writes a row with the next free number. The engine needs `can_consume` */
 };
 enum real_status { REAL_OK, REAL_MISSING, REAL_CONFLICT };
 

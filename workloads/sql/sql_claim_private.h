@@ -27,7 +27,7 @@ struct claim_reader {
     const struct sql_script *script;
     enum variation *variations; /* for each variable of the script */
     const char *watch;          /* the user's count of the backlog, or NULL. Only the tables that it names are queues */
-    struct pick *watched;       /* the rows of that count, or NULL. It has no table unless the count is a plain one */
+    struct pick *watched;       /* the rows that the user's watch counts, or NULL if there is no such watch */
     struct sql_claims claims;
     struct {
         SQL_LIST(struct pick);
