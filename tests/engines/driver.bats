@@ -21,6 +21,12 @@ commits() {
     commits --engine berkeley-2pl --workload skip_locked --work sleep
 }
 
+# On a busy machine, the clients often post their jobs out of order.
+@test "the queue of Berkeley DB loses no job on a busy machine" {
+    seq 120 | xargs -P 12 -I {} "$driver" --engine berkeley-2pl --workload skip_locked --clients 64 --work sleep \
+        --cpus 0 --delay 30 --warmup 0 --duration 0.5
+}
+
 @test "a point that the driver cannot run is refused" {
     run -2 "$driver" --engine rocksdb-occ --workload skip_locked
     run -2 "$driver" --engine rocksdb-occ --workload bank --clients many
