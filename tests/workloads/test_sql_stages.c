@@ -287,6 +287,7 @@ static void a_narrow_claim_shortens_the_wait_of_a_wide_one(void **state) {
     (void)state;
 #define LANE         " AND lane = 1"
 #define TAKE(test)   SET("state = 1", "state = 0" test, "99" LOCK)
+#define KINDS        "ALTER TABLE job ADD kind text DEFAULT 'mail';\n"
 #define COUNT(query) "-- watch work_backlog: SELECT " query "\n"
     static const struct {
         const char *setup, *work;
@@ -299,6 +300,19 @@ static void a_narrow_claim_shortens_the_wait_of_a_wide_one(void **state) {
         {"", FIRST TAKE(" AND lane IN (1, 2)") BESIDE TAKE(LANE), true},
         {"", FIRST TAKE(" AND lane IN (2, 3)") BESIDE TAKE(LANE), false},
         {"", FIRST TAKE(" AND lane IN (0, 2)") BESIDE TAKE(LANE), false}, /* the 0 is that of another column */
+        /* So is a range or a negation. */
+        {"", FIRST TAKE(" AND lane >= 0") BESIDE TAKE(LANE), true},
+        {"", FIRST TAKE(" AND lane <= 5") BESIDE TAKE(" AND lane < 2"), true},
+        {"", FIRST TAKE(" AND lane >= 1") BESIDE TAKE(" AND lane > 1"), true},
+        {"", FIRST TAKE(" AND lane > 1") BESIDE TAKE(LANE), false},
+        {"", FIRST TAKE(" AND lane >= 2") BESIDE TAKE(" AND lane < 2"), false},
+        {"", FIRST TAKE(" AND lane <> 7") BESIDE TAKE(LANE), true},
+        {"", FIRST TAKE(" AND lane <> 1") BESIDE TAKE(" AND lane <> 2"), false},
+        {"", FIRST TAKE(" AND lane NOT IN (7, 8)") BESIDE TAKE(LANE), true},
+        {"", FIRST TAKE(" AND lane NOT IN (1, 8)") BESIDE TAKE(LANE), false},
+        {"", FIRST TAKE(" AND lane IN (2, 3)") BESIDE TAKE(" AND lane < 2"), false},
+        {KINDS, FIRST TAKE(" AND kind <> 'bulk'") BESIDE TAKE(" AND kind = 'mail'" LANE), true},
+        {KINDS, FIRST TAKE(" AND kind <> 'bulk' AND lane = 2") BESIDE TAKE(" AND kind <> 'sms'" LANE), false},
         /* A written watch decides which jobs the backlog has. */
         {WATCH, FIRST TAKE("") BESIDE TAKE(LANE), true},
         {COUNT("count(*) FROM job WHERE state = 0 AND lane = 2"), FIRST TAKE("") BESIDE TAKE(LANE), false},

@@ -37,7 +37,18 @@ struct claim_reader {
     } writes; /* all of the type */
 };
 
+/* ---- sql_claim_tests.c ---- */
+
+/* Whether the test lists the literals that the column may have, and the value is another literal. */
+bool sql_test_rejects(const struct sql_expr *test, const struct sql_expr *column, const struct sql_expr *value);
 bool sql_pick_has_test(const struct pick *pick, const struct sql_expr *test);
+/* Whether no row that passes the test can be picked. */
+bool sql_pick_excludes(const struct pick *pick, const struct sql_expr *test);
+/* Whether each row of `narrow` is a row of `wide` too. */
+bool sql_pick_lies_within(const struct pick *narrow, const struct pick *wide);
+
+/* ---- sql_claim.c ---- */
+
 bool sql_pick_sets_column_of(const struct claim_reader *reader, const struct sql_token *verb,
                              const struct sql_expr *test);
 /* Whether no job passes both claims. The write of a claim takes its job out of any narrower WHERE too. */

@@ -31,73 +31,6 @@ static bool picks_from(const struct claim_reader *type, const char *table, const
     return false;
 }
 
-/* Only the column's type can tell whether '2' equals 2. */
-static bool are_different_literals(const struct sql_expr *a, const struct sql_expr *b) {
-    a = sql_expr_without_cast(a);
-    b = sql_expr_without_cast(b);
-    return a->op == SQL_VALUE && b->op == SQL_VALUE && a->type.kind == b->type.kind && !sql_expr_equal(a, b);
-}
-
-static bool lists_values(const struct sql_expr *test) { return test->op == SQL_EQ || test->op == SQL_IN; }
-
-/* Whether the test lists the literals that the column may have, and the value is another literal. */
-static bool rejects(const struct sql_expr *test, const struct sql_expr *column, const struct sql_expr *value) {
-    if (!lists_values(test) || !sql_expr_equal(test->args.items[0], column)) {
-        return false;
-    }
-    for (size_t i = 1; i < test->args.count; i++) {
-        if (!are_different_literals(test->args.items[i], value)) {
-            return false;
-        }
-    }
-    return true;
-}
-
-/* Returns the outcomes for which a comparison is true, as a bit set. It is 0 for any other test. */
-static unsigned outcomes_of(const struct sql_expr *test) {
-    enum { LESS = 1, EQUAL = 2, GREATER = 4 };
-    switch (test->op) {
-    case SQL_EQ: return EQUAL;
-    case SQL_NE: return LESS | GREATER;
-    case SQL_LT: return LESS;
-    case SQL_LE: return LESS | EQUAL;
-    case SQL_GT: return GREATER;
-    case SQL_GE: return GREATER | EQUAL;
-    default: return 0;
-    }
-}
-
-static bool negates(const struct sql_expr *test, const struct sql_expr *other) {
-    return test->op == SQL_NOT && sql_expr_equal(test->args.items[0], other);
-}
-
-/* Whether no row passes both tests: lists without a common literal, or opposite tests such as n > 0 and n = 0. */
-static bool exclude_each_other(const struct sql_expr *a, const struct sql_expr *b) {
-    if (lists_values(a) && lists_values(b)) {
-        for (size_t i = 1; i < a->args.count; i++) {
-            if (!rejects(b, a->args.items[0], a->args.items[i])) {
-                return false;
-            }
-        }
-        return true;
-    }
-    if (outcomes_of(a) == 0 || outcomes_of(b) == 0) {
-        return negates(a, b) || negates(b, a);
-    }
-    return (outcomes_of(a) & outcomes_of(b)) == 0 && sql_expr_equal(a->args.items[0], b->args.items[0]) &&
-           sql_expr_equal(a->args.items[1], b->args.items[1]);
-}
-
-/* Whether no row that passes the test can be picked. */
-static bool excludes(const struct sql_expr *test, const struct pick *pick) {
-    for (size_t i = 0; i < pick->tests.count; i++) {
-        if (exclude_each_other(test, pick->tests.items[i])) {
-            return true;
-        }
-    }
-    return false;
-}
-
 /* Whether the type's UPDATE at `verb` may move a row into the WHERE of `next`. A test that the type has itself does not
  * count, because the write then only puts a job back. */
 static bool moves_row_to(const struct claim_reader *type, const struct sql_token *verb, const struct pick *next) {
@@ -107,7 +40,7 @@ static bool moves_row_to(const struct claim_reader *type, const struct sql_token
         const struct sql_expr *test = next->tests.items[i];
         for (size_t k = 0; k < set.count; k++) {
             const struct sql_expr column = {.op = SQL_COLUMN, .name = set.items[k].column};
-            if (rejects(test, &column, sql_clauses_tree(type->clauses, set.items[k].value))) {
+            if (sql_test_rejects(test, &column, sql_clauses_tree(type->clauses, set.items[k].value))) {
                 return false;
             }
         }
@@ -143,7 +76,7 @@ static bool stays_in_other_lane(const struct claim_reader *type, const struct pi
         const struct pick *own = &type->picks.items[i];
         bool is_apart = !sql_same_name(own->claim.table, other->claim.table);
         for (size_t k = 0; k < own->tests.count; k++) {
-            is_apart |= excludes(own->tests.items[k], other) && !changes_column_of(type, own->tests.items[k]);
+            is_apart |= sql_pick_excludes(other, own->tests.items[k]) && !changes_column_of(type, own->tests.items[k]);
         }
         if (!is_apart) {
             return false;
@@ -225,7 +158,7 @@ static enum overlap overlap_of(const struct claim_reader *type, const struct cla
 
             bool are_apart = false;
             for (size_t test = 0; test < a->tests.count; test++) {
-                are_apart |= excludes(a->tests.items[test], b);
+                are_apart |= sql_pick_excludes(b, a->tests.items[test]);
             }
             if (sql_same_name(a->claim.table, b->claim.table)) {
                 highest = MAX(highest, are_apart ? OVERLAP_TABLE : OVERLAP_JOBS);
@@ -249,42 +182,6 @@ static bool get_copies(const struct claim_reader *types, size_t count, size_t a,
     return false;
 }
 
-static bool lists_value(const struct sql_expr *test, const struct sql_expr *value) {
-    for (size_t i = 1; i < test->args.count; i++) {
-        if (sql_expr_equal(test->args.items[i], value)) {
-            return true;
-        }
-    }
-    return false;
-}
-
-/* Whether the tests are equal, or `wide` lists each value that `narrow` lists for the same column. */
-static bool implies(const struct sql_expr *narrow, const struct sql_expr *wide) {
-    if (!lists_values(narrow) || !lists_values(wide)) {
-        return sql_expr_equal(narrow, wide);
-    }
-    for (size_t i = 1; i < narrow->args.count; i++) {
-        if (!lists_value(wide, narrow->args.items[i])) {
-            return false;
-        }
-    }
-    return sql_expr_equal(narrow->args.items[0], wide->args.items[0]);
-}
-
-/* Whether each row of `narrow` is a row of `wide` too. */
-static bool lies_within(const struct pick *narrow, const struct pick *wide) {
-    for (size_t i = 0; i < wide->tests.count; i++) {
-        bool is_implied = false;
-        for (size_t k = 0; k < narrow->tests.count; k++) {
-            is_implied |= implies(narrow->tests.items[k], wide->tests.items[i]);
-        }
-        if (!is_implied) {
-            return false;
-        }
-    }
-    return sql_same_name(narrow->claim.table, wide->claim.table);
-}
-
 /* Whether each job that the type takes leaves the backlog of `other`, whose claim is the same or wider. */
 static bool serves_backlog_of(const struct claim_reader *type, const struct claim_reader *other) {
     if (type->claims.count != 1 || other->claims.count != 1) {
@@ -295,13 +192,13 @@ static bool serves_backlog_of(const struct claim_reader *type, const struct clai
     }
 
     const struct pick *own = &type->picks.items[0], *wide = &other->picks.items[0];
-    if (!lies_within(own, wide)) {
+    if (!sql_pick_lies_within(own, wide)) {
         return false;
     }
 
     /* The user's watch may leave out the jobs that a narrower claim takes. */
-    bool is_narrower = !lies_within(wide, own);
-    if (is_narrower && other->watched != NULL && !lies_within(own, other->watched)) {
+    bool is_narrower = !sql_pick_lies_within(wide, own);
+    if (is_narrower && other->watched != NULL && !sql_pick_lies_within(own, other->watched)) {
         return false;
     }
     return sql_token_is(own->verb, "delete") || leave_one_state(type, own, wide);
