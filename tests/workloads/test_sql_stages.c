@@ -287,7 +287,7 @@ static void a_narrow_claim_shortens_the_wait_of_a_wide_one(void **state) {
     (void)state;
 #define LANE         " AND lane = 1"
 #define TAKE(test)   SET("state = 1", "state = 0" test, "99" LOCK)
-#define KINDS        "ALTER TABLE job ADD kind text DEFAULT 'mail';\n"
+#define KIND         " AND CASE lane WHEN 1 THEN 'bulk' ELSE 'mail' END"
 #define COUNT(query) "-- watch work_backlog: SELECT " query "\n"
     static const struct {
         const char *setup, *work;
@@ -311,8 +311,8 @@ static void a_narrow_claim_shortens_the_wait_of_a_wide_one(void **state) {
         {"", FIRST TAKE(" AND lane NOT IN (7, 8)") BESIDE TAKE(LANE), true},
         {"", FIRST TAKE(" AND lane NOT IN (1, 8)") BESIDE TAKE(LANE), false},
         {"", FIRST TAKE(" AND lane IN (2, 3)") BESIDE TAKE(" AND lane < 2"), false},
-        {KINDS, FIRST TAKE(" AND kind <> 'bulk'") BESIDE TAKE(" AND kind = 'mail'" LANE), true},
-        {KINDS, FIRST TAKE(" AND kind <> 'bulk' AND lane = 2") BESIDE TAKE(" AND kind <> 'sms'" LANE), false},
+        {"", FIRST TAKE(KIND " <> 'sms'") BESIDE TAKE(KIND " = 'bulk'"), true},
+        {"", FIRST TAKE(KIND " <> 'bulk'") BESIDE TAKE(KIND " <> 'mail'"), false},
         /* A written watch decides which jobs the backlog has. */
         {WATCH, FIRST TAKE("") BESIDE TAKE(LANE), true},
         {COUNT("count(*) FROM job WHERE state = 0 AND lane = 2"), FIRST TAKE("") BESIDE TAKE(LANE), false},
