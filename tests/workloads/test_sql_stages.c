@@ -66,6 +66,15 @@ static void the_jobs_are_the_posted_rows(void **state) {
         {{OTHER_ROWS, POST, DELETE_OTHER("1") FINISH, 3}, 1, true},
         {{"", POST, DELETE("lane = 1", "1" LOCK) BESIDE DELETE("lane = 2", "9" LOCK), 2}, 1, true},
         {{"", POST, SET("state = 9", "state = 0", "99") BESIDE SET("state = 9", "state = 0", "99"), 1}, 1, true},
+        /* A narrow claim is an alternative to a wide one only if its jobs leave the wide WHERE. */
+        {{"", POST, SET("state = 3", "state = 0 AND lane > 1", "1" LOCK) FINISH, 3}, 1, true},
+        {{"", POST, SET("state = 3", "state = 0 AND lane > 1", "1" LOCK) SET("state = 4", "state IN (0, 1)", "1" LOCK),
+          3},
+         1,
+         true},
+        {{"", POST, DELETE("state IN (0, 1)", "9" LOCK) "\\sleep 20 ms\n" SET("state = 1", "state = 0", "9" LOCK), 1},
+         1,
+         true},
         /* Purged rows. */
         {{"", POST, FINISH BESIDE DELETE("state = 9", "3" LOCK), 3}, 1, true},
         {{HISTORY, POST, FINISH BESIDE DELETE("state = 9", "3" LOCK), 3}, 1, false},
@@ -217,6 +226,11 @@ static const struct {
                "99" LOCK) "UPDATE job SET a = a + 1 WHERE id = 2;\n" THIRD
          SET("state = 1", "state = 0 AND lane NOT IN (1, 7) AND a < 3", "99" LOCK),
      1, 1},
+    /* The clock moves on, so the job soon passes the test of the next type. */
+    {"ALTER TABLE job ADD due timestamptz;\n", POST,
+     FIRST SET("state = 1, due = now()", "state = 0", "99" LOCK)
+         THIRD SET("state = 2", "state = 1 AND due < now()", "99" LOCK),
+     1, 2},
     /* Equal backlogs in two lanes, and in two tables with one reaper. */
     {"", "INSERT INTO job (lane) VALUES (1), (2);\n",
      FIRST DELETE("lane = 1", "99" LOCK) BESIDE FIRST DELETE("lane = 2", "99" LOCK), 2, 1},
@@ -315,6 +329,7 @@ static void a_narrow_claim_shortens_the_wait_of_a_wide_one(void **state) {
         {"", FIRST TAKE(KIND " <> 'bulk'") BESIDE TAKE(KIND " <> 'mail'"), false},
         /* A written watch decides which jobs the backlog has. */
         {WATCH, FIRST TAKE("") BESIDE TAKE(LANE), true},
+        {COUNT("count(j.id)::int waiting FROM job j WHERE j.state = 0"), FIRST TAKE("") BESIDE TAKE(LANE), true},
         {COUNT("count(*) FROM job WHERE state = 0 AND lane = 2"), FIRST TAKE("") BESIDE TAKE(LANE), false},
         {COUNT("count(*) FILTER (WHERE lane = 2) FROM job WHERE state = 0"), FIRST TAKE("") BESIDE TAKE(LANE), false},
         {COUNT("sum(CASE lane WHEN 2 THEN 1 ELSE 0 END) FROM job WHERE state = 0"), FIRST TAKE("") BESIDE TAKE(LANE),
@@ -327,6 +342,20 @@ static void a_narrow_claim_shortens_the_wait_of_a_wide_one(void **state) {
         assert_near(wait_ms_of(&result.types[1]), cases[i].is_shortened ? 55 : 105, 20);
         run_result_free(&result);
     }
+}
+
+static void a_statement_that_filters_the_taken_rows_shows_no_jobs(void **state) {
+    (void)state;
+#define RELAY(rest)                                 \
+    "WITH d AS (DELETE FROM job WHERE id IN " PICK( \
+        "state = 0", "9" LOCK) " RETURNING lane) INSERT INTO other (lane) SELECT d.lane FROM d" rest ";\n"
+    struct run_result result = run((struct queue){"", POST, RELAY(" WHERE lane = 1"), 1});
+    assert_true(isnan(metric_of_result(&result, "jobs_tps")));
+    run_result_free(&result);
+
+    result = run((struct queue){"", POST, RELAY(", job WHERE job.id = 1"), 1});
+    assert_near(count_jobs(&result), (double)result.types[0].commits, 5);
+    run_result_free(&result);
 }
 
 /* Only a server can run the function, so this test sets the tie itself. */
@@ -397,7 +426,8 @@ static void no_more_jobs_are_taken_than_posted_seeded_or_put_back(void **state) 
     assert_true(all_jobs > all_rows / 2);
 }
 
-TEST_GROUP(sql_stages, cmocka_unit_test(the_jobs_are_the_posted_rows),
+TEST_GROUP(sql_stages, cmocka_unit_test(a_statement_that_filters_the_taken_rows_shows_no_jobs),
+           cmocka_unit_test(the_jobs_are_the_posted_rows),
            cmocka_unit_test(types_on_one_table_count_a_backlog_and_a_job_once),
            cmocka_unit_test(the_sql_says_which_types_a_job_passes_in_turn),
            cmocka_unit_test(a_type_that_puts_few_jobs_back_adds_no_wait),

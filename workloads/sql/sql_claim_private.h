@@ -39,8 +39,8 @@ struct claim_reader {
 
 /* ---- sql_claim_tests.c ---- */
 
-/* Whether the test lists the literals that the column may have, and the value is another literal. */
-bool sql_test_rejects(const struct sql_expr *test, const struct sql_expr *column, const struct sql_expr *value);
+/* Whether the value is a literal, and a row fails the test if the column has it. */
+bool sql_test_rejects(const struct sql_expr *test, const char *column, const struct sql_expr *value);
 bool sql_pick_has_test(const struct pick *pick, const struct sql_expr *test);
 /* Whether no row that passes the test can be picked. */
 bool sql_pick_excludes(const struct pick *pick, const struct sql_expr *test);
@@ -51,7 +51,9 @@ bool sql_pick_lies_within(const struct pick *narrow, const struct pick *wide);
 
 bool sql_pick_sets_column_of(const struct claim_reader *reader, const struct sql_token *verb,
                              const struct sql_expr *test);
-/* Whether no job passes both claims. The write of a claim takes its job out of any narrower WHERE too. */
+/* Whether each job that `narrow` takes is a row of `wide`, and then leaves its WHERE. */
+bool sql_pick_drains(const struct claim_reader *reader, const struct pick *narrow, const struct pick *wide);
+/* Whether no job passes both claims. */
 bool sql_picks_are_alternatives(const struct claim_reader *reader, const struct pick *a, const struct pick *b);
 bool sql_picks_insert_into(const struct claim_reader *reader, const char *table);
 struct claim_reader sql_picks_read(struct sql_clauses *clauses, size_t type);

@@ -107,8 +107,9 @@ static bool exclude_each_other(const struct sql_expr *a, const struct sql_expr *
     return true;
 }
 
-bool sql_test_rejects(const struct sql_expr *test, const struct sql_expr *column, const struct sql_expr *value) {
-    return accepted_by(test) == EQUAL && sql_expr_equal(test->args.items[0], column) &&
+bool sql_test_rejects(const struct sql_expr *test, const char *column, const struct sql_expr *value) {
+    return accepted_by(test) != 0 && sql_expr_without_cast(value)->op == SQL_VALUE &&
+           sql_expr_equal(test->args.items[0], &(struct sql_expr){.op = SQL_COLUMN, .name = column}) &&
            (compare_column(test, value) & EQUAL) == 0;
 }
 

@@ -39,8 +39,7 @@ static bool moves_row_to(const struct claim_reader *type, const struct sql_token
     for (size_t i = 0; i < next->tests.count; i++) {
         const struct sql_expr *test = next->tests.items[i];
         for (size_t k = 0; k < set.count; k++) {
-            const struct sql_expr column = {.op = SQL_COLUMN, .name = set.items[k].column};
-            if (sql_test_rejects(test, &column, sql_clauses_tree(type->clauses, set.items[k].value))) {
+            if (sql_test_rejects(test, set.items[k].column, sql_clauses_tree(type->clauses, set.items[k].value))) {
                 return false;
             }
         }
@@ -53,8 +52,7 @@ static bool moves_row_to(const struct claim_reader *type, const struct sql_token
 static bool competes_with(const struct claim_reader *type, const struct sql_token *verb, const struct pick *other) {
     for (size_t i = 0; i < type->claims.count && other->verb != NULL; i++) {
         const struct pick *own = &type->picks.items[i];
-        if (own->verb == verb &&
-            (sql_picks_are_alternatives(type, own, other) || sql_picks_are_alternatives(type, other, own))) {
+        if (own->verb == verb && sql_picks_are_alternatives(type, own, other)) {
             return true;
         }
     }
@@ -192,16 +190,13 @@ static bool serves_backlog_of(const struct claim_reader *type, const struct clai
     }
 
     const struct pick *own = &type->picks.items[0], *wide = &other->picks.items[0];
-    if (!sql_pick_lies_within(own, wide)) {
+    if (!sql_pick_drains(type, own, wide)) {
         return false;
     }
 
     /* The user's watch may leave out the jobs that a narrower claim takes. */
     bool is_narrower = !sql_pick_lies_within(wide, own);
-    if (is_narrower && other->watched != NULL && !sql_pick_lies_within(own, other->watched)) {
-        return false;
-    }
-    return sql_token_is(own->verb, "delete") || leave_one_state(type, own, wide);
+    return !is_narrower || other->watched == NULL || sql_pick_lies_within(own, other->watched);
 }
 
 void sql_claims_tie(struct sql_clauses *clauses, struct job_ties ties[SQL_SESSIONS_MAX]) {
