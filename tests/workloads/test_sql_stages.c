@@ -19,6 +19,7 @@
 #define POST_BOTH  POST "INSERT INTO other (lane) VALUES (1);\n"
 #define HISTORY    "INSERT INTO job (state) SELECT 9 FROM generate_series(1, 2000);\n"
 #define OTHER_ROWS "INSERT INTO other (lane) SELECT 1 FROM generate_series(1, 2000);\n"
+#define DUE        "ALTER TABLE job ADD due timestamptz DEFAULT now();\n"
 #define BESIDE     "-- transaction beside\n\\sleep 10 ms\n"
 #define WATCH      "-- watch work_backlog: SELECT count(*) FROM job WHERE state = 0\n"
 
@@ -73,6 +74,35 @@ static void the_jobs_are_the_posted_rows(void **state) {
          1,
          true},
         {{"", POST, DELETE("state IN (0, 1)", "9" LOCK) "\\sleep 20 ms\n" SET("state = 1", "state = 0", "9" LOCK), 1},
+         1,
+         true},
+        {{"", POST,
+          SET("state = 3", "state = 0 AND lane > 1", "1" LOCK) SET("state = 4", "state NOT IN (3, 4, -1)", "1" LOCK),
+          3},
+         1,
+         true},
+        {{"", POST,
+          SET("state = 1, lane = lane + 1", "state = 0 AND lane < 9", "9" LOCK)
+              DELETE("state IN (0, 1) AND lane < 9", "9" LOCK),
+          1},
+         1,
+         true},
+        {{"", POST,
+          SET("state = 1, lane = 0", "state = 0 AND lane < 9", "9" LOCK)
+              DELETE("state IN (0, 1) AND lane < 9", "9" LOCK),
+          1},
+         1,
+         true},
+        {{DUE, POST,
+          SET("due = now() + interval '1 hour'", "due <= now() AND lane = 1", "9" LOCK)
+              DELETE("due <= now()", "9" LOCK),
+          1},
+         1,
+         true},
+        {{DUE, POST,
+          SET("lane = 3, due = now() + interval '5 ms'", "due <= now() AND state = 0 AND lane < 3", "9" LOCK)
+              SET("state = 1", "due <= now() AND state = 0", "9" LOCK),
+          1},
          1,
          true},
         /* Purged rows. */
@@ -227,7 +257,7 @@ static const struct {
          SET("state = 1", "state = 0 AND lane NOT IN (1, 7) AND a < 3", "99" LOCK),
      1, 1},
     /* The clock moves on, so the job soon passes the test of the next type. */
-    {"ALTER TABLE job ADD due timestamptz;\n", POST,
+    {DUE, POST,
      FIRST SET("state = 1, due = now()", "state = 0", "99" LOCK)
          THIRD SET("state = 2", "state = 1 AND due < now()", "99" LOCK),
      1, 2},
@@ -346,16 +376,23 @@ static void a_narrow_claim_shortens_the_wait_of_a_wide_one(void **state) {
 
 static void a_statement_that_filters_the_taken_rows_shows_no_jobs(void **state) {
     (void)state;
-#define RELAY(rest)                                 \
-    "WITH d AS (DELETE FROM job WHERE id IN " PICK( \
-        "state = 0", "9" LOCK) " RETURNING lane) INSERT INTO other (lane) SELECT d.lane FROM d" rest ";\n"
-    struct run_result result = run((struct queue){"", POST, RELAY(" WHERE lane = 1"), 1});
-    assert_true(isnan(metric_of_result(&result, "jobs_tps")));
-    run_result_free(&result);
-
-    result = run((struct queue){"", POST, RELAY(", job WHERE job.id = 1"), 1});
-    assert_near(count_jobs(&result), (double)result.types[0].commits, 5);
-    run_result_free(&result);
+    static const struct {
+        const char *outer;
+        bool shows_jobs;
+    } cases[] = {
+        {"INSERT INTO other (lane) SELECT lane FROM d WHERE lane = 1", false},
+        {"SELECT d.id FROM d JOIN job ON job.id = 1 WHERE d.lane = 1", false},
+        {"SELECT d.id FROM d, job WHERE job.id = 1", true},
+        {"SELECT * FROM job WHERE id IN (SELECT id FROM d)", true},
+    };
+    for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
+        SCOPED_TEXT(work);
+        text_add(&work, "WITH d AS (UPDATE job SET state = 1 WHERE id IN %s RETURNING id, lane) %s;\n",
+                 PICK("state = 0", "9" LOCK), cases[i].outer);
+        struct run_result result = run((struct queue){"", POST, work.bytes, 1});
+        assert_near(count_jobs(&result), cases[i].shows_jobs ? (double)result.types[0].commits : 0, 5);
+        run_result_free(&result);
+    }
 }
 
 /* Only a server can run the function, so this test sets the tie itself. */

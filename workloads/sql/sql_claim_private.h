@@ -39,8 +39,10 @@ struct claim_reader {
 
 /* ---- sql_claim_tests.c ---- */
 
-/* Whether the value is a literal, and a row fails the test if the column has it. */
-bool sql_test_rejects(const struct sql_expr *test, const char *column, const struct sql_expr *value);
+enum test_result { TEST_UNKNOWN, TEST_PASSES, TEST_FAILS };
+
+/* Applies the test to a row whose column has this value. The result is unknown unless the value is a literal. */
+enum test_result sql_test_apply(const struct sql_expr *test, const char *column, const struct sql_expr *value);
 bool sql_pick_has_test(const struct pick *pick, const struct sql_expr *test);
 /* Whether no row that passes the test can be picked. */
 bool sql_pick_excludes(const struct pick *pick, const struct sql_expr *test);
@@ -51,6 +53,8 @@ bool sql_pick_lies_within(const struct pick *narrow, const struct pick *wide);
 
 bool sql_pick_sets_column_of(const struct claim_reader *reader, const struct sql_token *verb,
                              const struct sql_expr *test);
+/* Whether the pick's write deletes its rows, or sets a column of the test. */
+bool sql_pick_changes(const struct claim_reader *reader, const struct pick *pick, const struct sql_expr *test);
 /* Whether each job that `narrow` takes is a row of `wide`, and then leaves its WHERE. */
 bool sql_pick_drains(const struct claim_reader *reader, const struct pick *narrow, const struct pick *wide);
 /* Whether no job passes both claims. */

@@ -107,10 +107,17 @@ static bool exclude_each_other(const struct sql_expr *a, const struct sql_expr *
     return true;
 }
 
-bool sql_test_rejects(const struct sql_expr *test, const char *column, const struct sql_expr *value) {
-    return accepted_by(test) != 0 && sql_expr_without_cast(value)->op == SQL_VALUE &&
-           sql_expr_equal(test->args.items[0], &(struct sql_expr){.op = SQL_COLUMN, .name = column}) &&
-           (compare_column(test, value) & EQUAL) == 0;
+enum test_result sql_test_apply(const struct sql_expr *test, const char *column, const struct sql_expr *value) {
+    struct sql_expr name = {.op = SQL_COLUMN, .name = column}, literal = *sql_expr_without_cast(value);
+    struct sql_expr *sides[] = {&name, &literal};
+    const struct sql_expr equation = {.op = SQL_EQ, .args = {.items = sides, .count = 2}};
+    if (literal.op != SQL_VALUE) {
+        return TEST_UNKNOWN;
+    }
+    if (implies(&equation, test)) {
+        return TEST_PASSES;
+    }
+    return exclude_each_other(&equation, test) ? TEST_FAILS : TEST_UNKNOWN;
 }
 
 bool sql_pick_has_test(const struct pick *pick, const struct sql_expr *test) {

@@ -39,7 +39,8 @@ static bool moves_row_to(const struct claim_reader *type, const struct sql_token
     for (size_t i = 0; i < next->tests.count; i++) {
         const struct sql_expr *test = next->tests.items[i];
         for (size_t k = 0; k < set.count; k++) {
-            if (sql_test_rejects(test, set.items[k].column, sql_clauses_tree(type->clauses, set.items[k].value))) {
+            const struct sql_expr *value = sql_clauses_tree(type->clauses, set.items[k].value);
+            if (sql_test_apply(test, set.items[k].column, value) == TEST_FAILS) {
                 return false;
             }
         }
@@ -130,15 +131,11 @@ enum overlap {
     OVERLAP_RIVALS /* only one of them gets the job */
 };
 
-static bool takes_out_of(const struct claim_reader *type, const struct pick *pick, const struct sql_expr *test) {
-    return sql_token_is(pick->verb, "delete") || sql_pick_sets_column_of(type, pick->verb, test);
-}
-
 /* Whether both claims have one test, such as state = 'ready', and each takes its job out of that test. */
 static bool leave_one_state(const struct claim_reader *type, const struct pick *a, const struct pick *b) {
     for (size_t i = 0; i < a->tests.count && sql_same_name(a->claim.table, b->claim.table); i++) {
         const struct sql_expr *test = a->tests.items[i];
-        if (sql_pick_has_test(b, test) && takes_out_of(type, a, test) && takes_out_of(type, b, test)) {
+        if (sql_pick_has_test(b, test) && sql_pick_changes(type, a, test) && sql_pick_changes(type, b, test)) {
             return true;
         }
     }
