@@ -27,6 +27,7 @@ static inline bool job_ties_have(uint64_t types, size_t type) { return (types & 
 struct job_role {
     bool posts;    /* it inserts them. Otherwise it takes them */
     bool may_race; /* a rival may take the same rows, and both then report them */
+    bool may_omit; /* it may take more rows than it reports */
     bool is_copy;  /* the worker has inserted them itself, perhaps several for one job */
     uint8_t table, stage;
 };

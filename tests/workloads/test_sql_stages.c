@@ -374,7 +374,7 @@ static void a_narrow_claim_shortens_the_wait_of_a_wide_one(void **state) {
     }
 }
 
-static void a_statement_that_filters_the_taken_rows_shows_no_jobs(void **state) {
+static void a_filter_on_the_taken_rows_makes_their_count_doubtful(void **state) {
     (void)state;
     static const struct {
         const char *outer;
@@ -382,8 +382,7 @@ static void a_statement_that_filters_the_taken_rows_shows_no_jobs(void **state) 
     } cases[] = {
         {"INSERT INTO other (lane) SELECT lane FROM d WHERE lane = 1", false},
         {"SELECT d.id FROM d JOIN job ON job.id = 1 WHERE d.lane = 1", false},
-        {"SELECT d.id FROM d, job WHERE job.id = 1", true},
-        {"SELECT * FROM job WHERE id IN (SELECT id FROM d)", true},
+        {"SELECT id FROM d WHERE lane > 0", true}, /* the posted rows confirm the count */
     };
     for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
         SCOPED_TEXT(work);
@@ -391,6 +390,19 @@ static void a_statement_that_filters_the_taken_rows_shows_no_jobs(void **state) 
                  PICK("state = 0", "9" LOCK), cases[i].outer);
         struct run_result result = run((struct queue){"", POST, work.bytes, 1});
         assert_near(count_jobs(&result), cases[i].shows_jobs ? (double)result.types[0].commits : 0, 5);
+        assert_true(isnan(wait_ms_of(&result)) != cases[i].shows_jobs);
+        run_result_free(&result);
+    }
+
+    /* A WHERE that only fetches further data needs no confirmation, so the worker may have one of two lanes. */
+#define FETCH(outer)                                                                  \
+    "WITH d AS (UPDATE job SET state = 1 WHERE id IN " PICK("state = 0 AND lane = 1", \
+                                                            "9" LOCK) " RETURNING id) " outer ";\n"
+    static const char *const fetches[] = {FETCH("SELECT d.id FROM d, job WHERE job.id = 1"),
+                                          FETCH("SELECT * FROM job WHERE id IN (SELECT id FROM d)")};
+    for (size_t i = 0; i < sizeof fetches / sizeof *fetches; i++) {
+        struct run_result result = run((struct queue){"", POST, fetches[i], 1});
+        assert_near(count_jobs(&result), (double)result.types[0].commits / 2, 20);
         run_result_free(&result);
     }
 }
@@ -463,7 +475,7 @@ static void no_more_jobs_are_taken_than_posted_seeded_or_put_back(void **state) 
     assert_true(all_jobs > all_rows / 2);
 }
 
-TEST_GROUP(sql_stages, cmocka_unit_test(a_statement_that_filters_the_taken_rows_shows_no_jobs),
+TEST_GROUP(sql_stages, cmocka_unit_test(a_filter_on_the_taken_rows_makes_their_count_doubtful),
            cmocka_unit_test(the_jobs_are_the_posted_rows),
            cmocka_unit_test(types_on_one_table_count_a_backlog_and_a_job_once),
            cmocka_unit_test(the_sql_says_which_types_a_job_passes_in_turn),
