@@ -48,109 +48,105 @@ static double count_jobs(const struct run_result *result) {
     return fmax(metric_of_result(result, "jobs_tps"), 0) * result->sim_seconds;
 }
 
+static const struct {
+    struct queue queue;
+    double jobs; /* for each commit of `post` */
+    bool has_wait;
+} counts[] = {
+    /* Stages, lanes and tables. */
+    {{"", POST, SET("state = state + 1", "state = 0", "1" LOCK) SET("state = state + 1", "state = 1", "1" LOCK), 3},
+     1,
+     true},
+    {{"", POST, DELETE("state = 0 AND lane = 1", "1" LOCK) SET("state = 9", "state = 0 AND lane = 2", "1" LOCK), 3},
+     1,
+     true},
+    {{"", POST, DELETE("state = 0", "1" LOCK) FINISH, 1}, 1, true},
+    {{"", POST_BOTH, FINISH DELETE_OTHER("1"), 3}, 2, true},
+    {{OTHER_ROWS, POST, DELETE_OTHER("1") FINISH, 3}, 1, true},
+    {{"", POST, DELETE("lane = 1", "1" LOCK) BESIDE DELETE("lane = 2", "9" LOCK), 2}, 1, true},
+    {{"", POST, SET("state = 9", "state = 0", "99") BESIDE SET("state = 9", "state = 0", "99"), 1}, 1, true},
+    /* A narrow claim is an alternative to a wide one only if its jobs leave the wide WHERE. */
+    {{"", POST, SET("state = 3", "state = 0 AND lane > 1", "1" LOCK) FINISH, 3}, 1, true},
+    {{"", POST, SET("state = 3", "state = 0 AND lane > 1", "1" LOCK) SET("state = 4", "state IN (0, 1)", "1" LOCK), 3},
+     1,
+     true},
+    {{"", POST, DELETE("state IN (0, 1)", "9" LOCK) "\\sleep 20 ms\n" SET("state = 1", "state = 0", "9" LOCK), 1},
+     1,
+     true},
+    {{"", POST,
+      SET("state = 3", "state = 0 AND lane > 1", "1" LOCK) SET("state = 4", "state NOT IN (3, 4, -1)", "1" LOCK), 3},
+     1,
+     true},
+    {{"", POST,
+      SET("state = 1, lane = lane + 1", "state = 0 AND lane < 9", "9" LOCK)
+          DELETE("state IN (0, 1) AND lane < 9", "9" LOCK),
+      1},
+     1,
+     true},
+    {{"", POST,
+      SET("state = 1, lane = 0", "state = 0 AND lane < 9", "9" LOCK) DELETE("state IN (0, 1) AND lane < 9", "9" LOCK),
+      1},
+     1,
+     true},
+    {{DUE, POST,
+      SET("due = now() + interval '1 hour'", "due <= now() AND lane = 1", "9" LOCK) DELETE("due <= now()", "9" LOCK),
+      1},
+     1,
+     true},
+    {{DUE, POST,
+      SET("lane = 3, due = now() + interval '5 ms'", "due <= now() AND state = 0 AND lane < 3", "9" LOCK)
+          SET("state = 1", "due <= now() AND state = 0", "9" LOCK),
+      1},
+     1,
+     true},
+    /* Purged rows. */
+    {{"", POST, FINISH BESIDE DELETE("state = 9", "3" LOCK), 3}, 1, true},
+    {{HISTORY, POST, FINISH BESIDE DELETE("state = 9", "3" LOCK), 3}, 1, false},
+    {{HISTORY, POST, FINISH DELETE("state = 9", "3" LOCK), 3}, 1, false},
+    {{HISTORY WATCH, POST, FINISH DELETE("state = 9", "3" LOCK), 3}, 1, true},
+    {{WATCH, POST_BOTH, DELETE_OTHER("9") FINISH, 3}, 1, true},
+    {{OTHER_ROWS, POST_BOTH, FINISH DELETE_OTHER("3"), 3}, 1, false},
+    {{"", POST,
+      "UPDATE job SET state = 9 WHERE id = " PICK("state = 0", "1" LOCK) " RETURNING id" IF_FOUND(
+          "INSERT INTO other (lane) VALUES (1), (1), (1);") DELETE_OTHER("9"),
+      3},
+     1,
+     true},
+    {{HISTORY, POST,
+      "SELECT id FROM job WHERE state = 0 LIMIT 1" IF_FOUND(
+          "UPDATE job SET state = 1 WHERE id = :id;") "DELETE FROM job WHERE state = 9;",
+      1},
+     0.85,
+     true},
+    /* Lost races. Without BEGIN, the lock ends with its query. */
+    {{"", POST, SET("state = 9", "state = 0", "1"), 12}, 1, true},
+    {{"", POST,
+      "SELECT id FROM job WHERE state = 0 LIMIT 1" LOCK IF_FOUND(
+          "\\sleep 2 ms\nUPDATE job SET state = 9 WHERE id = :id;"),
+      8},
+     1,
+     true},
+    /* Half of the posted rows are no jobs, so they confirm no count. Only a claim that can lose a race needs that. */
+    {{"", POST, SET("state = 9", "state = 0 AND lane = 1", "1"), 2}, 0, false},
+    {{"", POST, SET("state = 9", "state = 0 AND lane = 1", "1"), 1}, 0.5, true},
+    {{"", POST, SET("state = 9", "state = 0 AND lane = 1", "1" LOCK), 2}, 0.5, true},
+    {{"", POST, DELETE("state = 0 AND lane = 1", "1"), 2}, 0.5, true},
+    {{"", POST, "UPDATE job SET state = 9 WHERE state = 0 AND id = " PICK("state = 0 AND lane = 1", "1") ";", 2},
+     0.5,
+     true},
+    {{WATCH, POST, SET("state = 9", "state = 0 AND lane = 1", "1" LOCK) DELETE("state = 9", "1" LOCK), 2}, 0.5, true},
+};
+
 static void the_jobs_are_the_posted_rows(void **state) {
     (void)state;
-    static const struct {
-        struct queue queue;
-        double jobs; /* for each commit of `post` */
-        bool has_wait;
-    } cases[] = {
-        /* Stages, lanes and tables. */
-        {{"", POST, SET("state = state + 1", "state = 0", "1" LOCK) SET("state = state + 1", "state = 1", "1" LOCK), 3},
-         1,
-         true},
-        {{"", POST, DELETE("state = 0 AND lane = 1", "1" LOCK) SET("state = 9", "state = 0 AND lane = 2", "1" LOCK), 3},
-         1,
-         true},
-        {{"", POST, DELETE("state = 0", "1" LOCK) FINISH, 1}, 1, true},
-        {{"", POST_BOTH, FINISH DELETE_OTHER("1"), 3}, 2, true},
-        {{OTHER_ROWS, POST, DELETE_OTHER("1") FINISH, 3}, 1, true},
-        {{"", POST, DELETE("lane = 1", "1" LOCK) BESIDE DELETE("lane = 2", "9" LOCK), 2}, 1, true},
-        {{"", POST, SET("state = 9", "state = 0", "99") BESIDE SET("state = 9", "state = 0", "99"), 1}, 1, true},
-        /* A narrow claim is an alternative to a wide one only if its jobs leave the wide WHERE. */
-        {{"", POST, SET("state = 3", "state = 0 AND lane > 1", "1" LOCK) FINISH, 3}, 1, true},
-        {{"", POST, SET("state = 3", "state = 0 AND lane > 1", "1" LOCK) SET("state = 4", "state IN (0, 1)", "1" LOCK),
-          3},
-         1,
-         true},
-        {{"", POST, DELETE("state IN (0, 1)", "9" LOCK) "\\sleep 20 ms\n" SET("state = 1", "state = 0", "9" LOCK), 1},
-         1,
-         true},
-        {{"", POST,
-          SET("state = 3", "state = 0 AND lane > 1", "1" LOCK) SET("state = 4", "state NOT IN (3, 4, -1)", "1" LOCK),
-          3},
-         1,
-         true},
-        {{"", POST,
-          SET("state = 1, lane = lane + 1", "state = 0 AND lane < 9", "9" LOCK)
-              DELETE("state IN (0, 1) AND lane < 9", "9" LOCK),
-          1},
-         1,
-         true},
-        {{"", POST,
-          SET("state = 1, lane = 0", "state = 0 AND lane < 9", "9" LOCK)
-              DELETE("state IN (0, 1) AND lane < 9", "9" LOCK),
-          1},
-         1,
-         true},
-        {{DUE, POST,
-          SET("due = now() + interval '1 hour'", "due <= now() AND lane = 1", "9" LOCK)
-              DELETE("due <= now()", "9" LOCK),
-          1},
-         1,
-         true},
-        {{DUE, POST,
-          SET("lane = 3, due = now() + interval '5 ms'", "due <= now() AND state = 0 AND lane < 3", "9" LOCK)
-              SET("state = 1", "due <= now() AND state = 0", "9" LOCK),
-          1},
-         1,
-         true},
-        /* Purged rows. */
-        {{"", POST, FINISH BESIDE DELETE("state = 9", "3" LOCK), 3}, 1, true},
-        {{HISTORY, POST, FINISH BESIDE DELETE("state = 9", "3" LOCK), 3}, 1, false},
-        {{HISTORY, POST, FINISH DELETE("state = 9", "3" LOCK), 3}, 1, false},
-        {{HISTORY WATCH, POST, FINISH DELETE("state = 9", "3" LOCK), 3}, 1, true},
-        {{WATCH, POST_BOTH, DELETE_OTHER("9") FINISH, 3}, 1, true},
-        {{OTHER_ROWS, POST_BOTH, FINISH DELETE_OTHER("3"), 3}, 1, false},
-        {{"", POST,
-          "UPDATE job SET state = 9 WHERE id = " PICK("state = 0", "1" LOCK) " RETURNING id" IF_FOUND(
-              "INSERT INTO other (lane) VALUES (1), (1), (1);") DELETE_OTHER("9"),
-          3},
-         1,
-         true},
-        {{HISTORY, POST,
-          "SELECT id FROM job WHERE state = 0 LIMIT 1" IF_FOUND(
-              "UPDATE job SET state = 1 WHERE id = :id;") "DELETE FROM job WHERE state = 9;",
-          1},
-         0.85,
-         true},
-        /* Lost races. Without BEGIN, the lock ends with its query. */
-        {{"", POST, SET("state = 9", "state = 0", "1"), 12}, 1, true},
-        {{"", POST,
-          "SELECT id FROM job WHERE state = 0 LIMIT 1" LOCK IF_FOUND(
-              "\\sleep 2 ms\nUPDATE job SET state = 9 WHERE id = :id;"),
-          8},
-         1,
-         true},
-        /* Half of the posted rows are no jobs, so they confirm no count. Only a claim that can lose a race needs that. */
-        {{"", POST, SET("state = 9", "state = 0 AND lane = 1", "1"), 2}, 0, false},
-        {{"", POST, SET("state = 9", "state = 0 AND lane = 1", "1"), 1}, 0.5, true},
-        {{"", POST, SET("state = 9", "state = 0 AND lane = 1", "1" LOCK), 2}, 0.5, true},
-        {{"", POST, DELETE("state = 0 AND lane = 1", "1"), 2}, 0.5, true},
-        {{"", POST, "UPDATE job SET state = 9 WHERE state = 0 AND id = " PICK("state = 0 AND lane = 1", "1") ";", 2},
-         0.5,
-         true},
-        {{WATCH, POST, SET("state = 9", "state = 0 AND lane = 1", "1" LOCK) DELETE("state = 9", "1" LOCK), 2},
-         0.5,
-         true},
-    };
     bool all_pass = true;
-    for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
-        struct run_result result = run(cases[i].queue);
+    for (size_t i = 0; i < sizeof counts / sizeof *counts; i++) {
+        struct run_result result = run(counts[i].queue);
         double jobs = count_jobs(&result) / (double)result.types[0].commits;
         bool has_wait = !isnan(metric_of_result(&result, "job_wait_ms"));
-        if (fabs(jobs - cases[i].jobs) > 0.1 || has_wait != cases[i].has_wait) {
-            print_error("case %zu has %g jobs and %s wait:\n%s\n", i, jobs, has_wait ? "a" : "no", cases[i].queue.work);
+        if (fabs(jobs - counts[i].jobs) > 0.1 || has_wait != counts[i].has_wait) {
+            print_error("case %zu has %g jobs and %s wait:\n%s\n", i, jobs, has_wait ? "a" : "no",
+                        counts[i].queue.work);
             all_pass = false;
         }
         run_result_free(&result);
