@@ -87,7 +87,7 @@ END
     printf '%s\n' '\set batch random(1, 1000000000000)' '-- transaction add' '\set id random(1, 1000000000000)' \
         'INSERT INTO event VALUES (:id, :batch);' >app.sql
     insert() {
-        "$ccsim" run app.sql --on "$url" --existing-tables --yes "${once[@]}" --set 'system.terminals=1 2' \
+        "$ccsim" run app.sql --on "$url" --in-place shop "${once[@]}" --set 'system.terminals=1 2' \
             --set experiment.replications=2 "$@"
     }
 
@@ -107,7 +107,7 @@ END
     sql 'CREATE TABLE visit (id bigint)'
     printf '%s\n' '-- transaction add' '\set id random(1, 1000000000000000)' 'INSERT INTO visit VALUES (:id);' '\sleep 1 ms' >app.sql
     for _ in 1 2; do
-        "$ccsim" plan app.sql --on "$url" --existing-tables --yes --skip-simulation --vary clients --to 2 --p99 1s \
+        "$ccsim" plan app.sql --on "$url" --in-place shop --skip-simulation --vary clients --to 2 --p99 1s \
             --search-time 1s --json | jq -e '.sentence | test("with seed [0-9]+")'
     done
     [ "$(sql 'SELECT count(*) > 0 AND count(*) = count(DISTINCT id) FROM visit')" = t ]

@@ -6,7 +6,7 @@
 #include "sim/sql/read/sql_script.h"
 
 /* Overwrites with blanks: rights, owners, definers, the name of the dumped database, internal tables and a few
- * settings. On existing tables, these include each timeout of 0. Returns the number of statements that have lost rights or owners.
+ * settings. In place, these include each timeout of 0. Returns the number of statements that have lost rights or owners.
  *
  * A script with SET ROLE depends on its rights. They stay in a scratch database of PostgreSQL, which contains them.
  * Elsewhere such a script is a mistake. */

@@ -22,6 +22,8 @@ bool server_fence_skips(const struct server_target *target, const struct sql_sta
 struct sql_statements server_fence_sent(const struct server_target *target, struct sql_script *script);
 /* Refuses the first statement that would leave the scratch. Call server_dump_adapt first. */
 void server_fence_check(const struct server_target *target, struct sql_script *script, struct sql_mistake *mistake);
+void server_fence_check_statement(const struct server_target *target, const struct sql_statement *statement,
+                                  struct sql_mistake *mistake);
 
 /* Whether the word at this position is the name of another schema, or of another database of MySQL. */
 bool server_fence_is_other(const struct server_target *target, const struct server_words *words, size_t at);

@@ -10,7 +10,7 @@ enum {
     SERVER_TERMINALS_MAX = 10000
 };
 
-/* For experiment_request.default_server_seed. Existing tables hold the keys of earlier commands, so each process gets a
+/* For experiment_request.default_server_seed. In place, the tables hold the keys of earlier commands, so each process gets a
  * new seed for them. Returns 0 for a scratch. */
 uint64_t server_measure_default_seed(const struct server_order *order);
 /* The number of connections that the users of the run share. */

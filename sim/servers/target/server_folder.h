@@ -6,6 +6,8 @@
 #ifndef CCSIM_SERVERS_TARGET_SERVER_FOLDER_H
 #define CCSIM_SERVERS_TARGET_SERVER_FOLDER_H
 
+#include <stdio.h>
+
 #include "sim/core/base/text/text.h"
 
 enum { SERVER_NOBODY = 65534 };
@@ -19,6 +21,8 @@ struct server_folder {
 bool server_folder_create(struct server_folder *folder, bool for_server, struct text *error);
 void server_folder_empty(const struct server_folder *folder);
 void server_folder_remove(struct server_folder *folder);
+/* Opens a file without a name where the folders are. Returns NULL after an error. */
+FILE *server_folder_open_nameless(struct text *error);
 /* Removes this user's leftover folders. It calls `stop_server` with each subfolder `work` first. */
 void server_folder_sweep(void (*stop_server)(const char *work));
 

@@ -3,7 +3,6 @@
 #include <ctype.h>
 #include <stdlib.h>
 #include <string.h>
-#include <unistd.h>
 
 #include "sim/core/base/assertion.h"
 #include "sim/servers/driver/server_url.h"
@@ -53,6 +52,10 @@ static const struct server_schemes *product_of_url(const char *url) {
     return NULL;
 }
 
+const char *server_order_file(const char *word) {
+    return starts(word, "sqlite:") && !starts(word, "sqlite://") ? word + strlen("sqlite:") : NULL;
+}
+
 static const struct server_driver *driver_of(const char *word) {
     static const struct {
         const char *name;
@@ -62,6 +65,10 @@ static const struct server_driver *driver_of(const char *word) {
                      {"mysql", &server_mysql},
                      {"mariadb", &server_mariadb},
                      {"sqlite", &server_sqlite}};
+    if (server_order_file(word) != NULL) {
+        return &server_sqlite;
+    }
+
     bool is_url = scheme_length(word) > 0;
     if (is_url) {
         const struct server_schemes *product = product_of_url(word);
@@ -120,7 +127,7 @@ static void explain_unknown_target(const char *word, struct text *error) {
     bool begins_with_assignment = word[strcspn(word, "=@?")] == '=';
     if (starts(word, "sqlite") || starts(word, "jdbc:sqlite") || starts(word, "file:")) {
         text_add(error,
-                 "write sqlite without a file. ccsim uses a temporary file, so that it overwrites none of yours");
+                 "write sqlite without a file, or sqlite:FILE with --existing-tables. ccsim works in a temporary file");
     } else if (scheme_length(word) > 0) {
         /* Show the scheme up to its first colon, not counting the colon of "jdbc:". */
         size_t prefix = starts(word, "jdbc:") ? strlen("jdbc:") : 0;
@@ -164,11 +171,8 @@ static bool check_existing_tables(const struct server_order *order, const char *
     bool names_database = url.database != NULL || server_url_parameter(&url, "dbname") != NULL;
     server_url_free(&url);
     if (!names_database) {
-        text_add(error, "--existing-tables needs a URL that names a database");
-        return false;
-    }
-    if (!order->yes && !isatty(STDIN_FILENO)) {
-        text_add(error, "with --existing-tables, the changes to your tables stay. Without a terminal, add --yes");
+        text_add(error, "%s needs a URL that names a database",
+                 server_is_in_place(order) ? "--in-place" : "--existing-tables");
         return false;
     }
     return true;
@@ -185,7 +189,14 @@ bool server_order_check(const struct server_order *order, struct text *error) {
         return false;
     }
 
-    bool good = check_target(word, error) && check_existing_tables(order, word, error);
+    bool good = false;
+    if (server_order_file(word) == NULL) {
+        good = check_target(word, error) && check_existing_tables(order, word, error);
+    } else if (order->existing_tables && !server_is_in_place(order) && server_order_file(order->word) != NULL) {
+        good = true;
+    } else {
+        explain_unknown_target(word, error);
+    }
     mem_free(word);
     return good;
 }

@@ -5,6 +5,8 @@
 #include "sim/servers/target/server_target.h"
 
 const struct server_driver *server_order_driver(const struct server_order *order);
+/* Returns the FILE of sqlite:FILE, or NULL. */
+const char *server_order_file(const char *word);
 /* Adds the URL of an existing server. Returns false for a temporary target. */
 bool server_order_url(const struct server_order *order, struct text *url);
 

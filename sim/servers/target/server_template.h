@@ -17,6 +17,8 @@ void server_templates_drop(const struct server_target *target, struct server_lin
 /* Copies the scratch if its set-up was slow, and tells the user so. No connection to the scratch may be open.
  * `memo` holds what the caller must know about the set-up without running it. */
 void server_template_offer(const struct server_target *target, uint64_t key, const struct text *memo, int64_t setup_ns);
+/* Copies the scratch in any case, without a memo. */
+bool server_template_keep(const struct server_target *target, uint64_t key, struct text *error);
 /* Replaces the scratch by the template with this key, and returns its memo. After false, the scratch must be reset. */
 bool server_template_restore(const struct server_target *target, uint64_t key, struct text *memo);
 

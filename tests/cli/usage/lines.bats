@@ -49,7 +49,7 @@ settings() { "$ccsim" run "$@" --dry-run | sed -n '/^\[/,$p'; }
 }
 
 @test "a config cannot name a server, or disarm a guard" {
-    for key in on yes existing_tables allow_drop o j; do
+    for key in on yes existing_tables in_place o j; do
         printf '%s\n' 'workload = bank' "$key = yes" >mine.ini
         run -2 "$ccsim" run mine.ini --dry-run
         [[ $output == "mine.ini:2: unknown key \`$key\`"* ]]
