@@ -1,6 +1,6 @@
 #!/bin/bash
 # Prints what users' scripts and configs rely on: one fact on each line, sorted.
-# 1.4.0/interface.txt is its output for that release.
+# 2.0.0/interface.txt is its output for that release.
 #   interface.sh PROGRAM
 # shellcheck disable=SC2016 # schedules and jq programs contain `$`
 set -u

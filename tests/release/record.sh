@@ -1,7 +1,7 @@
 #!/bin/bash
 # Stores files that later versions must open, in the folder VERSION beside this script. Name only the parts whose format
-# this release changes. A measurement and a calibration use a temporary PostgreSQL, so run nothing else meanwhile.
-#   record.sh PROGRAM PART...      PART is results, history, measurement or calibration
+# this release changes. The last three parts use a temporary PostgreSQL, so run nothing else meanwhile.
+#   record.sh PROGRAM PART...      PART is results, history, measurement, calibration or dump
 set -euo pipefail
 export LC_ALL=C
 
@@ -49,11 +49,23 @@ record_calibration() {
     mv calibrated.ini results stored
 }
 
-[ $# -ge 2 ] || fail "give the program, and each part to record: results, history, measurement or calibration"
+# The SQL is a dump and a script, without a config.
+record_dump() {
+    local sql=(dump.sql order.sql) short=(-c '2,8' -T 1 --runs 2 --quiet --no-plot -j1)
+    ccsim run "${sql[@]}" "${short[@]}" -o stored/dump/done
+    for shard in 1 2 3; do
+        ccsim run "${sql[@]}" "${short[@]}" -o stored/dump/shard --shard $shard/3
+    done
+    ccsim trace "${sql[@]}" -c 4 --for 100ms --format svg -o stored/dump/trace
+    ccsim plan "${sql[@]}" --p99 200ms --quiet -o stored/dump/plan
+    ccsim plan "${sql[@]}" --p99 500ms --on postgres --skip-simulation --search-time 8 --quiet -o stored/dump/server_plan
+}
+
+[ $# -ge 2 ] || fail "give the program, and each part to record: results, history, measurement, calibration or dump"
 program=$(realpath -e "$1")
 shift
 for part; do
-    declare -F "record_$part" >/dev/null || fail "$part is no part. Write results, history, measurement or calibration."
+    declare -F "record_$part" >/dev/null || fail "$part is no part. Write results, history, measurement, calibration or dump."
 done
 
 # The stored commands name the program without its path.

@@ -69,6 +69,13 @@ are_set_aside() {
     done
 }
 
+are_all_set_aside() { # FOLDER
+    local file
+    for file in "$stored/$1"/*; do
+        is_set_aside "$1/${file##*/}"
+    done
+}
+
 @test "a stored folder is plotted and reported with its stored numbers, which stay unchanged" {
     opens() {
         rm -f "$1/throughput.svg"
@@ -80,6 +87,7 @@ are_set_aside() {
         are_unchanged "$1"
     }
     for_each 'done' opens
+    for_each dump/done opens
     for_each server opens
     for_each server/measured opens
 }
@@ -119,6 +127,16 @@ merges_to_stored_runs() { # the last shard
 
 @test "so do shards with an own algorithm, without its file" {
     for_each own/shard/runs-3-of-3.part merges_to_stored_runs
+}
+
+@test "stored results and shards of a dump need none of their SQL files" {
+    opens() {
+        rm dump.sql order.sql
+        "$ccsim" plot "$1/done"
+        "$ccsim" report "$1/done"
+        merges_to_stored_runs "$1/shard/runs-3-of-3.part"
+    }
+    for_each dump opens
 }
 
 @test "each algorithm and workload keeps the key that its runs have in stored shards" {
@@ -177,20 +195,22 @@ is_refused_as_mixed() {
     [ ! -e merged/set-aside ]
 }
 
-@test "a new trace sets that of another version aside" {
-    cd "$BATS_TEST_TMPDIR"
-    trace() { "$ccsim" trace --workload hot_row -a 2pl -c 2 --no-plot -o out; }
-    trace && trace
-    [ ! -e out/set-aside ]
-    jq 'del(.version)' out/trace.json >earlier.json
-    cp earlier.json out/trace.json
-    "$ccsim" plot out
-    trace
-    ls out/set-aside/1/{timeline.{gp,svg,png},waits.{dot,svg,png}}
-    [ ! -e out/timeline.svg ]
-    [ ! -e out/waits.png ]
-    cmp earlier.json out/set-aside/1/trace.json
-    cmp out/trace.csv out/set-aside/1/trace.csv
+@test "a stored trace is drawn, and a new trace sets its files aside" {
+    draws() {
+        rm "$1/timeline.svg"
+        "$ccsim" plot "$1" -f svg
+        grep -q '</svg>' "$1/timeline.svg"
+        cmp "$stored/$1/trace.csv" "$1/trace.csv"
+    }
+    for_each dump/trace draws
+
+    repeats() {
+        ! is_own_version || return 0
+        "$ccsim" trace --workload hot_row -a 2pl -c 2 --no-plot -o "$1"
+        [ ! -e "$1/timeline.svg" ]
+        are_all_set_aside "$1"
+    }
+    for_each dump/trace repeats
 }
 
 @test "a stored shard merges with new shards only after it is computed again, and is then set aside" {
@@ -231,11 +251,10 @@ is_refused_as_mixed() {
         ! is_own_version || return 0
         "$ccsim" plan --workload hot_row -a 2pl --p99 100ms -o "$1" --quiet
         [ -s "$1/plan.csv" ]
-        for file in "$stored/$1"/*; do
-            is_set_aside "$1/${file##*/}"
-        done
+        are_all_set_aside "$1"
     }
     for_each plan repeats
+    for_each 'dump/*plan' repeats
 }
 
 @test "a stored measurement is shown with its prediction, and a new measurement sets it aside" {

@@ -1,6 +1,6 @@
 #!/usr/bin/env bats
-# The steps of CHANGELOG.md for configs and experiments give the digits of 1.4.0. Each input is written for 1.4.0, which
-# gave the recorded digits without the step.
+# The steps that CHANGELOG.md gives for configs and experiments keep a user's numbers. Each input is written for 1.4.0,
+# which gave the recorded digits without the step.
 
 setup() {
     ccsim=$(realpath "${CCSIM_BUILD_DIR:-$BATS_TEST_DIRNAME/../../build}/ccsim")
