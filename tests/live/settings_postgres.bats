@@ -143,3 +143,56 @@ SQL
     run -0 "$ccsim" play app.sql --on "$url" --level serializable
     [[ $output == *'got = '?'serializable'* ]]
 }
+
+@test "a role's search_path keeps its schemas in a scratch database, and gains the schema public" {
+    sql "CREATE ROLE app LOGIN CREATEDB; ALTER ROLE app SET search_path = store"
+    { echo 'CREATE TABLE t (id int);' && echo 'T1: INSERT INTO t VALUES (1);' && shows search_path; } >app.sql
+    run -0 "$ccsim" play app.sql --on "${url/postgres@/app@}"
+    [[ $output == *'store, public'* ]]
+    run -0 "$ccsim" play app.sql --on "$url&options=-csearch_path%3D"
+
+    sed -i '1s/.*/CREATE SCHEMA store; CREATE TABLE store.t (id int);/' app.sql
+    run -0 "$ccsim" play app.sql --on "${url/postgres@/app@}"
+
+    shows search_path >app.sql
+    run -0 "$ccsim" play app.sql --on "${url/postgres@/app@}" --existing-tables
+    [[ $output == *store* && $output != *'store, public'* ]]
+}
+
+@test "no timeout of the role stops the emptying or the dropping of the scratch" {
+    local name
+    sql 'CREATE ROLE swift LOGIN SUPERUSER'
+    for name in $(sql "SELECT name FROM pg_settings WHERE name ~ '^(statement|lock|transaction)_timeout'"); do
+        sql "ALTER ROLE swift SET $name = '500ms'"
+    done
+    counter app.sql
+
+    # DROP DATABASE waits for the checkpointer.
+    local checkpointer
+    checkpointer=$(sql "SELECT pid FROM pg_stat_activity WHERE backend_type = 'checkpointer'")
+    is_dropping() { [ -n "$(sql "SELECT pid FROM pg_stat_activity WHERE query LIKE 'DROP DATABASE%'")" ]; }
+    kill -STOP "$checkpointer"
+    in_background measure_app --on "${url/postgres@/swift@}"
+    eventually is_dropping && sleep 1
+    kill -CONT "$checkpointer"
+    ends_with 0
+    [ -z "$(sql "SELECT datname FROM pg_database WHERE datname LIKE 'ccsim%'")" ]
+}
+
+@test "explore repeats the set-up if a policy hides rows from its user" {
+    [ "$(sql 'SHOW server_version_num')" -ge 150000 ] || skip "needs PostgreSQL 15"
+    sql 'CREATE ROLE restorer LOGIN CREATEDB; GRANT SET ON PARAMETER session_replication_role TO restorer'
+    seq -f 'CREATE TABLE other_%g (id int);' 20 >app.sql
+    cat >>app.sql <<'SQL'
+CREATE TABLE seat (id int PRIMARY KEY, taken int); INSERT INTO seat VALUES (1, 0), (2, 0);
+ALTER TABLE seat ENABLE ROW LEVEL SECURITY, FORCE ROW LEVEL SECURITY;
+CREATE POLICY own ON seat USING (current_setting('app.open', true) = 'yes');
+-- invariant one: SELECT count(*) < 2 FROM other_1
+SQL
+    for n in 1 2; do
+        printf "T$n: %s;\n" BEGIN "SET LOCAL app.open = 'yes'" "WITH s AS (UPDATE seat SET taken = 1 WHERE id = $n
+            AND (SELECT sum(taken) FROM seat) = 0 RETURNING id) INSERT INTO other_1 TABLE s" COMMIT
+    done >>app.sql
+    run -0 "$ccsim" explore app.sql --on "${url/postgres@/restorer@}" --switch statements
+    [[ $output == *'Not safe'* ]]
+}

@@ -7,9 +7,11 @@
  * restored. TRIGGERS lists the triggers to drop during the restore. */
 enum { SAVE, PROBE, SECOND_PROBE, TRIGGERS, RESTORE };
 
-/* Only a superuser may switch the triggers off. The last object fails if a trigger fires anyway, and notices DDL. */
+/* Switching the triggers off needs a right of its own. With row_security = off, a policy causes an error instead of
+ * hiding rows. The last object fails if a trigger fires anyway, and notices DDL. */
 static const char postgres_objects[] =
-    "SET session_replication_role = replica; SET default_transaction_isolation = 'read committed'; "
+    "SET session_replication_role = replica; SET row_security = off; "
+    "SET default_transaction_isolation = 'read committed'; "
     "WITH own AS (SELECT oid, oid::regclass AS name, relkind, (SELECT string_agg(quote_ident(attname), ',') "
     "FROM pg_attribute WHERE attrelid = c.oid AND attnum > 0 AND NOT attisdropped AND attgenerated = '') AS list "
     "FROM pg_class c WHERE oid >= 16384 AND relkind IN ('r', 'S', 'm') AND current_database() = '@') "

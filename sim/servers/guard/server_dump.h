@@ -12,6 +12,9 @@
  * Elsewhere such a script is a mistake. */
 size_t server_dump_adapt(const struct server_target *target, struct sql_script *script, struct sql_mistake *mistake);
 
+/* Whether a statement that may reach the server switches to another role. */
+bool server_dump_switches_role(const struct server_target *target, struct sql_script *script);
+
 /* If the set-up creates a database for itself, the scratch takes its place: this overwrites the statements that drop,
  * create and use it, and its name in other statements. Returns whether it has done so.
  *

@@ -8,6 +8,10 @@
 #include "sim/servers/driver/server_link.h"
 #include "sim/servers/target/server_folder.h"
 
+/* The roles of a temporary PostgreSQL. Its URL has the first one. See server_owner.h. */
+#define SERVER_SUPERUSER "ccsim"
+#define SERVER_OWNER     "postgres"
+
 struct server_process {
     const struct server_driver *driver;
     const char *folder;
