@@ -31,6 +31,8 @@ static const struct ownership_mark {
     {OWNERSHIP_PICTURE, "%PDF", "cairographics.org", WHOLE_BYTES},
     {OWNERSHIP_PICTURE, "%PDF", "\n%\xb5\xed\xae\xfb\n",
      16}, /* cairo's second line; newer versions compress their name */
+    {OWNERSHIP_SCRIPT, "", ": as ccsim wrote it;", WHOLE_BYTES},
+    {OWNERSHIP_SCRIPT, "", "set output picture", WHOLE_BYTES},
     {OWNERSHIP_PAGE, "<!DOCTYPE html>", "</h2>\n<p>The results come from ccsim ", WHOLE_BYTES},
     {OWNERSHIP_PAGE, "", "<script type=\"application/json\" id=\"content\">{\"kind\":", WHOLE_BYTES},
     {OWNERSHIP_HISTORY, "ccsim-history ", "\nsealed\n", HEAD_BYTES}, /* a handwritten history lacks this line */

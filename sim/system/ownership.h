@@ -15,6 +15,7 @@ enum ownership_kind {
     OWNERSHIP_TRACE_TABLE,
     OWNERSHIP_TRACE_VIEW,
     OWNERSHIP_PICTURE, /* any picture of gnuplot or dot; picture_allows also asks for the seal */
+    OWNERSHIP_SCRIPT,  /* of a picture, also after an edit */
     OWNERSHIP_PAGE,
     OWNERSHIP_HISTORY,
     OWNERSHIP_CALIBRATION,

@@ -3,7 +3,6 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "sim/capacity/plan/show/plan_folder.h"
 #include "sim/core/base/digest.h"
 #include "sim/experiments/results/folder.h"
 #include "sim/experiments/run/runner_private.h"
@@ -170,7 +169,7 @@ static void the_programs_of_an_old_release_count_as_one(void **state) {
     vector_free(&parts);
 }
 
-/* ---- Tables and plans ---- */
+/* ---- Tables ---- */
 
 static void add_manifest(const char *source, struct text *out) {
     text_add(out,
@@ -210,30 +209,9 @@ static void a_manifest_names_the_program_that_computed_the_runs(void **state) {
     loaded_point_close(&loaded);
 }
 
-static void the_plan_of_another_version_is_set_aside(void **state) {
-    (void)state;
-    static const char table[] = "algorithm,workload,rate,replications,met,\n";
-    const char *const versions[] = {release_version, "1.4.0"};
-    for (size_t i = 0; i < 2; i++) {
-        SCOPED_TEXT(page);
-        text_add(&page, "<!DOCTYPE html></h2>\n<p>The results come from ccsim %s. It took 9 runs.</p>", versions[i]);
-        write_file("plan.html", page.bytes);
-        write_file("plan.csv", table);
-        write_file("plan_server.csv", table);
-        write_file("plan_curve.csv", "a user's file");
-
-        assert_true(plan_set_aside_other_version(folder));
-        assert_int_equal(outfile_exists(folder, "set-aside/1/plan.html"), i == 1);
-    }
-    assert_file("set-aside/1/plan.csv", table);
-    assert_file("set-aside/1/plan_server.csv", table);
-    assert_file("plan_curve.csv", "a user's file");
-}
-
 #define WITH_FOLDER(test) cmocka_unit_test_setup(test, make_folder)
 TEST_GROUP(other_source, WITH_FOLDER(a_run_uses_only_the_journals_of_its_source),
            WITH_FOLDER(a_merge_takes_the_runs_of_the_last_header_of_an_old_journal),
            WITH_FOLDER(the_programs_of_an_old_release_count_as_one),
            WITH_FOLDER(the_results_of_another_source_are_set_aside),
-           WITH_FOLDER(a_manifest_names_the_program_that_computed_the_runs),
-           WITH_FOLDER(the_plan_of_another_version_is_set_aside))
+           WITH_FOLDER(a_manifest_names_the_program_that_computed_the_runs))

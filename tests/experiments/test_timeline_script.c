@@ -207,7 +207,8 @@ static void the_scripts_follow_from_the_stored_files(void **state) {
     static char site[] = "us";
     vector_push(&remote.sites, site);
     const struct timeline_run runs[] = {{"2pl", &local}, {"occ", &remote}};
-    assert_true(timeline_store(runs, 2, &(struct timeline_words){"Shop", "4 CPUs", ""}, test_directory()));
+    struct timeline_target target = {.folder = test_directory(), .config = ""};
+    assert_true(timeline_store(runs, 2, &(struct timeline_words){"Shop", "4 CPUs", ""}, &target));
     vector_free(&remote.sites);
     expect_file("trace.csv", ",,,,,2pl\n");
     expect_file("trace.csv", ",us,coordinator,,,occ\n");

@@ -47,9 +47,15 @@ int64_t timeline_busiest_ns(const struct trace *trace);
 
 /* ---- timeline_folder.c: each function reports a failure on stderr ---- */
 
-/* Writes trace.csv and trace.json. */
+struct timeline_target {
+    const char *folder;
+    const char *config;                /* the path of the first input, or "" */
+    const struct picture_style *style; /* of the pictures that the caller will draw; NULL: none */
+};
+
+/* Writes trace.csv and trace.json, in place of the folder's previous trace (file_set.h). */
 bool timeline_store(const struct timeline_run *runs, size_t count, const struct timeline_words *words,
-                    const char *folder);
+                    const struct timeline_target *target);
 /* Writes timeline.gp and waits.dot from these two files. A folder without trace.json keeps its scripts. */
 enum exit_code timeline_write_scripts(const char *folder, const struct picture_style *style, const char *names);
 /* Runs both scripts. See picture_draw for `again` and `list`. */

@@ -1,5 +1,4 @@
 /* timeline_folder.c - writes and reads trace.json, and draws the pictures of a trace folder. */
-#include <errno.h>
 #include <jansson.h>
 #include <string.h>
 #include <sys/param.h>
@@ -7,9 +6,17 @@
 
 #include "sim/experiments/csv/csv.h"
 #include "sim/experiments/figure/timeline.h"
+#include "sim/experiments/results/file_set.h"
 #include "sim/system/jsonout.h"
 #include "sim/system/outfile.h"
-#include "sim/system/ownership.h"
+
+enum { TABLE_SPANS, TABLE_VIEW };
+
+static const struct file_set_layout trace_files = {.name = "trace",
+                                                   .tables = {[TABLE_SPANS] = {"trace.csv", OWNERSHIP_TRACE_TABLE},
+                                                              [TABLE_VIEW] = {"trace.json", OWNERSHIP_TRACE_VIEW}},
+                                                   .figures = {{"timeline", "timeline.gp"}, {"waits", "waits.dot"}},
+                                                   .can_be_plotted = true};
 
 static json_t *lane_name(const struct trace *trace, const struct trace_name *owner) {
     if (owner->is_branch) {
@@ -116,70 +123,21 @@ static void add_view_json(const struct timeline_run *runs, size_t count, const s
     json_decref(root);
 }
 
-/* Also succeeds if the file does not exist. */
-static bool set_aside(const char *folder, const char *file, struct text *place) {
-    SCOPED_TEXT(path);
-    text_add(&path, "%s/%s", folder, file);
-    return !outfile_exists(folder, file) || outfile_set_aside(path.bytes, place);
-}
-
-static bool set_aside_figure(const char *folder, const char *name, const char *script, struct text *place) {
-    for (size_t i = 0; i < PICTURE_FORMATS; i++) {
-        SCOPED_TEXT(picture);
-        text_add(&picture, "%s.%s", name, picture_formats[i]);
-        if (!set_aside(folder, picture.bytes, place)) {
-            return false;
-        }
-    }
-
-    SCOPED_TEXT(data);
-    text_add(&data, PICTURE_DATA_NAME, name);
-    if (!set_aside(folder, data.bytes, place)) {
-        return false;
-    }
-
-    /* An edited script stays in place, because the new pictures use it. */
-    SCOPED_TEXT(path);
-    text_add(&path, "%s/%s", folder, script);
-    return picture_is_edited(path.bytes) || set_aside(folder, script, place);
-}
-
-/* trace.json moves last, so that the next command moves the remaining files after a failure. */
-static bool set_aside_all(const char *folder, struct text *place) {
-    return set_aside_figure(folder, "timeline", "timeline.gp", place) &&
-           set_aside_figure(folder, "waits", "waits.dot", place) && set_aside(folder, "trace.csv", place) &&
-           set_aside(folder, "trace.json", place);
-}
-
-/* This version may not be able to compute the stored trace again. */
-static bool set_aside_other_version(const char *folder) {
-    SCOPED_TEXT(view);
-    text_add(&view, "%s/trace.json", folder);
-    json_t *root = json_load_file(view.bytes, 0, NULL);
-    const char *version = json_string_value(json_object_get(root, "version"));
-    bool is_foreign = root != NULL && (version == NULL || strcmp(version, release_version) != 0);
-    json_decref(root);
-    if (!is_foreign) {
-        return true;
-    }
-
-    SCOPED_TEXT(place);
-    if (!set_aside_all(folder, &place)) {
-        fprintf(stderr, "ccsim: %s: cannot set the trace of another version aside: %s\n", folder, strerror(errno));
-        return false;
-    }
-    fprintf(stderr, "ccsim: the trace of another version was moved to %s.\n", place.bytes);
-    return true;
+static unsigned formats_of(const struct picture_style *style) {
+    return style->formats != 0 ? style->formats : 1U << PICTURE_SVG | 1U << PICTURE_PNG;
 }
 
 bool timeline_store(const struct timeline_run *runs, size_t count, const struct timeline_words *words,
-                    const char *folder) {
+                    const struct timeline_target *target) {
     SCOPED_TEXT(csv);
     SCOPED_TEXT(json);
     timeline_csv(runs, count, &csv);
     add_view_json(runs, count, words, &json);
-    return set_aside_other_version(folder) && picture_write(folder, "trace.csv", &csv) &&
-           picture_write(folder, "trace.json", &json);
+    return file_set_write(&(struct file_set){.layout = &trace_files,
+                                             .folder = target->folder,
+                                             .config = target->config,
+                                             .contents = {[TABLE_SPANS] = &csv, [TABLE_VIEW] = &json},
+                                             .formats = target->style != NULL ? formats_of(target->style) : 0});
 }
 
 /* Returns NULL if the array has no such item. The file of an earlier release may lack the whole array. */
@@ -324,18 +282,14 @@ enum exit_code timeline_write_scripts(const char *folder, const struct picture_s
     return status;
 }
 
-static unsigned formats_of(const struct picture_style *style) {
-    return style->formats != 0 ? style->formats : 1U << PICTURE_SVG | 1U << PICTURE_PNG;
-}
-
 bool timeline_may_draw(const char *folder, const struct picture_style *style) {
     return picture_may_draw(folder, "timeline", formats_of(style)) &&
            picture_may_draw(folder, "waits", formats_of(style));
 }
 
 bool timeline_may_store(const char *folder) {
-    return ownership_check(folder, "trace.csv", OWNERSHIP_TRACE_TABLE) &&
-           ownership_check(folder, "trace.json", OWNERSHIP_TRACE_VIEW);
+    return file_set_may_write(&trace_files, folder, TABLE_SPANS) &&
+           file_set_may_write(&trace_files, folder, TABLE_VIEW);
 }
 
 /* Draws the timeline and the wait-for graph in each wanted format. `again` is the command that redraws them. */

@@ -1,7 +1,7 @@
 /* folder.h - clears a results folder of the files that new results make outdated.
  *
- * The manifest in the folder says which files belong to the previous results. No other file is touched. A file that may
- * hold a user's work is moved to set-aside/N instead of being deleted. docs/reference/results.md lists the rules. */
+ * The manifest in the folder says which files belong to the previous results. No other file is touched. outdated.h
+ * decides which of them are set aside. */
 #ifndef CCSIM_EXPERIMENTS_RESULTS_FOLDER_H
 #define CCSIM_EXPERIMENTS_RESULTS_FOLDER_H
 

@@ -71,8 +71,10 @@ holds() { mlr --icsv --ojson --no-auto-unflatten cat "$1" | jq -e "$2"; }
     run -3 plan --workload hot_row -a 2pl --p99 100ms --to 30 -f png -o out
     cmp mine out/plan.png
 
-    mv out/plan.png out/plan_curve.csv
-    run -3 plan --workload hot_row -a 2pl --p99 100ms --to 30 -f png -o out
+    mkdir other
+    cp mine other/plan_curve.csv
+    run -3 plan --workload hot_row -a 2pl --p99 100ms --to 30 -f png -o other
+    cmp mine other/plan_curve.csv
 }
 
 @test "--format json points to the plan's own numbers" {

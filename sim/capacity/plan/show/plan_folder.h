@@ -9,10 +9,7 @@
 
 /* Fails before the search if the page could not be written after it. `folder` may be NULL. */
 bool plan_open_folder(const char *folder);
-/* This version may give another answer, and cannot compute the stored one again. So plan_write_folder begins by moving
- * the files of such a plan to set-aside/. Returns false with a message. */
-bool plan_set_aside_other_version(const char *folder);
-/* Needs the probes of each answer's curve. Returns false with a message. */
+/* Replaces the folder's previous plan (file_set.h). Needs the probes of each answer's curve. Returns false with a message. */
 bool plan_write_folder(const struct plan *plan);
 
 #endif

@@ -5,7 +5,5 @@
 #include "sim/capacity/plan/answer/plan.h"
 
 void plan_add_page(const struct plan *plan, struct text *out);
-/* Adds the version that wrote a stored page. Adds nothing for any other text. */
-void plan_page_add_version(const char *page, struct text *out);
 
 #endif
