@@ -49,8 +49,15 @@ static void take_block(uint32_t state[STATE_WORDS], const unsigned char *block) 
 }
 
 void sha256_add(const struct text *content, struct text *out) {
+    uint32_t state[STATE_WORDS] = {0x6a09e667, 0xbb67ae85, 0x3c6ef372, 0xa54ff53a,
+                                   0x510e527f, 0x9b05688c, 0x1f83d9ab, 0x5be0cd19};
+    size_t whole_length = content->length - content->length % BLOCK_BYTES;
+    for (size_t at = 0; at < whole_length; at += BLOCK_BYTES) {
+        take_block(state, (const unsigned char *)content->bytes + at);
+    }
+
     SCOPED_TEXT(padded);
-    text_add_bytes(&padded, text_string(content), content->length);
+    text_add_bytes(&padded, text_string(content) + whole_length, content->length - whole_length);
     text_add_bytes(&padded, "\x80", 1);
     while (padded.length % BLOCK_BYTES != BLOCK_BYTES - LENGTH_BYTES) {
         text_add_bytes(&padded, "", 1);
@@ -61,8 +68,6 @@ void sha256_add(const struct text *content, struct text *out) {
         text_add_bytes(&padded, &byte, 1);
     }
 
-    uint32_t state[STATE_WORDS] = {0x6a09e667, 0xbb67ae85, 0x3c6ef372, 0xa54ff53a,
-                                   0x510e527f, 0x9b05688c, 0x1f83d9ab, 0x5be0cd19};
     for (size_t at = 0; at < padded.length; at += BLOCK_BYTES) {
         take_block(state, (const unsigned char *)padded.bytes + at);
     }

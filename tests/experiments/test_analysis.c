@@ -56,22 +56,13 @@ static void a_failed_calibration_concerns_only_simulated_numbers(void **state) {
     experiment_free(experiment);
 }
 
-static void write_file(const char *name, const char *content) {
-    SCOPED_TEXT(path);
-    text_add(&path, "%s/%s", test_directory(), name);
-    FILE *file = fopen(path.bytes, "w");
-    assert_non_null(file);
-    fputs(content, file);
-    assert_int_equal(fclose(file), 0);
-}
-
 /* Frees the manifest. */
 static void write_folder(json_t *manifest) {
     char content[2000] = "";
     assert_in_range(json_dumpb(manifest, content, sizeof content - 1, 0), 1, sizeof content - 1);
     json_decref(manifest);
-    write_file("manifest.json", content);
-    write_file("summary.csv", "algorithm,workload,replications,commits,throughput_tps\npostgres,sql,5,1000,100\n");
+    test_write_file("manifest.json", content);
+    test_write_file("summary.csv", "algorithm,workload,replications,commits,throughput_tps\npostgres,sql,5,1000,100\n");
 }
 
 static json_t *manifest_of(const char *title, const char *command, const char *config) {
@@ -113,7 +104,7 @@ static void the_stored_copy_replaces_sql_that_has_changed_or_is_gone(void **stat
     };
     const char *sql = "CREATE TABLE item (id int PRIMARY KEY);\nINSERT INTO item VALUES (1);\n"
                       "-- transaction look\nSELECT id FROM item;\n";
-    write_file("changed.sql", sql);
+    test_write_file("changed.sql", sql);
     for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
         SCOPED_TEXT(path);
         text_add(&path, "%s/%s", test_directory(), cases[i].file);

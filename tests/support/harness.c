@@ -2,6 +2,7 @@
 #include "tests/support/harness.h"
 
 #include <ftw.h>
+#include <limits.h>
 #include <math.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -42,6 +43,15 @@ static int remove_entry(const char *path, const struct stat *status, int kind, s
     (void)kind;
     (void)position;
     return remove(path);
+}
+
+void test_write_file(const char *name, const char *content) {
+    char path[PATH_MAX];
+    assert_true(snprintf(path, sizeof path, "%s/%s", test_directory(), name) < PATH_MAX);
+    FILE *file = fopen(path, "w");
+    assert_non_null(file);
+    fputs(content, file);
+    assert_int_equal(fclose(file), 0);
 }
 
 void harness_remove_directory(void) {

@@ -15,6 +15,7 @@
 #include "sim/experiments/results/results.h"
 #include "sim/experiments/stats/pilot.h"
 #include "sim/experiments/sweep/sweep_cost.h"
+#include "sim/experiments/sweep/sweep_stand_in.h"
 #include "sim/system/jsonout.h"
 
 /* A sample is a short run that finds the hotspots. It covers SAMPLE_ATTEMPTS attempts, and SAMPLE_ATTEMPTS_EACH more
@@ -60,7 +61,7 @@ static bool repeats_whole_run(const struct bottleneck_evidence *evidence) {
 /* Simulates a replication again and counts its hotspots. Returns false if that sample is unlike the stored runs. */
 static bool sample(const struct bottleneck_evidence *evidence, struct run_spec spec, uint64_t replication,
                    struct run_result *result) {
-    if (cc_is_stand_in(spec.algorithm)) {
+    if (preload_has_stand_in(&spec)) {
         return false;
     }
 
@@ -173,8 +174,8 @@ static double deadlock_share_of(const struct blames *blames) {
     return share;
 }
 
-static struct bottleneck judge_with_samples(struct bottleneck_evidence evidence, const struct run_spec *spec,
-                                            bool may_sample) {
+static struct bottleneck judge_with_samples(const struct experiment *experiment, struct bottleneck_evidence evidence,
+                                            const struct run_spec *spec, bool may_sample) {
     struct run_result first = {0}, second = {0};
     uint64_t replication = 0;
     struct bottleneck bottleneck = bottleneck_judge(&evidence, spec);
@@ -199,7 +200,9 @@ static struct bottleneck judge_with_samples(struct bottleneck_evidence evidence,
     }
 
     if (may_sample && bottleneck_may_be_scan(&bottleneck)) {
-        struct long_scan scan = long_scan_find(spec);
+        SCOPED_TEXT(model);
+        alone_trials_add_model(*(const struct cells_row *)evidence.row, &model);
+        struct long_scan scan = long_scan_of_model(experiment, text_string(&model), spec);
         bottleneck_name_scan(&evidence, spec, scan.words, scan.ms, &bottleneck);
     }
 
@@ -222,15 +225,22 @@ static const char *sign_of_near_limit(const struct bottleneck_evidence *evidence
     return NULL;
 }
 
-/* Like judge_with_samples, for an algorithm from a file. Each bottleneck is found once, and stored with the file. */
-static struct bottleneck judge_own(struct bottleneck_evidence evidence, const struct run_spec *spec, bool may_sample) {
+/* Like judge_with_samples. If the results will lack the algorithm's code or the set-up of the SQL, their readers cannot
+ * take samples. Each bottleneck is then found once, and stored with the results. */
+static struct bottleneck judge_once(const struct experiment *experiment, struct bottleneck_evidence evidence,
+                                    const struct run_spec *spec, bool may_sample) {
+    const struct own_file *own = spec->algorithm->file;
+    json_t *limits = own != NULL ? own->limits : sweep_stand_in_trials(experiment, SWEEP_TRIALS_LIMITS);
+    if (limits == NULL) {
+        return judge_with_samples(experiment, evidence, spec, may_sample);
+    }
+
     const struct cells_row *at = evidence.row;
     SCOPED_TEXT(key);
     for (size_t column = 0; column < cells_keys(at->file); column++) {
         text_add(&key, "%s%s", column > 0 ? "," : "", cells_at(at->file, at->row, column));
     }
 
-    json_t *limits = spec->algorithm->file->limits;
     const char *cause = "", *place = "", *share = "";
     if (json_unpack(json_object_get(limits, key.bytes), "[sss]", &cause, &place, &share) == 0) {
         for (int i = 0; i < BOTTLENECK_CAUSES; i++) {
@@ -244,7 +254,7 @@ static struct bottleneck judge_own(struct bottleneck_evidence evidence, const st
         }
     }
 
-    struct bottleneck bottleneck = judge_with_samples(evidence, spec, may_sample);
+    struct bottleneck bottleneck = judge_with_samples(experiment, evidence, spec, may_sample);
     char digits[32];
     json_object_set_new(limits, key.bytes,
                         json_pack("[sosi]", bottleneck_words[bottleneck.cause].key, jsonout_string(bottleneck.place),
@@ -268,12 +278,7 @@ static struct bottleneck judge(const struct bottleneck_source *source, size_t ro
     }
     blames_free(&blames);
 
-    struct bottleneck bottleneck;
-    if (point->spec.algorithm->file != NULL) {
-        bottleneck = judge_own(evidence, &point->spec, may_sample);
-    } else {
-        bottleneck = judge_with_samples(evidence, &point->spec, may_sample);
-    }
+    struct bottleneck bottleneck = judge_once(source->experiment, evidence, &point->spec, may_sample);
 
     /* After a failed calibration, do not promise that more load would help. The server may have a limit that the model
      * lacks. */
@@ -463,6 +468,11 @@ void bottlenecks_remember(const struct experiment *experiment, struct results *r
     struct csv summary = results_read(&results->summary);
     struct csv waits = results_read(&results->tables[OUTCOME_WAITS]);
 
+    /* An earlier summary of the same experiment may have had fewer runs. */
+    if (experiment->stand_in == NULL) {
+        json_object_clear(sweep_stand_in_trials(experiment, SWEEP_TRIALS_LIMITS));
+    }
+
     /* These are the axes that tables, --json and figures ask for. */
     if (summary.cells.rows > 1) {
         struct bottleneck_source source = {.experiment = experiment, .summary = &summary.cells, .waits = &waits.cells};
@@ -471,6 +481,13 @@ void bottlenecks_remember(const struct experiment *experiment, struct results *r
         size_t axis = axis_of_figures(&source);
         if (axis != BOTTLENECK_NO_AXIS) {
             judge_along(&source, cells_at(&summary.cells, 0, axis));
+        }
+
+        const struct experiment_facts *facts = experiment_facts(experiment);
+        for (size_t i = 0; i < facts->figure_count; i++) {
+            if (facts->figures[i].limits) {
+                judge_along(&source, facts->figures[i].x);
+            }
         }
     }
     csv_free(&summary);

@@ -4,10 +4,12 @@
 #include <stdio.h>
 
 #include "sim/core/base/text/encoding.h"
-#include "sim/core/cc/cc.h"
 #include "sim/experiments/config/label.h"
+#include "sim/experiments/preload/preload.h"
 #include "sim/experiments/stats/statistics.h"
 #include "sim/experiments/sweep/sweep_sql.h"
+#include "sim/experiments/sweep/sweep_stand_in.h"
+#include "sim/system/jsonout.h"
 
 #define ROWS_MIN       100  /* convention: fewer rows fill about one page, so an index would not help */
 #define TRIAL_ROWS_MAX 1e5  /* bounds the time of the trial */
@@ -63,7 +65,7 @@ static struct long_scan scan_of(const struct blame_entry *entry, double rounds) 
 struct long_scan long_scan_find(const struct run_spec *spec) {
     struct long_scan costliest = {0};
     bool rows_take_time = spec->cost.cpu_access.takes_time || spec->cost.cpu_scan.takes_time;
-    if (!rows_take_time || spec->workload->files.make_trial == NULL || cc_is_stand_in(spec->algorithm)) {
+    if (!rows_take_time || spec->workload->files.make_trial == NULL || preload_has_stand_in(spec)) {
         return costliest;
     }
 
@@ -83,4 +85,21 @@ struct long_scan long_scan_find(const struct run_spec *spec) {
     }
     run_result_free(&trial);
     return costliest;
+}
+
+struct long_scan long_scan_of_model(const struct experiment *experiment, const char *model,
+                                    const struct run_spec *spec) {
+    json_t *scans = sweep_stand_in_trials(experiment, SWEEP_TRIALS_SCANS);
+    struct long_scan scan = {0};
+    const char *words = "";
+    if (json_unpack(json_object_get(scans, model), "[sF]", &words, &scan.ms) == 0) {
+        snprintf(scan.words, sizeof scan.words, "%s", words);
+        return scan;
+    }
+
+    scan = long_scan_find(spec);
+    if (scans != NULL) {
+        json_object_set_new(scans, model, json_pack("[of]", jsonout_string(scan.words), scan.ms));
+    }
+    return scan;
 }

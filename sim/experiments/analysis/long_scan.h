@@ -5,6 +5,7 @@
 #define CCSIM_EXPERIMENTS_ANALYSIS_LONG_SCAN_H
 
 #include "sim/core/exec/spec/run_spec.h"
+#include "sim/experiments/sweep/experiment.h"
 
 enum { LONG_SCAN_WORDS_SIZE = 160 };
 
@@ -14,5 +15,8 @@ struct long_scan {
 };
 
 struct long_scan long_scan_find(const struct run_spec *spec);
+/* The same for a point with this model (alone_trials.h). The answer is kept for a stand-in (sweep_stand_in.h). */
+struct long_scan long_scan_of_model(const struct experiment *experiment, const char *model,
+                                    const struct run_spec *spec);
 
 #endif

@@ -10,6 +10,8 @@
 
 #include "sim/core/exec/run.h"
 
+/* Whether the algorithm or the SQL is only a stand-in from stored results, which cannot be simulated. */
+bool preload_has_stand_in(const struct run_spec *spec);
 /* Like run_simulate. If the copy crashes or exits, this process ends in the same way. A stand-in gets an empty result. */
 void preload_simulate(const struct run_spec *spec, struct run_result *result);
 

@@ -32,6 +32,8 @@ struct alone_trials {
     size_t count, capacity;
 };
 
+/* Adds the model of a row of a summary. */
+void alone_trials_add_model(struct cells_row row, struct text *model);
 /* Lists the trials that the rows of a summary need, without their results. It lists none if they are too many. */
 struct alone_trials alone_trials_plan(const struct experiment *experiment, const struct cells *summary);
 /* Returns the result for a row of a summary, or NULL if there is none. */

@@ -73,21 +73,42 @@ static int by_text(const void *left, const void *right) {
     return strcmp(((const struct reload_key *)left)->text, ((const struct reload_key *)right)->text);
 }
 
+/* Adds the first cells of each point as a result file has them. `ending` follows them in each row. */
+static void add_points(const struct experiment *experiment, const char *ending, struct text *rows) {
+    for (size_t i = 0; i < experiment_facts(experiment)->points; i++) {
+        struct point point;
+        experiment_point(experiment, i, &point);
+        rows_quoted(rows, point.algorithm);
+        text_add(rows, ",%s", point.spec.workload->name);
+        if (experiment_facts(experiment)->axes > 0) {
+            text_add(rows, ",");
+        }
+        text_add(rows, "%s%s", text_string(&point.columns), ending);
+        point_free(&point);
+    }
+}
+
+struct csv reload_empty_summary(const struct experiment *experiment) {
+    SCOPED_TEXT(table);
+    text_add(&table, "algorithm,workload");
+    for (size_t i = 0; i < experiment_facts(experiment)->axes; i++) {
+        text_add(&table, ",");
+        rows_quoted(&table, experiment_axis(experiment, i));
+    }
+    text_add(&table, ",replications\n");
+    add_points(experiment, ",0\n", &table);
+
+    struct csv summary = {0};
+    bool is_valid = csv_parse(&summary, text_string(&table), "the points");
+    CHECK(is_valid);
+    return summary;
+}
+
 /* Builds the first cells of each point as a result file has them, and a sorted index of their keys. */
 static void points_make(struct reload_points *points, const struct experiment *experiment) {
     SCOPED_TEXT(rows);
     size_t count = experiment_facts(experiment)->points;
-    for (size_t i = 0; i < count; i++) {
-        struct point point;
-        experiment_point(experiment, i, &point);
-        rows_quoted(&rows, point.algorithm);
-        text_add(&rows, ",%s", point.spec.workload->name);
-        if (experiment_facts(experiment)->axes > 0) {
-            text_add(&rows, ",");
-        }
-        text_add(&rows, "%s\n", text_string(&point.columns));
-        point_free(&point);
-    }
+    add_points(experiment, "\n", &rows);
     bool is_valid = csv_parse(&points->table, text_string(&rows), "the points");
     CHECK(is_valid && points->table.cells.rows == count);
 

@@ -20,6 +20,9 @@ enum exit_code reload_table(struct csv *csv, const struct reload_source *source,
 /* Like reload_table, but a missing file gives 0 rows. */
 enum exit_code reload_optional(struct csv *csv, const struct reload_source *source, const char *name);
 
+/* Returns a summary with a row for each point, but without metrics. */
+struct csv reload_empty_summary(const struct experiment *experiment);
+
 /* Finds the point of a row of summary.csv. The rows have the order of the points, but some points may be missing. So the
  * search starts at point number `*next`, and leaves `*next` just after the point that it finds. Returns false if there
  * is no such point or no experiment. Otherwise the caller frees `point`. */

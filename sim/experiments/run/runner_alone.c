@@ -10,6 +10,7 @@
 #include "sim/experiments/analysis/redrawn.h"
 #include "sim/experiments/results/reload.h"
 #include "sim/experiments/run/runner_private.h"
+#include "sim/experiments/sweep/sweep_stand_in.h"
 
 struct alone_jobs {
     const struct experiment *experiment;
@@ -50,27 +51,55 @@ static void find_redrawn(const struct cells *summary, const struct alone_trials 
     }
 }
 
-json_t *runner_try_alone(struct runner *runner) {
-    if (runner_is_measuring(runner) || runner->facts->points > RESULTS_REPORT_POINTS) {
-        return NULL;
+static void recall(const json_t *known, struct alone_trials *trials) {
+    struct alone_trials stored = alone_trials_read(json_object_get(known, "models"));
+    for (size_t i = 0; i < trials->count; i++) {
+        for (size_t k = 0; k < stored.count; k++) {
+            if (strcmp(trials->items[i].model, stored.items[k].model) == 0) {
+                trials->items[i].alone = stored.items[k].alone;
+            }
+        }
     }
-    struct csv summary = results_read(&runner->results.summary);
-    struct alone_jobs jobs = {runner->experiment, alone_trials_plan(runner->experiment, &summary.cells)};
+    alone_trials_free(&stored);
+}
 
-    struct workers_order order = {.jobs = jobs.trials.count,
+bool runner_prepare_alone(struct runner *runner, struct alone_trials *trials) {
+    json_t *known = sweep_stand_in_trials(runner->experiment, SWEEP_TRIALS_ALONE);
+    if (runner->experiment->stand_in != NULL) {
+        recall(known, trials);
+        return true;
+    }
+
+    struct alone_jobs jobs = {runner->experiment, *trials};
+    struct workers_order order = {.jobs = trials->count,
                                   .workers = MAX(runner_workers(runner), 1),
                                   .context = &jobs,
                                   .run = simulate,
                                   .done = keep,
                                   .lost = skip};
     if (order.jobs > 0 && workers_run(&order) == WORKERS_INTERRUPTED) {
+        return false;
+    }
+    if (known != NULL) {
+        json_object_set_new(known, "models", alone_trials_json(trials));
+    }
+    return true;
+}
+
+json_t *runner_try_alone(struct runner *runner) {
+    if (runner_is_measuring(runner) || runner->facts->points > RESULTS_REPORT_POINTS) {
+        return NULL;
+    }
+    struct csv summary = results_read(&runner->results.summary);
+    struct alone_trials trials = alone_trials_plan(runner->experiment, &summary.cells);
+    if (!runner_prepare_alone(runner, &trials)) {
         raise(SIGINT); /* it stays blocked until the finished runs are written */
     }
 
-    find_redrawn(&summary.cells, &jobs.trials, runner);
+    find_redrawn(&summary.cells, &trials, runner);
     csv_free(&summary);
 
-    json_t *stored = alone_trials_json(&jobs.trials);
-    alone_trials_free(&jobs.trials);
+    json_t *stored = alone_trials_json(&trials);
+    alone_trials_free(&trials);
     return stored;
 }

@@ -24,6 +24,9 @@ struct sql_excerpts {
 struct sql_copy {
     char *name;
     struct text content;
+    bool is_stored; /* results hold its content. Otherwise they hold the next two members, which are set on demand */
+    size_t size;
+    char sha256[64 + 1];
 };
 struct sql_copies {
     struct sql_copy *items;
@@ -33,6 +36,8 @@ struct sql_copies {
 
 /* A new copy has no bytes. The result is valid until the next call. */
 struct text *sql_copies_find(struct sql_copies *copies, const char *name);
+/* Appends a copy of each file of `given`. */
+void sql_copies_add_all(struct sql_copies *copies, const struct sql_copies *given);
 /* Denies the copies to all users who may not read this file. */
 void sql_copies_restrict(struct sql_copies *copies, const char *path);
 /* Takes the denied rights from an open file, before the copies are written to it. */
