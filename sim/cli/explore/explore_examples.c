@@ -159,6 +159,9 @@ static void add_command(const struct explore_arguments *arguments, const struct 
     if (target != NULL && !has_pace) {
         text_add(out, " --on ");
         text_add_shell_word(out, strstr(target, "://") != NULL ? "URL" : target); /* never print a URL */
+        if (arguments->play.on.existing_tables) {
+            text_add(out, " --existing-tables");
+        }
     }
     text_add(out, "\n");
     play_request_free(&request);

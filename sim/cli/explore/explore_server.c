@@ -219,7 +219,11 @@ int explore_server_run(struct explore_server *server, const struct explore_argum
     if (explore_show_is_refused(result)) {
         /* The server may accept SQL that the model refuses. So keep the message as a note, and clear the mistake. */
         struct sql_mistake refusal = {.place = {subject->line, subject->column}, .message = subject->mistake};
-        play_sessions_add_mistake(&arguments->play, &refusal, &server->refusal);
+        if (arguments->play.on.existing_tables) {
+            text_add(&server->refusal, "%s", text_string(&refusal.message));
+        } else {
+            play_sessions_add_mistake(&arguments->play, &refusal, &server->refusal);
+        }
         text_clear(&subject->mistake);
     }
 

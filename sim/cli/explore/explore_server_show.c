@@ -82,7 +82,7 @@ static void print_line(const char *start, const char *end) {
     play_sessions_flush_line(stdout, &line, "");
 }
 
-static void print_limits(const struct explore_server *server, bool lacks_cure) {
+static void print_limits(const struct explore_server *server, const struct server_order *order, bool lacks_cure) {
     const struct explore_server_sample *of_file = &server->samples.items[0];
     bool model_refuses = server->refusal.length > 0;
 
@@ -104,7 +104,9 @@ static void print_limits(const struct explore_server *server, bool lacks_cure) {
 
     if (lacks_cure) {
         const char *advice = "";
-        if (model_refuses) {
+        if (order->existing_tables) {
+            advice = " To get cures, give the tables and a few rows as a set-up, without --existing-tables.";
+        } else if (model_refuses) {
             advice = " To get cures, use only SQL that the model accepts. For example, delete a CREATE TRIGGER, and "
                      "write the trigger's statements after each statement that fires it.";
         }
@@ -164,7 +166,7 @@ int explore_server_print_answer(const struct explore_server *server, const struc
         play_sessions_flush_line(stdout, &line, "");
     }
 
-    print_limits(server, arguments->fixes && explore_needs_cure(&result->answer));
+    print_limits(server, &arguments->play.on, arguments->fixes && explore_needs_cure(&result->answer));
     if (chosen != EXPLORE_ALL_EXAMPLES && chosen > server->replays.count) {
         fflush(stdout);
         fprintf(stderr, "%s: --example: there is no finding %zu\n", arguments->play.command, chosen);

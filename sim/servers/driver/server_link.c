@@ -9,6 +9,7 @@
 #include <string.h>
 #include <sys/socket.h>
 
+#include "sim/core/base/digest.h"
 #include "sim/servers/driver/server_error.h"
 
 enum { CONNECT_SECONDS = 20 };
@@ -90,6 +91,10 @@ bool server_ask(struct server_link *link, const char *pattern, const char *word)
     return server_run(link, text_string(&sql));
 }
 
+unsigned server_link_port(const struct server_link *link) {
+    return link->port != 0 ? link->port : link->driver->usual_port;
+}
+
 bool server_link_has_shortage(const struct server_link *link) {
     return server_error_is_shortage(link->answer.code, text_string(&link->answer.message));
 }
@@ -144,6 +149,14 @@ const char *server_cell(const struct server_answer *answer, size_t row, size_t c
     size_t at = answer->cells.items[row * answer->columns + column].at;
     /* NOLINTNEXTLINE(clang-analyzer-core.NullPointerArithm): a cell that is not NULL has bytes */
     return at == SIZE_MAX ? NULL : answer->bytes.bytes + at;
+}
+
+uint64_t server_answer_digest(uint64_t digest, const struct server_answer *answer) {
+    for (size_t i = 0; i < answer->cells.count; i++) {
+        size_t at = answer->cells.items[i].at;
+        digest = at == SIZE_MAX ? digest_add(digest, 0) : text_digest(digest, answer->bytes.bytes + at);
+    }
+    return digest;
 }
 
 const char *server_exact_cell(const struct server_answer *answer, size_t row, size_t column,

@@ -17,6 +17,15 @@ struct server_names server_names_ask(struct server_link *link, const char *patte
     return server_names_of(&link->answer, 0);
 }
 
+bool server_names_run_each(struct server_link *link, const char *pattern, const char *word) {
+    struct server_names statements = server_names_ask(link, pattern, word);
+    for (size_t i = 0; i < statements.count && !server_answer_is_error(&link->answer); i++) {
+        server_run(link, statements.items[i]);
+    }
+    server_names_free(&statements);
+    return !server_answer_is_error(&link->answer);
+}
+
 bool server_names_has(const struct server_names *names, const char *name) {
     for (size_t i = 0; i < names->count; i++) {
         if (strcasecmp(names->items[i], name) == 0) {

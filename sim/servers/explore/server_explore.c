@@ -283,8 +283,9 @@ static void play_orders(struct server_search *search, size_t orders_max, struct 
     struct server_script *instance = &search->instance;
     struct server_backup backup = {0};
 
-    /* A backup saves repeating a long set-up, but it cannot undo DDL. */
-    if (instance->script.setup.count > SHORT_SETUP && !search->orders.has_ddl && orders_max > 1) {
+    /* A backup saves repeating a long set-up or copy, but it cannot undo DDL. */
+    bool is_slow = instance->script.setup.count > SHORT_SETUP || instance->target->order.existing_tables;
+    if (is_slow && !search->orders.has_ddl && orders_max > 1) {
         server_backup_take(&backup, instance);
     }
 

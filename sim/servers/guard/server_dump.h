@@ -12,6 +12,10 @@
  * Elsewhere such a script is a mistake. */
 size_t server_dump_adapt(const struct server_target *target, struct sql_script *script, struct sql_mistake *mistake);
 
+/* Does the same for one statement from a dump of this database. */
+void server_dump_adapt_definition(const struct sql_statement *statement, enum sql_dialect dialect,
+                                  const char *database);
+
 /* Whether a statement that may reach the server switches to another role. */
 bool server_dump_switches_role(const struct server_target *target, struct sql_script *script);
 

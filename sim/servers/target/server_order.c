@@ -52,7 +52,8 @@ static const struct server_schemes *product_of_url(const char *url) {
     return NULL;
 }
 
-const char *server_order_file(const char *word) {
+/* Returns the FILE of sqlite:FILE, or NULL. */
+static const char *file_of(const char *word) {
     return starts(word, "sqlite:") && !starts(word, "sqlite://") ? word + strlen("sqlite:") : NULL;
 }
 
@@ -65,7 +66,7 @@ static const struct server_driver *driver_of(const char *word) {
                      {"mysql", &server_mysql},
                      {"mariadb", &server_mariadb},
                      {"sqlite", &server_sqlite}};
-    if (server_order_file(word) != NULL) {
+    if (file_of(word) != NULL) {
         return &server_sqlite;
     }
 
@@ -171,8 +172,9 @@ static bool check_existing_tables(const struct server_order *order, const char *
     bool names_database = url.database != NULL || server_url_parameter(&url, "dbname") != NULL;
     server_url_free(&url);
     if (!names_database) {
-        text_add(error, "%s needs a URL that names a database",
-                 server_is_in_place(order) ? "--in-place" : "--existing-tables");
+        text_add(error, server_is_in_place(order)
+                            ? "--in-place needs a URL that names a database"
+                            : "--existing-tables needs a URL that names a database, or sqlite:FILE");
         return false;
     }
     return true;
@@ -190,10 +192,12 @@ bool server_order_check(const struct server_order *order, struct text *error) {
     }
 
     bool good = false;
-    if (server_order_file(word) == NULL) {
+    if (file_of(word) == NULL) {
         good = check_target(word, error) && check_existing_tables(order, word, error);
-    } else if (order->existing_tables && !server_is_in_place(order) && server_order_file(order->word) != NULL) {
+    } else if (server_is_copy(order) && *file_of(word) != '\0') {
         good = true;
+    } else if (server_is_in_place(order)) {
+        text_add(error, "--in-place does not change a file of SQLite. Write --existing-tables, which works on a copy");
     } else {
         explain_unknown_target(word, error);
     }
@@ -227,6 +231,37 @@ bool server_order_url(const struct server_order *order, struct text *url) {
     }
     mem_free(word);
     return length > 0;
+}
+
+void server_order_file(const struct server_order *order, struct text *path) {
+    char *word = resolve(order);
+    CHECK(word != NULL && file_of(word) != NULL);
+    text_add(path, "%s", file_of(word));
+    mem_free(word);
+}
+
+/* A test database often has the name of the real one. So the user must also name the host, unless it is a socket. */
+bool server_order_confirms(const struct server_order *order, const struct server_link *link, const char *database,
+                           struct text *error) {
+    bool is_socket = link->host[0] == '/' || link->host[0] == '@';
+    SCOPED_TEXT(full_name);
+    text_add(&full_name, "%s:%u/%s", link->host, server_link_port(link), database);
+
+    SCOPED_TEXT(name);
+    if (is_socket) {
+        text_add(&name, "%s", database);
+    } else if (link->port == 0) {
+        text_add(&name, "%s/%s", link->host, database);
+    } else {
+        text_add(&name, "%s", full_name.bytes);
+    }
+
+    if (strcmp(order->in_place, text_string(&name)) == 0 || strcmp(order->in_place, full_name.bytes) == 0) {
+        return true;
+    }
+    text_add(error, "the URL leads to the database %s%s, but --in-place names another one, so nothing was run",
+             text_string(&name), is_socket ? " (through a socket, so it has no host)" : "");
+    return false;
 }
 
 bool server_order_starts_server(const struct server_order *order) {

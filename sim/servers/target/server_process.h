@@ -24,8 +24,8 @@ struct server_process {
 bool server_process_start(struct server_process *server, size_t connections, struct text *url, struct text *error);
 void server_process_stop(struct server_process *server);
 /* Finds the command's program where the product's servers are found. */
-bool server_process_find(const struct server_driver *driver, const char *command, struct text *path,
-                         struct text *error);
+bool server_process_find_client(const struct server_driver *driver, const char *command, struct text *path,
+                                struct text *error);
 /* Stops a server that has outlived its ccsim and still listens in this folder. */
 void server_process_stop_orphan(const char *folder);
 

@@ -67,13 +67,16 @@ static bool update_in_postgres(struct server_link *link, const struct server_ans
     return server_ask(link, "ANALYZE @", name);
 }
 
-static bool update_in_mysql(struct server_link *link, const struct server_answer *tables, size_t row) {
-    const char *name = server_cell(tables, row, TABLE_NAME);
+bool server_statistics_update_in_mysql(struct server_link *link, const char *name) {
     bool is_empty = server_ask(link, first_row, name) && server_rows(&link->answer) == 0;
     if (is_empty) {
         return true;
     }
     return server_ask(link, "ANALYZE TABLE @", name);
+}
+
+static bool update_in_mysql(struct server_link *link, const struct server_answer *tables, size_t row) {
+    return server_statistics_update_in_mysql(link, server_cell(tables, row, TABLE_NAME));
 }
 
 static bool update_each(struct server_link *link, const char *query, const char *scratch,

@@ -10,5 +10,7 @@
 
 /* Covers only the tables of the scratch, to which `link` is connected. An error is in the link's answer. */
 bool server_statistics_update(const struct server_target *target, struct server_link *link);
+/* Covers one table, whose name is in backquotes. */
+bool server_statistics_update_in_mysql(struct server_link *link, const char *name);
 
 #endif

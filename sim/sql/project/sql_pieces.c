@@ -71,7 +71,6 @@ static const struct sql_excerpt *append_excerpts(struct sql_joiner *joiner, cons
                                       .lines_above = excerpt->lines_above,
                                       .is_load = is_load,
                                       .is_script = file->is_script,
-                                      .has_weight = file->is_weighted && !file->inherits_weight,
                                       .has_mark = has_mark,
                                       .is_history = is_history(project, argument) || excerpt->is_migration,
                                       .hides_tables = file->survey.hides_tables,

@@ -14,7 +14,6 @@ struct sql_piece {
     uint32_t lines_before; /* the number of lines before them in the joined text */
     uint32_t lines_above;  /* the number of lines above them in their file, which may be a config */
     bool is_load, is_script;
-    bool has_weight;        /* the user has given it a weight or a load */
     bool has_mark;          /* they begin a script, so the line before them is a generated `-- transaction NAME` */
     bool is_declared_setup; /* by the user, or by a migration tool */
     bool is_later_setup;    /* the whole file is set-up, and is not the first one */

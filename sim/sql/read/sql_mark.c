@@ -95,7 +95,6 @@ static const char *read_title(struct sql_reader *reader, const char *title, stru
     } else {
         mark->name = sql_arena_string(reader->arena, name, length);
         mark->is_type = sql_mark_is_among(title, title_length, SQL_WORDS("transaction"));
-        mark->is_capitalised = *title == 'T';
     }
     return name + length;
 }

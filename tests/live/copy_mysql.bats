@@ -1,0 +1,1 @@
+copy_postgres.bats
