@@ -6,7 +6,6 @@
 
 #include "sim/core/base/assertion.h"
 #include "sim/core/cc/cc.h"
-#include "sim/servers/guard/server_change.h"
 #include "sim/servers/guard/server_doubt.h"
 #include "sim/servers/guard/server_dump.h"
 #include "sim/servers/guard/server_fence.h"
@@ -120,8 +119,6 @@ static void guard(const struct server_target *target, struct sql_script *script,
         struct server_words words =
             server_words_split(&script->arena, statement->text, statement->place, script->values.dialect);
         server_doubt_find(target, &catalog, &words);
-        server_change_follow_renames(&catalog, &words);
-        server_change_of(target, &catalog, &words);
     }
     server_catalog_free(&catalog);
 }

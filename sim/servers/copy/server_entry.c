@@ -168,5 +168,5 @@ void server_entry_free(struct server_entry *entry) {
     text_free(&entry->rows);
     text_free(&entry->type);
     text_free(&entry->name);
-    free(entry->line);
+    free(entry->line); /* lint: free, getline allocated it */
 }

@@ -135,7 +135,7 @@ static void try_point(void *context, size_t job, struct text *answer) {
     const struct server_turns *turns = context;
     struct point point;
     experiment_point(turns->experiment, experiment_facts(turns->experiment)->points - 1 - job, &point);
-    point.spec.seed = digest_add(point.spec.seed, job); /* existing tables keep the keys that a trial inserts */
+    point.spec.seed = digest_add(point.spec.seed, job); /* in place, the tables keep the keys that a trial inserts */
 
     const struct server_request *request = turns->request;
     bool is_second = request->second != NULL && strcmp(point.algorithm, EXPERIMENT_SECOND_SERVER) == 0;

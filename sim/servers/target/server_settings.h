@@ -19,7 +19,7 @@ struct server_tuning {
 bool server_settings_read_tuning(struct server_link *link, struct server_tuning *tuning);
 /* Adds a line NAME=VALUE for each recorded setting of this connection. Returns false if the query fails. */
 bool server_settings_read(struct server_link *link, struct text *lines);
-/* The same for the timeouts of locks and statements, which stay on existing tables. */
+/* The same for the timeouts of locks and statements, which stay in place. */
 bool server_settings_read_timeouts(struct server_link *link, struct text *lines);
 /* Keeps the server from closing the connection while it is idle outside a transaction. */
 void server_settings_allow_idling(struct server_link *link);
