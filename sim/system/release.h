@@ -11,7 +11,7 @@ void release_add_other(const char *version, struct text *out);
 
 /* The program's exit codes (see `ccsim --help`). If several apply, the first of these wins: interrupted, incomplete,
  * broken, usage. */
-enum exit_code {
+enum [[nodiscard]] exit_code {
     EXIT_CODE_DONE = 0,
     EXIT_CODE_BROKEN = 1,
     EXIT_CODE_USAGE = 2,

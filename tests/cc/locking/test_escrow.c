@@ -114,7 +114,7 @@ static enum cc_status careless_claim(struct cc *cc, struct txn *txn, struct row 
 static enum cc_status careless_read(struct cc *cc, struct txn *txn, struct row *row, enum intent intent,
                                     enum patience patience, struct version **seen) {
     (void)intent;
-    careless_claim(cc, txn, row, PUT_UPDATE, patience, seen);
+    (void)careless_claim(cc, txn, row, PUT_UPDATE, patience, seen);
     struct increment increment;
     if (increment_of_statement(cc, txn, &increment)) {
         increment_begin(cc, txn, row, increment, *seen);

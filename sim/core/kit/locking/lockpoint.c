@@ -119,7 +119,7 @@ void lockpoint_rollback(struct cc *cc, struct txn *txn, uint32_t mark) {
     }
 }
 
-enum cc_status lockpoint_prepare(struct cc *cc, struct txn *txn) {
+unsigned lockpoint_prepare(struct cc *cc, struct txn *txn) {
     tail_of(txn)->reached = true;
     shrink(cc, txn);
     return CC_OK;

@@ -51,7 +51,8 @@ enum cc_status lockpoint_claim(struct cc *cc, struct txn *txn, struct row *row, 
                                enum patience patience, struct version **base);
 void lockpoint_statement_end(struct cc *cc, struct txn *txn, bool failed);
 void lockpoint_rollback(struct cc *cc, struct txn *txn, uint32_t mark);
-enum cc_status lockpoint_prepare(struct cc *cc, struct txn *txn);
+/* Fits cc_ops.prepare. It always returns CC_OK, so its type lets a caller ignore the result. */
+unsigned lockpoint_prepare(struct cc *cc, struct txn *txn);
 void lockpoint_timer(struct cc *cc, struct txn *txn, int tag);
 
 /* The fields of cc_ops that all algorithms with a lock point share. */
