@@ -1,44 +1,23 @@
-/* test_wide.c - the 128-bit arithmetic for 32-bit processors, against known values and the compiler's own type. */
-#define CCSIM_NO_INT128 1
-#include "sim/core/base/random/random.h"
+/* test_wide.c - the halves of a 128-bit integer, and its conversion to a double. */
 #include "sim/core/base/wide.h"
 #include "tests/support/harness.h"
 
-static void gives_known_values(void **state) {
+static void joins_and_splits_the_halves(void **state) {
     (void)state;
-    assert_true(wide_equal(wide_product(UINT64_MAX, UINT64_MAX), wide_join(UINT64_MAX - 1, 1)));
-    assert_true(wide_equal(wide_signed_product(-3, 5), wide_of(-15)));
+    wide_int square = (wide_int)UINT64_MAX * UINT64_MAX;
+    assert_true(square == wide_join(UINT64_MAX - 1, 1));
+    assert_int_equal(wide_high(square), UINT64_MAX - 1);
+}
+
+/* From 2^64 on, doubles are 4096 apart. A tie rounds to the even neighbour, and any lower bit breaks the tie. */
+static void rounds_once(void **state) {
+    (void)state;
+    assert_true(wide_to_double(12345) == 12345);
     assert_true(wide_to_double(wide_join(1, 2048)) == 0x1p64);
     assert_true(wide_to_double(wide_join(1, 2049)) == 0x1p64 + 4096);
+    assert_true(wide_to_double(wide_join(1, 4096 + 2048)) == 0x1p64 + 8192);
+    assert_true(wide_to_double(wide_join(UINT64_C(1) << 63 | 1024, 1)) == 0x1p127 + 0x1p75);
+    assert_true(wide_to_double(~(wide_int)0) == 0x1p128);
 }
 
-static void agrees_with_the_builtin_type(void **state) {
-    (void)state;
-#ifdef __SIZEOF_INT128__
-    __extension__ typedef unsigned __int128 builtin;
-#define BUILTIN(a) ((builtin)wide_high(a) << 64 | wide_low(a))
-    struct stream stream;
-    stream_open(&stream, &(struct stream_key){.purpose = STREAM_TEST});
-    for (int i = 0; i < 100000; i++) {
-        uint64_t halves[4];
-        for (int k = 0; k < 4; k++) { /* long runs of zeros or ones cause ties and carries */
-            halves[k] = stream_bits(&stream);
-            halves[k] >>= stream_below(&stream, 64);
-            halves[k] ^= 0 - stream_below(&stream, 2);
-        }
-        wide_int a = wide_join(halves[0], halves[1]), b = wide_join(halves[2], halves[3]);
-        builtin x = BUILTIN(a), y = BUILTIN(b);
-        uint32_t divisor = (uint32_t)y | 2;
-        assert_true(BUILTIN(wide_add(a, b)) == x + y);
-        assert_true(BUILTIN(wide_subtract(a, b)) == x - y);
-        assert_true(BUILTIN(wide_multiply(a, b)) == x * y);
-        assert_true(BUILTIN(wide_divide(a, divisor)) == x / divisor);
-        assert_true(wide_less(a, b) == (x < y) && wide_equal(a, b) == (x == y));
-        assert_true(wide_to_double(a) == (double)x);
-    }
-#else
-    test_skip();
-#endif
-}
-
-TEST_GROUP(wide, cmocka_unit_test(gives_known_values), cmocka_unit_test(agrees_with_the_builtin_type))
+TEST_GROUP(wide, cmocka_unit_test(joins_and_splits_the_halves), cmocka_unit_test(rounds_once))

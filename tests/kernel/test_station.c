@@ -89,10 +89,10 @@ static void compare(struct bench *bench) {
     }
     assert_int_equal(bench->station.busy, line_busy(line));
     assert_int_equal(station_queued(&bench->station), line->count - line_busy(line));
-    assert_int_equal(wide_low(bench->station.busy_ns), line->busy_ns);
-    assert_int_equal(wide_low(bench->station.queue_ns), line->queue_ns);
+    assert_int_equal((uint64_t)bench->station.busy_ns, line->busy_ns);
+    assert_int_equal((uint64_t)bench->station.queue_ns, line->queue_ns);
     assert_int_equal(bench->station.served_ns, line->served_ns);
-    assert_int_equal(wide_low(bench->station.busy_ns),
+    assert_int_equal((uint64_t)bench->station.busy_ns,
                      bench->station.served_ns + in_service_ns); /* the utilization law */
 }
 
@@ -169,8 +169,8 @@ static void a_small_case_by_hand(void **state) {
     assert_int_equal(station_finish(&job[1]), 4);
     assert_int_equal(agenda_next(&agenda, 6), AGENDA_NONE);
     station_settle(&station);
-    assert_int_equal(wide_low(station.busy_ns), 12);
-    assert_int_equal(wide_low(station.queue_ns), 4);
+    assert_int_equal((uint64_t)station.busy_ns, 12);
+    assert_int_equal((uint64_t)station.queue_ns, 4);
     assert_int_equal(station.served_ns, 4);
     station_reset(&station);
     assert_int_equal(station.served_ns, -8);
@@ -181,9 +181,9 @@ static void a_small_case_by_hand(void **state) {
     assert_int_equal(agenda.now_ns, 10);
     assert_int_equal(station_finish(&job[0]), 10);
     station_settle(&station);
-    assert_int_equal(wide_low(station.busy_ns), 7);
+    assert_int_equal((uint64_t)station.busy_ns, 7);
     assert_int_equal(station.served_ns, 7);
-    assert_int_equal(wide_low(station.queue_ns), 0);
+    assert_int_equal((uint64_t)station.queue_ns, 0);
     assert_int_equal(station_leave(&job[0]), 0); /* nowhere: left alone */
     station_free(&station);
     agenda_free(&agenda);
@@ -213,7 +213,7 @@ static void leaving_frees_the_server_and_closes_the_queue(void **state) {
     assert_int_equal(station.busy, 0);
     assert_null(station_first(&station));
     station_settle(&station);
-    assert_int_equal(wide_low(station.busy_ns), 230);
+    assert_int_equal((uint64_t)station.busy_ns, 230);
     station_free(&station);
     agenda_free(&agenda);
 }
@@ -236,8 +236,8 @@ static void unlimited_servers_are_a_pure_delay(void **state) {
         assert_int_equal(station_finish(&job[i]), 1000 - i);
     }
     station_settle(&station);
-    assert_int_equal(wide_low(station.queue_ns), 0);
-    assert_int_equal(wide_low(station.busy_ns), 500500); /* 1 + 2 + ... + 1000 */
+    assert_int_equal((uint64_t)station.queue_ns, 0);
+    assert_int_equal((uint64_t)station.busy_ns, 500500); /* 1 + 2 + ... + 1000 */
     station_free(&station);
     agenda_free(&agenda);
 }
@@ -262,8 +262,7 @@ static void late_sums_carry(void **state) {
         assert_int_equal(station_finish(&job[i]), 100);
     }
     station_settle(&station);
-    assert_true(wide_equal(station.busy_ns, wide_of(600)) &&
-                wide_equal(station.queue_ns, wide_of(300))); /* in all their bits */
+    assert_true(station.busy_ns == 600 && station.queue_ns == 300); /* in all their bits */
     assert_int_equal(station.busy, 0);
     assert_int_equal(station_queued(&station), 0);
     station_free(&station);

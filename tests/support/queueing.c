@@ -53,8 +53,8 @@ static void ledger_finish(struct ledger *ledger, struct customer *customer) {
 
 static void ledger_check(const struct ledger *ledger, struct station *station) {
     station_settle(station);
-    assert_int_equal(ledger->residence_ns, wide_low(wide_add(station->busy_ns, station->queue_ns)));
-    assert_int_equal(ledger->service_ns, wide_low(station->busy_ns));
+    assert_int_equal(ledger->residence_ns, (uint64_t)(station->busy_ns + station->queue_ns));
+    assert_int_equal(ledger->service_ns, (uint64_t)station->busy_ns);
 }
 
 enum { ARRIVAL = 0 }; /* slot of the arrivals; the customer at index i of `all` has slot i + 1 */

@@ -1,7 +1,7 @@
 /* agenda.c - the tournament tree of events. agenda.h explains the hole, the line and the invariants.
  *
  * The hole keeps its old key, so the tree below the root is always consistent. An event of a slot without a leaf
- * fills the hole. Every other change removes the hole first. */
+ * fills the hole, and a new time for a leaf leaves the hole alone. Every other change removes it first. */
 #include "sim/core/kernel/agenda.h"
 
 #include <string.h>
@@ -22,9 +22,9 @@ static void replace_any(struct agenda *agenda, uint32_t at, agenda_key key) {
 
     *agenda_at(node, at) = key;
     do {
-        key = wide_min(key, agenda_min_sibling(node, at));
+        key = agenda_earlier(key, agenda_min_sibling(node, at));
         at = agenda_parent(at);
-        if (at <= watched && wide_equal(*agenda_at(node, at), key)) {
+        if (at <= watched && *agenda_at(node, at) == key) {
             return;
         }
         *agenda_at(node, at) = key;
@@ -70,7 +70,7 @@ static void remove_leaf(struct agenda *agenda, uint32_t leaf) {
 /* The smallest key among the children of a node. */
 static inline agenda_key min_child(agenda_key *node, uint32_t at) {
     uint32_t first = at * ARITY;
-    return wide_min(*agenda_at(node, first), agenda_min_sibling(node, first));
+    return agenda_earlier(*agenda_at(node, first), agenda_min_sibling(node, first));
 }
 
 static void remove_hole(struct agenda *agenda) {
@@ -100,7 +100,7 @@ static void close_line(struct agenda *agenda) {
 static void expose_first(struct agenda *agenda) {
     agenda_key first = line_at(agenda, agenda->first);
     *agenda_at(agenda->node, agenda->aside) = first;
-    *agenda_at(agenda->node, agenda->root) = wide_min(first, *agenda_at(agenda->node, agenda->aside - ASIDE));
+    *agenda_at(agenda->node, agenda->root) = agenda_earlier(first, *agenda_at(agenda->node, agenda->aside - ASIDE));
 }
 
 /* Whether the event can be appended to the FIFO queue agenda->line. Starting the queue needs a spare tree level
@@ -109,7 +109,7 @@ static bool fits_line(const struct agenda *agenda, agenda_key key) {
     if (agenda->aside == 0) {
         return agenda->root != NODE;
     }
-    return agenda->last - agenda->first < AGENDA_LINE && wide_less(line_at(agenda, agenda->last - 1), key);
+    return agenda->last - agenda->first < AGENDA_LINE && line_at(agenda, agenda->last - 1) < key;
 }
 
 static inline void append(struct agenda *agenda, uint32_t slot, agenda_key key) {
@@ -131,7 +131,7 @@ static void join_line(struct agenda *agenda, uint32_t slot, agenda_key key) {
 void agenda_leave_line(struct agenda *agenda, uint32_t slot) {
     agenda->line[agenda->leaf[slot] / NODE] = AGENDA_EMPTY;
     agenda->leaf[slot] = 0;
-    while (agenda->first != agenda->last && wide_equal(line_at(agenda, agenda->first), AGENDA_EMPTY)) {
+    while (agenda->first != agenda->last && line_at(agenda, agenda->first) == AGENDA_EMPTY) {
         agenda->first++;
     }
     if (agenda->first == agenda->last) {
@@ -146,7 +146,7 @@ static void dissolve_line(struct agenda *agenda) {
     uint32_t first = agenda->first, last = agenda->last;
     close_line(agenda);
     for (uint32_t i = first; i != last; i++) {
-        if (!wide_equal(line_at(agenda, i), AGENDA_EMPTY)) {
+        if (line_at(agenda, i) != AGENDA_EMPTY) {
             add_leaf(agenda, agenda_slot_of(line_at(agenda, i)), line_at(agenda, i));
         }
     }
@@ -265,14 +265,19 @@ static inline void fill_hole(struct agenda *agenda, uint32_t slot, agenda_key ke
     }
 }
 
-/* Replaces the pending event of a slot. This is rare, so it is not inlined. */
+/* Replaces the pending event of a slot, such as the timer of a waiter that is woken. The hole stays, because the waker
+ * usually fills it next. */
 static __attribute__((noinline)) void reschedule(struct agenda *agenda, uint32_t slot, agenda_key key) {
-    remove_hole(agenda);
     if ((agenda->leaf[slot] & AGENDA_LINED) != 0) {
+        remove_hole(agenda);
         agenda_leave_line(agenda, slot);
         add_leaf(agenda, slot, key);
-    } else {
-        replace_any(agenda, agenda->leaf[slot], key);
+        return;
+    }
+
+    replace_any(agenda, agenda->leaf[slot], key);
+    if (agenda->hole != 0) {
+        *agenda_at(agenda->node, agenda->root) = AGENDA_EMPTY; /* invariant 5 */
     }
 }
 
@@ -394,13 +399,13 @@ uint32_t agenda_foresee(const struct agenda *agenda, uint32_t slot) {
     uint32_t leaf = agenda->leaf[slot];
     if ((leaf & AGENDA_LINED) != 0) {
         for (uint32_t i = agenda->last - 1; i != agenda->first; i--) {
-            next = wide_min(next, line_at(agenda, i));
+            next = agenda_earlier(next, line_at(agenda, i));
         }
         leaf = agenda->aside;
     }
 
     for (uint32_t at = leaf; at != agenda->root; at = agenda_parent(at)) {
-        next = wide_min(next, agenda_min_sibling(agenda->node, at));
+        next = agenda_earlier(next, agenda_min_sibling(agenda->node, at));
     }
-    return !wide_equal(next, AGENDA_EMPTY) ? agenda_slot_of(next) : AGENDA_NONE;
+    return next != AGENDA_EMPTY ? agenda_slot_of(next) : AGENDA_NONE;
 }

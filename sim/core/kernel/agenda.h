@@ -121,7 +121,7 @@ static inline bool agenda_any(const struct agenda *agenda);
 enum { AGENDA_ARITY = 4, AGENDA_SLOT_BITS = ATTEMPT_SLOT_BITS, AGENDA_NODE = sizeof(agenda_key) };
 enum { AGENDA_SUBTREES = AGENDA_ARITY * AGENDA_ARITY * AGENDA_ARITY };
 enum { AGENDA_LINED = 1 }; /* marks an offset into the line; offsets are multiples of AGENDA_NODE */
-#define AGENDA_EMPTY     wide_of(-1)
+constexpr agenda_key AGENDA_EMPTY = ~(agenda_key)0;
 #define AGENDA_ORDINARY  (UINT64_C(1) << 63)
 #define AGENDA_NEXT_STEP (UINT64_C(1) << AGENDA_SLOT_BITS)
 
@@ -132,10 +132,14 @@ static inline agenda_key *agenda_at(agenda_key *node, uint32_t at) {
 }
 static inline uint32_t agenda_parent(uint32_t at) { return (at / AGENDA_ARITY) & ~(uint32_t)(AGENDA_NODE - 1); }
 
+/* gcc compiles this form to conditional moves. A branch would often be mispredicted. */
+ALWAYS_INLINE agenda_key agenda_earlier(agenda_key a, agenda_key b) { return a < b ? a : b; }
+
 /* The smallest key among the three siblings of a node. */
 static inline agenda_key agenda_min_sibling(agenda_key *node, uint32_t at) {
-    return wide_min(wide_min(*agenda_at(node, at ^ (1 * AGENDA_NODE)), *agenda_at(node, at ^ (2 * AGENDA_NODE))),
-                    *agenda_at(node, at ^ (3 * AGENDA_NODE)));
+    return agenda_earlier(
+        agenda_earlier(*agenda_at(node, at ^ (1 * AGENDA_NODE)), *agenda_at(node, at ^ (2 * AGENDA_NODE))),
+        *agenda_at(node, at ^ (3 * AGENDA_NODE)));
 }
 
 /* Puts `key` into the leaf `at` and recomputes its ancestors up to the root. */
@@ -144,13 +148,13 @@ ALWAYS_INLINE void agenda_replay(struct agenda *agenda, uint32_t at, agenda_key 
     uint32_t root = agenda->root;
     *agenda_at(node, at) = key;
     do {
-        key = wide_min(key, agenda_min_sibling(node, at));
+        key = agenda_earlier(key, agenda_min_sibling(node, at));
         at = agenda_parent(at);
         *agenda_at(node, at) = key;
     } while (at != root);
 }
 
-static inline uint32_t agenda_slot_of(agenda_key key) { return (uint32_t)wide_low(key) & (AGENDA_SLOTS_MAX - 1); }
+static inline uint32_t agenda_slot_of(agenda_key key) { return (uint32_t)key & (AGENDA_SLOTS_MAX - 1); }
 
 ALWAYS_INLINE agenda_key agenda_key_of(int64_t time_ns, uint64_t low) { return wide_join((uint64_t)time_ns, low); }
 
@@ -231,11 +235,11 @@ static inline uint32_t agenda_subtree(const struct agenda *agenda, uint32_t slot
 }
 static inline uint32_t agenda_first_of(const struct agenda *agenda, uint32_t subtree) {
     agenda_key first = *agenda_at(agenda->node, subtree);
-    return !wide_equal(first, AGENDA_EMPTY) ? agenda_slot_of(first) : AGENDA_NONE;
+    return first != AGENDA_EMPTY ? agenda_slot_of(first) : AGENDA_NONE;
 }
 
 static inline bool agenda_any(const struct agenda *agenda) {
-    return !wide_equal(*agenda_at(agenda->node, agenda->root), AGENDA_EMPTY);
+    return *agenda_at(agenda->node, agenda->root) != AGENDA_EMPTY;
 }
 
 #endif

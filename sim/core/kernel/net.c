@@ -151,7 +151,7 @@ int64_t net_quorum(struct net *net, uint32_t site) {
 
 /* --- messages --- */
 
-static bool precedes(const struct posting *a, const struct posting *b) { return wide_less(a->order, b->order); }
+static bool precedes(const struct posting *a, const struct posting *b) { return a->order < b->order; }
 
 static struct posting *ring_at(const struct net *net, size_t place) { return &net->ring[place & net->mask]; }
 

@@ -114,17 +114,17 @@ static bool decimal_widen(struct decimal *number, int places) {
     return true;
 }
 
-static bool digits_fit(wide_int digits) { return wide_less(digits, wide_of(digits_limit)); }
+static bool digits_fit(wide_int digits) { return digits < (wide_int)digits_limit; }
 
 /* Multiplies and rounds the magnitude half up to 17 digits. Returns false if the integer part does not fit. */
 static bool decimal_multiply(struct decimal a, struct decimal b, struct decimal *out) {
-    wide_int digits = wide_signed_product(imaxabs(a.digits), imaxabs(b.digits));
+    wide_int digits = (wide_int)imaxabs(a.digits) * (wide_int)imaxabs(b.digits);
     int places = a.places + b.places;
     for (; places > 0; places--) {
         if (digits_fit(digits) && places <= PLACES_MAX) {
             break;
         }
-        digits = wide_divide(wide_add(digits, wide_of(5)), 10);
+        digits = (digits + 5) / 10;
     }
     if (!digits_fit(digits)) {
         return false;
@@ -132,24 +132,24 @@ static bool decimal_multiply(struct decimal a, struct decimal b, struct decimal 
 
     int a_sign = a.digits < 0 ? -1 : 1;
     int b_sign = b.digits < 0 ? -1 : 1;
-    *out = decimal_shorten((struct decimal){.digits = (int64_t)wide_low(digits) * a_sign * b_sign, .places = places});
+    *out = decimal_shorten((struct decimal){.digits = (int64_t)digits * a_sign * b_sign, .places = places});
     return true;
 }
 
 /* Returns -1 if a < b, 0 if a = b, and 1 if a > b. */
 static int decimal_compare(struct decimal a, struct decimal b) {
-    wide_int left = wide_of(a.digits), right = wide_of(b.digits);
+    wide_int left = (wide_int)a.digits, right = (wide_int)b.digits;
     for (int places = a.places; places < b.places; places++) {
-        left = wide_multiply(left, wide_of(10));
+        left *= 10;
     }
     for (int places = b.places; places < a.places; places++) {
-        right = wide_multiply(right, wide_of(10));
+        right *= 10;
     }
 
-    if (wide_equal(left, right)) {
+    if (left == right) {
         return 0;
     }
-    bool is_difference_negative = (int64_t)wide_high(wide_subtract(left, right)) < 0;
+    bool is_difference_negative = (int64_t)wide_high(left - right) < 0;
     return is_difference_negative ? -1 : 1;
 }
 

@@ -83,14 +83,14 @@ static void add_site(struct world *world, uint32_t site) {
 /* Checks that the recorded waits add up to the total lock wait. */
 static void check_sum(const struct world *world) {
     const struct hotspots *hotspots = world->hotspots;
-    wide_int sum = wide_of(hotspots->elsewhere_ns);
+    wide_int sum = (wide_int)hotspots->elsewhere_ns;
     for (int i = 0; i < hotspots->row_count; i++) {
-        wide_increase(&sum, (uint64_t)hotspots->rows[i].waited_ns);
+        sum += (uint64_t)hotspots->rows[i].waited_ns;
     }
 
     wide_int wait_ns = world->tally.time_ns[TIME_LOCK_WAIT];
-    bool waits_overlap = world->cc.sites > 1 && wide_less(wait_ns, sum); /* several branches can wait at once */
-    CHECK_MSG(wide_equal(sum, wait_ns) || waits_overlap, "the waits do not add up to the lock wait");
+    bool waits_overlap = world->cc.sites > 1 && wait_ns < sum; /* several branches can wait at once */
+    CHECK_MSG(sum == wait_ns || waits_overlap, "the waits do not add up to the lock wait");
 }
 
 void tally_hotspots_finish(struct world *world) {

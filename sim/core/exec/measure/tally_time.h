@@ -8,7 +8,7 @@
 static inline void tally_time(struct world *world, struct actor *actor, enum time_cause next) {
     struct time_account *account = &actor->account;
     int64_t elapsed_ns = world->agenda.now_ns - account->since_ns;
-    wide_increase(&world->tally.time_ns[account->cause], (uint64_t)elapsed_ns);
+    world->tally.time_ns[account->cause] += (uint64_t)elapsed_ns;
     if (account->cause == TIME_USEFUL) {
         account->work_ns += elapsed_ns;
     }

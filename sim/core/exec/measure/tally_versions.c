@@ -6,7 +6,7 @@
 #include "sim/core/base/assertion.h"
 
 static void change(struct version_gauge *gauge, uint64_t number, int64_t now_ns) {
-    gauge->area = wide_add(gauge->area, wide_product(gauge->number, (uint64_t)(now_ns - gauge->changed_ns)));
+    gauge->area += (wide_int)gauge->number * (uint64_t)(now_ns - gauge->changed_ns);
     gauge->changed_ns = now_ns;
     gauge->number = number;
     gauge->max = MAX(gauge->max, number);
