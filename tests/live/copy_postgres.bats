@@ -27,7 +27,7 @@ RETURN NEW; END \$\$;
             GRANT SELECT ON ALL TABLES IN SCHEMA public TO reader, web;
             GRANT SELECT ON ALL SEQUENCES IN SCHEMA public TO reader"
     else
-        sql "CREATE TRIGGER noted AFTER UPDATE ON item FOR EACH ROW INSERT INTO shop.log (n) VALUES (NEW.n);
+        sql "CREATE TRIGGER noted AFTER UPDATE ON item FOR EACH ROW /* a note */ INSERT INTO shop.log (n) VALUES (NEW.n);
             CREATE PROCEDURE wipe() DELETE FROM shop.item;
             CREATE DATABASE audit; CREATE TABLE audit.log (n int);
             CREATE USER reader IDENTIFIED BY 'sesame'; GRANT SELECT, SHOW VIEW, TRIGGER ON shop.* TO reader;
@@ -223,6 +223,17 @@ loads_of() { first_values "$1_id" | wc -w; }
         'SET ROLE web;' 'SELECT count(*) AS items FROM item;' >app.sql
     play_copy app.sql env:READER
     [[ $output == *north@example*'alike = true'*'items = 3'* ]]
+}
+
+@test "a superuser's copy has the owners, so a policy binds a view as it does in the source" {
+    only postgres
+    sql "CREATE TABLE memo AS SELECT generate_series(1, 3) AS n; CREATE VIEW memos AS TABLE memo;
+        ALTER TABLE memo OWNER TO web, ENABLE ROW LEVEL SECURITY, FORCE ROW LEVEL SECURITY; ALTER VIEW memos OWNER TO web;
+        CREATE POLICY first ON memo USING (n = 1)"
+    undo='DROP TABLE memo CASCADE'
+    echo 'T1: SELECT count(*) AS seen FROM memos;' >app.sql
+    play_copy app.sql
+    [[ $output == *'seen = 1'* ]]
 }
 
 @test "explore searches a copy, and restores its rows between the orders" {

@@ -54,6 +54,13 @@ static void a_table_of_mysql_has_its_rows_and_triggers(void **state) {
                    "OTHER||CREATE VIEW `v`|\nOTHER||SET b = 0|\n");
 }
 
+static void a_trigger_of_mysql_may_have_comments(void **state) {
+    (void)state;
+    expect_entries(SQL_MYSQL,
+                   "DELIMITER ;;\n/*!50003 CREATE*/ /*!50017 DEFINER=`a`@`b`*/ /*!50003 TRIGGER t /* c */ DO 1 */;;\n",
+                   "||CREATE TRIGGER t /* c */ DO 1|\n");
+}
+
 static void a_large_table_comes_in_batches(void **state) {
     (void)state;
     SCOPED_TEXT(dump);
@@ -270,8 +277,8 @@ static void only_a_write_changes_the_checksum_of_sqlite(void **state) {
 
 TEST_GROUP(server_copy, cmocka_unit_test(a_definition_of_postgres_ends_at_the_next_heading),
            cmocka_unit_test(a_table_of_mysql_has_its_rows_and_triggers),
-           cmocka_unit_test(a_large_table_comes_in_batches), cmocka_unit_test(nothing_in_a_copy_leads_back),
-           cmocka_unit_test(a_large_database_needs_keep_copy),
+           cmocka_unit_test(a_trigger_of_mysql_may_have_comments), cmocka_unit_test(a_large_table_comes_in_batches),
+           cmocka_unit_test(nothing_in_a_copy_leads_back), cmocka_unit_test(a_large_database_needs_keep_copy),
            cmocka_unit_test(only_a_grant_on_the_whole_database_shows_its_triggers),
            cmocka_unit_test(in_place_must_name_the_host_and_the_database),
            cmocka_unit_test(the_dump_program_gets_the_tls_of_the_url),

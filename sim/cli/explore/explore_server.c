@@ -69,10 +69,11 @@ int explore_server_prepare(struct explore_arguments *arguments, const struct tex
     play_on_check_algorithm(play, dialect);
     int status = check_input(arguments, input, dialect);
 
-    /* The model depends on MariaDB's settings, and a mysql:// URL may lead to MariaDB too. */
+    /* The model depends on MariaDB's settings, and a mysql:// URL may lead to MariaDB too. A file of SQLite has
+     * its own journal mode. */
     bool is_existing_server = strchr(play->on.word, ':') != NULL; /* a URL or env:NAME */
     bool may_be_mariadb = dialect == SQL_MARIADB || (dialect == SQL_MYSQL && is_existing_server);
-    if (status == EXIT_CODE_DONE && may_be_mariadb) {
+    if (status == EXIT_CODE_DONE && (may_be_mariadb || (dialect == SQL_SQLITE && is_existing_server))) {
         struct server_target target;
         status = on_flags_open(&target, &play->on);
         if (status == EXIT_CODE_DONE) {

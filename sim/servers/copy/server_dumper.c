@@ -2,6 +2,7 @@
 
 #include <errno.h>
 #include <fnmatch.h>
+#include <limits.h>
 #include <signal.h>
 #include <stdlib.h>
 #include <string.h>
@@ -21,9 +22,9 @@ constexpr size_t MESSAGE_SIZE = 1024;
     " --no-defaults --single-transaction --skip-add-locks --no-tablespaces --routines --hex-blob" \
     " --default-character-set=utf8mb4 --max-allowed-packet=1G"
 
-/* A subscription would take rows away from the real subscriber. Owners and comments need rights that a copy does not. */
+/* A subscription would take rows away from the real subscriber. Comments need rights that a copy does not. */
 static const char *const commands[] = {
-    [SQL_POSTGRES] = "pg_dump --no-password --encoding=UTF8 --no-owner --no-comments --no-security-labels "
+    [SQL_POSTGRES] = "pg_dump --no-password --encoding=UTF8 --no-comments --no-security-labels "
                      "--no-publications --no-subscriptions --no-tablespaces "
                      "--lock-wait-timeout=" SERVER_SOURCE_LOCK_TIMEOUT,
     [SQL_MYSQL] = "mysqldump" INNODB_OPTIONS " --set-gtid-purged=OFF --column-statistics=0",
@@ -121,6 +122,9 @@ static void exec_program(const struct server_target *target, const char *program
     if (target->driver == &server_postgres) {
         SCOPED_TEXT(name);
         text_add(&name, "%s client", target->scratch); /* so the clean-up also ends this connection */
+        if (!target->source->keeps_owners) {
+            vector_push(&words, mem_string("--no-owner"));
+        }
         target->driver->export_login(target->control);
         setenv("PGAPPNAME", name.bytes, /* overwrite */ 1);
     } else if (!add_mysql_login(target, &words, &error)) {
@@ -242,8 +246,7 @@ static bool run_with_progress(const struct server_target *target, struct server_
     return is_done && !server_answer_is_error(&link->answer);
 }
 
-/* A plain copy of the file would lack the rows in its write-ahead log. */
-bool server_dumper_copy_sqlite(const struct server_target *target, struct text *error) {
+static bool vacuum_into_scratch(const struct server_target *target, const char *uri, struct text *error) {
     SCOPED_TEXT(sql);
     text_add(&sql, "VACUUM INTO '");
     for (const char *at = target->url.bytes; *at != '\0'; at++) {
@@ -252,7 +255,7 @@ bool server_dumper_copy_sqlite(const struct server_target *target, struct text *
     text_add(&sql, "'");
 
     server_folder_empty(&target->folder);
-    struct server_address address = {.url = target->source->name.bytes, .only_reads = true};
+    struct server_address address = {.url = uri, .only_reads = true};
     struct server_link *link = server_link_open(&server_sqlite, &address, (struct server_deadline){0}, error);
     if (link == NULL) {
         return false;
@@ -264,6 +267,48 @@ bool server_dumper_copy_sqlite(const struct server_target *target, struct text *
     }
     server_disconnect(link);
     return good;
+}
+
+/* A connection to a file in WAL mode creates two files beside it. A reader cannot remove them, and if they belong to
+ * another user, they lock the owner out. So a file that no program has open is read as immutable, which needs neither.
+ * Returns whether that is the case. */
+static bool add_uri(const struct server_source *source, const char *path, struct text *uri) {
+    text_add(uri, "file:");
+    for (const char *at = path; *at != '\0'; at++) {
+        text_add(uri, "%%%02x", (unsigned char)*at);
+    }
+
+    SCOPED_TEXT(log);
+    text_add(&log, "%s-wal", path);
+    bool is_immutable = source->has_wal && access(log.bytes, F_OK) != 0;
+    if (is_immutable) {
+        text_add(uri, "?immutable=1");
+    }
+    return is_immutable;
+}
+
+/* A plain copy of the file would lack the rows in its write-ahead log. */
+bool server_dumper_copy_sqlite(const struct server_target *target, struct text *error) {
+    char path[PATH_MAX];
+    struct stat before;
+    if (realpath(target->source->name.bytes, path) == NULL || stat(path, &before) != 0) {
+        text_add(error, "%s", strerror(errno));
+        return false;
+    }
+
+    SCOPED_TEXT(uri);
+    bool is_unlocked = add_uri(target->source, path, &uri);
+    if (!vacuum_into_scratch(target, uri.bytes, error)) {
+        return false;
+    }
+
+    struct stat after;
+    bool is_unchanged = stat(path, &after) == 0 && after.st_mtime == before.st_mtime && after.st_size == before.st_size;
+    if (is_unlocked && !is_unchanged) {
+        text_add(error, "another program has changed the file meanwhile. Try again");
+        return false;
+    }
+    return true;
 }
 
 /* ---- Advice ---- */

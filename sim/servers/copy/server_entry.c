@@ -117,6 +117,24 @@ static void take_mysql_comment(struct server_entry *entry) {
     }
 }
 
+/* The dump wraps a trigger in executable comments, and a comment in its body would seem to end them. So this leaves a
+ * plain CREATE TRIGGER, without its definer. */
+static void unwrap_trigger(struct text *sql) {
+    const char *wrapped = behind(sql->bytes, "/*!50003 CREATE*/");
+    const char *start = wrapped != NULL ? strstr(wrapped, "/*!50003 ") : NULL;
+    const char *end = start != NULL ? strrchr(start, '*') : NULL;
+    if (end == NULL || strcmp(end, "*/") != 0) {
+        return;
+    }
+
+    start += strlen("/*!50003 ");
+    struct text plain = {0};
+    text_add(&plain, "CREATE ");
+    text_add_bytes(&plain, start, (size_t)(end - start));
+    text_free(sql);
+    *sql = plain;
+}
+
 static void read_mysql(struct server_entry *entry) {
     while (read_line(entry)) {
         if (is_between_statements(entry)) {
@@ -139,6 +157,7 @@ static void read_mysql(struct server_entry *entry) {
         const char *end = entry->has_double_delimiter ? ";;\n" : ";\n";
         if (line_ends(entry, end)) {
             text_add_bytes(&entry->sql, entry->line, entry->line_length - strlen(end));
+            unwrap_trigger(&entry->sql);
             return;
         }
         add_line(entry, &entry->sql);

@@ -33,7 +33,7 @@ static const char mysql_facts[] =
  * `role`, because the copy belongs to the user, and the settings that the user may not change. */
 static const char postgres_settings[] =
     "SELECT coalesce(string_agg(DISTINCT format('SELECT pg_catalog.set_config(%L, %L, false)', key, "
-    "current_setting(key)), '; '), '') "
+    "current_setting(key)), '; '), ''), current_setting('is_superuser') "
     "FROM pg_db_role_setting JOIN pg_database d ON d.oid = setdatabase, unnest(setconfig) line, "
     "split_part(line, '=', 1) key LEFT JOIN pg_settings s ON s.name = key "
     "WHERE datname = current_database() AND (setrole = 0 OR pg_get_userbyid(setrole) = session_user) "
@@ -106,6 +106,7 @@ static bool ask_postgres(struct server_source *source, struct server_link *link)
         return false;
     }
     text_add(&source->settings, "%s", server_first_value(&link->answer));
+    source->keeps_owners = strcmp(server_cell(&link->answer, 1, 1), "on") == 0;
 
     server_settings_lift_timeouts(link);
     return server_run(link, "SET lock_timeout = '" SERVER_SOURCE_LOCK_TIMEOUT "'") && ask_facts(source, link);
@@ -149,13 +150,21 @@ static bool read_file(struct server_target *target, struct text *error) {
     struct server_source *source = target->source;
     server_order_file(&target->order, &source->name);
 
-    struct stat facts;
-    if (stat(source->name.bytes, &facts) != 0) {
+    FILE *file = fopen(source->name.bytes, "re");
+    if (file == NULL) {
         text_add(error, "%s: %s", source->name.bytes, strerror(errno));
         target->is_bad_usage = true;
         return false;
     }
-    source->size_mb = facts.st_size / 1000000;
+
+    /* The file's header has the journal mode, as the version of its format. */
+    enum { VERSION_AT = 18, WAL_VERSION = 2 };
+    source->has_wal = fseek(file, VERSION_AT, SEEK_SET) == 0 && fgetc(file) == WAL_VERSION;
+    struct stat facts;
+    if (fstat(fileno(file), &facts) == 0) {
+        source->size_mb = facts.st_size / 1000000;
+    }
+    fclose(file);
     return true;
 }
 

@@ -18,6 +18,8 @@ struct server_source {
     struct text creation; /* the clauses of CREATE DATABASE that give the scratch its encoding and collation */
     struct text settings; /* PostgreSQL: the SQL that gives a connection the settings of ALTER DATABASE */
     struct text sizes;    /* PostgreSQL: a JSON object with the bytes of each table */
+    bool keeps_owners;    /* PostgreSQL: the user is a superuser, and so may give objects to other roles */
+    bool has_wal;         /* SQLite: the file has the journal mode wal */
     bool hides_triggers;  /* MySQL: the user lacks the right TRIGGER, so a dump succeeds without them */
 
     /* The state of the copy. */

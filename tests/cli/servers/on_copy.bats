@@ -40,6 +40,23 @@ os._exit(0)' "my 'shop'.db"
     sha256sum --check digest
 }
 
+@test "the file's journal mode is the default, and no file is left beside it" {
+    sql 'PRAGMA journal_mode = wal'
+    echo 'T1: PRAGMA journal_mode;' >mode.sql
+    run -0 "$ccsim" play mode.sql "${copy[@]}"
+    [[ $output == *"journal_mode = 'wal'"* ]]
+    run -0 "$ccsim" play mode.sql "${copy[@]}" --set journal_mode=delete
+    [[ $output == *"journal_mode = 'delete'"* ]]
+
+    printf '%s\n' '-- transaction look' 'SELECT n FROM item WHERE id = 1;' \
+        "-- invariant wal: SELECT journal_mode = 'wal' FROM pragma_journal_mode" >app.sql
+    "$ccsim" run app.sql "${copy[@]}" --skip-simulation --no-plot -c 1 --warmup 0 -T 100ms --runs 2 --precision 0 -o r
+    [ "$(mlr --icsv --onidx cut -f audit r/measured/runs.csv | xargs)" = 'ok ok' ]
+    run -0 "$ccsim" explore app.sql "${copy[@]}"
+    [[ $output == *'no fault'* ]]
+    [ -z "$(find . -name '*.db-*')" ]
+}
+
 @test "a missing file, another kind of file, a large file and --in-place are refused" {
     run -2 "$ccsim" play sum.sql --on sqlite:none.db --existing-tables
     [[ $output == *'none.db: No such file'* && ! -e none.db ]]
