@@ -18,6 +18,7 @@
 #include "sim/core/base/assertion.h"
 #include "sim/core/base/digest.h"
 #include "sim/core/base/memory.h"
+#include "sim/system/platform.h"
 
 enum { BUFFER_BYTES = 512 * 1024, FOLDER_MODE = 0777, FILE_MODE = 0666 };
 
@@ -166,14 +167,8 @@ uint64_t outfile_digest(const char *path) {
 }
 
 static bool flush(struct outfile *file) {
-    size_t done = 0;
-    while (file->error == 0 && done < file->buffer.length) {
-        ssize_t count = write(file->descriptor, file->buffer.bytes + done, file->buffer.length - done);
-        if (count >= 0) {
-            done += (size_t)count;
-        } else if (errno != EINTR) {
-            file->error = errno;
-        }
+    if (file->error == 0 && !platform_write(file->descriptor, file->buffer.bytes, file->buffer.length)) {
+        file->error = errno;
     }
     text_clear(&file->buffer);
     return file->error == 0;

@@ -2,45 +2,22 @@
  * as its bytes. The reader then replaces each pointer that is not NULL by a block of its own. */
 #include "sim/experiments/preload/result_pipe.h"
 
-#include <errno.h>
 #include <string.h>
-#include <unistd.h>
 
 #include "sim/core/base/memory.h"
+#include "sim/system/platform.h"
 
 struct result_pipe {
     int descriptor;
     bool reads, has_failed;
 };
 
-/* Reads or writes the whole block. Returns false if the pipe ends or fails. */
-static bool transfer(const struct result_pipe *pipe, char *block, size_t bytes) {
-    size_t done = 0;
-    while (done < bytes) {
-        ssize_t count;
-        if (pipe->reads) {
-            count = read(pipe->descriptor, block + done, bytes - done);
-        } else {
-            count = write(pipe->descriptor, block + done, bytes - done);
-        }
-
-        if (count < 0 && errno == EINTR) {
-            continue;
-        }
-        if (count <= 0) {
-            return false;
-        }
-        done += (size_t)count;
-    }
-    return true;
-}
-
 /* After a failure the reader gets zeros, which end the walk. */
 static void pass(struct result_pipe *pipe, void *block, size_t bytes) {
-    if (!pipe->has_failed) {
-        pipe->has_failed = !transfer(pipe, block, bytes);
-    }
-    if (pipe->has_failed && pipe->reads) {
+    if (!pipe->reads) {
+        pipe->has_failed = pipe->has_failed || !platform_write(pipe->descriptor, block, bytes);
+    } else if (pipe->has_failed || !platform_read(pipe->descriptor, block, bytes)) {
+        pipe->has_failed = true;
         memset(block, 0, bytes);
     }
 }
