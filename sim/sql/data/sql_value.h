@@ -124,6 +124,7 @@ struct sql_values {
      * default. */
     enum sql_liveness use;
     size_t bytes;            /* the memory that the objects and the labels of keys use */
+    uint64_t sweeps;         /* a handle keeps its meaning until this count changes */
     uint8_t weights[2][256]; /* sql_collation_weigh of each byte, without and with SQL_OTHER_PUNCTUATION */
 };
 

@@ -3,7 +3,9 @@
 #include <string.h>
 #include <sys/param.h>
 
-/* A timed run names a row for each wait, and formatting would take most of that time. */
+#include "sim/core/base/digest.h"
+
+/* In a queue, each wait names a new row. Formatting would take most of that time. */
 static void add_words(const char *words, struct text *out) { text_add_bytes(out, words, strlen(words)); }
 
 void sql_key_name_add_value(const struct sql_values *values, const char *name, int64_t value, enum sql_kind kind,
@@ -141,9 +143,40 @@ void sql_key_name_unpack(struct store *store, const struct sql_values *values, c
     }
 }
 
-void sql_key_name_add_stored(struct store *store, const struct sql_values *values, const struct sql_index *index,
-                             int64_t key, bool gap, int64_t *row, struct text *out) {
-    size_t width = known_by(index)->is_internal ? 1 : index->relation->columns.count;
+static uint64_t digest_columns(uint64_t digest, const struct sql_index *index, const int64_t *row) {
+    for (size_t i = 0; i < index->columns.count; i++) {
+        digest = digest_add(digest, (uint64_t)row[index->columns.items[i]]);
+    }
+    return digest;
+}
+
+const struct text *sql_key_names_find(struct sql_key_names *names, struct store *store, const struct sql_values *values,
+                                      const struct sql_index *index, int64_t key, bool gap) {
+    while (names->row.count < index->relation->columns.count) {
+        vector_push(&names->row, 0);
+    }
+    int64_t *row = names->row.items;
     sql_key_name_unpack(store, values, index, key, row);
-    sql_key_name_add_place(index, key, (struct sql_cells){values, row, width}, gap, out);
+
+    /* The key alone does not identify a name, because an update can change the columns that are shown. */
+    bool has_key = !known_by(index)->is_internal;
+    uint64_t id = digest_add(digest_add(0, values->sweeps), (uint64_t)index->table->index);
+    id = digest_add(digest_add(id, gap), key == INT64_MAX);
+    id = has_key ? digest_columns(id, known_by(index), row) : digest_add(id, (uint64_t)row[0]);
+
+    struct sql_key_name *name = &names->recent[id % SQL_KEY_NAMES];
+    if (name->id != id) {
+        name->id = id;
+        text_clear(&name->text);
+        struct sql_cells cells = {values, row, has_key ? index->relation->columns.count : 1};
+        sql_key_name_add_place(index, key, cells, gap, &name->text);
+    }
+    return &name->text;
+}
+
+void sql_key_names_free(struct sql_key_names *names) {
+    for (size_t i = 0; i < SQL_KEY_NAMES; i++) {
+        text_free(&names->recent[i].text);
+    }
+    vector_free(&names->row);
 }

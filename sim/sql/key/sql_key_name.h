@@ -28,9 +28,21 @@ void sql_key_name_add_place(const struct sql_index *index, int64_t key, struct s
 /* Fills `row` with the columns that the key and the store reveal, and sets the other columns to SQL_NULL. */
 void sql_key_name_unpack(struct store *store, const struct sql_values *values, const struct sql_index *index,
                          int64_t key, int64_t *row);
-/* Calls sql_key_name_unpack and then sql_key_name_add_place. A row of a table without a key is named by its first column
- * only, so that most updates do not change its name. */
-void sql_key_name_add_stored(struct store *store, const struct sql_values *values, const struct sql_index *index,
-                             int64_t key, bool gap, int64_t *row, struct text *out);
+
+/* The names that a run has made last. {0} is empty. */
+constexpr size_t SQL_KEY_NAMES = 256;
+struct sql_key_names {
+    struct sql_key_name {
+        uint64_t id; /* a digest of all that the text depends on */
+        struct text text;
+    } recent[SQL_KEY_NAMES];
+    VECTOR(int64_t) row; /* room for the columns of one row */
+};
+
+/* Names a stored key as sql_key_name_add_place does. The text is valid until the next call. A row of a table without a key
+ * is named by its first column only, so that most updates do not change its name. */
+const struct text *sql_key_names_find(struct sql_key_names *names, struct store *store, const struct sql_values *values,
+                                      const struct sql_index *index, int64_t key, bool gap);
+void sql_key_names_free(struct sql_key_names *names);
 
 #endif
