@@ -58,6 +58,7 @@ void tally_client_timeout(struct world *world, const struct actor *actor);
 enum { OUTCOME_COMMIT = 14, OUTCOME_ROLLBACK };
 void tally_outcome(struct world *world, const struct actor *actor, uint64_t outcome);
 void tally_sample(struct world *world, struct run_samples *samples); /* appends the current counts */
+void tally_sum_up(struct world *world); /* writes the sums of the window to the result. The run may go on */
 void tally_finish(struct world *world);
 
 /* ---- tally_versions.c ---- */

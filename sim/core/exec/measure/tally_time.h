@@ -20,6 +20,6 @@ static inline void tally_time(struct world *world, struct actor *actor, enum tim
 void tally_time_settle(struct world *world, struct actor *actor);
 void tally_time_abort(struct world *world, struct actor *actor);
 void tally_time_start(struct world *world);
-void tally_time_finish(struct world *world);
+void tally_time_sum_up(struct world *world);
 
 #endif
