@@ -158,6 +158,13 @@ static void add_dead(struct cc *cc, struct table *table, int64_t key) {
 
 /* Estimates the number of dead entries with a key below `key`. */
 static int64_t dead_below(const struct postgres_dead *dead, int64_t key) {
+    if (key <= dead->low) {
+        return 0;
+    }
+    if (key > dead->high) {
+        return dead->count;
+    }
+
     if (dead->sample.count > 0) {
         int64_t below = 0;
         for (size_t i = 0; i < dead->sample.count; i++) {
@@ -168,15 +175,8 @@ static int64_t dead_below(const struct postgres_dead *dead, int64_t key) {
         return dead->count * below / (int64_t)dead->sample.count;
     }
 
-    /* Without a sample, the entries count as evenly spread over low .. high. */
-    if (key <= dead->low) {
-        return 0;
-    }
-    if (key > dead->high) {
-        return dead->count;
-    }
-
-    /* The differences are unsigned, because they may exceed INT64_MAX. */
+    /* Without a sample, the entries count as evenly spread over low .. high. The differences are unsigned, because
+     * they may exceed INT64_MAX. */
     double keys_below = (double)((uint64_t)key - (uint64_t)dead->low);
     double keys_in_range = (double)((uint64_t)dead->high - (uint64_t)dead->low) + 1;
     return (int64_t)((double)dead->count * keys_below / keys_in_range);
@@ -203,15 +203,6 @@ static void add_remains(struct cc *cc, const struct row *row) {
     state->last_remains = remains;
 }
 
-/* Prefetches the holders through their records. A walk of the owner's list would wait for each cache miss in turn. */
-ALWAYS_INLINE void prefetch_holders(const struct txn *txn) {
-    for (uint32_t i = 0; i < txn->writes.count; i++) {
-        const struct postgres_record *record = postgres_record_of(txn->rows.items[txn->writes.items[i].row].record);
-        __builtin_prefetch(record->holders, 1);
-        __builtin_prefetch(&record->holders->strength, 1);
-    }
-}
-
 ALWAYS_INLINE void commit_version(struct cc *cc, const struct row *row, struct postgres_version written) {
     *postgres_version_of(row->own) = written;
     postgres_record_of(row->record)->unpruned = row->own->absent ? 0 : store_bloat(cc->store, row->record, row->own);
@@ -222,7 +213,6 @@ ALWAYS_INLINE void commit_version(struct cc *cc, const struct row *row, struct p
 
 void postgres_heap_commit(struct cc *cc, struct txn *txn) {
     const struct postgres_txn *own = postgres_txn_of(txn);
-    prefetch_holders(txn);
     for (const struct postgres_holder *at = own->holders; at != NULL; at = at->next_of_owner) {
         if (at->written.place == 0) {
             continue;

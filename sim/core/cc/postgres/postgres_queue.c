@@ -238,7 +238,7 @@ static struct postgres_queue **find_queue(struct postgres_queue **link, const st
 }
 
 struct postgres_queue *postgres_queue_of(struct cc *cc, const struct row *row, uint64_t stamp) {
-    struct postgres_queue **bucket = &postgres_of(cc)->buckets[(uint64_t)row->key % POSTGRES_BUCKETS];
+    struct postgres_queue **bucket = &postgres_of(cc)->buckets[((uint64_t)row->key + stamp) % POSTGRES_BUCKETS];
     struct postgres_queue **link = find_queue(bucket, row->record, stamp);
     if (*link == NULL) {
         *link = pool_get(&postgres_of(cc)->queues);
