@@ -461,7 +461,8 @@ int64_t sql_evaluate_operator(struct sql_values *values, const struct sql_expr *
         [SQL_GE] = comparison};
 
     evaluator *evaluate = operators[expr->op] != NULL ? operators[expr->op] : binary;
-    bool may_compute_decimals = expr->type.kind >= SQL_DECIMAL || expr->op == SQL_CAST;
+    bool casts_decimal = expr->op == SQL_CAST && expr->args.items[0]->type.kind >= SQL_DECIMAL;
+    bool may_compute_decimals = expr->type.kind >= SQL_DECIMAL || casts_decimal;
     if (may_compute_decimals && sql_object_begin_drafts(values)) {
         return sql_object_end_drafts(values, evaluate(values, expr, registers));
     }
