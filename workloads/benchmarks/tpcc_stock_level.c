@@ -63,37 +63,27 @@ static void note_sold(const struct tpcc_run *run) {
     }
 }
 
-/* Shellsort with the gaps of Ciura (2001). */
-static void sort_keys(int64_t *keys, int count) {
-    static const int gaps[] = {132, 57, 23, 10, 4, 1};
-    for (size_t pass = 0; pass < sizeof gaps / sizeof gaps[0]; pass++) {
-        int gap = gaps[pass];
-        for (int i = gap; i < count; i++) {
-            int64_t key = keys[i];
-            int j = i;
-            for (; j >= gap && keys[j - gap] > key; j -= gap) {
-                keys[j] = keys[j - gap];
-            }
-            keys[j] = key;
-        }
+/* Sorts the keys of the sold items, and removes duplicates. A bit for each item is much faster than comparisons. */
+static void sort_sold(const struct tpcc_run *run) {
+    struct tpcc_registers *registers = run->registers;
+    int64_t first_key = tpcc_stock_key(run->state, run->arguments->warehouse, /*item=*/0);
+    uint64_t is_sold[TPCC_ITEMS / 64 + 1] = {0};
+    for (int i = 0; i < registers->sold_count; i++) {
+        int64_t item = registers->sold[i] - first_key;
+        is_sold[item / 64] |= UINT64_C(1) << item % 64;
     }
-}
 
-/* The keys must be sorted. Returns their new number. */
-static uint16_t remove_duplicates(int64_t *keys, int count) {
-    uint16_t kept = 0;
-    for (int i = 0; i < count; i++) {
-        if (kept == 0 || keys[i] != keys[kept - 1]) {
-            keys[kept++] = keys[i];
+    registers->sold_count = 0;
+    for (int64_t word = 0; word <= run->state->items / 64; word++) {
+        for (uint64_t bits = is_sold[word]; bits != 0; bits &= bits - 1) {
+            registers->sold[registers->sold_count++] = first_key + word * 64 + __builtin_ctzll(bits);
         }
     }
-    return kept;
 }
 
 static void read_stock(const struct tpcc_run *run) {
     struct tpcc_registers *registers = run->registers;
-    sort_keys(registers->sold, registers->sold_count);
-    registers->sold_count = remove_duplicates(registers->sold, registers->sold_count);
+    sort_sold(run);
     if (registers->sold_count == 0) {
         step_end_commit(run->step);
         return;
