@@ -112,6 +112,7 @@ static void compare_key(int i) {
 
 static void compare_order(void) {
     int64_t from = INT64_MIN;
+    struct record *previous = NULL;
     for (;;) {
         int64_t expected = INT64_MAX, found;
         for (int i = 0; i < KEYS; i++) {
@@ -119,8 +120,14 @@ static void compare_order(void) {
                 expected = keys[i];
             }
         }
-        const struct record *record = store_next(&f.store, f.table, from, NULL, &found);
+        struct record *record = store_next(&f.store, f.table, from, NULL, &found);
         assert_int_equal(found, expected);
+        if (previous != NULL) {
+            int64_t key = from - 1;
+            assert_ptr_equal(store_after(&f.store, f.table, previous, NULL, &key), record);
+            assert_int_equal(key, expected);
+        }
+        previous = record;
         assert_int_equal(record == f.table->end, expected == INT64_MAX);
         if (expected == INT64_MAX) {
             break;

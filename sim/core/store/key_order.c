@@ -148,6 +148,15 @@ struct key_node *key_order_from(struct key_order *order, int64_t key) {
     return node;
 }
 
+struct key_node *key_order_step(struct key_order *order, struct key_node *node) {
+    order->finger = node;
+    struct key_node *next = node->links.next;
+    if (next != NULL) {
+        __builtin_prefetch(next->links.next);
+    }
+    return next;
+}
+
 static struct key_node *add_node(struct key_order *order, int64_t key) {
     bool is_half_full = order->count * 2 == order->bucket_count;
     if (is_half_full) {

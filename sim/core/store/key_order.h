@@ -6,8 +6,9 @@
  * Expected time: O(1) to find a key, and to step to its neighbours. key_order_from takes O(1) if the key or key - 1 is
  * in the map, or if the key follows all others. Other searches, insertions and removals take O(log n).
  *
- * A *finger* stays on the node of the latest key_order_from or key_order_insert. A search for this key, or for a key in
- * the gap behind it, needs neither the hash table nor the tree. This serves scans and sorted loads.
+ * A *finger* stays on the node of the latest key_order_from, key_order_step or key_order_insert. A search for this key,
+ * or for a key in the gap behind it, needs neither the hash table nor the tree. This serves scans and
+ * sorted loads.
  *
  * A node can be hidden from key_order_shown_from and key_order_shown_after. These functions search a second map, which
  * holds only the shown keys. The first key_order_hide builds that map in O(n), so other users do not pay for it. */
@@ -46,6 +47,8 @@ struct key_node *key_order_insert(struct key_order *order, int64_t key); /* the 
 void key_order_remove(struct key_order *order, struct key_node *node);
 /* The first node with a key >= `key`, or NULL. */
 struct key_node *key_order_from(struct key_order *order, int64_t key);
+/* The node behind `node`, or NULL. It puts the finger on `node`. */
+struct key_node *key_order_step(struct key_order *order, struct key_node *node);
 /* The last node with a key < `key`, or NULL. */
 struct key_node *key_order_before(const struct key_order *order, int64_t key);
 

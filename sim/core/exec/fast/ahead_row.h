@@ -1,4 +1,5 @@
-/* ahead_row.h - prefetches one row at a time: for the scans of SQL, and for lists if ahead.goes_by_row is set.
+/* ahead_row.h - prefetches one row at a time: for the scans of SQL, for statements with several keys, and for lists if
+ * ahead.goes_by_row is set.
  *
  * Each access prefetches the value that the actor's next access reads. A settled record holds its value. Any other
  * record points to a version, so it is prefetched one access earlier. */
@@ -25,6 +26,14 @@ ALWAYS_INLINE void ahead_fetch_row(const struct world *world, const struct actor
         }
     }
     store_prefetch_record(list->table, record);
+}
+
+/* Prefetches for a statement with several keys that has reached the key at `index`. */
+ALWAYS_INLINE void ahead_fetch_keys(const struct step *step, int64_t index) {
+    if (index + 2 < step->extra->key_count) {
+        store_prefetch_next(step->table, step->extra->keys[index + 1]);
+        store_prefetch(step->table, step->extra->keys[index + 2]);
+    }
 }
 
 /* Prefetches for a scan that has reached `key`, in stages that are one row apart: a record, its version, and for an
