@@ -246,7 +246,9 @@ static bool run_with_progress(const struct server_target *target, struct server_
     return is_done && !server_answer_is_error(&link->answer);
 }
 
-static bool vacuum_into_scratch(const struct server_target *target, const char *uri, struct text *error) {
+/* A plain copy of the file would lack the rows in its write-ahead log, and could be torn by a writer. */
+static bool vacuum_into_scratch(const struct server_target *target, const struct server_address *address,
+                                struct text *error) {
     SCOPED_TEXT(sql);
     text_add(&sql, "VACUUM INTO '");
     for (const char *at = target->url.bytes; *at != '\0'; at++) {
@@ -255,8 +257,7 @@ static bool vacuum_into_scratch(const struct server_target *target, const char *
     text_add(&sql, "'");
 
     server_folder_empty(&target->folder);
-    struct server_address address = {.url = uri, .only_reads = true};
-    struct server_link *link = server_link_open(&server_sqlite, &address, (struct server_deadline){0}, error);
+    struct server_link *link = server_link_open(&server_sqlite, address, (struct server_deadline){0}, error);
     if (link == NULL) {
         return false;
     }
@@ -269,46 +270,24 @@ static bool vacuum_into_scratch(const struct server_target *target, const char *
     return good;
 }
 
-/* A connection to a file in WAL mode creates two files beside it. A reader cannot remove them, and if they belong to
- * another user, they lock the owner out. So a file that no program has open is read as immutable, which needs neither.
- * Returns whether that is the case. */
-static bool add_uri(const struct server_source *source, const char *path, struct text *uri) {
-    text_add(uri, "file:");
-    for (const char *at = path; *at != '\0'; at++) {
-        text_add(uri, "%%%02x", (unsigned char)*at);
-    }
-
-    SCOPED_TEXT(log);
-    text_add(&log, "%s-wal", path);
-    bool is_immutable = source->has_wal && access(log.bytes, F_OK) != 0;
-    if (is_immutable) {
-        text_add(uri, "?immutable=1");
-    }
-    return is_immutable;
-}
-
-/* A plain copy of the file would lack the rows in its write-ahead log. */
+/* If no program has a file in WAL mode open, a connection creates two files beside it. Only a connection that may write
+ * removes them again, and those of another user would lock the owner out. */
 bool server_dumper_copy_sqlite(const struct server_target *target, struct text *error) {
     char path[PATH_MAX];
-    struct stat before;
-    if (realpath(target->source->name.bytes, path) == NULL || stat(path, &before) != 0) {
+    struct stat facts;
+    if (realpath(target->source->name.bytes, path) == NULL || stat(path, &facts) != 0) {
         text_add(error, "%s", strerror(errno));
         return false;
     }
 
-    SCOPED_TEXT(uri);
-    bool is_unlocked = add_uri(target->source, path, &uri);
-    if (!vacuum_into_scratch(target, uri.bytes, error)) {
+    SCOPED_TEXT(log);
+    text_add(&log, "%s-wal", path);
+    bool creates_files = target->source->has_wal && access(log.bytes, F_OK) != 0;
+    if (creates_files && access(path, W_OK) != 0 && facts.st_uid != geteuid()) {
+        text_add(error, "a reader of this file in WAL mode would lock its owner out. Run ccsim as that user");
         return false;
     }
-
-    struct stat after;
-    bool is_unchanged = stat(path, &after) == 0 && after.st_mtime == before.st_mtime && after.st_size == before.st_size;
-    if (is_unlocked && !is_unchanged) {
-        text_add(error, "another program has changed the file meanwhile. Try again");
-        return false;
-    }
-    return true;
+    return vacuum_into_scratch(target, &(struct server_address){.url = path, .only_reads = !creates_files}, error);
 }
 
 /* ---- Advice ---- */

@@ -42,6 +42,7 @@ os._exit(0)' "my 'shop'.db"
 
 @test "the file's journal mode is the default, and no file is left beside it" {
     sql 'PRAGMA journal_mode = wal'
+    sha256sum ./*.db >digest
     echo 'T1: PRAGMA journal_mode;' >mode.sql
     run -0 "$ccsim" play mode.sql "${copy[@]}"
     [[ $output == *"journal_mode = 'wal'"* ]]
@@ -55,6 +56,25 @@ os._exit(0)' "my 'shop'.db"
     run -0 "$ccsim" explore app.sql "${copy[@]}"
     [[ $output == *'no fault'* ]]
     [ -z "$(find . -name '*.db-*')" ]
+    sha256sum --check digest
+}
+
+@test "the copy of a file that short connections keep changing has whole transactions" {
+    sql 'PRAGMA journal_mode = wal; ALTER TABLE item ADD filler;
+        INSERT INTO item WITH RECURSIVE g (i) AS (SELECT 3 UNION ALL SELECT i + 1 FROM g LIMIT 50000)
+        SELECT i, 0, zeroblob(200) FROM g'
+    python3 -c 'import os, sqlite3, sys, time
+while not os.path.exists("stop"):
+    writer = sqlite3.connect(sys.argv[1], timeout=60)
+    writer.executescript("UPDATE item SET n = n + iif(id = 1, 1, -1) WHERE id IN (1, 50002)")
+    writer.close()
+    time.sleep(0.02)' "my 'shop'.db" 3>&- &
+    for _ in 1 2 3 4; do
+        "$ccsim" play sum.sql "${copy[@]}" || true
+    done >said
+    touch stop
+    wait $!
+    [ "$(grep -cw 'total = 3' said)" = 4 ]
 }
 
 @test "a missing file, another kind of file, a large file and --in-place are refused" {
