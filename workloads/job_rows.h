@@ -1,48 +1,46 @@
-/* job_rows.h - what a workload reports of the rows that pass through its queues in tables (sql/sql_claim.h).
- *
- * A worker type has a queue for each table that it polls, and a job may pass several *stages* of its queue. The stages
- * of the type's n-th queue have the numbers from n * JOB_QUEUE_STAGES. */
+/* job_rows.h - what a workload reports of its queues in tables (sql/sql_queue.h). */
 #ifndef CCSIM_WORKLOADS_JOB_ROWS_H
 #define CCSIM_WORKLOADS_JOB_ROWS_H
 
 #include <stddef.h>
 #include <stdint.h>
 
-enum { JOB_QUEUE_STAGES = 6, JOB_STAGES = 4 * JOB_QUEUE_STAGES };
-enum { JOB_TABLES = 16 }; /* the polled tables of a load have numbers from 1. Any further one gets 0 */
-enum { JOB_TYPES = 64 };  /* the bits of a set of types */
+enum { JOB_QUEUES = 16 };     /* of a load */
+enum { JOB_STATEMENTS = 16 }; /* of a transaction. The rows of a further one count for an earlier one like it */
 
-/* How the jobs of a worker type relate to other types. Each field is a bit set of types. */
-struct job_ties {
-    uint64_t later;     /* they may get a job after this type */
-    uint64_t same_jobs; /* they take its jobs too: earlier, later or independently */
-    uint64_t served;    /* each job that it takes leaves their backlogs too */
-    uint64_t unknown;   /* only a stored function of this type can tell whether they come later */
+/* The place of a queue in its load. A set of queues or types has a bit for each. */
+struct job_queue {
+    size_t number;
+    unsigned source;  /* the queue from which its jobs come, or 0 */
+    unsigned lanes;   /* if not 0, the queue only joins these, and has no workers and no watch */
+    uint64_t workers; /* the types that have its figures */
 };
 
-static inline uint64_t job_ties_bit(size_t type) { return UINT64_C(1) << type; }
-static inline bool job_ties_have(uint64_t types, size_t type) { return (types & job_ties_bit(type)) != 0; }
+/* What is known of the jobs of a queue in the measured time. NaN stands for the rest. */
+struct job_count {
+    double taken;
+    double waiting_s; /* the time that all jobs together have waited */
+    double wait_p99_s;
+};
 
-/* What the rows of a statement mean for a queue. */
-struct job_role {
-    bool posts;    /* it inserts them. Otherwise it takes them */
-    bool may_race; /* a rival may take the same rows, and both then report them */
-    bool may_omit; /* it may take more rows than it reports */
-    bool is_copy;  /* the worker has inserted them itself, perhaps several for one job */
-    uint8_t table, stage;
+/* A server shows no rows, so the row counts of some statements must stand for the jobs. */
+enum job_method {
+    JOB_BY_INSERTS, /* the inserted rows, minus the rise of the backlog */
+    JOB_BY_CLAIMS,  /* the rows of each worker's first change of the table */
+    JOB_METHODS
 };
 
 struct job_rows {
-    struct job_role role;
     uint32_t position; /* of the statement in its transaction */
     uint32_t count;
+    uint16_t queues;
+    uint8_t method;
 };
 
 /* The rows of one transaction, in the order of its statements. */
 struct job_list {
-    struct job_rows items[JOB_STAGES];
+    struct job_rows items[JOB_STATEMENTS];
     size_t count;
-    struct job_ties ties; /* of its type, if it has rows */
 };
 
 #endif

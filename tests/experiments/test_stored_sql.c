@@ -100,10 +100,10 @@ static void add_facts(const struct experiment *experiment, size_t number, struct
     }
     for (size_t i = 0; i < types->count(point.workload_options); i++) {
         const struct source_worker *worker = &facts.workers[i];
-        text_add(out, "\ntype %s, weight %g, cost %g, backlog %s %d %d %d, batch %g, ties %llu",
-                 types->name(point.workload_options, i), types->load(point.workload_options, i).weight,
-                 facts.query_costs_s[i], worker->backlog != NULL ? worker->backlog : "none", worker->is_watched,
-                 worker->is_derived, worker->counts_jobs, worker->batch, (unsigned long long)worker->ties.served);
+        text_add(out, "\ntype %s, weight %g, cost %g, queues %u %s, %d %d %d", types->name(point.workload_options, i),
+                 types->load(point.workload_options, i).weight, facts.query_costs_s[i], worker->queues,
+                 worker->inferred != NULL ? worker->inferred : "none", worker->may_work, worker->may_idle,
+                 worker->finishes_later);
     }
     point_free(&point);
 }

@@ -25,13 +25,9 @@ static json_t *bytes_json(const char *bytes) {
 }
 
 static json_t *describe_worker(const struct source_worker *worker) {
-    const struct job_ties *ties = &worker->ties;
-    return json_pack("{so* sb sb sb so sb sb si so so so so}", "backlog",
-                     worker->backlog != NULL ? bytes_json(worker->backlog) : NULL, "watched", worker->is_watched,
-                     "derived", worker->is_derived, "denied", worker->is_denied, "batch", real_json(worker->batch),
-                     "counts_jobs", worker->counts_jobs, "finishes_later", worker->finishes_later, "expiry",
-                     (int)worker->expiry, "later", bits_json(ties->later), "same_jobs", bits_json(ties->same_jobs),
-                     "served", bits_json(ties->served), "unknown", bits_json(ties->unknown));
+    return json_pack("{so so* sb sb sb}", "queues", bits_json(worker->queues), "inferred",
+                     worker->inferred != NULL ? bytes_json(worker->inferred) : NULL, "may_work", worker->may_work,
+                     "may_idle", worker->may_idle, "finishes_later", worker->finishes_later);
 }
 
 static json_t *describe_type(const struct sql_outline *outline, size_t number) {
@@ -102,19 +98,12 @@ static char *bytes_of(const json_t *string) {
 }
 
 static struct source_worker recall_worker(const json_t *object) {
-    const json_t *backlog = json_object_get(object, "backlog");
-    return (struct source_worker){.backlog = backlog != NULL ? bytes_of(backlog) : NULL,
-                                  .is_watched = flag_at(object, "watched"),
-                                  .is_derived = flag_at(object, "derived"),
-                                  .is_denied = flag_at(object, "denied"),
-                                  .batch = real_at(object, "batch"),
-                                  .counts_jobs = flag_at(object, "counts_jobs"),
-                                  .finishes_later = flag_at(object, "finishes_later"),
-                                  .expiry = (enum source_expiry)integer_at(object, "expiry"),
-                                  .ties = {.later = bits_at(object, "later"),
-                                           .same_jobs = bits_at(object, "same_jobs"),
-                                           .served = bits_at(object, "served"),
-                                           .unknown = bits_at(object, "unknown")}};
+    const json_t *inferred = json_object_get(object, "inferred");
+    return (struct source_worker){.queues = (unsigned)bits_at(object, "queues"),
+                                  .inferred = inferred != NULL ? bytes_of(inferred) : NULL,
+                                  .may_work = flag_at(object, "may_work"),
+                                  .may_idle = flag_at(object, "may_idle"),
+                                  .finishes_later = flag_at(object, "finishes_later")};
 }
 
 static void recall_type(struct sql_outline *outline, const json_t *object) {

@@ -1,56 +1,56 @@
 #include "sim/core/exec/run_jobs.h"
 
+#include "sim/core/base/memory.h"
 #include "sim/core/exec/run.h"
 
-static void add_taken(struct run_stage *stage, struct job_role role, uint64_t count) {
-    if (count == 0) {
-        return;
-    }
-    if (stage->taken == 0) {
-        stage->role = role;
-    }
-    stage->role.may_race |= role.may_race;
-    stage->taken += count;
-}
-
-static void add_ties(struct job_ties *sum, struct job_ties part) {
-    sum->later |= part.later;
-    sum->same_jobs |= part.same_jobs;
-    sum->unknown |= part.unknown;
-}
-
-/* Reports taken jobs to the other types whose backlogs held them. A claim that may race could count a job twice, so it
- * is omitted. */
-static void tell_rivals(struct run_result *total, const struct job_rows *rows, struct job_ties ties) {
-    for (size_t type = 0; type < total->type_count && !rows->role.may_race; type++) {
-        if (job_ties_have(ties.served, type)) {
-            total->types[type].jobs.taken_by_rivals += rows->count;
-        }
-    }
-}
-
-void run_jobs_count(struct run_result *total, struct run_result *own, const struct job_list *list) {
-    for (size_t i = 0; i < list->count; i++) {
-        const struct job_rows *rows = &list->items[i];
-        if (!rows->role.posts) {
-            add_taken(&own->jobs.stages[rows->role.stage], rows->role, rows->count);
-            add_ties(&own->jobs.ties, list->ties);
-            tell_rivals(total, rows, list->ties);
-            continue;
-        }
-        for (size_t type = 0; type < total->type_count; type++) {
-            total->types[type].jobs.posted[rows->role.table] += rows->count;
+void run_jobs_count(struct run_result *total, const struct job_list *list) {
+    for (const struct job_rows *rows = list->items; rows < list->items + list->count; rows++) {
+        for (unsigned rest = rows->queues; rest != 0; rest &= rest - 1) {
+            total->jobs.queues[__builtin_ctz(rest)].rows[rows->method] += rows->count;
         }
     }
 }
 
 void run_jobs_add(struct run_jobs *sum, const struct run_jobs *part) {
-    for (size_t stage = 0; stage < JOB_STAGES; stage++) {
-        add_taken(&sum->stages[stage], part->stages[stage].role, part->stages[stage].taken);
+    for (size_t queue = 0; queue < JOB_QUEUES; queue++) {
+        for (size_t method = 0; method < JOB_METHODS; method++) {
+            sum->queues[queue].rows[method] += part->queues[queue].rows[method];
+        }
     }
-    for (size_t table = 0; table < JOB_TABLES; table++) {
-        sum->posted[table] += part->posted[table];
+}
+
+static bool is_worker(const struct job_queue *queue, size_t type) { return (queue->workers >> type & 1) != 0; }
+
+void run_jobs_record(struct run_result *total, const struct job_queue *queue, struct run_watched value) {
+    value.queue = queue->number;
+    for (size_t type = 0; type < total->type_count; type++) {
+        if (is_worker(queue, type)) {
+            vector_push(&total->types[type].watched, value);
+        }
     }
-    sum->taken_by_rivals += part->taken_by_rivals;
-    add_ties(&sum->ties, part->ties);
+}
+
+static void copy_to_workers(struct run_result *total, const struct job_queue *queue) {
+    for (size_t type = 0; type < total->type_count; type++) {
+        if (is_worker(queue, type)) {
+            total->types[type].jobs.queues[queue->number] = total->jobs.queues[queue->number];
+        }
+    }
+}
+
+void run_jobs_end_watch(struct run_result *total, const struct job_queue *queue, double seeded, bool has_gap) {
+    struct run_backlog *own = &total->jobs.queues[queue->number];
+    own->is_watched = true;
+    own->has_gap = has_gap;
+    own->seeded = seeded;
+    copy_to_workers(total, queue);
+}
+
+void run_jobs_set_count(struct run_result *total, const struct job_queue *queue, struct job_count count) {
+    struct run_backlog *own = &total->jobs.queues[queue->number];
+    own->is_known = true;
+    own->source = queue->source;
+    own->lanes = queue->lanes;
+    own->count = count;
+    copy_to_workers(total, queue);
 }

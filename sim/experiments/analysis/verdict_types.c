@@ -89,7 +89,7 @@ void verdict_name_slower_types(struct verdict_state *verdict, const struct point
     for (size_t i = 0; i < count; i++) {
         /* A worker's transaction grows with its batch and its pause, so its jobs are compared instead. */
         bool has_clients = workload->types.load != NULL && workload->types.load(point->workload_options, i).clients > 0;
-        bool is_worker = has_clients && jobs_worker(&point->spec, i).backlog != NULL;
+        bool is_worker = has_clients && jobs_worker(&point->spec, i).queues != 0;
         struct verdict_difference time;
         if (!is_worker && is_slower(&comparison, i, &time)) {
             report(verdict, name_of(point, i), &time, json);

@@ -137,9 +137,7 @@ void warnings_add_notes(const struct warnings *warnings, const struct experiment
         if (warning->points.count == 0 || is_intended || is_precise_enough) {
             continue;
         }
-        if (!warnings->has_declared_queue || strcmp(warning->kind, NOTE_KIND_STOCK) != 0) {
-            add_note(warning, experiment, notes);
-        }
+        add_note(warning, experiment, notes);
     }
 
     for (size_t i = 0; i < facts->workloads; i++) {

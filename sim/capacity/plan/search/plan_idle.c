@@ -36,7 +36,7 @@ static const char *find_reason(const struct outcomes *runs) {
             return run->shortfall;
         }
         if (run->has_unsure_jobs) {
-            return JOBS_UNSURE_WORDS;
+            return "the runs lack a figure of the jobs that an objective needs. `ccsim run` with that objective says why";
         }
     }
     return NULL;

@@ -5,7 +5,7 @@
 #include "sim/experiments/sweep/experiment.h"
 
 /* Adds clients.TYPE for the worker type whose clients are not given, or for the only one. Adds nothing unless the load
- * has a worker type and a rate. Returns false with a message if the user must choose, or if the backlog is unknown. */
+ * has a worker type and a rate. Returns false with a message if the user must choose. */
 bool plan_workers_find_key(const struct experiment_request *request, struct text *key, struct text *error);
 
 #endif

@@ -1,7 +1,7 @@
 /* watching.h - decides when a run reads the watches of its workload (runtime.readings), and records their values.
  *
  * A reading is no event, so it changes no other result. Each slice of the window (slices.h) gets one value. A backlog
- * is read up to 32 times in a slice, because Little's law needs its exact mean.
+ * is read up to 32 times in a slice, because Little's law may need its exact mean.
  *
  * A reading can scan a large table. So the watches may take only a quarter as much work as the run itself, and are read less
  * often if they would take more, unless run_spec.needs_watches is set. */
