@@ -2,6 +2,7 @@
 CREATE TABLE locker (id bigserial PRIMARY KEY, borrower int, free_since timestamptz NOT NULL DEFAULT now());
 CREATE INDEX locker_free ON locker (free_since) WHERE borrower IS NULL;
 INSERT INTO locker (borrower) SELECT NULL FROM generate_series(1, 20);
+-- queue locker: none
 
 -- transaction send
 INSERT INTO locker (borrower) VALUES (NULL);

@@ -2,6 +2,7 @@
 CREATE TABLE offer (id bigserial PRIMARY KEY, cents int NOT NULL, standing text NOT NULL DEFAULT 'open');
 CREATE INDEX offer_best ON offer (standing, cents);
 INSERT INTO offer (cents) SELECT 100 * i FROM generate_series(1, 50) AS i;
+-- queue offer: none
 
 -- transaction send
 \set cents random(1, 10000)
