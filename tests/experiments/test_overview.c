@@ -7,6 +7,7 @@
 #include "sim/experiments/analysis/note_caveat.h"
 #include "sim/experiments/analysis/type_summary.h"
 #include "sim/experiments/figure/caption.h"
+#include "sim/experiments/figure/watch_mean.h"
 #include "sim/experiments/run/disturbance.h"
 #include "sim/system/picture/picture.h"
 #include "tests/support/harness.h"
@@ -32,8 +33,9 @@ static void slide_open(struct slide *slide, char *metrics, struct mark mark) {
     assert_true(
         csv_parse(&analysis->summary,
                   "algorithm,workload,system.terminals,replications,throughput_tps,abort_rate,"
-                  "wait_per_commit_ms,response_mean_ms,jobs_tps\n"
-                  "occ,sql,100000,1,10,0.1,1,5,1\nocc,sql,200000,1,20,0.2,2,9,1\nocc,sql,300000,1,9,0.3,3,900000,1\n",
+                  "wait_per_commit_ms,response_mean_ms,jobs_tps,job_wait_ms,job_wait_p99_ms,jobs_seeded,warmup_s\n"
+                  "occ,sql,100000,1,10,0.1,1,5,1,5,9,0,1\nocc,sql,200000,1,20,0.2,2,9,1,5,9,99,1\n"
+                  "occ,sql,300000,1,9,0.3,3,900000,1,5,2000,0,1\n",
                   "summary"));
     assert_true(csv_parse(&analysis->types,
                           "algorithm,workload,system.terminals,replication,type,throughput_tps,commits,rollbacks\n"
@@ -103,16 +105,51 @@ static void the_last_graph_shows_the_response_time_or_a_starved_type(void **stat
     }
 }
 
-static void a_queue_gets_no_mean_response_time(void **state) {
+static void a_queue_gets_the_graphs_of_its_jobs(void **state) {
     (void)state;
-    struct slide slide;
-    slide_open(&slide, usual, (struct mark){0});
-    for (size_t row = 1; row < slide.data.rows; row++) {
-        slide.analysis.marks[row].jobs.state = JOBS_BEHIND;
+    static char seeded[] = "99";
+    static const struct {
+        enum jobs_state first, others;
+        const char *drawn;
+        bool drains;
+    } cases[] = {
+        {JOBS_KEEP_UP, JOBS_KEEP_UP, .drawn = "job_wait_ms job_wait_p99_ms jobs_tps abort_rate wait_per_commit_ms"},
+        {JOBS_KEEP_UP, JOBS_KEEP_UP, "jobs_tps job_wait_ms abort_rate wait_per_commit_ms", .drains = true},
+        {JOBS_BEHIND, JOBS_KEEP_UP, .drawn = "jobs_tps job_wait_ms abort_rate wait_per_commit_ms"},
+        {JOBS_BEHIND, JOBS_BEHIND, .drawn = "jobs_tps job_growth_tps abort_rate wait_per_commit_ms"},
+    };
+    for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
+        struct slide slide;
+        slide_open(&slide, usual, (struct mark){0});
+        for (size_t row = 1; row < slide.data.rows; row++) {
+            slide.analysis.marks[row].jobs.observed = row == 1 ? cases[i].first : cases[i].others;
+        }
+        if (cases[i].drains) {
+            slide.data.cells[3 * slide.data.width + cells_column(&slide.data, "jobs_seeded")] = seeded;
+        }
+        slide_add_graph(&slide);
+        assert_string_equal(slide.figure.y, cases[i].drawn);
+        slide_close(&slide);
     }
-    slide_add_graph(&slide);
-    assert_string_equal(slide.figure.y, FIGURE_OVERVIEW_Y);
-    slide_close(&slide);
+}
+
+/* The second run is longer and lower, and takes its values at other times. */
+static void the_mean_of_growing_runs_grows(void **state) {
+    (void)state;
+    struct csv watches = {0}, means = {0};
+    assert_true(
+        csv_parse(&watches,
+                  "algorithm,replication,time_s,watch,value\n"
+                  "a,1,1,w,100\na,1,2,w,200\na,1,3,w,300\nb,1,1,w,7\na,2,1.5,w,30\na,2,3.5,w,70\na,2,5.5,w,110\n",
+                  "watches"));
+    struct cells data = watches.cells;
+    watch_mean_make(&data, &means);
+    SCOPED_TEXT(drawn);
+    csv_add(&data, &drawn);
+    assert_string_equal(drawn.bytes,
+                        "algorithm,replication,time_s,watch,value\na,1,1,w,65\na,1,2,w,120\na,1,3,w,180\nb,1,1,w,7\n");
+    csv_free(&means);
+    csv_free(&watches);
 }
 
 static void the_throughput_keeps_its_width(void **state) {
@@ -192,7 +229,10 @@ static void another_mark_does_not_hide_that_the_workers_fall_behind(void **state
     (void)state;
     struct slide slide;
     SCOPED_TEXT(caption);
-    slide_open(&slide, usual, (struct mark){.kind = MARK_SHORTFALL, .kinds = 1U << MARK_SHORTFALL | 1U << MARK_BEHIND});
+    slide_open(&slide, usual,
+               (struct mark){.kind = MARK_SHORTFALL,
+                             .kinds = 1U << MARK_SHORTFALL | 1U << MARK_BEHIND,
+                             .jobs.observed = JOBS_BEHIND});
     caption_add_backlog(&slide.figure, &slide.analysis.summary.cells, slide.analysis.marks, &caption);
     assert_string_equal(text_string(&caption), "The workers fall behind under occ at clients = 200000.\n");
     slide_close(&slide);
@@ -262,7 +302,8 @@ static void a_disturbed_measurement_gets_a_caveat(void **state) {
 }
 
 TEST_GROUP(overview, cmocka_unit_test(the_last_graph_shows_the_response_time_or_a_starved_type),
-           cmocka_unit_test(a_queue_gets_no_mean_response_time), cmocka_unit_test(the_throughput_keeps_its_width),
+           cmocka_unit_test(a_queue_gets_the_graphs_of_its_jobs), cmocka_unit_test(the_mean_of_growing_runs_grows),
+           cmocka_unit_test(the_throughput_keeps_its_width),
            cmocka_unit_test(a_narrow_graph_drops_tics_that_would_touch), cmocka_unit_test(a_paper_has_two_rows),
            cmocka_unit_test(a_hidden_curve_leaves_only_the_room_of_the_limit),
            cmocka_unit_test(a_slide_keeps_a_long_sentence_whole),

@@ -25,6 +25,13 @@ static void the_first_column_gets_its_doubt(void **state) {
         {"buy.response_p99_ms,commits,buy.commits\n5,500,99\n", PERCENTILE_FEW},
         {"response_p99_ms,commits\n,0\n", PERCENTILE_SOUND},
         {"response_mean_ms,commits\n5,1\n", PERCENTILE_SOUND},
+        {"job_wait_p99_ms,commits,jobs_tps,sim_seconds\n5,500,9.9,10\n", PERCENTILE_FEW},
+        {"job_wait_p99_ms,commits,jobs_tps,sim_seconds\n5,10,10,10\n", PERCENTILE_SOUND}, /* batches of ten */
+        {"sms.job_wait_p99_ms,jobs_tps,sms.jobs_tps,sim_seconds\n5,500,9.9,10\n", PERCENTILE_FEW},
+
+        /* With three runs, a deviation of 25% gives a half-width of 62%. */
+        {"job_wait_p99_ms,job_wait_p99_ms_ci95,replications,fluctuation\n100,63,3,0\n", PERCENTILE_FLUCTUATING},
+        {"job_wait_p99_ms,job_wait_p99_ms_ci95,replications,fluctuation\n100,61,3,0.5\n", PERCENTILE_SOUND},
 
         /* With three runs, a deviation of 2% gives a half-width of 4.97%. */
         {QUEUES "100,5.1,3,0.09\n", PERCENTILE_FLUCTUATING},

@@ -80,5 +80,44 @@ static void the_text_shows_jobs_and_the_types_of_a_mix(void **state) {
     }
 }
 
-TEST_GROUP(table_columns, cmocka_unit_test(six_metrics_follow_the_settings),
+static void a_queue_shows_its_wait_unless_its_backlog_grows(void **state) {
+    (void)state;
+    static const struct {
+        const char *rule, *growth;
+        enum jobs_state observed;
+        struct phrases phrases;
+    } cases[] = {
+        {"it keeps up", "0.1", JOBS_KEEP_UP, HAS("200.0", "123.0", "456.0"), LACKS("growth")},
+        {"it falls behind", "50", JOBS_BEHIND, HAS("200.0", "growth", "50.00"), LACKS("123", "456")},
+    };
+    for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
+        struct analysis analysis;
+        open_results("", NULL, &analysis);
+        point_index_free(&analysis.index);
+        csv_free(&analysis.summary);
+        SCOPED_TEXT(summary);
+        text_add(&summary,
+                 "%.*s,job_growth_tps,job_wait_ms,job_wait_p99_ms,digest\n"
+                 "postgres,sql,4,3,10,4000,50,0,400,1,0,5,9,2,200,%s,123,456,0\n",
+                 (int)(strlen(HEADER) - strlen(",digest\n")), HEADER, cases[i].growth);
+        assert_true(csv_parse(&analysis.summary, summary.bytes, "summary"));
+        analysis.marks[1].jobs.observed = cases[i].observed;
+        analysis_judge(&analysis);
+
+        SCOPED_TEXT(table);
+        report_export_add_csv(&analysis, &table);
+        assert_contains(table.bytes, MAIN_COLUMNS ",gave_up,jobs_tps,job_growth_tps,job_wait_ms,job_wait_p99_ms\n");
+
+        struct report_folder folder = {0};
+        assert_int_equal(report_folder_open(&folder, &analysis), EXIT_CODE_DONE);
+        SCOPED_TEXT(report);
+        report_text_add(&folder, &report);
+        phrases_check(cases[i].rule, &report, &cases[i].phrases);
+        report_folder_close(&folder);
+        analysis_close(&analysis);
+    }
+}
+
+TEST_GROUP(table_columns, cmocka_unit_test(a_queue_shows_its_wait_unless_its_backlog_grows),
+           cmocka_unit_test(six_metrics_follow_the_settings),
            cmocka_unit_test(the_text_shows_jobs_and_the_types_of_a_mix))

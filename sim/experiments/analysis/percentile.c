@@ -14,9 +14,10 @@ const char *const percentile_run_columns[] = {"sim_seconds", "warmup_s", "fluctu
 
 static const struct percentile {
     const char *metric;
-    const char *count; /* the metric that counts its samples */
+    const char *count; /* the metric that counts its samples, or their rate */
     int count_min;
 } percentiles[] = {
+    {"job_wait_p99_ms", "jobs_tps", P99_MIN}, /* it precedes wait_p99_ms, with which it ends */
     {"response_p50_ms", "commits", P50_MIN},   {"response_p95_ms", "commits", P95_MIN},
     {"response_p99_ms", "commits", P99_MIN},   {"wait_p50_ms", "commits", P50_MIN},
     {"wait_p95_ms", "commits", P95_MIN},       {"wait_p99_ms", "commits", P99_MIN},
@@ -35,26 +36,39 @@ static const struct percentile *find_percentile(const char *name) {
     return NULL;
 }
 
+bool percentile_is_of_jobs(const char *column) { return strstr(column, "job_wait_p99_ms") != NULL; }
+
 static double sample_count(const struct cells_row *means, const char *name, const struct percentile *percentile) {
     SCOPED_TEXT(count_name);
     int prefix_length = (int)(strlen(name) - strlen(percentile->metric));
     text_add(&count_name, "%.*s%s", prefix_length, name, percentile->count);
-    return cells_read_value(means, count_name.bytes);
+    double count = cells_read_value(means, count_name.bytes);
+    return percentile_is_of_jobs(name) ? round(count * cells_read_value(means, "sim_seconds")) : count;
 }
 
-/* A stall that delays few transactions makes the queues fluctuate, but leaves the percentile the same in all runs. */
-static bool runs_agree(const struct cells_row *means, const char *name) {
-    const double runs_min = 3;         /* two runs often agree by chance */
-    const double deviation_max = 0.02; /* a convention */
+/* Returns the standard deviation of the runs as a share of their mean, or NaN. */
+static double deviation_of(const struct cells_row *means, const char *name) {
+    const double runs_min = 3; /* two runs often agree by chance */
     double runs = cells_read_value(means, "replications");
     if (isnan(runs) || runs < runs_min) {
-        return false;
+        return (double)NAN;
     }
 
     SCOPED_TEXT(spread);
     text_add(&spread, "%s" SUMMARY_SPREAD, name);
     double deviation = cells_read_value(means, spread.bytes) * sqrt(runs) / statistics_t95((size_t)runs - 1);
-    return deviation <= deviation_max * cells_read_value(means, name);
+    return deviation > 0 ? deviation / cells_read_value(means, name) : deviation;
+}
+
+/* The limits are conventions. */
+static bool fluctuates(const struct cells_row *means, const char *name) {
+    if (percentile_is_of_jobs(name)) {
+        return deviation_of(means, name) > 0.25; /* the metric `fluctuation` does not see a backlog in a table */
+    }
+
+    /* A stall that delays few transactions makes the queues fluctuate, but leaves the percentile the same in all runs. */
+    bool runs_agree = deviation_of(means, name) <= 0.02;
+    return cells_read_value(means, "fluctuation") > LENGTH_MARKED_FLUCTUATION && !runs_agree;
 }
 
 static bool is_long(const struct cells_row *means, double value_ms) {
@@ -83,8 +97,7 @@ enum percentile_doubt percentile_doubt(const struct cells *summary, size_t row, 
         return PERCENTILE_FEW;
     }
     bool is_median = percentile->count_min == P50_MIN;
-    if (!is_median && cells_read_value(&means, "fluctuation") > LENGTH_MARKED_FLUCTUATION &&
-        !runs_agree(&means, name)) {
+    if (!is_median && fluctuates(&means, name)) {
         return PERCENTILE_FLUCTUATING;
     }
     return is_long(&means, value_ms) ? PERCENTILE_LONG : PERCENTILE_SOUND;

@@ -9,7 +9,7 @@
 
 #define PERCENTILE_MARK      "~"
 #define PERCENTILE_RULE      "p99.9 needs 1000 per run, p99 100, p95 20, and p50 10."
-#define PERCENTILE_UNSETTLED "the runs are too short for the slowest transactions."
+#define PERCENTILE_UNSETTLED "the runs are too short for the slowest %s." /* such as "transactions" */
 
 enum percentile_doubt {
     PERCENTILE_SOUND,       /* also a cell that holds no percentile */
@@ -23,6 +23,7 @@ enum percentile_doubt percentile_doubt(const struct cells *summary, size_t row, 
 
 /* Whether the column holds a percentile. */
 bool percentile_is(const char *column);
+bool percentile_is_of_jobs(const char *column);
 /* Returns a round length of the runs, in seconds, that should be enough for most cells of this column of percentiles. It is
  * longer than their present runs. Returns 0 if even an hour is too short. */
 int percentile_wanted_seconds(const struct cells *summary, size_t column);

@@ -167,5 +167,6 @@ static bool append_metric(const struct cells *types, const char *type, const cha
 /* The type's counts come along, because they tell whether a percentile has enough samples. */
 bool type_summary_append(const struct cells *types, const struct metric_name *name, struct csv *table) {
     return append_metric(types, name->type, metric_at(name->metric)->name, table) &&
-           append_metric(types, name->type, "commits", table) && append_metric(types, name->type, "rollbacks", table);
+           append_metric(types, name->type, "commits", table) && append_metric(types, name->type, "rollbacks", table) &&
+           append_metric(types, name->type, "jobs_tps", table);
 }

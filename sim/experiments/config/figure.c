@@ -6,6 +6,14 @@
 
 const char *const figure_sources[] = {"summary", "series", "histograms", "types", "watches", "compare", NULL};
 
+bool figure_has_usual_metrics(const struct figure *figure) {
+    if (!figure_is_overview(figure) || figure->source != FIGURE_SUMMARY) {
+        return false;
+    }
+    return figure->added_metric != NULL || strcmp(figure->y, FIGURE_OVERVIEW_Y) == 0 ||
+           strcmp(figure->y, FIGURE_OVERVIEW_ARRIVALS_Y) == 0;
+}
+
 const char *figure_missing_response(const struct figure *figure) {
     bool is_overview = figure_is_overview(figure) && figure->source == FIGURE_SUMMARY;
     if (is_overview && strcmp(figure->y, FIGURE_OVERVIEW_Y) == 0) {

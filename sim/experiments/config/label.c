@@ -30,9 +30,11 @@ static const char *option_unit(const struct option *option) {
 const char *label_heading(const char *column) {
     static const struct {
         const char *column, *heading;
-    } headings[] = {{"throughput_tps", "commits/s"},     {"throughput_tps_ci95", "+-"}, {"abort_rate", "aborted"},
-                    {METRIC_WAIT_PER_COMMIT, "wait ms"}, {"response_p50_ms", "p50 ms"}, {"response_p99_ms", "p99 ms"},
-                    {"response_p999_ms", "p99.9 ms"},    {"fairness_jain", "fairness"}};
+    } headings[] = {
+        {"throughput_tps", "commits/s"},     {"throughput_tps_ci95", "+-"},  {"abort_rate", "aborted"},
+        {METRIC_WAIT_PER_COMMIT, "wait ms"}, {"response_p50_ms", "p50 ms"},  {"response_p99_ms", "p99 ms"},
+        {"response_p999_ms", "p99.9 ms"},    {"fairness_jain", "fairness"},  {"jobs_tps", "jobs/s"},
+        {"job_growth_tps", "growth/s"},      {"job_wait_ms", "job wait ms"}, {"job_wait_p99_ms", "job p99 ms"}};
     for (size_t i = 0; i < sizeof headings / sizeof headings[0]; i++) {
         if (strcmp(column, headings[i].column) == 0) {
             return headings[i].heading;

@@ -4,7 +4,9 @@
 #include "sim/experiments/analysis/mark.h"
 #include "sim/experiments/figure/drawing.h"
 
-bool drawing_has_throughput(const char *metrics) { return strstr(metrics, "throughput_tps") != NULL; }
+bool drawing_has_throughput(const char *metrics) {
+    return strstr(metrics, "throughput_tps") != NULL || strstr(metrics, "jobs_tps") != NULL;
+}
 
 bool drawing_has_column(const struct figure *figure, const char *column) {
     SCOPED_TEXT(drawn);

@@ -51,5 +51,8 @@ bool objectives_have(const struct objective *objectives, size_t count, objective
 static inline bool objective_is_on_watch(const struct objective *objective) { return objective->of.is_watch; }
 /* Such an objective shows that the user means the waiting rows as a queue, and not as a stock. */
 bool objective_is_on_jobs(const struct objective *objective);
+static inline bool objective_limits_job_p99(const struct objective *objective) {
+    return objective->below && objective_is_on(objective, "job_wait_p99_ms");
+}
 
 #endif

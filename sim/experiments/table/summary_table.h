@@ -16,6 +16,10 @@
 void summary_table_add(const struct analysis *analysis, const struct cells *summary, bool is_measured,
                        struct text *out);
 
+/* Whether a table of these rows shows this metric of a queue in SQL. The list of the metrics ends with NULL. */
+bool summary_table_shows_job_metric(const struct analysis *analysis, const struct cells *summary, const char *metric);
+extern const char *const summary_table_job_metrics[];
+
 /* The form for a terminal. */
 struct summary_brief {
     const struct figure *legend; /* as in legend.h */
@@ -45,6 +49,7 @@ struct summary_columns {
 /* Why a table has marked percentiles (percentile.h). */
 struct summary_doubts {
     bool lacks_samples, is_unsettled;
+    const char *subject; /* what their samples are, such as "transactions" */
 };
 
 struct summary_table {
