@@ -116,6 +116,8 @@ static void a_queue_gets_the_graphs_of_its_jobs(void **state) {
         {JOBS_KEEP_UP, JOBS_KEEP_UP, .drawn = "job_wait_ms job_wait_p99_ms jobs_tps abort_rate wait_per_commit_ms"},
         {JOBS_KEEP_UP, JOBS_KEEP_UP, "jobs_tps job_wait_ms abort_rate wait_per_commit_ms", .drains = true},
         {JOBS_BEHIND, JOBS_KEEP_UP, .drawn = "jobs_tps job_wait_ms abort_rate wait_per_commit_ms"},
+        {JOBS_NOT_JUDGED, JOBS_KEEP_UP, .drawn = "jobs_tps job_wait_ms abort_rate wait_per_commit_ms"},
+        {JOBS_NOT_JUDGED, JOBS_NOT_JUDGED, .drawn = FIGURE_OVERVIEW_Y " response_mean_ms"}, /* one point has a stock */
         {JOBS_BEHIND, JOBS_BEHIND, .drawn = "jobs_tps job_growth_tps abort_rate wait_per_commit_ms"},
     };
     for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
