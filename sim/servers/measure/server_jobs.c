@@ -1,9 +1,12 @@
 #include "sim/servers/measure/server_jobs.h"
 
 #include <math.h>
+#include <sys/param.h>
 
+#include "sim/core/base/digest.h"
 #include "sim/core/cc/product.h"
 #include "sim/experiments/stats/backlog.h"
+#include "sim/experiments/sweep/sweep_key.h"
 #include "sim/sql/host/sql_host.h"
 #include "workloads/sql/sql_load.h"
 
@@ -34,7 +37,7 @@ static bool simulate(const struct run_spec *spec, const struct run_result *measu
         copy.algorithm_options = modes;
         copy.workload_options = &options;
         copy.duration_ns = (int64_t)(1e9 * fmin(fmax(seconds, SECONDS_MIN), SECONDS_MAX));
-        copy.warmup_ns = copy.duration_ns / 4;
+        copy.warmup_ns = MIN(spec->warmup_ns, copy.duration_ns / 4); /* a longer one would hide a slow start */
         copy.series_ns = copy.batches = 0;
         copy.finds_length = copy.certify = copy.asks_hotspots = false;
         copy.skips_index_audit = true;
@@ -47,18 +50,51 @@ static bool simulate(const struct run_spec *spec, const struct run_result *measu
     return can_run && result->status == RUN_OK;
 }
 
-/* The inserts come first, because a lost race or a retry, which may be more frequent on a server, does not add to them. */
-static double count_like_model(const struct run_result *measured, const struct run_result *model, size_t queue) {
-    const struct run_backlog *exact = &model->jobs.queues[queue];
-    for (enum job_method method = 0; method < JOB_METHODS && exact->is_known; method++) {
-        double jobs = backlog_estimate(measured, queue, method);
-        double error = fabs(backlog_estimate(model, queue, method) - exact->count.taken);
-        bool is_tested = exact->count.taken > 0 || jobs == 0;
-        if (is_tested && error <= ERROR_MAX * exact->count.taken && !isnan(jobs)) {
-            return jobs;
+/* The runs of a point differ only in their seed and their length. */
+static uint64_t key_of_point(const struct run_spec *spec) {
+    const struct sql_load_options *options = spec->workload_options;
+    uint64_t key = digest_add(sweep_key_of_algorithm(spec), options->outline->digest);
+    const struct sql_givens *sections[] = {&options->variables, &options->weights, &options->clients, &options->rates};
+    for (size_t section = 0; section < sizeof sections / sizeof *sections; section++) {
+        for (size_t i = 0; i < sections[section]->count; i++) {
+            key = text_digest(text_digest(key, sections[section]->items[i].name), sections[section]->items[i].value);
         }
     }
-    return (double)NAN;
+    return option_digest(&system_options, &spec->system, key);
+}
+
+static struct server_job_test test_methods(struct server_job_test *job_tests, const struct run_spec *spec,
+                                           const struct run_result *measured) {
+    struct server_job_test test = {.key = key_of_point(spec)}, *kept = &job_tests[test.key % SERVER_JOB_TESTS];
+    if (kept->key == test.key) {
+        return *kept;
+    }
+
+    struct run_result model = {0};
+    bool has_run = simulate(spec, measured, &model);
+    for (size_t queue = 0; queue < JOB_QUEUES && has_run; queue++) {
+        double jobs = model.jobs.queues[queue].count.taken;
+        uint16_t bit = (uint16_t)(1U << queue);
+        test.with_jobs |= jobs > 0 ? bit : 0;
+        for (enum job_method method = 0; method < JOB_METHODS; method++) {
+            test.exact[method] |= fabs(backlog_estimate(&model, queue, method) - jobs) <= ERROR_MAX * jobs ? bit : 0;
+        }
+    }
+    run_result_free(&model);
+    *kept = test;
+    return test;
+}
+
+/* Of two methods, the lower count wins. A server may lose more races than the model, which adds claims, and its run may be
+ * too short for delayed jobs, which adds inserts. */
+static double count_like_model(const struct run_result *measured, struct server_job_test test, size_t queue) {
+    double jobs = (double)NAN;
+    for (enum job_method method = 0; method < JOB_METHODS; method++) {
+        if ((test.exact[method] >> queue & 1) != 0) {
+            jobs = fmin(jobs, backlog_estimate(measured, queue, method));
+        }
+    }
+    return jobs;
 }
 
 /* If the workers claim as many rows as are inserted, each of these is one job. A lane can show that for its table. */
@@ -75,30 +111,34 @@ static double count_twice(const struct run_result *measured, const struct sql_qu
     return (double)NAN;
 }
 
-void server_jobs_count(const struct sql_queues *queues, const struct run_spec *spec, struct run_result *result,
-                       struct text *warnings) {
-    struct run_result model = {0};
-    bool has_tried = false, has_model = false;
-    const char *unknown = NULL;
-    for (const struct sql_queue *queue = queues->items; queue < queues->items + queues->count; queue++) {
+void server_jobs_count(const struct sql_queues *queues, struct server_job_test *job_tests, const struct run_spec *spec,
+                       struct run_result *result, struct text *warnings) {
+    bool has_warned = false;
+    for (size_t number = 0; number < queues->count; number++) {
+        const struct sql_queue *queue = &queues->items[number];
         struct job_count count = {(double)NAN, (double)NAN, (double)NAN};
         run_jobs_set_count(result, queue->job, count); /* an estimate needs the lanes */
 
-        count.taken = backlog_estimate(result, queue->job->number, JOB_BY_CLAIMS);
+        bool is_tested = false;
+        count.taken = backlog_estimate(result, number, JOB_BY_CLAIMS);
         if (!queue->is_deleted || count.taken == 0) {
-            has_model = has_tried ? has_model : simulate(spec, result, &model);
-            has_tried = true;
-            count.taken = has_model ? count_like_model(result, &model, queue->job->number)
-                                    : count_twice(result, queues, queue->job);
+            struct server_job_test test = test_methods(job_tests, spec, result);
+            is_tested = (test.with_jobs >> number & 1) != 0;
+            count.taken = count_like_model(result, test, number);
+            if (!is_tested && count.taken != 0) { /* an idle lane has no jobs in both */
+                count.taken = count_twice(result, queues, queue->job);
+            }
         }
         run_jobs_set_count(result, queue->job, count);
-        unknown = isnan(count.taken) ? queue->table : unknown;
-    }
 
-    if (unknown != NULL) {
-        text_add(warnings, "the jobs of the table `%s` and their wait are unknown on a server, because %s.\n", unknown,
-                 has_model ? "the model shows that neither the inserted nor the claimed rows are its jobs"
-                           : "the model cannot run the SQL, and the row counts alone do not show which rows are jobs");
+        if (isnan(count.taken) && !has_warned) {
+            text_add(
+                warnings, "the jobs of the table `%s` and their wait are unknown on a server, because %s.\n",
+                queue->table,
+                is_tested
+                    ? "the model shows that neither the inserted nor the claimed rows are its jobs"
+                    : "the model cannot run the SQL or takes no job, and the row counts alone do not show which rows are jobs");
+            has_warned = true;
+        }
     }
-    run_result_free(&model);
 }
