@@ -8,7 +8,7 @@
 #include "sim/sql/read/sql_mention.h"
 #include "sim/sql/read/sql_reader.h"
 
-static bool has_operator(const char *line) { return sql_mentions(line, SQL_STANDARD, "=|<|>|<=|>=|<>|!="); }
+bool sql_prose_has_operator(const char *line) { return sql_mentions(line, SQL_STANDARD, "=|<|>|<=|>=|<>|!="); }
 
 static bool is_name(const struct sql_token *token) {
     static const char keywords[] =
@@ -22,7 +22,7 @@ bool sql_prose_is_likely(const char *line) {
     if (sql_mentions(line, SQL_STANDARD, "the|. . .")) {
         return true;
     }
-    if (has_operator(line)) {
+    if (sql_prose_has_operator(line)) {
         return false;
     }
 
@@ -77,7 +77,7 @@ bool sql_prose_continues_query(const char *query_end, const char *comment) {
         return false;
     }
     bool begins_like_sentence = isupper((unsigned char)line[0]) && !sql_begins_with(line, "Where");
-    return (is_on_next_line && !begins_like_sentence) || has_operator(line);
+    return (is_on_next_line && !begins_like_sentence) || sql_prose_has_operator(line);
 }
 
 bool sql_prose_resembles_clause(const char *query_end, const char *comment) {

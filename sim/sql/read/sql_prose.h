@@ -3,6 +3,7 @@
 #ifndef CCSIM_SQL_READ_SQL_PROSE_H
 #define CCSIM_SQL_READ_SQL_PROSE_H
 
+bool sql_prose_has_operator(const char *line);
 /* Whether the line has an article, an ellipsis, or a row of names that no query would have. */
 bool sql_prose_is_likely(const char *line);
 /* Whether the comment `-- ...` continues the query whose last line ends at `query_end`. */
