@@ -7,17 +7,17 @@
 #include "sim/core/store/key_order.h"
 #include "sim/sql/session/sql_audit.h"
 #include "sim/sql/session/sql_sieve.h"
+#include "sim/sql/session/sql_stage.h"
 
-enum {
-    PRECISION = 256,    /* a bisection errs by at most one in this many parts of the wait, */
-    INSTANT_NS = 1000,  /* or by a tick of the clock */
-    WORK_MIN = 1000000, /* the counts around the commits may take this much work, */
-    WORK_FACTOR = 16    /* and this many times that of the clients */
-};
+constexpr int64_t PRECISION = 256;   /* the search for an instant errs by at most one in this many parts of the wait, */
+constexpr int64_t INSTANT_NS = 2000; /* or by a tick of the clock to each side */
+constexpr uint64_t WORK_MIN = 1000000; /* the counts around the commits may take this much work, */
+constexpr uint64_t WORK_FACTOR = 16;   /* and this many times that of the clients */
+constexpr uint64_t SCAN_DIVISOR = 16;  /* a count that may save a scan gets this share of the scan's work */
 
 struct job_stamp {
-    int64_t since_ns;  /* the row has waited, or has not waited, at least since then */
-    int64_t waited_ns; /* the earlier waits of its job */
+    int64_t since_ns;  /* the time up to which the stamp is complete */
+    int64_t waited_ns; /* of its job, up to then */
     int64_t taken_ns;  /* when a worker took its job, if the job has not come back. Otherwise 0 */
     bool waits, is_inserted;
 };
@@ -25,10 +25,11 @@ struct job_stamp {
 struct followed_queue {
     const struct sql_queue *line;
     struct sql_sieve sieve;
-    struct key_order *stamps; /* by the key of the row */
-    bool is_counted;          /* its rows cannot be followed, so its backlog is counted around each commit */
-    uint64_t work;            /* of these counts */
-    double backlog;           /* the count before this commit */
+    struct key_order *stamps;     /* by the key of the row */
+    bool is_counted;              /* its rows cannot be followed, so its backlog is counted around each commit */
+    uint64_t work;                /* of these counts */
+    double backlog;               /* the count before this commit */
+    int64_t instant_ns, delay_ns; /* what the latest search has found, and how long after the commit of its row */
 
     /* In this window. */
     double taken, waiting_ns;
@@ -90,16 +91,16 @@ struct sql_jobs *sql_jobs_new(struct sql_server *server, struct runtime *run) {
 
     struct sql_jobs *jobs = mem_new(1, sizeof *jobs);
     *jobs =
-        (struct sql_jobs){.server = server, .run = run, .origin_ns = sql_sieve_now_ns(server), .count = lines->count};
+        (struct sql_jobs){.server = server, .run = run, .origin_ns = sql_server_now_ns(server), .count = lines->count};
     for (size_t i = 0; i < lines->count; i++) {
+        SCOPED_TEXT(cause);
         const struct sql_queue *line = &lines->items[i];
         jobs->shown[i] = *line->job;
         jobs->queues[i] = (struct followed_queue){.line = line,
-                                                  .sieve = sql_sieve_new(server, line->count, &jobs->arena),
+                                                  .sieve = sql_sieve_new(server, line->count, &jobs->arena, &cause),
                                                   .stamps = key_order_new(sizeof(struct job_stamp))};
-        if (jobs->queues[i].sieve.table == NULL) {
-            sql_refuse(server->mistake, line->place, "ccsim cannot count the jobs with `%s`. " SQL_QUEUE_FORM,
-                       line->count->text);
+        if (cause.length > 0) {
+            sql_refuse(server->mistake, line->place, SQL_QUEUE_FAILURE, line->count->text, cause.bytes);
         } else {
             jobs->queues[i].is_counted = !can_follow_rows(server->script, &jobs->queues[i].sieve);
         }
@@ -126,7 +127,7 @@ void sql_jobs_free(struct sql_jobs *jobs) {
 }
 
 void sql_jobs_start(struct sql_jobs *jobs) {
-    jobs->start_ns = sql_sieve_now_ns(jobs->server);
+    jobs->start_ns = sql_server_now_ns(jobs->server);
     for (struct followed_queue *queue = jobs->queues; queue < jobs->queues + jobs->count; queue++) {
         queue->taken = queue->waiting_ns = 0;
         histogram_clear(&queue->waits);
@@ -149,7 +150,7 @@ static struct committed_row read_row(const struct followed_queue *queue, int64_t
 }
 
 static bool waits_at(const struct followed_queue *queue, struct committed_row row, int64_t at_ns) {
-    return row.exists && sql_sieve_passes(&queue->sieve, row.key, row.value, at_ns);
+    return row.exists && sql_sieve_passes(&queue->sieve, row.key, row.value, at_ns, /*deadline_ns=*/NULL);
 }
 
 /* The stamp of a row of the set-up that no commit has written yet. */
@@ -158,37 +159,63 @@ static struct job_stamp first_stamp(const struct sql_jobs *jobs, const struct fo
     return (struct job_stamp){.since_ns = jobs->origin_ns, .waits = waits_at(queue, row, jobs->origin_ns)};
 }
 
-/* Begins or ends a wait. A job that comes back has not been taken after all. */
-static void turn(const struct sql_jobs *jobs, struct followed_queue *queue, struct job_stamp *stamp, int64_t at_ns) {
+static void pass_time(const struct sql_jobs *jobs, struct followed_queue *queue, struct job_stamp *stamp,
+                      int64_t at_ns) {
     if (stamp->waits) {
         stamp->waited_ns += at_ns - stamp->since_ns;
         queue->waiting_ns += (double)MAX(at_ns - MAX(stamp->since_ns, jobs->start_ns), 0);
-    } else if (stamp->taken_ns > 0 && at_ns >= jobs->start_ns) {
+    }
+    stamp->since_ns = at_ns;
+}
+
+/* Begins or ends a wait. A job that comes back has not been taken after all. */
+static void turn(const struct sql_jobs *jobs, struct followed_queue *queue, struct job_stamp *stamp, int64_t at_ns) {
+    pass_time(jobs, queue, stamp, at_ns);
+    if (stamp->taken_ns > 0 && at_ns >= jobs->start_ns) {
         queue->taken--;
     }
     stamp->waits = !stamp->waits;
-    stamp->since_ns = at_ns;
     stamp->taken_ns = 0;
 }
 
-/* Applies what the clock has done to the row since its latest commit. */
-static void catch_up(const struct sql_jobs *jobs, struct followed_queue *queue, struct committed_row row,
-                     struct job_stamp *stamp) {
-    int64_t now_ns = sql_sieve_now_ns(jobs->server);
-    if (!queue->sieve.reads_clock || waits_at(queue, row, now_ns) == stamp->waits) {
-        return;
-    }
+static int64_t tolerance_ns(int64_t wait_ns) { return MAX(wait_ns / PRECISION, INSTANT_NS); }
 
+/* Returns when the clock has changed the answer for the row. A bisection needs about twelve tests, so the search first looks
+ * at both sides of three guesses. The second one suits a clock of whole seconds. */
+static int64_t find_instant_ns(struct followed_queue *queue, struct committed_row row, const struct job_stamp *stamp,
+                               int64_t deadline_ns, int64_t now_ns) {
+    const int64_t guesses_ns[] = {deadline_ns, queue->instant_ns, stamp->since_ns + queue->delay_ns};
     int64_t early_ns = stamp->since_ns, late_ns = now_ns;
-    while (late_ns - early_ns > MAX((now_ns - late_ns) / PRECISION, INSTANT_NS)) {
-        int64_t middle_ns = early_ns + (late_ns - early_ns) / 2;
-        if (waits_at(queue, row, middle_ns) == stamp->waits) {
-            early_ns = middle_ns;
+    for (size_t test = 0; late_ns - early_ns > tolerance_ns(now_ns - early_ns); test++) {
+        int64_t at_ns = (early_ns + late_ns) / 2;
+        if (test / 2 < sizeof guesses_ns / sizeof *guesses_ns) {
+            int64_t margin_ns = tolerance_ns(now_ns - guesses_ns[test / 2]) / 2;
+            at_ns = guesses_ns[test / 2] + (test % 2 == 0 ? margin_ns : -margin_ns);
+        }
+        if (at_ns <= early_ns || at_ns >= late_ns) {
+            continue;
+        }
+        if (waits_at(queue, row, at_ns) == stamp->waits) {
+            early_ns = at_ns;
         } else {
-            late_ns = middle_ns;
+            late_ns = at_ns;
         }
     }
-    turn(jobs, queue, stamp, early_ns + (late_ns - early_ns) / 2);
+
+    queue->instant_ns = (early_ns + late_ns) / 2;
+    queue->delay_ns = queue->instant_ns - stamp->since_ns;
+    return queue->instant_ns;
+}
+
+/* Brings the stamp of an existing row up to now. Only the clock has changed since its latest commit. */
+static void catch_up(const struct sql_jobs *jobs, struct followed_queue *queue, struct committed_row row,
+                     struct job_stamp *stamp) {
+    int64_t now_ns = sql_server_now_ns(jobs->server), deadline_ns = 0;
+    if (queue->sieve.reads_clock && sql_sieve_passes(&queue->sieve, row.key, row.value, now_ns,
+                                                     stamp->waits ? NULL : &deadline_ns) != stamp->waits) {
+        turn(jobs, queue, stamp, find_instant_ns(queue, row, stamp, deadline_ns, now_ns));
+    }
+    pass_time(jobs, queue, stamp, now_ns);
 }
 
 static void record_wait(const struct sql_jobs *jobs, struct followed_queue *queue, const struct job_stamp *stamp) {
@@ -218,11 +245,11 @@ static void before_commit(const struct sql_jobs *jobs, struct followed_queue *qu
 
 /* Each row that existed before the commit has a stamp. So a row without one is new. */
 static void after_commit(const struct sql_jobs *jobs, struct followed_queue *queue, int64_t key, bool is_by_worker) {
-    int64_t now_ns = sql_sieve_now_ns(jobs->server);
+    int64_t now_ns = sql_server_now_ns(jobs->server);
     struct committed_row row = read_row(queue, key);
     struct job_stamp *stamp = find_stamp(queue, key);
     if (stamp == NULL) {
-        stamp = add_stamp(queue, key, (struct job_stamp){.is_inserted = true});
+        stamp = add_stamp(queue, key, (struct job_stamp){.since_ns = now_ns, .is_inserted = true});
     }
 
     bool has_waited = stamp->waits;
@@ -237,7 +264,6 @@ static void after_commit(const struct sql_jobs *jobs, struct followed_queue *que
         return;
     }
 
-    stamp->since_ns = now_ns;
     if (!row.exists) {
         record_wait(jobs, queue, stamp);
         key_order_remove(queue->stamps, key_node_of(stamp));
@@ -322,16 +348,30 @@ void sql_jobs_have_committed(struct sql_jobs *jobs, const struct sql_session *cl
 /* ---- The end of the run ---- */
 
 /* A job that no worker ever takes must show too. So each job that still waits goes into `open`, with its age. */
+static void close_stamp(const struct sql_jobs *jobs, struct followed_queue *queue, struct committed_row row,
+                        struct job_stamp stamp, struct histogram *open) {
+    catch_up(jobs, queue, row, &stamp);
+    record_wait(jobs, queue, &stamp);
+    if (stamp.waits) {
+        histogram_record(open, stamp.waited_ns);
+    }
+}
+
 static void close_stamps(const struct sql_jobs *jobs, struct followed_queue *queue, struct histogram *open) {
+    for (struct key_node *node = key_order_from(queue->stamps, INT64_MIN); node != NULL; node = node->links.next) {
+        close_stamp(jobs, queue, read_row(queue, node->key), *(struct job_stamp *)key_node_record(node), open);
+    }
+
+    /* The other rows are often a long history. With an index, a count shows that none of them waits. */
+    bool is_cut_off;
+    uint64_t work_max = 1 + (uint64_t)queue->sieve.table->committed_rows / SCAN_DIVISOR;
+    if (sql_server_watch(jobs->server, queue->line->count, work_max, &is_cut_off) == (double)open->count) {
+        return;
+    }
     struct committed_row row = {.key = STORE_KEY_BEFORE_ROWS, .exists = true};
     for (; sql_audit_next(jobs->server->store, queue->sieve.table, &row.key, &row.value); row.key++) {
-        const struct job_stamp *known = find_stamp(queue, row.key);
-        struct job_stamp stamp = known != NULL ? *known : first_stamp(jobs, queue, row);
-        catch_up(jobs, queue, row, &stamp);
-        record_wait(jobs, queue, &stamp);
-        if (stamp.waits) {
-            turn(jobs, queue, &stamp, sql_sieve_now_ns(jobs->server));
-            histogram_record(open, stamp.waited_ns);
+        if (find_stamp(queue, row.key) == NULL && waits_at(queue, row, sql_server_now_ns(jobs->server))) {
+            close_stamp(jobs, queue, row, first_stamp(jobs, queue, row), open);
         }
     }
 }

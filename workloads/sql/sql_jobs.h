@@ -3,7 +3,7 @@
  * A row gets a *stamp* when a commit first writes it. The stamp says whether the committed row waits, and since when.
  * It is brought up to date just before and just after each commit that writes the row, and at the end of the run.
  *
- * The clock changes the answer without a commit, as in run_at <= now(). A bisection then finds the instant. It relies on
+ * The clock changes the answer without a commit, as in run_at <= now(). A search then finds the instant. It relies on
  * at most one such change between two writes of the row.
  *
  * Rows cannot be followed if the condition has a subquery, or if an UPDATE sets their key. Such a backlog is counted before

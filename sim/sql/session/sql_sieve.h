@@ -13,12 +13,14 @@ struct sql_sieve {
     struct table *table; /* holds the rows. NULL if the query has no such table */
     bool needs_others;   /* the WHERE has a subquery, so one row does not decide it */
     bool reads_clock;
+    struct sql_exprs deadlines; /* its comparisons of a moment with the clock */
 };
 
-/* The sieve lives in the arena, and has the present values of the server's variables. */
-struct sql_sieve sql_sieve_new(struct sql_server *server, const struct sql_statement *query, struct sql_arena *arena);
-/* Not with `needs_others`. A row for which the WHERE fails with an error does not pass. */
-bool sql_sieve_passes(const struct sql_sieve *sieve, int64_t key, int64_t value, int64_t at_ns);
-int64_t sql_sieve_now_ns(const struct sql_server *server);
+/* The sieve lives in the arena, and has the present values of the server's variables. If it has no table, `cause` says why. */
+struct sql_sieve sql_sieve_new(struct sql_server *server, const struct sql_statement *query, struct sql_arena *arena,
+                               struct text *cause);
+/* Not with `needs_others`. A row for which the WHERE fails with an error does not pass. If the row passes, *deadline_ns
+ * gets a guess since when, such as the run_at of run_at <= now(). That pointer may be NULL. */
+bool sql_sieve_passes(const struct sql_sieve *sieve, int64_t key, int64_t value, int64_t at_ns, int64_t *deadline_ns);
 
 #endif
