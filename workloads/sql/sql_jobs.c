@@ -275,10 +275,6 @@ static void after_commit(const struct sql_jobs *jobs, struct followed_queue *que
 
 /* ---- A transaction ---- */
 
-static bool is_worker(const struct followed_queue *queue, size_t type) {
-    return (queue->line->takers >> type & 1) != 0;
-}
-
 /* Returns NaN once the counts have taken too much work. */
 static double count_backlog(const struct sql_jobs *jobs, struct followed_queue *queue) {
     uint64_t work_max = WORK_MIN + WORK_FACTOR * *jobs->run->work;
@@ -314,32 +310,22 @@ void sql_jobs_note_step(struct sql_jobs *jobs, const struct sql_session *client,
     }
 }
 
-void sql_jobs_will_commit(struct sql_jobs *jobs, const struct sql_session *client) {
+void sql_jobs_note_commit(struct sql_jobs *jobs, const struct sql_session *client, bool is_done) {
     const struct job_writes *rows = rows_of(jobs, client);
     for (struct followed_queue *queue = jobs->queues; queue < jobs->queues + jobs->count && rows->count > 0; queue++) {
-        if (queue->is_counted) {
-            queue->backlog = is_worker(queue, rows->type) ? count_backlog(jobs, queue) : 0;
-            continue;
-        }
-        for (size_t i = 0; i < rows->count; i++) {
-            if (rows->items[i].table == queue->sieve.table) {
-                before_commit(jobs, queue, rows->items[i].key);
-            }
-        }
-    }
-}
-
-void sql_jobs_have_committed(struct sql_jobs *jobs, const struct sql_session *client) {
-    const struct job_writes *rows = rows_of(jobs, client);
-    for (struct followed_queue *queue = jobs->queues; queue < jobs->queues + jobs->count && rows->count > 0; queue++) {
-        if (queue->is_counted) {
-            double drop = queue->backlog != 0 ? queue->backlog - count_backlog(jobs, queue) : 0;
+        bool is_by_worker = (queue->line->takers >> rows->type & 1) != 0;
+        if (queue->is_counted && !is_done) {
+            queue->backlog = is_by_worker ? count_backlog(jobs, queue) : 0;
+        } else if (queue->is_counted && queue->backlog != 0) {
+            double drop = queue->backlog - count_backlog(jobs, queue);
             queue->taken += drop < 0 ? 0 : drop; /* NaN stays */
-            continue;
         }
-        for (size_t i = 0; i < rows->count; i++) {
-            if (rows->items[i].table == queue->sieve.table) {
-                after_commit(jobs, queue, rows->items[i].key, is_worker(queue, rows->type));
+
+        for (size_t i = 0; i < rows->count && !queue->is_counted; i++) {
+            if (rows->items[i].table == queue->sieve.table && is_done) {
+                after_commit(jobs, queue, rows->items[i].key, is_by_worker);
+            } else if (rows->items[i].table == queue->sieve.table) {
+                before_commit(jobs, queue, rows->items[i].key);
             }
         }
     }

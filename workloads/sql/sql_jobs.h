@@ -22,11 +22,10 @@ void sql_jobs_free(struct sql_jobs *jobs); /* only this function accepts NULL */
 
 /* A measured window starts, and replaces any earlier one. */
 void sql_jobs_start(struct sql_jobs *jobs);
-/* These follow one attempt of a client. It may be aborted before the last two. */
+/* These follow one attempt of a client. Unless it is aborted, the last is called just before and after its commit. */
 void sql_jobs_begin(struct sql_jobs *jobs, const struct sql_session *client, size_t type);
 void sql_jobs_note_step(struct sql_jobs *jobs, const struct sql_session *client, const struct step *step);
-void sql_jobs_will_commit(struct sql_jobs *jobs, const struct sql_session *client);
-void sql_jobs_have_committed(struct sql_jobs *jobs, const struct sql_session *client);
+void sql_jobs_note_commit(struct sql_jobs *jobs, const struct sql_session *client, bool is_done);
 /* As workload_watch.counts_jobs. */
 struct job_count sql_jobs_count(struct sql_jobs *jobs, size_t queue);
 
