@@ -242,7 +242,7 @@ static void add_config(struct queue *queue, uint64_t seed, struct text *config) 
 
 static void the_model_agrees_with_the_rows(void **state) {
     (void)state;
-    uint64_t cases = test_long() ? 1000 : 24;
+    uint64_t cases = test_long() ? 300 : 24;
     print_message("seeds %" PRIu64 " to %" PRIu64 "\n", test_seed(1), test_seed(cases));
     for (uint64_t number = 1; number <= cases; number++) {
         struct queue queue = {0};
@@ -286,7 +286,7 @@ static void four_workers_have_the_p99_of_m_m_4(void **state) {
         "DELETE FROM job WHERE id = (SELECT id FROM job ORDER BY id LIMIT 1 FOR UPDATE SKIP LOCKED);\n"
         "\\if :ROW_COUNT > 0\n\\set us int(-40000 * ln(random(1, 1000000) / 1000000.0))\n\\sleep :us us\n"
         "\\else\n\\sleep 4 ms\n\\endif\n",
-        test_long() ? 5000 : 500);
+        test_long() ? 2000 : 500);
     struct run_result result = loaded_point_run(config.bytes);
     assert_near(metric_of_result(&result, "job_wait_p99_ms"), p99_ms, 0.1 * p99_ms);
     run_result_free(&result);

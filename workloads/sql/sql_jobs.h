@@ -27,6 +27,6 @@ void sql_jobs_begin(struct sql_jobs *jobs, const struct sql_session *client, siz
 void sql_jobs_note_step(struct sql_jobs *jobs, const struct sql_session *client, const struct step *step);
 void sql_jobs_note_commit(struct sql_jobs *jobs, const struct sql_session *client, bool is_done);
 /* As workload_watch.counts_jobs. */
-struct job_count sql_jobs_count(struct sql_jobs *jobs, size_t queue);
+struct job_count sql_jobs_count(struct sql_jobs *jobs, size_t number);
 
 #endif
