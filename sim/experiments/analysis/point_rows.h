@@ -19,6 +19,8 @@ void point_rows_free(struct point_rows *rows);
 
 /* Adds up the rows for shortfall_judge. The result points into them. `spec` may be NULL. */
 struct shortfall_evidence point_rows_work(const struct point_rows *rows, const struct run_spec *spec);
+/* Returns the mean wait of all jobs in one row of `runs`, or NaN if that run does not show it. */
+double point_rows_job_wait_ms(const struct point_rows *rows, size_t run, const struct run_spec *spec);
 
 /* `means` is the point's row of summary.csv. If `number` is SIZE_MAX, the point is unknown, and `experiment` may be NULL. */
 struct mark point_rows_mark(const struct point_rows *rows, struct cells_row means, const struct experiment *experiment,
