@@ -33,7 +33,8 @@ struct followed_queue {
 
     /* In this window. */
     double taken, waiting_ns;
-    struct histogram waits; /* of the jobs whose stamps are gone */
+    double new_rows, direct_rows; /* the latter are not inserted by a worker of the source */
+    struct histogram waits;       /* of the jobs whose stamps are gone */
 };
 
 /* The rows that an attempt has tried to write. */
@@ -129,7 +130,7 @@ void sql_jobs_free(struct sql_jobs *jobs) {
 void sql_jobs_start(struct sql_jobs *jobs) {
     jobs->start_ns = sql_server_now_ns(jobs->server);
     for (struct followed_queue *queue = jobs->queues; queue < jobs->queues + jobs->count; queue++) {
-        queue->taken = queue->waiting_ns = 0;
+        queue->taken = queue->waiting_ns = queue->new_rows = queue->direct_rows = 0;
         histogram_clear(&queue->waits);
     }
 }
@@ -243,20 +244,35 @@ static void before_commit(const struct sql_jobs *jobs, struct followed_queue *qu
     }
 }
 
+static bool is_worker(const struct followed_queue *queue, size_t type) {
+    return (queue->line->takers >> type & 1) != 0;
+}
+
+static void count_new_row(const struct sql_jobs *jobs, struct followed_queue *queue, size_t type) {
+    unsigned source = queue->line->job->source;
+    queue->new_rows++;
+    if (source != 0 && !is_worker(&jobs->queues[__builtin_ctz(source)], type)) {
+        queue->direct_rows++;
+    }
+}
+
 /* Each row that existed before the commit has a stamp. So a row without one is new. */
-static void after_commit(const struct sql_jobs *jobs, struct followed_queue *queue, int64_t key, bool is_by_worker) {
+static void after_commit(const struct sql_jobs *jobs, struct followed_queue *queue, int64_t key, size_t type) {
     int64_t now_ns = sql_server_now_ns(jobs->server);
     struct committed_row row = read_row(queue, key);
     struct job_stamp *stamp = find_stamp(queue, key);
     if (stamp == NULL) {
         stamp = add_stamp(queue, key, (struct job_stamp){.since_ns = now_ns, .is_inserted = true});
+        if (row.exists) {
+            count_new_row(jobs, queue, type);
+        }
     }
 
     bool has_waited = stamp->waits;
     if (waits_at(queue, row, now_ns) != has_waited) {
         turn(jobs, queue, stamp, now_ns);
     }
-    if (has_waited && !stamp->waits && is_by_worker) {
+    if (has_waited && !stamp->waits && is_worker(queue, type)) {
         stamp->taken_ns = now_ns;
         queue->taken++;
     }
@@ -313,9 +329,8 @@ void sql_jobs_note_step(struct sql_jobs *jobs, const struct sql_session *client,
 void sql_jobs_note_commit(struct sql_jobs *jobs, const struct sql_session *client, bool is_done) {
     const struct job_writes *rows = rows_of(jobs, client);
     for (struct followed_queue *queue = jobs->queues; queue < jobs->queues + jobs->count && rows->count > 0; queue++) {
-        bool is_by_worker = (queue->line->takers >> rows->type & 1) != 0;
         if (queue->is_counted && !is_done) {
-            queue->backlog = is_by_worker ? count_backlog(jobs, queue) : 0;
+            queue->backlog = is_worker(queue, rows->type) ? count_backlog(jobs, queue) : 0;
         } else if (queue->is_counted && queue->backlog != 0) {
             double drop = queue->backlog - count_backlog(jobs, queue);
             queue->taken += drop < 0 ? 0 : drop; /* NaN stays */
@@ -323,7 +338,7 @@ void sql_jobs_note_commit(struct sql_jobs *jobs, const struct sql_session *clien
 
         for (size_t i = 0; i < rows->count && !queue->is_counted; i++) {
             if (rows->items[i].table == queue->sieve.table && is_done) {
-                after_commit(jobs, queue, rows->items[i].key, is_by_worker);
+                after_commit(jobs, queue, rows->items[i].key, rows->type);
             } else if (rows->items[i].table == queue->sieve.table) {
                 before_commit(jobs, queue, rows->items[i].key);
             }
@@ -376,5 +391,6 @@ struct job_count sql_jobs_count(struct sql_jobs *jobs, size_t number) {
     histogram_free(&all);
     return (struct job_count){.taken = fmax(queue->taken, 0),
                               .waiting_s = queue->waiting_ns / 1e9,
-                              .wait_p99_s = p99_ns >= 0 ? (double)p99_ns / 1e9 : (double)NAN};
+                              .wait_p99_s = p99_ns >= 0 ? (double)p99_ns / 1e9 : (double)NAN,
+                              .direct_share = queue->direct_rows / fmax(queue->new_rows, 1)};
 }

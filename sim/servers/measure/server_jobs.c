@@ -75,6 +75,7 @@ static struct server_job_test test_methods(struct server_job_test *job_tests, co
     for (size_t queue = 0; queue < JOB_QUEUES && has_run; queue++) {
         double jobs = model.jobs.queues[queue].count.taken;
         uint16_t bit = (uint16_t)(1U << queue);
+        test.direct_shares[queue] = (float)model.jobs.queues[queue].count.direct_share;
         test.with_jobs |= jobs > 0 ? bit : 0;
         for (enum job_method method = 0; method < JOB_METHODS; method++) {
             test.exact[method] |= fabs(backlog_estimate(&model, queue, method) - jobs) <= ERROR_MAX * jobs ? bit : 0;
@@ -116,7 +117,7 @@ void server_jobs_count(const struct sql_queues *queues, struct server_job_test *
     bool has_warned = false;
     for (size_t number = 0; number < queues->count; number++) {
         const struct sql_queue *queue = &queues->items[number];
-        struct job_count count = {(double)NAN, (double)NAN, (double)NAN};
+        struct job_count count = {.taken = (double)NAN, .waiting_s = (double)NAN, .wait_p99_s = (double)NAN};
         run_jobs_set_count(result, queue->job, count); /* an estimate needs the lanes */
 
         bool is_tested = false;
@@ -128,6 +129,9 @@ void server_jobs_count(const struct sql_queues *queues, struct server_job_test *
             if (!is_tested && count.taken != 0) { /* an idle lane has no jobs in both */
                 count.taken = count_twice(result, queues, queue->job);
             }
+        }
+        if (queue->job->source != 0) {
+            count.direct_share = (double)test_methods(job_tests, spec, result).direct_shares[number];
         }
         run_jobs_set_count(result, queue->job, count);
 
