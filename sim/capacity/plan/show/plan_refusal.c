@@ -9,6 +9,7 @@
 #include "sim/capacity/plan/show/plan_number.h"
 #include "sim/experiments/config/short_key.h"
 #include "sim/experiments/stats/statistics.h"
+#include "workloads/workload.h"
 
 double plan_refusal_commits(const struct answer *answer) {
     double commits = answer_metric(answer, "throughput_tps");
@@ -156,7 +157,27 @@ static bool needs_higher_bound(const struct plan *plan, const struct answer *clo
     }
 }
 
+/* No number of the varied workers helps another lane. Returns false if the varied workers are those that fall behind. */
+static bool add_other_lane(const struct plan *plan, const struct answer *closest, struct text *out) {
+    struct point point;
+    experiment_point(plan->experiment, closest->point, &point);
+    struct jobs_finding finding = plan_jobs_finding(plan, closest);
+    const char *dot = plan->request->key != NULL ? strchr(plan->request->key, '.') : NULL; /* as in clients.mail */
+    unsigned varied = dot != NULL ? jobs_worker_named(&point.spec, dot + 1).queues : 0;
+    bool is_other = varied != 0 && (jobs_worker(&point.spec, finding.type).queues & varied) == 0;
+    if (is_other) {
+        text_add(out, " There, ");
+        jobs_describe(&finding, &point.spec, out);
+        text_add(out, ". Give them more clients.");
+    }
+    point_free(&point);
+    return is_other;
+}
+
 static void add_next_plan(const struct plan *plan, const struct answer *closest, struct text *out) {
+    if (plan->request->varies_workers && plan_jobs_pile_up(plan, closest) && add_other_lane(plan, closest, out)) {
+        return;
+    }
     if (needs_higher_bound(plan, closest)) {
         text_add(out, " The search ended at ");
         plan_add_quantity(plan, plan->max, out);
