@@ -2,6 +2,7 @@
 #include <math.h>
 #include <string.h>
 
+#include "sim/experiments/stats/metrics.h"
 #include "sim/servers/measure/server_jobs.h"
 #include "tests/support/loaded_point.h"
 #include "workloads/sql/sql_load.h"
@@ -46,7 +47,8 @@ static double count(struct measurement measurement, struct server_job_test *test
     }
     result.commits *= 4; /* shortens the simulation */
     server_jobs_count(&script.queues, tests, &loaded.point.spec, &result, warnings);
-    double share = result.jobs.queues[0].count.taken / true_jobs;
+    double counted = result.jobs.queues[0].count.taken;
+    double share = true_jobs == 0 && metric_of_result(&result, "jobs_tps") == 0 ? 1 : counted / true_jobs;
 
     sql_script_free(&script);
     run_result_free(&result);
@@ -67,6 +69,7 @@ static void the_count_is_right_or_unknown(void **state) {
         {TABLE POST("(0)") "DELETE FROM job" PICK("at + interval '300 ms' < now()"), NULL, NULL},
         {TABLE "-- queue job: state = 0\n" POST("(0), (5)") "DELETE FROM job" PICK("state < 9"), NULL,
          "the model shows"},
+        {TABLE "-- queue job: state = 7\n" POST("(0)") FINISH, NULL, NULL},
         {TABLE POST("(0)") FINISH, TABLE, NULL},
         {TABLE POST("(0), (5)") FINISH, TABLE, "cannot run the SQL"},
         {TABLE SEED POST("((SELECT 0 FROM job WHERE id = 1 AND state = 7))") FINISH, SEED, NULL},

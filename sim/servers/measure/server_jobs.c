@@ -77,6 +77,7 @@ static struct server_job_test test_methods(struct server_job_test *job_tests, co
         uint16_t bit = (uint16_t)(1U << queue);
         test.direct_shares[queue] = (float)model.jobs.queues[queue].count.direct_share;
         test.with_jobs |= jobs > 0 ? bit : 0;
+        test.unmatched |= backlog_is_unmatched(&model.jobs.queues[queue]) ? bit : 0;
         for (enum job_method method = 0; method < JOB_METHODS; method++) {
             test.exact[method] |= fabs(backlog_estimate(&model, queue, method) - jobs) <= ERROR_MAX * jobs ? bit : 0;
         }
@@ -126,7 +127,9 @@ void server_jobs_count(const struct sql_queues *queues, struct server_job_test *
             struct server_job_test test = test_methods(job_tests, spec, result);
             is_tested = (test.with_jobs >> number & 1) != 0;
             count.taken = count_like_model(result, test, number);
-            if (!is_tested && count.taken != 0) { /* an idle lane has no jobs in both */
+            if ((test.unmatched >> number & 1) != 0) {
+                count.taken = count.waiting_s = 0;
+            } else if (!is_tested && count.taken != 0) { /* an idle lane has no jobs in both */
                 count.taken = count_twice(result, queues, queue->job);
             }
         }
