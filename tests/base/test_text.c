@@ -281,6 +281,11 @@ static void the_nearest_name_is_found(void **state) {
     }
     static const char *const twins[] = {"rowa", "rowb"};
     assert_string_equal(text_nearest("rowc", twins, 2), "rowa");
+    static const char *const timeouts[] = {"lock_timeout"};
+    assert_null(text_nearest("pool_timeout", timeouts, 1));
+    assert_null(text_nearest("idle-timeout", timeouts, 1));
+    assert_non_null(text_nearest("lokc_timeout", timeouts, 1));
+    assert_non_null(text_nearest("lock_timout", timeouts, 1));
     char endless[5000];
     memset(endless, 'a', sizeof endless - 1);
     endless[sizeof endless - 1] = '\0';

@@ -373,6 +373,27 @@ static void the_effective_config_loads_as_itself(void **state) {
     }
 }
 
+static void the_words_of_pool_libraries_name_the_keys_of_the_pool(void **state) {
+    (void)state;
+    static const char bank[] = "workload = bank\nalgorithm = 2pl\nclients = 8\n";
+    static const char *const cases[][2] = {{"pool_timeout = 1s", "connection_timeout = 1s"},
+                                           {"checkoutTimeout = 1s", "connection_timeout = 1s"},
+                                           {"maximum_pool_size = 4", "pool = 4"}};
+    for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
+        SCOPED_TEXT(by_synonym);
+        SCOPED_TEXT(by_key);
+        add_echo(load(cases[i][0], bank, NULL), &by_synonym);
+        add_echo(load(cases[i][1], bank, NULL), &by_key);
+        assert_string_equal(text_string(&errors), "");
+        assert_string_equal(by_synonym.bytes, by_key.bytes);
+    }
+
+    assert_null(load("", bank, "idle_timeout=1s"));
+    assert_contains(errors.bytes, "connection_timeout limits the wait for a connection");
+    assert_null(load("", bank, "2pl.pool_timeout=1s"));
+    assert_contains(errors.bytes, "did you mean system.connection_timeout?");
+}
+
 TEST_GROUP(same_meaning, cmocka_unit_test(each_key_of_a_workload_has_one_meaning),
            cmocka_unit_test(each_key_of_sql_has_one_meaning),
            cmocka_unit_test(each_section_takes_short_values_and_lists),
@@ -381,4 +402,5 @@ TEST_GROUP(same_meaning, cmocka_unit_test(each_key_of_a_workload_has_one_meaning
            cmocka_unit_test(the_first_naming_chooses_the_defaults),
            cmocka_unit_test(an_algorithm_gets_the_access_that_it_needs_in_both_forms),
            cmocka_unit_test(a_comparison_without_a_machine_must_choose_its_defaults),
-           cmocka_unit_test(the_effective_config_loads_as_itself))
+           cmocka_unit_test(the_effective_config_loads_as_itself),
+           cmocka_unit_test(the_words_of_pool_libraries_name_the_keys_of_the_pool))

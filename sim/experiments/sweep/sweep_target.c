@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "sim/core/base/memory.h"
+#include "sim/experiments/config/short_key.h"
 #include "sim/experiments/sweep/sweep.h"
 
 enum { SUGGESTION_BYTES = 160 };
@@ -84,6 +85,12 @@ static bool refuse_unknown_key(const struct experiment *experiment, const char *
     const char *dot = strrchr(key, '.');
     if (names_section(experiment, key)) {
         catalog_owner(dot != NULL ? dot + 1 : key, &hint);
+    }
+
+    const char *synonym = dot != NULL ? short_key_synonym(dot + 1) : NULL;
+    SCOPED_TEXT(meant);
+    if (hint.length == 0 && synonym != NULL && short_key_fixed(synonym, &meant)) {
+        text_add(&hint, "; did you mean %s?", meant.bytes);
     }
 
     if (hint.length == 0) {
