@@ -309,6 +309,7 @@ keeps_settings() {
     }
     for_each calibration/costs.ini beside_config
     for_each results/counter/calibration/costs.ini beside_config
+    for_each short_fit/costs.ini beside_config
 }
 
 @test "a config that was calibrated with pgbench runs with its settings, and with all costs that its version used" {

@@ -212,7 +212,7 @@ static void apply_sections(struct experiment *experiment) {
 /* Drops a sentence that a config has written for the overview of a steady load. */
 static void drop_sentence(const struct experiment *experiment, const char *key, char **sentence) {
     const struct setting *setting = sweep_find(experiment, "figure " FIGURE_OVERVIEW, key);
-    if (setting == NULL || sweep_is_in_file(experiment, setting->place)) {
+    if (setting == NULL || setting->place.origin != FROM_FLAG) {
         mem_free(*sentence);
         *sentence = NULL;
     }

@@ -15,8 +15,8 @@ static void keep_line(struct sweep_fitted *fitted, const struct experiment *expe
     const char *axis_key = strcmp(key, "algorithm") == 0 ? key : set.bytes;
     const struct setting *axis = sweep_find(experiment, "sweep", axis_key);
     const struct setting *setting = axis != NULL ? axis : sweep_find(experiment, section, key);
-    bool is_kept = !sweep_is_default(axis) || sweep_is_chosen(experiment, setting);
-    if (!is_kept || !sweep_is_in_file(experiment, setting->place)) {
+    bool is_kept = !sweep_is_default(axis) || sweep_is_chosen(setting);
+    if (!is_kept || setting->place.origin == FROM_FLAG) {
         return;
     }
 

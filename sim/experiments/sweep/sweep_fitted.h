@@ -9,9 +9,6 @@
 #include "sim/experiments/config/catalog.h"
 #include "sim/experiments/sweep/experiment.h"
 
-/* Stands in the opening comment of the config that a fit of one cost writes. Its lines are no choices of the user. */
-#define SWEEP_FITTED_MARK "This is no calibration."
-
 struct sweep_fitted {
     struct experiment_request request;
     struct text arguments; /* what a command needs in addition: ` costs.ini --set cost.log_force=2ms` */
