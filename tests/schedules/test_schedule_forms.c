@@ -306,9 +306,65 @@ static void foreign_input_gets_one_mistake(void **state) {
     schedule_book_free(&book);
 }
 
+static void a_step_may_name_its_transaction_last(void **state) {
+    (void)state;
+    static const struct example examples[] = {
+        {"read(P) in T1, write(P) in T2, commit in T1, abort by transaction 2.", "r1(P) w2(P) c1 a2"},
+        {"S1: read P by T1; R(Q) [T2]; lock-X(P) (T_1); commit [T2]", "r1(P) r2(Q) L1(P) c2"},
+        {"1. read(P) in T1\n2. write(P) in T2", "r1(P) w2(P)"},
+        {"$read(P)$ in $T_2$, write(P) in $T_{1}$", "r2(P) w1(P)"},
+        {"read(P) in U", "1:1: this step names no transaction*"},
+        {"T1: read(P) in T2", "1:5: this step of T2 is listed under T1"},
+        {"read(P) of T1, read(P) of T2", "1:1: this step names no transaction. Write each step as in r1(A)*"},
+        {0},
+    };
+    expect_all(examples);
+
+    static const char misplaced[] = "read(P) T1, read(P) T2\nwrite(P) @ T1, commit: T1";
+    struct schedule_book book = {0};
+    schedule_parse(&book, SCHEDULE_ARGUMENT, misplaced, strlen(misplaced), NULL);
+    assert_int_equal(book.mistake_count, 1);
+    schedule_book_free(&book);
+}
+
+static void the_answers_of_a_table_are_skipped(void **state) {
+    (void)state;
+#define REQUESTS "time | t1 | t2\nT1 | X(A) |\nT2 | | S(A)\n"
+    static const struct example examples[] = {
+        {REQUESTS "L M | g | b", "L1(A) L2(A)"},
+        {REQUESTS "L.M.: | g | w", "L1(A) L2(A)"},
+        {REQUESTS "Lock Mgr. | g | b", "L1(A) L2(A)"},
+        {REQUESTS "Answer | g | a", "L1(A) L2(A)"},
+        {REQUESTS "Your solution: | |", "L1(A) L2(A)"},
+        {"T1 | T2 | L M\nX(A) | | g\n | S(A) | b", "L1(A) L2(A)"},
+        {REQUESTS "Third one | X(B) |", "4:1: this line does not fit*"},
+        {0},
+    };
+    expect_all(examples);
+}
+
+static void the_titles_t_and_u_are_the_first_two_transactions(void **state) {
+    (void)state;
+    static const struct example examples[] = {
+        {"T | U\nread(A) |\n | write(A)", "r1(A) w2(A) ! the titles T and U were read as T1 and T2*"},
+        {"Transaction U:    Transaction T:\nread(A)\n                  write(A)", "r2(A) w1(A) ! the titles*"},
+        {"t,T,U,V\n1,R(A),,\n2,,,W(A)\n3,,c,", "r1(A) w3(A) c2 ! the titles*"},
+        {"T U\nc\n  a", "c1 a2 ! the titles*"},
+        {"T | r(A) | | c\nU | | w(A) |", "1:1: the titles of the transactions must be T1, T2 and so on, not `T'"},
+        {"T: read(A)\nU: write(A)", "1:1: the titles of the transactions must be T1, T2 and so on, not `T'"},
+        {"T,T1,T2,U\n1,R(U),,5\n2,,W(U),6", "r1(U) w2(U)"},
+        {"S | T\nread(A) |\n | write(A)",
+         "1:1: the titles of the transactions must be T1, T2 and so on, not `S' and `T'"},
+        {0},
+    };
+    expect_all(examples);
+}
+
 TEST_GROUP(schedule_forms, cmocka_unit_test(no_cell_is_dropped_and_no_order_is_guessed),
            cmocka_unit_test(scripts_and_formulas_are_split_into_schedules), cmocka_unit_test(exams_are_read_as_printed),
            cmocka_unit_test(foreign_input_gets_one_mistake), cmocka_unit_test(every_form_gives_the_same_schedule),
            cmocka_unit_test(a_truncated_form_gives_steps_or_a_mistake),
            cmocka_unit_test(capital_names_are_rows_except_in_four_cases),
-           cmocka_unit_test(lines_with_several_steps_stay_separate), cmocka_unit_test(doubtful_steps_are_named))
+           cmocka_unit_test(lines_with_several_steps_stay_separate), cmocka_unit_test(doubtful_steps_are_named),
+           cmocka_unit_test(a_step_may_name_its_transaction_last), cmocka_unit_test(the_answers_of_a_table_are_skipped),
+           cmocka_unit_test(the_titles_t_and_u_are_the_first_two_transactions))

@@ -255,8 +255,9 @@ static bool is_remark(const struct schedule_line *line, char delimiter) {
     if (delimiter == ' ' || title.at >= title.end || cell_names_time(title)) {
         return false;
     }
+    const char *signs = cell_may_hold_step(title) ? "" : " ./?:"; /* as in `Lock table:` */
     for (const char *letter = title.at; letter < title.end; letter++) {
-        if (!schedule_letter(*letter)) {
+        if (!schedule_letter(*letter) && !schedule_one_of(*letter, signs)) {
             return false;
         }
     }

@@ -5,6 +5,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "sim/core/base/text/encoding.h"
 #include "sim/core/base/text/text.h"
 
 static const char *const keywords[] = {"init", "pred", "id", "table", "index", "site", "tree", "ts"};
@@ -103,6 +104,35 @@ static bool refuse_word(struct schedule_parser *parser) {
         advice = suggestion;
     }
     schedule_mistake_at(parser, head.word, "`%s' is neither a step nor a header line%s", word, advice);
+    return true;
+}
+
+/* Reports a line such as `U: read(A)` or `U | read(A)`, whose title is no transaction. Returns whether the line is one.
+ * One message serves the whole text. */
+static bool refuse_line_title(struct schedule_parser *parser) {
+    const char *title_end = parser->at + schedule_name_length(parser);
+    const char *sign = schedule_after_blanks(title_end, parser->end);
+    if (title_end == parser->at || !schedule_begins_with(sign, parser->end, ":|&") ||
+        schedule_begins_step(parser->at, parser->end)) {
+        return false;
+    }
+
+    const char *step = sign;
+    while (schedule_begins_with(step, parser->end, ":|& \t")) {
+        step++;
+    }
+    struct schedule_head head = schedule_read_head(step, parser->end, SCHEDULE_TXN_UNKNOWN);
+    if (head.letter == 0 || schedule_begins_step(step, parser->end) ||
+        !schedule_begins_with(head.end, parser->end, "([")) {
+        return false;
+    }
+
+    if (!parser->has_misplaced_txn) {
+        schedule_mistake_at(
+            parser, parser->at, "the titles of the transactions must be T1, T2 and so on, not `%.*s'",
+            (int)encoding_prefix_length(parser->at, (size_t)(title_end - parser->at), SCHEDULE_NAME_MAX), parser->at);
+    }
+    parser->has_misplaced_txn = true;
     return true;
 }
 
@@ -231,6 +261,9 @@ static void read_line(struct schedule_parser *parser, const struct schedule_line
     bool has_label = parser->at != label;
     bool is_exercise = has_ordinal && begins_exercise(parser, first);
     bool continues_schedule = indented && parser->open;
+    if (!has_label && !schedule_in_column_table(parser) && !parser->is_across_table && refuse_line_title(parser)) {
+        return;
+    }
     if (has_label || is_exercise) {
         schedule_close(parser);
     } else if (!continues_schedule && read_header(parser, line)) {

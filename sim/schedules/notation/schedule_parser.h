@@ -38,6 +38,7 @@ enum schedule_warning {
     SCHEDULE_WARN_COMMA,
     SCHEDULE_WARN_NO_PARENT,
     SCHEDULE_WARN_PARENT_ACCESS,
+    SCHEDULE_WARN_LETTERS,
     SCHEDULE_WARNINGS
 };
 
@@ -48,7 +49,8 @@ struct schedule_head {
     int64_t prefix, number;      /* the transaction named before and after the operation, or SCHEDULE_NO_TXN */
     const char *word, *word_end; /* the operation as written */
     const char *end;
-    bool in_brackets; /* the head includes the opening bracket: `read(T1,` */
+    const char *suffix_end; /* the end of `read(A) in T1`, which names its transaction last; otherwise NULL */
+    bool in_brackets;       /* the head includes the opening bracket: `read(T1,` */
 };
 
 struct schedule_column {
@@ -67,8 +69,9 @@ struct schedule_table {
     char delimiter; /* a blank if the cells are aligned below their titles */
     uint32_t line;
     int64_t last_time;
-    bool lower_case; /* the titles are t1 and t2, so they could be times */
-    bool has_margin; /* a line begins with a cell that belongs to no transaction */
+    bool lower_case;  /* the titles are t1 and t2, so they could be times */
+    bool has_letters; /* the transactions are titled T, U, V and W */
+    bool has_margin;  /* a line begins with a cell that belongs to no transaction */
 };
 
 /* A value of a header line: `x=10` of init, `x=7` of id. */
@@ -109,6 +112,7 @@ struct schedule_parser {
     bool has_e_steps;               /* a step is spelled e1 or end(T1), and so has is_end */
     bool new_block;                 /* a formula of LaTeX has begun since the last step */
     const char *tried_across;       /* no table whose time runs across begins before this place */
+    bool has_misplaced_txn;         /* a step like `read(A) T1` or `U: read(A)` has been reported */
     bool warned[SCHEDULE_WARNINGS];
 
     /* What the header lines have declared so far. */
@@ -279,6 +283,8 @@ void schedule_merge_ends(struct schedule_parser *parser);
 struct schedule_head schedule_read_head(const char *at, const char *end, bool implied);
 /* Whether the text begins like a step that names its transaction. */
 bool schedule_begins_step(const char *at, const char *end);
+/* Whether the name of a transaction follows the step's rows, with at most one word between them. */
+bool schedule_txn_follows(const struct schedule_head *head, const char *end);
 /* Advances past 1, _1, _{1} or a subscript. A number stops growing once it exceeds SCHEDULE_NUMBER_MAX. */
 bool schedule_take_number(const char **from, const char *end, int64_t *number);
 /* Advances past `T1` or `Transaction 1`. */

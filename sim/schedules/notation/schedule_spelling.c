@@ -185,6 +185,56 @@ static void read_context(struct schedule_head *head, const char *end) {
     }
 }
 
+/* Skips the rows of a step: brackets, or one letter as in `read A`. */
+static const char *after_rows(const char *start, const char *end) {
+    const char *at = schedule_after_blanks(start, end);
+    if (schedule_begins_with(at, end, "([")) {
+        const char *closing = schedule_find_any(at + 1, end, "()[]");
+        return schedule_begins_with(closing, end, ")]") ? closing + 1 : start;
+    }
+    return schedule_after_name(at, end) == at + 1 ? at + 1 : start;
+}
+
+/* Skips blanks, and the dollar signs of $read(A)$ in $T_1$. */
+static const char *after_padding(const char *at, const char *end) {
+    while (schedule_begins_with(at, end, " \t\r$")) {
+        at++;
+    }
+    return at;
+}
+
+/* Takes the transaction of `read(A) in T1`, `commit by T1` or `read(A) [T1]`. */
+static void take_last_txn(struct schedule_head *head, const char *end) {
+    const char *at = head->end;
+    if (!schedule_one_of(head->letter, "bcav")) {
+        at = after_rows(at, end);
+    }
+    at = after_padding(at, end);
+
+    bool has_bracket = take(&at, end, "(") || take(&at, end, "[");
+    if (!has_bracket && !take(&at, end, "in ") && !take(&at, end, "by ")) {
+        return;
+    }
+    at = after_padding(at, end);
+    int64_t number;
+    if (schedule_take_txn(&at, end, &number) && (!has_bracket || take(&at, end, ")") || take(&at, end, "]"))) {
+        head->number = number;
+        head->suffix_end = at;
+    }
+}
+
+bool schedule_txn_follows(const struct schedule_head *head, const char *end) {
+    const char *at = after_rows(head->end, end);
+    while (schedule_begins_with(at, end, " \t$:,-@/>")) {
+        at++;
+    }
+    int64_t number;
+    const char *word_end = schedule_after_name(at, end);
+    const char *next_word = after_padding(word_end, end);
+    bool has_other_name = schedule_word_is(at, word_end, "in") || schedule_word_is(at, word_end, "by"); /* in U */
+    return has_other_name || schedule_take_txn(&at, end, &number) || schedule_take_txn(&next_word, end, &number);
+}
+
 /* Whether the word is like RA or Wx: a read or a write, joined to a row of one letter. */
 static bool is_joined_to_row(const char *word, const char *end) {
     if (schedule_after_name(word, end) - word != 2) {
@@ -223,6 +273,9 @@ struct schedule_head schedule_read_head(const char *at, const char *end, bool im
         take_later_txn(&head, end, implied);
     }
     read_context(&head, end);
+    if (head.letter != 0 && head.number == SCHEDULE_NO_TXN) {
+        take_last_txn(&head, end);
+    }
     return head;
 }
 

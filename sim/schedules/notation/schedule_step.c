@@ -44,6 +44,7 @@ struct reading {
     char letter;
     unsigned takes;
     bool says_read_only;
+    bool names_txn_last;             /* as `read A in T1` does */
     bool may_name_variable;          /* as READ(A,t) and WRITE(A,t) do */
     const char *inside, *inside_end; /* the text in the brackets */
 };
@@ -279,7 +280,15 @@ static bool take_bare_row(struct reading *reading) {
     reading->takes |= ONE_ROW;
     reading->inside = parser->at;
     reading->inside_end = parser->at + 1;
-    return take_object(reading);
+
+    /* A long name may contain blanks, so it would include the `in T1`. */
+    const char *line_end = parser->end;
+    if (reading->names_txn_last) {
+        parser->end = reading->inside_end;
+    }
+    bool good = take_object(reading);
+    parser->end = line_end;
+    return good;
 }
 
 /* Skips the value in `r1[x=50]`. */
@@ -394,6 +403,18 @@ static bool refuse_operation(struct schedule_parser *parser, const struct schedu
                          MAX(length, 1), at);
 }
 
+/* One message serves the whole text, because each further word would give another one. */
+static bool refuse_misplaced_txn(struct schedule_parser *parser, const struct schedule_head *head) {
+    if (!parser->has_misplaced_txn) {
+        schedule_mistake_at(
+            parser, head->word,
+            "this step names no transaction. Write each step as in r1(A), T1: read(A) or read(A) in T1");
+    }
+    parser->has_misplaced_txn = true;
+    parser->at = parser->end;
+    return false;
+}
+
 /* Sets the step's transaction from its own number, its column, or the latest `T1:` of the line. */
 static bool assign_txn(struct reading *reading, const struct schedule_head *head) {
     struct schedule_parser *parser = reading->parser;
@@ -404,6 +425,9 @@ static bool assign_txn(struct reading *reading, const struct schedule_head *head
     }
 
     int64_t number = head->number != SCHEDULE_NO_TXN ? head->number : parser->implied_txn;
+    if (number == SCHEDULE_NO_TXN && schedule_txn_follows(head, parser->end)) {
+        return refuse_misplaced_txn(parser, head);
+    }
     if (number == SCHEDULE_NO_TXN) {
         return schedule_fail(parser, head->word_end, "expected the number of a transaction after `%.*s'",
                              (int)(head->word_end - head->word), head->word);
@@ -435,6 +459,7 @@ static bool take_head(struct reading *reading, const struct schedule_head *head)
     /* SCHEDULE_LETTERS has the order of enum schedule_kind. */
     reading->step->kind = (enum schedule_kind)(strchr(SCHEDULE_LETTERS, head->letter) - SCHEDULE_LETTERS);
     reading->letter = head->letter;
+    reading->names_txn_last = head->suffix_end != NULL;
     reading->step->is_end = schedule_one_of(*head->word, "eE"); /* e1 or end(T1) */
     parser->has_validation |= reading->step->kind == SCHEDULE_VALIDATE;
     parser->has_e_steps |= reading->step->is_end;
@@ -522,7 +547,11 @@ bool schedule_read_step(struct schedule_parser *parser) {
         return false;
     }
     bool has_brackets = (reading.takes & (ROWS | PREDICATE | SAVEPOINT | TABLE)) != 0;
-    if (has_brackets && !take_brackets(&reading, head.in_brackets)) {
+    bool has_good_rows = !has_brackets || take_brackets(&reading, head.in_brackets);
+    if (head.suffix_end != NULL) {
+        parser->at = MAX(parser->at, head.suffix_end);
+    }
+    if (!has_good_rows) {
         return false;
     }
 

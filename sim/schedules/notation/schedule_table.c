@@ -14,10 +14,40 @@ enum { COLUMNS_MAX = 1000 };
 
 /* --- the heading --- */
 
+/* Some textbooks call their transactions T, U, V and W. Advances past `U` or `Transaction U:`, and returns its number,
+ * or else SCHEDULE_NO_TXN. */
+static int64_t take_letter_title(const char **from, const char *end) {
+    const char *at = *from;
+    const char *word_end = schedule_after_name(at, end);
+    if (schedule_word_is(at, word_end, "transaction") || schedule_word_is(at, word_end, "txn")) {
+        at = schedule_after_blanks(word_end, end);
+    }
+    if (!schedule_begins_with(at, end, "TUVW") || schedule_after_name(at, end) != at + 1) {
+        return SCHEDULE_NO_TXN;
+    }
+    const char *title_end = schedule_begins_with(at + 1, end, ":") ? at + 2 : at + 1;
+    if (title_end < end && !schedule_blank(*title_end)) {
+        return SCHEDULE_NO_TXN;
+    }
+    *from = title_end;
+    return *at - 'T' + 1;
+}
+
+static int64_t title_txn(const struct schedule_table *table, struct cell title) {
+    if (!table->has_letters) {
+        return cell_txn(title);
+    }
+    int64_t txn = take_letter_title(&title.at, title.end);
+    return title.at == title.end ? txn : SCHEDULE_NO_TXN;
+}
+
 /* In an aligned heading, a single blank may separate the titles, as in `Time T1 T2`. */
-static const char *aligned_title_end(const char *at, const char *line_end) {
+static const char *aligned_title_end(const struct schedule_table *table, const char *at, const char *line_end) {
     int64_t txn;
     const char *end = at;
+    if (table->has_letters && take_letter_title(&end, line_end) != SCHEDULE_NO_TXN) {
+        return end;
+    }
     if (!schedule_take_txn(&end, line_end, &txn)) {
         end = cell_end(at, line_end, ' ');
     }
@@ -48,17 +78,17 @@ static void split_heading(const struct schedule_parser *parser, struct schedule_
         const char *end;
         if (aligned) {
             at = schedule_after_blanks(at, parser->end);
-            end = aligned_title_end(at, parser->end);
+            end = aligned_title_end(table, at, parser->end);
         } else {
             end = cell_end(at, parser->end, table->delimiter);
         }
         struct cell cell = cell_trimmed(at, end);
-        if (title_is_step(cell)) {
+        int64_t txn = title_txn(table, cell);
+        if (txn == SCHEDULE_NO_TXN && title_is_step(cell)) {
             table->count = 0; /* `T1 commit  T2 commit` is a schedule */
             return;
         }
 
-        int64_t txn = cell_txn(cell);
         /* A title such as t1 could also be a time. */
         if (txn != SCHEDULE_NO_TXN && *cell.at == 't' && !schedule_letter(cell.at[1])) {
             table->lower_case = true;
@@ -66,7 +96,7 @@ static void split_heading(const struct schedule_parser *parser, struct schedule_
         struct schedule_column column = {.txn = txn,
                                          .title = cell.at,
                                          .title_end = cell.end,
-                                         .of_times = cell_names_time(cell),
+                                         .of_times = txn == SCHEDULE_NO_TXN && cell_names_time(cell),
                                          .of_remarks = cell_names_remarks(cell),
                                          .of_lock_manager = cell_names_lock_manager(cell),
                                          .first_end = SIZE_MAX,
@@ -83,27 +113,49 @@ static void split_heading(const struct schedule_parser *parser, struct schedule_
     }
 }
 
+static bool has_txn_titles(const struct schedule_table *table) {
+    size_t txns = 0;
+    bool has_t = false, has_u = false, has_number = false;
+    for (size_t i = 0; i < table->count; i++) {
+        const struct schedule_column *column = &table->items[i];
+        if (column->txn != SCHEDULE_NO_TXN) {
+            txns++;
+        }
+        has_t |= column->txn == 1;
+        has_u |= column->txn == 2;
+        has_number |= cell_txn((struct cell){column->title, column->title_end}) != SCHEDULE_NO_TXN;
+    }
+    /* Alone, T stands for the time, and V may be an item. */
+    return table->has_letters ? has_t && has_u && !has_number : txns >= 2;
+}
+
+static bool split_at_any_delimiter(const struct schedule_parser *parser, struct schedule_table *table) {
+    for (const char *delimiter = CELL_DELIMITERS; *delimiter != '\0'; delimiter++) {
+        table->delimiter = *delimiter;
+        table->count = 0;
+        table->lower_case = false;
+        split_heading(parser, table);
+        if (has_txn_titles(table)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* Fills `table` and returns true if the line has the titles of at least two transactions. */
 bool schedule_table_heading(const struct schedule_parser *parser, struct schedule_table *table) {
     *table = (struct schedule_table){.line = parser->line};
     if (cell_has_bracket((struct cell){parser->line_start, parser->end})) {
         return false;
     }
+    if (split_at_any_delimiter(parser, table)) {
+        return true;
+    }
 
-    for (const char *delimiter = CELL_DELIMITERS; *delimiter != '\0'; delimiter++) {
-        size_t txns = 0;
-        table->delimiter = *delimiter;
-        table->count = 0;
-        table->lower_case = false;
-        split_heading(parser, table);
-        for (size_t i = 0; i < table->count; i++) {
-            if (table->items[i].txn != SCHEDULE_NO_TXN) {
-                txns++;
-            }
-        }
-        if (txns >= 2) {
-            return true;
-        }
+    table->has_letters = true;
+    if (schedule_find_any(parser->line_start, parser->end, "U") < parser->end &&
+        split_at_any_delimiter(parser, table)) {
+        return true;
     }
     vector_free(table);
     return false;
@@ -171,6 +223,16 @@ static void refuse_other_names(struct schedule_parser *parser, struct schedule_t
     schedule_mistake_at(parser, first, "the titles of the transactions must be T1, T2 and so on, not %s", titles.bytes);
 }
 
+/* A title T is the time, unless the table then lacks a second transaction. */
+static void take_t_for_name(struct schedule_table *table) {
+    for (size_t i = 0; i < table->count; i++) {
+        struct schedule_column *column = &table->items[i];
+        if (column->title_end - column->title == 1 && *column->title == 'T') {
+            column->of_times = false;
+        }
+    }
+}
+
 bool schedule_table_refuse_titles(struct schedule_parser *parser, struct schedule_line line) {
     struct schedule_line below = line;
     if (!schedule_next_content(&below)) {
@@ -180,6 +242,9 @@ bool schedule_table_refuse_titles(struct schedule_parser *parser, struct schedul
     for (const char *delimiter = CELL_DELIMITERS; *delimiter != '\0'; delimiter++) {
         struct schedule_table table = {.line = parser->line, .delimiter = *delimiter};
         split_heading(parser, &table);
+        if (count_other_names(&table) == 0) {
+            take_t_for_name(&table);
+        }
         size_t count = count_other_names(&table);
         if (count > 0 && has_ownerless_step(&below, *delimiter)) {
             refuse_other_names(parser, &table, count);
@@ -251,6 +316,11 @@ void schedule_table_open(struct schedule_parser *parser, struct schedule_table *
         parser->adjoins_previous = follows_table && !restarts;
     }
     parser->table = *table;
+
+    if (table->has_letters) {
+        schedule_warn(parser, SCHEDULE_WARN_LETTERS, parser->line, /*column=*/1,
+                      "the titles T and U were read as T1 and T2. V and W would be T3 and T4.");
+    }
 }
 
 /* --- the lines below the heading --- */
