@@ -254,6 +254,17 @@ static bool leads_to_statement(struct sql_lexer lexer, const char *rest) {
            sql_token_is(&token, "(") || sql_parse_begins(&token);
 }
 
+/* Returns the colon of a label such as `T1 :`, or else `name_end`. In `LIMIT :start`, the colon begins a variable. */
+static const char *skip_blanks_before_colon(struct sql_lexer lexer, const char *name_end, bool is_certain) {
+    const char *colon = sql_behind_blanks(name_end);
+    if (*colon != ':') {
+        return name_end;
+    }
+    bool may_be_variable = name_length(colon + 1) > 0 || colon[1] == '\'';
+    bool is_label = !may_be_variable || (is_certain && leads_to_statement(lexer, colon + 1));
+    return is_label ? colon : name_end;
+}
+
 /* Reads T1: or T1>, and returns its length or 0. Only a title, as in `session A:`, sets the mark's name. */
 static size_t read_label(struct sql_reader *reader, struct sql_lexer lexer, struct sql_mark *mark) {
     const char *word = lexer.at;
@@ -266,13 +277,13 @@ static size_t read_label(struct sql_reader *reader, struct sql_lexer lexer, stru
     }
 
     const char *title_end = read_title(reader, word, mark);
-    const char *sign = title_end != NULL ? title_end : word + length;
+    bool is_certain = title_end != NULL || is_numbered(word, length);
+    const char *sign = skip_blanks_before_colon(lexer, title_end != NULL ? title_end : word + length, is_certain);
     bool is_colon = *sign == ':' && sign[1] != ':' && sign[1] != '=';
     if (!is_colon && *sign != '>') {
         return 0;
     }
 
-    bool is_certain = title_end != NULL || is_numbered(word, length);
     if (!is_certain && !leads_to_statement(lexer, sign + 1)) {
         return 0;
     }
