@@ -2,6 +2,7 @@
 #include <string.h>
 
 #include "sim/core/exec/spec/demand.h"
+#include "sim/system/picture/picture.h"
 #include "tests/support/loaded_point.h"
 #include "workloads/sql/sql_load.h"
 
@@ -134,7 +135,38 @@ static void missing_rows_are_refused_with_their_cause(void **state) {
     }
 }
 
+static void only_a_script_that_names_a_table_needs_a_set_up(void **state) {
+    (void)state;
+    static const struct {
+        const char *script, *error;
+    } cases[] = {
+        {"SELECT pg_sleep(0.1);", NULL},
+        {"WITH one AS (SELECT 1 AS n) SELECT pg_advisory_xact_lock(n) FROM one;", NULL},
+        {"SELECT 1;\nSELECT (SELECT n FROM t);", "nap.sql:2:1: a simulation needs the tables"},
+        {"BEGIN;\nLOCK TABLE t;\nCOMMIT;", "nap.sql:2:1: a simulation needs the tables"},
+    };
+    for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
+        SCOPED_TEXT(script);
+        SCOPED_TEXT(path);
+        SCOPED_TEXT(errors);
+        text_add(&script, "%s\n", cases[i].script);
+        assert_true(picture_write(test_directory(), "nap.sql", &script));
+        text_add(&path, "%s/nap.sql@1", test_directory());
+
+        const char *files[] = {path.bytes};
+        struct experiment *experiment =
+            experiment_load(&(struct experiment_request){.files = files, .file_count = 1}, &errors);
+        if (cases[i].error != NULL) {
+            assert_contains(text_string(&errors), cases[i].error);
+        } else {
+            assert_string_equal(text_string(&errors), "");
+            experiment_free(experiment);
+        }
+    }
+}
+
 TEST_GROUP(sql_source_facts, cmocka_unit_test(a_type_runs_by_its_weight_or_its_own_load),
            cmocka_unit_test(a_note_names_the_line_with_session_state), cmocka_unit_test(only_pauses_of_queries_add_up),
            cmocka_unit_test(the_digest_ignores_comments_and_blanks),
-           cmocka_unit_test(missing_rows_are_refused_with_their_cause))
+           cmocka_unit_test(missing_rows_are_refused_with_their_cause),
+           cmocka_unit_test(only_a_script_that_names_a_table_needs_a_set_up))
