@@ -74,6 +74,7 @@ static struct sql_index *new_index(struct sql_draft *draft, struct sql_relation 
     made->index.moves_nulls = alteration->constraint.moves_nulls;
     made->keys = alteration->constraint.keys;
     made->is_late = sql_draft_of(relation)->creation != draft->statement;
+    made->is_constraint = draft->statement->definition->kind != SQL_CREATE_INDEX;
     made->is_from_session = made->is_late && draft->is_in_session;
     sql_push(draft->arena, &relation->indexes, &made->index);
     return &made->index;

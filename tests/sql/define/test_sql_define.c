@@ -164,7 +164,40 @@ static void only_reachable_relations_get_tables(void **state) {
     assert_int_equal(tables_for("delete from t"), 72);
 }
 
+static void like_copies_the_parts_that_the_product_copies(void **state) {
+    (void)state;
+#define SOURCE                                                                                        \
+    "create table s (x int, a int unique, c int primary key, d int, constraint pos check (c > 0),"    \
+    " foreign key (d) references s (c)); create unique index by_a on s (a, d); alter table s drop x;" \
+    " alter table s rename column a to b;"
+    static const struct {
+        enum sql_dialect dialect;
+        const char *file, *expected;
+    } examples[] = {
+        {SQL_POSTGRES, SOURCE "create table t (like s);", "b c d | t:3"},
+        {SQL_POSTGRES, SOURCE "create table t (like s including all);",
+         "b c d | t:3 t_pkey:1,4 t_a_key:0,4 t_a_d_idx:0,2,4 pos"},
+        {SQL_POSTGRES, SOURCE "create table t (like s including all excluding indexes);", "b c d | t:3 pos"},
+        {SQL_POSTGRES, SOURCE "create table t (y int, like s including indexes, z int unique);",
+         "y b c d z | t:5 t_z_key:4,6 t_pkey:2,6 t_a_key:1,6 t_a_d_idx:1,3,6"},
+        {SQL_POSTGRES, SOURCE "create table t (like s); alter table s add e int;", "b c d | t:3"},
+        {SQL_POSTGRES,
+         "create schema a; create schema b; create table a.s (x int); create table b.s (y int);"
+         " set search_path = b; create table public.t (like s);",
+         "y | t:1"},
+        {SQL_MYSQL, SOURCE "create table t like s;", "b c d | PRIMARY:1 a:0,1 by_a:0,2,1 d:2,1 t_chk_1"},
+        {SQL_MARIADB, SOURCE "create table t (like s);", "b c d | PRIMARY:1 a:0,1 by_a:0,2,1 d:2,1 pos"},
+    };
+    for (size_t i = 0; i < sizeof examples / sizeof *examples; i++) {
+        struct fixture f;
+        open_file(&f, examples[i].dialect, examples[i].file);
+        assert_string_equal(describe(&f), examples[i].expected);
+        close_file(&f);
+    }
+}
+
 TEST_GROUP(sql_define, cmocka_unit_test(each_product_orders_and_names_its_indexes),
            cmocka_unit_test(later_ddl_is_hidden_until_it_has_run),
            cmocka_unit_test(ddl_that_is_wrong_or_not_modelled_is_refused),
-           cmocka_unit_test(only_reachable_relations_get_tables))
+           cmocka_unit_test(only_reachable_relations_get_tables),
+           cmocka_unit_test(like_copies_the_parts_that_the_product_copies))
