@@ -11,6 +11,7 @@
 #include "sim/core/certifier/flaw.h"
 #include "sim/explore/sql/explore_participants.h"
 #include "sim/sql/host/sql_host.h"
+#include "sim/sql/host/sql_refusals.h"
 #include "sim/sql/show/sql_words.h"
 
 enum { STATEMENTS_MAX = 500 };
@@ -308,6 +309,32 @@ static void read_game(struct page_game *game, const struct page_choice *choice, 
     }
 }
 
+static void read_refused(const void *text, enum sql_dialect dialect, struct sql_script *script,
+                         struct sql_mistake *mistake) {
+    (void)sql_script_read(script, text, strlen(text), dialect, mistake);
+}
+
+static void add_refused(const void *text, const struct sql_mistake *mistake, struct text *out) {
+    (void)text;
+    text_add(out, "Line %u: %s.", (unsigned)mistake->place.line, text_string(&mistake->message));
+}
+
+/* The page underlines one mistake. If the model refuses several statements, the message lists them all. */
+static void list_refusals(struct sql_mistake *mistake, const struct page_choice *choice, const char *text) {
+    struct sql_refused_file file = {.input = text,
+                                    .read = read_refused,
+                                    .add = add_refused,
+                                    .algorithm = choice->algorithm,
+                                    .options = choice->options};
+    SCOPED_TEXT(lines);
+    SCOPED_TEXT(last);
+    sql_refusals_add(&file, mistake, &lines, &last);
+    if (lines.length > 0) {
+        text_clear(&mistake->message);
+        text_add(&mistake->message, "%s%s", lines.bytes, last.bytes);
+    }
+}
+
 char *page_sql(const char *text, char *algorithm, char *options, const char *order) {
     struct page_game state = {0};
     struct page_game *game = &state;
@@ -322,6 +349,9 @@ char *page_sql(const char *text, char *algorithm, char *options, const char *ord
 
     if (!game->mistake.found) {
         play_game(game, request.choices.items, order, answer);
+    }
+    if (game->mistake.found && game->mistake.place.line > 0) {
+        list_refusals(&game->mistake, request.choices.items, text);
     }
     if (game->mistake.found) {
         json_object_set_new(answer, "mistake",

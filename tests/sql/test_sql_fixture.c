@@ -12,6 +12,7 @@
 #include "sim/sql/show/sql_show.h"
 #include "sim/storm/storm_sql.h"
 #include "tests/support/harness.h"
+#include "tests/support/measured.h"
 
 struct fixture {
     const char *file;
@@ -166,35 +167,16 @@ static void check_file(const struct cc_ops *algorithm, const char *file) {
     close_file(&f);
 }
 
+static void check_measured(json_t *measured, void *context) {
+    (void)context;
+    SCOPED_TEXT(file);
+    measured_add_file(measured, &file);
+    check_file(measured_algorithm(measured), text_string(&file));
+}
+
 static void measured_cases_play_alike(void **state) {
     (void)state;
-    const char *unpack =
-        "python3 -c 'import lzma, sys\nfor f in sys.argv[1:]: sys.stdout.buffer.write(lzma.open(f).read())' "
-        "tests/sql/cases/*.xz";
-    FILE *lines = popen(unpack, "r"); /* NOLINT(cert-env33-c) */
-    char *line = NULL;
-    size_t size = 0, count = 0, i;
-    assert_non_null(lines);
-    while (getline(&line, &size, lines) > 0) {
-        if (count++ % 24 != 0 && !test_long()) {
-            continue;
-        }
-        json_t *measured = json_loads(line, 0, NULL), *item;
-        struct text file = {0};
-        json_array_foreach(json_object_get(measured, "setup"), i, item) {
-            text_add(&file, "%s;\n", json_string_value(item));
-        }
-        json_array_foreach(json_object_get(measured, "steps"), i, item) {
-            text_add(&file, "%s; -- %s\n", json_string_value(json_object_get(item, "sql")),
-                     json_string_value(json_object_get(item, "session")));
-        }
-        check_file(cc_find(json_string_value(json_object_get(measured, "engine"))), text_string(&file));
-        text_free(&file);
-        json_decref(measured);
-    }
-    free(line);
-    assert_int_equal(pclose(lines), 0);
-    assert_true(count > 4000);
+    measured_visit(/*stride=*/24, check_measured, NULL);
 }
 
 static void random_files_play_alike_under_each_algorithm(void **state) {

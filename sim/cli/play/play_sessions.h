@@ -20,5 +20,11 @@ void play_sessions_add_mistake(const struct play_request *request, const struct 
 /* Prints the mistake on stderr, and with --json also as the source's line. */
 void play_sessions_report(const struct play_request *request, const struct cc_ops *algorithm,
                           const struct sql_mistake *mistake);
+/* As sql_refusals_add, for the request's text `input`. */
+void play_sessions_add_refusals(const struct play_request *request, const struct cc_ops *algorithm, const void *options,
+                                const struct text *input, const struct sql_mistake *first, struct text *lines,
+                                struct text *last);
+/* Prints both texts to stderr, and frees `last`. */
+void play_sessions_print_refusals(const struct text *lines, struct text *last);
 
 #endif

@@ -13,6 +13,7 @@
 #include "sim/core/base/assertion.h"
 #include "sim/sql/compile/sql_assigned.h"
 #include "sim/sql/compile/sql_row.h"
+#include "sim/sql/data/sql_uncomputed.h"
 #include "sim/sql/key/sql_key.h"
 
 /* The change of one locked row. */
@@ -204,9 +205,17 @@ struct size_test {
     int64_t *rows; /* room to unpack two rows */
 };
 
-static size_t size_of(const struct sql_values *values, int64_t value) {
+/* Only texts differ in size, so only they need their value. */
+static size_t size_of(const struct sql_values *values, int64_t value, enum sql_kind kind) {
     if (value == SQL_NULL) {
         return SIZE_MAX;
+    }
+    if (sql_is_uncomputed(values, value)) {
+        if (kind == SQL_TEXT || sql_may_be_null(values, value)) {
+            sql_need_open(values, value);
+            sql_need_place(values, (struct sql_place){0}, "InnoDB's test whether the row changes its size");
+        }
+        return 0;
     }
     return sql_kind_of(values, value) == SQL_TEXT ? strlen(sql_text_of(values, value)) : 0;
 }
@@ -220,7 +229,8 @@ static bool sizes_differ(const struct row_test *test, int64_t other, int64_t key
     sql_row_unpack(own->values, own->relation, key, other, a);
     sql_row_unpack(own->values, own->relation, key, value, b);
     for (size_t i = 0; i < count; i++) {
-        if (a[i] != b[i] && size_of(own->values, a[i]) != size_of(own->values, b[i])) {
+        enum sql_kind kind = own->relation->columns.items[i].type.kind;
+        if (a[i] != b[i] && size_of(own->values, a[i], kind) != size_of(own->values, b[i], kind)) {
             return true;
         }
     }
@@ -354,7 +364,7 @@ void sql_entry_update_row(struct sql_unit *unit, struct sql_relation *relation, 
         }
     }
 
-    sql_row_validate(unit, relation, after, /*spares_serial=*/false);
+    sql_row_validate(unit, relation, after, query, /*spares_serial=*/false);
     sql_unless(unit, sql_rows_differ(unit, columns.items, columns.count, before, after), same_label);
     change_row(unit,
                &(struct row_change){

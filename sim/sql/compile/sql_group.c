@@ -7,10 +7,20 @@
 
 #include "sim/core/base/assertion.h"
 #include "sim/core/base/memory.h"
+#include "sim/sql/compile/sql_clause.h"
 #include "sim/sql/compile/sql_select.h"
 #include "sim/sql/data/sql_evaluate.h"
+#include "sim/sql/data/sql_pure.h"
+#include "sim/sql/data/sql_uncomputed.h"
 
-enum aggregate { AGGREGATE_COUNT, AGGREGATE_SUM, AGGREGATE_AVERAGE, AGGREGATE_MIN, AGGREGATE_MAX };
+enum aggregate {
+    AGGREGATE_COUNT,
+    AGGREGATE_SUM,
+    AGGREGATE_AVERAGE,
+    AGGREGATE_MIN,
+    AGGREGATE_MAX,
+    AGGREGATE_UNCOMPUTED
+};
 
 static struct sql_type type_of(enum sql_dialect dialect, const struct sql_expr *call) {
     enum aggregate kind = (enum aggregate)call->value;
@@ -59,6 +69,11 @@ bool sql_group_knows(enum sql_dialect dialect, struct sql_expr *call) {
             call->type = type_of(dialect, call);
             return true;
         }
+    }
+
+    if (call->args.count == 1 && sql_pure_is_aggregate(call->name, &call->type.kind)) {
+        call->value = AGGREGATE_UNCOMPUTED;
+        return true;
     }
     return false;
 }
@@ -118,6 +133,28 @@ static int64_t aggregate(struct sql_values *values, const struct sql_expr *call,
     return kind == AGGREGATE_COUNT ? count : total;
 }
 
+/* As `aggregate`, but the result is uncomputed if the call or one of its arguments is. */
+static int64_t aggregate_any(struct sql_values *values, const struct sql_expr *call, const struct sql_buffer *rows,
+                             size_t from, size_t to, size_t stride) {
+    bool has_uncomputed = false;
+    for (size_t at = from; at < to && values->may_be_uncomputed; at += stride) {
+        has_uncomputed |= sql_is_uncomputed(values, rows->items[at]);
+    }
+    if (!has_uncomputed) { /* the parser makes each argument of AGGREGATE_UNCOMPUTED uncomputed or NULL */
+        return aggregate(values, call, rows, from, to, stride);
+    }
+
+    struct sql_derivation derivation = sql_derivation_of_operator(SQL_FUNCTION, text_digest(0, call->name));
+    if (call->value == AGGREGATE_UNCOMPUTED) {
+        derivation = sql_derivation_of_call(call->name, call->place);
+    }
+    sql_derivation_add(values, &derivation, call->distinct);
+    for (size_t at = from; at < to; at += stride) {
+        sql_derivation_add(values, &derivation, rows->items[at]);
+    }
+    return sql_derivation_end(values, &derivation, /*may_be_null=*/call->value != AGGREGATE_COUNT);
+}
+
 static bool is_same_group(struct sql_values *values, const int64_t *a, const int64_t *b, size_t keys) {
     for (size_t i = 0; i < keys; i++) {
         if (sql_compare(values, a[i], b[i]) != 0) {
@@ -141,7 +178,7 @@ static void add_group(struct sql_frame *frame, const struct sql_op *op, size_t f
         group[i] = to > from ? rows->items[from + i] : SQL_NULL;
     }
     for (size_t i = first_result; i < width; i++) {
-        group[i] = aggregate(frame->values, query->aggregates.items[i - first_result], rows, from + i, to, width);
+        group[i] = aggregate_any(frame->values, query->aggregates.items[i - first_result], rows, from + i, to, width);
     }
 }
 
@@ -213,11 +250,13 @@ int sql_each_group(struct sql_unit *unit, struct sql_plan *plan, int done_label)
     sql_place(unit, joined_label);
 
     /* Turn them into one row for each group. */
+    size_t first_op = unit->program->code.count;
     if (keys > 0) {
         sql_sort(unit, buffer, width, &order);
     }
     sql_emit(unit,
              (struct sql_op){.code = SQL_OP_FUNCTION, .run = run_collapse, .a = buffer, .c = width, .subject = query});
+    sql_clause_name_code(unit, first_op, "GROUP BY");
 
     /* Loop over the groups. */
     next_label = sql_each(unit, buffer, row, width, done_label);

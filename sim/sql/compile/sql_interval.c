@@ -5,6 +5,7 @@
  * An IN list gives one such *interval* for each distinct value. The values are searched in the order of the index,
  * not as written, which decides the order of the locks. */
 #include "sim/core/base/assertion.h"
+#include "sim/sql/compile/sql_clause.h"
 #include "sim/sql/compile/sql_select.h"
 #include "sim/sql/key/sql_key.h"
 
@@ -61,7 +62,8 @@ static void narrow(struct sql_unit *unit, struct sql_index *index, const struct 
                                    .b = interval->prefix,
                                    .c = interval->width + 1,
                                    .d = (int)op,
-                                   .subject = index});
+                                   .subject = index,
+                                   .clause = sql_clause_of_index(unit, "search", index)});
 }
 
 int sql_cursor_new(struct sql_unit *unit, struct sql_index *index, int prefix, int width, bool skips_null) {
@@ -72,7 +74,8 @@ int sql_cursor_new(struct sql_unit *unit, struct sql_index *index, int prefix, i
                                    .b = prefix,
                                    .c = width,
                                    .d = width > 0 && sql_key_is_integer(unit->values, index),
-                                   .subject = index});
+                                   .subject = index,
+                                   .clause = sql_clause_of_index(unit, "search", index)});
 
     if (skips_null) {
         struct sql_interval interval = {.cursor = cursor, .prefix = sql_registers(unit, width + 1), .width = width};

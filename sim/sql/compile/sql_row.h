@@ -33,7 +33,8 @@ bool sql_query_assigns(const struct sql_query *query, int column);
 bool sql_query_may_change(const struct sql_query *query, int column);
 /* Computes the generated columns, and tests NOT NULL and CHECK. A column with a sequence may be NULL if
  * `spares_serial`. */
-void sql_row_validate(struct sql_unit *unit, struct sql_relation *relation, int row, bool spares_serial);
+void sql_row_validate(struct sql_unit *unit, struct sql_relation *relation, int row, const struct sql_query *update,
+                      bool spares_serial);
 /* Whether an index is one that ON CONFLICT watches. */
 bool sql_is_arbiter(const struct sql_query *insert, const struct sql_index *index);
 

@@ -6,6 +6,7 @@
 #include "sim/sql/compile/sql_unit.h"
 
 #include "sim/core/base/assertion.h"
+#include "sim/sql/compile/sql_clause.h"
 #include "sim/sql/compile/sql_select.h"
 
 /* ---- Registers and expressions ---- */
@@ -54,7 +55,12 @@ struct sql_expr *sql_differ(struct sql_unit *unit, int a, int b) {
 
 /* ---- Instructions ---- */
 
-void sql_emit(struct sql_unit *unit, struct sql_op op) { sql_push(unit->arena, &unit->program->code, op); }
+void sql_emit(struct sql_unit *unit, struct sql_op op) {
+    if (op.clause == NULL) {
+        op.clause = sql_clause_of(unit, op.expr);
+    }
+    sql_push(unit->arena, &unit->program->code, op);
+}
 
 int sql_label(struct sql_unit *unit) {
     sql_push(unit->arena, &unit->labels, -1);
@@ -87,7 +93,9 @@ static void branch(struct sql_unit *unit, struct sql_expr *condition, bool wante
         branch(unit, condition->args.items[0], !wanted, label);
     } else {
         const struct sql_expr *settled = sql_settle(unit, condition);
-        sql_emit(unit, (struct sql_op){.code = SQL_OP_BRANCH, .a = wanted, .expr = settled, .target = label});
+        const char *clause = sql_clause_of(unit, condition);
+        sql_emit(unit, (struct sql_op){
+                           .code = SQL_OP_BRANCH, .a = wanted, .expr = settled, .target = label, .clause = clause});
     }
 }
 

@@ -301,6 +301,71 @@ int64_t sql_document_adapt(struct sql_values *values, int64_t value) {
     return take_document(values, &spelling);
 }
 
+/* ---- Fields ---- */
+
+/* Puts the member with this key, or the element at this position, into `out`. The document is valid. */
+static bool find_field(struct sql_values *values, const char *at, int64_t key, struct text *out) {
+    struct json_reader reader = {.values = values};
+    bool is_position = sql_is_integer(key);
+    if (!accept(&at, is_position ? "[" : "{")) {
+        return false;
+    }
+
+    for (int64_t position = 0; position == 0 || accept(&at, ","); position++) {
+        SCOPED_TEXT(name);
+        text_clear(out);
+        bool has_name = is_position || (read_string(&at, &name) && accept(&at, ":"));
+        if (!has_name || !read_value(reader, &at, 0, out)) {
+            return false;
+        }
+        if (is_position ? position == key : strcmp(text_string(&name), sql_text_of(values, key)) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+int64_t sql_document_field(const struct sql_invocation *call) {
+    struct sql_values *values = call->values;
+    int64_t given = call->args[0], key = call->args[1];
+    bool keeps_spelling = call->expr->args.items[0]->type.form == SQL_FORM_JSON_TEXT;
+    bool is_other_type = sql_kind_of(values, given) == SQL_OPAQUE && !sql_is_json(values, given) && !keeps_spelling;
+    if (is_other_type || (sql_is_integer(key) && key < 0)) {
+        return sql_value_limit(values, "ccsim models -> and ->> only for JSON, with a key or a position from 0 on");
+    }
+
+    SCOPED_TEXT(field);
+    int64_t document = sql_document_convert(values, given);
+    key = sql_is_integer(key) ? key : sql_value_spell(values, key);
+    if (document == SQL_NULL) {
+        return SQL_NULL;
+    }
+    if (values->dialect != SQL_POSTGRES && !sql_is_integer(key) && *sql_text_of(values, key) == '$') {
+        return sql_value_limit(values,
+                               "ccsim cannot tell whether -> or ->> has a key of PostgreSQL or a path of MySQL");
+    }
+
+    const char *whole = sql_text_of(values, document);
+    if (key == 0 && !keeps_spelling && *whole != '{' && *whole != '[') { /* jsonb stores a scalar as an array */
+        text_add(&field, "%s", whole);
+    } else if (!find_field(values, whole, key, &field)) {
+        return SQL_NULL;
+    }
+    if (call->variant != SQL_FIELD_AS_TEXT) {
+        return sql_object_intern(values, SQL_OPAQUE, SQL_FORM_JSON, field.bytes, field.length);
+    }
+
+    const char *at = field.bytes;
+    if (keeps_spelling && (*at == '{' || *at == '[')) {
+        return sql_value_limit(values, "ccsim does not model the spelling of a part of a json value; use jsonb");
+    }
+    SCOPED_TEXT(string);
+    if (read_string(&at, &string)) {
+        return sql_text(values, string.bytes, string.length);
+    }
+    return strcmp(field.bytes, "null") == 0 ? SQL_NULL : sql_text(values, field.bytes, field.length);
+}
+
 /* ---- Constructors ---- */
 
 /* PostgreSQL writes a timestamp as ISO 8601 does. MySQL always writes microseconds. */

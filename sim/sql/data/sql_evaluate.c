@@ -9,11 +9,13 @@
 #include <sys/param.h>
 
 #include "sim/core/base/assertion.h"
+#include "sim/core/base/digest.h"
 #include "sim/core/base/memory.h"
 #include "sim/sql/data/sql_decimal.h"
 #include "sim/sql/data/sql_function.h"
 #include "sim/sql/data/sql_object.h"
 #include "sim/sql/data/sql_time.h"
+#include "sim/sql/data/sql_uncomputed.h"
 
 /* ---- Operators on values ---- */
 
@@ -200,7 +202,24 @@ static inline int64_t compare(struct sql_values *values, enum sql_operator op, i
     return truths[op][sign + 1];
 }
 
+static inline bool either_is_uncomputed(const struct sql_values *values, int64_t a, int64_t b) {
+    return sql_is_uncomputed(values, a) || sql_is_uncomputed(values, b);
+}
+
+static int64_t apply_uncomputed(struct sql_values *values, enum sql_operator op, int64_t a, int64_t b) {
+    bool accepts_null = op == SQL_SAME || (op == SQL_CONCAT && values->dialect == SQL_ORACLE);
+    if (!accepts_null && (a == SQL_NULL || b == SQL_NULL)) {
+        return SQL_NULL;
+    }
+
+    bool may_give_null = (op == SQL_DIVIDE || op == SQL_REMAINDER) && values->dialect != SQL_POSTGRES;
+    return sql_derive(values, op, a, b, may_give_null || sql_may_be_null(values, a) || sql_may_be_null(values, b));
+}
+
 int64_t sql_apply(struct sql_values *values, enum sql_operator op, int64_t a, int64_t b) {
+    if (either_is_uncomputed(values, a, b)) {
+        return apply_uncomputed(values, op, a, b);
+    }
     if (a == SQL_NULL || b == SQL_NULL) {
         if (op == SQL_CONCAT && values->dialect == SQL_ORACLE) {
             /* Oracle concatenates NULL as the empty text. */
@@ -235,10 +254,40 @@ static inline int64_t truth_of(struct sql_values *values, const struct sql_expr 
     if (sql_is_integer(value)) {
         return value != 0;
     }
-    if (value == SQL_NULL) {
-        return SQL_NULL;
+    if (value == SQL_NULL || sql_is_uncomputed(values, value)) {
+        return value;
     }
     return sql_value_holds(values, value);
+}
+
+/* Joins two truth values that do not decide their AND or OR. `so_far` is an integer until one was NULL or uncomputed. */
+static int64_t undecided(struct sql_values *values, enum sql_operator op, int64_t so_far, int64_t truth) {
+    if (sql_is_integer(so_far) || !either_is_uncomputed(values, so_far, truth)) {
+        return truth;
+    }
+    return sql_derive(values, op, so_far, truth, /*may_be_null=*/true);
+}
+
+/* A CASE or COALESCE whose choice depends on `test`, the uncomputed value of the argument `position`. Any later
+ * argument may be the result. If one of them fails, only the test could tell whether the statement fails. */
+static int64_t choose_uncomputed(struct sql_values *values, const struct sql_expr *expr, const int64_t *registers,
+                                 size_t position, int64_t test) {
+    struct sql_derivation derivation = sql_derivation_of_operator(expr->op, 0);
+    sql_derivation_add(values, &derivation, test);
+    bool had_failed = values->failure.kind != SQL_NO_FAILURE;
+    bool any_may_be_null = false, all_may_be_null = true;
+    for (size_t i = position + 1; i < expr->args.count; i++) {
+        int64_t value = sql_evaluate(values, expr->args.items[i], registers);
+        sql_derivation_add(values, &derivation, value);
+        bool is_result = i % 2 == 1 || i + 1 == expr->args.count; /* of a CASE */
+        any_may_be_null |= is_result && sql_may_be_null(values, value);
+        all_may_be_null &= sql_may_be_null(values, value);
+    }
+
+    if (!had_failed && values->failure.kind != SQL_NO_FAILURE) {
+        sql_need_open(values, test);
+    }
+    return sql_derivation_end(values, &derivation, expr->op == SQL_CASE ? any_may_be_null : all_may_be_null);
 }
 
 static int64_t connect_all(struct sql_values *values, const struct sql_expr *expr, const int64_t *registers) {
@@ -250,8 +299,8 @@ static int64_t connect_all(struct sql_values *values, const struct sql_expr *exp
         if (truth == decisive) {
             return truth;
         }
-        if (truth == SQL_NULL) {
-            result = SQL_NULL;
+        if (!sql_is_integer(truth)) {
+            result = undecided(values, expr->op, result, truth);
         }
     }
     return result;
@@ -283,8 +332,8 @@ static int64_t is_among(struct sql_values *values, const struct sql_expr *expr, 
         if (equal == 1) {
             return 1;
         }
-        if (equal == SQL_NULL) {
-            result = SQL_NULL;
+        if (!sql_is_integer(equal)) {
+            result = undecided(values, SQL_OR, result, equal);
         }
     }
     return result;
@@ -294,8 +343,12 @@ static int64_t choose_case(struct sql_values *values, const struct sql_expr *exp
     const struct sql_exprs *args = &expr->args;
     size_t i = 0;
     for (; i + 1 < args->count; i += 2) {
-        if (truth_of(values, args->items[i], registers) == 1) {
+        int64_t truth = truth_of(values, args->items[i], registers);
+        if (truth == 1) {
             return sql_evaluate(values, args->items[i + 1], registers);
+        }
+        if (sql_is_uncomputed(values, truth)) {
+            return choose_uncomputed(values, expr, registers, i, truth);
         }
     }
 
@@ -310,6 +363,9 @@ static int64_t coalesce(struct sql_values *values, const struct sql_expr *expr, 
     const struct sql_exprs *args = &expr->args;
     for (size_t i = 0; i < args->count; i++) {
         int64_t value = sql_evaluate(values, args->items[i], registers);
+        if (sql_is_uncomputed(values, value) && sql_may_be_null(values, value)) {
+            return choose_uncomputed(values, expr, registers, i, value);
+        }
         if (value != SQL_NULL) {
             return value;
         }
@@ -326,6 +382,24 @@ static int64_t text_operand(struct sql_values *values, const struct sql_expr *ex
     return value != 0 ? sql_text(values, "true", 4) : sql_text(values, "false", 5);
 }
 
+static uint64_t digest_of_type(struct sql_type type) {
+    uint64_t shape = (uint64_t)type.kind << 24 | (uint64_t)type.form << 16 | (uint64_t)type.bits << 8 | type.scale;
+    return digest_add(digest_add(shape, type.length), (uint64_t)type.has_scale << 1 | (uint64_t)type.is_fixed);
+}
+
+/* ccsim assumes that the value fits the type. An explicit cast can give NULL, as for JSON's null or a bad date. */
+static int64_t cast_uncomputed(struct sql_values *values, const struct sql_expr *expr, int64_t given) {
+    uint64_t type = digest_of_type(expr->type);
+    if (type == digest_of_type(expr->args.items[0]->type)) {
+        return given;
+    }
+
+    struct sql_derivation derivation = sql_derivation_of_operator(SQL_CAST, type);
+    sql_derivation_add(values, &derivation, given);
+    bool may_give_null = expr->value == 1 && expr->type.kind != SQL_TEXT && expr->type.kind != SQL_OPAQUE;
+    return sql_derivation_end(values, &derivation, derivation.may_have_null || may_give_null);
+}
+
 static int64_t cast(struct sql_values *values, const struct sql_expr *expr, const int64_t *registers) {
     const struct sql_expr *argument = expr->args.items[0];
     int64_t given;
@@ -333,6 +407,9 @@ static int64_t cast(struct sql_values *values, const struct sql_expr *expr, cons
         given = text_operand(values, argument, registers);
     } else {
         given = sql_evaluate(values, argument, registers);
+    }
+    if (sql_is_uncomputed(values, given)) {
+        return cast_uncomputed(values, expr, given);
     }
 
     bool had_failed = values->failure.kind != SQL_NO_FAILURE;
@@ -357,7 +434,7 @@ static int64_t cast(struct sql_values *values, const struct sql_expr *expr, cons
 /* Returns the result, or fails if it overflows the expression's integer type. The lowest integers are stored as
  * decimals (sql_value.h), so decimals are tested too. */
 static int64_t fitted(struct sql_values *values, const struct sql_expr *expr, int64_t result) {
-    if (expr->type.kind != SQL_INTEGER) {
+    if (expr->type.kind != SQL_INTEGER || sql_is_uncomputed(values, result)) {
         return result;
     }
 
@@ -429,21 +506,36 @@ static int64_t comparison(struct sql_values *values, const struct sql_expr *expr
     if (a == SQL_NULL || b == SQL_NULL) {
         return SQL_NULL;
     }
+    if (either_is_uncomputed(values, a, b)) {
+        return apply_uncomputed(values, expr->op, a, b);
+    }
     return compare(values, expr->op, a, b);
 }
 
 static int64_t negate(struct sql_values *values, const struct sql_expr *expr, const int64_t *registers) {
     int64_t truth = truth_of(values, expr->args.items[0], registers);
+    if (sql_is_uncomputed(values, truth)) {
+        return sql_derive(values, SQL_NOT, truth, 0, sql_may_be_null(values, truth));
+    }
     return truth == SQL_NULL ? truth : !truth;
 }
 
 static int64_t test_null(struct sql_values *values, const struct sql_expr *expr, const int64_t *registers) {
-    return sql_evaluate(values, expr->args.items[0], registers) == SQL_NULL;
+    int64_t value = sql_evaluate(values, expr->args.items[0], registers);
+    if (sql_is_uncomputed(values, value) && sql_may_be_null(values, value)) {
+        return sql_derive(values, SQL_IS_NULL, value, 0, /*may_be_null=*/false);
+    }
+    return value == SQL_NULL;
 }
 
 static int64_t compare_bits(struct sql_values *values, const struct sql_expr *expr, const int64_t *registers) {
     int64_t a = sql_evaluate(values, expr->args.items[0], registers);
     int64_t b = sql_evaluate(values, expr->args.items[1], registers);
+    if (expr->op == SQL_DIFFERS && a != b && either_is_uncomputed(values, a, b)) {
+        bool only_one_is_null =
+            (a == SQL_NULL && !sql_may_be_null(values, b)) || (b == SQL_NULL && !sql_may_be_null(values, a));
+        return only_one_is_null ? 1 : sql_derive(values, SQL_DIFFERS, a, b, /*may_be_null=*/false);
+    }
     return expr->op == SQL_DIFFERS ? a != b : (a & b) != 0;
 }
 

@@ -28,9 +28,20 @@ struct sql_mistake {
     enum sql_mistake_kind kind;
     struct sql_place place;
     struct text message;
-    size_t advice_length; /* this many bytes at the end of the message say what to write instead */
-    const char *server;   /* the value of --on for the file, or NULL if no server can run it */
+    size_t advice_length;       /* this many bytes at the end of the message say what to write instead */
+    const char *server;         /* the value of --on for the file, or NULL if no server can run it */
+    struct sql_mistakes *aside; /* NULL, unless all refused statements are being listed (sql_refusals.h) */
 };
+struct sql_mistakes {
+    struct sql_mistake *items;
+    size_t count, capacity;
+};
+
+/* Forgets the mistake, and frees its message. */
+void sql_mistake_clear(struct sql_mistake *mistake);
+/* If a mistake was found and `aside` is set, moves the mistake there, so that the caller can go on. Returns whether it
+ * has done so. */
+bool sql_mistake_set_aside(struct sql_mistake *mistake);
 
 /* Records the first mistake and ignores later ones, so a caller may go on until it is convenient to stop. */
 void sql_mistake_record(struct sql_mistake *mistake, enum sql_mistake_kind kind, struct sql_place place,

@@ -36,6 +36,7 @@ struct sql_skipped {
     enum sql_skip_action action;
     struct sql_place place, end; /* `end` is the place of its DROP or DISABLE, or line 0 */
     const char *program;         /* in the schema's copy: the text of its statement */
+    struct sql_statement *owner; /* in the schema's copy: that statement */
     const char *reason;          /* the message of the mistake */
     enum sql_mistake_kind mistake_kind;
     size_t advice_length;          /* as in struct sql_mistake */
@@ -52,8 +53,7 @@ static inline void sql_skipped_take(struct sql_skipped *object, struct sql_arena
     object->mistake_kind = mistake->kind;
     object->advice_length = mistake->advice_length;
     object->reason = sql_arena_string(arena, text_string(&mistake->message), mistake->message.length);
-    text_free(&mistake->message);
-    *mistake = (struct sql_mistake){.server = mistake->server};
+    sql_mistake_clear(mistake);
 }
 
 #endif

@@ -15,6 +15,7 @@
 #include "sim/sql/data/sql_function.h"
 #include "sim/sql/data/sql_object.h"
 #include "sim/sql/data/sql_time.h"
+#include "sim/sql/data/sql_uncomputed.h"
 
 /* ---- Conversion ---- */
 
@@ -658,6 +659,10 @@ static inline void add_integer(int64_t integer, struct text *out) {
 }
 
 void sql_value_add(const struct sql_values *values, int64_t value, enum sql_kind kind, struct text *out) {
+    if (sql_is_uncomputed(values, value)) {
+        sql_uncomputed_add(values, value, out);
+        return;
+    }
     if (kind == SQL_BOOLEAN && sql_is_integer(value) && sql_has_postgres_values(values->dialect)) {
         text_add(out, "%s", value != 0 ? "t" : "f");
         return;
@@ -689,6 +694,11 @@ static void add_in_quotes(const struct text *plain, struct text *out) {
 }
 
 void sql_literal_add(const struct sql_values *values, int64_t value, enum sql_kind kind, struct text *out) {
+    if (sql_is_uncomputed(values, value)) {
+        sql_uncomputed_add(values, value, out);
+        return;
+    }
+
     enum sql_kind own = sql_kind_of(values, value);
     if (value == SQL_NULL) {
         text_add(out, "NULL");

@@ -119,6 +119,8 @@ struct sql_values {
     int64_t start_us;
     int64_t lowest_maxvalue; /* among the file's sequences, or 0. It only decides on a note */
     struct sql_failure failure;
+    bool may_be_uncomputed; /* a program has a call that ccsim does not compute (sql_uncomputed.h) */
+    const char *clause;     /* names the clause that is being computed, in case it needs such a value; or NULL */
     struct sql_objects *objects;
     /* Interning raises the liveness of an object to at least this. Trees and programs need SQL_PERMANENT, the
      * default. */

@@ -138,7 +138,7 @@ static int each_begun(struct sql_unit *unit, struct sql_plan *plan, struct sql_h
     int begun_label = sql_label(unit);
 
     if (sql_heap_has_new_row(write)) {
-        sql_row_validate(unit, write->relation, write->after, /*spares_serial=*/false);
+        sql_row_validate(unit, write->relation, write->after, write->update, /*spares_serial=*/false);
     }
     sql_heap_write_begin(unit, write, insist_register, missed_label);
     sql_jump(unit, begun_label);

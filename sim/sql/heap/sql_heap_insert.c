@@ -140,7 +140,7 @@ static void update_existing(const struct upsert *upsert) {
     sql_place(unit, upsert->update);
     sql_unless(unit, upsert->query->where, upsert->skip);
     int after = sql_row_assign(unit, upsert->query, /*in_sequence=*/false);
-    sql_row_validate(unit, upsert->relation, after, /*spares_serial=*/false);
+    sql_row_validate(unit, upsert->relation, after, upsert->query, /*spares_serial=*/false);
     replace_existing(upsert, after);
     sql_copy(unit, upsert->existing, after, sql_row_width(upsert->relation));
 }
@@ -160,7 +160,7 @@ int sql_heap_insert(struct sql_unit *unit, struct sql_query *query, int done_lab
 
     upsert.skip = sql_each_proposal(unit, query, upsert.proposed, /*draws=*/true,
                                     /*buffers=*/sql_heap_sees_own_writes(unit), done_label);
-    sql_row_validate(unit, relation, upsert.proposed, /*spares_serial=*/false);
+    sql_row_validate(unit, relation, upsert.proposed, /*update=*/NULL, /*spares_serial=*/false);
     if (query->conflict != SQL_CONFLICT_FAILS) {
         search_arbiters(&upsert);
     }

@@ -11,6 +11,7 @@
 #include "sim/core/store/store.h"
 #include "sim/sql/data/sql_decimal.h"
 #include "sim/sql/data/sql_object.h"
+#include "sim/sql/data/sql_uncomputed.h"
 #include "sim/sql/key/sql_label.h"
 
 enum { WIDTH_MAX = 2 * SQL_KEY_COLUMNS_MAX }; /* the declared columns, and those of the rows' key */
@@ -65,6 +66,10 @@ static size_t width_of(const struct sql_values *values, const struct sql_index *
 /* sql_label_of, whose failure names the index. */
 static int64_t label_of(struct sql_values *values, struct sql_index *index, const int64_t *items, size_t count,
                         enum sql_side side, bool is_row) {
+    for (size_t i = 0; i < count && values->may_be_uncomputed; i++) {
+        sql_need_open(values, items[i]); /* the first key of an index is compared with no other */
+    }
+
     bool had_failed = values->failure.kind != SQL_NO_FAILURE;
     if (index->descending != 0) {
         sql_labels_reverse(&index->labels, index->descending);

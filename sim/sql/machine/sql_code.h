@@ -42,7 +42,9 @@ struct sql_filter {
     const struct sql_relation *relation;
     const struct sql_index *index; /* NULL, or it tests the entries of this index in place of rows */
     int row;
-    size_t columns; /* the condition uses only this many leading columns of the row */
+    struct sql_place place; /* of its statement */
+    const char *clause;     /* for sql_values.clause */
+    size_t columns;         /* the condition uses only this many leading columns of the row */
     struct sql_numbers others;
     int64_t *scratch;               /* registers */
     enum sql_strictness strictness; /* the strictness of the statement that the condition belongs to */
@@ -131,6 +133,7 @@ struct sql_op {
     const struct sql_expr *expr;
     void *subject;
     bool (*run)(struct sql_frame *frame, const struct sql_op *op);
+    const char *clause; /* for sql_values.clause */
 };
 
 struct sql_input {

@@ -348,6 +348,7 @@ void sql_read_type(struct sql_parser *parser, struct sql_column_definition *colu
     }
 
     while (sql_accept(parser, "[ ]|array")) {
+        column->element = sql_arena_copy(parser->arena, &column->type, sizeof column->type);
         column->type = (struct sql_type){.kind = SQL_OPAQUE};
     }
     if (sql_accept(parser, "character set|charset")) {

@@ -9,13 +9,27 @@ void sql_reader_blank(struct sql_reader *reader, const char *start, size_t lengt
     memset(reader->bytes + (start - reader->bytes), ' ', length);
 }
 
+/* While all refusals are being listed, a statement with a mistake stays in the script, but does nothing. */
+static struct sql_statement *parse_or_drop(struct sql_reader *reader, struct sql_lexer range) {
+    bool had_mistake = reader->mistake->found;
+    struct sql_statement *statement = sql_parse_statement(&reader->parse, range);
+    if (had_mistake || !sql_mistake_set_aside(reader->mistake)) {
+        return statement;
+    }
+
+    statement = sql_arena_new(reader->arena, 1, sizeof *statement);
+    statement->place = sql_token_next(&range).place;
+    sql_statement_drop(statement);
+    return statement;
+}
+
 struct sql_statement *sql_reader_parse(struct sql_reader *reader, struct sql_lexer start, const char *end) {
     start.end = end;
     struct sql_statement *statement;
     if (reader->is_verbatim) {
         statement = sql_verbatim_statement(reader, start);
     } else {
-        statement = sql_parse_statement(&reader->parse, start);
+        statement = parse_or_drop(reader, start);
     }
 
     if (statement != NULL) {
@@ -50,9 +64,15 @@ void sql_reader_add_step(struct sql_reader *reader, struct sql_statement *statem
         sql_refuse(reader->mistake, statement->place, "the sessions of a file may have at most %d statements",
                    SQL_STEPS_MAX);
     }
-    if (statement->skips.count > 0) { /* only the set-up may skip */
+    if (statement->fuller != NULL) {
+        sql_statement_fill_in(statement);
+    }
+    if (statement->skips.count > 0 && !reader->mistake->found) { /* only the set-up may skip */
         const struct sql_skipped *first = &statement->skips.items[0];
         sql_refuse_as(reader->mistake, first->mistake_kind, first->place, "%s", first->reason);
+        if (sql_mistake_set_aside(reader->mistake)) {
+            sql_statement_drop(statement);
+        }
     }
 
     statement->session = session;

@@ -6,6 +6,7 @@
 #include "sim/sql/compile/sql_row.h"
 #include "sim/sql/data/sql_evaluate.h"
 #include "sim/sql/data/sql_time.h"
+#include "sim/sql/data/sql_uncomputed.h"
 #include "sim/sql/key/sql_key.h"
 #include "sim/sql/session/sql_stage.h"
 
@@ -87,6 +88,7 @@ bool sql_sieve_passes(const struct sql_sieve *sieve, int64_t key, int64_t value,
         *deadline_ns = nearest_deadline_ns(sieve, at_ns);
     }
 
+    sql_need_place(values, sieve->query->place, "the condition of the queue");
     values->failure = failure;
     values->clock = clock;
     return passes;

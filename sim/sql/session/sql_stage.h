@@ -149,6 +149,10 @@ void sql_errors_describe(struct sql_session *session);
 struct sql_relation *sql_tables_find(const struct sql_session *session, const struct sql_table_lock *named);
 /* The table to which this alteration of the session's DDL adds a foreign key, or NULL. */
 struct sql_relation *sql_tables_parent(const struct sql_session *session, size_t number);
+/* sql_need.c: if some code has needed an uncomputed value, refuses the file at the statement, and returns true. `clause`
+ * names that code, unless the need does so itself. */
+bool sql_need_refuse(struct sql_server *server, const struct sql_statement *statement, const char *clause);
+
 /* sql_validate.c: the last stage of ALTER TABLE. It starts at the alteration `next_use`. */
 sql_stage sql_validate;
 /* sql_truncate.c: the stage of PostgreSQL's TRUNCATE behind its locks. */

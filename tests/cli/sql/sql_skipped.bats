@@ -13,7 +13,7 @@ CREATE FUNCTION keep() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN RETURN NEW; 
 CREATE FUNCTION twice(a int) RETURNS int LANGUAGE sql BEGIN ATOMIC SELECT 2 * a; END;
 CREATE TABLE shop (id int PRIMARY KEY, n int, code text CHECK (is_code(code)), mark grade, note text);
 CREATE TABLE item (id int PRIMARY KEY, shop int REFERENCES shop ON DELETE CASCADE, n int,
-                   pair int[] DEFAULT ARRAY[1, 2]);
+                   pair int[] DEFAULT ROW(1, 2));
 CREATE TABLE room (id int PRIMARY KEY, n int, tag int, UNIQUE NULLS NOT DISTINCT (tag));
 CREATE TABLE diary (id int PRIMARY KEY, room int REFERENCES room) PARTITION BY RANGE (id);
 CREATE TABLE diary_1 PARTITION OF diary FOR VALUES FROM (0) TO (9);
@@ -167,8 +167,8 @@ below() { printf '%s;\n' "$@" >>postgres.sql; }
 
 @test "each refusal at the border gives a command with --on that fits the subcommand" {
     local statement
-    for statement in "SELECT note::jsonb ->> 'a' FROM shop" 'SELECT pair[1] FROM item' 'SELECT unknown(1)' 'CALL tidy()' \
-        'CREATE VIEW v AS SELECT 1' 'SELECT * FROM unnest(ARRAY[1])' 'SELECT * FROM totals'; do
+    for statement in 'SELECT rank() OVER () FROM shop' 'SELECT unknown(1)' 'CALL tidy()' \
+        'CREATE VIEW v AS SELECT 1' 'SELECT unnest(pair) FROM item' 'SELECT * FROM totals'; do
         { cat postgres.sql && printf -- '-- transaction a\n%s;\n' "$statement"; } >a.sql
         run -2 "$ccsim" play a.sql
         [[ $output == *': ccsim play a.sql --on postgres' ]]

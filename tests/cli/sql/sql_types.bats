@@ -137,7 +137,7 @@ refuses() {
         "SELECT unix_timestamp(a), from_unixtime(1700000000), timestampdiff(HOUR, a, d), datediff(a, d), month(a), second(a) FROM t"
     refuses 'unit or range of time' postgres int "extract(week FROM now())"
     refuses 'unit or range of time' mysql int "timestampdiff(MONTH, now(), now())"
-    refuses 'functions.md lists' postgres text "to_char(now(), 'YYYY')"
+    refuses 'functions.md lists' postgres text "age(now())"
 }
 
 @test "a comparison or a value that would differ from the server's is refused" {
@@ -145,7 +145,6 @@ refuses() {
     refuses 'order of JSON' mysql int "(SELECT 1 FROM t ORDER BY CAST('1' AS json))"
     refuses 'error 42883' postgres boolean "'{}'::json = '{}'"
     refuses 'error 42883' postgres json '(SELECT DISTINCT v FROM t)'
-    refuses 'operator - is not modelled for JSON' postgres jsonb "'{}'::jsonb - 'a'"
     refuses 'timetz' postgres timetz "'10:00+02'"
     refuses 'NaN' postgres numeric "'NaN'"
     refuses 'substring with a pattern' postgres text "substring('abc' FROM 'b.')"

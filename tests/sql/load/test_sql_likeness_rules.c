@@ -269,7 +269,26 @@ static void a_witness_first_omits_calls_with_other_arguments(void **state) {
     }
 }
 
-TEST_GROUP(sql_likeness_rules, cmocka_unit_test(a_witness_first_omits_calls_with_other_arguments),
+#define DOCUMENTS(old, new) TYPED("jsonb", "'{}'") CALL VERSIONS(old, new)
+#define MARK(document)      "m = jsonb_set(" document ", '{a}', '1')"
+
+static void different_digests_prove_nothing(void **state) {
+    (void)state;
+    static const struct rewrite_rule rules[] = {
+        {"one spelling", DOCUMENTS(SET(MARK("m")), SET(MARK("m"))), LIKENESS_SAME, "same rows"},
+        {"two spellings", DOCUMENTS(SET("n = 1, " MARK("m")), SET("n = 1, m = m || '{\"a\": 1}'")), LIKENESS_UNCHECKED,
+         "the values of t.m, and cannot tell whether they are equal"},
+        {"one is computed", DOCUMENTS(SET(MARK("m")), SET("m = '{\"a\": 1}'")), LIKENESS_UNCHECKED, "cannot tell"},
+        {"another column differs", DOCUMENTS(SET("n = 1, " MARK("m")), SET("n = 2, m = m || '{}'")),
+         LIKENESS_OTHER_VALUES, "n = 2"},
+        {"a race of digests", DOCUMENTS(SET(MARK("m")), "SELECT m FROM t WHERE id = 1 \\gset\n" SET(MARK(":m"))),
+         LIKENESS_UNCHECKED, "cannot tell whether overlapping calls lose a change"},
+    };
+    check(rules, sizeof rules / sizeof *rules);
+}
+
+TEST_GROUP(sql_likeness_rules, cmocka_unit_test(different_digests_prove_nothing),
+           cmocka_unit_test(a_witness_first_omits_calls_with_other_arguments),
            cmocka_unit_test(a_dropped_write_is_not_the_same_work),
            cmocka_unit_test(keys_stocks_and_large_tables_hide_nothing), cmocka_unit_test(only_like_writes_are_compared),
            cmocka_unit_test(some_differences_prove_nothing), cmocka_unit_test(types_and_arguments_find_their_partners),
