@@ -18,7 +18,7 @@
 constexpr int ROUNDS_MAX = 50;
 constexpr int64_t ROWS_MAX = 100000;
 
-struct search {
+struct refusal_search {
     const struct cc_ops *algorithm;
     void *options;
     struct sql_script script;
@@ -43,7 +43,7 @@ static void keep_unmodelled(struct sql_mistakes *found, size_t first) {
 }
 
 /* Lists the current mistake if the model is its cause, and clears it in any case. */
-static void take_mistake(struct search *search) {
+static void take_mistake(struct refusal_search *search) {
     size_t first = search->found.count;
     sql_mistake_set_aside(&search->mistake);
     keep_unmodelled(&search->found, first);
@@ -85,7 +85,7 @@ static void finish_list(struct sql_mistakes *found, const struct sql_mistake *fi
 /* ---- Dropping statements ---- */
 
 /* Returns false if the search cannot go on: without its \if, the rest of a branch would be wrong. */
-static bool drop(struct search *search, struct sql_statement *statement) {
+static bool drop(struct refusal_search *search, struct sql_statement *statement) {
     if (statement == NULL || statement->is_dropped || sql_command_branches(statement->command)) {
         return false;
     }
@@ -190,7 +190,7 @@ static struct sql_statement *rehearse(struct sql_server *server) {
 }
 
 /* Runs the set-up, compiles the steps and rehearses them. Returns whether another round may find more. */
-static bool run_round(struct search *search, struct sql_server *server, struct store *store) {
+static bool run_round(struct refusal_search *search, struct sql_server *server, struct store *store) {
     sql_server_load(server, store);
     if (search->mistake.found) {
         if (search->mistake.kind == SQL_MISTAKE_UNMODELLED || server->latest == NULL || server->latest->query == NULL) {
@@ -211,7 +211,7 @@ static bool run_round(struct search *search, struct sql_server *server, struct s
     return drop(search, rehearse(server));
 }
 
-static bool try_round(struct search *search) {
+static bool try_round(struct refusal_search *search) {
     struct sql_schema schema;
     bool goes_on;
     if (sql_define(&schema, &search->script, &search->mistake)) {
@@ -233,8 +233,8 @@ static bool try_round(struct search *search) {
 }
 
 static struct sql_mistakes find_mistakes(const struct sql_refused_file *file) {
-    struct search search = {.algorithm = file->algorithm,
-                            .options = options_new(file->algorithm->options, file->options)};
+    struct refusal_search search = {.algorithm = file->algorithm,
+                                    .options = options_new(file->algorithm->options, file->options)};
     search.mistake.aside = &search.found;
     enum sql_dialect dialect = product_dialect(file->algorithm, file->options);
     file->read(file->input, dialect, &search.script, &search.mistake);

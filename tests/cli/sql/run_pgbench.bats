@@ -123,7 +123,7 @@ CASES
         [[ "$output" == *"$words"* ]]
     done <<'CASES'
 SELECT n FROM c:t;|:t as a part of a name
-SELECT tags[1] FROM c;|elements of arrays
+SELECT unnest(tags) FROM c;|unnest only for
 \set T 2|differ only in case
 SELECT 1 \; SELECT 2;|several statements in one message
 \setshell x echo 1|\setshell

@@ -61,5 +61,5 @@ refuses() {
         refuses postgres "'a' ~ '$pattern'" 'does not model this regular expression'
     done
     refuses postgres "'é' ~ '^.\$'" 'ASCII'
-    refuses postgres "'a' SIMILAR TO 'a'" 'the operator SIMILAR TO'
+    refuses postgres "(SELECT 1 WHERE 'a' SIMILAR TO 'a')" 'the operator SIMILAR TO'
 }

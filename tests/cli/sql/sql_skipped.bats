@@ -97,7 +97,7 @@ refuses() {
 
 @test "several obstacles are reported together" {
     run -2 play mysql 'SELECT * FROM log' 'SELECT * FROM visit'
-    [[ $output == *'a.sql:17:5: '*'the table log'*'MyISAM'*'Line 18 uses the table visit'*partitions* ]]
+    [[ $output == *'a.sql:17:5: '*'the table log'*'MyISAM'*'a.sql:18:5: '*'the table visit'*partitions* ]]
 }
 
 @test "the set-up cannot fire a trigger, and a session cannot create one" {
