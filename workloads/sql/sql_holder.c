@@ -16,11 +16,27 @@ const struct sql_statement *sql_holder_statement(const struct sql_terminal *term
     return first == statement_of_step(terminal, steps.last) ? first : NULL;
 }
 
+/* The ticket that blocks the client's request for the metadata lock of a table, or NULL. */
+static const struct sql_ticket *blocking_table_ticket(const struct sql_terminal *waiter) {
+    const struct sql_metadata *metadata = &waiter->session.server->metadata;
+    const struct sql_ticket *own = sql_metadata_newest(metadata, &waiter->session);
+    if (own == NULL || own->state != SQL_TICKET_WAITS || own->relation == NULL) {
+        return NULL;
+    }
+
+    for (size_t i = 0; i < metadata->tickets.count; i++) {
+        if (sql_metadata_blocks(&metadata->tickets.items[i], own)) {
+            return &metadata->tickets.items[i];
+        }
+    }
+    return NULL;
+}
+
 /* The ticket of the session-level lock for which the client waits, or NULL. Such a lock outlives the spans of its attempt.
  * The ticket of a transaction's lock proves nothing, because it may remain after the commit. */
 static const struct sql_ticket *blocking_ticket(const struct sql_terminal *waiter) {
     if (!waiter->waiter.is_advisory) {
-        return NULL;
+        return waiter->is_blocked ? blocking_table_ticket(waiter) : NULL;
     }
     const struct sql_metadata *metadata = &waiter->session.server->metadata;
     const struct sql_ticket *own = sql_metadata_newest(metadata, &waiter->session);
@@ -77,4 +93,18 @@ struct sql_holder sql_holder_find(const struct sql_terminal *waiter) {
     }
     head.activity = ACTIVITY_DEADLOCK;
     return head;
+}
+
+const struct sql_statement *sql_holder_find_one_off(const struct sql_terminal *waiter) {
+    constexpr int HOPS_MAX = 8; /* a deadlock has no head. A longer chain has a waiter that is nearer to the one-off */
+    for (int hops = 0; hops < HOPS_MAX && waiter != NULL; hops++) {
+        struct sql_holder next = blocker_of(waiter);
+        if (next.terminal != NULL && next.terminal->is_one_off) {
+            /* A request that still waits belongs to the running statement. */
+            const struct sql_terminal *one_off = next.terminal;
+            return next.statement != NULL ? next.statement : one_off->statements->items[one_off->position - 1];
+        }
+        waiter = next.terminal;
+    }
+    return NULL;
 }

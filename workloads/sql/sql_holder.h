@@ -34,5 +34,7 @@ static inline void sql_holder_note_step(struct sql_terminal *terminal) {
 /* The statement that has sent all of these steps, or NULL. */
 const struct sql_statement *sql_holder_statement(const struct sql_terminal *terminal, struct step_range steps);
 struct sql_holder sql_holder_find(const struct sql_terminal *waiter);
+/* The statement of the first one-off in the chain of the waiter's blockers, or NULL. */
+const struct sql_statement *sql_holder_find_one_off(const struct sql_terminal *waiter);
 
 #endif

@@ -1,6 +1,7 @@
 #include "workloads/sql/sql_kept.h"
 
 #include "sim/core/base/assertion.h"
+#include "sim/sql/session/sql_stage.h"
 
 void sql_kept_check_deadlock(const struct sql_session *session, int64_t name) {
     const struct sql_metadata *metadata = &session->server->metadata;
@@ -14,8 +15,14 @@ void sql_kept_check_deadlock(const struct sql_session *session, int64_t name) {
 }
 
 static void on_deadlock(void *host, const struct sql_ticket *const *cycle, size_t count) {
-    (void)host, (void)count;
-    sql_kept_check_deadlock(cycle[0]->session, cycle[0]->name);
+    (void)host;
+    for (size_t i = 0; i < count; i++) {
+        struct sql_terminal *member = (struct sql_terminal *)cycle[i]->session;
+        member->waiter.partner = cycle[(i + 1) % count]->statement;
+        if (cycle[i]->relation == NULL) {
+            sql_kept_check_deadlock(cycle[0]->session, cycle[i]->name);
+        }
+    }
 }
 
 void sql_kept_open(struct sql_terminal *terminal) {
@@ -24,7 +31,7 @@ void sql_kept_open(struct sql_terminal *terminal) {
     terminal->session.server->metadata.on_deadlock = on_deadlock;
 }
 
-/* ---- Waits for GET_LOCK ---- */
+/* ---- Waits for metadata locks ---- */
 
 static bool is_waiting(const struct sql_session *session) {
     return sql_metadata_newest(&session->server->metadata, session)->state == SQL_TICKET_WAITS;
@@ -69,6 +76,15 @@ void sql_kept_begin(struct sql_terminal *terminal) {
     wake_ready(&session->server->metadata);
 }
 
+void sql_kept_end(struct sql_terminal *terminal, bool has_committed) {
+    struct sql_session *session = &terminal->session;
+    bool has_transaction = !terminal->is_idle || !has_committed;
+    if (session->server->has_table_commands && has_transaction) {
+        sql_tables_end(session, has_committed);
+        wake_ready(&session->server->metadata);
+    }
+}
+
 static void refuse_kept_lock(const struct sql_terminal *terminal) {
     const struct sql_server *server = terminal->session.server;
     const struct sql_statement *last = terminal->statements->items[terminal->position - 1];
@@ -91,6 +107,9 @@ void sql_kept_next(struct sql_terminal *terminal, const struct reply *reply, str
     /* A type is a script that may have several transactions. All but the last end with STEP_CONTINUES. */
     bool ends_type = ends_transaction && (step->flags & STEP_CONTINUES) == 0;
     bool has_failed = session->result.code != NULL;
+    if (step->kind == STEP_ROLLBACK && !terminal->continues_block) {
+        sql_kept_end(terminal, /*has_committed=*/false);
+    }
     if (step->kind == STEP_HOLD) {
         begin_wait(terminal);
     } else if (ends_type && has_failed) {

@@ -5,6 +5,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "workloads/sql/sql_one_off.h"
+
 /* ---- Writing ---- */
 
 /* JSON has neither unsigned 64-bit numbers nor infinity, and a manifest rounds its numbers. So these are texts. */
@@ -33,11 +35,15 @@ static json_t *describe_worker(const struct source_worker *worker) {
 static json_t *describe_type(const struct sql_outline *outline, size_t number) {
     const struct source_type *type = &outline->types.items[number];
     const struct sql_pooling *pooling = &outline->pooling[number];
-    return json_pack("{so sI sI sb so so so}", "name", bytes_json(type->name), "weight", (json_int_t)type->weight,
-                     "state_line", (json_int_t)pooling->state_line, "sleeps_between", pooling->sleeps_between,
-                     "query_costs_s", real_json(outline->query_costs_s[number]), "plain_read_levels",
-                     bits_json(outline->plain_read_levels[number]), "worker",
-                     describe_worker(&outline->workers[number]));
+    json_t *description =
+        json_pack("{so sI sI sb so so so}", "name", bytes_json(type->name), "weight", (json_int_t)type->weight,
+                  "state_line", (json_int_t)pooling->state_line, "sleeps_between", pooling->sleeps_between,
+                  "query_costs_s", real_json(outline->query_costs_s[number]), "plain_read_levels",
+                  bits_json(outline->plain_read_levels[number]), "worker", describe_worker(&outline->workers[number]));
+    if (type->rules.is_one_off) {
+        json_object_set_new(description, "start_ns", bits_json((uint64_t)type->rules.start_ns));
+    }
+    return description;
 }
 
 static json_t *describe_outline(const struct sql_outline *outline) {
@@ -110,6 +116,8 @@ static void recall_type(struct sql_outline *outline, const json_t *object) {
     size_t number = outline->types.count;
     struct source_type type = {.name = bytes_of(json_object_get(object, "name")),
                                .weight = integer_at(object, "weight")};
+    type.rules = sql_one_off_rules(&(struct sql_script_session){
+        .has_start = json_object_get(object, "start_ns") != NULL, .start_ns = (int64_t)bits_at(object, "start_ns")});
     vector_push(&outline->types, type);
     outline->pooling[number] = (struct sql_pooling){.state_line = (uint32_t)integer_at(object, "state_line"),
                                                     .sleeps_between = flag_at(object, "sleeps_between")};

@@ -84,10 +84,12 @@ static enum sql_dialect dialect_of(const struct point *point) {
     return product_dialect(point->spec.algorithm, point->algorithm_options);
 }
 
-/* A type with its own clients or rate gets its weight from the file instead, so that all clients run the same mix. */
+/* A type with its own clients or rate gets its weight from the file instead, so that all clients run the same mix.
+ * A type that runs once is left out. */
 static void replace_own_loads_by_weights(struct sql_load_options *options) {
     for (size_t i = 0; i < options->types.count; i++) {
         struct source_type *type = &options->types.items[i];
+        type->rules = (struct type_rules){0};
         if (type->load.is_own) {
             bool runs = type->load.clients > 0 || type->load.per_second > 0;
             *type = options->outline->types.items[i];

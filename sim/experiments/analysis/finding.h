@@ -9,6 +9,7 @@
 enum finding_kind {
     FINDING_VERDICT, /* it answers the user's own question */
     FINDING_CONFIG,  /* the config's sentence (sentence.h), if the results bear it out */
+    FINDING_STALL,
     FINDING_RECOVERY,
     FINDING_COMPUTED,
     FINDING_NONE

@@ -1,11 +1,13 @@
 #include "sim/experiments/stats/load_change.h"
 
 #include <math.h>
+#include <string.h>
 #include <sys/param.h>
 
 #include "sim/core/exec/length.h"
 #include "sim/core/exec/spec/demand.h"
 #include "sim/experiments/stats/statistics.h"
+#include "workloads/workload.h"
 
 static struct load_change change_of_steps(const struct option_profile *rate) {
     struct load_change change = {.kind = LOAD_STEPS, .noun = "change of load", .start_ns = rate->period[0].duration_ns};
@@ -43,6 +45,35 @@ struct load_change load_change_of(const struct system_settings *system) {
             .kind = LOAD_STALL, .noun = "stall", .start_ns = system->stall_at_ns, .end_ns = stall_end_ns};
     }
     return (struct load_change){.kind = LOAD_CONSTANT};
+}
+
+static size_t count_ruled_types(const struct run_spec *spec) {
+    const struct workload_types *types = &spec->workload->types;
+    return types->rules != NULL ? types->count(spec->workload_options) : 0;
+}
+
+const char *load_change_last_one_off(const struct run_spec *spec, int64_t *start_ns) {
+    const struct workload_types *types = &spec->workload->types;
+    const char *name = NULL;
+    *start_ns = 0;
+    for (size_t type = 0; type < count_ruled_types(spec); type++) {
+        const struct type_rules *rules = types->rules(spec->workload_options, type);
+        if (rules->is_one_off && rules->start_ns >= *start_ns) {
+            name = types->name(spec->workload_options, type);
+            *start_ns = rules->start_ns;
+        }
+    }
+    return name;
+}
+
+bool load_change_is_one_off(const struct run_spec *spec, const char *type) {
+    for (size_t i = 0; spec != NULL && i < count_ruled_types(spec); i++) {
+        const struct workload_types *types = &spec->workload->types;
+        if (strcmp(types->name(spec->workload_options, i), type) == 0) {
+            return types->rules(spec->workload_options, i)->is_one_off;
+        }
+    }
+    return false;
 }
 
 double load_change_in_progress(const struct run_spec *spec, double per_second, metric_reader *read, const void *row) {

@@ -23,6 +23,11 @@ struct load_change {
 
 struct load_change load_change_of(const struct system_settings *system);
 
+/* Returns the name of the one-off (workloads/optional.h) that starts last, and sets its start. NULL: there is none. */
+const char *load_change_last_one_off(const struct run_spec *spec, int64_t *start_ns);
+/* Whether the type with this name is a one-off. `spec` may be NULL. */
+bool load_change_is_one_off(const struct run_spec *spec, const char *type);
+
 /* A run that shows a change starts empty, unless it has a lead-in. Returns the number of transactions that then enter the
  * system without queueing for a connection or a lock (Little's law). They are no backlog. Returns 0 for other runs. */
 double load_change_in_progress(const struct run_spec *spec, double per_second, metric_reader *read, const void *row);

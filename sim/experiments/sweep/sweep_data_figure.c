@@ -259,13 +259,18 @@ static void turn_overview_to_time(struct experiment *experiment) {
     figures[0] = overview;
 }
 
-/* Shades the time in which the load of some point changes. */
+/* Shades the time in which the load of some point changes. If none does, marks the start of the last one-off. */
 static void shade_change(struct experiment *experiment) {
     struct load_change all = {.start_ns = INT64_MAX};
+    const char *one_off = NULL;
+    int64_t one_off_ns = 0;
     for (size_t i = 0; i < experiment->points; i++) {
         struct point point;
         experiment_point(experiment, i, &point);
         struct load_change change = load_change_of(&point.spec.system);
+        if (one_off == NULL) {
+            one_off = load_change_last_one_off(&point.spec, &one_off_ns); /* the SQL owns the name */
+        }
         point_free(&point);
         if (change.end_ns > 0) {
             all.noun = change.noun;
@@ -277,7 +282,12 @@ static void shade_change(struct experiment *experiment) {
     int64_t warmup_ns = experiment->own.warmup_ns;
     for (size_t i = 0; i < experiment->figures.count && warmup_ns != OPTION_AUTO; i++) {
         struct figure *figure = &experiment->figures.items[i];
-        if (figure->source == FIGURE_SERIES) {
+        if (figure->source == FIGURE_SERIES && all.noun == NULL && one_off != NULL) {
+            figure->band = one_off;
+            figure->band_from = (double)one_off_ns / 1e9;
+            figure->band_to = figure->band_from;
+            figure->band_is_start = true;
+        } else if (figure->source == FIGURE_SERIES) {
             figure->band = all.noun;
             figure->band_from = (double)(all.start_ns - warmup_ns) / 1e9;
             figure->band_to = (double)(all.end_ns - warmup_ns) / 1e9;

@@ -15,6 +15,8 @@ enum {
 uint64_t server_measure_default_seed(const struct server_order *order);
 /* The number of connections that the users of the run share. */
 size_t server_measure_connections(const struct run_spec *spec);
+/* Each type that runs once has a further connection, outside the pool. */
+size_t server_measure_one_offs(const struct run_spec *spec);
 /* The number of drivers. Each has at least one connection. */
 size_t server_measure_drivers(const struct run_spec *spec);
 /* For struct runner_server. `target` is an open struct server_target, and the workload is sql. */

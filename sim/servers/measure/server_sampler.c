@@ -8,7 +8,6 @@
  * all drivers in shared memory. */
 #include "sim/servers/measure/server_bench.h"
 
-#include <stdio.h>
 #include <stdlib.h>
 
 #include "sim/core/base/sort.h"
@@ -132,14 +131,21 @@ static bool ask(struct server_bench *bench) {
     if (sampler->link == NULL) { /* SQLite needs no query */
         return true;
     }
-    if (!sampler->probes) {
-        return server_send(sampler->link, sampler->query);
-    }
 
-    SCOPED_TEXT(probe);
-    server_innodb_add_probe(&probe);
-    snprintf(sampler->probing_query, sizeof sampler->probing_query, "%s UNION %s", probe.bytes, sampler->query);
-    return server_send(sampler->link, sampler->probing_query);
+    struct text *question = &sampler->question;
+    text_clear(question);
+    if (sampler->probes) {
+        server_innodb_add_probe(question);
+        text_add(question, " UNION ");
+    }
+    if (!server_stall_is_possible(bench)) {
+        text_add(question, "%s", sampler->query);
+    } else if (sampler->link->driver == &server_postgres) { /* its UNION does not turn numbers into texts */
+        text_add(question, "SELECT pid::text FROM (%s) AS waiter UNION %s", sampler->query, bench->stall_query.bytes);
+    } else {
+        text_add(question, "%s UNION %s", sampler->query, bench->stall_query.bytes);
+    }
+    return server_send(sampler->link, question->bytes);
 }
 
 static void publish_waiters(const struct server_bench *bench) {
@@ -192,6 +198,7 @@ void server_sampler_advance(struct server_bench *bench) {
 
     if (asks_server) {
         publish_waiters(bench);
+        server_stall_take_sample(bench, &sampler->link->answer);
     }
     server_sampler_charge(bench); /* it also sets previous_ns to the present */
 

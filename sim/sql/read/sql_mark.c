@@ -57,7 +57,7 @@ static bool is_numbered(const char *word, size_t length) {
 
 /* Whether the word behind a title continues a sentence, as in `transaction begins`. */
 static bool continues_prose(const char *word, size_t length) {
-    if (sql_begins_with(word + length, ", weight ")) {
+    if (sql_begins_with(word + length, ", weight ") || sql_begins_with(word + length, ", at ")) {
         return false;
     }
     return sql_mark_is_among(word, length,
@@ -133,6 +133,26 @@ static const char *read_weight(struct sql_reader *reader, const char *at, struct
     return end;
 }
 
+constexpr int64_t START_MAX_NS = INT64_C(24) * 3600 * 1000000000;
+
+/* Reads `, at 10s`, and returns its end. Returns `at` if no start time follows. */
+static const char *read_start(struct sql_reader *reader, const char *at, struct sql_mark *mark) {
+    if (!mark->is_type || !sql_begins_with(at, ", at ") || !isdigit((unsigned char)at[strlen(", at ")])) {
+        return at;
+    }
+
+    const char *time = at + strlen(", at ");
+    size_t length = strcspn(time, ",\r\n");
+    if (!text_parse_duration(text_trim(sql_arena_string(reader->arena, time, length)), &mark->start_ns)) {
+        sql_refuse(reader->mistake, mark->place, "a start time needs a unit, as in `at 10s`");
+    } else if (mark->start_ns > START_MAX_NS) {
+        sql_refuse(reader->mistake, mark->place, "a start time may be at most 24h");
+    }
+    mark->has_start = true;
+    mark->has_weight = true; /* the weight stays 0 */
+    return time + length;
+}
+
 static const char *read_known_name(struct sql_reader *reader, const char *at, struct sql_mark *mark) {
     size_t length = name_length(at);
     if (sql_mark_is_among(at, length, SQL_WORDS("either"))) {
@@ -181,7 +201,10 @@ struct sql_mark sql_mark_in_comment(struct sql_reader *reader, const struct sql_
 
     const char *rest = read_title(reader, at, &mark);
     if (rest != NULL) {
-        rest = read_weight(reader, rest, &mark);
+        rest = read_start(reader, rest, &mark);
+        if (!mark.has_start) {
+            rest = read_weight(reader, rest, &mark);
+        }
     } else {
         rest = read_known_name(reader, at, &mark);
     }

@@ -21,6 +21,7 @@ enum {
     DEFINITION = 1 << SQL_METADATA_DEFINITION,
     SOME_ROWS = 1 << SQL_METADATA_SOME_ROWS,
     ALL_ROWS = 1 << SQL_METADATA_ALL_ROWS,
+    NO_WRITE = 1 << SQL_METADATA_NO_WRITE,
     STRONG = LOCK_WRITE | EXCLUSIVE
 };
 
@@ -29,15 +30,18 @@ enum {
 static const struct {
     const char *name;
     unsigned granted, waiting;
-} modes[] = {[SQL_METADATA_READ] = {"SHARED_READ", STRONG, STRONG},
-             [SQL_METADATA_WRITE] = {"SHARED_WRITE", LOCK_READ | STRONG, STRONG},
-             [SQL_METADATA_ALTER] = {"SHARED_UPGRADABLE", ALTER | STRONG, EXCLUSIVE},
-             [SQL_METADATA_LOCK_READ] = {"SHARED_READ_ONLY", WRITE | STRONG, WRITE | STRONG},
-             [SQL_METADATA_LOCK_WRITE] = {"SHARED_NO_READ_WRITE", READ | WRITE | ALTER | LOCK_READ | STRONG, EXCLUSIVE},
-             [SQL_METADATA_EXCLUSIVE] = {"EXCLUSIVE", READ | WRITE | ALTER | LOCK_READ | STRONG | DEFINITION, 0},
-             [SQL_METADATA_DEFINITION] = {"SHARED", EXCLUSIVE, EXCLUSIVE},
-             [SQL_METADATA_SOME_ROWS] = {"IX", ALL_ROWS, ALL_ROWS},
-             [SQL_METADATA_ALL_ROWS] = {"X", SOME_ROWS | ALL_ROWS, 0}};
+} modes[] = {
+    [SQL_METADATA_READ] = {"SHARED_READ", STRONG, STRONG},
+    [SQL_METADATA_WRITE] = {"SHARED_WRITE", LOCK_READ | NO_WRITE | STRONG, NO_WRITE | STRONG},
+    [SQL_METADATA_ALTER] = {"SHARED_UPGRADABLE", ALTER | NO_WRITE | STRONG, EXCLUSIVE},
+    [SQL_METADATA_LOCK_READ] = {"SHARED_READ_ONLY", WRITE | STRONG, WRITE | STRONG},
+    [SQL_METADATA_LOCK_WRITE] = {"SHARED_NO_READ_WRITE", READ | WRITE | ALTER | LOCK_READ | NO_WRITE | STRONG,
+                                 EXCLUSIVE},
+    [SQL_METADATA_EXCLUSIVE] = {"EXCLUSIVE", READ | WRITE | ALTER | LOCK_READ | NO_WRITE | STRONG | DEFINITION, 0},
+    [SQL_METADATA_DEFINITION] = {"SHARED", EXCLUSIVE, EXCLUSIVE},
+    [SQL_METADATA_SOME_ROWS] = {"IX", ALL_ROWS, ALL_ROWS},
+    [SQL_METADATA_ALL_ROWS] = {"X", SOME_ROWS | ALL_ROWS, 0},
+    [SQL_METADATA_NO_WRITE] = {"SHARED_NO_WRITE", WRITE | ALTER | NO_WRITE | STRONG, EXCLUSIVE}};
 
 const char *sql_metadata_mode_name(enum sql_metadata_mode mode) { return modes[mode].name; }
 
@@ -214,20 +218,26 @@ enum sql_ticket_state sql_metadata_request(struct sql_metadata *metadata, struct
 void sql_metadata_release(struct sql_metadata *metadata, const struct sql_session *session, size_t first, size_t last,
                           bool all) {
     size_t kept = 0;
+    unsigned freed_modes = 0; /* of the tickets that may have blocked a request, and no longer do */
     for (size_t i = 0; i < metadata->tickets.count; i++) {
         const struct sql_ticket *ticket = &metadata->tickets.items[i];
         bool is_selected = ticket->session == session && first <= ticket->serial && ticket->serial <= last;
         bool is_released = is_selected && (all || !ticket->lasts);
+        if (is_released || ticket->state == SQL_TICKET_VICTIM || ticket->state == SQL_TICKET_EXPIRED) {
+            freed_modes |= 1u << ticket->mode;
+        }
         if (!is_released) {
             metadata->tickets.items[kept++] = *ticket;
         }
     }
     metadata->tickets.count = kept;
 
-    /* Grant the requests that are no longer blocked. The algorithm grants the advisory locks itself. */
+    /* Grant the requests that are no longer blocked. The algorithm grants the advisory locks itself. Thousands of queries
+     * may wait behind DDL, so those that no freed mode has blocked are not tested again. */
     for (size_t i = 0; i < kept; i++) {
         struct sql_ticket *ticket = &metadata->tickets.items[i];
-        if (ticket->state == SQL_TICKET_WAITS && !ticket->is_advisory && !must_wait(metadata, ticket)) {
+        bool may_be_free = ((modes[ticket->mode].granted | modes[ticket->mode].waiting) & freed_modes) != 0;
+        if (ticket->state == SQL_TICKET_WAITS && may_be_free && !ticket->is_advisory && !must_wait(metadata, ticket)) {
             ticket->state = SQL_TICKET_GRANTED;
             vector_push(&metadata->ready, ticket->session);
         }

@@ -23,7 +23,8 @@ enum sql_metadata_mode {
     SQL_METADATA_DEFINITION, /* MariaDB reads the definition of a child table */
     /* These two stand for InnoDB's table locks, for which only MariaDB's ALTER waits. */
     SQL_METADATA_SOME_ROWS,
-    SQL_METADATA_ALL_ROWS
+    SQL_METADATA_ALL_ROWS,
+    SQL_METADATA_NO_WRITE /* ALTER TABLE copies the table, and admits only reads meanwhile */
 };
 enum sql_ticket_state { SQL_TICKET_WAITS, SQL_TICKET_GRANTED, SQL_TICKET_VICTIM, SQL_TICKET_EXPIRED };
 

@@ -465,12 +465,16 @@ static enum sql_yield finish_alter(struct sql_session *session) {
     return acquire(session, define);
 }
 
-/* While an index is built, other sessions may use the table. */
-static enum sql_yield build_index(struct sql_session *session) {
+static enum sql_yield build(struct sql_session *session) {
+    return sql_sleep(session, session->mysql_locks.build_ns, finish_alter);
+}
+
+/* Releases the exclusive lock, so that other sessions may use the table during the build. */
+static enum sql_yield build_in_place(struct sql_session *session) {
     CHECK(sql_metadata_newest(metadata_of(session), session)->mode == SQL_METADATA_EXCLUSIVE);
     size_t serial = sql_metadata_newest(metadata_of(session), session)->serial;
     sql_metadata_release(metadata_of(session), session, serial, serial, /*all=*/false);
-    return finish_alter(session);
+    return build(session);
 }
 
 /* The relation gets new tables, because deleted records would still bound gaps. */
@@ -537,6 +541,25 @@ static void want_new_parents(struct sql_session *session) {
     }
 }
 
+static enum sql_yield start_alter(struct sql_session *session, const struct sql_relation *relation) {
+    enum sql_build kind = session->mysql_locks.build;
+    if (kind == SQL_BUILD_NONE && adds_index(session->statement->definition)) {
+        kind = SQL_BUILD_ONLINE;
+    }
+    if (kind == SQL_BUILD_NONE) {
+        return acquire(session, finish_alter);
+    }
+
+    if (kind == SQL_BUILD_SHARED || kind == SQL_BUILD_COPY) {
+        want(session, relation, SQL_METADATA_NO_WRITE);
+    }
+    if (kind != SQL_BUILD_COPY) {
+        want(session, relation, SQL_METADATA_EXCLUSIVE);
+    }
+    bool is_in_place = kind == SQL_BUILD_ONLINE || kind == SQL_BUILD_SHARED;
+    return acquire(session, is_in_place ? build_in_place : build);
+}
+
 /* Acquires the metadata locks for a TRUNCATE or for DDL, and continues with the stage that executes it. */
 static enum sql_yield change_table(struct sql_session *session) {
     const struct sql_relation *relation = target_of(session);
@@ -558,11 +581,7 @@ static enum sql_yield change_table(struct sql_session *session) {
     if (truncates) {
         return acquire(session, empty_table);
     }
-    if (adds_index(definition)) {
-        want(session, relation, SQL_METADATA_EXCLUSIVE);
-        return acquire(session, build_index);
-    }
-    return acquire(session, finish_alter);
+    return start_alter(session, relation);
 }
 
 /* All these statements commit first. */
