@@ -55,9 +55,23 @@ static bool is_numbered(const char *word, size_t length) {
                                                            "conn", "connection", "terminal", "client"));
 }
 
+/* The length of a clause such as `, at 10s`, or 0. Other words, as in `, at 3 am`, are a remark. */
+static size_t start_length(const char *at, int64_t *start_ns) {
+    if (!sql_begins_with(at, ", at ") || !isdigit((unsigned char)at[strlen(", at ")])) {
+        return 0;
+    }
+
+    const char *time = at + strlen(", at ");
+    size_t length = strcspn(time, ",\r\n");
+    SCOPED_TEXT(copy);
+    text_add_bytes(&copy, time, length);
+    return text_parse_duration(text_trim(copy.bytes), start_ns) ? strlen(", at ") + length : 0;
+}
+
 /* Whether the word behind a title continues a sentence, as in `transaction begins`. */
 static bool continues_prose(const char *word, size_t length) {
-    if (sql_begins_with(word + length, ", weight ") || sql_begins_with(word + length, ", at ")) {
+    int64_t unused_ns;
+    if (sql_begins_with(word + length, ", weight ") || start_length(word + length, &unused_ns) > 0) {
         return false;
     }
     return sql_mark_is_among(word, length,
@@ -133,24 +147,20 @@ static const char *read_weight(struct sql_reader *reader, const char *at, struct
     return end;
 }
 
-constexpr int64_t START_MAX_NS = INT64_C(24) * 3600 * 1000000000;
-
 /* Reads `, at 10s`, and returns its end. Returns `at` if no start time follows. */
 static const char *read_start(struct sql_reader *reader, const char *at, struct sql_mark *mark) {
-    if (!mark->is_type || !sql_begins_with(at, ", at ") || !isdigit((unsigned char)at[strlen(", at ")])) {
+    constexpr int64_t START_MAX_NS = INT64_C(24) * 3600 * 1000000000;
+    size_t length = mark->is_type ? start_length(at, &mark->start_ns) : 0;
+    if (length == 0) {
         return at;
     }
 
-    const char *time = at + strlen(", at ");
-    size_t length = strcspn(time, ",\r\n");
-    if (!text_parse_duration(text_trim(sql_arena_string(reader->arena, time, length)), &mark->start_ns)) {
-        sql_refuse(reader->mistake, mark->place, "a start time needs a unit, as in `at 10s`");
-    } else if (mark->start_ns > START_MAX_NS) {
+    if (mark->start_ns > START_MAX_NS) {
         sql_refuse(reader->mistake, mark->place, "a start time may be at most 24h");
     }
     mark->has_start = true;
     mark->has_weight = true; /* the weight stays 0 */
-    return time + length;
+    return at + length;
 }
 
 static const char *read_known_name(struct sql_reader *reader, const char *at, struct sql_mark *mark) {

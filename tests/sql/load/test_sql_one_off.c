@@ -285,12 +285,20 @@ static void a_snapshot_from_before_the_ddl_fails_without_stopping_the_run(void *
     run_result_free(&result);
 }
 
+static void a_time_of_day_is_only_a_remark(void **state) {
+    (void)state;
+    struct run_result result = loaded_point_run(
+        config_of("postgres", SIX_S CLIENTS, WRITES, "-- transaction nightly, at 3 in the morning\n" READS));
+    assert_true(migration_of(&result)->commits > 100);
+    run_result_free(&result);
+}
+
 static void mistakes_are_refused(void **state) {
     (void)state;
     static const struct {
         const char *algorithm, *settings, *type, *words;
     } cases[] = {
-        {"postgres", CLIENTS, "-- transaction migrate, at 3\n" ALTER ";", "needs a unit"},
+        {"postgres", CLIENTS, "-- transaction migrate, at 3\n" WRITES, "at 10s"},
         {"postgres", CLIENTS, "-- transaction migrate, at 25h\n" ALTER ";", "at most 24h"},
         {"postgres", CLIENTS, "-- transaction migrate\n" ALTER ";", "at 10s"},
         {"postgres", CLIENTS "[weights]\nmigrate = 2\n", MIGRATE ALTER ";", "runs only once"},
@@ -320,4 +328,4 @@ TEST_GROUP(sql_one_off, cmocka_unit_test(the_traffic_stalls_behind_ddl_that_wait
            cmocka_unit_test(an_online_build_needs_the_table_again_at_its_end),
            cmocka_unit_test(a_deadlock_of_metadata_locks_is_retried),
            cmocka_unit_test(a_snapshot_from_before_the_ddl_fails_without_stopping_the_run),
-           cmocka_unit_test(mistakes_are_refused))
+           cmocka_unit_test(a_time_of_day_is_only_a_remark), cmocka_unit_test(mistakes_are_refused))
