@@ -33,6 +33,13 @@ static void the_waits_of_a_statement_add_up(void **state) {
     run_result_free(&queued);
 }
 
+static void the_timeout_ends_a_wait(void **state) {
+    (void)state;
+    struct run_result result = simulate(2, "BEGIN;" WRITE ";\n\\sleep 9 s\nCOMMIT;");
+    assert_int_equal(result.aborts_by_reason[REASON_TIMEOUT], 19); /* one in each 150 ms */
+    run_result_free(&result);
+}
+
 static void the_timeout_ends_a_slow_statement(void **state) {
     (void)state;
     static const struct {
@@ -72,5 +79,5 @@ static void each_statement_has_its_own_time(void **state) {
     }
 }
 
-TEST_GROUP(sql_deadline, cmocka_unit_test(the_waits_of_a_statement_add_up),
+TEST_GROUP(sql_deadline, cmocka_unit_test(the_waits_of_a_statement_add_up), cmocka_unit_test(the_timeout_ends_a_wait),
            cmocka_unit_test(the_timeout_ends_a_slow_statement), cmocka_unit_test(each_statement_has_its_own_time))
