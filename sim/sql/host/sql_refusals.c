@@ -216,7 +216,7 @@ static bool try_round(struct refusal_search *search) {
     bool goes_on;
     if (sql_define(&schema, &search->script, &search->mistake)) {
         struct store store;
-        store_init(&store, /*record_tail_size=*/0, /*harness=*/NULL);
+        store_init(&store, /*record_tail=*/0, /*harness=*/NULL);
         struct sql_server server =
             sql_host_server(&search->script, &schema, &search->mistake, search->algorithm, search->options);
         server.rows_max = ROWS_MAX;
