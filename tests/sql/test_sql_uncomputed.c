@@ -64,6 +64,7 @@ static void a_value_knows_whether_it_may_be_null(void **state) {
         {"postgres", "A: SELECT 1 WHERE " MAY_BE_NULL " IS NULL;", "WHERE needs"},
         {"postgres", "A: SELECT 1 WHERE coalesce(" MAY_BE_NULL ", 0) IS NOT NULL;", "rows: <1> "},
         {"postgres", "A: SELECT 1 WHERE coalesce(" MAY_BE_NULL ", NULL) IS NULL;", "WHERE needs"},
+        {"postgres", "A: SELECT ('{}'::jsonb #- '{a}') IS NULL;", "rows: <0> "},
         {"postgres", "A: SELECT jsonb_set('{}', '{a}', NULL), array_append(NULL, 1) IS NULL;", "rows: <NULL><0> "},
         {"postgres", "A: SELECT 1 WHERE to_char(now(), 'YYYY') IS NOT NULL;", "rows: <1> "},
         {"postgres", "A: SELECT 1 WHERE to_char(now(), '') IS NOT NULL;", "WHERE needs"},

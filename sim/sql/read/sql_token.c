@@ -334,9 +334,9 @@ static const char *placeholder_end(const char *at, const char *end) {
 }
 
 static const char *symbol_end(const char *at, const char *end) {
-    static const char *const symbols[] = {"<=>", "->>", "#>>", "!~~*", "!~~", "~~*", "!~*", "<=", ">=",
-                                          "<>",  "!=",  "==",  "::",   ":=",  "||",  "&&",  "->", "#>",
-                                          "@>",  "<@",  "<<",  ">>",   "~~",  "~*",  "!~",  "+=", "-="};
+    static const char *const symbols[] = {"<=>", "->>", "#>>", "!~~*", "!~~", "~~*", "!~*", "<=", ">=", "<>",
+                                          "!=",  "==",  "::",  ":=",   "||",  "&&",  "->",  "#>", "#-", "@>",
+                                          "<@",  "<<",  ">>",  "~~",   "~*",  "!~",  "+=",  "-="};
     for (size_t i = 0; i < sizeof symbols / sizeof *symbols; i++) {
         if (*at == symbols[i][0] && prefix(at, end, symbols[i])) {
             return at + strlen(symbols[i]);
