@@ -97,7 +97,7 @@ static void a_missing_figure_has_a_reason(void **state) {
     expect_missing(FORCE, BOTH(BUMP(1), "BEGIN;\n" BUMP(1)), "open transaction");
     expect_missing(FORCE, BOTH("INSERT INTO t VALUES (1, 0);\n", "INSERT INTO t VALUES (2, 0);\n"),
                    "every session fails");
-    expect_missing(FORCE, BOTH(BUMP(1), "SET statement_timeout = 500;\n" BUMP(1)), "statement_timeout");
+    expect_missing(FORCE, BOTH(BUMP(1), "SET transaction_timeout = 500;\n" BUMP(1)), "transaction_timeout");
     expect_missing("", BOTH(BUMP(1), BUMP(2)), "no time");
 
     struct explore_speed speed = measure("sqlite", FORCE, BOTH(BUMP(1), BUMP(2)));
