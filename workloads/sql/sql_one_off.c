@@ -75,11 +75,7 @@ static enum sql_build build_of_alteration(const struct sql_script *script, const
         return is_mysql && mentions(script, statement, "inplace") ? SQL_BUILD_ONLINE : SQL_BUILD_NONE;
     case SQL_MODIFY_COLUMN:
         return is_mysql && (column->first || column->after != NULL) ? SQL_BUILD_ONLINE : SQL_BUILD_NONE;
-    case SQL_ADD_CONSTRAINT:
-        if (alteration->constraint.kind == SQL_CHECK) {
-            return SQL_BUILD_COPY;
-        }
-        return mentions(script, statement, "fulltext|spatial") ? SQL_BUILD_SHARED : SQL_BUILD_ONLINE;
+    case SQL_ADD_CONSTRAINT: return alteration->constraint.kind == SQL_CHECK ? SQL_BUILD_COPY : SQL_BUILD_ONLINE;
     default: return SQL_BUILD_NONE;
     }
 }
@@ -92,9 +88,13 @@ enum sql_build sql_one_off_build(const struct sql_script *script, const struct s
         return SQL_BUILD_NONE;
     }
 
-    bool rebuilds = definition->alterations.count == 0 ||
-                    mentions(script, statement, "force|engine =|engine innodb|row_format|key_block_size");
+    bool sets_options = definition->alterations.count == 0 && !mentions(script, statement, "comment");
+    bool rebuilds =
+        sets_options || mentions(script, statement, "force|engine =|engine innodb|row_format|key_block_size");
     enum sql_build build = rebuilds ? SQL_BUILD_ONLINE : SQL_BUILD_NONE;
+    if (definition->has_unused_index) { /* FULLTEXT or SPATIAL */
+        build = SQL_BUILD_SHARED;
+    }
     for (size_t i = 0; i < definition->alterations.count; i++) {
         build = stronger(build, build_of_alteration(script, statement, &definition->alterations.items[i]));
     }
@@ -146,7 +146,8 @@ static bool works_through_table(const struct sql_script *script, const struct sq
             return true;
         }
     }
-    return definition->sets_logging || mentions(script, statement, "set tablespace|set access method");
+    return definition->has_unused_index || definition->sets_logging ||
+           mentions(script, statement, "set tablespace|set access method");
 }
 
 static const struct sql_cost *cost_of(const struct sql_cost *costs, const struct sql_statement *statement) {
@@ -166,6 +167,7 @@ void sql_one_off_check_costs(const struct sql_script *script, const struct sql_c
                                   "this statement scans, indexes or rewrites all of %s, and ccsim does not model how "
                                   "long that takes. Write its time behind it, as in `-- cost: 2s`",
                                   statement->definition->name);
+            sql_mistake_set_aside(mistake);
         }
     }
 }

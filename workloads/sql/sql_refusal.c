@@ -2,11 +2,16 @@
 
 #include "sim/core/exec/spec/run_spec.h"
 #include "sim/sql/host/sql_refusals.h"
+#include "workloads/sql/sql_one_off.h"
 
 static void read_bundle(const void *input, enum sql_dialect dialect, struct sql_script *script,
                         struct sql_mistake *mistake) {
     const struct sql_load_options *options = input;
     sql_bundle_read(options->bundle, dialect, &options->variables, script, mistake);
+    if (!mistake->found && script->steps.count > 0) {
+        const struct sql_cost *costs = sql_cost_read(script, &options->bundle->source.text, mistake);
+        sql_one_off_check_costs(script, costs, mistake);
+    }
 }
 
 static void add_mistake(const void *input, const struct sql_mistake *mistake, struct text *out) {

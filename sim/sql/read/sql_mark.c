@@ -61,11 +61,23 @@ static size_t start_length(const char *at, int64_t *start_ns) {
         return 0;
     }
 
-    const char *time = at + strlen(", at ");
-    size_t length = strcspn(time, ",\r\n");
-    SCOPED_TEXT(copy);
-    text_add_bytes(&copy, time, length);
-    return text_parse_duration(text_trim(copy.bytes), start_ns) ? strlen(", at ") + length : 0;
+    const char *number = at + strlen(", at ");
+    size_t digits = strspn(number, DIGITS ".");
+    const char *unit = number + digits + strspn(number + digits, " \t");
+    size_t letters = name_length(unit);
+    const char *end = unit + letters;
+
+    SCOPED_TEXT(time);
+    text_add_bytes(&time, number, digits);
+    if (sql_mark_is_among(unit, letters, SQL_WORDS("sec", "secs", "second", "seconds"))) {
+        text_add(&time, "s");
+    } else if (sql_mark_is_among(unit, letters, SQL_WORDS("mins", "minute", "minutes"))) {
+        text_add(&time, "min");
+    } else {
+        text_add_bytes(&time, unit, letters);
+    }
+    bool goes_on = isalnum((unsigned char)end[strspn(end, " \t")]) || (letters == 0 && *end == ':');
+    return !goes_on && text_parse_duration(time.bytes, start_ns) ? (size_t)(end - at) : 0;
 }
 
 /* Whether the word behind a title continues a sentence, as in `transaction begins`. */

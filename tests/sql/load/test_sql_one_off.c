@@ -205,6 +205,7 @@ static void ddl_that_works_through_a_table_needs_a_cost(void **state) {
         bool needs_cost;
     } cases[] = {
         {"postgres", INDEX, true},
+        {"postgres", "CREATE INDEX by_n ON t USING brin (n)", true},
         {"postgres", "ALTER TABLE t ADD FOREIGN KEY (id) REFERENCES t (id)", true},
         {"postgres", "ALTER TABLE t ADD COLUMN x float DEFAULT random()", true},
         {"postgres", "ALTER TABLE t ADD COLUMN x serial", true},
@@ -221,6 +222,7 @@ static void ddl_that_works_through_a_table_needs_a_cost(void **state) {
         {"mysql", ALTER ", ALGORITHM = COPY", true},
         {"mysql", ALTER ", ALGORITHM = INPLACE", true},
         {"mysql", ALTER ", ALGORITHM = INSTANT", false},
+        {"mysql", "ALTER TABLE t COMMENT = 'items'", false},
         {"mariadb", "ALTER TABLE t ADD COLUMN x int NOT NULL DEFAULT 0 AFTER id", false},
     };
     for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
@@ -245,7 +247,10 @@ static void a_build_blocks_what_its_lock_blocks(void **state) {
     } cases[] = {
         {"postgres", INDEX, 0, 1},
         {"postgres", "ALTER TABLE t ADD COLUMN x float DEFAULT random()", 1, 1},
+        {"postgres", "CREATE INDEX by_n ON t USING brin (n)", 0, 1},
         {"mysql", INDEX, 0, 0},
+        {"mysql", "CREATE FULLTEXT INDEX by_n ON t (n)", 0, 1},
+        {"mysql", "ALTER TABLE t ADD FULLTEXT INDEX by_n (n)", 0, 1},
         {"mysql", INDEX " LOCK = SHARED", 0, 1},
         {"mysql", INDEX " LOCK = EXCLUSIVE", 1, 1},
         {"mysql", ALTER ", ALGORITHM = COPY", 0, 1},
@@ -293,6 +298,22 @@ static void a_time_of_day_is_only_a_remark(void **state) {
     run_result_free(&result);
 }
 
+static void the_start_has_the_usual_spellings(void **state) {
+    (void)state;
+    static const char *const times[] = {"2 s", "2000 ms", "2 sec", "2 seconds", "2s -- the deployment"};
+    for (size_t i = 0; i < sizeof times / sizeof *times; i++) {
+        SCOPED_TEXT(types);
+        text_add(&types, REPORT "-- transaction migrate, at %s\n" ALTER ";", times[i]);
+        assert_stall(config_of("postgres", SIX_S CLIENTS, WRITES, types.bytes), 2, 1);
+    }
+}
+
+static void each_statement_without_a_cost_is_listed(void **state) {
+    (void)state;
+    const char *types = MIGRATE INDEX ";\nCREATE INDEX other ON u (n);";
+    assert_contains(refusal_of(config_of("postgres", CLIENTS, WRITES, types)), "refuses these 2 statements");
+}
+
 static void mistakes_are_refused(void **state) {
     (void)state;
     static const struct {
@@ -314,7 +335,9 @@ static void mistakes_are_refused(void **state) {
     }
 }
 
-TEST_GROUP(sql_one_off, cmocka_unit_test(the_traffic_stalls_behind_ddl_that_waits_for_a_report),
+TEST_GROUP(sql_one_off, cmocka_unit_test(the_start_has_the_usual_spellings),
+           cmocka_unit_test(each_statement_without_a_cost_is_listed),
+           cmocka_unit_test(the_traffic_stalls_behind_ddl_that_waits_for_a_report),
            cmocka_unit_test(a_transaction_releases_its_table_when_it_ends),
            cmocka_unit_test(waits_among_the_traffic_are_no_stall),
            cmocka_unit_test(row_locks_of_a_backfill_stall_the_traffic_too),
