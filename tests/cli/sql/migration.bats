@@ -51,6 +51,10 @@ alter='ALTER TABLE item ADD COLUMN note text'
     app app.sql 'CREATE INDEX by_sold ON item (sold);'
     run -2 "$ccsim" run app.sql -a postgres -c 4
     [[ $output == *"app.sql:11:1: "*"-- cost: 2s"*"--on postgres"* ]]
+
+    app app.sql 'CREATE INDEX CONCURRENTLY by_sold ON item (sold);'
+    run -2 "$ccsim" run app.sql -a postgres -c 4
+    [[ $output == *"CONCURRENTLY"*"--on postgres"* ]]
 }
 
 @test "plan refuses a type that runs once, until it is switched off" {
