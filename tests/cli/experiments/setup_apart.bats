@@ -4,7 +4,7 @@
 bats_require_minimum_version 1.5.0
 load ../common
 
-short=(-T 1 --warmup 0.1s --replications 2)
+short=(-T 0.1 --warmup 0.01s --replications 2)
 
 write_project() {
     {
