@@ -156,11 +156,12 @@ void one_off_add_title(const struct analysis *analysis, const struct cells *rows
             continue;
         }
 
-        if (has_several) {
-            text_add(out, "%sWith %s, %s ", out->length > 0 ? ". " : "", cells_at(rows, row, 0),
-                     out->length > 0 ? "it" : "the traffic");
-        } else {
+        if (!has_several) {
             text_add(out, "The traffic ");
+        } else if (out->length == 0) {
+            text_add(out, "With %s, the traffic ", cells_at(rows, row, 0));
+        } else {
+            text_add(out, ". With %s, it ", cells_at(rows, row, 0));
         }
         one_off_add_length(analysis, &stall, out);
         if (!has_several) {

@@ -336,7 +336,9 @@ int64_t sql_document_field(const struct sql_invocation *call) {
 
     SCOPED_TEXT(field);
     int64_t document = sql_document_convert(values, given);
-    key = sql_is_integer(key) ? key : sql_value_spell(values, key);
+    if (!sql_is_integer(key)) {
+        key = sql_value_spell(values, key);
+    }
     if (document == SQL_NULL) {
         return SQL_NULL;
     }
