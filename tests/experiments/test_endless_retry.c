@@ -14,9 +14,10 @@
 #define OPTIMIST        "-- transaction add\n" SWAP RETRY
 #define ENDLESS         "-- transaction add\nBEGIN;\n" SWAP "COMMIT;\n" RETRY /* :ROW_COUNT is 0 after COMMIT */
 #define STAGE(from, to) "-- transaction to_" #to "\nUPDATE t SET v = " #to " WHERE v = " #from ";\n" RETRY
-#define CREATE_IF_MISSING(before, after)                                                                             \
-    "A: UPDATE t SET v = 1 WHERE id = 2;\nA: \\if :ROW_COUNT = 0\n" before "A: INSERT INTO t VALUES (2, 0);\n" after \
+#define CREATE_IF_MISSING                                                                            \
+    "A: UPDATE t SET v = 1 WHERE id = 2;\nA: \\if :ROW_COUNT = 0\nA: INSERT INTO t VALUES (2, 0);\n" \
     "A: \\retry\nA: \\endif\n"
+#define NEVER  "UPDATE t SET v = 0 WHERE id = 9;\n"
 #define READER "-- transaction look\nSELECT v FROM t;\n"
 
 static void open_load(struct loaded_point *loaded, const char *demand, const char *types) {
@@ -95,14 +96,19 @@ static void a_search_refuses_a_retry_that_no_order_gets_past(void **state) {
         {TABLE "-- transaction take\nUPDATE t SET v = 0 WHERE v = 1;\n" RETRY
                "-- transaction give\nUPDATE t SET v = 1;\n",
          0},
-        /* The second pass finds the row, but only if the first has committed it. */
-        {TABLE CREATE_IF_MISSING("", ""), 0},
-        {TABLE CREATE_IF_MISSING("A: BEGIN;\n", "A: COMMIT;\n"), 0},
-        {TABLE CREATE_IF_MISSING("A: BEGIN;\n", "A: ROLLBACK;\n"), 8},
-        {TABLE CREATE_IF_MISSING("A: BEGIN;\n", ""), 7},
-        /* B waits for the second pass of A. */
-        {TABLE CREATE_IF_MISSING(
-             "", "") "B: SELECT v FROM t WHERE v = 1;\nB: \\if :ROW_COUNT = 0\nB: \\retry\nB: \\endif\n",
+        /* No order has a second pass, so only another session can show what follows the \retry. */
+        {TABLE CREATE_IF_MISSING, 6},
+        {TABLE "-- transaction get\nSELECT v FROM t WHERE id = 2;\n\\if :ROW_COUNT = 0\n"
+               "INSERT INTO t VALUES (2, 0) ON CONFLICT DO NOTHING;\n\\retry\n\\endif\n",
+         0},
+        {TABLE "-- transaction add\nUPDATE t SET v = v + 1;\n" NEVER RETRY, 7},
+        /* Calls get past the first of two. */
+        {TABLE OPTIMIST NEVER RETRY, 11},
+        /* A call that takes another branch has not got past it, and neither has the loser of a conflict. */
+        {TABLE "-- transaction add\n\\set k random(0, 1)\n\\if :k = 1\n" NEVER RETRY "\\endif\n", 8},
+        {TABLE "-- transaction add\n" SWAP "\\if :ROW_COUNT > 0\n\\retry\n\\endif\n", 7},
+        {TABLE "-- transaction add\n" SWAP
+               "\\if :ROW_COUNT = 0\nSELECT v FROM t;\n\\if :ROW_COUNT > 0\n\\retry\n\\endif\n\\endif\n",
          0},
         /* Only three sessions get to the last stage. A file with a session has no random load. */
         {TABLE "A: SELECT 1;\n" STAGE(0, 1) STAGE(1, 2) STAGE(2, 3), 0},

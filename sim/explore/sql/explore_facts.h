@@ -12,6 +12,8 @@ bool explore_facts_is_handled(const struct sql_play *play, const struct sql_play
 /* Returns EXPLORE_RETRY_RUN or EXPLORE_RETRY_PASSED, and adds the fact's name. Returns EXPLORE_KINDS for neither. */
 enum explore_kind explore_facts_of_retry(const struct sql_play *play, const struct sql_play_statement *record,
                                          struct text *name);
+/* Reports these two facts for each \retry of the play. */
+void explore_facts_note_retries(struct explore_playout *playout, const struct sql_play *play);
 /* Whether the sessions have run one after the other. */
 bool explore_facts_is_serial(const struct sql_play *play);
 

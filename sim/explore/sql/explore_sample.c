@@ -243,7 +243,6 @@ static void play_round(struct sample_run *run) {
             run->is_stuck = true;
         } else if (call->first != NULL && !call->has_failed) {
             run->sample->completed++;
-            run->sample->completed_types |= UINT64_C(1) << explore_sample_type(run->sample, i);
         }
     }
 }
@@ -317,7 +316,6 @@ int explore_sample_play(struct explore_sample *sample, size_t count) {
 
     sample->reached = 0;
     sample->completed = 0;
-    sample->completed_types = 0;
     sample->serial->draws.count = 0;
     sql_play_free(&sample->play);
 

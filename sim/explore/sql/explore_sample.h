@@ -31,7 +31,6 @@ struct explore_sample {
     struct sql_play play;
     size_t reached;           /* the calls in the rounds that were played */
     size_t completed;         /* those that have run to their end */
-    uint64_t completed_types; /* the bit set of their types */
     uint64_t work;            /* of all plays, in steps */
 };
 

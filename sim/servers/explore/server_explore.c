@@ -389,10 +389,10 @@ void server_explore_orders(struct server_explorer *explorer, const struct explor
         server_values_read_keys(&search.values, &search.instance);
         play_orders(&search, effort.orders, explorer->progress);
 
-        uint32_t line = explore_find_endless_retry(&survey->answer);
+        SCOPED_TEXT(message);
+        uint32_t line = explore_find_unpassed_retry(&survey->answer, &message);
         if (line > 0) {
-            sql_refuse(&search.instance.mistake, (struct sql_place){.line = line, .column = 1}, "%s",
-                       EXPLORE_ENDLESS_RETRY);
+            sql_refuse(&search.instance.mistake, (struct sql_place){.line = line, .column = 1}, "%s", message.bytes);
         } else {
             play_rounds(&search, effort.rounds, explorer->progress);
         }

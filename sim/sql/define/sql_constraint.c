@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "sim/sql/define/sql_draft.h"
+#include "sim/sql/read/sql_tokens.h"
 
 enum { CONSTRAINTS_MAX = 250 }; /* per table; indexes count too */
 
@@ -235,6 +236,42 @@ static void forget_check(struct sql_schema *schema, const struct sql_expr *expr)
     }
 }
 
+/* Ends a skipped index or constraint, and returns whether there is one. A foreign key also has an entry for its parent. */
+static bool end_skipped(struct sql_draft *draft, const struct sql_relation *relation, const char *name) {
+    const struct sql_statement *creator = NULL;
+    for (size_t i = 0; i < draft->schema->skips.count; i++) {
+        struct sql_skipped *object = &draft->schema->skips.items[i];
+        bool is_constraint = strcmp(object->kind, "index") == 0 || strcmp(object->kind, "check") == 0 ||
+                             strcmp(object->kind, "constraint") == 0 || strcmp(object->kind, "foreign key") == 0;
+        bool is_of_table = object->relation == relation || (creator != NULL && object->owner == creator);
+        if (is_constraint && is_of_table && object->end.line == 0 && sql_same_name(object->name, name)) {
+            object->end = draft->statement->place;
+            creator = object->owner;
+        }
+    }
+    return creator != NULL;
+}
+
+/* The schema does not keep an index that no plan uses, such as GIN. So only an earlier statement shows its name. */
+static bool has_unused_index(const struct sql_draft *draft, const struct sql_relation *relation, const char *name) {
+    const struct sql_statements *setup = &draft->script->setup;
+    for (size_t i = 0; i < setup->count && setup->items[i] != draft->statement; i++) {
+        const struct sql_statement *earlier = setup->items[i];
+        const struct sql_definition *table = earlier->definition != NULL ? earlier->definition : earlier->unused_index;
+        if (table == NULL || !table->has_unused_index || !sql_same_name(table->name, relation->name)) {
+            continue;
+        }
+
+        struct sql_tokens tokens = sql_tokens_read(draft->arena, earlier->text, earlier->place, draft->dialect);
+        for (size_t k = 0; k < tokens.count; k++) {
+            if (sql_same_name(sql_token_text(draft->arena, &tokens.items[k], draft->dialect), name)) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
 /* Returns false if the table has no constraint or index of this name. */
 bool sql_constraint_drop(struct sql_draft *draft, struct sql_relation *relation, const char *name) {
     /* In InnoDB, the index of a foreign key has the key's name, and stays when the key is dropped. */
@@ -262,7 +299,7 @@ bool sql_constraint_drop(struct sql_draft *draft, struct sql_relation *relation,
             return true;
         }
     }
-    return false;
+    return name != NULL && (end_skipped(draft, relation, name) || has_unused_index(draft, relation, name));
 }
 
 static bool mentions(const struct sql_expr *expr, const char *name) {

@@ -120,5 +120,5 @@ logs='INSERT INTO log VALUES (:n);'
     run -2 "$ccsim" plan app.sql --slo 'p99 < 1s' --to 20 -j 1
     [[ $output == *'\retry at app.sql:10'* ]]
     run -2 "$ccsim" explore app.sql -a postgres
-    [[ $output == 'app.sql:10:1: the script retries for ever'* ]]
+    [[ $output == 'app.sql:10:1: the answer is undecided'*'retry for ever'* ]]
 }
