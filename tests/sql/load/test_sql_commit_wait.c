@@ -166,7 +166,33 @@ static void a_commit_that_touched_only_unlogged_tables_waits_for_no_flush(void *
     }
 }
 
-TEST_GROUP(sql_commit_wait, cmocka_unit_test(a_commit_that_touched_only_unlogged_tables_waits_for_no_flush),
+static void a_shared_lock_on_an_unlogged_row_needs_a_flush(void **state) {
+    (void)state;
+    static const struct {
+        const char *statement;
+        int clients;
+        bool flushes;
+    } cases[] = {
+        {"INSERT INTO child VALUES (1);", 4, true},
+        {"INSERT INTO child VALUES (1);", 1, false},
+        {"SELECT n FROM u FOR SHARE;", 4, true},
+        {"SELECT n FROM u FOR UPDATE;", 2, false},
+        {"SELECT n FROM u FOR KEY SHARE; " COUNTS, 1, false},
+    };
+    for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
+        SCOPED_TEXT(script);
+        text_add(&script, "BEGIN; %s\n\\sleep 5 ms\nCOMMIT;", cases[i].statement);
+        struct run_result result =
+            simulate_script("postgres", "", cases[i].clients,
+                            UNLOGGED "CREATE UNLOGGED TABLE child (id int REFERENCES u);", script.bytes);
+        assert_true(result.commits > 0);
+        assert_int_equal(result.response.max_ns >= 20000000, cases[i].flushes);
+        run_result_free(&result);
+    }
+}
+
+TEST_GROUP(sql_commit_wait, cmocka_unit_test(a_shared_lock_on_an_unlogged_row_needs_a_flush),
+           cmocka_unit_test(a_commit_that_touched_only_unlogged_tables_waits_for_no_flush),
            cmocka_unit_test(a_commit_follows_the_setting_of_its_session),
            cmocka_unit_test(only_mariadb_without_a_binary_log_releases_early),
            cmocka_unit_test(an_option_beats_the_timeout_of_the_set_up),
