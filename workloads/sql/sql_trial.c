@@ -60,4 +60,5 @@ void sql_trial_add_notes(const struct sql_sample *samples, struct sql_server *se
     }
     sql_caveat_add(&evidence, &audit->message);
     audit->has_doubtful_plan = evidence.has_doubtful_plan;
+    audit->reads_small_table = evidence.reads_small_table;
 }

@@ -59,7 +59,7 @@ void coarse_lock_add_cure(const struct coarse_lock *lock, struct text *out) {
     if (lock->kind == BLAME_WHOLE_TABLE) {
         text_add(out,
                  "A scan or a read of many rows marks all of %s, so it conflicts with every write there. Read fewer "
-                 "rows, through an index.",
+                 "rows, through an index. A small table also needs SET enable_seqscan = off.",
                  lock->name);
         return;
     }

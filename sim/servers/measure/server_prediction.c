@@ -1,9 +1,13 @@
 #include "sim/servers/measure/server_prediction.h"
 
 #include <inttypes.h>
+#include <math.h>
 #include <string.h>
 
+#include "sim/core/base/assertion.h"
 #include "sim/experiments/analysis/warning.h"
+#include "sim/experiments/csv/csv.h"
+#include "sim/experiments/csv/rows.h"
 #include "sim/experiments/results/calibration_folder.h"
 #include "sim/experiments/sweep/sweep_fitted.h"
 #include "sim/servers/measure/server_fit.h"
@@ -13,6 +17,7 @@ struct model_additions {
     const struct sweep_fitted *fitted; /* may be NULL */
     const char *set;                   /* may be NULL */
     bool has_succeeded;
+    bool is_for_fit; /* the points must be those of the measurement */
 };
 
 /* Loads the experiment for the simulator. Returns NULL, and stores the reason, if the model refuses the SQL. */
@@ -20,6 +25,7 @@ static struct experiment *load_model(struct server_prediction *prediction, struc
     struct experiment_request request = additions.fitted != NULL ? additions.fitted->request : *prediction->experiment;
     request.is_on_server = false; /* the model must accept the SQL */
     request.has_server = true;    /* its refusal must not suggest --on */
+    request.may_add_plans = !additions.is_for_fit;
     VECTOR(const char *) sets = {0};
     for (size_t i = 0; i < request.set_count; i++) {
         vector_push(&sets, request.sets[i]);
@@ -55,6 +61,38 @@ static bool has_fitted_cpu_times(const struct experiment *model, struct model_ad
     return facts->fitted_to[0] != '\0' && !facts->has_unfitted_sql && !warning_calibration_failed(facts);
 }
 
+/* A measurement has one point for both plans of a small table. So the summary keeps the rows of the scan, without the
+ * column of the plan, and a sentence gives the throughput with the index. */
+static void keep_scans(struct text *summary, struct text *sentence) {
+    struct csv csv = {0};
+    CHECK(csv_parse(&csv, summary->bytes, "the prediction"));
+    const struct cells *cells = &csv.cells;
+    size_t plan = cells_column(cells, EXPERIMENT_PLAN_KEY);
+    double lowest = (double)NAN, highest = (double)NAN;
+
+    text_clear(summary);
+    for (size_t row = 0; row < cells->rows; row++) {
+        if (strcmp(cells_at(cells, row, plan), "index") == 0) {
+            lowest = fmin(lowest, cells_value(cells, row, "throughput_tps"));
+            highest = fmax(highest, cells_value(cells, row, "throughput_tps"));
+            continue;
+        }
+        for (size_t column = 0; column < cells->width; column++) {
+            if (column != plan) {
+                rows_quoted(summary, cells_at(cells, row, column));
+                text_add(summary, column + 1 < cells->width ? "," : "\n");
+            }
+        }
+    }
+    csv_free(&csv);
+
+    text_add(sentence, "The prediction assumes a scan of small tables. With their indexes, it is %.0f", lowest);
+    if (round(highest) > round(lowest)) {
+        text_add(sentence, " to %.0f", highest);
+    }
+    text_add(sentence, " commits/s.");
+}
+
 /* Simulates the experiment, and stores its summary or the reason why there is none. Returns the exit code. */
 static enum exit_code predict(struct server_prediction *prediction, struct model_additions additions) {
     struct experiment *experiment = load_model(prediction, additions);
@@ -86,6 +124,10 @@ static enum exit_code predict(struct server_prediction *prediction, struct model
 
     enum exit_code end = runner_run(experiment, &runner);
     notes_free(&input);
+    if (summary.length > 0 && experiment_facts(experiment)->has_both_plans) {
+        text_clear(&prediction->plans);
+        keep_scans(&summary, &prediction->plans);
+    }
     experiment_free(experiment);
 
     /* After a failure, the prediction from the first round stays. */
@@ -156,7 +198,7 @@ static enum exit_code fit_and_predict(struct server_prediction *prediction, cons
 }
 
 enum exit_code server_prediction_fit(struct server_prediction *prediction, struct results *measured, bool is_confined) {
-    struct experiment *model = load_model(prediction, (struct model_additions){0});
+    struct experiment *model = load_model(prediction, (struct model_additions){.is_for_fit = true});
     if (model == NULL) {
         return EXIT_CODE_DONE;
     }
@@ -169,6 +211,7 @@ void server_prediction_free(struct server_prediction *prediction) {
     text_free(&prediction->summary);
     text_free(&prediction->failure);
     text_free(&prediction->fit);
+    text_free(&prediction->plans);
     json_decref(prediction->alone);
     notes_free(&prediction->notes);
 }

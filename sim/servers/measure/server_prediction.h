@@ -12,6 +12,7 @@ struct server_prediction {
 
     struct text summary; /* the simulated summary.csv, or empty */
     struct text failure; /* why `summary` is empty */
+    struct text plans;   /* a sentence if both plans of a small table were simulated */
     struct text fit;     /* the sentence of server_fit, or empty */
     struct notes notes;  /* on the input and the prediction */
     json_t *alone;       /* as in runner_server */

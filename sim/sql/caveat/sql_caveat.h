@@ -38,6 +38,7 @@ struct sql_evidence {
     VECTOR(struct sql_sample) samples;
     VECTOR(struct sql_table_size) sizes;
     bool has_doubtful_plan; /* sql_caveat_add sets it if a note says that another plan would take another time */
+    bool reads_small_table; /* sql_caveat_add sets it under load if PostgreSQL may scan a table in place of its index */
 };
 
 /* Adds the notes, each behind a semicolon unless `out` is empty. Frees the lists of the evidence. */

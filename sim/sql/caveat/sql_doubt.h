@@ -61,6 +61,11 @@ void sql_doubt_add_rival(const struct sql_doubt *doubt, const struct sql_index *
 /* Says that the server may scan the table instead of the loop's index. */
 void sql_doubt_add_scan(const struct sql_doubt *doubt, struct text *out);
 
+/* ---- sql_doubt_siread.c ---- */
+
+/* Whether the statement uses an index of a small table under load, and a scan would conflict with more writers. */
+bool sql_doubt_reads_small_table(const struct sql_evidence *evidence, const struct sql_sample *sample);
+
 /* ---- sql_ignored.c ---- */
 
 /* Adds to the empty text `out` what the model leaves out of the statement. */

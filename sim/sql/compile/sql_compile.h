@@ -11,11 +11,12 @@ struct sql_context {
     int level;           /* enum level, by the product's name for it */
     bool in_transaction; /* false: the statement commits by itself */
     bool checks_references;
-    bool is_timed;        /* a timed run pays for each row that a scan visits */
-    bool is_direct;       /* sql_machine_run will run it, so no engine hides the statement's own writes from it */
-    bool trusts_rows;     /* the rows that it writes are taken to be valid where ccsim cannot compute a constraint */
-    bool computes_all;    /* the values go to a real server, so none may be uncomputed */
-    const char *database; /* qualifies the tables that have no qualifier, or NULL */
+    bool is_timed;         /* a timed run pays for each row that a scan visits */
+    bool is_direct;        /* sql_machine_run will run it, so no engine hides the statement's own writes from it */
+    bool trusts_rows;      /* the rows that it writes are taken to be valid where ccsim cannot compute a constraint */
+    bool computes_all;     /* the values go to a real server, so none may be uncomputed */
+    uint64_t small_tables; /* 0, or the sql_plan_small_tables that get a scan in place of an index */
+    const char *database;  /* qualifies the tables that have no qualifier, or NULL */
     /* Whether the session answers a call of a function. If so, it sets the call's `type`, and may use its `value`. */
     bool (*answers)(struct sql_expr *call);
     /* Whether LOCK TABLES holds the relation for writing. May be NULL. */

@@ -5,7 +5,8 @@
  *  4. the whole table.
  * Joins are nested loops in the written order. Queries in FROM or WITH come first. An executor may reorder the sources.
  *
- * Under load, a clearly narrower search of a large table overrules both the index and the order (sql_estimate.h). */
+ * Under load, a clearly narrower search of a large table overrules both the index and the order (sql_estimate.h).
+ * PostgreSQL may scan a small table although it has an index. Its choice depends on dead rows, so the context decides. */
 #ifndef CCSIM_SQL_COMPILE_SQL_PLAN_H
 #define CCSIM_SQL_COMPILE_SQL_PLAN_H
 
@@ -69,6 +70,10 @@ static inline bool sql_loop_searches_list(const struct sql_loop *loop) {
 static inline bool sql_source_is_joined_query(const struct sql_source *source) {
     return source->query != NULL && !source->left;
 }
+/* A scan of more rows costs PostgreSQL more than a lookup, however narrow they are. */
+constexpr int64_t SQL_SMALL_ROWS_MAX = 500;
+/* A digest of the tables that are small at present. It is 0 if there is none. */
+uint64_t sql_plan_small_tables(const struct sql_schema *schema);
 /* Whether the user has chosen an index or the order of the join. */
 bool sql_sources_have_hint(const struct sql_sources *sources);
 /* Sets the way, the index and the bounds of a loop from its conditions. It stays a scan if no index is of use. */

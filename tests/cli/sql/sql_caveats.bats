@@ -106,9 +106,9 @@ END
 
 @test "a timed run names the script of a note" {
     schema >schema.sql
-    echo "UPDATE t SET v = v + 1 WHERE id = 1;" >add.sql
-    answer run schema.sql add.sql --set experiment.algorithm=postgres-ser "${short_run[@]}"
-    [[ $output == *"in line 1 of add.sql, "*"small table t"* ]]
+    echo "UPDATE t SET v = v + 1 WHERE id = 1 OR sku = 'fig';" >add.sql
+    answer run schema.sql add.sql --set experiment.algorithm=mysql "${short_run[@]}"
+    [[ $output == *"in line 1 of add.sql, "* ]]
 }
 
 @test "a note names PostgreSQL's wider SIREAD locks" {

@@ -165,6 +165,26 @@ static void an_automatic_run_of_few_waves_finds_the_capacity(void **state) {
     run_result_free(&result);
 }
 
+static void each_further_table_of_a_statement_costs_cpu_join(void **state) {
+    (void)state;
+    static const struct {
+        const char *sql;
+        double joins;
+    } cases[] = {
+        {"SELECT n FROM t LIMIT 1", 0},
+        {"SELECT a.n FROM t a JOIN t b ON b.n = a.n LIMIT 1", 1},
+        {"SELECT a.n FROM t a, t b WHERE EXISTS (SELECT 1 FROM t c WHERE c.n = a.n) LIMIT 1", 2},
+        {"BEGIN ISOLATION LEVEL SERIALIZABLE; SELECT 1 FROM t a, t b LIMIT 1; COMMIT", 1},
+    };
+    for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
+        struct run_result result = run_statement(
+            cases[i].sql, "system.terminals=1 cost.round_trip=200us cost.cpu_join=10ms warmup=0 duration=30ms",
+            /*finds_length=*/false);
+        assert_near(result.response_sum_ns * 1e-6 / (double)result.commits, 10 * cases[i].joins, 3);
+        run_result_free(&result);
+    }
+}
+
 /* Each visited row takes 1 ms. */
 static double response_ms_of(const char *algorithm, const char *columns, const char *script) {
     SCOPED_TEXT(config);
@@ -207,6 +227,7 @@ TEST_GROUP(sql_load, cmocka_unit_test(an_upsert_reads_only_the_version_that_it_l
            cmocka_unit_test(another_write_of_the_statement_hides_no_miss),
            cmocka_unit_test(a_write_inside_with_is_judged_by_its_own_rows),
            cmocka_unit_test(an_automatic_run_of_few_waves_finds_the_capacity),
+           cmocka_unit_test(each_further_table_of_a_statement_costs_cpu_join),
            cmocka_unit_test(two_long_sums_on_one_cpu_end_together),
            cmocka_unit_test(a_failing_statement_is_a_mistake_of_the_workload),
            cmocka_unit_test(only_postgres_scans_for_the_last_key), cmocka_unit_test(a_default_may_name_the_user_or_utc))

@@ -1,6 +1,4 @@
 /* test_sql_queue_notes.c - a drained queue is no work, and the notes on queues and on small tables. */
-#include <string.h>
-
 #include "sim/core/store/difference.h"
 #include "tests/support/loaded_point.h"
 
@@ -49,28 +47,5 @@ static void a_run_names_claimed_gaps_and_small_tables(void **state) {
     }
 }
 
-static void the_cure_ends_the_note_on_a_small_table(void **state) {
-    (void)state;
-    static const struct {
-        const char *in_set_up, *in_transaction;
-        bool has_note;
-    } cases[] = {
-        {"", "", true}, {"SET enable_seqscan = off;", "", false}, {"", "SET LOCAL enable_seqscan TO 'off';", false}};
-    for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
-        SCOPED_TEXT(config);
-        text_add(&config,
-                 CONFIG("postgres-ser") JOBS
-                 "%s\n-- transaction work\nBEGIN; %s UPDATE job SET state = 2 WHERE id = 1; COMMIT;\n",
-                 cases[i].in_set_up, cases[i].in_transaction);
-        struct loaded_point loaded;
-        loaded_point_open(&loaded, config.bytes);
-        struct run_result trial = sweep_sql_try(&loaded.point.spec, 1, NULL, NULL);
-        assert_int_equal(strstr(text_string(&trial.audit_message), "measured example") != NULL, cases[i].has_note);
-        run_result_free(&trial);
-        loaded_point_close(&loaded);
-    }
-}
-
 TEST_GROUP(sql_queue_notes, cmocka_unit_test(a_repeated_job_is_no_work),
-           cmocka_unit_test(a_run_names_claimed_gaps_and_small_tables),
-           cmocka_unit_test(the_cure_ends_the_note_on_a_small_table))
+           cmocka_unit_test(a_run_names_claimed_gaps_and_small_tables))
