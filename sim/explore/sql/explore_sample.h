@@ -29,9 +29,9 @@ struct explore_sample {
     int orders;       /* the most serial orders that a play is compared with. The first is that of its commits */
     /* The results of the latest play. The caller frees `play`. */
     struct sql_play play;
-    size_t reached;           /* the calls in the rounds that were played */
-    size_t completed;         /* those that have run to their end */
-    uint64_t work;            /* of all plays, in steps */
+    size_t reached;   /* the calls in the rounds that were played */
+    size_t completed; /* those that have run to their end */
+    uint64_t work;    /* of all plays, in steps */
 };
 
 /* Invariants from the 64th on share bits. */
