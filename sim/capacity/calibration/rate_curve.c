@@ -105,7 +105,9 @@ static void replace_own_loads_by_weights(struct sql_load_options *options) {
 /* Takes the first point of the experiment that runs SQL on the same database product as `probe`. */
 bool rate_curve_load(struct rate_curve *curve, const struct experiment_request *request, const struct rate_curve *probe,
                      struct text *errors) {
-    struct experiment *experiment = experiment_load(request, errors);
+    struct experiment_request with_plans = *request;
+    with_plans.may_add_plans = true; /* the fit chooses between them */
+    struct experiment *experiment = experiment_load(&with_plans, errors);
     if (experiment == NULL) {
         return false;
     }

@@ -9,6 +9,7 @@
 #include "sim/core/base/assertion.h"
 #include "sim/experiments/preload/preload.h"
 #include "sim/system/workers.h"
+#include "workloads/sql/sql_load.h"
 
 enum { ITERATIONS = 4, VALUE_BYTES = 64 };
 /* The simulations of a fit are short, because it needs hundreds of them. */
@@ -377,8 +378,35 @@ void rate_fit_server(struct rate_fit *fit) {
     solve(&problem);
 }
 
+/* Gives the curve this plan for small tables. Returns how far its simulation then is from the measurements. */
+static double try_plan(struct rate_fit *fit, struct rate_curve *curve, enum sql_small_tables plan) {
+    struct sql_load_options *options = curve->setting.workload_options;
+    options->small_tables = (int)plan;
+    rate_fit_predict(fit, curve);
+
+    double distance = 0;
+    for (size_t i = 0; i < curve->points.count; i++) {
+        const struct rate_point *point = &curve->points.items[i];
+        distance += fabs(log(fmax(1, point->simulated) / fmax(1, point->measured)));
+    }
+    return distance;
+}
+
+/* Under the wrong plan, the fit would explain the aborts of the server's scans by CPU time. */
+static void take_plan_of_server(struct rate_fit *fit, struct rate_curve *curve) {
+    double with_index = try_plan(fit, curve, SQL_SMALL_TABLES_INDEX);
+    double with_scan = try_plan(fit, curve, SQL_SMALL_TABLES_SCAN);
+    if (with_index <= with_scan) {
+        struct sql_load_options *options = curve->setting.workload_options;
+        options->small_tables = SQL_SMALL_TABLES_INDEX;
+    }
+}
+
 void rate_fit_workload(struct rate_fit *fit, struct rate_curve *curve) {
     cycle_us(fit, curve, 1); /* fails if the SQL never commits */
+    if (experiment_facts(curve->experiment)->has_both_plans) {
+        take_plan_of_server(fit, curve);
+    }
 
     struct rate_problem problem = {.fit = fit, .pull = .3};
     add_single(&problem, RATE_CPU_STATEMENT);

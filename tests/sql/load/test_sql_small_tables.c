@@ -1,4 +1,5 @@
 /* test_sql_small_tables.c - the two plans by which PostgreSQL may read a small table at SERIALIZABLE. */
+#include "sim/capacity/calibration/rate_fit.h"
 #include "sim/capacity/plan/answer/plan_result.h"
 #include "tests/capacity/paper_plan.h"
 #include "tests/support/loaded_point.h"
@@ -117,6 +118,34 @@ static void a_plan_names_the_worse_of_the_two_answers(void **state) {
     }
 }
 
-TEST_GROUP(sql_small_tables, cmocka_unit_test(a_sweep_gets_both_plans_only_where_they_can_differ),
+/* A transaction takes 5 ms, so 4 clients commit about 200 a second with the scan, and 750 with the index. */
+static void a_calibration_does_not_explain_a_scan_by_cpu_time(void **state) {
+    (void)state;
+    struct rate_curve probes[RATE_OWN];
+    rate_curve_load_probes(probes, "postgres", 1, false);
+    SCOPED_TEXT(config);
+    SCOPED_TEXT(errors);
+    add_config("postgres-ser", "", SET_ROWS("100") PLAIN, &config);
+    const char *file = "test.ini";
+    struct experiment_request request = {.files = &file, .file_count = 1, .text = config.bytes};
+
+    struct rate_curve own = {.name = "own"};
+    assert_true(rate_curve_load(&own, &request, probes, &errors));
+    vector_push(&own.points, ((struct rate_point){.clients = 1, .measured = 195}));
+    vector_push(&own.points, ((struct rate_point){.clients = 4, .measured = 195}));
+    struct rate_fit fit = {.probes = probes, .cpus.count = 2, .errors = &errors, .us[RATE_CPU_STATEMENT] = 50};
+    rate_fit_workload(&fit, &own);
+    assert_int_equal(fit.end, EXIT_CODE_DONE);
+    assert_near(own.points.items[1].simulated, 195, 20);
+    assert_true(fit.us[RATE_CPU_STATEMENT] < 150);
+
+    rate_curve_free(&own);
+    for (enum rate_kind kind = 0; kind < RATE_OWN; kind++) {
+        rate_curve_free(&probes[kind]);
+    }
+}
+
+TEST_GROUP(sql_small_tables, cmocka_unit_test(a_calibration_does_not_explain_a_scan_by_cpu_time),
+           cmocka_unit_test(a_sweep_gets_both_plans_only_where_they_can_differ),
            cmocka_unit_test(a_scan_makes_all_writers_conflict_while_the_table_is_small),
            cmocka_unit_test(a_plan_names_the_worse_of_the_two_answers))
