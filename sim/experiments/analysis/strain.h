@@ -17,5 +17,7 @@ struct strain {
 void strain_add(struct strain_sums *sums, double used, double allowed);
 /* `counts_events` is false if the runs use time, as for a limit on a mean. */
 struct strain strain_of(const struct strain_sums *sums, bool counts_events);
+/* Whether one or two runs have nearly all of the strain. Its middle then says little about further runs. */
+bool strain_rests_on_few_events(const struct strain *strain);
 
 #endif
