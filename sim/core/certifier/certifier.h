@@ -68,8 +68,8 @@ struct certifier_read {
 struct certifier_scan {
     int64_t first, last;
     struct condition condition;
-    /* An engine's own scan visits the rows in any order, and may omit rows that do not match. Only such a scan has a
-     * second condition. */
+    /* An engine's own scan visits the rows in any order, and may omit rows that do not match. In a history file, only
+     * such a scan has a second condition. */
     bool unordered;
     bool snapshot;  /* an unordered scan that passed all unvisited rows when its statement began */
     bool stepwise;  /* an unordered scan that found its rows one by one, and not all before its first read */
@@ -79,6 +79,11 @@ struct certifier_scan {
     /* If not 0, the scan reads index entries, whose values are keys of rows, and the next statement reads the row that
      * it has found. The scans of one search have the same number (certifier_withdraw). */
     uint32_t search;
+    /* The scan reads index entries, and `also` tests their rows in the table `owner`. An entry matters only if its row
+     * passes that test at some time while it has the entry. */
+    bool tests_rows;
+    uint16_t owner;
+    bool is_sorted; /* certifier_cut may narrow it */
 };
 
 struct certifier_install {

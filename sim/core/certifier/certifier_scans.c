@@ -4,6 +4,7 @@
 #include <sys/param.h>
 
 #include "sim/core/certifier/certifier_private.h"
+#include "sim/core/certifier/certifier_search.h"
 
 /* Returns the index of the first read of the scan that has just ended. Searches backwards through the statement's
  * reads as long as they are in `table` and in key order. */
@@ -110,7 +111,7 @@ static bool extend_covered(struct node *txn, uint32_t statement, const struct ce
     }
 
     struct graph_scan *previous = &txn->scans.items[txn->scans.count - 1];
-    if (!graph_scan_is_covered(previous) || previous->search != 0 || scan->search != 0) {
+    if (!graph_scan_is_covered(previous) || previous->is_sorted || previous->search != 0 || scan->search != 0) {
         return false;
     }
     if (!graph_scan_adjoins(previous, scan->table, scan->first, scan->last) || !has_same_predicate(previous, scan)) {
@@ -180,7 +181,7 @@ void certifier_scan(struct certifier *certifier, struct node *txn, uint32_t stat
     bool peeks = has_peeks(txn, from);
 
     /* A covered scan has returned every key of its range, so its reads alone give all its edges. */
-    bool is_covered = !unvisited && !peeks;
+    bool is_covered = !unvisited && !peeks && !scan->is_sorted;
     if (is_covered && extend_covered(txn, statement, scan)) {
         return;
     }
@@ -207,5 +208,35 @@ void certifier_scan(struct certifier *certifier, struct node *txn, uint32_t stat
                                  .rereads = &txn->rereads,
                                  .search = scan->search,
                                  .statement = statement,
-                                 .table = scan->table};
+                                 .table = scan->table,
+                                 .is_sorted = scan->is_sorted,
+                                 .row_chains = scan->tests_rows ? &certifier->graph.chains : NULL,
+                                 .owner = scan->owner};
+}
+
+static int compare_keys(const void *left, const void *right) {
+    int64_t a = *(const int64_t *)left, b = *(const int64_t *)right;
+    if (a == b) {
+        return 0;
+    }
+    return a < b ? -1 : 1;
+}
+
+void certifier_cut(struct node *txn, uint32_t from, struct condition test, int64_t *keys, size_t count) {
+    qsort(keys, count, sizeof *keys, compare_keys);
+    for (size_t i = txn->scans.count; i > 0 && txn->scans.items[i - 1].statement >= from; i--) {
+        struct graph_scan *scan = &txn->scans.items[i - 1];
+        if (!scan->is_sorted) {
+            continue;
+        }
+
+        scan->also = test;
+        for (size_t j = scan->from; j < scan->to; j++) {
+            struct read *read = &txn->accesses.items[j];
+            if (read->kind == READ_VERSION && bsearch(&read->key, keys, count, sizeof *keys, compare_keys) == NULL) {
+                read->kind = READ_PEEK;
+                scan->has_peeks = true;
+            }
+        }
+    }
 }

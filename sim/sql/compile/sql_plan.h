@@ -45,6 +45,7 @@ struct sql_loop {
     struct sql_index *ordered_rival;
     bool backwards;
     bool extreme; /* for min or max, the first row that is not NULL is enough */
+    bool is_cut;  /* a LIMIT behind a sort drops its rows, and tells the certifier (sql_cut.h) */
     void *own;    /* for the executor's own use */
 };
 

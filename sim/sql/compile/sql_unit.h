@@ -77,6 +77,7 @@ void sql_append(struct sql_unit *unit, int buffer, int row, int width);
 int sql_each(struct sql_unit *unit, int buffer, int row, int width, int done_label);
 /* A stable sort. The first columns of a row are the keys, one for each entry of `order`. It ignores their `expr`. */
 void sql_sort(struct sql_unit *unit, int buffer, int width, const struct sql_orders *order);
+bool sql_order_puts_null_first(struct sql_values *values, const struct sql_order *order);
 /* A loop over the rows in that order. It sorts only as far as the loop runs. Sets *row to the registers of the row. */
 int sql_each_sorted(struct sql_unit *unit, int buffer, int *row, int width, const struct sql_orders *order,
                     int done_label);

@@ -69,6 +69,7 @@ struct sql_access {
     /* The condition on the rows, or NULL. If it raises an error for a row, the step returns that row, and the
      * program's own test then fails the statement. */
     struct sql_filter *filter;
+    struct sql_filter *later_filter; /* for part.later_test, or NULL */
     enum sql_purpose purpose;
     const struct sql_reference *reference; /* the foreign key that causes the step, or NULL */
     const struct sql_loop *loop;           /* the search that it belongs to, or NULL */
@@ -95,6 +96,9 @@ enum sql_opcode {
     SQL_OP_NEW_ID,  /* register a has the generated id of a row that was inserted */
     SQL_OP_COUNT,   /* adds a to the changed rows, and b to the matched rows. c is the sql_write_bit */
     SQL_OP_SCANNED, /* register a has the key of a row that a scan of a SELECT has matched */
+    SQL_OP_SORTS,   /* a search begins whose parts have is_sorted */
+    SQL_OP_TAKES,   /* register a has the key of a row that the query has taken from that sort */
+    SQL_OP_CUT,     /* the query takes no further row. `subject` is the struct sql_filter for part_cut.test */
     SQL_OP_FAIL,    /* with the struct sql_failure `subject`; a is the failing row, or 0 */
     SQL_OP_FUNCTION, /* calls `run`, and jumps if it returns false */
     SQL_OP_END
