@@ -79,12 +79,13 @@ struct point_over_time {
     const struct made_up_run *runs[RUNS];
     const char *outcome; /* the cells recovers, recovered_runs, recovery_s and overloaded_runs */
     const char *burst_s;
+    int gave_up; /* beside 10,000 commits */
 };
 
 static void write_tables(const struct point_over_time *point, struct results *results) {
     SCOPED_TEXT(summary);
-    text_add(&summary, "algorithm,workload,replications,warmup_s,sim_seconds,burst_s\n2pl,bank,2,0,100,%s\n",
-             point->burst_s != NULL ? point->burst_s : "");
+    text_add(&summary, "algorithm,workload,replications,warmup_s,sim_seconds,burst_s,commits,gave_up\n2pl,bank,2,0,100,%s,10000,%d\n",
+             point->burst_s != NULL ? point->burst_s : "", point->gave_up);
     assert_true(outfile_open(&results->summary, results->folder, "summary.csv"));
     assert_true(outfile_write(&results->summary, summary.bytes, summary.length));
 
@@ -148,6 +149,9 @@ static void the_worst_run_decides_and_a_failure_needs_evidence(void **state) {
         {STALL, {&quick, &level}, .outcome = "unknown,,,"},
         {STALL, {&growing, &level}, .outcome = "no,0,,0"},
         {STALL, {&behind}, .outcome = "no,0,,1"},
+        {STALL, {&quick, &slow}, .outcome = "yes,2,10,0", .gave_up = 40}, /* of the 900 that were held up */
+        {STALL, {&quick, &slow}, .outcome = "no,0,,0", .gave_up = 50},
+        {"terminals = 9\nburst = yes\n", .outcome = "no,0,,0", .burst_s = "100", .gave_up = 1},
         {STALL, {&dead}, .outcome = "unknown,,,"},
         {"terminals = 9\nburst = yes\n", .outcome = "yes,2,100,0", .burst_s = "100"},
         {"terminals = 9\nburst = yes\n", .outcome = "unknown,,,", .burst_s = "60"}, /* one run was cut off */
@@ -210,9 +214,11 @@ static void a_measurement_copies_only_a_prediction_with_the_same_columns(void **
 /* ---- The sentences ---- */
 
 #define HEADER \
-    "algorithm,workload,replications,source,change,change_s,recovers,recovered_runs,recovery_s,overloaded_runs\n"
-#define MEASURED(name, outcome)  name ",bank,2,measured,stall,3," outcome "\n"
-#define PREDICTED(name, outcome) name ",bank,2,simulated,stall,3," outcome "\n"
+    "algorithm,workload,replications,source,change,change_s,recovers,recovered_runs,recovery_s,overloaded_runs," \
+    "gave_up_share\n"
+#define MEASURED(name, outcome)  name ",bank,2,measured,stall,3," outcome ",\n"
+#define PREDICTED(name, outcome) name ",bank,2,simulated,stall,3," outcome ",\n"
+#define GIVES_UP(name) name ",bank,2,measured,stall,3,no,0,,0,0.4\n"
 #define AT_ONCE                  "yes,2,0,0"
 #define NEVER                    "no,0,,0"
 #define OVERLOADED               "no,0,,2"
@@ -239,12 +245,14 @@ static void the_finding_names_the_failures_or_the_longest_time(void **state) {
         {MEASURED("a", "draining,2,80,0") MEASURED("b", AT_ONCE), AFTER "every case recovers within about 80 s"},
         {MEASURED("a", AT_ONCE) MEASURED("b", UNKNOWN), ""},
         {MEASURED("a", NEVER) MEASURED("b", UNKNOWN), AFTER "a does not recover"},
+        {GIVES_UP("a") MEASURED("b", AT_ONCE), AFTER "a does not recover: requests give up"},
+        {GIVES_UP("a") MEASURED("b", NEVER), AFTER "a and b do not recover, partly because requests give up"},
         {MEASURED("a", "no,1,,0"), AFTER "a does not always recover"},
         {MEASURED("a", NEVER) MEASURED("b", OVERLOADED), AFTER "a and b do not recover"},
         {MEASURED("a", AT_ONCE) MEASURED("b", OVERLOADED), "b is overloaded even before the stall"},
         {MEASURED("a", OVERLOADED) MEASURED("b", OVERLOADED) MEASURED("c", OVERLOADED) MEASURED("d", AT_ONCE),
          AFTER "3 of 4 cases do not recover"},
-        {MEASURED("a", AT_ONCE) "b,bank,2,measured,spike,9," AT_ONCE "\n",
+        {MEASURED("a", AT_ONCE) "b,bank,2,measured,spike,9," AT_ONCE ",\n",
          "After a change of load, every case recovers at once"},
     };
     for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {

@@ -5,7 +5,7 @@
 #include "tests/support/harness.h"
 
 struct rewrite {
-    double lost_updates, false_conditions, missing_keys, unmatched, anomalies;
+    double lost_updates, false_conditions, missing_keys, further_misses, unmatched, anomalies;
     bool breaks_invariant, is_unchecked;
     const char *objective;
 
@@ -21,6 +21,7 @@ static struct shortfall_evidence evidence_of(struct rewrite *version) {
     }
     words[BLAME_PLACE] = "app.sql:7";
     blames_add(&version->blames, BLAME_PARTIAL, words, version->missing_keys, 0);
+    blames_add(&version->blames, BLAME_FURTHER_MISS, words, version->further_misses, 0);
     blames_add(&version->blames, BLAME_UNMATCHED, words, version->unmatched, 0);
     words[BLAME_CAUSE] = BLAME_FALSE_CONDITION;
     blames_add(&version->blames, BLAME_PARTIAL, words, version->false_conditions, 0);
@@ -75,6 +76,7 @@ static void a_false_condition_counts_only_if_the_work_is_unchecked(void **state)
     (void)state;
     assert_kind(WITH(.false_conditions = 1000), NULL, SHORTFALL_NONE);
     assert_kind(WITH(.missing_keys = 900), NULL, SHORTFALL_PARTIAL);
+    assert_kind(WITH(.missing_keys = 900, .further_misses = 450), NULL, SHORTFALL_NONE);
     assert_kind(WITH(.false_conditions = 1000, .unmatched = 1000, .anomalies = 9), WITH(0), SHORTFALL_NONE);
     assert_kind(UNCHECKED(.false_conditions = 500, .unmatched = 500), WITH(0), SHORTFALL_PARTIAL);
     assert_kind(UNCHECKED(.false_conditions = 1000), WITH(0), SHORTFALL_PARTIAL);

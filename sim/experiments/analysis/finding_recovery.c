@@ -43,7 +43,7 @@ static void add_change(const struct cells *rows, struct text *out) {
 }
 
 void finding_add_recovery(const struct cells *rows, struct text *out) {
-    size_t points = 0, failed = 0, overloaded = 0, unknown = 0;
+    size_t points = 0, failed = 0, overloaded = 0, giving_up = 0, unknown = 0;
     double longest_s = 0;
     const char *adverb = "";
     SCOPED_TEXT(names);
@@ -66,6 +66,9 @@ void finding_add_recovery(const struct cells *rows, struct text *out) {
             }
             if (cells_value(rows, row, "overloaded_runs") > 0) {
                 overloaded++;
+            }
+            if (cells_value(rows, row, "gave_up_share") > 0) {
+                giving_up++;
             }
         }
     }
@@ -90,6 +93,9 @@ void finding_add_recovery(const struct cells *rows, struct text *out) {
         text_add(out, "%s recovers in about %g s", cells_at(rows, 1, 0), recovery_rows_round(longest_s));
     } else {
         text_add(out, "every case recovers within about %g s", recovery_rows_round(longest_s));
+    }
+    if (giving_up > 0) {
+        text_add(out, giving_up == failed ? ": requests give up" : ", partly because requests give up");
     }
 }
 

@@ -294,7 +294,7 @@ void rows_summary_mark(const char *words, struct text *row) {
 void rows_recovery_header(const char *const *axes, size_t axis_count, struct text *row) {
     rows_point_header(axes, axis_count, row);
     text_add(row, ",replications,source,change,change_s,before_tps,end_tps,recovers,recovered_runs,recovery_s,"
-                  "backlog_growth_tps,overloaded_runs\n");
+                  "backlog_growth_tps,overloaded_runs,gave_up_share\n");
 }
 
 /* Unquotes the cell at `from` in place; returns the separator that ends it (',', '\n' or the terminator). */

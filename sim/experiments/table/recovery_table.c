@@ -26,6 +26,8 @@ static void add_answer(const struct cells *rows, size_t row, struct text *out) {
         text_add(out, "unknown: set a longer --duration");
     } else if (cells_value(rows, row, "overloaded_runs") > 0) {
         text_add(out, "no: overloaded before the %s", cells_named(rows, row, "change"));
+    } else if (cells_value(rows, row, "gave_up_share") > 0) {
+        text_add(out, "no: %g%% give up", recovery_rows_round(100 * cells_value(rows, row, "gave_up_share")));
     } else if (recovered > 0) {
         text_add(out, "only in %g of %g runs", recovered, cells_value(rows, row, "replications"));
     } else if (growth > 0) {

@@ -140,6 +140,20 @@ static void another_write_of_the_statement_hides_no_miss(void **state) {
     }
 }
 
+static void each_miss_of_a_commit_counts(void **state) {
+    (void)state;
+    struct run_result result = run_statement(KEYS "BEGIN;\n" MISS ";\n" HIT ";\n" MISS ";\n" MISS ";\nCOMMIT",
+                                             "system.terminals=1 cost.round_trip=1ms warmup=0s duration=200ms", false);
+    double entries[BLAME_KINDS] = {0};
+    for (const struct blame_entry *entry = blames_next(&result.blames, NULL); entry != NULL;
+         entry = blames_next(&result.blames, entry)) {
+        entries[entry->kind] += entry->count / (double)result.commits;
+    }
+    assert_near(entries[BLAME_PARTIAL], 3, 0.2);
+    assert_near(entries[BLAME_FURTHER_MISS], 2, 0.2);
+    run_result_free(&result);
+}
+
 /* Each client sums 1,000 rows. Scanning a row and adding it each cost one cpu_scan. */
 static struct run_result run_sums(const char *settings, bool finds_length) {
     return run_statement("SELECT sum(n) FROM t", settings, finds_length);
@@ -224,7 +238,7 @@ static void a_default_may_name_the_user_or_utc(void **state) {
 }
 
 TEST_GROUP(sql_load, cmocka_unit_test(an_upsert_reads_only_the_version_that_it_locks),
-           cmocka_unit_test(another_write_of_the_statement_hides_no_miss),
+           cmocka_unit_test(each_miss_of_a_commit_counts), cmocka_unit_test(another_write_of_the_statement_hides_no_miss),
            cmocka_unit_test(a_write_inside_with_is_judged_by_its_own_rows),
            cmocka_unit_test(an_automatic_run_of_few_waves_finds_the_capacity),
            cmocka_unit_test(each_further_table_of_a_statement_costs_cpu_join),
