@@ -84,8 +84,10 @@ struct point_over_time {
 
 static void write_tables(const struct point_over_time *point, struct results *results) {
     SCOPED_TEXT(summary);
-    text_add(&summary, "algorithm,workload,replications,warmup_s,sim_seconds,burst_s,commits,gave_up\n2pl,bank,2,0,100,%s,10000,%d\n",
-             point->burst_s != NULL ? point->burst_s : "", point->gave_up);
+    text_add(
+        &summary,
+        "algorithm,workload,replications,warmup_s,sim_seconds,burst_s,commits,gave_up\n2pl,bank,2,0,100,%s,10000,%d\n",
+        point->burst_s != NULL ? point->burst_s : "", point->gave_up);
     assert_true(outfile_open(&results->summary, results->folder, "summary.csv"));
     assert_true(outfile_write(&results->summary, summary.bytes, summary.length));
 
@@ -213,12 +215,12 @@ static void a_measurement_copies_only_a_prediction_with_the_same_columns(void **
 
 /* ---- The sentences ---- */
 
-#define HEADER \
+#define HEADER                                                                                                   \
     "algorithm,workload,replications,source,change,change_s,recovers,recovered_runs,recovery_s,overloaded_runs," \
     "gave_up_share\n"
 #define MEASURED(name, outcome)  name ",bank,2,measured,stall,3," outcome ",\n"
 #define PREDICTED(name, outcome) name ",bank,2,simulated,stall,3," outcome ",\n"
-#define GIVES_UP(name) name ",bank,2,measured,stall,3,no,0,,0,0.4\n"
+#define GIVES_UP(name)           name ",bank,2,measured,stall,3,no,0,,0,0.4\n"
 #define AT_ONCE                  "yes,2,0,0"
 #define NEVER                    "no,0,,0"
 #define OVERLOADED               "no,0,,2"

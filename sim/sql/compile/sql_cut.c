@@ -45,7 +45,8 @@ void sql_cut_emit(struct sql_unit *unit, const struct sql_plan *plan, int last_k
     for (size_t i = stable_keys(unit, plan); i-- > 0;) {
         const struct sql_order *order = &plan->order.items[i];
         struct sql_expr *last = sql_register(unit, last_keys + (int)i);
-        struct sql_expr *by_later_keys = sql_both(unit, sql_expr_of(unit->arena, SQL_SAME, order->expr, last), is_before);
+        struct sql_expr *by_later_keys =
+            sql_both(unit, sql_expr_of(unit->arena, SQL_SAME, order->expr, last), is_before);
         is_before = sql_expr_of(unit->arena, SQL_OR, precedes(unit, order, last), by_later_keys);
     }
 

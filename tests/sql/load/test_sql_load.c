@@ -238,7 +238,8 @@ static void a_default_may_name_the_user_or_utc(void **state) {
 }
 
 TEST_GROUP(sql_load, cmocka_unit_test(an_upsert_reads_only_the_version_that_it_locks),
-           cmocka_unit_test(each_miss_of_a_commit_counts), cmocka_unit_test(another_write_of_the_statement_hides_no_miss),
+           cmocka_unit_test(each_miss_of_a_commit_counts),
+           cmocka_unit_test(another_write_of_the_statement_hides_no_miss),
            cmocka_unit_test(a_write_inside_with_is_judged_by_its_own_rows),
            cmocka_unit_test(an_automatic_run_of_few_waves_finds_the_capacity),
            cmocka_unit_test(each_further_table_of_a_statement_costs_cpu_join),
