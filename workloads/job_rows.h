@@ -21,7 +21,8 @@ struct job_count {
     double taken;
     double waiting_s; /* the time that all jobs together have waited */
     double wait_p99_s;
-    double direct_share; /* of a queue with a source: the share of its new rows that do not come from there */
+    double direct_share;   /* of a queue with a source: the share of its new rows that do not come from there */
+    bool has_earlier_jobs; /* the workers have taken jobs before the measured time */
 };
 
 /* A server shows no rows, so the row counts of some statements must stand for the jobs. */

@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "sim/core/base/random/random.h"
+#include "sim/experiments/stats/backlog.h"
 #include "sim/experiments/stats/metrics.h"
 #include "tests/support/loaded_point.h"
 
@@ -236,7 +237,7 @@ static void add_config(struct queue *queue, uint64_t seed, struct text *config) 
     text_add(
         config,
         "[experiment]\nalgorithm = %s\nwarmup = 0\nduration = %ds\nseed = %" PRIu64 "\n"
-        "[cost]\nround_trip = 1us\nlog_force = 0\ncpu_statement = 0\ncpu_message = 0\n[clients]\n%s[workload]\nname = sql\n[sql]\n%s",
+        "[cost]\nround_trip = 1us\nlog_force = 0\ncpu_statement = 0\ncpu_join = 0\ncpu_message = 0\n[clients]\n%s[workload]\nname = sql\n[sql]\n%s",
         queue->spelling->algorithm, SECONDS, seed, queue->clients.bytes, queue->sql.bytes);
 }
 
@@ -266,6 +267,21 @@ static void the_model_agrees_with_the_rows(void **state) {
     }
 }
 
+/* The last job goes in the warm-up, but the pause behind it ends in the measured time. */
+static void a_line_has_matched_if_its_jobs_went_in_the_warm_up(void **state) {
+    (void)state;
+    struct run_result result = loaded_point_run(
+        "[experiment]\nalgorithm = postgres\nwarmup = 1s\nduration = 2s\n[cost]\nround_trip = 1ms\n"
+        "[rates]\nsend = 10/s\n[clients]\nwork = 1\n[workload]\nname = sql\n[sql]\n"
+        "CREATE TABLE job (id serial PRIMARY KEY, due int);\nINSERT INTO job (due) VALUES (1), (1);\n"
+        "-- queue job: due = 1\n-- transaction send\nINSERT INTO job (due) VALUES (0);\n-- transaction work\n"
+        "DELETE FROM job WHERE id = (SELECT id FROM job WHERE due = 1 LIMIT 1);\n\\sleep 600 ms\n");
+    const struct run_backlog *queue = &result.jobs.queues[0];
+    assert_true(queue->rows[JOB_BY_CLAIMS] == 1 && queue->count.taken == 0);
+    assert_false(backlog_is_unmatched(queue));
+    run_result_free(&result);
+}
+
 /* ---- Queueing theory ---- */
 
 /* A job waits with Erlang's probability C, and then for an exponential time with the rate of the spare capacity. */
@@ -279,7 +295,7 @@ static void four_workers_have_the_p99_of_m_m_4(void **state) {
     SCOPED_TEXT(config);
     text_add(
         &config,
-        "[experiment]\nalgorithm = postgres\nwarmup = 2s\nduration = %ds\ncertify = no\n[cost]\nround_trip = 2us\nlog_force = 0\n"
+        "[experiment]\nalgorithm = postgres\nwarmup = 2s\nduration = %ds\ncertify = no\n[cost]\nround_trip = 2us\ncpu_join = 0\nlog_force = 0\n"
         "[rates]\nsend = 60/s\n[clients]\nwork = 4\n[workload]\nname = sql\n[sql]\n"
         "CREATE TABLE job (id serial PRIMARY KEY);\n-- transaction send\nINSERT INTO job DEFAULT VALUES;\n"
         "-- transaction work\n"
@@ -293,4 +309,5 @@ static void four_workers_have_the_p99_of_m_m_4(void **state) {
 }
 
 TEST_GROUP(sql_jobs, cmocka_unit_test(the_model_agrees_with_the_rows),
+           cmocka_unit_test(a_line_has_matched_if_its_jobs_went_in_the_warm_up),
            cmocka_unit_test(four_workers_have_the_p99_of_m_m_4))

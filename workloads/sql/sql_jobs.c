@@ -30,6 +30,7 @@ struct followed_queue {
     uint64_t work;                /* of these counts */
     double backlog;               /* the count before this commit */
     int64_t instant_ns, delay_ns; /* what the latest search has found, and how long after the commit of its row */
+    bool has_earlier_jobs;        /* as in struct job_count */
 
     /* In this window. */
     double taken, waiting_ns;
@@ -130,6 +131,7 @@ void sql_jobs_free(struct sql_jobs *jobs) {
 void sql_jobs_start(struct sql_jobs *jobs) {
     jobs->start_ns = sql_server_now_ns(jobs->server);
     for (struct followed_queue *queue = jobs->queues; queue < jobs->queues + jobs->count; queue++) {
+        queue->has_earlier_jobs |= queue->taken > 0;
         queue->taken = queue->waiting_ns = queue->new_rows = queue->direct_rows = 0;
         histogram_clear(&queue->waits);
     }
@@ -392,5 +394,6 @@ struct job_count sql_jobs_count(struct sql_jobs *jobs, size_t number) {
     return (struct job_count){.taken = fmax(queue->taken, 0),
                               .waiting_s = queue->waiting_ns / 1e9,
                               .wait_p99_s = p99_ns >= 0 ? (double)p99_ns / 1e9 : (double)NAN,
-                              .direct_share = queue->direct_rows / fmax(queue->new_rows, 1)};
+                              .direct_share = queue->direct_rows / fmax(queue->new_rows, 1),
+                              .has_earlier_jobs = queue->has_earlier_jobs};
 }
