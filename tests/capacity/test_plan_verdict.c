@@ -1,6 +1,6 @@
 /* test_plan_verdict.c - the notes on a rate that a server has confirmed. */
 #include "sim/capacity/plan/show/plan_verdict.h"
-#include "tests/support/harness.h"
+#include "tests/support/loaded_point.h"
 
 /* The server has carried 100 arrivals a second, and was overloaded by 120. */
 static void expect_notes(double overload_throughput, const char *expected) {
@@ -11,7 +11,12 @@ static void expect_notes(double overload_throughput, const char *expected) {
     struct runner_server server = {.facts.server = "PostgreSQL"};
     struct planner_request request = {.vary = PLANNER_ARRIVAL_RATE, .server = &server, .calibration = ""};
     struct experiment_facts facts = {0};
+    struct loaded_point loaded;
+    loaded_point_open(
+        &loaded,
+        "[experiment]\nalgorithm = 2pl\nduration = 1s\n[system]\narrival_rate = 100\n[cost]\ncpu_access = 1ms\n[workload]\nname = hot_row\n");
     struct plan plan = {.request = &request,
+                        .experiment = loaded.experiment,
                         .facts = &facts,
                         .confirm = {.goal = GOAL_MAX, .value = 100, .missed = 120, .runs = {.items = runs, .count = 2}},
                         .readings = {.items = readings, .count = 2}};
@@ -24,6 +29,7 @@ static void expect_notes(double overload_throughput, const char *expected) {
     text_free(&words.limit);
     text_free(&words.certainty);
     text_free(&words.details);
+    loaded_point_close(&loaded);
 }
 
 static void only_an_overload_that_lowers_the_throughput_gets_a_note(void **state) {

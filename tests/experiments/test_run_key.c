@@ -121,7 +121,7 @@ static void the_options_of_each_workload_count(void **state) {
         size_t changes = walk(config.bytes, "2pl", "workload", ops->options);
         assert_true(changes > 0 || ops->options == NULL);
     }
-    assert_int_equal(walk(SQL, "postgres", "workload", workload_find("sql")->options), 2);
+    assert_int_equal(walk(SQL, "postgres", "workload", workload_find("sql")->options), 3);
 }
 
 static void the_source_of_an_own_algorithm_counts(void **state) {
