@@ -30,6 +30,7 @@ static void a_sweep_gets_both_plans_only_where_they_can_differ(void **state) {
         {"postgres-ser", "", SET_ROWS("501") PLAIN, 1},
         {"postgres-ser", "", SET_ROWS("1") PLAIN, 1},
         {"postgres-rr", "", SET_ROWS("100") PLAIN, 1},
+        {"postgres", "[sweep]\npostgres.level = read-committed serializable", SET_ROWS("100") PLAIN, 4},
         {"innodb-ser", "", SET_ROWS("100") PLAIN, 1},
         {"postgres-ser", "small_tables = index", SET_ROWS("100") PLAIN, 1},
         {"postgres-ser", "", SET_ROWS("100") "SET enable_seqscan = off;\n" PLAIN, 1},
