@@ -168,6 +168,32 @@ static void a_long_pause_behind_a_draw_must_have_run(void **state) {
     }
 }
 
+static void open_order(struct loaded_point *loaded, const char *lines) {
+    SCOPED_TEXT(config);
+    text_add(&config, "[experiment]\nalgorithm = postgres\n[workload]\nname = sql\n[sql]\n%s", TABLES);
+    text_add(&config, "-- transaction add\n\\set luck random(1, 1000000000)\nBEGIN;\n");
+    text_add(&config, "UPDATE t SET n = n + 1 WHERE id = 1;\n%sCOMMIT;\n", lines);
+    loaded_point_open(loaded, config.bytes);
+}
+
+static void a_rare_pause_also_hides_a_loss_and_a_low_throughput(void **state) {
+    (void)state;
+    struct loaded_point plain, pausing;
+    open_order(&plain, "");
+    open_order(&pausing, RARELY("\\sleep 60 s\n"));
+    const struct run_spec *old = &plain.point.spec, *new = &pausing.point.spec;
+    assert_int_equal(sightings_find_new_pause(new, old, /*longest_ms=*/5).kind, UNSEEN_PAUSE);
+    assert_int_equal(sightings_find_new_pause(new, old, /*longest_ms=*/60005).kind, UNSEEN_NOTHING);
+    assert_int_equal(sightings_find_new_pause(new, new, /*longest_ms=*/5).kind, UNSEEN_NOTHING);
+    assert_int_equal(sightings_find_new_pause(old, new, /*longest_ms=*/5).kind, UNSEEN_NOTHING);
+
+    struct objective throughput = {.of.metric = metric_number("throughput_tps"), .limit = 600};
+    struct sightings drawn = {.drawn_pauses = UINT64_MAX};
+    assert_int_equal(sightings_find_unseen(drawn, &throughput, new, /*sizes_workers=*/false).kind, UNSEEN_PAUSE);
+    loaded_point_close(&pausing);
+    loaded_point_close(&plain);
+}
+
 #define QUEUE(delay)                                                                         \
     "CREATE TABLE job (id serial PRIMARY KEY, due timestamp);\nCREATE INDEX ON job (due);\n" \
     "-- queue job: due <= now()\n"                                                           \
@@ -186,4 +212,6 @@ static void workers_must_have_taken_a_job(void **state) {
 TEST_GROUP(unseen, cmocka_unit_test(a_miss_stays_and_a_pass_becomes_undecided),
            cmocka_unit_test(a_skipped_object_of_one_version_is_named),
            cmocka_unit_test(a_change_of_one_version_is_named),
-           cmocka_unit_test(a_long_pause_behind_a_draw_must_have_run), cmocka_unit_test(workers_must_have_taken_a_job))
+           cmocka_unit_test(a_long_pause_behind_a_draw_must_have_run),
+           cmocka_unit_test(a_rare_pause_also_hides_a_loss_and_a_low_throughput),
+           cmocka_unit_test(workers_must_have_taken_a_job))

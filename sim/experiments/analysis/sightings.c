@@ -70,7 +70,15 @@ double sightings_short_ms(const struct objective *objective) {
     return limit.ms;
 }
 
-/* Like a type that never ran, a pause can break any upper limit. */
+static struct unseen unseen_pause(const struct source_pause *pause) {
+    return unseen_of(UNSEEN_PAUSE, "the rare pause at %s never ran to its end", pause->place);
+}
+
+static bool is_off(const struct run_spec *spec, const struct source_pause *pause) {
+    return spec->workload->types.is_off(spec->workload_options, pause->type);
+}
+
+/* A pause holds locks and a connection, so it can break any objective. */
 static struct unseen find_pause(struct sightings sightings, const struct objective *objective,
                                 const struct run_spec *spec) {
     bool is_on_time = !objective->of.is_watch && strcmp(metric_at(objective->of.metric)->unit, "ms") == 0;
@@ -78,11 +86,27 @@ static struct unseen find_pause(struct sightings sightings, const struct objecti
     uint64_t missed = sightings.drawn_pauses & ~sightings.seen_pauses;
 
     struct source_pauses pauses = sweep_sql_facts(spec).rare_pauses;
-    for (size_t i = 0; i < pauses.count && objective->below; i++) {
+    for (size_t i = 0; i < pauses.count; i++) {
         const struct source_pause *pause = &pauses.items[i];
-        bool is_off = spec->workload->types.is_off(spec->workload_options, pause->type);
-        if ((missed & pause_marks_bit(i)) != 0 && 1e3 * pause->longest_s > limit_ms && !is_off) {
-            return unseen_of(UNSEEN_PAUSE, "the rare pause at %s never ran", pause->place);
+        if ((missed & pause_marks_bit(i)) != 0 && 1e3 * pause->longest_s > limit_ms && !is_off(spec, pause)) {
+            return unseen_pause(pause);
+        }
+    }
+    return (struct unseen){0};
+}
+
+struct unseen sightings_find_new_pause(const struct run_spec *spec, const struct run_spec *base, double longest_ms) {
+    double known_s = SHORT_MS / 1e3;
+    struct source_pauses old = sweep_sql_facts(base).rare_pauses;
+    for (size_t i = 0; i < old.count; i++) {
+        known_s = MAX(known_s, old.items[i].longest_s);
+    }
+
+    struct source_pauses pauses = sweep_sql_facts(spec).rare_pauses;
+    for (size_t i = 0; i < pauses.count; i++) {
+        const struct source_pause *pause = &pauses.items[i];
+        if (pause->longest_s > known_s && 1e3 * pause->shortest_s > longest_ms && !is_off(spec, pause)) {
+            return unseen_pause(pause);
         }
     }
     return (struct unseen){0};
