@@ -81,13 +81,25 @@ static bool is_met_in_some_replication(const struct plan *plan) {
 
 static void add_nothing_found(const struct plan *plan, struct text *out) {
     plan_add_finding(plan, out);
-    if (is_met_in_some_replication(plan)) {
+
+    /* Without a recommendation, a found answer is that of the better plan for a small table. */
+    SCOPED_TEXT(closest);
+    bool has_better_plan = false;
+    for (size_t i = 0; i < plan->answers.count; i++) {
+        if (plan->answers.items[i].found) {
+            has_better_plan = true;
+            continue;
+        }
+        text_add(&closest, "%s", closest.length > 0 ? ", " : "");
+        add_closest(plan, &plan->answers.items[i], &closest);
+    }
+
+    if (has_better_plan) {
+        text_add(out, " with both plans for a small table");
+    } else if (is_met_in_some_replication(plan)) {
         text_add(out, " in all runs");
     }
-    for (size_t i = 0; i < plan->answers.count; i++) {
-        text_add(out, "%s", i == 0 ? "; closest: " : ", ");
-        add_closest(plan, &plan->answers.items[i], out);
-    }
+    text_add(out, "; closest: %s", text_string(&closest));
 
     text_add(out, "; the search covered ");
     plan_add_quantity(plan, plan->min, out);
