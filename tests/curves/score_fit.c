@@ -230,7 +230,7 @@ static void count_points(struct fit_score *score, const struct rate_curve *curve
 /* The fit sees only the points that a calibration measures. */
 static void fit_base(struct rate_fit *fit, const struct rate_curve *base) {
     struct rate_curve planned = {0};
-    struct rate_curve seen = {.name = base->name, .setting = base->setting};
+    struct rate_curve seen = {.name = base->name, .setting = base->setting, .experiment = base->experiment};
     rate_curve_plan(&planned, RATE_OWN, base->points.items[base->points.count - 1].clients);
     for (size_t i = 0; i < base->points.count; i++) {
         for (size_t k = 0; k < planned.points.count; k++) {
@@ -242,6 +242,7 @@ static void fit_base(struct rate_fit *fit, const struct rate_curve *base) {
 
     rate_fit_workload(fit, &seen);
     rate_curve_free(&planned);
+    seen.experiment = NULL; /* it belongs to `base` */
     rate_curve_free(&seen);
 }
 

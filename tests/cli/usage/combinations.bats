@@ -190,7 +190,8 @@ try() {
 
 # ---- Laws of open systems ----
 
-project='schema.sql seed.sql buy.sql@3 look.sql'
+# The laws are written for one point.
+project='schema.sql seed.sql buy.sql@3 look.sql --small-tables index'
 open_inputs=("$project" "$project" '--workload '{hot_row,hot_row,bank,bank,job_queue,job_queue,seats,doctors})
 open_algorithms=(2pl occ si ssi wound-wait silo postgres postgres-ser mysql sqlite cockroachdb spanner mine.c)
 open_settings=('--cpus 1' '--max-attempts 2' "--delay 'backoff(1ms,2,1s)'" '--round-trip 2ms' '--log-force 5ms'
