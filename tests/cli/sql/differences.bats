@@ -169,12 +169,13 @@ mix() {
     says 'may miss an anomaly' "$ccsim" play -a postgres-ser in.sql
 }
 
-@test "a claim that rejects rows has a note under load" {
+@test "the rows that a claim rejects make no anomaly under load" {
     printf '%s\n' 'CREATE TABLE job (id int PRIMARY KEY, state int, kind int, n int);' 'CREATE INDEX ON job (state);' \
         'INSERT INTO job SELECT g, 0, g % 4, g FROM generate_series(1, 40) g;' '-- transaction work' 'BEGIN;' \
         'SELECT id FROM job WHERE state = 0 AND kind = :client_id ORDER BY n LIMIT 1 FOR UPDATE SKIP LOCKED \gset' \
         '\set us random(1, 3000)' '\sleep :us us' 'UPDATE job SET n = n + 40 WHERE id = :id;' 'COMMIT;' >in.sql
-    says 'covers whole rows and ranges' simulate in.sql -a postgres --set cost.cpu_scan=50us
+    simulate in.sql -a postgres --set cost.cpu_scan=50us
+    [ "$(mlr --icsv --onidx cut -f anomalies out/summary.csv)" = 0 ]
 }
 
 @test "a history names a lost update whose value came from an index alone" {

@@ -84,10 +84,9 @@ miss=$(take 'id = 1 AND coins < 0')
     counts "$(get seen)" "$(put 'seen = seen + 1' 'seen = :seen')"
 }
 
-@test "a commit is charged once, and a missing key comes first" {
-    counts "$miss" "$(take 'id = 7')"
+@test "each UPDATE that misses its row is charged, with its own cause" {
     pay '\set q 7' "$miss" "$(take 'id = :q')"
-    [ "$(partial place,cause)" = 'app.sql:10 ' ]
+    [ "$(partial place,cause | sort | paste -sd '|')" = 'app.sql:10 |app.sql:9 its condition is false' ]
 }
 
 @test "an intended miss is recorded too, unless the script retries" {
