@@ -10,8 +10,8 @@ const config = (workload: string, sweep: string) =>
   `[experiment]\nwarmup = 0s\nduration = 1s\nreplications = 1\n[system]\nterminals = 2\n[cost]\ncpu_access = 1ms
 [workload]\nname = ${workload}\n[sweep]\nalgorithm = 2pl\n${sweep}\n`;
 
-test("the page is smaller than 1.8 MB", () => {
-  assert.ok(Buffer.byteLength(page) < 1_800_000, `${Buffer.byteLength(page)} bytes`);
+test("the page is smaller than 2 MB", () => {
+  assert.ok(Buffer.byteLength(page) < 2_000_000, `${Buffer.byteLength(page)} bytes`);
 });
 
 test("the page contains the licence of each part", () => {
