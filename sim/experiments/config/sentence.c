@@ -42,8 +42,9 @@ static double fail_here(struct finding_reader *reader, const char *what) {
     return fail(reader, what, rest, strlen(rest));
 }
 
-/* Returns the metric's mean at a point such as `occ, 8`, or NaN unless exactly one row matches. Also leaves the
- * mean and its half-width in the reader. The caller has checked that the reader has not failed. */
+/* Returns the metric's mean at a point such as `occ, 8`, or NaN if no row matches. Several rows must agree, as those of
+ * an algorithm that a varied setting does not affect. Also leaves the mean and its half-width in the reader. The caller
+ * has checked that the reader has not failed. */
 static double value_at(struct finding_reader *reader, const char *metric, const char *point) {
     const struct cells *summary = reader->summary;
     struct selection selection = {0};
@@ -53,20 +54,22 @@ static double value_at(struct finding_reader *reader, const char *metric, const 
     bool has_metric = column < summary->width;
     SCOPED_TEXT(half_width_name);
     text_add(&half_width_name, "%s_ci95", metric);
-    size_t matches = 0;
+    const char *mean = NULL;
+    bool is_ambiguous = false;
     for (size_t row = 1; row < summary->rows; row++) {
         if (has_metric && selection_has(&selection, summary, row)) {
-            reader->mean = rows_value(cells_at(summary, row, column));
+            is_ambiguous |= mean != NULL && strcmp(mean, cells_at(summary, row, column)) != 0;
+            mean = cells_at(summary, row, column);
+            reader->mean = rows_value(mean);
             reader->half_width = rows_value(cells_named(summary, row, half_width_name.bytes));
-            matches++;
         }
     }
     vector_free(&selection.terms);
 
-    if (matches > 1) {
+    if (is_ambiguous) {
         return fail(reader, "several points match", point, strlen(point));
     }
-    return matches == 1 ? reader->mean : (double)NAN;
+    return mean != NULL ? reader->mean : (double)NAN;
 }
 
 /* Reads up to the bracket that closes the point. The point's values may have brackets of their own. */
