@@ -112,9 +112,8 @@ struct unseen sightings_find_new_pause(const struct run_spec *spec, const struct
     return (struct unseen){0};
 }
 
-/* It covers the workers whose backlog jobs.h judges. */
-static struct unseen find_idle_workers(struct sightings sightings, const struct objective *objective,
-                                       const struct run_spec *spec, bool sizes_workers) {
+struct unseen sightings_find_idle_workers(struct sightings sightings, const struct run_spec *spec, bool is_about_jobs,
+                                          bool sizes_workers) {
     if (sightings.idle_queues == 0 || sweep_sql_facts(spec).workers == NULL) {
         return (struct unseen){0};
     }
@@ -125,7 +124,7 @@ static struct unseen find_idle_workers(struct sightings sightings, const struct 
         bool has_no_job =
             (worker.queues & sightings.idle_queues) != 0 && (worker.queues & sightings.served_queues) == 0;
         bool has_clients = types->load(spec->workload_options, type).clients > 0;
-        bool is_judged = (has_clients && (sizes_workers || demand_of(spec).is_open)) || objective_is_on_jobs(objective);
+        bool is_judged = (has_clients && (sizes_workers || demand_of(spec).is_open)) || is_about_jobs;
         if (has_no_job && is_judged && !worker.may_idle) {
             return unseen_of(UNSEEN_JOBS, "the workers of %s never took a job",
                              types->name(spec->workload_options, type));
@@ -136,7 +135,8 @@ static struct unseen find_idle_workers(struct sightings sightings, const struct 
 
 struct unseen sightings_find_unseen(struct sightings sightings, const struct objective *objective,
                                     const struct run_spec *spec, bool sizes_workers) {
-    struct unseen workers = find_idle_workers(sightings, objective, spec, sizes_workers);
+    struct unseen workers =
+        sightings_find_idle_workers(sightings, spec, objective_is_on_jobs(objective), sizes_workers);
     if (workers.kind != UNSEEN_NOTHING) {
         return workers;
     }

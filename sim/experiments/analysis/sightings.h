@@ -18,6 +18,9 @@ void sightings_add(struct sightings *sum, struct sightings run);
 /* Returns what the objective depends on, but the runs lack. `sizes_workers`: a plan varies the number of workers. */
 struct unseen sightings_find_unseen(struct sightings sightings, const struct objective *objective,
                                     const struct run_spec *spec, bool sizes_workers);
+/* The part of that rule which needs no objective. It covers the workers whose backlog jobs.h judges. */
+struct unseen sightings_find_idle_workers(struct sightings sightings, const struct run_spec *spec, bool is_about_jobs,
+                                          bool sizes_workers);
 /* For a limit on the loss: returns a long pause that `base` lacks, and that exceeds the longest transaction of the runs. */
 struct unseen sightings_find_new_pause(const struct run_spec *spec, const struct run_spec *base, double longest_ms);
 /* Returns the time up to which a transaction cannot alone make another one miss the objective. */
