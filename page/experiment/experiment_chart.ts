@@ -106,7 +106,7 @@ function axisOf(column: string, label: string | null, log: boolean, results: Res
 function curveName(row: Row, columns: string[], figure: Figure, results: Results): string {
   const words = (column: string, value: string) => {
     const algorithm = column === "algorithm" && algorithmOf(value, results);
-    if (algorithm) return `${algorithm.title} (${value})`;
+    if (algorithm) return algorithm.legend;
     const needsLabel = results.axes.includes(column) && /^([\d.e+-]+|yes|no|inf|unlimited)$/.test(value);
     return needsLabel ? `${results.label(column)} = ${valueName(figure, column, value, results)}` : value;
   };

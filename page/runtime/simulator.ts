@@ -11,8 +11,10 @@ export interface Algorithm {
   summary: string;
   /** Whether it models a real database engine. */
   engine: boolean;
-  /** The plain name, such as "Optimistic". Figures show it as "Optimistic (occ)". */
+  /** The name in a sentence, such as "Optimistic" or "Wait-die". */
   title: string;
+  /** The name in a legend, such as "Optimistic (occ)" or "Wait-die". */
+  legend: string;
   /** For lines on light paper, for text on light paper, and for both on dark paper. */
   colour: string;
   colourText: string;

@@ -62,8 +62,8 @@ export class AlgorithmMenu {
     const group = (label: string, isEngine: boolean) => {
       const options = shown
         .filter(({ engine }) => engine === isEngine)
-        .map(({ name, title, levels, summary }) =>
-          el("option", { value: name, title: summary }, levels.length > 0 ? title : `${title} (${name})`),
+        .map(({ name, title, legend, levels, summary }) =>
+          el("option", { value: name, title: summary }, levels.length > 0 ? title : legend),
         );
       return options.length > 0 && el("optgroup", { label }, ...options);
     };

@@ -48,11 +48,14 @@ char *page_algorithms(void) {
         const struct cc_ops *ops = cc_registry[i];
         struct look look = look_of(ops);
         const struct look_colour *colour = &look_colours[look.hue];
-        json_array_append_new(list, json_pack("{s:s, s:s, s:b, s:s, s:s, s:s, s:s, s:o, s:o}", "name", ops->name,
+        SCOPED_TEXT(legend);
+        look_add_legend(ops, &legend);
+        json_array_append_new(list, json_pack("{s:s, s:s, s:b, s:s, s:s, s:s, s:s, s:s, s:o, s:o}", "name", ops->name,
                                               "summary", ops->summary, "engine",
                                               ops->engine != NULL || ops->distributed != NULL, "title", look.title,
-                                              "colour", colour->light, "colourText", colour->text, "colourDark",
-                                              colour->dark, "levels", list_levels(ops), "options", list_options(ops)));
+                                              "legend", text_string(&legend), "colour", colour->light, "colourText",
+                                              colour->text, "colourDark", colour->dark, "levels", list_levels(ops),
+                                              "options", list_options(ops)));
     }
     return page_answer(list);
 }

@@ -7,6 +7,7 @@
 #include "sim/cli/own_algorithm.h"
 #include "sim/core/base/text/spelling.h"
 #include "sim/core/cc/cc.h"
+#include "sim/experiments/config/look.h"
 
 static void add(struct cli_algorithms *algorithms, const struct cc_ops *algorithm) {
     for (size_t i = 0; i < algorithms->count; i++) {
@@ -82,7 +83,7 @@ static const struct cc_ops *find_or_exit(const char *command, const char *name) 
     }
 
     SCOPED_TEXT(meaning);
-    if (cli_explain_algorithm(name, &meaning)) {
+    if (look_suggest(name, &meaning) || cli_explain_algorithm(name, &meaning)) {
         cli_bad_usage(command, "there is no algorithm `%s'%s", name, meaning.bytes);
     }
 
@@ -101,8 +102,14 @@ void cli_add_algorithms(const char *command, const char *list, struct cli_algori
         cli_bad_usage(command, "--algorithm: `%s' names no algorithm. `ccsim list algorithms' prints the names", list);
     }
 
-    for (char *rest = cli_keep("%s", list); rest != NULL;) {
+    char *copy = cli_keep("%s", list);
+    for (char *rest = copy; rest != NULL;) {
+        size_t title_length = look_title_length(rest);
         const char *word = strsep(&rest, ", ");
+        if (title_length > strlen(word) && cc_find(word) == NULL) {
+            word = cli_keep("%.*s", (int)title_length, list + (word - copy)); /* all words of a legend's title */
+        }
+
         if (strcmp(word, "all") == 0) {
             algorithms->all = true;
             for (size_t i = 0; i < cc_registry_count; i++) {

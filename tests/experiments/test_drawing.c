@@ -57,7 +57,7 @@ static void the_best_and_its_lead(void **state) {
     struct text script = {0}, error = {0};
     draw(four_cells, sizeof four_cells / sizeof four_cells[0], false, &script, &error, true);
     assert_contains(text_string(&script), "\n1,1,1,\"Locking (2pl)\",\"+25%\"\n");
-    assert_contains(text_string(&script), "\n2,1,3,\"Snapshots (si)\",\"> 10 x\"\n");
+    assert_contains(text_string(&script), "\n2,1,3,\"Snapshot isolation (si)\",\"> 10 x\"\n");
     assert_contains(text_string(&script), "\n1,2,2,\"Optimistic (occ)\",\"+6.0%\"\n");
     assert_contains(text_string(&script), "\n2,2,1,\"Locking (2pl)\",\"+3.4%\"\n");
     assert_contains(text_string(&script), "set xtics ('0' 1, '0.9' 2)");
@@ -71,9 +71,9 @@ static void the_lowest_may_be_the_best(void **state) {
     (void)state;
     struct text script = {0}, error = {0};
     draw(four_cells, sizeof four_cells / sizeof four_cells[0], true, &script, &error, true);
-    assert_contains(text_string(&script), "\n1,1,3,\"Snapshots (si)\",\"+60%\"\n");
+    assert_contains(text_string(&script), "\n1,1,3,\"Snapshot isolation (si)\",\"+60%\"\n");
     assert_contains(text_string(&script), "\n2,1,1,\"Locking (2pl)\",\"= occ\"\n");
-    assert_contains(text_string(&script), "\n2,2,3,\"Snapshots (si)\",\"+3.4%\"\n");
+    assert_contains(text_string(&script), "\n2,2,3,\"Snapshot isolation (si)\",\"+3.4%\"\n");
     text_free(&script);
     text_free(&error);
 }

@@ -2,7 +2,9 @@
 #include "sim/experiments/config/look.h"
 
 #include <string.h>
+#include <strings.h>
 
+#include "sim/core/base/text/spelling.h"
 #include "sim/core/cc/cc.h"
 
 const struct look_colour look_colours[LOOK_HUES] = {
@@ -12,7 +14,8 @@ const struct look_colour look_colours[LOOK_HUES] = {
     [LOOK_VIOLET] = {"#6236c9", "#6236c9", "#b197ff"}, [LOOK_BROWN] = {"#8a5a33", "#7d4f2a", "#cfa27c"},
     [LOOK_OLIVE] = {"#9aa61f", "#646d0a", "#cbd65a"},  [LOOK_GREY] = {"#8a909b", "#565d69", "#a3abb8"}};
 
-/* The names and colours. The entries for single algorithms come first, then the entries for families of algorithms. */
+/* The names and colours. An algorithm has the name that the field uses, and an abbreviation such as `occ` has plain words.
+ * The entries for single algorithms come first, then the entries for families of algorithms. */
 static const struct {
     const char *name;
     struct look look;
@@ -21,42 +24,42 @@ static const struct {
     {"2pl", {"Locking", LOOK_BLUE}},
     {"2pl-strict", {"Strict locking", LOOK_GREEN}},
     {"2pl-basic", {"Basic locking", LOOK_OLIVE}},
-    {"2pl-conservative", {"Locks in advance", LOOK_INK}},
+    {"2pl-conservative", {"Conservative locking", LOOK_INK}},
     {"2pl-timeout", {"Locks with timeout", LOOK_VIOLET}},
-    {"no-wait", {"Never wait", LOOK_BROWN}},
-    {"wait-die", {"Older waits", LOOK_SKY}},
-    {"wound-wait", {"Younger waits", LOOK_PINK}},
-    {"bamboo", {"Unlock before the commit", LOOK_INK}},
+    {"no-wait", {"No-wait", LOOK_BROWN}},
+    {"wait-die", {"Wait-die", LOOK_SKY}},
+    {"wound-wait", {"Wound-wait", LOOK_PINK}},
+    {"bamboo", {"Bamboo", LOOK_INK}},
     {"escrow", {"Escrow", LOOK_GREEN}},
-    {"plor", {"Locks, late writes", LOOK_VIOLET}},
-    {"wait-depth", {"Short wait chains", LOOK_GREEN}},
-    {"mgl", {"Lock hierarchy", LOOK_SKY}},
-    {"hstore", {"Partition locks", LOOK_BROWN}},
+    {"plor", {"Plor", LOOK_VIOLET}},
+    {"wait-depth", {"Wait-depth", LOOK_GREEN}},
+    {"mgl", {"Multi-granularity", LOOK_SKY}},
+    {"hstore", {"H-Store", LOOK_BROWN}},
     {"vll", {"Lightweight locks", LOOK_SKY}},
-    {"calvin", {"Ordered locks", LOOK_INK}},
+    {"calvin", {"Calvin", LOOK_INK}},
     {"lock-rr", {"Repeatable read", LOOK_VIOLET}},
     {"lock-rc", {"Read committed", LOOK_SKY}},
     {"lock-ru", {"Read uncommitted", LOOK_BROWN}},
     {"occ", {"Optimistic", LOOK_AMBER}},
-    {"occ-parallel", {"Optimistic", LOOK_AMBER}},
+    {"occ-parallel", {"Parallel validation", LOOK_AMBER}},
     {"occ-forward", {"Forward validation", LOOK_BROWN}},
-    {"silo", {"Optimistic by row", LOOK_GREEN}},
+    {"silo", {"Silo", LOOK_GREEN}},
     {"mocc", {"Mostly optimistic", LOOK_PINK}},
-    {"polaris", {"Optimistic, priorities", LOOK_INK}},
-    {"tictoc", {"Late timestamps", LOOK_VIOLET}},
-    {"maat", {"Timestamp ranges", LOOK_OLIVE}},
-    {"aria", {"Optimistic batches", LOOK_PINK}},
-    {"version-column", {"Version check", LOOK_BROWN}},
-    {"si", {"Snapshots", LOOK_GREEN}},
-    {"si-fcw", {"Snapshots, late check", LOOK_OLIVE}},
+    {"polaris", {"Polaris", LOOK_INK}},
+    {"tictoc", {"TicToc", LOOK_VIOLET}},
+    {"maat", {"MaaT", LOOK_OLIVE}},
+    {"aria", {"Aria", LOOK_PINK}},
+    {"version-column", {"Version column", LOOK_BROWN}},
+    {"si", {"Snapshot isolation", LOOK_GREEN}},
+    {"si-fcw", {"First committer wins", LOOK_OLIVE}},
     {"ssi", {"Serializable snapshots", LOOK_VIOLET}},
-    {"ssn", {"Safety net", LOOK_PINK}},
-    {"hekaton", {"Validated snapshots", LOOK_BROWN}},
+    {"ssn", {"Serial safety net", LOOK_PINK}},
+    {"hekaton", {"Hekaton", LOOK_BROWN}},
     {"mvcc-rc", {"Read committed", LOOK_BLUE}},
-    {"to", {"Timestamps", LOOK_OLIVE}},
-    {"to-thomas", {"Thomas's rule", LOOK_BROWN}},
-    {"mvto", {"Multiversion", LOOK_INK}},
-    {"cicada", {"Optimistic versions", LOOK_SKY}},
+    {"to", {"Timestamp ordering", LOOK_OLIVE}},
+    {"to-thomas", {"Thomas write rule", LOOK_BROWN}},
+    {"mvto", {"Multiversion timestamps", LOOK_INK}},
+    {"cicada", {"Cicada", LOOK_SKY}},
     {"postgres", {"PostgreSQL", LOOK_BLUE}},
     {"postgres-rc", {"PostgreSQL", LOOK_BLUE}},
     {"postgres-rr", {"PostgreSQL", LOOK_GREEN}},
@@ -112,6 +115,53 @@ struct look look_of(const struct cc_ops *algorithm) {
         return (struct look){family_of(algorithm), LOOK_INK};
     }
     return looks[rank].look;
+}
+
+void look_add_legend(const struct cc_ops *algorithm, struct text *out) {
+    const char *title = look_of(algorithm).title;
+    text_add(out, "%s", title);
+    if (algorithm->engine != NULL || !spelling_same_name(title, algorithm->name)) {
+        text_add(out, " (%s)", algorithm->name);
+    }
+}
+
+size_t look_title_length(const char *list) {
+    size_t longest = 0;
+    for (size_t i = 0; i < cc_registry_count; i++) {
+        const char *title = look_of(cc_registry[i]).title;
+        size_t length = strlen(title);
+        bool starts_list = strncasecmp(list, title, length) == 0 && strcspn(list + length, " ,") == 0;
+        if (starts_list && length > longest) {
+            longest = length;
+        }
+    }
+    return longest;
+}
+
+bool look_suggest(const char *word, struct text *out) {
+    const char *names[LOOKS];
+    size_t count = 0;
+    for (size_t i = 0; i < LOOKS; i++) {
+        if (strcasecmp(word, looks[i].look.title) != 0 || cc_find(looks[i].name) == NULL) {
+            continue;
+        }
+
+        /* postgres stands for postgres-rc and its other levels. */
+        bool extends_first = count > 0 && strncmp(looks[i].name, names[0], strlen(names[0])) == 0;
+        if (!extends_first) {
+            names[count++] = looks[i].name;
+        }
+    }
+    if (count == 0) {
+        return false;
+    }
+
+    text_add(out, "; did you mean ");
+    for (size_t i = 0; i < count; i++) {
+        text_add(out, "%s%s", text_separator(i, count, " or "), names[i]);
+    }
+    text_add(out, "?");
+    return true;
 }
 
 const struct look_setting look_settings[] = {

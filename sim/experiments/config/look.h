@@ -1,4 +1,4 @@
-/* look.h - the plain name and the colour of each algorithm, and the colour of each cause of time, for the figures
+/* look.h - the name and the colour of each algorithm, and the colour of each cause of time, for the figures
  * and the web page.
  *
  * Algorithms that are often compared have different colours. No colour is red, which marks a broken rule. */
@@ -8,6 +8,7 @@
 #include <stddef.h>
 
 struct cc_ops;
+struct text;
 
 /* The colours, in the order in which a figure gives them to curves that are not algorithms. Blue and amber come last,
  * because readers take them for locking and optimistic control. */
@@ -43,6 +44,13 @@ struct look {
 struct look look_of(const struct cc_ops *algorithm);
 /* Of two algorithms with the same colour, the algorithm with the lower rank keeps it. */
 size_t look_rank(const struct cc_ops *algorithm);
+
+/* Adds the algorithm's entry in a legend: "Locking (2pl)", or only "Wait-die" if the title spells the name. */
+void look_add_legend(const struct cc_ops *algorithm, struct text *out);
+/* The length of the longest title at the start of a list of names, or 0. A title can have several words. */
+size_t look_title_length(const char *list);
+/* If the word is a title, such as `optimistic`, adds "; did you mean occ?" and returns true. */
+[[nodiscard]] bool look_suggest(const char *word, struct text *out);
 
 /* The settings with which an application chooses locking or optimistic control. Their curves get those colours. */
 struct look_setting {

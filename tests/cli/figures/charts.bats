@@ -33,13 +33,13 @@ holds() { awk "BEGIN { exit !($1) }"; }
 
 @test "curves that coincide share a name at their end" {
     draw
-    holds "$(label 'Locking (2pl),' 1) > $(margin r) && $(label 'Snapshots (si)' 2) > $(label 'Optimistic (occ)' 2)"
+    holds "$(label 'Locking (2pl),' 1) > $(margin r) && $(label 'Snapshot isolation (si)' 2) > $(label 'Optimistic (occ)' 2)"
     grep -q '95% confidence intervals.*named together' out/f.svg
 }
 
 @test "a small share is not merged with 0, and their names do not overlap" {
     draw y=abort_rate
-    holds "$(label 'Snapshots (si)' 2) - $(label 'Locking (2pl)' 2) > 0.025"
+    holds "$(label 'Snapshot isolation (si)' 2) - $(label 'Locking (2pl)' 2) > 0.025"
     grep -q '>100%<' out/f.svg
 }
 

@@ -168,7 +168,7 @@ only_fonts() { # FILE...
     rm hot.ini
     "$ccsim" plot out
     [[ "$(words out/response.svg)" == *"Crossed-out"*"si: one client made nearly all commits"* ]]
-    grep -q '>Snapshots (si) \*<' out/shares.svg
+    grep -q '>Snapshot isolation (si) \*<' out/shares.svg
     grep -q '>Locking (2pl)<' out/shares.svg
 }
 

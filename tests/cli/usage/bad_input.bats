@@ -203,6 +203,12 @@ The workload acl87 has: rows, reads_min, reads_max, write_probability, rollback 
 c.ini:2: unknown algorithm `nonsense`. `ccsim list algorithms` shows the names'
 }
 
+@test "a name from a legend leads to its algorithm" {
+    line 2 'algorithm = Optimistic, Snapshot isolation, TicToc Wait-die'
+    refuses 'c.ini:2: unknown algorithm `snapshot isolation`; did you mean si?'
+    "$ccsim" play 'r1(x)' -a '2pl,Timestamp ordering' 2>&1 | grep -F 'did you mean to?'
+}
+
 @test "an unknown workload" {
     line 7 'name = hot_rwo'
     refuses 'c.ini:7: name: unknown workload `hot_rwo`; did you mean hot_row?'
