@@ -189,6 +189,14 @@ static void a_shared_lock_on_an_unlogged_row_needs_a_flush(void **state) {
         assert_int_equal(result.response.max_ns >= 20000000, cases[i].flushes);
         run_result_free(&result);
     }
+
+    for (int clients = 1; clients <= 8; clients *= 8) {
+        struct run_result result = simulate_script("postgres", "[cost]\ncpu_statement = exp(2ms)", clients,
+                                                   UNLOGGED "CREATE UNLOGGED TABLE child (id int REFERENCES u);",
+                                                   "INSERT INTO child VALUES (1);");
+        assert_int_equal(result.response.max_ns >= 20000000, clients > 1);
+        run_result_free(&result);
+    }
 }
 
 TEST_GROUP(sql_commit_wait, cmocka_unit_test(a_shared_lock_on_an_unlogged_row_needs_a_flush),
