@@ -182,14 +182,13 @@ static void a_rare_pause_also_hides_a_loss_and_a_low_throughput(void **state) {
     open_order(&plain, "");
     open_order(&pausing, RARELY("\\sleep 60 s\n"));
     const struct run_spec *old = &plain.point.spec, *new = &pausing.point.spec;
-    assert_int_equal(sightings_find_new_pause(new, old, /*longest_ms=*/5).kind, UNSEEN_PAUSE);
-    assert_int_equal(sightings_find_new_pause(new, old, /*longest_ms=*/60005).kind, UNSEEN_NOTHING);
-    assert_int_equal(sightings_find_new_pause(new, new, /*longest_ms=*/5).kind, UNSEEN_NOTHING);
-    assert_int_equal(sightings_find_new_pause(old, new, /*longest_ms=*/5).kind, UNSEEN_NOTHING);
+    assert_int_equal(sightings_find_long_pause(new, /*longest_ms=*/5).kind, UNSEEN_PAUSE);
+    assert_int_equal(sightings_find_long_pause(new, /*longest_ms=*/60005).kind, UNSEEN_NOTHING);
+    assert_int_equal(sightings_find_long_pause(old, /*longest_ms=*/5).kind, UNSEEN_NOTHING);
 
     struct objective throughput = {.of.metric = metric_number("throughput_tps"), .limit = 600};
     struct sightings drawn = {.drawn_pauses = UINT64_MAX};
-    assert_int_equal(sightings_find_unseen(drawn, &throughput, new, /*sizes_workers=*/false).kind, UNSEEN_PAUSE);
+    assert_int_equal(sightings_find_unseen(drawn, &throughput, new).kind, UNSEEN_PAUSE);
     loaded_point_close(&pausing);
     loaded_point_close(&plain);
 }
@@ -205,6 +204,7 @@ static void workers_must_have_taken_a_job(void **state) {
     (void)state;
     const char *demand = "[rates]\npost = 10/s\n[clients]\nwork = 1";
     check_load(demand, QUEUE("1 day"), "the workers of work never took a job");
+    check_load("[clients]\npost = 1\nwork = 1\n[system]\nthink_time = 100ms", QUEUE("1 day"), "never took a job");
     check_load(demand, QUEUE("1 second"), NULL);
     check_load(demand, QUEUE("1 day") "-- idle work\n", NULL);
 }

@@ -3,7 +3,6 @@
 #include <string.h>
 #include <sys/param.h>
 
-#include "sim/core/exec/spec/demand.h"
 #include "sim/experiments/analysis/jobs.h"
 #include "sim/experiments/stats/metrics.h"
 #include "sim/experiments/sweep/sweep_sql.h"
@@ -95,25 +94,18 @@ static struct unseen find_pause(struct sightings sightings, const struct objecti
     return (struct unseen){0};
 }
 
-struct unseen sightings_find_new_pause(const struct run_spec *spec, const struct run_spec *base, double longest_ms) {
-    double known_s = SHORT_MS / 1e3;
-    struct source_pauses old = sweep_sql_facts(base).rare_pauses;
-    for (size_t i = 0; i < old.count; i++) {
-        known_s = MAX(known_s, old.items[i].longest_s);
-    }
-
+struct unseen sightings_find_long_pause(const struct run_spec *spec, double longest_ms) {
     struct source_pauses pauses = sweep_sql_facts(spec).rare_pauses;
     for (size_t i = 0; i < pauses.count; i++) {
         const struct source_pause *pause = &pauses.items[i];
-        if (pause->longest_s > known_s && 1e3 * pause->shortest_s > longest_ms && !is_off(spec, pause)) {
+        if (1e3 * pause->longest_s > SHORT_MS && 1e3 * pause->shortest_s > longest_ms && !is_off(spec, pause)) {
             return unseen_pause(pause);
         }
     }
     return (struct unseen){0};
 }
 
-struct unseen sightings_find_idle_workers(struct sightings sightings, const struct run_spec *spec, bool is_about_jobs,
-                                          bool sizes_workers) {
+struct unseen sightings_find_idle_workers(struct sightings sightings, const struct run_spec *spec, bool is_about_jobs) {
     if (sightings.idle_queues == 0 || sweep_sql_facts(spec).workers == NULL) {
         return (struct unseen){0};
     }
@@ -124,7 +116,7 @@ struct unseen sightings_find_idle_workers(struct sightings sightings, const stru
         bool has_no_job =
             (worker.queues & sightings.idle_queues) != 0 && (worker.queues & sightings.served_queues) == 0;
         bool has_clients = types->load(spec->workload_options, type).clients > 0;
-        bool is_judged = (has_clients && (sizes_workers || demand_of(spec).is_open)) || is_about_jobs;
+        bool is_judged = has_clients || is_about_jobs;
         if (has_no_job && is_judged && !worker.may_idle) {
             return unseen_of(UNSEEN_JOBS, "the workers of %s never took a job",
                              types->name(spec->workload_options, type));
@@ -134,9 +126,8 @@ struct unseen sightings_find_idle_workers(struct sightings sightings, const stru
 }
 
 struct unseen sightings_find_unseen(struct sightings sightings, const struct objective *objective,
-                                    const struct run_spec *spec, bool sizes_workers) {
-    struct unseen workers =
-        sightings_find_idle_workers(sightings, spec, objective_is_on_jobs(objective), sizes_workers);
+                                    const struct run_spec *spec) {
+    struct unseen workers = sightings_find_idle_workers(sightings, spec, objective_is_on_jobs(objective));
     if (workers.kind != UNSEEN_NOTHING) {
         return workers;
     }

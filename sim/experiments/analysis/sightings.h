@@ -15,14 +15,15 @@ struct sightings {
 
 struct sightings sightings_of(const struct run_spec *spec, const struct run_result *result);
 void sightings_add(struct sightings *sum, struct sightings run);
-/* Returns what the objective depends on, but the runs lack. `sizes_workers`: a plan varies the number of workers. */
+/* Returns what the objective depends on, but the runs lack. */
 struct unseen sightings_find_unseen(struct sightings sightings, const struct objective *objective,
-                                    const struct run_spec *spec, bool sizes_workers);
-/* The part of that rule which needs no objective. It covers the workers whose backlog jobs.h judges. */
-struct unseen sightings_find_idle_workers(struct sightings sightings, const struct run_spec *spec, bool is_about_jobs,
-                                          bool sizes_workers);
-/* For a limit on the loss: returns a long pause that `base` lacks, and that exceeds the longest transaction of the runs. */
-struct unseen sightings_find_new_pause(const struct run_spec *spec, const struct run_spec *base, double longest_ms);
+                                    const struct run_spec *spec);
+/* The part of that rule which needs no objective. It covers the workers with clients of their own. A type with a rate or
+ * a weight may be a customer, so it counts only with `is_about_jobs`. */
+struct unseen sightings_find_idle_workers(struct sightings sightings, const struct run_spec *spec, bool is_about_jobs);
+/* For a limit on the loss: returns a long pause that exceeds the longest transaction of the runs. It counts even if the
+ * old version has it too, because an edit can make it more likely, or move it behind a lock. */
+struct unseen sightings_find_long_pause(const struct run_spec *spec, double longest_ms);
 /* Returns the time up to which a transaction cannot alone make another one miss the objective. */
 double sightings_short_ms(const struct objective *objective);
 

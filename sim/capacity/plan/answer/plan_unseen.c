@@ -31,7 +31,7 @@ static struct unseen unseen_for(const struct plan *plan, const struct objective 
             return unseen_of(UNSEEN_TYPE, "%s hardly ran", type);
         }
     }
-    return sightings_find_unseen(sightings_of_answer(plan), objective, spec, plan->request->varies_workers);
+    return sightings_find_unseen(sightings_of_answer(plan), objective, spec);
 }
 
 struct unseen plan_unseen(const struct plan *plan) {
@@ -54,6 +54,10 @@ bool plan_unseen_add(const struct plan *plan, struct text *reason) {
     struct unseen unseen = plan_unseen(plan);
     enum verdict_result result = VERDICT_MET;
     return unseen_overrule(&unseen, &result, reason);
+}
+
+bool plan_is_confirmed(const struct plan *plan) {
+    return plan->confirm.value > 0 && plan_unseen(plan).kind == UNSEEN_NOTHING;
 }
 
 const char *plan_unseen_lead(const struct plan *plan) {

@@ -8,7 +8,7 @@
 
 /* The remedy for a type depends on the command, so the caller adds it. */
 static const char *const remedies[UNSEEN_KINDS] = {
-    [UNSEEN_PAUSE] = "Make it more likely, or set a longer --duration",
+    [UNSEEN_PAUSE] = "Make it more likely, or make the runs longer",
     [UNSEEN_JOBS] = "Let jobs become due within the runs",
     [UNSEEN_RETRY] = "The script may retry for ever, so check the condition of its \\if",
     [UNSEEN_OBJECT] = "Measure it with --on",
