@@ -28,7 +28,16 @@ const FIGURE: Figure = {
 };
 
 const hue = (colour: string) => ({ colour, colourText: colour, colourDark: colour });
-const LOCKING = { name: "2pl", title: "Locking", summary: "", engine: false, levels: [], options: [], ...hue("#00f") };
+const LOCKING = {
+  name: "2pl",
+  title: "Locking",
+  legend: "Locking (2pl)",
+  summary: "",
+  engine: false,
+  levels: [],
+  options: [],
+  ...hue("#00f"),
+};
 
 /** Reads a table whose rows are separated by " | ". */
 function rowsOf(table: string): Row[] {

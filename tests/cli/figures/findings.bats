@@ -117,7 +117,7 @@ colour() { sed -n "s/.*linecolor rgb '\([^']*\)'.* title '$1'.*/\1/p" out/f.gp; 
 @test "only does not hide an algorithm that --set names" {
     echo 'only = 2pl occ' >>c.ini
     "$ccsim" run c.ini -o out --quiet --fresh --set 'algorithm=2pl silo'
-    grep -q "title '.*silo" out/f.gp
+    grep -q "title '.*Silo" out/f.gp
 }
 
 @test "a slide wraps a long caption, and --no-caption removes it" {
