@@ -1,5 +1,5 @@
 // orders.ts - the view "All orders": what `ccsim explore --fix` finds, as a map of each level beside the cures.
-import { atLevel, scheduleAddress, type ScheduleSetup, setupOf } from "../ui/address";
+import { scheduleAddress, type ScheduleSetup, setupOf } from "../ui/address";
 import { AlgorithmMenu } from "../ui/algorithm_menu";
 import { button, el, fill } from "../ui/dom";
 import { sqlExamples } from "../runtime/embedded";
@@ -15,8 +15,8 @@ import {
 } from "../runtime/orders";
 import { changedLines, cureCards } from "./orders_cures";
 import { OrdersMap, problemOf } from "./orders_map";
-import { playedSetup, searchSetup } from "./orders_setup";
-import { capital, faultsOf, headline, tally } from "./orders_words";
+import { playedSetup, searchSetup, withFlags } from "./orders_setup";
+import { capital, faultsOf, headline } from "./orders_words";
 import type { JobWorker } from "../runtime/runner";
 import type { Simulator } from "../runtime/simulator";
 import type { View } from "../ui/view";
@@ -161,7 +161,7 @@ export class OrdersView implements View {
       fill(this.fixes, el("p", { class: "problem" }, problemOf(answer)));
       return;
     }
-    const cards = cureCards(answer, tally(main, main.tiles).join(""), (card) => {
+    const cards = cureCards(answer, main, (card) => {
       for (const [index, other] of cards.entries()) other.ariaPressed = String(index === card);
       // The browser's Back button returns from the scheduler to this card.
       keep({ card });
@@ -172,7 +172,9 @@ export class OrdersView implements View {
 
     this.fixes.className = `fixes ${faultsOf(main)[0]?.kind ?? ""}`;
     const isHopeless = answer.cures.every(({ unsafe }) => unsafe);
-    fill(this.fixes, ...cards, isHopeless && el("p", {}, "None of the usual fixes is safe."));
+    const needsOnlyRetries = faultsOf(main).length + main.warnings.length === 0;
+    const lack = needsOnlyRetries ? "None of the usual fixes avoids the retries." : "None of the usual fixes is safe.";
+    fill(this.fixes, ...cards, isHopeless && el("p", {}, lack));
     this.load.textContent =
       answer.speed && "clients" in answer.speed ? `simulated, ${answer.speed.clients} clients` : "";
     this.load.title = answer.costs?.replace(/ --costs.*/, "") ?? "";
@@ -182,7 +184,7 @@ export class OrdersView implements View {
   }
 
   private async showMap(card: number, cure?: Cure): Promise<Orders | Refusal | undefined> {
-    const setup = cure ? atLevel({ ...this.setup, text: cure.source }, cure.level) : this.setup;
+    const setup = cure ? withFlags({ ...this.setup, text: cure.source }, cure) : this.setup;
     this.edit.href = scheduleAddress(setup);
     this.element.dataset.map = "searching";
     this.end("orders");

@@ -1,8 +1,8 @@
 // orders_cures.ts - the cards of the cures with their throughput, and the lines that a cure changes.
 import { button, el, fill } from "../ui/dom";
 import { icon } from "../ui/icon";
-import type { Cure, Cures, Speed } from "../runtime/orders";
-import { capital, effectOf } from "./orders_words";
+import type { Cure, Cures, Search, Speed, Tile } from "../runtime/orders";
+import { capital, effectOf, faultsOf, tally } from "./orders_words";
 
 const rateOf = (speed?: Speed) => (speed && "throughput" in speed ? speed.throughput : 0);
 
@@ -12,10 +12,23 @@ export function verdictIcon({ safe, unsafe }: Pick<Cure, "safe" | "unsafe">): SV
   return icon(safe ? "yes" : "wait");
 }
 
-/** The first card is the unchanged text, whose verdict is `fault`. `choose` gets the number of a card. */
-export function cureCards({ cures, speed }: Cures, fault: string, choose: (card: number) => void): HTMLElement[] {
+/** The unchanged text is judged as a cure is, so a warning counts against it. */
+function verdictOf(search: Search & { tiles: Tile[] }) {
+  const isFaulty = faultsOf(search).length > 0;
+  if (!isFaulty && search.warnings.length > 0) {
+    return { safe: false, unsafe: true, effect: "not safe if a session runs twice at once" };
+  }
+  return { safe: search.safe, unsafe: isFaulty, effect: tally(search, search.tiles).join("") };
+}
+
+/** The first card is the unchanged text, whose search is `main`. `choose` gets the number of a card. */
+export function cureCards(
+  { cures, speed }: Cures,
+  main: Search & { tiles: Tile[] },
+  choose: (card: number) => void,
+): HTMLElement[] {
   const all = [
-    { title: "No fix", safe: false, unsafe: true, effect: fault, advice: "", speed },
+    { title: "No fix", ...verdictOf(main), advice: "", speed },
     ...cures.map((cure) => ({ ...cure, effect: effectOf(cure) })),
   ];
   const maxRate = Math.max(...all.map(({ speed }) => rateOf(speed)));

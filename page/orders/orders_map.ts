@@ -3,7 +3,7 @@ import { button, el, fill, svg } from "../ui/dom";
 import { verdictIcon } from "./orders_cures";
 import type { Level, Refusal, Search, Tile, Turn } from "../runtime/orders";
 import { colourOf } from "../schedule/schedule_sessions";
-import type { Playable } from "./orders_setup";
+import type { Flags, Playable } from "./orders_setup";
 import {
   capital,
   count,
@@ -18,7 +18,7 @@ import {
 } from "./orders_words";
 
 /** The scheduler's address for an order at a level. */
-type AddressOf = (level: string | null, order: Playable) => string;
+type AddressOf = (level: Flags, order: Playable) => string;
 
 const lanesOf = (turns: readonly Turn[]) => [...new Set(turns.map(({ number }) => number))].sort((a, b) => a - b);
 const keyOf = ({ turns, example, needsExample }: Tile) =>
@@ -103,7 +103,7 @@ export class OrdersMap {
   }
 
   private band(level: Level, bands: number, addressOf: AddressOf): HTMLElement {
-    const name = level.sets_level ? "The file's own levels" : (level.level ?? level.algorithm ?? "");
+    const name = level.sets_level ? "The file's own levels" : (level.title ?? level.level ?? level.algorithm ?? "");
     const band = el("div", { class: level.main && bands > 1 ? "band chosen" : "band" });
     if ("error" in level) return fill(band, el("h2", {}, name), el("p", { class: "problem" }, problemOf(level)));
 
@@ -111,7 +111,7 @@ export class OrdersMap {
     const [fault] = faultsOf(level);
     const mark = verdictIcon({ safe: level.complete, unsafe: fault !== undefined });
     const verdict = el("span", { class: fault?.kind }, mark, " ", el("b", {}, stressed), rest);
-    const tiles = this.grid(level, bands, (tile) => addressOf(level.level, tile));
+    const tiles = this.grid(level, bands, (tile) => addressOf(level, tile));
     tiles.ariaLabel = name;
 
     const rare = [...faultsOf(level), ...level.warnings, ...level.findings.filter(({ kind }) => kind === "retry")]
@@ -121,7 +121,7 @@ export class OrdersMap {
           "p",
           { class: "rare" },
           `${capital(sentence)}. `,
-          el("a", { href: addressOf(level.level, { example }) }, "Play it"),
+          el("a", { href: addressOf(level, { example }) }, "Play it"),
         ),
       );
     return fill(band, el("h2", {}, name, " ", verdict), tiles, ...rare);

@@ -36,6 +36,18 @@ export function searchSetup(simulator: Simulator, given: ScheduleSetup): Schedul
   };
 }
 
+/** The values of -a and --level with which a band or a cure runs. */
+export interface Flags {
+  algorithm?: string | null;
+  level?: string | null;
+}
+
+/** The earlier algorithms stay among the compared ones, so their options remain valid. */
+export function withFlags(setup: ScheduleSetup, { algorithm, level }: Flags): ScheduleSetup {
+  const algorithms = algorithm ? [...new Set([algorithm, ...setup.algorithms])] : setup.algorithms;
+  return atLevel({ ...setup, algorithms }, level);
+}
+
 /** A tile, or a finding. A finding has only its file. */
 export type Playable = Pick<Tile, "example"> & Partial<Tile>;
 
@@ -52,12 +64,12 @@ function outcomeOf(simulator: Simulator, setup: ScheduleSetup): string {
 export function playedSetup(
   simulator: Simulator,
   setup: ScheduleSetup,
-  level: string | null,
+  flags: Flags,
   { example, needsExample = true, turns = [] }: Playable,
 ): ScheduleSetup {
-  const written = atLevel({ ...setup, text: example, order: [AS_WRITTEN] }, level);
+  const written = withFlags({ ...setup, text: example, order: [AS_WRITTEN] }, flags);
   if (needsExample) return written;
 
-  const clicked = atLevel({ ...setup, order: turns.map(({ session }) => session) }, level);
+  const clicked = withFlags({ ...setup, order: turns.map(({ session }) => session) }, flags);
   return outcomeOf(simulator, clicked) === outcomeOf(simulator, written) ? clicked : written;
 }

@@ -61,6 +61,8 @@ export interface Refusal {
 }
 
 export type Level = (Search | Refusal) & {
+  /** The name of the level: "READ COMMITTED". Null if no other levels are compared. */
+  title: string | null;
   tiles: Tile[];
   /** The default level, or the one that the options name. */
   main: boolean;
@@ -92,6 +94,8 @@ export interface Cure {
   retries: number;
   /** The new value of the option `level`. */
   level: string | null;
+  /** The algorithm that takes the place of a name such as postgres-rr, which includes its level. */
+  algorithm: string | null;
   change: { line: number; added: boolean; text: string }[];
   source: string;
   speed?: Speed;

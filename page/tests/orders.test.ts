@@ -52,7 +52,7 @@ function assertAddsUp(level: Search & { tiles: Tile[] }, context: string): void 
 /** The scheduler's state after it has opened the order's address. */
 function opened(text: string, { algorithm, level }: Search, order: Playable) {
   const address = parseAddress(
-    scheduleAddress(playedSetup(simulator, { ...setupOf(text), algorithms: [algorithm] }, level, order)),
+    scheduleAddress(playedSetup(simulator, { ...setupOf(text), algorithms: [algorithm] }, { level }, order)),
   );
   assert.ok(address.view === "schedule" && address.setup);
   return new Game(simulator, address.setup).state;
@@ -94,7 +94,7 @@ test("each SQL example has the program's findings and cures, and the scheduler e
     const levels = levelsOf(text, algorithm);
     for (const level of levels) {
       assert.deepEqual(
-        without(level, "tiles", "main", "sets_level", "why", "stopped"),
+        without(level, "title", "tiles", "main", "sets_level", "why", "stopped"),
         await explored(text, "--level", level.level ?? ""),
       );
       assertAddsUp(level, name);
@@ -125,7 +125,7 @@ test("the tiles of random SQL and random schedules add up, and the answers are t
       if (level.main) for (const tile of groupsOf(level.tiles)) assertEndsAsDrawn(text, level, tile);
       if (level.main && level.complete) {
         assert.deepEqual(
-          without(level, "tiles", "main", "sets_level", "why", "stopped"),
+          without(level, "title", "tiles", "main", "sets_level", "why", "stopped"),
           await explored(text, "-a", algorithm),
           text,
         );
@@ -150,7 +150,7 @@ test("a tile whose victim would go on without its transaction plays its own file
     const level = levelsOf(text, algorithm).find(({ main }) => main);
     assert.ok(level?.tiles.some(({ kinds }) => kinds.includes("deadlock")));
     for (const tile of level?.tiles ?? []) {
-      const played = playedSetup(simulator, { ...setupOf(text), algorithms: [algorithm] }, null, tile);
+      const played = playedSetup(simulator, { ...setupOf(text), algorithms: [algorithm] }, {}, tile);
       const goesOn = algorithm !== "postgres" && tile.kinds.includes("deadlock");
       assert.equal(played.text, goesOn ? tile.example : text, algorithm);
       const { commits } = new Game(simulator, played).state;

@@ -140,20 +140,25 @@ static json_t *map_json(struct page_exploration *search) {
     const struct explore_request request = {.map_size = TILES_MAX, .needs_proof = true};
     struct explore_result first = result_of(search, &search->input, request, search->playouts);
     unsigned others = explore_level_others(&first.input, first.subject);
-    enum level own = others != 0 ? product_default_level(first.input.algorithm, first.input.options) : 0;
+    enum level own = explore_level_default(&first.input);
 
     json_t *levels = json_array();
     for (enum level level = 0; level < LEVEL_COUNT; level++) {
+        json_t *band;
         if (level == own) {
-            json_array_append_new(levels, level_json(search, &first, /*is_main=*/true));
+            band = level_json(search, &first, /*is_main=*/true);
         } else if ((others >> level & 1) != 0) {
             struct explore_input input = search->input;
-            void *options = explore_level_options(&input, level_names[level]);
-            input.options = options;
+            void *options = explore_level_apply(&input, explore_level_flags_for(&input, level));
             struct explore_result other = result_of(search, &input, request, search->playouts);
-            json_array_append_new(levels, level_json(search, &other, /*is_main=*/false));
+            band = level_json(search, &other, /*is_main=*/false);
             mem_free(options);
+        } else {
+            continue;
         }
+
+        json_object_set_new(band, "title", others != 0 ? json_string(level_sql_names[level]) : json_null());
+        json_array_append_new(levels, band);
     }
     return json_pack("{s:b, s:o}", "sql", search->is_sql, "levels", levels);
 }

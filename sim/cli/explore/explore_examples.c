@@ -91,9 +91,9 @@ static const char *format_of(const struct explore_arguments *arguments) { return
 struct explore_saved {
     struct text path;
     const struct text *content;
-    const char *verb;      /* the command of ccsim that takes the file */
-    const char *level;     /* replaces the result's level, or NULL */
-    struct text *commands; /* gets the whole command */
+    const char *verb;                 /* the command of ccsim that takes the file */
+    struct explore_level_flags flags; /* they replace the result's algorithm and level */
+    struct text *commands;            /* gets the whole command */
 };
 struct explore_saves {
     struct explore_saved *items;
@@ -132,15 +132,17 @@ static void name_file(const struct explore_arguments *arguments, size_t index, c
 
 static void add_command(const struct explore_arguments *arguments, const struct explore_result *result,
                         const struct explore_saved *file) {
-    struct play_request request = request_for(arguments, result);
-    if (file->level != NULL) {
-        request.level = file->level;
+    struct explore_result saved = *result;
+    void *options = explore_level_apply(&saved.input, file->flags);
+    struct play_request request = request_for(arguments, &saved);
+    if (file->flags.level != NULL) {
+        request.level = file->flags.level;
     }
 
     struct text *out = file->commands;
     text_add(out, "ccsim %s ", file->verb);
     text_add_shell_word(out, file->path.bytes);
-    const struct cc_ops *algorithm = result->input.algorithm;
+    const struct cc_ops *algorithm = saved.input.algorithm;
     text_add(out, " -a ");
     text_add_shell_path(out, algorithm->file != NULL ? algorithm->file->path : algorithm->name);
     if (request.level != NULL) {
@@ -165,6 +167,7 @@ static void add_command(const struct explore_arguments *arguments, const struct 
     }
     text_add(out, "\n");
     play_request_free(&request);
+    mem_free(options);
 }
 
 static int write_file(const char *path, const struct text *example, const char *format) {
@@ -237,7 +240,7 @@ int explore_examples_save(const struct explore_arguments *arguments, const struc
     for (size_t i = 0; i < cures->list.count && explore_is_cured(&cures->list.items[i].answer); i++) {
         const struct explore_cure *cure = &cures->list.items[i];
         struct explore_saved file = {
-            .content = &cure->source, .verb = "explore", .level = cure->level, .commands = cure_commands};
+            .content = &cure->source, .verb = "explore", .flags = cure->flags, .commands = cure_commands};
         name_file(arguments, i, "cured", &file.path);
         vector_push(&files, file);
     }

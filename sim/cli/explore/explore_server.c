@@ -7,7 +7,6 @@
 #include "sim/cli/play/play_on.h"
 #include "sim/cli/play/play_sessions.h"
 #include "sim/experiments/run/runner.h"
-#include "sim/explore/cure/explore_level.h"
 
 enum { ORDERS_ALONE = 300, ORDERS_AFTER_MODEL = 100 };
 #define ROUNDS_ALONE       200
@@ -149,10 +148,7 @@ static void play_cures(struct explore_server *server, struct server_explorer *ex
     while (cures->list.count > 0 && explore_is_cured(&cures->list.items[0].answer)) {
         struct explore_cure cure = cures->list.items[0];
         struct explore_input input = result->input;
-        void *options = explore_level_options(&input, cure.level);
-        input.bytes = text_string(&cure.source);
-        input.length = cure.source.length;
-        input.options = options;
+        void *options = explore_cure_apply(&cure, &input);
         bool fails_on_server = play_and_overrule(server, explorer, &input, text_string(&cure.title), &cure.answer);
         mem_free(options);
         if (!fails_on_server) {

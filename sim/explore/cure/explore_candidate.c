@@ -9,7 +9,9 @@ void explore_candidates_add(struct explore_draft *draft, struct explore_candidat
                             struct explore_candidate candidate) {
     for (size_t i = 0; i < candidates->count; i++) {
         struct explore_candidate *other = &candidates->items[i];
-        if (other->option == candidate.option && other->edits.count == candidate.edits.count &&
+        bool has_same_flags =
+            other->flags.algorithm == candidate.flags.algorithm && other->flags.level == candidate.flags.level;
+        if (has_same_flags && other->edits.count == candidate.edits.count &&
             explore_edits_contain(&other->edits, &candidate.edits)) {
             if (other->is_speculative && !candidate.is_speculative) {
                 *other = candidate;
@@ -17,7 +19,7 @@ void explore_candidates_add(struct explore_draft *draft, struct explore_candidat
             return;
         }
     }
-    if (candidate.edits.count > 0 || candidate.option != NULL) {
+    if (candidate.edits.count > 0 || explore_level_changes(candidate.flags)) {
         sql_push(&draft->arena, candidates, candidate);
     }
 }

@@ -3,8 +3,8 @@
 #ifndef CCSIM_EXPLORE_CURE_EXPLORE_CANDIDATE_H
 #define CCSIM_EXPLORE_CURE_EXPLORE_CANDIDATE_H
 
-#include "sim/core/store/level.h"
 #include "sim/explore/cure/explore_edit.h"
+#include "sim/explore/cure/explore_level.h"
 #include "sim/explore/cure/explore_outline.h"
 
 struct explore_candidate {
@@ -12,8 +12,8 @@ struct explore_candidate {
     const char *title;
     const char *advice; /* a sentence, or NULL */
     struct explore_edits edits;
-    const char *option;  /* the new value of the option `level`, or NULL */
-    bool is_speculative; /* it is reported only if it is safe, and it is not combined with others */
+    struct explore_level_flags flags; /* for a new default level */
+    bool is_speculative;              /* it is reported only if it is safe, and it is not combined with others */
 };
 struct explore_candidates {
     SQL_LIST(struct explore_candidate);

@@ -4,7 +4,6 @@
 
 #include "sim/core/base/sort.h"
 #include "sim/explore/cure/explore_candidate.h"
-#include "sim/explore/cure/explore_level.h"
 #include "sim/explore/cure/explore_meaning.h"
 
 enum { OFFERS_MAX = 3, COMBINED_MAX = 4 };
@@ -50,10 +49,8 @@ void explore_cures_free(struct explore_cures *cures) {
 
 /* ---- One candidate ---- */
 
-/* Applies the cure to a copy of the user's input. Returns the new options, for mem_free. */
-static void *apply(const struct explore_cure *cure, struct explore_input *input) {
-    void *options = explore_level_options(input, cure->level);
-    input->options = options;
+void *explore_cure_apply(const struct explore_cure *cure, struct explore_input *input) {
+    void *options = explore_level_apply(input, cure->flags);
     input->bytes = text_string(&cure->source);
     input->length = cure->source.length;
     return options;
@@ -214,7 +211,7 @@ static bool examine_edited(const struct explore_trials *trials, const struct exp
 static bool examine(const struct explore_trials *trials, const struct explore_candidate *candidate,
                     struct explore_cure *cure) {
     struct explore_input input = *trials->draft.input;
-    void *options = apply(cure, &input);
+    void *options = explore_cure_apply(cure, &input);
 
     struct explore_draft after = {0};
     bool is_valid = false;
@@ -286,10 +283,20 @@ static bool is_worth_trying(struct explore_trials *trials, const struct explore_
     return is_new && trials->safe.count < OFFERS_MAX;
 }
 
+/* A fixed name such as postgres-rr cannot run every level that a session asks for, so its product takes its place. */
+static struct explore_level_flags flags_of(const struct explore_input *input,
+                                           const struct explore_candidate *candidate) {
+    bool edits_level = (candidate->kinds & (EXPLORE_CURE_LOWER_LEVEL | EXPLORE_CURE_RAISE_LEVEL)) != 0;
+    if (edits_level && !explore_level_changes(candidate->flags) && input->algorithm->product == NULL) {
+        return explore_level_flags_for(input, explore_level_default(input));
+    }
+    return candidate->flags;
+}
+
 /* Applies the candidate and searches the result. Returns false if it gives no valid file. Free the cure in either case. */
 static bool make_cure(struct explore_trials *trials, const struct explore_candidate *candidate,
                       struct explore_cure *cure) {
-    *cure = (struct explore_cure){.level = candidate->option, .kinds = candidate->kinds};
+    *cure = (struct explore_cure){.flags = flags_of(trials->draft.input, candidate), .kinds = candidate->kinds};
     if (trials->commits.count > 0) {
         cure->kinds |= EXPLORE_CURE_COMMIT;
     }
@@ -396,7 +403,8 @@ static void try_migrations(struct explore_trials *trials, const struct explore_c
     for (size_t i = 0; i < candidates->count; i++) {
         const struct explore_candidate *whole = &candidates->items[i];
         struct explore_candidate candidate = {.kinds = whole->kinds, .advice = whole->advice};
-        size_t edit_count = whole->option == NULL ? whole->edits.count : 0; /* a default level affects all sessions */
+        /* A default level affects all sessions. */
+        size_t edit_count = explore_level_changes(whole->flags) ? 0 : whole->edits.count;
         for (size_t k = 0; k < edit_count; k++) {
             const struct explore_statement *statement = whole->edits.items[k].statement;
             if (statement->parsed->session >= 0 && explore_session_of(draft, statement)->is_migration) {
@@ -415,7 +423,7 @@ static struct explore_candidate combine(struct explore_draft *draft, const struc
     struct explore_candidate both = {.kinds = some->kinds | other->kinds,
                                      .title = explore_draft_join(draft, some->title, "; ", other->title),
                                      .advice = some->advice,
-                                     .option = some->option != NULL ? some->option : other->option,
+                                     .flags = explore_level_changes(some->flags) ? some->flags : other->flags,
                                      .is_speculative = true};
     if (other->advice != NULL) {
         both.advice = explore_draft_join(draft, some->advice, " ", other->advice);
@@ -437,7 +445,7 @@ static void try_combined(struct explore_trials *trials, const struct explore_can
 
         const struct explore_candidate *other = &trials->failed.items[i];
         bool share_kind = (some->kinds & other->kinds & ~(unsigned)EXPLORE_CURE_ORDER) != 0;
-        bool both_set_level = some->option != NULL && other->option != NULL;
+        bool both_set_level = explore_level_changes(some->flags) && explore_level_changes(other->flags);
         if (share_kind || both_set_level) {
             continue;
         }
@@ -510,7 +518,7 @@ static void try_with_commits(struct explore_trials *trials) {
     add_commits(trials);
     trials->before = &trials->draft;
     if (trials->commits.count > 0 && explore_edits_apply(&trials->draft, &trials->commits, &committed)) {
-        options = apply(&committed, &input);
+        options = explore_cure_apply(&committed, &input);
         if (explore_draft_open(&before, &input)) {
             trials->before = &before;
         }
@@ -567,7 +575,7 @@ void explore_cures_measure(const struct explore_input *input, const struct explo
     for (size_t i = 0; i < cures->list.count && explore_is_cured(&cures->list.items[i].answer); i++) {
         struct explore_input cured = *input;
         struct explore_speed *speed = &cures->list.items[i].speed;
-        void *options = apply(&cures->list.items[i], &cured);
+        void *options = explore_cure_apply(&cures->list.items[i], &cured);
         explore_speed_measure(&cured, costs, copies, speed);
 
         /* The best cure decides whether all files run with copies. Copies may insert the same keys, for example. */

@@ -5,6 +5,7 @@
 #ifndef CCSIM_EXPLORE_CURE_EXPLORE_CURE_H
 #define CCSIM_EXPLORE_CURE_EXPLORE_CURE_H
 
+#include "sim/explore/cure/explore_level.h"
 #include "sim/explore/cure/explore_speed.h"
 #include "sim/explore/search/explore.h"
 
@@ -51,9 +52,9 @@ struct explore_cure {
     struct text title;  /* "read train with FOR UPDATE" */
     struct text advice; /* sentences on what else the user must know; may be empty */
     unsigned kinds;
-    bool only_reads_differ; /* its only fault: a read returns what no serial order gives */
-    struct text source;     /* the whole changed file */
-    const char *level;      /* the value of the algorithm's option `level`, or NULL if the cure keeps it */
+    bool only_reads_differ;           /* its only fault: a read returns what no serial order gives */
+    struct text source;               /* the whole changed file */
+    struct explore_level_flags flags; /* with which the changed file runs */
     struct explore_cure_lines change;
     /* the result of searching the changed file. For an unsafe cure, the search ends early */
     struct explore_answer answer;
@@ -80,6 +81,8 @@ struct explore_cures {
 void explore_cures_find(const struct explore_input *input, bool is_sql, struct explore_request request,
                         const struct explore_answer *base, explore_searcher *searcher, void *context,
                         struct explore_cures *cures);
+/* Applies the cure to a copy of the user's input. Returns the new options, for mem_free. */
+[[nodiscard]] void *explore_cure_apply(const struct explore_cure *cure, struct explore_input *input);
 /* Measures the user's SQL file and its safe cures, if there are any. */
 void explore_cures_measure(const struct explore_input *input, const struct explore_costs *costs,
                            struct explore_cures *cures);

@@ -4,7 +4,6 @@
 
 #include "sim/core/exec/actor.h"
 #include "sim/core/exec/run.h"
-#include "sim/explore/cure/explore_level.h"
 #include "sim/explore/cure/explore_statement_costs.h"
 #include "sim/sql/play/sql_fixture.h"
 #include "sim/sql/play/sql_play.h"
@@ -278,7 +277,7 @@ static void run_rounds(struct explore_rounds *rounds, struct run_spec *spec, str
 
 static void measure(struct explore_rounds *rounds, const struct explore_input *input, const struct explore_costs *costs,
                     struct explore_speed *speed) {
-    void *options = explore_level_options(input, /*level: unchanged*/ NULL);
+    void *options = options_new(input->algorithm->options, input->options);
     sql_host_take_modes(input->algorithm, options, &rounds->script, &rounds->mistake);
     struct run_spec spec = {.algorithm = input->algorithm,
                             .algorithm_options = options,
