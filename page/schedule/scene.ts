@@ -25,6 +25,8 @@ export interface Mark {
   /** The server's code of an error. */
   code?: string;
   ends?: "commit" | "rollback" | "abort";
+  /** The statement has committed by itself, because no transaction was open. */
+  autocommit?: "read" | "write";
 }
 
 export interface Lock {
@@ -167,6 +169,19 @@ export function remainder({ written }: Pick<Script, "written">, order: readonly 
 
 export function lastMark({ marks }: Pick<Scene, "marks">, session: number): Mark | undefined {
   return marks.filter((mark) => mark.session === session).at(-1);
+}
+
+/** The abort that has ended the session's last transaction. Later statements that commit by themselves do not hide it. */
+export function finalAbort({ marks }: Pick<Scene, "marks">, session: number): Mark | undefined {
+  const ending = marks.findLast((mark) => mark.session === session && mark.ends && !mark.autocommit);
+  return ending?.ends === "abort" ? ending : undefined;
+}
+
+/** The writes that the session has committed one by one since its final abort. */
+export function strayWrites(scene: Pick<Scene, "marks">, session: number): Mark[] {
+  const abort = finalAbort(scene, session);
+  const later = abort ? scene.marks.slice(scene.marks.indexOf(abort)) : [];
+  return later.filter((mark) => mark.session === session && mark.autocommit === "write");
 }
 
 export function canRun(script: Script, scene: Pick<Scene, "marks">, order: number[], session: number): boolean {

@@ -102,31 +102,38 @@ function writeBrief(verb: string, rows: number, cells: { value: string }[]): str
   return `${verb}s ${rowCount(rows)}`;
 }
 
-function outcomeOf(game: SqlGame, number: number): Pick<Mark, "kind" | "brief" | "ends"> {
+/** Whether the session's statement before this step has left no transaction open. */
+function followsEnd({ play, details }: SqlGame, number: number): boolean {
+  const own = play.steps[number]?.session;
+  const earlier = play.steps.slice(0, number);
+  const previous = earlier.findLastIndex(({ session, outcome }) => session === own && outcome !== "skipped");
+  return details[previous]?.staysOpen === false;
+}
+
+function outcomeOf(game: SqlGame, number: number): Pick<Mark, "kind" | "brief" | "ends" | "autocommit"> {
   const step = game.play.steps[number];
   const detail = game.details[number];
   if (!step || !detail || step.outcome === "skipped") return { kind: "skipped", brief: "skipped" };
 
   const { verb, first, ignored, rollsBack, staysOpen } = detail;
   if (ignored) return { kind: "skipped", brief: "ignored" };
-  if (step.outcome === "error")
-    return rollsBack ? { kind: "failed", brief: "aborted", ends: "abort" } : { kind: "failed", brief: "fails" };
+  const hasNothingToCommit = verb === "commit" && followsEnd(game, number);
+  if (step.outcome === "error") {
+    const aborts = rollsBack && !hasNothingToCommit;
+    return aborts ? { kind: "failed", brief: "aborted", ends: "abort" } : { kind: "failed", brief: "fails" };
+  }
   if (verb === "rollback" || rollsBack) return { kind: "done", brief: "rolls back", ends: "rollback" };
 
-  if (verb === "commit") {
-    const earlier = game.play.steps.slice(0, number);
-    const previous = earlier.findLastIndex(({ session, outcome }) => session === step.session && outcome !== "skipped");
-    if (game.details[previous]?.staysOpen === false) return { kind: "skipped", brief: "no effect" };
-    return { kind: "done", brief: "commits", ends: "commit" };
-  }
+  if (hasNothingToCommit) return { kind: "skipped", brief: "no effect" };
+  if (verb === "commit") return { kind: "done", brief: "commits", ends: "commit" };
 
   const autocommits = !staysOpen && verb !== "client" && verb !== "other";
-  const ends = autocommits ? "commit" : undefined;
+  const ending: Partial<Mark> = autocommits ? { ends: "commit", autocommit: step.count ? "write" : "read" } : {};
   if (step.count !== null) {
-    return { kind: "done", brief: writeBrief(verb, step.count, changedCells(game, number)), ends };
+    return { kind: "done", brief: writeBrief(verb, step.count, changedCells(game, number)), ...ending };
   }
-  if (verb === "select" && step.rows) return { kind: "reads", brief: readBrief(step.rows.length, first), ends };
-  return { kind: "done", brief: "done", ends };
+  if (verb === "select" && step.rows) return { kind: "reads", brief: readBrief(step.rows.length, first), ...ending };
+  return { kind: "done", brief: "done", ...ending };
 }
 
 /** The view has no numbers of steps. */
@@ -177,7 +184,7 @@ function sentenceOf(game: SqlGame, event: SqlEvent, mark: Mark | undefined): str
   let sentence = `${step.session} `;
   if (event.kind === "resumed") sentence += "goes on and ";
   sentence += `${actionWords(game, event.step ?? -1, mark)}.`;
-  if (mark.ends === "commit" && step.count) sentence += " No transaction is open, so this commits at once.";
+  if (mark.autocommit === "write") sentence += " No transaction is open, so this commits at once.";
   return sentence;
 }
 

@@ -1,6 +1,7 @@
 // schedule_sentence.ts - what the bar below the stage says about a scene.
 import { freshConflicts } from "./picture_graph";
-import { findCycle, listed, nameOf, type Scene, type Script } from "./scene";
+import { finalAbort, findCycle, listed, nameOf, strayWrites, type Scene, type Script } from "./scene";
+import { victimOf } from "./scene_deadlock";
 
 export interface Saying {
   lead?: string;
@@ -72,9 +73,27 @@ function sheetVerdict(script: Script, { abortedReads: [read], marks, fresh, seri
   return explainsAbort && serializable ? "The rest is serializable." : verdict;
 }
 
-/** A run that ends well owes that to its last failure, if it has one. */
-function lastWords(scene: Scene, isBad: boolean): string {
-  const failure = scene.marks.filter(({ kind }) => kind === "failed").at(-1)?.sentence;
+/** Tells of each victim that has gone on without its transaction. It is "" if there is none. */
+function strayWords(script: Script, scene: Scene): string {
+  const sentences = script.sessions.flatMap(({ name }, session) => {
+    const { length } = strayWrites(scene, session);
+    if (length === 0) return [];
+
+    const isVictim = scene.deadlocks.some((deadlock) => victimOf(scene, deadlock) === finalAbort(scene, session));
+    const writes =
+      length > 1 ? `${length} later statements committed by themselves` : "a later statement committed by itself";
+    return `${name} was rolled back${isVictim ? " in a deadlock" : ""}. No transaction was open then, so ${writes}.`;
+  });
+  return sentences.join(" ");
+}
+
+/** A run that ends well owes that to its last abort, or else to its last failure. A victim's COMMIT can fail too. */
+function lastWords(script: Script, scene: Scene, isBad: boolean): string {
+  const strays = strayWords(script, scene);
+  if (strays) return isBad ? `${scene.verdict} ${strays}` : strays;
+
+  const failures = scene.marks.filter(({ kind }) => kind === "failed");
+  const failure = (failures.findLast(({ ends }) => ends === "abort") ?? failures.at(-1))?.sentence;
   if (!failure || isBad) return scene.verdict;
   return shortened(failure, scene);
 }
@@ -94,11 +113,8 @@ export function sayingOf(script: Script, scene: Scene, hasEnded: boolean): Sayin
 
   if (broken.length > 0) {
     const leads = broken.map((name) => brokenSentence(script, name));
-    return {
-      lead: leads.join(" "),
-      words: serializable === false ? (sharedRead(scene) ?? verdict) : latest,
-      isBad: true,
-    };
+    const words = serializable === false ? (sharedRead(scene) ?? verdict) : latest;
+    return { lead: leads.join(" "), words: strayWords(script, scene) || words, isBad: true };
   }
 
   const cycle = script.sheet === "graph" ? findCycle(scene.conflicts) : [];
@@ -117,7 +133,7 @@ export function sayingOf(script: Script, scene: Scene, hasEnded: boolean): Sayin
   const isBad = invariants.length === 0 && serializable === false;
   const hasVerdict = script.sheet !== "locks" || serializable !== null;
   if (hasEnded && hasVerdict) {
-    const words = script.sheet ? `${latest} ${sheetVerdict(script, scene)}` : lastWords(scene, isBad);
+    const words = script.sheet ? `${latest} ${sheetVerdict(script, scene)}` : lastWords(script, scene, isBad);
     return { lead: invariants.length > 0 ? "The rule holds." : "", words, isBad };
   }
 

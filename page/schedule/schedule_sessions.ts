@@ -2,7 +2,7 @@
 import { button, el, type Child } from "../ui/dom";
 import { icon } from "../ui/icon";
 import { colour } from "./picture";
-import { canRun, lastMark, sentTurns, type Scene, type Script, type Turn } from "./scene";
+import { canRun, finalAbort, lastMark, sentTurns, type Scene, type Script, type Turn } from "./scene";
 
 /** The keys that run the first sessions. */
 export const SESSION_KEYS = "abcdefgh";
@@ -44,8 +44,8 @@ export function linesOf(turn: Turn, result: Child): HTMLElement[] {
 function stateOf(name: string, scene: Scene, session: number): Child[] {
   if (lastMark(scene, session)?.kind === "waits") return [icon("wait"), `${name} waits`];
   const last = scene.marks.filter((mark) => mark.session === session && mark.kind !== "skipped").at(-1);
-  if (last?.ends === "commit") return [`${name} committed`];
-  return last?.ends ? [icon("back"), `${name} is rolled back`] : [`${name} has no more steps`];
+  if (finalAbort(scene, session) || last?.ends === "rollback") return [icon("back"), `${name} is rolled back`];
+  return [last?.ends ? `${name} committed` : `${name} has no more steps`];
 }
 
 export function runButton(script: Script, scene: Scene, order: number[], session: number, run: () => void) {
