@@ -11,6 +11,9 @@ export interface Caption {
 /** With this many clients, optimistic control has collapsed, and the single transactions are still visible. */
 const CROWD = 64;
 
+/** From this many clients on, the attempts of optimistic control fill the CPUs, although each retry pauses first. */
+const FULL = 32;
+
 /** True of every algorithm and of any number of clients. */
 const BASICS = [
   "ccsim simulates a database. A client sends transactions (the dots). Each updates the same row, the ",
@@ -28,13 +31,13 @@ export function captionOf(clients: number, choices: readonly Choice[]): Caption 
   if (!runs("2pl") || !runs("occ")) return { pieces: BASICS };
   if (clients === 1) return { pieces: BASICS, nextClients: cpus };
 
-  if (clients <= cpus) {
+  if (clients < FULL) {
     const pieces = [
       `Now ${clients} clients want the hot row. `,
       "Locking",
       " makes them take turns. ",
       "Optimistic",
-      " control lets all of them work, commits the first to finish, and throws the other work away.",
+      " control lets them work at once, commits the first to finish, and throws the other work away.",
     ];
     return { pieces, nextClients: CROWD };
   }

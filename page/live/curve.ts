@@ -1,5 +1,5 @@
 // curve.ts - the throughput by the number of clients. Its horizontal axis is the slider.
-import { el, fill, svg } from "../ui/dom";
+import { button, el, fill, svg } from "../ui/dom";
 import { count } from "./finding";
 import { mix } from "./pen";
 import { CLIENTS, HOT_ROW, type Scene } from "./scenes";
@@ -23,6 +23,7 @@ interface Layout {
   small: boolean;
   left: number;
   right: number;
+  top: number;
   bottom: number;
   railY: number;
   /** The throughput at the top of the axis. */
@@ -39,18 +40,20 @@ function axisMaxOf(scene: Scene, lines: readonly Line[]): number {
   return isLow || isHigh ? highest : scene.top;
 }
 
-function layoutOf(element: HTMLElement, axisMax: number): Layout {
+function layoutOf(element: HTMLElement, names: HTMLElement, axisMax: number): Layout {
   const em = parseFloat(getComputedStyle(element).fontSize);
   const small = matchMedia("(max-width: 1000px)").matches;
 
   const left = em * (small ? 3.4 : 8);
   const right = element.clientWidth - em * (small ? 2.3 : 10.5);
+  // A phone has no room behind the curves, so the names stand above them.
+  const top = small ? names.offsetHeight : em * 0.4;
   const bottom = element.clientHeight - em * 2.9;
   const railY = element.clientHeight - em * 1.2;
 
   const x = (stop: number) => mix(left, right, stop / LAST);
-  const y = (throughput: number) => mix(bottom, em * 1.3, throughput / axisMax);
-  return { em, small, left, right, bottom, railY, axisMax, x, y };
+  const y = (throughput: number) => mix(bottom, top + em * (small ? 0.3 : 0.9), throughput / axisMax);
+  return { em, small, left, right, top, bottom, railY, axisMax, x, y };
 }
 
 function label(words: string, x: number, y: number, kind: string, anchor: string, style?: string): SVGElement {
@@ -66,9 +69,8 @@ function endHeights({ bottom, y }: Layout, lines: readonly Line[]): [number, num
 
 /** Shades the stops that have more clients than CPUs. */
 function drawCrowdedArea(layout: Layout, lines: readonly Line[]): SVGElement[] {
-  const { em, small, right, bottom } = layout;
+  const { em, small, right, top, bottom } = layout;
   const x = layout.x(CLIENTS.indexOf(HOT_ROW.cpus));
-  const top = em * (small ? 1.1 : 0.4);
   const area = svg("rect", { class: "crowd", x, y: top, width: right - x, height: bottom - top });
 
   const [a, b] = endHeights(layout, lines);
@@ -94,25 +96,25 @@ function drawLines({ x, y }: Layout, lines: readonly Line[]): SVGElement[] {
   });
 }
 
-function drawNames(layout: Layout, lines: readonly Line[]): SVGElement[] {
-  const { em, small, right, bottom } = layout;
+/** Puts each name behind the end of its curve. Names that would overlap move apart, and stay above the slider. */
+function placeNames(layout: Layout, lines: readonly Line[], names: readonly HTMLElement[]): void {
+  const [upper, lower] = endHeights(layout, lines)
+    .map((y, index) => ({ y, name: names[index] as HTMLElement }))
+    .sort((a, b) => a.y - b.y);
+  if (!upper || !lower) return;
 
-  // A phone has no room behind the curves, so the names stand in one line above them.
-  if (small) {
-    const entries = lines.map(({ name, style, isDashed }) =>
-      svg("tspan", { class: "own name", dx: em * 0.7, style }, `${isDashed ? "···" : "—"} ${name}`),
-    );
-    return [svg("text", { class: "long", x: right + em * 1.5, y: em * 0.4, "text-anchor": "end" }, ...entries)];
-  }
+  const [upperHalf, lowerHalf] = [upper.name.offsetHeight / 2, lower.name.offsetHeight / 2];
+  const distance = upperHalf + lowerHalf + layout.em * 0.2;
+  const apart = Math.max(lower.y, (upper.y + lower.y + distance) / 2, upperHalf + distance);
+  const lowerY = Math.min(apart, layout.bottom + layout.em * 0.3 - lowerHalf);
+  const upperY = Math.min(Math.max(upper.y, upperHalf), lowerY - distance);
+  upper.name.style.top = `${upperY - upperHalf}px`;
+  lower.name.style.top = `${lowerY - lowerHalf}px`;
+}
 
-  // Names that would overlap move apart.
-  const [a, b] = endHeights(layout, lines);
-  const push = Math.max(0, em * 1.3 - Math.abs(a - b)) / 2;
-  const nameYs = a <= b ? [a - push, b + push] : [a + push, b - push];
-  return lines.map(({ name, style }, index) => {
-    const kind = name.length > 15 ? "own name long" : "own name";
-    return label(name, right + em * 1.1, nameYs[index] ?? bottom, kind, "start", style);
-  });
+function nameOf({ name, style, isDashed }: Line): HTMLElement {
+  const kind = name.length > 15 ? "own name long" : "own name";
+  return el("span", { class: kind, style }, el("i", {}, isDashed ? "··· " : "— "), name);
 }
 
 /** The slider's knob, at x = 0. */
@@ -149,9 +151,18 @@ export class Curve {
   private readonly riders = [0, 1].map(() => svg("circle", { class: "rider" }));
   private readonly knob = svg("g");
   private readonly marker = svg("g", { class: "marker" }, this.knob, ...this.riders);
+  private readonly names = el("div", { class: "names", "aria-hidden": "true" });
+  /** They lie over the knob's arrows. The slider itself serves the keyboard. */
+  private readonly arrows: HTMLElement;
   private width = 0;
 
-  constructor(private readonly scene: Scene) {
+  /** `onStep` gets -1 or 1 after a click on an arrow. */
+  constructor(
+    private readonly scene: Scene,
+    onStep: (stops: number) => void,
+  ) {
+    const arrow = (title: string, stops: number) => button("", () => onStep(stops), { title, tabindex: -1 });
+    this.arrows = el("div", { class: "arrows" }, arrow("Fewer clients", -1), arrow("More clients", 1));
     this.input = el("input", {
       id: "clients",
       type: "range",
@@ -164,13 +175,18 @@ export class Curve {
       { class: "curve" },
       this.input,
       svg("svg", { "aria-hidden": "true" }, this.plot, this.marker),
+      this.names,
+      this.arrows,
     );
   }
 
   draw(lines: readonly Line[], stop: number): void {
     const { scene } = this;
     const width = this.element.clientWidth;
-    const layout = layoutOf(this.element, axisMaxOf(scene, lines));
+    const names = lines.map(nameOf);
+    fill(this.names, ...names);
+    const layout = layoutOf(this.element, this.names, axisMaxOf(scene, lines));
+    placeNames(layout, lines, names);
     const { em, small, left, right, railY, x, y } = layout;
 
     const background = scene.name === "hot_row" ? drawCrowdedArea(layout, lines) : [];
@@ -181,7 +197,6 @@ export class Curve {
       label(scene.unit, 0, em * (small ? 0.4 : 1), "soft", "start"),
       !small && label("clients", 0, railY, "strong", "start"),
       ...drawLines(layout, lines),
-      ...drawNames(layout, lines),
       svg("path", { class: "rail", d: `M${left - em * 0.6} ${railY}H${right + em * 0.6}` }),
       ...CLIENTS.map((clients, index) => label(String(clients), x(index), railY, "", "middle")),
     );
@@ -189,7 +204,7 @@ export class Curve {
     fill(this.knob, ...drawKnob(layout, stop));
     this.marker.classList.toggle("glides", width === this.width);
     this.width = width;
-    this.marker.style.transform = `translateX(${x(stop)}px)`;
+    for (const part of [this.marker, this.arrows]) part.style.transform = `translateX(${x(stop)}px)`;
     for (const [index, rider] of this.riders.entries()) {
       const value = lines[index]?.values[stop];
       rider.setAttribute("class", "own rider");

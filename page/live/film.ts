@@ -6,7 +6,7 @@ export interface Attempt {
   start: number;
   /** Infinity if the trace ends first. */
   end: number;
-  /** A rollback counts as failed, like an abort. */
+  /** A stage draws a rollback by the application as failed too. */
   outcome: "open" | "committed" | "failed";
   /** In order of time. The mark that ends the attempt is the last. */
   spans: Span[];
@@ -17,6 +17,7 @@ export interface Film {
   attempts: Attempt[];
   /** In order of their ends. */
   commits: Attempt[];
+  /** The aborted attempts. As in the abort rate, a rollback by the application is not among them. */
   failures: Attempt[];
   /** The pauses between a failed attempt and the next. */
   delays: Span[];
@@ -54,7 +55,7 @@ export function filmOf(trace: Trace): Film {
         hasFailed.delete(client);
       } else {
         attempt.outcome = "failed";
-        film.failures.push(attempt);
+        if (state === "abort") film.failures.push(attempt);
         hasFailed.add(client);
       }
     }
@@ -64,8 +65,8 @@ export function filmOf(trace: Trace): Film {
   return film;
 }
 
-/** The pauses after failures, or none if they take less than a fifth of the clients' time. Every retry pauses for a
- * moment, and a waiting room for these moments would distract from the wasted work. */
+/** The pauses after failures, or none if they take less than a fifth of the clients' time. A waiting room for
+ * short pauses would distract from the wasted work. */
 export function longPausesOf({ delays, length }: Film, clients: number): Span[] {
   const paused = delays.reduce((sum, { from, to }) => sum + to - from, 0);
   return paused < 0.2 * clients * length ? [] : delays;

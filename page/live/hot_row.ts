@@ -67,11 +67,11 @@ function drawLegend(pen: Pen, hasPauses: boolean, gates: Gates, waitsLate: boole
   const { colour, small } = pen;
   const own = (at: Point, size: number) => pen.dot(at, size, colour.own);
 
-  if (hasPauses) {
-    pen.legend([own, "a transaction"], [(at, size) => pen.hollow(at, size, colour.delay), "pauses after an abort"]);
-  } else if (gates.after) {
+  if (gates.after) {
     const lost = small ? "lost: row changed" : "lost: the row has changed";
     pen.legend([own, "can still win"], [(at, size) => pen.loser(at, size), lost]);
+  } else if (hasPauses) {
+    pen.legend([own, "a transaction"], [(at, size) => pen.hollow(at, size, colour.delay), "pauses after an abort"]);
   } else if (waitsLate) {
     pen.legend([own, "a transaction"], [(at, size) => pen.hollow(at, size, colour.own), "waits to commit"]);
   } else {
@@ -132,13 +132,13 @@ export function hotRowStage(film: Film, clients: number, gates: Gates): Stage {
     }
 
     track.drawGates(firstGate, secondGateWords(gates, small), flashOf(film, time, 4));
-    track.drawRoom(waiters, pauses, clients, time, 2.5);
+    const labelX = track.drawRoom(waiters, pauses, clients, time, 2.5);
     track.drawRunners(runners, depth ** -0.25);
 
     const working = runners.filter(({ doing }) => doing !== "wait").length;
     // Without a room, a client stops only for a moment, at the check or before its retry. Counting it keeps the label still.
     const isCrowd = left === 0 && working > 0.7 * runners.length;
-    pen.text(crowdLabel(isCrowd ? clients : working, left > 0), [left + 4, pen.labelY], colour.ink, "left", 700);
+    pen.text(crowdLabel(isCrowd ? clients : working, left > 0), [labelX, pen.labelY], colour.ink, "left", 700);
 
     const [winner, rival] = runners.filter(({ attempt }) => attempt.outcome === "committed");
     if (winner && !rival && depth > 1) track.drawFavourite(winner.at, "will win");

@@ -72,11 +72,11 @@ function drawLegend(pen: Pen, hasPauses: boolean, gates: Gates): void {
   const { colour, small } = pen;
   const own = (at: Point, size: number) => pen.dot(at, size, colour.own);
 
-  if (hasPauses) {
-    pen.legend([own, "a client"], [(at, size) => pen.hollow(at, size, colour.delay), "pauses after a failure"]);
-  } else if (gates.after) {
+  if (gates.after) {
     const lost = small ? "lost: job is done" : "lost: the job is already done";
     pen.legend([own, "a client"], [(at, size) => pen.loser(at, size), lost]);
+  } else if (hasPauses) {
+    pen.legend([own, "a client"], [(at, size) => pen.hollow(at, size, colour.delay), "pauses after a failure"]);
   } else {
     pen.legend([own, "a client; each bar is a job"]);
   }
@@ -151,7 +151,7 @@ export function jobQueueStage(film: Film, clients: number, gates: Gates): Stage 
       pen.text("other jobs lie idle", [(left + track.right) / 2, track.grooveY(4)], colour.soft, "center", 400, 1.1);
     const flash = used < GROOVES ? flashOf(film, time, 4) : 0;
     track.drawGates("get the first job", "job still there?", flash);
-    track.drawRoom(waiters, pauses, clients, time, 2.5);
+    const labelX = track.drawRoom(waiters, pauses, clients, time, 2.5);
 
     const workers = open.flatMap((job) =>
       job.workers
@@ -165,7 +165,7 @@ export function jobQueueStage(film: Film, clients: number, gates: Gates): Stage 
 
     let words = countWithVerb(workers.length, "work");
     if (left <= track.pitch * 2) words += open.length === 1 ? " on 1 job" : ` on ${open.length} jobs`;
-    pen.text(words, [left + 4, pen.labelY], colour.ink, "left", 700);
+    pen.text(words, [Math.max(labelX, left + 4), pen.labelY], colour.ink, "left", 700);
 
     // One claim at a time shows its skips: the first of each period.
     const period = Math.floor(time / SKIPS_SHOWN) * SKIPS_SHOWN;

@@ -5,7 +5,7 @@ import { AlgorithmMenu } from "../ui/algorithm_menu";
 import { el, fill } from "../ui/dom";
 import { bankStage } from "./bank";
 import type { Deadlock, Film } from "./film";
-import { count, failedShare, percent, throughput, wastedShare } from "./finding";
+import { count, percent, wastedShare } from "./finding";
 import { hotRowStage } from "./hot_row";
 import { claimTime, jobQueueStage } from "./job_queue";
 import { Pen } from "./pen";
@@ -21,12 +21,12 @@ function picker(kind: string, select: HTMLSelectElement) {
 
 function footOf(scene: Scene, rates: Rates, small: boolean): string {
   // The attempts that are running at the end of a run count as wasted, so a tiny share is not exact.
-  if (scene.name === "hot_row" && rates.failures > 0 && wastedShare(rates) < 0.01) return "under 1% of work";
+  if (scene.name === "hot_row" && rates.aborts > 0 && wastedShare(rates) < 0.01) return "under 1% of work";
   if (scene.name === "hot_row") return `${percent(wastedShare(rates))} of ${small ? "" : "all "}work`;
 
-  const isByDeadlock = scene.name === "bank" && rates.victims === rates.failures;
+  const isByDeadlock = scene.name === "bank" && rates.victims === rates.aborts;
   if (isByDeadlock) return `${count(rates.victims / rates.seconds)} deadlocks/s`;
-  return `${percent(failedShare(rates))} of ${small ? "tries" : "attempts"}`;
+  return `${percent(rates.abortRate)} of ${small ? "tries" : "attempts"}`;
 }
 
 export class Lane {
@@ -91,12 +91,14 @@ export class Lane {
     return `--light:${colour};--light-text:${colourText};--dark:${colourDark}`;
   }
 
-  /** The shortest name that tells this lane from the other. */
+  /** Names each setting in which this lane differs from the other. Equal lanes get their first setting. */
   nameBeside(other: Lane): string {
     const { name, title } = this.algorithm;
     const way = this.scene.ways?.names[this.choice.way ?? ""];
-    if (way && name === other.algorithm.name) return way;
-    return title === other.algorithm.title && name !== other.algorithm.name ? name : title;
+    if (name === other.algorithm.name) return way ?? title;
+
+    const algorithm = title === other.algorithm.title ? name : title;
+    return this.choice.way === other.choice.way ? algorithm : `${algorithm}, ${way}`;
   }
 
   showRates(clients: number, rates: Rates | undefined, problem = ""): void {
@@ -108,7 +110,6 @@ export class Lane {
     const { name, title } = this.algorithm;
     const isFirstOfTitle = this.algorithms.find((other) => other.title === title)?.name === name;
     algorithmPicker.words.textContent = isFirstOfTitle ? title : `${title} (${name})`;
-    this.motto.hidden = algorithmPicker.words.textContent.length > 14;
     if (wayPicker && choice.way) {
       wayPicker.select.value = choice.way;
       wayPicker.words.textContent = scene.ways?.names[choice.way] ?? "";
@@ -117,9 +118,9 @@ export class Lane {
     this.problem.textContent = problem;
     if (problem) this.shown = undefined;
     this.rate.className = rates?.isBroken ? "broken" : "";
-    fill(this.rate, el("b", {}, rates ? count(throughput(rates)) : "…"), ` ${scene.unit}`);
+    fill(this.rate, el("b", {}, rates ? count(rates.throughput) : "…"), ` ${scene.unit}`);
     if (!rates) return;
-    this.canvas.ariaLabel = `On average, ${count(rates.blocked)} of ${clients} wait. ${percent(failedShare(rates))} of the attempts are thrown away.`;
+    this.canvas.ariaLabel = `On average, ${count(rates.blocked)} of ${clients} wait. ${percent(rates.abortRate)} of the attempts are thrown away.`;
   }
 
   /** `usual` is the film with the scene's usual number of clients. It shows the gates that one client never meets. */
@@ -135,6 +136,16 @@ export class Lane {
     else if (name === "hot_row") stage = hotRowStage(film, clients, gates);
     else stage = jobQueueStage(film, clients, gates);
     this.shown = { stage, piles };
+  }
+
+  /** The motto leaves if it would be cut. A name that still lacks room gets small letters and two lines. */
+  fitHeader(): void {
+    const isCut = ({ scrollWidth, clientWidth }: HTMLElement) => scrollWidth > clientWidth;
+    const { element, words } = this.wayPicker ?? this.algorithmPicker;
+    this.motto.hidden = false;
+    element.classList.remove("tight");
+    this.motto.hidden = isCut(this.motto);
+    element.classList.toggle("tight", isCut(words));
   }
 
   draw(time: number): void {

@@ -11,7 +11,7 @@ import { CaptionBar } from "./caption_bar";
 import { captionOf } from "./captions";
 import { Curve } from "./curve";
 import { type Attempt, covers, type Deadlock, deadlocksOf, type Film } from "./film";
-import { findingOf, type Side, throughput } from "./finding";
+import { findingOf, type Side } from "./finding";
 import { Lane } from "./lane";
 import { type Need, Runs } from "./runs";
 import { CLIENTS, type Scene, SCENES } from "./scenes";
@@ -64,7 +64,10 @@ export class LiveView implements View {
   private holdLeft = 0;
   private frameRequest = 0;
 
-  constructor(simulator: Simulator, sceneName: string) {
+  constructor(
+    private readonly simulator: Simulator,
+    sceneName: string,
+  ) {
     const scene = SCENES.find(({ name }) => name === sceneName) ?? SCENES[0];
     this.scene = scene;
     const config = lectures.find(({ name }) => name === `lecture_${scene.name}.ini`)?.text ?? "";
@@ -83,7 +86,7 @@ export class LiveView implements View {
       this.position = 0;
       this.tour = undefined;
     }
-    this.curve = new Curve(scene);
+    this.curve = new Curve(scene, (stops) => this.slideTo(this.position + stops));
     this.runs = new Runs(scene, config, simulator.startWorkers(2), () => this.update());
 
     this.chooser = choiceSwitch(
@@ -173,17 +176,16 @@ export class LiveView implements View {
       name: lane.nameBeside(lane === left ? right : left),
       style: lane.style,
       isDashed: lane === left && left.style === right.style,
-      values: CLIENTS.map((stop) => runs.rates(lane.choice, stop)).map((rates) => rates && throughput(rates)),
+      values: CLIENTS.map((stop) => runs.rates(lane.choice, stop)).map((rates) => rates?.throughput),
     }));
 
     const [a, b] = lanes.map((lane, index): Side | undefined => {
       const rates = runs.rates(lane.choice, clients);
-      const { name = "", values = [] } = lines[index] ?? {};
       lane.showRates(clients, rates, runs.problem(lane.choice, clients));
       if (!rates) return undefined;
 
-      const withFewerClients = values.slice(0, this.position).map((value) => value ?? 0);
-      return { name, rates, peak: Math.max(0, ...withFewerClients) };
+      const earlier = CLIENTS.slice(0, this.position).flatMap((stop) => runs.rates(lane.choice, stop) ?? []);
+      return { name: lines[index]?.name ?? "", rates, earlier };
     });
     this.showHeadline(a, b);
     this.captions?.show(captionOf(clients, [left.choice, right.choice]));
@@ -191,6 +193,7 @@ export class LiveView implements View {
     this.curve.input.ariaValueText = `${clients} clients`;
     if (this.element.isConnected) this.curve.draw(lines, this.position);
     this.loadFilms();
+    for (const lane of lanes) lane.fitHeader();
 
     let state = "waiting";
     if (runs.isDone) state = "done";
@@ -204,7 +207,7 @@ export class LiveView implements View {
     const hasProblem = this.lanes.some(({ choice }) => runs.problem(choice, clients));
     let verdict = `${scene.label}.`;
     let reason = hasProblem ? "One of the runs is not possible." : "The simulator is running.";
-    if (left && right) [verdict, reason] = findingOf(scene, clients, left, right);
+    if (left && right) [verdict, reason] = findingOf(this.simulator, scene, clients, left, right);
 
     const isBroken = left?.rates.isBroken || right?.rates.isBroken;
     fill(headline, el("b", { class: isBroken && "broken" }, verdict), ` ${reason}`);

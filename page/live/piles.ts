@@ -43,6 +43,13 @@ function heapOf(width: number, height: number, dots: number): typeof heap {
   return heap;
 }
 
+/** The name of a pile and its count. The count shrinks if it would touch the name. */
+function drawHeading(pen: Pen, name: string, number: string, y: number, fill: string): void {
+  const room = pen.width - pen.pileX - pen.textWidth(`${name} `, 400);
+  pen.text(name, [pen.pileX, y], pen.colour.ink);
+  pen.text(number, [pen.width, y], fill, "right", 700, Math.min(1.25, room / pen.textWidth(number, 700)));
+}
+
 export function drawPiles(pen: Pen, piles: Piles, time: number, exitOf: (attempt: Attempt) => Point): void {
   const { colour, size, pileX, top, bottom, labelY } = pen;
   const width = pen.width - pileX;
@@ -81,11 +88,9 @@ export function drawPiles(pen: Pen, piles: Piles, time: number, exitOf: (attempt
     return [pileX + x, bottom - 2 - y];
   });
 
-  pen.text("committed", [pileX, labelY], colour.ink);
-  pen.text(commits, [pen.width, labelY], colour["own-text"], "right", 700, commits.length > 3 ? 1 : 1.25);
   const isTight = pen.small || piles.failuresMax >= 1000;
-  pen.text(isTight ? "wasted" : "thrown away", [pileX, heapTop - size * 0.7], colour.ink);
-  pen.text(failures, [pen.width, heapTop - size * 0.7], colour.ink, "right", 700, failures.length > 3 ? 1 : 1.25);
+  drawHeading(pen, "committed", commits, labelY, colour["own-text"]);
+  drawHeading(pen, isTight ? "wasted" : "thrown away", failures, heapTop - size * 0.7, colour.ink);
 
   pen.box(pileX, bottom - 2, width, 2, 1, colour.line);
   const isZero = piles.foot.startsWith("0") && !piles.foot.startsWith("0.");

@@ -121,16 +121,17 @@ export class Track {
   }
 
   /** The blocked attempts stand in order of arrival. Clients that pause after a failure stand behind them.
-   * `waiters` are in order of `from`. `step` is the time that the queue needs to move up. */
+   * `waiters` are in order of `from`. `step` is the time that the queue needs to move up.
+   * Returns the x at which the label of the grooves can begin. */
   drawRoom(
     waiters: readonly { from: number; to: number }[],
     pauses: readonly { from: number; to: number }[],
     clients: number,
     time: number,
     step: number,
-  ): void {
+  ): number {
     const { pen, roomWidth } = this;
-    if (!roomWidth) return;
+    if (!roomWidth) return this.left + 4;
 
     // The queue winds down one column and up the next.
     const rows = roomRows(clients);
@@ -172,6 +173,7 @@ export class Track {
     const words = pausing > blocked || hasOnlyPauses ? countWithVerb(pausing, "pause") : countWithVerb(blocked, "wait");
     const endX = Math.max(roomWidth - 4, pen.textWidth(words, 700));
     pen.text(words, [endX, pen.labelY], pen.colour.ink, "right", 700);
+    return Math.max(this.left + 4, endX + pen.size * 0.7);
   }
 
   /** A runner's tail is the work that it has done. */

@@ -17,6 +17,7 @@ export type Entry =
   | "conclusions"
   | "rates"
   | "trace"
+  | "gap"
   | "orders"
   | "cures";
 type Exports = Record<`page_${Entry}`, (...values: (number | bigint)[]) => number> & {

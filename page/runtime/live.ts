@@ -9,21 +9,31 @@ export function liveCall(entry: Kind, config: string, sets: readonly string[]): 
   return { entry, values: [config, sets.join("\n")] };
 }
 
+/** The metrics that `ccsim run` reports for the run. A rollback by the application is no abort. */
 export interface Rates {
   seconds: number;
+  throughput: number;
+  /** Of the throughput's confidence interval. */
+  halfWidth: number;
   commits: number;
-  /** The attempts that were aborted or rolled back. */
-  failures: number;
+  aborts: number;
+  abortRate: number;
   /** The attempts that were aborted to end a deadlock. */
   victims: number;
-  /** The mean number of admitted transactions, and of the blocked ones among them. */
-  active: number;
+  /** The mean number of blocked transactions. */
   blocked: number;
-  /** The mean number of busy CPUs, and of those that work for an attempt that commits. */
-  busyCpus: number;
-  usefulCpus: number;
+  /** The shares of the CPUs that are busy, and that work for an attempt that commits. 0 with unlimited CPUs. */
+  cpuBusy: number;
+  cpuUseful: number;
   /** The workload's audit has failed. */
   isBroken: boolean;
+}
+
+/** How one throughput stands against another. See `struct finding_gap` in sim/experiments/analysis/finding.h. */
+export interface Gap {
+  beats: boolean;
+  mayBeat: boolean;
+  fall: "none" | "decline" | "collapse" | "unclear";
 }
 
 export interface Trace {

@@ -1,5 +1,6 @@
 // simulator.ts - the simulator as the views see it: it plays schedules and opens experiments. It uses no DOM.
 import { Instance, messageOf } from "./instance";
+import type { Gap, Rates } from "./live";
 import type { Outline, Play } from "./play";
 import { Experiment, type Facts, type JobWorker, type StartWorker } from "./runner";
 import type { SqlAnswer } from "./sql";
@@ -107,6 +108,11 @@ export class Simulator {
   /** For many short calls. The caller stops the workers. */
   startWorkers(count: number): JobWorker[] {
     return Array.from({ length: count }, () => this.startWorker(this.module));
+  }
+
+  /** Compares the throughputs of two runs by the rules of the program's findings. */
+  gap(rates: Rates, other: Rates): Gap {
+    return this.instance.call("gap", rates.throughput, rates.halfWidth, other.throughput, other.halfWidth) as Gap;
   }
 
   /** The default algorithm for SQL, or null if the text is not SQL. */

@@ -61,9 +61,11 @@ char *PAGE_EXPORT(page_sql)(const char *text, char *algorithm, char *options, co
 /* --- page_live.c --- */
 
 /* Both simulate the first replication of a config. Each line of `sets` is KEY=VALUE, and together they leave one point.
- * page_trace records the measured window. */
+ * page_rates needs `experiment.batches`. page_trace records the measured window. */
 char *PAGE_EXPORT(page_rates)(const char *config, char *sets);
 char *PAGE_EXPORT(page_trace)(const char *config, char *sets);
+/* Compares two throughputs, as finding_gap_of does. */
+char *PAGE_EXPORT(page_gap)(double throughput, double half_width, double other, double other_half_width);
 
 /* --- page_experiment.c --- */
 

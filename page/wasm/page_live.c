@@ -1,11 +1,15 @@
-/* page_live.c - simulates one run for the animation: its counts as in `ccsim run`, or its spans as in `ccsim trace`. */
+/* page_live.c - simulates one run for the animation: its metrics as in `ccsim run`, or its spans as in `ccsim trace`. */
 #include <inttypes.h>
+#include <math.h>
 #include <string.h>
 
 #include "page/wasm/page.h"
 #include "sim/core/base/assertion.h"
 #include "sim/core/exec/measure/trace.h"
 #include "sim/core/exec/run.h"
+#include "sim/experiments/analysis/finding.h"
+#include "sim/experiments/csv/rows.h"
+#include "sim/experiments/stats/metrics.h"
 #include "sim/experiments/sweep/experiment.h"
 
 enum { LIVE_SPANS_MAX = 400000 };
@@ -44,42 +48,58 @@ static char *refuse(const struct text *problem) {
     return page_answer(json_pack("{s:s}", "problem", text_string(problem)));
 }
 
-/* Adds the mean of a number whose integral over the run is `area_ns`. */
-static void add_mean(const struct run_result *result, const char *key, double area_ns, struct text *out) {
-    text_add(out, ",\"%s\":%.17g", key, area_ns / 1e9 / result->sim_seconds);
+/* A metric of `ccsim run`. It is 0 where the program leaves its cell empty. */
+static json_t *metric_json(const struct run_result *result, const char *name) {
+    double value = metric_of_result(result, name);
+    return json_real(isnan(value) ? 0 : value);
 }
 
-static void add_rates(const struct run_result *result, struct text *out) {
-    uint64_t failures = result->rollbacks;
-    for (int reason = 0; reason < REASON_COUNT; reason++) {
-        failures += result->aborts_by_reason[reason];
+/* The half-width of the throughput's confidence interval, from the run's batches. */
+static double half_width_of(const struct run_result *result) {
+    SCOPED_TEXT(lines);
+    struct rows_batches batches = {0};
+    rows_series_cells(&result->batches, &lines);
+    rows_batches_read(text_string(&lines), lines.length, &batches);
+    CHECK(batches.count > 1);
+    return rows_batches_half_width(&batches, "throughput_tps");
+}
+
+static json_t *rates_json(const struct run_result *result) {
+    static const struct {
+        const char *key, *metric;
+    } metrics[] = {{"throughput", "throughput_tps"}, {"commits", "commits"},     {"aborts", "aborts"},
+                   {"abortRate", "abort_rate"},      {"victims", "deadlocks"},   {"blocked", "blocked_mean"},
+                   {"cpuBusy", "cpu_utilization"},   {"cpuUseful", "cpu_useful"}};
+
+    json_t *rates = json_pack("{s:f, s:f, s:b}", "seconds", result->sim_seconds, "halfWidth", half_width_of(result),
+                              "isBroken", result->audit == RUN_AUDIT_BROKEN);
+    for (size_t i = 0; i < sizeof metrics / sizeof *metrics; i++) {
+        json_object_set_new(rates, metrics[i].key, metric_json(result, metrics[i].metric));
     }
-    text_add(out, "{\"seconds\":%.17g", result->sim_seconds);
-    text_add(out, ",\"commits\":%" PRIu64, result->commits);
-    text_add(out, ",\"failures\":%" PRIu64, failures);
-    text_add(out, ",\"victims\":%" PRIu64, result->aborts_by_reason[REASON_DEADLOCK]);
-
-    add_mean(result, "active", result->active_area_ns, out);
-    add_mean(result, "blocked", result->blocked_area_ns, out);
-    add_mean(result, "busyCpus", result->cpu_busy_ns, out);
-    add_mean(result, "usefulCpus", result->cpu_useful_ns, out);
-
-    text_add(out, ",\"isBroken\":%s}", result->audit == RUN_AUDIT_BROKEN ? "true" : "false");
+    return rates;
 }
 
 char *page_rates(const char *config, char *sets) {
     struct run_result result = {0};
-    struct text out = {0};
     SCOPED_TEXT(problem);
+    char *answer;
     if (simulate(config, sets, NULL, &result, &problem)) {
-        add_rates(&result, &out);
+        answer = page_answer(rates_json(&result));
+    } else {
+        answer = refuse(&problem);
     }
     run_result_free(&result);
+    return answer;
+}
 
-    if (out.bytes == NULL) {
-        return refuse(&problem);
-    }
-    return out.bytes;
+char *page_gap(double throughput, double half_width, double other, double other_half_width) {
+    static const char *const falls[] = {[FINDING_FALL_NONE] = "none",
+                                        [FINDING_FALL_DECLINE] = "decline",
+                                        [FINDING_FALL_COLLAPSE] = "collapse",
+                                        [FINDING_FALL_UNCLEAR] = "unclear"};
+    struct finding_gap gap = finding_gap_of(throughput, half_width, other, other_half_width);
+    return page_answer(
+        json_pack("{s:b, s:b, s:s}", "beats", gap.beats, "mayBeat", gap.may_beat, "fall", falls[gap.fall]));
 }
 
 /* A span is seven numbers (runtime/live.ts). They are written as text, because a trace has up to millions of them. */

@@ -28,6 +28,16 @@ enum finding_kind finding_add(const struct analysis *analysis, struct finding_vi
  * members of `view` must be set. Adds nothing if there is no finding, and the x axis is no varied setting. */
 void finding_add_title(const struct analysis *analysis, struct finding_view view, struct text *out);
 
+enum finding_fall { FINDING_FALL_NONE, FINDING_FALL_DECLINE, FINDING_FALL_COLLAPSE, FINDING_FALL_UNCLEAR };
+
+/* How a throughput stands against another, by the rules of a computed finding. */
+struct finding_gap {
+    bool beats;             /* it is clearly higher */
+    bool may_beat;          /* it beats the other, or is too far above it for a tie */
+    enum finding_fall fall; /* of a curve that peaks at it, and ends at the other */
+};
+struct finding_gap finding_gap_of(double value, double half_width, double other, double other_half_width);
+
 /* ---- One file for each kind. Each adds nothing if it has nothing to say. ---- */
 
 /* Words the part of the verdict that concerns these rows. */
