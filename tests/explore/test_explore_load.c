@@ -188,7 +188,33 @@ static void an_update_is_lost_only_if_the_rows_are_wrong(void **state) {
     free_result(&result);
 }
 
-TEST_GROUP(explore_load, cmocka_unit_test(the_last_item_is_sold_twice),
+#define ACCOUNTS                                                                                 \
+    "CREATE TABLE acct (id int PRIMARY KEY, bal int); INSERT INTO acct VALUES (1, 0), (2, 0);\n" \
+    "CREATE TABLE visit (id int PRIMARY KEY);\n"
+#define SNAPSHOT(name) "-- session " name "\nBEGIN ISOLATION LEVEL REPEATABLE READ;\n"
+#define WITHDRAW_AND_DEPOSIT                                                                                   \
+    SNAPSHOT("withdraw")                                                                                       \
+    "SELECT sum(bal) AS total FROM acct \\gset\n"                                                              \
+    "UPDATE acct SET bal = bal - CASE WHEN :total < 10 THEN 11 ELSE 10 END WHERE id = 1;\nCOMMIT;\n" SNAPSHOT( \
+        "deposit") "UPDATE acct SET bal = bal + 20 WHERE id = 2;\nCOMMIT;\n"
+
+static void the_read_only_anomaly_names_its_reader(void **state) {
+    (void)state;
+    static const char *const files[] = {
+        ACCOUNTS WITHDRAW_AND_DEPOSIT SNAPSHOT("report") "SELECT * FROM acct;\nCOMMIT;\n",
+        ACCOUNTS SNAPSHOT(
+            "report") "SELECT * FROM acct;\nINSERT INTO visit VALUES (1);\nCOMMIT;\n" WITHDRAW_AND_DEPOSIT,
+    };
+    for (size_t i = 0; i < sizeof files / sizeof *files; i++) {
+        struct explore_result result = search(files[i], /*keeps_statements=*/true);
+        expect_words(&result, "report sees deposit's change without withdraw's", true);
+        expect_words(&result, "they leave", false);
+        free_result(&result);
+    }
+}
+
+TEST_GROUP(explore_load, cmocka_unit_test(the_read_only_anomaly_names_its_reader),
+           cmocka_unit_test(the_last_item_is_sold_twice),
            cmocka_unit_test(an_invariant_that_breaks_without_overlap_gets_a_note),
            cmocka_unit_test(a_client_goes_on_after_a_failed_call),
            cmocka_unit_test(a_write_depends_only_on_its_own_call),

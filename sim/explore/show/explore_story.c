@@ -399,6 +399,12 @@ static int find_outdating_session(const struct sql_play *play, size_t read,
     return -1;
 }
 
+/* Whether a serial order leaves the same rows as the example. The search compares the final rows only for the finding
+ * EXPLORE_UNSERIAL, and not in a load. */
+static bool has_right_rows(const struct explore_finding *finding) {
+    return finding->kind == EXPLORE_UNSERIAL && finding->rules.variant != EXPLORE_LOAD && !finding->has_wrong_rows;
+}
+
 /* Explains the first write that relies on a stale read: another session has changed the data in between. Returns
  * whether that write is a lost update. */
 static bool add_stale_read(struct explore_story_replay *replay, const struct explore_finding *finding,
@@ -422,11 +428,56 @@ static bool add_stale_read(struct explore_story_replay *replay, const struct exp
         const char *action = loses_update ? "writes a value that it chose" : "acts on a result that it read";
         text_add(out, "%s %s before %s's change", sql_words_session(play, session), action,
                  sql_words_session(play, other));
-        add_serial_result(replay, session, out);
+        if (!has_right_rows(finding)) {
+            add_serial_result(replay, session, out);
+        }
         break;
     }
     mem_free(dependencies);
     return loses_update;
+}
+
+static int session_of(const struct sql_play *play, const struct sql_play_access *access) {
+    return sql_words_statement(play, access->statement)->statement->session;
+}
+
+/* Whether the session writes a table that another session uses. */
+static bool affects_others(const struct sql_play *play, int session) {
+    for (size_t i = 0; i < play->accesses.count; i++) {
+        const struct sql_play_access *write = &play->accesses.items[i];
+        if (!write->writes || session_of(play, write) != session) {
+            continue;
+        }
+        for (size_t k = 0; k < play->accesses.count; k++) {
+            const struct sql_play_access *other = &play->accesses.items[k];
+            if (other->table == write->table && session_of(play, other) != session) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
+/* Explains the read-only anomaly (Fekete, O'Neil, O'Neil 2004), and returns whether the play has it. A reader can only
+ * be in a cycle if it has seen a change of its predecessor there, and has missed one of its successor. */
+static bool add_read_only_anomaly(const struct sql_play *play, struct text *out) {
+    size_t count = play->cycle.count;
+    if (count < 3) {
+        return false;
+    }
+
+    for (size_t i = 0; i < count; i++) {
+        if (affects_others(play, play->cycle.items[i])) {
+            continue;
+        }
+        const char *reader = sql_words_session(play, play->cycle.items[i]);
+        const char *seen = sql_words_session(play, play->cycle.items[(i + count - 1) % count]);
+        const char *missed = sql_words_session(play, play->cycle.items[(i + 1) % count]);
+        text_add(out, "%s sees %s's change without %s's, although %s must come before %s in a serial order", reader,
+                 seen, missed, missed, seen);
+        return true;
+    }
+    return false;
 }
 
 static bool shows_finding(const struct sql_play *play, const struct sql_play_event *event,
@@ -469,7 +520,8 @@ static void find_reason(struct explore_story_replay *replay, const struct explor
             add_sentence(&words, "\n     ", &story->why);
         }
     } else if (finding->kind == EXPLORE_UNSERIAL || finding->kind == EXPLORE_BROKEN) {
-        story->loses_update = add_stale_read(replay, finding, &words);
+        bool blames_reader = has_right_rows(finding) && add_read_only_anomaly(play, &words);
+        story->loses_update = !blames_reader && add_stale_read(replay, finding, &words);
     } else if (fault != NULL && fault->kind != SQL_PLAY_WAITS) {
         sql_why_add_failure(play, fault->statement, &words);
     }

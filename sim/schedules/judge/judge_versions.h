@@ -17,6 +17,7 @@ struct versions_life {
     uint32_t txn;     /* index into schedule->txns */
     unsigned attempt; /* counts the attempts of the transaction, from 1 */
     bool committed, ended;
+    uint32_t begin;      /* the number of operations before it began. A private write precedes its first operation */
     uint32_t first, end; /* indices of operations; `end` is VERSIONS_NONE while unfinished */
 };
 
@@ -28,6 +29,7 @@ struct versions_op {
     uint32_t predicate; /* set for a read by a scan, otherwise VERSIONS_NONE */
     bool matched;       /* for a read by a scan: the version matches the predicate */
     bool narrowed;      /* for a read by a scan: the if= of its step is a part of the predicate */
+    bool is_in_write;   /* for a read: a write has read its own row, and the client has not seen the value */
     bool absent;        /* for a write: the version deletes the row */
     bool builds;        /* for a write: the value was computed from the version that it follows */
     int64_t value;      /* for a write: the new value */

@@ -19,6 +19,7 @@ static struct judge_conflicts *wanted_conflicts(struct play *play) { return play
 /* ---- By versions ---- */
 
 static struct versions_op op_of(const struct schedule *schedule, const struct history_event *event) {
+    bool is_in_write = !judge_returns_rows(&schedule->steps[event->step]) && !event->source;
     return (struct versions_op){.life = event->life,
                                 .row = event->row,
                                 .write = event->kind == HISTORY_INSTALL,
@@ -26,6 +27,7 @@ static struct versions_op op_of(const struct schedule *schedule, const struct hi
                                 .predicate = event->scan ? schedule->steps[event->step].predicate : VERSIONS_NONE,
                                 .matched = event->matched,
                                 .narrowed = event->narrowed,
+                                .is_in_write = is_in_write,
                                 .absent = event->absent,
                                 .value = event->value,
                                 .statement = event->written_in,
@@ -105,6 +107,7 @@ static void judge_history(const struct player *player, bool without_skews, struc
         lives[i] = (struct versions_life){.txn = life->txn,
                                           .attempt = life->attempt,
                                           .committed = life->committed,
+                                          .begin = VERSIONS_NONE,
                                           .first = VERSIONS_NONE,
                                           .end = VERSIONS_NONE};
     }
@@ -112,6 +115,9 @@ static void judge_history(const struct player *player, bool without_skews, struc
     for (size_t i = 0; i < player->history.count; i++) {
         const struct history_event *event = &player->history.items[i];
         struct versions_life *life = &lives[event->life];
+        if (life->begin == VERSIONS_NONE) {
+            life->begin = count;
+        }
         if (is_judged_access(player->play, event)) {
             if (life->first == VERSIONS_NONE) {
                 life->first = count;
