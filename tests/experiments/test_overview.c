@@ -7,7 +7,7 @@
 #include "sim/experiments/analysis/note_caveat.h"
 #include "sim/experiments/analysis/type_summary.h"
 #include "sim/experiments/figure/caption.h"
-#include "sim/experiments/figure/watch_mean.h"
+#include "sim/experiments/figure/run_mean.h"
 #include "sim/experiments/run/disturbance.h"
 #include "sim/system/picture/picture.h"
 #include "tests/support/harness.h"
@@ -145,13 +145,39 @@ static void the_mean_of_growing_runs_grows(void **state) {
                   "a,1,1,w,100\na,1,2,w,200\na,1,3,w,300\nb,1,1,w,7\na,2,1.5,w,30\na,2,3.5,w,70\na,2,5.5,w,110\n",
                   "watches"));
     struct cells data = watches.cells;
-    watch_mean_make(&data, &means);
+    run_mean_make(&data, &means);
     SCOPED_TEXT(drawn);
     csv_add(&data, &drawn);
     assert_string_equal(drawn.bytes,
                         "algorithm,replication,time_s,watch,value\na,1,1,w,65\na,1,2,w,120\na,1,3,w,180\nb,1,1,w,7\n");
     csv_free(&means);
     csv_free(&watches);
+}
+
+static void an_outage_interrupts_its_curve(void **state) {
+    (void)state;
+    struct csv series = {0}, means = {0};
+    assert_true(csv_parse(&series,
+                          "algorithm,workload,replication,time_s,response_p99_ms\n"
+                          "a,w,1,1,10\na,w,1,2,\na,w,1,3,\na,w,1,4,50\na,w,2,1,20\na,w,2,2,30\na,w,2,3,\na,w,2,4,70\n",
+                          "series"));
+    struct cells data = series.cells;
+    run_mean_make(&data, &means);
+    SCOPED_TEXT(drawn);
+    csv_add(&data, &drawn);
+    assert_contains(drawn.bytes, "\na,w,1,1,15\na,w,1,2,30\na,w,1,3,\na,w,1,4,60\n");
+
+    static char time[] = "time_s", p99[] = "response_p99_ms";
+    struct figure figure = {
+        .name = name, .title = name, .source = FIGURE_SERIES, .x = time, .y = p99, .x_label = name, .y_label = name};
+    data.canvas = canvas_default;
+    SCOPED_TEXT(script);
+    assert_true(drawing_script(&figure, &data, &script, &script));
+    assert_contains(script.bytes, "unset datafile missing");
+    assert_null(strstr(script.bytes, "smooth"));
+    assert_contains(script.bytes, "strstrt(' 3 '"); /* the last sample has no neighbour, so it gets a dot */
+    csv_free(&means);
+    csv_free(&series);
 }
 
 static void the_throughput_keeps_its_width(void **state) {
@@ -303,7 +329,8 @@ static void a_disturbed_measurement_gets_a_caveat(void **state) {
     }
 }
 
-TEST_GROUP(overview, cmocka_unit_test(the_last_graph_shows_the_response_time_or_a_starved_type),
+TEST_GROUP(overview, cmocka_unit_test(an_outage_interrupts_its_curve),
+           cmocka_unit_test(the_last_graph_shows_the_response_time_or_a_starved_type),
            cmocka_unit_test(a_queue_gets_the_graphs_of_its_jobs), cmocka_unit_test(the_mean_of_growing_runs_grows),
            cmocka_unit_test(the_throughput_keeps_its_width),
            cmocka_unit_test(a_narrow_graph_drops_tics_that_would_touch), cmocka_unit_test(a_paper_has_two_rows),

@@ -271,7 +271,7 @@ static void an_overload_has_its_cross_only_in_its_panel(void **state) {
     assert_int_equal(count_of(&script, "'×'"), 1);
 }
 
-static void a_series_is_averaged_within_its_panel(void **state) {
+static void a_series_stays_within_its_panel(void **state) {
     (void)state;
     static char time[] = "time_s";
     struct figure figure = standard_figure(cpus);
@@ -280,10 +280,50 @@ static void a_series_is_averaged_within_its_panel(void **state) {
     SCOPED_TEXT(script);
     draw_table(&figure,
                "algorithm,workload,system.cpus,replication,time_s,throughput_tps\n"
-               "occ,bank,1,1,1,0\nocc,bank,1,2,1,0\nocc,bank,2,1,1,900\nocc,bank,2,2,1,1100\n",
+               "occ,bank,1,1,1,0\nocc,bank,2,1,1,1000\n",
                &script);
     assert_int_equal(count_of(&script, "set yrange [0:1050]"), 2);
     assert_int_equal(count_of(&script, "with lines"), 2);
+}
+
+static void too_many_panels_are_known_before_the_runs(void **state) {
+    (void)state;
+    static const struct {
+        const char *figure, *mistake;
+    } cases[] = {
+        {"panel = cpus\n", "`cpus` has 7 values"},
+        {"panel = cpus\nonly = occ\n", "`cpus` has 7 values"},
+        {"panel = cpus\nonly = cpus=1,2,3,4,5,6\n", ""},
+        {"panel = algorithm\n", ""},
+    };
+    for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
+        SCOPED_TEXT(config);
+        SCOPED_TEXT(errors);
+        text_add(&config,
+                 "workload = bank\nalgorithm = 2pl occ\nclients = 1 2\ncpus = 1 2 3 4 5 6 7\n"
+                 "[figure own]\nx = clients\ny = p50\n%s",
+                 cases[i].figure);
+        const char *file = "panels.ini";
+        struct experiment *experiment = experiment_load(
+            &(struct experiment_request){.files = &file, .file_count = 1, .text = config.bytes}, &errors);
+        assert_non_null(experiment); /* `plot --only` can still draw stored results */
+        assert_int_equal(panels_check_planned(experiment, &errors), cases[i].mistake[0] == '\0');
+        assert_contains(text_string(&errors), cases[i].mistake);
+        experiment_free(experiment);
+    }
+}
+
+static void a_value_is_renamed_as_its_flag_spells_it(void **state) {
+    (void)state;
+    static char names[] = "think_time=5ms: Machines | think_time=1s: People | theta=50%: Half";
+    struct figure figure = {.names = names};
+    SCOPED_TEXT(given);
+    assert_true(figure_add_given_name(&figure, "system.think_time", "5", &given));
+    assert_true(figure_add_given_name(&figure, "system.think_time", "1000", &given));
+    assert_true(figure_add_given_name(&figure, "workload.theta", "0.5", &given));
+    assert_false(figure_add_given_name(&figure, "system.think_time", "1", &given));
+    assert_false(figure_add_given_name(&figure, "system.terminals", "5", &given));
+    assert_string_equal(given.bytes, "MachinesPeopleHalf");
 }
 
 /* gnuplot would warn of a curve without points. */
@@ -298,7 +338,9 @@ static void a_hidden_panel_has_no_curves(void **state) {
     assert_int_equal(count_of(&script, "with lines"), 4);
 }
 
-TEST_GROUP(panels, cmocka_unit_test(a_standard_figure_gets_panels_for_one_further_setting),
+TEST_GROUP(panels, cmocka_unit_test(too_many_panels_are_known_before_the_runs),
+           cmocka_unit_test(a_value_is_renamed_as_its_flag_spells_it),
+           cmocka_unit_test(a_standard_figure_gets_panels_for_one_further_setting),
            cmocka_unit_test(other_figures_get_no_panels_by_themselves),
            cmocka_unit_test(panels_share_their_axes_and_one_legend), cmocka_unit_test(zipped_keys_share_a_panel),
            cmocka_unit_test(a_curve_in_the_panels_of_algorithms_has_no_algorithm),
@@ -306,6 +348,6 @@ TEST_GROUP(panels, cmocka_unit_test(a_standard_figure_gets_panels_for_one_furthe
            cmocka_unit_test(a_curve_over_a_metric_stays_within_its_panel),
            cmocka_unit_test(a_value_and_an_own_point_stand_only_in_their_panel),
            cmocka_unit_test(an_overload_has_its_cross_only_in_its_panel),
-           cmocka_unit_test(a_series_is_averaged_within_its_panel),
+           cmocka_unit_test(a_series_stays_within_its_panel),
            cmocka_unit_test(a_config_says_why_its_figure_takes_no_panels), cmocka_unit_test(x_gives_way_to_the_panels),
            cmocka_unit_test(a_hidden_panel_has_no_curves))

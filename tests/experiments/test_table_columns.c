@@ -73,7 +73,7 @@ static void the_text_shows_jobs_and_the_types_of_a_mix(void **state) {
         struct report_folder folder = {0};
         assert_int_equal(report_folder_open(&folder, &analysis), EXIT_CODE_DONE);
         SCOPED_TEXT(report);
-        report_text_add(&folder, &report);
+        report_text_add(&folder, /*remedy=*/"", &report);
         phrases_check(cases[i].rule, &report, &cases[i].phrases);
         report_folder_close(&folder);
         analysis_close(&analysis);
@@ -111,7 +111,7 @@ static void a_queue_shows_its_wait_unless_its_backlog_grows(void **state) {
         struct report_folder folder = {0};
         assert_int_equal(report_folder_open(&folder, &analysis), EXIT_CODE_DONE);
         SCOPED_TEXT(report);
-        report_text_add(&folder, &report);
+        report_text_add(&folder, /*remedy=*/"", &report);
         phrases_check(cases[i].rule, &report, &cases[i].phrases);
         report_folder_close(&folder);
         analysis_close(&analysis);

@@ -123,12 +123,35 @@ static void add_note(const struct warning *warning, const struct experiment *exp
         text_add(&note->sentence, " (%s%s)", count > 1 ? "worst: " : "", text_trim(place.bytes));
     }
     text_add(&note->sentence, "%s", text_string(&warning->words));
-    text_add(&note->footnote, "%s", text_string(&warning->footnote));
+}
+
+/* Whether the remedy is a longer run. */
+static bool is_due_to_length(const struct warnings *warnings, const struct warning *warning) {
+    size_t slot = (size_t)(warning - warnings->items);
+    return warning->asks_for_longer_runs || (slot < MARK_KINDS && mark_is_short((enum mark_kind)slot));
+}
+
+/* A table gets one line of advice. A fault that longer runs would keep comes first, and causes precede their effects.
+ * Among the others, the advice for most points wins. `best` may be NULL, and has an earlier slot. */
+static bool has_better_advice(const struct warnings *warnings, const struct warning *warning,
+                              const struct warning *best) {
+    if (warning->footnote.length == 0) {
+        return false;
+    }
+    if (best == NULL) {
+        return true;
+    }
+    if (!is_due_to_length(warnings, best)) {
+        return false;
+    }
+    return !is_due_to_length(warnings, warning) || warning->points.count > best->points.count;
 }
 
 void warnings_add_notes(const struct warnings *warnings, const struct experiment *experiment, bool is_answered,
                         struct notes *notes) {
     const struct experiment_facts *facts = experiment_facts(experiment);
+    const struct warning *adviser = NULL;
+    size_t advising_note = 0;
     for (size_t slot = 0; warnings->items != NULL && slot < count_slots(); slot++) {
         /* Short rounds only show the shape of the curves. The table still marks their times. */
         const struct warning *warning = &warnings->items[slot];
@@ -137,7 +160,14 @@ void warnings_add_notes(const struct warnings *warnings, const struct experiment
         if (warning->points.count == 0 || is_intended || is_precise_enough) {
             continue;
         }
+        if (has_better_advice(warnings, warning, adviser)) {
+            adviser = warning;
+            advising_note = notes->count;
+        }
         add_note(warning, experiment, notes);
+    }
+    if (adviser != NULL) {
+        text_add(&notes->items[advising_note].footnote, "%s", adviser->footnote.bytes);
     }
 
     for (size_t i = 0; i < facts->workloads; i++) {

@@ -3,6 +3,7 @@
 #include <ctype.h>
 
 #include "sim/experiments/config/label.h"
+#include "sim/experiments/config/selection.h"
 
 const char *const figure_sources[] = {"summary", "series", "histograms", "types", "watches", "compare", NULL};
 
@@ -63,7 +64,8 @@ static bool add_name(const char *entries, const char *column, const char *value,
 
         *colon = '\0';
         const char *key = label_after_axis(column, text_trim(entry)); /* `cpus=8` becomes `8` */
-        if (strcmp(key, shown) == 0) {
+        bool is_of_axis = column[0] != '\0';
+        if (strcmp(key, shown) == 0 || (is_of_axis && selection_is_value(value, key))) {
             text_add(out, "%s", text_trim(colon + 1));
             return true;
         }

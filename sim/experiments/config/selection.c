@@ -21,8 +21,7 @@ static double number_of(const char *word) {
     return (double)NAN;
 }
 
-/* Whether the cell holds the value as a config spells it. */
-static bool is_value(const char *cell, const char *word) {
+bool selection_is_value(const char *cell, const char *word) {
     bool is_unlimited = strcmp(cell, "inf") == 0 && strcasecmp(word, "unlimited") == 0;
     if (is_unlimited || strcasecmp(cell, word) == 0) {
         return true;
@@ -73,7 +72,7 @@ static size_t term_find(const struct cells *data, const char *key, const char *w
 
         const char *largest = key != NULL && strcmp(word, "max") == 0 ? largest_cell(data, column) : NULL;
         for (size_t row = 1; row < data->rows; row++) {
-            if (is_value(cells_at(data, row, column), largest != NULL ? largest : word)) {
+            if (selection_is_value(cells_at(data, row, column), largest != NULL ? largest : word)) {
                 *term = (struct selection_term){column, cells_at(data, row, column)};
                 found++;
                 break;
@@ -198,4 +197,19 @@ bool selection_has(const struct selection *selection, const struct cells *data, 
         }
     }
     return true;
+}
+
+struct cells selection_rows(const struct selection *selection, const struct cells *all) {
+    struct cells data = {.cells = mem_new(all->rows * all->width + 1, sizeof *data.cells), .width = all->width};
+    for (size_t row = 0; row < all->rows; row++) {
+        if (row == 0 || selection_has(selection, all, row)) {
+            memcpy(&data.cells[data.rows * data.width], &all->cells[row * all->width], all->width * sizeof *data.cells);
+            data.rows++;
+        }
+    }
+
+    if (data.rows == 1 && all->rows > 1) {
+        data.rows = 0;
+    }
+    return data;
 }

@@ -33,6 +33,10 @@ bool drawing_misleads(const struct figure *figure, const struct cells *data, siz
 
 bool drawing_needs_wide_chart(const struct figure *figure) { return figure->note != NULL || figure->limits; }
 
+bool drawing_is_over_time(const struct figure *figure) {
+    return figure->source == FIGURE_SERIES || figure->source == FIGURE_WATCHES;
+}
+
 const char *drawing_x_column(const struct figure *figure) {
     return figure->source == FIGURE_HISTOGRAMS ? "below_ms" : figure->x;
 }

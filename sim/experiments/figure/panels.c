@@ -2,7 +2,13 @@
 
 #include <string.h>
 
+#include "sim/core/base/assertion.h"
+#include "sim/experiments/config/selection.h"
 #include "sim/experiments/config/short_key.h"
+#include "sim/experiments/csv/csv.h"
+#include "sim/experiments/csv/rows.h"
+#include "sim/experiments/results/results.h"
+#include "workloads/workload.h"
 
 enum { DEFAULT_PANELS_MAX = 4 };
 
@@ -125,12 +131,7 @@ bool panels_take_x(const struct figure *figure, const struct cells *data) {
     return takes_x;
 }
 
-bool panels_check(const struct figure *figure, const struct cells *data, struct text *error) {
-    if (panels_take_x(figure, data)) {
-        text_add(error, "[figure %s]: each panel of `%s` would have only one value of x. Choose another x or panel",
-                 figure->name, short_key_usual(figure->panel));
-        return false;
-    }
+static bool check_count(const struct figure *figure, const struct cells *data, struct text *error) {
     size_t count = panels_count(figure, data);
     if (count > PANELS_MAX) {
         text_add(error,
@@ -139,6 +140,65 @@ bool panels_check(const struct figure *figure, const struct cells *data, struct 
         return false;
     }
     return true;
+}
+
+bool panels_check(const struct figure *figure, const struct cells *data, struct text *error) {
+    if (panels_take_x(figure, data)) {
+        text_add(error, "[figure %s]: each panel of `%s` would have only one value of x. Choose another x or panel",
+                 figure->name, short_key_usual(figure->panel));
+        return false;
+    }
+    return check_count(figure, data, error);
+}
+
+/* Returns the first columns of the summary that the runs will give. */
+static struct csv planned_points(const struct experiment *experiment) {
+    SCOPED_TEXT(lines);
+    results_add_header(experiment, rows_point_header, &lines);
+    text_add(&lines, ",replications,seed\n");
+    for (size_t i = 0; i < experiment_facts(experiment)->points; i++) {
+        struct point point;
+        experiment_point(experiment, i, &point);
+        struct rows_place place = {.algorithm = point.algorithm,
+                                   .workload = point.spec.workload->name,
+                                   .columns = text_string(&point.columns)};
+        SCOPED_TEXT(line);
+        rows_place_cells(&place, &line);
+        text_add(&lines, "%s\n", line.bytes);
+        point_free(&point);
+    }
+
+    struct csv points = {0};
+    CHECK(csv_parse(&points, lines.bytes, "the points"));
+    return points;
+}
+
+static bool check_planned_figure(struct figure figure, const struct cells *points, struct text *error) {
+    struct selection only = {0};
+    SCOPED_TEXT(unused); /* the drawing warns of a mistake in `only` */
+    if (figure.only != NULL) {
+        selection_add(&only, points, figure.only, &unused);
+    }
+
+    struct cells drawn = selection_rows(&only, points);
+    figure.source = FIGURE_SUMMARY;
+    bool fits = drawn.rows == 0 || check_count(&figure, &drawn, error);
+    mem_free(drawn.cells);
+    vector_free(&only.terms);
+    return fits;
+}
+
+bool panels_check_planned(const struct experiment *experiment, struct text *error) {
+    const struct experiment_facts *facts = experiment_facts(experiment);
+    bool fits = true;
+    for (size_t i = 0; i < facts->figure_count && fits; i++) {
+        if (figure_has_panels(&facts->figures[i])) {
+            struct csv points = planned_points(experiment);
+            fits = check_planned_figure(facts->figures[i], &points.cells, error);
+            csv_free(&points);
+        }
+    }
+    return fits;
 }
 
 bool panels_need_two_rows(size_t count, const struct canvas *canvas) {

@@ -34,6 +34,8 @@ struct figure_x panels_choose_x(const struct figure *figure, const struct cells 
 
 /* Returns false with a message if the figure cannot have its panels. */
 bool panels_check(const struct figure *figure, const struct cells *data, struct text *error);
+/* Before the runs: returns false with a message if a figure of the experiment would have too many panels. */
+bool panels_check_planned(const struct experiment *experiment, struct text *error);
 
 /* Whether the panels take two rows on the canvas. */
 bool panels_need_two_rows(size_t count, const struct canvas *canvas);

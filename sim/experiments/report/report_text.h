@@ -4,8 +4,8 @@
 
 #include "sim/experiments/report/report_folder.h"
 
-/* Adds the premises, the tables, the bottlenecks, the waits and the conclusion. */
-void report_text_add(const struct report_folder *folder, struct text *out);
+/* Adds the premises, the tables, the bottlenecks, the waits and the conclusion. `remedy` follows the footnotes. */
+void report_text_add(const struct report_folder *folder, const char *remedy, struct text *out);
 
 /* The brief form on a terminal shares these two. `gap` stands before each part that is not empty. */
 void report_text_add_bottlenecks(const struct bottlenecks *bottlenecks, const char *gap, struct text *out);

@@ -1,21 +1,26 @@
-/* footnotes.h - explains the marks of a table's points (mark.h), with one line for each curve and reason. */
+/* footnotes.h - explains the marks of a table's points (mark.h), with one line for each reason, which names its curves. */
 #ifndef CCSIM_EXPERIMENTS_TABLE_FOOTNOTES_H
 #define CCSIM_EXPERIMENTS_TABLE_FOOTNOTES_H
 
 #include "sim/core/base/memory.h"
 #include "sim/experiments/analysis/mark.h"
 
+struct footnote_words {
+    char **items;
+    size_t count, capacity;
+};
+
 struct footnote {
-    VECTOR(char *) curves;
-    struct text reason; /* the mark's words, as if it held in all replications */
-    const struct mark *mark;
-    bool is_mixed; /* it holds in all replications of one point, and only in some of another */
+    const struct mark *mark; /* of the first point */
+    enum mark_kind kind;
+    struct text reason; /* the words that all its points share */
+    struct footnote_words curves, abort_reasons;
+    bool has_partial, has_whole; /* at some point, it holds only in some replications, or in all */
 };
 
 struct footnotes {
     struct footnote *items;
     size_t count, capacity;
-    bool joins_curves; /* curves with the same reason share a line */
 };
 
 /* The mark must outlive the footnotes. */

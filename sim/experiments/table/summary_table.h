@@ -12,7 +12,7 @@
 #define SUMMARY_SIMULATED "simulated_"
 
 /* Adds the table, fitted to the width of standard output. `summary` holds the cells of summary.csv.
- * Extra columns after `digest` are shown too. */
+ * Extra columns after `digest` are shown too. It leaves out the footnotes that `out` has already. */
 void summary_table_add(const struct analysis *analysis, const struct cells *summary, bool is_measured,
                        struct text *out);
 
@@ -32,8 +32,7 @@ struct summary_brief {
     struct text *constants;
 };
 
-/* Like summary_table_add, without the fairness, the constant columns, and the footnotes that `out` has already.
- * Returns whether it ends with a footnote. */
+/* Like summary_table_add, without the fairness and the constant columns. Returns whether it ends with a footnote. */
 bool summary_table_add_brief(const struct analysis *analysis, const struct cells *summary, struct summary_brief brief,
                              struct text *out);
 /* The width of the summary: that of the terminal or COLUMNS, and otherwise 80. */

@@ -27,7 +27,7 @@ simulate() {
         --set 'system.terminals=1 2 16' --set=experiment.{compare=2pl,measured_clients=2,duration=1s,replications=2} >table
     "$ccsim" report out --table text >again
     for word in range calibrated untested against 'nearly all commits'; do grep "$word" again; done
-    [[ $(<table) == *"$(<again)"* ]]
+    [[ $(grep -v '^For \*: ' table) == *"$(<again)"* ]] # only a run gives advice
     sed -i 2d out/summary.csv
     "$ccsim" report out --table text >again
     diff <(grep -oE 'calibrated|untested' table | tail -n +2) <(grep -oE 'calibrated|untested' again)

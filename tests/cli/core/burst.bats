@@ -36,7 +36,8 @@ columns() { mlr --icsv --onidx cut -o -f "$1" "out/${2:-summary}.csv" | paste -s
     hot_row
     simulate system.burst=yes experiment.duration=4500us
     [ "$(mlr --icsv --onidx put -q 'print $commits . "/" . $burst_s' out/summary.csv)" = 4/ ]
-    grep 'the burst did not end.* only 4 transactions' said
+    grep 'the burst did not end' said
+    grep 'the burst did not end.* only 4 transactions' out/manifest.json
 }
 
 @test "a burst waits for a type with a start time" {

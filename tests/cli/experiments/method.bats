@@ -116,7 +116,7 @@ cells() { mlr --icsv --onidx cut -o -f "$2" "$1"; } # FILE COLUMNS
 }
 
 @test "an open system that cannot keep up is told, one that can is not" {
-    run --separate-stderr "$ccsim" run open.ini --no-plot -o out --set system.arrival_rate=300/s
+    run --separate-stderr "$ccsim" run open.ini --no-plot -o out --set system.arrival_rate=300/s --table csv
     [[ "$stderr" == *"overloaded at 1 of 1 point: "*" transactions arrive per second, and the backlog grows by "* ]]
     run --separate-stderr "$ccsim" run open.ini --no-plot -o out --set system.arrival_rate=300/s --set experiment.warmup=auto \
         --set experiment.duration=2s --fresh

@@ -128,7 +128,7 @@ values() { mlr --icsv --onidx put -q "print $2" "out/$1.csv" | xargs; }
 
 @test "an overload of fixed clients is blamed on their timeout" {
     simulate load.sql -c 16 --pool 1 --client-timeout 20ms -T 5 2>&1 | tr -s '\n ' ' ' >said
-    grep 'the clients abandon their requests.*Set a longer --client-timeout' said
+    grep 'the system is overloaded.*Set a longer --client-timeout' said
 }
 
 @test "a burst of refused SQL blames only the SQL" {

@@ -22,7 +22,8 @@ lacks() { [ "$(grep -c "$1" said)" -eq 0 ]; }
 
 @test "a deadlocked pool gets a warning in new, stored and merged runs, and in the report" {
     tell pool
-    grep 'warning: the pool is deadlocked .* hung for 60 s' said
+    grep 'the pool is deadlocked.*For \*: Raise --pool' said
+    grep 'the pool is deadlocked .* hung for 60 s' out/manifest.json
     tell pool
     grep 'runs are known.*the pool is deadlocked' said
     "$ccsim" report out
@@ -47,7 +48,7 @@ lacks() { [ "$(grep -c "$1" said)" -eq 0 ]; }
 
 @test "a deadlock that nothing detects gets a warning" {
     printf '[experiment]\nalgorithm = 2pl\nwarmup = 0\nduration = 20s\n[system]\nterminals = 8\n[workload]\nname = bank\nrows = 30\n' >bank.ini
-    "$ccsim" run bank.ini --no-plot -o out --set '2pl.detect=period(1h)' 2>&1 | grep 'warning: transactions are stuck'
+    "$ccsim" run bank.ini --no-plot -o out --set '2pl.detect=period(1h)' 2>&1 | grep '^\* 2pl: transactions are stuck'
 }
 
 @test "refused attempts that cost nothing get a note" {

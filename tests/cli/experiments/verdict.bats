@@ -108,9 +108,9 @@ simulate() { "$ccsim" run -o r --no-plot -T 20s "$@"; }
 
 @test "a decided verdict asks for no more precision" {
     hold app.sql 1 $'\\set nap random(1, 4000)\n\\sleep :nap ms'
-    run -0 simulate app.sql -c 2
+    run -0 simulate app.sql -c 2 --table csv
     [[ $output == *'not precise enough'* ]]
-    run -0 simulate app.sql -c 2 --slo 'throughput_tps > 1000'
+    run -0 simulate app.sql -c 2 --slo 'throughput_tps > 1000' --table csv
     [[ $output == *'is missed'* && $output != *'not precise enough'* ]]
 }
 

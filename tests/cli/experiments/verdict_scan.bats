@@ -104,7 +104,7 @@ rare() {
     printf '%s\n' 'CREATE TABLE lamp (id int PRIMARY KEY);' '-- transaction look' '\set pause random(1, 200)' 'SELECT 1;' '\sleep :pause ms' >old.sql
     sed '3i \\\set unused random(1, 9)' old.sql >new.sql
     run -1 simulate old.sql --against new.sql -c 1 -T 1s --runs 3 --require 'loss < 1%'
-    [[ $output == *'is undecided: the loss may be up to'*'Set --replications 12.'* && $output != *'not precise enough'* ]]
+    [[ $output == *'is undecided: the loss may be up to'*'Set --replications 12.'* && $output != *'For +- below'* ]]
 }
 
 @test "the help explains the flags of a comparison" {

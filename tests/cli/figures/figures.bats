@@ -156,9 +156,8 @@ only_fonts() { # FILE...
         then cut -o -f system.terminals,response_p95_ms out/summary.csv | awk '{ printf "%s %.1f\n", $1, $2 }' >expected
     [ "$(wc -l <expected)" -eq 2 ]
     last_points response | diff expected -
-    for figure in response throughput; do
-        [[ "$(words out/$figure.svg)" == *"si at clients = 2, 4: one client made nearly all commits"*write_conflict* ]]
-    done
+    [[ "$(words out/response.svg)" == *"Crossed-out points mislead: one client made nearly all commits"* ]]
+    [[ "$(words out/throughput.svg)" == *"si at clients = 2, 4: one client made nearly all commits"* ]]
     absent 'pointtype 2 \|Crossed' out/throughput.gp
 }
 
@@ -167,8 +166,8 @@ only_fonts() { # FILE...
     hot --no-plot --set experiment.histograms=yes
     rm hot.ini
     "$ccsim" plot out
-    [[ "$(words out/response.svg)" == *"Crossed-out"*"si: one client made nearly all commits"* ]]
     grep -q '>Snapshot isolation (si) \*<' out/shares.svg
+    [[ "$(words out/response.svg)" == *"Crossed-out"*": one client made nearly all commits"* ]]
     grep -q '>Locking (2pl)<' out/shares.svg
 }
 
@@ -187,7 +186,7 @@ only_fonts() { # FILE...
     "$ccsim" run swept.ini -o out --quiet --set cost.cpu_access=10s --set experiment.histograms=yes \
         --set 'workload.rows=100 200'
     for figure in response throughput shares trade best; do
-        [[ "$(words out/$figure.svg)" == *"nothing committed, because"* ]]
+        [[ "$(words out/$figure.svg)" == *"nothing committed."* ]]
     done
 }
 

@@ -191,7 +191,8 @@ TEXT
     grep -q ' +- *simulated ' printed
     [ "$(awk '/^out/ { exit } length > 80' printed)" = '' ]
     "$ccsim" report $m --table text >table
-    [[ "$(cat printed)" == *"$(cat table)"* ]]
+    # Only a run gives advice, which ends the footnotes.
+    [[ "$(awk '/^For /, /^$/ { if (NF) next } 1' printed)" == *"$(cat table)"* ]]
     "$ccsim" run c.ini --on sqlite -o out --json >answer
     jq -nr --arg heading 'run, merge, report' --rawfile page "$root/docs/lookup/json.md" \
         -f "$BATS_TEST_DIRNAME/../json_shape.jq" answer | diff - <(printf '%s: no object\n' comparisons limits verdict)

@@ -15,7 +15,7 @@ cell() { mlr --icsv --onidx filter "\${variables.optimistic} == 1 && \${system.t
     cp measured/summary.csv before.csv
     "$ccsim" plot measured
     [ "$(cell measured/.overview.ccsim.csv 8 throughput_tps)" = 103 ]
-    grep -q 'Points: medians' measured/overview.svg
+    grep -q 'Points: medians' measured/throughput.svg
     [ "$(grep -ci '<text>.*measured' measured/overview.svg)" = 1 ]
     cmp before.csv measured/summary.csv
 }
@@ -23,10 +23,11 @@ cell() { mlr --icsv --onidx filter "\${variables.optimistic} == 1 && \${system.t
 @test "the experiments give no advice on their own short runs, but on those of a flag" {
     for name in sql_hot_row sql_bank sql_job_queue; do
         run -0 --separate-stderr "$ccsim" run $name -c 1,64 --no-plot
+        [[ $output != *'For +-'* ]]
         [ -z "$stderr" ] # otherwise, fit_sql may no longer be the digest of the SQL
     done
     run -0 "$ccsim" run sql_bank -c 1,64 --replications 2 --no-plot
-    [[ $output == *'not precise enough'* ]]
+    [[ $output == *'For +- below 10%'* ]]
 }
 
 @test "longer_until ends the growth of the runs" {

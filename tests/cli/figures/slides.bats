@@ -72,5 +72,5 @@ x_tics() { grep '^set xtics' "$1" | tail -n 1 | grep -oE "'[0-9]+'" | tr -d "'" 
     name=$(sed -n "s/^set label 'stall' at screen [0-9.]*, \([0-9.]*\).*/\1/p" r/over_time.gp | sort -u)
     awk "BEGIN { exit !($top - $bottom > 0.3 && $name > $top) }"
     grep -q '>no pool \*<' r/over_time.svg
-    grep -q 'occ at pool = unlimited' r/over_time.svg
+    grep -q 'Curves with \* mislead' r/over_time.svg
 }

@@ -114,7 +114,7 @@ logs='INSERT INTO log VALUES (:n);'
 @test "run, plan and explore name the line of a retry that never ends" {
     app '-- transaction add' 'BEGIN;' "$reads" "$writes" 'COMMIT;' "${checks[@]}"
     run -0 "$ccsim" run app.sql -c 1 -T 0.2 --warmup 0 --runs 1 -j 1 --no-plot -o out
-    [[ $output == *'retry for ever: each pass reaches the \retry at app.sql:10'* ]]
+    [[ $(tr -s '\n ' ' ' <<<"$output") == *'retry for ever: each pass reaches the \retry at app.sql:10'* ]]
     [[ $output != *contention* && $output != *restart.delay* ]]
 
     run -2 "$ccsim" plan app.sql --slo 'p99 < 1s' --to 20 -j 1
