@@ -30,7 +30,7 @@ write_skew() { simulate --workload doctors -a postgres-rr,postgres-ser -c 16 --s
 @test "a slide says why a point is missing" {
     simulate --workload hot_row -a silo,mvto --rate 20,90,200 --warmup 5s -T 5s
     "$ccsim" plot r --y p99 --size slide -o s.svg
-    grep -q 'An overloaded point has no response time' s.svg
+    grep -q 'overloaded, a point has no response time' s.svg
 }
 
 @test "plot says where to start it if an older folder has no copy of the SQL file" {

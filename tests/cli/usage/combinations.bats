@@ -124,7 +124,7 @@ draw_command() {
 is_rightly_empty() {
     case $(<found) in
     out/winner.svg) grep -q 'invariant broke under' out/winner.svg ;;
-    out/distribution.svg) grep -q 'An overloaded point has no response time' out/distribution.svg ;;
+    out/distribution.svg) grep -q 'overloaded, a point has no response time' out/distribution.svg ;;
     *) false ;;
     esac
 }
