@@ -11,6 +11,8 @@ export interface Axis {
   values?: number[];
   /** The names at the positions 0, 1, 2, ..., if the values are not all numbers. */
   names?: string[];
+  /** The names are ascending numbers, so lines join their points, and some may lack a tick. */
+  isOrdered?: boolean;
   /** The ends of the axis. By default, they fit the data. */
   range?: Range;
 }
@@ -36,6 +38,9 @@ export function positionWords(axis: Axis, value: number): string {
 }
 
 const ticksAt = (axis: Axis, values: number[]) => values.map((value) => ({ value, words: positionWords(axis, value) }));
+
+/** Whether the axis has names without an order. */
+export const hasWords = ({ names, isOrdered }: Axis) => names !== undefined && !isOrdered;
 
 export const canShow = (axis: Axis, value: number) => Number.isFinite(value) && (!axis.log || value > 0);
 

@@ -1,7 +1,7 @@
 // experiment_chart.ts - turns the results that have arrived so far into the chart of one figure. The rules are those of docs/reference/figures.md.
 import { type Chart, curvesOf } from "../chart/chart";
 import { type Axis, canShow, positionWords } from "../chart/chart_axis";
-import { type Curve, type Curves, type Sample } from "../chart/chart_curves";
+import { type Curves, type Sample } from "../chart/chart_curves";
 import type { MapCell } from "../chart/chart_map";
 import { type Colour, directed, formatShare, isolated } from "../chart/chart_svg";
 import type { Algorithm, Facts, Figure, Row, Summary } from "../runtime/simulator";
@@ -21,6 +21,7 @@ export interface Results {
 
 const INK: Colour = { colour: "#1b1f27", colourText: "#1b1f27", colourDark: "#e8eaee" };
 const CURVES_MAX = 48;
+const DEFAULT_PANELS_MAX = 4;
 const STARVED_NOTES_MAX = 4;
 
 const cell = (row: Row, column: string | null) => row[column ?? ""] ?? "";
@@ -76,6 +77,15 @@ function coloursOf(algorithms: string[], { variants }: Figure, results: Results)
     if (algorithm && own.indexOf(keeper) === index) return algorithm;
     return free.shift() ?? results.colours[index % results.colours.length] ?? INK;
   });
+}
+
+/** The colour of each curve. With several algorithms, a colour means one of them, and the markers tell its curves apart. */
+function curveColours(algorithms: string[], figure: Figure, results: Results): Colour[] {
+  const names = [...new Set(algorithms)];
+  if (names.length < 2) return coloursOf(algorithms, figure, results);
+
+  const colours = coloursOf(names, figure, results);
+  return algorithms.map((name) => colours[names.indexOf(name)] ?? INK);
 }
 
 /** The name that the figure's key `names` gives to a value, which it writes as VALUE or as SETTING=VALUE. */
@@ -142,9 +152,11 @@ function xAxisOf(figure: Figure, results: Results): Axis {
 
   const names = positionsOf(figure, results);
   const values = names.map(numberOf);
-  const isCrowded = isOverview(figure) && crowdsAtZero(values);
+  const isCrowded = (figure.standard === true || isOverview(figure)) && crowdsAtZero(values);
   if (values.every(Number.isFinite) && !isCrowded) return { ...axis, values };
-  return { ...axis, log: false, names: names.map((name) => valueName(figure, figure.x, name, results)) };
+
+  const isOrdered = !names.map(orderOf).some(Number.isNaN);
+  return { ...axis, log: false, isOrdered, names: names.map((name) => valueName(figure, figure.x, name, results)) };
 }
 
 /** The colour of a setting that means locking or optimistic control, if only this setting tells the curves apart. */
@@ -165,7 +177,7 @@ function meanCurves(figure: Figure, results: Results): Curves {
   const columns = curveColumns(figure, results, along);
   const groups = groupBy(results.summaries, ({ cells }) => keyOf(cells, columns));
   const algorithms = Array.from(groups.values(), ([first]) => cell(first?.cells ?? {}, "algorithm"));
-  const colours = coloursOf(columns.includes("algorithm") ? algorithms : algorithms.map(() => ""), figure, results);
+  const colours = curveColours(columns.includes("algorithm") ? algorithms : algorithms.map(() => ""), figure, results);
 
   const curves = Array.from(groups.values(), (points, index) => {
     const name = curveName(points[0]?.cells ?? {}, columns, figure, results);
@@ -224,7 +236,7 @@ function denseCurves(figure: Figure, results: Results): Curves {
   const rows = groupBy(results.rows(isSeries ? "series.csv" : "histograms.csv"), (row) => keyOf(row, columns));
 
   const algorithms = results.summaries.map(({ cells }) => cell(cells, "algorithm"));
-  const colours = coloursOf(algorithms, figure, results);
+  const colours = curveColours(algorithms, figure, results);
   const samplesOf = isSeries ? timeSeries : distribution;
   const curves = results.summaries.map(({ cells, starvation, hidden }, index) => ({
     colour: colours[index] ?? INK,
@@ -248,13 +260,14 @@ function denseCurves(figure: Figure, results: Results): Curves {
 const reasonsOf = ({ summaries }: Results) =>
   [...new Set(summaries.map(({ starvation }) => starvation))].filter(Boolean);
 
-function starvedNotes(curves: Curve[], axis: Axis): string[] {
+function starvedNotes({ curves, x: axis, setting }: Curves): string[] {
+  const panel = setting === undefined ? "" : `${isolated(setting)}, `;
   const notes = [];
   for (const { name, samples } of curves) {
     const starved = samples.filter(({ starvation }) => starvation);
     for (const [reason, points] of groupBy(starved, ({ starvation }) => starvation ?? "")) {
       const positions = points.map(({ x }) => positionWords(axis, x)).join(", ");
-      notes.push(`× ${isolated(name)}, ${isolated(axis.label)} = ${positions}: ${reason}.`);
+      notes.push(`× ${isolated(name)}, ${panel}${isolated(axis.label)} = ${positions}: ${reason}.`);
     }
   }
 
@@ -262,8 +275,9 @@ function starvedNotes(curves: Curve[], axis: Axis): string[] {
   return [...notes.slice(0, STARVED_NOTES_MAX), "× The other crossed points also omit unfinished transactions."];
 }
 
-function curvesChart(figure: Figure, results: Results): Chart {
+function curvesChart(figure: Figure, results: Results, setting?: string): Chart {
   const plot = figure.source === "summary" ? meanCurves(figure, results) : denseCurves(figure, results);
+  if (setting !== undefined) plot.setting = setting;
   const omitted = plot.curves.splice(CURVES_MAX).length;
   const samples = plot.curves.flatMap((curve) => curve.samples);
   const defined = samples.filter(({ x, y }) => Number.isFinite(x) && Number.isFinite(y));
@@ -280,7 +294,7 @@ function curvesChart(figure: Figure, results: Results): Chart {
   if (omitted > 0) notes.push(`Only the first ${CURVES_MAX} curves are drawn. The CSV files contain all results.`);
 
   const reasons = reasonsOf(results).map((reason) => `* Here ${reason}.`);
-  const starved = plot.dense ? reasons : starvedNotes(plot.curves, plot.x);
+  const starved = plot.dense ? reasons : starvedNotes(plot);
   notes.push(...starved);
   if (samples.some(({ y, starvation }) => starvation && !Number.isFinite(y))) {
     notes.push("A cross at the top edge has no value.");
@@ -353,11 +367,32 @@ function mapChart(figure: Figure, results: Results): Chart {
   return { title: figure.title, plot: { kind: "map", x, y, cells }, notes };
 }
 
-function panelsChart(figure: Figure, metrics: string[], results: Results): Chart {
-  const charts = metrics.map((y) => curvesChart({ ...figure, y, y_label: null }, results));
+/** The setting whose values get a panel each. As panels_default_key, a standard figure has panels if the algorithm and
+ * one setting besides x vary. */
+function panelColumn(figure: Figure, results: Results): string | undefined {
+  const { panel, standard, source, group, x } = figure;
+  if (panel) return distinct(results, [panel]).length > 1 ? panel : undefined;
+  if (!standard || source !== "summary" || group !== "algorithm" || !results.axes.includes(x)) return undefined;
+
+  const [, setting, ...others] = curveColumns(figure, results, [x]);
+  if (setting === undefined || others.length > 0) return undefined;
+  return distinct(results, [setting]).length <= DEFAULT_PANELS_MAX ? setting : undefined;
+}
+
+/** One chart for each value of the column. */
+function settingCharts(figure: Figure, column: string, results: Results): Chart[] {
+  const groups = groupBy(results.summaries, ({ cells }) => cell(cells, column));
+  return Array.from(groups, ([value, summaries]) => {
+    const rows: Results["rows"] = (table) => results.rows(table).filter((row) => cell(row, column) === value);
+    const setting = curveName({ [column]: value }, [column], figure, results);
+    return curvesChart(figure, { ...results, summaries, rows }, setting);
+  });
+}
+
+function panelsChart({ title }: Figure, charts: Chart[]): Chart {
   const panels = charts.flatMap(({ plot }) => curvesOf(plot)).map((panel) => ({ ...panel, isPanel: true }));
   const notes = [...new Set(charts.flatMap((chart) => chart.notes))];
-  return { title: figure.title, plot: { kind: "panels", panels }, notes };
+  return { title, plot: { kind: "panels", panels }, notes };
 }
 
 function withoutHidden(summary: Summary): Summary {
@@ -368,6 +403,14 @@ function withoutHidden(summary: Summary): Summary {
 export function chartOf(figure: Figure, all: Results): Chart {
   const results = { ...all, summaries: all.summaries.map(withoutHidden) };
   if (figure.kind === "map") return mapChart(figure, results);
+
   const metrics = metricsOf(figure);
-  return metrics.length > 1 ? panelsChart(figure, metrics, results) : curvesChart(figure, results);
+  const singles = metrics.length > 1 ? metrics.map((y) => ({ ...figure, y, y_label: null })) : [figure];
+  // The panels of a setting have one y axis, so the overview then shows only its first metric.
+  const column = panelColumn(figure, results);
+  if (column) return panelsChart(figure, settingCharts(singles[0] ?? figure, column, results));
+
+  if (singles.length === 1) return curvesChart(figure, results);
+  const charts = singles.map((single) => curvesChart(single, results));
+  return panelsChart(figure, charts);
 }

@@ -5,6 +5,9 @@ import type { Key, Simulator } from "../runtime/simulator";
 // The groups are the key with its sign, the value and the comment.
 const ASSIGNMENT = /^([^=:]+[=:](?:\s(?![;#]))*)(.*?)(\s+[;#].*|\s*)$/;
 
+/** A comment that keeps the value of a key while the key has another one. */
+const asideStart = (name: string) => `; set aside by Vary: ${name} = `;
+
 const linesOf = (text: string) => text.split(/\r\n|\r|\n/);
 const hasContent = (line: string) => !/^\s*([;#]|$)/.test(line);
 
@@ -79,6 +82,21 @@ export class Config {
   without(name: string): Config {
     const line = this.find(name)?.line;
     return line ? this.replaceEntry(line) : this;
+  }
+
+  /** Keeps the value in a comment at the end of the text. */
+  withAside(name: string, value: string): Config {
+    return new Config(this.simulator, `${this.text.trimEnd()}\n${asideStart(name)}${value.replaceAll("\n", " ")}\n`);
+  }
+
+  /** Moves the value that was set aside last into the key's line. */
+  withAsideRestored(name: string): Config | undefined {
+    const lines = linesOf(this.text);
+    const index = lines.findLastIndex((line) => line.startsWith(asideStart(name)));
+    if (index < 0) return undefined;
+
+    const [comment = ""] = lines.splice(index, 1);
+    return new Config(this.simulator, lines.join("\n")).with(name, comment.slice(asideStart(name).length));
   }
 
   private replaceEntry(line: number, ...replacement: string[]): Config {

@@ -29,7 +29,7 @@ const metricOf = ({ source, y }: Figure) => METRICS.find((metric) => source === 
 function standardFigure(title: string, overview: Figure | undefined, metric: Pick<Figure, "y" | "name">): Figure {
   const { x = "algorithm", x_label = null, log_x = false, group = null, only, names, variants } = overview ?? {};
   const axes = { x, x_label, log_x, y_label: null, log_y: false };
-  const curves = { group, only, names, variants };
+  const curves = { group, only, names, variants, standard: true };
   return { kind: "curves", source: "summary", title, value: null, lowest: false, ...axes, ...curves, ...metric };
 }
 

@@ -1,5 +1,5 @@
 // experiment_history.ts - makes a chart comparable with the one before it: the same axes, and the previous curves.
-import { type Chart, curvesOf } from "../chart/chart";
+import { type Chart, curvesOf, subjectOf } from "../chart/chart";
 import { type Curves, keepAxes } from "../chart/chart_curves";
 import type { Figure } from "../runtime/simulator";
 import { type Config, differencesOf } from "./experiment_config";
@@ -9,6 +9,8 @@ const DIFFERENCES_MAX = 3;
 
 /** Two figures are comparable if they have the same key. */
 const keyOf = ({ kind, source, x, y, log_x, log_y }: Figure) => JSON.stringify([kind, source, x, y, log_x, log_y]);
+
+const counterpart = (graph: Curves, others: Curves[]) => others.find((other) => subjectOf(other) === subjectOf(graph));
 
 export class History {
   private finished: Run | undefined;
@@ -47,13 +49,15 @@ export class History {
     const hadFigure = previous?.figures.some((other) => keyOf(other) === key);
     const old = previous && hadFigure ? curvesOf(previous.chartOf(figure).plot) : [];
     const graphs = curvesOf(chart.plot);
-    const isComparable = old.length > 0 && String(old[0]?.x.names) === String(graphs[0]?.x.names);
+    const hasSameX = String(old[0]?.x.names) === String(graphs[0]?.x.names);
+    const isComparable = hasSameX && graphs.some((graph) => counterpart(graph, old));
     const faint = isComparable ? old : [];
 
-    const earlier = this.plots.get(key) ?? faint.map((graph) => keepAxes(graph));
-    const panels = graphs.map((graph, index) => {
-      const hasSameScale = earlier[index]?.y.log === graph.y.log;
-      return keepAxes({ ...graph, previous: faint[index]?.curves ?? [] }, hasSameScale ? earlier[index] : undefined);
+    const kept = this.plots.get(key) ?? faint.map((graph) => keepAxes(graph));
+    const panels = graphs.map((graph) => {
+      const earlier = counterpart(graph, kept);
+      const compared = { ...graph, previous: counterpart(graph, faint)?.curves ?? [] };
+      return keepAxes(compared, earlier?.y.log === graph.y.log ? earlier : undefined);
     });
     this.plots.set(key, panels);
     const plot = chart.plot.kind === "panels" ? { ...chart.plot, panels } : (panels[0] ?? chart.plot);

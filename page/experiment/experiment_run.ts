@@ -1,6 +1,7 @@
 // experiment_run.ts - the charts of an experiment that has results, with their findings, premises and warnings.
 import type { Chart } from "../chart/chart";
 import type { Experiment, Figure, Simulator } from "../runtime/simulator";
+import { alongSlider } from "./experiment_axis";
 import { chartOf } from "./experiment_chart";
 import { Config } from "./experiment_config";
 import { figuresOf, isOverview, metricsOf, withJobs } from "./experiment_figures";
@@ -22,14 +23,16 @@ export function runOf(simulator: Simulator, experiment: Experiment): Run {
     isShare: (column: string) => simulator.isShare(column, workloads[0] ?? ""),
   };
 
+  const config = new Config(simulator, experiment.config);
   return {
-    config: new Config(simulator, experiment.config),
+    config,
     figures: figuresOf(experiment.facts),
     chartOf: (figure) => {
       const { summaries, finding } = experiment.select(figure);
       const { conclusions } = experiment;
       const showsJobs = isOverview(figure) && conclusions?.counts_jobs === true;
-      const chart = chartOf(showsJobs ? withJobs(figure) : figure, { ...results, summaries });
+      const drawn = alongSlider({ figure: showsJobs ? withJobs(figure) : figure, summaries }, config);
+      const chart = chartOf(drawn.figure, { ...results, summaries: drawn.summaries });
       if (!conclusions) return chart;
 
       const premises = conclusions.premises[figure.only ?? ""];

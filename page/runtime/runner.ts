@@ -25,6 +25,10 @@ export interface Figure {
   log_y: boolean;
   x_label: string | null;
   y_label: string | null;
+  /** ccsim has added the figure. */
+  standard?: boolean;
+  /** The column whose values get a panel each, or "none". */
+  panel?: string | null;
   only?: string | null;
   names?: string | null;
   finding?: string | null;

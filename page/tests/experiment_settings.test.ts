@@ -83,6 +83,16 @@ for (const { name } of WORKLOADS) {
   });
 }
 
+test("another axis sets a typed value or list aside, and its own axis brings it back", () => {
+  const typed = configOf("workload = hot_row\nclients = 8, 32\ncpus = 3\nthink_time = uniform(1ms, 3ms)\n");
+  let config = typed;
+  for (const slider of axisSliders(typed)) {
+    config = changeAxis(config, slider, preset("hot_row"));
+    dryRun(config);
+  }
+  assert.equal(changeAxis(config, CLIENTS, preset("hot_row")).text, typed.text);
+});
+
 test("a slider shows and changes a value in the workload's own section", () => {
   const config = configOf(read("configs/workload_any.ini"));
   const [slider] = workloadSliders(config);
